@@ -10,7 +10,7 @@ import type { StampedEvent, View } from '../src/core/event.ts';
 import type { Clock } from '../src/core/host.ts';
 import { JOURNAL_FILE } from '../src/runner/journal/format.ts';
 import { readJournal } from '../src/runner/journal/read.ts';
-import { HandClock } from '../test/support/hand-clock.ts';
+import { ManualClock } from '../test/support/manual-clock.ts';
 import { startSite } from '../test/support/site.ts';
 import { printHead, printRow } from './compare-times.ts';
 import { echoes, waysToRun } from './run.ts';
@@ -47,7 +47,7 @@ export async function measureLongRun(scratch: string): Promise<void> {
 }
 
 async function processorMs(create: (clock: Clock) => View, events: readonly StampedEvent[]): Promise<number> {
-  const clock = new HandClock(0);
+  const clock = new ManualClock(0);
   const view = withVisibleEvents(create(clock));
   const before = process.cpuUsage();
   for (const event of events) {

@@ -1,4 +1,4 @@
-import { meanings } from '../src/core/ansible/semantics.ts';
+import { semanticDifferences } from '../src/core/ansible/semantics.ts';
 import {
   readingSettings,
   refusedSettings,
@@ -13,7 +13,7 @@ const keysOf = ({ keys }: Pick<SettingPlaces, 'keys'>): string => code(keys.map(
 
 /** Fills the table of the two meanings in docs/reference/ansible-differences.md. */
 export function ansiblePage(text: string): string {
-  const rows = Object.values(meanings).map(({ subject, quorate, ansible }) => [subject, quorate, ansible]);
+  const rows = Object.values(semanticDifferences).map(({ subject, quorate, ansible }) => [subject, quorate, ansible]);
   const table = markdownTable(['', 'quorate', 'ansible'], rows);
   return text.replace(/<!-- meanings -->[\s\S]*?<!-- end -->/, () => `<!-- meanings -->\n\n${table}\n<!-- end -->`);
 }

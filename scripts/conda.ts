@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import { rm, writeFile } from 'node:fs/promises';
 import { hasMicromamba, NO_MICROMAMBA } from '../src/lab/kubeadm/programs.ts';
-import { type Machine, must } from '../src/lab/machine.ts';
+import { type Machine, mustRun } from '../src/lab/machine.ts';
 import type { Missing } from '../src/lab/requirements.ts';
 
 /** The packages that the tests use, with their versions. */
@@ -35,7 +35,7 @@ export async function installFromConda(machine: Machine, names: readonly CondaPa
     machine.say(`fetching ${name} ${VERSIONS[name]} from conda-forge (once)`);
     await rm(condaPrefix(name), { recursive: true, force: true });
     const source = ['--override-channels', '--channel', 'conda-forge', `${name}=${VERSIONS[name]}`];
-    await must(machine, ['micromamba', 'create', '--quiet', '--yes', '--prefix', condaPrefix(name), ...source]);
+    await mustRun(machine, ['micromamba', 'create', '--quiet', '--yes', '--prefix', condaPrefix(name), ...source]);
     await writeFile(markerOf(name), '');
   }
   return [];

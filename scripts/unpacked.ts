@@ -1,6 +1,6 @@
 // Programs for the tests whose Debian packages are only unpacked, because installing them would start a server.
 import { existsSync, readFileSync } from 'node:fs';
-import { type Machine, must } from '../src/lab/machine.ts';
+import { type Machine, mustRun } from '../src/lab/machine.ts';
 import { library, type Need } from './programs.ts';
 
 const CACHE = '/var/cache/quorate';
@@ -35,5 +35,5 @@ const UNPACK = `mkdir -p "$1" && cd "$1" && { apt-get download "$2" || { apt-get
 export async function unpack(machine: Machine, debianPackage: string, program: string): Promise<void> {
   if (existsSync(program)) return;
   machine.say(`unpacking Debian's package ${debianPackage} into ${CACHE}`);
-  await must(machine, ['sh', '-c', UNPACK, 'sh', `${CACHE}/${debianPackage}`, debianPackage]);
+  await mustRun(machine, ['sh', '-c', UNPACK, 'sh', `${CACHE}/${debianPackage}`, debianPackage]);
 }

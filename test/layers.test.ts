@@ -269,10 +269,10 @@ describe('layers', () => {
     ['status', ['modules/index.ts', 'language/analysis/analyze-playbook.ts']],
     [
       'inspect',
-      ['modules/index.ts', 'language/analysis/analyze-playbook.ts', 'runner/interpreter/', 'diagnosis/look.ts'],
+      ['modules/index.ts', 'language/analysis/analyze-playbook.ts', 'runner/interpreter/', 'diagnosis/check-status.ts'],
     ],
-    ['lint', ['runner/interpreter/steps/', 'diagnosis/look.ts']],
-    ['run', ['diagnosis/look.ts']],
+    ['lint', ['runner/interpreter/steps/', 'diagnosis/check-status.ts']],
+    ['run', ['diagnosis/check-status.ts']],
   ])('%s starts without the clusters for tests, and without %j', async (command, unneeded) => {
     const loaded = [...(await loadedAtStart(command))];
     for (const start of [...unneeded, 'lab/', 'memory-cluster/']) {

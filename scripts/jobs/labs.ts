@@ -1,7 +1,7 @@
 // Keeps a list of the practice clusters of a job, so that they can be removed if the job is interrupted.
 import { appendFileSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
-import { sweep } from '../../src/lab/cleanup.ts';
+import { removeLabTraces } from '../../src/lab/cleanup.ts';
 import type { Machine } from '../../src/lab/machine.ts';
 
 /** The environment variable that has the path of the list. */
@@ -16,5 +16,5 @@ export function registerLab(name: string): void {
 /** Removes the practice clusters on a list, and leaves all others on this machine alone. */
 export async function removeLabs(machine: Machine, list: string): Promise<void> {
   const names = (await readFile(list, 'utf8')).split('\n').filter(name => name !== '');
-  for (const name of new Set(names)) await sweep(machine, name);
+  for (const name of new Set(names)) await removeLabTraces(machine, name);
 }

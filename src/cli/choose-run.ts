@@ -6,7 +6,7 @@ import { forConfirmation } from '../io/ask.ts';
 import { askYesNo } from '../io/ask-yes-no.ts';
 import { commandLine } from '../io/command-line.ts';
 import { exit, type Io } from '../io/io.ts';
-import { tellIfPassive } from '../project/inventory/passive-head.ts';
+import { printIfPassive } from '../project/inventory/passive-head.ts';
 import { oneLine } from './output/text/format.ts';
 
 /**
@@ -17,7 +17,7 @@ export async function chooseRun(io: Io, state: string, options: ResumeCommandOpt
   const runs = await unfinishedRuns(state);
   const [newest] = runs;
   if (!newest) {
-    await tellIfPassive(io);
+    await printIfPassive(io);
     return refuse(io, 'there is no run to resume', 'quorate runs lists all runs');
   }
   const [offered, ...others] = runs.filter(({ isDeclined }) => !isDeclined);

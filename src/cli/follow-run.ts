@@ -8,7 +8,7 @@ import { commandLine } from '../io/command-line.ts';
 import { exit, type Io } from '../io/io.ts';
 import { shippedNames } from '../io/playbook-paths.ts';
 import { exitCode } from '../runner/exit-code.ts';
-import type { About } from '../runner/journal/format.ts';
+import type { RunMetadata } from '../runner/journal/format.ts';
 import { withShortOutput } from '../runner/journal/long-output.ts';
 import { readJournal } from '../runner/journal/read.ts';
 import type { Detail } from './output/detail.ts';
@@ -37,7 +37,7 @@ export async function followRun(io: Io, name: string, options: { readonly json?:
   return exit.interrupted;
 }
 
-async function detailOf(io: Io, { playbook, inputs, options }: About): Promise<Detail> {
+async function detailOf(io: Io, { playbook, inputs, options }: RunMetadata): Promise<Detail> {
   const allowed = options.allow ?? [];
   if (!(await shippedNames(io)).includes(playbook)) return { allowed };
   return { allowed, brief: { playbook, givenInputs: Object.keys(inputs) } };

@@ -5,7 +5,7 @@ import { packageVersion } from '../io/package.ts';
 import { groupCommands, helpLayout } from './help/command-groups.ts';
 import { missingPlaybookHelp, shippedPlaybooksHelp } from './help/playbooks-help.ts';
 import { positiveInteger, withOptions } from './run-options.ts';
-import { guardingState } from './state-commands.ts';
+import { runWithStateCheck } from './state-commands.ts';
 
 const { inventory, modules } = playbookOptions;
 const RUN = 'the name of a run, the end of its name, or `last`';
@@ -35,7 +35,7 @@ export async function program(argv: readonly string[], io: Io): Promise<number> 
     if (await showPlaybookHelp(io, command, playbook)) return exit.done;
   }
   const run = (guarded: Io): Promise<number> => createProgram(argv, guarded).run();
-  return await (wantsHelp ? run(io) : guardingState(argv, io, run));
+  return await (wantsHelp ? run(io) : runWithStateCheck(argv, io, run));
 }
 
 /** Defines all commands and their options, together with a function that runs the command in `argv`. */

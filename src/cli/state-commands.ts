@@ -7,14 +7,14 @@ const ABOUT_RECORDED_RUNS = ['resume', 'undo', 'runs', 'report'];
 const WITH_ANY_DIRECTORY = ['run', 'plan', 'snapshots', 'inspect', 'self-check'];
 
 /** Runs a command. If it needs the state directory, that is tested first and watched meanwhile. */
-export async function guardingState(
+export async function runWithStateCheck(
   argv: readonly string[],
   io: Io,
   run: (io: Io) => Promise<number>,
 ): Promise<number> {
   const [name = ''] = argv;
   if (![...ABOUT_RECORDED_RUNS, ...WITH_ANY_DIRECTORY].includes(name)) return await run(io);
-  const { requiringState } = await import('../history/storage/state-storage.ts');
+  const { runWithState: requiringState } = await import('../history/storage/state-storage.ts');
   return await requiringState(io, WITH_ANY_DIRECTORY.includes(name) ? repeated(argv) : undefined, run);
 }
 

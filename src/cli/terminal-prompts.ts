@@ -10,7 +10,7 @@ import { askYesNo } from '../io/ask-yes-no.ts';
 import type { Interrupts, Io } from '../io/io.ts';
 import { describeLosses } from '../runner/dry-run/planned-changes.ts';
 import type { Prompts } from '../runner/run-deps.ts';
-import type { Shown } from './views.ts';
+import type { RunViews } from './views.ts';
 
 /** The time that a reader such as `tee` gets to print the log so far, so that the question comes after it. */
 const READER_MS = 200;
@@ -22,7 +22,7 @@ const AFTER_HANG_UP = 'Once confirmed, the run goes on even if this terminal is 
  */
 export function terminalPrompts(
   caller: Io,
-  { quiet, changesToConfirm }: Shown,
+  { quiet, changesToConfirm }: RunViews,
   {
     options,
     interrupts,

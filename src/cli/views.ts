@@ -17,7 +17,7 @@ interface PausableView extends View {
   quiet<T>(ask: () => Promise<T>): Promise<T>;
 }
 
-export interface Shown extends Pick<PausableView, 'quiet'> {
+export interface RunViews extends Pick<PausableView, 'quiet'> {
   readonly views: readonly View[];
   /** Renders the changes that await confirmation, unless the output has just shown them at this terminal. */
   changesToConfirm(steps: readonly PlannedChange[], terminal: Terminal): string;
@@ -29,7 +29,7 @@ export async function viewsOfRun(
   options: Pick<RunCommandOptions, 'json' | 'diff' | 'verbose' | 'allow'>,
   loaded: LoadedPlan,
   interrupts: Interrupts,
-): Promise<Shown> {
+): Promise<RunViews> {
   io.out.stopBlocking?.();
   io.err.stopBlocking?.();
   const patch = options.diff ? { patch: (await import('./output/text/patch.ts')).patchLines } : {};

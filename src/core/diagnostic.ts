@@ -21,7 +21,7 @@ export interface Diagnostic {
    */
   readonly doubt?: Doubt | undefined;
   /** The thing that was not found. Lint looks for signs that it exists where the playbook runs. */
-  readonly absent?: Absent | undefined;
+  readonly absent?: MissingReference | undefined;
   /** The module whose parameters the finding is about. */
   readonly module?: string | undefined;
   /** True for a warning about something that is usually intended in a playbook without `params`. Lint leaves it out. */
@@ -39,7 +39,7 @@ export interface Diagnostic {
  */
 export type Doubt = 'unsupported' | 'not-checked' | 'unproven';
 
-export interface Absent {
+export interface MissingReference {
   readonly kind: 'role' | 'file' | 'module' | 'variable' | 'setting';
   /** The name as it is written in the playbook. */
   readonly name: string;
@@ -60,7 +60,7 @@ export function withDoubt(finding: Diagnostic, doubt: Doubt): Diagnostic {
 /**
  * Ranks findings with the same location and message: a proven error is highest, then a doubtful error, then a warning.
  */
-export function weightOf({ severity, doubt }: Diagnostic): number {
+export function severityRank({ severity, doubt }: Diagnostic): number {
   if (severity === 'warning') return 0;
   return doubt === undefined ? 2 : 1;
 }

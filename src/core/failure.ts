@@ -1,7 +1,7 @@
 import type { Code } from './codes.ts';
 import type { NextCommand } from './commands/next-command.ts';
 import type { Span } from './source.ts';
-import type { Json, Lost } from './value.ts';
+import type { Json, LostValue } from './value.ts';
 
 /**
  * Why a task failed: thrown by modules, guards, transports and expressions. It carries what a user needs at three in
@@ -59,8 +59,8 @@ export class Undefined extends Failure {}
 
 /** An expression uses a value that a resume has lost. Nothing in a playbook catches this. */
 export class ValueLost extends Failure {
-  readonly lost: Lost;
-  constructor(lost: Lost) {
+  readonly lost: LostValue;
+  constructor(lost: LostValue) {
     super('outcome-unknown', `${lost.dependsOn} is hidden, and was lost when the run was interrupted`, {
       hint: `a resume with --repeat ${lost.origin.task} runs that task again. Like a new run, it gets the present value, which may not be the earlier one`,
     });

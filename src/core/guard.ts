@@ -160,12 +160,12 @@ export interface Guard {
   /** Lists the files and folders that a host's etcd reads. Returns undefined if they cannot be determined. */
   filesOfEtcd(probe: Probe): Promise<readonly string[] | undefined>;
   /** Describes any other etcd clusters that are serving on the hosts of the cluster that `access` reaches. */
-  rivalClusters(probe: Probe, access: ClusterAccess): Promise<readonly string[]>;
+  conflictingClusters(probe: Probe, access: ClusterAccess): Promise<readonly string[]>;
   /**
    * Describes the new clusters that were bootstrapped on the given hosts since the given time, provided that a cluster
    * was known to exist before.
    */
-  clustersFoundedSince(probe: Probe, access: ClusterAccess, founding: FoundingQuery): Promise<readonly string[]>;
+  clustersBootstrappedSince(probe: Probe, access: ClusterAccess, query: BootstrapQuery): Promise<readonly string[]>;
   /** Absent in a guard that knows only etcd. */
   readonly apiServers?: ApiServerChecks;
 }
@@ -181,7 +181,7 @@ export interface ApiServerChecks {
   howToRebuild(cluster: EtcdCluster, host: string): string;
 }
 
-export interface FoundingQuery {
+export interface BootstrapQuery {
   readonly hosts: readonly string[];
   readonly sinceMs: number;
   /** True if the run itself saw the cluster before `sinceMs`. */

@@ -177,7 +177,7 @@ export interface Probe {
    * masked.
    */
   holdsSecret?(text: string): boolean;
-  /** Caches, for each host, a value that cannot change during the run. Built-in code uses `lastingRead` instead. */
+  /** Caches, for each host, a value that cannot change during the run. Built-in code uses `longCachedRead` instead. */
   memo<T>(key: string, compute: () => Promise<T>): Promise<T>;
   /** The etcd cluster that the current command targets. */
   readonly cluster: EtcdCluster;

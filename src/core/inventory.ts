@@ -87,7 +87,7 @@ export interface InventorySource {
 }
 
 /** The platform's output for each query that was made to read the inventory. */
-export interface InventoryAnswers {
+export interface InventoryOutputs {
   readonly readAtMs: number;
   readonly outputs: ReadonlyMap<string, string>;
 }
@@ -103,7 +103,7 @@ export interface Inventory {
   readonly groups: ReadonlyMap<string, readonly string[]>;
   /** The etcd clusters that a platform has reported. If absent, the clusters are derived from the groups. */
   readonly clusters?: readonly EtcdCluster[];
-  readonly answers?: InventoryAnswers | undefined;
+  readonly answers?: InventoryOutputs | undefined;
   /** Returns the variables of a group, even an empty one, because a run can add hosts to it. */
   readonly varsOfGroup?: (group: string) => Pick<InventoryHost, 'vars' | 'templates'>;
   /** Returns the direct parents of a group. */
@@ -112,11 +112,11 @@ export interface Inventory {
    * Returns an existing or new host with a run's additions applied. Its groups contribute variables, including
    * connection variables. Throws Failure `invalid-inventory`.
    */
-  readonly grownHost?: (name: string, growth: HostGrowth) => InventoryHost;
+  readonly hostWithAdditions?: (name: string, growth: HostAdditions) => InventoryHost;
 }
 
 /** The variables and groups that a run has added to a host. */
-export interface HostGrowth {
+export interface HostAdditions {
   readonly vars: Readonly<Record<string, Json>>;
   /** All groups that the host belongs to. */
   readonly groups: readonly string[];

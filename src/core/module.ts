@@ -31,14 +31,14 @@ export interface Differs<S> {
 }
 
 /** The current state cannot be determined. Nothing is changed; the task fails with `unknown-state`. */
-export interface NotSeen {
+export interface UnknownState {
   readonly kind: 'unknown';
   readonly why: string;
 }
 
-export type Observation<S, R> = Same<S, R> | Differs<S> | NotSeen;
+export type Observation<S, R> = Same<S, R> | Differs<S> | UnknownState;
 
-interface Described<P extends TObject, R extends TSchema> {
+interface ModuleMetadata<P extends TObject, R extends TSchema> {
   /** The module's name as written in playbooks, such as `etcdctl_member`. */
   readonly name: string;
   /** A one-sentence description, shown in lists of modules. */
@@ -58,7 +58,7 @@ interface Described<P extends TObject, R extends TSchema> {
 }
 
 interface ModuleBase<P extends TObject, R extends TSchema>
-  extends Described<P, R>,
+  extends ModuleMetadata<P, R>,
     can.ChecksParameters,
     can.HasSpecialParameters<P>,
     can.UsesLocalFiles<P>,

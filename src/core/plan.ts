@@ -155,7 +155,7 @@ export const inheritedSettings = [
 ] as const satisfies readonly TaskSetting[];
 
 /** Settings that only tasks have. */
-export const ownSettings = [
+export const taskOnlySettings = [
   /** Attempts after the first one: `retries: 2` means three attempts, as in Ansible. */
   { name: 'retries', keyword: 'retries', type: 'integer' },
   /** Seconds between attempts; default 5, as in Ansible. A task that must run only once is never repeated. */
@@ -167,7 +167,7 @@ export const ownSettings = [
 ] as const satisfies readonly TaskSetting[];
 
 /** An entry of `inheritedSettings` or `taskOnlySettings`. */
-export type SettingRow = (typeof inheritedSettings | typeof ownSettings)[number];
+export type SettingRow = (typeof inheritedSettings | typeof taskOnlySettings)[number];
 type TaskSettings = { readonly [Name in SettingRow['name']]?: Template };
 
 export interface Task extends StepBase, TaskSettings {
@@ -448,10 +448,10 @@ export function* tasksOf(steps: readonly Step[]): Generator<Task> {
 /** Yields all steps, including nested ones, in written order, and whether each has its own or an inherited `when`. */
 export function* stepsOf(
   steps: readonly Step[],
-  isAroundConditional = false,
+  isParentConditional = false,
 ): Generator<{ readonly step: Step; readonly isConditional: boolean }> {
   for (const step of steps) {
-    const isConditional = isAroundConditional || step.when.length > 0;
+    const isConditional = isParentConditional || step.when.length > 0;
     yield { step, isConditional };
     if (step.kind === 'block') yield* stepsOf(sectionsOf(step), isConditional);
     if (step.kind === 'include') yield* stepsOf(step.body, isConditional);
@@ -472,6 +472,6 @@ export function callsIn(steps: readonly Step[]): readonly { readonly span: Span;
 }
 
 /** True if the playbook declares that a task never changes anything: `changed_when: false`. */
-export function saysNoChange({ changedWhen = [] }: Pick<Task, 'changedWhen'>): boolean {
+export function declaresNoChange({ changedWhen = [] }: Pick<Task, 'changedWhen'>): boolean {
   return changedWhen.some(condition => condition.literal && condition.render({ get: () => undefined }) === false);
 }

@@ -20,10 +20,10 @@ export interface Scope {
    * Called with each value that a filter, method or slice derives from another, because values derived from a secret
    * are secret.
    */
-  readonly derived?: Derived | undefined;
+  readonly derived?: DerivationListener | undefined;
 }
 
-export type Derived = (from: Value, to: Value) => void;
+export type DerivationListener = (from: Value, to: Value) => void;
 
 /**
  * Gives lookups, filters and tests access to the machine that runs quorate. Paths are relative to the working

@@ -5,7 +5,7 @@
 export const NOT_NEEDED = 'no longer needed';
 
 /** The longest delay of `setTimeout`, 24.8 days. It treats a longer one as one millisecond. */
-const LONGEST_MS = 2 ** 31 - 1;
+const MAX_DELAY_MS = 2 ** 31 - 1;
 
 /**
  * Calls `action` after `ms`, without an upper limit. Returns a function that cancels it. Use this instead of
@@ -13,10 +13,10 @@ const LONGEST_MS = 2 ** 31 - 1;
  */
 export function after(ms: number, action: () => void): () => void {
   const wait = (restMs: number): NodeJS.Timeout =>
-    restMs > LONGEST_MS
+    restMs > MAX_DELAY_MS
       ? setTimeout(() => {
-          timer = wait(restMs - LONGEST_MS);
-        }, LONGEST_MS)
+          timer = wait(restMs - MAX_DELAY_MS);
+        }, MAX_DELAY_MS)
       : setTimeout(action, restMs);
   let timer = wait(ms);
   return () => clearTimeout(timer);

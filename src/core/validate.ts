@@ -27,12 +27,12 @@ export function paramsValidator(
   const validate = module.checkParams ?? builtIn.module(module.name);
   return value => {
     convertParameters(module, value);
-    return validate(value).map(error => inWords(error, value));
+    return validate(value).map(error => rewordPatternError(error, value));
   };
 }
 
 /** Rewords a pattern error, because the validator's own message quotes the regular expression. */
-function inWords(error: SchemaError, root: unknown): SchemaError {
+function rewordPatternError(error: SchemaError, root: unknown): SchemaError {
   if (error.keyword !== 'pattern') return error;
   const text = error.path.reduce((outer, key): unknown => Reflect.get(Object(outer), key), root);
   return { ...error, message: patternFault(String(error.params.pattern), String(text)) };

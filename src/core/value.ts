@@ -12,14 +12,14 @@ export class Unknown {
 }
 
 /** A hidden value of a completed task, which a resume cannot obtain again. An expression that uses it stops the run. */
-export class Lost extends Unknown {
+export class LostValue extends Unknown {
   readonly origin: { readonly task: string; readonly name: string; readonly host: string };
   /** True if the task may run again without the user's permission. */
   readonly isRepeatable: boolean;
   /** For a read: the name of the later task that may have changed its subject. */
   readonly outdatedBy: string | undefined;
 
-  constructor(origin: Lost['origin'], isRepeatable = false, outdatedBy?: string) {
+  constructor(origin: LostValue['origin'], isRepeatable = false, outdatedBy?: string) {
     const cause = outdatedBy === undefined ? '' : ` (“${outdatedBy}” may have changed it since)`;
     super(`the result of “${origin.name}” on ${origin.host}${cause}`);
     this.origin = origin;

@@ -31,7 +31,11 @@ export function hintFrom(hintParts: readonly HintPart[]): Pick<Finding, 'hint' |
 }
 
 /** Returns the part of a hint that offers these commands, or none if there is no command. */
-export function offering(text: string, offered: readonly Finding['command'][], site: SiteInputs): readonly HintPart[] {
+export function hintWithCommands(
+  text: string,
+  offered: readonly Finding['command'][],
+  site: SiteInputs,
+): readonly HintPart[] {
   const commands = offered.flatMap(command => commandText(command, site) ?? []);
   return commands.length === 0 ? [] : [{ text, commands }];
 }

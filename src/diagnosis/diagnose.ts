@@ -5,20 +5,20 @@ import type { RecordedLoss } from '../core/survey/cluster-memory.ts';
 import { allFollowOneLeader, votersOf } from '../etcd/model/cluster.ts';
 import { platformOf } from '../platforms/registry.ts';
 import { CHECKS, type CheckName } from './checks/all.ts';
-import { withoutHearsay } from './checks/breakaway.ts';
+import { withoutBreakawayClaims } from './checks/breakaway.ts';
 import type { CheckOutput } from './checks/check.ts';
 import { type ClusterEvidence, examinedMembers } from './checks/check.ts';
 import { ownClockOffset } from './checks/clocks.ts';
 import { differencesOf } from './checks/clues/differences.ts';
 import { withGuesses } from './checks/clues/guess.ts';
-import { withNamedThings } from './checks/clues/named.ts';
+import { withMentionedItems } from './checks/clues/named.ts';
 import { scriptGaps } from './checks/failed-scripts.ts';
 import { lossOf } from './checks/identity.ts';
 import { quotesFrom } from './checks/member/quotes.ts';
-import { withSlips } from './checks/node-states.ts';
+import { withOperatorMistakes } from './checks/node-states.ts';
 import { presumedCluster } from './checks/presumed.ts';
 import { reinstalledControlPlane } from './checks/reinstalled.ts';
-import { NO_LEADER, overloaded } from './checks/service/performance.ts';
+import { NO_LEADER, overloadFindings } from './checks/service/performance.ts';
 import { withoutFoundersData, withSurvivor } from './checks/started-empty.ts';
 import type { SiteInputs } from './commands.ts';
 import { describeUnread, keysOf } from './facts.ts';
@@ -26,11 +26,11 @@ import { effectOf, type Finding, type FindingKind, KINDS, nodesOf } from './find
 import { type Impact, impactOf } from './impact.ts';
 import { type Note, notesOn } from './notes.ts';
 import { plan, type RepairStep } from './plan/planner.ts';
-import { memberOf, type PlanState, settled } from './plan/state.ts';
+import { memberOf, type PlanState, settleState } from './plan/state.ts';
 import { applyRules, type Match } from './rules/apply.ts';
 import { RULES } from './rules/table.ts';
 import type { Situation } from './situation.ts';
-import { canDoWithout } from './unfinished-run.ts';
+import { canResumeWithout } from './unfinished-run.ts';
 
 export interface CheckResult {
   readonly name: string;
@@ -86,7 +86,7 @@ export function diagnose(situation: Situation, site: SiteInputs, nowMs: number):
 /** Plans for nodes that never come back. A run that needs one of them fails, so the plan must clear up after it. */
 function planWithout(away: readonly Finding[], start: PlanState, evidence: ClusterEvidence): readonly RepairStep[] {
   const { unfinishedRun: run } = evidence;
-  if (!run || away.every(({ node }) => canDoWithout(run, node))) return plan({ ...start, givesUp: true }, evidence);
+  if (!run || away.every(({ node }) => canResumeWithout(run, node))) return plan({ ...start, givesUp: true }, evidence);
   const afterFailure: ClusterEvidence = { ...evidence, unfinishedRun: { ...run, setback: 'failed' } };
   const { kept } = applyRules(RULES, votersOf(evidence.cluster.members), afterFailure);
   return plan({ ...startOf(kept, afterFailure), givesUp: true }, afterFailure);
@@ -96,7 +96,7 @@ const runCheck = (name: CheckName, evidence: ClusterEvidence): CheckOutput => CH
 
 export function evidenceOf(situation: Situation, given: SiteInputs, nowMs: number): ClusterEvidence {
   const site = withActualPlatform(given, situation);
-  const nodes = withoutFoundersData(withoutHearsay(situation.nodes), situation.loss);
+  const nodes = withoutFoundersData(withoutBreakawayClaims(situation.nodes), situation.loss);
   const cluster = situation.cluster ?? presumedCluster(nodes, situation);
   return { ...situation, nodes, cluster, isPresumed: !situation.cluster, site, nowMs: nowMs - ownClockOffset(nodes) };
 }
@@ -119,7 +119,7 @@ function startOf(matches: readonly Match[], evidence: ClusterEvidence): PlanStat
   const found = matches.map(({ finding }) => finding);
   const isOverridden = matches.some(({ rule }) => rule.explains?.allBut);
   const open = isOverridden ? found : withSurvivor(found, evidence);
-  const state = settled({ cluster, open, spares, givesUp: false });
+  const state = settleState({ cluster, open, spares, givesUp: false });
   // The planner's simulation also warns of the voters that there will be, which is not a finding yet.
   const has = (kind: FindingKind): boolean => open.some(finding => finding.kind === kind);
   const present = state.open.filter(({ kind }) => kind !== 'voters-few' || (has(kind) && !has('run-unfinished')));
@@ -127,8 +127,8 @@ function startOf(matches: readonly Match[], evidence: ClusterEvidence): PlanStat
   const couldServe = !cluster.linearizable && (state.cluster.linearizable || cluster.members.length === 0);
   const isUnexplained = couldServe && !open.some(({ kind }) => KINDS[kind].costsQuorum);
   const all = (isUnexplained ? [...present, whyNoQuorum(evidence)] : present).map(one => dated(one, evidence));
-  const explained = withGuesses(all, evidence).map(one => withNamedThings(one, evidence));
-  return { ...state, cluster, open: withSlips(explained, evidence) };
+  const explained = withGuesses(all, evidence).map(one => withMentionedItems(one, evidence));
+  return { ...state, cluster, open: withOperatorMistakes(explained, evidence) };
 }
 
 function dated(finding: Finding, { firstSeen }: ClusterEvidence): Finding {
@@ -146,7 +146,7 @@ function whyNoQuorum(evidence: ClusterEvidence): Finding {
       text: cannotAsk ?? 'no member of etcd answers, and no node has the data of one',
       hint: 'Check that the hosts are those of the cluster, and that etcdctl works on them',
     };
-  if (allFollowOneLeader(cluster)) return overloaded(evidence);
+  if (allFollowOneLeader(cluster)) return overloadFindings(evidence);
   const lines = examinedMembers(evidence).flatMap(({ node }) => [
     ...quotesFrom(node),
     ...differencesOf(node, evidence),

@@ -9,7 +9,7 @@ import type { FailedRun } from './situation.ts';
 export function withoutRepeatedAdvice(report: StatusReport, failed: FailedRun | undefined): StatusReport {
   const { command, run } = report.advice;
   const [first, ...others] = report.causes;
-  if (!run || !first || !failed || !repeats(run, failed)) return report;
+  if (!run || !first || !failed || !repeatsFailedRun(run, failed)) return report;
   const { command: _, ...cause } = first;
   const hint = `The command that fixes this has just failed: ${failed.why}. When you have fixed that, type: ${command}`;
   return {
@@ -19,7 +19,7 @@ export function withoutRepeatedAdvice(report: StatusReport, failed: FailedRun | 
   };
 }
 
-export function repeats({ playbook, inputs = {}, allow = [] }: NextRun, failed: FailedRun): boolean {
+export function repeatsFailedRun({ playbook, inputs = {}, allow = [] }: NextRun, failed: FailedRun): boolean {
   return (
     playbook === failed.playbook &&
     inputTexts(inputs).every(([name, text]) => failed.inputs.get(name) === text) &&

@@ -269,7 +269,7 @@ export const nodesOf = (findings: readonly Pick<Finding, 'node'>[]): readonly st
 ];
 
 /** Merges findings of the same fault on several nodes. Returns a map from each merged finding to the original ones. */
-export function merged(findings: readonly Finding[]): ReadonlyMap<Finding, readonly Finding[]> {
+export function mergeFindings(findings: readonly Finding[]): ReadonlyMap<Finding, readonly Finding[]> {
   const groups = Map.groupBy(findings, finding => sameFault(finding, nodesOf(findings)));
   return new Map(
     [...groups.values()].flatMap((parts): [Finding, readonly Finding[]][] => {

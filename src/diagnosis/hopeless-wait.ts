@@ -8,8 +8,8 @@ import type { HostSettings } from '../core/platform/settings.ts';
 import { readCluster } from '../etcd/client/read-cluster.ts';
 import { attempt } from '../etcd/client/reads.ts';
 import { readNextStart } from '../etcd/client/restart/next-start.ts';
-import { valueIfRead } from '../etcd/model/answer.ts';
 import type { ObservedMember } from '../etcd/model/cluster.ts';
+import { valueIfRead } from '../etcd/model/value-or-reason.ts';
 import { examineNode } from '../facts/host/examine.ts';
 import { REFUSES_POD } from '../host/scripts/kubelet-refusal.ts';
 import { memberHosts } from '../host/start-watch.ts';
@@ -48,7 +48,7 @@ export interface Suspect {
  * code once a problem has lasted from one examination to the next, or for as long as the platform may need to repair it.
  * Until then, it returns the cause that it has measured.
  */
-export function watchProspects(probe: Probe, code: Code = 'stalled'): FindCause<Suspect> {
+export function watchForObstacles(probe: Probe, code: Code = 'stalled'): FindCause<Suspect> {
   const { clock } = probe;
   let examinedMs = clock.now();
   /** When each grace period began, by its length. One kind of problem must not use up the time of another. */

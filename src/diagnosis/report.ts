@@ -8,7 +8,7 @@ import { storedMembers } from './checks/presumed.ts';
 import { commandText, type SiteInputs } from './commands.ts';
 import { type Diagnosis, diagnose } from './diagnose.ts';
 import { withoutRepeatedAdvice } from './failed-advice.ts';
-import { canWaitForQuorum, effectOf, type Finding, inOrder, KINDS, merged } from './finding.ts';
+import { canWaitForQuorum, effectOf, type Finding, inOrder, KINDS, mergeFindings } from './finding.ts';
 import { impactWithQuorum, NO_QUORUM } from './impact.ts';
 import type { RepairStep } from './plan/planner.ts';
 import type { StatusReport } from './report-schema.ts';
@@ -82,7 +82,7 @@ function markIfWaiting(finding: Finding, { impact, steps }: Diagnosis): { canWai
 }
 
 function listed({ findings }: Diagnosis): ReadonlyMap<Finding, readonly Finding[]> {
-  return merged(inOrder(findings.filter(({ isImplied }) => !isImplied)));
+  return mergeFindings(inOrder(findings.filter(({ isImplied }) => !isImplied)));
 }
 
 function causesOf(diagnosis: Diagnosis, site: SiteInputs): StatusReport['causes'] {

@@ -6,10 +6,10 @@ import type { Path } from '../etcd/client/paths/follow.ts';
 import type { StartOutlook } from '../etcd/client/restart/next-start.ts';
 import type { Surplus } from '../etcd/client/snapshot/surplus.ts';
 import type { IdentityReading } from '../etcd/client/survey/identity.ts';
-import type { ValueOrReason } from '../etcd/model/answer.ts';
 import type { Cluster, MemberHash, MemberStatus, ObservedMember } from '../etcd/model/cluster.ts';
 import type { Database, DatabaseSummary } from '../etcd/model/database/database.ts';
 import type { FoundCluster } from '../etcd/model/survey/clusters.ts';
+import type { ValueOrReason } from '../etcd/model/value-or-reason.ts';
 import type { Certificate } from '../facts/certificate.ts';
 import type { LoginProblem } from '../facts/host/examine.ts';
 import type { ReportFact } from '../facts/host/host-facts.ts';
@@ -22,7 +22,7 @@ import type { FailedScript } from '../host/failed-scripts.ts';
 import type { LateRead } from '../host/timeouts.ts';
 import type { ClusterDescription } from '../platforms/description.ts';
 import type { EtcdRoleSource } from '../platforms/manual-steps.ts';
-import type { Provisions } from './evidence/control-plane.ts';
+import type { ControlPlaneFacts } from './evidence/control-plane.ts';
 import type { Workload } from './evidence/workload.ts';
 
 /** The state of a host that runs etcd or could run it. */
@@ -110,7 +110,7 @@ export interface MemberCopy {
 export type KeptLock = LockHolder & { readonly remove?: string };
 
 /** The record made when the voters' data were first found to differ. */
-export interface Dispute {
+export interface MismatchRecord {
   /** The members that were compared. */
   readonly memberIds: readonly string[];
   /** The compared members whose data a majority has confirmed. It is empty as long as no majority has agreed. */
@@ -130,7 +130,7 @@ export interface HealthyState {
 }
 
 /** The clues that a second look at a host has found. Other files and programs may hold passwords, so they are only named. */
-export interface CloserLook {
+export interface HostClues {
   /** The files that were written since the last healthy check, and mention etcd or what runs it. */
   readonly relatedFiles: readonly string[];
   /** The other units that have failed since then. Only that of etcd has its last error. */
@@ -151,14 +151,14 @@ export interface PlacedCluster extends Cluster {
 }
 
 /** Another etcd cluster that was found on the hosts of the user's cluster. */
-export interface Stranger {
+export interface ForeignCluster {
   readonly cluster: FoundCluster;
   /** The nodes that run members of this other cluster. */
   readonly nodes: readonly NodeState[];
 }
 
 /** An earlier observation of the cluster, and its source. */
-export interface Sighting {
+export interface EarlierObservation {
   /** The source of the observation, such as `quorate status`, `the run …` or `the snapshot …`. */
   readonly source: string;
   readonly atMs: number;
@@ -232,7 +232,7 @@ export interface Situation {
   /** The members as stored in their databases, if there is no live member list and a database could be read. */
   readonly storedCluster?: PlacedCluster | undefined;
   /** Other clusters whose etcd runs on the hosts. */
-  readonly strangers?: readonly Stranger[] | undefined;
+  readonly strangers?: readonly ForeignCluster[] | undefined;
   /** The candidate clusters, set only if the evidence does not show which of them is the user's. */
   readonly undecided?: readonly FoundCluster[] | undefined;
   /**
@@ -257,7 +257,7 @@ export interface Situation {
   /** The facts that a recording lacks. */
   readonly unread?: readonly ClusterFact[] | undefined;
   /** What a second look at each host has found. It is taken only if the cluster does not work as it should. */
-  readonly closerLooks?: ReadonlyMap<string, CloserLook> | undefined;
+  readonly closerLooks?: ReadonlyMap<string, HostClues> | undefined;
   /** The nodes that are up and not used for etcd. The nodes most similar to the current members come first. */
   readonly spares: readonly string[];
   /** The spares that the playbooks would refuse, each with the reason. They are checked only if the plan may need one. */
@@ -286,7 +286,7 @@ export interface Situation {
   /** The data hashes of the healthy voters, all taken at the same revision. */
   readonly hashes?: readonly MemberHash[] | undefined;
   /** A data mismatch between voters that an earlier status check recorded. */
-  readonly dispute?: Dispute | undefined;
+  readonly dispute?: MismatchRecord | undefined;
   /**
    * For each voter ID, a command to run on this machine that prints the voter's keys. It is set
    * only if the hashes differ.
@@ -299,10 +299,10 @@ export interface Situation {
   readonly paths?: readonly Path[] | undefined;
   /** The location of the record of an unfinished CA rotation, and the playbook inputs that continue it. */
   readonly rotation?: { readonly host: string; readonly path: string; readonly inputs?: NextInputs } | undefined;
-  readonly provisions?: readonly Provisions[] | undefined;
+  readonly provisions?: readonly ControlPlaneFacts[] | undefined;
   readonly clientCertificates?: readonly ClientCertificate[] | undefined;
   /** The earlier observations of the cluster since its last restore. */
-  readonly sightings?: readonly Sighting[] | undefined;
+  readonly sightings?: readonly EarlierObservation[] | undefined;
   /** When the cluster was last accepted, restored or verified. */
   readonly settledMs?: number | undefined;
   /** A loss of data that an earlier check has found. */

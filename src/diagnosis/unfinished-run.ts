@@ -3,12 +3,12 @@
 import type { NextRun } from '../core/commands/next-command.ts';
 import { shellCommand } from '../core/manual-steps.ts';
 import type { HalfDone } from '../core/survey/half-done.ts';
+import { type RecoveryCommands, recoveryCommands } from '../core/survey/recovery-commands.ts';
 import type { UnfinishedRun } from '../core/survey/unfinished-run.ts';
-import { findWays, type Ways } from '../core/survey/ways.ts';
 import { learnersOf, votersOf } from '../etcd/model/cluster.ts';
 import { type ClusterEvidence, nodeOfMember } from './checks/check.ts';
 import { MANY_FAILURES } from './checks/threats.ts';
-import { hintFrom, offering } from './commands.ts';
+import { hintFrom, hintWithCommands } from './commands.ts';
 import { type Finding, nodesOf } from './finding.ts';
 import type { PlacedMember, Situation } from './situation.ts';
 
@@ -31,14 +31,14 @@ const namedBy = ({ inputs }: UnfinishedRun, input = ''): readonly string[] => in
 const namedNodes = (run: UnfinishedRun): readonly string[] =>
   ['node', 'nodes', 'from', 'to', 'replacement'].flatMap(input => namedBy(run, input));
 
-export function canDoWithout(run: UnfinishedRun, node = ''): boolean {
+export function canResumeWithout(run: UnfinishedRun, node = ''): boolean {
   const isSetUpAgain = addsMember(run) && namedBy(run, 'replacement').every(other => other === node);
   return !isSetUpAgain && namedBy(run, DISPENSABLE.get(run.playbook)).includes(node);
 }
 
 /** True if an addition makes a member of this one of its nodes. A node that it reinstalls is not checked before that. */
-export const isToJoin = (run: UnfinishedRun, node: string): boolean =>
-  run.playbook !== 'replace-online-member' && !canDoWithout(run, node) && !namedBy(run, 'from').includes(node);
+export const isBeingAdded = (run: UnfinishedRun, node: string): boolean =>
+  run.playbook !== 'replace-online-member' && !canResumeWithout(run, node) && !namedBy(run, 'from').includes(node);
 
 /** True if the plan counts on an unfinished run to complete what it has left half done. */
 export function awaitsResume({ unfinishedRun: run, nodes, spares, silentHosts = [] }: Situation): boolean {
@@ -47,7 +47,7 @@ export function awaitsResume({ unfinishedRun: run, nodes, spares, silentHosts = 
   const known = [...nodes.map(({ name }) => name), ...spares];
   const needed = namedNodes(run);
   return (
-    needed.length > 0 && [...needed, ...silentHosts].every(node => known.includes(node) || canDoWithout(run, node))
+    needed.length > 0 && [...needed, ...silentHosts].every(node => known.includes(node) || canResumeWithout(run, node))
   );
 }
 
@@ -62,21 +62,21 @@ export function unfinishedRun(evidence: ClusterEvidence): Finding | undefined {
       ...finding,
       concerns: run.nodes,
       command: back[0],
-      ...hintFrom(offering('To continue it instead', [on], site)),
+      ...hintFrom(hintWithCommands('To continue it instead', [on], site)),
     };
-  const instead = offering('To take its changes back instead', back, site);
+  const instead = hintWithCommands('To take its changes back instead', back, site);
   if (awaitsResume(evidence))
     return { ...finding, concerns: nodesInHand(run, evidence), command: on, ...hintFrom(instead) };
   if (run.setback !== 'declined' && !isHalfway(run, evidence)) return undefined;
   const when = run.setback === 'declined' ? 'after all' : 'once the cause is gone';
-  return { ...finding, ...hintFrom([...offering(`To finish it ${when}`, [on], site), ...instead]) };
+  return { ...finding, ...hintFrom([...hintWithCommands(`To finish it ${when}`, [on], site), ...instead]) };
 }
 
 /** Leaves out the voters whose etcd has failed, because only the resume of a restore would start those. */
 function nodesInHand(run: UnfinishedRun, evidence: ClusterEvidence): readonly string[] {
   const failed = votersOf(evidence.cluster.members).filter(voter => {
     const node = nodeOfMember(evidence, voter);
-    return node?.report?.unit.state === 'failed' && node.role !== null && !canDoWithout(run, node.name);
+    return node?.report?.unit.state === 'failed' && node.role !== null && !canResumeWithout(run, node.name);
   });
   // The inputs of a user's playbook need not name the nodes that it adds.
   const added = evidence.cluster.members.filter(({ id }) => run.wayBack?.some(({ inputs }) => inputs.id === id));
@@ -108,14 +108,14 @@ function isHalfway(run: UnfinishedRun, evidence: ClusterEvidence): boolean {
   const members = nodesOf(cluster.members);
   const isStillThere = namedBy(run, 'from').some(node => members.includes(node));
   const isEven = votersOf(cluster.members).length % 2 === 0;
-  const lacksMember = isEven && namedNodes(run).some(node => !members.includes(node) && !canDoWithout(run, node));
+  const lacksMember = isEven && namedNodes(run).some(node => !members.includes(node) && !canResumeWithout(run, node));
   return addsMember(run) && (isStillThere || lacksMember || learnerOf(run, evidence) !== undefined);
 }
 
 const learnerOf = ({ nodes }: UnfinishedRun, { cluster }: ClusterEvidence): PlacedMember | undefined =>
   learnersOf(cluster.members).find(({ node = '' }) => nodes.includes(node));
 
-function waysOf(run: UnfinishedRun, evidence: ClusterEvidence): Ways<NextRun | string> {
+function waysOf(run: UnfinishedRun, evidence: ClusterEvidence): RecoveryCommands<NextRun | string> {
   const { playbook, inputs, hasOtherOptions, setback } = run;
   const learner = learnerOf(run, evidence);
   const report = learner && nodeOfMember(evidence, learner)?.report;
@@ -123,11 +123,11 @@ function waysOf(run: UnfinishedRun, evidence: ClusterEvidence): Ways<NextRun | s
   const isGivenUp =
     report?.unit.state === 'failed' && (report.recentFailures === 0 || report.recentFailures > MANY_FAILURES);
   const canRepeat = addsMember(run) && inputs !== undefined && !hasOtherOptions;
-  return findWays<NextRun | string>({
+  return recoveryCommands<NextRun | string>({
     resume: shellCommand(['quorate', 'resume', run.run]),
     again: canRepeat ? { playbook, inputs: Object.fromEntries(inputs) } : undefined,
     undo: run.canUndo && shellCommand(['quorate', 'undo', run.run]),
-    isResumeInVain: isGivenUp || setback === 'failed',
+    wouldResumeFail: isGivenUp || setback === 'failed',
     halfDone: halfDoneNow(run, evidence),
   });
 }

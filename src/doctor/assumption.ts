@@ -43,7 +43,7 @@ export interface Assumption {
 }
 
 /** Formats a cmsh result for the report: stdout, then stderr, then the exit status unless it is 0. */
-export function shown({ code, stdout, stderr }: CmshOutput): string {
+export function formatCmshOutput({ code, stdout, stderr }: CmshOutput): string {
   return [stdout.trim(), stderr.trim(), ...(code === 0 ? [] : [`status ${code}`])].filter(Boolean).join('\n');
 }
 

@@ -1,24 +1,19 @@
 import { readCommand } from '../host/read-command.ts';
-import {
-  deviceQuestions,
-  deviceStatusesQuestion,
-  effectiveRolesQuestion,
-  type Question,
-} from '../platforms/bcm/devices.ts';
-import { etcdRolePath, etcdRoleProperties, overlayNamesQuestion, readEtcdRole } from '../platforms/bcm/etcd-role.ts';
+import { type CmshQuery, deviceQueries, deviceStatusesQuery, effectiveRolesQuery } from '../platforms/bcm/devices.ts';
+import { etcdRolePath, etcdRoleProperties, overlayNamesQuery, readEtcdRole } from '../platforms/bcm/etcd-role.ts';
 import { cleanLines, problemIn } from '../platforms/bcm/output.ts';
 import { overlayPath, parseTogether, readTogether } from '../platforms/bcm/reading.ts';
-import { answerTo, groupQuestion } from '../platforms/bcm/roles/site-roles.ts';
-import { RELEASE_FILE, versionInRelease, versionQuestion } from '../platforms/bcm/version.ts';
+import { groupQuery, resultOfQuery } from '../platforms/bcm/roles/site-roles.ts';
+import { RELEASE_FILE, versionInRelease, versionQuery } from '../platforms/bcm/version.ts';
 import type { EtcdRoleSource } from '../platforms/manual-steps.ts';
-import { type Assumption, type AssumptionResult, type ExaminedSite, shown } from './assumption.ts';
+import { type Assumption, type AssumptionResult, type ExaminedSite, formatCmshOutput } from './assumption.ts';
 import { TRIAL_OVERLAY } from './trial.ts';
 
 const NO_OVERLAY = 'quorate-doctor';
 const MOST_NODES_ASKED = 50;
 const INSTALLED = '/cm/local/apps/cmd/bin/cmsh';
 
-export const aboutCmsh: readonly Assumption[] = [
+export const cmshAssumptions: readonly Assumption[] = [
   {
     text: 'cmsh names the nodes, and those among them that run etcd',
     source: 'D',
@@ -37,7 +32,7 @@ export const aboutCmsh: readonly Assumption[] = [
   {
     text: '`main; versioninfo` names the version of the cluster manager',
     source: 'C',
-    check: site => isUnderstood(site, versionQuestion),
+    check: site => isUnderstood(site, versionQuery),
   },
   {
     text: `${RELEASE_FILE} names the same release`,
@@ -45,7 +40,7 @@ export const aboutCmsh: readonly Assumption[] = [
     async check({ head, ask }) {
       const { stdout } = await head.read(readCommand(['cat', RELEASE_FILE]));
       const [version, release] = [
-        versionQuestion.parse((await ask(versionQuestion.commands)).stdout),
+        versionQuery.parse((await ask(versionQuery.commands)).stdout),
         versionInRelease(stdout),
       ];
       return {
@@ -58,18 +53,18 @@ export const aboutCmsh: readonly Assumption[] = [
     text: 'cmsh lists the devices as JSON',
     source: 'D',
     async check(site) {
-      for (const [at, question] of deviceQuestions.entries()) {
+      for (const [at, question] of deviceQueries.entries()) {
         const { asExpected } = await isUnderstood(site, question);
         if (asExpected) return { asExpected: at === 0, said: `understood: ${question.commands.at(-1)}` };
       }
-      return { asExpected: false, said: shown(await site.ask(deviceQuestions.at(-1)?.commands ?? [])) };
+      return { asExpected: false, said: formatCmshOutput(await site.ask(deviceQueries.at(-1)?.commands ?? [])) };
     },
   },
   {
     text: '`device; status` has a line for each device with its status in brackets',
     source: 'D',
     neededTo: 'reinstall a node',
-    check: site => isUnderstood(site, deviceStatusesQuestion),
+    check: site => isUnderstood(site, deviceStatusesQuery),
   },
   {
     text: '`use` of an object that does not exist says "Unable to find"',
@@ -77,7 +72,7 @@ export const aboutCmsh: readonly Assumption[] = [
     neededTo: 'change members',
     async check({ ask }) {
       const out = await ask(overlayPath(NO_OVERLAY).enter);
-      return { asExpected: problemIn(out)?.kind === 'missing', said: shown(out) };
+      return { asExpected: problemIn(out)?.kind === 'missing', said: formatCmshOutput(out) };
     },
   },
   {
@@ -85,9 +80,7 @@ export const aboutCmsh: readonly Assumption[] = [
     source: 'D',
     async check(site) {
       const node = [...site.bcm.roles].find(([, role]) => role)?.[0] ?? site.nodes[0];
-      return node === undefined
-        ? { said: 'BCM names no node' }
-        : await isUnderstood(site, effectiveRolesQuestion([node]));
+      return node === undefined ? { said: 'BCM names no node' } : await isUnderstood(site, effectiveRolesQuery([node]));
     },
   },
   {
@@ -96,7 +89,7 @@ export const aboutCmsh: readonly Assumption[] = [
     async check({ ask, bcm }) {
       const sample = [...bcm.roles.keys()].slice(0, MOST_NODES_ASKED);
       if (sample.length === 0) return { said: 'BCM names no node' };
-      const roles = await answerTo(ask, effectiveRolesQuestion(sample));
+      const roles = await resultOfQuery(ask, effectiveRolesQuery(sample));
       return typeof roles === 'string'
         ? { asExpected: false, said: roles }
         : { asExpected: true, said: `${roles.size} were asked` };
@@ -106,7 +99,7 @@ export const aboutCmsh: readonly Assumption[] = [
     text: '`foreach -l etcd::host` lists the nodes with that role, so that a large site need not be asked node by node',
     source: 'C',
     async check({ ask, bcm }) {
-      const listed = await answerTo(ask, groupQuestion('-l', 'etcd::host'));
+      const listed = await resultOfQuery(ask, groupQuery('-l', 'etcd::host'));
       if (typeof listed === 'string') return { asExpected: false, said: listed };
       const members = [...bcm.clusters.keys()];
       return {
@@ -119,7 +112,7 @@ export const aboutCmsh: readonly Assumption[] = [
     text: 'cmsh lists the configuration overlays',
     source: 'D',
     async check(site) {
-      const answer = await isUnderstood(site, overlayNamesQuestion);
+      const answer = await isUnderstood(site, overlayNamesQuery);
       if (!answer.said.includes(TRIAL_OVERLAY)) return answer;
       return { ...answer, said: `${TRIAL_OVERLAY} is left from a trial; --try-writes removes it\n${answer.said}` };
     },
@@ -134,7 +127,7 @@ export const aboutCmsh: readonly Assumption[] = [
       const path = etcdRolePath(source);
       const out = await ask(readTogether(path, etcdRoleProperties));
       const values = parseTogether(path, etcdRoleProperties, out.stdout);
-      return { asExpected: values !== undefined && readEtcdRole(values) !== undefined, said: shown(out) };
+      return { asExpected: values !== undefined && readEtcdRole(values) !== undefined, said: formatCmshOutput(out) };
     },
   },
   {
@@ -166,8 +159,8 @@ export const etcdSource = (roles: ReadonlyMap<string, EtcdRoleSource | null>): E
   [...roles.values()].find(role => role !== null) ?? undefined;
 
 /** Sends one of quorate's queries to cmsh and checks that the output can be parsed. */
-async function isUnderstood<T>({ ask }: ExaminedSite, { commands, parse }: Question<T>): Promise<AssumptionResult> {
+async function isUnderstood<T>({ ask }: ExaminedSite, { commands, parse }: CmshQuery<T>): Promise<AssumptionResult> {
   const out = await ask(commands);
   const asExpected = !problemIn(out) && parse(out.stdout) !== undefined;
-  return { asExpected, said: asExpected ? cleanLines(out.stdout).join('\n') : shown(out) };
+  return { asExpected, said: asExpected ? cleanLines(out.stdout).join('\n') : formatCmshOutput(out) };
 }

@@ -13,7 +13,7 @@ const member = ({ bcm }: ExaminedSite): string | undefined => [...bcm.roles].fin
 
 const NO_MEMBER = { said: 'no node with the role Etcd::Host is known' };
 
-export const aboutEtcd: readonly Assumption[] = [
+export const etcdAssumptions: readonly Assumption[] = [
   {
     text: 'root on the head node reaches the nodes by ssh without a password',
     source: 'S',

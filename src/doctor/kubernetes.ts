@@ -12,7 +12,7 @@ const isBefore10 = ({ bcm }: ExaminedSite): boolean => Number(bcm.version?.split
 const find = ({ head, bcm }: ExaminedSite): Promise<ApiServers> =>
   findApiServers(head, [...new Set([...bcm.apiHosts, head.name, ...bcm.clusters.keys()])]);
 
-export const aboutKubernetes: readonly Assumption[] = [
+export const kubernetesAssumptions: readonly Assumption[] = [
   {
     text: 'BCM names the hosts with an API server of Kubernetes: by the role Kubernetes::ApiServer, or by `controlplane` of the role of the kubelet',
     source: 'C',

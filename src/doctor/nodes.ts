@@ -15,7 +15,7 @@ async function identityOf(host: Probe, directory: string): Promise<string> {
   return `${stdout}${stderr}`.trim();
 }
 
-export const aboutNodes: readonly Assumption[] = [
+export const nodeAssumptions: readonly Assumption[] = [
   {
     text: 'The package cm-etcd has its programs below /cm/local/apps/etcd',
     source: 'C',

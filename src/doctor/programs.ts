@@ -22,7 +22,7 @@ const having =
   site =>
     onEachMember(site, host => checkPrograms(host, packages));
 
-export const aboutPrograms: readonly Assumption[] = [
+export const programAssumptions: readonly Assumption[] = [
   {
     text: 'They have the basic programs, with which settings, data and snapshots are read',
     source: 'I',

@@ -25,7 +25,7 @@ async function onEachNode(
 const dataDirOf = async (host: Probe): Promise<string> =>
   (await readSettings(host)).nextStart?.dataDir ?? '/var/lib/etcd';
 
-export const aboutProvisioning: readonly Assumption[] = [
+export const provisioningAssumptions: readonly Assumption[] = [
   {
     text: 'The next boot of a member is an ordinary one',
     source: 'D',
@@ -66,7 +66,7 @@ export const aboutProvisioning: readonly Assumption[] = [
   },
 ];
 
-export const aboutSettings: readonly Assumption[] = [
+export const settingsAssumptions: readonly Assumption[] = [
   {
     text: 'The mode `etcd` has the certificate, the heartbeat interval and the election timeout of the members',
     source: 'C',

@@ -1,24 +1,24 @@
 import { Cancelled } from '../core/failure.ts';
 import { countOf } from '../core/units/count-of.ts';
 import { type Assumption, checkAssumption, type ExaminedSite } from './assumption.ts';
-import { aboutCmsh } from './cmsh.ts';
-import { aboutEtcd } from './etcd.ts';
-import { aboutKubernetes } from './kubernetes.ts';
-import { aboutNodes } from './nodes.ts';
-import { aboutPrograms } from './programs.ts';
-import { aboutProvisioning, aboutSettings } from './provisioning.ts';
+import { cmshAssumptions } from './cmsh.ts';
+import { etcdAssumptions } from './etcd.ts';
+import { kubernetesAssumptions } from './kubernetes.ts';
+import { nodeAssumptions } from './nodes.ts';
+import { programAssumptions } from './programs.ts';
+import { provisioningAssumptions, settingsAssumptions } from './provisioning.ts';
 import { type CheckedAssumption, verdictOn } from './verdict.ts';
 
 export type Chapter = readonly [title: string, assumptions: readonly Assumption[]];
 
 /** The chapters that only read. */
 export const CHAPTERS: readonly Chapter[] = [
-  ['cmsh', aboutCmsh],
-  ['etcd', [...aboutEtcd, ...aboutSettings]],
-  ['The nodes of the members', aboutNodes],
-  ['The programs on those nodes', aboutPrograms],
-  ['Provisioning', aboutProvisioning],
-  ['Kubernetes', aboutKubernetes],
+  ['cmsh', cmshAssumptions],
+  ['etcd', [...etcdAssumptions, ...settingsAssumptions]],
+  ['The nodes of the members', nodeAssumptions],
+  ['The programs on those nodes', programAssumptions],
+  ['Provisioning', provisioningAssumptions],
+  ['Kubernetes', kubernetesAssumptions],
 ];
 
 /** Responses are truncated to this many lines, which is enough to show their format. The transcript has all. */
@@ -81,5 +81,5 @@ function quoted(said: string): readonly string[] {
 }
 
 /** Applies `disguise` to what the site has answered. The other lines of a report are quorate's own. */
-export const disguisedAnswers = (text: string, disguise: (text: string) => string): string =>
+export const anonymizeOutputs = (text: string, disguise: (text: string) => string): string =>
   text.replace(/(?:^ {4}.*\n)+/gm, answer => `${disguise(answer.slice(0, -1))}\n`);

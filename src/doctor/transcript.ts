@@ -2,7 +2,7 @@
 
 import type { Connection } from '../core/transport.ts';
 import { scriptsInBatch, splitOutput } from '../platforms/bcm/client/batch.ts';
-import { deviceStatusesQuestion } from '../platforms/bcm/devices.ts';
+import { deviceStatusesQuery } from '../platforms/bcm/devices.ts';
 import type { CmshOutput } from '../platforms/bcm/output.ts';
 
 export interface Exchange extends CmshOutput {
@@ -38,7 +38,7 @@ export class Transcript {
 
   /** The devices whose status cmsh has shown. Unlike the inventory, they include switches and the like. */
   get deviceNames(): readonly string[] {
-    return this.exchanges.flatMap(({ stdout }) => [...(deviceStatusesQuestion.parse(stdout)?.keys() ?? [])]);
+    return this.exchanges.flatMap(({ stdout }) => [...(deviceStatusesQuery.parse(stdout)?.keys() ?? [])]);
   }
 
   /** Formats the last chapter of the report. `disguise` is applied to every text. */

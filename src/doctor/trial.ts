@@ -12,7 +12,7 @@ import { overlayPath, parseTogether, readTogether } from '../platforms/bcm/readi
 import { invocation, scriptText } from '../platforms/bcm/script.ts';
 import { readDevices, readEffectiveRoles } from '../platforms/bcm/session.ts';
 import { readInteger, readYesNo } from '../platforms/bcm/values.ts';
-import { type Assumption, type AssumptionResult, shown } from './assumption.ts';
+import { type Assumption, type AssumptionResult, formatCmshOutput } from './assumption.ts';
 
 export const TRIAL_OVERLAY = 'quorate-doctor-trial';
 
@@ -100,7 +100,7 @@ export class Trial {
     if (isHarmless) this.#prepared = { clone, commands };
     return {
       asExpected: isHarmless,
-      said: isHarmless ? 'it is empty and disabled' : `nothing was committed\n${shown(out)}`,
+      said: isHarmless ? 'it is empty and disabled' : `nothing was committed\n${formatCmshOutput(out)}`,
     };
   }
 

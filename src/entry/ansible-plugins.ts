@@ -3,22 +3,22 @@
 import { workerData } from 'node:worker_threads';
 import type { Bridge } from '../modules/ansible/bridge.ts';
 import { startBridge } from '../modules/ansible/find-python.ts';
-import type { PluginAnswer, PluginQuestion, PluginsWork } from '../modules/ansible/plugins.ts';
+import type { PluginRequest, PluginResponse, PluginWorkerData } from '../modules/ansible/plugins.ts';
 
-const { env, script, port, answered }: PluginsWork = workerData;
+const { env, script, port, answered }: PluginWorkerData = workerData;
 const starting = startBridge(env, script, []);
 
-async function answer(bridge: Bridge | undefined, question: PluginQuestion): Promise<PluginAnswer> {
+async function answer(bridge: Bridge | undefined, question: PluginRequest): Promise<PluginResponse> {
   if (!bridge) return { exists: undefined };
   if (question.ask === 'exists') return { exists: await bridge.hasPlugin(question.plugin) };
   return { result: await bridge.runPlugin(question.plugin) };
 }
 
 port.on('message', async (message: string) => {
-  const question: PluginQuestion = JSON.parse(message);
+  const question: PluginRequest = JSON.parse(message);
   const found = await answer(await starting, question).catch(
     // Even a bug must produce an answer, because the main thread is waiting for one.
-    (error: unknown): PluginAnswer => ({ error: error instanceof Error ? error.message : String(error) }),
+    (error: unknown): PluginResponse => ({ error: error instanceof Error ? error.message : String(error) }),
   );
   port.postMessage(found);
   Atomics.store(answered, 0, 1);

@@ -1,16 +1,16 @@
 // The worker process that takes over if linting is larger or slower than usual (see `lint-driver/limits.ts`).
 import type { Io, Terminal } from '../io/io.ts';
 import { checkAll } from '../lint-driver/check.ts';
-import { type LintAnswer, type LintWork, timeLimit } from '../lint-driver/limits.ts';
+import { type LintMessage, type LintRequest, timeLimit } from '../lint-driver/limits.ts';
 
 const silent: Terminal = { isTTY: false, columns: 80, write: () => undefined };
 const never = new AbortController().signal;
-const answer = (message: LintAnswer, then = (): void => undefined): void => void process.send?.(message, then);
+const answer = (message: LintMessage, then = (): void => undefined): void => void process.send?.(message, then);
 
 /** Included files are reported in groups of this size, which few playbooks reach. */
 const GROUP = 50;
 
-process.once('message', async ({ cwd, env, packageRoot, paths, settings, longestMs }: LintWork) => {
+process.once('message', async ({ cwd, env, packageRoot, paths, settings, longestMs }: LintRequest) => {
   const io: Io = {
     out: silent,
     err: silent,

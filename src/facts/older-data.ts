@@ -11,9 +11,9 @@ import { readSettings } from '../etcd/client/read-settings.ts';
 import { attempt } from '../etcd/client/reads.ts';
 import { databaseIn, readDatabaseOn } from '../etcd/client/stored-database.ts';
 import { dataPathsIn, readInstallationWith, startSettings } from '../etcd/client/survey/member-data.ts';
-import type { ValueOrReason } from '../etcd/model/answer.ts';
 import { EMPTY_REVISION } from '../etcd/model/survey/clusters.ts';
 import { type Installation, isDefaultPeerUrl } from '../etcd/model/survey/host.ts';
+import type { ValueOrReason } from '../etcd/model/value-or-reason.ts';
 import { readCommand } from '../host/read-command.ts';
 import { platformOf } from '../platforms/registry.ts';
 

@@ -22,7 +22,7 @@ export function playbookSlug({ source }: Plan): string {
  * Lists the handlers that an earlier run of this playbook notified but did not run. A new run finds nothing to change
  * and does not notify them again, so the service would silently keep its old configuration.
  */
-export async function tellPendingHandlers(io: Io, state: string, plan: Plan): Promise<void> {
+export async function printPendingHandlers(io: Io, state: string, plan: Plan): Promise<void> {
   // Avoid reading the journals, which can be large, if there are no handlers. A plan that needs confirmation may load
   // more steps, and thus handlers, at run time.
   if (plan.plays.every(({ handlers }) => handlers.length === 0) && !needsConfirmation(plan)) return;

@@ -7,7 +7,7 @@ import { printFailure } from '../io/print-diagnostics.ts';
 import { whyDistrusted } from '../io/trust.ts';
 import { type Header, JOURNAL_FILE } from '../runner/journal/format.ts';
 import { withShortOutput } from '../runner/journal/long-output.ts';
-import { type Abridge, headerIn, type JournalContents, readJournal } from '../runner/journal/read.ts';
+import { type Abridge, type JournalContents, parseJournalHeader, readJournal } from '../runner/journal/read.ts';
 import { wasUndoneOnRequest } from '../runner/journal/undo-state.ts';
 import type { EarlierRuns } from '../runner/recovery/earlier-runs/earlier-run.ts';
 import { isDeclined, stateByOutcome, stateOfRun } from '../runner/recovery/earlier-runs/run-state.ts';
@@ -182,7 +182,7 @@ async function pastRun(state: string, run: string): Promise<RecordedRunSummary |
 
 function readable(line: string, path: string): Header | undefined {
   try {
-    return headerIn(line, path);
+    return parseJournalHeader(line, path);
   } catch (error) {
     if (error instanceof Failure) return undefined;
     throw error;

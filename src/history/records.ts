@@ -31,13 +31,13 @@ export async function recentRuns(state: string, count = RECENT_RUNS): Promise<re
 }
 
 /** Returns the folders that earlier runs received as the value of `input`. */
-export function foldersGiven(runs: readonly EarlierRun[], input: string): readonly string[] {
+export function foldersFromInputs(runs: readonly EarlierRun[], input: string): readonly string[] {
   return runs.map(({ header }) => header.about.inputs[input]).filter(folder => typeof folder === 'string');
 }
 
 /** Returns the folders that may hold the cluster's snapshots: its backup directory, and those used by earlier runs. */
 export function snapshotFolders(cluster: EtcdCluster, runs: readonly EarlierRun[]): readonly string[] {
-  const folders = [directoriesOf(cluster).backup_dir, ...foldersGiven(runs, 'backup_dir')];
+  const folders = [directoriesOf(cluster).backup_dir, ...foldersFromInputs(runs, 'backup_dir')];
   return [...new Set(folders.filter(folder => folder.startsWith('/')).map(folder => resolve(folder)))];
 }
 
@@ -56,8 +56,8 @@ export async function readRecords(
   const { backup_dir, copies_dir } = directoriesOf(subject.cluster);
   const [usual, given, copies] = await Promise.all([
     storage.use([...furtherFolders, ...(subject.isHeadNode ? [backup_dir] : [])]),
-    storage.use(foldersGiven(runs, 'backup_dir')),
-    storage.use([copies_dir, ...foldersGiven(runs, 'copies_dir')]),
+    storage.use(foldersFromInputs(runs, 'backup_dir')),
+    storage.use([copies_dir, ...foldersFromInputs(runs, 'copies_dir')]),
   ]);
   const folders = [...usual, ...given.filter(existsSync)];
   const views = runs.flatMap(({ run, events }) => {

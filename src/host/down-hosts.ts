@@ -3,7 +3,7 @@
 import { Unreachable } from '../core/failure.ts';
 import type { Probe } from '../core/host.ts';
 import { type ClusterCache, type Store, storeIn } from '../core/survey/cluster-cache.ts';
-import { type Asker, answerKeeper, standingAnswer } from './shared-reads.ts';
+import { type CacheClient, cachedResult, cacheWriter } from './read-cache.ts';
 
 /** A login that fails sooner costs little to repeat, and may only have met a busy sshd. */
 const SLOW_FAILURE_MS = 1000;
@@ -32,23 +32,23 @@ export const isDown = ({ clusterCache }: Probe, host: string): boolean =>
  * that answer still stands, this throws it at once, and the new attempt informs the next caller.
  */
 export async function logIn<T>(
-  asker: Asker & Pick<Probe, 'name'>,
+  client: CacheClient & Pick<Probe, 'name'>,
   key: string,
   connect: (lastFailure: Unreachable | undefined) => Promise<T>,
 ): Promise<T> {
-  const { name: host, clock, clusterCache, readPolicy = 'anew' } = asker;
+  const { name: host, clock, clusterCache, readPolicy = 'anew' } = client;
   const { failure } = storeIn(clusterCache, downHosts).get(host) ?? {};
-  const standing = failure && standingAnswer(asker, key);
+  const cachedFailure = failure && cachedResult(client, key);
   const startedMs = clock.now();
-  const keep = answerKeeper(clusterCache);
-  const answer = connect(failure?.presence === 'unknown' ? failure : undefined);
+  const store = cacheWriter(clusterCache);
+  const connection = connect(failure?.presence === 'unknown' ? failure : undefined);
   const note = (outcome: unknown): void => {
     const endedMs = clock.now();
     noteDown(clusterCache, host, { failure: outcome instanceof Unreachable ? outcome : undefined });
     if (outcome instanceof Unreachable && endedMs - startedMs >= SLOW_FAILURE_MS)
-      keep(key, { answer, topic: 'silence', host, readPolicy, startedMs, endedMs });
+      store(key, { result: connection, topic: 'silence', host, readPolicy, startedMs, endedMs });
   };
-  answer.then(note, note);
-  await standing;
-  return await answer;
+  connection.then(note, note);
+  await cachedFailure;
+  return await connection;
 }

@@ -2,8 +2,8 @@ import type { Probe } from '../core/host.ts';
 import type { Module } from '../core/module.ts';
 import { parametersOf } from '../core/parameters/convert.ts';
 import type { Json } from '../core/value.ts';
+import { longCachedRead } from './read-cache.ts';
 import { readCommand } from './read-command.ts';
-import { lastingRead } from './shared-reads.ts';
 
 type Params = Readonly<Record<string, Json>>;
 
@@ -25,7 +25,7 @@ export async function withAbsolutePaths(module: Pick<Module, 'params'>, params: 
  */
 export async function absolutePath(path: string, probe: Probe): Promise<string> {
   const expanded = await expandWord(path, probe);
-  const start = expanded.startsWith('/') ? '' : `${await answerOf(['pwd'], probe)}/`;
+  const start = expanded.startsWith('/') ? '' : `${await outputOf(['pwd'], probe)}/`;
   return await withoutParents(`${start}${expanded}`.replace(/(^|\/)(\.\/)+/g, '$1').replace(/\/\.$/, '/'), probe);
 }
 
@@ -43,19 +43,19 @@ export async function expandWord(
   const values = new Map(Object.entries(variables));
   for (const [, braced, plain = ''] of word.matchAll(VARIABLE)) {
     const name = braced ?? plain;
-    const value = values.get(name) ?? (await answerOf(['printenv', name], probe));
+    const value = values.get(name) ?? (await outputOf(['printenv', name], probe));
     if (value !== undefined) values.set(name, value);
   }
   const expanded = word.replaceAll(VARIABLE, (written, braced, plain) => values.get(braced ?? plain) ?? written);
   const [tilde, user = ''] = /^~([\w.-]*)(?=\/|$)/.exec(expanded) ?? [];
   if (tilde === undefined) return expanded;
   const home =
-    user === '' ? (values.get('HOME') ?? (await answerOf(['printenv', 'HOME'], probe))) : await homeOf(user, probe);
+    user === '' ? (values.get('HOME') ?? (await outputOf(['printenv', 'HOME'], probe))) : await homeOf(user, probe);
   return home === undefined ? expanded : home + expanded.slice(tilde.length);
 }
 
 async function homeOf(user: string, probe: Probe): Promise<string | undefined> {
-  const entry = await answerOf(['getent', 'passwd', user], probe);
+  const entry = await outputOf(['getent', 'passwd', user], probe);
   return entry?.split(':')[5];
 }
 
@@ -63,18 +63,18 @@ async function homeOf(user: string, probe: Probe): Promise<string | undefined> {
 async function withoutParents(path: string, probe: Probe): Promise<string> {
   const [head] = /^.*\/\.\.(?=\/|$)/.exec(path) ?? [];
   if (head === undefined) return path;
-  const real = await answerOf(['readlink', '-n', '-m', '--', head], probe);
+  const real = await outputOf(['readlink', '-n', '-m', '--', head], probe);
   return `${real === '/' ? '' : (real ?? head)}${path.slice(head.length)}` || '/';
 }
 
 /** Returns a command's output without the final newline, or undefined if it fails. */
-async function answerOf(argv: readonly string[], probe: Probe): Promise<string | undefined> {
+async function outputOf(argv: readonly string[], probe: Probe): Promise<string | undefined> {
   const read = async (): Promise<string | undefined> => {
     const { code, stdout } = await probe.read(readCommand(argv));
     return code === 0 ? stdout.replace(/\n$/, '') : undefined;
   };
   // Only the working directory and the environment are cached, because links and users can change during the run.
   return ['pwd', 'printenv'].includes(argv[0] ?? '')
-    ? await lastingRead(probe, 'constant', argv.join('\0'), read)
+    ? await longCachedRead(probe, 'constant', argv.join('\0'), read)
     : await read();
 }

@@ -27,22 +27,22 @@ import { readCommandLine } from './shell-analysis/read-command-line.ts';
  * Rules that decide whether quorate's own commands are read-only, for programs for which the general analysis
  * (`readCommandLine`) is too strict or not strict enough.
  */
-const ruled: Readonly<Record<string, (argv: readonly string[], options: RunOptions) => boolean>> = {
+const READ_ONLY_RULES: Readonly<Record<string, (argv: readonly string[], options: RunOptions) => boolean>> = {
   // bash may run only the script that prints the variables of an environment module, with the module's name as its
   // argument.
   bash: argv => argv[1] === '-lc' && argv[2] === MODULE_ENVIRONMENT && argv.length <= 6,
   sh: ([, flag, script = '', , ...args], options) => flag === '-c' && isReadingScript(script, args, options),
   cmsh: ([, ...words], { input }) =>
     readCommandLine(words.includes(INPUT_FILE) && !words.includes('-c') ? ['cmsh'] : ['cmsh', ...words], { input })
-      .looks,
+      .isReadOnly,
   curl: argv => isPlainGet(argv.slice(1)),
   etcd: ([, first = '', ...flags]) =>
     ['--version', '--help'].includes(first) && flags.every(word => /^--(?!version=)[\w-]+=/.test(word)),
-  kubeadm: argv => argv.slice(1).join(' ') === 'version --output=short' || readCommandLine(argv).looks,
+  kubeadm: argv => argv.slice(1).join(' ') === 'version --output=short' || readCommandLine(argv).isReadOnly,
   // In addition to what the general analysis allows, openssl may print the public part of a private key.
   openssl: argv =>
     (argv.length === 7 && argv.slice(1, 6).join(' ') === 'pkey -passin pass: -pubout -in') ||
-    readCommandLine(['openssl', ...argv.slice(1)]).looks,
+    readCommandLine(['openssl', ...argv.slice(1)]).isReadOnly,
   timeout: argv =>
     argv.length === 8 &&
     [PORT_OPEN, PORT_TEXT].some(script => argv.slice(2, 6).join('\0') === ['bash', '-c', script, 'port'].join('\0')),
@@ -238,8 +238,8 @@ export function readCommand(argv: readonly string[], options: RunOptions = {}): 
   // Only the program's name is checked. Its path is up to the caller, because etcdctl's path comes from an environment
   // module.
   const program = path.slice(path.lastIndexOf('/') + 1);
-  const rule = ruled[program];
-  if (!(rule ? rule(argv, options) : readCommandLine([program, ...words]).looks))
+  const rule = READ_ONLY_RULES[program];
+  if (!(rule ? rule(argv, options) : readCommandLine([program, ...words]).isReadOnly))
     throw new Error(
       `this command may change something, so it cannot be used to read: ${argv.join(' ')}. Read a file instead, or run it in \`apply\``,
     );

@@ -3,7 +3,7 @@ import pRetry from 'p-retry';
 import { Cancelled, ChangeNotMade } from '../core/failure.ts';
 import type { Clock } from '../core/host.ts';
 import type { ClusterCache } from '../core/survey/cluster-cache.ts';
-import { forgetSharedReads } from './shared-reads.ts';
+import { invalidateReads } from './read-cache.ts';
 
 export interface Waiter {
   readonly clock: Clock;
@@ -16,7 +16,7 @@ export interface Waiter {
 /** Waits for something to happen on the hosts. */
 export async function pause({ clock, signal, clusterCache }: Waiter, ms: number): Promise<void> {
   await clock.sleep(ms, signal);
-  if (clusterCache) forgetSharedReads(clusterCache);
+  if (clusterCache) invalidateReads(clusterCache);
 }
 
 export interface RetryOptions {
@@ -25,7 +25,7 @@ export interface RetryOptions {
   readonly delayMs: number;
   readonly factor?: number;
   /** The longest delay. By default there is no limit. */
-  readonly mostDelayMs?: number;
+  readonly maxDelayMs?: number;
   shouldRetry(error: Error): boolean;
   onWait?(error: Error, attempt: number, waitMs: number): void;
 }
@@ -43,26 +43,26 @@ export const WHILE_NOT_MADE: RetryOptions = {
  */
 export async function retry<T>(
   { clock, signal, clusterCache }: Waiter,
-  { retries, delayMs, factor = 1, mostDelayMs = Infinity, shouldRetry, onWait }: RetryOptions,
+  { retries, delayMs, factor = 1, maxDelayMs = Infinity, shouldRetry, onWait }: RetryOptions,
   attempt: (number: number) => Promise<T>,
 ): Promise<T> {
   const waiting = new AbortController();
   const cancel = (): void => waiting.abort(new Cancelled('the wait was ended'));
   const run = (number: number): Promise<T> => {
     signal.removeEventListener('abort', cancel);
-    if (number > 1 && clusterCache) forgetSharedReads(clusterCache);
+    if (number > 1 && clusterCache) invalidateReads(clusterCache);
     return attempt(number);
   };
   return await pRetry(run, {
     retries,
     factor,
     minTimeout: clock.isReal ? Math.max(0, delayMs) : 0,
-    maxTimeout: mostDelayMs,
+    maxTimeout: maxDelayMs,
     signal: waiting.signal,
     async shouldRetry({ error, attemptNumber, retryDelay }) {
       if (!shouldRetry(error)) return false;
       // p-retry uses only real timers, so a simulated clock must be advanced explicitly.
-      const waitMs = clock.isReal ? retryDelay : Math.min(delayMs * factor ** (attemptNumber - 1), mostDelayMs);
+      const waitMs = clock.isReal ? retryDelay : Math.min(delayMs * factor ** (attemptNumber - 1), maxDelayMs);
       onWait?.(error, attemptNumber, waitMs);
       if (!clock.isReal) await clock.sleep(waitMs, signal);
       else if (signal.aborted) cancel();

@@ -11,7 +11,7 @@ export function scriptOutput(out: Out, subject: string): string {
 }
 
 /** True if a program was killed or succeeded without printing its result, so that nothing can be concluded. */
-export const isMute = ({ code, stdout }: Out): boolean => stdout === '' && (code === 0 || code > 128);
+export const endedWithoutOutput = ({ code, stdout }: Out): boolean => stdout === '' && (code === 0 || code > 128);
 
 export function whyScriptFailed({ code, stderr }: Out): string {
   const lines = stderr.split('\n').filter(line => line.trim() !== '');

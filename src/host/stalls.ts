@@ -9,7 +9,7 @@ import { retry, type Waiter } from './retry.ts';
 import { isTimeout } from './timeouts.ts';
 
 /** The delay grows, because sshd may lock out a client whose logins fail in quick succession. */
-const RETRIES = { retries: Infinity, delayMs: 1000, factor: 1.5, mostDelayMs: 5000 };
+const RETRIES = { retries: Infinity, delayMs: 1000, factor: 1.5, maxDelayMs: 5000 };
 
 interface Stalls {
   /** Set by the first change. It fires when the run is aborted or over. */
@@ -98,10 +98,10 @@ export function outlastStall<T>(
   const onWait = (): void => progress({ text: `${program} on ${host} has not answered in time; trying again` });
   return retry(waiter, { ...RETRIES, shouldRetry, onWait }, async attempt => {
     sentMs = clock.now();
-    const answer = await send(attempt);
+    const result = await send(attempt);
     for (const subject of subjects) state.sinceMs.delete(subject);
     state.logins.add(loginKey);
     if (state.reboots.get(host) === 'down') state.reboots.delete(host);
-    return answer;
+    return result;
   });
 }

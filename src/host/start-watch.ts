@@ -5,10 +5,10 @@ import { LIMITS } from '../core/limits/site-limits.ts';
 import { valuesWithin } from '../core/limits/within.ts';
 import { isStarting, lastServed, type ProcessStart, READY_LINE, startLimit } from '../core/platform/starting.ts';
 import { storeIn } from '../core/survey/cluster-cache.ts';
-import { withoutReuse } from './shared-reads.ts';
+import { withoutReadCache } from './read-cache.ts';
 import { hasStalledSince, patienceMs } from './stalls.ts';
 
-const LOOK_EVERY_MS = 10_000;
+const POLL_MS = 10_000;
 /** A host that is off must not hold up a wait. An answer that comes later counts at the next poll. */
 const USUAL_ANSWER_MS = 200;
 /** A younger process may be one more attempt of an etcd that keeps failing. */
@@ -17,7 +17,7 @@ const SURVIVAL_MS = 1000;
 /** Reads the start of the member on a host. Returns undefined if it has no process, or if that cannot be read. */
 export function readStartOn(probe: Probe, host: string): Promise<ProcessStart | undefined> {
   return orNothing(async () => {
-    const node = withoutReuse(host === probe.name ? probe : probe.peer(host));
+    const node = withoutReadCache(host === probe.name ? probe : probe.peer(host));
     return await probe.platform.etcd.readStart?.(node);
   });
 }
@@ -58,14 +58,14 @@ export class StartWatch {
   readonly #beganMs: number;
   readonly #seen = new Map<string, SeenStart>();
   readonly #pending = new Map<string, Promise<void>>();
-  #lookedMs: number;
+  #refreshedMs: number;
 
   /** Without `hosts`, it follows every host on which the run knows of a member. */
   constructor(probe: Probe, hosts?: readonly string[]) {
     this.#probe = probe;
     this.#hosts = hosts;
     this.#beganMs = probe.clock.now();
-    this.#lookedMs = this.#beganMs;
+    this.#refreshedMs = this.#beganMs;
   }
 
   /** The hosts whose members were starting when they were last read. */
@@ -105,18 +105,18 @@ export class StartWatch {
     const { ms: limitMs, parameter, isFixed } = limit;
     const hasRunOut = (): boolean => this.waitedMs >= this.dueAfterMs(limit);
     if (limitMs <= 0 || frozen || isFixed) return hasRunOut();
-    if (clock.now() - this.#lookedMs >= Math.min(LOOK_EVERY_MS, limitMs / 2)) await this.look(USUAL_ANSWER_MS);
+    if (clock.now() - this.#refreshedMs >= Math.min(POLL_MS, limitMs / 2)) await this.refresh(USUAL_ANSWER_MS);
     if (!hasRunOut()) return false;
     if (parameter !== undefined && isChosenByUser?.(parameter) !== false) return true;
     const extraMs = hasStalledSince(clusterCache, this.#beganMs) ? patienceMs(clusterCache) : 0;
     if (this.waitedMs < this.dueAfterMs(limit) + extraMs) return false;
-    if (!this.#hasStartWithin(limitMs)) await this.look();
+    if (!this.#hasStartWithin(limitMs)) await this.refresh();
     return !this.#hasStartWithin(limitMs);
   }
 
   /** Reads the starts now. */
-  async look(limitMs: number = LIMITS.read.ms): Promise<void> {
-    this.#lookedMs = this.#probe.clock.now();
+  async refresh(limitMs: number = LIMITS.read.ms): Promise<void> {
+    this.#refreshedMs = this.#probe.clock.now();
     for (const host of this.#hosts ?? memberHosts(this.#probe)) {
       if (this.#pending.has(host)) continue;
       const reading = readStartOn(this.#probe, host).then(start => {

@@ -38,13 +38,13 @@ async function readProcess(probe: Probe, unit: string): Promise<ServiceProcess> 
   const out = await probe.read(readCommand(['systemctl', 'show', `--property=${PROPERTIES}`, '--', unit]));
   if (out.code !== 0)
     throw new Failure('command-failed', `systemctl on ${probe.name}: ${out.stderr.trim() || `status ${out.code}`}`);
-  const shown = propertiesIn(out.stdout);
-  const number = (property: string): number => Number(shown.get(property) ?? '') || 0;
+  const properties = propertiesIn(out.stdout);
+  const number = (property: string): number => Number(properties.get(property) ?? '') || 0;
   return {
-    exists: shown.get('LoadState') !== 'not-found',
-    state: shown.get('ActiveState') ?? 'unknown',
-    detail: shown.get('SubState') ?? '',
-    isEnabled: /^(enabled|static|alias|indirect|generated)$/.test(shown.get('UnitFileState') ?? ''),
+    exists: properties.get('LoadState') !== 'not-found',
+    state: properties.get('ActiveState') ?? 'unknown',
+    detail: properties.get('SubState') ?? '',
+    isEnabled: /^(enabled|static|alias|indirect|generated)$/.test(properties.get('UnitFileState') ?? ''),
     pid: number('MainPID'),
     restarts: number('NRestarts'),
   };
@@ -56,16 +56,18 @@ const propertiesIn = (text: string): ReadonlyMap<string, string> =>
 export const START_PROPERTIES = 'Type,ActiveState,MainPID,InactiveExitTimestampMonotonic,ActiveEnterTimestampMonotonic';
 
 async function readStart(probe: Probe, unit: string): Promise<ProcessStart | undefined> {
-  const shown = propertiesIn(await outputOf(probe, 'systemctl', 'show', `--property=${START_PROPERTIES}`, '--', unit));
-  const pid = Number(shown.get('MainPID'));
+  const properties = propertiesIn(
+    await outputOf(probe, 'systemctl', 'show', `--property=${START_PROPERTIES}`, '--', unit),
+  );
+  const pid = Number(properties.get('MainPID'));
   if (!(pid > 0)) return undefined;
   const { uptimeMs, startedAtMs } = await readProcessTimes(probe, pid);
   const ageMs = uptimeMs - startedAtMs;
   // The process has ended since systemd named it.
   if (Number.isNaN(ageMs)) return undefined;
-  if (shown.get('Type') !== 'notify') return await startByLog(probe, systemdUnit(unit), ageMs);
-  if (shown.get('ActiveState') === 'activating') return { ageMs, isReady: false };
-  const timeMs = (event: string): number => Number(shown.get(`${event}TimestampMonotonic`)) / 1000;
+  if (properties.get('Type') !== 'notify') return await startByLog(probe, systemdUnit(unit), ageMs);
+  if (properties.get('ActiveState') === 'activating') return { ageMs, isReady: false };
+  const timeMs = (event: string): number => Number(properties.get(`${event}TimestampMonotonic`)) / 1000;
   const tookMs = timeMs('ActiveEnter') - timeMs('InactiveExit');
   return { ageMs, isReady: true, tookMs: tookMs >= 0 ? tookMs : undefined };
 }
@@ -93,7 +95,7 @@ async function readJournal(probe: Probe, unit: string, range: LogRange): Promise
  * Returns 0 if it is inactive or the time is unavailable. Passes on errors from `probe.read`.
  */
 async function unitAgeMs(probe: Probe, unit: string): Promise<number> {
-  const shown = await outputOf(
+  const properties = await outputOf(
     probe,
     'systemctl',
     'show',
@@ -101,9 +103,9 @@ async function unitAgeMs(probe: Probe, unit: string): Promise<number> {
     '--',
     unit,
   );
-  const pid = /^MainPID=([1-9]\d*)$/m.exec(shown)?.[1];
-  const activeAtUs = /^ActiveEnterTimestampMonotonic=(\d+)$/m.exec(shown)?.[1];
-  if (!/^ActiveState=active$/m.test(shown) || pid === undefined || activeAtUs === undefined) return 0;
+  const pid = /^MainPID=([1-9]\d*)$/m.exec(properties)?.[1];
+  const activeAtUs = /^ActiveEnterTimestampMonotonic=(\d+)$/m.exec(properties)?.[1];
+  if (!/^ActiveState=active$/m.test(properties) || pid === undefined || activeAtUs === undefined) return 0;
   const { uptimeMs, startedAtMs } = await readProcessTimes(probe, Number(pid));
   // Use the later of the two times, because systemd's clock stops during a suspend, and a process starts before it is
   // ready.

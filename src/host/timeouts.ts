@@ -23,7 +23,7 @@ export function isTimeout(error: unknown): boolean {
 }
 
 /** Runs a read on which a verdict depends. If it times out, it is tried once more with twice the limit. */
-export async function patiently(command: ReadCommand, read: (command: ReadCommand) => Promise<Out>): Promise<Out> {
+export async function retryOnTimeout(command: ReadCommand, read: (command: ReadCommand) => Promise<Out>): Promise<Out> {
   try {
     return await read(command);
   } catch (error) {
@@ -32,8 +32,8 @@ export async function patiently(command: ReadCommand, read: (command: ReadComman
   }
 }
 
-export const readPatiently = (probe: Probe, command: ReadCommand): Promise<Out> =>
-  patiently(command, attempt => probe.read(attempt));
+export const readWithRetry = (probe: Probe, command: ReadCommand): Promise<Out> =>
+  retryOnTimeout(command, attempt => probe.read(attempt));
 
 /** Returns the name of a command's program, or of quorate's script. */
 export const programOf = (argv: readonly string[]): string =>

@@ -4,7 +4,7 @@ import type { Probe, Progress } from '../core/host.ts';
 import { LIMITS } from '../core/limits/site-limits.ts';
 import { readCommand } from './read-command.ts';
 
-const LOOK_EVERY_MS = 1000;
+const POLL_MS = 1000;
 const FIRST_BYTES_MS = 3000;
 
 export interface Transfer {
@@ -66,19 +66,19 @@ async function untilStalled(
   ended: AbortSignal,
 ): Promise<Failure | undefined> {
   const startMs = clock.now();
-  let [most, movedMs] = [0, startMs];
-  let hasLooked = false;
-  for (let waitMs = 0; clock.now() - movedMs < LIMITS.stall.ms; waitMs = LOOK_EVERY_MS) {
+  let [maxBytes, movedMs] = [0, startMs];
+  let hasCheckedObstacle = false;
+  for (let waitMs = 0; clock.now() - movedMs < LIMITS.stall.ms; waitMs = POLL_MS) {
     await clock.sleep(waitMs, ended);
     const bytes = await transfer.measure().catch(() => undefined);
     ended.throwIfAborted();
     if (bytes === undefined) continue;
     // Work after the last byte, such as computing a checksum, shows no progress.
-    if (bytes > most || most >= transfer.total) movedMs = clock.now();
-    most = Math.max(most, bytes);
-    progress(transferProgress(transfer, most, clock.now() - startMs));
-    if (hasLooked || most > 0 || clock.now() - startMs < FIRST_BYTES_MS) continue;
-    hasLooked = true;
+    if (bytes > maxBytes || maxBytes >= transfer.total) movedMs = clock.now();
+    maxBytes = Math.max(maxBytes, bytes);
+    progress(transferProgress(transfer, maxBytes, clock.now() - startMs));
+    if (hasCheckedObstacle || maxBytes > 0 || clock.now() - startMs < FIRST_BYTES_MS) continue;
+    hasCheckedObstacle = true;
     const obstacle = await transfer.findObstacle?.().catch(() => undefined);
     ended.throwIfAborted();
     if (obstacle) return obstacle;

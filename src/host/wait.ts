@@ -9,7 +9,7 @@ import { type Limit, StartWatch } from './start-watch.ts';
 import { NotMeasured } from './timeouts.ts';
 
 /** A dry run gives a state this long to come about, if the real run is going to wait for it anyway. */
-const FORECAST: Limit = { ms: 10_000 };
+const DRY_RUN_LIMIT: Limit = { ms: 10_000 };
 const FIRST_EAGER_MS = 100;
 const NOT_YET = new Error('the awaited state is not reached yet');
 
@@ -60,7 +60,7 @@ interface Wait<Reading, Suspect> {
   whyWait(reading: Reading, poll: Poll): Promise<Pending<Suspect> | undefined> | Pending<Suspect> | undefined;
 }
 
-export interface Waited<Reading> {
+export interface WaitResult<Reading> {
   /** The last reading. */
   readonly reading: Reading;
   /** The limit that has ended the wait. It is undefined if the reading is the awaited one. */
@@ -74,12 +74,12 @@ export interface Waited<Reading> {
 export function wait<Reading, Suspect = never>(
   probe: Probe,
   options: Wait<Reading, Suspect>,
-): Promise<Waited<Reading>> {
+): Promise<WaitResult<Reading>> {
   const polls = new Polls(probe, options);
   const { everyMs, isEager } = options;
   const [delayMs, factor] = isEager ? [FIRST_EAGER_MS, 2] : [everyMs, 1];
   const shouldRetry = (error: Error): boolean => error === NOT_YET;
-  return retry(probe, { retries: Infinity, delayMs, factor, mostDelayMs: everyMs, shouldRetry }, async attempt => {
+  return retry(probe, { retries: Infinity, delayMs, factor, maxDelayMs: everyMs, shouldRetry }, async attempt => {
     for (;;) {
       const outcome = await polls.next(Math.min(delayMs * factor ** (attempt - 1), everyMs));
       if (outcome === undefined) throw NOT_YET;
@@ -105,7 +105,7 @@ class Polls<Reading, Suspect> {
   }
 
   /** Polls once. Returns the end of the wait, or else the time until the next poll if that is not the usual one. */
-  async next(usualMs: number): Promise<Waited<Reading> | number | undefined> {
+  async next(usualMs: number): Promise<WaitResult<Reading> | number | undefined> {
     const { limit, everyMs } = this.#wait;
     const polledMs = this.#starts.waitedMs;
     const polled = await this.#pollDespiteGaps(polledMs);
@@ -157,12 +157,12 @@ class Polls<Reading, Suspect> {
     const { limit, findCause } = this.#wait;
     const shown = suspect && this.#cause ? { ...progress, text: this.#cause } : progress;
     if (shown) this.#probe.progress(Number.isFinite(limitMs) ? { limitMs, ...shown } : shown);
-    if (limit && this.#probe.leavesWaitsToRun && (await this.#starts.hasPassed(FORECAST)))
+    if (limit && this.#probe.leavesWaitsToRun && (await this.#starts.hasPassed(DRY_RUN_LIMIT)))
       throw new Failure('timed-out', `the dry run leaves this wait to the run: ${shown?.text}`);
     this.#cause = suspect ? await findCause?.(suspect, this.#starts) : undefined;
   }
 
-  async #expire(reading: Reading, expired: Limit, { suspect }: Pending<Suspect>): Promise<Waited<Reading>> {
+  async #expire(reading: Reading, expired: Limit, { suspect }: Pending<Suspect>): Promise<WaitResult<Reading>> {
     const { limit, findCause } = this.#wait;
     // A limit of 0 asks for one quick check.
     if (suspect && limit?.ms !== 0)
@@ -170,7 +170,7 @@ class Polls<Reading, Suspect> {
     return this.#end(reading, expired);
   }
 
-  #end(reading: Reading, expired?: Limit): Waited<Reading> {
+  #end(reading: Reading, expired?: Limit): WaitResult<Reading> {
     const explain = (message: string) => this.#starts.explain(this.#cause ? `${message}; ${this.#cause}` : message);
     return { reading, expired, waitedMs: this.#starts.waitedMs, explain };
   }

@@ -14,7 +14,7 @@ export interface Conventions {
   readonly modulePath?: readonly string[] | undefined;
 }
 
-export type Reading = ReadOptions & Required<Pick<ReadOptions, 'kindOf' | 'varsFolders'>>;
+export type FileReadOptions = ReadOptions & Required<Pick<ReadOptions, 'kindOf' | 'varsFolders'>>;
 
 /** Decrypts Ansible Vault data with the given passwords. */
 export interface Vault {

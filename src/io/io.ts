@@ -1,6 +1,6 @@
 import type { Clock } from '../core/host.ts';
 import type { Machine } from '../core/template.ts';
-import type { Conventions, Reading, Vault } from './io-parts.ts';
+import type { Conventions, FileReadOptions, Vault } from './io-parts.ts';
 
 /** A stream that a command writes to. */
 export interface Terminal {
@@ -19,7 +19,7 @@ export interface Terminal {
 /** Replaces the parts through which a playbook could start programs or write files on this machine. */
 export interface Sandbox {
   machine(real: Machine): Machine;
-  reading(real: Reading): Reading;
+  reading(real: FileReadOptions): FileReadOptions;
 }
 
 /** The ways in which a command can be interrupted. The optional parts are absent if it has no process of its own. */

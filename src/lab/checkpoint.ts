@@ -1,7 +1,7 @@
 import { mkdir, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type Lab, powerOff, powerOn } from './hosts.ts';
-import { must } from './machine.ts';
+import { mustRun } from './machine.ts';
 import { hostPaths, type LabPaths } from './paths.ts';
 import { LabProblem } from './problem.ts';
 import { mayRunEtcd, nameOption } from './record.ts';
@@ -104,5 +104,7 @@ async function readNote(lab: Lab, name: string): Promise<CheckpointNote> {
 // Copies an overlay's upper directory, including the attributes and device files that mark deleted files and opaque
 // directories. Sparse files, such as etcd's preallocated log, stay sparse.
 async function copyTree(lab: Lab, from: string, to: string): Promise<void> {
-  await must(lab.machine, ['cp', '--archive', '--sparse=auto', '--reflink=auto', from, to], { lab: lab.record.name });
+  await mustRun(lab.machine, ['cp', '--archive', '--sparse=auto', '--reflink=auto', from, to], {
+    lab: lab.record.name,
+  });
 }

@@ -16,7 +16,7 @@ import { LabProblem } from './problem.ts';
 const PATIENCE_MS = 20_000;
 
 /** Removes every trace of a lab: its processes, network namespaces, mounts, control groups and directories. */
-export async function sweep(machine: Machine, lab: string): Promise<void> {
+export async function removeLabTraces(machine: Machine, lab: string): Promise<void> {
   let deadlineMs = machine.nowMs() + PATIENCE_MS;
   let fewest = Number.POSITIVE_INFINITY;
   // Killing a process may unblock another one, so keep searching until two passes in a row find nothing.

@@ -1,6 +1,6 @@
 import { fillDisk, fillRun, free } from './full-disk.ts';
 import { headOf } from './head-nodes.ts';
-import { type Lab, mustIn, powerOff, powerOn, replaceDisk, runIn } from './hosts.ts';
+import { type Lab, mustRunIn, powerOff, powerOn, replaceDisk, runIn } from './hosts.ts';
 import { setCable } from './network.ts';
 import { LabProblem } from './problem.ts';
 import { type HostRecord, hasBcm, hostOf, nameOption, nodeOf, writeRecord } from './record.ts';
@@ -31,7 +31,7 @@ export type LabFaultName = (typeof faults)[number];
 const faultsOfEtcd: readonly LabFaultName[] = ['kill-etcd', 'freeze-etcd', 'thaw-etcd'];
 
 /** Applies the fault and returns a line about the new state. */
-export async function inflict(lab: Lab, fault: LabFaultName, hostName: string): Promise<string> {
+export async function injectFault(lab: Lab, fault: LabFaultName, hostName: string): Promise<string> {
   const { machine, record, paths } = lab;
   // A head node cannot be wiped, because the lab depends on its disk.
   const isForNodes = fault === 'wipe' || (faultsOfEtcd.includes(fault) && !record.members.includes(hostName));
@@ -90,8 +90,8 @@ export async function inflict(lab: Lab, fault: LabFaultName, hostName: string): 
 }
 
 function signalEtcd(lab: Lab, host: HostRecord, signal: 'KILL' | 'STOP' | 'CONT'): Promise<string> {
-  if (lab.record.kubeadm) return mustIn(lab, host, ['pkill', `--signal=${signal}`, '--exact', 'etcd']);
-  return mustIn(lab, host, ['systemctl', 'kill', `--signal=${signal}`, '--kill-who=main', 'etcd.service']);
+  if (lab.record.kubeadm) return mustRunIn(lab, host, ['pkill', `--signal=${signal}`, '--exact', 'etcd']);
+  return mustRunIn(lab, host, ['systemctl', 'kill', `--signal=${signal}`, '--kill-who=main', 'etcd.service']);
 }
 
 /** Sets how the cmsh stand-in reports errors. */

@@ -2,7 +2,7 @@
 // layer is a small tmpfs with no free blocks or inodes. Existing files stay readable and new writes fail with ENOSPC.
 // Files that are already open keep working, as for a service that has reserved its space. The overlays are removed by
 // `free`, or when the host is switched off.
-import { type Lab, mustIn } from './hosts.ts';
+import { type Lab, mustRunIn } from './hosts.ts';
 import { isHeadNode } from './names.ts';
 import type { HostRecord } from './record.ts';
 
@@ -51,16 +51,16 @@ export async function fillDisk(lab: Lab, host: HostRecord): Promise<void> {
 
 /** Fills /run, where quorate records the jobs that it runs on a host. */
 export async function fillRun(lab: Lab, host: HostRecord): Promise<void> {
-  await mustIn(lab, host, ['sh', '-c', FILL_RUN]);
+  await mustRunIn(lab, host, ['sh', '-c', FILL_RUN]);
 }
 
 /** Undoes `fillDisk` and `fillRun`. */
 export async function free(lab: Lab, host: HostRecord): Promise<void> {
-  for (const one of isHeadNode(host) ? running(lab) : [host]) await mustIn(lab, one, ['sh', '-c', FREE]);
+  for (const one of isHeadNode(host) ? running(lab) : [host]) await mustRunIn(lab, one, ['sh', '-c', FREE]);
 }
 
 async function fill(lab: Lab, host: HostRecord, directories: readonly string[]): Promise<void> {
-  await mustIn(lab, host, ['sh', '-c', FILL, 'sh', ...directories]);
+  await mustRunIn(lab, host, ['sh', '-c', FILL, 'sh', ...directories]);
 }
 
 const running = ({ record }: Lab): readonly HostRecord[] => record.hosts.filter(({ power }) => power === 'on');

@@ -6,7 +6,7 @@ import { boot, findLeader, isAlive } from './host-process.ts';
 import { readIdentities } from './identity.ts';
 import { etcdHome, INSTALLED_FILES } from './image/files.ts';
 import { inHostArgv } from './in-host.ts';
-import { type Finished, type Machine, must, type RunOptions } from './machine.ts';
+import { type CommandResult, type Machine, mustRun, type RunOptions } from './machine.ts';
 import { isHeadNode } from './names.ts';
 import { connectHost, disconnectHost, prepareForKubernetes } from './network.ts';
 import { hostPaths, type LabPaths } from './paths.ts';
@@ -51,7 +51,7 @@ function listOf(files: readonly HostFile[]): HostFile {
 /** Hides a path of the image by creating a whiteout (the device 0:0) in the overlay's upper directory. */
 async function hideFromImage({ machine, record }: Lab, path: string): Promise<void> {
   await mkdir(dirname(path), { recursive: true });
-  await must(machine, ['mknod', path, 'c', '0', '0'], { lab: record.name });
+  await mustRun(machine, ['mknod', path, 'c', '0', '0'], { lab: record.name });
 }
 
 /** Switches hosts on, without waiting for them to boot. */
@@ -139,16 +139,16 @@ export async function runIn(
   host: HostRecord,
   argv: readonly string[],
   options: RunOptions = {},
-): Promise<Finished> {
+): Promise<CommandResult> {
   return lab.machine.run(inHostArgv(await leaderOf(lab, host), argv), { ...options, lab: lab.record.name });
 }
 
 /** Like `runIn`, but throws if the command fails. Returns its stdout. */
-export async function mustIn(
+export async function mustRunIn(
   lab: Lab,
   host: HostRecord,
   argv: readonly string[],
   options: RunOptions = {},
 ): Promise<string> {
-  return must(lab.machine, inHostArgv(await leaderOf(lab, host), argv), { ...options, lab: lab.record.name });
+  return mustRun(lab.machine, inHostArgv(await leaderOf(lab, host), argv), { ...options, lab: lab.record.name });
 }

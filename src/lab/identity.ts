@@ -1,7 +1,7 @@
 import { mkdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { digest } from '../core/digest.ts';
-import { type Machine, must } from './machine.ts';
+import { type Machine, mustRun } from './machine.ts';
 import type { LabPaths } from './paths.ts';
 
 /** An ssh key pair in OpenSSH's formats. */
@@ -31,7 +31,7 @@ export async function makeIdentities(
     [rootKey, ...hosts].map(name => {
       const comment = name === rootKey ? 'root@headnode' : `root@${name}`;
       const argv = ['ssh-keygen', '-q', '-t', 'ed25519', '-N', '', '-C', comment, '-f', join(paths.identities, name)];
-      return must(machine, argv, { lab });
+      return mustRun(machine, argv, { lab });
     }),
   );
 }

@@ -8,7 +8,7 @@ import { withoutUndefined } from '../core/without-undefined.ts';
 import { LabProblem } from './problem.ts';
 
 /** How a command ended. A command that could not be started, or was ended by a signal, has a code above 127. */
-export interface Finished {
+export interface CommandResult {
   readonly exitCode: number;
   readonly stdout: string;
   readonly stderr: string;
@@ -37,7 +37,7 @@ export interface Machine {
   /** The Node.js that runs on the head node. */
   readonly nodeBinary: string;
   readonly signal: AbortSignal;
-  run(argv: readonly string[], options?: RunOptions): Promise<Finished>;
+  run(argv: readonly string[], options?: RunOptions): Promise<CommandResult>;
   /** Starts a process in its own session, so that it outlives this one. Returns its pid. */
   detach(argv: readonly string[], options: { lab: string; outputFile: string }): number;
   /** The pid of this process. */
@@ -53,7 +53,7 @@ export interface Machine {
 export const markVariable = 'QUORATE_LAB_WORK';
 
 /** Runs a command that must succeed, and returns its stdout. */
-export async function must(machine: Machine, argv: readonly string[], options: RunOptions = {}): Promise<string> {
+export async function mustRun(machine: Machine, argv: readonly string[], options: RunOptions = {}): Promise<string> {
   const finished = await machine.run(argv, options);
   if (finished.exitCode === 0) return finished.stdout;
   machine.signal.throwIfAborted();

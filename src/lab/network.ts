@@ -1,5 +1,5 @@
 import { readdir } from 'node:fs/promises';
-import { type Machine, must } from './machine.ts';
+import { type Machine, mustRun } from './machine.ts';
 import { bridgeNamespace, type HostName, hostNamespace, namespacePrefix, prefixLength } from './names.ts';
 import { addressesOf, type SiteTraits } from './site/traits.ts';
 import { macFor } from './standin/state.ts';
@@ -16,8 +16,8 @@ link set br0 up
 
 export async function makeSwitch(machine: Machine, lab: string): Promise<void> {
   const namespace = bridgeNamespace(lab);
-  await must(machine, ['ip', 'netns', 'add', namespace], { lab });
-  await must(machine, ['ip', '-n', namespace, '-batch', '-'], { lab, input: switchCommands });
+  await mustRun(machine, ['ip', 'netns', 'add', namespace], { lab });
+  await mustRun(machine, ['ip', '-n', namespace, '-batch', '-'], { lab, input: switchCommands });
 }
 
 /** Creates a host's network interface and connects it to the lab's bridge. With `cut`, the link stays down. */
@@ -29,7 +29,7 @@ export async function connectHost(
   site: SiteTraits,
 ): Promise<void> {
   const namespace = hostNamespace(lab, host.name);
-  await must(machine, ['ip', 'netns', 'add', namespace], { lab });
+  await mustRun(machine, ['ip', 'netns', 'add', namespace], { lab });
   // Keep the MAC address across power cycles, or other hosts would send to the old one until their ARP caches expire.
   const atSwitch = [
     `link add ${cableOf(host)} type veth peer name eth0 address ${macFor(host.ip)} netns ${namespace}`,
@@ -37,10 +37,10 @@ export async function connectHost(
     ...(cut ? [] : [`link set ${cableOf(host)} up`]),
     '',
   ].join('\n');
-  await must(machine, ['ip', '-n', bridgeNamespace(lab), '-batch', '-'], { lab, input: atSwitch });
+  await mustRun(machine, ['ip', '-n', bridgeNamespace(lab), '-batch', '-'], { lab, input: atSwitch });
   const addresses = addressesOf(site, host.ip).map(ip => `addr add ${ip}/${prefixLength} dev eth0\n`);
   const atHost = `link set lo up\n${addresses.join('')}link set eth0 up\n`;
-  await must(machine, ['ip', '-n', namespace, '-batch', '-'], { lab, input: atHost });
+  await mustRun(machine, ['ip', '-n', namespace, '-batch', '-'], { lab, input: atHost });
 }
 
 /**
@@ -50,7 +50,7 @@ export async function connectHost(
  */
 export async function prepareForKubernetes(machine: Machine, lab: string, host: HostName): Promise<void> {
   const script = 'cd /proc/sys/net/ipv4 && echo 1 > ip_forward && echo 100 > neigh/eth0/retrans_time_ms';
-  await must(machine, ['ip', 'netns', 'exec', hostNamespace(lab, host.name), 'sh', '-c', script], { lab });
+  await mustRun(machine, ['ip', 'netns', 'exec', hostNamespace(lab, host.name), 'sh', '-c', script], { lab });
 }
 
 /**
@@ -62,7 +62,7 @@ export async function disconnectHost(machine: Machine, lab: string, host: HostNa
 }
 
 export async function setCable(machine: Machine, lab: string, host: HostName, state: 'up' | 'down'): Promise<void> {
-  await must(machine, ['ip', '-n', bridgeNamespace(lab), 'link', 'set', cableOf(host), state], { lab });
+  await mustRun(machine, ['ip', '-n', bridgeNamespace(lab), 'link', 'set', cableOf(host), state], { lab });
 }
 
 export const namespaceDirectory = '/run/netns';

@@ -39,7 +39,7 @@ export interface Findings {
   readonly missingTools: readonly Tool[];
 }
 
-export function judge(found: Findings): Missing[] {
+export function missingRequirements(found: Findings): Missing[] {
   if (found.platform !== 'linux') {
     return [{ what: `Linux (this is ${found.platform})`, remedy: 'use a Debian 12 machine, virtual or not' }];
   }
@@ -68,7 +68,7 @@ export function judge(found: Findings): Missing[] {
 export async function labRequirements(at: { platform: string; uid: number; path: string }): Promise<Missing[]> {
   const present = await Promise.all(tools.map(tool => onPath(tool.command, at.path)));
   const filesystems = await readFile('/proc/filesystems', 'utf8').catch(() => '');
-  return judge({
+  return missingRequirements({
     platform: at.platform,
     root: at.uid === 0,
     privileged: await isPrivileged(),

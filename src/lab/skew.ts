@@ -1,7 +1,7 @@
 // Simulates a host whose clock is an hour behind, but only for shell commands. Linux can't give a container its own
 // date, and libfaketime has no effect on etcd, which calls the kernel without libc. etcd therefore keeps the machine's
 // time.
-import { type Lab, mustIn } from './hosts.ts';
+import { type Lab, mustRunIn } from './hosts.ts';
 import type { HostRecord } from './record.ts';
 
 const DATE = '/usr/local/bin/date';
@@ -27,6 +27,6 @@ export async function skewClock(lab: Lab, host: HostRecord): Promise<void> {
     [DATE, date],
     [CHRONYC, chronyc],
   ] as const) {
-    await mustIn(lab, host, ['sh', '-c', `cat > ${path} && chmod 755 ${path}`], { input: text });
+    await mustRunIn(lab, host, ['sh', '-c', `cat > ${path} && chmod 755 ${path}`], { input: text });
   }
 }

@@ -1,6 +1,6 @@
 import { chmod, mkdir, writeFile } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
-import { anyHostAlive, labProcesses, sweep } from './cleanup.ts';
+import { anyHostAlive, labProcesses, removeLabTraces } from './cleanup.ts';
 import { type Lab, powerOn, provisionHost } from './hosts.ts';
 import { makeIdentities } from './identity.ts';
 import { type EtcdChoice, withEtcd } from './image/etcd.ts';
@@ -69,7 +69,7 @@ export async function up(machine: Machine, options: UpOptions): Promise<void> {
     } catch (error) {
       if (!machine.signal.aborted) throw await afterFailure(machine, options, error);
       machine.say('stopped; removing what was made');
-      await sweep(machine, options.name);
+      await removeLabTraces(machine, options.name);
       throw machine.signal.reason;
     }
   });
@@ -81,7 +81,7 @@ export async function down(machine: Machine, name: string): Promise<boolean> {
   return withLabLock(machine, name, async () => {
     const there = (await readRecord(labPaths(machine.stateDir, name))) !== undefined;
     const processes = await labProcesses(machine, name);
-    await sweep(machine, name);
+    await removeLabTraces(machine, name);
     return there || processes.length > 0;
   });
 }
@@ -106,7 +106,7 @@ async function afterFailure(machine: Machine, { name, keepFailed }: UpOptions, e
     await writeRecord(paths, { ...record, phase: 'made' });
     return error;
   }
-  await sweep(machine, name);
+  await removeLabTraces(machine, name);
   const isOfMachine = error instanceof LabProblem || (error instanceof Error && 'errno' in error);
   if (!isOfMachine || (error instanceof LabProblem && error.kind !== 'failed')) return error;
   const hint = 'nothing of the practice cluster is left; to keep its hosts and look at them, add --keep-failed';
@@ -128,7 +128,7 @@ async function clearTheDead(machine: Machine, name: string): Promise<void> {
       `clearing what is left of practice cluster "${name}", ${record.phase === 'made' ? 'none of whose hosts runs any more' : 'which was never finished'}`,
     );
   }
-  await sweep(machine, name);
+  await removeLabTraces(machine, name);
 }
 
 async function make(machine: Machine, options: UpOptions): Promise<void> {

@@ -1,6 +1,6 @@
 import { clientUrlOf, tlsOptions } from './client.ts';
 import { headNodes, headOf } from './head-nodes.ts';
-import { type Lab, mustIn, runIn } from './hosts.ts';
+import { type Lab, mustRunIn, runIn } from './hosts.ts';
 import { etcdBinDirectory } from './image/files.ts';
 import { LabProblem } from './problem.ts';
 import { type HostRecord, mayRunEtcd, nameOption } from './record.ts';
@@ -32,11 +32,11 @@ export async function startWriter(lab: Lab): Promise<string> {
       'the client is already writing',
       `quorate lab writer stop${nameOption(lab.record.name)}`,
     );
-  await mustIn(lab, head, ['sh', '-c', `rm -rf ${directory} && mkdir -m 700 ${directory}`]);
+  await mustRunIn(lab, head, ['sh', '-c', `rm -rf ${directory} && mkdir -m 700 ${directory}`]);
   // Each start uses its own key prefix, so that keys from an earlier start are not counted.
   const prefix = `quorate-writer-${lab.machine.nowMs()}`;
-  await mustIn(lab, head, ['sh', '-c', `echo ${prefix} > ${directory}/prefix`]);
-  await mustIn(lab, head, [
+  await mustRunIn(lab, head, ['sh', '-c', `echo ${prefix} > ${directory}/prefix`]);
+  await mustRunIn(lab, head, [
     'systemd-run',
     '--quiet',
     '--collect',
@@ -63,7 +63,7 @@ export async function startWriter(lab: Lab): Promise<string> {
 /** Stops the writer and returns its report. Returns undefined if it died with its host; its log still exists then. */
 export async function stopWriter(lab: Lab): Promise<WriteReport | undefined> {
   const head = writingHost(lab);
-  await mustIn(lab, head, ['sh', '-c', `systemctl stop ${unit} 2>/dev/null || true`]);
+  await mustRunIn(lab, head, ['sh', '-c', `systemctl stop ${unit} 2>/dev/null || true`]);
   const text = await runIn(lab, head, ['cat', reportFile]);
   if (text.exitCode === 0 && text.stdout.trim() !== '') return JSON.parse(text.stdout);
   if ((await runIn(lab, head, ['test', '-s', WRITER_LOG])).exitCode === 0) return undefined;
@@ -85,7 +85,7 @@ export async function checkWriter(lab: Lab): Promise<CheckReport> {
   return JSON.parse(result.stdout);
 }
 
-export function writtenText(report: WriteReport | undefined): string {
+export function formatWriteReport(report: WriteReport | undefined): string {
   if (report === undefined) return 'the client ended with its host, so the longest time without a write is not known';
   const { acknowledged, unknown, refused, seconds, longestGapMs, longestGapAt } = report;
   const others = [unknown > 0 && `${unknown} of unknown outcome`, refused > 0 && `${refused} refused`].filter(Boolean);
@@ -95,7 +95,7 @@ export function writtenText(report: WriteReport | undefined): string {
   ].join('\n');
 }
 
-export function foundText(report: CheckReport): string {
+export function formatCheckReport(report: CheckReport): string {
   const { lost, examples, voters, revision, hashesEqual } = report;
   return [
     lost === 0 ? 'none of them lost' : `LOST: ${lost} of them, such as ${examples.join(', ')}`,
@@ -108,7 +108,7 @@ async function isWriting(lab: Lab): Promise<boolean> {
 }
 
 async function writerArguments(lab: Lab): Promise<string[]> {
-  const prefix = await mustIn(lab, writingHost(lab), ['cat', `${directory}/prefix`]);
+  const prefix = await mustRunIn(lab, writingHost(lab), ['cat', `${directory}/prefix`]);
   const nodes = lab.record.hosts.filter(host => mayRunEtcd(lab.record, host));
   const endpoints = nodes.map(host => clientUrlOf(lab.record, host));
   const etcdctl = `${etcdBinDirectory(lab.record.etcdVersion)}/etcdctl`;

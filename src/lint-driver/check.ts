@@ -14,7 +14,7 @@ import { lint } from '../lint/lint.ts';
 import type { LintOptions } from '../lint/options.ts';
 import { isQuotable, withoutForeignLines } from '../lint/other-files.ts';
 import { type JudgedFinding, type LintReport, sortFindings } from '../lint/report.ts';
-import { isAnswered } from '../lint/severity/noise.ts';
+import { isDisproved } from '../lint/severity/noise.ts';
 import { codeOfDoubt, withSeverity } from '../lint/severity/severity.ts';
 import { hasTestName, looksLikeTests } from '../playbook-tests/is-test-file.ts';
 import { CONFIG_NAMES } from '../project/config-file.ts';
@@ -24,7 +24,7 @@ import { pathFrom } from './config.ts';
 import { filesToLint } from './files.ts';
 import { inventoryFrom } from './inventory.ts';
 import { projectIn } from './project.ts';
-import { lintReading, type ModuleFolders } from './reading.ts';
+import { lintReadOptions, type ModuleFolders } from './reading.ts';
 import { LintTree } from './tree.ts';
 
 export interface Settings {
@@ -56,7 +56,7 @@ export interface Settings {
   readonly input?: string;
 }
 
-export interface Checked extends Pick<LintReport, 'files' | 'passedOver' | 'judged' | 'onlyCounted'> {
+export interface CheckResult extends Pick<LintReport, 'files' | 'passedOver' | 'judged' | 'onlyCounted'> {
   /** The absolute paths of all files that were read and are not excluded. */
   readonly read: ReadonlySet<string>;
   /** A digest of the plan of each playbook without errors, by path. */
@@ -75,7 +75,12 @@ const CHARACTERS_OF_FILE = 1000;
 /**
  * Lints all files that the paths name, and applies ignore comments, the configuration and the baseline to the findings.
  */
-export async function checkAll(io: Io, paths: readonly string[], settings: Settings, watch: Watch): Promise<Checked> {
+export async function checkAll(
+  io: Io,
+  paths: readonly string[],
+  settings: Settings,
+  watch: Watch,
+): Promise<CheckResult> {
   const { config, folder, modules, texts } = settings;
   const given = paths.filter(path => path !== '-');
   const named = new Set([...settings.named, settings.givenInventory ?? []].flat().map(path => resolve(io.cwd, path)));
@@ -90,7 +95,7 @@ export async function checkAll(io: Io, paths: readonly string[], settings: Setti
   found.report(...(await missingFolders(io, folders, '--modules or quorate.yml')), ...there.missing);
   const sources = new Map<string, Source>();
   const tree = new LintTree(io.cwd, settings.named);
-  const reading = { ...lintReading(io, tree, modules), ...watch };
+  const reading = { ...lintReadOptions(io, tree, modules), ...watch };
   const inventory = settings.inventory && inventoryFrom(settings.inventory, reading);
   found.report(...(inventory?.diagnostics ?? []).map(finding => withSeverity(finding, settings.strict, false)));
   const passedOver = new Set<string>();
@@ -158,14 +163,16 @@ export async function checkAll(io: Io, paths: readonly string[], settings: Setti
   const judged = withSeverities(io, settings, counted);
   const { baseline } = settings;
   const all =
-    baseline === undefined ? judged : await (await import('./baseline.ts')).knownIn(io, baseline, judged, read);
+    baseline === undefined
+      ? judged
+      : await (await import('./baseline.ts')).markBaselineFindings(io, baseline, judged, read);
   // Minor warnings are dropped last, so that a comment or a baseline that accepts one is not reported as unused.
   const isNoise = (finding: Diagnostic): boolean => {
     const isAskedFor = [finding.code, codeOfDoubt(finding)].some(code => code && config.rules.get(code)?.severity);
     if (finding.severity === 'error' || isAskedFor) return false;
     // Keep minor findings that --fix can correct.
     if (settings.withPlans && finding.fix) return false;
-    return finding.isMinor === true || (!inventory && isAnswered(finding, project));
+    return finding.isMinor === true || (!inventory && isDisproved(finding, project));
   };
   const { left = [], noise = [] } = Object.groupBy(all, ({ finding, suppressed }) =>
     suppressed || !isNoise(finding) ? 'left' : 'noise',

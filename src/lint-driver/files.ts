@@ -6,7 +6,7 @@ import type { Io } from '../io/io.ts';
 import { ignoredByGit } from './repository.ts';
 
 /** The files to lint. Each occurs once, with its path as first given, or a path that starts with the given folder. */
-export interface Found {
+export interface FoundFiles {
   readonly files: readonly string[];
   /** The files that were found in a folder or by a glob, and not named. */
   readonly unnamed: ReadonlySet<string>;
@@ -22,7 +22,7 @@ export async function filesToLint(
   io: Io,
   paths: readonly string[],
   excluded: (path: string) => boolean,
-): Promise<Found> {
+): Promise<FoundFiles> {
   const files = new Map<string, { readonly name: string; readonly isNamed: boolean }>();
   const missing: Diagnostic[] = [];
   const noteUnreadable = (folder: string) => {

@@ -6,7 +6,7 @@ import type { Io } from '../io/io.ts';
 import { replaceFile } from '../io/replace-file.ts';
 import { type AppliedFix, applyFixes } from '../lint/fixes.ts';
 import type { JudgedFinding } from '../lint/report.ts';
-import type { Checked, Settings } from './check.ts';
+import type { CheckResult, Settings } from './check.ts';
 import { check } from './limits.ts';
 
 /**
@@ -15,8 +15,8 @@ import { check } from './limits.ts';
  */
 const MOST_ROUNDS = 10;
 
-export interface Fixed {
-  readonly checked: Checked;
+export interface FixResult {
+  readonly checked: CheckResult;
   /** The applied fixes, one per line, or a patch. */
   readonly output: string;
   /** The reason why a file could not be written. The files before it were written. */
@@ -27,7 +27,7 @@ export interface Fixed {
  * Applies all fixes in the checked files, but not in files that they include, and repeats this until nothing is left to
  * fix. `dry` writes nothing.
  */
-export async function fixAll(io: Io, paths: readonly string[], given: Settings, dry: boolean): Promise<Fixed> {
+export async function fixAll(io: Io, paths: readonly string[], given: Settings, dry: boolean): Promise<FixResult> {
   const settings: Settings = { ...given, withPlans: true };
   const before = new Map<string, string>();
   const lines: string[] = [];
@@ -38,7 +38,7 @@ export async function fixAll(io: Io, paths: readonly string[], given: Settings, 
     if (changed.length === 0) break;
     for (const { file, after } of changed) settings.texts.set(resolve(io.cwd, file), after);
     const now = await check(io, paths, settings);
-    const other = otherPlan(checked, now);
+    const other = playbookWithChangedPlan(checked, now);
     if (other !== undefined) {
       for (const { file, text } of changed) settings.texts.set(resolve(io.cwd, file), text);
       lines.push(
@@ -78,7 +78,10 @@ async function byteOrderMarkOf(io: Io, file: string): Promise<string> {
 /**
  * Returns the playbook whose plan changed through a fix. A playbook that could not run before has no plan to compare.
  */
-export function otherPlan(before: Pick<Checked, 'plans'>, now: Pick<Checked, 'plans'>): string | undefined {
+export function playbookWithChangedPlan(
+  before: Pick<CheckResult, 'plans'>,
+  now: Pick<CheckResult, 'plans'>,
+): string | undefined {
   const plans = [...(before.plans ?? [])];
   return plans.find(([path, plan]) => now.plans?.get(path) !== plan)?.[0];
 }
@@ -94,7 +97,7 @@ async function rewriteBaseline(
   io: Io,
   path: string,
   known: readonly JudgedFinding[],
-  now: Checked,
+  now: CheckResult,
 ): Promise<string | undefined> {
   const keyOf = ({ finding: { code, message, span } }: JudgedFinding): string =>
     JSON.stringify([code, message, span?.source.name]);
@@ -107,7 +110,7 @@ async function rewriteBaseline(
   ).why;
 }
 
-function fixOnce({ judged, files }: Checked) {
+function fixOnce({ judged, files }: CheckResult) {
   const open = judged.flatMap(({ finding, suppressed }) => (finding.fix && !suppressed ? [finding] : []));
   return [...Map.groupBy(open, ({ fix }) => fix?.span.source.name ?? '')].flatMap(([file, findings]) => {
     const text = findings[0]?.fix?.span.source.text ?? '';

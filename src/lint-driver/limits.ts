@@ -4,7 +4,7 @@ import { OutOfTime, withinTime } from '../core/limits/time-limit.ts';
 import { after } from '../core/timer.ts';
 import type { Io } from '../io/io.ts';
 import type { LintOptions } from '../lint/options.ts';
-import { type Checked, checkAll, type Settings } from './check.ts';
+import { type CheckResult, checkAll, type Settings } from './check.ts';
 
 /** Limits for time and memory. */
 export interface LintLimits {
@@ -34,7 +34,7 @@ export const USUAL_LIMITS: LintLimits = {
 };
 
 /** The input of the lint worker process, which replies with its progress and finally with all findings. */
-export interface LintWork {
+export interface LintRequest {
   readonly cwd: string;
   readonly env: Io['env'];
   readonly packageRoot: string;
@@ -43,12 +43,12 @@ export interface LintWork {
   /** The time limit for synchronous work in the process, in case its parent is gone and can't end it. */
   readonly longestMs: number;
 }
-export type LintAnswer =
+export type LintMessage =
   /** The file that the worker is starting to check. */
   | { readonly at: string }
   /** The number of additional files that the current file includes. */
   | { readonly included: number }
-  | { readonly checked: Checked };
+  | { readonly checked: CheckResult };
 
 /** Thrown when the work turns out to be too large for this process. */
 class TooLarge extends Error {}
@@ -59,7 +59,7 @@ export async function check(
   paths: readonly string[],
   settings: Settings,
   limits: LintLimits = USUAL_LIMITS,
-): Promise<Checked> {
+): Promise<CheckResult> {
   let left = limits.usualCharacters;
   const announce = (characters: number): void => {
     left -= characters;
@@ -113,9 +113,9 @@ interface Exceeded {
  */
 async function checkApart(
   io: Io,
-  { paths, settings }: Pick<LintWork, 'paths' | 'settings'>,
+  { paths, settings }: Pick<LintRequest, 'paths' | 'settings'>,
   limits: LintLimits,
-): Promise<Checked> {
+): Promise<CheckResult> {
   const stopped = new Map<string, string>();
   let cutOff: Settings['cutOff'];
   let isLate = false;
@@ -142,13 +142,13 @@ const overallLimit = ({ allMs }: LintLimits): string => `all files take more tha
 /** Runs lint in a child process, which can be killed safely. A worker thread could crash this process too. */
 async function runWorker(
   io: Io,
-  { paths, settings }: Pick<LintWork, 'paths' | 'settings'>,
+  { paths, settings }: Pick<LintRequest, 'paths' | 'settings'>,
   limits: LintLimits,
   hasOverallLimit: boolean,
-): Promise<Checked | Exceeded> {
+): Promise<CheckResult | Exceeded> {
   const { fileMs, includedMs, allMs, megabytes } = limits;
   const { cwd, env, packageRoot } = io;
-  const work: LintWork = { cwd, env: { ...env }, packageRoot, paths, settings, longestMs: 2 * allMs };
+  const work: LintRequest = { cwd, env: { ...env }, packageRoot, paths, settings, longestMs: 2 * allMs };
   const { fork } = process.getBuiltinModule('node:child_process');
   const child = fork(join(io.packageRoot, 'dist/lint-worker.js'), [], {
     // Most allocations of the analysis are short-lived, and a larger young generation is collected less often.
@@ -156,23 +156,23 @@ async function runWorker(
     serialization: 'advanced',
     stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
   });
-  const { promise, resolve, reject } = Promise.withResolvers<Checked | Exceeded>();
+  const { promise, resolve, reject } = Promise.withResolvers<CheckResult | Exceeded>();
   let at: string | undefined;
   let begun = 0;
   const end = (limit: string): void => resolve({ path: at, limit, checks: begun - 1 });
   const queuedMs = () => queuedMsOf(child.pid);
   let allowedMs = START_FACTOR * fileMs;
   const endFile = () => end(`it takes more than ${allowedMs / 1000} s`);
-  const limitFile = () => afterWorking(() => allowedMs, queuedMs, endFile);
+  const limitFile = () => afterProcessorTime(() => allowedMs, queuedMs, endFile);
   const cancelOverall = hasOverallLimit ? after(allMs, () => end(overallLimit(limits))) : undefined;
   // This first time limit covers the worker's startup and its reading of the inventory.
   let cancelOfFile = limitFile();
-  let checked: Checked | undefined;
+  let checked: CheckResult | undefined;
   let said = '';
   child.stderr?.on('data', (text: Buffer) => {
     said = `${said}${text}`.slice(0, 2000);
   });
-  child.on('message', (answer: LintAnswer) => {
+  child.on('message', (answer: LintMessage) => {
     if ('checked' in answer) checked = answer.checked;
     else if ('included' in answer) allowedMs += answer.included * includedMs;
     else {
@@ -205,7 +205,7 @@ async function runWorker(
  * Like `after`, but the limit can grow, and the time in which a process waits for a processor does not count: a busy
  * machine must not fail a playbook.
  */
-export function afterWorking(limitMs: () => number, queuedMs: () => number, expire: () => void): () => void {
+export function afterProcessorTime(limitMs: () => number, queuedMs: () => number, expire: () => void): () => void {
   const queuedBeforeMs = queuedMs();
   let grantedMs = limitMs();
   const extend = (): void => {
@@ -232,7 +232,7 @@ function queuedMsOf(pid: number | undefined): number {
 }
 
 /** Builds the result for an exceeded limit that no single file explains, such as one that the inventory exceeds. */
-function nothingChecked(limit: string): Checked {
+function nothingChecked(limit: string): CheckResult {
   const message = `lint was stopped, and no file was checked: ${limit}`;
   const finding = {
     code: 'lint-limit',

@@ -1,7 +1,7 @@
 import { type Dirent, readdirSync } from 'node:fs';
 import { basename, dirname, join, parse, relative, resolve } from 'node:path';
 import type { Io } from '../io/io.ts';
-import { surelyMeant } from '../language/hints/did-you-mean.ts';
+import { certainCorrection } from '../language/hints/did-you-mean.ts';
 import type { Project } from '../lint/severity/project.ts';
 import { isIgnoredByGit } from './repository.ts';
 import type { LintTree } from './tree.ts';
@@ -88,7 +88,7 @@ export function projectIn(io: Io, tree: LintTree, readFile: (path: string) => st
     supplies: variable => ofHosts().has(variable) || assigned().has(variable),
     definesSimilar: variable => {
       const candidates = [-1, 0, 1].flatMap(more => definedByLength().get(variable.length + more) ?? []);
-      return surelyMeant(variable, candidates) !== undefined;
+      return certainCorrection(variable, candidates) !== undefined;
     },
     repeats: word => repeated().has(word),
     registers: variable => registered().has(variable),

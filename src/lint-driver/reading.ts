@@ -27,7 +27,7 @@ export interface ModuleFolders {
  * Reads playbooks as for a run, but only shipped files and those in `tree`, because the files are untrusted. Lookups
  * return nothing, not even the environment, and no code from the files runs.
  */
-export function lintReading(
+export function lintReadOptions(
   io: Io,
   tree: LintTree,
   { trusted, named }: ModuleFolders,

@@ -1,6 +1,6 @@
 import leven from 'leven';
 import { isAnsibleModule } from '../language/analysis/modules/ansible-modules.ts';
-import { surelyMeant } from '../language/hints/did-you-mean.ts';
+import { certainCorrection } from '../language/hints/did-you-mean.ts';
 import { entry, type MapNode, type Node } from '../language/syntax/document.ts';
 import { playKeywords, taskKeywords } from '../language/syntax/keywords.ts';
 import { withoutPrefix } from '../language/syntax/prefix.ts';
@@ -68,7 +68,7 @@ const keysOf = (map: MapNode): readonly string[] => map.entries.map(({ key }) =>
 
 /** True if the key is one of the words, or a misspelling of one. */
 const resembles = (key: string, words: readonly string[]): boolean =>
-  words.includes(key) || surelyMeant(key, words) !== undefined;
+  words.includes(key) || certainCorrection(key, words) !== undefined;
 
 const isModule = (name: string, modules: ReadonlySet<string>): boolean =>
   steps.includes(name) || modules.has(name) || isAnsibleModule(name);
@@ -119,7 +119,7 @@ function isTask(map: MapNode, modules: ReadonlySet<string>): boolean {
   const isKeyword = (key: string): boolean => key.startsWith('with_') || resembles(key, Object.keys(taskKeywords));
   const [name, second] = keysOf(map).filter(key => modules.has(key) || !isKeyword(key));
   if (name === undefined || second !== undefined) return false;
-  return isModule(name, modules) || surelyMeant(name, modules) !== undefined;
+  return isModule(name, modules) || certainCorrection(name, modules) !== undefined;
 }
 
 /** Matches a Kubernetes manifest, or a line with a Go template statement, as in a Helm chart. */

@@ -1,8 +1,8 @@
 import { posix } from 'node:path';
-import { type Diagnostic, weightOf } from '../core/diagnostic.ts';
+import { type Diagnostic, severityRank } from '../core/diagnostic.ts';
 import type { Source } from '../core/source.ts';
 import {
-  type Analyzed,
+  type AnalysisResult,
   analyzePlaybook,
   namesBesideIn,
   type ReadOptions,
@@ -17,13 +17,13 @@ import { varsBeside } from '../language/inventory/vars-beside.ts';
 import { readVarsFile } from '../language/inventory/vars-file.ts';
 import type { Node } from '../language/syntax/document.ts';
 import { FileLoader, type Files, isTasksFile } from '../language/syntax/files.ts';
-import { Findings, leftOutside } from '../language/syntax/findings.ts';
+import { Findings, outsideFileWarning } from '../language/syntax/findings.ts';
 import { parseTemplate } from '../language/syntax/parse-values.ts';
 import { withoutKnownPlugins } from '../language/syntax/project-plugins.ts';
 import { isGalaxyRequirements, isInventory, isMapOfVars, isOfMolecule } from './is-playbook.ts';
 import type { LintOptions } from './options.ts';
 import { planText } from './plan-text.ts';
-import type { Standing } from './severity/doubts.ts';
+import type { FileUsage } from './severity/doubts.ts';
 import { withEvidence } from './severity/evident.ts';
 import { judge } from './severity/judge.ts';
 import { trackFiles } from './track-files.ts';
@@ -68,7 +68,7 @@ export class Linter {
         const { code, span, message } = finding;
         const key = `${code} ${span?.source.name}:${span?.start} ${message}`;
         const other = all.get(key);
-        if (!other || (other.isMinor && other.severity === 'warning') || weightOf(finding) > weightOf(other))
+        if (!other || (other.isMinor && other.severity === 'warning') || severityRank(finding) > severityRank(other))
           all.set(key, finding);
       }
     }
@@ -154,7 +154,7 @@ export class Linter {
     options: LintOptions & { readonly files: Files },
   ): Awaitable<readonly Diagnostic[] | undefined> {
     if (options.isFound?.(path) && isOfMolecule(path) && options.passOver?.({ path, text: '' })) return undefined;
-    if (options.isOutside?.(path)) return judge({ diagnostics: [leftOutside(path)] }, path, 'part', options);
+    if (options.isOutside?.(path)) return judge({ diagnostics: [outsideFileWarning(path)] }, path, 'part', options);
     const { node, source, diagnostics = [] } = options.files.get(path) ?? {};
     const ofTests = source && options.checkTests?.(source);
     if (ofTests) return ofTests;
@@ -211,7 +211,7 @@ function playbookFindings(path: string, options: LintOptions): Awaitable<readonl
  * Warns about tasks that were not checked because their file or role has a computed name. There is no warning if a
  * whole folder is linted, because the candidate files are then checked by themselves.
  */
-function withUnfollowed<T>(analyzed: Analyzed<T>, path: string, { isFound }: LintOptions): Analyzed<T> {
+function withUnfollowed<T>(analyzed: AnalysisResult<T>, path: string, { isFound }: LintOptions): AnalysisResult<T> {
   if (isFound?.(path) !== false) return analyzed;
   const found = new Findings();
   for (const span of analyzed.unfollowed ?? []) {
@@ -225,7 +225,7 @@ function withUnfollowed<T>(analyzed: Analyzed<T>, path: string, { isFound }: Lin
 
 const isMainOfRole = (path: string): boolean => /(?:^|\/)tasks\/main\.ya?ml$/.test(path);
 
-function standingOf(path: string, { isFound }: LintOptions): Standing {
+function standingOf(path: string, { isFound }: LintOptions): FileUsage {
   if (isMainOfRole(path)) return 'role';
   const isInItsFolder = /(?:^|\/)(?:tasks|handlers|defaults|vars|meta)\//.test(path);
   return isInItsFolder || !isFound?.(path) ? 'part' : 'guess';

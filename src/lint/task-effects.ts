@@ -60,7 +60,7 @@ export function hasWords(words: readonly string[], ...wanted: readonly string[])
   return words.some((_, at) => wanted.every((word, i) => words[at + i] === word));
 }
 
-export type Sameness = 'same' | 'different' | 'unknown';
+export type MemberComparison = 'same' | 'different' | 'unknown';
 
 export interface Member {
   readonly name?: string | undefined;
@@ -69,7 +69,7 @@ export interface Member {
 }
 
 /** Compares two members by the names, URLs and IDs in the playbook. */
-export function sameness(one: Member, other: Member): Sameness {
+export function compareMembers(one: Member, other: Member): MemberComparison {
   const pairs = [
     [one.name, other.name],
     [one.peerUrl, other.peerUrl],
@@ -84,7 +84,7 @@ export function sameness(one: Member, other: Member): Sameness {
  * Compares two strings that may contain unknown expressions. An expression may have any value, except that a loop
  * variable differs between two iterations.
  */
-export function sameText(one: Json | undefined, other: Json | undefined): Sameness {
+export function sameText(one: Json | undefined, other: Json | undefined): MemberComparison {
   if (typeof one !== 'string' || typeof other !== 'string') return 'unknown';
   if (one === other) return 'same';
   if (textIfKnown(one) !== undefined && textIfKnown(other) !== undefined) return 'different';

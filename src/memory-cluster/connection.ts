@@ -4,7 +4,7 @@ import { posix } from 'node:path';
 import { Failure, Unreachable } from '../core/failure.ts';
 import type { Connection, Job } from '../core/transport.ts';
 import { nameOfScript } from '../host/scripts/named-script.ts';
-import { troubleOf } from '../host/transports/ssh-trouble.ts';
+import { explainSshFailure } from '../host/transports/ssh-trouble.ts';
 import { delayOf } from '../lab/site/traits.ts';
 import type { MemoryCluster } from './cluster.ts';
 import { bytesToSend, contentOf } from './commands/bytes.ts';
@@ -128,7 +128,7 @@ export async function execute(
 export async function connect(cluster: MemoryCluster, host: string): Promise<Connection> {
   const machine = cluster.machine(host);
   const unreachable = (stderr: string): Unreachable => {
-    const { why, hint, presence } = troubleOf(stderr, {
+    const { why, hint, presence } = explainSshFailure(stderr, {
       name: host,
       address: machine.address,
       command: `ssh ${host} true`,

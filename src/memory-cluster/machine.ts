@@ -41,7 +41,7 @@ export type Login = 'root' | 'hangs' | 'refused' | 'unprivileged';
  * - `first-segment`: etcd has deleted the beginning of its write-ahead log.
  * - `module`: there is no environment module for etcd.
  */
-export type Lack =
+export type MissingEvidence =
   'creation-times' | 'lasting-journal' | 'first-segment' | 'module' | 'curl' | 'openssl' | 'journalctl' | ScriptName;
 
 export interface HostSpec {
@@ -80,7 +80,7 @@ export class Machine implements EtcdHost {
   isClientPortClosed = false;
   /** False on a site that has lifted systemd's limit, because its members need longer. */
   limitsStarts = true;
-  readonly lacks = new Set<Lack>();
+  readonly lacks = new Set<MissingEvidence>();
   /** The version of etcd that the next start runs. */
   installedVersion: string;
   readonly users = new Set(['root']);

@@ -1,9 +1,9 @@
 // Runs `quorate status` on the in-memory cluster, with the real evidence, checks and planner.
 
 import type { ClusterMemory } from '../core/survey/cluster-memory.ts';
+import { checkStatus, type StatusCheck, type StatusCheckOptions } from '../diagnosis/check-status.ts';
 import type { Records } from '../diagnosis/evidence/history.ts';
 import { type Memory, memoryText, parseMemory, readOnly } from '../diagnosis/evidence/memory.ts';
-import { type Look, type LookSurroundings, lookAt } from '../diagnosis/look.ts';
 import type { StatusReport } from '../diagnosis/report.ts';
 import { readDatabase } from '../etcd/model/database/database.ts';
 import type { Snapshot, SnapshotStore } from '../facts/snapshots/choose.ts';
@@ -54,20 +54,20 @@ export function probeOn(cluster: MemoryCluster) {
 }
 
 export async function statusOn(cluster: MemoryCluster, onQuorum?: () => void): Promise<StatusReport> {
-  return (await lookOn(cluster, { onQuorum })).report;
+  return (await checkStatusOn(cluster, { onQuorum })).report;
 }
 
-interface LookOptions extends Pick<LookSurroundings, 'onQuorum' | 'onVerifying' | 'isForMonitoring'> {
+interface LookOptions extends Pick<StatusCheckOptions, 'onQuorum' | 'onVerifying' | 'isForMonitoring'> {
   readonly isThorough?: boolean;
   /** The records that the model does not keep itself, such as that of an unfinished run. */
   readonly records?: Partial<Records>;
 }
 
 /** Runs a status check, and also returns its evidence and the commands that it has run. */
-export async function lookOn(
+export async function checkStatusOn(
   cluster: MemoryCluster,
   { isThorough, records, ...options }: LookOptions = {},
-): Promise<Look & { readonly commands: readonly string[] }> {
+): Promise<StatusCheck & { readonly commands: readonly string[] }> {
   const { probe, running, inventory, clusters } = probeOn(cluster);
   const surroundings = {
     inventory,
@@ -76,7 +76,7 @@ export async function lookOn(
     records: Promise.resolve({ ...recordsOf(cluster), ...records }),
     takesConnections: async (host: string) => cluster.machine(host).isReachable,
   };
-  const looking = lookAt(probe, surroundings, { cluster: clusters[0] }, isThorough);
+  const looking = checkStatus(probe, surroundings, { cluster: clusters[0] }, isThorough);
   await running.until(looking);
   const look = await looking;
   cluster.storedRecord = memoryText(look.memory);

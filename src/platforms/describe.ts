@@ -5,7 +5,7 @@ import { type Store, storeIn } from '../core/survey/cluster-cache.ts';
 import { undecidedCluster } from '../etcd/client/access.ts';
 import { otherHost } from '../etcd/client/client.ts';
 import { attempt } from '../etcd/client/reads.ts';
-import { valueIfRead } from '../etcd/model/answer.ts';
+import { valueIfRead } from '../etcd/model/value-or-reason.ts';
 import { hasCmsh } from './bcm/client/cmsh.ts';
 import { bcmCluster, USUAL_NAME } from './bcm/cluster.ts';
 import { clusterNamed } from './clusters.ts';

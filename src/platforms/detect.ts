@@ -6,7 +6,7 @@ import type { Probe } from '../core/host.ts';
 import { valuesWithin } from '../core/limits/within.ts';
 import { otherHost } from '../etcd/client/client.ts';
 import { attempt } from '../etcd/client/reads.ts';
-import { valueIfRead } from '../etcd/model/answer.ts';
+import { valueIfRead } from '../etcd/model/value-or-reason.ts';
 import { readCommand } from '../host/read-command.ts';
 import { FIND_PLATFORM } from '../host/scripts/static-pod.ts';
 import { WITHOUT_CMSH } from './bcm/cluster.ts';

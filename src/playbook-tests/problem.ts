@@ -1,10 +1,10 @@
-import type { WrittenAnswer } from './schema.ts';
+import type { WrittenStub } from './schema.ts';
 
 /** A command, module or lookup that the test has no answer for. */
-export interface Question {
+export interface UnstubbedCall {
   readonly text: string;
   /** An answer that would fit, with a neutral result. */
-  readonly example: WrittenAnswer;
+  readonly example: WrittenStub;
 }
 
 /** A reason why a trial has failed. */
@@ -13,7 +13,7 @@ export interface Problem {
   /** Advice for the test's author. It may have several lines, such as the YAML to add. */
   readonly hint?: string | undefined;
   /** Set if the problem is a missing answer. */
-  readonly question?: Question | undefined;
+  readonly question?: UnstubbedCall | undefined;
 }
 
 /**

@@ -14,7 +14,7 @@ import { namedFaults } from '../stage/named-faults.ts';
 import { nodesUpTo } from '../stage/stage.ts';
 import { faultsOf, isShipped, platformsOf, playbookOf, releaseOf, sizesOf } from './cases.ts';
 import { GIVEN_VALUES, PLACEHOLDER } from './given.ts';
-import { type PlaybookTest, testFileSchema, type WrittenAnswer } from './schema.ts';
+import { type PlaybookTest, testFileSchema, type WrittenStub } from './schema.ts';
 
 export interface KnownPlaybooks {
   readonly shipped: readonly string[];
@@ -181,7 +181,7 @@ const KEYS_OF_ANSWERS = {
   lookup: ['term', 'value'],
 };
 
-function checkAnswer(answer: WrittenAnswer, at: readonly (string | number)[], report: Report): void {
+function checkAnswer(answer: WrittenStub, at: readonly (string | number)[], report: Report): void {
   const [first, second] = Object.entries(KEYS_OF_ANSWERS).filter(([kind]) => kind in answer);
   if (!first || second) {
     report(at, 'an answer has exactly one of `command`, `module` and `lookup`');

@@ -1,6 +1,6 @@
 // The format of `*.test.yml`. This schema is also the only definition of its types.
 import { PLATFORM_NAMES } from '../core/cluster.ts';
-import { anything, byName, list, object, optional, text, texts, words } from '../core/events/shapes.ts';
+import { anything, byName, enumOf, list, object, optional, text, texts } from '../core/events/shapes.ts';
 import { type Static, Type } from '../core/schema.ts';
 import { allAnswers } from '../lab/site/open-questions.ts';
 import { namedFaults } from '../stage/named-faults.ts';
@@ -30,7 +30,7 @@ const fault = Type.Union([
 const given = object(
   {
     platform: optional(
-      Type.Union([words([...PLATFORM_NAMES, 'all']), Type.Array(words(PLATFORM_NAMES), { minItems: 1 })], {
+      Type.Union([enumOf([...PLATFORM_NAMES, 'all']), Type.Array(enumOf(PLATFORM_NAMES), { minItems: 1 })], {
         description:
           'The platform, or several; by default `bcm`. `all` means each one that has the shipped playbook and can have the faults.',
       }),
@@ -52,7 +52,7 @@ const given = object(
     bcm: optional(Type.Enum([9, 10, 11], { description: 'Under BCM: its release; by default 9.' })),
     site: optional(
       list(
-        words(allAnswers),
+        enumOf(allAnswers),
         'Under BCM: how it behaves where that is not documented, by the traits of `lab up --site`.',
       ),
     ),
@@ -129,7 +129,7 @@ const plainValue = Type.Union([Type.String(), Type.Number(), Type.Boolean(), Typ
 const expect = object(
   {
     outcome: optional(
-      words(
+      enumOf(
         ['done', 'refused', 'failed', 'unreachable', 'invalid'],
         'How the run ends. The default is `refused` with `risk`, `failed` with `task` or `message`, and otherwise `done`.',
       ),
@@ -157,7 +157,7 @@ const expect = object(
     ),
     idempotent: flag('True if a second run must end in the same way and change nothing.'),
     quorum: optional(
-      words(
+      enumOf(
         ['kept', 'interrupted', 'lost'],
         'By default the quorum must be `kept` at every moment. If it may be `interrupted`, it must be back at the end.',
       ),
@@ -180,7 +180,7 @@ const test = object({
   ),
   repeat: optional(
     list(
-      words(['kill', 'voter-failure']),
+      enumOf(['kill', 'voter-failure']),
       'Repeats the test for every step, with the run killed and resumed there, or with each voter failing there.',
     ),
   ),
@@ -193,6 +193,6 @@ export const testFileSchema = Type.Array(test, {
 });
 
 export type PlaybookTest = Static<typeof test>;
-export type WrittenAnswer = Static<typeof answer>;
+export type WrittenStub = Static<typeof answer>;
 export type Expectations = Static<typeof expect>;
 export type ExpectedFile = Static<typeof expectedFile>;

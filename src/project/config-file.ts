@@ -12,13 +12,13 @@ export const CONFIG_NAMES = ['quorate.yml', 'quorate.yaml'];
 export async function nearestConfig({ cwd, env }: Io): Promise<string | undefined> {
   const { dev } = await stat(cwd);
   for (let folder = cwd; ; folder = dirname(folder)) {
-    for (const name of CONFIG_NAMES) if (await isThere(join(folder, name))) return join(folder, name);
-    if (folder === dirname(folder) || folder === env.HOME || (await isThere(join(folder, '.git')))) return undefined;
+    for (const name of CONFIG_NAMES) if (await pathExists(join(folder, name))) return join(folder, name);
+    if (folder === dirname(folder) || folder === env.HOME || (await pathExists(join(folder, '.git')))) return undefined;
     if ((await stat(dirname(folder))).dev !== dev) return undefined;
   }
 }
 
-export const isThere = (path: string): Promise<boolean> =>
+export const pathExists = (path: string): Promise<boolean> =>
   stat(path).then(
     () => true,
     () => false,

@@ -1,4 +1,4 @@
-import { readConnectionVar, switchOf } from '../core/ansible/connection-vars.ts';
+import { parseAnsibleBoolean, readConnectionVar } from '../core/ansible/connection-vars.ts';
 import { type HonouredSetting, runSettings } from '../core/ansible/settings.ts';
 import type { Carrier, ConnectionVars, Inventory, InventoryHost } from '../core/inventory.ts';
 import { withoutUndefined } from '../core/without-undefined.ts';
@@ -34,7 +34,7 @@ export function withRunDefaults(io: Io, inventory: Inventory, via: Carrier | und
 export function withLoginDefaults(io: Io, inventory: Inventory): Inventory {
   const completed = withRunDefaults(io, inventory, undefined);
   const { become = 'no', become_user: user = 'root' } = io.conventions?.settings ?? {};
-  if (!switchOf(become) || user !== 'root') return completed;
+  if (!parseAnsibleBoolean(become) || user !== 'root') return completed;
   const asRoot = (host: InventoryHost): InventoryHost =>
     host.connection === 'local' || Object.hasOwn(host.vars, 'ansible_become') ? host : { ...host, becomesRoot: true };
   return { ...completed, hosts: new Map([...completed.hosts].map(([name, host]) => [name, asRoot(host)])) };
@@ -44,7 +44,7 @@ export function withLoginDefaults(io: Io, inventory: Inventory): Inventory {
 export function playDefaultsOf(io: Io): Readonly<Record<string, string | number | boolean>> {
   const defaults = givenSettings(io).flatMap(([{ keyword, kind }, text]): [string, string | number | boolean][] => {
     if (keyword === undefined) return [];
-    if (kind === 'switch') return switchOf(text) ? [[keyword, true]] : [];
+    if (kind === 'switch') return parseAnsibleBoolean(text) ? [[keyword, true]] : [];
     if (kind === 'count') return Number(text) > 0 ? [[keyword, Number(text)]] : [];
     return [[keyword, text]];
   });

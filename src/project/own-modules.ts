@@ -4,7 +4,7 @@ import type { Diagnostic } from '../core/diagnostic.ts';
 import { shellCommand } from '../core/manual-steps.ts';
 import type { Io } from '../io/io.ts';
 import { whyDistrusted } from '../io/trust.ts';
-import type { FindModule } from '../language/analysis/modules/own-modules.ts';
+import type { FindModule } from '../language/analysis/modules/custom-modules.ts';
 import { kindOfLocal } from './local-file.ts';
 
 export const MODULE_ENDINGS = ['ts', 'mts', 'js', 'mjs'];

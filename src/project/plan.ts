@@ -1,6 +1,6 @@
 import { dirname } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
-import type { MeaningName } from '../core/ansible/semantics.ts';
+import type { DifferenceName } from '../core/ansible/semantics.ts';
 import { type Diagnostic, hasErrors, type Outcome } from '../core/diagnostic.ts';
 import type { Plan } from '../core/plan.ts';
 import type { PlaybookOptions, RunCommandOptions } from '../core/run-options.ts';
@@ -116,7 +116,7 @@ function notices(io: Io, plan: Plan | undefined, files: ReadonlyMap<string, stri
   if (!conventions || !plan?.plays.some(play => play.extraVars)) return [];
   const sources = [...files].map(([name, text]) => ({ name, text }));
   const { semantics, settings } = conventions;
-  const settled: MeaningName[] = settings.ansible_managed === undefined ? [] : ['managed'];
+  const settled: DifferenceName[] = settings.ansible_managed === undefined ? [] : ['managed'];
   if (dirname(plan.source.name) === '.') settled.push('command-lookups');
   return noticesOf(plan.plays, sources, semantics, settled, machineOf(io));
 }

@@ -1,19 +1,19 @@
 import { basename, dirname, join, resolve } from 'node:path';
 import { withFormerResults } from '../compatibility/modules.ts';
-import { switchOf } from '../core/ansible/connection-vars.ts';
+import { parseAnsibleBoolean } from '../core/ansible/connection-vars.ts';
 import type { Diagnostic, Outcome } from '../core/diagnostic.ts';
 import type { Inventory } from '../core/inventory.ts';
 import type { Module } from '../core/module.ts';
 import { withoutUndefined } from '../core/without-undefined.ts';
 import { validators } from '../generated/validators.js';
 import type { Io } from '../io/io.ts';
-import type { Reading } from '../io/io-parts.ts';
+import type { FileReadOptions } from '../io/io-parts.ts';
 import { displayPath, isShippedFile, playbookPath, shippedNames } from '../io/playbook-paths.ts';
 import { analyzePlaybook, type Playbook, type ReadOptions } from '../language/analysis/analyze-playbook.ts';
 import type { Inputs } from '../language/analysis/inputs.ts';
 import type { KindOf } from '../language/analysis/local-files.ts';
-import type { Gathering } from '../language/analysis/modules/facts-task.ts';
-import type { FindModule } from '../language/analysis/modules/own-modules.ts';
+import type { FindModule } from '../language/analysis/modules/custom-modules.ts';
+import type { GatheringPolicy } from '../language/analysis/modules/facts-task.ts';
 import { suggestPlaybooks } from '../language/hints/playbook-names.ts';
 import { hidesNames } from '../language/syntax/vault.ts';
 import { modules } from '../modules/index.ts';
@@ -22,7 +22,7 @@ import { withAnsibleFacts } from './ansible/facts.ts';
 import { withRunnableModules } from './ansible/modules.ts';
 import { runnablePlugins } from './ansible/plugins.ts';
 import { playDefaultsOf } from './conventions.ts';
-import { readOpened } from './inputs/vault.ts';
+import { decryptingReader } from './inputs/vault.ts';
 import { varsFolders } from './inventory/vars-folders.ts';
 import { kindOfLocal } from './local-file.ts';
 import { machineOf } from './machine.ts';
@@ -34,10 +34,10 @@ import { untrustedNeighbours } from './untrusted-neighbours.ts';
  * Returns the options for reading a playbook on this machine; `folders` are additional folders with custom modules.
  * Paths are relative to the working directory, as in messages.
  */
-export function readOptions(io: Io, folders: readonly string[] = [], files?: Map<string, string>): Reading {
+export function readOptions(io: Io, folders: readonly string[] = [], files?: Map<string, string>): FileReadOptions {
   const findCustom = findModules(io, folders, files);
-  const reading: Reading = {
-    readFile: readOpened(io),
+  const reading: FileReadOptions = {
+    readFile: decryptingReader(io),
     kindOf: kindOfLocal(io),
     machine: machineOf(io),
     knowsPlugin: runnablePlugins(io),
@@ -62,11 +62,11 @@ export function unlessShipped(io: Io, find: FindModule): FindModule {
 
 /** Ansible's setting `error_on_missing_handler`, which is true by default. */
 function needsHandlers(io: Io): boolean {
-  return switchOf(ansibleConfig(io).reading('error_on_missing_handler') ?? true) !== false;
+  return parseAnsibleBoolean(ansibleConfig(io).reading('error_on_missing_handler') ?? true) !== false;
 }
 
 /** Reads Ansible's `gathering` setting, which decides when facts are gathered. */
-function gatheringOf(io: Io): Gathering {
+function gatheringOf(io: Io): GatheringPolicy {
   const named = ansibleConfig(io).reading('gathering');
   return named === 'smart' || named === 'explicit' ? named : 'implicit';
 }

@@ -1,5 +1,5 @@
 import { resolve } from 'node:path';
-import { readConnectionVar, switchOf } from '../core/ansible/connection-vars.ts';
+import { parseAnsibleBoolean, readConnectionVar } from '../core/ansible/connection-vars.ts';
 import {
   type HonouredSetting,
   type RunSettings,
@@ -12,8 +12,8 @@ import type { LoginOptions, RunCommandOptions } from '../core/run-options.ts';
 import { withoutUndefined } from '../core/without-undefined.ts';
 import type { Io } from '../io/io.ts';
 import { printDiagnostics } from '../io/print-diagnostics.ts';
-import { surelyMeant } from '../language/hints/did-you-mean.ts';
-import type { About } from '../runner/journal/format.ts';
+import { certainCorrection } from '../language/hints/did-you-mean.ts';
+import type { RunMetadata } from '../runner/journal/format.ts';
 import { type AnsibleConfig, ansibleConfig, distrustedConfig, type GivenSetting } from './ansible/config.ts';
 import { withConventions } from './inputs/sudo-password.ts';
 import { withVault } from './inputs/vault.ts';
@@ -68,7 +68,7 @@ export async function withLogin(process: Io, options: LoginOptions): Promise<Io 
  */
 export async function withConventionsOf(
   io: Io,
-  { semantics = 'quorate', settings = {}, options }: About,
+  { semantics = 'quorate', settings = {}, options }: RunMetadata,
 ): Promise<Io | undefined> {
   return await withConventions(io, { semantics, settings, modulePath: options.modulePath });
 }
@@ -124,7 +124,7 @@ function misplacedKeys({ entries }: AnsibleConfig): readonly Diagnostic[] {
     const [section] = key.split('.');
     // Plugins have sections of their own, with keys such as `timeout`.
     if (known.has(key) || !['defaults', 'privilege_escalation', 'ssh_connection'].includes(section ?? '')) return [];
-    const name = surelyMeant(nameOf(key), honoured.map(nameOf)) ?? nameOf(key);
+    const name = certainCorrection(nameOf(key), honoured.map(nameOf)) ?? nameOf(key);
     const [meantSection] = honoured.find(one => nameOf(one) === name)?.split('.') ?? [];
     if (meantSection === undefined) return [];
     const message = `[${section}] has no setting \`${nameOf(key)}\`, so this has no effect`;
@@ -146,7 +146,7 @@ function wrongValue(
 ): readonly Diagnostic[] {
   const wrong = (wanted: string) => [settingError(`\`${name}\` must be ${wanted}`, `it is \`${text}\``, span)];
   if (typeof kind !== 'string') return kind.includes(text) ? [] : wrong(`one of ${kind.join(', ')}`);
-  if (kind === 'switch' && switchOf(text) === undefined) return wrong('true or false');
+  if (kind === 'switch' && parseAnsibleBoolean(text) === undefined) return wrong('true or false');
   if (kind === 'count' && !/^\d+$/.test(text)) return wrong('a whole number');
   const read = variable === undefined ? {} : readConnectionVar(variable, text);
   return 'wanted' in read ? wrong(read.wanted) : [];
@@ -193,8 +193,8 @@ function withConfigured<Options extends RunCommandOptions>(options: Options, set
   return {
     ...withoutUndefined({
       forks: Number(forks) > 0 ? Number(forks) : undefined,
-      diff: switchOf(diff) ? true : undefined,
-      askVaultPass: switchOf(asks) ? true : undefined,
+      diff: parseAnsibleBoolean(diff) ? true : undefined,
+      askVaultPass: parseAnsibleBoolean(asks) ? true : undefined,
     }),
     ...options,
     ...(tags === undefined ? {} : { tags: names(tags, options.tags) }),

@@ -7,7 +7,7 @@ import { readText } from '../io/text-file.ts';
 import { whyDistrusted } from '../io/trust.ts';
 import { entry } from '../language/syntax/document.ts';
 import { parseYaml } from '../language/syntax/yaml.ts';
-import type { About } from '../runner/journal/format.ts';
+import type { RunMetadata } from '../runner/journal/format.ts';
 import { nearestConfig } from './config-file.ts';
 
 /** Reads `QUORATE_SEMANTICS`, or else `semantics` of the nearest quorate.yml. The value is absent if neither is set. */
@@ -41,7 +41,7 @@ function semanticsNamed(text: string, what: string, place: Pick<Diagnostic, 'spa
  * Sorts each group's hosts in inventory order if the journal records no semantics. Such a run used that order, so
  * resuming it must too.
  */
-export function withRecordedOrder(now: Outcome<Inventory>, { semantics }: About): Outcome<Inventory> {
+export function withRecordedOrder(now: Outcome<Inventory>, { semantics }: RunMetadata): Outcome<Inventory> {
   if (!now.value || semantics !== undefined) return now;
   const all = [...now.value.hosts.keys()];
   const groups = [...now.value.groups].map(

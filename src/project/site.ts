@@ -34,7 +34,7 @@ export interface StatusSite {
   readonly platformProblem?: string;
 }
 
-export interface Wanted extends LoginOptions {
+export interface SiteOptions extends LoginOptions {
   readonly inventory?: string;
   readonly etcdCluster?: string;
 }
@@ -45,7 +45,7 @@ export interface Wanted extends LoginOptions {
  */
 export async function loadSite(
   io: Io,
-  wanted: Wanted,
+  wanted: SiteOptions,
   stop: AbortSignal,
 ): Promise<{ site?: StatusSite; diagnostics: readonly Diagnostic[] }> {
   const { value: hosts, diagnostics, roles } = await loadInventory(io, wanted.inventory);
@@ -70,7 +70,7 @@ export async function forgetEarlierCluster(io: Io, inventory: string): Promise<v
   if (hosts) await changeMemory(io, { cluster: clustersOf(hosts)[0], inventory }, () => acceptedAt(io.clock.now()));
 }
 
-async function lastKnownSite(io: Io, { etcdCluster }: Wanted, stop: AbortSignal): Promise<StatusSite | undefined> {
+async function lastKnownSite(io: Io, { etcdCluster }: SiteOptions, stop: AbortSignal): Promise<StatusSite | undefined> {
   const head = hostname().replace(/\..*/s, '');
   const [only, ...others] = await rememberedClusters(io);
   const alone = inventoryOfLastKnown(head, []);

@@ -19,7 +19,7 @@ import { loadPlaybook } from '../project/playbook.ts';
 import { ansibleModules } from './ansible-reference.ts';
 import { ARTICLE_TITLE, articleReference } from './article.ts';
 import { remedies } from './code-remedies.ts';
-import { findingKinds, findingReference, occasionsOf } from './finding-reference.ts';
+import { causesOf, findingKinds, findingReference } from './finding-reference.ts';
 import { keywordMeanings, keywordReference } from './keyword-reference.ts';
 import { asMarkdown, describeGoalAndPlatforms, headOf } from './playbook-reference.ts';
 import { inputsReference, moduleReference } from './reference.ts';
@@ -120,7 +120,7 @@ export async function docEntries(io: Io): Promise<readonly DocEntry[]> {
         kind: 'finding',
         name,
         aliases: [],
-        summary: occasionsOf(name)[0] ?? '',
+        summary: causesOf(name)[0] ?? '',
         reference: async () => findingReference(name, `## ${name} (finding)`),
       }),
     ),

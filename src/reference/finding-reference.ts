@@ -8,7 +8,7 @@ import { FINDING_DETAILS, USUAL_PLAYBOOKS } from './finding-details.ts';
 export const findingKinds = (): readonly FindingKind[] => keysOf(KINDS).toSorted();
 
 /** Returns a sentence for each way in which a finding of this kind comes about. */
-export function occasionsOf(kind: FindingKind): readonly string[] {
+export function causesOf(kind: FindingKind): readonly string[] {
   return [...RULES.map(({ finds }) => finds), CONCLUSIONS].flatMap(sentences => sentences[kind] ?? []);
 }
 
@@ -19,6 +19,6 @@ export function findingReference(kind: FindingKind, heading: string): string {
   const playbook = keysOf(USUAL_PLAYBOOKS).find(name => USUAL_PLAYBOOKS[name].some(one => one === kind));
   const means = playbook === undefined ? '' : `, usually with the playbook \`${playbook}\``;
   const step = `${severity === 'error' ? 'An error' : 'A warning'}${origin}. What helps: ${actionFor(kind, ['the node'])}${means}.`;
-  const occasions = occasionsOf(kind).map(sentence => `- ${sentence}`);
+  const occasions = causesOf(kind).map(sentence => `- ${sentence}`);
   return `${[heading, step, occasions.join('\n'), ...(FINDING_DETAILS[kind] ?? [])].join('\n\n')}\n`;
 }

@@ -1,5 +1,5 @@
 import { stringify } from 'yaml';
-import { inWords } from '../core/units/lists.ts';
+import { joinWithAnd } from '../core/units/lists.ts';
 import { paramKeywords } from '../language/schemas/param-schema.ts';
 import {
   applyKeywords,
@@ -79,7 +79,7 @@ export function keywordMeanings(): ReadonlyMap<string, readonly Meaning[]> {
 /** Renders the reference of a keyword as Markdown. */
 export function keywordReference(name: string, meanings: readonly Meaning[]): string {
   const parts = meanings.flatMap(({ about, takes, example, owners: at }, i) => [
-    `Of ${inWords(at)}. ${about}`,
+    `Of ${joinWithAnd(at)}. ${about}`,
     `Takes: ${takes}.`,
     ...(example === undefined || example === meanings[i - 1]?.example ? [] : [`\`\`\`yaml\n${example}\n\`\`\``]),
   ]);

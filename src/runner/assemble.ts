@@ -4,14 +4,14 @@ import type { RunEvent } from '../core/event.ts';
 import { Consent } from './dry-run/consent.ts';
 import { DryRunState } from './dry-run/dry-run-state.ts';
 import { faultOf, type TaskFault } from './interpreter/fault.ts';
-import type { LaterParts } from './interpreter/parts.ts';
+import type { InterpreterHooks } from './interpreter/parts.ts';
 import type { RunContext } from './interpreter/run-context.ts';
-import { Halting } from './interpreter/state/halting.ts';
+import { HaltController } from './interpreter/state/halt-controller.ts';
 import { HiddenTasks } from './interpreter/state/no-log.ts';
 import { newPass } from './interpreter/state/pass.ts';
 import { RunInventory } from './interpreter/variables/run-inventory.ts';
 import { maskWhere } from './journal/masking/mask-event.ts';
-import type { Assembly, PassOptions } from './recovery/assembly.ts';
+import type { PassOptions, PassParts } from './recovery/pass-parts.ts';
 import { Resumption } from './recovery/resume/resumption.ts';
 import { undoOf } from './recovery/undo/undo.ts';
 import { UndoLog } from './recovery/undo/undo-log.ts';
@@ -21,11 +21,11 @@ import { manualStepsOf } from './safety/manual-steps.ts';
 import { safetyOf } from './safety/safety.ts';
 import { newSafetyState } from './safety/safety-state.ts';
 
-export function assemble(deps: RunDeps, options: PassOptions): Assembly {
+export function assemble(deps: RunDeps, options: PassOptions): PassParts {
   const { check, connections, recorder } = options;
   const hiddenTasks = new HiddenTasks();
   const failedHosts = new Map<string, TaskFault>();
-  const { halt, halted, waitSignal } = new Halting(deps, emit, () => undo.inProgress);
+  const { halt, halted, waitSignal } = new HaltController(deps, emit, () => undo.inProgress);
   const run: RunContext = {
     deps,
     check,
@@ -49,17 +49,17 @@ export function assemble(deps: RunDeps, options: PassOptions): Assembly {
   const safety = newSafetyState(run, consent, dryRun);
   const undo: UndoLog = new UndoLog(run);
   const resumption = new Resumption(run, undo, options.completed);
-  const parts: LaterParts = {
+  const parts: InterpreterHooks = {
     dryRun,
     safety: safetyOf(safety),
     resume: resumption,
     undo: undoOf({ undo, safety }, resumption),
     recorder,
-    runCall: (call, work) => runCall(call, work, own, assemble),
+    runCall: (call, work) => runCall(call, work, passParts, assemble),
   };
   const pass = newPass({ ...run, ...parts, failedHosts, hiddenTasks, waitSignal }, options.hosts);
-  const own: Assembly = { pass, dryRun, safety, resumption, undo };
-  return own;
+  const passParts: PassParts = { pass, dryRun, safety, resumption, undo };
+  return passParts;
 
   /** The one sink of the events of all parts. */
   function emit(event: RunEvent): void {

@@ -2,10 +2,10 @@ import type { ManualTask, RunResult } from '../core/event.ts';
 import { describeHalfDone, findWayBack, type HalfDone } from '../core/survey/half-done.ts';
 import { withoutUndefined } from '../core/without-undefined.ts';
 import type { TaskFault } from './interpreter/fault.ts';
-import { canBeCausedByMachine, type RunSummary, withTrouble } from './interpreter/summarize-result.ts';
+import { canBeCausedByMachine, type RunSummary, withLocalProblem } from './interpreter/summarize-result.ts';
 import { measureLeftFiles } from './interpreter/tasks/left-files.ts';
-import type { Assembly } from './recovery/assembly.ts';
 import { nextCommands } from './recovery/next-commands.ts';
+import type { PassParts } from './recovery/pass-parts.ts';
 import {
   answersOf,
   ChangesInDoubt,
@@ -16,28 +16,28 @@ import {
 } from './recovery/resume/doubted-changes.ts';
 import { summarizeUndo } from './recovery/undo/take-back.ts';
 import type { RunOutcome } from './run-deps.ts';
+import { withQuorumLossCause } from './safety/quorum-loss-cause.ts';
 import type { SafetyState } from './safety/safety-state.ts';
-import { withoutQuorum } from './safety/without-quorum.ts';
 
 /**
  * Emits the last event, with the result, what remains to be done, and the next commands. `resultParts` belong to the
  * pass that determines the result: the run itself, or its dry run if that left nothing to do.
  */
 export async function endRun(
-  own: Assembly,
+  parts: PassParts,
   {
-    decisive,
+    resultParts,
     summary,
     startMs,
-  }: { readonly decisive: Assembly; readonly summary: RunSummary; readonly startMs: number },
+  }: { readonly resultParts: PassParts; readonly summary: RunSummary; readonly startMs: number },
 ): Promise<RunOutcome> {
-  const { deps, emit } = own.pass;
-  const { pass } = decisive;
-  const undo = summarizeUndo(summary.outcome, own);
-  const { outcome, fault, error: cause } = await addLikelyCause(summary, own.safety);
-  const halfDone = fault && !undo ? halfDoneBy(own.safety) : [];
+  const { deps, emit } = parts.pass;
+  const { pass } = resultParts;
+  const undo = summarizeUndo(summary.outcome, parts);
+  const { outcome, fault, error: cause } = await addLikelyCause(summary, parts.safety);
+  const halfDone = fault && !undo ? halfDoneBy(parts.safety) : [];
   const { next: onward, back } = fault ? nextCommands(fault, pass, { undo, halfDone }) : { next: [], back: [] };
-  const { next, choices, hint } = withChoices(onward, fault, own);
+  const { next, choices, hint } = withChoices(onward, fault, parts);
   const hints = [cause?.hint, back.length > 0 && !undo && describeHalfDone(halfDone), hint].filter(Boolean);
   const error = cause && hints.length > 0 ? { ...cause, hint: hints.join('; ') } : cause;
   const durationMs = deps.clock.now() - startMs;
@@ -50,7 +50,7 @@ export async function endRun(
     totals: pass.progress.totals.get(),
     next,
     ...withoutUndefined({ details: deps.resume === undefined ? undefined : deps.suggestions.details, error, undo }),
-    ...(undo && outcome !== 'interrupted' ? {} : remainingAfter(outcome, decisive)),
+    ...(undo && outcome !== 'interrupted' ? {} : remainingAfter(outcome, resultParts)),
     ...withoutUndefined({
       choices,
       back: back.length === 0 ? undefined : back,
@@ -77,7 +77,7 @@ function halfDoneBy({ deps, history, connections }: SafetyState): readonly HalfD
 function withChoices(
   next: readonly string[],
   fault: TaskFault | undefined,
-  { pass: { deps }, resumption: { changeLog } }: Assembly,
+  { pass: { deps }, resumption: { changeLog } }: PassParts,
 ): { readonly next: readonly string[]; readonly choices?: Choices; readonly hint?: string } {
   const { resume } = deps;
   if (!fault || resume === undefined) return { next };
@@ -98,8 +98,11 @@ function withChoices(
 
 async function addLikelyCause(summary: RunSummary, { deps, history }: SafetyState): Promise<RunSummary> {
   if (!canBeCausedByMachine(summary.outcome)) return summary;
-  const trouble = await deps.ownTrouble?.();
-  return withoutQuorum(trouble ? withTrouble(summary, trouble) : summary, history.lastView(deps.clusters[0].access));
+  const trouble = await deps.findLocalProblem?.();
+  return withQuorumLossCause(
+    trouble ? withLocalProblem(summary, trouble) : summary,
+    history.lastView(deps.clusters[0].access),
+  );
 }
 
 /**
@@ -107,7 +110,7 @@ async function addLikelyCause(summary: RunSummary, { deps, history }: SafetyStat
  */
 function remainingAfter(
   outcome: RunResult,
-  { pass: { check }, dryRun: { remaining } }: Assembly,
+  { pass: { check }, dryRun: { remaining } }: PassParts,
 ): { remaining?: readonly ManualTask[] } {
   return check || ['done', 'refused', 'locked'].includes(outcome) || remaining.length === 0 ? {} : { remaining };
 }

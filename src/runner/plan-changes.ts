@@ -8,13 +8,13 @@ import { type DryRunResult, runDry } from './dry-run/dry-run.ts';
 import { needsConfirmation } from './dry-run/guarded-tasks.ts';
 import { needsGuard, refusedChanges } from './dry-run/planned-changes.ts';
 import { leftStopped } from './dry-run/stopped-hosts.ts';
-import type { Assembly } from './recovery/assembly.ts';
+import type { PassParts } from './recovery/pass-parts.ts';
 import { recheck } from './recovery/resume/recheck.ts';
 import { announceIdentity } from './safety/announce-identity.ts';
-import { predictLoss } from './safety/fault-tolerance.ts';
+import { checkPlannedFaultTolerance } from './safety/fault-tolerance.ts';
 import { holdLocks } from './safety/guards/check-guards.ts';
-import { prepareHandOver } from './safety/hand-over.ts';
-import { clusterAt, ownCluster, watchMembership } from './safety/membership.ts';
+import { prepareCacheHandOver } from './safety/hand-over.ts';
+import { clusterAt, readAndRecordMembership, targetCluster } from './safety/membership.ts';
 import { changesMembers, recordApiServers } from './safety/proof/api-servers.ts';
 import { awaitStarts } from './safety/proof/pending-effects.ts';
 import type { SafetyState } from './safety/safety-state.ts';
@@ -27,15 +27,15 @@ import { showMembership } from './safety/show-membership.ts';
  */
 export async function planChanges(
   plan: Plan,
-  real: Assembly,
+  real: PassParts,
   { before, differences }: { readonly before: MembershipView | undefined; readonly differences: readonly string[] },
-): Promise<Assembly | undefined> {
+): Promise<PassParts | undefined> {
   const { safety } = real;
   const needsDryRun = needsConfirmation(plan) || differences.length > 0;
   if (safety.check || !needsDryRun || safety.halted(false)) return undefined;
   // A resume must not plan with a member down that is only starting.
-  await awaitStarts(ownCluster(safety), [], safety);
-  const handOver = prepareHandOver(safety, before);
+  await awaitStarts(targetCluster(safety), [], safety);
+  const handOver = prepareCacheHandOver(safety, before);
   const result = await runDry(plan, safety.deps, dryRunsOf(plan, safety));
   const { checked, events, refusal } = result;
   if (events) {
@@ -47,7 +47,7 @@ export async function planChanges(
   if (!safety.halted(false)) await recheck(plan, safety, { remaining: checked.dryRun, differences }, assemble);
   // A guard's refusal comes first, because it is more precise and may be the cause of the failure.
   if (refusal && refusedChanges(plannedChanges, safety.consent.allowed).length === 0) throw refusal;
-  await predictLoss(plan, checked.safety, before);
+  await checkPlannedFaultTolerance(plan, checked.safety, before);
   if (!safety.halted(false)) await confirmPlannedChanges(plan, result, safety);
   const memberChange = plannedChanges.find(({ verdict }) => changesMembers(verdict.risk));
   if (memberChange && !safety.halted(false)) await recordApiServers(memberChange.host, safety);
@@ -59,7 +59,7 @@ export async function planChanges(
 }
 
 /** Returns the function that assembles the pass of a dry run. It begins with the members that the run has just read. */
-function dryRunsOf(plan: Plan, { connections, consent, history }: SafetyState): BeginPass<Assembly> {
+function dryRunsOf(plan: Plan, { connections, consent, history }: SafetyState): BeginPass<PassParts> {
   return (deps, emit, { isBlind }) => {
     const checked = assemble(deps, {
       check: true,
@@ -81,7 +81,7 @@ function dryRunsOf(plan: Plan, { connections, consent, history }: SafetyState): 
 
 async function confirmPlannedChanges(
   plan: Plan,
-  { checked: { dryRun, pass }, doubt }: DryRunResult<Assembly>,
+  { checked: { dryRun, pass }, doubt }: DryRunResult<PassParts>,
   safety: SafetyState,
 ): Promise<void> {
   const changes = dryRun.plannedChanges;
@@ -109,7 +109,7 @@ async function confirmPlannedChanges(
 async function refuseIfChangedMeanwhile(safety: SafetyState): Promise<void> {
   const { history } = safety;
   const atPrompt = history.differences;
-  for (const { access } of history.clusters) await watchMembership(safety, clusterAt(access, safety));
+  for (const { access } of history.clusters) await readAndRecordMembership(safety, clusterAt(access, safety));
   const differences = history.differences.filter(difference => !atPrompt.includes(difference));
   if (differences.length === 0 || safety.consent.allows(CLUSTER_CHANGED)) return;
   const hint = 'the same command plans the changes again, for the cluster as it is now';

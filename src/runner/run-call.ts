@@ -9,23 +9,23 @@ import { needsGuard, refusedChanges } from './dry-run/planned-changes.ts';
 import { type Faults, faultOf } from './interpreter/fault.ts';
 import type { Call } from './interpreter/parts.ts';
 import { runPlays } from './interpreter/steps/run-plays.ts';
-import type { Assemble, Assembly } from './recovery/assembly.ts';
+import type { Assemble, PassParts } from './recovery/pass-parts.ts';
 import { isUnconfirmedLoss } from './safety/guards/losses.ts';
-import { ownCluster, watchMembership } from './safety/membership.ts';
+import { readAndRecordMembership, targetCluster } from './safety/membership.ts';
 
 const keyOf = ({ play, within }: Call): string => JSON.stringify([play.id, play.hosts, play.params, within]);
 
 export async function runCall(
   call: Call,
   run: () => Promise<Faults>,
-  own: Assembly,
+  parts: PassParts,
   assemble: Assemble,
 ): Promise<Faults> {
-  const { check, consent, halt } = own.safety;
-  if (check) return await noteCall(call, run, own);
+  const { check, consent, halt } = parts.safety;
+  if (check) return await noteCall(call, run, parts);
   const wasInConfirmedCall = consent.isInConfirmedCall;
   try {
-    consent.isInConfirmedCall = consent.plannedCalls.get(keyOf(call)) ?? (await confirmCall(call, own, assemble));
+    consent.isInConfirmedCall = consent.plannedCalls.get(keyOf(call)) ?? (await confirmCall(call, parts, assemble));
   } catch (error) {
     const fault = faultOf(error);
     halt(fault);
@@ -39,7 +39,7 @@ export async function runCall(
 }
 
 /** In the dry run: notes a call as planned, unless a later dry run of it could show more. */
-async function noteCall(call: Call, run: () => Promise<Faults>, { dryRun, safety }: Assembly): Promise<Faults> {
+async function noteCall(call: Call, run: () => Promise<Faults>, { dryRun, safety }: PassParts): Promise<Faults> {
   const { isExact, plannedChanges } = dryRun;
   const plannedBefore = plannedChanges.length;
   const faults = await run();
@@ -52,14 +52,14 @@ async function noteCall(call: Call, run: () => Promise<Faults>, { dryRun, safety
  * Prompts for confirmation if the call would remove a healthy voter or destroy data, and returns whether it did. Throws
  * like `confirmChanges`.
  */
-async function confirmCall({ play, within }: Call, own: Assembly, assemble: Assemble): Promise<boolean> {
-  const { safety, resumption, undo } = own;
-  const { begin: _, ...begun } = play;
-  const plan = { source: play.span.source, plays: [begun] };
+async function confirmCall({ play, within }: Call, parts: PassParts, assemble: Assemble): Promise<boolean> {
+  const { safety, resumption, undo } = parts;
+  const { begin: _, ...resolvedPlay } = play;
+  const plan = { source: play.span.source, plays: [resolvedPlay] };
   const isRecalled = undo.isReplaying || !play.hosts.some(host => resumption.isLive(host));
   if (safety.deps.options.yes || isRecalled || !needsConfirmation(plan)) return false;
-  await watchMembership(safety, ownCluster(safety));
-  const dryRun = await runDryAlone(plan, own, assemble);
+  await readAndRecordMembership(safety, targetCluster(safety));
+  const dryRun = await runDryAlone(plan, parts, assemble);
   const changes = dryRun.plannedChanges.map(change => ({ ...change, within: [...within, ...change.within] }));
   if (!changes.some(change => isUnconfirmedLoss(change, safety))) return false;
   if (refusedChanges(changes, safety.consent.allowed).length > 0) showPlannedChanges(plan, dryRun, safety);
@@ -69,7 +69,7 @@ async function confirmCall({ play, within }: Call, own: Assembly, assemble: Asse
   return true;
 }
 
-async function runDryAlone(plan: Plan, { pass, safety }: Assembly, assemble: Assemble): Promise<DryRunState> {
+async function runDryAlone(plan: Plan, { pass, safety }: PassParts, assemble: Assemble): Promise<DryRunState> {
   const { deps, connections, inventory } = pass;
   const repeated = deps.repeated === true || deps.recordedRun !== undefined;
   const hosts = [...inventory.hosts.keys()];

@@ -12,7 +12,7 @@ import type { ResumeCommandOptions, RunCommandOptions } from '../core/run-option
 import type { Source } from '../core/source.ts';
 import type { ClusterMemory } from '../core/survey/cluster-memory.ts';
 import type { IdentityWriter } from '../core/survey/identity-writer.ts';
-import type { Derived, Machine } from '../core/template.ts';
+import type { DerivationListener, Machine } from '../core/template.ts';
 import type { Connection } from '../core/transport.ts';
 import type { Json } from '../core/value.ts';
 import type { FindCause } from '../host/wait.ts';
@@ -108,7 +108,7 @@ export interface RunDeps {
    * Called with each value that an expression derives from another, so that values derived from a secret are masked
    * too. It is absent if there are no secrets.
    */
-  readonly derived?: Derived;
+  readonly derived?: DerivationListener;
   /** Gives expressions access to the local machine. */
   readonly machine?: Machine;
   /** Returns the value with its secrets masked, as in events. */
@@ -121,7 +121,7 @@ export interface RunDeps {
   readonly prompts: Prompts;
   readonly options: RunOptions;
   /** Checks the local machine for a problem that may have caused a failure, such as a full disk. Never throws. */
-  readonly ownTrouble?: () => Promise<Trouble | undefined>;
+  readonly findLocalProblem?: () => Promise<Trouble | undefined>;
   readonly suggestions: Suggestions;
   /** The options that all other suggested commands repeat. */
   readonly caller?: Caller | undefined;

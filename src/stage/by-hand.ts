@@ -1,6 +1,6 @@
 // An administrator's checks and changes with etcdctl and a shell, on any stage.
 import { READ_POD_LOG } from '../host/scripts/static-pod.ts';
-import { type Finished, node, type Stage, UNITS } from './stage.ts';
+import { type CommandResult, node, type Stage, UNITS } from './stage.ts';
 
 /** Thrown if etcd rejects a request. */
 export class Refused extends Error {}
@@ -14,7 +14,7 @@ export async function until(stage: Pick<Stage, 'pause'>, what: string, holds: ()
   }
 }
 
-function stdoutOf({ exitCode, stdout, stderr }: Finished, what: string): string {
+function stdoutOf({ exitCode, stdout, stderr }: CommandResult, what: string): string {
   if (exitCode !== 0) throw new Refused(`${what} ended with ${exitCode}: ${stderr}${stdout}`);
   return stdout;
 }
@@ -109,7 +109,7 @@ export const bootOf = async (stage: Stage, host: string): Promise<string> =>
   (await must(stage, host, 'cat', '/proc/sys/kernel/random/boot_id')).trim();
 
 /** Adds a member without starting it. */
-export async function announce(
+export async function addUnstartedMember(
   stage: Stage,
   added: string,
   role: 'learner' | 'voter',
@@ -134,7 +134,7 @@ export async function removeByHand(stage: Stage, removed: string): Promise<void>
 }
 
 /** Changes a member's peer URL to one that does not resolve. */
-export async function misplace(
+export async function breakPeerUrl(
   stage: Stage,
   misplaced: string,
   url = stage.peerUrl(misplaced).replace(/\/\/[\d.]+/, `//wrong-${misplaced}`),

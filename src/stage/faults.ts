@@ -3,7 +3,7 @@
 import type { PlatformName } from '../core/cluster.ts';
 import type { FindingKind } from '../diagnosis/finding.ts';
 import type { StatusReport } from '../diagnosis/report.ts';
-import { announce, etcdctl, exceedQuota, idOn, misplace, must, serves } from './by-hand.ts';
+import { addUnstartedMember, breakPeerUrl, etcdctl, exceedQuota, idOn, must, serves } from './by-hand.ts';
 import { MACHINES, node as nodeNumber, type Stage } from './stage.ts';
 
 /**
@@ -48,7 +48,7 @@ async function announceStranger(stage: Stage, role: 'learner' | 'voter'): Promis
   const spare = nodeNumber(stage.members.length + (role === 'voter' ? 1 : 2));
   const isThere = stage.members.length < 5 && role === 'voter';
   const url = stage.peerUrl(nodeNumber(1)).replace(/\.1:/, role === 'voter' ? '.76:' : '.77:');
-  await announce(stage, spare, role, isThere ? stage.peerUrl(spare) : url);
+  await addUnstartedMember(stage, spare, role, isThere ? stage.peerUrl(spare) : url);
 }
 
 /**
@@ -81,11 +81,15 @@ export const faults: Readonly<Record<string, Fault>> = {
     advice: REMOVED,
     repair: (stage, node) => ({ shownAs: ['data-differ'], apply: report => removeSpoilt(stage, node, report) }),
   },
-  'with a wrong peer URL': { isEarly: true, strike: misplace, advice: /^quorate run update-peer-url -e node=node002/m },
+  'with a wrong peer URL': {
+    isEarly: true,
+    strike: breakPeerUrl,
+    advice: /^quorate run update-peer-url -e node=node002/m,
+  },
   'with the peer URL of the spare node': {
     platforms: MACHINES,
     isAlone: true,
-    strike: (stage, node) => misplace(stage, node, stage.peerUrl(nodeNumber(stage.members.length + 1))),
+    strike: (stage, node) => breakPeerUrl(stage, node, stage.peerUrl(nodeNumber(stage.members.length + 1))),
     advice: /^quorate run update-peer-url -e node=node002$/,
   },
   'with a voter that was added with the client port': {
@@ -93,7 +97,7 @@ export const faults: Readonly<Record<string, Fault>> = {
     isAlone: true,
     strike(stage) {
       const spare = nodeNumber(stage.members.length + 1);
-      return announce(stage, spare, 'voter', stage.peerUrl(spare).replace(/:\d+$/, ':2379'));
+      return addUnstartedMember(stage, spare, 'voter', stage.peerUrl(spare).replace(/:\d+$/, ':2379'));
     },
     advice: /^quorate run remove-member -e node=\w+$/,
   },

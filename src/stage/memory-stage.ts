@@ -11,7 +11,7 @@ import type { AtMoment } from '../memory-cluster/process.ts';
 import { statusOn } from '../memory-cluster/status.ts';
 import { exitCode } from '../runner/exit-code.ts';
 import { changesIn } from './changes.ts';
-import { type Ended, type Finished, type Inputs, nodesUpTo, type Stage, type StageRun } from './stage.ts';
+import { type CommandResult, type Inputs, nodesUpTo, type RunOutcome, type Stage, type StageRun } from './stage.ts';
 
 /**
  * The seconds to wait for the platform to settle. This is longer than BCM takes to issue a certificate and start a
@@ -41,14 +41,14 @@ export function memoryStage(cluster: MemoryCluster, runOn: RunOn): Stage {
   let lastJob = '';
   const settle = (): Promise<void> => cluster.pass(SETTLE_S);
 
-  async function exec(host: string, argv: readonly string[]): Promise<Finished> {
+  async function exec(host: string, argv: readonly string[]): Promise<CommandResult> {
     const machine = cluster.machine(host);
     if (!machine.isOn) return { exitCode: 4, stdout: '', stderr: `${host} is off` };
     const { code, stdout, stderr } = await execute(cluster, machine, { argv });
     return { exitCode: code, stdout, stderr };
   }
 
-  const etcdctl = (node: string, words: readonly string[]): Promise<Finished> =>
+  const etcdctl = (node: string, words: readonly string[]): Promise<CommandResult> =>
     exec(node, [
       platform.etcdctl ?? 'etcdctl',
       `--endpoints=${peerUrlOf(cluster, node).replace(':2380', ':2379')}`,
@@ -70,7 +70,7 @@ export function memoryStage(cluster: MemoryCluster, runOn: RunOn): Stage {
     return { exitCode: exitCode(outcome), said, changes: changesIn(events), events };
   }
 
-  async function type(command: string): Promise<Ended> {
+  async function type(command: string): Promise<RunOutcome> {
     const [, playbook] = /^quorate run (\S+)/.exec(command) ?? [];
     if (playbook !== undefined) {
       const inputs = [...command.matchAll(/-e (\w+)=(\S+)/g)].map(([, name, value]) => [name, value]);
@@ -85,7 +85,7 @@ export function memoryStage(cluster: MemoryCluster, runOn: RunOn): Stage {
   }
 
   /** Runs a typed command line. The model has no shell, so only the program and its plain arguments are extracted. */
-  function typeInShell(command: string): Promise<Finished> {
+  function typeInShell(command: string): Promise<CommandResult> {
     const [, cmsh] = /^cmsh -c '(.*)'$/.exec(command) ?? [];
     if (cmsh !== undefined) return exec('headnode', ['cmsh', '-q', '-c', cmsh]);
     const [, host = 'headnode', line = command] = /^ssh (\w+) (.*)$/.exec(command) ?? [];

@@ -1,6 +1,6 @@
 // The faults and other states that a test file can ask for by name. Most of them come from the catalogue.
 import { PLATFORM_NAMES, type PlatformName } from '../core/cluster.ts';
-import { announce, emptyDisk, etcdctl, idOn, must, removeByHand, saveSnapshot, statusAt } from './by-hand.ts';
+import { addUnstartedMember, emptyDisk, etcdctl, idOn, must, removeByHand, saveSnapshot, statusAt } from './by-hand.ts';
 import { faults } from './faults.ts';
 import { MACHINES, MANAGED, node as nodeNumber, type Stage, UNITS } from './stage.ts';
 
@@ -85,7 +85,7 @@ export const namedFaults: Readonly<Record<string, NamedFault>> = {
     target: 'spare host',
     platforms: MANAGED,
     async strike(stage, node) {
-      await announce(stage, node, 'learner');
+      await addUnstartedMember(stage, node, 'learner');
       await stage.startLearner(node);
     },
   },
@@ -93,7 +93,7 @@ export const namedFaults: Readonly<Record<string, NamedFault>> = {
     about: 'It was added as a learner, and never started.',
     target: 'spare host',
     platforms: MANAGED,
-    strike: (stage, node) => announce(stage, node, 'learner'),
+    strike: (stage, node) => addUnstartedMember(stage, node, 'learner'),
   },
   'nospace-alarm': fromCatalogue('over its quota', undefined, 'The databases exceed the quota, so NOSPACE is raised.'),
   fragmented: { about: 'The databases have 20 MB of free pages.', platforms: PLATFORM_NAMES, strike: fragment },

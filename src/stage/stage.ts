@@ -8,27 +8,27 @@ import type { StatusReport } from '../diagnosis/report.ts';
 
 export type Inputs = Readonly<Record<string, Json>>;
 
-export interface Finished {
+export interface CommandResult {
   readonly exitCode: number;
   readonly stdout: string;
   readonly stderr: string;
 }
 
 /** How a run or a typed command has ended. */
-export interface Ended {
+export interface RunOutcome {
   readonly exitCode: number;
   /** The error with its hint; empty after a success. */
   readonly said: string;
 }
 
-export interface StageRun extends Ended {
+export interface StageRun extends RunOutcome {
   /** The names of the tasks that changed something. */
   readonly changes: readonly string[];
   readonly events: readonly StampedEvent[];
 }
 
 /** The outcome of the client's writes. */
-export interface Written {
+export interface WriteOutcome {
   readonly acknowledged: number;
   /** The number of acknowledged writes that are missing on a voter. */
   readonly lost: number;
@@ -38,7 +38,7 @@ export interface Written {
 }
 
 /** The nodes on which the platform runs etcd. Only BCM lists the learners' nodes separately. */
-export interface Configured {
+export interface ConfiguredNodes {
   readonly members: readonly string[];
   readonly learners: readonly string[];
 }
@@ -64,16 +64,16 @@ export interface Stage {
   run(playbook: string, inputs?: Inputs, allow?: readonly string[]): Promise<StageRun>;
   status(): Promise<StatusReport>;
   /** Types a command that `status` has printed. */
-  type(command: string): Promise<Ended>;
+  type(command: string): Promise<RunOutcome>;
 
   // These methods inspect and change the cluster without going through quorate.
 
-  exec(host: string, argv: readonly string[]): Promise<Finished>;
+  exec(host: string, argv: readonly string[]): Promise<CommandResult>;
   /** Writes a file on a host, creating its directory if necessary. */
   writeFile(host: string, path: string, text: string): Promise<void>;
   /** Runs etcdctl against the member on `node`. */
-  etcdctl(node: string, words: readonly string[]): Promise<Finished>;
-  configured(): Promise<Configured>;
+  etcdctl(node: string, words: readonly string[]): Promise<CommandResult>;
+  configured(): Promise<ConfiguredNodes>;
   /** Returns the arguments and environment of the etcd process on a node. */
   launchOf(node: string): Promise<string>;
   /** Returns the settings of the etcd process on a node, by the names of their flags. */
@@ -85,7 +85,7 @@ export interface Stage {
   compareData?(advice: string): Promise<void>;
   startWriting(): Promise<void>;
   /** Stops the client, and looks for its writes on all voters. */
-  checkWrites(): Promise<Written>;
+  checkWrites(): Promise<WriteOutcome>;
 
   // These methods let time pass.
 

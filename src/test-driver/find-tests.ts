@@ -24,7 +24,7 @@ export interface FoundTests {
 }
 
 /** A usage error on the command line. */
-export class Misuse extends Error {
+export class UsageError extends Error {
   readonly hint: string | undefined;
 
   constructor(message: string, hint?: string) {
@@ -36,23 +36,23 @@ export class Misuse extends Error {
 const HOW_TO_BEGIN =
   'a test is a file NAME.test.yml, or NAME.cases.ts beside a module; quorate new playbook NAME and quorate new module NAME write one';
 
-/** Finds the tests in `paths`, or by default in the working directory and `modules`. Throws `Misuse`. */
+/** Finds the tests in `paths`, or by default in the working directory and `modules`. Throws `UsageError`. */
 export async function findTests(io: Io, paths: readonly string[]): Promise<FoundTests> {
   const found: FoundTests = { ofPlaybooks: [], cases: new Set(), ofModules: [], modules: new Set() };
   if (paths.length === 0) {
     const count = await addFolder(io, '.', 'modules', found);
-    if (count === 0) throw new Misuse('there is no test in this folder or below it', HOW_TO_BEGIN);
+    if (count === 0) throw new UsageError('there is no test in this folder or below it', HOW_TO_BEGIN);
   }
   for (const path of new Set(paths)) {
     const there = await stat(resolve(io.cwd, path)).catch(() => undefined);
     if (!there) {
       const isShipped = (await shippedNames(io)).includes(path);
-      if (isShipped) throw new Misuse(`${path} is a playbook, not a test; a test names it in \`run.playbook\``);
-      throw new Misuse(`there is no file or folder ${path}`, HOW_TO_BEGIN);
+      if (isShipped) throw new UsageError(`${path} is a playbook, not a test; a test names it in \`run.playbook\``);
+      throw new UsageError(`there is no file or folder ${path}`, HOW_TO_BEGIN);
     }
     if (!there.isDirectory()) await addFile(io, path, found);
     else if ((await addFolder(io, path, path, found)) === 0)
-      throw new Misuse(`there is no test in ${path}`, HOW_TO_BEGIN);
+      throw new UsageError(`there is no test in ${path}`, HOW_TO_BEGIN);
   }
   const unique = new Map(found.ofPlaybooks.map(source => [resolve(io.cwd, source.name), source]));
   return { ...found, ofPlaybooks: [...unique.values()] };
@@ -63,22 +63,22 @@ async function addFile(io: Io, path: string, found: FoundTests): Promise<void> {
     const cases = casesFileFor(io, path);
     if (cases !== undefined) found.cases.add(cases);
     else if (/^export default defineModule\b/m.test(readText(io)(path) ?? ''))
-      throw new Misuse(`the module ${path} has no cases`, `write them in ${path.replace(/(?=\.\w+$)/, '.cases')}`);
+      throw new UsageError(`the module ${path} has no cases`, `write them in ${path.replace(/(?=\.\w+$)/, '.cases')}`);
     else found.ofModules.push(path);
     // A user who names a test trusts the module that it imports.
     for (const file of await modulesTestedAt(io, path, false)) found.modules.add(file);
     return;
   }
   const text = readText(io)(path);
-  if (text === undefined) throw new Misuse(`${path} cannot be read as text`);
+  if (text === undefined) throw new UsageError(`${path} cannot be read as text`);
   if (/^[- ] (?:hosts|[\w.]*import_playbook):|^- \{.*\bhosts:/m.test(text) && !looksLikeTests(text)) {
     const ofTest = path.replace(/(?:\.ya?ml)?$/, '.test.yml');
     const hasTest = !hasTestName(path) && readText(io)(ofTest) !== undefined;
     const advice = hasTest ? `type: quorate test ${shellCommand([ofTest])}` : 'a test names it in `run.playbook`';
-    throw new Misuse(`${path} is a playbook, not a test; ${advice}`);
+    throw new UsageError(`${path} is a playbook, not a test; ${advice}`);
   }
   if (!hasTestName(path))
-    throw new Misuse(`${path} is not a test, because its name does not end in .test.yml, .cases.ts or .test.ts`);
+    throw new UsageError(`${path} is not a test, because its name does not end in .test.yml, .cases.ts or .test.ts`);
   found.ofPlaybooks.push({ name: path, text });
 }
 
@@ -94,7 +94,7 @@ async function addPlaybookTests(io: Io, folder: string, found: FoundTests): Prom
   const before = found.ofPlaybooks.length;
   for (const name of files) {
     const text = readText(io)(name);
-    if (text === undefined) throw new Misuse(`${name} cannot be read as text`);
+    if (text === undefined) throw new UsageError(`${name} cannot be read as text`);
     if (!looksLikeTests(text)) {
       io.err.write(`note: ${visibleLine(name)} is left out, because it is not a list of tests with \`run\`\n`);
       continue;
@@ -136,7 +136,7 @@ async function addModuleTests(io: Io, folder: string, found: FoundTests): Promis
 function mustBeTrusted(io: Io, folder: string, files: readonly string[]): void {
   const why = files.map(file => whyDistrusted(resolve(io.cwd, file))).find(Boolean);
   if (why === undefined) return;
-  throw new Misuse(
+  throw new UsageError(
     `the tests in ${folder} are not run, because ${why} [untrusted-file]`,
     'if you trust them, name the files',
   );

@@ -8,18 +8,18 @@ import type { AtMoment } from '../memory-cluster/process.ts';
 import type { Assumption } from '../playbook-tests/assumptions.ts';
 import { faultsOf, isShipped, releaseOf, type TestCase } from '../playbook-tests/cases.ts';
 import { emptyPlays } from '../playbook-tests/empty-plays.ts';
-import { Answers, missingAnswers, withHintOnEffects } from '../playbook-tests/memory/answers.ts';
-import { furnishHosts, type ProjectFile } from '../playbook-tests/memory/host-files.ts';
+import { type ProjectFile, populateHosts } from '../playbook-tests/memory/host-files.ts';
 import { TestHosts } from '../playbook-tests/memory/hosts.ts';
 import { type Repetition, repetitionsOf, type SeenMoment } from '../playbook-tests/memory/repetitions.ts';
+import { missingStubs, Stubs, withHintOnEffects } from '../playbook-tests/memory/stubs.ts';
 import { watchUnits } from '../playbook-tests/memory/unit-assumptions.ts';
 import { MemoryWatch } from '../playbook-tests/memory/watch.ts';
-import { type Question, TestFailure } from '../playbook-tests/problem.ts';
+import { TestFailure, type UnstubbedCall } from '../playbook-tests/problem.ts';
 import { type JudgedTrial, playTrial } from '../playbook-tests/trial.ts';
 import { memoryStage, type RunOn } from '../stage/memory-stage.ts';
 import type { Stage } from '../stage/stage.ts';
 import { beginRun, type MemoryRun, type ProcessOptions, runProcess } from './memory-run.ts';
-import { NotStarted, type Planned, type Planner, plannerFor } from './planner.ts';
+import { NotStarted, type Planner, plannerFor, type TestPlan } from './planner.ts';
 import { readProjectFiles } from './project-files.ts';
 import { type Sandboxed, sandboxed } from './sandbox.ts';
 
@@ -69,13 +69,13 @@ interface TrialParts {
   readonly watch: MemoryWatch;
   readonly disturb: AtMoment;
   /** Is called with the plan, just before each run. */
-  begin(planned: Planned): void;
+  begin(planned: TestPlan): void;
 }
 
 export class MemoryTrials {
   readonly #testCase: TestCase;
   readonly #options: MemoryOptions;
-  readonly #answers: Answers;
+  readonly #answers: Stubs;
   readonly #sandbox: Sandboxed;
   readonly #project: Promise<readonly ProjectFile[]>;
   #planner: Planner;
@@ -84,7 +84,7 @@ export class MemoryTrials {
     const { test, playbook } = testCase;
     this.#testCase = testCase;
     this.#options = options;
-    this.#answers = new Answers(test.answers ?? []);
+    this.#answers = new Stubs(test.answers ?? []);
     this.#sandbox = sandboxed(io, this.#answers);
     this.#project = isShipped(playbook) ? Promise.resolve([]) : readProjectFiles(dirname(resolve(io.cwd, playbook)));
     this.#planner = this.#newPlanner();
@@ -104,12 +104,15 @@ export class MemoryTrials {
       return hasAnswered ? { ...trial, problems: withHintOnEffects(trial.problems, trial.events) } : trial;
     }
     const others = trial.problems.filter(({ question }) => !question);
-    return { ...trial, problems: [...others, missingAnswers(await this.#allQuestions(first, repetition))] };
+    return { ...trial, problems: [...others, missingStubs(await this.#allQuestions(first, repetition))] };
   }
 
   /** Repeats the trial with a neutral answer to each question so far, until it raises no new one. */
-  async #allQuestions(first: Question, repetition?: Repetition): Promise<readonly [Question, ...Question[]]> {
-    const questions: [Question, ...Question[]] = [first];
+  async #allQuestions(
+    first: UnstubbedCall,
+    repetition?: Repetition,
+  ): Promise<readonly [UnstubbedCall, ...UnstubbedCall[]]> {
+    const questions: [UnstubbedCall, ...UnstubbedCall[]] = [first];
     while (questions.length < MOST_QUESTIONS) {
       this.#assume(questions);
       const next = this.#questionOf(await this.#playOnce(repetition));
@@ -120,7 +123,7 @@ export class MemoryTrials {
     return questions;
   }
 
-  #assume(questions: readonly Question[]): void {
+  #assume(questions: readonly UnstubbedCall[]): void {
     this.#answers.provisional = questions.map(({ example }) => example);
     // A plan can depend on the answer of a lookup.
     this.#planner = this.#newPlanner();
@@ -130,7 +133,7 @@ export class MemoryTrials {
     return plannerFor(this.#sandbox.io, this.#testCase, this.#options.modules ?? []);
   }
 
-  #questionOf({ problems }: MemoryTrial): Question | undefined {
+  #questionOf({ problems }: MemoryTrial): UnstubbedCall | undefined {
     if (problems.length === 0) return undefined;
     return problems.find(({ question }) => question)?.question ?? this.#answers.doubt;
   }
@@ -138,7 +141,7 @@ export class MemoryTrials {
   async #playOnce(repetition?: Repetition): Promise<MemoryTrial> {
     const project = await this.#project;
     const cluster = await clusterFor(this.#testCase, this.#options.cluster);
-    furnishHosts(cluster, project);
+    populateHosts(cluster, project);
     this.#sandbox.reset(cluster.clock);
     const watch = new MemoryWatch(cluster, repetition?.failingVoter);
     const seen: SeenMoment[] = [];
@@ -154,7 +157,7 @@ export class MemoryTrials {
       return repetition.failingVoter === undefined ? 'kill' : undefined;
     };
     let assumed: ((events: readonly StampedEvent[]) => readonly Assumption[]) | undefined;
-    const begin = (planned: Planned): void => {
+    const begin = (planned: TestPlan): void => {
       if (!watch.isStarted || assumed) return;
       const ofUnits = watchUnits(cluster);
       assumed = events => [...ofUnits(), ...(isShipped(this.#testCase.playbook) ? [] : emptyPlays(planned, events))];

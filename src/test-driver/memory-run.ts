@@ -116,7 +116,7 @@ export function depsOf(running: RunProcess, begun: BegunRun, given: ProcessOptio
     connect: host => running.connect(host.name, connect && (() => connect(host))),
     readInventory: async () => begun.readInventory(),
     localFile: (...file) => cluster.clock.standStill(real.localFile(...file)),
-    ownTrouble: async () => undefined,
+    findLocalProblem: async () => undefined,
     memory: clusterMemoryOf(cluster),
   };
   return isResumed

@@ -10,7 +10,7 @@ import type { Problem } from '../playbook-tests/problem.ts';
 import { whyNotLoaded } from '../project/check-modules.ts';
 import { isModule, whyNoModule } from '../sdk/custom/check.ts';
 import { importUserFile, type NoModule } from '../sdk/custom/load.ts';
-import { placeIn } from '../sdk/custom/own.ts';
+import { placeIn } from '../sdk/custom/wrap.ts';
 import type { ModuleCase } from '../sdk/testing/module-case.ts';
 import { playCase } from '../sdk/testing/play-case.ts';
 import { isImportedByTest, moduleFileFor } from './cases-files.ts';

@@ -11,14 +11,14 @@ import { NODES } from '../memory-cluster/cluster.ts';
 import { faultsOf, isShipped, releaseOf, type TestCase } from '../playbook-tests/cases.ts';
 import { emptyPlays } from '../playbook-tests/empty-plays.ts';
 import { labWatch } from '../playbook-tests/lab-watch.ts';
-import { Answers } from '../playbook-tests/memory/answers.ts';
+import { Stubs } from '../playbook-tests/memory/stubs.ts';
 import { TestFailure } from '../playbook-tests/problem.ts';
 import { type JudgedTrial, playTrial } from '../playbook-tests/trial.ts';
 import { type LabDriver, labDriver } from '../stage/lab/driver.ts';
 import { LAB_PLATFORMS, labStage } from '../stage/lab/lab-stage.ts';
-import type { Finished } from '../stage/stage.ts';
+import type { CommandResult } from '../stage/stage.ts';
 import { clusterFor } from './in-memory.ts';
-import { NotStarted, type Planned, plannerFor } from './planner.ts';
+import { NotStarted, plannerFor, type TestPlan } from './planner.ts';
 import { sandboxed } from './sandbox.ts';
 
 const PROJECT = '/root/project';
@@ -77,10 +77,10 @@ function bcmOptions({ test, platform }: TestCase): readonly string[] {
 }
 
 /** Reads the user's playbook here, to learn what its lab needs. If that fails, the run on the lab reports why. */
-async function readAhead(io: Io, testCase: TestCase): Promise<{ planned?: Planned; needsAnsible: boolean }> {
+async function readAhead(io: Io, testCase: TestCase): Promise<{ planned?: TestPlan; needsAnsible: boolean }> {
   const { playbook, test, members } = testCase;
   if (isShipped(playbook)) return { needsAnsible: false };
-  const sandbox = sandboxed(io, new Answers(test.answers ?? []));
+  const sandbox = sandboxed(io, new Stubs(test.answers ?? []));
   const cluster = await clusterFor({ ...testCase, members: Math.min(members, NODES.length) });
   try {
     const planned = await plannerFor(sandbox.io, testCase, [])(cluster, playbook, test.run.inputs ?? {});
@@ -92,7 +92,7 @@ async function readAhead(io: Io, testCase: TestCase): Promise<{ planned?: Planne
 }
 
 /** Runs `quorate lab` in a separate process, because a lab marks the processes that belong to it. */
-async function labCommand(io: Io, words: readonly string[]): Promise<Finished> {
+async function labCommand(io: Io, words: readonly string[]): Promise<CommandResult> {
   const program = join(io.packageRoot, 'dist/quorate.js');
   const options = { reject: false, stdin: 'ignore', env: { ...io.env }, extendEnv: false } as const;
   const { exitCode = 128, stdout, stderr } = await execa(execPath, [program, 'lab', ...words], options);

@@ -27,17 +27,17 @@ export class NotStarted extends Error {
   }
 }
 
-export interface Planned extends LoadedPlan {
+export interface TestPlan extends LoadedPlan {
   readonly io: Io;
   readInventory(cluster: MemoryCluster): Inventory;
 }
 
 /** Builds the plan of a playbook for a cluster. Throws `NotStarted`. */
-export type Planner = (cluster: MemoryCluster, playbook: string, inputs: Inputs) => Promise<Planned>;
+export type Planner = (cluster: MemoryCluster, playbook: string, inputs: Inputs) => Promise<TestPlan>;
 
 /** Returns a planner that caches its plans across trials, because reading a playbook takes longer than running it. */
 export function plannerFor(io: Io, testCase: TestCase, modules: readonly string[]): Planner {
-  const plans = new Map<string, Promise<Planned>>();
+  const plans = new Map<string, Promise<TestPlan>>();
   return (cluster, playbook, inputs) => {
     const key = JSON.stringify([playbook, inputs, [...cluster.platform.inventory(cluster).groups]]);
     const planned = plans.get(key) ?? plan(io, cluster, { ...testCase, playbook }, inputs, modules);
@@ -52,7 +52,7 @@ async function plan(
   testCase: TestCase,
   given: Inputs,
   modules: readonly string[],
-): Promise<Planned> {
+): Promise<TestPlan> {
   const { playbook } = testCase;
   const output: string[] = [];
   const terminal = { isTTY: false, columns: 80, write: (text: string) => void output.push(text) };

@@ -5,7 +5,7 @@ import { type Assumption, checkStrictly, withoutRepeats } from '../playbook-test
 import type { TestCase } from '../playbook-tests/cases.ts';
 import type { Repetition } from '../playbook-tests/memory/repetitions.ts';
 import type { JudgedTrial } from '../playbook-tests/trial.ts';
-import { Misuse } from './find-tests.ts';
+import { UsageError } from './find-tests.ts';
 import { MemoryTrials, whyNotInMemory } from './in-memory.ts';
 import type { FailedTrial, TestResult } from './results.ts';
 
@@ -78,7 +78,7 @@ function selected(repetitions: readonly Repetition[], { trial }: CaseOptions): r
   if (wanted === undefined) return repetitions;
   const named = repetitions.filter(({ name }) => name === wanted);
   if (named.length > 0 || wanted === UNDISTURBED) return named;
-  throw new Misuse(
+  throw new UsageError(
     `the test has no trial ${trial}`,
     'trials are numbered anew when the playbook changes; leave out --trial',
   );

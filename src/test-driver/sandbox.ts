@@ -6,10 +6,10 @@ import { Failure } from '../core/failure.ts';
 import type { Module } from '../core/module.ts';
 import type { Machine } from '../core/template.ts';
 import type { Io } from '../io/io.ts';
-import type { Reading } from '../io/io-parts.ts';
-import type { FindModule } from '../language/analysis/modules/own-modules.ts';
-import type { Answers } from '../playbook-tests/memory/answers.ts';
-import { answeredModule, testedModule } from '../playbook-tests/memory/modules.ts';
+import type { FileReadOptions } from '../io/io-parts.ts';
+import type { FindModule } from '../language/analysis/modules/custom-modules.ts';
+import { stubbedModule, testedModule } from '../playbook-tests/memory/modules.ts';
+import type { Stubs } from '../playbook-tests/memory/stubs.ts';
 import { withAnsibleModules } from '../project/ansible/modules.ts';
 
 /** Canned output for the commands that supply a template's metadata: host, owner and date. */
@@ -29,7 +29,7 @@ export interface Sandboxed {
   needsAnsible(): boolean;
 }
 
-export function sandboxed(outer: Io, answers: Answers): Sandboxed {
+export function sandboxed(outer: Io, answers: Stubs): Sandboxed {
   const savedFiles = new Map<string, string>();
   let [draws, clock] = [0, outer.clock];
   let needsAnsible = false;
@@ -79,7 +79,7 @@ export function sandboxed(outer: Io, answers: Answers): Sandboxed {
   };
 }
 
-function outputOf(command: string, answers: Answers): string {
+function outputOf(command: string, answers: Stubs): string {
   const answer = answers.forCommand('headnode', [command]);
   if (answer?.rc) throw new Failure('evaluation-failed', `the command of \`pipe\` failed: ${answer.stderr ?? ''}`);
   if (answer) return answer.stdout ?? '';
@@ -87,7 +87,7 @@ function outputOf(command: string, answers: Answers): string {
   return output ?? answers.fail(`\`${command}\` in a lookup`, { command, stdout: '' });
 }
 
-function readingIn(io: Io, real: Reading, answers: Answers, noteAnsible: () => void): Reading {
+function readingIn(io: Io, real: FileReadOptions, answers: Stubs, noteAnsible: () => void): FileReadOptions {
   const adapted = (module: Module): Module => testedModule(module, answers);
   const findCustom: FindModule = async (...question) => {
     const found = await real.findReplacement?.(...question);
@@ -104,7 +104,7 @@ function readingIn(io: Io, real: Reading, answers: Answers, noteAnsible: () => v
     const found = await findOfAnsible(name, ...place);
     if (!found || 'why' in found) return found;
     noteAnsible();
-    return answeredModule(found);
+    return stubbedModule(found);
   };
   return {
     ...real,

@@ -1,7 +1,7 @@
 // Each playbook in playbooks/ asserts its own outcome. With QUORATE_ORACLE=1, ansible-playbook runs them too.
 import { cp } from 'node:fs/promises';
 import { describe, expect, test } from 'vitest';
-import { meanings } from '../../src/core/ansible/semantics.ts';
+import { semanticDifferences } from '../../src/core/ansible/semantics.ts';
 import { ansiblePlaybook, siteWithFakeSsh } from '../support/ansible-site.ts';
 
 const PLAYBOOKS = ['hosts', 'settings', 'variables', 'values', 'files', 'units', 'facts', 'optional'];
@@ -133,7 +133,7 @@ test('without `semantics`, each difference from Ansible gets a notice and keeps 
   const { stdout, stderr } = await here.quorate('run', 'site.yml', '-e', 'format={{.ID}}');
   expect(stdout).toContain("<['alpha'] {{.ID}} 22 ['13803658152347727308']>");
   for (const name of ['hosts', 'extra-vars', 'numbers', 'filled-in', 'unit-status', 'modes'] as const)
-    expect(stderr).toContain(`here ${meanings[name].subject}`);
+    expect(stderr).toContain(`here ${semanticDifferences[name].subject}`);
 });
 
 describe('under a condition, what is missing', () => {

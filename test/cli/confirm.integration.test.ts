@@ -2,8 +2,8 @@
 import { chmod } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { type Answers, answering } from '../support/answering.ts';
 import { type Site, site } from '../support/cli.ts';
+import { type Answers, runWithAnswers } from '../support/run-with-answers.ts';
 
 const SYSTEMCTL = `#!/bin/sh
 [ "$1" = show ] || { echo "$*" >> log; exit; }
@@ -24,7 +24,7 @@ beforeAll(async () => {
 afterAll(() => here.remove());
 
 const run = (answers: Answers) =>
-  answering(here.folder, ['run', 'play.yml', '-i', 'hosts.yml', '--allow', 'unseen'], answers, {
+  runWithAnswers(here.folder, ['run', 'play.yml', '-i', 'hosts.yml', '--allow', 'unseen'], answers, {
     PATH: `${join(here.folder, 'bin')}:${process.env.PATH}`,
   });
 

@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import { examplesFolder, readExamples } from '../../scripts/examples.ts';
 import { keywordTables, shownBy } from '../../scripts/keyword-tables.ts';
-import { played } from '../support/language.ts';
+import { runLanguageCase } from '../support/language.ts';
 import { sudoMissing } from '../support/sudo.ts';
 
 const examples = await readExamples();
@@ -10,7 +10,7 @@ const examples = await readExamples();
 describe('a keyword example has its documented outcome', () => {
   test.each(examples.filter(({ name }) => !(sudoMissing && name === 'become')))('$name', async ({ name }) => {
     const folder = `${examplesFolder}/${name}`;
-    const what = await played(folder);
+    const what = await runLanguageCase(folder);
     expect(what).not.toMatch(/^(error|warning): /m);
     await expect(what).toMatchFileSnapshot(`../../${folder}/expected.txt`);
   });

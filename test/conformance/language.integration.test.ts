@@ -1,7 +1,7 @@
 // Each keyword has a folder with a playbook and its expected outcome. They run in real shells, locally and over ssh.
 import { readdir } from 'node:fs/promises';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { played } from '../support/language.ts';
+import { runLanguageCase } from '../support/language.ts';
 import { type Sshd, sshdMissing, startSshd } from '../support/sshd.ts';
 import { sudoMissing } from '../support/sudo.ts';
 import { exhaustive } from '../support/sweeps.ts';
@@ -31,7 +31,7 @@ const expected = (keyword: string) => `./${keyword}/expected.txt`;
 
 describe('a conformance playbook has its expected outcome locally', () => {
   test.each(keywords)('%s', async keyword => {
-    await expect(await played(`${root}/${keyword}`)).toMatchFileSnapshot(expected(keyword));
+    await expect(await runLanguageCase(`${root}/${keyword}`)).toMatchFileSnapshot(expected(keyword));
   });
 });
 
@@ -46,6 +46,6 @@ describe.skipIf(sshdMissing)('a conformance playbook has its expected outcome ov
 
   test.each(keywords.filter(keyword => exhaustive || DEPEND_ON_TRANSPORT.includes(keyword)))('%s', async keyword => {
     const way = { host: sshd.host, sshArgs: sshd.args.ordinary };
-    await expect(await played(`${root}/${keyword}`, way)).toMatchFileSnapshot(expected(keyword));
+    await expect(await runLanguageCase(`${root}/${keyword}`, way)).toMatchFileSnapshot(expected(keyword));
   });
 });

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { insertLayer, levels } from '../../src/core/precedence.ts';
-import { Names, valuesLayer, varsLayer } from '../../src/runner/interpreter/variables/scope.ts';
+import { VariableScope, valuesLayer, varsLayer } from '../../src/runner/interpreter/variables/scope.ts';
 import { lit } from '../support/world.ts';
 
 const pairs = levels.slice(1).map(({ level }, i) => ({ level, below: levels[i]?.level ?? level }));
@@ -13,16 +13,19 @@ describe('variable precedence', () => {
       [upper, lower],
       [lower, upper],
     ]) {
-      const names = new Names(new Map(), layers);
+      const names = new VariableScope(new Map(), layers);
       expect([names.get('x'), names.get('y')]).toEqual([level, below]);
-      expect(new Names(new Map(), []).with(...layers).get('x')).toBe(level);
+      expect(new VariableScope(new Map(), []).with(...layers).get('x')).toBe(level);
     }
-    const rendered = new Names(new Map(), [upper, ...varsLayer(below, new Map([['x', lit(below)]]))]);
+    const rendered = new VariableScope(new Map(), [upper, ...varsLayer(below, new Map([['x', lit(below)]]))]);
     expect(rendered.get('x')).toBe(level);
   });
 
   test('of one level, what is inserted later takes precedence', () => {
-    const names = new Names(new Map(), [valuesLayer('block', { x: 'outer' }), valuesLayer('block', { x: 'inner' })]);
+    const names = new VariableScope(new Map(), [
+      valuesLayer('block', { x: 'outer' }),
+      valuesLayer('block', { x: 'inner' }),
+    ]);
     expect(names.get('x')).toBe('inner');
     expect(names.with(valuesLayer('block', { x: 'innermost' })).get('x')).toBe('innermost');
   });

@@ -1,7 +1,7 @@
 // The plans of `status` where no recording shows them. pairs/pairs.ts follows its advice with the real playbooks.
 
 import { describe, expect, test } from 'vitest';
-import { disputeAfter } from '../../src/diagnosis/checks/data.ts';
+import { nextMismatchRecord } from '../../src/diagnosis/checks/data.ts';
 import { memoryText, parseMemory } from '../../src/diagnosis/evidence/memory.ts';
 import { KINDS } from '../../src/diagnosis/finding.ts';
 import { RECORDED_SLIPS, recordedReport } from '../playbooks/past/recorded-slips.ts';
@@ -139,7 +139,7 @@ describe('while the data of one voter are corrupt', () => {
     const [first = '', ...rest] = planAfter(deletedOn('node002'));
     expect(first).toBe('quorate run remove-member -e node=node002');
     expect(rest[0]).toBe('quorate run remove-member -e node=node001');
-    const { dispute } = parseMemory(memoryText({ ...parseMemory(''), dispute: disputeAfter(after(odd)) }));
+    const { dispute } = parseMemory(memoryText({ ...parseMemory(''), dispute: nextMismatchRecord(after(odd)) }));
     expect(planAfter(spared('node002'), facts({ dispute }))).toEqual(rest);
     expect(planAfter(spared('node002'))).toEqual([undefined]);
   });

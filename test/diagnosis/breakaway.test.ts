@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { runningBreakaway, withoutHearsay } from '../../src/diagnosis/checks/breakaway.ts';
+import { runningBreakaway, withoutBreakawayClaims } from '../../src/diagnosis/checks/breakaway.ts';
 import { statusReport } from '../../src/diagnosis/report.ts';
 import type { NodeState } from '../../src/diagnosis/situation.ts';
 import type { NodeReport } from '../../src/facts/host/node-report.ts';
@@ -77,7 +77,10 @@ test("a breakaway member's claims about the other members are ignored", () => {
   const nodes = nodesWith({ node003: { removed: others, state: 'inactive' } }).map(node =>
     node.report ? { ...node, report: { ...node.report, signs: new Set(['removed'] as const) } } : node,
   );
-  const signs = withoutHearsay(nodes).map(({ report }) => [[...(report?.signs ?? [])], report?.data.isSplitOff]);
+  const signs = withoutBreakawayClaims(nodes).map(({ report }) => [
+    [...(report?.signs ?? [])],
+    report?.data.isSplitOff,
+  ]);
   expect(signs).toEqual([
     [[], undefined],
     [[], undefined],

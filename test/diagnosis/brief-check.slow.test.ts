@@ -5,7 +5,7 @@ import { memoryText, parseMemory } from '../../src/diagnosis/evidence/memory.ts'
 import { LIST_SURROUNDINGS } from '../../src/host/scripts/list-surroundings.ts';
 import { READ_SETTINGS } from '../../src/host/scripts/read-settings.ts';
 import { memoryCluster } from '../../src/memory-cluster/cluster.ts';
-import { lookOn } from '../../src/memory-cluster/status.ts';
+import { checkStatusOn } from '../../src/memory-cluster/status.ts';
 import { faults } from '../../src/stage/faults.ts';
 import { MANAGED, nodesUpTo } from '../../src/stage/stage.ts';
 import { stageOn } from '../support/memory-cluster/runs.ts';
@@ -17,13 +17,13 @@ const listsSurroundings = look => hostsThatRan(LIST_SURROUNDINGS, look).length >
 async function checkedOnce(platform) {
   const cluster = await memoryCluster({ voters: 3, platform });
   await stageOn(cluster).run('snapshot');
-  return { cluster, first: await lookOn(cluster) };
+  return { cluster, first: await checkStatusOn(cluster) };
 }
 
 describe.each(MANAGED)('on %s', platform => {
   test('the second check is brief, and passes every check all the same', async () => {
     const { cluster, first } = await checkedOnce(platform);
-    const [brief, thorough] = [await lookOn(cluster), await lookOn(cluster, { isThorough: true })];
+    const [brief, thorough] = [await checkStatusOn(cluster), await checkStatusOn(cluster, { isThorough: true })];
     expect([first, brief, thorough].map(listsSurroundings)).toEqual([true, false, true]);
     const outcomesOf = ({ report }) => report.checks.map(({ name, outcome }) => [name, outcome]);
     expect(outcomesOf(brief)).toEqual(outcomesOf(thorough));
@@ -32,24 +32,24 @@ describe.each(MANAGED)('on %s', platform => {
   test('a brief check keeps the stored lists with their time, and they are renewed after an hour', async () => {
     const { cluster, first } = await checkedOnce(platform);
     await cluster.pass(1900);
-    const { lastHealthy } = (await lookOn(cluster)).memory;
+    const { lastHealthy } = (await checkStatusOn(cluster)).memory;
     const { hosts, atMs } = parseMemory(memoryText(first.memory)).lastHealthy;
     expect(lastHealthy).toMatchObject({ hosts, listedMs: atMs });
     expect(lastHealthy.atMs).toBeGreaterThan(lastHealthy.listedMs);
     await cluster.pass(1900);
-    expect(listsSurroundings(await lookOn(cluster))).toBe(true);
+    expect(listsSurroundings(await checkStatusOn(cluster))).toBe(true);
   });
 
   test('a symptom or a changed setting brings the lists back', async () => {
     const { cluster } = await checkedOnce(platform);
     await stageOn(cluster).run('raise-quota');
-    expect(listsSurroundings(await lookOn(cluster))).toBe(true);
+    expect(listsSurroundings(await checkStatusOn(cluster))).toBe(true);
     await faults.off.strike(stageOn(cluster), 'node003');
-    expect(listsSurroundings(await lookOn(cluster))).toBe(true);
+    expect(listsSurroundings(await checkStatusOn(cluster))).toBe(true);
   });
 });
 
 test('the settings of each host are read once', async () => {
   const { cluster } = await checkedOnce('systemd');
-  expect(hostsThatRan(READ_SETTINGS, await lookOn(cluster)).toSorted()).toEqual(nodesUpTo(5));
+  expect(hostsThatRan(READ_SETTINGS, await checkStatusOn(cluster)).toSorted()).toEqual(nodesUpTo(5));
 });

@@ -1,7 +1,7 @@
 // In an outage, the verdict never waits for the checksum of a large snapshot, and the advice only if it needs that file.
 import { expect, test } from 'vitest';
 import { memoryCluster } from '../../src/memory-cluster/cluster.ts';
-import { lookOn } from '../../src/memory-cluster/status.ts';
+import { checkStatusOn } from '../../src/memory-cluster/status.ts';
 import { runOn } from '../support/memory-cluster/runs.ts';
 
 async function look({ off = ['node002', 'node003'], hasNewerData = false, damage = undefined, ...options } = {}) {
@@ -24,7 +24,7 @@ async function look({ off = ['node002', 'node003'], hasNewerData = false, damage
     },
   });
   const onVerifying = () => order.push('verdict');
-  const { report } = await lookOn(cluster, { ...options, onVerifying, records: { snapshots } });
+  const { report } = await checkStatusOn(cluster, { ...options, onVerifying, records: { snapshots } });
   const restoresIt = report.fallback?.plan.some(({ command }) => /snapshot=\S+\d{14}/.test(command)) ?? false;
   return { order, restoresIt, check: report.checks.find(({ text }) => text.includes(folders[0]))?.outcome };
 }

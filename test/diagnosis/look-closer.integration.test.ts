@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { expect, onTestFinished, test } from 'vitest';
-import { parseCloserLook } from '../../src/diagnosis/evidence/closer-look.ts';
+import { parseHostClues } from '../../src/diagnosis/evidence/host-clues.ts';
 import { LOOK_CLOSER } from '../../src/host/scripts/look-closer.ts';
 
 test('of the files that were written, those that mention etcd are named, and none is quoted', async () => {
@@ -14,6 +14,6 @@ test('of the files that were written, those that mention etcd are named, and non
   for (const [name, text] of Object.entries(files)) await writeFile(join(folder, name), text);
   const paths = [...Object.keys(files), 'missing'].map(name => join(folder, name));
   const { stdout } = await execa('sh', ['-c', LOOK_CLOSER, 'closer', '1', ...paths], { stripFinalNewline: false });
-  expect(parseCloserLook(stdout, Date.now()).relatedFiles).toEqual([join(folder, 'with space')]);
+  expect(parseHostClues(stdout, Date.now()).relatedFiles).toEqual([join(folder, 'with space')]);
   expect(stdout).not.toContain('hunter2');
 });

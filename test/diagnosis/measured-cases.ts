@@ -1,7 +1,7 @@
 // Findings that follow from measurements, each as a change of the evidence about node003 of a healthy cluster.
 
 import type { PlatformName } from '../../src/core/cluster.ts';
-import type { Provisions } from '../../src/diagnosis/evidence/control-plane.ts';
+import type { ControlPlaneFacts } from '../../src/diagnosis/evidence/control-plane.ts';
 import type { FindingKind } from '../../src/diagnosis/finding.ts';
 import type { ApiServerReport, NodeState } from '../../src/diagnosis/situation.ts';
 import { type Path, parseAttempt } from '../../src/etcd/client/paths/follow.ts';
@@ -33,10 +33,10 @@ export const member =
 export const silent = member(() => ({ health: 'unhealthy', status: undefined }));
 
 const provisions =
-  (fields: Partial<Provisions>): Edit =>
+  (fields: Partial<ControlPlaneFacts>): Edit =>
   situation => ({ ...situation, provisions: [{ node: NODE, ...fields }] });
 
-function endingIn(days: number, name: string): Partial<Provisions> {
+function endingIn(days: number, name: string): Partial<ControlPlaneFacts> {
   const validToMs = NOW_MS + days * 86_400_000;
   return { certificates: { value: [{ name, isAuthority: name === 'ca', validFromMs: 0, validToMs }] } };
 }

@@ -3,7 +3,7 @@ import { renderStatus } from '../../src/cli/status/status-report.ts';
 import type { PlatformName } from '../../src/core/cluster.ts';
 import { statusReport } from '../../src/diagnosis/report.ts';
 import { parseAttempt } from '../../src/etcd/client/paths/follow.ts';
-import { complaintIn } from '../../src/etcd/client/try-settings.ts';
+import { fatalErrorIn } from '../../src/etcd/client/try-settings.ts';
 import { describeListenClash } from '../../src/etcd/model/restart/listen-clash.ts';
 import { bcmCluster } from '../../src/platforms/bcm/cluster.ts';
 import { parseSettings } from '../../src/platforms/systemd/read-settings.ts';
@@ -361,11 +361,11 @@ test('a member that systemd has stopped together with another unit is shown with
 test('the error of a trial start is its last one', () => {
   const log =
     '{"level":"info","error":"could not find default route"}\n{"level":"fatal","error":"unexpected cipher"}\n';
-  expect(complaintIn(log)).toBe('unexpected cipher');
+  expect(fatalErrorIn(log)).toBe('unexpected cipher');
 });
 
 test('the panic of a trial start is quoted with its cause', () => {
   const log =
     '{"level":"panic","msg":"failed to open database","error":"mlock error"}\npanic: failed to open database\n';
-  expect(complaintIn(log)).toBe('failed to open database: mlock error');
+  expect(fatalErrorIn(log)).toBe('failed to open database: mlock error');
 });

@@ -2,12 +2,12 @@ import { expect, test } from 'vitest';
 import { readLastMembers } from '../../src/diagnosis/evidence/read-members.ts';
 import type { Answer } from '../../src/sdk/testing/module-case.ts';
 import { scriptedHost } from '../../src/sdk/testing/scripted-host.ts';
-import { answersOn, CLUSTER_ID, etcdctl, NODE1, NODE2, NODE3 } from '../support/etcd-answers.ts';
+import { CLUSTER_ID, etcdctl, etcdStubsOn, NODE1, NODE2, NODE3 } from '../support/etcd-stubs.ts';
 
 /** Two of three members are down; node003 lists them within a second, as etcd 3.4 does, or not at all. */
 function read(list: (text: string) => string | Answer, leader = 'none') {
   const members = [{ ...NODE1, down: true }, { ...NODE2, down: true }, NODE3];
-  const answers = answersOn('node003', { members, leader });
+  const answers = etcdStubsOn('node003', { members, leader });
   const slowly = answers[etcdctl(['node003'], 'member list --write-out=json', 5)];
   const quickly = etcdctl(['node003'], 'member list --write-out=json', 1);
   const { host } = scriptedHost({

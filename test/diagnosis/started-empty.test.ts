@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { statusReport } from '../../src/diagnosis/report.ts';
 import { memoryCluster } from '../../src/memory-cluster/cluster.ts';
-import { lookOn } from '../../src/memory-cluster/status.ts';
+import { checkStatusOn } from '../../src/memory-cluster/status.ts';
 import { nodesUpTo } from '../../src/stage/stage.ts';
 import {
   all,
@@ -87,7 +87,7 @@ test('while nothing was written to the new cluster, the data of its members do n
 test('of several members with the old data, the one with the newest is saved', async () => {
   const cluster = await memoryCluster({ voters: 5 });
   cluster.write();
-  const { situation, site, atMs } = (await lookOn(cluster)).recording;
+  const { situation, site, atMs } = (await checkStatusOn(cluster)).recording;
   const edit = all(
     inData(nodesUpTo(5), { createdMs: atMs - 60 * MINUTE_MS, isFounder: false }),
     inData(NODES, { createdMs: atMs - MINUTE_MS, isFounder: true }),

@@ -4,7 +4,7 @@ import type { Host } from '../../src/core/host.ts';
 import { anonymizer } from '../../src/doctor/anonymous.ts';
 import { objectNamesIn } from '../../src/doctor/object-names.ts';
 import { versionOf } from '../../src/doctor/provisioning.ts';
-import { disguisedAnswers, examineSite } from '../../src/doctor/report.ts';
+import { anonymizeOutputs, examineSite } from '../../src/doctor/report.ts';
 import { EXCHANGE_PREFIX } from '../../src/doctor/transcript.ts';
 import { TRIAL_OVERLAY, Trial } from '../../src/doctor/trial.ts';
 import type { Profile } from '../../src/lab/standin/state.ts';
@@ -166,7 +166,7 @@ test('a report has no text that the site has chosen, and the parsers still under
     one => EXCHANGE_PREFIX + JSON.stringify(one, (_, value) => (typeof value === 'string' ? disguise(value) : value)),
   );
   const report =
-    disguisedAnswers(marked.slice(0, marked.indexOf(`\n${EXCHANGE_PREFIX}`) + 1), disguise) + lines.join('\n');
+    anonymizeOutputs(marked.slice(0, marked.indexOf(`\n${EXCHANGE_PREFIX}`) + 1), disguise) + lines.join('\n');
   expect(report.match(/.{0,20}zq.{0,20}/gi)).toBeNull();
   await expectToBeUnderstood(report);
 });

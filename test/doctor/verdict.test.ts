@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
-import { aboutCmsh } from '../../src/doctor/cmsh.ts';
-import { aboutPrograms } from '../../src/doctor/programs.ts';
+import { cmshAssumptions } from '../../src/doctor/cmsh.ts';
+import { programAssumptions } from '../../src/doctor/programs.ts';
 import { examineSite } from '../../src/doctor/report.ts';
 import { NO_NODES } from '../../src/platforms/platform.ts';
 import { scriptedHost } from '../../src/sdk/testing/scripted-host.ts';
 
-const checksOfPrograms = aboutPrograms.filter(({ text }) => text.startsWith('They have'));
+const checksOfPrograms = programAssumptions.filter(({ text }) => text.startsWith('They have'));
 
 /** Examines a site whose one member has every program and folder except the `missing` one. */
 async function examine({ missing = 'nothing', isReachable = true, whyNoInventory = undefined }) {
@@ -20,7 +20,7 @@ async function examine({ missing = 'nothing', isReachable = true, whyNoInventory
   const report = await examineSite(
     { head: { ...host, read }, bcm, whyNoInventory },
     [],
-    [['All', [aboutCmsh[0], ...checksOfPrograms]]],
+    [['All', [cmshAssumptions[0], ...checksOfPrograms]]],
   );
   return { ...report, verdict: report.text.trim().split('\n\n').at(-1) };
 }

@@ -4,7 +4,7 @@ import { describe, expect, test } from 'vitest';
 import type { StampedEvent } from '../../src/core/event.ts';
 import { withChain } from '../support/chain.ts';
 import { faultsIn } from '../support/journal-lines.ts';
-import { killed } from '../support/killed.ts';
+import { killAtOutput } from '../support/kill-at-output.ts';
 import { describeOnLab, type Finished, succeeded, type TestLab } from '../support/lab.ts';
 import { isActive, memberList, newestRun, overlays, resumeNewest, runPlaybook, runTasks } from '../support/runs.ts';
 import { whileWriting } from '../support/systemd-lab.ts';
@@ -78,9 +78,9 @@ describeOnLab('etcd under BCM', () => {
     await whileWriting(lab, async () => {
       const replace = 'quorate run replace-failed-member -e node=node003 -e stable_for=1 --yes --json';
       // The first change is made, but its effect has not been seen. The second is under way.
-      expect(await killed(lab, replace, '"type":"settling".*"name":"Start node003')).toMatch(/^status 137$/m);
+      expect(await killAtOutput(lab, replace, '"type":"settling".*"name":"Start node003')).toMatch(/^status 137$/m);
       const resume = `quorate resume ${(await newestRun(lab)).run} --yes --json`;
-      expect(await killed(lab, resume, '"type":"changing".*"name":"Move node003')).toMatch(/^status 137$/m);
+      expect(await killAtOutput(lab, resume, '"type":"changing".*"name":"Move node003')).toMatch(/^status 137$/m);
       expect(await resumeNewest(lab)).toContain('3 voters, 0 learners; quorum 2; fault tolerance 1');
     });
     expect(await memberList(lab, 'node003')).toEqual(VOTERS);

@@ -1,6 +1,14 @@
 // The faults of a member that need real hosts: a shell, signals, clocks, routes, or etcd's own checks of certificates.
 import type { FindingKind } from '../../src/diagnosis/finding.ts';
-import { announce, etcdctl, idOn, leaderNode, saveSnapshot, until, untilServing } from '../../src/stage/by-hand.ts';
+import {
+  addUnstartedMember,
+  etcdctl,
+  idOn,
+  leaderNode,
+  saveSnapshot,
+  until,
+  untilServing,
+} from '../../src/stage/by-hand.ts';
 import type { Repair } from '../../src/stage/faults.ts';
 import type { LabStage } from '../../src/stage/lab/lab-stage.ts';
 import { MACHINES, node as nodeNumber } from '../../src/stage/stage.ts';
@@ -179,14 +187,14 @@ export const ofMembers: LabFaults = {
   'with a learner on the spare node that nobody has started': {
     platforms: MACHINES,
     isAlone: true,
-    strike: stage => announce(stage, nodeNumber(stage.members.length + 1), 'learner'),
+    strike: stage => addUnstartedMember(stage, nodeNumber(stage.members.length + 1), 'learner'),
     advice: /^quorate run cancel-add -e node=/m,
   },
   'stopped, beside a voter that never started': {
     platforms: MACHINES,
     isAlone: true,
     async strike(stage, node) {
-      await announce(stage, nodeNumber(stage.members.length + 1), 'voter');
+      await addUnstartedMember(stage, nodeNumber(stage.members.length + 1), 'voter');
       await stage.stop(node);
     },
     advice: STARTED,

@@ -5,8 +5,8 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import type { HostTotals } from '../../src/core/event.ts';
 import { listRecordedRuns } from '../../src/history/recorded-runs.ts';
-import { type About, JOURNAL_FILE, VERSION } from '../../src/runner/journal/format.ts';
-import { stamped } from '../support/run-events.ts';
+import { JOURNAL_FILE, type RunMetadata, VERSION } from '../../src/runner/journal/format.ts';
+import { stampEvents } from '../support/run-events.ts';
 
 let state: string;
 beforeEach(async () => {
@@ -14,7 +14,7 @@ beforeEach(async () => {
 });
 afterEach(() => rm(state, { recursive: true, force: true }));
 
-const about: About = {
+const about: RunMetadata = {
   ...{ version: '1', user: 'root', host: 'headnode', cwd: '/', playbook: 'p.yml', options: { forks: 10 } },
   ...{ inputs: {}, secrets: [], files: {}, inventory: { origin: '', hosts: [], groups: {} } },
 };
@@ -25,7 +25,7 @@ const counts: HostTotals = {
 function journal(hosts: number): string {
   const names = Array.from({ length: hosts }, (_, index) => `node${String(index).padStart(5, '0')}`);
   const totals = Object.fromEntries(names.map(name => [name, counts]));
-  const events = stamped([
+  const events = stampEvents([
     { type: 'run-started', run: 'r1', playbook: 'p.yml', check: false, inputs: {}, hosts: names },
     { type: 'run-ended', outcome: 'done', durationMs: 1, totals, next: [] },
   ]);

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { stateDirectory, trustedStateDirectory, withStateDirectory } from '../../src/history/state.ts';
 import { connectionFolder } from '../../src/host/transports/abandoned.ts';
-import type { About } from '../../src/runner/journal/format.ts';
+import type { RunMetadata } from '../../src/runner/journal/format.ts';
 import { openJournal } from '../../src/runner/journal/write.ts';
 
 const OWN = join(userInfo().homedir, '.local/state/quorate');
@@ -39,7 +39,7 @@ describe('a directory that cannot be written', () => {
     rmSync(folder, { recursive: true, force: true });
   });
 
-  const about: About = {
+  const about: RunMetadata = {
     ...{ version: '1', user: 'root', host: 'headnode', cwd: '/', playbook: 'x.yml', options: { forks: 1 }, inputs: {} },
     ...{ secrets: [], files: {}, inventory: { origin: '', hosts: [], groups: {} } },
   };

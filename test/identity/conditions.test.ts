@@ -19,7 +19,7 @@ import {
   startStrayCluster,
   unmountDisk,
 } from '../support/cluster-events.ts';
-import { databaseAt } from '../support/database-answers.ts';
+import { databaseAt } from '../support/database-stubs.ts';
 import { type MemoryRun, runOn } from '../support/memory-cluster/runs.ts';
 
 const THREE = ['node001', 'node002', 'node003'];

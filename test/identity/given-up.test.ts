@@ -6,7 +6,7 @@ import { memoryText, parseMemory } from '../../src/diagnosis/evidence/memory.ts'
 import { viewOf } from '../../src/etcd/guards/view.ts';
 import { revisionOf } from '../../src/etcd/model/cluster.ts';
 import { memoryCluster } from '../../src/memory-cluster/cluster.ts';
-import { lookOn } from '../../src/memory-cluster/status.ts';
+import { checkStatusOn } from '../../src/memory-cluster/status.ts';
 
 test.each([
   ['the cluster that began empty', 0, {}],
@@ -17,7 +17,7 @@ test.each([
 ])('a run that has seen %s leaves %i observations that may indicate data loss', async (_, count, difference) => {
   const site = await memoryCluster({ voters: 1 });
   for (let writes = 0; writes < 5; writes += 1) site.write();
-  const { cluster } = (await lookOn(site)).recording.situation;
+  const { cluster } = (await checkStatusOn(site)).recording.situation;
   const emptyStart = { clusterId: 'empty', foundedMs: 10, olderRevision: revisionOf(cluster), ...difference };
   const records = {
     memory: parseMemory(memoryText({ ...parseMemory(''), emptyStart })),

@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import { leadingServer } from '../../src/memory-cluster/by-hand.ts';
 import { type ClusterOptions, type MemoryCluster, memoryCluster } from '../../src/memory-cluster/cluster.ts';
-import type { Lack } from '../../src/memory-cluster/machine.ts';
+import type { MissingEvidence } from '../../src/memory-cluster/machine.ts';
 import { statusOn } from '../../src/memory-cluster/status.ts';
 import { memoryStage } from '../../src/stage/memory-stage.ts';
 import { setLogin, startEtcd } from '../support/cluster-events.ts';
@@ -10,10 +10,13 @@ import { runOn } from '../support/memory-cluster/runs.ts';
 import { compact, foundAgain, OTHERS, put, restoreByHand, snapshotOf, stopFirst } from './lost-majority.ts';
 import { errorsIn } from './operator.ts';
 
-const RHEL_7: readonly Lack[] = ['creation-times', 'lasting-journal'];
-const ONLY_CONTENTS: readonly Lack[] = [...RHEL_7, 'first-segment'];
+const RHEL_7: readonly MissingEvidence[] = ['creation-times', 'lasting-journal'];
+const ONLY_CONTENTS: readonly MissingEvidence[] = [...RHEL_7, 'first-segment'];
 
-async function clusterWithout(lacks: readonly Lack[], options: Partial<ClusterOptions> = {}): Promise<MemoryCluster> {
+async function clusterWithout(
+  lacks: readonly MissingEvidence[],
+  options: Partial<ClusterOptions> = {},
+): Promise<MemoryCluster> {
   const cluster = await memoryCluster({ voters: 3, platform: 'systemd', ...options });
   for (const machine of cluster.machines) for (const lack of lacks) machine.lacks.add(lack);
   // kubeadm adds members one by one. Only those that an earlier restore has made get the same IDs from the next.

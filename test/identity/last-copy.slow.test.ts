@@ -8,7 +8,7 @@ import { bringBack, emptyDisk, takeAway } from '../../src/memory-cluster/events.
 import { statusOn } from '../../src/memory-cluster/status.ts';
 import { exclude } from '../playbooks/bcm/site.ts';
 import { startEtcd } from '../support/cluster-events.ts';
-import { databaseAt } from '../support/database-answers.ts';
+import { databaseAt } from '../support/database-stubs.ts';
 import { forgetCluster } from '../support/memory-cluster/record.ts';
 import { type MemoryRun, runOn } from '../support/memory-cluster/runs.ts';
 import { copiesIn, destroyedWrites, servingClusters } from '../support/whereabouts.ts';

@@ -4,14 +4,21 @@ import { nameOfScript } from '../../src/host/scripts/named-script.ts';
 import { API_SERVER_UNIT } from '../../src/memory-cluster/api-server.ts';
 import { type MemoryCluster, memoryCluster } from '../../src/memory-cluster/cluster.ts';
 import { emptyDisk } from '../../src/memory-cluster/events.ts';
-import type { Lack } from '../../src/memory-cluster/machine.ts';
+import type { MissingEvidence } from '../../src/memory-cluster/machine.ts';
 import { setFlags } from '../../src/memory-cluster/platforms/installed.ts';
-import { lookOn } from '../../src/memory-cluster/status.ts';
+import { checkStatusOn } from '../../src/memory-cluster/status.ts';
 import { startEtcd } from '../support/cluster-events.ts';
 import { runOn } from '../support/memory-cluster/runs.ts';
 import { errorsIn } from './operator.ts';
 
-const FACTS: readonly Lack[] = ['creation-times', 'lasting-journal', 'first-segment', 'module', 'curl', 'journalctl'];
+const FACTS: readonly MissingEvidence[] = [
+  'creation-times',
+  'lasting-journal',
+  'first-segment',
+  'module',
+  'curl',
+  'journalctl',
+];
 
 /** The words that name what a host lacks. The first are the in-memory cluster's own error. */
 const REASON = /is not installed|etcdctl: not found|curl could not ask/;
@@ -62,13 +69,13 @@ const SCENES = [
 ];
 
 /** Returns the facts, and the scripts among the commands. */
-function evidenceIn(commands: readonly string[]): readonly Lack[] {
+function evidenceIn(commands: readonly string[]): readonly MissingEvidence[] {
   const scripts = commands.flatMap(command => nameOfScript(command.slice(command.indexOf('# quorate: '))) ?? []);
   return [...new Set([...FACTS, ...scripts])];
 }
 
 describe.each(SCENES)('$name', ({ platform, prepare, task }) => {
-  async function clusterWithout(lack?: Lack): Promise<MemoryCluster> {
+  async function clusterWithout(lack?: MissingEvidence): Promise<MemoryCluster> {
     const cluster = await memoryCluster({ voters: 3, platform });
     cluster.write();
     await cluster.pass(60);
@@ -79,11 +86,11 @@ describe.each(SCENES)('$name', ({ platform, prepare, task }) => {
   }
 
   test('status keeps its finding, or says what could not be read and why', async () => {
-    const whole = await lookOn(await clusterWithout());
+    const whole = await checkStatusOn(await clusterWithout());
     const { kind } = errorsIn(whole.report)[0] ?? whole.report.causes[0];
     expect(kind).not.toBe('backup-missing');
     for (const lack of evidenceIn(whole.commands)) {
-      const { causes, checks } = (await lookOn(await clusterWithout(lack))).report;
+      const { causes, checks } = (await checkStatusOn(await clusterWithout(lack))).report;
       const said = [...causes, ...checks].map(({ text }) => text).join('\n');
       expect.soft(said, lack).not.toContain('too slow');
       if (!causes.some(cause => cause.kind === kind)) expect.soft(said, `${kind} without ${lack}`).toMatch(REASON);
@@ -116,13 +123,13 @@ test.each([
   const cluster = await memoryCluster({ voters });
   for (const machine of cluster.machines) machine.lacks.add('module');
   expect(await runOn(cluster, playbook, inputs)).toMatchObject({ outcome: 'done', error: undefined });
-  expect(errorsIn((await lookOn(cluster)).report)).toEqual([]);
+  expect(errorsIn((await checkStatusOn(cluster)).report)).toEqual([]);
 });
 
 test('the certificates do not pass their check on a host without openssl', async () => {
   const cluster = await memoryCluster({ voters: 3 });
   cluster.machine('node002').lacks.add('openssl');
-  expect((await lookOn(cluster)).report.checks).toContainEqual({
+  expect((await checkStatusOn(cluster)).report.checks).toContainEqual({
     name: 'certificates',
     outcome: 'incomplete',
     text: 'the keys on node002 could not be read: openssl is not installed',

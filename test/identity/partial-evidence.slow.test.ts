@@ -6,7 +6,7 @@ import { connect } from '../../src/memory-cluster/connection.ts';
 import { emptyDisk } from '../../src/memory-cluster/events.ts';
 import { writeData } from '../../src/memory-cluster/settings.ts';
 import { stopForGood } from '../support/changes-by-hand.ts';
-import { databaseAt } from '../support/database-answers.ts';
+import { databaseAt } from '../support/database-stubs.ts';
 import { runOn } from '../support/memory-cluster/runs.ts';
 import { onHost, service, stage } from './evidence/trials.ts';
 import { OTHERS, restoreByHand } from './lost-majority.ts';

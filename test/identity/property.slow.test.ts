@@ -16,7 +16,7 @@ import {
   startStrayCluster,
   unmountDisk,
 } from '../support/cluster-events.ts';
-import { databaseAt } from '../support/database-answers.ts';
+import { databaseAt } from '../support/database-stubs.ts';
 import { runOn } from '../support/memory-cluster/runs.ts';
 import { copiesIn, destroyedWrites, servingClusters } from '../support/whereabouts.ts';
 import { errorsIn, followAdvice, type Step } from './operator.ts';

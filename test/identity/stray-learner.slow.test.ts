@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { memoryCluster } from '../../src/memory-cluster/cluster.ts';
-import { announce } from '../../src/stage/by-hand.ts';
+import { addUnstartedMember } from '../../src/stage/by-hand.ts';
 import { memoryStage } from '../../src/stage/memory-stage.ts';
 import { runOn } from '../support/memory-cluster/runs.ts';
 
@@ -13,7 +13,7 @@ test.each([
   const stage = memoryStage(cluster, runOn);
   cluster.write();
   if (scene.wasChecked) await stage.status();
-  await announce(stage, 'node002', 'learner', stage.peerUrl('node002'));
+  await addUnstartedMember(stage, 'node002', 'learner', stage.peerUrl('node002'));
   await cluster.pass(60);
   await stage.enlist('node002');
   if (scene.isVoterStopped) await stage.stop('node001');

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { type Findings, judge, requirementsProblem, tools } from '../../src/lab/requirements.ts';
+import { type Findings, missingRequirements, requirementsProblem, tools } from '../../src/lab/requirements.ts';
 
 const whole: Findings = {
   platform: 'linux',
@@ -11,15 +11,23 @@ const whole: Findings = {
 };
 
 test('no requirement is reported on a machine that meets them all', () => {
-  expect(judge(whole)).toEqual([]);
+  expect(missingRequirements(whole)).toEqual([]);
 });
 
 test('on a system other than Linux, only Linux is reported as missing', () => {
-  expect(judge({ ...whole, platform: 'darwin', root: false }).map(one => one.what)).toEqual(['Linux (this is darwin)']);
+  expect(missingRequirements({ ...whole, platform: 'darwin', root: false }).map(one => one.what)).toEqual([
+    'Linux (this is darwin)',
+  ]);
 });
 
 test('everything that is missing is said at once, with how to get it and what works without', () => {
-  const missing = judge({ ...whole, root: false, overlayfs: false, debian: false, missingTools: tools.slice(0, 2) });
+  const missing = missingRequirements({
+    ...whole,
+    root: false,
+    overlayfs: false,
+    debian: false,
+    missingTools: tools.slice(0, 2),
+  });
   expect(requirementsProblem(missing)).toMatchObject({
     kind: 'missing',
     message: [
@@ -36,13 +44,13 @@ test('everything that is missing is said at once, with how to get it and what wo
 });
 
 test("a container's root is told about its capabilities, and another user only about root", () => {
-  expect(judge({ ...whole, privileged: false }).map(one => one.remedy)).toEqual([
+  expect(missingRequirements({ ...whole, privileged: false }).map(one => one.remedy)).toEqual([
     expect.stringContaining('--privileged'),
   ]);
-  expect(judge({ ...whole, root: false, privileged: false }).map(one => one.what)).toEqual(['root']);
+  expect(missingRequirements({ ...whole, root: false, privileged: false }).map(one => one.what)).toEqual(['root']);
 });
 
 test('where only packages are missing, --install is the next thing to type', () => {
-  const missing = judge({ ...whole, missingTools: tools.slice(0, 1) });
+  const missing = missingRequirements({ ...whole, missingTools: tools.slice(0, 1) });
   expect(requirementsProblem(missing).hint).toBe('let it install them: quorate lab up --install');
 });

@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { codes } from '../../src/core/codes.ts';
 import { procedureCodes } from '../../src/lint/procedure/findings.ts';
 import { rules } from '../../src/lint/rules.ts';
-import { parseCase, printed } from '../support/diagnostic-case.ts';
+import { parseCase, renderCase } from '../support/diagnostic-case.ts';
 
 const folder = 'test/language/cases';
 const names = (await readdir(folder)).toSorted();
@@ -11,7 +11,7 @@ const texts = await Promise.all(names.map(name => readFile(`${folder}/${name}`, 
 const cases = names.map((name, i) => [name, parseCase(texts[i] ?? '')] as const);
 
 describe('the diagnostics match the expected output', () => {
-  test.each(cases)('%s', async (_name, given) => expect(await printed(given)).toBe(given.expected));
+  test.each(cases)('%s', async (_name, given) => expect(await renderCase(given)).toBe(given.expected));
 
   test('every code that is found before a run has a case', () => {
     const before = Object.keys(codes).slice(0, Object.keys(codes).indexOf('task-failed'));

@@ -2,14 +2,14 @@ import { setImmediate } from 'node:timers/promises';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { OutOfTime } from '../../src/core/limits/time-limit.ts';
 import { whenReady } from '../../src/language/analysis/modules/awaitable.ts';
-import { afterWorking, timeLimit } from '../../src/lint-driver/limits.ts';
-import { HandClock } from '../support/hand-clock.ts';
+import { afterProcessorTime, timeLimit } from '../../src/lint-driver/limits.ts';
+import { ManualClock } from '../support/manual-clock.ts';
 
 test('work that was waiting for a module when the time ran out neither continues nor crashes lint', async () => {
   const [onUnhandled, analyze] = [vi.fn(), vi.fn()];
   process.on('unhandledRejection', onUnhandled);
   onTestFinished(() => void process.off('unhandledRejection', onUnhandled));
-  const { limited } = timeLimit(1, { clock: new HandClock(0) });
+  const { limited } = timeLimit(1, { clock: new ManualClock(0) });
   void whenReady(Promise.resolve(), () => limited(analyze));
   const spin = () => {
     for (;;);
@@ -27,7 +27,7 @@ test.each([
   vi.useFakeTimers({ now: 0 });
   onTestFinished(() => void vi.useRealTimers());
   const expire = vi.fn(() => Date.now() / 1000);
-  afterWorking(
+  afterProcessorTime(
     () => 6000,
     () => 99_000 + share * Date.now(),
     expire,
@@ -40,7 +40,7 @@ test('a limit that has grown in the meantime ends later', () => {
   vi.useFakeTimers({ now: 0 });
   onTestFinished(() => void vi.useRealTimers());
   const expire = vi.fn(() => Date.now());
-  afterWorking(
+  afterProcessorTime(
     () => (Date.now() < 1000 ? 6000 : 11_000),
     () => 0,
     expire,

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { applyBaseline, createBaseline, readBaseline } from '../../src/lint/baseline.ts';
 import { fingerprint } from '../../src/lint/fingerprint.ts';
 import type { JudgedFinding } from '../../src/lint/report.ts';
-import { judged } from '../support/lint-world.ts';
+import { lintWithIgnores } from '../support/lint-world.ts';
 
 const relative = (name: string): string => name;
 const text = (...tasks: string[]): string =>
@@ -11,13 +11,13 @@ const NO = 'member: { name: a, wait: no }';
 const YES = 'member: { name: a, wait: yes }';
 
 const written = async (given: string): Promise<string> =>
-  createBaseline(await judged({ 'a.yml': given }), relative).text;
+  createBaseline(await lintWithIgnores({ 'a.yml': given }), relative).text;
 
 /** What counts of a text where the baseline knows another. */
 async function left(known: string, now: string, checked = true): Promise<readonly string[]> {
   const { value } = readBaseline({ name: 'b.json', text: await written(known) });
   if (!value) throw new Error('it cannot be read');
-  const all = applyBaseline(await judged({ 'a.yml': now }), value, relative, () => checked);
+  const all = applyBaseline(await lintWithIgnores({ 'a.yml': now }), value, relative, () => checked);
   return all.flatMap(({ finding, suppressed }) => (suppressed ? [] : [`${finding.code}: ${finding.message}`]));
 }
 
@@ -48,11 +48,11 @@ test.each([
   ['version 2', async () => JSON.stringify({ version: 2, findings: JSON.parse(await written(text(NO))).findings })],
   [
     'version 1',
-    async () => JSON.stringify({ version: 1, findings: (await judged({ 'a.yml': text(NO) })).map(asEntry) }),
+    async () => JSON.stringify({ version: 1, findings: (await lintWithIgnores({ 'a.yml': text(NO) })).map(asEntry) }),
   ],
 ])('a baseline of %s knows a finding whose message was reworded', async (_version, baseline) => {
   const { value = { rules: [], entries: [] } } = readBaseline({ name: 'b.json', text: await baseline() });
-  const now = await judged({ 'a.yml': text(NO, YES) });
+  const now = await lintWithIgnores({ 'a.yml': text(NO, YES) });
   const reworded = now.map(({ finding }) => ({ finding: { ...finding, message: 'in other words' } }));
   const marked = applyBaseline(reworded, value, relative, () => true);
   expect(marked.map(({ suppressed }) => suppressed?.kind)).toEqual(['baseline', undefined]);
@@ -68,7 +68,7 @@ test('baseline entries of a file that was not checked are not reported as obsole
 
 test('a new baseline lists each finding once, sorted, with the rules, and omits ignored ones', async () => {
   const ignored = `${NO} # quorate-ignore boolean-string: why`;
-  const all = await judged({ 'a.yml': text(YES, ignored, 'membr: {}', NO, NO) });
+  const all = await lintWithIgnores({ 'a.yml': text(YES, ignored, 'membr: {}', NO, NO) });
   const { text: json, count, left } = createBaseline(all, relative);
   expect(JSON.parse(json)).toEqual({
     version: 3,

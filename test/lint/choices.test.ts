@@ -1,7 +1,7 @@
 // A file whose caller chooses its tasks, with conditions such as `'stop' in steps`.
 import { expect, test } from 'vitest';
 import { modules } from '../../src/modules/index.ts';
-import { linted } from '../support/lint-world.ts';
+import { lintTexts } from '../support/lint-world.ts';
 import { validatorsOf } from '../support/playbook-world.ts';
 
 const world = { modules: new Map(modules.map(module => [module.name, module])), validators: validatorsOf(modules) };
@@ -23,7 +23,7 @@ async function findingsFor(hosts: string, steps: string): Promise<readonly strin
     - { etcd_status: {}, register: of_cluster }
     - { include_tasks: steps.yml, vars: { steps: ${steps} } }
 `;
-  const findings = await linted({ 'play.yml': play, 'steps.yml': STEPS }, world);
+  const findings = await lintTexts({ 'play.yml': play, 'steps.yml': STEPS }, world);
   return CODES.filter(code => findings.some(finding => finding.code === code));
 }
 

@@ -5,14 +5,14 @@ import { validators } from '../../src/generated/validators.js';
 import { isAnsibleModule } from '../../src/language/analysis/modules/ansible-modules.ts';
 import { applyFixes } from '../../src/lint/fixes.ts';
 import { modules } from '../../src/modules/index.ts';
-import { linted } from '../support/lint-world.ts';
+import { lintTexts } from '../support/lint-world.ts';
 
 const real = { modules: new Map(modules.map(module => [module.name, module])), validators };
 
 async function fixed(text: string): Promise<string> {
   let now = text;
   for (let round = 0; round < 10; round += 1) {
-    const { text: next, applied } = applyFixes('a.yml', now, await linted({ 'a.yml': now }, real));
+    const { text: next, applied } = applyFixes('a.yml', now, await lintTexts({ 'a.yml': now }, real));
     if (applied.length === 0) return now;
     now = next;
   }

@@ -1,15 +1,15 @@
 import { readdir, readFile } from 'node:fs/promises';
 import { describe, expect, test } from 'vitest';
-import { surelyMeant } from '../../src/language/hints/did-you-mean.ts';
+import { certainCorrection } from '../../src/language/hints/did-you-mean.ts';
 import { applyFixes } from '../../src/lint/fixes.ts';
-import { found, parseCase } from '../support/diagnostic-case.ts';
-import { linted } from '../support/lint-world.ts';
+import { diagnosticsOfCase, parseCase } from '../support/diagnostic-case.ts';
+import { lintTexts } from '../support/lint-world.ts';
 
 /** Mended until nothing is left to mend, and what it is then. */
 async function settled(text: string): Promise<{ readonly text: string; readonly left: readonly string[] }> {
   let now = text;
   for (let round = 0; round < 10; round += 1) {
-    const findings = await linted({ 'a.yml': now });
+    const findings = await lintTexts({ 'a.yml': now });
     const { text: next, applied } = applyFixes('a.yml', now, findings);
     if (applied.length === 0) return { text: now, left: findings.map(({ code }) => code) };
     expect(next).not.toBe(now);
@@ -82,10 +82,10 @@ test('--fix keeps the rest of the file byte for byte', async () => {
 test('a typo is corrected only if exactly one known word is closest', () => {
   const words = ['retries', 'register', 'when', 'with', 'port', 'become', 'become_user'];
   const meant = ['retires', 'WHEN', 'whne', 'wihen', 'wit', 'po', 'becom', 'become', 'zzz'].map(word =>
-    surelyMeant(word, words),
+    certainCorrection(word, words),
   );
-  expect(surelyMeant('bat', ['cat', 'hat'])).toBeUndefined();
-  expect(surelyMeant('x'.repeat(101), ['x'.repeat(100)])).toBeUndefined();
+  expect(certainCorrection('bat', ['cat', 'hat'])).toBeUndefined();
+  expect(certainCorrection('x'.repeat(101), ['x'.repeat(100)])).toBeUndefined();
   expect(meant).toEqual(['retries', 'when', 'when', 'when', 'with', undefined, 'become', undefined, undefined]);
 });
 
@@ -98,12 +98,12 @@ describe('applying fixes to all invalid sample playbooks', async () => {
   const fixed: string[] = [];
 
   test.each(cases)('%s: a fixed finding does not come back', async (_name, { parts }) => {
-    const before = await found(parts);
+    const before = await diagnosticsOfCase(parts);
     for (const [name, text] of parts) {
       const { text: after, applied } = applyFixes(name, text, before);
       if (applied.length === 0) continue;
       fixed.push(name);
-      const again = await found(new Map([...parts, [name, after]]));
+      const again = await diagnosticsOfCase(new Map([...parts, [name, after]]));
       const told = (all: typeof again) => all.map(({ code, message }) => `${code} ${message}`);
       for (const { finding } of applied) expect(told(again)).not.toContain(`${finding.code} ${finding.message}`);
     }

@@ -8,7 +8,7 @@ import { asJson } from '../../src/lint/formats/json.ts';
 import { asJunit } from '../../src/lint/formats/junit.ts';
 import { asSarif } from '../../src/lint/formats/sarif.ts';
 import type { JudgedFinding, LintReport } from '../../src/lint/report.ts';
-import { judged } from '../support/lint-world.ts';
+import { lintWithIgnores } from '../support/lint-world.ts';
 import { type Element, readXml } from '../support/xml.ts';
 
 const texts = {
@@ -43,7 +43,7 @@ const report: LintReport = {
   repositoryPath: name => name,
   files: Object.keys(texts),
   passedOver: ['docker-compose.yml'],
-  judged: [...known(await judged(texts)), odd],
+  judged: [...known(await lintWithIgnores(texts)), odd],
 };
 const empty: LintReport = { ...report, files: ['sound.yml'], passedOver: [], judged: [] };
 

@@ -5,7 +5,7 @@ import { validators } from '../../src/generated/validators.js';
 import { procedureCodes } from '../../src/lint/procedure/findings.ts';
 import { memoryCluster } from '../../src/memory-cluster/cluster.ts';
 import { modules } from '../../src/modules/index.ts';
-import { linted } from '../support/lint-world.ts';
+import { lintTexts } from '../support/lint-world.ts';
 import { runOn } from '../support/memory-cluster/runs.ts';
 
 const VOTERS = 'kube-default-etcd';
@@ -103,7 +103,7 @@ function playbookOf(names: string, leftOut: '+' | '-'): string {
 }
 
 const world = { modules: new Map(modules.map(module => [module.name, module])), validators };
-const findingsIn = (playbook: string) => linted({ 'site.yml': playbook }, world);
+const findingsIn = (playbook: string) => lintTexts({ 'site.yml': playbook }, world);
 
 /** Runs a playbook with the risks that a finding names. */
 async function expectToRun(playbook: string, advice = '') {

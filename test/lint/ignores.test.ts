@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
 import { positionOf } from '../../src/core/source.ts';
 import { commentsOf } from '../../src/lint/comments.ts';
-import { judged } from '../support/lint-world.ts';
+import { lintWithIgnores } from '../support/lint-world.ts';
 
 /** Each finding in a line: what it is, whether it is suppressed, where. */
 async function told(text: string): Promise<readonly string[]> {
-  const all = await judged({ 'a.yml': text });
+  const all = await lintWithIgnores({ 'a.yml': text });
   return all.map(({ finding: { code, span, message }, suppressed }) => {
     const at = span ? positionOf(span.source, span.start) : { line: 0, column: 0 };
     const why = suppressed?.kind === 'ignored' ? `ignored: ${suppressed.reason}` : message;

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { withoutRepeats } from '../../src/lint/repeats.ts';
 import { modules } from '../../src/modules/index.ts';
-import { found } from '../support/diagnostic-case.ts';
+import { diagnosticsOfCase } from '../support/diagnostic-case.ts';
 import { validatorsOf } from '../support/playbook-world.ts';
 
 type Files = Readonly<Record<string, string>>;
@@ -29,7 +29,7 @@ const MAYBE = '{ command: uptime, register: up, when: inventory_hostname == "a" 
 
 async function findingsOf(files: Files) {
   const [playbook = ''] = Object.keys(files);
-  return found(new Map([...Object.entries(files), ['lint', playbook]]), world);
+  return diagnosticsOfCase(new Map([...Object.entries(files), ['lint', playbook]]), world);
 }
 
 test.each<[string, Files]>([

@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { validators } from '../../src/generated/validators.js';
 import { applyFixes } from '../../src/lint/fixes.ts';
 import { lint } from '../../src/lint/lint.ts';
-import { otherPlan } from '../../src/lint-driver/fix.ts';
+import { playbookWithChangedPlan } from '../../src/lint-driver/fix.ts';
 import { modules } from '../../src/modules/index.ts';
 
 const real = new Map(modules.map(module => [module.name, module]));
@@ -36,7 +36,7 @@ test.each([
   expect(applied).toHaveLength(1);
   const now = await checked({ 'a.yml': after });
   expect(before.plans.has('a.yml')).toBe(true);
-  expect(otherPlan(before, now)).toBe(undefined);
+  expect(playbookWithChangedPlan(before, now)).toBe(undefined);
 });
 
 test.each([
@@ -49,7 +49,7 @@ test.each([
   ['what can no longer be read', 'command: ls', 'comand: ls'],
 ])('a changed meaning is detected as a different plan: %s', async (_name, one, other) => {
   const [before, now] = [await checked({ 'a.yml': play(one) }), await checked({ 'a.yml': play(other) })];
-  expect(otherPlan(before, now)).toBe('a.yml');
+  expect(playbookWithChangedPlan(before, now)).toBe('a.yml');
 });
 
 test('a playbook that was invalid before the fix has no plan to compare', async () => {
@@ -57,7 +57,7 @@ test('a playbook that was invalid before the fix has no plan to compare', async 
     await checked({ 'a.yml': play('comand: ls') }),
     await checked({ 'a.yml': play('command: ls') }),
   ];
-  expect([before.plans.size, now.plans.size, otherPlan(before, now)]).toEqual([0, 1, undefined]);
+  expect([before.plans.size, now.plans.size, playbookWithChangedPlan(before, now)]).toEqual([0, 1, undefined]);
 });
 
 test('every shipped playbook has a plan, which is the same for the same text', async () => {
@@ -67,5 +67,5 @@ test('every shipped playbook has a plan, which is the same for the same text', a
   );
   const [one, other] = [await checked(texts), await checked(texts)];
   expect(one.plans.size).toBe(names.filter(name => !name.includes('/')).length);
-  expect(otherPlan(one, other)).toBe(undefined);
+  expect(playbookWithChangedPlan(one, other)).toBe(undefined);
 });

@@ -5,7 +5,7 @@ import { renderDiagnostics } from '../../src/io/render-diagnostics.ts';
 import { procedureCodes } from '../../src/lint/procedure/findings.ts';
 import { rules } from '../../src/lint/rules.ts';
 import { modules } from '../../src/modules/index.ts';
-import { found, parseCase } from '../support/diagnostic-case.ts';
+import { diagnosticsOfCase, parseCase } from '../support/diagnostic-case.ts';
 import { validatorsOf } from '../support/playbook-world.ts';
 
 const folder = 'test/lint/cases';
@@ -19,7 +19,9 @@ const ofWholeProcedures: readonly string[] = procedureCodes.filter(code => !name
 
 describe('the lint rules report the expected findings', () => {
   test.each(cases)('%s', async (_name, given) => {
-    const findings = (await found(given.parts, world)).filter(({ code }) => !ofWholeProcedures.includes(code));
+    const findings = (await diagnosticsOfCase(given.parts, world)).filter(
+      ({ code }) => !ofWholeProcedures.includes(code),
+    );
     expect(renderDiagnostics(findings, { colour: false })).toBe(given.expected);
   });
 

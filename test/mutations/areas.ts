@@ -29,7 +29,7 @@ export const AREAS = {
   nodes: { count: 2, files: ['src/etcd/model/node-table.ts'], nearby: ['test/etcd/model/node-table'] },
   freshness: {
     count: 4,
-    files: ['src/host/freshness.ts'],
+    files: ['src/host/cache-rules.ts'],
     nearby: ['test/host/shared-reads', 'test/runner/safety/hand-over'],
   },
 };

@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import type { Module } from '../../src/core/module.ts';
 import { modules } from '../../src/modules/index.ts';
-import type { WrittenAnswer } from '../../src/playbook-tests/schema.ts';
+import type { WrittenStub } from '../../src/playbook-tests/schema.ts';
 import type { ModuleCase } from '../../src/sdk/testing/module-case.ts';
 import { playOf, printedAnswers, project } from './project.ts';
 
@@ -33,7 +33,7 @@ function platformFor({ name }: Module): string {
 }
 
 /** Returns the output of a test of these tasks, each in a playbook of its own. */
-async function outputOf(module: Module, forms: readonly object[], answers: readonly WrittenAnswer[]): Promise<string> {
+async function outputOf(module: Module, forms: readonly object[], answers: readonly WrittenStub[]): Promise<string> {
   const host = module.name.startsWith('cmsh') ? 'headnode' : 'node001';
   const playbooks = forms.map((params, i) => [`${i}.yml`, playOf(host, JSON.stringify({ [module.name]: params }))]);
   const given = { platform: platformFor(module), spare: 2 };
@@ -50,7 +50,7 @@ describe.each(modules.filter(({ kind }) => kind !== 'control'))('$name', async m
     expect(output).toContain(`${forms.length} test`);
     expect(output).not.toMatch(INNER_WORDS);
     const written = JSON.stringify(forms);
-    const isOfTask = ({ module: name, command = '' }: WrittenAnswer): boolean =>
+    const isOfTask = ({ module: name, command = '' }: WrittenStub): boolean =>
       name === module.name || written.includes(`${/[\w./-]+/.exec(command)}`);
     expect(
       output

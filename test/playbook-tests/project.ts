@@ -1,6 +1,6 @@
 import { onTestFinished } from 'vitest';
 import { parse } from 'yaml';
-import type { WrittenAnswer } from '../../src/playbook-tests/schema.ts';
+import type { WrittenStub } from '../../src/playbook-tests/schema.ts';
 import { type Site, site } from '../support/cli.ts';
 
 /** Returns a folder with these files, which is removed after the test. */
@@ -24,7 +24,7 @@ export function projectWith(playbook: string, keys = '', files: Readonly<Record<
 }
 
 /** Returns the answers that a failed test tells the user to add. */
-export function printedAnswers(output: string): readonly WrittenAnswer[] {
+export function printedAnswers(output: string): readonly WrittenStub[] {
   const lines = /^ {8}answers:\n(?: {9,}.*\n)+/m.exec(output)?.[0];
   return lines === undefined ? [] : parse(lines).answers;
 }

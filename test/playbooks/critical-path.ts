@@ -4,7 +4,7 @@ import { CLUSTER_LOOK } from '../../src/host/read-command.ts';
 import { programOf } from '../../src/host/timeouts.ts';
 import { runCmsh } from '../../src/memory-cluster/commands/cmsh.ts';
 import { readBcmInventory } from '../../src/project/inventory/bcm-inventory.ts';
-import { delayed } from '../support/memory-cluster/delays.ts';
+import { connectWithDelays } from '../support/memory-cluster/delays.ts';
 import { runWithFault } from './midway/trials.ts';
 
 /** The prices of cmsh are assumed. Each line costs time too, so that a batch cannot ask for much that nobody needs. */
@@ -34,7 +34,7 @@ async function readInventory(cluster): Promise<void> {
 
 /** Returns the seconds until the plan, until the last promotion, and in all. */
 export async function secondsOf(procedure) {
-  const connect = delayed({ commandMs, loginMs: (_, isFirst) => (isFirst ? 400 : 0) });
+  const connect = connectWithDelays({ commandMs, loginMs: (_, isFirst) => (isFirst ? 400 : 0) });
   const prepare = cluster => readInventory(cluster).then(() => procedure.prepare(cluster));
   const { events, error } = (await runWithFault({ ...procedure, prepare }, { connect })).run;
   if (error) throw new Error(error.message);

@@ -2,7 +2,7 @@
 import { expect } from 'vitest';
 import type { PlatformName } from '../../src/core/cluster.ts';
 import { must, serves, untilServing } from '../../src/stage/by-hand.ts';
-import type { Inputs, Stage, StageRun, Written } from '../../src/stage/stage.ts';
+import type { Inputs, Stage, StageRun, WriteOutcome } from '../../src/stage/stage.ts';
 import { memberNodes } from '../support/stage/members.ts';
 
 export type MemberCount = 1 | 2 | 3 | 5;
@@ -84,7 +84,7 @@ export async function prepare(stage: Stage, scenario: Scenario): Promise<Inputs>
 }
 
 /** Runs the playbook twice while a client writes, and judges the cluster by plain etcdctl. Returns what became of the writes. */
-export async function play(stage: Stage, scenario: Scenario): Promise<Written | undefined> {
+export async function play(stage: Stage, scenario: Scenario): Promise<WriteOutcome | undefined> {
   const { playbook, allow, end = 'changes', voters, running = voters, aside = [], withoutClient } = scenario;
   const inputs = await prepare(stage, scenario);
   if (!withoutClient) await stage.startWriting();

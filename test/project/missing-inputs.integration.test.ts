@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { execa } from 'execa';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { type Answers, answering } from '../support/answering.ts';
+import { type Answers, runWithAnswers } from '../support/run-with-answers.ts';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 let site: string;
@@ -52,7 +52,7 @@ afterAll(() => rm(site, { recursive: true, force: true }));
 const sound = ['play.yml', '-i', 'hosts.yml'];
 
 const typed = (answers: Answers, more: readonly string[] = [], words = sound) =>
-  answering(site, ['run', ...words, ...more], answers);
+  runWithAnswers(site, ['run', ...words, ...more], answers);
 
 describe('at a terminal', () => {
   test('prompts until an input is valid, and does not echo a secret', async () => {

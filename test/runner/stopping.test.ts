@@ -2,19 +2,19 @@ import { describe, expect, test } from 'vitest';
 import { AnswerLost, Cancelled, Failure } from '../../src/core/failure.ts';
 import { run } from '../../src/runner/run.ts';
 import {
-  acts,
+  actModule,
   block,
-  brings,
+  convergeModule,
+  debugModule,
   ends,
   eventsOf,
   lit,
-  looks,
+  loggingModule,
   loopOver,
-  notes,
+  observeModule,
   plan,
   play,
   runSteps,
-  says,
   task,
   world,
 } from '../support/world.ts';
@@ -30,7 +30,7 @@ describe('a graceful stop', () => {
   test('finishes the current task and runs `always` sections, but starts nothing else', async () => {
     const log: string[] = [];
     const outside = world({ hosts: ['a', 'b'], options: { forks: 1 } });
-    const module = acts(async host => {
+    const module = actModule(async host => {
       outside.stop.abort();
       expect(host.signal.aborted).toBe(false);
       return {};
@@ -39,15 +39,15 @@ describe('a graceful stop', () => {
       plan(
         play(
           [
-            block([task(module, { name: 'act' }), task(notes(log, 'body'))], {
-              rescue: [task(notes(log, 'rescue'))],
-              always: [task(brings({ value: 'a' }, 'b'), { name: 'always' })],
+            block([task(module, { name: 'act' }), task(loggingModule(log, 'body'))], {
+              rescue: [task(loggingModule(log, 'rescue'))],
+              always: [task(convergeModule({ value: 'a' }, 'b'), { name: 'always' })],
             }),
-            task(notes(log, 'later')),
+            task(loggingModule(log, 'later')),
           ],
           { hosts: ['a', 'b'] },
         ),
-        play([task(notes(log, 'next play'))], { id: 'p1' }),
+        play([task(loggingModule(log, 'next play'))], { id: 'p1' }),
       ),
       outside.deps,
     );
@@ -64,7 +64,7 @@ describe('a graceful stop', () => {
 
   test('cancels reads, and waits between retries or loop items, at once', async () => {
     const outside = world();
-    const waits = looks(async probe => {
+    const waits = observeModule(async probe => {
       outside.stop.abort();
       return await untilAborted(probe.signal);
     });
@@ -72,7 +72,7 @@ describe('a graceful stop', () => {
     expect(outcome).toBe('interrupted');
 
     const other = world();
-    const stopping = looks(async () => {
+    const stopping = observeModule(async () => {
       other.stop.abort();
       throw new Failure('command-failed', 'rc 1');
     });
@@ -81,7 +81,7 @@ describe('a graceful stop', () => {
     expect(other.clock.slept).toEqual([]);
 
     const third = world();
-    const stops = looks(async () => {
+    const stops = observeModule(async () => {
       third.stop.abort();
       return {};
     });
@@ -92,12 +92,12 @@ describe('a graceful stop', () => {
 
   test('still lets an `always` section read, wait and retry', async () => {
     const outside = world();
-    const stops = acts(async () => {
+    const stops = actModule(async () => {
       outside.stop.abort();
       return {};
     });
     let looked = 0;
-    const looksTwice = looks(async probe => {
+    const looksTwice = observeModule(async probe => {
       looked += 1;
       await probe.clock.sleep(1, probe.signal);
       if (looked === 1) throw new Failure('command-failed', 'rc 1');
@@ -115,11 +115,11 @@ describe('a graceful stop', () => {
 
   test('during the dry run ends the run without a change or a prompt', async () => {
     const outside = world({ answer: () => true });
-    const stops = looks(async () => {
+    const stops = observeModule(async () => {
       outside.stop.abort();
       return {};
     });
-    const guarded = brings({ value: 'a' }, 'b', { guarded: true });
+    const guarded = convergeModule({ value: 'a' }, 'b', { guarded: true });
     const { outcome } = await run(plan(play([task(stops), task(guarded)])), outside.deps);
     expect([outcome, outside.asked, ends(outside.events)]).toEqual(['interrupted', [], []]);
   });
@@ -135,9 +135,9 @@ describe('abort', () => {
         return await untilAborted(job.signal);
       },
     });
-    const module = acts(async host => ({ rc: (await host.run(['sleep', '100'])).code }));
+    const module = actModule(async host => ({ rc: (await host.run(['sleep', '100'])).code }));
     const { outcome } = await run(
-      plan(play([block([task(module, { name: 'sleep' })], { always: [task(notes(log, 'always'))] })])),
+      plan(play([block([task(module, { name: 'sleep' })], { always: [task(loggingModule(log, 'always'))] })])),
       outside.deps,
     );
     expect([outcome, log]).toEqual(['interrupted', []]);
@@ -150,12 +150,12 @@ describe('abort', () => {
 
 test('an interrupted run lists a task whose response was lost as having an unknown outcome', async () => {
   const outside = world({ hosts: ['a', 'b'], options: { forks: 1 } });
-  const module = acts(async host => {
+  const module = actModule(async host => {
     if (host.name === 'a') throw new AnswerLost('a', 'sleep', 'the channel closed');
     outside.stop.abort();
     return {};
   });
-  await run(plan(play([task(module, { name: 't' }), task(says)], { hosts: ['a', 'b'] })), outside.deps);
+  await run(plan(play([task(module, { name: 't' }), task(debugModule)], { hosts: ['a', 'b'] })), outside.deps);
   expect(eventsOf(outside.events, 'run-ended')[0]?.error?.message).toBe(
     'interrupted by the user; 1 changed, last: t on b; interrupted, outcome unknown: t on a',
   );
@@ -164,7 +164,7 @@ test('an interrupted run lists a task whose response was lost as having an unkno
 describe('waiting for a change to take effect', () => {
   test('observes at growing intervals until the state is reached, and tolerates errors meanwhile', async () => {
     let looked = 0;
-    const module = brings({ value: 'x' }, 'y', {
+    const module = convergeModule({ value: 'x' }, 'y', {
       settleMs: () => 30_000,
       observe: async () => {
         looked += 1;
@@ -182,7 +182,7 @@ describe('waiting for a change to take effect', () => {
   });
 
   test('fails with not-settled and the remaining differences when the time is up', async () => {
-    const module = brings({ value: 'x' }, 'y', { settleMs: () => 3000, apply: async () => undefined });
+    const module = convergeModule({ value: 'x' }, 'y', { settleMs: () => 3000, apply: async () => undefined });
     const { events, clock } = await runSteps([task(module)]);
     expect(clock.slept).toEqual([100, 200, 400, 800, 1000, 500]);
     expect(eventsOf(events, 'ended')[0]?.error).toMatchObject({
@@ -194,7 +194,7 @@ describe('waiting for a change to take effect', () => {
   test('decides from the observed state whether a change with a lost response was made', async () => {
     const lost = () => new AnswerLost('node001', 'cmsh', 'the channel closed');
     const state = { value: 'x' };
-    const arrived = brings(state, 'y', {
+    const arrived = convergeModule(state, 'y', {
       apply: async () => {
         state.value = 'y';
         throw lost();
@@ -202,15 +202,15 @@ describe('waiting for a change to take effect', () => {
     });
     expect((await runSteps([task(arrived, { name: 't' })])).ends).toEqual(['t@node001 changed']);
 
-    const gone = brings({ value: 'x' }, 'y', {
+    const gone = convergeModule({ value: 'x' }, 'y', {
       apply: async () => {
         throw lost();
       },
     });
     const log: string[] = [];
     const { outcome, events } = await runSteps([
-      block([task(gone, { name: 't', ignoreErrors: lit(true) })], { rescue: [task(notes(log, 'rescue'))] }),
-      task(says),
+      block([task(gone, { name: 't', ignoreErrors: lit(true) })], { rescue: [task(loggingModule(log, 'rescue'))] }),
+      task(debugModule),
     ]);
     expect([outcome, log]).toEqual(['failed', []]);
     expect(eventsOf(events, 'run-ended')[0]?.error).toMatchObject({ code: 'answer-lost' });
@@ -218,7 +218,9 @@ describe('waiting for a change to take effect', () => {
 
   test('fails with unknown-state, and changes nothing, if the state cannot be read', async () => {
     const state = { value: 'x' };
-    const module = brings(state, 'y', { observe: async () => ({ kind: 'unknown', why: 'etcd does not answer' }) });
+    const module = convergeModule(state, 'y', {
+      observe: async () => ({ kind: 'unknown', why: 'etcd does not answer' }),
+    });
     const { events } = await runSteps([task(module)]);
     expect(eventsOf(events, 'ended')[0]?.error?.code).toBe('unknown-state');
     expect(state.value).toBe('x');
@@ -230,15 +232,15 @@ describe('a problem of the control machine, such as a full disk,', () => {
   const end = async (failure: Failure | undefined) => {
     const outside = world();
     let asked = 0;
-    const ownTrouble = async () => {
+    const findLocalProblem = async () => {
       asked += 1;
       return trouble;
     };
-    const module = looks(async () => {
+    const module = observeModule(async () => {
       if (failure) throw failure;
       return {};
     });
-    await run(plan(play([task(module)])), { ...outside.deps, ownTrouble });
+    await run(plan(play([task(module)])), { ...outside.deps, findLocalProblem });
     return { asked, error: eventsOf(outside.events, 'run-ended')[0]?.error };
   };
 

@@ -2,7 +2,7 @@
 import { FIND_API_SERVER, MANIFEST, STOPPED_MANIFEST } from '../../src/host/scripts/find-api-server.ts';
 import type { Answer } from '../../src/sdk/testing/module-case.ts';
 
-export const LOOK = `sh -c ${FIND_API_SERVER}`;
+export const FIND_API_SERVER_COMMAND = `sh -c ${FIND_API_SERVER}`;
 
 const PKI = '/etc/kubernetes/pki/default';
 
@@ -30,8 +30,8 @@ export const unit = (etcdServers: string, pid?: number) => ({
 export const NO_API_SERVER = { stdout: 'pid=\nLoadState=not-found\nExecStart=\n' };
 
 /** Returns the stubs of a host whose API server goes through these states in order. */
-export const seen = (...[first, ...later]: readonly { stdout: string }[]): Record<string, Answer> => ({
-  [LOOK]: { ...first, later },
+export const apiServerStubs = (...[first, ...later]: readonly { stdout: string }[]): Record<string, Answer> => ({
+  [FIND_API_SERVER_COMMAND]: { ...first, later },
 });
 
 export const READYZ = `curl -q --silent --show-error --fail --max-time 5 --cacert ${PKI}/ca.crt https://10.141.0.1:6443/readyz`;

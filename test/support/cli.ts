@@ -8,7 +8,7 @@ import type { Io } from '../../src/io/io.ts';
 import { realClock } from './real-clock.ts';
 import { SYSTEM_PATH } from './system-path.ts';
 
-export interface Said {
+export interface CliResult {
   readonly exitCode: number;
   /** Without newlines at its end. */
   readonly stdout: string;
@@ -21,7 +21,7 @@ export interface Site {
   readonly folder: string;
   write(file: string, text: string): Promise<void>;
   /** Runs quorate in the folder, in this process and without a terminal. It finds cmsh only in `bin/`. */
-  quorate(...words: string[]): Promise<Said>;
+  quorate(...words: string[]): Promise<CliResult>;
   remove(): Promise<void>;
 }
 

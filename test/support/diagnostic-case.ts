@@ -4,7 +4,7 @@ import { renderDiagnostics } from '../../src/io/render-diagnostics.ts';
 import { analyzePlaybook, type ReadOptions } from '../../src/language/analysis/analyze-playbook.ts';
 import type { Inputs } from '../../src/language/analysis/inputs.ts';
 import type { KindOf } from '../../src/language/analysis/local-files.ts';
-import type { FindModule } from '../../src/language/analysis/modules/own-modules.ts';
+import type { FindModule } from '../../src/language/analysis/modules/custom-modules.ts';
 import { readInventory } from '../../src/language/inventory/inventory.ts';
 import { varsBeside } from '../../src/language/inventory/vars-beside.ts';
 import { resolve } from '../../src/language/plan/resolve.ts';
@@ -43,8 +43,10 @@ export function parseCase(text: string): Case {
 /** The available modules, and the validators of their parameters. */
 type World = Pick<ReadOptions, 'modules' | 'validators'>;
 
-export async function printed({ parts }: Case, world: World = standIns): Promise<string> {
-  return renderDiagnostics(withoutRepeats(await found(parts, world)), { colour: false }) || 'nothing is wrong\n';
+export async function renderCase({ parts }: Case, world: World = standIns): Promise<string> {
+  return (
+    renderDiagnostics(withoutRepeats(await diagnosticsOfCase(parts, world)), { colour: false }) || 'nothing is wrong\n'
+  );
 }
 
 function inventoryFindings(source: Source, parts: Case['parts']): readonly Diagnostic[] {
@@ -53,13 +55,13 @@ function inventoryFindings(source: Source, parts: Case['parts']): readonly Diagn
   return [...beside.diagnostics, ...readInventory(source, standIns.validators.inventory, given).diagnostics];
 }
 
-export async function found(
+export async function diagnosticsOfCase(
   parts: ReadonlyMap<string, string>,
   world: World = standIns,
 ): Promise<readonly Diagnostic[]> {
   const files = Object.fromEntries([...parts].filter(([name]) => /\.(yml|j2)$/.test(name)));
-  const there = new Set([...parts.keys()]);
-  const kindOf: KindOf = path => (there.has(path) ? 'file' : there.has(`${path}/`) ? 'other' : undefined);
+  const partNames = new Set([...parts.keys()]);
+  const kindOf: KindOf = path => (partNames.has(path) ? 'file' : partNames.has(`${path}/`) ? 'other' : undefined);
   const findModule: FindModule = async name => {
     const why = parts.get(`modules/${name}.ts`)?.trim();
     if (why === 'unread') return unreadModule(name, `modules/${name}.ts`);
@@ -67,7 +69,7 @@ export async function found(
   };
   const machine = machineWith({
     env: name => (name === 'HOME' ? '/root' : undefined),
-    text: paths => parts.get(paths.find(path => there.has(path)) ?? ''),
+    text: paths => parts.get(paths.find(path => partNames.has(path)) ?? ''),
   });
   const texts = Object.fromEntries(parts);
   const outside = new Set(parts.get('outside')?.split('\n'));

@@ -20,7 +20,7 @@ export function typesOf(types: Readonly<Record<string, Type>>): TypeScope {
   return { get: name => (Object.hasOwn(types, name) ? types[name] : undefined), names: () => Object.keys(types) };
 }
 
-export function compiled(
+export function mustCompile(
   compile: (text: string, locate: Locate) => Outcome<TypedTemplate>,
   text: string,
 ): TypedTemplate {
@@ -35,7 +35,7 @@ export function findingsIn({ value, diagnostics }: Outcome<TypedTemplate>): read
 }
 
 /** The text with its span marked: `{{ «nmae» }}`. */
-export function marked(text: string, span: { readonly start: number; readonly end: number } | undefined): string {
+export function markSpan(text: string, span: { readonly start: number; readonly end: number } | undefined): string {
   if (!span) return text;
   return `${text.slice(0, span.start)}«${text.slice(span.start, span.end)}»${text.slice(span.end)}`;
 }

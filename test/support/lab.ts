@@ -11,18 +11,18 @@ import { ensureInstallation } from '../../src/lab/kubeadm/programs.ts';
 import { thisMachine } from '../../src/lab/machine.ts';
 import { labRequirements } from '../../src/lab/requirements.ts';
 import { etcdctlArgv, type LabDriver, labDriver, succeeded, withEtcdctl } from '../../src/stage/lab/driver.ts';
-import type { Finished } from '../../src/stage/stage.ts';
+import type { CommandResult } from '../../src/stage/stage.ts';
 import { NEWER_ETCD } from './chosen-etcd.ts';
 import { startLab } from './start-lab.ts';
 
 export const projectRoot = fileURLToPath(new URL('../..', import.meta.url));
 
-export { etcdctlArgv, type Finished, succeeded, withEtcdctl };
+export { type CommandResult as Finished, etcdctlArgv, succeeded, withEtcdctl };
 
 export type TestLab = LabDriver;
 
 /** Runs `quorate` with these words, to its end. */
-export async function quorate(words: readonly string[], input?: string): Promise<Finished> {
+export async function quorate(words: readonly string[], input?: string): Promise<CommandResult> {
   const result = await execa('bin/quorate', words, {
     cwd: projectRoot,
     reject: false,

@@ -101,9 +101,9 @@ export async function editor(folder: string): Promise<Editor> {
   // A document that is opened earlier is validated twice, and its diagnostics may arrive after it is closed.
   await configured.promise;
   /** Findings are published when a document is opened and, empty, when it is closed. */
-  const told = (uri: string) => new Promise<readonly Finding[]>(resolve => published.set(uri, resolve));
+  const nextDiagnostics = (uri: string) => new Promise<readonly Finding[]>(resolve => published.set(uri, resolve));
   /** Opens a document for a question, and closes it again. */
-  const within = async <T>(
+  const withDocument = async <T>(
     file: string,
     text: string,
     question: (uri: string, findings: readonly Finding[]) => Promise<T>,
@@ -111,10 +111,10 @@ export async function editor(folder: string): Promise<Editor> {
     const uri = pathToFileURL(join(folder, file)).href;
     // The server caches each version of a document, even after it is closed.
     version += 1;
-    const findings = told(uri);
+    const findings = nextDiagnostics(uri);
     send({ method: 'textDocument/didOpen', params: { textDocument: { uri, languageId: 'yaml', version, text } } });
     const answer = await question(uri, await findings);
-    const closed = told(uri);
+    const closed = nextDiagnostics(uri);
     send({ method: 'textDocument/didClose', params: { textDocument: { uri } } });
     await closed;
     return answer;
@@ -123,11 +123,13 @@ export async function editor(folder: string): Promise<Editor> {
     const [before = '', after = ''] = marked.split('¦');
     const lines = before.split('\n');
     const position = { line: lines.length - 1, character: lines.at(-1)?.length ?? 0 };
-    return await within(file, before + after, uri => ask(method, { textDocument: { uri }, position }));
+    return await withDocument(file, before + after, uri => ask(method, { textDocument: { uri }, position }));
   };
   return {
     findings: (file, text) =>
-      within(file, text, async (_, found) => found.map(({ message, range }) => `${range.start.line + 1}: ${message}`)),
+      withDocument(file, text, async (_, found) =>
+        found.map(({ message, range }) => `${range.start.line + 1}: ${message}`),
+      ),
     completions: async (file, marked) => {
       const result = await at('textDocument/completion', file, marked);
       const items = isObject(result) && Array.isArray(result.items) ? result.items : [];
@@ -155,15 +157,15 @@ function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
 
 /** Takes the protocol's frames apart: a header that counts the bytes of the JSON after it. */
 function onMessages(server: ChildProcess, take: (message: Message) => void): void {
-  let held = Buffer.alloc(0);
+  let buffered = Buffer.alloc(0);
   server.stdout?.on('data', (bytes: Buffer) => {
-    held = Buffer.concat([held, bytes]);
+    buffered = Buffer.concat([buffered, bytes]);
     for (;;) {
-      const head = held.indexOf('\r\n\r\n');
-      const length = Number(/Content-Length: (\d+)/i.exec(held.subarray(0, Math.max(head, 0)).toString())?.[1]);
-      if (head < 0 || held.length < head + 4 + length) return;
-      take(JSON.parse(held.subarray(head + 4, head + 4 + length).toString()));
-      held = held.subarray(head + 4 + length);
+      const head = buffered.indexOf('\r\n\r\n');
+      const length = Number(/Content-Length: (\d+)/i.exec(buffered.subarray(0, Math.max(head, 0)).toString())?.[1]);
+      if (head < 0 || buffered.length < head + 4 + length) return;
+      take(JSON.parse(buffered.subarray(head + 4, head + 4 + length).toString()));
+      buffered = buffered.subarray(head + 4 + length);
     }
   });
 }

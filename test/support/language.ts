@@ -22,7 +22,7 @@ import { realClock } from './real-clock.ts';
 const HOSTS = 'nodes:\n  hosts:\n    node[001:003]: { connection: local }\n';
 
 /** Overrides the connection settings of the hosts whose names begin with `node`. */
-interface Way {
+interface Transport {
   readonly host?: InventoryHost;
   readonly sshArgs?: readonly string[];
 }
@@ -31,9 +31,9 @@ interface Way {
  * Runs the folder's `playbook.yml` on real shells, with the arguments in `options.txt`, and returns a line for each
  * event. The host variable `scratch` names a temporary directory for this run.
  */
-export async function played(folder: string, way: Way = {}): Promise<string> {
+export async function runLanguageCase(folder: string, transport: Transport = {}): Promise<string> {
   return await inScratch(async scratch => {
-    const { found, events } = await play(folder, scratch, way);
+    const { found, events } = await play(folder, scratch, transport);
     const lines = [...found, ...events.flatMap(lineOf)];
     return `${lines.join('\n')}\n`.replaceAll(scratch, 'SCRATCH').replaceAll(basename(scratch), 'RUN');
   });
@@ -43,10 +43,10 @@ export async function played(folder: string, way: Way = {}): Promise<string> {
  * Runs a case, and then resumes it as if it had been killed after each execution of a task. Returns the outcomes of the
  * whole run and of each resume. Recalled executions keep their earlier outcome.
  */
-export async function resumedAnywhere(folder: string): Promise<{ whole: Ends; resumed: readonly Ends[] }> {
+export async function resumeAfterEachTask(folder: string): Promise<{ whole: Outcomes; resumed: readonly Outcomes[] }> {
   return await inScratch(async scratch => {
     const { events } = await play(folder, scratch, {});
-    const resumed: Ends[] = [];
+    const resumed: Outcomes[] = [];
     for (const [i, { type }] of events.entries()) {
       if (type !== 'ended') continue;
       const before = events.slice(0, i + 1);
@@ -58,9 +58,9 @@ export async function resumedAnywhere(folder: string): Promise<{ whole: Ends; re
 }
 
 /** The status and the message of each execution. */
-type Ends = Readonly<Record<string, string>>;
+type Outcomes = Readonly<Record<string, string>>;
 
-function endsOf(events: readonly StampedEvent[]): Ends {
+function endsOf(events: readonly StampedEvent[]): Outcomes {
   const ends = events.flatMap((event): [string, string][] =>
     event.type === 'ended' ? [[executionKey(event.where), `${event.status} ${event.text ?? ''}`]] : [],
   );
@@ -77,17 +77,17 @@ async function inScratch<T>(work: (scratch: string) => Promise<T>): Promise<T> {
 }
 
 /** Returns the diagnostics from before the run, and the run's events. */
-async function play(folder: string, scratch: string, way: Way, recall?: RecordedRun) {
+async function play(folder: string, scratch: string, transport: Transport, recall?: RecordedRun) {
   const words = (await readFile(join(folder, 'options.txt'), 'utf8').catch(() => '')).split(/\s+/).filter(Boolean);
-  const said: string[] = [];
-  const io = ioAt(folder, said);
-  const inventory = await inventoryOf(folder, scratch, way);
+  const output: string[] = [];
+  const io = ioAt(folder, output);
+  const inventory = await inventoryOf(folder, scratch, transport);
   const values = Object.fromEntries(after(words, '-e').map(one => one.split('=')));
   const options = { tags: after(words, '--tags'), skipTags: after(words, '--skip-tags') };
   const inputs = { value: { source: { name: '-e', text: '' }, values }, diagnostics: [] };
   const loaded = await planFrom(io, 'playbook.yml', options, { value: inventory, diagnostics: [] }, inputs);
   const planned = typeof loaded === 'number' ? undefined : loaded;
-  const found = said.join('').split('\n').filter(Boolean);
+  const found = output.join('').split('\n').filter(Boolean);
   const events: StampedEvent[] = [];
   if (!planned) return { found, events };
   const eventSink = createEventSink(realClock, undefined, [{ event: event => events.push(event) }]);
@@ -106,7 +106,7 @@ async function play(folder: string, scratch: string, way: Way, recall?: Recorded
       clock: realClock,
       environment: io.env,
       signal,
-      ...(way.sshArgs ? { sshArgs: way.sshArgs } : {}),
+      ...(transport.sshArgs ? { sshArgs: transport.sshArgs } : {}),
     });
   await run(planned.plan, { ...deps, connect });
   await eventSink.close();
@@ -132,10 +132,10 @@ function lineOf(event: RunEvent): readonly string[] {
       const round = [...where.within, ...(where.item === undefined ? [] : [where.item])];
       const name = [where.name, ...round].join(', ');
       const wakes = notified.length > 0 ? `, wakes ${notified.join(', ')}` : '';
-      const told = changes.map(
+      const changeTexts = changes.map(
         ({ what, before, after }) => `${what}${(before ?? after) ? ` ${before ?? ''} → ${after ?? ''}` : ''}`,
       );
-      const words = [...told, text, error && `${error.code}: ${error.message}`].flatMap(one => one ?? []);
+      const words = [...changeTexts, text, error && `${error.code}: ${error.message}`].flatMap(one => one ?? []);
       return [`  ${name} | ${at}: ${status}${wakes}${words.length > 0 ? ` | ${words.join(' | ')}` : ''}`];
     }
     case 'warning':
@@ -147,7 +147,7 @@ function lineOf(event: RunEvent): readonly string[] {
   }
 }
 
-async function inventoryOf(folder: string, scratch: string, { host: by }: Way): Promise<Inventory> {
+async function inventoryOf(folder: string, scratch: string, { host: by }: Transport): Promise<Inventory> {
   const name = 'inventory.yml';
   const text = await readFile(join(folder, name), 'utf8').catch(() => HOSTS);
   const given = varsBeside('.', 'playbook', varsFolders(ioAt(folder, [])), new Findings());
@@ -160,8 +160,8 @@ async function inventoryOf(folder: string, scratch: string, { host: by }: Way): 
   return { ...value, hosts: new Map(hosts) };
 }
 
-function ioAt(cwd: string, said: string[]): Io {
-  const terminal = { isTTY: false, columns: 80, write: (text: string) => void said.push(text) };
+function ioAt(cwd: string, output: string[]): Io {
+  const terminal = { isTTY: false, columns: 80, write: (text: string) => void output.push(text) };
   return {
     out: terminal,
     err: terminal,

@@ -7,7 +7,7 @@ import type { JudgedFinding } from '../../src/lint/report.ts';
 import { filesOf, foldersOf, modules, validators } from './playbook-world.ts';
 
 /** Lints texts that are keyed by file name. By default it uses the stand-in modules. */
-export function linted(
+export function lintTexts(
   texts: Readonly<Record<string, string>>,
   world: Pick<ReadOptions, 'modules' | 'validators'> = { modules, validators },
 ): Promise<readonly Diagnostic[]> {
@@ -16,7 +16,7 @@ export function linted(
 }
 
 /** Like `lintTexts`, but applies the comments that suppress findings. */
-export async function judged(texts: Readonly<Record<string, string>>): Promise<readonly JudgedFinding[]> {
+export async function lintWithIgnores(texts: Readonly<Record<string, string>>): Promise<readonly JudgedFinding[]> {
   const sources = Object.entries(texts).map(([name, text]): Source => ({ name, text }));
-  return applyIgnores(await linted(texts), sources);
+  return applyIgnores(await lintTexts(texts), sources);
 }

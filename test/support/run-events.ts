@@ -2,7 +2,7 @@ import type { RunEvent, StampedEvent, Where } from '../../src/core/event.ts';
 import type { MembershipView, QuorumStatus, Verdict } from '../../src/core/guard.ts';
 
 /** Adds sequence numbers and times to events, as the event sink does. They begin at 10:42:15 UTC. */
-export function stamped(events: readonly RunEvent[], stepMs = 1_000): StampedEvent[] {
+export function stampEvents(events: readonly RunEvent[], stepMs = 1_000): StampedEvent[] {
   const startMs = Date.UTC(2026, 10, 23, 10, 42, 15);
   return events.map((event, i) => ({ ...event, sequence: i + 1, atMs: startMs + i * stepMs }));
 }

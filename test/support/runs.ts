@@ -5,14 +5,14 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { execa } from 'execa';
 import type { StampedEvent } from '../../src/core/event.ts';
 import { mustReadRecord } from '../../src/lab/record.ts';
-import { addressOf, cmsh, isActive, overlayOf, serve } from '../../src/stage/lab/by-hand.ts';
+import { addressOf, cmsh, isActive, overlayOf, waitUntilServing } from '../../src/stage/lab/by-hand.ts';
 import { eventIn, runFrom } from '../../src/stage/lab/runs.ts';
 import type { StageRun } from '../../src/stage/stage.ts';
 import { etcdctlArgv, projectRoot, quickly, type TestLab } from './lab.ts';
 
 export { overlays, replaceDisk, startLearnerByHand } from '../../src/stage/lab/by-hand.ts';
 export { runPlaybook, runTasks } from '../../src/stage/lab/runs.ts';
-export { addressOf, cmsh, isActive, quickly, serve };
+export { addressOf, cmsh, isActive, quickly, waitUntilServing as serve };
 
 export type LabRun = StageRun;
 
@@ -81,9 +81,9 @@ export async function memberList(lab: TestLab, askedNode: string): Promise<reado
 }
 
 /** Returns the leader's node. `viaNode` must run a healthy member. */
-export async function leaderOf(lab: TestLab, asked: string): Promise<string> {
+export async function leaderOf(lab: TestLab, viaNode: string): Promise<string> {
   // If a member is down, etcdctl exits with 1 but still prints the others.
-  const table = (await lab.exec(asked, etcdctlArgv('endpoint status --cluster'))).stdout;
+  const table = (await lab.exec(viaNode, etcdctlArgv('endpoint status --cluster'))).stdout;
   const [url] =
     table
       .split('\n')
@@ -95,8 +95,8 @@ export async function leaderOf(lab: TestLab, asked: string): Promise<string> {
 }
 
 /** The ID that etcd lists for a peer URL's node, in hexadecimal. */
-export async function memberId(lab: TestLab, asked: string, node: string): Promise<string> {
-  const list = await lab.etcdctl(asked, 'member list');
+export async function memberId(lab: TestLab, viaNode: string, node: string): Promise<string> {
+  const list = await lab.etcdctl(viaNode, 'member list');
   const line = list.split('\n').find(one => one.includes(`https://${addressOf(node)}:`));
   if (line === undefined) throw new Error(`${node} is no member: ${list}`);
   return line.split(', ')[0] ?? '';
@@ -125,23 +125,23 @@ export async function until(what: string, is: () => Promise<boolean>, limitMs = 
 }
 
 /** Removes a member as in section 5 of the article, and keeps its data. `viaNode` runs another member. */
-export async function removeByHand(lab: TestLab, node: string, asked: string): Promise<void> {
-  const id = await memberId(lab, asked, node);
+export async function removeByHand(lab: TestLab, node: string, viaNode: string): Promise<void> {
+  const id = await memberId(lab, viaNode, node);
   await cmsh(lab, `configurationoverlay; use ${await overlayOf(lab)}; removefrom nodes ${node}; commit`);
   await until(`${node} is stopped`, async () => !(await isActive(lab, node)));
-  await lab.etcdctl(asked, `member remove ${id}`);
+  await lab.etcdctl(viaNode, `member remove ${id}`);
 }
 
 /** Adds a learner without starting it, as in section 6.2 of the article. */
-export async function addByHand(lab: TestLab, node: string, asked: string): Promise<void> {
+export async function addByHand(lab: TestLab, node: string, viaNode: string): Promise<void> {
   const { etcdPorts } = await mustReadRecord(lab.paths, lab.name);
   const words = `member add ${node} --learner --peer-urls=https://${addressOf(node)}:${etcdPorts.peer}`;
-  await until(`${node} is added`, async () => (await lab.exec(asked, etcdctlArgv(words))).exitCode === 0);
+  await until(`${node} is added`, async () => (await lab.exec(viaNode, etcdctlArgv(words))).exitCode === 0);
 }
 
 /** Puts a node that is still a member back into its overlay, and waits until all of these serve. */
 export async function startByHand(lab: TestLab, node: string, all: readonly string[]): Promise<void> {
   await cmsh(lab, `configurationoverlay; use ${await overlayOf(lab)}; append nodes ${node}; commit`);
   await until(`${node} runs`, () => isActive(lab, node));
-  await serve(lab, all);
+  await waitUntilServing(lab, all);
 }

@@ -59,8 +59,8 @@ const id = (given?: string) => {
   return given ?? `s${steps}`;
 };
 
-export type TaskMore = Partial<Omit<Task, 'kind' | 'module' | 'name'>> & { name?: string };
-export function task(module: Module, more: TaskMore = {}): Task {
+export type TaskOverrides = Partial<Omit<Task, 'kind' | 'module' | 'name'>> & { name?: string };
+export function task(module: Module, more: TaskOverrides = {}): Task {
   const { name, ...rest } = more;
   return {
     ...base(),
@@ -106,24 +106,30 @@ export function play(tasks: readonly Step[], more: Partial<Play> = {}): Play {
 }
 export const plan = (...plays: readonly Play[]): Plan => ({ source, plays });
 
-const about = { summary: 'Does it.', description: '', params: Type.Object({}), returns: Type.Object({}), examples: [] };
+const metadata = {
+  summary: 'Does it.',
+  description: '',
+  params: Type.Object({}),
+  returns: Type.Object({}),
+  examples: [],
+};
 
-export function looks(work: ObserveModule['observe'], more: Partial<ObserveModule> = {}): Module {
-  return { ...about, kind: 'observe', name: 'looks', foresees: true, ...more, observe: work };
+export function observeModule(work: ObserveModule['observe'], more: Partial<ObserveModule> = {}): Module {
+  return { ...metadata, kind: 'observe', name: 'looks', foresees: true, ...more, observe: work };
 }
-export function acts(work: ActModule['apply'], more: Partial<ActModule> = {}): Module {
+export function actModule(work: ActModule['apply'], more: Partial<ActModule> = {}): Module {
   const repeat = () => 'safe' as const;
-  return { ...about, kind: 'act', name: 'acts', guarded: false, repeat, risks: () => [], ...more, apply: work };
+  return { ...metadata, kind: 'act', name: 'acts', guarded: false, repeat, risks: () => [], ...more, apply: work };
 }
 /** A converge module over one value, which `apply` sets: by default at once, with no risk. */
-export function brings(
+export function convergeModule(
   state: { value: string; applied?: number },
   wanted: string,
   more: Partial<ConvergeModule> = {},
 ): Module {
   const changes: readonly Change[] = [{ what: 'value', before: state.value, after: wanted }];
   return {
-    ...about,
+    ...metadata,
     kind: 'converge',
     name: 'brings',
     guarded: false,
@@ -143,21 +149,21 @@ export function brings(
   };
 }
 /** Minimal versions of `fail`, `debug` and `set_fact`. */
-export const fails: ControlModule = {
-  ...about,
+export const failModule: ControlModule = {
+  ...metadata,
   kind: 'control',
   name: 'fail',
   control: () => [{ kind: 'check', that: false, message: 'told to fail' }],
 };
-export const says: ControlModule = {
-  ...about,
+export const debugModule: ControlModule = {
+  ...metadata,
   kind: 'control',
   name: 'debug',
   params: Type.Object({ msg: Type.Unknown() }),
   control: ({ msg }) => [{ kind: 'show', text: String(msg) }],
 };
-export const setsFacts: ControlModule = {
-  ...about,
+export const setFactModule: ControlModule = {
+  ...metadata,
   kind: 'control',
   name: 'set_fact',
   params: Type.Object({}, { additionalProperties: true }),
@@ -165,8 +171,8 @@ export const setsFacts: ControlModule = {
   control: params => [{ kind: 'set-facts', facts: params as Readonly<Record<string, Json>> }],
 };
 /** Succeeds and notes that it ran. */
-export function notes(log: string[], text: string): Module {
-  return looks(async probe => {
+export function loggingModule(log: string[], text: string): Module {
+  return observeModule(async probe => {
     log.push(`${text}@${probe.name}`);
     return {};
   });
@@ -211,8 +217,8 @@ export function guardOf(
     locate: async risk => [risk],
     examine: async () => [],
     filesOfEtcd: async () => [],
-    rivalClusters: async () => [],
-    clustersFoundedSince: async () => [],
+    conflictingClusters: async () => [],
+    clustersBootstrappedSince: async () => [],
   };
 }
 
@@ -248,7 +254,7 @@ export interface World {
   readonly deps: RunDeps;
 }
 
-export interface WorldMore extends Pick<RunDeps, 'recordedRun' | 'persisted'> {
+export interface WorldOptions extends Pick<RunDeps, 'recordedRun' | 'persisted'> {
   readonly hosts?: readonly string[];
   readonly groups?: Readonly<Record<string, readonly string[]>>;
   readonly hostVars?: Readonly<Record<string, Json>>;
@@ -268,7 +274,7 @@ export interface WorldMore extends Pick<RunDeps, 'recordedRun' | 'persisted'> {
 }
 
 /** Creates fake dependencies for a run: hosts that call `execute`, a clock and a user. */
-export function world(more: WorldMore = {}): World {
+export function world(more: WorldOptions = {}): World {
   const hosts = more.hosts ?? ['node001'];
   const inventory: Inventory = {
     origin: 'a test',
@@ -330,9 +336,9 @@ export function world(more: WorldMore = {}): World {
     abort: abort.signal,
     prompts: {
       ...(answer && {
-        ask: async (course: readonly PlannedChange[]) => {
-          asked.push(course);
-          return answer(course);
+        ask: async (plannedChanges: readonly PlannedChange[]) => {
+          asked.push(plannedChanges);
+          return answer(plannedChanges);
         },
       }),
       ...(more.prompt && { prompt: async (text: string) => more.prompt?.(text) ?? '' }),
@@ -358,7 +364,7 @@ export function ends(events: readonly RunEvent[]): string[] {
 }
 
 /** Runs steps as one play, and returns the outcome with everything that the fakes have recorded. */
-export async function runSteps(tasks: readonly Step[], more: WorldMore & { play?: Partial<Play> } = {}) {
+export async function runSteps(tasks: readonly Step[], more: WorldOptions & { play?: Partial<Play> } = {}) {
   const outside = world(more);
   const { outcome } = await run(plan(play(tasks, { hosts: more.hosts ?? ['node001'], ...more.play })), outside.deps);
   return { ...outside, outcome, ends: ends(outside.events) };

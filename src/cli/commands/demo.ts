@@ -13,7 +13,7 @@ import { labPaths } from '../../lab/paths.ts';
 import { LabProblem } from '../../lab/problem.ts';
 import { readRecord } from '../../lab/record.ts';
 import { labRequirements } from '../../lab/requirements.ts';
-import { foundText, writtenText } from '../../lab/writing.ts';
+import { formatCheckReport, formatWriteReport } from '../../lab/writing.ts';
 import { forgetEarlierCluster } from '../../project/site.ts';
 
 export interface DemoOptions {
@@ -155,7 +155,7 @@ async function runLocally(demo: Demo): Promise<number> {
     io.out.write(`\n$ ${shellCommand(['quorate', ...job, '--yes'])}\n`);
     const client = { folder, endpoints: clientUrls, etcdctl: programs.etcdctl };
     const { value, written, found } = await whileWriting(machine, client, () => quorate(...job, '--yes'));
-    io.out.write(`\n${CLIENT}\n${writtenText(written)}\n${foundText(found)}\n`);
+    io.out.write(`\n${CLIENT}\n${formatWriteReport(written)}\n${formatCheckReport(found)}\n`);
     return value || (found.lost === 0 && found.hashesEqual ? exit.done : exit.failed);
   } finally {
     const next = {

@@ -6,7 +6,7 @@ import type { Inventory } from '../../core/inventory.ts';
 import { anonymizer } from '../../doctor/anonymous.ts';
 import type { ExaminedSite } from '../../doctor/assumption.ts';
 import { objectNamesIn } from '../../doctor/object-names.ts';
-import { CHAPTERS, type Chapter, disguisedAnswers, examineSite, type Report } from '../../doctor/report.ts';
+import { anonymizeOutputs, CHAPTERS, type Chapter, examineSite, type Report } from '../../doctor/report.ts';
 import { Transcript } from '../../doctor/transcript.ts';
 import { REMOVE_BY_HAND, TRIAL_OVERLAY, Trial } from '../../doctor/trial.ts';
 import { askYesNo } from '../../io/ask-yes-no.ts';
@@ -147,7 +147,7 @@ async function writeReport(
         [...inventory.hosts.keys(), ...transcript.deviceNames, hostname()],
         objectNamesIn(transcript.exchanges),
       );
-  const summary = visible(disguisedAnswers(text, disguise));
+  const summary = visible(anonymizeOutputs(text, disguise));
   const whole = summary + visible(transcript.format(disguise));
   const more =
     output === undefined ? '\nFor the whole report, without the names: quorate doctor --output doctor.txt\n' : '';

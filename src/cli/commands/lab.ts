@@ -11,7 +11,7 @@ import {
 import { execa } from 'execa';
 import { exit, type Io } from '../../io/io.ts';
 import { checkpoint, restore } from '../../lab/checkpoint.ts';
-import { faults, inflict, isFault, setProfile, setStandInFault } from '../../lab/faults.ts';
+import { faults, injectFault, isFault, setProfile, setStandInFault } from '../../lab/faults.ts';
 import { type Lab, leaderOf } from '../../lab/hosts.ts';
 import type { EtcdChoice } from '../../lab/image/etcd.ts';
 import { installEtcd } from '../../lab/image/install-etcd.ts';
@@ -29,7 +29,7 @@ import type { Profile } from '../../lab/standin/state.ts';
 import { type LabStatus, labStatus, statusText, unfinishedStatus } from '../../lab/status.ts';
 import { settingsForms } from '../../lab/systemd/installation.ts';
 import { down, up, withLabLock } from '../../lab/up.ts';
-import { checkWriter, foundText, startWriter, stopWriter, writtenText } from '../../lab/writing.ts';
+import { checkWriter, formatCheckReport, formatWriteReport, startWriter, stopWriter } from '../../lab/writing.ts';
 
 const profiles = ['strict', 'lax', 'silent'] as const satisfies readonly Profile[];
 /**
@@ -269,7 +269,7 @@ export function labProgram(io: Io, stop: AbortSignal) {
       }
       const written = await stopWriter(opened);
       const found = what === 'check' ? await checkWriter(opened) : undefined;
-      const text = [writtenText(written), ...(found === undefined ? [] : [foundText(found)])].join('\n');
+      const text = [formatWriteReport(written), ...(found === undefined ? [] : [formatCheckReport(found)])].join('\n');
       io.out.write(`${json ? JSON.stringify({ ...written, ...found }) : text}\n`);
       if (found !== undefined && (found.lost > 0 || !found.hashesEqual)) code = exit.failed;
     });
@@ -334,7 +334,7 @@ async function runInHost(io: Io, lab: Lab, hostName: string, command: readonly s
 }
 
 function changeFor(fault: string, target: string): (lab: Lab) => Promise<string> {
-  if (isFault(fault)) return lab => inflict(lab, fault, target);
+  if (isFault(fault)) return lab => injectFault(lab, fault, target);
   if (fault === 'cmdaemon') return lab => setStandInFault(lab, target);
   const profile = profiles.find(one => one === target);
   if (fault === 'cmsh-profile' && profile !== undefined) return lab => setProfile(lab, profile);

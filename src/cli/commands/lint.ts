@@ -9,7 +9,7 @@ import { excessWarningsText, exemptWarningsText, summaryText } from '../../lint/
 import { withoutRepeats } from '../../lint/repeats.ts';
 import { countsOf, type LintReport, sortFindings } from '../../lint/report.ts';
 import { asReported } from '../../lint/severity/severity.ts';
-import type { Checked, Settings } from '../../lint-driver/check.ts';
+import type { CheckResult, Settings } from '../../lint-driver/check.ts';
 import { loadConfig } from '../../lint-driver/config.ts';
 import { inventoryText } from '../../lint-driver/inventory.ts';
 import { check } from '../../lint-driver/limits.ts';
@@ -88,14 +88,14 @@ function misused(io: Io, message: string, hint: string): number {
   return exit.usage;
 }
 
-const onlyThese = (diagnostics: readonly Diagnostic[]): Checked => ({
+const onlyThese = (diagnostics: readonly Diagnostic[]): CheckResult => ({
   files: [],
   passedOver: [],
   judged: diagnostics.map(finding => ({ finding })),
   read: new Set(),
 });
 
-function eachCauseOnce(judged: Checked['judged']): Checked['judged'] {
+function eachCauseOnce(judged: CheckResult['judged']): CheckResult['judged'] {
   const open = judged.flatMap(({ finding, suppressed }) => (suppressed ? [] : [finding]));
   const suppressed = judged.filter(one => one.suppressed);
   const exempt = new Set(judged.flatMap(({ finding, isExempt }) => (isExempt ? finding.code : [])));
@@ -107,7 +107,7 @@ function eachCauseOnce(judged: Checked['judged']): Checked['judged'] {
 }
 
 /** Prints the findings and returns the exit code: 3 if there is an error, or more warnings than allowed. */
-async function show(io: Io, options: LintCommandOptions, checked: Checked, maxWarnings?: number): Promise<number> {
+async function show(io: Io, options: LintCommandOptions, checked: CheckResult, maxWarnings?: number): Promise<number> {
   const { format, output } = options;
   const all = sortFindings(checked.judged.map(one => ({ ...one, finding: asReported(one.finding) })));
   const judged = eachCauseOnce(all);
@@ -160,7 +160,7 @@ async function formatter(
   }
 }
 
-async function writeBaseline(io: Io, options: LintCommandOptions, path: string, checked: Checked): Promise<number> {
+async function writeBaseline(io: Io, options: LintCommandOptions, path: string, checked: CheckResult): Promise<number> {
   const { saveBaseline } = await import('../../lint-driver/baseline.ts');
   const { why, count, left } = await saveBaseline(io, path, checked);
   if (why !== undefined) return misused(io, `${path} cannot be written: ${why}`, 'name another file with --baseline');

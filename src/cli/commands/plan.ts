@@ -13,7 +13,7 @@ import { checkProcedure } from '../../project/check-procedure.ts';
 import { planOf } from '../../project/plan.ts';
 import { prepareRun } from '../../project/read-conventions.ts';
 import { runDeps } from '../../project/run/run-deps.ts';
-import { aboutRun, maskOf } from '../../project/run/run-origin.ts';
+import { journalHeaderOf, maskOf } from '../../project/run/run-origin.ts';
 import { suggestionsFor } from '../../project/run/suggestions.ts';
 import { exitCode, simulationExitCode } from '../../runner/exit-code.ts';
 import { createEventSink } from '../../runner/journal/event-sink.ts';
@@ -71,7 +71,7 @@ export async function planCommand(process: Io, name: string, given: PlanCommandO
     interrupts: io.catchInterrupts(),
     prompts: {},
     options: { ...options, check: true },
-    suggestions: await suggestionsFor(io, id, await aboutRun(io, name, options, loaded), options),
+    suggestions: await suggestionsFor(io, id, await journalHeaderOf(io, name, options, loaded), options),
     repeated: await isRepeated(
       { plan, cwd: io.cwd, isShipped: isShippedFile(io, plan.source.name), mask: maskOf(loaded) },
       earlierRuns(stateDirectory(io)),

@@ -15,19 +15,19 @@ import type { Inputs } from '../../language/analysis/inputs.ts';
 import { readInputs } from '../../project/inputs/inputs.ts';
 import { withVault } from '../../project/inputs/vault.ts';
 import { loadInventory } from '../../project/inventory/hosts.ts';
-import { tellIfPassive } from '../../project/inventory/passive-head.ts';
+import { printIfPassive } from '../../project/inventory/passive-head.ts';
 import { machineOf } from '../../project/machine.ts';
 import { planFrom } from '../../project/plan.ts';
 import { withConventionsOf } from '../../project/read-conventions.ts';
 import { confirmChangedFiles } from '../../project/run/changed-files.ts';
-import { notingConnections, removeLeftRecords } from '../../project/run/left-records.ts';
+import { removeLeftRecords, withOpenedConnections } from '../../project/run/left-records.ts';
 import { inventoryReader, runDeps } from '../../project/run/run-deps.ts';
 import type { LoadedPlan } from '../../project/run/run-origin.ts';
 import { suggestionsFor } from '../../project/run/suggestions.ts';
 import { withRecordedOrder } from '../../project/semantics.ts';
 import { exitCode } from '../../runner/exit-code.ts';
 import { createEventSink } from '../../runner/journal/event-sink.ts';
-import type { About } from '../../runner/journal/format.ts';
+import type { RunMetadata } from '../../runner/journal/format.ts';
 import { withoutOutput, withoutUnregisteredOutput } from '../../runner/journal/long-output.ts';
 import type { JournalContents } from '../../runner/journal/read.ts';
 import { type HeadNodes, recordedRunOf } from '../../runner/journal/recorded-run.ts';
@@ -86,7 +86,7 @@ export async function continueRun(
   const state = trustedStateDirectory(process);
   const before = await journalOf(process, state, chosen, withoutOutput);
   if (!before) {
-    await tellIfPassive(process);
+    await printIfPassive(process);
     return exit.invalid;
   }
   const id = before.run;
@@ -138,7 +138,9 @@ export async function continueRun(
     });
     const there = asBegunIn(io, about);
     const asThere = { machine: machineOf(there), readInventory: inventoryReader(there, plan, about.options) };
-    const { outcome } = await run(plan, notingConnections({ ...deps, ...asThere })).finally(() => eventSink.close());
+    const { outcome } = await run(plan, withOpenedConnections({ ...deps, ...asThere })).finally(() =>
+      eventSink.close(),
+    );
     if (outcome === 'done') await removeLeftRecords(io, deps, events);
     return exitCode(outcome);
   } finally {
@@ -147,7 +149,7 @@ export async function continueRun(
 }
 
 /** Returns an `Io` with the working directory and the random seed of the original run. */
-const asBegunIn = (io: Io, { cwd, seed }: About): Io => ({
+const asBegunIn = (io: Io, { cwd, seed }: RunMetadata): Io => ({
   ...io,
   cwd,
   ...(seed === undefined ? {} : { seed: () => seed }),
@@ -160,7 +162,7 @@ const asBegunIn = (io: Io, { cwd, seed }: About): Io => ({
 async function planAgain(
   io: Io,
   id: string,
-  about: About,
+  about: RunMetadata,
   options: ResumeCommandOptions,
 ): Promise<LoadedPlan | number> {
   const there = asBegunIn(io, about);
@@ -184,7 +186,7 @@ const HEAD_GROUPS = ['headnode', 'passive_headnode'] as const;
  * host). The hosts are the current ones: on the other head node, `local` means another machine. The groups of the head
  * nodes are current too, because BCM accepts changes only on the active one.
  */
-function asBegun(now: Outcome<Inventory>, { options, inventory }: About): Outcome<Inventory> {
+function asBegun(now: Outcome<Inventory>, { options, inventory }: RunMetadata): Outcome<Inventory> {
   if (!now.value || options.inventory !== undefined) return now;
   const groups = new Map(Object.entries(inventory.groups));
   for (const name of HEAD_GROUPS) {
@@ -198,7 +200,7 @@ function asBegun(now: Outcome<Inventory>, { options, inventory }: About): Outcom
  * Returns the active and passive head nodes. Undefined if there is only one, or if the hosts come from an inventory
  * file.
  */
-function headNodes({ groups }: Inventory, { options }: About): HeadNodes | undefined {
+function headNodes({ groups }: Inventory, { options }: RunMetadata): HeadNodes | undefined {
   const [[active], others] = [groups.get('headnode') ?? [], groups.get('passive_headnode') ?? []];
   return options.inventory !== undefined || active === undefined || others.length === 0
     ? undefined
@@ -206,7 +208,7 @@ function headNodes({ groups }: Inventory, { options }: About): HeadNodes | undef
 }
 
 /** Returns the inputs from the journal, and the secret ones from the command line or the terminal. */
-async function inputsAgain(io: Io, id: string, about: About, given: readonly string[]): Promise<Outcome<Inputs>> {
+async function inputsAgain(io: Io, id: string, about: RunMetadata, given: readonly string[]): Promise<Outcome<Inputs>> {
   const { value: typed, diagnostics } = await readInputs(io, given);
   const values: Record<string, Json> = { ...typed?.values };
   const problems: Diagnostic[] = [...diagnostics];

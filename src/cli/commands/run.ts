@@ -1,6 +1,6 @@
 import type { RunCommandOptions } from '../../core/run-options.ts';
 import { runId, takeRunLocks } from '../../history/new-run.ts';
-import { tellPendingHandlers } from '../../history/pending-handlers.ts';
+import { printPendingHandlers } from '../../history/pending-handlers.ts';
 import { earlierRuns } from '../../history/recorded-runs.ts';
 import { shareState } from '../../history/shared-state.ts';
 import { trustedStateDirectory, withStateDirectory } from '../../history/state.ts';
@@ -10,9 +10,9 @@ import { isShippedFile } from '../../io/playbook-paths.ts';
 import { checkProcedure } from '../../project/check-procedure.ts';
 import { planOf } from '../../project/plan.ts';
 import { prepareRun } from '../../project/read-conventions.ts';
-import { notingConnections } from '../../project/run/left-records.ts';
+import { withOpenedConnections } from '../../project/run/left-records.ts';
 import { runDeps } from '../../project/run/run-deps.ts';
-import { aboutRun, maskOf } from '../../project/run/run-origin.ts';
+import { journalHeaderOf, maskOf } from '../../project/run/run-origin.ts';
 import { suggestionsFor } from '../../project/run/suggestions.ts';
 import { exitCode } from '../../runner/exit-code.ts';
 import { createEventSink } from '../../runner/journal/event-sink.ts';
@@ -38,8 +38,8 @@ export async function runCommand(process: Io, name: string, given: RunCommandOpt
   const unlocked = withUnlockedKey(io, loaded.inputs.values.offsite_key);
   const state = trustedStateDirectory(io);
   const id = runId(io, plan);
-  const about = await aboutRun(io, name, options, loaded);
-  await tellPendingHandlers(io, state, plan);
+  const about = await journalHeaderOf(io, name, options, loaded);
+  await printPendingHandlers(io, state, plan);
   const locks = await withStateDirectory(state, () => takeRunLocks(io, state, id, options.check ? undefined : plan));
   if (!locks) return exit.locked;
   try {
@@ -65,7 +65,7 @@ export async function runCommand(process: Io, name: string, given: RunCommandOpt
       resume: journal && commandLine(io, ['resume', id]),
       undoCommand: journal && commandLine(io, ['undo', id]),
     });
-    const { outcome } = await run(plan, notingConnections(deps)).finally(() => eventSink.close());
+    const { outcome } = await run(plan, withOpenedConnections(deps)).finally(() => eventSink.close());
     return exitCode(outcome);
   } finally {
     await locks.release();

@@ -6,7 +6,7 @@ import { countOf } from '../../core/units/count-of.ts';
 import { journalOf, listRecordedRuns, type RecordedRunSummary } from '../../history/recorded-runs.ts';
 import { isLocked, trustedStateDirectory } from '../../history/state.ts';
 import { exit, type Io, wantsColour } from '../../io/io.ts';
-import { tellIfPassive } from '../../project/inventory/passive-head.ts';
+import { printIfPassive } from '../../project/inventory/passive-head.ts';
 import { stateByOutcome } from '../../runner/recovery/earlier-runs/run-state.ts';
 import { historyOf } from '../output/history.ts';
 import { renderHistory, renderRuns } from '../output/runs.ts';
@@ -23,7 +23,7 @@ export async function listRuns(io: Io, { json }: AsJson): Promise<number> {
   const runs = await listRecordedRuns(state);
   if (json) io.out.write(`${JSON.stringify(runs, undefined, 2)}\n`);
   else if (runs.length === 0) {
-    await tellIfPassive(io);
+    await printIfPassive(io);
     io.out.write(`there are no runs in ${state}\n`);
   } else {
     const columns = io.out.isTTY ? io.out.columns : undefined;
@@ -60,7 +60,7 @@ const KEEP = 50;
 /** Implements `quorate runs prune`: deletes completed runs, oldest first; others only with `--unfinished`. */
 export async function pruneRuns(io: Io, options: PruneOptions): Promise<number> {
   const state = trustedStateDirectory(io);
-  const gone = toForget(await listRecordedRuns(state), options, io.clock.now());
+  const gone = runsToPrune(await listRecordedRuns(state), options, io.clock.now());
   for (const { run } of gone) await rm(join(state, 'runs', run), { recursive: true });
   if (options.json)
     io.out.write(
@@ -75,7 +75,7 @@ export async function pruneRuns(io: Io, options: PruneOptions): Promise<number> 
 }
 
 /** Selects the runs to delete from a list with the newest first. Never selects an active run. */
-export function toForget(
+export function runsToPrune(
   runs: readonly RecordedRunSummary[],
   { keep, olderThan, unfinished }: PruneOptions,
   nowMs: number,

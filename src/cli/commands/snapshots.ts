@@ -9,7 +9,7 @@ import { exit, type Io } from '../../io/io.ts';
 import { printDiagnostics, printFailure } from '../../io/print-diagnostics.ts';
 import { platformOf } from '../../platforms/registry.ts';
 import { withLogin } from '../../project/read-conventions.ts';
-import { loadSite, type Wanted, withProbe } from '../../project/site.ts';
+import { loadSite, type SiteOptions, withProbe } from '../../project/site.ts';
 import { runsAboutSnapshots, usualFolders } from '../../snapshots/folders.ts';
 import { type ListedSnapshot, listSnapshots, recordedChecks } from '../../snapshots/listing.ts';
 import { scheduledCopies } from '../../snapshots/offsite.ts';
@@ -17,7 +17,7 @@ import { withVisibleText } from '../output/text/visible-events.ts';
 import { listRemote } from '../snapshots/list-remote.ts';
 import { renderCopies, renderSnapshots, styleFor } from '../snapshots/render-listing.ts';
 
-export interface SnapshotsOptions extends Wanted {
+export interface SnapshotsOptions extends SiteOptions {
   readonly directory?: string;
   readonly snapshotsIn?: readonly string[];
   readonly verify?: true;

@@ -4,10 +4,10 @@ import { withFormerStatusFields } from '../../compatibility/status.ts';
 import { commandFor, STATUS } from '../../core/commands/next-command.ts';
 import { Cancelled, Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
+import { checkStatus, type StatusCheck, type StatusCheckOptions } from '../../diagnosis/check-status.ts';
 import { acceptClusterOn } from '../../diagnosis/evidence/accept.ts';
 import { inBackground } from '../../diagnosis/evidence/in-background.ts';
 import { acceptedAt, type Memory, readOnly } from '../../diagnosis/evidence/memory.ts';
-import { type Look, type LookSurroundings, lookAt } from '../../diagnosis/look.ts';
 import { overviewOf } from '../../diagnosis/report.ts';
 import { timeOf } from '../../diagnosis/words.ts';
 import { describeActiveRun } from '../../history/active-run.ts';
@@ -15,7 +15,7 @@ import { changeMemory, readMemory } from '../../history/cluster-memory.ts';
 import { readRecords, recentRuns } from '../../history/records.ts';
 import { runningRun, stateDirectory } from '../../history/state.ts';
 import { LocalStorage } from '../../history/storage/local-storage.ts';
-import { withStateIfAnswering } from '../../history/storage/state-storage.ts';
+import { withStateIfReadable } from '../../history/storage/state-storage.ts';
 import { takesSshConnections } from '../../host/transports/ssh-port.ts';
 import { exit, type Io, wantsColour } from '../../io/io.ts';
 import { printDiagnostics, printFailure } from '../../io/print-diagnostics.ts';
@@ -23,7 +23,7 @@ import { platformOf } from '../../platforms/registry.ts';
 import { findCmsh } from '../../project/inventory/hosts.ts';
 import { activeHeadElsewhere, adviceOnPassiveHead } from '../../project/inventory/passive-head.ts';
 import { withLogin } from '../../project/read-conventions.ts';
-import { loadSite, type StatusSite, type Wanted, withProbe } from '../../project/site.ts';
+import { loadSite, type SiteOptions, type StatusSite, withProbe } from '../../project/site.ts';
 import { type Paint, painter } from '../output/text/paint.ts';
 import { withVisibleText } from '../output/text/visible-events.ts';
 import { type NagiosResult, nagiosReport, nagiosResult, prometheusText } from '../status/monitoring.ts';
@@ -31,7 +31,7 @@ import { runAsPlugin } from '../status/plugin.ts';
 import { replay, writeRecording } from '../status/recordings.ts';
 import { renderOverview, renderStatus, renderVerdict } from '../status/status-report.ts';
 
-export interface StatusOptions extends Wanted {
+export interface StatusOptions extends SiteOptions {
   readonly format?: 'text' | 'json' | 'prometheus' | 'nagios';
   readonly json?: true;
   readonly watch?: true;
@@ -48,7 +48,7 @@ export interface StatusOptions extends Wanted {
   readonly from?: string;
 }
 
-type EarlyOutput = Pick<LookSurroundings, 'onQuorum' | 'onVerifying'>;
+type EarlyOutput = Pick<StatusCheckOptions, 'onQuorum' | 'onVerifying'>;
 
 const REDRAW_MS = 2000;
 /** Moves the cursor to the top left corner and clears the screen. */
@@ -113,7 +113,7 @@ async function reportStatus(caller: Io, options: StatusOptions, over?: AbortSign
   const stop = AbortSignal.any([loggedIn.catchInterrupts().stop, over].filter(signal => signal !== undefined));
   const storage = new LocalStorage({ clock: caller.clock, signal: stop });
   try {
-    const io = await withStateIfAnswering(loggedIn, storage);
+    const io = await withStateIfReadable(loggedIn, storage);
     const { site, diagnostics } = await loadSite(io, options, stop);
     await printDiagnostics(io, diagnostics);
     if (!site) return withoutReport(diagnostics[0]?.message ?? 'there is no inventory');
@@ -121,7 +121,7 @@ async function reportStatus(caller: Io, options: StatusOptions, over?: AbortSign
     const accepted = options.accept === undefined ? undefined : await acceptedMemory(io, site, stop, options.accept);
     const siteToRead = accepted ? { ...site, memory: readOnly(async () => accepted) } : site;
     return await withProbe(io, siteToRead, stop, async (probe, connections) => {
-      const lookFromHere = async (withState: Io, from: StatusSite, early?: EarlyOutput): Promise<Look> => {
+      const lookFromHere = async (withState: Io, from: StatusSite, early?: EarlyOutput): Promise<StatusCheck> => {
         const looked = look(withState, probe, { ...from, ...early, accepted, storage }, options);
         return active === undefined ? await looked : await onPassiveHead(looked, active, connections.to(active));
       };
@@ -141,7 +141,7 @@ async function reportStatus(caller: Io, options: StatusOptions, over?: AbortSign
       const hosts = [...site.inventory.hosts.keys()];
       if (!options.watch) return await recordAndShow(io, options, await lookFromHere(io, site, early), hosts, begun);
       for (;;) {
-        const looked = await lookFromHere(await withStateIfAnswering(loggedIn, storage), { ...site, roles: undefined });
+        const looked = await lookFromHere(await withStateIfReadable(loggedIn, storage), { ...site, roles: undefined });
         storage.close();
         if (io.out.isTTY && format !== 'json') io.out.write(CLEAR);
         show(io, options, looked);
@@ -169,7 +169,7 @@ async function look(
   probe: Probe,
   site: StatusSite & EarlyOutput & { readonly accepted: Memory | undefined; readonly storage: LocalStorage },
   options: StatusOptions,
-): Promise<Look> {
+): Promise<StatusCheck> {
   const { inventory, roles, platformProblem, onQuorum, onVerifying } = site;
   const { cluster } = probe;
   const cmsh = platformOf(cluster).traits.has_head_node ? await findCmsh(io) : undefined;
@@ -203,7 +203,7 @@ async function look(
   };
   const isAskable = platformProblem === undefined && inventory.hosts.values().some(host => host.connection === 'local');
   const isThorough = options.details === true || options.record !== undefined;
-  const looked = await lookAt(probe, { ...surroundings, cmsh: isAskable ? cmsh : undefined }, subject, isThorough);
+  const looked = await checkStatus(probe, { ...surroundings, cmsh: isAskable ? cmsh : undefined }, subject, isThorough);
   // A run or an `--accept` that has changed the record during this check knows better.
   const isCurrent = (stored: Memory): boolean => site.accepted !== undefined || isDeepStrictEqual(stored, memory);
   const mayStore = options.accept !== true || looked.isSettled;
@@ -221,7 +221,7 @@ async function look(
 }
 
 /** Adds the step of an active run to its finding. That is known only where its journal is, and decides nothing. */
-async function withActiveRun(io: Io, looked: Look): Promise<Look> {
+async function withActiveRun(io: Io, looked: StatusCheck): Promise<StatusCheck> {
   const { report } = looked;
   const active = report.causes.find(({ kind }) => kind === 'run-active');
   const holder = active && (await runningRun(stateDirectory(io)));
@@ -232,7 +232,11 @@ async function withActiveRun(io: Io, looked: Look): Promise<Look> {
 }
 
 /** Adapts the commands in the report's advice so that they work on this passive head node. */
-async function onPassiveHead(looking: Promise<Look>, active: string, connecting: Promise<unknown>): Promise<Look> {
+async function onPassiveHead(
+  looking: Promise<StatusCheck>,
+  active: string,
+  connecting: Promise<unknown>,
+): Promise<StatusCheck> {
   const answers = connecting.then(
     () => true,
     () => false,
@@ -244,7 +248,7 @@ async function onPassiveHead(looking: Promise<Look>, active: string, connecting:
 const paintOf = (io: Io): Paint => painter(wantsColour(io.out, io.env));
 const columnsOf = ({ out }: Io): number | undefined => (out.isTTY ? out.columns : undefined);
 
-type Shown = Pick<Look, 'recording' | 'report' | 'failure'>;
+type Shown = Pick<StatusCheck, 'recording' | 'report' | 'failure'>;
 
 /** Prints the report and returns the exit code. `begun` holds any first lines that were already printed. */
 function show(io: Io, options: StatusOptions, { recording, report, failure }: Shown, begun = ''): number {

@@ -8,7 +8,7 @@ import { LabProblem } from '../../lab/problem.ts';
 import { readTestFile } from '../../lint-driver/read-tests.ts';
 import { casesOf, type TestCase } from '../../playbook-tests/cases.ts';
 import { withVault } from '../../project/inputs/vault.ts';
-import { type FoundTests, findTests, Misuse } from '../../test-driver/find-tests.ts';
+import { type FoundTests, findTests, UsageError } from '../../test-driver/find-tests.ts';
 import { resultsAsJunit, resultText, summaryText, type TestResult } from '../../test-driver/results.ts';
 import { type CaseOptions, isSelected, runCase } from '../../test-driver/run-case.ts';
 
@@ -27,7 +27,7 @@ interface FileCase {
 export async function testCommand(io: Io, paths: readonly string[], options: TestCommandOptions): Promise<number> {
   try {
     if (options.output !== undefined && options.format === 'human')
-      throw new Misuse('--output needs a format for programs', 'add --format junit');
+      throw new UsageError('--output needs a format for programs', 'add --format junit');
     const found = await findTests(io, paths);
     const cases = await selectedCases(io, found, options);
     return cases ? await runAll(io, found, cases, options) : exit.invalid;
@@ -36,7 +36,7 @@ export async function testCommand(io: Io, paths: readonly string[], options: Tes
       io.err.write('quorate: the tests were stopped before their end\n');
       return exit.interrupted;
     }
-    if (!(error instanceof Misuse || error instanceof LabProblem)) throw error;
+    if (!(error instanceof UsageError || error instanceof LabProblem)) throw error;
     const hint = error.hint === undefined ? '' : `  → ${error.hint}\n`;
     io.err.write(`quorate: ${visibleText(error.message)}\n${hint}`);
     return exit.usage;
@@ -61,14 +61,14 @@ async function selectedCases(
   if (hasErrors(findings)) return undefined;
   const { name, trial } = options;
   const named = all.filter(({ testCase }) => name === undefined || testCase.test.name === name);
-  if (name !== undefined && named.length === 0) throw new Misuse(`there is no test with the name “${name}”`);
+  if (name !== undefined && named.length === 0) throw new UsageError(`there is no test with the name “${name}”`);
   const cases = named.filter(({ testCase }) => isSelected(testCase, options));
   if (trial !== undefined && cases.length === 0)
-    throw new Misuse(
+    throw new UsageError(
       `no test has the trial ${trial}`,
       '--trial takes a platform, a size and a repetition, as in bcm, bcm/3 or bcm/3/kill-1',
     );
-  if (options.lab && cases.length === 0) throw new Misuse('--lab runs tests of playbooks, and there is none');
+  if (options.lab && cases.length === 0) throw new UsageError('--lab runs tests of playbooks, and there is none');
   return cases;
 }
 
@@ -116,11 +116,11 @@ async function runAll(
   // Skipped tests are normal in a lab, which lacks many features. In memory, the author expects every test to run.
   const skipped = results.filter(result => result.skipped !== undefined).length;
   if (skipped === 0 || (options.lab && skipped < results.length)) return exit.done;
-  throw new Misuse(skipped === results.length ? 'no test could be run' : 'not all tests could be run');
+  throw new UsageError(skipped === results.length ? 'no test could be run' : 'not all tests could be run');
 }
 
 async function writeJunit(io: Io, results: readonly TestResult[], output: string | undefined): Promise<void> {
   if (output === undefined) return io.out.write(resultsAsJunit(results));
   const why = await writeReport(io, output, resultsAsJunit(results));
-  if (why !== undefined) throw new Misuse(`${output} cannot be written: ${why}`, 'name another file with --output');
+  if (why !== undefined) throw new UsageError(`${output} cannot be written: ${why}`, 'name another file with --output');
 }

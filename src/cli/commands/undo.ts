@@ -2,7 +2,7 @@ import { formatCommand } from '../../core/commands/next-command.ts';
 import { Cancelled } from '../../core/failure.ts';
 import { type ResumeCommandOptions, undoOptions } from '../../core/run-options.ts';
 import { describeHalfDone } from '../../core/survey/half-done.ts';
-import { findWays } from '../../core/survey/ways.ts';
+import { recoveryCommands } from '../../core/survey/recovery-commands.ts';
 import { earlierRuns } from '../../history/recorded-runs.ts';
 import { trustedStateDirectory } from '../../history/state.ts';
 import { forConfirmation } from '../../io/ask.ts';
@@ -28,7 +28,7 @@ export async function undoCommand(process: Io, name: string, options: ResumeComm
 /** A change of members has no `undo` section, because other playbooks take it back. */
 function otherWayBack(io: Io, { header, events }: JournalContents): string | undefined {
   const halfDone = recordedWayBack(events, events.findLast(event => event.type === 'membership')?.view);
-  const { back } = findWays({ halfDone });
+  const { back } = recoveryCommands({ halfDone });
   if (back.length === 0) return undefined;
   const { inputs, options } = header.about;
   const site = { etcd_cluster: typeof inputs.etcd_cluster === 'string' ? inputs.etcd_cluster : '' };

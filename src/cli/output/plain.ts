@@ -12,16 +12,15 @@ import { countOf } from '../../core/units/count-of.ts';
 import type { Json } from '../../core/value.ts';
 import { type Detail, foldedInto, shownInputs } from './detail.ts';
 import { HostFolding } from './fold-hosts.ts';
+import { Heartbeat } from './heartbeat.ts';
 import { memberNames, quorumLine } from './membership.ts';
 import { outputOf } from './output.ts';
 import { PhaseFilter } from './phase-filter.ts';
 import { renderPlannedChanges } from './planned-changes.ts';
 import { decisionText, recheckText, resumedLines, undoText } from './resume.ts';
 import { RunProgress } from './run-progress.ts';
-import { SignOfLife } from './sign-of-life.ts';
 import { renderSummary } from './summary.ts';
 import {
-  atMost,
   changeLine,
   conditionLine,
   elapsed,
@@ -29,14 +28,15 @@ import {
   formatDuration,
   hostOf,
   isQuestion,
+  limitSuffix,
   oneLine,
   shownStatus,
   shownVerdict,
   statusWord,
-  titled,
   titleOf,
   titleWithItem,
   visible,
+  withTitle,
 } from './text/format.ts';
 import { hostList } from './text/host-ranges.ts';
 
@@ -136,18 +136,18 @@ export function plainView(write: (text: string) => void, detail: Detail = {}): P
         toldMs.set(key, event.atMs);
         const { where, progress, atMs } = event;
         const soFar = elapsed(atMs - (taskStartMs.get(where.task) ?? atMs)) || '0s';
-        const text = `${titled(subject(where), oneLine(progress.text))} (${soFar}${atMost(progress.limitMs)})`;
+        const text = `${withTitle(subject(where), oneLine(progress.text))} (${soFar}${limitSuffix(progress.limitMs)})`;
         return line(event, 'waiting', withStep(text, story.plan.labelOfWait(where)));
       }
       case 'retry': {
         const { attempt, attempts, waitMs, because } = event;
         const text = `try ${attempt} of ${attempts} failed; the next one in ${formatDuration(waitMs)}: ${oneLine(because)}`;
-        return line(event, 'retry', titled(subject(event.where), text));
+        return line(event, 'retry', withTitle(subject(event.where), text));
       }
       case 'judged': {
         const { kind, reason } = shownVerdict(event.verdict, story.allowed ?? detail.allowed);
         if (kind === 'safe' && event.verdict.risk.kind === 'configuration') return '';
-        return line(event, kind, titled(subject(event.where), oneLine(reason)));
+        return line(event, kind, withTitle(subject(event.where), oneLine(reason)));
       }
       case 'changing':
         return line(
@@ -217,7 +217,7 @@ export function plainView(write: (text: string) => void, detail: Detail = {}): P
     write(text);
     if (text !== '') life.noteOutput(nowMs);
   };
-  const life = new SignOfLife((atMs, activity) => {
+  const life = new Heartbeat((atMs, activity) => {
     nowMs = atMs;
     print(line({ atMs }, 'working', activity));
   });

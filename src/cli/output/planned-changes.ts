@@ -39,7 +39,7 @@ export function renderPlannedChanges(steps: readonly PlannedChange[], options: O
     const after = step.verdict.after ?? (kind === 'safe' ? lasting : undefined);
     lasting = risk.kind === 'service' && risk.effect === 'restart' ? before : after;
     if (after) states.push(after);
-    const [title = '', ...rest] = wrap(titleAmong(steps, step), room);
+    const [title = '', ...rest] = wrap(distinctTitle(steps, step), room);
     rows.push([`${i + 1}.`, title, ...host(step.host), ...numbers(after), paint(verdictStyle[kind], kind)]);
     for (const more of rest) rows.push(['', more]);
     const explanation = isBrief && isRoutine(step) ? [] : explain(step, allowed);
@@ -79,7 +79,7 @@ function legendOf(states: readonly QuorumStatus[]): string[] {
 }
 
 /** If one task changes the members several times, as a join of kubeadm does, each of its rows also names its change. */
-export function titleAmong(steps: readonly PlannedChange[], step: PlannedChange): string {
+export function distinctTitle(steps: readonly PlannedChange[], step: PlannedChange): string {
   const titleOf = ({ name, within }: PlannedChange): string => titleWithItem(name, within);
   const { risk } = step.verdict;
   const isShared = steps.some(

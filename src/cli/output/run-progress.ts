@@ -6,7 +6,7 @@ import {
   unreachable,
   type Where,
 } from '../../core/event.ts';
-import { Executions, RECENT } from '../../core/events/executions.ts';
+import { Executions, MAX_KEPT_EXECUTIONS } from '../../core/events/executions.ts';
 import { PlanTracker } from '../../core/events/plan-tracker.ts';
 import type { MembershipView } from '../../core/guard.ts';
 
@@ -30,11 +30,11 @@ export class RunProgress {
   readonly plan: PlanTracker;
   before?: MembershipView;
   after?: MembershipView;
-  readonly changed = new Executions(RECENT);
+  readonly changed = new Executions(MAX_KEPT_EXECUTIONS);
   /** Tasks that failed after they had started to change something. */
   readonly partialChanges: Where[] = [];
   /** In check mode: tasks that were not run, or depend on one that was not run. */
-  readonly unknown = new Executions(RECENT);
+  readonly unknown = new Executions(MAX_KEPT_EXECUTIONS);
   /** Changes that were started and whose outcome is unknown. */
   readonly interrupted = new Executions();
   /** Unhandled failures, which ended the run on a host. */

@@ -8,7 +8,7 @@ import { leftFileRows } from './left-files.ts';
 import { memberRows } from './membership.ts';
 import type { RunEnded, RunProgress } from './run-progress.ts';
 import { labelledRows } from './text/columns.ts';
-import { errorLines, formatDuration, oneLine, titled, titleOf } from './text/format.ts';
+import { errorLines, formatDuration, oneLine, titleOf, withTitle } from './text/format.ts';
 import { hostList } from './text/host-ranges.ts';
 import type { Paint } from './text/paint.ts';
 
@@ -88,7 +88,7 @@ function cause({ failures }: RunProgress, { error }: RunEnded, paint: Paint, isB
   const { message, hint } = errorLines(isBrief ? withoutPlace : report);
   const [first = '', ...rest] = message;
   return [
-    paint('red', failure ? titled(titleOf(failure.where), first) : first),
+    paint('red', failure ? withTitle(titleOf(failure.where), first) : first),
     ...rest.map(line => paint('red', `  ${line}`)),
     ...(hint === undefined ? [] : [`  → ${hint}`]),
   ];

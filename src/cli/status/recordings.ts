@@ -5,7 +5,7 @@ import { writeFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { Failure } from '../../core/failure.ts';
-import { anonymized } from '../../diagnosis/recording/anonymize.ts';
+import { anonymizeRecording } from '../../diagnosis/recording/anonymize.ts';
 import { whyUnsafe } from '../../diagnosis/recording/forgery.ts';
 import {
   LARGEST_RECORDING_BYTES,
@@ -14,7 +14,7 @@ import {
   recordingText,
 } from '../../diagnosis/recording/recording.ts';
 import { type StatusReport, statusReport } from '../../diagnosis/report.ts';
-import type { ValueOrReason } from '../../etcd/model/answer.ts';
+import type { ValueOrReason } from '../../etcd/model/value-or-reason.ts';
 import type { Io } from '../../io/io.ts';
 import { packageVersion } from '../../io/package.ts';
 import { renderStatus } from './status-report.ts';
@@ -33,7 +33,7 @@ export async function writeRecording(
 ): Promise<void> {
   const text = recordingText(recording, report, await packageVersion(io));
   try {
-    await writeFile(resolve(io.cwd, file), hosts ? anonymized(text, hosts) : text, { mode: 0o600 });
+    await writeFile(resolve(io.cwd, file), hosts ? anonymizeRecording(text, hosts) : text, { mode: 0o600 });
   } catch (error) {
     throw new Failure('journal-failed', `the recording was not written to ${file}: ${reasonOf(error)}`, {
       hint: 'give --record a file in a folder that exists, and in which you may write',

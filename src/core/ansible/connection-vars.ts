@@ -34,19 +34,19 @@ export function isLoginVariable(name: string): boolean {
 }
 
 /** Describes an invalid value: what was expected, and a hint. */
-export interface WrongValue {
+export interface InvalidConnectionVar {
   readonly wanted: string;
   readonly hint: string;
 }
 
 /** Parses a boolean in any of Ansible's spellings, such as `yes` or `off`. Returns undefined for other values. */
-export function switchOf(value: Value): boolean | undefined {
+export function parseAnsibleBoolean(value: Value): boolean | undefined {
   if (/^(?:y|yes|t|true|on|1)$/i.test(String(value))) return true;
   return /^(?:n|no|f|false|off|0)$/i.test(String(value)) ? false : undefined;
 }
 
 /** Parses the value of a connection variable. A null value sets nothing. */
-export function readConnectionVar(name: string, value: Value): ConnectionVars | WrongValue {
+export function readConnectionVar(name: string, value: Value): ConnectionVars | InvalidConnectionVar {
   const property = connectionVarNames[name];
   if (property === undefined || value === null) return {};
   const text = typeof value === 'string' || typeof value === 'number' ? String(value) : undefined;
@@ -58,13 +58,13 @@ export function readConnectionVar(name: string, value: Value): ConnectionVars | 
     case 'connectTimeoutS':
       return count === undefined ? { wanted: 'a number of seconds', hint: 'such as 30' } : { connectTimeoutS: count };
     case 'connection':
-      return connectionNamed(String(value));
+      return parseConnectionType(String(value));
     case 'via': {
       const via = carriers.find(carrier => carrier === value);
       return via ? { via } : { wanted: carriers.join(' or '), hint: 'leave it out for plain ssh' };
     }
     case 'checksHostKey': {
-      const checksHostKey = switchOf(value);
+      const checksHostKey = parseAnsibleBoolean(value);
       return checksHostKey === undefined ? { wanted: 'true or false', hint: 'the default is true' } : { checksHostKey };
     }
     case 'sshArgs':
@@ -86,7 +86,7 @@ export function readConnectionVar(name: string, value: Value): ConnectionVars | 
   }
 }
 
-function connectionNamed(written: string): ConnectionVars {
+function parseConnectionType(written: string): ConnectionVars {
   const name = written.replace(/^ansible\.(?:builtin|legacy)\./, '');
   if (name === 'local') return { connection: 'local' };
   return /^(?:ssh|smart|paramiko(?:_ssh)?)$/.test(name) ? { connection: 'ssh' } : { unsupportedConnection: written };

@@ -5,14 +5,14 @@ import type { Span } from '../source.ts';
 export const semanticsNames = ['quorate', 'ansible'] as const;
 export type Semantics = (typeof semanticsNames)[number];
 
-interface Meaning extends Readonly<Record<Semantics, string>> {
+interface SemanticDifference extends Readonly<Record<Semantics, string>> {
   readonly subject: string;
   /** Patterns that find uses of this feature in a playbook's source, for uses that the plan does not reveal. */
   readonly signs?: readonly RegExp[];
 }
 
 /** Everything that the setting `semantics` changes. The table in docs/reference/ansible-differences.md is generated from this one. */
-export const meanings = {
+export const semanticDifferences = {
   'run-once': {
     subject: '`run_once`',
     quorate: 'runs once for all batches, on the first host whose conditions are true',
@@ -130,16 +130,16 @@ export const meanings = {
     ansible: 'reads "Ansible managed" unless ansible.cfg sets it',
     signs: [/\bansible_managed\b/],
   },
-} as const satisfies Readonly<Record<string, Meaning>>;
+} as const satisfies Readonly<Record<string, SemanticDifference>>;
 
-export type MeaningName = keyof typeof meanings;
+export type DifferenceName = keyof typeof semanticDifferences;
 
 /** The places in a playbook whose behaviour can depend on `semantics`, each with the name of the difference. */
-export type MeaningUses = readonly (readonly [MeaningName, Span])[];
+export type DifferenceUses = readonly (readonly [DifferenceName, Span])[];
 
 /** Builds the warning that the outcome can differ from Ansible's, for users who have not set `semantics`. */
-export function noticeOf(name: MeaningName, span: Span): Diagnostic {
-  const { subject, quorate, ansible } = meanings[name];
+export function semanticsWarning(name: DifferenceName, span: Span): Diagnostic {
+  const { subject, quorate, ansible } = semanticDifferences[name];
   return {
     code: 'other-meaning',
     severity: 'warning',

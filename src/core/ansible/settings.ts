@@ -29,40 +29,43 @@ export interface RefusedSetting extends SettingPlaces {
 }
 
 /** Describes a setting. Its environment variable is named after its key, unless `env` is given. */
-function at(key: string, ...env: readonly string[]): SettingPlaces {
+function settingAt(key: string, ...env: readonly string[]): SettingPlaces {
   const names = env.length > 0 ? env : [key.replace(/^\w+\./, '').toUpperCase()];
   return { keys: [key], env: names.map(name => `ANSIBLE_${name}`) };
 }
 
-const either = (...all: readonly SettingPlaces[]): SettingPlaces => ({
+const mergePlaces = (...all: readonly SettingPlaces[]): SettingPlaces => ({
   keys: all.flatMap(({ keys }) => keys),
   env: all.flatMap(({ env }) => env),
 });
 
 /** Settings that say where files are and how they are read. A resume reads them again, like the files. */
 export const readingSettings = {
-  inventory: { ...at('defaults.inventory'), kind: 'list' },
+  inventory: { ...settingAt('defaults.inventory'), kind: 'list' },
   inventory_ignore_patterns: {
-    ...either(
-      at('defaults.inventory_ignore_patterns', 'INVENTORY_IGNORE_REGEX'),
-      at('inventory.ignore_patterns', 'INVENTORY_IGNORE_REGEX'),
+    ...mergePlaces(
+      settingAt('defaults.inventory_ignore_patterns', 'INVENTORY_IGNORE_REGEX'),
+      settingAt('inventory.ignore_patterns', 'INVENTORY_IGNORE_REGEX'),
     ),
     kind: 'text',
   },
   inventory_ignore_extensions: {
-    ...either(
-      at('defaults.inventory_ignore_extensions', 'INVENTORY_IGNORE'),
-      at('inventory.ignore_extensions', 'INVENTORY_IGNORE'),
+    ...mergePlaces(
+      settingAt('defaults.inventory_ignore_extensions', 'INVENTORY_IGNORE'),
+      settingAt('inventory.ignore_extensions', 'INVENTORY_IGNORE'),
     ),
     kind: 'text',
   },
-  roles_path: { ...at('defaults.roles_path'), kind: 'paths' },
-  collections_path: { ...either(at('defaults.collections_paths'), at('defaults.collections_path')), kind: 'paths' },
-  library: { ...at('defaults.library'), kind: 'paths' },
-  vault_password_file: { ...at('defaults.vault_password_file'), kind: 'path' },
-  vault_identity_list: { ...at('defaults.vault_identity_list'), kind: 'list' },
-  gathering: { ...at('defaults.gathering'), kind: ['implicit', 'explicit', 'smart'] },
-  error_on_missing_handler: { ...at('defaults.error_on_missing_handler'), kind: 'switch' },
+  roles_path: { ...settingAt('defaults.roles_path'), kind: 'paths' },
+  collections_path: {
+    ...mergePlaces(settingAt('defaults.collections_paths'), settingAt('defaults.collections_path')),
+    kind: 'paths',
+  },
+  library: { ...settingAt('defaults.library'), kind: 'paths' },
+  vault_password_file: { ...settingAt('defaults.vault_password_file'), kind: 'path' },
+  vault_identity_list: { ...settingAt('defaults.vault_identity_list'), kind: 'list' },
+  gathering: { ...settingAt('defaults.gathering'), kind: ['implicit', 'explicit', 'smart'] },
+  error_on_missing_handler: { ...settingAt('defaults.error_on_missing_handler'), kind: 'switch' },
 } as const satisfies Readonly<Record<string, HonouredSetting>>;
 
 /**
@@ -70,52 +73,59 @@ export const readingSettings = {
  * only command-line options set them.
  */
 export const runSettings = {
-  remote_user: { ...at('defaults.remote_user'), kind: 'text', variable: 'ansible_user' },
-  remote_port: { ...at('defaults.remote_port'), kind: 'count', variable: 'ansible_port' },
-  private_key_file: { ...at('defaults.private_key_file'), kind: 'path', variable: 'ansible_private_key_file' },
+  remote_user: { ...settingAt('defaults.remote_user'), kind: 'text', variable: 'ansible_user' },
+  remote_port: { ...settingAt('defaults.remote_port'), kind: 'count', variable: 'ansible_port' },
+  private_key_file: { ...settingAt('defaults.private_key_file'), kind: 'path', variable: 'ansible_private_key_file' },
   transport: {
-    ...at('defaults.transport'),
+    ...settingAt('defaults.transport'),
     kind: ['ssh', 'smart', 'paramiko', 'local'],
     variable: 'ansible_connection',
   },
   timeout: {
-    ...either(at('defaults.timeout'), at('ssh_connection.timeout', 'SSH_TIMEOUT')),
+    ...mergePlaces(settingAt('defaults.timeout'), settingAt('ssh_connection.timeout', 'SSH_TIMEOUT')),
     kind: 'count',
     variable: 'ansible_ssh_timeout',
   },
   host_key_checking: {
-    ...either(at('defaults.host_key_checking'), at('ssh_connection.host_key_checking', 'SSH_HOST_KEY_CHECKING')),
+    ...mergePlaces(
+      settingAt('defaults.host_key_checking'),
+      settingAt('ssh_connection.host_key_checking', 'SSH_HOST_KEY_CHECKING'),
+    ),
     kind: 'switch',
     variable: 'ansible_host_key_checking',
   },
-  ssh_args: { ...at('ssh_connection.ssh_args'), kind: 'text', variable: 'ansible_ssh_args' },
-  ssh_common_args: { ...at('ssh_connection.ssh_common_args'), kind: 'text', variable: 'ansible_ssh_common_args' },
-  ssh_extra_args: { ...at('ssh_connection.ssh_extra_args'), kind: 'text', variable: 'ansible_ssh_extra_args' },
-  interpreter_python: { ...at('defaults.interpreter_python', 'PYTHON_INTERPRETER'), kind: 'text' },
-  become: { ...at('privilege_escalation.become'), kind: 'switch', keyword: 'become' },
+  ssh_args: { ...settingAt('ssh_connection.ssh_args'), kind: 'text', variable: 'ansible_ssh_args' },
+  ssh_common_args: {
+    ...settingAt('ssh_connection.ssh_common_args'),
+    kind: 'text',
+    variable: 'ansible_ssh_common_args',
+  },
+  ssh_extra_args: { ...settingAt('ssh_connection.ssh_extra_args'), kind: 'text', variable: 'ansible_ssh_extra_args' },
+  interpreter_python: { ...settingAt('defaults.interpreter_python', 'PYTHON_INTERPRETER'), kind: 'text' },
+  become: { ...settingAt('privilege_escalation.become'), kind: 'switch', keyword: 'become' },
   become_user: {
-    ...either(at('privilege_escalation.become_user'), at('sudo_become_plugin.user', 'SUDO_USER')),
+    ...mergePlaces(settingAt('privilege_escalation.become_user'), settingAt('sudo_become_plugin.user', 'SUDO_USER')),
     kind: 'text',
     keyword: 'become_user',
   },
   become_flags: {
-    ...either(at('privilege_escalation.become_flags'), at('sudo_become_plugin.flags', 'SUDO_FLAGS')),
+    ...mergePlaces(settingAt('privilege_escalation.become_flags'), settingAt('sudo_become_plugin.flags', 'SUDO_FLAGS')),
     kind: 'text',
     keyword: 'become_flags',
   },
-  become_ask_pass: { ...at('privilege_escalation.become_ask_pass'), kind: 'switch' },
-  become_password_file: { ...at('defaults.become_password_file'), kind: 'path' },
-  ask_vault_pass: { ...at('defaults.ask_vault_pass'), kind: 'switch' },
-  forks: { ...at('defaults.forks'), kind: 'count' },
-  run_tags: { ...at('tags.run', 'RUN_TAGS'), kind: 'text' },
-  skip_tags: { ...at('tags.skip', 'SKIP_TAGS'), kind: 'text' },
-  diff_always: { ...at('diff.always', 'DIFF_ALWAYS'), kind: 'switch' },
-  any_errors_fatal: { ...at('defaults.any_errors_fatal'), kind: 'switch', keyword: 'any_errors_fatal' },
-  force_handlers: { ...at('defaults.force_handlers'), kind: 'switch', keyword: 'force_handlers' },
-  no_log: { ...at('defaults.no_log'), kind: 'switch', keyword: 'no_log' },
-  task_timeout: { ...at('defaults.task_timeout'), kind: 'count', keyword: 'timeout' },
-  strategy: { ...at('defaults.strategy'), kind: ['linear', 'free', 'host_pinned'], keyword: 'strategy' },
-  hash_behaviour: { ...at('defaults.hash_behaviour'), kind: ['replace', 'merge'] },
+  become_ask_pass: { ...settingAt('privilege_escalation.become_ask_pass'), kind: 'switch' },
+  become_password_file: { ...settingAt('defaults.become_password_file'), kind: 'path' },
+  ask_vault_pass: { ...settingAt('defaults.ask_vault_pass'), kind: 'switch' },
+  forks: { ...settingAt('defaults.forks'), kind: 'count' },
+  run_tags: { ...settingAt('tags.run', 'RUN_TAGS'), kind: 'text' },
+  skip_tags: { ...settingAt('tags.skip', 'SKIP_TAGS'), kind: 'text' },
+  diff_always: { ...settingAt('diff.always', 'DIFF_ALWAYS'), kind: 'switch' },
+  any_errors_fatal: { ...settingAt('defaults.any_errors_fatal'), kind: 'switch', keyword: 'any_errors_fatal' },
+  force_handlers: { ...settingAt('defaults.force_handlers'), kind: 'switch', keyword: 'force_handlers' },
+  no_log: { ...settingAt('defaults.no_log'), kind: 'switch', keyword: 'no_log' },
+  task_timeout: { ...settingAt('defaults.task_timeout'), kind: 'count', keyword: 'timeout' },
+  strategy: { ...settingAt('defaults.strategy'), kind: ['linear', 'free', 'host_pinned'], keyword: 'strategy' },
+  hash_behaviour: { ...settingAt('defaults.hash_behaviour'), kind: ['replace', 'merge'] },
   ansible_managed: { keys: ['defaults.ansible_managed'], env: [], kind: 'text' },
 } as const satisfies Readonly<Record<string, HonouredSetting>>;
 
@@ -124,66 +134,73 @@ export type RunSettings = { readonly [Name in keyof typeof runSettings]?: string
 
 const OFF = /^(?:n|no|f|false|off|0)$/i;
 const ON = /^(?:y|yes|t|true|on|1)$/i;
-const NOTHING = /^$/;
-const BY_KEY = 'quorate logs in with a key or a ticket, never with a password';
+const EMPTY = /^$/;
+const NO_PASSWORD_LOGIN = 'quorate logs in with a key or a ticket, never with a password';
 
 /** Settings that would make Ansible behave differently from quorate. They prevent a run from starting. */
 export const refusedSettings: readonly RefusedSetting[] = [
-  { ...at('defaults.ask_pass'), accepted: OFF, why: BY_KEY },
-  { ...at('defaults.connection_password_file'), accepted: NOTHING, why: BY_KEY },
+  { ...settingAt('defaults.ask_pass'), accepted: OFF, why: NO_PASSWORD_LOGIN },
+  { ...settingAt('defaults.connection_password_file'), accepted: EMPTY, why: NO_PASSWORD_LOGIN },
   {
-    ...at('ssh_connection.pkcs11_provider'),
-    accepted: NOTHING,
+    ...settingAt('ssh_connection.pkcs11_provider'),
+    accepted: EMPTY,
     why: 'ssh takes it from `PKCS11Provider` in ~/.ssh/config',
   },
-  { ...at('ssh_connection.ssh_executable'), accepted: /^(?:\/usr\/bin\/)?ssh$/, why: 'quorate runs the `ssh` in PATH' },
   {
-    ...at('privilege_escalation.become_method'),
+    ...settingAt('ssh_connection.ssh_executable'),
+    accepted: /^(?:\/usr\/bin\/)?ssh$/,
+    why: 'quorate runs the `ssh` in PATH',
+  },
+  {
+    ...settingAt('privilege_escalation.become_method'),
     accepted: /^(?:ansible\.builtin\.)?sudo$/,
     why: 'users are always changed with `sudo`',
   },
   {
-    ...either(at('privilege_escalation.become_exe'), at('sudo_become_plugin.executable', 'SUDO_EXE')),
+    ...mergePlaces(
+      settingAt('privilege_escalation.become_exe'),
+      settingAt('sudo_become_plugin.executable', 'SUDO_EXE'),
+    ),
     accepted: /^(?:\/usr\/bin\/)?sudo$/,
     why: 'users are always changed with `sudo`',
   },
   {
-    ...at('sudo_become_plugin.password', 'BECOME_PASS', 'SUDO_PASS'),
-    accepted: NOTHING,
+    ...settingAt('sudo_become_plugin.password', 'BECOME_PASS', 'SUDO_PASS'),
+    accepted: EMPTY,
     why: 'the password of sudo comes from `-K`, `--become-password-file` or `ansible_become_password`',
   },
-  { ...at('defaults.su'), accepted: OFF, why: 'users are always changed with `sudo`' },
+  { ...settingAt('defaults.su'), accepted: OFF, why: 'users are always changed with `sudo`' },
   {
-    ...at('defaults.executable'),
+    ...settingAt('defaults.executable'),
     accepted: /^\/bin\/sh$/,
     why: '`shell` uses /bin/sh, or the `executable` of its task',
   },
   {
-    ...at('defaults.fact_path'),
+    ...settingAt('defaults.fact_path'),
     accepted: /^\/etc\/ansible\/facts\.d\/?$/,
     why: 'local facts are read from /etc/ansible/facts.d, or from the `fact_path` of a play',
   },
-  { ...at('defaults.private_role_vars'), accepted: OFF, why: 'the whole play sees the variables of its roles' },
+  { ...settingAt('defaults.private_role_vars'), accepted: OFF, why: 'the whole play sees the variables of its roles' },
   {
-    ...at('defaults.playbook_vars_root'),
+    ...settingAt('defaults.playbook_vars_root'),
     accepted: /^top$/,
     why: '`group_vars` and `host_vars` are read beside the first playbook',
   },
-  { ...at('defaults.precedence'), accepted: NOTHING, why: 'the precedence of variables is fixed' },
+  { ...settingAt('defaults.precedence'), accepted: EMPTY, why: 'the precedence of variables is fixed' },
   {
-    ...at('defaults.vars_plugins_enabled', 'VARS_ENABLED'),
+    ...settingAt('defaults.vars_plugins_enabled', 'VARS_ENABLED'),
     accepted: /^(?:ansible\.builtin\.)?host_group_vars$/,
     why: 'quorate runs no plugins for variables',
   },
-  { ...at('defaults.error_on_undefined_vars'), accepted: ON, why: 'an undefined variable is always an error' },
-  { ...at('defaults.null_representation'), accepted: NOTHING, why: 'none is always written as an empty string' },
+  { ...settingAt('defaults.error_on_undefined_vars'), accepted: ON, why: 'an undefined variable is always an error' },
+  { ...settingAt('defaults.null_representation'), accepted: EMPTY, why: 'none is always written as an empty string' },
   {
-    ...at('defaults.force_valid_group_names', 'TRANSFORM_INVALID_GROUP_CHARS'),
+    ...settingAt('defaults.force_valid_group_names', 'TRANSFORM_INVALID_GROUP_CHARS'),
     accepted: /^(?:never|ignore)$/,
     why: 'groups keep their names',
   },
   {
-    ...at('inventory.host_pattern_mismatch'),
+    ...settingAt('inventory.host_pattern_mismatch'),
     accepted: /^(?:warning|ignore)$/,
     why: 'a pattern that matches nothing is an error only with `expect_hosts` or `params`',
   },

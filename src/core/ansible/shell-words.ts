@@ -26,9 +26,9 @@ export function splitLine(
   for (let at = 0; at < line.length && !(hasComments && line[at] === '#'); ) {
     const piece = pieceAt(line, at);
     if ('problem' in piece) return piece;
-    const begun = words.at(-1)?.end === at && piece.text !== undefined ? words.pop() : undefined;
+    const partialWord = words.at(-1)?.end === at && piece.text !== undefined ? words.pop() : undefined;
     if (piece.text !== undefined)
-      words.push({ text: (begun?.text ?? '') + piece.text, start: begun?.start ?? at, end: piece.end });
+      words.push({ text: (partialWord?.text ?? '') + piece.text, start: partialWord?.start ?? at, end: piece.end });
     at = piece.end;
   }
   return { words };

@@ -1,4 +1,4 @@
 import type { Probe } from '../host.ts';
 
 /** True if the module's task runs with `semantics: ansible`. */
-export const isAsInAnsible = (probe: Probe): boolean => probe.setting('quorate_semantics') === 'ansible';
+export const hasAnsibleSemantics = (probe: Probe): boolean => probe.setting('quorate_semantics') === 'ansible';

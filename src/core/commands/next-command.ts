@@ -5,7 +5,7 @@ import { shellCommand } from '../manual-steps.ts';
 /** The inputs of a suggested command. Undefined, false and empty ones are omitted, and lists are joined with commas. */
 export type NextInputs = Readonly<Record<string, string | number | boolean | readonly string[] | undefined>>;
 
-interface AboutSite {
+interface SiteSelection {
   /**
    * The inputs that select the cluster and describe its setup (`SITE_INPUTS`). A suggested command includes only the
    * ones that it accepts. If `etcd_cluster` is absent, the command targets the caller's cluster; if it is empty, the
@@ -15,14 +15,14 @@ interface AboutSite {
 }
 
 /** A run of a shipped playbook. */
-export interface NextRun extends AboutSite {
+export interface NextRun extends SiteSelection {
   readonly playbook: string;
   readonly inputs?: NextInputs | undefined;
   readonly allow?: readonly string[] | undefined;
 }
 
 /** A command that reports on the cluster. */
-export interface NextReport extends AboutSite {
+export interface NextReport extends SiteSelection {
   readonly report: 'status' | 'snapshots' | 'inspect';
   readonly options?: readonly string[] | undefined;
 }
@@ -40,7 +40,7 @@ export interface Caller {
   readonly cluster?: Pick<EtcdCluster, 'name' | 'isDefault'> | undefined;
 }
 
-const CHANGING_MEMBERS = [
+const MEMBERSHIP_PLAYBOOKS = [
   'add-member',
   'cancel-add',
   'extend-to-three',
@@ -56,16 +56,16 @@ const CHANGING_MEMBERS = [
   'update-api-servers',
   'update-peer-url',
 ];
-const COPYING_DATA = ['backup-member', 'restore-member', 'snapshot-without-quorum'];
+const DATA_COPY_PLAYBOOKS = ['backup-member', 'restore-member', 'snapshot-without-quorum'];
 
 /**
  * The inputs that override what a platform reports, each with the shipped playbooks that take it. All take
  * `etcd_cluster`.
  */
 export const SITE_INPUTS: Readonly<Record<string, readonly string[]>> = {
-  overlay: [...CHANGING_MEMBERS, ...COPYING_DATA, 'raise-quota', 'set-options', 'start-member', 'verify'],
-  learners_overlay: [...CHANGING_MEMBERS, 'start-member', 'verify'],
-  spool: [...CHANGING_MEMBERS, ...COPYING_DATA],
+  overlay: [...MEMBERSHIP_PLAYBOOKS, ...DATA_COPY_PLAYBOOKS, 'raise-quota', 'set-options', 'start-member', 'verify'],
+  learners_overlay: [...MEMBERSHIP_PLAYBOOKS, 'start-member', 'verify'],
+  spool: [...MEMBERSHIP_PLAYBOOKS, ...DATA_COPY_PLAYBOOKS],
 };
 
 /** Returns the name by which a command selects a cluster; empty for the default cluster. */
@@ -84,8 +84,8 @@ export function formatCommand(next: NextCommand, caller: Caller): string {
     return shellCommand(['quorate', next.report, ...hostOptions(caller), ...cluster, ...(next.options ?? [])]);
   }
   const { playbook, inputs, allow = [] } = next;
-  const taken = Object.entries(overrides).filter(([name]) => SITE_INPUTS[name]?.includes(playbook));
-  const given = inputTexts({ ...inputs, etcd_cluster, ...Object.fromEntries(taken) });
+  const acceptedOverrides = Object.entries(overrides).filter(([name]) => SITE_INPUTS[name]?.includes(playbook));
+  const given = inputTexts({ ...inputs, etcd_cluster, ...Object.fromEntries(acceptedOverrides) });
   return shellCommand([
     'quorate',
     'run',

@@ -27,24 +27,24 @@ import {
   access,
   anything,
   byName,
+  enumOf,
   type Fields,
+  generatedText,
   integer,
   list,
-  mark,
-  moment,
   ms,
   object,
   objectFor,
   optional,
-  own,
+  optionalTrue,
   text,
   texts,
-  words,
+  timestamp,
 } from './shapes.ts';
 
 const hosts = texts();
 const within = texts();
-const start = { run: own(), playbook: text(), inputs: byName(anything()), hosts };
+const start = { run: generatedText(), playbook: text(), inputs: byName(anything()), hosts };
 
 /** The fields of each event, besides `type`, `sequence` and `atMs`. */
 export const events = {
@@ -52,16 +52,16 @@ export const events = {
   /** Another process resumes the run. The events before this one are from earlier processes. */
   resumed: {
     ...start,
-    begunAtMs: moment('The start of the run'),
+    begunAtMs: timestamp('The start of the run'),
     done: integer('The number of completed tasks, on all hosts together.'),
     underWay: list(where, 'Changes that were interrupted; their outcome is unknown.'),
     failed: list(where, 'Tasks that failed and are run again.'),
-    undoes: mark('This process takes the run back instead of continuing it.'),
+    undoes: optionalTrue('This process takes the run back instead of continuing it.'),
   },
   /** Reports the progress of the dry run that precedes a membership change. */
   'dry-run': { at: optional(text('The task that it has reached, with its items. The first event has none.')) },
   membership: {
-    moment: words(
+    moment: enumOf(
       ['before', 'between', 'after'],
       '`between`: before a change, if the membership differs from the last one reported.',
     ),
@@ -75,7 +75,7 @@ export const events = {
     access,
     /** Absent if the cluster could not be read. */
     view: optional(membershipView),
-    isOwnDoing: mark('A command of the run has changed the members, although its text did not show that.'),
+    isOwnDoing: optionalTrue('A command of the run has changed the members, although its text did not show that.'),
   },
   /**
    * A resumed run has found changes to the cluster that it did not cause. The run's original `--allow` no longer
@@ -96,25 +96,25 @@ export const events = {
     allowed: optional(texts('The risks that `--allow` accepts, also from earlier processes of the run.')),
     leavesStopped: optional(texts('The hosts on which the plan stops etcd, and has no start for it.')),
   },
-  confirmed: { how: words(['--yes', 'typed', '--allow']), to: texts() },
+  confirmed: { how: enumOf(['--yes', 'typed', '--allow']), to: texts() },
   /** The user has answered no. The run then ends as `interrupted`, and is resumed only by its name. */
   declined: { to: texts() },
-  'play-started': { play: own(), name: text(), hosts },
+  'play-started': { play: generatedText(), name: text(), hosts },
   /** A task begins on hosts. The events about each host that follow carry the same `task`. */
   'task-started': {
-    task: own(),
+    task: generatedText(),
     name: text(),
-    module: own(),
+    module: generatedText(),
     within,
     hosts,
-    handler: mark('The task is a handler.'),
-    once: mark('The task runs on one of the hosts for all of them.'),
+    handler: optionalTrue('The task is a handler.'),
+    once: optionalTrue('The task runs on one of the hosts for all of them.'),
     callers: optional(texts('Inside `play_on`: the hosts that have included the play.')),
     phase,
   },
-  'include-entered': { step: own(), name: text(), within, hosts, phase },
+  'include-entered': { step: generatedText(), name: text(), within, hosts, phase },
   /** These hosts leave a block unfinished, and its `always` section begins. */
-  'block-unfinished': { step: own(), hosts },
+  'block-unfinished': { step: generatedText(), hosts },
   /** A loop with hidden items begins. A resume can identify them only by their positions. */
   'hidden-loop': { where, length: integer('The number of items.') },
   progress: {
@@ -144,10 +144,10 @@ export const events = {
     ),
     starts: optional(texts('The hosts on which the change may start etcd.')),
     outdates: optional(list(where, 'The hidden reads that may give another result after this change.')),
-    mayStop: mark('The effect of the change is unknown, so it may stop the member on its host.'),
+    mayStop: optionalTrue('The effect of the change is unknown, so it may stop the member on its host.'),
     job: optional(
       objectFor<JobRecord>(
-        { id: own(), directory: text() },
+        { id: generatedText(), directory: text() },
         'Where a resume finds the outcome of a command that must run only once.',
       ),
     ),
@@ -178,7 +178,7 @@ export const events = {
   /** Records the state of a block's `undo` section. The tasks between `started` and the next stage belong to it. */
   undo: {
     block: undoableBlock,
-    stage: words(
+    stage: enumOf(
       ['armed', 'started', 'done', 'failed', 'cleared'],
       '`armed`: the block is about to make its first change. `cleared`: its changes are final.',
     ),
@@ -197,9 +197,9 @@ export const events = {
         'What JSON has lost of the facts: `number` for a string that is an exact number, or pairs of each key and its own form, or null.',
       ),
     ),
-    withheld: mark('Parts of the result or the facts are missing, because they are secret.'),
+    withheld: optionalTrue('Parts of the result or the facts are missing, because they are secret.'),
     answer: optional(
-      words(
+      enumOf(
         ['yes', 'no'],
         'For a task that checks something. It is also `no` if `failed_when` excuses a failed check.',
       ),
@@ -208,10 +208,10 @@ export const events = {
     error: optional(errorReport),
     /** In check mode, the commands that would make the same change by hand, if the module provides them. */
     byHand: optional(manualSteps),
-    notMade: mark('The `check_mode` of the task prevented the change.'),
+    notMade: optionalTrue('The `check_mode` of the task prevented the change.'),
     condition: optional(falseCondition),
-    cutInJournal: mark('No task registers its long output, so the journal keeps only both ends of that.'),
-    halfWay: mark('The task failed after it had started to change something, so its effect is unknown.'),
+    cutInJournal: optionalTrue('No task registers its long output, so the journal keeps only both ends of that.'),
+    halfWay: optionalTrue('The task failed after it had started to change something, so its effect is unknown.'),
     madeChange: optional(
       Type.Boolean({ description: 'Whether the task may have changed its host, if the status suggests otherwise.' }),
     ),
@@ -228,18 +228,26 @@ export const events = {
     where,
     status,
     changes,
-    endedAtMs: moment('The end of the task'),
-    again: mark('The recorded result is secret, too old or in doubt, so the task runs again and ends a second time.'),
+    endedAtMs: timestamp('The end of the task'),
+    again: optionalTrue(
+      'The recorded result is secret, too old or in doubt, so the task runs again and ends a second time.',
+    ),
   },
   /** Settles whether a task runs again: one that was interrupted, or one that an `always` section may have reversed. */
-  decided: { where, decision: words(['done', 'again']), how: words(['typed', '--assume-done', '--repeat', 'record']) },
+  decided: {
+    where,
+    decision: enumOf(['done', 'again']),
+    how: enumOf(['typed', '--assume-done', '--repeat', 'record']),
+  },
   /** The run waits for something outside of any task. */
   waiting: { message: text() },
   /** The platform's log of its services since the run began. Each such event replaces the previous one. */
   'service-log': {
-    of: own('The name of the platform.'),
-    modules: list(own(), 'The modules that commit changes to it.'),
-    entries: list(objectFor<ServiceEvent>({ atMs: moment('The time'), host: text(), service: text(), action: text() })),
+    of: generatedText('The name of the platform.'),
+    modules: list(generatedText(), 'The modules that commit changes to it.'),
+    entries: list(
+      objectFor<ServiceEvent>({ atMs: timestamp('The time'), host: text(), service: text(), action: text() }),
+    ),
     whyUnread: optional(text('Set if the log could not be read.')),
   },
   warning: { message: text() },

@@ -1,7 +1,7 @@
 import { executionKey, type Where } from '../event.ts';
 
 /** How many executions to keep if only their count and the latest ones matter. A long run must not keep them all. */
-export const RECENT = 10_000;
+export const MAX_KEPT_EXECUTIONS = 10_000;
 
 /**
  * Stores a value for each task execution, in insertion order. For a loop, the items count, but the loop itself does
@@ -11,12 +11,12 @@ export class Executions<T = Where> {
   readonly #values = new Map<string, T>();
   /** The loops for which an item has been added. */
   readonly #loops = new Set<string>();
-  readonly #mostKept: number;
+  readonly #maxKept: number;
   #dropped = 0;
 
   /** Once there are more than `maxKept` values, the older half is dropped but still counted. */
-  constructor(mostKept = Number.POSITIVE_INFINITY) {
-    this.#mostKept = mostKept;
+  constructor(maxKept = Number.POSITIVE_INFINITY) {
+    this.#maxKept = maxKept;
   }
 
   /** Adds a value, unless there is one for this execution. */
@@ -27,8 +27,8 @@ export class Executions<T = Where> {
       this.#loops.add(executionKey(loop));
     } else if (this.#loops.delete(key)) return;
     if (!this.#values.has(key)) this.#values.set(key, value);
-    if (this.#values.size <= this.#mostKept) return;
-    for (const old of this.#values.keys().take(this.#mostKept / 2)) {
+    if (this.#values.size <= this.#maxKept) return;
+    for (const old of this.#values.keys().take(this.#maxKept / 2)) {
       this.#values.delete(old);
       this.#dropped += 1;
     }

@@ -7,21 +7,21 @@ import type { Change } from './change.ts';
 import {
   anything,
   byName,
+  enumOf,
+  generatedText,
   integer,
   list,
-  mark,
   object,
   objectFor,
   optional,
-  own,
+  optionalTrue,
   text,
   texts,
-  words,
 } from './shapes.ts';
 
 const login = objectFor<Omit<Login, 'isDirect'>>(
   {
-    connection: optional(words(['ssh', 'local'])),
+    connection: optional(enumOf(['ssh', 'local'])),
     settingsOf: optional(text()),
     address: optional(text()),
     user: optional(text()),
@@ -43,9 +43,9 @@ export const phase = optional(
 
 export const where = object(
   {
-    task: own('The position of the task in the playbook: `p0.t3`.'),
+    task: generatedText('The position of the task in the playbook: `p0.t3`.'),
     name: text('The rendered name, without those of the enclosing includes and their items.'),
-    module: own(),
+    module: generatedText(),
     host: text(),
     on: text('The host that the task is delegated to, or the same host.'),
     as: optional(login),
@@ -69,15 +69,15 @@ export const changes = list(
   }),
 );
 
-export const status = words(
+export const status = enumOf(
   ['ok', 'changed', 'skipped', 'failed', 'ignored', 'rescued', 'unreachable', 'stopped', 'unknown'],
   'How a task ended on a host. `stopped`: by the user. `unknown`, only in check mode: it was not run, or depends on a task that was not.',
 );
 
-export const runResult = words(['done', 'failed', 'unreachable', 'refused', 'locked', 'interrupted', 'defect']);
+export const runResult = enumOf(['done', 'failed', 'unreachable', 'refused', 'locked', 'interrupted', 'defect']);
 
 export const errorReport = object({
-  code: Type.Unsafe<Code>(words(Object.keys(codes))),
+  code: Type.Unsafe<Code>(enumOf(Object.keys(codes))),
   message: text(),
   hint: optional(text()),
   place: optional(text('`FILE:LINE:COLUMN`.')),
@@ -117,13 +117,13 @@ export const leftFile = object({
 });
 
 export const watchedVoter = object({
-  id: own(),
+  id: generatedText(),
   on: text('Commands may still run on this host, because one of them may start the voter again.'),
 });
 
 export const undoableBlock = object(
   {
-    step: own('The position of the block in the playbook.'),
+    step: generatedText('The position of the block in the playbook.'),
     name: text(),
     host: text(),
     within: texts('The items of the enclosing includes, outermost first.'),
@@ -134,7 +134,7 @@ export const undoableBlock = object(
 export const undoSummary = object({
   done: texts('The blocks that were taken back.'),
   left: texts('The blocks whose changes are still in effect, and can be taken back.'),
-  isRequested: mark('The process was `quorate undo`.'),
+  isRequested: optionalTrue('The process was `quorate undo`.'),
   error: optional(errorReport),
   command: optional(text('The command that takes back the blocks that are left.')),
 });

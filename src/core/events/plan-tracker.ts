@@ -33,7 +33,7 @@ export class PlanTracker {
   latest: PlanStep | undefined;
   readonly #onState: (step: PlanStep, state: StepState) => void;
   #byExecution = new Map<string, PlanStep[]>();
-  #toCome = new Set<PlanStep>();
+  #pending = new Set<PlanStep>();
   /** In a shipped procedure, a step includes the waits that follow its change, up to the next change or phase. */
   #settling: Where | undefined;
 
@@ -69,7 +69,7 @@ export class PlanTracker {
   #adopt(changes: readonly PlannedChange[]): void {
     this.planned = changes.map((change, index) => ({ ...change, number: index + 1 }));
     this.#byExecution = Map.groupBy(this.planned, keyOf);
-    this.#toCome = new Set(this.planned);
+    this.#pending = new Set(this.planned);
   }
 
   #stepsOf(where: Where | PlanStep): readonly PlanStep[] {
@@ -90,7 +90,7 @@ export class PlanTracker {
     this.latest = step;
     this.#report(where, 'running');
     // The tasks of a skipped include have no events, so only a later step shows that they were skipped.
-    for (const earlier of this.#toCome) {
+    for (const earlier of this.#pending) {
       if ((earlier.number ?? 0) > (step.number ?? 0)) break;
       if (earlier.host === step.host) this.#report(earlier, 'skipped');
     }
@@ -112,7 +112,7 @@ export class PlanTracker {
 
   #report(where: Where | PlanStep, state: StepState): void {
     for (const step of this.#stepsOf(where)) {
-      this.#toCome.delete(step);
+      this.#pending.delete(step);
       this.#onState(step, state);
     }
   }

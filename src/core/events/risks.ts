@@ -4,18 +4,18 @@ import {
   access,
   anything,
   byName,
+  enumOf,
   type Fields,
+  generatedText,
   integer,
   list,
-  mark,
   ms,
   object,
   optional,
-  own,
+  optionalTrue,
   type Shape,
   text,
   texts,
-  words,
 } from './shapes.ts';
 
 /**
@@ -25,7 +25,7 @@ import {
 const onlyIf = <Value extends boolean>(description: string) =>
   optional(Type.Unsafe<Value>(Type.Boolean({ description })));
 
-const anyHost = mark(
+const anyHost = optionalTrue(
   'The text of a command does not determine the hosts: `hosts` has those that it names, and all members count.',
 );
 const roleOptions = optional(
@@ -36,7 +36,7 @@ const roleOptions = optional(
 const risks = {
   /** A change of an etcd cluster's membership. */
   membership: {
-    change: words(
+    change: enumOf(
       ['add-learner', 'add-voter', 'promote', 'remove', 'update'],
       '`update` sets other peer URLs; the member is lost if they are wrong.',
     ),
@@ -45,7 +45,7 @@ const risks = {
       'As far as it is known; empty if a command does not say which member it means.',
     ),
     started: onlyIf<false>('False for a learner that a simulation assumes to be added, and that nothing has started.'),
-    startsLearner: mark(
+    startsLearner: optionalTrue(
       'For an addition: the same change starts the learner, and promotes it only when it is in sync.',
     ),
     answers: onlyIf<true>('For an update: a member answers at the new peer URL, so the change does not lose it.'),
@@ -53,13 +53,13 @@ const risks = {
   },
   /** etcd stops on hosts: for good, for a restart, or with the loss of its data. */
   service: {
-    effect: words(
+    effect: enumOf(
       ['stop', 'restart', 'wipe', 'restore'],
       '`restore` replaces the data of a stopped member by a snapshot, to start a new cluster.',
     ),
     hosts: texts(),
     anyHost,
-    ifRunning: mark('For packages, which are installed on any host: the risk counts only where etcd runs.'),
+    ifRunning: optionalTrue('For packages, which are installed on any host: the risk counts only where etcd runs.'),
     lost: optional(texts('For a restore: hosts that are unreachable, but known not to run etcd any more.')),
     replaced: onlyIf<true>('For a wipe: data of the same member replace the old ones, so it can be started again.'),
     path: optional(
@@ -67,14 +67,14 @@ const risks = {
         'For a wipe on one host: the path that looks like the data of a member. It may be a mere copy. For a stop: the manifest that is written.',
       ),
     ),
-    reinstalls: mark('For a wipe on one host: its whole disk is erased, with everything else that runs there.'),
-    wipesDisks: mark(
+    reinstalls: optionalTrue('For a wipe on one host: its whole disk is erased, with everything else that runs there.'),
+    wipesDisks: optionalTrue(
       'For a wipe: the disks are erased. Unlike `reinstalls`, it is also set once nothing runs there any more.',
     ),
-    movesAside: mark('For a wipe: the data are kept in another place on that host.'),
-    keepsProcess: mark('For a restart: the process only stops answering for a while, as in a defragmentation.'),
-    reboots: mark('For a restart: the whole host boots again.'),
-    changesSettings: mark('For a restart: the same change gives etcd other settings.'),
+    movesAside: optionalTrue('For a wipe: the data are kept in another place on that host.'),
+    keepsProcess: optionalTrue('For a restart: the process only stops answering for a while, as in a defragmentation.'),
+    reboots: optionalTrue('For a restart: the whole host boots again.'),
+    changesSettings: optionalTrue('For a restart: the same change gives etcd other settings.'),
     roleOptions,
     mayRestart: optional(
       object(
@@ -89,7 +89,9 @@ const risks = {
   file: {
     host: text(),
     paths: texts(),
-    isRead: mark('etcd or one of its clients is known to read the files, so the settings need not be searched.'),
+    isRead: optionalTrue(
+      'etcd or one of its clients is known to read the files, so the settings need not be searched.',
+    ),
   },
   /** A command whose effect is unknown. The membership is compared before and after it. */
   opaque: { command: text() },
@@ -133,7 +135,7 @@ export type Risk = { [Kind in RiskKind]: RiskOf<Kind> }[RiskKind];
 const risk = Type.Unsafe<Risk>({
   type: 'object',
   required: ['kind'],
-  properties: Object.assign({ kind: words(Object.keys(risks)) }, ...Object.values(risks)),
+  properties: Object.assign({ kind: enumOf(Object.keys(risks)) }, ...Object.values(risks)),
 });
 
 export const quorumStatus = object(
@@ -149,7 +151,7 @@ export const quorumStatus = object(
 
 export const refusal = object(
   {
-    name: own('The name by which `--allow` accepts this risk, and no other.'),
+    name: generatedText('The name by which `--allow` accepts this risk, and no other.'),
     reason: text(),
     next: text('What to type or do instead.'),
   },
@@ -157,14 +159,14 @@ export const refusal = object(
 );
 
 export const verdict = object({
-  kind: words(['safe', 'fragile', 'interrupts', 'refused']),
+  kind: enumOf(['safe', 'fragile', 'interrupts', 'refused']),
   risk,
   reason: text('One sentence that explains the verdict.'),
   /** The quorum status before the change. Absent if the cluster could not be read or the risk affects no cluster. */
   before: optional(quorumStatus),
   after: optional(quorumStatus),
   next: optional(text('What to type or do next; always present if the change is refused.')),
-  allowName: optional(own('The name of the first refusal; always present if the change is refused.')),
+  allowName: optional(generatedText('The name of the first refusal; always present if the change is refused.')),
   /** Read this field through `refusalsOf`. */
   refusals: optional(
     list(refusal, 'All risks for which the change is refused, the gravest first. Each needs its own `--allow`.'),
@@ -172,7 +174,7 @@ export const verdict = object({
 });
 
 export const plannedChange = object({
-  task: own(),
+  task: generatedText(),
   name: text("The task's rendered name."),
   within: texts('The items of the includes around it, outermost first, and of its own loop.'),
   host: text(),
@@ -187,8 +189,8 @@ export const planNote = object({
 const member = object({
   id: text('In hex.'),
   name: text('Empty for a member that never started.'),
-  role: words(['voter', 'learner']),
-  health: words(['healthy', 'unhealthy', 'unknown']),
+  role: enumOf(['voter', 'learner']),
+  health: enumOf(['healthy', 'unhealthy', 'unknown']),
   leader: Type.Boolean(),
   peerUrl: text(),
 });

@@ -9,39 +9,43 @@ export type Fields = Record<string, TSchema>;
 /** The type of an object with these fields. */
 export type Shape<F extends Fields> = Readonly<Static<TObject<F>>>;
 
-const about = (description: string | undefined): { description?: string } =>
+const descriptionOption = (description: string | undefined): { description?: string } =>
   description === undefined ? {} : { description };
 
 export const optional = Type.Optional;
-export const text = (description?: string) => Type.String(about(description));
-export const integer = (description?: string) => Type.Integer(about(description));
+export const text = (description?: string) => Type.String(descriptionOption(description));
+export const integer = (description?: string) => Type.Integer(descriptionOption(description));
 export const ms = (description: string) => Type.Number({ description: `${description}, in milliseconds` });
-export const moment = (description: string) =>
+export const timestamp = (description: string) =>
   Type.Number({ description: `${description}, in milliseconds since 1970` });
 
 /** A field that is either true or absent. */
-export const mark = (description: string) => optional(Type.Literal(true, { description }));
+export const optionalTrue = (description: string) => optional(Type.Literal(true, { description }));
 
 /** The schema of a string from a fixed set. It is never masked, whereas a free-form string can contain a secret. */
-export const words = <const W extends readonly string[]>(all: W, description?: string) =>
-  Type.Unsafe<W[number]>(Type.Enum([...all], about(description)));
+export const enumOf = <const W extends readonly string[]>(all: W, description?: string) =>
+  Type.Unsafe<W[number]>(Type.Enum([...all], descriptionOption(description)));
 
 /** The schema of a string that quorate generates, such as a task ID. Like `enumOf`, it is never masked. */
-export const own = (description?: string) => Type.String({ 'x-quorate-own': true, ...about(description) });
+export const generatedText = (description?: string) =>
+  Type.String({ 'x-quorate-own': true, ...descriptionOption(description) });
 
 export const list = <Item extends TSchema>(item: Item, description?: string) =>
-  Type.Unsafe<readonly Static<Item>[]>(Type.Array(item, about(description)));
+  Type.Unsafe<readonly Static<Item>[]>(Type.Array(item, descriptionOption(description)));
 
 export const texts = (description?: string) => list(text(), description);
 
 export const byName = <Value extends TSchema>(value: Value, description?: string) =>
-  Type.Unsafe<Readonly<Record<string, Static<Value>>>>(Type.Record(Type.String(), value, about(description)));
+  Type.Unsafe<Readonly<Record<string, Static<Value>>>>(
+    Type.Record(Type.String(), value, descriptionOption(description)),
+  );
 
 /** A schema that accepts any value. */
-export const anything = <T = Json>(description?: string) => Type.Unsafe<T>(Type.Unknown(about(description)));
+export const anything = <T = Json>(description?: string) =>
+  Type.Unsafe<T>(Type.Unknown(descriptionOption(description)));
 
 export const object = <F extends Fields>(fields: F, description?: string) =>
-  Type.Unsafe<Shape<F>>(Type.Object(fields, { additionalProperties: false, ...about(description) }));
+  Type.Unsafe<Shape<F>>(Type.Object(fields, { additionalProperties: false, ...descriptionOption(description) }));
 
 /**
  * The schema of a type that is also used outside of events. It does not compile unless it has every field of that type.

@@ -13,9 +13,9 @@ export class OutOfTime extends Error {
  * else, and a separate context takes 30 ms to create.
  */
 const slot: { work: () => void } = { work: () => undefined };
-let caller: Script | undefined;
+let script: Script | undefined;
 
-function compileCaller(): Script {
+function compileScript(): Script {
   const name = 'quorate:time-limit';
   Object.defineProperty(globalThis, Symbol.for(name), { value: slot });
   return new Script(`globalThis[Symbol.for('${name}')].work()`);
@@ -27,14 +27,14 @@ function compileCaller(): Script {
  * calls `work`.
  */
 export function withinTime<T>(limitMs: number, work: () => T): T {
-  caller ??= compileCaller();
+  script ??= compileScript();
   const results: { value: T }[] = [];
   const outer = slot.work;
   slot.work = () => {
     results.push({ value: work() });
   };
   try {
-    caller.runInThisContext({ timeout: limitMs });
+    script.runInThisContext({ timeout: limitMs });
   } catch (error) {
     if (error instanceof Error && 'code' in error && error.code === 'ERR_SCRIPT_EXECUTION_TIMEOUT')
       throw new OutOfTime();

@@ -5,19 +5,19 @@ import type { Source } from '../source.ts';
  * The size limit for a file, in characters. Hand-written files, and inventories of thousands of hosts, are far below
  * it.
  */
-const MOST_CHARACTERS = 2 * 2 ** 20;
+const MAX_CHARACTERS = 2 * 2 ** 20;
 
 /** Characters that YAML forbids, plus U+FFFD, which replaces invalid UTF-8. */
-const NO_TEXT = /[\0-\x08\x0b\x0c\x0e-\x1f\x7f\ufffd-\uffff]/;
+const FORBIDDEN_CHARACTER = /[\0-\x08\x0b\x0c\x0e-\x1f\x7f\ufffd-\uffff]/;
 
 /** The limit on nested brackets. Without it, the parser would take seconds to reach its own limit. */
-const MOST_BRACKETS = 10_000;
+const MAX_BRACKETS = 10_000;
 
 /**
  * The limit on lines, commas and YAML indicators. No hand-written file has this many, and parsing them would take
  * seconds.
  */
-const MOST_MARKS = 100_000;
+const MAX_INDICATORS = 100_000;
 
 /** Returns an error if a file is too large or is not UTF-8 text, and undefined if it can be read. */
 export function whyUnreadable(source: Source): Diagnostic | undefined {
@@ -26,13 +26,13 @@ export function whyUnreadable(source: Source): Diagnostic | undefined {
     const span = { source, start: at, end: Math.min(at + 1, text.length) };
     return { code: 'unreadable-file', severity: 'error', message, span, hint };
   };
-  if (text.length > MOST_CHARACTERS)
-    return fault(0, `the file has more than ${MOST_CHARACTERS} characters`, 'split it');
-  const bracket = tooManyOpen(text);
-  if (bracket !== undefined) return fault(bracket, `more than ${MOST_BRACKETS} brackets are open`, 'close them');
-  const mark = tooManyMarks(text);
-  if (mark !== undefined) return fault(mark, `the file has more than ${MOST_MARKS} lines, items and keys`, 'split it');
-  const at = text.search(NO_TEXT);
+  if (text.length > MAX_CHARACTERS) return fault(0, `the file has more than ${MAX_CHARACTERS} characters`, 'split it');
+  const bracket = findExcessBracket(text);
+  if (bracket !== undefined) return fault(bracket, `more than ${MAX_BRACKETS} brackets are open`, 'close them');
+  const mark = findExcessIndicator(text);
+  if (mark !== undefined)
+    return fault(mark, `the file has more than ${MAX_INDICATORS} lines, items and keys`, 'split it');
+  const at = text.search(FORBIDDEN_CHARACTER);
   if (at < 0) return undefined;
   if (text.startsWith('\ufffd\ufffd') && text.includes('\0'))
     return fault(at, 'the file is in UTF-16', 'make it UTF-8: iconv -f UTF-16 -t UTF-8');
@@ -43,11 +43,11 @@ export function whyUnreadable(source: Source): Diagnostic | undefined {
 }
 
 /** Returns the offset of the first bracket that is nested too deeply. For speed, brackets inside strings count too. */
-function tooManyOpen(text: string): number | undefined {
+function findExcessBracket(text: string): number | undefined {
   let open = 0;
   for (const { 0: bracket, index } of text.matchAll(/[[\]{}]/g)) {
     open = bracket === '[' || bracket === '{' ? open + 1 : Math.max(0, open - 1);
-    if (open > MOST_BRACKETS) return index;
+    if (open > MAX_BRACKETS) return index;
   }
   return undefined;
 }
@@ -56,12 +56,12 @@ function tooManyOpen(text: string): number | undefined {
  * Returns the offset at which the count of newlines, commas and YAML indicators exceeds the limit. For speed, those
  * inside strings count too.
  */
-function tooManyMarks(text: string): number | undefined {
-  if (text.length <= MOST_MARKS) return undefined;
+function findExcessIndicator(text: string): number | undefined {
+  if (text.length <= MAX_INDICATORS) return undefined;
   let marks = 0;
   for (const { index } of text.matchAll(/[\n,[{]|[-:?](?=\s)|["'](?=:)/g)) {
     marks += 1;
-    if (marks > MOST_MARKS) return index;
+    if (marks > MAX_INDICATORS) return index;
   }
   return undefined;
 }

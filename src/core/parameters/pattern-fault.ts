@@ -1,5 +1,5 @@
 /** The maximum length of a string for which corrections are tried, because matching a pattern may be slow. */
-const LONGEST = 200;
+const MAX_LENGTH = 200;
 
 const characterNames: Readonly<Record<string, string>> = {
   ' ': 'a space',
@@ -16,11 +16,11 @@ const characterNames: Readonly<Record<string, string>> = {
 export function patternFault(pattern: string, text: string): string {
   if (text === '') return 'must not be empty';
   const expression = new RegExp(pattern, 'u');
-  const matches = (changed: string): boolean => text.length <= LONGEST && expression.test(changed);
+  const matches = (changed: string): boolean => text.length <= MAX_LENGTH && expression.test(changed);
   if (matches(`/${text}`) && matches('/tmp/a')) return 'must be an absolute path';
   if (matches(`https://${text}`)) return 'must be a URL, with https:// or the like';
   if (matches(text.toLowerCase())) return 'must be in lower case';
-  const signs = [...new Set(text.match(/[^A-Za-z0-9]/gu))];
-  const stray = signs.find(sign => matches(text.replaceAll(sign, '')) && !matches(`a${sign}a`));
+  const symbols = [...new Set(text.match(/[^A-Za-z0-9]/gu))];
+  const stray = symbols.find(symbol => matches(text.replaceAll(symbol, '')) && !matches(`a${symbol}a`));
   return stray === undefined ? 'must have another form' : `must not contain ${characterNames[stray] ?? `"${stray}"`}`;
 }

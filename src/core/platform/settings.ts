@@ -4,12 +4,12 @@
  * A value and the file that defines it. The file is undefined if the value survives only in a process or in systemd's
  * memory.
  */
-export interface Sourced {
+export interface SourcedValue {
   readonly value: string;
   readonly file: string | undefined;
 }
 
-export interface Setting extends Sourced {
+export interface Setting extends SourcedValue {
   readonly form: 'flag' | 'variable' | 'config-file';
 }
 

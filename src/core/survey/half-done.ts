@@ -66,19 +66,19 @@ function stoppedMembers(
   }
   const isDown = (host: string): boolean => {
     if (!now) return true;
-    const own = now.members.filter(member => hostOf(member) === host);
+    const membersOnHost = now.members.filter(member => hostOf(member) === host);
     const unplaced = now.members.filter(({ id, peerUrl }) => hostOfMember(locator, id, [peerUrl]) === undefined);
-    return (own.length > 0 ? own : unplaced).some(({ health }) => health !== 'healthy');
+    return (membersOnHost.length > 0 ? membersOnHost : unplaced).some(({ health }) => health !== 'healthy');
   };
-  const hostsWhere = (isOfOverlay: boolean) =>
-    [...stoppedBy].filter(([, { module }]) => (module === 'cmsh_overlay') === isOfOverlay).map(([host]) => host);
+  const hostsWhere = (isByOverlay: boolean) =>
+    [...stoppedBy].filter(([, { module }]) => (module === 'cmsh_overlay') === isByOverlay).map(([host]) => host);
   const [outOfOverlay, stopped] = [hostsWhere(true), hostsWhere(false).filter(isDown)];
   const voters = now?.members.filter(({ role }) => role === 'voter') ?? [];
   const isMinority = outOfOverlay.length * 2 < voters.length;
   const [playbook, input] = isMinority ? ['start-member', 'node'] : ['start-cluster', 'nodes'];
   return [
-    ...about(outOfOverlay, 'the run has taken the etcd role from', playbook, input),
-    ...about(stopped, 'the run has stopped etcd on', 'start-member', 'node'),
+    ...halfDoneOn(outOfOverlay, 'the run has taken the etcd role from', playbook, input),
+    ...halfDoneOn(stopped, 'the run has stopped etcd on', 'start-member', 'node'),
   ];
 }
 
@@ -100,10 +100,10 @@ function addedMembers(changes: readonly OwnChange[], now: MembershipView | undef
 function stoppedApiServers(changes: readonly OwnChange[]): readonly HalfDone[] {
   const states = new Map(changes.filter(({ module }) => module === 'api_server').map(c => [c.on, c.changes[0]?.after]));
   const hosts = [...states].filter(([, state]) => state === 'stopped').map(([host]) => host);
-  return about(hosts, 'the run has stopped the API server on', 'start-api-servers');
+  return halfDoneOn(hosts, 'the run has stopped the API server on', 'start-api-servers');
 }
 
-function about(hosts: readonly string[], what: string, playbook: string, input?: string): readonly HalfDone[] {
+function halfDoneOn(hosts: readonly string[], what: string, playbook: string, input?: string): readonly HalfDone[] {
   if (hosts.length === 0) return [];
   return [{ what: `${what} ${hosts.join(', ')}`, playbook, inputs: input ? { [input]: hosts.join(',') } : {} }];
 }

@@ -1,7 +1,7 @@
 // Ranges of numbered nodes. The lists of cmsh and the inventories of Ansible differ only in what brackets may hold.
 
 /** The maximum number of names in one range. A longer range is treated as a typo. */
-export const LONGEST_RANGE = 10_000;
+export const MAX_RANGE_LENGTH = 10_000;
 
 /**
  * Returns the numbers from `first` to `last`, padded to the width of `first`, or undefined if that is not a valid
@@ -11,7 +11,7 @@ export function numbersBetween(first: string, last: string, step = 1): readonly 
   if (first === '' || step < 1) return undefined;
   const from = Number(first);
   const length = Math.floor((Number(last) - from) / step) + 1;
-  if (!(length >= 1 && length <= LONGEST_RANGE)) return undefined;
+  if (!(length >= 1 && length <= MAX_RANGE_LENGTH)) return undefined;
   return Array.from({ length }, (_, i) => String(from + i * step).padStart(first.length, '0'));
 }
 

@@ -8,7 +8,7 @@ import { HOST_FACTS, lateFacts } from '../facts.ts';
 import type { Finding } from '../finding.ts';
 import type { HostFact, NodeState, PlacedMember } from '../situation.ts';
 import { sentence } from '../words.ts';
-import { about, type ClusterEvidence, isExamined, labelOf, nodeOfMember, possibleHosts } from './check.ts';
+import { type ClusterEvidence, isExamined, labelOf, memberReference, nodeOfMember, possibleHosts } from './check.ts';
 
 /**
  * Reports a voter whose host is unknown. This does not prove the member faulty: the inventory may be incomplete, or
@@ -139,7 +139,7 @@ export function servingUnexamined(evidence: ClusterEvidence): readonly Finding[]
     if (member.health !== 'healthy' || (isExamined(node) && late.length === 0) || !(node || needsHosts)) return [];
     const { why, hint } = node ? obstacleToExamination(node, late) : HOST_UNKNOWN;
     const text = `etcd on ${labelOf(member)} serves, but its host was not ${node?.report ? 'fully ' : ''}examined: ${why}`;
-    return [{ kind: 'not-examined', ...about(member), text, hint }];
+    return [{ kind: 'not-examined', ...memberReference(member), text, hint }];
   });
 }
 

@@ -13,7 +13,7 @@ export function deniedAccess(evidence: ClusterEvidence): Finding | undefined {
   };
 }
 
-export function takenLock({ lock, brokenLock }: ClusterEvidence): readonly Finding[] {
+export function lockFindings({ lock, brokenLock }: ClusterEvidence): readonly Finding[] {
   const broken = brokenLock ? [lockBroken(brokenLock)] : [];
   if (!lock) return broken;
   const text = `${lock.who} has been changing this cluster since ${new Date(lock.sinceMs).toISOString()}, in the run ${lock.run}`;

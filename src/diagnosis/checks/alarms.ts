@@ -7,7 +7,7 @@ import { runCommand } from '../commands.ts';
 import type { Finding } from '../finding.ts';
 import type { NodeState, PlacedMember } from '../situation.ts';
 import { type Check, type ClusterEvidence, nodeOfMember, WITHOUT_QUORUM } from './check.ts';
-import { FACTOR } from './service/usage.ts';
+import { OUTLIER_FACTOR } from './service/usage.ts';
 
 /** etcd's default database quota. */
 const DEFAULT_QUOTA_BYTES = 2 * 1024 ** 3;
@@ -25,12 +25,12 @@ export function spaceOf(members: readonly ObservedMember[], nodes: readonly Pick
   return {
     sizeBytes: Math.max(0, ...statuses.map(status => status.dbSizeBytes)),
     // The pages that a reader has held on one member count as used until its next write.
-    inUseBytes: most >= FACTOR * next ? next : most,
+    inUseBytes: most >= OUTLIER_FACTOR * next ? next : most,
     quotaBytes: quotas.length > 0 ? Math.min(...quotas) : DEFAULT_QUOTA_BYTES,
   };
 }
 
-export const isNear = (bytes: number, quotaBytes: number): boolean => bytes > quotaBytes * NEAR;
+export const isNearQuota = (bytes: number, quotaBytes: number): boolean => bytes > quotaBytes * NEAR;
 
 /**
  * True if the database is already compacted and a defragmentation would not help: it would free less than a tenth, or
@@ -38,17 +38,17 @@ export const isNear = (bytes: number, quotaBytes: number): boolean => bytes > qu
  */
 export function isFullOfData(space: ReturnType<typeof spaceOf>, isCompacted = false): boolean {
   const { sizeBytes, inUseBytes, quotaBytes } = space;
-  return isCompacted && (isNear(inUseBytes, quotaBytes) || sizeBytes - inUseBytes < sizeBytes / 10);
+  return isCompacted && (isNearQuota(inUseBytes, quotaBytes) || sizeBytes - inUseBytes < sizeBytes / 10);
 }
 
 /** True if all alarms are about space, and each member that raised one is gone or is known to have room again. */
 export function hasOnlyStaleAlarms(evidence: ClusterEvidence): boolean {
   const { alarms, members } = evidence.cluster;
   const { sizeBytes, quotaBytes } = spaceOf(members, evidence.nodes);
-  if (alarms.length === 0 || isNear(sizeBytes, quotaBytes)) return false;
+  if (alarms.length === 0 || isNearQuota(sizeBytes, quotaBytes)) return false;
   const hasRoom = (member: PlacedMember): boolean => {
     const running = nodeOfMember(evidence, member)?.report?.host?.running;
-    return running !== undefined && !isNear(sizeBytes, quotaOf(running.values.get('quota-backend-bytes')?.value));
+    return running !== undefined && !isNearQuota(sizeBytes, quotaOf(running.values.get('quota-backend-bytes')?.value));
   };
   const isOfMember = ({ memberId }: (typeof alarms)[number]): boolean => members.some(({ id }) => id === memberId);
   return alarms.every(({ kind }) => kind === 'NOSPACE') && (!alarms.some(isOfMember) || members.every(hasRoom));
@@ -84,7 +84,7 @@ export function growingHistory({
 }: ClusterEvidence): readonly Finding[] {
   const { inUseBytes, quotaBytes } = spaceOf(cluster.members, nodes);
   const [history] = [...(metrics?.values() ?? [])].flatMap(one => one.history ?? []);
-  const isLarge = inUseBytes >= LARGE_BYTES || isNear(inUseBytes, quotaBytes);
+  const isLarge = inUseBytes >= LARGE_BYTES || isNearQuota(inUseBytes, quotaBytes);
   if (!history || history.wasCompacted || !isLarge || revisionOf(cluster) <= 2 * history.keys + 10) return [];
   const retains = ({ report }: NodeState): boolean =>
     /[1-9]/.test(report?.traits.get('--auto-compaction-retention') ?? '');
@@ -142,7 +142,7 @@ export function spaceFindings(evidence: ClusterEvidence): Finding | undefined {
     const text = `the next write raises the alarm NOSPACE: the database of etcd has ${size}, and the quota is ${quota}`;
     return { kind: 'quota-exceeded', text, evidence: contents };
   }
-  if (!isNear(space.sizeBytes, space.quotaBytes)) return undefined;
+  if (!isNearQuota(space.sizeBytes, space.quotaBytes)) return undefined;
   const amount = isByData ? `the data in etcd take ${inUse}` : `the database of etcd has ${size}`;
   const text = `${amount}; at ${quota} it accepts no more writes`;
   return { kind: isByData ? 'quota-small' : 'quota-near', text, evidence: contents };

@@ -3,7 +3,7 @@ import { checkAlarms } from './alarms.ts';
 import { checkApiServers } from './api-servers.ts';
 import { checkBackups } from './backups.ts';
 import { checkCertificates } from './certificates.ts';
-import { type Check, type ClusterEvidence, examinedMembers, unexamined, WITHOUT_QUORUM } from './check.ts';
+import { type Check, type ClusterEvidence, describeUnexamined, examinedMembers, WITHOUT_QUORUM } from './check.ts';
 import { checkClocks } from './clocks.ts';
 import { checkSettings } from './compare.ts';
 import { checkData } from './data.ts';
@@ -25,7 +25,7 @@ const checkMembers: Check = evidence => ({
     ...examinedMembers(evidence).flatMap(({ member, node }) => (member.health === 'healthy' ? pastFailures(node) : [])),
     ...noteLateReads(evidence),
   ],
-  gaps: unexamined(evidence),
+  gaps: describeUnexamined(evidence),
   proof: 'every voter answers, and its unit, disk and data directory are in order',
 });
 

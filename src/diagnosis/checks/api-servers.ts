@@ -104,7 +104,7 @@ export function leftStopped(evidence: ClusterEvidence): readonly Finding[] {
   return [{ kind: 'api-server-stopped', text, command: { playbook: 'start-api-servers' } }];
 }
 
-export function missing(evidence: ClusterEvidence): readonly Finding[] {
+export function missingApiServers(evidence: ClusterEvidence): readonly Finding[] {
   const { apiServersMissing = [], lock, unfinishedRun: run } = evidence;
   // A restore needs the API servers that it has stopped, whereas another run may yet set one up.
   if (lock || (run && !isRestore(run) && awaitsResume(evidence))) return [];

@@ -5,7 +5,7 @@ import { platformOf, supports } from '../../platforms/registry.ts';
 import { onNode, runCommand } from '../commands.ts';
 import type { Finding } from '../finding.ts';
 import { ageOf, timeOf } from '../words.ts';
-import { type Check, type ClusterEvidence, isExamined, unexamined } from './check.ts';
+import { type Check, type ClusterEvidence, describeUnexamined, isExamined } from './check.ts';
 
 /** A snapshot that is older than this no longer counts as a backup. */
 const OLDEST_MS = 30 * 86_400_000;
@@ -29,7 +29,7 @@ export const checkBackups: Check = evidence => {
 function unsearched(evidence: ClusterEvidence): readonly string[] {
   if (platformOf(evidence.site.cluster).traits.has_head_node) return [];
   const late = evidence.lateReads?.filter(({ program }) => ['find', 'file-bytes'].includes(program)) ?? [];
-  return [...unexamined(evidence), ...late.map(describeLateRead)];
+  return [...describeUnexamined(evidence), ...late.map(describeLateRead)];
 }
 
 export function lackOfSnapshot(evidence: ClusterEvidence): Finding | undefined {
@@ -88,7 +88,7 @@ export function notShared({ backups, nodes }: ClusterEvidence): readonly Finding
   ];
 }
 
-export function aboutSchedule({ snapshotSchedule: schedule, nowMs, nodes }: ClusterEvidence): readonly Finding[] {
+export function scheduleFindings({ snapshotSchedule: schedule, nowMs, nodes }: ClusterEvidence): readonly Finding[] {
   if (schedule === undefined) return [];
   if (schedule === 'lost')
     return [

@@ -76,7 +76,7 @@ export function runningBreakaway(nodes: readonly NodeState[]): NodeState | undef
  * Corrects the conclusions drawn from the logs after a breakaway. The breakaway member falsely tells the others that
  * they were removed, and they exit. In fact it is the breakaway's data that is no longer usable.
  */
-export function withoutHearsay(nodes: readonly NodeState[]): readonly NodeState[] {
+export function withoutBreakawayClaims(nodes: readonly NodeState[]): readonly NodeState[] {
   const found = findBreakaway(nodes);
   if (!found) return nodes;
   return nodes.map(node => {

@@ -16,7 +16,14 @@ import { manualSteps, runCommand } from '../commands.ts';
 import type { Finding } from '../finding.ts';
 import type { ClientCertificate, NodeState } from '../situation.ts';
 import { awaitsResume } from '../unfinished-run.ts';
-import { about, type Check, type ClusterEvidence, type ExaminedNode, examinedMembers, unexamined } from './check.ts';
+import {
+  type Check,
+  type ClusterEvidence,
+  describeUnexamined,
+  type ExaminedNode,
+  examinedMembers,
+  memberReference,
+} from './check.ts';
 import { changedTraits } from './clues/changes.ts';
 import { compareWithOthers, differencesOf } from './clues/differences.ts';
 import { unreadKubernetesCertificates } from './control-plane.ts';
@@ -200,7 +207,7 @@ export const checkCertificates: Check = evidence => {
     [certificate?.validToMs ?? [], certificate?.authorityValidToMs ?? []].flat(),
   );
   return {
-    gaps: [...unexamined(evidence), ...unreadKubernetesCertificates(evidence)],
+    gaps: [...describeUnexamined(evidence), ...unreadKubernetesCertificates(evidence)],
     proof:
       ends.length === 0
         ? 'etcd uses no certificates'
@@ -210,7 +217,7 @@ export const checkCertificates: Check = evidence => {
 
 export const expiringCertificates = (evidence: ClusterEvidence): readonly Finding[] =>
   examinedMembers(evidence).flatMap(({ member, node }) =>
-    expiring(node, evidence).map(one => ({ ...one, ...about(member) })),
+    expiring(node, evidence).map(one => ({ ...one, ...memberReference(member) })),
   );
 
 export const clientCertificateFaults = (evidence: ClusterEvidence): readonly Finding[] =>

@@ -84,7 +84,7 @@ export function possibleHosts({ cluster: { members }, nodes }: ClusterEvidence):
 }
 
 /** Describes the members whose nodes could not be examined. Every check that needs the nodes reports this as a gap. */
-export function unexamined(evidence: ClusterEvidence): readonly string[] {
+export function describeUnexamined(evidence: ClusterEvidence): readonly string[] {
   if (evidence.cluster.members.length === 0) return ['no member was found'];
   const missing = evidence.cluster.members.filter(member => !isExamined(nodeOfMember(evidence, member)));
   const byReason = Map.groupBy(missing, member => nodeOfMember(evidence, member)?.loginProblem?.why);
@@ -96,7 +96,10 @@ export function unexamined(evidence: ClusterEvidence): readonly string[] {
 /** Returns a name for the member to use in messages. Never use it in commands. */
 export const labelOf = ({ node, name, peerUrls, id }: PlacedMember): string => node ?? (name || (peerUrls[0] ?? id));
 
-export const about = ({ id, node }: PlacedMember): Pick<Finding, 'memberId' | 'node'> => ({ memberId: id, node });
+export const memberReference = ({ id, node }: PlacedMember): Pick<Finding, 'memberId' | 'node'> => ({
+  memberId: id,
+  node,
+});
 
 export const WITHOUT_QUORUM = 'that needs a quorum';
 

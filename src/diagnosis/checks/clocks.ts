@@ -2,7 +2,14 @@ import { CLOCK_LIMIT_MS } from '../../etcd/client/survey/member-data.ts';
 import { onNode } from '../commands.ts';
 import type { Finding } from '../finding.ts';
 import type { NodeState } from '../situation.ts';
-import { about, type Check, type ClusterEvidence, examinedMembers, isExamined, unexamined } from './check.ts';
+import {
+  type Check,
+  type ClusterEvidence,
+  describeUnexamined,
+  examinedMembers,
+  isExamined,
+  memberReference,
+} from './check.ts';
 
 /**
  * Returns how far this machine's clock is ahead. The local clock counts as wrong if several nodes agree with each other
@@ -24,7 +31,7 @@ export function wrongClocks(evidence: ClusterEvidence): readonly Finding[] {
   const ofNodes = wrong.map(
     ({ member, node }): Finding => ({
       kind: 'clock-wrong',
-      ...about(member),
+      ...memberReference(member),
       text: `the clock of ${node.name} is ${errorOf(node.clockOffsetMs)}`,
       command: onNode(node, 'chronyc makestep'),
     }),
@@ -38,6 +45,6 @@ export function wrongClocks(evidence: ClusterEvidence): readonly Finding[] {
 }
 
 export const checkClocks: Check = evidence => ({
-  gaps: unexamined(evidence),
+  gaps: describeUnexamined(evidence),
   proof: `the clocks agree within ${CLOCK_LIMIT_MS / 1000} s`,
 });

@@ -10,13 +10,13 @@ import { type Finding, nodesOf } from '../finding.ts';
 import {
   type Check,
   type ClusterEvidence,
+  describeUnexamined,
   type ExaminedNode,
   examinedMembers,
   nodeOfMember,
   nodesWhere,
-  unexamined,
 } from './check.ts';
-import { compareWithOthers, type Difference, shortened } from './clues/differences.ts';
+import { compareWithOthers, type Difference, summarizeDifferences } from './clues/differences.ts';
 
 export const checkSettings: Check = evidence => ({
   remarks: [
@@ -24,9 +24,9 @@ export const checkSettings: Check = evidence => ({
     ...disabledFeatures(evidence),
     ...ignoredFlags(evidence),
     ...openToAll(evidence),
-    ...outliers(evidence).flatMap(({ harmless }) => shortened(harmless)),
+    ...outliers(evidence).flatMap(({ harmless }) => summarizeDifferences(harmless)),
   ],
-  gaps: unexamined(evidence),
+  gaps: describeUnexamined(evidence),
   proof: 'the members agree in their minor version, timeouts and size limits',
 });
 
@@ -137,7 +137,7 @@ function settingsDiffer(node: ExaminedNode, found: readonly Difference[], { site
   return {
     kind: 'settings-differ',
     node: node.name,
-    text: `settings that must be the same on all members differ: ${shortened(found).join('; ')}`,
+    text: `settings that must be the same on all members differ: ${summarizeDifferences(found).join('; ')}`,
     hint: `${manualSteps(site, overlay).correctOptions(node).hint}. Then: ${runCommand(site, 'rolling-restart', { nodes: node.name })}`,
   };
 }

@@ -1,6 +1,6 @@
 // Checks what a control plane of kubeadm needs besides a working etcd.
 import { shellCommand } from '../../core/manual-steps.ts';
-import { valueIfRead } from '../../etcd/model/answer.ts';
+import { valueIfRead } from '../../etcd/model/value-or-reason.ts';
 import { dayOf, expiresWithin } from '../../facts/certificate.ts';
 import { onNode } from '../commands.ts';
 import type { KubernetesCertificate } from '../evidence/control-plane.ts';
@@ -75,7 +75,7 @@ export function missingRestoreTools({ provisions = [] }: ClusterEvidence): reado
 }
 
 /** Recognizes a member's host on which nothing is left of the member. Its kubelet exits, as on any node that has not joined. */
-export function reinstalled({ name, report }: ExaminedNode): Finding | undefined {
+export function reinstalledHostFinding({ name, report }: ExaminedNode): Finding | undefined {
   const { owner, elsewhere, unmounted, covered, isDenied } = report.data;
   const mayHaveData = owner || elsewhere.size > 0 || unmounted !== undefined || covered || isDenied;
   if (!report.host?.conditions?.isBlank || mayHaveData) return undefined;

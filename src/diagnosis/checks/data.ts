@@ -2,8 +2,8 @@
 import { type MemberHash, votersOf } from '../../etcd/model/cluster.ts';
 import { runCommand } from '../commands.ts';
 import type { Finding } from '../finding.ts';
-import type { Dispute, PlacedMember } from '../situation.ts';
-import { about, type Check, type ClusterEvidence, labelOf, WITHOUT_QUORUM } from './check.ts';
+import type { MismatchRecord, PlacedMember } from '../situation.ts';
+import { type Check, type ClusterEvidence, labelOf, memberReference, WITHOUT_QUORUM } from './check.ts';
 import { deletedKeys } from './service/deleted-keys.ts';
 
 type Comparison = Pick<ClusterEvidence, 'cluster' | 'hashes' | 'dispute' | 'metrics'>;
@@ -35,7 +35,7 @@ export function differingData(evidence: ClusterEvidence): readonly Finding[] {
     .filter(({ id }) => !sound.includes(id))
     .map(member => ({
       kind: 'data-differ',
-      ...about(member),
+      ...memberReference(member),
       text: `the data of ${labelOf(member)} differ from those of the majority`,
     }));
 }
@@ -44,7 +44,7 @@ export function differingData(evidence: ClusterEvidence): readonly Finding[] {
  * Returns the record of a data mismatch to keep for later checks, because members of today's majority may be gone by
  * then.
  */
-export function disputeAfter(comparison: Comparison): Dispute | undefined {
+export function nextMismatchRecord(comparison: Comparison): MismatchRecord | undefined {
   const { cluster, hashes = [], dispute } = comparison;
   const voters = votersOf(cluster.members).length;
   if (groupsOf(hashes).length < 2) return voters === 1 || hashes.length === voters ? undefined : dispute;

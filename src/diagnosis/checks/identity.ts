@@ -9,7 +9,7 @@ import { EMPTY_REVISION } from '../../etcd/model/survey/clusters.ts';
 import { describeOlderData } from '../../facts/older-data.ts';
 import { statusCommand } from '../commands.ts';
 import type { Finding } from '../finding.ts';
-import type { Sighting } from '../situation.ts';
+import type { EarlierObservation } from '../situation.ts';
 import { timeOf } from '../words.ts';
 import { type Check, type ClusterEvidence, examinedMembers, WITHOUT_QUORUM } from './check.ts';
 import { refoundingIn } from './started-empty.ts';
@@ -46,10 +46,10 @@ export function lossOf(evidence: ClusterEvidence): RecordedLoss | undefined {
 
 type Loss = Omit<RecordedLoss, 'atMs'>;
 
-const describe = ({ source, revision, atMs }: Sighting): string =>
+const describe = ({ source, revision, atMs }: EarlierObservation): string =>
   `${source} had revision ${revision} at ${timeOf(atMs)}`;
 
-const highestFirst = (a: Sighting, b: Sighting): number => b.revision - a.revision;
+const highestFirst = (a: EarlierObservation, b: EarlierObservation): number => b.revision - a.revision;
 
 function refoundingLoss(evidence: ClusterEvidence): Loss | undefined {
   const refounding = refoundingIn(evidence);

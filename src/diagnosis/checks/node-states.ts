@@ -27,7 +27,7 @@ const AFTER_SLIPS: readonly FindingKind[] = [
 ];
 
 /** Names the slip on each node, as the first line of evidence of the first finding that it has led to. */
-export function withSlips(findings: readonly Finding[], evidence: ClusterEvidence): readonly Finding[] {
+export function withOperatorMistakes(findings: readonly Finding[], evidence: ClusterEvidence): readonly Finding[] {
   const nodes = allNodes(evidence);
   const afterSlips = inOrder(findings.filter(({ kind }) => AFTER_SLIPS.includes(kind)));
   return findings.map(finding => {

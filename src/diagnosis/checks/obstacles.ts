@@ -48,7 +48,7 @@ function hasAddressBack({ lastWords = '', addresses }: NodeReport): boolean {
 }
 
 /** Returns the symptoms found in etcd's log, unless their cause has been repaired since. */
-export const currentSigns = (report: NodeReport): ReadonlySet<LogSign> =>
+export const currentSymptoms = (report: NodeReport): ReadonlySet<LogSign> =>
   isRepairedSince(report) ? new Set() : report.signs;
 
 function listenUrls({ settings }: NodeReport): readonly URL[] {
@@ -107,7 +107,7 @@ export function forcedCluster({ name, report: { forcesNewCluster } }: ExaminedNo
 
 export function storageFault(node: ExaminedNode): Finding | undefined {
   const { name, report } = node;
-  if (report.data.writable && !currentSigns(report).has('storage-fault')) return undefined;
+  if (report.data.writable && !currentSymptoms(report).has('storage-fault')) return undefined;
   return {
     kind: 'storage-fault',
     text: `etcd on ${name} can't write to ${report.data.directory}: the file system is read-only, or the disk fails`,
@@ -118,7 +118,7 @@ export function storageFault(node: ExaminedNode): Finding | undefined {
 /** The trial start skips settings that would contact other hosts, such as URLs, so errors in those show only in the log. */
 export function rejectedOption(node: ExaminedNode, { site, overlay }: ClusterEvidence): Finding | undefined {
   const { name, report, nextStart } = node;
-  if (!currentSigns(report).has('bad-option') || report.unit.hasProcess || nextStart?.obstacles.length)
+  if (!currentSymptoms(report).has('bad-option') || report.unit.hasProcess || nextStart?.obstacles.length)
     return undefined;
   return {
     kind: 'option-wrong',

@@ -4,7 +4,7 @@ import { describeCluster, isEmpty } from '../../etcd/model/survey/clusters.ts';
 import { isDefaultPeerUrl } from '../../etcd/model/survey/host.ts';
 import { manualSteps, onNode } from '../commands.ts';
 import type { Finding } from '../finding.ts';
-import type { NodeState, Stranger } from '../situation.ts';
+import type { ForeignCluster, NodeState } from '../situation.ts';
 import { sentence } from '../words.ts';
 import { runningBreakaway } from './breakaway.ts';
 import type { ClusterEvidence } from './check.ts';
@@ -59,7 +59,7 @@ function aboutBreakaway(node: NodeState, evidence: ClusterEvidence): Finding {
 const RESTORED_ALONE =
   "its data have etcd's default peer URL, like a snapshot that was restored without --initial-cluster";
 
-function aboutStranger(node: NodeState, { cluster }: Stranger, evidence: ClusterEvidence): Finding {
+function aboutStranger(node: NodeState, { cluster }: ForeignCluster, evidence: ClusterEvidence): Finding {
   const common = separateMember(node, evidence);
   // The default peer URL may also come from the data, although the process has the settings of a member.
   const listening = node.report?.host?.running?.values.get('listen-peer-urls')?.value;

@@ -15,7 +15,7 @@ export const MANY_FAILURES = 3;
 /** A member that has run for this long since its failures has probably been put right. */
 const STEADY_MS = 60_000;
 
-export function foundsAlone(node: ExaminedNode, { site, cluster }: ClusterEvidence): Finding | undefined {
+export function bootstrapsAlone(node: ExaminedNode, { site, cluster }: ClusterEvidence): Finding | undefined {
   const { name, report, nextStart } = node;
   if (report.foundsAlone === undefined || nextStart?.obstacles.length) return undefined;
   // kubeadm writes a single-member --initial-cluster at every upgrade, so the warning would be permanent there.
@@ -35,7 +35,7 @@ export function foundsAlone(node: ExaminedNode, { site, cluster }: ClusterEviden
  * Reports a member that may fail again. Failed starts no longer matter once a start has succeeded, so only the failures
  * of a serving process count. One is enough if its error refers to a difference that the member still has.
  */
-export function unsteadiness(node: ExaminedNode, evidence: ClusterEvidence): readonly Finding[] {
+export function instabilityFinding(node: ExaminedNode, evidence: ClusterEvidence): readonly Finding[] {
   const { recentInterruptions, recentFailures, lastFailure = 'its log does not show why', clockMs, unit } = node.report;
   const isFlapping = recentInterruptions >= MANY_FAILURES && clockMs - unit.sinceMs < STEADY_MS;
   const hasLastingCause = recentInterruptions > 0 && suspectsOf(node, evidence).some(one => one.mention !== 'none');

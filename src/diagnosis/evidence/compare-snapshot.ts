@@ -7,7 +7,7 @@ import { otherHost } from '../../etcd/client/client.ts';
 import { snapshotHolder, snapshotHosts } from '../../etcd/client/snapshot/copy.ts';
 import { findSurplus, readDataOn } from '../../etcd/client/snapshot/surplus.ts';
 import { readDatabaseOn } from '../../etcd/client/stored-database.ts';
-import { valueIfRead } from '../../etcd/model/answer.ts';
+import { valueIfRead } from '../../etcd/model/value-or-reason.ts';
 import { isExamined } from '../checks/check.ts';
 import type { NodeState, Situation } from '../situation.ts';
 import { inBackground } from './in-background.ts';

@@ -4,7 +4,7 @@ import type { Probe } from '../../core/host.ts';
 import { orNothing, rethrowUnlessFailure } from '../../core/limits/or-nothing.ts';
 import { attempt } from '../../etcd/client/reads.ts';
 import { findRestoreTool, needsEtcdutl } from '../../etcd/client/snapshot/restore-tool.ts';
-import type { ValueOrReason } from '../../etcd/model/answer.ts';
+import type { ValueOrReason } from '../../etcd/model/value-or-reason.ts';
 import { readApiServer } from '../../platforms/kubernetes/api-server.ts';
 import { readControlPlaneCertificates } from '../../platforms/kubernetes/certificates.ts';
 import { platformOf } from '../../platforms/registry.ts';
@@ -17,7 +17,7 @@ export interface KubernetesCertificate {
   readonly validToMs: number;
 }
 
-export interface Provisions {
+export interface ControlPlaneFacts {
   readonly node: string;
   /** Absent if the platform does not run a control plane beside each member. */
   readonly certificates?: ValueOrReason<readonly KubernetesCertificate[]> | undefined;
@@ -28,7 +28,7 @@ export interface Provisions {
 }
 
 /** `version` is that of the host's etcd, if it answers. */
-export async function readProvisions(host: Probe, version: string | undefined): Promise<Provisions> {
+export async function readControlPlaneFacts(host: Probe, version: string | undefined): Promise<ControlPlaneFacts> {
   const { local_api_servers: isControlPlane, starts_members: canRestore } = platformOf(host.cluster).traits;
   const [certificates, server, missingRestoreTool] = await Promise.all([
     isControlPlane ? attempt(() => readCertificates(host)) : undefined,
@@ -50,7 +50,7 @@ async function readCertificates(host: Probe): Promise<ValueOrReason<readonly Kub
   };
 }
 
-async function findMissingTool(host: Probe, version: string): Promise<Provisions['missingRestoreTool']> {
+async function findMissingTool(host: Probe, version: string): Promise<ControlPlaneFacts['missingRestoreTool']> {
   const { imagePrograms } = host.platform;
   const name = needsEtcdutl(version) ? 'etcdutl' : 'etcdctl';
   if (imagePrograms && host.setting('etcdctl_path') === undefined) {

@@ -7,7 +7,7 @@ import { revisionOf, sameUrl } from '../../etcd/model/cluster.ts';
 import { type Backups, hostsInUrls, type SnapshotDisks, type SnapshotStore } from '../../facts/snapshots/choose.ts';
 import type { ScheduleFound } from '../../facts/snapshots/schedule.ts';
 import type { SnapshotChecks } from '../../facts/snapshots/snapshot-checks.ts';
-import type { NodeState, PlacedCluster, Sighting, Situation, StoppedForBackup } from '../situation.ts';
+import type { EarlierObservation, NodeState, PlacedCluster, Situation, StoppedForBackup } from '../situation.ts';
 import type { Memory } from './memory.ts';
 
 /** The last member list that a run saw. It may belong to any cluster. */
@@ -52,7 +52,7 @@ interface Present {
 }
 
 export interface History {
-  readonly sightings: readonly Sighting[];
+  readonly sightings: readonly EarlierObservation[];
   readonly settledMs: number;
   readonly loss: Memory['loss'];
   readonly backups: Backups | undefined;
@@ -93,7 +93,7 @@ export async function readHistory(
     .filter(({ view }) => view.members.some(({ peerUrl }) => urls.some(url => sameUrl(url, peerUrl))))
     .filter(recorded => !isGivenUp(recorded, memory, cluster));
   const newest = backups?.newest && backups.newest.writtenMs < askedMs ? [backups.newest] : [];
-  const sightings: readonly Sighting[] = [
+  const sightings: readonly EarlierObservation[] = [
     ...(remembered ? [{ source: 'quorate status', ...memory.seen }] : []),
     ...ofRuns.map(({ run, atMs, view }) => ({
       source: `the run ${run}`,

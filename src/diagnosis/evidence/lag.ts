@@ -1,5 +1,5 @@
 import type { Client } from '../../etcd/client/client.ts';
-import { readOwnProgress } from '../../etcd/client/progress.ts';
+import { readRaftProgress } from '../../etcd/client/progress.ts';
 import type { PlacedCluster, PlacedMember } from '../situation.ts';
 
 /** So many entries are in flight under ordinary traffic. */
@@ -14,7 +14,7 @@ export async function withLags(client: Client, cluster: PlacedCluster): Promise<
   const measure = async (member: PlacedMember): Promise<PlacedMember> => {
     const { status } = member;
     if (!leader?.status || !status || leader.status.raftIndex - status.raftIndex <= USUAL_LAG) return member;
-    const progress = await readOwnProgress(client, leader, member);
+    const progress = await readRaftProgress(client, leader, member);
     const unapplied = Math.max(0, status.raftIndex - status.raftAppliedIndex);
     return 'value' in progress ? { ...member, lag: progress.value.lag + unapplied } : member;
   };

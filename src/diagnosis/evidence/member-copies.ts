@@ -7,7 +7,7 @@ import { within } from '../../core/limits/within.ts';
 import { otherHost } from '../../etcd/client/client.ts';
 import { databaseIn, readDatabaseOn } from '../../etcd/client/stored-database.ts';
 import type { ClusterView } from '../../etcd/client/survey/observe.ts';
-import { valueIfRead } from '../../etcd/model/answer.ts';
+import { valueIfRead } from '../../etcd/model/value-or-reason.ts';
 import { readMarker, whyOutdated } from '../../facts/copy-marker.ts';
 import { COPIES_DIRECTORY } from '../../facts/older-data.ts';
 import { twinOf } from '../checks/check.ts';

@@ -4,7 +4,7 @@ import type { ClusterMemory, KnownCluster } from '../../core/survey/cluster-memo
 import type { Json } from '../../core/value.ts';
 import { listIn, mapIn, numberIn, textIn, textsIn } from '../../etcd/client/json.ts';
 import { shownValue } from '../../facts/host/secrets.ts';
-import type { Dispute, FirstSeen, HealthyState, Latency } from '../situation.ts';
+import type { FirstSeen, HealthyState, Latency, MismatchRecord } from '../situation.ts';
 import { keyOfFormerLabel } from './former-labels.ts';
 import type { Sample } from './metrics.ts';
 
@@ -29,7 +29,7 @@ export interface EmptyStart {
 export interface Memory extends KnownCluster {
   readonly samples: readonly Sample[];
   /** A data mismatch between voters. It is kept until all voters hold the same data again. */
-  readonly dispute?: Dispute | undefined;
+  readonly dispute?: MismatchRecord | undefined;
   /** It is kept until a cluster with the right data is recorded. */
   readonly emptyStart?: EmptyStart | undefined;
   readonly lastHealthy?: HealthyState | undefined;

@@ -9,7 +9,15 @@ import { metricIn } from '../../etcd/model/metric.ts';
 import { readCommand } from '../../host/read-command.ts';
 import { LATENCY_LIMITS } from '../checks/service/performance.ts';
 import type { Latency, MemberMetrics, NodeState, PlacedCluster } from '../situation.ts';
-import { COMMITS, isFailure, LOG_WRITES, MANY, parseRequests, type RequestCounters, totalOf } from './requests.ts';
+import {
+  COMMITS,
+  isFailure,
+  LEAK_THRESHOLDS,
+  LOG_WRITES,
+  parseRequests,
+  type RequestCounters,
+  totalOf,
+} from './requests.ts';
 
 /** The counters of one process of etcd at one time. */
 export interface Sample {
@@ -31,7 +39,7 @@ export interface KeyCount {
   readonly deletions: number;
 }
 
-export interface Reading extends Sample, Pick<MemberMetrics, 'links' | 'hasCopied' | 'history' | 'usage'> {
+export interface MetricsReading extends Sample, Pick<MemberMetrics, 'links' | 'hasCopied' | 'history' | 'usage'> {
   readonly requests: RequestCounters;
   readonly keys: KeyCount | undefined;
   /** The number of requests that have failed, and of requests and other operations that were slow. */
@@ -41,12 +49,12 @@ export interface Reading extends Sample, Pick<MemberMetrics, 'links' | 'hasCopie
 /** The minimum measuring window. A shorter one would contain too few operations. */
 const WINDOW_MS = 5 * 60_000;
 
-async function readMetrics(client: Client, memberId: string, url: string): Promise<Reading | undefined> {
+async function readMetrics(client: Client, memberId: string, url: string): Promise<MetricsReading | undefined> {
   const out = await client.probe.read(readCommand(curlArgv(client, url, 'metrics'), { timeoutMs: LIMITS.read.ms }));
   return out.code === 0 ? parseMetrics(out.stdout, memberId, client.probe.clock.now()) : undefined;
 }
 
-export function parseMetrics(page: string, memberId: string, atMs: number): Reading {
+export function parseMetrics(page: string, memberId: string, atMs: number): MetricsReading {
   const lines = page.split('\n');
   const series = (name: string) => lines.filter(line => line.startsWith(name));
   const numberOf = (line: string): number => Number(line.slice(line.lastIndexOf(' ') + 1));
@@ -92,10 +100,10 @@ export function parseMetrics(page: string, memberId: string, atMs: number): Read
   };
 }
 
-const ofSameProcess = (reading: Reading, earlier: readonly Sample[]): readonly Sample[] =>
+const ofSameProcess = (reading: MetricsReading, earlier: readonly Sample[]): readonly Sample[] =>
   earlier.filter(({ memberId, startedMs }) => memberId === reading.memberId && startedMs === reading.startedMs);
 
-function delaysOf(reading: Reading, earlier: readonly Sample[]): NonNullable<Sample['delays']> {
+function delaysOf(reading: MetricsReading, earlier: readonly Sample[]): NonNullable<Sample['delays']> {
   const count = Object.values(reading.latencies).reduce((sum, { slow }) => sum + slow, 0);
   const known = ofSameProcess(reading, earlier).at(-1)?.delays;
   return known?.count === count ? known : { count, seenMs: reading.atMs };
@@ -105,7 +113,7 @@ function delaysOf(reading: Reading, earlier: readonly Sample[]): NonNullable<Sam
  * Returns the metrics since the last sample that is old enough, or since the member started if there is none. `earlier`
  * is sorted oldest first.
  */
-export function overWindow(reading: Reading, earlier: readonly Sample[]): MemberMetrics {
+export function overWindow(reading: MetricsReading, earlier: readonly Sample[]): MemberMetrics {
   const base = ofSameProcess(reading, earlier).findLast(({ atMs }) => reading.atMs - atMs >= WINDOW_MS);
   const since = (kind: keyof Sample['latencies']): Latency => ({
     count: reading.latencies[kind].count - (base?.latencies[kind].count ?? 0),
@@ -123,7 +131,7 @@ export function overWindow(reading: Reading, earlier: readonly Sample[]): Member
   };
 }
 
-function keyLossOf(reading: Reading, earlier: readonly Sample[]): MemberMetrics['keyLoss'] {
+function keyLossOf(reading: MetricsReading, earlier: readonly Sample[]): MemberMetrics['keyLoss'] {
   const { keys } = reading;
   const past = ofSameProcess(reading, earlier).at(-1)?.pastKeys;
   return (
@@ -133,15 +141,19 @@ function keyLossOf(reading: Reading, earlier: readonly Sample[]): MemberMetrics[
 }
 
 /** Counts the failed and slow operations since the last healthy check, and the watchers and leases that are a burden. */
-export function troublesSince(reading: Reading, earlier: readonly Sample[]): number {
+export function troublesSince(reading: MetricsReading, earlier: readonly Sample[]): number {
   const past = ofSameProcess(reading, earlier).at(-1)?.pastTroubles ?? 0;
   const { slowWatchers, watchers, leases } = reading.requests;
-  const excess = Math.max(0, watchers - MANY.watchers, leases - MANY.leases);
+  const excess = Math.max(0, watchers - LEAK_THRESHOLDS.watchers, leases - LEAK_THRESHOLDS.leases);
   return reading.troubles - past + slowWatchers + excess;
 }
 
 /** Chooses the samples to store. Two samples that are one window apart are enough for any later check. */
-export function samplesToKeep(reading: Reading, earlier: readonly Sample[], isHealthy: boolean): readonly Sample[] {
+export function samplesToKeep(
+  reading: MetricsReading,
+  earlier: readonly Sample[],
+  isHealthy: boolean,
+): readonly Sample[] {
   const own = ofSameProcess(reading, earlier);
   const { memberId, startedMs, atMs, latencies, troubles, keys } = reading;
   const isRecent = atMs - (own.at(-1)?.atMs ?? 0) < WINDOW_MS;
@@ -157,7 +169,7 @@ export async function readAllMetrics(
   via: Probe,
   { members }: PlacedCluster,
   nodes: readonly NodeState[],
-): Promise<readonly Reading[]> {
+): Promise<readonly MetricsReading[]> {
   const readings = members.map(async ({ id, node, status, clientUrls }) => {
     if (!status) return undefined;
     const own = nodes.find(({ name, report }) => name === node && report);

@@ -78,7 +78,7 @@ export function overlayIn({ roles }: PlatformNodes, nodes: readonly string[]): {
  * Filters out the hosts that are unrelated to the cluster. If no host is known to be related, it keeps the hosts that
  * did not answer, since any of them may be.
  */
-export function involved(
+export function relatedHosts(
   nodes: readonly NodeState[],
   known: readonly string[],
   cluster: PlacedCluster | undefined,

@@ -11,7 +11,7 @@ import { etcdctlOverSsh } from '../../etcd/client/manual-steps.ts';
 import type { ClusterView } from '../../etcd/client/read-cluster.ts';
 import { isCompacted } from '../../etcd/client/space.ts';
 import { type Member, revisionOf, votersOf } from '../../etcd/model/cluster.ts';
-import { isNear, spaceOf } from '../checks/alarms.ts';
+import { isNearQuota, spaceOf } from '../checks/alarms.ts';
 import type { NodeState, Situation } from '../situation.ts';
 import type { Records } from './history.ts';
 
@@ -71,7 +71,7 @@ export async function readContents(
   nodes: readonly NodeState[],
 ): Promise<Pick<Situation, 'isCompacted'>> {
   const { sizeBytes, quotaBytes } = spaceOf(cluster.members, nodes);
-  if (!isNear(sizeBytes, quotaBytes)) return {};
+  if (!isNearQuota(sizeBytes, quotaBytes)) return {};
   const isFull = cluster.alarms.some(({ kind }) => kind === 'NOSPACE');
   return { isCompacted: await orNothing(() => isCompacted(client, revisionOf(cluster), isFull)) };
 }

@@ -94,7 +94,7 @@ export async function readAgreedMembers(
   return isInDoubt ? await readMembers(probe, via) : seen;
 }
 
-export const placed = (cluster: Cluster, probe: Probe): PlacedCluster => ({
+export const withPlacedMembers = (cluster: Cluster, probe: Probe): PlacedCluster => ({
   ...cluster,
   members: cluster.members.map(member => ({ ...member, node: ownNodeOf(probe, member, cluster.members) })),
 });

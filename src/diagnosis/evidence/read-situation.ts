@@ -42,21 +42,27 @@ import {
   whyCannotAsk,
 } from './clients.ts';
 import { withSurplus } from './compare-snapshot.ts';
-import { readProvisions } from './control-plane.ts';
+import { readControlPlaneFacts } from './control-plane.ts';
 import { type Records, readHistory } from './history.ts';
 import { inBackground } from './in-background.ts';
 import { withLags } from './lag.ts';
 import { findRotation, readPaths, withNextStart } from './measure.ts';
 import { readMemberCopies } from './member-copies.ts';
-import { overWindow, type Reading, readAllMetrics } from './metrics.ts';
-import { involved, overlayIn, sparesAmong, withoutQuorum } from './node-states.ts';
+import { type MetricsReading, overWindow, readAllMetrics } from './metrics.ts';
+import { overlayIn, relatedHosts, sparesAmong, withoutQuorum } from './node-states.ts';
 import { Nodes } from './nodes.ts';
 import { readOlderData, withStoppedCompared } from './older-data.ts';
 import { compareData, readContents, readLocks } from './read-data.ts';
-import { type ClusterReading, lastKnownMembers, placed, readAgreedMembers, readMembers } from './read-members.ts';
+import {
+  type ClusterReading,
+  lastKnownMembers,
+  readAgreedMembers,
+  readMembers,
+  withPlacedMembers,
+} from './read-members.ts';
 import { checkSpares } from './spares.ts';
 import { findHangingStorage } from './storage.ts';
-import { holdingData, surveyNodes, withoutStrangers } from './survey-nodes.ts';
+import { formerMembersWithData, surveyNodes, withoutForeignNodes } from './survey-nodes.ts';
 import { readSurvivorSnapshots } from './survivor-snapshots.ts';
 import { watchMembers } from './watch-members.ts';
 
@@ -68,7 +74,7 @@ const DESCRIPTION_ROUNDS = 8;
 const NEEDED_DESCRIPTION_MS = 20_000;
 
 /** The inputs and callbacks needed to gather the evidence. */
-export interface Surroundings extends LoadedWithInventory {
+export interface EvidenceSources extends LoadedWithInventory {
   readonly inventory: Inventory;
   readonly platformProblem?: string | undefined;
   readonly records: Promise<Records>;
@@ -81,9 +87,9 @@ export interface Surroundings extends LoadedWithInventory {
   readonly onQuorum?: ((cluster: PlacedCluster) => void) | undefined;
 }
 
-export interface Gathered {
+export interface GatheredEvidence {
   readonly situation: Situation;
-  readonly readings: readonly Reading[];
+  readonly readings: readonly MetricsReading[];
   /** The search for API servers. Without a quorum, nothing has waited for its end yet. */
   readonly apiServers: Promise<readonly PlacedApiServer[]>;
   /** Why the members could not be listed. */
@@ -93,9 +99,9 @@ export interface Gathered {
 /** Gathers all evidence about the probe's cluster. The probe may be for any host. */
 export async function readSituation(
   given: Probe,
-  surroundings: Surroundings,
+  surroundings: EvidenceSources,
   checks: SnapshotChecks,
-): Promise<Gathered> {
+): Promise<GatheredEvidence> {
   const failedScripts: FailedScript[] = [];
   const lateReads = new LateReads();
   const probe = reportingFailures(lateReads.follow(given), failed => failedScripts.push(failed));
@@ -127,7 +133,7 @@ export async function readSituation(
   const seen = await readRealMembers(probe, nodes, site, early);
   const view = 'failure' in seen ? undefined : seen;
   const failure = 'failure' in seen ? seen.failure : undefined;
-  const cluster = view && (await withLags(view.client, placed(view.cluster, probe)));
+  const cluster = view && (await withLags(view.client, withPlacedMembers(view.cluster, probe)));
   const quorate = view?.cluster.linearizable ? view : undefined;
   const examinedFirst = nodes.states(site).filter(isExamined).length;
   const firstPaths = inBackground(
@@ -162,9 +168,9 @@ export async function readSituation(
   const configured = platform.traits.has_head_node ? nodes.listed : (described ?? []);
   const ownNodes = storedCluster ? nodesOf(storedCluster.members) : memberNodes;
   const states = await withoutQuorum(
-    involved(
-      withoutStrangers(others, ownNodes),
-      [...ownNodes, ...configured, ...holdingData(others.nodes, memory)],
+    relatedHosts(
+      withoutForeignNodes(others, ownNodes),
+      [...ownNodes, ...configured, ...formerMembersWithData(others.nodes, memory)],
       cluster,
     ),
     cluster,
@@ -184,7 +190,7 @@ export async function readSituation(
   );
   const versionOn = (host: Probe) => cluster?.members.find(({ node }) => node === host.name)?.status?.version;
   const voters = nodesOf(measured.members).filter(node => states.some(one => one.name === node && one.report));
-  const provisions = inBackground(nodes.onEach(voters, host => readProvisions(host, versionOn(host))));
+  const provisions = inBackground(nodes.onEach(voters, host => readControlPlaneFacts(host, versionOn(host))));
   const hangingOnVoters = inBackground(nodes.onEach(voters, findHangingStorage));
   const lock = locks?.lock ?? records.runningRun;
   const keepers = states.filter(node => node.report && ownNodes.includes(node.name)).map(node => node.name);
@@ -304,7 +310,7 @@ async function readRealMembers(
   const read = (): Promise<ClusterReading> => readAgreedMembers(probe, nodes.states(site), nodes.listed, early);
   const seen = await read();
   if ('failure' in seen) return seen;
-  const cluster = placed(seen.cluster, probe);
+  const cluster = withPlacedMembers(seen.cluster, probe);
   const mayHaveData = nodes.states(site).filter(({ report, isSlow }) => isSlow || report?.data.owner);
   if (mayHaveData.length <= 2 * cluster.members.length) return seen;
   await nodes.wait(site, LIMITS.examination.ms);

@@ -3,7 +3,7 @@
 import { metricIn } from '../../etcd/model/metric.ts';
 
 /** The number of requests of one gRPC method that have ended with one status code. */
-export interface Answers {
+export interface ResponseCount {
   readonly method: string;
   readonly code: string;
   readonly count: number;
@@ -11,7 +11,7 @@ export interface Answers {
 
 /** The counters of a member since its start, and its present watchers. */
 export interface RequestCounters {
-  readonly answers: readonly Answers[];
+  readonly answers: readonly ResponseCount[];
   /** The requests that etcd itself counts as slow: over 100 ms to execute, or over 500 ms to confirm a read. */
   readonly slow: number;
   readonly receivedBytes: number;
@@ -29,7 +29,7 @@ export interface RequestCounters {
 export interface Traffic extends RequestCounters {
   readonly durationMs: number;
   /** The answers since the start of the member. */
-  readonly allAnswers: readonly Answers[];
+  readonly allAnswers: readonly ResponseCount[];
   readonly newWatchers: number;
 }
 
@@ -62,7 +62,7 @@ export function parseRequests(page: string): RequestCounters {
 const STREAMS = new Set(['Watch', 'LeaseKeepAlive', 'Observe']);
 const LEFT_BY_CLIENT = new Set(['Unavailable', 'Unknown', 'DeadlineExceeded']);
 
-export function isFailure({ method, code }: Answers): boolean {
+export function isFailure({ method, code }: ResponseCount): boolean {
   if (code === 'OK' || code === 'Canceled') return false;
   // Clients tidy up by revoking leases that may have ended, and the lease is gone either way.
   if (method === 'LeaseRevoke' && code === 'NotFound') return false;
@@ -72,15 +72,21 @@ export function isFailure({ method, code }: Answers): boolean {
 }
 
 /** Kubernetes needs some hundreds of watchers and of leases. Numbers like these suggest that a client leaks them. */
-export const MANY = { watchers: 50_000, leases: 10_000 } as const;
+export const LEAK_THRESHOLDS = { watchers: 50_000, leases: 10_000 } as const;
 
-export const totalOf = (answers: readonly Answers[]): number => answers.reduce((sum, { count }) => sum + count, 0);
+export const totalOf = (answers: readonly ResponseCount[]): number =>
+  answers.reduce((sum, { count }) => sum + count, 0);
 
-export const alike = (answers: readonly Answers[], { method, code }: Answers): readonly Answers[] =>
-  answers.filter(one => one.method === method && one.code === code);
+export const withSameMethodAndCode = (
+  answers: readonly ResponseCount[],
+  { method, code }: ResponseCount,
+): readonly ResponseCount[] => answers.filter(one => one.method === method && one.code === code);
 
 export function trafficBetween(first: RequestCounters, second: RequestCounters, durationMs: number): Traffic {
-  const answers = second.answers.map(one => ({ ...one, count: one.count - totalOf(alike(first.answers, one)) }));
+  const answers = second.answers.map(one => ({
+    ...one,
+    count: one.count - totalOf(withSameMethodAndCode(first.answers, one)),
+  }));
   return {
     durationMs,
     answers: answers.filter(({ count }) => count > 0),

@@ -1,18 +1,23 @@
 // Surveys the hosts to find other clusters, and the members of a cluster that has no quorum.
 
 import type { Probe } from '../../core/host.ts';
-import { chosenCluster, runningStrangers, storedClusterIn, surveyCluster } from '../../etcd/client/survey/survey.ts';
-import { valueIfRead } from '../../etcd/model/answer.ts';
+import {
+  chosenCluster,
+  runningForeignClusters,
+  storedClusterIn,
+  surveyCluster,
+} from '../../etcd/client/survey/survey.ts';
 import type { Installation } from '../../etcd/model/survey/host.ts';
+import { valueIfRead } from '../../etcd/model/value-or-reason.ts';
 import { installationIn } from '../../facts/host/installation.ts';
-import type { NodeState, PlacedCluster, Situation, Stranger } from '../situation.ts';
+import type { ForeignCluster, NodeState, PlacedCluster, Situation } from '../situation.ts';
 import type { Memory } from './memory.ts';
-import { placed } from './read-members.ts';
+import { withPlacedMembers } from './read-members.ts';
 
 export interface SurveyedNodes extends Pick<Situation, 'storedCluster' | 'undecided'> {
   /** The surveyed nodes. If no member list is available, each includes the status reported by its own etcd. */
   readonly nodes: readonly NodeState[];
-  readonly strangers: readonly Stranger[];
+  readonly strangers: readonly ForeignCluster[];
   /** The nodes with a member or with data of another cluster, whether its etcd runs or not. */
   readonly foreignNodes?: readonly string[];
 }
@@ -44,7 +49,7 @@ export async function surveyNodes(
     installations: new Map(examined.flatMap(installationOf)),
   });
   if (survey.choice.kind === 'undecided') return { nodes, strangers: [], undecided: survey.choice.candidates };
-  const strangers = runningStrangers(survey).map(other => ({
+  const strangers = runningForeignClusters(survey).map(other => ({
     cluster: other,
     nodes: running.filter(({ name }) => other.hosts.includes(name)),
   }));
@@ -58,7 +63,12 @@ export async function surveyNodes(
     return status ? { ...node, status } : node;
   };
   const stored = storedClusterIn(survey);
-  return { nodes: nodes.map(withStatus), strangers, foreignNodes, storedCluster: stored && placed(stored, probe) };
+  return {
+    nodes: nodes.map(withStatus),
+    strangers,
+    foreignNodes,
+    storedCluster: stored && withPlacedMembers(stored, probe),
+  };
 }
 
 export function installationOf({ name, report, clockOffsetMs }: NodeState): readonly [string, Installation][] {
@@ -67,7 +77,7 @@ export function installationOf({ name, report, clockOffsetMs }: NodeState): read
 }
 
 /** Leaves out the nodes of other clusters, unless a member of the user's cluster belongs there. */
-export function withoutStrangers(
+export function withoutForeignNodes(
   { nodes, foreignNodes = [] }: SurveyedNodes,
   memberNodes: readonly string[],
 ): readonly NodeState[] {
@@ -78,7 +88,7 @@ export function withoutStrangers(
  * Returns the nodes that had a member at the previous status check and still have data. A newly founded cluster may not
  * list them.
  */
-export function holdingData(nodes: readonly NodeState[], { hosts }: Memory): readonly string[] {
+export function formerMembersWithData(nodes: readonly NodeState[], { hosts }: Memory): readonly string[] {
   const holders = nodes.filter(({ name, report }) => report?.data.owner && hosts.some(host => host.name === name));
   return holders.map(({ name }) => name);
 }

@@ -7,7 +7,7 @@ import { otherHost } from '../../etcd/client/client.ts';
 import { readSurroundings } from '../../facts/host/surroundings.ts';
 import { healthyStateOf, listedAt } from '../checks/clues/changes.ts';
 import type { HealthyState, NodeState, Situation } from '../situation.ts';
-import { writtenSinceHealth } from './closer-look.ts';
+import { writtenSinceHealth } from './host-clues.ts';
 
 /** A rule of the firewall or a route can change without a trace in any file, so the stored lists are renewed this often. */
 const LONGEST_MS = 3_600_000;

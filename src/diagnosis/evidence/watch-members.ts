@@ -7,7 +7,7 @@ import { otherHost } from '../../etcd/client/client.ts';
 import { readCommand } from '../../host/read-command.ts';
 import { WATCH_LOAD, WATCH_S } from '../../host/scripts/watch-load.ts';
 import type { NodeState, PlacedCluster, PlacedMember } from '../situation.ts';
-import { type Reading, readAllMetrics, type Sample, troublesSince } from './metrics.ts';
+import { type MetricsReading, readAllMetrics, type Sample, troublesSince } from './metrics.ts';
 import { type Traffic, trafficBetween } from './requests.ts';
 import { type HostLoad, parseHostLoad, type Workload } from './workload.ts';
 
@@ -15,7 +15,7 @@ import { type HostLoad, parseHostLoad, type Workload } from './workload.ts';
 const LEAST_TROUBLES = 3;
 
 interface Before {
-  readonly readings: readonly Reading[];
+  readonly readings: readonly MetricsReading[];
   readonly samples: readonly Sample[];
 }
 

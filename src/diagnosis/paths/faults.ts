@@ -3,7 +3,13 @@
 import { isBroken, isUndelivered, type Path } from '../../etcd/client/paths/follow.ts';
 import { isStarted } from '../../etcd/model/cluster.ts';
 import { certificateObstacles } from '../checks/certificates.ts';
-import { type ClusterEvidence, type ExaminedNode, examinedMembers, labelOf, unexamined } from '../checks/check.ts';
+import {
+  type ClusterEvidence,
+  describeUnexamined,
+  type ExaminedNode,
+  examinedMembers,
+  labelOf,
+} from '../checks/check.ts';
 import { lostSettings } from '../checks/member/hidden-data.ts';
 import { wrongInitialCluster } from '../checks/member/initial-cluster.ts';
 import { startFindings } from '../checks/member/next-start.ts';
@@ -146,7 +152,7 @@ export function pathGaps(
 ): readonly string[] {
   const open = evidence.paths?.find(path => path.user === user && path.end !== 'open');
   if (open?.end === 'unknown') return [`connections from ${open.from} could not be tested: ${open.message}`];
-  if (unexamined(evidence).length > 0) return unexamined(evidence);
+  if (describeUnexamined(evidence).length > 0) return describeUnexamined(evidence);
   if (unproven.length > 0) return [`no connection to ${unproven.map(labelOf).toSorted().join(', ')} was proven`];
   return open ? [`the connection from ${open.from} to ${open.url} was not proven`] : [];
 }

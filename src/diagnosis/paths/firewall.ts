@@ -1,7 +1,7 @@
 // Finds the firewall rule that is most likely to block a failed connection.
 
 import type { Path } from '../../etcd/client/paths/follow.ts';
-import { describeThing, onlyIn, type Thing } from '../../facts/host/surroundings.ts';
+import { describeHostItem, type HostItem, onlyIn } from '../../facts/host/surroundings.ts';
 import type { HealthyState, NodeState } from '../situation.ts';
 
 export interface BlockingRule {
@@ -23,17 +23,17 @@ export function findBlockingRule(
   const rules = [...rulesOf(target, /output|forward/i), ...rulesOf(source, /input|forward/i)];
   // A rule is not the cause if both hosts have been healthy members with it.
   const before = lastHealthy?.hosts.filter(({ name }) => name === target.name || name === path.from) ?? [];
-  const isOld = (host: string, { kind, line }: Thing): boolean =>
+  const isOld = (host: string, { kind, line }: HostItem): boolean =>
     before.length === 2 && before.find(({ name }) => name === host)?.surroundings?.[kind]?.includes(line) === true;
   const blocking = rules.filter(one => /\b(drop|reject)\b/i.test(one.line) && !isOld(one.host, one));
-  const namesPort = ({ line }: Thing): boolean => line.split(/\D+/).includes(port);
+  const namesPort = ({ line }: HostItem): boolean => line.split(/\D+/).includes(port);
   const admitsPort = (host: string): boolean => rules.some(one => one.host === host && namesPort(one));
   const rule =
     blocking.find(namesPort) ?? blocking.find(({ host, line }) => BLOCKS_ALL.test(line) && !admitsPort(host));
-  return rule && { host: rule.host, text: `${rule.host} has ${describeThing(rule)}` };
+  return rule && { host: rule.host, text: `${rule.host} has ${describeHostItem(rule)}` };
 }
 
-function rulesOf(node: NodeState | undefined, otherChains: RegExp): readonly (Thing & { readonly host: string })[] {
+function rulesOf(node: NodeState | undefined, otherChains: RegExp): readonly (HostItem & { readonly host: string })[] {
   if (!node?.report?.surroundings) return [];
   const rules = onlyIn(node.report.surroundings, { iptables: [], nftables: [] });
   return rules.filter(({ line }) => !otherChains.test(line)).map(rule => ({ ...rule, host: node.name }));

@@ -10,7 +10,7 @@ import { stateOf } from '../checks/node-states.ts';
 import { effectOf, type Finding, type FindingKind, nodesOf } from '../finding.ts';
 import type { PlacedMember } from '../situation.ts';
 import type { Proposal, Remedy } from './remedy.ts';
-import { blockersOf, isLost, memberOf, type PlanState, settled, withMembers, withVoters } from './state.ts';
+import { blockersOf, isLost, memberOf, type PlanState, settleState, withMembers, withVoters } from './state.ts';
 
 const AWAY: readonly FindingKind[] = ['node-off', 'node-unreachable', 'host-unknown', 'storage-fault'];
 
@@ -195,7 +195,7 @@ const addAgain: Remedy = {
       .map(remedy => remedy.propose(finding, state, evidence));
     const free = freeing?.effect;
     if (!free) return undefined;
-    const freed = settled(free(state));
+    const freed = settleState(free(state));
     const few = freed.open.find(({ kind }) => kind === 'voters-few');
     const adding = few && freed.spares[0] === node.name ? grow.propose(few, freed, evidence) : undefined;
     const add = adding?.effect;

@@ -6,7 +6,7 @@ import { MANIFEST, STOPPED_MANIFEST, UNIT } from '../../host/scripts/find-api-se
 import { type ClusterEvidence, examinedMembers } from '../checks/check.ts';
 import { lossOf } from '../checks/identity.ts';
 import type { Proposal, Remedy } from './remedy.ts';
-import { restore, save } from './restore.ts';
+import { proposeSnapshot, restore } from './restore.ts';
 
 export const rescueOpenDatabase: Remedy = {
   cures: ['data-deleted'],
@@ -21,7 +21,7 @@ export const rescueOpenDatabase: Remedy = {
     const isOvertaken = snapshot && firstSeen?.some(seen => seen.kind === kind && seen.atMs <= snapshot.writtenMs);
     const stopping = isOvertaken && !state.areApiServersStopped ? stopApiServers(evidence) : undefined;
     const hint = `Don't stop etcd, which has the only copy open. Save its data. The restore needs a snapshot with all writes, so if clients go on writing, stop them and save the data again`;
-    return stopping ?? { ...save(node.name, state, evidence), hint };
+    return stopping ?? { ...proposeSnapshot(node.name, state, evidence), hint };
   },
 };
 

@@ -4,8 +4,8 @@
 import type { NextRun } from '../../core/commands/next-command.ts';
 import { platformOf } from '../../platforms/registry.ts';
 import type { ClusterEvidence } from '../checks/check.ts';
-import { commandText, hintFrom, offering } from '../commands.ts';
-import { actionFor, canWaitForQuorum, effectOf, type Finding, inOrder, merged, subjectsOf } from '../finding.ts';
+import { commandText, hintFrom, hintWithCommands } from '../commands.ts';
+import { actionFor, canWaitForQuorum, effectOf, type Finding, inOrder, mergeFindings, subjectsOf } from '../finding.ts';
 import { sentence } from '../words.ts';
 import { isLastOpenCopy, MEMBERSHIP_CHANGES } from './membership.ts';
 import { whyRefused } from './needs.ts';
@@ -15,7 +15,7 @@ import { REPAIRS } from './repairs.ts';
 import { RESTORES } from './restore.ts';
 import { isRunSuperseded, withRestoreAtStake } from './resume.ts';
 import { withRepairedNodes } from './simulated-nodes.ts';
-import { blockersOf, isLost, memberOf, type PlanState, settled, without } from './state.ts';
+import { blockersOf, isLost, memberOf, type PlanState, settleState, withoutFindings } from './state.ts';
 import { installationBefore } from './updater.ts';
 
 export interface RepairStep {
@@ -38,7 +38,7 @@ const REMEDIES: readonly Remedy[] = [...REPAIRS, rescueOpenDatabase, ...MEMBERSH
 /** Returns the repair steps in order. The list ends with a manual step for each finding that no remedy can fix. */
 export function plan(start: PlanState, evidence: ClusterEvidence): readonly RepairStep[] {
   const steps: RepairStep[] = [];
-  let state = settled(start);
+  let state = settleState(start);
   for (let next = cheapest(state, evidence); next; next = cheapest(state, evidence)) {
     const { finding, proposal } = next;
     const { action, hint = aboutRestart(proposal, evidence), run, command, cures, effect, isLast } = proposal;
@@ -46,8 +46,8 @@ export function plan(start: PlanState, evidence: ClusterEvidence): readonly Repa
     const asData = typeof typed === 'object' ? typed : undefined;
     steps.push({ action, command: commandText(typed, evidence.site), run: asData, hint, finding, cures, isLast });
     if (isLast) return steps;
-    const cured = without(state, cures);
-    state = withRepairedNodes(proposal, state, settled(effect?.(cured) ?? cured), evidence);
+    const cured = withoutFindings(state, cures);
+    state = withRepairedNodes(proposal, state, settleState(effect?.(cured) ?? cured), evidence);
   }
   const isMoot = ({ kind, isImplied }: Finding): boolean =>
     isImplied ?? (kind === 'run-unfinished' && (state.givesUp || isRunSuperseded(state, evidence)));
@@ -102,7 +102,7 @@ function proposalsFor(finding: Finding, state: PlanState, evidence: ClusterEvide
 
 function byHand(finding: Finding, { open }: PlanState): Proposal {
   const [whole = finding, cures = [finding]] =
-    [...merged(inOrder(open))].find(([, parts]) => parts.includes(finding)) ?? [];
+    [...mergeFindings(inOrder(open))].find(([, parts]) => parts.includes(finding)) ?? [];
   const { command, hint, isLast } = whole;
   return { action: actionFor(finding.kind, subjectsOf(cures)), command, hint, cures, isLast };
 }
@@ -115,6 +115,6 @@ function unresolved(finding: Finding, state: PlanState, evidence: ClusterEvidenc
   const hint = (why === undefined && finding.hint) || sentence(`no playbook can fix this now: ${unmet}`);
   const step = { action: actionFor(finding.kind, subjectsOf([finding])), hint, finding, cures: [finding] };
   if (finding.kind !== 'run-unfinished' || why === undefined) return step;
-  const onward = offering('To finish it after that', [finding.command], evidence.site);
+  const onward = hintWithCommands('To finish it after that', [finding.command], evidence.site);
   return { ...step, ...hintFrom([{ text: hint, commands: [] }, ...onward, ...(finding.hintParts ?? [])]) };
 }

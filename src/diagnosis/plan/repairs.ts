@@ -3,14 +3,22 @@
 import { onNode, shellCommand } from '../../core/manual-steps.ts';
 import { votersOf } from '../../etcd/model/cluster.ts';
 import { platformOf } from '../../platforms/registry.ts';
-import { hasOnlyStaleAlarms, isFullOfData, isNear, spaceOf } from '../checks/alarms.ts';
+import { hasOnlyStaleAlarms, isFullOfData, isNearQuota, spaceOf } from '../checks/alarms.ts';
 import { issuesCertificates } from '../checks/certificates.ts';
 import { type ClusterEvidence, type ExaminedNode, isExamined } from '../checks/check.ts';
 import { isLinkDown } from '../checks/network/links.ts';
 import { manualSteps, runCommand } from '../commands.ts';
 import { effectOf, type Finding, type FindingKind, nodesOf } from '../finding.ts';
 import type { Proposal, Remedy } from './remedy.ts';
-import { blockersOf, majorityLost, type PlanState, settled, withMembers, without, withoutAlarms } from './state.ts';
+import {
+  blockersOf,
+  majorityLost,
+  type PlanState,
+  settleState,
+  withMembers,
+  withoutAlarms,
+  withoutFindings,
+} from './state.ts';
 
 const STOPPED: readonly FindingKind[] = ['etcd-stopped', 'overlay-emptied', 'unit-masked', 'etcd-hangs'];
 const isStop = ({ kind, command }: Finding): boolean => STOPPED.includes(kind) && command === undefined;
@@ -44,7 +52,7 @@ function takeOutEmptyNodes(state: PlanState, { nodes, site, overlay }: ClusterEv
 
 /** `start-member` leaves the started nodes outside the overlay while another voter is down. A later step puts them back. */
 function withRolesToGive(state: PlanState, started: readonly Finding[], { nodes, site }: ClusterEvidence): PlanState {
-  const isVoterDown = votersOf(settled(state).cluster.members).some(({ health }) => health !== 'healthy');
+  const isVoterDown = votersOf(settleState(state).cluster.members).some(({ health }) => health !== 'healthy');
   if (!isVoterDown || !platformOf(site.cluster).traits.has_head_node) return state;
   const outside = nodes
     .filter(({ name, role }) => role === null && nodesOf(started).includes(name))
@@ -66,7 +74,7 @@ const start: Remedy = {
     if (!cures.includes(finding) || majorityLost(state).length > 0) return undefined;
     // Members that are started before a quorum is possible would only wait. Certificate problems are the exception,
     // because a renewal waits for these members.
-    const after = settled(without(state, cures));
+    const after = settleState(withoutFindings(state, cures));
     const others = after.open.filter(one => effectOf(one) === 'stops' || (effectOf(one) === 'away' && !state.givesUp));
     if (!after.cluster.linearizable && !others.every(one => one.kind === 'certificate-wrong' || isStop(one)))
       return undefined;
@@ -220,7 +228,7 @@ function oddQuota({ open }: PlanState, { cluster, nodes }: ClusterEvidence): Fin
     const others = nodes.filter(({ name }) => name !== node);
     const { sizeBytes, quotaBytes } = spaceOf(cluster.members, others);
     const isLarger = quotaBytes > spaceOf(cluster.members, nodes).quotaBytes;
-    return kind === 'settings-differ' && isLarger && !isNear(sizeBytes, quotaBytes);
+    return kind === 'settings-differ' && isLarger && !isNearQuota(sizeBytes, quotaBytes);
   });
 }
 

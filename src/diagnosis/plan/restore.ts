@@ -60,7 +60,7 @@ function nodesFor(
   };
 }
 
-export function save(node: string, state: PlanState, evidence: ClusterEvidence): Proposal {
+export function proposeSnapshot(node: string, state: PlanState, evidence: ClusterEvidence): Proposal {
   return {
     action: `save the data of ${node}, which are the newest`,
     hint: `${node} has the newest data. Save them, then restore the cluster from them`,
@@ -85,7 +85,7 @@ const areOff = (nodes: readonly string[]): string =>
   `make sure that ${nodes.join(', ')} ${nodes.length > 1 ? 'are off, and stay' : 'is off, and stays'} off`;
 
 /** Words a restore for a hint: what it gives up, which nodes must be off, and only then its command. */
-export function offer(snapshot: string, state: PlanState, evidence: ClusterEvidence, givenUp?: string): string {
+export function restoreHint(snapshot: string, state: PlanState, evidence: ClusterEvidence, givenUp?: string): string {
   const { lost } = nodesFor(state, evidence);
   const cost = givenUp === undefined ? '' : `, which gives up ${givenUp}`;
   const first = lost.length > 0 ? `. First ${areOff(lost)}. Then` : '';
@@ -107,7 +107,7 @@ export function restore(
   const checkedAs = restoreCommand(snapshot?.path ?? '', state, evidence, givenUp);
   const doubt = snapshot && whyNotRestore(snapshot, evidence);
   if (snapshot && doubt !== undefined) {
-    const hint = `${doubt}. Only if there is nothing better, restore ${snapshot.path}${offer(snapshot.path, state, evidence, givenUp)}`;
+    const hint = `${doubt}. Only if there is nothing better, restore ${snapshot.path}${restoreHint(snapshot.path, state, evidence, givenUp)}`;
     return { action: 'decide what to restore', hint, checkedAs, cures: [], isLast: true };
   }
   if (lost.length > 0 && !state.areLostNodesOff)
@@ -181,7 +181,7 @@ function noSnapshot(finding: Finding, state: PlanState, evidence: ClusterEvidenc
   if (nodes.length === 0) return deadEnd(finding, fromNothing(evidence));
   return deadEnd(
     finding,
-    `Find a snapshot, or else a copy of member/snap/db, to restore the cluster from${offer('FILE', state, evidence)}`,
+    `Find a snapshot, or else a copy of member/snap/db, to restore the cluster from${restoreHint('FILE', state, evidence)}`,
   );
 }
 
@@ -199,7 +199,7 @@ const afterLossOfMajority: Remedy = {
       ((revision ?? -1) < 0 && isCorrupt(name)) || (revision === -1 && !report.data.owner);
     const [newest] = newer.filter(node => !isUseless(node)).toSorted(newestFirst);
     if (nodesFor(state, evidence).nodes.length === 0) return noSnapshot(finding, state, evidence);
-    if (newest) return save(newest.name, state, evidence);
+    if (newest) return proposeSnapshot(newest.name, state, evidence);
     if (!snapshot) return noSnapshot(finding, state, evidence);
     const damaged = `the newer data on ${newer.map(({ name }) => name).join(', ')}, which are too damaged to be saved`;
     if (newer.length > 0) return restore(snapshot, state, evidence, damaged);
@@ -247,7 +247,7 @@ function overNewCluster(
   const [finding, state, evidence] = context;
   if (revision <= Math.max(snapshot.revision, EMPTY_REVISION) || !canRestore(evidence))
     return restore(snapshot, state, evidence, otherHistory(revision));
-  const how = offer(snapshot.path, state, evidence, otherHistory(revision));
+  const how = restoreHint(snapshot.path, state, evidence, otherHistory(revision));
   return deadEnd(finding, `More was written to the new cluster than ${snapshot.path} holds. You can restore it${how}`);
 }
 
@@ -262,7 +262,7 @@ const afterEmptyStart: Remedy = {
     if (isSaved && refounding.foundedMs === undefined) {
       // The serving members may have been restored on purpose, which only the user knows.
       const replace = runCommand(evidence.site, 'replace-failed-member', { node, despite_data: true }, ['only-copy']);
-      const how = offer(snapshot?.path ?? 'FILE', state, evidence, otherHistory(revisionOf(evidence.cluster)));
+      const how = restoreHint(snapshot?.path ?? 'FILE', state, evidence, otherHistory(revisionOf(evidence.cluster)));
       return deadEnd(
         finding,
         `If the cluster serves the data that you want: ${replace}. Otherwise restore the snapshot of ${node}${how}`,
@@ -270,8 +270,11 @@ const afterEmptyStart: Remedy = {
     }
     if (state.savedFrom !== undefined) return restore(undefined, state, evidence);
     if (refounding.foundedMs === undefined)
-      return { ...save(node, state, evidence), hint: `Save the data of ${node}, then decide which data to keep` };
-    if (!snapshot) return save(node, state, evidence);
+      return {
+        ...proposeSnapshot(node, state, evidence),
+        hint: `Save the data of ${node}, then decide which data to keep`,
+      };
+    if (!snapshot) return proposeSnapshot(node, state, evidence);
     const newRevision = Math.max(...refounding.founders.map(founder => revisionOn(founder, evidence)));
     return overNewCluster(snapshot, newRevision, finding, state, evidence);
   },
@@ -323,7 +326,7 @@ const afterDeletion: Remedy = {
   propose(finding, state, evidence) {
     const { site } = evidence;
     const { path: snapshot, words } = snapshotBeforeDeletion(finding, evidence);
-    const how = canRestore(evidence) ? offer(snapshot, state, evidence, 'all later writes') : '';
+    const how = canRestore(evidence) ? restoreHint(snapshot, state, evidence, 'all later writes') : '';
     const ways = [
       `If that was meant: ${statusCommand(site, '--accept')}`,
       `Otherwise ${words}`,

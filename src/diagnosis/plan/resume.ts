@@ -2,9 +2,9 @@
 
 import type { ClusterEvidence } from '../checks/check.ts';
 import { effectOf, type Finding } from '../finding.ts';
-import { addsMember, canDoWithout, isRestore, isToJoin } from '../unfinished-run.ts';
+import { addsMember, canResumeWithout, isBeingAdded, isRestore } from '../unfinished-run.ts';
 import type { Proposal } from './remedy.ts';
-import { offer } from './restore.ts';
+import { restoreHint } from './restore.ts';
 import { memberOf, type PlanState } from './state.ts';
 
 /** Explains why the unfinished run could not be continued in this state. */
@@ -15,11 +15,11 @@ export function whyNotContinued(state: PlanState, evidence: ClusterEvidence): st
     if (finding.kind === 'api-server-missing') return true;
     const effect = effectOf(finding);
     if (effect === undefined || memberOf(state, finding)?.health === 'healthy') return false;
-    if (effect === 'away') return !canDoWithout(run, finding.node);
+    if (effect === 'away') return !canResumeWithout(run, finding.node);
     // An addition puts its own nodes in order, but needs all other voters.
     return addsMember(run) && !run.nodes.includes(finding.node ?? '');
   };
-  const joining = addsMember(run) ? run.nodes.filter(node => isToJoin(run, node)) : [];
+  const joining = addsMember(run) ? run.nodes.filter(node => isBeingAdded(run, node)) : [];
   return state.open.find(isInTheWay)?.text ?? joining.map(node => unfitSpares?.get(node)).find(Boolean);
 }
 
@@ -36,7 +36,7 @@ export function withRestoreAtStake(proposal: Proposal, state: PlanState, evidenc
   const { unfinishedRun: run, cluster } = evidence;
   const startsCluster = proposal.run?.playbook === 'start-member' && !cluster.linearizable;
   if (!run || !isRestore(run) || run.hasReplacedData || !startsCluster) return proposal;
-  const hint = `A start brings the old data back. You can finish the restore instead${offer(run.inputs?.get('snapshot') ?? 'FILE', state, evidence)}`;
+  const hint = `A start brings the old data back. You can finish the restore instead${restoreHint(run.inputs?.get('snapshot') ?? 'FILE', state, evidence)}`;
   const cures = state.open.filter(({ kind }) => kind === 'run-unfinished');
   if (state.givesUp && cures.length > 0) return { action: 'decide whether to finish the restore', hint, cures };
   const action = `${proposal.action} with the old data, which gives up the restore`;

@@ -47,7 +47,7 @@ export function isLost(state: PlanState, { id, health }: PlacedMember): boolean 
  * Updates the simulated state: voters that nothing blocks become healthy, and the findings that depend only on the
  * membership are recomputed.
  */
-export function settled(state: PlanState): PlanState {
+export function settleState(state: PlanState): PlanState {
   const members = state.cluster.members.map((member): PlacedMember => {
     const isUp = member.role === 'voter' && blockersOf(state, member.id).length === 0;
     return isUp ? { ...member, name: labelOf(member), health: 'healthy' } : member;
@@ -78,7 +78,7 @@ export function majorityLost(state: PlanState): readonly Finding[] {
   return [{ kind: 'majority-lost', text: `${names} can't serve again${rest}` }];
 }
 
-export const without = (state: PlanState, cured: readonly Finding[]): PlanState => ({
+export const withoutFindings = (state: PlanState, cured: readonly Finding[]): PlanState => ({
   ...state,
   open: state.open.filter(finding => !cured.includes(finding)),
 });

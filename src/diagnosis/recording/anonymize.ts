@@ -25,7 +25,7 @@ const isSubject = fieldsLike('subject issuer wanted trusted');
 const isOfNetwork = fieldsLike('mtus own-addresses routes queues fixed-neighbours');
 
 /** Replaces the names and addresses in the text of a recording. `hosts` are all hosts of the inventory. */
-export function anonymized(text: string, hosts: readonly string[]): string {
+export function anonymizeRecording(text: string, hosts: readonly string[]): string {
   const evidence = evidenceIn(text);
   const texts = textsIn(evidence).filter(placed => !isFixed(placed));
   const replaceHosts = consistentPlaceholders([...hosts, ...texts.flatMap(hostNamesIn)]);

@@ -4,7 +4,7 @@
 // that the file lacks counts as not read, so a later release can add facts without a new version of the format.
 
 import { PLATFORM_NAMES } from '../../core/cluster.ts';
-import type { ValueOrReason } from '../../etcd/model/answer.ts';
+import type { ValueOrReason } from '../../etcd/model/value-or-reason.ts';
 import { factsOf, type HostFacts, REPORT_FACTS, reportFrom } from '../../facts/host/host-facts.ts';
 import type { SiteInputs } from '../commands.ts';
 import { CLUSTER_FACTS, keysOf, NODE_FACTS } from '../facts.ts';

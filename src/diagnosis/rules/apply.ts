@@ -1,6 +1,6 @@
 // Tries the rules in the order of their table, and drops each finding that an earlier one explains.
 
-import { about, type ClusterEvidence, nodeOfMember } from '../checks/check.ts';
+import { type ClusterEvidence, memberReference, nodeOfMember } from '../checks/check.ts';
 import type { Finding } from '../finding.ts';
 import type { NodeState, PlacedMember } from '../situation.ts';
 import { listOf, type Rule } from './rule.ts';
@@ -10,7 +10,7 @@ export interface Match {
   readonly finding: Finding;
 }
 
-export interface Applied {
+export interface RuleResults {
   /** The findings that no other one explains. */
   readonly kept: readonly Match[];
   readonly explained: readonly Match[];
@@ -20,7 +20,7 @@ export function applyRules(
   rules: readonly Rule[],
   members: readonly PlacedMember[],
   evidence: ClusterEvidence,
-): Applied {
+): RuleResults {
   const kept: Match[] = [];
   const explained: Match[] = [];
   for (const rule of rules) {
@@ -43,13 +43,14 @@ function findingsOf(rule: Rule, members: readonly PlacedMember[], evidence: Clus
   return members.flatMap(member => {
     const node = nodeOfMember(evidence, member);
     const found = lacksFact(node) ? [] : listOf(rule.findFor({ member, node, evidence }));
-    return found.map(finding => ({ ...finding, ...about(member) }));
+    return found.map(finding => ({ ...finding, ...memberReference(member) }));
   });
 }
 
-export const isBelow = (id: string, group: string): boolean => `${id}/`.startsWith(`${group}/`);
+export const isInRuleGroup = (id: string, group: string): boolean => `${id}/`.startsWith(`${group}/`);
 
-const isAmong = ({ id }: Rule, groups: readonly string[] = []): boolean => groups.some(group => isBelow(id, group));
+const isAmong = ({ id }: Rule, groups: readonly string[] = []): boolean =>
+  groups.some(group => isInRuleGroup(id, group));
 
 const isSameMember = (a: Finding, b: Finding): boolean =>
   a.memberId !== undefined && a.memberId === b.memberId && a.node === b.node;

@@ -17,7 +17,7 @@ import { allAddressesChanged } from '../checks/peer-url.ts';
 import { deletedKeys } from '../checks/service/deleted-keys.ts';
 import { heldPages } from '../checks/service/usage.ts';
 import { unfinishedRun } from '../unfinished-run.ts';
-import { aboutLearners } from './learners.ts';
+import { learnerFindings } from './learners.ts';
 import { DAEMON_DOWN } from './platforms/head-node.ts';
 import { type ClusterRule, withQuorum } from './rule.ts';
 
@@ -222,7 +222,7 @@ const STATE: readonly ClusterRule[] = [
     },
     needs: ['spares', 'unfinishedRun'],
     applies: withQuorum,
-    find: aboutLearners,
+    find: learnerFindings,
   },
   {
     id: 'membership/voters',
@@ -321,7 +321,7 @@ const UPKEEP: readonly ClusterRule[] = [
     },
     needs: ['snapshotSchedule'],
     explains: { kinds: ['backup-missing'], anywhere: true },
-    find: backups.aboutSchedule,
+    find: backups.scheduleFindings,
   },
   {
     id: 'backups/hanging-storage',
@@ -366,7 +366,7 @@ const UPKEEP: readonly ClusterRule[] = [
       'lock-broken': "Something other than quorate has written the lock's key, so no run can take the lock.",
     },
     needs: ['lock', 'brokenLock'],
-    find: access.takenLock,
+    find: access.lockFindings,
   },
 ];
 

@@ -1,7 +1,7 @@
 // Decides whether a learner should be promoted or removed, with the rules that explain why a voter is down.
 
 import { isStarted, learnersOf, votersOf } from '../../etcd/model/cluster.ts';
-import { about, type ClusterEvidence, isExamined, labelOf, nodeOfMember } from '../checks/check.ts';
+import { type ClusterEvidence, isExamined, labelOf, memberReference, nodeOfMember } from '../checks/check.ts';
 import { misspeltOption } from '../checks/member/joining.ts';
 import { mistypedEntry } from '../checks/member/mistyped-entry.ts';
 import { effectOf, type Finding } from '../finding.ts';
@@ -11,7 +11,7 @@ import { applyRules } from './apply.ts';
 import { MEMBER_RULES } from './members.ts';
 import { PATH_RULES } from './service.ts';
 
-export const aboutLearners = (evidence: ClusterEvidence): readonly Finding[] =>
+export const learnerFindings = (evidence: ClusterEvidence): readonly Finding[] =>
   learnersOf(evidence.cluster.members).flatMap(learner => aboutLearner(learner, evidence));
 
 /**
@@ -21,9 +21,9 @@ export const aboutLearners = (evidence: ClusterEvidence): readonly Finding[] =>
 function aboutLearner(learner: PlacedMember, evidence: ClusterEvidence): readonly Finding[] {
   const mistyped = mistypedEntry(learner, evidence);
   if (mistyped !== undefined)
-    return [{ kind: 'learner-unwanted', ...about(learner), text: `${mistyped}, so that learner can't join` }];
+    return [{ kind: 'learner-unwanted', ...memberReference(learner), text: `${mistyped}, so that learner can't join` }];
   const misspelt = misspeltOption(nodeOfMember(evidence, learner), evidence);
-  const common = { ...about(learner), evidence: misspelt === undefined ? undefined : [misspelt] };
+  const common = { ...memberReference(learner), evidence: misspelt === undefined ? undefined : [misspelt] };
   const voters = votersOf(evidence.cluster.members).length;
   const faults = faultsOfLearner(learner, evidence);
   const isCurable = faults.every(fault => effectOf(fault) === 'stops' && fault.kind !== 'etcd-crashes');

@@ -12,7 +12,14 @@ import { lostData } from '../checks/member/lost-data.ts';
 import { obstaclesToStart } from '../checks/member/next-start.ts';
 import { outOfFiles, pendingRestart, proxyInFront } from '../checks/member/process.ts';
 import * as running from '../checks/member/running.ts';
-import { doesNotComeUp, hasFailed, justEnded, launching, notRunning, plainStop } from '../checks/member/stopped.ts';
+import {
+  doesNotComeUp,
+  hasFailed,
+  justEnded,
+  notRunning,
+  pendingLaunchFinding,
+  plainStop,
+} from '../checks/member/stopped.ts';
 import { cutFromLeader } from '../checks/network/links.ts';
 import * as obstacles from '../checks/obstacles.ts';
 import { misleadingName, unreachableAfterStart, wrongPeerUrl } from '../checks/peer-url.ts';
@@ -278,7 +285,7 @@ const STOPPED: readonly MemberRule[] = [
     },
     needs: ['log', 'properties'],
     explains: { rules: ['member/stopped'] },
-    find: ({ node, evidence }) => launching(node, evidence),
+    find: ({ node, evidence }) => pendingLaunchFinding(node, evidence),
   }),
   stopped({
     id: 'member/stopped/cause/overdue',

@@ -29,11 +29,11 @@ interface Row {
   readonly implies?: readonly string[];
 }
 
-export type Found = Finding | readonly Finding[] | undefined;
+export type RuleOutput = Finding | readonly Finding[] | undefined;
 
 export interface ClusterRule extends Row {
   readonly applies?: (evidence: ClusterEvidence) => boolean;
-  readonly find: (evidence: ClusterEvidence) => Found;
+  readonly find: (evidence: ClusterEvidence) => RuleOutput;
 }
 
 export interface Subject<Node = ExaminedNode> {
@@ -44,14 +44,14 @@ export interface Subject<Node = ExaminedNode> {
 
 /** A rule that is tried for each voter. Its findings are about that member. */
 export interface MemberRule extends Row {
-  readonly findFor: (subject: Subject<NodeState | undefined>) => Found;
+  readonly findFor: (subject: Subject<NodeState | undefined>) => RuleOutput;
 }
 
 export type Rule = ClusterRule | MemberRule;
 
 export interface HostRow extends Row {
   readonly applies?: (subject: Subject) => boolean;
-  readonly find: (subject: Subject) => Found;
+  readonly find: (subject: Subject) => RuleOutput;
 }
 
 /** Makes a rule for the members whose hosts were examined. */
@@ -63,7 +63,7 @@ export const onHost = ({ applies, find, ...row }: HostRow): MemberRule => ({
   },
 });
 
-export const listOf = (found: Found): readonly Finding[] => [found ?? []].flat();
+export const listOf = (found: RuleOutput): readonly Finding[] => [found ?? []].flat();
 
 export const serves = ({ member }: Subject<unknown>): boolean => member.health === 'healthy';
 export const isDown = (subject: Subject<unknown>): boolean => !serves(subject);

@@ -236,7 +236,7 @@ export const SERVICE_RULES: readonly ClusterRule[] = [
     finds: { 'api-server-missing': 'A host of the control plane has neither a running API server nor its manifest.' },
     needs: ['apiServers'],
     applies: withQuorum,
-    find: apiServers.missing,
+    find: apiServers.missingApiServers,
   },
   {
     id: 'api-servers/outdated',

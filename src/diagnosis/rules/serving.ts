@@ -5,7 +5,7 @@ import { expiringCertificates } from '../checks/certificates.ts';
 import { bootFindings, startFindings } from '../checks/member/next-start.ts';
 import { outOfFiles, pendingRestart } from '../checks/member/process.ts';
 import { unencryptedPeers, wrongPeerUrl } from '../checks/peer-url.ts';
-import { foundsAlone, unsteadiness } from '../checks/threats.ts';
+import { bootstrapsAlone, instabilityFinding } from '../checks/threats.ts';
 import { serving } from './member-rows.ts';
 import { OUTSIDE_OVERLAY } from './platforms/head-node.ts';
 import { POD_THREATS } from './platforms/kubelet.ts';
@@ -48,7 +48,7 @@ export const SERVING_RULES: readonly Rule[] = [
         'A member has failed three times in ten minutes while it served, or once because of a setting that it still has.',
     },
     needs: ['log', 'properties'],
-    find: ({ node, evidence }) => unsteadiness(node, evidence),
+    find: ({ node, evidence }) => instabilityFinding(node, evidence),
   }),
   serving({
     id: 'serving/founds-alone',
@@ -56,7 +56,7 @@ export const SERVING_RULES: readonly Rule[] = [
       'founds-alone': 'If the member ever started without its data, its settings would make it a cluster of its own.',
     },
     needs: ['nextStart'],
-    find: ({ node, evidence }) => foundsAlone(node, evidence),
+    find: ({ node, evidence }) => bootstrapsAlone(node, evidence),
   }),
   OUTSIDE_OVERLAY,
   serving({

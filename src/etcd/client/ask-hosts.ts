@@ -5,8 +5,8 @@ import { orNothing } from '../../core/limits/or-nothing.ts';
 import { valuesWithin } from '../../core/limits/within.ts';
 import { isDown, noteDown } from '../../host/down-hosts.ts';
 import { isTimeout } from '../../host/timeouts.ts';
-import type { ValueOrReason } from '../model/answer.ts';
 import type { MemberStatus } from '../model/cluster.ts';
+import type { ValueOrReason } from '../model/value-or-reason.ts';
 import type { Client } from './client.ts';
 import { describeFailure, openClient, otherHost } from './client.ts';
 import { readLinearizable, readStatus } from './reads.ts';
@@ -14,7 +14,7 @@ import { isElectionImpossible } from './survey/election.ts';
 import { openClientOrSpare } from './survey/spare-client.ts';
 
 /** How long to wait for an answer if members report that they have no quorum. */
-const WITHOUT_ANSWER_MS = 4000;
+const NO_QUORUM_WAIT_MS = 4000;
 
 /** Matches etcd's errors for a missing user or a wrong password when authentication is enabled. */
 export const NEEDS_LOGIN = /user name is empty|authentication failed|invalid auth token/;
@@ -67,14 +67,14 @@ async function readWithQuorum(client: Client, status: MemberStatus): Promise<Val
   if (isLeaderless && unresponsive.has(key)) return NO_LEADER;
   // If this process has seen a quorum, the other voters may only be restarting.
   const mayBeLost = isLeaderless && lastClient.size === 0;
-  const read = await (mayBeLost ? readUnlessHopeless(client, status) : readLinearizable(client));
+  const read = await (mayBeLost ? readUnlessElectionImpossible(client, status) : readLinearizable(client));
   if ('why' in read && !NEEDS_LOGIN.test(read.why)) unresponsive.add(key);
   else unresponsive.delete(key);
   return read;
 }
 
 /** Makes a linearizable read, but stops waiting for it once it is clear that no leader can be elected. */
-function readUnlessHopeless(client: Client, status: MemberStatus): Promise<ValueOrReason<true>> {
+function readUnlessElectionImpossible(client: Client, status: MemberStatus): Promise<ValueOrReason<true>> {
   const read = readLinearizable(client);
   const impossible = orNothing(() => isElectionImpossible(client.probe, status));
   return Promise.race([read, impossible.then(isImpossible => (isImpossible ? NO_LEADER : read))]);
@@ -91,14 +91,15 @@ async function attemptOn(probe: Probe, host: string, access: ClusterAccess): Pro
     let why = '';
     let reported: MemberStatus | undefined;
     for (const endpoint of client.endpoints) {
-      const own = { ...client, endpoints: [endpoint] };
-      const status = await readStatus(own, own.endpoints);
+      const endpointClient = { ...client, endpoints: [endpoint] };
+      const status = await readStatus(endpointClient, endpointClient.endpoints);
       if ('value' in status && status.value.role === 'learner')
-        return { host, kind: 'no-read', client: own, why: 'it is a learner', status: status.value };
+        return { host, kind: 'no-read', client: endpointClient, why: 'it is a learner', status: status.value };
       if ('value' in status) reported = status.value;
       else if (status.lacksProgram) return { host, kind: 'no-client', why: status.why, unreachable: false };
-      const read = 'value' in status ? await readWithQuorum(own, status.value) : status;
-      if ('value' in status && 'value' in read) return { host, kind: 'answers', client: own, status: status.value };
+      const read = 'value' in status ? await readWithQuorum(endpointClient, status.value) : status;
+      if ('value' in status && 'value' in read)
+        return { host, kind: 'answers', client: endpointClient, status: status.value };
       if ('why' in read) why = read.why;
       if ('why' in read && read.isUnmeasured)
         return { host, kind: 'no-client', why, unreachable: false, isUnmeasured: true };
@@ -123,43 +124,43 @@ async function attemptOn(probe: Probe, host: string, access: ClusterAccess): Pro
   }
 }
 
-export type Answering = Extract<Attempt, { kind: 'answers' }>;
+export type SuccessfulAttempt = Extract<Attempt, { kind: 'answers' }>;
 
 /**
  * Returns the first successful attempt, or undefined once all have failed or most hosts report no quorum. One such
  * report is not enough, because that host may be cut off. `responsiveHosts` lists the hosts that answered the last
  * read.
  */
-export async function firstAnswer(
+export async function firstSuccessfulAttempt(
   attempts: Attempts,
-  lively: readonly string[],
+  responsiveHosts: readonly string[],
   probe: Probe,
-): Promise<Answering | undefined> {
-  const over = new AbortController();
+): Promise<SuccessfulAttempt | undefined> {
+  const finished = new AbortController();
   const late = probe.clock
-    .sleep(WITHOUT_ANSWER_MS, AbortSignal.any([probe.signal, over.signal]))
-    .then(() => mostDeny(attempts, lively))
+    .sleep(NO_QUORUM_WAIT_MS, AbortSignal.any([probe.signal, finished.signal]))
+    .then(() => untilMostReportNoQuorum(attempts, responsiveHosts))
     .then(() => undefined);
   late.catch(() => undefined);
   try {
     return await Promise.race([firstOf('answers', attempts), late]);
   } finally {
-    over.abort();
+    finished.abort();
   }
 }
 
 /** Resolves once most hosts have reported no quorum, or the queries to all `responsiveHosts` hosts have finished. */
-async function mostDeny(attempts: Attempts, lively: readonly string[]): Promise<void> {
+async function untilMostReportNoQuorum(attempts: Attempts, responsiveHosts: readonly string[]): Promise<void> {
   const enough = Promise.withResolvers<void>();
-  let denying = 0;
-  const ends = [...attempts].map(async ([host, attempt]) => {
-    if ((await attempt).kind === 'no-read') denying += 1;
-    if (denying > attempts.size / 2) enough.resolve();
+  let noQuorumCount = 0;
+  const results = [...attempts].map(async ([host, attempt]) => {
+    if ((await attempt).kind === 'no-read') noQuorumCount += 1;
+    if (noQuorumCount > attempts.size / 2) enough.resolve();
     return host;
   });
   // Avoid an unhandled rejection if a query that is no longer awaited gets cancelled.
-  Promise.all(ends).catch(() => undefined);
-  const awaited = ends.filter((_, i) => lively.includes([...attempts.keys()][i] ?? ''));
+  Promise.all(results).catch(() => undefined);
+  const awaited = results.filter((_, i) => responsiveHosts.includes([...attempts.keys()][i] ?? ''));
   // If no host answered last time, the first answer now is enough.
   const first = awaited.length > 0 ? Promise.all(awaited) : firstOf('no-read', attempts);
   await Promise.race([enough.promise, first]);
@@ -170,10 +171,10 @@ function firstOf<K extends Attempt['kind']>(
   kind: K,
   attempts: Attempts,
 ): Promise<Extract<Attempt, { kind: K }> | undefined> {
-  const isSo = (attempt: Attempt): attempt is Extract<Attempt, { kind: K }> => attempt.kind === kind;
+  const hasKind = (attempt: Attempt): attempt is Extract<Attempt, { kind: K }> => attempt.kind === kind;
   const wanted = [...attempts.values()].map(async attempt => {
     const done = await attempt;
-    if (!isSo(done)) throw new Error(done.kind);
+    if (!hasKind(done)) throw new Error(done.kind);
     return done;
   });
   return Promise.any(wanted).catch(async (): Promise<undefined> => {
@@ -195,7 +196,7 @@ export async function settleWithin(
   waitedFor: readonly string[],
   probe: Probe,
 ): Promise<readonly Attempt[]> {
-  const ends = await valuesWithin(probe, limitMs, attempts, waitedFor);
+  const results = await valuesWithin(probe, limitMs, attempts, waitedFor);
   const pending = { kind: 'no-client', why: 'it does not answer', unreachable: true } as const;
-  return [...attempts.keys()].map(host => ends.get(host) ?? { host, ...pending });
+  return [...attempts.keys()].map(host => results.get(host) ?? { host, ...pending });
 }

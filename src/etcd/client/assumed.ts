@@ -16,7 +16,7 @@ export const ASSUMED_ID = 'assumed';
  */
 export function applyAssumedChanges(cluster: Cluster, probe: Pick<Probe, 'assumed' | 'check'> & HostLocator): Cluster {
   const { check, clusterCache } = probe;
-  const assumed = probe.assumed.filter(risk => !isElsewhere(risk, cluster, clusterCache));
+  const assumed = probe.assumed.filter(risk => !targetsOtherCluster(risk, cluster, clusterCache));
   if (assumed.length === 0) return cluster;
   const leadership = assumed.findLast(risk => risk.kind === 'leadership');
   const started = (members: readonly ObservedMember[]) => (check ? members.map(startedLearner) : members);
@@ -34,7 +34,7 @@ export function applyAssumedChanges(cluster: Cluster, probe: Pick<Probe, 'assume
 /**
  * True if a change targets a different cluster, judging by the cluster ID that was last read with its access settings.
  */
-function isElsewhere(risk: Risk, { id }: Cluster, { clusterIds }: ClusterCache): boolean {
+function targetsOtherCluster(risk: Risk, { id }: Cluster, { clusterIds }: ClusterCache): boolean {
   if (risk.kind !== 'membership' && risk.kind !== 'service') return false;
   const reached = clusterIds.get(JSON.stringify(risk.access));
   return reached !== undefined && reached !== id;
@@ -149,7 +149,7 @@ export function membershipAfter(
     case 'add-voter': {
       if (target) return members;
       const role = change === 'add-learner' ? 'learner' : 'voter';
-      const alike = members.find(m => m.id === leaderId)?.status;
+      const leaderStatus = members.find(m => m.id === leaderId)?.status;
       const number = members.filter(m => m.id.startsWith(ASSUMED_ID)).length;
       const memberId = number === 0 ? ASSUMED_ID : `${ASSUMED_ID}-${number + 1}`;
       const added: ObservedMember = {
@@ -162,7 +162,9 @@ export function membershipAfter(
         // The new member has not been started yet.
         health: role === 'learner' ? 'unknown' : 'unhealthy',
         status:
-          alike && role === 'learner' && started !== false ? { ...alike, memberId, role, clusterId: id } : undefined,
+          leaderStatus && role === 'learner' && started !== false
+            ? { ...leaderStatus, memberId, role, clusterId: id }
+            : undefined,
       };
       return [...members, startsLearner ? startedLearner(added) : added];
     }

@@ -34,8 +34,8 @@ export function failureOfChange(
   { kind, why }: Exclude<ChangeResult, { kind: 'done' }>,
   hint = 'to see the state of the cluster: quorate status',
 ): Failure {
-  const passes = kind === 'unknown' || /unhealthy cluster|leader changed/.test(why);
-  return new (passes ? ChangeNotMade : Failure)('task-failed', `${what}: ${why}`, { hint });
+  const isTransient = kind === 'unknown' || /unhealthy cluster|leader changed/.test(why);
+  return new (isTransient ? ChangeNotMade : Failure)('task-failed', `${what}: ${why}`, { hint });
 }
 
 /**
@@ -77,8 +77,8 @@ export async function removeMember(host: Host, access: ClusterAccess, id: string
   const others = votersOf(cluster.members).filter(m => m.id !== id && m.health === 'healthy');
   const [successor] = others;
   if (cluster.leaderId === id && successor) await moveLeader(host, access, client, { from: target, to: successor });
-  const through = others.flatMap(m => m.clientUrls);
-  const endpoints = through.length > 0 ? through : client.endpoints;
+  const otherEndpoints = others.flatMap(m => m.clientUrls);
+  const endpoints = otherEndpoints.length > 0 ? otherEndpoints : client.endpoints;
   const outcome = await runChange(host, client, ['member', 'remove', id], endpoints);
   // etcd can answer `server stopped` or `member not found` even though the removal succeeded, so check the member list.
   if (outcome.kind !== 'done' && (await membersAfter(host, access)).some(m => m.id === id))

@@ -8,9 +8,9 @@ import { LIMITS } from '../../core/limits/site-limits.ts';
 import { moduleSubstitutes, shellQuote } from '../../core/manual-steps.ts';
 import { storeIn } from '../../core/survey/cluster-cache.ts';
 import { withoutUndefined } from '../../core/without-undefined.ts';
+import { longCachedRead } from '../../host/read-cache.ts';
 import { MODULE_ENVIRONMENT, readCommand } from '../../host/read-command.ts';
-import { lastingRead } from '../../host/shared-reads.ts';
-import { readPatiently } from '../../host/timeouts.ts';
+import { readWithRetry } from '../../host/timeouts.ts';
 import { clusterAt, undecidedCluster } from './access.ts';
 import { loginVariables, readHostAccess } from './host-access.ts';
 
@@ -47,14 +47,14 @@ export async function openClient(probe: Probe, access: ClusterAccess): Promise<C
   const { module } = access;
   if (module === undefined) throw undecidedCluster(probe);
   try {
-    const environment = await lastingRead(probe, 'layout', `environment ${module}`, () => loadModule(probe, module));
+    const environment = await longCachedRead(probe, 'layout', `environment ${module}`, () => loadModule(probe, module));
     return fromEnvironment(probe, access, module, environment);
   } catch (error) {
     rethrowUnlessFailure(error);
     if (error.code !== 'task-failed' || !isHostOfCluster(probe, access)) throw error;
-    const own = await orNothing(() => readHostAccess(probe));
-    if (!own?.endpoints.some(url => url !== DEFAULT_CLIENT_URL)) throw error;
-    const client = clientWith(probe, { ...own, ...access });
+    const hostAccess = await orNothing(() => readHostAccess(probe));
+    if (!hostAccess?.endpoints.some(url => url !== DEFAULT_CLIENT_URL)) throw error;
+    const client = clientWith(probe, { ...hostAccess, ...access });
     storeIn(probe.clusterCache, moduleSubstitutes).set(probe.name, exportCommand(client));
     return { ...client, isWithoutModule: true };
   }
@@ -88,19 +88,19 @@ function clientWith(probe: Probe, access: ClusterAccess): Client {
  * Creates a client from the host's etcd settings. If no etcd is found there, it tries the environment module `etcd`.
  */
 async function clientBySettings(probe: Probe, access: ClusterAccess): Promise<Client> {
-  const own = clientWith(probe, { ...(await readHostAccess(probe)), ...access });
-  if (own.endpoints.length > 0 || !probe.platform.mayHaveModules) return own;
-  const environment = await lastingRead(probe, 'layout', 'any environment', () =>
+  const hostClient = clientWith(probe, { ...(await readHostAccess(probe)), ...access });
+  if (hostClient.endpoints.length > 0 || !probe.platform.mayHaveModules) return hostClient;
+  const environment = await longCachedRead(probe, 'layout', 'any environment', () =>
     loadModule(probe, 'etcd').catch(error => void describeFailure(error)),
   );
-  return environment ? fromEnvironment(probe, access, 'etcd', environment) : own;
+  return environment ? fromEnvironment(probe, access, 'etcd', environment) : hostClient;
 }
 
 async function loadModule(probe: Probe, module: string): Promise<ReadonlyMap<string, string>> {
   // If the default cluster name is only assumed, fall back to the host's own module.
   const { access, isAssumed, isDefault } = probe.cluster;
   const modules = isAssumed && isDefault && module === access.module ? [module, 'etcd'] : [module];
-  const out = await readPatiently(
+  const out = await readWithRetry(
     probe,
     readCommand(['bash', '-lc', MODULE_ENVIRONMENT, 'bash', ...modules], { timeoutMs: LIMITS.login.ms }),
   );
@@ -146,13 +146,13 @@ export function tlsFlags({ cacert, cert, key }: Client['tls']): readonly string[
 export function etcdctlArgv(
   client: Client,
   words: readonly string[],
-  o: { readonly endpoints?: readonly string[]; readonly timeoutS?: number } = {},
+  options: { readonly endpoints?: readonly string[]; readonly timeoutS?: number } = {},
 ): readonly string[] {
   return [
     client.etcdctl,
-    `--endpoints=${(o.endpoints ?? client.endpoints).join(',')}`,
+    `--endpoints=${(options.endpoints ?? client.endpoints).join(',')}`,
     ...tlsFlags(client.tls),
-    ...(o.timeoutS === undefined ? [] : [`--command-timeout=${o.timeoutS}s`]),
+    ...(options.timeoutS === undefined ? [] : [`--command-timeout=${options.timeoutS}s`]),
     ...words,
   ];
 }
@@ -164,16 +164,16 @@ export function etcdctlArgv(
 export function readEtcdctl(
   client: Client,
   words: readonly string[],
-  o: { readonly endpoints?: readonly string[]; readonly timeoutS?: number } = {},
+  options: { readonly endpoints?: readonly string[]; readonly timeoutS?: number } = {},
 ): Promise<Out> {
-  const timeoutS = o.timeoutS ?? 5;
-  const argv = etcdctlArgv(client, [...words, '--write-out=json'], { ...o, timeoutS });
+  const timeoutS = options.timeoutS ?? 5;
+  const argv = etcdctlArgv(client, [...words, '--write-out=json'], { ...options, timeoutS });
   // etcdctl tries the endpoints in turn, so it is killed only after all of them should have timed out.
-  return readPatiently(
+  return readWithRetry(
     client.probe,
     readCommand(argv, {
       environment: { ...client.login },
-      timeoutMs: timeoutS * 1000 * Math.max(1, o.endpoints?.length ?? 1) + LIMITS.read.ms,
+      timeoutMs: timeoutS * 1000 * Math.max(1, options.endpoints?.length ?? 1) + LIMITS.read.ms,
     }),
   );
 }

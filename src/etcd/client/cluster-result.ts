@@ -10,10 +10,10 @@ import { readEtcdctlVersion } from './reads.ts';
 import type { listedMemberSchema, memberSchema } from './schemas.ts';
 import { clusterResultProperties } from './schemas.ts';
 
-const pictureSchema = Type.Object(clusterResultProperties);
+const clusterResultSchema = Type.Object(clusterResultProperties);
 
 /** Converts a cluster to a module result, including the version of etcdctl that read it. */
-export async function toClusterResult({ cluster, client }: ClusterView): Promise<Static<typeof pictureSchema>> {
+export async function toClusterResult({ cluster, client }: ClusterView): Promise<Static<typeof clusterResultSchema>> {
   const etcdctl = await readEtcdctlVersion(client);
   const voters = votersOf(cluster.members);
   const learners = learnersOf(cluster.members);
@@ -38,7 +38,7 @@ export async function toClusterResult({ cluster, client }: ClusterView): Promise
     warnings: versions.flatMap(version => knownFaults(version, 'server')),
     etcdctl_version: etcdctl,
     etcdctl_warnings: [...knownFaults(etcdctl, 'etcdctl')],
-    members: cluster.members.map(m => shownMember(m, cluster, ownNodeOf(client.probe, m, cluster.members))),
+    members: cluster.members.map(m => toObservedMemberResult(m, cluster, ownNodeOf(client.probe, m, cluster.members))),
   };
 }
 
@@ -54,7 +54,7 @@ export function toMemberResult(m: Member): Static<typeof listedMemberSchema> {
   };
 }
 
-function shownMember(m: ObservedMember, cluster: Cluster, node = ''): Static<typeof memberSchema> {
+function toObservedMemberResult(m: ObservedMember, cluster: Cluster, node = ''): Static<typeof memberSchema> {
   return {
     ...toMemberResult(m),
     node,

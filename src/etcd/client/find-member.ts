@@ -49,7 +49,7 @@ export function findMemberByName<M extends Member>(
 ): M | undefined {
   if (nameOrUrl.includes('://')) return members.find(m => hasPeerUrl(m, nameOrUrl));
   const [member, ...others] = nameOrUrl === '' ? [] : members.filter(m => m.name === nameOrUrl);
-  if (member && others.length > 0) throw ambiguous(nameOrUrl, [member, ...others], parameter);
+  if (member && others.length > 0) throw ambiguousMemberFailure(nameOrUrl, [member, ...others], parameter);
   return member;
 }
 
@@ -87,7 +87,7 @@ export function memberName(probe: HostLocator, members: readonly Member[], wante
   return members.find(member => nodeOf(probe, member) === wanted)?.name || wanted;
 }
 
-function ambiguous(name: string, members: readonly Member[], parameter: string): Failure {
+function ambiguousMemberFailure(name: string, members: readonly Member[], parameter: string): Failure {
   const places = members.map(({ id, peerUrls }) => `${peerUrls.join(', ')} (ID ${id})`);
   const choices = members.map(({ peerUrls: [url = ''] }) => `${parameter}: ${url}`);
   return new Failure('ambiguous-member', `${members.length} members have the name ${name}: ${places.join('; ')}`, {

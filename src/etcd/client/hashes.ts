@@ -1,10 +1,10 @@
 import { Failure } from '../../core/failure.ts';
 import { hostsAt } from '../../core/survey/placement.ts';
+import { cachedRead } from '../../host/read-cache.ts';
 import { pause } from '../../host/retry.ts';
-import { sharedRead } from '../../host/shared-reads.ts';
-import { type ValueOrReason, valueIfRead } from '../model/answer.ts';
 import type { Cluster, Member, MemberHash, MemberStatus, ObservedMember } from '../model/cluster.ts';
 import { displayName, votersOf } from '../model/cluster.ts';
+import { type ValueOrReason, valueIfRead } from '../model/value-or-reason.ts';
 import type { Client } from './client.ts';
 import { readCommittedRevision, readHash, readStatus } from './reads.ts';
 
@@ -28,7 +28,7 @@ export async function readEqualHash(
   if (voters.length === 0) return undefined;
   const { revision, hashes } = await comparableHashes(client, voters);
   const hash = hashes[0]?.hash ?? 0;
-  if (hashes.some(other => other.hash !== hash)) throw differ(hashes, revision);
+  if (hashes.some(other => other.hash !== hash)) throw hashMismatchFailure(hashes, revision);
   return { revision, hash };
 }
 
@@ -40,8 +40,8 @@ export async function readHashes(
   client: Client,
   voters: readonly ObservedMember[],
 ): Promise<readonly MemberHash[] | undefined> {
-  const looked = await unlessCompared(client, voters, compare);
-  return 'why' in looked ? undefined : looked.hashes.map(({ memberId, hash }) => ({ memberId, hash }));
+  const comparison = await cachedComparison(client, voters, compare);
+  return 'why' in comparison ? undefined : comparison.hashes.map(({ memberId, hash }) => ({ memberId, hash }));
 }
 
 /** Retries until the hashes are comparable. Throws Failure `task-failed` if they never are. */
@@ -49,9 +49,9 @@ export async function comparableHashes(client: Client, voters: readonly Observed
   let why = '';
   for (let attempt = 0; attempt < ATTEMPTS; attempt += 1) {
     if (attempt > 0) await pause(client.probe, PAUSE_MS);
-    const looked = await unlessCompared(client, voters, hashesOf);
-    if (!('why' in looked)) return looked;
-    why = looked.why;
+    const comparison = await cachedComparison(client, voters, hashesOf);
+    if (!('why' in comparison)) return comparison;
+    why = comparison.why;
   }
   throw new Failure('task-failed', `the data of the voters cannot be compared: ${why}`, {
     hint: 'run the playbook again',
@@ -77,25 +77,25 @@ interface Hashes {
   readonly hashes: readonly NamedHash[];
 }
 
-type Looked = Hashes | { readonly why: string };
+type HashesOrReason = Hashes | { readonly why: string };
 
 /** Calls `read`, unless a cached comparison includes these voters. */
-async function unlessCompared(
+async function cachedComparison(
   client: Client,
   voters: readonly ObservedMember[],
   read: typeof hashesOf,
-): Promise<Looked> {
+): Promise<HashesOrReason> {
   const key = `hashes of ${voters[0]?.status?.clusterId}`;
-  const shared = await sharedRead(client.probe, { key, topic: 'hashes' }, async () => {
+  const shared = await cachedRead(client.probe, { key, topic: 'hashes' }, async () => {
     return { voters, looked: await read(client, voters) };
   });
-  const { looked } = shared;
-  if ('why' in looked) return shared.voters === voters ? looked : await read(client, voters);
-  const hashes = looked.hashes.filter(({ memberId }) => voters.some(({ id }) => id === memberId));
-  return hashes.length === voters.length ? { ...looked, hashes } : await read(client, voters);
+  const { looked: comparison } = shared;
+  if ('why' in comparison) return shared.voters === voters ? comparison : await read(client, voters);
+  const hashes = comparison.hashes.filter(({ memberId }) => voters.some(({ id }) => id === memberId));
+  return hashes.length === voters.length ? { ...comparison, hashes } : await read(client, voters);
 }
 
-async function hashesOf(client: Client, voters: readonly ObservedMember[]): Promise<Looked> {
+async function hashesOf(client: Client, voters: readonly ObservedMember[]): Promise<HashesOrReason> {
   const current = await withCurrentStatus(client, voters);
   return current.every(({ status }) => status) ? await compare(client, current) : { why: 'not all voters answer' };
 }
@@ -143,22 +143,22 @@ async function findMisdirected(client: Client, voters: readonly Voter[]): Promis
  * Hashes the data at the newest revision that all voters have. A voter that has skipped committed writes must not lower
  * that revision, or its loss would be hidden. It is hashed at its own revision instead, so that its hash differs.
  */
-async function compare(client: Client, voters: readonly Voter[]): Promise<Looked> {
+async function compare(client: Client, voters: readonly Voter[]): Promise<HashesOrReason> {
   const misdirected = await findMisdirected(client, voters);
   if (misdirected) return { why: `the member at ${misdirected.peerUrls[0]} does not answer at its client URL` };
   const lacking = await findLackingWrites(client, voters);
   if ('why' in lacking) return lacking;
   const revision = Math.min(...voters.filter(voter => !lacking.value.includes(voter)).map(revisionOf));
-  const answers = await Promise.all(voters.map(voter => hashAt(Math.min(revision, revisionOf(voter)), client, voter)));
+  const results = await Promise.all(voters.map(voter => hashAt(Math.min(revision, revisionOf(voter)), client, voter)));
   const hashes: NamedHash[] = [];
   for (const [i, voter] of voters.entries()) {
-    const answer = answers[i];
-    if (!answer || 'why' in answer) return { why: `${displayName(voter)}: ${answer?.why ?? 'no answer'}` };
-    hashes.push({ memberId: voter.id, name: displayName(voter), ...answer.value });
+    const result = results[i];
+    if (!result || 'why' in result) return { why: `${displayName(voter)}: ${result?.why ?? 'no answer'}` };
+    hashes.push({ memberId: voter.id, name: displayName(voter), ...result.value });
   }
   // A voter that lacks writes also rejects each compaction beyond its own revision, so it never becomes comparable.
-  const ofComplete = hashes.filter(({ memberId }) => !lacking.value.some(({ id }) => id === memberId));
-  const compactions = new Set(ofComplete.map(({ compactRevision }) => compactRevision));
+  const completeHashes = hashes.filter(({ memberId }) => !lacking.value.some(({ id }) => id === memberId));
+  const compactions = new Set(completeHashes.map(({ compactRevision }) => compactRevision));
   return compactions.size > 1 ? { why: 'they were compacted at different revisions' } : { revision, hashes };
 }
 
@@ -171,14 +171,14 @@ const NEWEST = 0;
  * that nothing was written since.
  */
 async function hashAt(revision: number, client: Client, { clientUrls }: Voter): ReturnType<typeof readHash> {
-  const answer = await readHash(client, clientUrls, revision);
-  if (!('why' in answer) || !answer.why.includes('has been compacted')) return answer;
+  const result = await readHash(client, clientUrls, revision);
+  if (!('why' in result) || !result.why.includes('has been compacted')) return result;
   const newest = await readHash(client, clientUrls, NEWEST);
   const status = await readStatus(client, clientUrls);
-  return 'value' in status && status.value.revision === revision ? newest : answer;
+  return 'value' in status && status.value.revision === revision ? newest : result;
 }
 
-function differ(hashes: readonly NamedHash[], revision: number): Failure {
+function hashMismatchFailure(hashes: readonly NamedHash[], revision: number): Failure {
   const each = hashes.map(h => `${h.name} ${h.hash.toString(16)}`).join(', ');
   return new Failure('task-failed', `the data of the voters differs at revision ${revision}: ${each}`, {
     hint: 'one of them has lost or corrupted data: find out which, remove that member and add it again with an empty directory',

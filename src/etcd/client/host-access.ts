@@ -6,7 +6,7 @@ import { Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
 import { type Store, storeIn } from '../../core/survey/cluster-cache.ts';
 import { withoutUndefined } from '../../core/without-undefined.ts';
-import { joinedRead } from '../../host/shared-reads.ts';
+import { coalescedRead } from '../../host/read-cache.ts';
 import { certificateForClients, type EtcdSettings, effectiveSettings } from '../model/settings.ts';
 import { isDefaultPeerUrl } from '../model/survey/host.ts';
 import { readSettings } from './read-settings.ts';
@@ -14,7 +14,7 @@ import { readSettings } from './read-settings.ts';
 /** How etcdctl reaches a host's own member. `endpoints` is empty if the host has no etcd. */
 export type HostAccess = Omit<ClusterAccess, 'via' | 'module' | 'group'> & { readonly endpoints: readonly string[] };
 
-interface KnownAccess {
+interface CachedAccess {
   readonly access: HostAccess;
   /** For a stopped member: the host's entry in `writeCounts` before it was read. */
   readonly writeCount?: number;
@@ -24,7 +24,7 @@ interface KnownAccess {
  * Caches the access of each host with a running etcd, and that of a stopped member until the run writes to its host.
  * Other hosts may be configured at any time, as may those whose platform writes their settings or runs them from an image.
  */
-const known: Store<Map<string, KnownAccess>> = () => new Map();
+const accessCache: Store<Map<string, CachedAccess>> = () => new Map();
 
 const writeCountOf = ({ clusterCache, name }: Probe): number => clusterCache.writeCounts.get(name) ?? 0;
 
@@ -33,13 +33,13 @@ const writeCountOf = ({ clusterCache, name }: Probe): number => clusterCache.wri
  * settings, and passes on errors from `read`.
  */
 export async function readHostAccess(probe: Probe): Promise<HostAccess> {
-  const cache = storeIn(probe.clusterCache, known);
+  const cache = storeIn(probe.clusterCache, accessCache);
   const cached = cache.get(probe.name);
   if (cached && (cached.writeCount === undefined || cached.writeCount === writeCountOf(probe))) return cached.access;
-  return await joinedRead(probe, `access of ${probe.name}`, () => readAnew(probe, cache));
+  return await coalescedRead(probe, `access of ${probe.name}`, () => readUncached(probe, cache));
 }
 
-async function readAnew(probe: Probe, cache: Map<string, KnownAccess>): Promise<HostAccess> {
+async function readUncached(probe: Probe, cache: Map<string, CachedAccess>): Promise<HostAccess> {
   const writeCount = writeCountOf(probe);
   const given = givenByInventory(probe);
   const host = await readSettings(probe);

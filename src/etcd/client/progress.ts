@@ -1,8 +1,8 @@
 import { orNothing } from '../../core/limits/or-nothing.ts';
 import { LIMITS } from '../../core/limits/site-limits.ts';
 import { readCommand } from '../../host/read-command.ts';
-import type { ValueOrReason } from '../model/answer.ts';
 import type { Cluster, Member, MemberStatus } from '../model/cluster.ts';
+import type { ValueOrReason } from '../model/value-or-reason.ts';
 import type { Client } from './client.ts';
 import { curlArgv, describeFailure, lastLine } from './client.ts';
 import { mapIn, numberIn, parseEtcdJson, textIn } from './json.ts';
@@ -61,16 +61,17 @@ export async function readProgress(
 ): Promise<ValueOrReason<LearnerProgress>> {
   const leader = cluster.members.find(m => m.id === cluster.leaderId);
   if (!leader) return { why: 'there is no leader' };
-  const [own, learnerStatus] = await Promise.all([
-    readOwnProgress(client, leader, learner),
+  const [raftProgress, learnerStatus] = await Promise.all([
+    readRaftProgress(client, leader, learner),
     learner.clientUrls.length > 0 ? readStatus(client, learner.clientUrls) : { why: 'it has never started' },
   ]);
   const answers = 'value' in learnerStatus && isItself(learnerStatus.value, cluster, learner);
-  if ('value' in own) {
+  if ('value' in raftProgress) {
     // The metrics are long, so they are fetched only if the other checks pass.
-    const connected = answers && own.value.replicating ? await readConnected(client, leader, learner) : undefined;
+    const connected =
+      answers && raftProgress.value.replicating ? await readConnected(client, leader, learner) : undefined;
     return {
-      value: { ...own.value, answers, source: 'debug/vars', connected },
+      value: { ...raftProgress.value, answers, source: 'debug/vars', connected },
     };
   }
   const leaderStatus = await readStatus(client, leader.clientUrls);
@@ -90,14 +91,14 @@ export async function readProgress(
   };
 }
 
-type OwnProgress = Pick<LearnerProgress, 'lag' | 'match' | 'commit' | 'replicating'>;
+type RaftProgress = Pick<LearnerProgress, 'lag' | 'match' | 'commit' | 'replicating'>;
 
 /** Reads the leader's own account of a follower or a learner. */
-export async function readOwnProgress(
+export async function readRaftProgress(
   client: Client,
   leader: Member,
   member: Member,
-): Promise<ValueOrReason<OwnProgress>> {
+): Promise<ValueOrReason<RaftProgress>> {
   try {
     const out = await client.probe.read(
       readCommand(curlArgv(client, leader.clientUrls[0], 'debug/vars'), { timeoutMs: LIMITS.read.ms }),
@@ -126,8 +127,8 @@ async function readConnected(client: Client, leader: Member, learner: Member): P
       readCommand(curlArgv(client, leader.clientUrls[0], 'metrics'), { timeoutMs: LIMITS.read.ms }),
     );
     const peers = out.stdout.matchAll(/^etcd_network_active_peers\{[^}]*Remote="(\w+)"[^}]*\} (\d+)/gm);
-    const own = [...peers].find(([, id]) => id === learner.id);
-    return own && own[2] !== '0';
+    const learnerMetric = [...peers].find(([, id]) => id === learner.id);
+    return learnerMetric && learnerMetric[2] !== '0';
   });
 }
 

@@ -83,7 +83,7 @@ async function whyNoVoter(host: Host, access: ClusterAccess, { id }: Member): Pr
   const voters = votersOf(cluster.members).filter(m => m.health === 'healthy');
   const lists = await Promise.all(voters.map(v => listMembers(client, { endpoints: v.clientUrls })));
   const denials = voters
-    .filter((_, i) => !saysVoter(lists[i], id))
+    .filter((_, i) => !listsAsVoter(lists[i], id))
     .map(v => `${displayName(v)} does not list it as a voter`);
   const voter = voters.find(v => v.id === id);
   if (!voter) return [...denials, 'it does not answer as a voter'].join(', ');
@@ -94,7 +94,7 @@ async function whyNoVoter(host: Host, access: ClusterAccess, { id }: Member): Pr
   return isVoter === false ? 'its own log still lists it as a learner' : undefined;
 }
 
-const saysVoter = (list: Awaited<ReturnType<typeof listMembers>> | undefined, id: string): boolean =>
+const listsAsVoter = (list: Awaited<ReturnType<typeof listMembers>> | undefined, id: string): boolean =>
   list !== undefined && 'value' in list && roleAmong(list.value.members, id) === 'voter';
 
 const roleAmong = (members: readonly Member[], id: string) => members.find(m => m.id === id)?.role;

@@ -5,7 +5,7 @@ import { CONNECTING } from '../../host/read-command.ts';
 import { isTimeout } from '../../host/timeouts.ts';
 
 /** A shorter timeout for endpoints that failed last time. One that has recovered answers within milliseconds. */
-const AGAIN_MS = 500;
+const RETRY_TIMEOUT_MS = 500;
 
 /**
  * Leaves out the client URLs that are shown to accept no TCP connection from the probe's host, because etcdctl 3.4.23
@@ -21,12 +21,12 @@ async function mayBeOpen(probe: Probe, url: string): Promise<boolean> {
   // This is not an HTTP or HTTPS endpoint, so skip the check and let etcdctl try it.
   if (!address) return true;
   const { unresponsive } = probe.clusterCache;
-  const door = `${url} from ${probe.name}`;
-  const isSilent = unresponsive.has(door) || unresponsive.has(probe.hostAt(address.host) ?? '');
-  const state = await connect(probe, address, isSilent ? AGAIN_MS : LIMITS.connection.ms);
+  const routeKey = `${url} from ${probe.name}`;
+  const isSilent = unresponsive.has(routeKey) || unresponsive.has(probe.hostAt(address.host) ?? '');
+  const state = await connect(probe, address, isSilent ? RETRY_TIMEOUT_MS : LIMITS.connection.ms);
   if (state === 'unmeasured') return true;
-  if (state === 'open') unresponsive.delete(door);
-  else unresponsive.add(door);
+  if (state === 'open') unresponsive.delete(routeKey);
+  else unresponsive.add(routeKey);
   return state === 'open';
 }
 

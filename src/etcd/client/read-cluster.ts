@@ -4,7 +4,7 @@ import type { Probe } from '../../core/host.ts';
 import { LIMITS } from '../../core/limits/site-limits.ts';
 import { lastServed } from '../../core/platform/starting.ts';
 import { discardStore, type Store, storeIn } from '../../core/survey/cluster-cache.ts';
-import { sharedRead, withoutReuse } from '../../host/shared-reads.ts';
+import { cachedRead, withoutReadCache } from '../../host/read-cache.ts';
 import type { Cluster, ObservedMember } from '../model/cluster.ts';
 import { agreedList } from '../model/member-list.ts';
 import { quorumStatusOf } from '../model/quorum-status.ts';
@@ -12,14 +12,14 @@ import { askHost, settleWithin } from './ask-hosts.ts';
 import { applyAssumedChanges } from './assumed.ts';
 import { etcdctlHosts, otherHost } from './client.ts';
 import { nodeOf } from './find-member.ts';
-import { canLookAgain, hasSameMembers, lookAgain } from './look-again.ts';
 import { listMembers } from './reads.ts';
-import { outlastRestart } from './restart/outlast.ts';
+import { canReread, hasSameMembers, rereadCluster } from './reread.ts';
+import { waitOutRestart } from './restart/wait-out.ts';
 import { findCluster } from './survey/find-cluster.ts';
 import { type ClusterView, observeCluster, withAgreedLeader } from './survey/observe.ts';
 import { placeMembers } from './survey/placement.ts';
 import { rememberCluster } from './survey/remember.ts';
-import { noteFailedLook, noteLook } from './watch/stability.ts';
+import { recordFailedReading, recordReading } from './watch/stability.ts';
 import { continueWatch, pauseWatch } from './watch/watch.ts';
 
 export type { ClusterView };
@@ -33,12 +33,12 @@ export type { ClusterView };
  * Throws `Unreachable` if no host can be reached, Failure `no-quorum` if no member lists the others, `wrong-cluster` if
  * the evidence does not decide between several clusters, and `task-failed` if etcdctl can't be used anywhere.
  */
-export async function readCluster(asker: Probe, access: ClusterAccess): Promise<ClusterView> {
-  const probe = withoutReuse(asker);
+export async function readCluster(caller: Probe, access: ClusterAccess): Promise<ClusterView> {
+  const probe = withoutReadCache(caller);
   // Finding out that there is no quorum takes seconds, so tasks share that answer too.
-  const look = () => readNow(probe, access).catch(keepNoQuorum);
+  const readView = () => readNow(probe, access).catch(keepNoQuorum);
   const key = `cluster ${JSON.stringify(access)}`;
-  const view = await outlastRestart(probe, access, () => sharedRead(probe, { key, topic: 'members' }, look));
+  const view = await waitOutRestart(probe, access, () => cachedRead(probe, { key, topic: 'members' }, readView));
   if (view instanceof Failure) throw view;
   return {
     client: { ...view.client, probe: otherHost(probe, view.client.probe.name) },
@@ -52,41 +52,41 @@ function keepNoQuorum(error: unknown): Failure {
 }
 
 /** The results of the last reads, which a quick read can confirm. */
-const lastLooks: Store<Map<string, ClusterView>> = () => new Map();
+const lastReadings: Store<Map<string, ClusterView>> = () => new Map();
 
 /** Returns the last reading of a cluster, however old, unless it is known to be outdated. */
-export function lastLookAt(probe: Probe, access: ClusterAccess): ClusterView | undefined {
-  return storeIn(probe.clusterCache, lastLooks).get(JSON.stringify(access));
+export function lastReadingOf(probe: Probe, access: ClusterAccess): ClusterView | undefined {
+  return storeIn(probe.clusterCache, lastReadings).get(JSON.stringify(access));
 }
 
 /**
  * Discards the cached cluster states, to force a full read. Call this after a member stops, because a quick read would
  * wait for that member in vain.
  */
-export function forgetLastLooks({ clusterCache }: Probe): void {
-  discardStore(clusterCache, lastLooks);
+export function invalidateLastReadings({ clusterCache }: Probe): void {
+  discardStore(clusterCache, lastReadings);
 }
 
 /** Reads the current cluster, and records the result for the stability of its members. */
 async function readNow(probe: Probe, access: ClusterAccess): Promise<ClusterView> {
-  const looks = storeIn(probe.clusterCache, lastLooks);
+  const readings = storeIn(probe.clusterCache, lastReadings);
   const key = JSON.stringify(access);
-  const outdated = (): void => void looks.delete(key);
-  const last = probe.readPolicy === 'frozen' ? undefined : looks.get(key);
-  const askedMs = probe.clock.now();
+  const onOutdated = (): void => void readings.delete(key);
+  const last = probe.readPolicy === 'frozen' ? undefined : readings.get(key);
+  const startMs = probe.clock.now();
   pauseWatch(probe);
   try {
-    const seen = (last && (await readQuickly(probe, access, last, outdated))) ?? (await readWhole(probe, access));
-    noteLook(probe, seen.cluster);
+    const seen = (last && (await readQuickly(probe, access, last, onOutdated))) ?? (await readWhole(probe, access));
+    recordReading(probe, seen.cluster);
     for (const member of seen.cluster.members.filter(({ health }) => health === 'healthy'))
-      storeIn(probe.clusterCache, lastServed).set(nodeOf(probe, member) ?? '', askedMs);
-    if (canLookAgain(seen.cluster) && !seesTooFew(seen.cluster)) {
-      looks.set(key, seen);
-      continueWatch(seen, outdated);
+      storeIn(probe.clusterCache, lastServed).set(nodeOf(probe, member) ?? '', startMs);
+    if (canReread(seen.cluster) && !seesTooFew(seen.cluster)) {
+      readings.set(key, seen);
+      continueWatch(seen, onOutdated);
     }
     return seen;
   } catch (error) {
-    noteFailedLook(probe);
+    recordFailedReading(probe);
     throw error;
   }
 }
@@ -96,12 +96,12 @@ async function readQuickly(
   probe: Probe,
   access: ClusterAccess,
   last: ClusterView,
-  outdated: () => void,
+  onOutdated: () => void,
 ): Promise<ClusterView | undefined> {
   const client = { ...last.client, probe: otherHost(probe, last.client.probe.name) };
-  const cluster = await lookAgain(client, last.cluster, outdated);
+  const cluster = await rereadCluster(client, last.cluster, onOutdated);
   // Drop the entry even if the full read fails, or every later quick read would wait for members that are gone.
-  outdated();
+  onOutdated();
   if (!cluster) return undefined;
   if (!hasSameMembers(cluster, last.cluster)) await recordMembers(probe, access, { client, cluster });
   return { client, cluster };
@@ -113,7 +113,7 @@ async function readQuickly(
  */
 async function readWhole(probe: Probe, access: ClusterAccess): Promise<ClusterView> {
   const found = await findCluster(probe, access);
-  const view = seesTooFew(found.cluster) ? await readByMost(probe, access, found) : found;
+  const view = seesTooFew(found.cluster) ? await readByMajority(probe, access, found) : found;
   await recordMembers(probe, access, view);
   return view;
 }
@@ -133,23 +133,25 @@ export const seesTooFew = ({ linearizable, members }: Cluster): boolean =>
  * Reads the cluster using the member list that most hosts report. A voter counts as healthy if it answers on its own
  * host.
  */
-async function readByMost(probe: Probe, access: ClusterAccess, first: ClusterView): Promise<ClusterView> {
+async function readByMajority(probe: Probe, access: ClusterAccess, first: ClusterView): Promise<ClusterView> {
   const hosts = etcdctlHosts(probe, access);
   const attempts = new Map(hosts.map(host => [host, askHost(probe, host, access)]));
-  const ends = await settleWithin(LIMITS.examination.ms, attempts, hosts, probe);
-  const answering = ends.filter(a => a.kind === 'answers').filter(a => a.status.clusterId === first.cluster.id);
+  const results = await settleWithin(LIMITS.examination.ms, attempts, hosts, probe);
+  const answering = results.filter(a => a.kind === 'answers').filter(a => a.status.clusterId === first.cluster.id);
   const lists = await Promise.all(answering.map(({ client }) => listMembers(client)));
-  const told = answering.flatMap((answer, i) => {
+  const reports = answering.flatMap((answer, i) => {
     const list = lists[i];
     return list && 'value' in list ? [{ answer, by: answer.status.memberId, ...list.value }] : [];
   });
-  const most = agreedList(told);
-  if (!most) return first;
-  const { client, status } = most.answer;
+  const majority = agreedList(reports);
+  if (!majority) return first;
+  const { client, status } = majority.answer;
   const seen = await observeCluster(client, status);
   const members = seen.cluster.members.map((member): ObservedMember => {
-    const own = told.find(({ by, clusterId }) => by === member.id && clusterId === seen.cluster.id);
-    return own && member.health !== 'healthy' ? { ...member, health: 'healthy', status: own.answer.status } : member;
+    const selfReport = reports.find(({ by, clusterId }) => by === member.id && clusterId === seen.cluster.id);
+    return selfReport && member.health !== 'healthy'
+      ? { ...member, health: 'healthy', status: selfReport.answer.status }
+      : member;
   });
   return { client, cluster: withAgreedLeader({ ...seen.cluster, members }) };
 }

@@ -1,27 +1,27 @@
 import { Unreachable } from '../../core/failure.ts';
 import { LIMITS } from '../../core/limits/site-limits.ts';
 import type { Json } from '../../core/value.ts';
+import { longCachedRead } from '../../host/read-cache.ts';
 import { readCommand } from '../../host/read-command.ts';
-import { isMute } from '../../host/script-output.ts';
-import { lastingRead } from '../../host/shared-reads.ts';
+import { endedWithoutOutput } from '../../host/script-output.ts';
 import { isTimeout, NotMeasured } from '../../host/timeouts.ts';
-import type { ValueOrReason } from '../model/answer.ts';
 import type { Alarm, Member, MemberStatus } from '../model/cluster.ts';
+import type { ValueOrReason } from '../model/value-or-reason.ts';
 import type { Client } from './client.ts';
 import { describeFailure, lastLine, readEtcdctl } from './client.ts';
 import { listIn, mapIn, numberIn, parseEtcdJson, textIn, textsIn } from './json.ts';
 import { reachableEndpoints } from './reachable-endpoints.ts';
 import { readStatusPages } from './status-pages.ts';
-import { unlessUnable } from './survey/cannot-answer.ts';
+import { failFastIfUnavailable } from './survey/fail-fast.ts';
 
-const NO_ANSWER = 'its output is not JSON';
+const NOT_JSON = 'its output is not JSON';
 
 /** The exit statuses with which a shell reports a program that is not executable, or missing. */
 const CANNOT_EXECUTE: readonly number[] = [126, 127];
 
 /** Returns etcdctl's own version, which may differ from the members', or an empty string if it is unknown. */
 export function readEtcdctlVersion({ probe, etcdctl }: Client): Promise<string> {
-  return lastingRead(probe, 'installation', `version of ${etcdctl}`, async () => {
+  return longCachedRead(probe, 'installation', `version of ${etcdctl}`, async () => {
     const out = await probe.read(readCommand([etcdctl, 'version'], { timeoutMs: LIMITS.read.ms }));
     return /^etcdctl version: (\S+)/m.exec(out.stdout)?.[1] ?? '';
   });
@@ -44,14 +44,14 @@ export async function readLinearizable(client: Client): Promise<ValueOrReason<tr
  */
 export async function listMembers(
   client: Client,
-  o: { readonly endpoints?: readonly string[]; readonly timeoutS?: number } = {},
+  options: { readonly endpoints?: readonly string[]; readonly timeoutS?: number } = {},
 ): Promise<ValueOrReason<{ clusterId: string; members: readonly Member[] }>> {
   return attempt(async () => {
-    const out = await readEtcdctl(client, ['member', 'list'], o);
+    const out = await readEtcdctl(client, ['member', 'list'], options);
     if (out.code !== 0) return { why: lastLine(out.stderr) };
     const list = mapIn(parseEtcdJson(out.stdout));
     const members = listIn(list.members).map(memberIn);
-    if (members.length === 0) return { why: NO_ANSWER };
+    if (members.length === 0) return { why: NOT_JSON };
     return { value: { clusterId: textIn(mapIn(list.header).cluster_id), members } };
   });
 }
@@ -80,8 +80,8 @@ export async function readStatus(
   return attempt(async () => {
     const open = await reachableEndpoints(client.probe, endpoints);
     if (open.length === 0) return { why: `nothing listens at ${endpoints.join(', ')}`, isClosed: true };
-    const asking = askStatus(client, open);
-    return await (isPatient ? asking : unlessUnable(client.probe, open, asking));
+    const request = askStatus(client, open);
+    return await (isPatient ? request : failFastIfUnavailable(client.probe, open, request));
   });
 }
 
@@ -91,7 +91,7 @@ async function askStatus(client: Client, open: readonly string[]): Promise<Value
   const [first] = listIn(parseEtcdJson(out.stdout));
   if (first !== undefined) return { value: statusIn(mapIn(first).Status) };
   if (CANNOT_EXECUTE.includes(out.code)) return { why: lastLine(out.stderr), lacksProgram: true };
-  if (isMute(out)) return { why: `etcdctl gave no answer (status ${out.code})`, isUnmeasured: true };
+  if (endedWithoutOutput(out)) return { why: `etcdctl gave no answer (status ${out.code})`, isUnmeasured: true };
   const isLearner = client.login !== undefined && out.stderr.includes('rpc not supported for learner');
   return (isLearner ? await readLearnerStatus(client, open) : undefined) ?? { why: lastLine(out.stderr) };
 }
@@ -105,8 +105,8 @@ async function readLearnerStatus(
   urls: readonly string[],
 ): Promise<ValueOrReason<MemberStatus> | undefined> {
   const { login: _, ...anonymous } = client;
-  const told = await readStatus(anonymous, urls);
-  if ('value' in told) return told;
+  const anonymousStatus = await readStatus(anonymous, urls);
+  if ('value' in anonymousStatus) return anonymousStatus;
   // The HTTP pages lack the cluster ID, so take it from another member that lists this learner.
   if (client.endpoints.every(url => urls.includes(url))) return undefined;
   const [status, listed] = await Promise.all([readStatusPages(client, urls[0] ?? ''), listMembers(client)]);
@@ -151,14 +151,14 @@ async function readAlarmsInStatus(client: Client): Promise<ValueOrReason<readonl
 /** Returns the endpoints that serve linearizable reads. Do not use this on learners, which refuse such reads. */
 export async function readHealth(client: Client, endpoints: readonly string[]): Promise<readonly string[]> {
   if (endpoints.length === 0) return [];
-  const answer = await attempt(async () => {
+  const result = await attempt(async () => {
     // etcdctl exits with 1 if any endpoint is unhealthy, so use the JSON output instead of the exit status.
     const out = await readEtcdctl(client, ['endpoint', 'health'], { endpoints, timeoutS: 3 });
     return { value: listIn(parseEtcdJson(out.stdout)).map(mapIn) };
   });
-  requireMeasured(client, answer);
-  if ('why' in answer) return [];
-  return answer.value.filter(isHealthy).map(e => textIn(e.endpoint));
+  requireMeasured(client, result);
+  if ('why' in result) return [];
+  return result.value.filter(isHealthy).map(e => textIn(e.endpoint));
 }
 
 /**
@@ -214,10 +214,10 @@ export async function readCommittedRevision(
 ): Promise<ValueOrReason<number>> {
   return attempt(async () => {
     const out = await readEtcdctl(client, ['get', 'health'], { endpoints });
-    const answer = out.code === 0 ? parseEtcdJson(out.stdout) : undefined;
-    return answer === undefined
+    const result = out.code === 0 ? parseEtcdJson(out.stdout) : undefined;
+    return result === undefined
       ? { why: lastLine(out.stderr) }
-      : { value: numberIn(mapIn(mapIn(answer).header).revision) };
+      : { value: numberIn(mapIn(mapIn(result).header).revision) };
   });
 }
 
@@ -234,6 +234,6 @@ export async function attempt<T>(read: () => Promise<ValueOrReason<T>>): Promise
 }
 
 /** Throws `NotMeasured` for a read that has timed out on its host, so that it cannot pass for a member that is down. */
-export function requireMeasured({ probe }: Client, answer: ValueOrReason<unknown> | undefined): void {
-  if (answer && 'why' in answer && answer.isUnmeasured) throw new NotMeasured([{ host: probe.name, why: answer.why }]);
+export function requireMeasured({ probe }: Client, result: ValueOrReason<unknown> | undefined): void {
+  if (result && 'why' in result && result.isUnmeasured) throw new NotMeasured([{ host: probe.name, why: result.why }]);
 }

@@ -1,8 +1,8 @@
 import { LIMITS } from '../../core/limits/site-limits.ts';
 import { readCommand } from '../../host/read-command.ts';
-import type { ValueOrReason } from '../model/answer.ts';
 import type { ObservedMember } from '../model/cluster.ts';
 import { metricIn } from '../model/metric.ts';
+import type { ValueOrReason } from '../model/value-or-reason.ts';
 import type { Client } from './client.ts';
 import { curlArgv, describeFailure, lastLine, otherHost, readEtcdctl } from './client.ts';
 import { nodeOf } from './find-member.ts';
@@ -84,7 +84,7 @@ export async function isCompacted(client: Client, revision: number, nospace: boo
 }
 
 /** The maximum number of quorate's locks since the last compaction that are distinguished from client writes. */
-const MOST_LOCKS = 5;
+const MAX_LOCKS = 5;
 
 /**
  * True unless it is proven that no client has changed a key since the last compaction. etcd does not report how much
@@ -101,7 +101,7 @@ export async function hasHistory(client: Client, revision: number): Promise<bool
   for (let at = revision - 1; at >= 1; at -= 1) {
     const lock = await lockAt(at);
     if (lock === 'compacted') return false;
-    if (lock === 'unknown' || lock === later || revision - at > 2 * MOST_LOCKS) return true;
+    if (lock === 'unknown' || lock === later || revision - at > 2 * MAX_LOCKS) return true;
     later = lock;
   }
   return false;

@@ -4,11 +4,11 @@ import { Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
 import { readerOn } from '../../host/read-bytes.ts';
 import { readCommand } from '../../host/read-command.ts';
-import type { ValueOrReason } from '../model/answer.ts';
 import { newerAccounts } from '../model/database/accounts.ts';
 import { hasBuckets } from '../model/database/bolt.ts';
-import { type Coverage, coverageOf, type KnownKinship } from '../model/database/compare.ts';
+import { type Coverage, coverageOf, type KnownHistory } from '../model/database/compare.ts';
 import { type Database, readDatabase } from '../model/database/database.ts';
+import type { ValueOrReason } from '../model/value-or-reason.ts';
 import { attempt } from './reads.ts';
 
 /** The errors with which a disk, XFS and ext4 report damage. */
@@ -28,7 +28,7 @@ export async function isLeftByFailedJoin(probe: Probe, dataDir: string): Promise
   return (await probe.read(readCommand(['test', '-e', posix.join(dataDir, 'member/wal')]))).code === 1;
 }
 
-export function readCoverage(data: Database, copy: Database, known?: KnownKinship): Promise<ValueOrReason<Coverage>> {
+export function readCoverage(data: Database, copy: Database, known?: KnownHistory): Promise<ValueOrReason<Coverage>> {
   return attemptToRead('a database', () => coverageOf(data, copy, known));
 }
 

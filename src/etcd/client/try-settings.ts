@@ -21,11 +21,11 @@ export async function checkOptions(
   options: Options,
 ): Promise<void> {
   await Promise.all(Object.keys(options).map(name => checkFlag(probe, program, settings, name, options[name] ?? null)));
-  const complaint = await startComplaint(probe, program, settings, options);
+  const complaint = await trialStartError(probe, program, settings, options);
   if (complaint === undefined) return;
-  const isOfTime = /time\.Duration/.test(complaint);
+  const isDurationError = /time\.Duration/.test(complaint);
   throw new Failure('invalid-value', `etcd on ${probe.name} would not start with these options: ${complaint}`, {
-    hint: isOfTime
+    hint: isDurationError
       ? 'a configuration file of etcd has this duration in nanoseconds, without a unit'
       : helpHint(probe, program),
   });
@@ -79,7 +79,7 @@ async function readFlags(probe: Probe, program: string): Promise<ReadonlyMap<str
  * Starts a scratch etcd with a member's settings plus `options`. Returns its error message if it exits, or undefined if
  * it starts.
  */
-export async function startComplaint(
+export async function trialStartError(
   probe: Probe,
   program: string,
   { values }: EtcdSettings,
@@ -99,24 +99,24 @@ export async function startComplaint(
   const input = hasFile ? JSON.stringify({ ...keys, ...SCRATCH_IDENTITY }) : '';
   const out = await probe.read(readCommand(argv, { input, timeoutMs: START_LIMIT_MS }));
   if (out.code === 0) return undefined;
-  if (out.code === SETTINGS_FAIL) return complaintIn(out.stdout);
+  if (out.code === SETTINGS_FAIL) return fatalErrorIn(out.stdout);
   throw new Failure('task-failed', `the settings of etcd cannot be tried on ${probe.name}: ${lastLine(out.stderr)}`);
 }
 
 const ERROR_FIELD = /"error":"((?:[^"\\]|\\.)*)"/;
 
 /** Patterns for the fatal error messages that etcd 3.4 and later write to their log. */
-const COMPLAINTS = [
+const FATAL_ERROR_PATTERNS = [
   /^panic: (.*)/m,
   /^((?:invalid (?:boolean )?value|flag provided but not defined).*)/m,
   ERROR_FIELD,
   / [CE] \| [\w/]+: (?:error verifying flags, )?(.*?)(?:\. See 'etcd --help'\.)?$/m,
 ];
 
-export function complaintIn(log: string): string {
+export function fatalErrorIn(log: string): string {
   // Before the fatal error, etcd may log others that it survives, such as the lack of a default route.
   const lastFirst = log.split('\n').toReversed().join('\n');
-  const found = COMPLAINTS.map(pattern => pattern.exec(lastFirst)?.[1]).find(text => text !== undefined);
+  const found = FATAL_ERROR_PATTERNS.map(pattern => pattern.exec(lastFirst)?.[1]).find(text => text !== undefined);
   // A panic repeats only the message of the line before it, whose error is the cause.
   const before = log.split('\n').find(line => line.includes(`"msg":"${found}"`));
   const cause = ERROR_FIELD.exec(before ?? '')?.[1];

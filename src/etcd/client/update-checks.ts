@@ -9,7 +9,7 @@ import { lastLine } from './client.ts';
 /**
  * Returns the message with which `program` rejects the flags of these settings. With `--version` it only parses them.
  */
-export async function flagComplaint(
+export async function flagRejection(
   probe: Probe,
   program: string,
   { flags }: EtcdSettings,
@@ -22,9 +22,9 @@ export async function flagComplaint(
   return complaint;
 }
 
-/** Like `flagComplaint`, but adds advice on where to correct the flag. */
+/** Like `flagRejection`, but adds advice on where to correct the flag. */
 export async function flagProblem(probe: Probe, program: string, settings: EtcdSettings): Promise<string | undefined> {
-  const complaint = await flagComplaint(probe, program, settings);
+  const complaint = await flagRejection(probe, program, settings);
   if (complaint === undefined) return undefined;
   const [, name] = /(?:not defined: |for flag )-([\w-]+)/.exec(complaint) ?? [];
   const file = settings.flags.get(name ?? '')?.file;

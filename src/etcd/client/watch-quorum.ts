@@ -9,13 +9,13 @@ import { readCluster } from './read-cluster.ts';
  * The interval between quorum checks during a restart. A normal restart finishes before the first check, and an
  * election finishes between two checks.
  */
-const LOOK_EVERY_MS = 4000;
+const POLL_MS = 4000;
 
 /**
  * The smallest cluster whose quorum is watched during a restart. In a smaller one, restarting any member always
  * interrupts the quorum.
  */
-const FEWEST_MEMBERS = 3;
+const MIN_MEMBERS = 3;
 
 /**
  * Waits for the member on `probe`'s host to restart. etcd reports that it has started only once it has a quorum, so the
@@ -24,7 +24,7 @@ const FEWEST_MEMBERS = 3;
  */
 export async function whileQuorumHolds<T>(probe: Probe, access: ClusterAccess, restart: Promise<T>): Promise<T> {
   const hosts = seenHosts(probe, access);
-  if (hosts.length < FEWEST_MEMBERS || !hosts.includes(probe.name)) return await restart;
+  if (hosts.length < MIN_MEMBERS || !hosts.includes(probe.name)) return await restart;
   const ended = new AbortController();
   try {
     return await Promise.race([restart, failWithoutQuorum(probe, access, ended.signal)]);
@@ -34,10 +34,10 @@ export async function whileQuorumHolds<T>(probe: Probe, access: ClusterAccess, r
 }
 
 async function failWithoutQuorum(probe: Probe, access: ClusterAccess, signal: AbortSignal): Promise<never> {
-  await probe.clock.sleep(LOOK_EVERY_MS, signal);
+  await probe.clock.sleep(POLL_MS, signal);
   const waiter = { ...probe, signal };
   await wait(waiter, {
-    everyMs: LOOK_EVERY_MS,
+    everyMs: POLL_MS,
     read: () => lacksQuorum(probe, access),
     whyWait: async (isLost, { heldMs }) => (isLost && (await heldMs(isLost)) > 0 ? undefined : {}),
   });

@@ -2,7 +2,7 @@ import type { KnownMembership, MembershipView } from '../../core/guard.ts';
 import { ASSUMED_ID, membershipAfter } from '../client/assumed.ts';
 import { isUnnamed } from '../client/find-member.ts';
 import type { ObservedMember } from '../model/cluster.ts';
-import { driftOf, type Expected } from '../model/drift.ts';
+import { driftOf, type ExpectedMember } from '../model/drift.ts';
 
 /**
  * Describes the membership changes made by others since the run last read the members, in one clause each. The outcome
@@ -38,6 +38,6 @@ const asObserved = ({ id, name, role, health, peerUrl }: MembershipView['members
   clientUrls: [],
 });
 
-function asExpected({ id, ...member }: ObservedMember): Expected {
+function asExpected({ id, ...member }: ObservedMember): ExpectedMember {
   return id.startsWith(ASSUMED_ID) ? member : { ...member, id };
 }

@@ -12,8 +12,8 @@ import { tryConnections } from '../client/paths/connections.ts';
 import { readCluster } from '../client/read-cluster.ts';
 import { attempt } from '../client/reads.ts';
 import { hasNoRoom, readSpace } from '../client/space.ts';
-import { valueIfRead } from '../model/answer.ts';
 import { type Cluster, displayName, type ObservedMember } from '../model/cluster.ts';
+import { valueIfRead } from '../model/value-or-reason.ts';
 
 const ALARMS = ['NOSPACE', 'CORRUPT'];
 

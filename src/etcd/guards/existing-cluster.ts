@@ -5,12 +5,12 @@ import { addressesIn } from '../../core/survey/placement.ts';
 import { etcdctlHosts } from '../client/client.ts';
 import { readKnownCluster } from '../client/survey/evidence.ts';
 import { surveyHosts } from '../client/survey/survey.ts';
-import { valueIfRead } from '../model/answer.ts';
 import { isStarted, type Member } from '../model/cluster.ts';
 import { initialMember } from '../model/initial-ids.ts';
 import type { EtcdSettings } from '../model/settings.ts';
 import { isUnconfigured, ownerOn, revisionOn, type SurveyedHost } from '../model/survey/host.ts';
-import { foundingIds, initialCluster } from '../model/survey/next-start.ts';
+import { bootstrapIds, initialCluster } from '../model/survey/next-start.ts';
+import { valueIfRead } from '../model/value-or-reason.ts';
 import type { DataOwner } from '../model/wal.ts';
 
 /**
@@ -29,7 +29,7 @@ export async function existingCluster(
   const candidates = new Set([...(isOfCluster ? etcdctlHosts(probe, access) : []), ...peerHosts(probe, settings)]);
   const others = await surveyHosts(probe, access, { hosts: [...candidates].filter(other => other !== host) });
   const withMember = others.filter(other => ownerOn(other) !== undefined && !isUnconfigured(other));
-  const ids = settings && foundingIds(settings);
+  const ids = settings && bootstrapIds(settings);
   const awaiting = withMember.filter(other => ids !== undefined && awaits(other, ids));
   const established = withMember.filter(other => !awaiting.includes(other));
   if (established.length > 0) return `the cluster has data on ${namesOf(established)}`;

@@ -8,8 +8,8 @@ import { etcdctlHosts, otherHost } from '../client/client.ts';
 import { nodeOf } from '../client/find-member.ts';
 import { attempt } from '../client/reads.ts';
 import { placeMembers } from '../client/survey/placement.ts';
-import type { NoAnswer } from '../model/answer.ts';
 import { type Cluster, isStarted, type ObservedMember } from '../model/cluster.ts';
+import type { ReadFailure } from '../model/value-or-reason.ts';
 
 /**
  * Returns the members that run on a host. Throws Failure `unknown-state` if that cannot be determined, so that a voter
@@ -76,10 +76,10 @@ export async function mayRunEtcd(probe: Probe, hosts: readonly string[]): Promis
 /** Returns the hosts on which no command can be run. */
 export async function unreachableAmong(probe: Probe, hosts: readonly string[]): Promise<readonly string[]> {
   const command = readCommand(['hostname', '-I'], { timeoutMs: 10_000 });
-  const answers = await Promise.all(
+  const results = await Promise.all(
     hosts.map(host => attempt(async () => ({ value: await otherHost(probe, host).read(command) }))),
   );
-  return hosts.filter((_, i) => !('value' in (answers[i] ?? {})));
+  return hosts.filter((_, i) => !('value' in (results[i] ?? {})));
 }
 
 /**
@@ -90,13 +90,13 @@ export async function unreadRefusals(
   probe: Probe,
   host: string,
   question: string,
-  answer: NoAnswer,
+  failure: ReadFailure,
 ): Promise<readonly Refusal[]> {
-  if (answer.isUnreachable || (await unreachableAmong(probe, [host])).length > 0) return [];
-  return [unseenRefusal(question, answer)];
+  if (failure.isUnreachable || (await unreachableAmong(probe, [host])).length > 0) return [];
+  return [unseenRefusal(question, failure)];
 }
 
-export function unseenRefusal(question: string, { why }: NoAnswer): Refusal {
+export function unseenRefusal(question: string, { why }: ReadFailure): Refusal {
   const reason = `cannot determine whether ${question}: ${why}`;
   return { name: 'unseen', reason, next: 'to see what is wrong with that host: quorate status' };
 }

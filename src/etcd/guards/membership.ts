@@ -32,7 +32,12 @@ import { mayRunEtcd } from './hosts.ts';
 import { locate } from './locate.ts';
 import { memberChangeOf } from './member-change.ts';
 import { dataRefusals } from './only-copy.ts';
-import { clustersFoundedSince, rivalClusters, strangerRefusals, touchesOnlyEmptyStrays } from './other-clusters.ts';
+import {
+  clustersBootstrappedSince,
+  conflictingClusters,
+  foreignClusterRefusals,
+  touchesOnlyEmptyStrays,
+} from './other-clusters.ts';
 import { quickRound } from './quick-round.ts';
 import { findRefusals, quorumElsewhere, restoredClusterRefusal } from './refusals.ts';
 import { startRefusals } from './start.ts';
@@ -56,8 +61,8 @@ export function membershipGuard(): Guard {
     examineStart,
     quickRound,
     filesOfEtcd,
-    rivalClusters,
-    clustersFoundedSince,
+    conflictingClusters,
+    clustersBootstrappedSince,
   };
 }
 
@@ -94,12 +99,12 @@ async function withStartRefusals({ verdict, ...rest }: Judgement, context: Guard
 }
 
 async function judgeAfterStarts(risk: ClusterRisk, context: GuardContext): Promise<Judgement> {
-  const first = await judgeEvenUnseen(risk, context);
+  const first = await judgeEvenIfUnreadable(risk, context);
   if (!(await awaitStartingVoters(risk, first.verdict, context))) return first;
-  return await judgeEvenUnseen(risk, { ...context, nowMs: context.probe.clock.now() });
+  return await judgeEvenIfUnreadable(risk, { ...context, nowMs: context.probe.clock.now() });
 }
 
-async function judgeEvenUnseen(risk: ClusterRisk, context: GuardContext): Promise<Judgement> {
+async function judgeEvenIfUnreadable(risk: ClusterRisk, context: GuardContext): Promise<Judgement> {
   try {
     return await judgeOnCluster(risk, context);
   } catch (error) {
@@ -148,15 +153,17 @@ function whyUntouched(risk: ClusterRisk): string {
 
 async function verdictOn(risk: ClusterRisk, context: GuardContext, { cluster, client }: ClusterView): Promise<Verdict> {
   const { probe } = context;
-  if (risk.kind === 'membership' && risk.answers) return untouched(risk, cluster, 'the member answers at its new URL');
+  if (risk.kind === 'membership' && risk.answers)
+    return unaffectedVerdict(risk, cluster, 'the member answers at its new URL');
   if (risk.kind === 'service' && !cluster.linearizable && (await touchesOnlyEmptyStrays(risk, probe)))
-    return untouched(risk, cluster, ONLY_EMPTY_STRAYS);
+    return unaffectedVerdict(risk, cluster, ONLY_EMPTY_STRAYS);
   const { step, otherHosts } = await memberChangeOf(risk, probe, cluster);
-  const ofHosts = await Promise.all([
+  const hostRefusals = await Promise.all([
     dataRefusals(risk, probe, { cluster, step }),
-    strangerRefusals(otherHosts, probe, { cluster, access: risk.access }),
+    foreignClusterRefusals(otherHosts, probe, { cluster, access: risk.access }),
   ]);
-  if (step === undefined) return withRefusals(untouched(risk, cluster, whyUntouched(risk)), ofHosts.flat());
+  if (step === undefined)
+    return withRefusals(unaffectedVerdict(risk, cluster, whyUntouched(risk)), hostRefusals.flat());
   // Check mode assumes that a learner has started and caught up. The real run checks it again.
   const members = probe.check ? cluster.members.map(startedLearner) : cluster.members;
   const snapshotFresh = hasVerifiedSnapshot(context, fingerprint(cluster.members));
@@ -170,9 +177,13 @@ async function verdictOn(risk: ClusterRisk, context: GuardContext, { cluster, cl
     findRefusals(risk, change, { probe, client }),
     risk.kind === 'service' ? comeBackRefusals(risk, change, context) : [],
   ]);
-  const ofMembers = found.flat();
-  const isNew = ofMembers.length > 0 && context.restoredClusters?.has(cluster.id) === true;
-  return withRefusals(verdict, [...ofHosts.flat(), ...ofMembers, ...(isNew ? [restoredClusterRefusal(cluster)] : [])]);
+  const memberRefusals = found.flat();
+  const isNew = memberRefusals.length > 0 && context.restoredClusters?.has(cluster.id) === true;
+  return withRefusals(verdict, [
+    ...hostRefusals.flat(),
+    ...memberRefusals,
+    ...(isNew ? [restoredClusterRefusal(cluster)] : []),
+  ]);
 }
 
 async function verdictWithoutCluster(risk: ClusterRisk, probe: Probe, error: Failure): Promise<Verdict> {
@@ -207,7 +218,7 @@ function withRefusals(verdict: Verdict, [first, ...others]: readonly Refusal[]):
   return first ? refusedVerdict(verdict, [first, ...others]) : verdict;
 }
 
-function untouched(risk: ClusterRisk, cluster: Cluster, reason: string): Verdict {
+function unaffectedVerdict(risk: ClusterRisk, cluster: Cluster, reason: string): Verdict {
   const status = quorumStatusOf(cluster.members);
   return { kind: 'safe', risk, before: status, after: status, reason };
 }

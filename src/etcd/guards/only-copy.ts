@@ -6,16 +6,16 @@ import { assumedData } from '../client/assumed.ts';
 import { otherHost } from '../client/client.ts';
 import { nodeOf } from '../client/find-member.ts';
 import { readKnownCluster } from '../client/survey/evidence.ts';
-import { isAwaited, type Uncompared } from '../client/survey/last-write.ts';
+import { type ComparisonFailure, isUnstartedVoter } from '../client/survey/last-write.ts';
 import { type LostData, readLostData } from '../client/survey/lost-data.ts';
 import { readInstallation } from '../client/survey/member-data.ts';
 import { readServing } from '../client/survey/serving.ts';
-import { mayBeOff } from '../model/answer.ts';
 import { type Cluster, displayName } from '../model/cluster.ts';
 import { clusterIdOf } from '../model/initial-ids.ts';
 import type { MemberChange } from '../model/quorum-impact.ts';
 import type { MemberData } from '../model/survey/host.ts';
 import { describeUndated, isOfRefounding } from '../model/survey/refounding.ts';
+import { mayBeOff } from '../model/value-or-reason.ts';
 import { unreadRefusals, unseenRefusal } from './hosts.ts';
 
 const NEXT = 'to see how to recover the earlier data: quorate status. Only if you accept losing it: --allow only-copy';
@@ -58,7 +58,7 @@ async function gapRefusals(
   probe: Probe,
   { kind, access }: Change,
   host: string,
-  gap: Uncompared,
+  gap: ComparisonFailure,
 ): Promise<readonly Refusal[]> {
   const question = `${host} has data that the cluster lacks`;
   const refusals = [unseenRefusal(question, gap)];
@@ -70,7 +70,7 @@ async function gapRefusals(
     const member = members.find(one => nodeOf(probe, one) === host);
     if (member?.role !== 'voter' || member.health === 'healthy') return [];
     // Either the cluster has begun without this member, or the member was added later and has no data yet.
-    if (isAwaited(member)) return clusterIdOf(members.map(one => one.id)) === id ? refusals : [];
+    if (isUnstartedVoter(member)) return clusterIdOf(members.map(one => one.id)) === id ? refusals : [];
   }
   // A removal leaves the data on their disk.
   if (kind === 'removal' || gap.isDamaged || gap.isUnreachable) return [];
@@ -87,9 +87,9 @@ export async function survivorStartRefusals(probe: Probe, hosts: readonly string
   const stopped = new Map<string, MemberData>();
   const unread: string[] = [];
   for (const [host, read] of reads) {
-    const answer = await read;
-    if ('why' in answer && !mayBeOff(answer)) unread.push(host);
-    const { data, settings } = 'value' in answer ? answer.value : {};
+    const result = await read;
+    if ('why' in result && !mayBeOff(result)) unread.push(host);
+    const { data, settings } = 'value' in result ? result.value : {};
     if (data && !settings?.running) stopped.set(host, data);
   }
   const hostsToStart = [...stopped.keys(), ...unread];
@@ -151,9 +151,9 @@ async function sharingRefusals(
   cluster: Cluster,
 ): Promise<readonly Refusal[]> {
   const paths = path === undefined ? undefined : { dataDir: path, walDir: `${path}/member/wal` };
-  const answer = await readInstallation(otherHost(probe, host), paths);
-  if ('why' in answer) return await unreadRefusals(probe, host, `another member uses the data on ${host}`, answer);
-  const found = answer.value;
+  const result = await readInstallation(otherHost(probe, host), paths);
+  if ('why' in result) return await unreadRefusals(probe, host, `another member uses the data on ${host}`, result);
+  const found = result.value;
   const owner = cluster.members.find(({ id }) => id === found.data?.memberId && cluster.id === found.data.clusterId);
   const ownersHost = owner && nodeOf(probe, owner);
   if (!owner || ownersHost === undefined || ownersHost === host) return [];

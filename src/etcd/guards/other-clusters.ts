@@ -1,7 +1,7 @@
 // Detects etcd clusters other than the user's, so that guards do not stop them blindly and a run does not overlook
 // them.
 
-import type { ClusterAccess, FoundingQuery, Refusal, ServiceRisk } from '../../core/guard.ts';
+import type { BootstrapQuery, ClusterAccess, Refusal, ServiceRisk } from '../../core/guard.ts';
 import type { Probe } from '../../core/host.ts';
 import { reachableHosts } from '../client/ask-hosts.ts';
 import { cacheKey, etcdctlHosts, otherHost, seenHosts } from '../client/client.ts';
@@ -9,20 +9,20 @@ import { readSettings } from '../client/read-settings.ts';
 import { attempt } from '../client/reads.ts';
 import { readKnownCluster } from '../client/survey/evidence.ts';
 import { chosenCluster, surveyCluster, surveyHosts } from '../client/survey/survey.ts';
-import type { ValueOrReason } from '../model/answer.ts';
 import { type Cluster, hasPeerUrl } from '../model/cluster.ts';
 import { initialMember } from '../model/initial-ids.ts';
 import type { EtcdSettings } from '../model/settings.ts';
 import { describeCluster, groupClusters, isEmpty } from '../model/survey/clusters.ts';
 import { dataFoundOn, isServing, type SurveyedHost } from '../model/survey/host.ts';
 import { initialCluster } from '../model/survey/next-start.ts';
+import type { ValueOrReason } from '../model/value-or-reason.ts';
 import { mayRunEtcd, unreadRefusals } from './hosts.ts';
 
 /**
  * Refuses a change on hosts that run an etcd of another cluster, because the guard cannot assess that cluster's quorum.
  * An empty single-member cluster is exempt, because it has nothing to lose.
  */
-export async function strangerRefusals(
+export async function foreignClusterRefusals(
   hosts: readonly string[],
   probe: Probe,
   { cluster, access }: { readonly cluster: Cluster; readonly access: ClusterAccess },
@@ -37,9 +37,9 @@ export async function strangerRefusals(
     else if (answer.value && !namesPeerIn(answer.value, cluster)) foreign.push(host);
   }
   const empty = await emptyStrays(probe, access, foreign);
-  const strangers = foreign.filter(host => !empty.includes(host));
-  if (strangers.length === 0) return unread;
-  const reason = `etcd runs on ${strangers.join(', ')} but is not a member of the cluster ${cluster.id}, so its own cluster cannot be checked`;
+  const foreignWithData = foreign.filter(host => !empty.includes(host));
+  if (foreignWithData.length === 0) return unread;
+  const reason = `etcd runs on ${foreignWithData.join(', ')} but is not a member of the cluster ${cluster.id}, so its own cluster cannot be checked`;
   const next =
     'list the hosts of that cluster as the group etcd_NAME in the inventory, or name it with environment_module';
   return [{ name: 'unseen', reason, next }, ...unread];
@@ -79,33 +79,35 @@ export async function touchesOnlyEmptyStrays(risk: ServiceRisk, probe: Probe): P
   const survey = await surveyCluster(probe, access, {
     hosts: [...new Set([...etcdctlHosts(probe, access), ...hosts])],
   });
-  const own = chosenCluster(survey);
-  const strays = survey.clusters.filter(cluster => cluster.id !== own?.id && isEmpty(cluster));
-  return own !== undefined && hosts.every(host => strays.some(stray => stray.hosts.includes(host)));
+  const target = chosenCluster(survey);
+  const strays = survey.clusters.filter(cluster => cluster.id !== target?.id && isEmpty(cluster));
+  return target !== undefined && hosts.every(host => strays.some(stray => stray.hosts.includes(host)));
 }
 
 /**
  * Describes the clusters that clients could mistake for the one last read through `access`, because they serve on its
  * hosts and are reachable from outside. Only hosts that are already suspect are queried.
  */
-export async function rivalClusters(probe: Probe, access: ClusterAccess): Promise<readonly string[]> {
-  const own = probe.clusterCache.members.get(cacheKey(access));
+export async function conflictingClusters(probe: Probe, access: ClusterAccess): Promise<readonly string[]> {
+  const target = probe.clusterCache.members.get(cacheKey(access));
   const hosts = reachableHosts(probe, [...(probe.clusterCache.rivalHosts.get(cacheKey(access)) ?? [])]);
-  if (!own || hosts.length === 0) return [];
+  if (!target || hosts.length === 0) return [];
   const clusters = groupClusters(await surveyHosts(probe, access, { hosts }));
-  const isOwn = ({ id, memberIds }: (typeof clusters)[number]): boolean =>
-    id === own.clusterId && memberIds.length === own.memberIds.length;
-  return clusters.filter(one => one.servingHosts.length > 0 && !one.isUnconfigured && !isOwn(one)).map(describeCluster);
+  const isTarget = ({ id, memberIds }: (typeof clusters)[number]): boolean =>
+    id === target.clusterId && memberIds.length === target.memberIds.length;
+  return clusters
+    .filter(one => one.servingHosts.length > 0 && !one.isUnconfigured && !isTarget(one))
+    .map(describeCluster);
 }
 
 /** File systems record the creation of a directory in whole seconds. */
 const TIME_RESOLUTION_MS = 1000;
 
 /** Describes the clusters that were bootstrapped on these hosts since `sinceMs` and are now serving clients. */
-export async function clustersFoundedSince(
+export async function clustersBootstrappedSince(
   probe: Probe,
   access: ClusterAccess,
-  { hosts, sinceMs, wasSeen }: FoundingQuery,
+  { hosts, sinceMs, wasSeen }: BootstrapQuery,
 ): Promise<readonly string[]> {
   const { seen } = await readKnownCluster(probe, access);
   if (!wasSeen && (seen.clusterId === '' || seen.atMs > sinceMs)) return [];

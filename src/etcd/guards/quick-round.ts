@@ -12,7 +12,7 @@ import { nodeOf } from '../client/find-member.ts';
 import { readLaunch, type Tester, testedSettings, tryConnections } from '../client/paths/connections.ts';
 import { isHttp, type Path, type Route, requestPages } from '../client/paths/follow.ts';
 import { arePagesGood, type Page } from '../client/paths/pages.ts';
-import { lastLookAt } from '../client/read-cluster.ts';
+import { lastReadingOf } from '../client/read-cluster.ts';
 import type { Cluster, Member, ObservedMember } from '../model/cluster.ts';
 import { checkOf } from './examine.ts';
 import { viewOf } from './view.ts';
@@ -22,7 +22,7 @@ const LIMIT_MS = 3_000;
 
 /** Confirms that the cluster is as it was last read, and that the member on `on` works. Returns undefined if in doubt. */
 export async function quickRound(host: Host, access: ClusterAccess, on: string): Promise<QuickRound | undefined> {
-  const last = lastLookAt(host, access);
+  const last = lastReadingOf(host, access);
   if (!last?.cluster.members.every(member => canAnswer(host, member)) || last.cluster.alarms.length > 0)
     return undefined;
   const { cluster, client } = last;
@@ -32,7 +32,7 @@ export async function quickRound(host: Host, access: ClusterAccess, on: string):
 
   const tester: Tester = {
     settingsOf: async from => (from.name === on ? settingsBefore : await readLaunch(from)),
-    follow: (from, routes) => askAlong(from, routes, cluster, touched),
+    follow: (from, routes) => checkRoutes(from, routes, cluster, touched),
   };
   const round = Promise.all([
     tryConnections(host, last, access, [on], tester),
@@ -54,16 +54,16 @@ function canAnswer(probe: Probe, member: ObservedMember): boolean {
 }
 
 /** Follows the routes of one host. A path counts as open only if the member at its end gives the expected answers. */
-async function askAlong(
+async function checkRoutes(
   from: Probe,
   routes: readonly Route[],
   cluster: Cluster,
   touched: Member,
 ): Promise<readonly Path[]> {
   const requests = routes.map(route => ({ ...route, pages: pagesFor(route, touched) }));
-  const answers = await requestPages(from, requests);
+  const responses = await requestPages(from, requests);
   return requests.map(({ pages, ...route }, i) => {
-    const isGood = arePagesGood(pages, answers[i] ?? '', { cluster, memberId: route.memberId });
+    const isGood = arePagesGood(pages, responses[i] ?? '', { cluster, memberId: route.memberId });
     return { ...route, from: from.name, end: isGood ? 'open' : 'unknown', message: '' };
   });
 }

@@ -3,8 +3,8 @@ import type { GuardContext, Refusal, ServiceRisk } from '../../core/guard.ts';
 import type { Probe } from '../../core/host.ts';
 import { orNothing } from '../../core/limits/or-nothing.ts';
 import type { EtcdSettings } from '../../core/platform/settings.ts';
+import { cachedRead } from '../../host/read-cache.ts';
 import { hasChangedSinceStart } from '../../host/read-file.ts';
-import { sharedRead } from '../../host/shared-reads.ts';
 import { otherHost } from '../client/client.ts';
 import { type Connection, tryConnections } from '../client/paths/connections.ts';
 import { readCluster } from '../client/read-cluster.ts';
@@ -43,7 +43,7 @@ async function readConnections(probe: Probe, { access }: ServiceRisk): Promise<r
   const read = async () =>
     (await orNothing(async () => tryConnections(live, await readCluster(live, access), access))) ?? [];
   const key = `connections ${JSON.stringify(access)}`;
-  return await sharedRead(probe, { key, topic: 'setup' }, read);
+  return await cachedRead(probe, { key, topic: 'setup' }, read);
 }
 
 /** True if a restart would load other settings or authorities, so that its connections cannot be predicted. */

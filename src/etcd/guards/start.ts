@@ -11,11 +11,11 @@ import { otherHost } from '../client/client.ts';
 import { readSettings } from '../client/read-settings.ts';
 import { attempt } from '../client/reads.ts';
 import { readInstallationWith, startSettings } from '../client/survey/member-data.ts';
-import { type ValueOrReason, valueIfRead } from '../model/answer.ts';
 import { describeForcing, forcingSettings, isTrue, removeForcing } from '../model/new-cluster.ts';
 import { type HostSettings, parseOptions, type Setting } from '../model/settings.ts';
 import type { Installation } from '../model/survey/host.ts';
 import { nextStart } from '../model/survey/next-start.ts';
+import { type ValueOrReason, valueIfRead } from '../model/value-or-reason.ts';
 import { type StartContext, versionRefusals } from './comes-back.ts';
 import { existingCluster } from './existing-cluster.ts';
 import { quotaRefusals } from './learner-quota.ts';
@@ -53,13 +53,13 @@ export async function startRefusals(
   });
   // A restart starts a stopped member too.
   const mayBeStopped = !before || before.healthy < before.voters;
-  const [ofData, ...ofHosts] = await Promise.all([
+  const [survivorRefusals, ...hostRefusals] = await Promise.all([
     mayBeStopped ? survivorStartRefusals(probe, hosts) : [],
     ...hosts.map(host => refusalsOn(context, startOn(host))),
   ]);
   // A host that cannot be read fails both checks, and is reported once.
-  const isUnread = ofHosts.flat().some(({ name }) => name === 'unseen');
-  return [...ofHosts.flat(), ...ofData.filter(({ name }) => name !== 'unseen' || !isUnread)];
+  const isUnread = hostRefusals.flat().some(({ name }) => name === 'unseen');
+  return [...hostRefusals.flat(), ...survivorRefusals.filter(({ name }) => name !== 'unseen' || !isUnread)];
 }
 
 function startedHosts(risk: Risk, probe: Probe): readonly string[] {
@@ -114,16 +114,17 @@ async function refusalsOn(context: StartContext, start: Start): Promise<readonly
       next: 'to see what is wrong with that host: quorate status',
     },
   ];
-  const answer = await attempt(async () => ({ value: await readSettings(otherHost(probe, host)) }));
+  const result = await attempt(async () => ({ value: await readSettings(otherHost(probe, host)) }));
   // Nothing starts on a host that is off.
-  if ('why' in answer) return answer.isUnreachable ? [] : unseen(answer.why);
-  const settings = answer.value;
-  const forcing = forcingSettings(settings).find(one => roleOptions === undefined || !isBcms(one, settings));
+  if ('why' in result) return result.isUnreachable ? [] : unseen(result.why);
+  const settings = result.value;
+  const forcing = forcingSettings(settings).find(one => roleOptions === undefined || !isWrittenByBcm(one, settings));
   if (forcing) return refusal(`of ${describeForcing(forcing)}`, removeForcing(host, forcing));
-  const ofQuota = (await mayBeJoining(context, start, settings))
+  const smallQuotaRefusals = (await mayBeJoining(context, start, settings))
     ? await quotaRefusals(probe, host, optionAt(start, settings, 'quota-backend-bytes'))
     : [];
-  if (!foundsIfEmpty(probe, start, settings)) return [...ofQuota, ...(await versionRefusals(host, settings, context))];
+  if (!bootstrapsIfEmpty(probe, start, settings))
+    return [...smallQuotaRefusals, ...(await versionRefusals(host, settings, context))];
 
   const found = await readStartDirectory(probe, start, settings);
   if ('why' in found) return unseen(found.why);
@@ -138,7 +139,7 @@ async function refusalsOn(context: StartContext, start: Start): Promise<readonly
 }
 
 /** True for a setting in the files that BCM writes. */
-function isBcms({ file }: Setting, { unit }: HostSettings): boolean {
+function isWrittenByBcm({ file }: Setting, { unit }: HostSettings): boolean {
   return file !== undefined && (file === unit.file || posix.basename(file) === 'cm-etcd.conf');
 }
 
@@ -146,7 +147,9 @@ function isBcms({ file }: Setting, { unit }: HostSettings): boolean {
 function optionAt({ roleOptions }: Start, found: HostSettings, name: string): string | undefined {
   const written = startSettings(found)?.values.get(name);
   if (!roleOptions) return written?.value;
-  return parseOptions(roleOptions).get(name) ?? (written && !isBcms(written, found) ? written.value : undefined);
+  return (
+    parseOptions(roleOptions).get(name) ?? (written && !isWrittenByBcm(written, found) ? written.value : undefined)
+  );
 }
 
 /**
@@ -160,7 +163,7 @@ async function mayBeJoining({ probe }: StartContext, start: Start, found: HostSe
 }
 
 /** True if this start would bootstrap a new cluster, should the data directory turn out to be empty. */
-function foundsIfEmpty(probe: Probe, { host, roleOptions, checksData }: Start, found: HostSettings): boolean {
+function bootstrapsIfEmpty(probe: Probe, { host, roleOptions, checksData }: Start, found: HostSettings): boolean {
   const settings = startSettings(found);
   if (!checksData || (!settings && !roleOptions)) return false;
   const state = roleOptions
@@ -182,7 +185,7 @@ async function readStartDirectory(
   // A node that was just installed may have the unit of the distribution's package, or one whose settings file is
   // missing. BCM replaces both.
   const directory = startSettings(settings)?.values.get('data-dir');
-  const isReplaced = roleOptions !== undefined && (directory === undefined || isBcms(directory, settings));
+  const isReplaced = roleOptions !== undefined && (directory === undefined || isWrittenByBcm(directory, settings));
   if ((startSettings(settings) && !isReplaced) || valueIfRead(found)?.data) return found;
   return await readInstallationWith(otherHost(probe, host), settings, await probe.dataPathsOn?.(host));
 }

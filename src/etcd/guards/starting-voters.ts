@@ -11,7 +11,7 @@ import { readStartOn } from '../../host/start-watch.ts';
 import { wait } from '../../host/wait.ts';
 import { etcdctlHosts } from '../client/client.ts';
 import { nodeOf } from '../client/find-member.ts';
-import { lastLookAt } from '../client/read-cluster.ts';
+import { lastReadingOf } from '../client/read-cluster.ts';
 import { votersOf } from '../model/cluster.ts';
 import { quorumOf } from '../model/quorum-status.ts';
 
@@ -34,7 +34,7 @@ export async function awaitStartingVoters(
   const missing = verdict.before ? verdict.before.voters - verdict.before.healthy : quorumOf(hosts.length);
   if (!isHeldUp || missing === 0 || probe.frozen) return false;
   // Without a quorum, it is not known which voters are missing.
-  const voters = votersOf(lastLookAt(probe, risk.access)?.cluster.members ?? []);
+  const voters = votersOf(lastReadingOf(probe, risk.access)?.cluster.members ?? []);
   const down = voters.filter(({ health }) => health !== 'healthy').flatMap(voter => nodeOf(probe, voter) ?? []);
   let hasWaited = false;
   await wait(probe, {
@@ -42,7 +42,7 @@ export async function awaitStartingVoters(
     hosts: (down.length === missing ? down : hosts).filter(
       host => risk.kind !== 'service' || !risk.hosts.includes(host),
     ),
-    read: starts => starts.look(),
+    read: starts => starts.refresh(),
     whyWait(_, { starts }) {
       if (starts.starting.length < (hasWaited ? 1 : missing)) return undefined;
       hasWaited = true;

@@ -23,7 +23,7 @@ export function problemsOf(cluster: Cluster): readonly Problem[] {
     problems.push({ kind: 'no-quorum', text: `the cluster has no quorum: ${numbers}` });
   }
   for (const member of cluster.members) {
-    const foreign = strangerAt(cluster, member);
+    const foreign = describeIdentityMismatch(cluster, member);
     if (foreign !== undefined) problems.push({ kind: 'wrong-cluster', id: member.id, text: foreign });
     else if (member.role === 'voter' && member.health !== 'healthy')
       problems.push({ kind: 'voter-down', id: member.id, text: whyDown(member) });
@@ -49,7 +49,7 @@ function whyDown(member: ObservedMember): string {
 }
 
 /** Describes the mismatch if a different member or cluster answers at this member's URLs. */
-function strangerAt(cluster: Cluster, { status, id, ...member }: ObservedMember): string | undefined {
+function describeIdentityMismatch(cluster: Cluster, { status, id, ...member }: ObservedMember): string | undefined {
   if (!status) return undefined;
   const name = displayName({ id, ...member });
   if (status.clusterId !== cluster.id)

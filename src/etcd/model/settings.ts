@@ -6,16 +6,16 @@ import type {
   HostSettings,
   Setting,
   ShadowedVariable,
-  Sourced,
+  SourcedValue,
 } from '../../core/platform/settings.ts';
 
-export type { CertificateFiles, EtcdSettings, HostSettings, Setting, Sourced };
+export type { CertificateFiles, EtcdSettings, HostSettings, Setting, SourcedValue as Sourced };
 
 /** The raw command line, environment and working directory with which etcd is started. */
 export interface Launch {
   /** The program and its arguments. */
-  readonly words: readonly Sourced[];
-  readonly environment: ReadonlyMap<string, Sourced>;
+  readonly words: readonly SourcedValue[];
+  readonly environment: ReadonlyMap<string, SourcedValue>;
   readonly workingDirectory: string;
 }
 
@@ -145,7 +145,7 @@ function variablesIn(environment: Launch['environment']): readonly Entry[] {
 const FLAG = /^--?([a-z][a-z0-9-]*)(?:=(.*))?$/s;
 
 /** Parses etcd's arguments. etcd takes only flags, so any other word is the value of the preceding flag. */
-function flagsIn(words: readonly Sourced[]): readonly Entry[] {
+function flagsIn(words: readonly SourcedValue[]): readonly Entry[] {
   return words.flatMap(({ value: word, file }, at): Entry[] => {
     const [, name, attached] = FLAG.exec(word) ?? [];
     if (name === undefined) return [];

@@ -114,7 +114,7 @@ const ETCDCTL_FAULTS: readonly KnownFault[] = [
 const FAULTS: Readonly<Record<Part, readonly KnownFault[]>> = { server: SERVER_FAULTS, etcdctl: ETCDCTL_FAULTS };
 
 /** The end-of-life date of each release series that is no longer maintained. */
-const ENDED: Readonly<Record<string, string>> = { '3.4': '2026-06-01' };
+const END_OF_LIFE: Readonly<Record<string, string>> = { '3.4': '2026-06-01' };
 
 /** One sentence for each known fault of this version of the server, or of etcdctl. */
 export function knownFaults(version: string, part: Part): readonly string[] {
@@ -130,7 +130,7 @@ export function knownFaults(version: string, part: Part): readonly string[] {
     if (fixed === undefined || compareVersions(version, fixed) >= 0) return [];
     return [`${program} ${version}: ${what} (${cause}; fixed in ${fixed})`];
   });
-  const ended = part === 'server' ? ENDED[series] : undefined;
+  const ended = part === 'server' ? END_OF_LIFE[series] : undefined;
   return ended === undefined ? faults : [...faults, `etcd ${version}: ${series} has had no releases since ${ended}`];
 }
 
@@ -144,7 +144,7 @@ const READY_FOR: Readonly<Record<string, string>> = { '3.6': '3.5.32', '3.7': '3
 export function updateProblem(from: string, to: string, others: readonly string[] = []): string | undefined {
   const [before, after] = [parseVersion(from), parseVersion(to)];
   if (!before || !after) return `${before ? to : from} is not an etcd version`;
-  if (compareVersions(from, to) > 0) return wayBackProblem(from, to, others);
+  if (compareVersions(from, to) > 0) return downgradeProblem(from, to, others);
   if (before[0] !== after[0] || after[1] - before[1] > 1)
     return `from ${from}, etcd can be updated to ${before[0]}.${before[1] + 1} at most, not to ${to}: one minor version at a time`;
   const ready = READY_FOR[seriesOf(after)];
@@ -158,7 +158,7 @@ export function updateProblem(from: string, to: string, others: readonly string[
  * Rejects a downgrade unless another member still runs the older series. The cluster keeps the older data format until
  * its last member is upgraded.
  */
-function wayBackProblem(from: string, to: string, others: readonly string[]): string | undefined {
+function downgradeProblem(from: string, to: string, others: readonly string[]): string | undefined {
   const isRollback = !isSameSeries(from, to) && others.some(other => isSameSeries(other, to));
   return isRollback ? undefined : `${to} is older than ${from}, and etcd may not read the data of a newer version`;
 }

@@ -6,8 +6,8 @@ import { type Client, openClient } from '../../etcd/client/client.ts';
 import { readLock } from '../../etcd/client/lock/key.ts';
 import { readStatus } from '../../etcd/client/reads.ts';
 import { databaseIn, isLeftByFailedJoin, readDatabaseOn } from '../../etcd/client/stored-database.ts';
-import { valueIfRead } from '../../etcd/model/answer.ts';
 import type { MemberStatus } from '../../etcd/model/cluster.ts';
+import { valueIfRead } from '../../etcd/model/value-or-reason.ts';
 
 /** Reads the latest revision in a member's data, whether or not its etcd is running. Returns -1 if it is unknown. */
 export async function readDataRevision(probe: Probe, access: ClusterAccess, dataDir: string): Promise<number> {

@@ -18,14 +18,14 @@ export interface LoginProblem {
 }
 
 /** The report of a node, and the minimum offset of its clock from this machine's. */
-export interface Examined extends PartialReport {
+export interface TimedNodeReport extends PartialReport {
   readonly clockOffsetMs: number;
 }
 
 /** A concurrent examination of several nodes that may still be in progress. */
 export interface Examination {
   /** The results of the nodes that have answered so far. */
-  readonly found: ReadonlyMap<string, Examined>;
+  readonly found: ReadonlyMap<string, TimedNodeReport>;
   /**
    * The nodes that cannot be reached. A node that is neither here nor in `found` after a few seconds is up but slow.
    */
@@ -54,7 +54,7 @@ export function examineNodes(
   nodes: readonly string[],
   takesConnections: (node: string) => Promise<boolean>,
 ): Examination {
-  const found = new Map<string, Examined>();
+  const found = new Map<string, TimedNodeReport>();
   const unreachable = new Set<string>();
   const locked = new Map<string, LoginProblem>();
   const pending = new Map(
@@ -97,13 +97,13 @@ export function examineNodes(
 }
 
 /** Examines one node. Returns undefined if the node cannot be queried, or does not deliver the facts in `needs`. */
-export async function examineNode(probe: Probe, ...needs: readonly ReportFact[]): Promise<Examined | undefined> {
+export async function examineNode(probe: Probe, ...needs: readonly ReportFact[]): Promise<TimedNodeReport | undefined> {
   const examined = await tryToExamine(probe);
   return examined instanceof Failure || needs.some(fact => examined.unread.includes(fact)) ? undefined : examined;
 }
 
 /** Examines one node for a task that cannot do without a fact. Throws a Failure with this code and the cause. */
-export async function examineOrFail(probe: Probe, needed: ReportFact, code: Failure['code']): Promise<Examined> {
+export async function examineOrFail(probe: Probe, needed: ReportFact, code: Failure['code']): Promise<TimedNodeReport> {
   const examined = await tryToExamine(probe);
   const problem = `${probe.name} does not report how etcd is started`;
   if (examined instanceof Failure) throw new Failure(code, `${problem}: ${examined.message}`, { hint: examined.hint });
@@ -113,7 +113,7 @@ export async function examineOrFail(probe: Probe, needed: ReportFact, code: Fail
   });
 }
 
-async function tryToExamine(probe: Probe): Promise<Examined | Failure> {
+async function tryToExamine(probe: Probe): Promise<TimedNodeReport | Failure> {
   try {
     const settings = await readSettings(probe);
     const askedMs = probe.clock.now();

@@ -1,6 +1,6 @@
 // The facts of which the examination of a host consists. A host may deliver only some of them.
 
-import type { ValueOrReason } from '../../etcd/model/answer.ts';
+import type { ValueOrReason } from '../../etcd/model/value-or-reason.ts';
 import { readLog } from './log/node-log.ts';
 import type { NodeReport } from './node-report.ts';
 

@@ -11,7 +11,7 @@ import {
   effectiveSettings,
   type HostSettings,
 } from '../../etcd/model/settings.ts';
-import { foundsClusterAlone } from '../../etcd/model/survey/next-start.ts';
+import { bootstrapsClusterAlone } from '../../etcd/model/survey/next-start.ts';
 import { type DataOwner, ownerOfWal } from '../../etcd/model/wal.ts';
 import { parseSections } from '../../host/sections.ts';
 import { DEFAULT_DATA_DIRECTORY } from '../../host/shell-analysis/data-directory.ts';
@@ -133,7 +133,7 @@ function reportIn(sections: Sections, host: HostSettings): NodeReport | undefine
     settings,
     forcesNewCluster: forcingSettings(host)[0],
     foundsAlone:
-      complete && foundsClusterAlone(complete)
+      complete && bootstrapsClusterAlone(complete)
         ? (complete.values.get('initial-cluster')?.file ?? file ?? 'its settings')
         : undefined,
     peerFiles: certificateForPeers(effectiveSettings(host)),

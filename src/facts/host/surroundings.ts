@@ -40,7 +40,7 @@ const KINDS = {
 export type Surroundings = Readonly<Record<string, readonly string[]>>;
 
 /** One thing, such as a rule of the firewall. */
-export interface Thing extends Kind {
+export interface HostItem extends Kind {
   readonly kind: string;
   readonly line: string;
 }
@@ -63,11 +63,11 @@ export function parseSurroundings(output: string): Surroundings {
 }
 
 /** Returns the things that only the first of two nodes has. A kind that one of them could not list is left out. */
-export function onlyIn(first: Surroundings, second: Surroundings): readonly Thing[] {
+export function onlyIn(first: Surroundings, second: Surroundings): readonly HostItem[] {
   return Object.entries<Kind>(KINDS).flatMap(([kind, about]) => {
     const lines = first[kind]?.filter(line => second[kind]?.includes(line) === false) ?? [];
     return lines.map(line => ({ ...about, kind, line }));
   });
 }
 
-export const describeThing = ({ noun, line }: Thing): string => `${noun} "${line}"`;
+export const describeHostItem = ({ noun, line }: HostItem): string => `${noun} "${line}"`;

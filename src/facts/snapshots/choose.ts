@@ -1,7 +1,7 @@
 // Finds the snapshots of a cluster among those on its disks, and the newest that can be restored.
 
 import { dirname, join } from 'node:path/posix';
-import { chooseCopy, ofTwoClusters } from '../../etcd/model/copies/choose.ts';
+import { ambiguousChoice, chooseCopy } from '../../etcd/model/copies/choose.ts';
 import { REVISION_BUMP } from '../../etcd/model/copies/relation.ts';
 import { timeInName } from '../../etcd/model/copies/time.ts';
 import type { DatabaseSummary } from '../../etcd/model/database/database.ts';
@@ -157,7 +157,7 @@ function clusterIdsOf(snapshots: readonly Snapshot[]): ReadonlyMap<Snapshot, str
 /** New members with a lower revision have either been restored or started empty. Only a raised revision proves a restore. */
 function doubtAfterNewMembers(newest: Snapshot | undefined, former: Snapshot | undefined): string | undefined {
   if (!newest || !former || newest.revision >= Math.min(former.revision, REVISION_BUMP)) return undefined;
-  return ofTwoClusters(former, newest).doubt;
+  return ambiguousChoice(former, newest).doubt;
 }
 
 /** A check that has timed out is no reason to prefer an older snapshot. A restore makes its own check. */

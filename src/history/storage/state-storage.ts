@@ -16,7 +16,7 @@ async function useState(io: Io, storage: LocalStorage): Promise<boolean> {
 }
 
 /** Returns an `Io` without records if they cannot be read. Those of another directory might be out of date. */
-export async function withStateIfAnswering(io: Io, storage: LocalStorage): Promise<Io> {
+export async function withStateIfReadable(io: Io, storage: LocalStorage): Promise<Io> {
   return (await useState(io, storage)) ? io : { ...io, env: { ...io.env, QUORATE_STATE_DIR: NO_STATE } };
 }
 
@@ -24,11 +24,7 @@ export async function withStateIfAnswering(io: Io, storage: LocalStorage): Promi
  * Runs a command that needs the state directory. Throws Failure `journal-failed` if that hangs. `again` is the command's
  * own line, unless it is about a recorded run and so cannot work with another directory.
  */
-export async function requiringState<T>(
-  io: Io,
-  again: string | undefined,
-  command: (io: Io) => Promise<T>,
-): Promise<T> {
+export async function runWithState<T>(io: Io, again: string | undefined, command: (io: Io) => Promise<T>): Promise<T> {
   const storage = new LocalStorage(io);
   try {
     if (await useState(io, storage)) return await command({ ...io, outlastStorage: () => storage.outlastHangs() });

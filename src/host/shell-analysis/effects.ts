@@ -49,7 +49,7 @@ export type Effect = MembershipEffect | ServiceEffect | StartEffect | Leadership
  * The classification of a program call. `harmless` is a repeatable change that affects neither members nor services.
  * `changes` is any other change, and a list gives the effects on etcd. Undefined means unknown.
  */
-export type Meaning = 'read-only' | 'harmless' | 'changes' | readonly Effect[] | undefined;
+export type Classification = 'read-only' | 'harmless' | 'changes' | readonly Effect[] | undefined;
 
 /** A program about to be run. */
 export interface Call {
@@ -63,7 +63,7 @@ export interface Call {
 }
 
 /** A function that classifies a call of one program by its arguments. */
-export type Judge = (call: Call) => Meaning;
+export type Classifier = (call: Call) => Classification;
 
 export const stops: readonly Effect[] = [{ kind: 'service', effect: 'stop' }];
 export const starts: readonly Effect[] = [{ kind: 'start' }];

@@ -1,5 +1,5 @@
 import { DEFAULT_DATA_DIRECTORY, normalizePath, overlapsDirectory } from './data-directory.ts';
-import { alternatives, couldBe, isOpen } from './shell-words.ts';
+import { couldBe, expandBraces, isDynamic } from './shell-words.ts';
 
 export const MANIFEST = '/etc/kubernetes/manifests/etcd.yaml';
 
@@ -17,24 +17,27 @@ const CERTIFICATES = [
 ];
 
 /** Matches etcd's variables for its data directories, as in `rm -rf "$ETCD_DATA_DIR"`. */
-const OWN_VARIABLE = /\$\{?ETCD_(DATA|WAL)_DIR/;
+const DATA_DIR_VARIABLE = /\$\{?ETCD_(DATA|WAL)_DIR/;
 
-export type Holding = 'data' | 'certificates';
+export type EtcdContent = 'data' | 'certificates';
 
 /**
  * Returns whether removing a path would destroy etcd's data or certificates, because it contains them or is part of
  * them.
  */
-export function heldBy(word: string, folder: string | undefined): Holding | undefined {
-  if (OWN_VARIABLE.test(word)) return 'data';
+export function contentUnder(word: string, folder: string | undefined): EtcdContent | undefined {
+  if (DATA_DIR_VARIABLE.test(word)) return 'data';
   const paths = pathsIn(word, folder);
   if (
     paths.some(
-      path => overlapsDirectory(towards(path, DEFAULT_DATA_DIRECTORY), DEFAULT_DATA_DIRECTORY) || isMemberData(path),
+      path =>
+        overlapsDirectory(resolveGlobsAgainst(path, DEFAULT_DATA_DIRECTORY), DEFAULT_DATA_DIRECTORY) ||
+        isMemberData(path),
     )
   )
     return 'data';
-  const isHeld = (directory: string) => paths.some(path => overlapsDirectory(towards(path, directory), directory));
+  const isHeld = (directory: string) =>
+    paths.some(path => overlapsDirectory(resolveGlobsAgainst(path, directory), directory));
   return CERTIFICATES.some(isHeld) ? 'certificates' : undefined;
 }
 
@@ -42,11 +45,11 @@ export function heldBy(word: string, folder: string | undefined): Holding | unde
  * Returns whether writing to a path would overwrite etcd's data or certificates. Writing to a parent directory does
  * not.
  */
-export function writtenAt(word: string, folder: string | undefined): Holding | undefined {
-  const held = heldBy(word, folder);
+export function contentOverwrittenAt(word: string, folder: string | undefined): EtcdContent | undefined {
+  const held = contentUnder(word, folder);
   const isInside = (path: string) =>
     [DEFAULT_DATA_DIRECTORY, ...CERTIFICATES].some(directory =>
-      `${towards(path, directory)}/`.startsWith(`${directory}/`),
+      `${resolveGlobsAgainst(path, directory)}/`.startsWith(`${directory}/`),
     );
   return pathsIn(word, folder).some(path => isInside(path) || isMemberData(path)) ? held : undefined;
 }
@@ -64,13 +67,13 @@ const isMemberData = (path: string): boolean => /\/member\/(wal|snap)(\/|$)/.tes
  * Returns the absolute paths that a word expands to. If the word is only partly known, returns the paths visible in it.
  */
 function pathsIn(word: string, folder: string | undefined): readonly string[] {
-  if (isOpen(word) && !/^\/[^$`\u{E000}]*etcd(\/|$)/u.test(word)) {
+  if (isDynamic(word) && !/^\/[^$`\u{E000}]*etcd(\/|$)/u.test(word)) {
     const runs = (word.match(/[\w./-]+/g) ?? []).filter(run => run.includes('/'));
     return runs
       .map(run => run.slice(run.indexOf('/')))
       .flatMap(path => (path.includes('etcd') ? normalizePath(path) : []));
   }
-  return alternatives(word).flatMap(path => {
+  return expandBraces(word).flatMap(path => {
     if (path.startsWith('/')) return [normalizePath(path)];
     return folder === undefined ? [] : [normalizePath(`${folder}/${path}`)];
   });
@@ -80,7 +83,7 @@ function pathsIn(word: string, folder: string | undefined): readonly string[] {
  * Replaces each glob in a path with the component of `directory` that it matches: `/var/l?b/e*` becomes
  * `/var/lib/etcd`.
  */
-function towards(path: string, directory: string): string {
+function resolveGlobsAgainst(path: string, directory: string): string {
   const wanted = directory.split('/');
   const parts = path.split('/').map((part, at) => {
     const other = wanted[at];

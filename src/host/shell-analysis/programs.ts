@@ -1,10 +1,10 @@
-import type { Call, Judge, Meaning } from './effects.ts';
+import type { Call, Classification, Classifier } from './effects.ts';
 import { etcdManage, kubeadmManage } from './programs/bcm.ts';
 import { cmsh } from './programs/cmsh.ts';
 import { etcdctl, kubeadm } from './programs/etcd.ts';
 import { copyTo, dd, mount, move, overwrite, permissions, remove, rsync, sed, tar } from './programs/files.ts';
 import { firewall, iptables } from './programs/firewall.ts';
-import { ALWAYS_LOOKS, HARMLESS, reader } from './programs/looks.ts';
+import { ALWAYS_READ_ONLY, classifyReader, HARMLESS } from './programs/read-only.ts';
 import { containers, ctr, fuser, ipmitool, kill, power, service, systemctl } from './programs/services.ts';
 import { isHarmlessVariable } from './shell-words.ts';
 
@@ -12,7 +12,7 @@ import { isHarmlessVariable } from './shell-words.ts';
  * The programs that can harm a cluster, each with the function that analyses it. All others are in
  * `programs/read-only.ts`, or unknown.
  */
-const JUDGES: readonly (readonly [programs: string, judge: Judge])[] = [
+const CLASSIFIERS: readonly (readonly [programs: string, judge: Classifier])[] = [
   ['etcdctl etcdutl', etcdctl],
   ['kubeadm', kubeadm],
   ['systemctl', systemctl],
@@ -40,36 +40,43 @@ const JUDGES: readonly (readonly [programs: string, judge: Judge])[] = [
   ['cm-kubeadm-manage', kubeadmManage],
 ];
 
-const judges = new Map(JUDGES.flatMap(([programs, judge]) => programs.split(' ').map(name => [name, judge] as const)));
+const classifiers = new Map(
+  CLASSIFIERS.flatMap(([programs, judge]) => programs.split(' ').map(name => [name, judge] as const)),
+);
 
 /** Matches programs in the standard directories of the system and of BCM. */
-const OWN = /^(\/usr(\/local)?)?\/s?bin\/[^/]+$|^\/cm\/local\/apps\/(([^/]+\/){1,3}s?bin|cmd\/scripts)\/[^/]+$/;
+const SYSTEM_PROGRAM =
+  /^(\/usr(\/local)?)?\/s?bin\/[^/]+$|^\/cm\/local\/apps\/(([^/]+\/){1,3}s?bin|cmd\/scripts)\/[^/]+$/;
 
 /**
  * True if a program can be identified by its name, because it has no directory or is in a system directory. Any other
  * program may do anything.
  */
-export function isSystems(path: string): boolean {
-  return !path.includes('/') || (OWN.test(path) && !path.includes('/../'));
+export function isSystemProgram(path: string): boolean {
+  return !path.includes('/') || (SYSTEM_PROGRAM.test(path) && !path.includes('/../'));
 }
 
 /** Classifies a call, identifying the program by its name alone. */
-export function meaningOf(path: string, call: Omit<Call, 'program'>): Meaning {
+export function classifyCall(path: string, call: Omit<Call, 'program'>): Classification {
   const program = nameOf(path);
   if (path.startsWith('/etc/init.d/')) return service({ ...call, program, args: [program, ...call.args] });
   const given = { ...call, program };
-  return judges.get(program)?.(given) ?? listed(given);
+  return classifiers.get(program)?.(given) ?? classifyByTables(given);
 }
 
 /** Shell builtins that can set variables. A changed PATH would make later commands run different programs. */
-const SETS = /^(read|unset|getopts|printf)$/;
+const VARIABLE_SETTERS = /^(read|unset|getopts|printf)$/;
 
-function listed(call: Call): Meaning {
+function classifyByTables(call: Call): Classification {
   const { program, args } = call;
-  if (SETS.test(program) && (program !== 'printf' || /^-v/.test(args[0] ?? '')) && !args.every(isHarmlessVariable))
+  if (
+    VARIABLE_SETTERS.test(program) &&
+    (program !== 'printf' || /^-v/.test(args[0] ?? '')) &&
+    !args.every(isHarmlessVariable)
+  )
     return undefined;
-  if (ALWAYS_LOOKS.has(call.program)) return 'read-only';
-  return HARMLESS.has(call.program) ? 'harmless' : reader(call);
+  if (ALWAYS_READ_ONLY.has(call.program)) return 'read-only';
+  return HARMLESS.has(call.program) ? 'harmless' : classifyReader(call);
 }
 
 export function nameOf(path: string): string {

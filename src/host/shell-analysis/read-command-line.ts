@@ -1,11 +1,11 @@
-import { type Effect, type Hosts, type Meaning, restarts, type ServiceEffect } from './effects.ts';
-import { isHere } from './hosts.ts';
+import { type Classification, type Effect, type Hosts, restarts, type ServiceEffect } from './effects.ts';
+import { isLocalhost } from './hosts.ts';
 import { inputOf, pipeOf } from './pipes.ts';
 import { overwrite } from './programs/files.ts';
-import { isSystems, meaningOf, nameOf } from './programs.ts';
+import { classifyCall, isSystemProgram, nameOf } from './programs.ts';
 import { readScript, type SimpleCommand } from './shell.ts';
 import { isHarmlessVariable } from './shell-words.ts';
-import { type Inner, unwrap } from './unwrap.ts';
+import { unwrap, type WrappedCommand } from './unwrap.ts';
 
 /** The result of analysing a command line without running it. */
 export interface CommandLine {
@@ -14,7 +14,7 @@ export interface CommandLine {
   /** The effects on an etcd cluster, in order. */
   readonly effects: readonly Effect[];
   /** True if the whole line is understood and is read-only. */
-  readonly looks: boolean;
+  readonly isReadOnly: boolean;
   /** True if part of the line is known to make a change. */
   readonly changes: boolean;
   /** True if the line may affect a cluster in ways that its text does not reveal. */
@@ -34,9 +34,9 @@ interface Context {
 }
 
 /** The nesting limit for wrappers such as `sudo ssh node001 bash -c …`. It is deeper than people write. */
-const DEEPEST = 12;
+const MAX_DEPTH = 12;
 
-const NOTHING: CommandLine = { commands: [], effects: [], looks: true, changes: false, opaque: false };
+const NOTHING: CommandLine = { commands: [], effects: [], isReadOnly: true, changes: false, opaque: false };
 
 /** Analyses an argv. Anything that cannot be understood counts as a possible change, never as read-only. */
 export function readCommandLine(
@@ -47,7 +47,7 @@ export function readCommandLine(
 ): CommandLine {
   const { environment = {}, ...context } = place;
   const line = readWords(argv, { ...context, depth: 0 });
-  return Object.keys(environment).every(isHarmlessVariable) ? line : { ...line, looks: false };
+  return Object.keys(environment).every(isHarmlessVariable) ? line : { ...line, isReadOnly: false };
 }
 
 const SHELLS = /^(ba|da|z|k|a|mk)?sh$/;
@@ -57,20 +57,20 @@ function readWords(argv: readonly string[], context: Context): CommandLine {
   const variables = argv.slice(0, first < 0 ? undefined : first).map(word => word.slice(0, word.indexOf('=')));
   const words = first < 0 ? [] : argv.slice(first);
   const line = words.length === 0 ? { ...NOTHING, commands: [argv] } : readProgram(words, context);
-  return variables.every(isHarmlessVariable) ? line : { ...line, looks: false };
+  return variables.every(isHarmlessVariable) ? line : { ...line, isReadOnly: false };
 }
 
 const ASSIGNMENT = /^[A-Za-z_]\w*\+?=/;
 
 function readProgram(words: readonly string[], context: Context): CommandLine {
   const [path = ''] = words;
-  if (context.depth >= DEEPEST) return { ...NOTHING, commands: [words], looks: false, opaque: true };
+  if (context.depth >= MAX_DEPTH) return { ...NOTHING, commands: [words], isReadOnly: false, opaque: true };
   const inside = { ...context, depth: context.depth + 1 };
   // A program name with spaces is treated as a shell command embedded in another language, as in `os.system("systemctl
   // stop etcd")`.
   const isText = /\s/.test(path) && !/^[$`]/.test(path);
   const line = isText ? readText(path, inside) : (readWrapped(words, inside) ?? readCall(words, context));
-  return isSystems(path) ? line : { ...line, looks: false, opaque: true };
+  return isSystemProgram(path) ? line : { ...line, isReadOnly: false, opaque: true };
 }
 
 /** Analyses the commands that a wrapper program runs. */
@@ -81,36 +81,37 @@ function readWrapped(words: readonly string[], context: Context): CommandLine | 
   const given = (): readonly string[] => input?.split(/\s+/).filter(Boolean) ?? [pipe ? pipeOf(pipe) : '$INPUT'];
   const inner = unwrap(words, given);
   if (!inner) return undefined;
-  const line = together(inner.map(one => readInner(one, context)));
+  const line = mergeLines(inner.map(one => readInner(one, context)));
   // Remote commands are not listed as commands of this host.
-  return inner.some(isAway) ? { ...line, commands: [words] } : line;
+  return inner.some(isRemote) ? { ...line, commands: [words] } : line;
 }
 
 function readCall(words: readonly string[], context: Context): CommandLine {
   const [path = '', ...args] = words;
   const { folder, input } = context;
-  const meaning = meaningOf(path, {
+  const classification = classifyCall(path, {
     args,
     folder,
     input,
   });
-  return meaning === undefined ? opaque(words, context) : known(words, meaning, context);
+  return classification === undefined ? opaqueLine(words, context) : classifiedLine(words, classification, context);
 }
 
-function readInner({ words, text, hosts, folder, transparent }: Inner, context: Context): CommandLine {
-  const away = isAway({ hosts });
-  const homeFolder = away ? { folder: '/root' } : {};
+function readInner({ words, text, hosts, folder, transparent }: WrappedCommand, context: Context): CommandLine {
+  const remote = isRemote({ hosts });
+  const homeFolder = remote ? { folder: '/root' } : {};
   const inside: Context = {
     ...context,
-    ...(away && hosts ? { hosts } : {}),
+    ...(remote && hosts ? { hosts } : {}),
     // A remote command starts in its user's home directory.
     ...(folder === undefined ? homeFolder : { folder }),
   };
   const line = words ? readWords(words, inside) : readText(text ?? '', inside);
-  return transparent ? line : { ...line, looks: false };
+  return transparent ? line : { ...line, isReadOnly: false };
 }
 
-const isAway = ({ hosts }: { readonly hosts?: Hosts | undefined }): boolean => hosts !== undefined && !isHere(hosts);
+const isRemote = ({ hosts }: { readonly hosts?: Hosts | undefined }): boolean =>
+  hosts !== undefined && !isLocalhost(hosts);
 
 /** Analyses the script that a shell gets after `-c` or on stdin. Returns undefined if the script is unknown. */
 function readShell(args: readonly string[], context: Context): CommandLine | undefined {
@@ -141,10 +142,10 @@ function readText(text: string, context: Context, parameters: readonly string[] 
     const line = words.length === 0 ? NOTHING : readWords(words, inside);
     const written = writes.map(path => readWrite(path, inside));
     const commands = writes.length > 0 && line.commands.length === 1 ? [[...words, '>', ...writes]] : line.commands;
-    return together([{ ...line, commands }, ...written]);
+    return mergeLines([{ ...line, commands }, ...written]);
   });
-  const all = together(lines);
-  return script.understood ? all : { ...all, looks: false, opaque: true };
+  const all = mergeLines(lines);
+  return script.understood ? all : { ...all, isReadOnly: false, opaque: true };
 }
 
 /** Analyses the effect of redirecting output to a file. */
@@ -152,21 +153,28 @@ function readWrite(path: string, context: Context): CommandLine {
   if (/^\/dev\/(null|stdout|stderr|tty|fd\/\d+)$/.test(path)) return NOTHING;
   const { folder } = context;
   const written = overwrite({ program: '>', args: [path], folder });
-  return { ...known([], path === '/proc/sysrq-trigger' ? restarts : (written ?? 'changes'), context), commands: [] };
+  return {
+    ...classifiedLine([], path === '/proc/sysrq-trigger' ? restarts : (written ?? 'changes'), context),
+    commands: [],
+  };
 }
 
-function known(words: readonly string[], meaning: NonNullable<Meaning>, { hosts }: Context): CommandLine {
+function classifiedLine(
+  words: readonly string[],
+  classification: NonNullable<Classification>,
+  { hosts }: Context,
+): CommandLine {
   const commands = [words];
-  if (typeof meaning !== 'string') {
-    const effects = meaning.map(effect =>
+  if (typeof classification !== 'string') {
+    const effects = classification.map(effect =>
       (effect.kind === 'service' || effect.kind === 'start') && hosts && !effect.hosts
         ? { ...effect, ...at(hosts) }
         : effect,
     );
-    return { commands, effects, looks: false, changes: true, opaque: false };
+    return { commands, effects, isReadOnly: false, changes: true, opaque: false };
   }
-  const looks = meaning === 'read-only';
-  return { commands, effects: [], looks, changes: !looks, opaque: meaning === 'changes' };
+  const isReadOnly = classification === 'read-only';
+  return { commands, effects: [], isReadOnly, changes: !isReadOnly, opaque: classification === 'changes' };
 }
 
 /**
@@ -180,28 +188,28 @@ const at = (hosts: Hosts): Pick<ServiceEffect, 'hosts' | 'together'> =>
  * An unknown program may run commands from its arguments or stdin, as in `firejail systemctl stop etcd`. Their effects
  * are reported if they concern etcd.
  */
-function opaque(words: readonly string[], context: Context): CommandLine {
+function opaqueLine(words: readonly string[], context: Context): CommandLine {
   const { input } = context;
-  const said = [...words.slice(1), ...(input === undefined ? [] : [`${input}\n`])];
-  const effects = context.mentioned ? [] : effectsIn(said, { ...context, mentioned: true });
-  return { commands: [words], effects, looks: false, changes: effects.length > 0, opaque: true };
+  const candidates = [...words.slice(1), ...(input === undefined ? [] : [`${input}\n`])];
+  const effects = context.mentioned ? [] : effectsIn(candidates, { ...context, mentioned: true });
+  return { commands: [words], effects, isReadOnly: false, changes: effects.length > 0, opaque: true };
 }
 
-const MOST_MENTIONS = 100;
+const MAX_MENTIONS = 100;
 
 function effectsIn(words: readonly string[], context: Context): readonly Effect[] {
-  for (const [at, word] of words.slice(0, MOST_MENTIONS).entries()) {
-    const line = /\s/.test(word) ? readText(word, context) : readWords(words.slice(at, at + MOST_MENTIONS), context);
+  for (const [at, word] of words.slice(0, MAX_MENTIONS).entries()) {
+    const line = /\s/.test(word) ? readText(word, context) : readWords(words.slice(at, at + MAX_MENTIONS), context);
     if (line.effects.length > 0 && /etcd/.test(line.commands.flat().join(' '))) return line.effects;
   }
   return [];
 }
 
-function together(lines: readonly CommandLine[]): CommandLine {
+function mergeLines(lines: readonly CommandLine[]): CommandLine {
   return {
     commands: lines.flatMap(line => line.commands),
     effects: lines.flatMap(line => line.effects),
-    looks: lines.every(line => line.looks),
+    isReadOnly: lines.every(line => line.isReadOnly),
     changes: lines.some(line => line.changes),
     opaque: lines.some(line => line.opaque),
   };

@@ -1,11 +1,11 @@
 /**
  * Matches the markers of a value that is known only at run time: a variable, a substitution or a playbook expression.
  */
-const OPEN = /[$`\u{E000}]/u;
+const DYNAMIC_MARKER = /[$`\u{E000}]/u;
 
 /** True if part of a word is known only at run time. */
-export function isOpen(word: string): boolean {
-  return OPEN.test(word);
+export function isDynamic(word: string): boolean {
+  return DYNAMIC_MARKER.test(word);
 }
 
 /** False for variables that can make a system program run other code, such as PATH, LD_PRELOAD, PAGER and BASH_ENV. */
@@ -15,10 +15,10 @@ export function isHarmlessVariable(name: string): boolean {
   );
 }
 
-const MOST_ALTERNATIVES = 64;
+const MAX_ALTERNATIVES = 64;
 
 /** Expands braces, so that `node00{1,2}` gives two words. If there would be too many, `*` replaces the braces. */
-export function alternatives(word: string): readonly string[] {
+export function expandBraces(word: string): readonly string[] {
   const found: string[] = [];
   const left = [word];
   for (let next = left.pop(); next !== undefined; next = left.pop()) {
@@ -29,7 +29,7 @@ export function alternatives(word: string): readonly string[] {
     }
     const [before, after] = [next.slice(0, braces.index), next.slice(braces.index + braces[0].length)];
     const parts = (braces[1] ?? '').split(',');
-    const isTooMany = found.length + left.length + parts.length > MOST_ALTERNATIVES;
+    const isTooMany = found.length + left.length + parts.length > MAX_ALTERNATIVES;
     left.push(...(isTooMany ? ['*'] : parts.reverse()).map(one => `${before}${one}${after}`));
   }
   return found;
@@ -37,7 +37,7 @@ export function alternatives(word: string): readonly string[] {
 
 /** True if a word's braces and globs could expand to `name`. A completely unknown word does not match. */
 export function couldBe(word: string, name: string): boolean {
-  return alternatives(word).some(one => one === name || (/[*?[]/.test(one) && matches(one, name)));
+  return expandBraces(word).some(one => one === name || (/[*?[]/.test(one) && matches(one, name)));
 }
 
 /** Matches a shell glob without using regular expressions, which a malicious pattern could make slow. */
@@ -72,7 +72,7 @@ function withoutSets(pattern: string): string {
 }
 
 /** Decodes backslash escapes as the shell does in `$'…'`. */
-export function unescaped(text: string): string {
+export function decodeEscapes(text: string): string {
   return text.replace(
     /\\(?:x([0-9a-fA-F]{1,2})|([0-7]{1,3})|([\s\S]))/g,
     (_, hex?: string, octal?: string, one = '') => {

@@ -1,5 +1,5 @@
 // This file is long because it holds a single recursive-descent parser whose functions call each other.
-import { isHarmlessVariable, isOpen, unescaped } from './shell-words.ts';
+import { decodeEscapes, isDynamic, isHarmlessVariable } from './shell-words.ts';
 
 /**
  * One command of a shell script, with quotes removed. Variables that the script itself sets are replaced by their
@@ -27,10 +27,10 @@ export interface Script {
 /**
  * The nesting limit for substitutions, which is deeper than people write. Anything beyond it is read as plain words.
  */
-const DEEPEST = 10;
+const MAX_DEPTH = 10;
 
 /** The length limit for a variable's value. Without it, a variable that refers to itself could keep growing. */
-const LONGEST_VALUE = 200;
+const MAX_VALUE_LENGTH = 200;
 
 const OPERATOR = /&>>|<<<|<<-|;;|&&|\|\||\|&|&>|<<|>>|>&|<&|>\||<>|[;&|\n()<>]/y;
 const REDIRECTION = /^(&?>>?|<<?<?-?|[<>]&|>\||<>)$/;
@@ -49,7 +49,7 @@ export function readScript(
   return new Reader(text, { variables: new Map(Object.entries(variables)), folder, depth: 0 }).read();
 }
 
-interface Surroundings {
+interface ReaderContext {
   readonly variables: Map<string, string>;
   readonly folder: string | undefined;
   readonly depth: number;
@@ -78,7 +78,7 @@ class Reader {
   #understood = true;
   #documents: HereDocument[] = [];
 
-  constructor(text: string, { variables, folder, depth }: Surroundings) {
+  constructor(text: string, { variables, folder, depth }: ReaderContext) {
     this.#text = text;
     this.#variables = variables;
     this.#folder = folder;
@@ -86,7 +86,7 @@ class Reader {
   }
 
   read(): Script {
-    if (this.#depth > DEEPEST) this.#giveUp(0);
+    if (this.#depth > MAX_DEPTH) this.#giveUp(0);
     while (this.#at < this.#text.length) {
       this.#list(0);
       // Any text that is left starts with an unmatched `)`, from a `case` pattern or a syntax error.
@@ -117,9 +117,9 @@ class Reader {
         break;
       } else if (operator === '(') {
         // A `(` after a word starts a function definition, which this parser does not support.
-        if (draft.words.length > 0 || depth + this.#depth > DEEPEST) this.#understood = false;
+        if (draft.words.length > 0 || depth + this.#depth > MAX_DEPTH) this.#understood = false;
         end(false);
-        if (depth + this.#depth > DEEPEST) continue;
+        if (depth + this.#depth > MAX_DEPTH) continue;
         const folder = this.#folder;
         this.#list(depth + 1);
         this.#folder = folder;
@@ -168,7 +168,7 @@ class Reader {
   }
 
   #folderAfter(target: string): string | undefined {
-    if (isOpen(target) || /^[-~]/.test(target)) return undefined;
+    if (isDynamic(target) || /^[-~]/.test(target)) return undefined;
     if (target.startsWith('/')) return target;
     return this.#folder === undefined ? undefined : `${this.#folder}/${target}`;
   }
@@ -182,7 +182,7 @@ class Reader {
     const before = this.#variables.get(name);
     const all = [...new Set([...(before === undefined ? [] : [before]), ...values])];
     const value = all.length === 1 ? all.join() : `{${all.join(',')}}`;
-    if (value.length <= LONGEST_VALUE) this.#variables.set(name, value);
+    if (value.length <= MAX_VALUE_LENGTH) this.#variables.set(name, value);
     else this.#variables.delete(name);
   }
 
@@ -314,7 +314,7 @@ class Reader {
       this.#at,
     );
     this.#at += known.length;
-    if (known.startsWith("$'")) return unescaped(known.slice(2, -1));
+    if (known.startsWith("$'")) return decodeEscapes(known.slice(2, -1));
     if (known.startsWith('${')) return this.#parameter(known);
     if (known !== '') return this.#variables.get(known.slice(1)) ?? known;
     this.#at += 1;
@@ -336,7 +336,7 @@ class Reader {
   #substitution(): string {
     const from = this.#at;
     this.#at += 1;
-    if (this.#depth > DEEPEST) return this.#giveUp(this.#at);
+    if (this.#depth > MAX_DEPTH) return this.#giveUp(this.#at);
     const inner = this.#inner(this.#text);
     inner.#at = this.#at;
     inner.#list(0);

@@ -6,7 +6,7 @@ import { nameOf } from './programs.ts';
 import { OPTIONS_BEFORE, WRAPPERS, type Wrapper } from './wrappers.ts';
 
 /** The command that a wrapper runs, as an argv or a shell script. */
-export interface Inner {
+export interface WrappedCommand {
   readonly words?: readonly string[];
   readonly text?: string;
   readonly hosts?: Hosts;
@@ -19,21 +19,24 @@ export interface Inner {
  * Returns the commands that a wrapper runs, or undefined if the program is not a wrapper or its options are not
  * understood. `given` returns the words on stdin, for programs such as xargs.
  */
-export function unwrap(words: readonly string[], given: () => readonly string[]): readonly Inner[] | undefined {
+export function unwrap(
+  words: readonly string[],
+  given: () => readonly string[],
+): readonly WrappedCommand[] | undefined {
   const [path = '', ...args] = words;
   const program = nameOf(path);
   switch (program) {
     case 'find':
-      return ofFind(args);
+      return unwrapFind(args);
     case 'xargs':
-      return ofXargs(args, given);
+      return unwrapXargs(args, given);
     case 'parallel':
-      return ofParallel(args, given);
+      return unwrapParallel(args, given);
     case 'cmsh':
-      return ofCmsh(path, args);
+      return unwrapCmsh(path, args);
   }
   const found = wrapperOf(program, args);
-  return found && ofWrapper(found.wrapper, found.args);
+  return found && unwrapByTable(found.wrapper, found.args);
 }
 
 function wrapperOf(program: string, args: readonly string[]) {
@@ -51,13 +54,13 @@ function wrapperOf(program: string, args: readonly string[]) {
   return undefined;
 }
 
-function ofWrapper(wrapper: Wrapper, args: readonly string[]): readonly Inner[] | undefined {
+function unwrapByTable(wrapper: Wrapper, args: readonly string[]): readonly WrappedCommand[] | undefined {
   const { options, command = [], hosts, folder = [], gives, isShell, transparent = false, writes = [] } = wrapper;
-  const own = hosts === 'first' ? 1 : (wrapper.before ?? 0);
+  const operandCount = hosts === 'first' ? 1 : (wrapper.before ?? 0);
   const text = command.length === 0 ? undefined : lastValue(readOptions(args, options, 'anywhere'), command);
   const first = readOptions(args, options, 'leading');
   // Some wrappers accept more options after their operands, as in `ssh node001 -p 22 reboot`.
-  const rest = own === 0 ? first : readOptions(first.operands.slice(own), options, 'leading');
+  const rest = operandCount === 0 ? first : readOptions(first.operands.slice(operandCount), options, 'leading');
   if (text === undefined && !(first.understood && rest.understood)) return undefined;
   const named = hosts === 'first' ? first.operands.slice(0, 1) : hosts?.flatMap(name => first.given.get(name) ?? []);
   const inside = lastValue(first, folder);
@@ -85,11 +88,11 @@ function lastValue({ given }: Options, names: readonly string[]): string | undef
 }
 
 /** Treats the actions of `find` as applying to everything below its starting paths. */
-function ofFind(args: readonly string[]): readonly Inner[] | undefined {
+function unwrapFind(args: readonly string[]): readonly WrappedCommand[] | undefined {
   const first = args.findIndex(word => /^[-(!]/.test(word) && !/^-[HLP]$/.test(word));
   const roots = args.slice(0, first < 0 ? undefined : first).filter(word => !word.startsWith('-'));
   const below = roots.length === 0 ? ['.'] : roots;
-  const found: Inner[] = [];
+  const found: WrappedCommand[] = [];
   for (const [at, word] of args.entries()) {
     if (word === '-delete') found.push({ words: ['rm', ...below], transparent: false });
     if (/^-(fprint|fprint0|fls|fprintf)$/.test(word))
@@ -108,7 +111,7 @@ function ofFind(args: readonly string[]): readonly Inner[] | undefined {
  * Extracts the shell commands of a cmsh script, which are the lines that begin with `!`. Returns undefined if there are
  * none.
  */
-function ofCmsh(path: string, args: readonly string[]): readonly Inner[] | undefined {
+function unwrapCmsh(path: string, args: readonly string[]): readonly WrappedCommand[] | undefined {
   const shell = /^\s*!(.*)$/;
   const lines = args.flatMap(word => word.split(/[;\n]/)).flatMap(line => shell.exec(line)?.[1] ?? []);
   if (lines.length === 0) return undefined;
@@ -124,7 +127,7 @@ function ofCmsh(path: string, args: readonly string[]): readonly Inner[] | undef
 const XARGS = `-0 --null -a: --arg-file: -d: --delimiter: -E: -e? --eof? -I: -i? --replace? -L: -l? --max-lines? -n: --max-args: -o --open-tty
   -P: --max-procs: -p --interactive --process-slot-var: -r --no-run-if-empty -s: --max-chars: -t --verbose -x --exit`;
 
-function ofXargs(args: readonly string[], given: () => readonly string[]): readonly Inner[] | undefined {
+function unwrapXargs(args: readonly string[], given: () => readonly string[]): readonly WrappedCommand[] | undefined {
   const options = readOptions(args, XARGS, 'leading');
   const { operands, understood } = options;
   if (!understood) return undefined;
@@ -134,7 +137,10 @@ function ofXargs(args: readonly string[], given: () => readonly string[]): reado
 }
 
 /** Extracts the command that GNU parallel runs, as in `parallel rm {} ::: a b`. */
-function ofParallel(args: readonly string[], given: () => readonly string[]): readonly Inner[] | undefined {
+function unwrapParallel(
+  args: readonly string[],
+  given: () => readonly string[],
+): readonly WrappedCommand[] | undefined {
   const { operands, understood } = readOptions(
     args,
     '-j: --jobs: -k --keep-order -q --will-cite --halt: -0 -X -m --tag --bar -I:',

@@ -4,7 +4,7 @@ import type { NoDriver } from './channel.ts';
 import type { Child } from './child.ts';
 import { quote } from './quote.ts';
 
-type Becoming = Pick<InventoryHost, 'become' | 'becomePassword'>;
+type BecomeSettings = Pick<InventoryHost, 'become' | 'becomePassword'>;
 
 /**
  * Builds the sudo command that runs a program as the `become` user, without a terminal prompt. With a password, stdin
@@ -14,29 +14,30 @@ type Becoming = Pick<InventoryHost, 'become' | 'becomePassword'>;
 export function sudoCommand({ user, flags }: Become, hasPassword: boolean, argv: readonly string[]): string {
   const text = (words: readonly string[]) => words.map(word => quote(word)).join(' ');
   // Users often copy Ansible's default flags. Drop `-n` and `-S`, which are added below as needed.
-  const own = flags.filter(flag => flag !== '-n' && flag !== '-S');
-  const sudo = (how: readonly string[], program = argv) => text(['sudo', ...own, ...how, '-u', user, '--', ...program]);
+  const userFlags = flags.filter(flag => flag !== '-n' && flag !== '-S');
+  const sudo = (how: readonly string[], program = argv) =>
+    text(['sudo', ...userFlags, ...how, '-u', user, '--', ...program]);
   if (!hasPassword) return sudo(['-n']);
-  const [asked, trial] = [
+  const [passwordFlags, trial] = [
     ['-k', '-S', '-p', ''],
     ['sh', '-c', ':'],
   ];
   const script = [
     'IFS= read -r line',
     `if ${sudo(['-k', '-n'], trial)} 2>/dev/null </dev/null; then read -r line; exec ${sudo(['-n'])}; fi`,
-    `printf '%s\\n' "$line" | ${sudo(asked, trial)} || exit`,
-    `exec ${sudo(asked)}`,
+    `printf '%s\\n' "$line" | ${sudo(passwordFlags, trial)} || exit`,
+    `exec ${sudo(passwordFlags)}`,
   ];
   return text(['sh', '-c', script.join('; ')]);
 }
 
 /** Returns the password lines that `sudoCommand` consumes from stdin before the program starts. */
-export function passwordLines({ become, becomePassword }: Becoming): string {
+export function passwordLines({ become, becomePassword }: BecomeSettings): string {
   return become && becomePassword !== undefined ? `${becomePassword}\n`.repeat(2) : '';
 }
 
 /** Sends the password to a process that runs `shellAs`. */
-export function withPassword(host: Becoming, child: Child): Child {
+export function withPassword(host: BecomeSettings, child: Child): Child {
   const lines = passwordLines(host);
   if (lines !== '') child.stdin.write(lines);
   return child;
@@ -46,20 +47,20 @@ export function withPassword(host: Becoming, child: Child): Child {
  * Returns shell code that runs `command`, which must not contain single quotes. With `become`, it runs as that user, in
  * their home directory.
  */
-export function shellAs({ become, becomePassword }: Becoming, command: string): string {
+export function shellAs({ become, becomePassword }: BecomeSettings, command: string): string {
   if (!become) return `exec sh -c '${command}'`;
   const argv = ['sh', '-c', `cd 2>/dev/null || cd /; ${command}`];
   return `exec ${sudoCommand(become, becomePassword !== undefined, argv)}`;
 }
 
-interface Known {
+interface KnownError {
   readonly sign: RegExp;
   readonly why: (host: string, user: string) => string;
   readonly hint: (user: string) => string;
 }
 
 // Known error messages from sudo (plugins/sudoers, 1.9), and from shells for a missing program.
-const known: readonly Known[] = [
+const KNOWN_ERRORS: readonly KnownError[] = [
   {
     sign: /incorrect password|try again/i,
     why: host => `sudo on ${host} does not accept the password`,
@@ -89,7 +90,7 @@ export function becomeFailure(
   { stderr }: NoDriver,
 ): Failure | undefined {
   if (!become || !/\bsudo\b/.test(stderr)) return undefined;
-  for (const { sign, why, hint } of known) {
+  for (const { sign, why, hint } of KNOWN_ERRORS) {
     if (sign.test(stderr)) return new Failure('become-failed', why(name, become.user), { hint: hint(become.user) });
   }
   const last = stderr.trim().split('\n').at(-1) ?? '';

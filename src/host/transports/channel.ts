@@ -4,7 +4,7 @@ import { LIMITS } from '../../core/limits/site-limits.ts';
 import { within } from '../../core/limits/within.ts';
 import { NOT_NEEDED } from '../../core/timer.ts';
 import type { Child } from './child.ts';
-import { driver, type KeptScript, type RecordsOf, recordName } from './driver.ts';
+import { driver, type KeptScript, type RecordOwner, recordName } from './driver.ts';
 
 /** A reply from the driver. The protocol is described in `driver.sh`. */
 export type Reply =
@@ -32,7 +32,7 @@ const HEAD_BYTES = 1024;
 /** The size limit for the name of the records directory, which goes into the journal. */
 const NAME_BYTES = 100;
 /** The maximum number of other runs whose records are removed at once. */
-const MOST_OTHERS = 1000;
+const MAX_OTHERS = 1000;
 
 /**
  * A channel to one driver shell on the target host. The shell answers requests in the order in which they were sent.
@@ -46,7 +46,7 @@ export class Channel {
   readonly others: readonly string[];
   readonly #child: Child;
   readonly #lines: AsyncIterator<Buffer>;
-  readonly #over: AbortController;
+  readonly #closing: AbortController;
   /** The scripts that the driver has, by their variables. */
   readonly #scripts = new Map<string, string>();
   #usable = true;
@@ -56,12 +56,12 @@ export class Channel {
   private constructor(
     child: Child,
     lines: AsyncIterator<Buffer>,
-    over: AbortController,
+    closing: AbortController,
     { records, others }: Pick<Channel, 'records' | 'others'>,
   ) {
     this.#child = child;
     this.#lines = lines;
-    this.#over = over;
+    this.#closing = closing;
     this.records = records.slice(0, NAME_BYTES);
     this.others = others;
     void child.ended.then(() => {
@@ -72,7 +72,7 @@ export class Channel {
   /** Starts the driver and waits for its greeting. Throws `NoDriver` if it does not start. */
   static async open(
     start: (command: string) => Child,
-    of: RecordsOf,
+    of: RecordOwner,
     graceMs: number,
     clock: Clock,
     signal?: AbortSignal,
@@ -80,26 +80,27 @@ export class Channel {
     const { command, text } = driver(of.run, graceMs);
     const child = start(command);
     child.stdin.write(`${child.isLoaded ? '' : text}${recordName(of.host)}\n`);
-    const patience = new AbortController();
-    const over = new AbortController();
+    const loginTimer = new AbortController();
+    const closing = new AbortController();
     const giveUp = () => child.kill();
     signal?.addEventListener('abort', giveUp, { once: true });
-    void clock.sleep(LIMITS.login.ms, patience.signal).then(
+    void clock.sleep(LIMITS.login.ms, loginTimer.signal).then(
       () => child.kill(),
       () => {},
     );
     try {
-      const most = { lineBytes: HELLO_BYTES };
-      const lines = linesOf(child, clock, over.signal, most);
+      const limits = { lineBytes: HELLO_BYTES };
+      const lines = linesOf(child, clock, closing.signal, limits);
       let bytes = 0;
       // Skip anything that a login profile prints before the driver's greeting, even on the same line.
       for (let line = await lines.next(); !line.done && bytes < HELLO_BYTES; line = await lines.next()) {
         bytes += line.value.length + 1;
         const start = line.value.indexOf('quorate-channel ');
         if (start < 0) continue;
-        const [, word, name = '', ...others] = line.value.toString('utf8', start).split(' ', MOST_OTHERS + 3);
-        most.lineBytes = LONGEST_LINE;
-        if (word === 'ready') return new Channel(child, lines, over, { records: name, others: others.filter(isRun) });
+        const [, word, name = '', ...others] = line.value.toString('utf8', start).split(' ', MAX_OTHERS + 3);
+        limits.lineBytes = MAX_LINE_BYTES;
+        if (word === 'ready')
+          return new Channel(child, lines, closing, { records: name, others: others.filter(isRun) });
         const { code, stderr } = await child.ended;
         if (word === 'lacks') throw new NoDriver(`it has no ${name}`, code, stderr);
         throw new NoDriver(`jobs cannot be recorded in ${name} there`, undefined, stderr);
@@ -110,7 +111,7 @@ export class Channel {
       child.kill();
       throw new NoDriver('its shell prints without end instead of answering', undefined, '');
     } finally {
-      patience.abort(NOT_NEEDED);
+      loginTimer.abort(NOT_NEEDED);
       signal?.removeEventListener('abort', giveUp);
     }
     const { code, stderr } = await child.ended;
@@ -175,7 +176,7 @@ export class Channel {
   }
 
   /** True while a reply is pending, and permanently once a reply has been lost. */
-  get asked(): boolean {
+  get hasPendingReply(): boolean {
     return this.#unanswered > 0;
   }
 
@@ -187,7 +188,7 @@ export class Channel {
     this.#usable = false;
     this.#child.stdin.end(forget ? 'bye\n' : '');
     await within({ clock }, limitMs, this.#child.ended);
-    this.#over.abort(NOT_NEEDED);
+    this.#closing.abort(NOT_NEEDED);
     this.#child.kill();
   }
 
@@ -227,7 +228,7 @@ const LAST_LINES_MS = 200;
  * The line length limit, which fits the largest readable file after compression and base64 encoding. Command output has
  * a lower limit.
  */
-const LONGEST_LINE = 2 ** 27;
+const MAX_LINE_BYTES = 2 ** 27;
 
 class TooLong extends Error {}
 
@@ -241,14 +242,14 @@ const isRun = (name: string): boolean => /^\w[\w.-]{0,100}$/.test(name);
 async function* linesOf(
   child: Child,
   clock: Clock,
-  over: AbortSignal,
-  most: { readonly lineBytes: number },
+  closing: AbortSignal,
+  limits: { readonly lineBytes: number },
 ): AsyncGenerator<Buffer, void> {
   let parts: Buffer[] = [];
   let kept = 0;
   // Other processes may hold the pipe open after the shell has died. No reply can come then, so close the stream.
   void child.ended
-    .then(() => clock.sleep(LAST_LINES_MS, over))
+    .then(() => clock.sleep(LAST_LINES_MS, closing))
     .then(
       () => child.stdout.destroy(),
       () => {},
@@ -263,7 +264,7 @@ async function* linesOf(
       }
       if (from < chunk.length) parts.push(chunk.subarray(from));
       kept = from === 0 ? kept + chunk.length : chunk.length - from;
-      if (kept > most.lineBytes) throw new TooLong();
+      if (kept > limits.lineBytes) throw new TooLong();
     }
   } catch (error) {
     // A stream that is destroyed early counts as ended.
@@ -275,10 +276,10 @@ async function* linesOf(
  * Output needs a limit, because a host can send any amount and it is kept in several copies, including one split into
  * lines.
  */
-export const MOST_OUTPUT_MIB = 16;
+export const MAX_OUTPUT_MIB = 16;
 
 export function tooMuchOutput(): Failure {
-  return new Failure('command-failed', `a command printed more than ${MOST_OUTPUT_MIB} MiB, the limit for its output`, {
+  return new Failure('command-failed', `a command printed more than ${MAX_OUTPUT_MIB} MiB, the limit for its output`, {
     hint: 'have it print to a file, and read what is needed of that',
   });
 }

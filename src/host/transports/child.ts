@@ -4,7 +4,7 @@ import { execa } from 'execa';
 /** The environment variables of quorate itself, as in `process.env`. */
 export type Environment = Readonly<Record<string, string | undefined>>;
 
-export interface Ending {
+export interface ProcessExit {
   /** Undefined if a signal ended the process, or if it could not be started. */
   readonly code: number | undefined;
   /** The last part of the process's stderr. */
@@ -18,7 +18,7 @@ export interface Child {
   /** True if the driver script has already been sent to this process. */
   readonly isLoaded?: true;
   /** Resolves when the process has ended, though others may still hold its pipes. Never rejects. */
-  readonly ended: Promise<Ending>;
+  readonly ended: Promise<ProcessExit>;
   kill(): void;
 }
 

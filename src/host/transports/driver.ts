@@ -11,7 +11,7 @@ import { quote, quoteArgument } from './quote.ts';
 const DRIVER = readFileSync(new URL('./driver.sh', import.meta.url), 'utf8').replace(/^ *#.*\n/gm, '');
 
 /** Identifies the run and the host for which the driver keeps records. */
-export interface RecordsOf {
+export interface RecordOwner {
   /** The run's ID, which is safe to use as a file name. */
   readonly run: string;
   /** The host's inventory name. One machine can have several such names. */

@@ -4,7 +4,7 @@ import { type Channel, ChannelLost } from './channel.ts';
 const POLL_MS = 500;
 const LIST_BYTES = 2 ** 16;
 /** The maximum number of hosts whose jobs are reported individually. */
-const MOST_REPORTED_HOSTS = 5;
+const MAX_REPORTED_HOSTS = 5;
 
 interface EarlierOptions {
   readonly clock: Clock;
@@ -58,8 +58,8 @@ export class EarlierJobs {
     const isNew = !this.#busyHosts.includes(host);
     if (isNew) this.#busyHosts.push(host);
     const position = this.#busyHosts.indexOf(host);
-    if (position < MOST_REPORTED_HOSTS) tell(`${host}: ${text}`);
-    else if (position === MOST_REPORTED_HOSTS && isNew) tell('waiting for interrupted commands on more hosts');
+    if (position < MAX_REPORTED_HOSTS) tell(`${host}: ${text}`);
+    else if (position === MAX_REPORTED_HOSTS && isNew) tell('waiting for interrupted commands on more hosts');
   }
 }
 

@@ -3,7 +3,7 @@ import type { ByteJob, ByteOut } from './byte-job.ts';
 
 const NO_FILE = 44;
 /** The size limit for reading a file. It must allow for a member's write-ahead log, which can be 64 MiB or larger. */
-const MOST_BYTES = 256 * 2 ** 20;
+const MAX_BYTES = 256 * 2 ** 20;
 /**
  * Prints a line that names the encoding, then the file. Large files are compressed, because output is held in the
  * host's memory and sent in base64, and a member's log is 64 MiB of mostly zeros.
@@ -69,9 +69,9 @@ export class Files {
    */
   async #unpack(path: string, bytes: Uint8Array, size: number): Promise<Uint8Array> {
     const { gunzipSync } = await import('node:zlib');
-    const chunkSize = 65_536 + (size > 0 && size < MOST_BYTES ? size : 0);
+    const chunkSize = 65_536 + (size > 0 && size < MAX_BYTES ? size : 0);
     try {
-      return gunzipSync(bytes, { chunkSize, maxOutputLength: MOST_BYTES });
+      return gunzipSync(bytes, { chunkSize, maxOutputLength: MAX_BYTES });
     } catch (cause) {
       const why = cause instanceof RangeError ? 'it has more than 256 MiB' : 'it came damaged';
       throw new Failure('command-failed', `${this.#host}: cannot read ${path}: ${why}`, { cause });

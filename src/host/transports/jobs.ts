@@ -6,7 +6,7 @@ import { NOT_NEEDED } from '../../core/timer.ts';
 import type { Connection, Job, JobRecord } from '../../core/transport.ts';
 import { isTimeout } from '../timeouts.ts';
 import type { ByteJob, ByteOut } from './byte-job.ts';
-import { type Channel, ChannelLost, MOST_OUTPUT_MIB, type Reply, tooMuchOutput } from './channel.ts';
+import { type Channel, ChannelLost, MAX_OUTPUT_MIB, type Reply, tooMuchOutput } from './channel.ts';
 import { commandText, keptScriptOf } from './driver.ts';
 import type { EarlierJobs } from './earlier-jobs.ts';
 import { Files } from './files.ts';
@@ -34,15 +34,15 @@ export type FindInactiveRuns = (runs: readonly string[]) => Promise<readonly str
 
 const RECONNECT_EVERY_MS = 500;
 /** After this many broken connections in a row, a host counts as unreachable. */
-const MOST_LOSSES = 10;
+const MAX_LOSSES = 10;
 /** How long to wait for a process that survives SIGKILL, such as one blocked on a dead disk, before giving up on it. */
-const STUBBORN_MS = 5_000;
+const UNKILLABLE_MS = 5_000;
 /** How long closing a connection waits for read-only jobs to end. */
-const LOOKS_END_MS = 3_000;
+const READS_END_MS = 3_000;
 /**
  * True for a read-only job, by the same rule as in the driver: a change is marked in its ID, and a file job may write.
  */
-const onlyLooks = (id: string): boolean => !/\.do-|^file-/.test(id);
+const isReadOnlyJob = (id: string): boolean => !/\.do-|^file-/.test(id);
 /** Returns the IDs for a job's two attempts. A job that never started is sent once more, under a different ID. */
 const attemptIds = (id: string): readonly string[] => [id, `${id}~2`];
 const JOB_ID = /^[\w.~-]+$/;
@@ -58,7 +58,7 @@ export class Jobs implements Connection {
   readonly #files: Files;
   readonly #closed: (() => Promise<void>) | undefined;
   /** The read-only jobs that are running. */
-  readonly #looks = new Set<{ readonly stop: () => void; readonly ended: Promise<unknown> }>();
+  readonly #readOnlyJobs = new Set<{ readonly stop: () => void; readonly ended: Promise<unknown> }>();
 
   constructor(options: JobsOptions) {
     this.#host = options.host;
@@ -129,10 +129,10 @@ export class Jobs implements Connection {
    * answered first, because their records would otherwise remain.
    */
   async close(options?: { readonly keepsRecords: boolean }): Promise<void> {
-    const looks = [...this.#looks];
-    for (const { stop } of looks) stop();
-    if (looks.length > 0) {
-      await within({ clock: this.#clock }, LOOKS_END_MS, Promise.allSettled(looks.map(({ ended }) => ended)));
+    const readOnlyJobs = [...this.#readOnlyJobs];
+    for (const { stop } of readOnlyJobs) stop();
+    if (readOnlyJobs.length > 0) {
+      await within({ clock: this.#clock }, READS_END_MS, Promise.allSettled(readOnlyJobs.map(({ ended }) => ended)));
     }
     await this.#pool.close(options);
     await this.#closed?.();
@@ -142,49 +142,50 @@ export class Jobs implements Connection {
     const startedMs = this.#clock.now();
     const stopping = new AbortController();
     const timer = new AbortController();
-    const cancel = () => stopping.abort(new Cancelled(`${this.#host}: ${named(job)} was interrupted`));
+    const cancel = () => stopping.abort(new Cancelled(`${this.#host}: ${describeJob(job)} was interrupted`));
     if (job.signal.aborted) cancel();
     job.signal.addEventListener('abort', cancel, { once: true });
     const limitAfter = (graceMs: number): void => {
       if (job.timeoutMs === undefined) return;
       const seconds = job.timeoutMs / 1000;
       void this.#clock.sleep(graceMs + job.timeoutMs, timer.signal).then(
-        () => stopping.abort(new Failure('timed-out', `${named(job)} took longer than ${seconds} s and was ended`)),
+        () =>
+          stopping.abort(new Failure('timed-out', `${describeJob(job)} took longer than ${seconds} s and was ended`)),
         () => {},
       );
     };
     // The job's own time begins when it has a channel, because opening one is a login, which may be slow.
     limitAfter(LIMITS.login.ms);
-    const look = { stop: cancel, ended: this.#finish(job, stopping.signal, () => limitAfter(0)) };
+    const runningJob = { stop: cancel, ended: this.#finish(job, stopping.signal, () => limitAfter(0)) };
     if (job.onOutput && this.#hasLiveOutput) this.#follow(job.id, job.onOutput, timer.signal);
-    if (onlyLooks(job.id)) this.#looks.add(look);
+    if (isReadOnlyJob(job.id)) this.#readOnlyJobs.add(runningJob);
     try {
-      const { code, stdout, stderr } = await look.ended;
+      const { code, stdout, stderr } = await runningJob.ended;
       return { code, stdout, stderr, durationMs: this.#clock.now() - startedMs };
     } finally {
-      this.#looks.delete(look);
+      this.#readOnlyJobs.delete(runningJob);
       timer.abort(NOT_NEEDED);
       job.signal.removeEventListener('abort', cancel);
     }
   }
 
   /** Follows a job's output over a separate channel, because the job's own channel is busy. */
-  #follow(id: string, tell: (line: string) => void, over: AbortSignal): void {
-    let asked = 0;
+  #follow(id: string, onLine: (line: string) => void, over: AbortSignal): void {
+    let pollCount = 0;
     const read = async () => {
       const channel = await this.#pool.acquire(over);
       try {
-        asked += 1;
-        const name = `tail-${id.replaceAll('.do-', '-')}-${asked}`;
+        pollCount += 1;
+        const name = `tail-${id.replaceAll('.do-', '-')}-${pollCount}`;
         const reply = await channel.request(`run ${name} 0 ${tailCommand(id)}`);
         return reply.state === 'done' ? reply.stdout.toString() : '';
       } finally {
         this.#pool.release(channel);
       }
     };
-    const following = { stop: () => {}, ended: followOutput(read, tell, { clock: this.#clock, over }) };
-    this.#looks.add(following);
-    void following.ended.then(() => this.#looks.delete(following));
+    const following = { stop: () => {}, ended: followOutput(read, onLine, { clock: this.#clock, over }) };
+    this.#readOnlyJobs.add(following);
+    void following.ended.then(() => this.#readOnlyJobs.delete(following));
   }
 
   /** Sends a job, and sends it once more if the host reports that it never started. */
@@ -209,14 +210,14 @@ export class Jobs implements Connection {
     onSending();
     const answered = new AbortController();
     let ending: Promise<void> | undefined;
-    let stubborn = false;
+    let isUnkillable = false;
     const end = () => {
       ending = this.#end(id, job);
       void ending
-        .then(() => this.#clock.sleep(STUBBORN_MS, answered.signal))
+        .then(() => this.#clock.sleep(UNKILLABLE_MS, answered.signal))
         .then(
           () => {
-            stubborn = true;
+            isUnkillable = true;
             channel.abandon();
           },
           () => {},
@@ -227,7 +228,7 @@ export class Jobs implements Connection {
       if (script) channel.keep(script);
       const reply = await channel.request(line, job.input).catch((error: unknown) => {
         if (!(error instanceof ChannelLost)) throw error;
-        if (stubborn) throw this.#lost(job, 'it could not be ended');
+        if (isUnkillable) throw this.#lost(job, 'it could not be ended');
         return this.#settle(id, job, channel.records, error.message);
       });
       answered.abort(NOT_NEEDED);
@@ -246,7 +247,7 @@ export class Jobs implements Connection {
   async #settle(id: string, job: Pick<Job, 'argv' | 'isPipelined'>, records: string, firstWhy: string): Promise<Reply> {
     let why = firstWhy;
     let deadlineMs = this.#clock.now() + this.#reconnectMs;
-    for (let losses = 0; losses < MOST_LOSSES && !this.#pool.closed && this.#clock.now() < deadlineMs; ) {
+    for (let losses = 0; losses < MAX_LOSSES && !this.#pool.closed && this.#clock.now() < deadlineMs; ) {
       let channel: Channel | undefined;
       try {
         channel = await (job.isPipelined ? this.#pool.acquireShared('settle') : this.#pool.acquireAtOnce());
@@ -278,7 +279,7 @@ export class Jobs implements Connection {
     try {
       channel = await acquire().catch((error: unknown) => {
         // A host that is merely busy would go on with its change, so it gets a second login.
-        if (isTimeout(error) && !onlyLooks(id)) return acquire();
+        if (isTimeout(error) && !isReadOnlyJob(id)) return acquire();
         throw error;
       });
       await channel.request(`end ${id}`);
@@ -290,18 +291,18 @@ export class Jobs implements Connection {
   }
 
   #lost(job: Pick<Job, 'argv'>, why: string): AnswerLost {
-    return new AnswerLost(this.#host, named(job), why);
+    return new AnswerLost(this.#host, describeJob(job), why);
   }
 }
 
 /** Decodes a command's output. Throws Failure `command-failed` if it exceeds 16 MiB. */
 export function textOf({ stdout, stderr, ...out }: ByteOut): Out {
-  if (stdout.length + stderr.length > MOST_OUTPUT_MIB * 2 ** 20) throw tooMuchOutput();
+  if (stdout.length + stderr.length > MAX_OUTPUT_MIB * 2 ** 20) throw tooMuchOutput();
   return { ...out, stdout: stdout.toString(), stderr: stderr.toString() };
 }
 
 /** Formats a command for messages, truncated to fit on a line. */
-function named(job: Pick<Job, 'argv'>): string {
+function describeJob(job: Pick<Job, 'argv'>): string {
   const text = job.argv.join(' ').replaceAll(/\s+/g, ' ');
   return '`' + (text.length > 60 ? text.slice(0, 59) + '…' : text) + '`';
 }

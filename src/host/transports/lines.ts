@@ -1,5 +1,5 @@
 /** The line length limit. Longer lines are dropped, because a host could exhaust the memory with one. */
-const LONGEST_LINE = 2 ** 28;
+const MAX_LINE_BYTES = 2 ** 28;
 
 /**
  * Returns a function that consumes a stream's chunks and calls `onLine` with each complete line, without its newline.
@@ -17,7 +17,7 @@ export function lineReader(onLine: (line: Buffer) => void): (chunk: Buffer) => v
       from = end + 1;
     }
     kept += chunk.length - from;
-    if (kept > LONGEST_LINE) parts = [];
+    if (kept > MAX_LINE_BYTES) parts = [];
     else if (from < chunk.length) parts.push(chunk.subarray(from));
   };
 }

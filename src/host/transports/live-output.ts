@@ -22,17 +22,17 @@ export function lastWholeLine(tail: string): string | undefined {
 /** Reports the last output line of a long job whenever it changes, until `over` fires. Never throws. */
 export async function followOutput(
   read: () => Promise<string>,
-  tell: (line: string) => void,
+  onLine: (line: string) => void,
   { clock, over }: { readonly clock: Clock; readonly over: AbortSignal },
 ): Promise<void> {
-  let told: string | undefined;
+  let lastReported: string | undefined;
   try {
     for (;;) {
       await clock.sleep(EVERY_MS, over);
       const line = lastWholeLine(await read());
-      if (line === undefined || line === told || over.aborted) continue;
-      told = line;
-      tell(line);
+      if (line === undefined || line === lastReported || over.aborted) continue;
+      lastReported = line;
+      onLine(line);
     }
   } catch {
     // The job has ended, or its host is unreachable. The job's result contains all of its output anyway.

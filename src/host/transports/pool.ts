@@ -5,7 +5,7 @@ import type { Channel } from './channel.ts';
 /**
  * sshd allows ten sessions per connection (MaxSessions). This limit leaves some for the user and for `end` requests.
  */
-const MOST_CHANNELS = 4;
+const MAX_CHANNELS = 4;
 /** The time limit for closing a channel. A busy host takes seconds to remove its job records. */
 const CLOSE_LIMIT_MS = 10_000;
 
@@ -29,7 +29,7 @@ export class Pool {
   #busy = 0;
   #closed = false;
   /** True if the job records are removed on close, which requires that no reply is pending. */
-  #forgets = true;
+  #removesRecords = true;
 
   constructor(host: string, open: () => Promise<Channel>, clock: Clock) {
     this.#host = host;
@@ -39,7 +39,7 @@ export class Pool {
 
   /** Lends out a channel that is not known to be broken. Throws `Unreachable`, or the signal's reason. */
   async acquire(signal: AbortSignal): Promise<Channel> {
-    while (this.#busy >= MOST_CHANNELS) await this.#turn(signal);
+    while (this.#busy >= MAX_CHANNELS) await this.#waitForChannel(signal);
     signal.throwIfAborted();
     return this.#take();
   }
@@ -99,9 +99,9 @@ export class Pool {
     this.#channels.clear();
     this.#idle.length = 0;
     // If a reply is still pending, keep the records so that a resume can find the result.
-    this.#forgets = !keepsRecords && !all.some(channel => channel.asked);
+    this.#removesRecords = !keepsRecords && !all.some(channel => channel.hasPendingReply);
     // Close the channels in sequence, so that the last one finds the records directory empty and can remove it.
-    for (const channel of all) await channel.close(this.#clock, CLOSE_LIMIT_MS, { forget: this.#forgets });
+    for (const channel of all) await channel.close(this.#clock, CLOSE_LIMIT_MS, { forget: this.#removesRecords });
   }
 
   async #take(): Promise<Channel> {
@@ -114,11 +114,11 @@ export class Pool {
     }
     this.#busy += 1;
     try {
-      if (this.#closed) throw this.#over();
+      if (this.#closed) throw this.#closedError();
       const channel = await this.#open();
       if (this.#closed) {
-        await channel.close(this.#clock, CLOSE_LIMIT_MS, { forget: this.#forgets });
-        throw this.#over();
+        await channel.close(this.#clock, CLOSE_LIMIT_MS, { forget: this.#removesRecords });
+        throw this.#closedError();
       }
       this.#channels.add(channel);
       return channel;
@@ -129,11 +129,11 @@ export class Pool {
     }
   }
 
-  #over(): Unreachable {
+  #closedError(): Unreachable {
     return new Unreachable(this.#host, 'the connection was closed');
   }
 
-  async #turn(signal: AbortSignal): Promise<void> {
+  async #waitForChannel(signal: AbortSignal): Promise<void> {
     signal.throwIfAborted();
     const { promise, resolve } = Promise.withResolvers<void>();
     this.#waiting.push(resolve);

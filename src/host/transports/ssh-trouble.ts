@@ -1,6 +1,6 @@
 import type { Presence, Trouble } from '../../core/failure.ts';
 
-interface Known {
+interface KnownError {
   readonly sign: RegExp;
   /** The reason, or a function that builds it from the matched text. */
   readonly why: string | ((found: string) => string);
@@ -16,7 +16,7 @@ interface Target {
   readonly command: string;
 }
 
-const tooSlow: Omit<Known, 'sign'> = {
+const tooSlow: Omit<KnownError, 'sign'> = {
   why: 'it answers too slowly',
   hint: t => `it may be busy; try again, or see what it does: ${t.command.replace(/ true$/, '')} uptime`,
   presence: 'busy',
@@ -24,7 +24,7 @@ const tooSlow: Omit<Known, 'sign'> = {
 
 // The messages are OpenSSH's (ssh.c, sshconnect.c, sshconnect2.c) and the C library's; the first is the driver's
 // (driver.ts).
-const known: readonly Known[] = [
+const KNOWN_ERRORS: readonly KnownError[] = [
   {
     sign: /jobs cannot be recorded in \S+ there/,
     why: found => found,
@@ -88,8 +88,8 @@ const known: readonly Known[] = [
 ];
 
 /** Explains why ssh failed to connect, based on its stderr. */
-export function troubleOf(stderr: string, target: Target): Trouble & Pick<Known, 'presence'> {
-  for (const { sign, why, hint, ...more } of known) {
+export function explainSshFailure(stderr: string, target: Target): Trouble & Pick<KnownError, 'presence'> {
+  for (const { sign, why, hint, ...more } of KNOWN_ERRORS) {
     const found = sign.exec(stderr)?.[0];
     if (found !== undefined) return { why: typeof why === 'string' ? why : why(found), hint: hint(target), ...more };
   }

@@ -11,13 +11,13 @@ import { driver } from './driver.ts';
 import { Jobs } from './jobs.ts';
 import { defaults, type OpenOptions } from './local.ts';
 import { openPlain } from './plain.ts';
-import { troubleOf } from './ssh-trouble.ts';
+import { explainSshFailure } from './ssh-trouble.ts';
 
 export interface SshOptions extends OpenOptions {
   /** Arguments that are passed to ssh before all others, such as `['-F', '/path/to/config']`. */
   readonly sshArgs?: readonly string[];
   /** Limits the number of concurrent ssh handshakes. */
-  readonly takeTurn?: <T>(work: () => Promise<T>) => Promise<T>;
+  readonly withHandshakePermit?: <T>(work: () => Promise<T>) => Promise<T>;
   /** Provides the connections to hosts that are reached through gateways. */
   readonly fleet?: Fleet;
   /** Identifies this process, so that others can clean up its connections if it is killed. */
@@ -35,7 +35,7 @@ const FIXED = ['BatchMode=yes', 'RequestTTY=no', 'ClearAllForwardings=yes', 'For
  */
 const NO_REMOTE_COMMAND = 'RemoteCommand=none';
 /** The default timeouts and log level for ssh. A host's own options override them. */
-const USUAL = ['ConnectTimeout=10', 'ServerAliveInterval=5', 'ServerAliveCountMax=3', 'LogLevel=ERROR'];
+const DEFAULT_OPTIONS = ['ConnectTimeout=10', 'ServerAliveInterval=5', 'ServerAliveCountMax=3', 'LogLevel=ERROR'];
 /** The idle time after which an ssh master exits, so that the master of a killed run does not linger. */
 const IDLE_S = 60;
 const SSH_FAILED = 255;
@@ -55,11 +55,11 @@ export async function openSsh(host: InventoryHost, run: string, options: SshOpti
       withPassword(host, startChild('ssh', master.args(shellAs(host, command)), environment)),
     );
   };
-  const { fleet, takeTurn = work => work() } = options;
+  const { fleet, withHandshakePermit = work => work() } = options;
   const openThroughGateway = async (): Promise<Channel> => {
     const carried = await fleet?.open(host, driver(run, graceMs));
     // Without a gateway, connect directly but throttled, because many hosts fall back at once if all gateways are lost.
-    if (!carried) return await takeTurn(openDirect);
+    if (!carried) return await withHandshakePermit(openDirect);
     try {
       return await openOver(() => carried.shell);
     } catch (error) {
@@ -151,7 +151,7 @@ class Master {
       ...(this.#options.sshArgs ?? []),
       ...asOptions([...shared, ...this.#fixed]),
       ...optionsOf(this.#host),
-      ...asOptions(USUAL),
+      ...asOptions(DEFAULT_OPTIONS),
       this.#host.address,
       command,
     ];
@@ -168,7 +168,7 @@ class Master {
     const { name, address, user, ...others } = this.#host;
     const target = `${user === undefined ? '' : `${user}@`}${address}`;
     const command = shellCommand(['ssh', ...optionsOf(others), target, 'true']);
-    const { why, hint, presence } = troubleOf(stderr, { name, address, command });
+    const { why, hint, presence } = explainSshFailure(stderr, { name, address, command });
     return new Unreachable(name, why, hint, presence);
   }
 

@@ -2,7 +2,7 @@ import { copyFile, mkdir, readdir, readFile, rename, rm, writeFile } from 'node:
 import { join } from 'node:path';
 import { digest } from '../../core/digest.ts';
 import { withFileLock } from '../lock.ts';
-import { type Machine, must } from '../machine.ts';
+import { type Machine, mustRun } from '../machine.ts';
 import { LabProblem } from '../problem.ts';
 import { etcdHome } from './files.ts';
 import { aptSources, debianSuite, type Image, imageLock, partialMark } from './image.ts';
@@ -81,7 +81,7 @@ async function copyPrograms(machine: Machine, lab: string, folder: string): Prom
 }
 
 async function versionIn(machine: Machine, lab: string, folder: string): Promise<string> {
-  const said = await must(machine, [join(folder, 'etcd'), '--version'], { lab });
+  const said = await mustRun(machine, [join(folder, 'etcd'), '--version'], { lab });
   const version = /etcd Version: (\d[\w.+-]*)/.exec(said)?.[1];
   if (version === undefined) throw new LabProblem('failed', `${join(folder, 'etcd')} does not say its version`);
   return version;
@@ -100,10 +100,10 @@ async function extract(
   try {
     const sources = join(partial, 'suite.sources');
     await writeFile(sources, stanzas);
-    const dump = await must(machine, ['apt-config', 'dump', '--format', '%F "%v";%n', 'Acquire'], { lab });
+    const dump = await mustRun(machine, ['apt-config', 'dump', '--format', '%F "%v";%n', 'Acquire'], { lab });
     const root = join(partial, 'root');
     const argv = containedArgv(extractArgv({ suite, target: root, sources, aptOptions: reachOptions(dump) }));
-    await must(machine, argv, { lab, cancellable: true });
+    await mustRun(machine, argv, { lab, cancellable: true });
     const bin = join(partial, 'bin');
     for (const name of await programsIn(join(root, 'usr/bin')))
       await copyFile(join(root, 'usr/bin', name), join(bin, name));

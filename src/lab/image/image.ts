@@ -1,7 +1,7 @@
 import { mkdir, readdir, readFile, rename, rm, symlink, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { withFileLock } from '../lock.ts';
-import { type Machine, must } from '../machine.ts';
+import { type Machine, mustRun } from '../machine.ts';
 import { LabProblem } from '../problem.ts';
 import { type ImageChange, imageChanges } from './files.ts';
 import { containedArgv, mmdebstrapArgv, reachOptions, recipeHash, sourcesOfSuite } from './recipe.ts';
@@ -66,11 +66,11 @@ async function build(machine: Machine, lab: string, contents: Contents, director
     const sources = sourcesOfSuite(await aptSources(), suite);
     if (sources.length === 0) throw new LabProblem('missing', `no apt source of this machine names the suite ${suite}`);
     const aptOptions = reachOptions(
-      await must(machine, ['apt-config', 'dump', '--format', '%F "%v";%n', 'Acquire'], { lab }),
+      await mustRun(machine, ['apt-config', 'dump', '--format', '%F "%v";%n', 'Acquire'], { lab }),
     );
     const argv = containedArgv(mmdebstrapArgv({ ...contents, target: root, sources, aptOptions }));
-    await must(machine, argv, { lab, cancellable: true });
-    const version = await must(machine, ['chroot', root, '/usr/bin/etcd', '--version'], { lab });
+    await mustRun(machine, argv, { lab, cancellable: true });
+    const version = await mustRun(machine, ['chroot', root, '/usr/bin/etcd', '--version'], { lab });
     const etcdVersion = /etcd Version: (\S+)/.exec(version)?.[1];
     if (etcdVersion === undefined) throw new LabProblem('failed', 'the image’s etcd does not say its version');
     for (const change of imageChanges(etcdVersion)) await apply(root, change);

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
-import { type Lab, leaderOf, mustIn } from '../hosts.ts';
-import { must } from '../machine.ts';
+import { type Lab, leaderOf, mustRunIn } from '../hosts.ts';
+import { mustRun } from '../machine.ts';
 import { isHeadNode } from '../names.ts';
 import { LabProblem } from '../problem.ts';
 import { nodeOf } from '../record.ts';
@@ -33,10 +33,12 @@ export async function installEtcd(lab: Lab, choice: EtcdChoice, names: readonly 
     names.length > 0 ? names.map(name => nodeOf(record, name)) : record.hosts.filter(host => !isHeadNode(host));
   for (const host of hosts) {
     const root = `/proc/${await leaderOf(lab, host)}/root`;
-    await mustIn(lab, host, ['mkdir', '-p', bin]);
+    await mustRunIn(lab, host, ['mkdir', '-p', bin]);
     // Don't overwrite: the programs of the lab's original version already exist and are read-only.
-    await must(machine, ['cp', '--no-clobber', '--recursive', `${programs}/.`, `${root}${bin}`], { lab: record.name });
-    await mustIn(lab, host, ['sh', '-ec', SWITCH_VERSION, 'sh', version]);
+    await mustRun(machine, ['cp', '--no-clobber', '--recursive', `${programs}/.`, `${root}${bin}`], {
+      lab: record.name,
+    });
+    await mustRunIn(lab, host, ['sh', '-ec', SWITCH_VERSION, 'sh', version]);
   }
   return `etcd ${version} is installed on ${hosts.map(({ name }) => name).join(', ')}; members run it from their next start on`;
 }

@@ -3,7 +3,7 @@
 import { randomBytes } from 'node:crypto';
 import { stringify } from 'yaml';
 import { headOf } from '../head-nodes.ts';
-import { type Lab, mustIn } from '../hosts.ts';
+import { type Lab, mustRunIn } from '../hosts.ts';
 import type { HostRecord } from '../record.ts';
 import { KUBELET_CONFIGURATION } from './host-files.ts';
 import { CONTROL_PLANE_NAME, ETCD_CLIENT, REGISTRY, stackOf } from './layout.ts';
@@ -73,13 +73,13 @@ systemctl start containerd
 kubeadm "$@" --config kubeadm.yml
 rm kubeadm.yml`;
   const input = documents.map(document => stringify(document, { aliasDuplicateObjects: false })).join('---\n');
-  await mustIn(lab, host, ['sh', '-ec', script, 'kubeadm', ...words], { input, cancellable: true });
+  await mustRunIn(lab, host, ['sh', '-ec', script, 'kubeadm', ...words], { input, cancellable: true });
 }
 
 /** Lets kubectl and etcdctl on the head node reach the cluster. */
 async function copyCredentials(lab: Lab, from: HostRecord): Promise<void> {
   const files = [ADMIN_CONF, ...Object.values(ETCD_CLIENT)].join(' ');
-  const archive = await mustIn(lab, from, ['sh', '-ec', `tar --create --absolute-names ${files} | base64`]);
+  const archive = await mustRunIn(lab, from, ['sh', '-ec', `tar --create --absolute-names ${files} | base64`]);
   const unpack = `base64 -d | tar --extract --absolute-names; mkdir -p .kube; mv ${ADMIN_CONF} .kube/config`;
-  await mustIn(lab, headOf(lab.record), ['sh', '-ec', unpack], { input: archive });
+  await mustRunIn(lab, headOf(lab.record), ['sh', '-ec', unpack], { input: archive });
 }

@@ -6,7 +6,7 @@ import { basename, join } from 'node:path';
 import { debianSources, etcdDirectoryOf } from '../image/etcd.ts';
 import { type Image, imageLock, partialMark } from '../image/image.ts';
 import { withFileLock } from '../lock.ts';
-import { type Machine, must } from '../machine.ts';
+import { type Machine, mustRun } from '../machine.ts';
 import { LabProblem } from '../problem.ts';
 import { type KubeadmInstallation, REGISTRY, type Stack, type StackName, stackOf } from './layout.ts';
 
@@ -36,7 +36,7 @@ export async function ensureInstallation(
   await makeOnce(machine, images, async directory => {
     machine.say('making the container images (once, about 5 s)');
     const pack = (tag: string, entrypoint: readonly string[], files: readonly string[]) =>
-      must(machine, ['sh', '-ec', PACK, 'pack', directory, REGISTRY, tag, JSON.stringify(entrypoint), ...files], {
+      mustRun(machine, ['sh', '-ec', PACK, 'pack', directory, REGISTRY, tag, JSON.stringify(entrypoint), ...files], {
         lab,
       });
     await pack(pauseImage, ['sleep', 'infinity'], ['/usr/bin/sleep']);
@@ -60,11 +60,11 @@ export async function ensurePrograms(machine: Machine, stack: Stack = stackOf())
     const packages = ['server', 'client'].map(part => `kubernetes-${part}=${version}`);
     const channel = ['--override-channels', '--channel', 'conda-forge'];
     const create = ['micromamba', 'create', '--quiet', '--yes', '--prefix', work, ...channel, ...packages];
-    await must(machine, create, { cancellable: true });
+    await mustRun(machine, create, { cancellable: true });
     await unpackFromDebian(machine, work, 'runc');
     await unpackFromDebian(machine, work, 'containerd', runtimeSuite);
     const files = [...FROM_CONDA.map(name => `bin/${name}`), ...FROM_DEBIAN].map(path => join(work, path));
-    await must(machine, ['cp', '--dereference', ...files, directory]);
+    await mustRun(machine, ['cp', '--dereference', ...files, directory]);
     await rm(work, { recursive: true });
   });
   return programs;
@@ -114,7 +114,7 @@ async function unpackFromDebian(machine: Machine, directory: string, name: strin
     ];
     options.push(...places.map(place => `--option=Dir::${place}`));
   }
-  await must(machine, ['sh', '-ec', UNPACK, 'unpack', directory, name, ...options], { cancellable: true });
+  await mustRun(machine, ['sh', '-ec', UNPACK, 'unpack', directory, name, ...options], { cancellable: true });
 }
 
 /** Downloads and unpacks a package. It runs `apt-get update` if needed, because there may be no package lists yet. */

@@ -5,7 +5,7 @@ import { createServer } from 'node:net';
 import { arch } from 'node:os';
 import { dirname, join } from 'node:path';
 import { LOCAL_UNIT, processManager } from '../../platforms/local/process-manager.ts';
-import { type Machine, must } from '../machine.ts';
+import { type Machine, mustRun } from '../machine.ts';
 import { LabProblem } from '../problem.ts';
 import type { EtcdPrograms } from './programs.ts';
 
@@ -54,7 +54,7 @@ export async function startLocalCluster(
     join(host, LOCAL_UNIT),
     `[Service]\nEnvironmentFile=${join(host, 'etcd.env')}\nExecStart=${join(host, 'bin/etcd')}\n`,
   );
-  for (const verb of ['enable', 'start']) await must(machine, [join(host, 'bin/systemctl'), verb, 'etcd']);
+  for (const verb of ['enable', 'start']) await mustRun(machine, [join(host, 'bin/systemctl'), verb, 'etcd']);
   await waitUntilServing(machine, host, client);
   return { inventory, clientUrls: NODES.map(node => `http://${node.address}:${clientPort}`) };
 }

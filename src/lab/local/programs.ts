@@ -2,7 +2,7 @@
 // not need root.
 import { mkdir, mkdtemp, readdir, rename, rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { type Machine, must } from '../machine.ts';
+import { type Machine, mustRun } from '../machine.ts';
 import { LabProblem } from '../problem.ts';
 
 export interface EtcdPrograms {
@@ -66,9 +66,9 @@ async function unpack(machine: Machine, cache: string): Promise<string | undefin
     // Ignore errors here, because one source may fail and apt's hooks need root. The download shows whether the update
     // was sufficient.
     await machine.run([...apt, 'update'], { cancellable: true });
-    await must(machine, [...apt, 'download', ...DEBIAN_PACKAGES], { cancellable: true });
+    await mustRun(machine, [...apt, 'download', ...DEBIAN_PACKAGES], { cancellable: true });
     for (const name of (await readdir(work)).filter(file => file.endsWith('.deb')))
-      await must(machine, ['dpkg-deb', '--extract', join(work, name), join(work, 'root')]);
+      await mustRun(machine, ['dpkg-deb', '--extract', join(work, name), join(work, 'root')]);
     await rename(join(work, 'root'), cache);
     return undefined;
   } catch (error) {

@@ -2,7 +2,7 @@
 import { mkdir } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { CURRENT_ETCD } from '../image/files.ts';
-import { type Machine, must } from '../machine.ts';
+import { type Machine, mustRun } from '../machine.ts';
 import { type HostName, isHeadNode } from '../names.ts';
 import type { HostFile } from '../site/host-file.ts';
 import { OWN_UNIT, type SystemdInstallation } from './installation.ts';
@@ -36,6 +36,6 @@ export async function hideImageUnits(
     const path = join(upper, unit);
     await mkdir(dirname(path), { recursive: true });
     // To overlayfs, this device is a deleted file.
-    await must(machine, ['mknod', path, 'c', '0', '0']);
+    await mustRun(machine, ['mknod', path, 'c', '0', '0']);
   }
 }

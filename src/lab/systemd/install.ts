@@ -1,7 +1,7 @@
 // Installs etcd on the hosts of a lab as an administrator would: with openssl, files and systemctl.
 import { dirname } from 'node:path';
 import { headOf } from '../head-nodes.ts';
-import { type Lab, mustIn } from '../hosts.ts';
+import { type Lab, mustRunIn } from '../hosts.ts';
 import type { HostName } from '../names.ts';
 import type { HostRecord } from '../record.ts';
 import {
@@ -20,10 +20,12 @@ export async function installMembers(lab: Lab, installation: SystemdInstallation
   await Promise.all(
     members.map(async host => {
       for (const [path, text] of Object.entries(memberFiles(installation, host, members)))
-        await mustIn(lab, host, ['sh', '-ec', 'mkdir -p "$(dirname "$1")"; cat > "$1"', 'sh', path], { input: text });
+        await mustRunIn(lab, host, ['sh', '-ec', 'mkdir -p "$(dirname "$1")"; cat > "$1"', 'sh', path], {
+          input: text,
+        });
       const start =
         'install -d -o etcd -g etcd -m 0700 "$1"; systemctl daemon-reload; systemctl enable --now --no-block etcd';
-      await mustIn(lab, host, ['sh', '-ec', start, 'sh', dataDirectory(installation, host)]);
+      await mustRunIn(lab, host, ['sh', '-ec', start, 'sh', dataDirectory(installation, host)]);
     }),
   );
 }
@@ -32,7 +34,7 @@ const NEW_KEY = '-newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes';
 
 async function issueCertificates(lab: Lab, installation: SystemdInstallation, members: readonly HostRecord[]) {
   const head = headOf(lab.record);
-  const onHead = (script: string) => mustIn(lab, head, ['sh', '-ec', `umask 077\n${script}`]);
+  const onHead = (script: string) => mustRunIn(lab, head, ['sh', '-ec', `umask 077\n${script}`]);
   await onHead(`install -d -m 0755 ${dirname(dirname(AUTHORITY.cert))} ${dirname(AUTHORITY.cert)}
 openssl req -x509 ${NEW_KEY} -days 3650 -keyout ${AUTHORITY.key} -out ${AUTHORITY.cert} -subj /CN=etcd-ca
 chmod 0644 ${AUTHORITY.cert}
@@ -43,7 +45,9 @@ ${issue('admin', head)}`);
     const archive = await onHead(`${roles.map(role => issue(role, host)).join('\n')}
 tar --create --absolute-names --owner=etcd --group=etcd ${AUTHORITY.cert} ${files} | base64
 rm ${files}`);
-    await mustIn(lab, host, ['sh', '-ec', 'umask 022; base64 -d | tar --extract --absolute-names'], { input: archive });
+    await mustRunIn(lab, host, ['sh', '-ec', 'umask 022; base64 -d | tar --extract --absolute-names'], {
+      input: archive,
+    });
   }
 }
 

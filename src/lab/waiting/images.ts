@@ -1,4 +1,4 @@
-import { type Lab, mustIn } from '../hosts.ts';
+import { type Lab, mustRunIn } from '../hosts.ts';
 import { IMPORTED } from '../kubeadm/host-files.ts';
 import { isHeadNode } from '../names.ts';
 import type { HostRecord } from '../record.ts';
@@ -9,5 +9,5 @@ import type { HostRecord } from '../record.ts';
  */
 export async function waitForImages(lab: Lab, node: HostRecord): Promise<void> {
   if (!lab.record.kubeadm || isHeadNode(node)) return;
-  await mustIn(lab, node, ['sh', '-c', `test -e ${IMPORTED} || systemctl start containerd`], { cancellable: true });
+  await mustRunIn(lab, node, ['sh', '-c', `test -e ${IMPORTED} || systemctl start containerd`], { cancellable: true });
 }

@@ -1,5 +1,5 @@
 import { headNodes } from '../head-nodes.ts';
-import { isOn, type Lab, mustIn, runIn } from '../hosts.ts';
+import { isOn, type Lab, mustRunIn, runIn } from '../hosts.ts';
 import { isHeadNode } from '../names.ts';
 import { type HostRecord, hasBcm, hostOf } from '../record.ts';
 import { STATE_FILE } from '../standin/state.ts';
@@ -14,7 +14,7 @@ const LIMIT_S = 20;
  */
 export async function waitForInstaller(lab: Lab, node: HostRecord): Promise<void> {
   if (!hasBcm(lab.record) || isHeadNode(node) || node.cut) return;
-  const boot = (await mustIn(lab, node, ['cat', '/proc/sys/kernel/random/boot_id'])).trim();
+  const boot = (await mustRunIn(lab, node, ['cat', '/proc/sys/kernel/random/boot_id'])).trim();
   for (const head of headNodes(lab.record.hosts).map(({ name }) => hostOf(lab.record, name))) {
     if (!head.cut && (await isOn(head)))
       await runIn(lab, head, ['timeout', String(LIMIT_S), 'sh', '-c', WAIT, 'sh', boot]);

@@ -1,5 +1,5 @@
 import { posix } from 'node:path';
-import type { Absent, Diagnostic, Doubt } from '../../core/diagnostic.ts';
+import type { Diagnostic, Doubt, MissingReference } from '../../core/diagnostic.ts';
 import { shellCommand } from '../../core/manual-steps.ts';
 import type { Module } from '../../core/module.ts';
 import type { Span } from '../../core/source.ts';
@@ -7,15 +7,15 @@ import type { Machine } from '../../core/template.ts';
 import type { Validators } from '../../core/validate.ts';
 import { lookupFolders } from '../runtime/lookups/lookup-paths.ts';
 import type { Files } from '../syntax/files.ts';
-import { Findings, leftOutside } from '../syntax/findings.ts';
+import { Findings, outsideFileWarning } from '../syntax/findings.ts';
 import { type KnowsPlugin, withoutKnownPlugins } from '../syntax/project-plugins.ts';
 import { hidesNames } from '../syntax/vault.ts';
 import { fromSchema } from '../types/schema-types.ts';
 import { anyMap, type Type } from '../types/types.ts';
 import type { LookupUse } from './expressions/checked.ts';
-import { asHandled, type Handled, notHandled } from './handled-failures.ts';
+import { asHandled, type HandledErrors, notHandled } from './handled-failures.ts';
 import type { IsOutside, NamedFile } from './local-files.ts';
-import type { ModuleProblem, OwnModules } from './modules/own-modules.ts';
+import type { CustomModules, ModuleProblem } from './modules/custom-modules.ts';
 import { TaskOrder } from './occurrences/task-order.ts';
 
 /**
@@ -43,7 +43,7 @@ export function isSecretName(name: string): boolean {
 }
 
 interface Missing {
-  readonly absent: Absent;
+  readonly absent: MissingReference;
   readonly hint?: string | undefined;
   /**
    * True if Ansible needs the missing file as soon as it parses the file that refers to it, regardless of conditions.
@@ -57,7 +57,7 @@ interface AnalysisOptions {
   readonly files: Files;
   readonly modules: ReadonlyMap<string, Module>;
   readonly validators: Validators;
-  readonly customModules: OwnModules;
+  readonly customModules: CustomModules;
   /** Returns true for paths that must not be read. By default, every file can be read. */
   readonly isOutside?: IsOutside | undefined;
   readonly hosts: Analysis['hosts'];
@@ -101,7 +101,7 @@ export class Analysis extends Findings {
   /** True while the default of a secret param is analyzed. */
   inSecret = false;
   #handled = notHandled;
-  readonly #brokenModules: OwnModules['broken'];
+  readonly #brokenModules: CustomModules['broken'];
   readonly #isOutside: IsOutside;
   readonly #lookups = new Set<string>();
   #steps = 0;
@@ -203,7 +203,7 @@ export class Analysis extends Findings {
   }
 
   /** Runs `inside` with the `handled` errors downgraded to warnings. */
-  handling<T>(handled: Handled, inside: () => T): T {
+  handling<T>(handled: HandledErrors, inside: () => T): T {
     const before = this.#handled;
     this.#handled = handled;
     const result = inside();
@@ -250,7 +250,7 @@ export class Analysis extends Findings {
     }
     this.lacksNames = true;
     this.lacksRoles = true;
-    this.report({ ...leftOutside(outside), span });
+    this.report({ ...outsideFileWarning(outside), span });
   }
 
   /** Records the local files that lookups read, and warns if a secret would appear in the output. */

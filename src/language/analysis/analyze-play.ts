@@ -31,7 +31,7 @@ import { type HandlerList, handlersOf, withImportedHandlers } from './handlers.t
 import { collectRegisters, IncludeWalker, literalText, type ReachedRole } from './include-walker.ts';
 import { inherit } from './inherited.ts';
 import type { Inputs } from './inputs.ts';
-import { type Gathering, withFactsTask } from './modules/facts-task.ts';
+import { type GatheringPolicy, withFactsTask } from './modules/facts-task.ts';
 import { moduleDefaultsIn } from './modules/module-defaults.ts';
 import { extraVarsOf } from './names/extra-vars.ts';
 import type { PlacedLayer } from './names/layers.ts';
@@ -44,7 +44,7 @@ import { varsOfFiles } from './vars-files.ts';
 import { analyzeVarsPrompt } from './vars-prompt.ts';
 
 /** The variables, conditions and tags that an `import_playbook` passes to the imported plays. */
-export interface Imported {
+export interface ImportContext {
   readonly vars: Vars;
   readonly when: readonly TypedTemplate[];
   readonly tags: readonly string[];
@@ -68,7 +68,7 @@ export interface PlaybookState {
   readonly declaresParams: boolean;
   /** Collects the names of the params of all plays so far. */
   readonly declaredParams: Set<string>;
-  readonly gathering: Gathering;
+  readonly gathering: GatheringPolicy;
   /** Default values for keywords that a play does not set. */
   readonly playDefaults: PlayDefaults;
   /** The values passed with `-e`. Undefined during linting. */
@@ -81,7 +81,7 @@ export interface PlaybookState {
 export function analyzePlay(
   analysis: Analysis,
   written: PlaySyntax,
-  { path, id, imported }: { readonly path: string; readonly id: string; readonly imported: Imported },
+  { path, id, imported }: { readonly path: string; readonly id: string; readonly imported: ImportContext },
   state: PlaybookState,
 ): CheckedPlay {
   const play = withDefaults(analysis, written, state.playDefaults);

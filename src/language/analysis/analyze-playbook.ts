@@ -17,15 +17,15 @@ import type { PlaybookImport, PlaybookItem } from '../syntax/tree.ts';
 import { hidesNames } from '../syntax/vault.ts';
 import type { TypedTemplate } from '../templates/template.ts';
 import { Analysis, ENTRY_WEIGHT, FACTS_MODULE } from './analysis.ts';
-import { analyzePlay, type Imported, type PlaybookState, type PlayDefaults } from './analyze-play.ts';
+import { analyzePlay, type ImportContext, type PlaybookState, type PlayDefaults } from './analyze-play.ts';
 import type { CheckedPlay } from './checked-play.ts';
 import { anyNames } from './expressions/checked.ts';
 import { IncludeWalker, type Visitor } from './include-walker.ts';
 import { type Inputs, scopeOf } from './inputs.ts';
-import { type IsOutside, type KindOf, mayBeMade, whyNoFile } from './local-files.ts';
+import { type IsOutside, type KindOf, mayBeCreated, whyNoFile } from './local-files.ts';
 import { type Awaitable, whenReady } from './modules/awaitable.ts';
-import { type Gathering, withFactsTask } from './modules/facts-task.ts';
-import { type FindModule, type FoundModules, loadCustomModules } from './modules/own-modules.ts';
+import { type FindModule, type FoundModules, loadCustomModules } from './modules/custom-modules.ts';
+import { type GatheringPolicy, withFactsTask } from './modules/facts-task.ts';
 import { noResults } from './names/task-results.ts';
 import { warnOfUnused } from './names/unused-names.ts';
 import type { TaskSequences } from './occurrences/task-order.ts';
@@ -39,7 +39,7 @@ export interface Playbook {
 }
 
 /** The outcome of an analysis, with what lint needs even if there are errors. */
-export interface Analyzed<T> extends Outcome<T> {
+export interface AnalysisResult<T> extends Outcome<T> {
   /** True if the playbook declares params. */
   readonly isStrict?: boolean;
   /** Returns the tasks that could be read, in execution order. */
@@ -88,7 +88,7 @@ export interface ReadOptions {
   /** The paths of playbooks that run after this one. */
   readonly following?: readonly string[];
   /** Ansible's setting `gathering`: when plays gather facts. */
-  readonly gathering?: Gathering;
+  readonly gathering?: GatheringPolicy;
   /** Ansible's setting `error_on_missing_handler`. If false, tasks may notify handlers that do not exist. */
   readonly needsHandlers?: boolean;
   /**
@@ -109,7 +109,7 @@ export interface ReadOptions {
  * Parses a playbook and every file that it includes, and checks keywords, modules, parameters, variable names and
  * types. Never throws, unless `readFile` does. The value is undefined if there are errors.
  */
-export function analyzePlaybook(path: string, options: ReadOptions): Awaitable<Analyzed<Playbook>> {
+export function analyzePlaybook(path: string, options: ReadOptions): Awaitable<AnalysisResult<Playbook>> {
   const { kindOf, following = [], limited = work => work() } = options;
   const files = options.files ?? new FileLoader(options);
   const file = limited(() => playbookIn(files, path));
@@ -143,7 +143,7 @@ function analyzeAll(
   file: PlaybookFile,
   following: readonly PlaybookFile[],
   options: ReadOptions,
-): Analyzed<Playbook> {
+): AnalysisResult<Playbook> {
   const { kindOf, inputs } = options;
   const { path, source } = file;
   const hostVars = namesOfHosts(path, options);
@@ -243,7 +243,7 @@ function checkLocalFiles(analysis: Analysis, kindOf: KindOf): void {
   for (const file of analysis.localFiles) {
     const why = whyNoFile(file, kindOf);
     if (!why) continue;
-    const mayBeMissing = file.isOptional || mayBeMade(file, analysis.files);
+    const mayBeMissing = file.isOptional || mayBeCreated(file, analysis.files);
     const report = mayBeMissing ? analysis.warning : analysis.error;
     report.call(analysis, 'file-not-found', file.span, why.message, {
       hint: why.hint,
@@ -298,7 +298,7 @@ class PlaybookAnalyzer {
   #playbook(
     { source, node, tree = [], diagnostics }: ParsedTree<readonly PlaybookItem[]>,
     path: readonly string[],
-    imported: Imported,
+    imported: ImportContext,
   ): void {
     const analysis = this.#analysis;
     if (node && isTasksFile(node)) {
@@ -321,7 +321,7 @@ class PlaybookAnalyzer {
     }
   }
 
-  #import(item: PlaybookImport, path: readonly string[], outer: Imported): void {
+  #import(item: PlaybookImport, path: readonly string[], outer: ImportContext): void {
     const { values } = item;
     const analysis = this.#analysis;
     const file = item.file ?? this.#nameOf(item.lateFile);

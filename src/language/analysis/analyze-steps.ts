@@ -4,7 +4,7 @@ import { type Block, type Include, type LateSteps, type Step, tasksOf } from '..
 import { withoutUndefined } from '../../core/without-undefined.ts';
 import { entry, isEmpty } from '../syntax/document.ts';
 import { includedTasksPaths } from '../syntax/files.ts';
-import { DEEPEST_INCLUDE, metaActions } from '../syntax/keywords.ts';
+import { MAX_INCLUDE_DEPTH, metaActions } from '../syntax/keywords.ts';
 import { type ParsedTree, stepsIn } from '../syntax/parsed-files.ts';
 import type { BlockSyntax, MetaSyntax, StepSyntax, TaskSyntax, TasksInclude } from '../syntax/tree.ts';
 import { anything } from '../types/types.ts';
@@ -15,7 +15,7 @@ import { handledBy, isRescue } from './handled-failures.ts';
 import { literalText } from './include-walker.ts';
 import { inherit, settingsOfInclude } from './inherited.ts';
 import { moduleDefaultsIn } from './modules/module-defaults.ts';
-import { canWait } from './modules/optional.ts';
+import { deferToRun } from './modules/optional.ts';
 import { rescueNames } from './names/layers.ts';
 import { registerOf } from './names/registers.ts';
 import { nestedPlay } from './nested-play/nested-play.ts';
@@ -306,7 +306,7 @@ function mayStayMissing(context: Context, name: string, { file, map, values }: T
   const stem = (one: string) => posix.parse(one).name;
   const known = (files.namesIn?.(posix.dirname(path)) ?? []).map(stem);
   const message = `there is no file ${path} that can be read`;
-  return canWait(context, values.when ?? [], {
+  return deferToRun(context, values.when ?? [], {
     code: 'file-not-found',
     name: stem(name),
     absent: { kind: 'file', name },
@@ -358,10 +358,15 @@ function openTasksFile(
   }
   const found = tasksPath(context, name);
   warnOfNamesake(context, name, found, include);
-  if (path.length > DEEPEST_INCLUDE) {
-    analysis.error('include-loop', span, `${found} cannot be included again: the limit is ${DEEPEST_INCLUDE} levels`, {
-      hint: 'end the repetition with a condition, or repeat a single task with `retries` and `until`',
-    });
+  if (path.length > MAX_INCLUDE_DEPTH) {
+    analysis.error(
+      'include-loop',
+      span,
+      `${found} cannot be included again: the limit is ${MAX_INCLUDE_DEPTH} levels`,
+      {
+        hint: 'end the repetition with a condition, or repeat a single task with `retries` and `until`',
+      },
+    );
     return undefined;
   }
   if (path.includes(found) && !mayRecur) {

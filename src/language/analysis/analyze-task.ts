@@ -1,5 +1,5 @@
 import type { Module } from '../../core/module.ts';
-import { ownSettings, type Task } from '../../core/plan.ts';
+import { type Task, taskOnlySettings } from '../../core/plan.ts';
 import type { Value } from '../../core/value.ts';
 import { withoutUndefined } from '../../core/without-undefined.ts';
 import { didYouMean } from '../hints/did-you-mean.ts';
@@ -20,7 +20,7 @@ import type { TaskSyntax } from '../syntax/tree.ts';
 import { reportUnknownKeyword } from '../syntax/unknown-keywords.ts';
 import { loopLookup } from '../templates/loops.ts';
 import type { TypedTemplate } from '../templates/template.ts';
-import { onceFor } from '../types/once-for.ts';
+import { memoizeByObject } from '../types/memoize.ts';
 import { anyMap, anything, booleanType, numberType, stringType, type Type } from '../types/types.ts';
 import type { Analysis } from './analysis.ts';
 import type { Inherited } from './checked-play.ts';
@@ -90,7 +90,7 @@ function analyzeCall(context: Context, task: TaskSyntax, id: string, call: Modul
               included: call && args && includedVarsOf(context, call.module, args, folders),
               poll: pollOf(context, values),
             }),
-            ...settingsOf(context, values, ownSettings),
+            ...settingsOf(context, values, taskOnlySettings),
           };
           checkResultConditions(context, task, () =>
             call ? resultType(call.module, undefined, { ...settings, ...resultOptions(task) }) : anything,
@@ -136,7 +136,9 @@ function analyzeCall(context: Context, task: TaskSyntax, id: string, call: Modul
 }
 
 /** Caches the folders that are searched for local files, since they are the same for all tasks of a file. */
-const foldersIn = onceFor((path: readonly string[]) => onceFor((roles: readonly string[]) => foldersOf(path, roles)));
+const foldersIn = memoizeByObject((path: readonly string[]) =>
+  memoizeByObject((roles: readonly string[]) => foldersOf(path, roles)),
+);
 
 /** The variables that Ansible adds to a delegated task. */
 const delegatedNames: ReadonlyMap<string, Type> = new Map([['ansible_delegated_vars', anyMap]]);

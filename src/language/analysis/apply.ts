@@ -1,6 +1,6 @@
 import type { Step } from '../../core/plan.ts';
 import type { applyKeywords } from '../syntax/keywords.ts';
-import type { Keyworded } from '../syntax/parse-keywords.ts';
+import type { KeywordMap } from '../syntax/parse-keywords.ts';
 import { type Context, tagsOf } from './context.ts';
 import { inherit } from './inherited.ts';
 import { moduleDefaultsIn } from './modules/module-defaults.ts';
@@ -8,7 +8,7 @@ import { moduleDefaultsIn } from './modules/module-defaults.ts';
 /** Analyzes the steps of an include, wrapped in its `apply` keywords as if they were in a block. */
 export function withApply(
   context: Context,
-  apply: Keyworded<typeof applyKeywords> | undefined,
+  apply: KeywordMap<typeof applyKeywords> | undefined,
   id: string,
   inside: (context: Context) => readonly Step[],
 ): readonly Step[] {

@@ -6,10 +6,10 @@ import { withoutUndefined } from '../../core/without-undefined.ts';
 import { readLiteral } from '../runtime/python/literal.ts';
 import type { MapNode, Node } from '../syntax/document.ts';
 import type { applyKeywords } from '../syntax/keywords.ts';
-import type { Keyworded } from '../syntax/parse-keywords.ts';
+import type { KeywordMap } from '../syntax/parse-keywords.ts';
 import type { Vars } from '../syntax/parse-values.ts';
 import type { RoleUse } from '../syntax/role-use.ts';
-import type { Looping, PlaySyntax, StepSyntax } from '../syntax/tree.ts';
+import type { LoopSyntax, PlaySyntax, StepSyntax } from '../syntax/tree.ts';
 import { asKeywordValue, refusingEmpty } from '../templates/keyword-value.ts';
 import type { TypedTemplate } from '../templates/template.ts';
 import { isConvertible } from '../types/conversions.ts';
@@ -29,7 +29,7 @@ import type { CheckedPlay, Inherited } from './checked-play.ts';
 import type { Handlers } from './handlers.ts';
 import { Names } from './names/names.ts';
 import { noResults } from './names/task-results.ts';
-import { whenReached } from './when-reached.ts';
+import { analyzeAtRunTime } from './when-reached.ts';
 
 /** The context of a step: the visible names, the inherited settings and the enclosing files. */
 export interface Context {
@@ -140,7 +140,7 @@ export function checkKeyword(
  */
 export function withLoop<T>(
   context: Context,
-  { loop, loopControl }: Looping,
+  { loop, loopControl }: LoopSyntax,
   inside: (loop: Loop | undefined, itemType: Type | undefined) => T,
   when: readonly TypedTemplate[] = [],
 ): T {
@@ -188,7 +188,7 @@ export function withLoop<T>(
 /** Like `withLoop`, but for an include, whose loop expression can use the include's vars. */
 export function withLoopOfInclude<T>(
   context: Context,
-  include: Looping & { readonly values: { readonly when?: readonly TypedTemplate[] } },
+  include: LoopSyntax & { readonly values: { readonly when?: readonly TypedTemplate[] } },
   vars: Vars,
   inside: (loop: Loop | undefined) => T,
 ): T {
@@ -224,7 +224,7 @@ export function lateSteps(
   return {
     name,
     read: value =>
-      whenReached(context.analysis, analysis => {
+      analyzeAtRunTime(context.analysis, analysis => {
         const start = {
           outer: [],
           results: noResults,
@@ -242,7 +242,7 @@ export function lateSteps(
 export type ModuleDefaults = ReadonlyMap<string, MapNode>;
 
 /** Describes one use of a role, with the keywords and variables passed to it. */
-export interface RoleEntrance {
+export interface RoleInvocation {
   readonly use: RoleUse;
   readonly id: string;
   /** The YAML node that names the role. */
@@ -252,7 +252,7 @@ export interface RoleEntrance {
   readonly tags: readonly string[];
   readonly inherited: Inherited;
   readonly moduleDefaults: ModuleDefaults;
-  readonly apply?: Keyworded<typeof applyKeywords> | undefined;
+  readonly apply?: KeywordMap<typeof applyKeywords> | undefined;
   /** The `vars` of an entry in `roles`. The role's own vars take precedence over them. */
   readonly vars?: Vars | undefined;
   /** The role parameters: variables written directly next to the role's name in a `roles` entry. */

@@ -4,7 +4,7 @@ import type { Template } from '../../core/template.ts';
 import type { StepSyntax, TaskSyntax } from '../syntax/tree.ts';
 
 /** Expression errors, which Ansible only raises when it needs the value. */
-export const OF_EXPRESSIONS = [
+export const EXPRESSION_ERROR_CODES = [
   'undefined-name',
   'unknown-attribute',
   'type-mismatch',
@@ -17,20 +17,24 @@ export const OF_EXPRESSIONS = [
 const BY_MODULE = ['unknown-parameter', 'missing-parameter', 'invalid-value'] as const satisfies readonly Code[];
 
 /** The errors that become warnings in a task whose failure does not end the run. */
-export const handledFailure: Handled = {
-  codes: new Set([...OF_EXPRESSIONS, ...BY_MODULE]),
+export const handledFailure: HandledErrors = {
+  codes: new Set([...EXPRESSION_ERROR_CODES, ...BY_MODULE]),
   hint: 'the task will fail, and the playbook goes on after this failure',
 };
 
 /** Returns the errors that do not end the run in this task, because the playbook handles its failure. */
-export function handledErrors({ values }: TaskSyntax, ignoreErrors: Template | undefined, isRescued: boolean): Handled {
+export function handledErrors(
+  { values }: TaskSyntax,
+  ignoreErrors: Template | undefined,
+  isRescued: boolean,
+): HandledErrors {
   if (isRescued || handledBy(ignoreErrors) !== notHandled) return handledFailure;
   // `failed_when` overrides only the module's result, so it does not cover expression errors.
   return values.failed_when ? { ...handledFailure, codes: new Set(BY_MODULE) } : notHandled;
 }
 
 /** Returns the errors that a step's `ignore_errors` value keeps from ending the run. */
-export function handledBy(ignoreErrors: Template | undefined): Handled {
+export function handledBy(ignoreErrors: Template | undefined): HandledErrors {
   const isIgnored = ignoreErrors && !(ignoreErrors.literal && ignoreErrors.render({ get: () => undefined }) === false);
   return isIgnored ? handledFailure : notHandled;
 }
@@ -44,18 +48,18 @@ export function isRescue(steps: readonly StepSyntax[]): boolean {
 }
 
 /** The error codes to downgrade to warnings, and the hint for those that have none. */
-export interface Handled {
+export interface HandledErrors {
   readonly codes: ReadonlySet<Code>;
   readonly hint: string;
 }
 
 /** Downgrades expression errors, for a value that the run does not need. */
-export const handledExpressions = (hint: string): Handled => ({ codes: new Set(OF_EXPRESSIONS), hint });
+export const handledExpressions = (hint: string): HandledErrors => ({ codes: new Set(EXPRESSION_ERROR_CODES), hint });
 
-export const notHandled: Handled = { codes: new Set(), hint: '' };
+export const notHandled: HandledErrors = { codes: new Set(), hint: '' };
 
 /** Downgrades the diagnostic to a warning if its error is handled. */
-export function asHandled(found: Diagnostic, { codes, hint }: Handled): Diagnostic {
+export function asHandled(found: Diagnostic, { codes, hint }: HandledErrors): Diagnostic {
   return found.severity === 'error' && codes.has(found.code)
     ? { ...found, hint: found.hint ?? hint, severity: 'warning', doubt: undefined }
     : found;

@@ -3,21 +3,21 @@ import type { IncludedVars } from '../../core/plan.ts';
 import type { Span } from '../../core/source.ts';
 import type { Scope } from '../../core/template.ts';
 import { OMIT } from '../../core/value.ts';
-import { warnOfWords } from '../inventory/vars-file.ts';
+import { warnOfBooleanWords } from '../inventory/vars-file.ts';
 import { parseVars, type Vars } from '../syntax/parse-values.ts';
 import { parseYaml } from '../syntax/yaml.ts';
 import { mapTemplate, type TypedTemplate } from '../templates/template.ts';
 import { anything } from '../types/types.ts';
 import type { Analysis } from './analysis.ts';
-import { foldersBeside, mayBeMade, pathsOf } from './local-files.ts';
-import type { Layer, Named } from './names/layers.ts';
+import { foldersBeside, mayBeCreated, pathsOf } from './local-files.ts';
+import type { Layer, VariableDefinition } from './names/layers.ts';
 import type { Names } from './names/names.ts';
 import { canBeMissing, findText, namesIn } from './rendered-template.ts';
-import { CHOOSING, choiceOfFiles, type FileChoice, filesInFolder } from './vars-folder.ts';
-import { whenReached } from './when-reached.ts';
+import { choiceOfFiles, FILE_SELECTION_PARAMS, type FileChoice, filesInFolder } from './vars-folder.ts';
+import { analyzeAtRunTime } from './when-reached.ts';
 
 /** A task that loads variables from a file. */
-export interface Including {
+export interface IncludeVarsTask {
   /** The parameter that names the file. */
   readonly name: TypedTemplate;
   /** The variable that receives all values as a map. If undefined, each becomes its own variable. */
@@ -33,7 +33,7 @@ const NO_NAMES: Scope = { get: () => undefined };
  * Analyzes the variable files that a task may load. If the candidates are known before the run, they are checked with
  * the playbook and later tasks see their names. Otherwise they are read when the task runs.
  */
-export function analyzeIncludedVars(analysis: Analysis, including: Including, names: Names): IncludedVars {
+export function analyzeIncludedVars(analysis: Analysis, including: IncludeVarsTask, names: Names): IncludedVars {
   const { name, folders, choosing } = including;
   const type = names.check(name);
   const files = name.literal ? writtenName(name) : namesIn(type);
@@ -61,7 +61,7 @@ export function analyzeIncludedVars(analysis: Analysis, including: Including, na
   return { from: file => found.get(file) ?? new Map(), names: [...layer.keys()] };
 }
 
-function read(analysis: Analysis, including: Including, file: string, scope: Scope): Vars | undefined {
+function read(analysis: Analysis, including: IncludeVarsTask, file: string, scope: Scope): Vars | undefined {
   const { name, under, folders, choosing } = including;
   const { span } = name;
   const vars = choosing
@@ -75,7 +75,11 @@ function read(analysis: Analysis, including: Including, file: string, scope: Sco
  * Handles an `include_vars` whose files are known only at run time. The analysis must then assume that any variable may
  * be defined. The run reads each file once for each set of options.
  */
-function readLater(analysis: Analysis, including: Including, beforeReading?: (file: string) => void): IncludedVars {
+function readLater(
+  analysis: Analysis,
+  including: IncludeVarsTask,
+  beforeReading?: (file: string) => void,
+): IncludedVars {
   analysis.lacksNames = true;
   const known = new Map<string, Vars>();
   const names = new Set<string>();
@@ -84,7 +88,7 @@ function readLater(analysis: Analysis, including: Including, beforeReading?: (fi
     const before = known.get(key);
     if (before) return before;
     beforeReading?.(file);
-    const vars: Vars = whenReached(analysis, own => read(own, including, file, scope)) ?? new Map();
+    const vars: Vars = analyzeAtRunTime(analysis, own => read(own, including, file, scope)) ?? new Map();
     known.set(key, vars);
     for (const name of vars.keys()) names.add(name);
     return vars;
@@ -92,12 +96,15 @@ function readLater(analysis: Analysis, including: Including, beforeReading?: (fi
   return { from, names };
 }
 
-const optionsOf = ({ under, choosing }: Including) => [under, ...CHOOSING.map(option => choosing?.get(option))];
+const optionsOf = ({ under, choosing }: IncludeVarsTask) => [
+  under,
+  ...FILE_SELECTION_PARAMS.map(option => choosing?.get(option)),
+];
 
 /** True for a file that is not there yet, and that an earlier task may write. */
 function isMadeLater({ files }: Analysis, name: string, folders: readonly string[], span: Span): boolean {
   const paths = pathsOf(name, foldersBeside(folders, 'vars'));
-  return paths.every(path => files.text(path) === undefined) && mayBeMade({ name, span }, files);
+  return paths.every(path => files.text(path) === undefined) && mayBeCreated({ name, span }, files);
 }
 
 /** Returns the literal file name. The module's schema reports values that are not strings. */
@@ -131,7 +138,7 @@ function varsIn(analysis: Analysis, file: string, folders: readonly string[], sp
   const { value, diagnostics } = parseYaml(source);
   analysis.report(...diagnostics);
   if (!value) return hasErrors(diagnostics) ? undefined : new Map();
-  warnOfWords(value, analysis);
+  warnOfBooleanWords(value, analysis);
   return parseVars(analysis, value, 'a file of vars', true);
 }
 
@@ -139,5 +146,5 @@ function varsIn(analysis: Analysis, file: string, folders: readonly string[], sp
 function layerOf(files: readonly ReadonlyMap<string, TypedTemplate>[]): Layer {
   const [only] = files;
   if (files.length === 1 && only) return only;
-  return new Map(files.flatMap(vars => [...vars.keys()].map((name): [string, Named] => [name, anything])));
+  return new Map(files.flatMap(vars => [...vars.keys()].map((name): [string, VariableDefinition] => [name, anything])));
 }

@@ -68,7 +68,7 @@ export function whyNoFile(
  * True if the playbook may create the file: an earlier task in the same file mentions it, or a task in another file
  * writes a file of that name.
  */
-export function mayBeMade(
+export function mayBeCreated(
   { name, span }: Pick<NamedFile, 'name' | 'span'>,
   files: { sources?(): Iterable<Source> },
 ): boolean {

@@ -15,7 +15,7 @@ import { anyNames, checkedAs } from './expressions/checked.ts';
 import { foldersBeside, pathsOf } from './local-files.ts';
 import type { Names } from './names/names.ts';
 import { chosenTemplate, compileTemplateFile } from './template-file.ts';
-import { whenReached } from './when-reached.ts';
+import { analyzeAtRunTime } from './when-reached.ts';
 
 /** The maximum number of candidate template files that are checked for one task. */
 const most = 50;
@@ -73,7 +73,7 @@ export function analyzeRendered(analysis: Analysis, rendering: Rendering, names:
   };
   if (files === undefined || canBeMissing(analysis, names, files, foldersBeside(folders, 'templates'), name.span)) {
     analysis.readsLater = true;
-    return lateTemplate(name, file => whenReached(analysis, own => checkedAlone(own, compile(own, file))));
+    return lateTemplate(name, file => analyzeAtRunTime(analysis, own => checkedAlone(own, compile(own, file))));
   }
   const templates = new Map<string, TypedTemplate>();
   for (const file of files) {

@@ -7,7 +7,7 @@ import { rootsBeside, rootsInside } from '../syntax/role.ts';
 import type { StepSyntax } from '../syntax/tree.ts';
 import type { Analysis } from './analysis.ts';
 import { analyzeHandlers } from './analyze-handlers.ts';
-import { type Analyzed, type ReadOptions, startAnalysis } from './analyze-playbook.ts';
+import { type AnalysisResult, type ReadOptions, startAnalysis } from './analyze-playbook.ts';
 import { analyzeSteps } from './analyze-steps.ts';
 import { outermostContext } from './context.ts';
 import { Handlers, withImportedHandlers } from './handlers.ts';
@@ -62,7 +62,7 @@ export function analyzeStandaloneFile(
   path: string,
   kind: StandaloneKind,
   options: ReadOptions,
-): Awaitable<Analyzed<never>> {
+): Awaitable<AnalysisResult<never>> {
   const { limited = work => work() } = options;
   const files = options.files ?? new FileLoader(options);
   const roots = rootsAround(path, files);
@@ -70,7 +70,7 @@ export function analyzeStandaloneFile(
   const steps = limited(() => (isOfSteps ? stepsIn(files, path) : undefined));
   const collect = (visitor: Visitor) =>
     new IncludeWalker(files, visitor).steps(steps?.tree ?? [], { path, playbook: path, roots, isStatic: false });
-  const analyze = (analysis: Analysis): Analyzed<never> => {
+  const analyze = (analysis: Analysis): AnalysisResult<never> => {
     const registers = new Map<string, Span>();
     collect({ step: collectRegisters(registers) });
     const names = new Names(analysis, { outer: [], results: noResults, registers, used: new Set(), isOpen: true });

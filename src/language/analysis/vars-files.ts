@@ -4,7 +4,7 @@ import { OutOfTime, withinTime } from '../../core/limits/time-limit.ts';
 import type { LateVarsFile } from '../../core/plan.ts';
 import { mergedTemplate, type NameUse, type Scope } from '../../core/template.ts';
 import { type Json, unknownIn } from '../../core/value.ts';
-import { warnOfWords } from '../inventory/vars-file.ts';
+import { warnOfBooleanWords } from '../inventory/vars-file.ts';
 import type { Node } from '../syntax/document.ts';
 import { type Files, includedPath } from '../syntax/files.ts';
 import { Findings } from '../syntax/findings.ts';
@@ -16,8 +16,8 @@ import type { Analysis } from './analysis.ts';
 import type { Param } from './checked-play.ts';
 import { type Context, checkTemplate, textOf } from './context.ts';
 import { type Inputs, inputsOf, scopeOf } from './inputs.ts';
-import type { Layer, Named } from './names/layers.ts';
-import { whenReached } from './when-reached.ts';
+import type { Layer, VariableDefinition } from './names/layers.ts';
+import { analyzeAtRunTime } from './when-reached.ts';
 
 /** The params and inputs needed to resolve the file names in `vars_files`. */
 interface Naming {
@@ -45,7 +45,7 @@ export function varsOfFiles(context: Context, from: string, node: Node | undefin
   const { analysis } = context;
   const { files } = analysis;
   const vars = new Map<string, TypedTemplate>();
-  const maybe = new Map<string, Named>();
+  const maybe = new Map<string, VariableDefinition>();
   const late: LateVarsFile[] = [];
   /** For each file that is read only during the run, the variables that later files override. */
   const replaced: Set<string>[] = [];
@@ -110,7 +110,7 @@ function lateFile(analysis: Analysis, item: Node, from: string, replaced: Readon
   return scope => {
     const names = namesNow(templates, scope);
     if (!names) return new Map();
-    const vars = known.get(names.join('\n')) ?? whenReached(analysis, own => read(own, names));
+    const vars = known.get(names.join('\n')) ?? analyzeAtRunTime(analysis, own => read(own, names));
     known.set(names.join('\n'), vars);
     return vars;
   };
@@ -129,7 +129,7 @@ function namesNow(templates: readonly TypedTemplate[], scope: Scope): readonly s
 function varsOfFile(analysis: Analysis, path: string): Vars {
   const file = varsIn(analysis.files, path);
   analysis.report(...(file?.diagnostics ?? []));
-  if (file?.node) warnOfWords(file.node, analysis);
+  if (file?.node) warnOfBooleanWords(file.node, analysis);
   return file?.tree ?? new Map();
 }
 

@@ -20,7 +20,7 @@ export interface FileChoice {
 const DEEPEST = 20;
 
 /** The parameters of `include_vars` that select files from a folder. */
-export const CHOOSING: readonly string[] = ['extensions', 'ignore_files', 'files_matching', 'depth'];
+export const FILE_SELECTION_PARAMS: readonly string[] = ['extensions', 'ignore_files', 'files_matching', 'depth'];
 
 export function choiceOfFiles(findings: Findings, parts: ReadonlyMap<string, TypedTemplate>, scope: Scope): FileChoice {
   const given = (name: string): Value | undefined => {

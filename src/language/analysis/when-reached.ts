@@ -6,7 +6,7 @@ import type { Analysis } from './analysis.ts';
  * Reads and analyzes a file whose name is only known when its task is reached. Throws Failure with the first error in
  * it, or if it cannot be decrypted.
  */
-export function whenReached<T>(analysis: Analysis, read: (analysis: Analysis) => T): T {
+export function analyzeAtRunTime<T>(analysis: Analysis, read: (analysis: Analysis) => T): T {
   const own = analysis.withoutFindings();
   const value = read(own);
   const error = own.diagnostics.find(finding => finding.severity === 'error' || hidesNames(finding));

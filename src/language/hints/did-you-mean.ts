@@ -21,7 +21,7 @@ export function didYouMean(word: string, known: Iterable<string>): string | unde
  * Returns the known word that was certainly intended: it differs by swapped letters, or is the only nearest one within
  * one edit (two for long words).
  */
-export function surelyMeant(word: string, known: Iterable<string>): string | undefined {
+export function certainCorrection(word: string, known: Iterable<string>): string | undefined {
   const words = comparable(known);
   if (words.includes(word) || word.length > longest) return undefined;
   const folded = words.filter(w => w.toLowerCase() === word.toLowerCase());

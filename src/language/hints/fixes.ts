@@ -1,12 +1,12 @@
 import type { Fix } from '../../core/diagnostic.ts';
 import type { Span } from '../../core/source.ts';
-import { surelyMeant } from './did-you-mean.ts';
+import { certainCorrection } from './did-you-mean.ts';
 
 /**
  * Offers a spelling fix if the intended word is certain and the typo appears literally in the source, plain or quoted.
  */
 export function spellingFix(span: Span, word: string, known: Iterable<string>): Fix | undefined {
-  const meant = surelyMeant(word, known);
+  const meant = certainCorrection(word, known);
   if (meant === undefined || !/^[A-Za-z][\w.-]*$/.test(meant)) return undefined;
   const written = sourceText(span);
   const quote = written === `'${word}'` || written === `"${word}"` ? written.charAt(0) : '';

@@ -1,4 +1,4 @@
-import { surelyMeant } from './did-you-mean.ts';
+import { certainCorrection } from './did-you-mean.ts';
 
 /**
  * Suggests the playbooks whose names have all the typed words. The distance between whole names would mislead, because
@@ -7,11 +7,11 @@ import { surelyMeant } from './did-you-mean.ts';
 export function suggestPlaybooks(typed: string, names: readonly string[]): string | undefined {
   const words = typed.toLowerCase().split(/[-_ ]+/);
   const hasWord = (parts: readonly string[], word: string): boolean =>
-    parts.some(part => part.startsWith(word)) || surelyMeant(word, parts) !== undefined;
+    parts.some(part => part.startsWith(word)) || certainCorrection(word, parts) !== undefined;
   const fitting = names.filter(
     name => name.replaceAll('-', '') === words.join('') || words.every(word => hasWord(name.split('-'), word)),
   );
-  const misspelt = surelyMeant(typed, fitting);
+  const misspelt = certainCorrection(typed, fitting);
   const meant = misspelt === undefined ? fitting : [misspelt];
   return meant.length === 0 ? undefined : `did you mean ${meant.map(name => `\`${name}\``).join(' or ')}?`;
 }

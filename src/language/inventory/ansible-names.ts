@@ -1,5 +1,5 @@
 import { connectionVarNames } from '../../core/ansible/connection-vars.ts';
-import { surelyMeant } from '../hints/did-you-mean.ts';
+import { certainCorrection } from '../hints/did-you-mean.ts';
 import type { Entry } from '../syntax/document.ts';
 import type { Findings } from '../syntax/findings.ts';
 
@@ -46,7 +46,7 @@ export function checkAnsibleName({ key, keySpan, value }: Entry, found: Findings
   if (!key.startsWith('ansible_') || Object.hasOwn(connectionVarNames, key) || MEANT.has(key)) return;
   if (key === 'ansible_become_method' && value.kind === 'scalar' && value.value === 'sudo') return;
   const [, hint, harmless] = replacements.find(([pattern]) => pattern.test(key)) ?? [];
-  const isMisspelt = surelyMeant(key, [...Object.keys(connectionVarNames), ...MEANT]) !== undefined;
+  const isMisspelt = certainCorrection(key, [...Object.keys(connectionVarNames), ...MEANT]) !== undefined;
   const report = hint !== undefined && !harmless ? found.error.bind(found) : found.warning.bind(found);
   report('invalid-inventory', keySpan, `\`${key}\` has no meaning of its own here`, {
     doubt: hint !== undefined && !harmless ? 'unsupported' : undefined,

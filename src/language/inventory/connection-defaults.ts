@@ -9,7 +9,7 @@ export interface HostDefaults {
 
 /** Applies the defaults to each host of an inventory. A host's own settings take precedence. */
 export function withHostDefaults(inventory: Inventory, { reached, vars }: HostDefaults): Inventory {
-  const { hosts, grownHost } = inventory;
+  const { hosts, hostWithAdditions } = inventory;
   const completed = (host: InventoryHost): InventoryHost => {
     const hasConnection = host.connection === 'local' || Object.hasOwn(host.vars, 'ansible_connection');
     const connection = hasConnection ? host.connection : (reached.connection ?? host.connection);
@@ -20,6 +20,6 @@ export function withHostDefaults(inventory: Inventory, { reached, vars }: HostDe
   return {
     ...inventory,
     hosts: new Map([...hosts].map(([name, host]) => [name, completed(host)])),
-    ...(grownHost ? { grownHost: (name, growth) => completed(grownHost(name, growth)) } : {}),
+    ...(hostWithAdditions ? { hostWithAdditions: (name, growth) => completed(hostWithAdditions(name, growth)) } : {}),
   };
 }

@@ -1,4 +1,4 @@
-import { switchOf } from '../../core/ansible/connection-vars.ts';
+import { parseAnsibleBoolean } from '../../core/ansible/connection-vars.ts';
 import { CLUSTER_GROUP_PREFIX, ETCD_GROUP, ETCD_VARIABLES, PLATFORM_NAMES } from '../../core/cluster.ts';
 import type { Diagnostic, Outcome } from '../../core/diagnostic.ts';
 import type { Inventory, InventoryHost } from '../../core/inventory.ts';
@@ -48,7 +48,8 @@ function resolveHost(host: InventoryHost, machine: Machine | undefined, report: 
     const text = textOf(name);
     return text ? [[name, text] as const] : [];
   });
-  const becomesRoot = switchOf(textOf('ansible_become') ?? '') && (textOf('ansible_become_user') ?? 'root') === 'root';
+  const becomesRoot =
+    parseAnsibleBoolean(textOf('ansible_become') ?? '') && (textOf('ansible_become_user') ?? 'root') === 'root';
   return {
     ...host,
     ...(entries.length > 0 && { etcdVars: Object.fromEntries(entries) }),

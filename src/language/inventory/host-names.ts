@@ -1,5 +1,5 @@
 import type { Span } from '../../core/source.ts';
-import { LONGEST_RANGE } from '../../core/units/node-ranges.ts';
+import { MAX_RANGE_LENGTH } from '../../core/units/node-ranges.ts';
 import { expandRange, isTooLargeRange } from '../runtime/hosts/ranges.ts';
 import type { Entry } from '../syntax/document.ts';
 import type { Findings } from '../syntax/findings.ts';
@@ -20,7 +20,7 @@ export function hostNames(text: string, span: Span, found: Findings): NamedHosts
     return { names, ...(digits === undefined ? {} : { port: Number(digits) }) };
   }
   if (isTooLargeRange(base)) {
-    const message = `\`${text}\` stands for more than ${LONGEST_RANGE} hosts, the limit for one range`;
+    const message = `\`${text}\` stands for more than ${MAX_RANGE_LENGTH} hosts, the limit for one range`;
     found.error('invalid-inventory', span, message, { hint: 'correct its end, or write several ranges' });
     return { names: [] };
   }

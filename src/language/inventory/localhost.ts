@@ -10,9 +10,12 @@ const NAMES = ['localhost', '127.0.0.1', '::1'] as const;
 /**
  * Returns the variables of the implicit localhost, tolerating connection variables that are valid only for other hosts.
  */
-function varsOf(name: string, { grownHost, varsOfGroup }: Inventory): Pick<InventoryHost, 'vars' | 'templates'> {
+function varsOf(
+  name: string,
+  { hostWithAdditions, varsOfGroup }: Inventory,
+): Pick<InventoryHost, 'vars' | 'templates'> {
   try {
-    return grownHost?.(name, { vars: {}, groups: ['all'], parentsOf: () => [] }) ?? { vars: {} };
+    return hostWithAdditions?.(name, { vars: {}, groups: ['all'], parentsOf: () => [] }) ?? { vars: {} };
   } catch (error) {
     if (error instanceof Failure) return varsOfGroup?.('all') ?? { vars: {} };
     throw error;

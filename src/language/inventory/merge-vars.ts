@@ -1,5 +1,5 @@
 import { Failure } from '../../core/failure.ts';
-import type { HostGrowth, Inventory, InventoryHost } from '../../core/inventory.ts';
+import type { HostAdditions, Inventory, InventoryHost } from '../../core/inventory.ts';
 import { byLevel, type Level } from '../../core/precedence.ts';
 import type { Machine, Template } from '../../core/template.ts';
 import type { Json } from '../../core/value.ts';
@@ -91,7 +91,7 @@ export function mergeVars(
       return valuesOf(new Map(own.toSorted((a, b) => byLevel(a.level, b.level)).flatMap(layer => [...layer.vars])));
     },
     parentsOf: group => [...written.groups].filter(([, { children }]) => children.has(group)).map(([name]) => name),
-    grownHost: (name, growth) => {
+    hostWithAdditions: (name, growth) => {
       const added = new Map(Object.entries(growth.vars).map(([key, json]) => [key, entryOf(key, json, known)]));
       const sorted = growth.groups.map(group => ranks.get(group) ?? rankOf(group, growth, ranks)).toSorted(byRank);
       const ofGroups = sorted.flatMap(group => layersOf.get(group.name) ?? ofGroup.get(group.name) ?? []);
@@ -129,7 +129,7 @@ function entryOf(key: string, json: Json, known: Map<Node, { readonly json: Json
 }
 
 /** Computes the precedence rank of a group created during the run, one level below its parents. */
-function rankOf(name: string, growth: HostGrowth, ranks: ReadonlyMap<string, Group>): Omit<Group, 'hosts'> {
+function rankOf(name: string, growth: HostAdditions, ranks: ReadonlyMap<string, Group>): Omit<Group, 'hosts'> {
   const depths = growth.parentsOf(name).map(parent => (ranks.get(parent) ?? rankOf(parent, growth, ranks)).depth);
   return { name, depth: 1 + Math.max(0, ...depths), priority: 1 };
 }

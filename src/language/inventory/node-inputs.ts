@@ -3,7 +3,7 @@ import type { Template } from '../../core/template.ts';
 import type { Json } from '../../core/value.ts';
 import { isNodeName } from '../schemas/param-schema.ts';
 import type { Schema } from '../schemas/schema-walk.ts';
-import { shortened } from '../syntax/document.ts';
+import { truncate } from '../syntax/document.ts';
 import { NodeFinder, nodeWords } from './typed-nodes.ts';
 
 /** A param of the type `node` or `nodes`. */
@@ -40,7 +40,7 @@ export function nodesOf(param: Param, texts: readonly string[], { inventory, isR
 
   const unclear = meanings.find(({ hosts }) => hosts.length > 1);
   if (unclear) {
-    const fault = `has ${quoted(unclear.word)}, which can mean ${shortened(unclear.hosts.join(' or '))}`;
+    const fault = `has ${quoted(unclear.word)}, which can mean ${truncate(unclear.hosts.join(' or '))}`;
     return { fault, hint: 'write the name of the one that you mean' };
   }
   const unknown = meanings.filter(({ hosts }) => hosts.length === 0).map(({ word }) => word);
@@ -59,7 +59,7 @@ export function nodesOf(param: Param, texts: readonly string[], { inventory, isR
   if (isList(param)) return { value: names };
   const [name = ''] = names;
   if (names.length === 1 || (names.length === 0 && mayBeEmpty(param))) return { value: name };
-  const given = names.length === 0 ? 'none' : `${names.length}: ${shortened(names.join(', '))}`;
+  const given = names.length === 0 ? 'none' : `${names.length}: ${truncate(names.join(', '))}`;
   return { fault: `takes one node, and has ${given}`, hint: howToWrite(param, inventory, names) };
 }
 
@@ -89,10 +89,10 @@ function unknownFault(words: readonly string[], inventory: Inventory | undefined
   const malformed = words.find(word => !isNodeName(word));
   if (malformed !== undefined) return `has ${quoted(malformed)}, which is neither a node's name nor a range of them`;
   const are = words.length === 1 ? 'is' : 'are';
-  return `has ${shortened(words.join(', '))}, which ${are} not in the inventory (${inventory?.origin})`;
+  return `has ${truncate(words.join(', '))}, which ${are} not in the inventory (${inventory?.origin})`;
 }
 
-const quoted = (word: string): string => JSON.stringify(shortened(word));
+const quoted = (word: string): string => JSON.stringify(truncate(word));
 const isList = ({ schema }: Param): boolean => schema.type === 'array';
 const mayBeEmpty = ({ default: usual }: Param): boolean =>
   usual?.literal === true && usual.render({ get: () => undefined }) === '';

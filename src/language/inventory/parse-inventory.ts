@@ -12,7 +12,7 @@ import { isAnsible, readAnsibleYaml } from './ansible-yaml.ts';
 import { readIni } from './ini.ts';
 import { readOwnYaml } from './own-yaml.ts';
 import type { ParsedInventory } from './parsed-inventory.ts';
-import { warnOfWords } from './vars-file.ts';
+import { warnOfBooleanWords } from './vars-file.ts';
 
 /**
  * Parses an inventory, detecting quorate's YAML, Ansible's YAML or INI. Never throws. Returns undefined for invalid
@@ -50,7 +50,7 @@ function readYaml(source: Source, validate: Validate, found: Findings): ParsedIn
   const groups: Node = root ?? { kind: 'map', span: startOf(source), entries: [] };
   if (groups.kind === 'map' && isAnsibleList(groups)) return readAnsibleList(source.name, groups, found);
   if (groups.kind !== 'map' || !isAnsible(groups)) return readOwnYaml(source.name, groups, validate, found);
-  warnOfWords(groups, found);
+  warnOfBooleanWords(groups, found);
   return readAnsibleYaml(source.name, groups, found);
 }
 

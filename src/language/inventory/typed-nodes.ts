@@ -1,7 +1,7 @@
 // Parses node names as users type them: in the syntax of cmsh, Ansible or ClusterShell, or pasted from another
 // command's output.
 import type { Inventory } from '../../core/inventory.ts';
-import { surelyMeant } from '../hints/did-you-mean.ts';
+import { certainCorrection } from '../hints/did-you-mean.ts';
 import { expandRange } from '../runtime/hosts/ranges.ts';
 
 /**
@@ -85,7 +85,7 @@ export class NodeFinder {
     const [found, ...others] = this.find(word);
     if (found !== undefined) return others.length === 0 ? found : undefined;
     const numbered = [...this.#names].filter(name => numbersOf(name) === numbersOf(word));
-    const meant = surelyMeant(lettersOf(word), numbered.map(lettersOf)) ?? lettersOf(word);
+    const meant = certainCorrection(lettersOf(word), numbered.map(lettersOf)) ?? lettersOf(word);
     // If the word includes the host's number, a prefix of the name is enough, as in `n1` for `node001`.
     const near = numbered.filter(name =>
       /\d/.test(word) ? lettersOf(name).startsWith(meant) : lettersOf(name) === meant,

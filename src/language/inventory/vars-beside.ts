@@ -10,10 +10,10 @@ import { readVarsFile } from './vars-file.ts';
 export interface VarsFolders {
   readonly readFile: ReadFile;
   /** Lists a folder's entries, including hidden files. Returns undefined if the folder does not exist. */
-  readonly list: (path: string) => readonly Listed[] | undefined;
+  readonly list: (path: string) => readonly DirectoryEntry[] | undefined;
 }
 
-export interface Listed {
+export interface DirectoryEntry {
   readonly name: string;
   readonly isFolder: boolean;
 }
@@ -61,7 +61,7 @@ function varsIn(folder: string, folders: VarsFolders, found: Findings): readonly
   return [...byName]
     .toSorted(([a], [b]) => (a < b ? -1 : 1))
     .flatMap(([name, candidates]) => {
-      const rank = (one: Listed) => ENDINGS.indexOf(one.name.slice(name.length));
+      const rank = (one: DirectoryEntry) => ENDINGS.indexOf(one.name.slice(name.length));
       const [first, ...others] = candidates.toSorted((a, b) => rank(a) - rank(b));
       if (!first) return [];
       const path = posix.join(folder, first.name);

@@ -19,14 +19,14 @@ export function readVarsFile(source: Source, found: Findings): readonly Entry[] 
     );
     return [];
   }
-  warnOfWords(value, found);
+  warnOfBooleanWords(value, found);
   return value.entries;
 }
 
 /** Warns about boolean words such as `yes`, which some programs read as strings. */
-export function warnOfWords(node: Node, found: Findings): void {
-  if (node.kind === 'list') for (const item of node.items) warnOfWords(item, found);
-  if (node.kind === 'map') for (const { value } of node.entries) warnOfWords(value, found);
+export function warnOfBooleanWords(node: Node, found: Findings): void {
+  if (node.kind === 'list') for (const item of node.items) warnOfBooleanWords(item, found);
+  if (node.kind === 'map') for (const { value } of node.entries) warnOfBooleanWords(value, found);
   if (node.kind !== 'scalar' || node.word === undefined) return;
   found.warning('boolean-string', node.span, `\`${node.word}\` is a string in YAML 1.2, taken for ${node.value} here`, {
     hint: `write ${node.value}, or quote it`,

@@ -1,9 +1,9 @@
-import type { MeaningName, MeaningUses } from '../../core/ansible/semantics.ts';
+import type { DifferenceName, DifferenceUses } from '../../core/ansible/semantics.ts';
 import { type Play, stepsOf, type Task, tasksOf, tasksOfPlay } from '../../core/plan.ts';
 import type { Template } from '../../core/template.ts';
 
 /** Finds the tasks whose timeouts, retries or failed items can have another effect than in Ansible. */
-export function failureUses(play: Play): MeaningUses {
+export function failureUses(play: Play): DifferenceUses {
   const withRescue = [...stepsOf(play.tasks)].flatMap(({ step }) =>
     step.kind === 'block' && step.rescue.length > 0 ? step.body : [],
   );
@@ -15,7 +15,7 @@ export function failureUses(play: Play): MeaningUses {
 }
 
 /** `goesOn` is true if tasks or handlers can still run after this task has failed. */
-function* differencesOf(task: Task, goesOn: boolean): Generator<MeaningName> {
+function* differencesOf(task: Task, goesOn: boolean): Generator<DifferenceName> {
   const { timeout, retries, until, failedWhen, register, loop, notify, notifyLate = [] } = task;
   const isJudged = retries !== undefined || until.length > 0 || failedWhen !== undefined;
   if (timeout && !isZero(timeout) && (isJudged || (goesOn && register !== undefined))) yield 'timeouts';

@@ -1,9 +1,9 @@
 import {
-  type MeaningName,
-  type MeaningUses,
-  meanings,
-  noticeOf,
+  type DifferenceName,
+  type DifferenceUses,
   type Semantics,
+  semanticDifferences,
+  semanticsWarning,
 } from '../../core/ansible/semantics.ts';
 import type { Diagnostic } from '../../core/diagnostic.ts';
 import { type Play, type Step, stepsOf } from '../../core/plan.ts';
@@ -25,14 +25,14 @@ export function noticesOf(
   plays: readonly Play[],
   sources: readonly Source[],
   chosen: Semantics | undefined,
-  settled: readonly MeaningName[],
+  settled: readonly DifferenceName[],
   machine?: Pick<Machine, 'text'>,
 ): readonly Diagnostic[] {
   if (chosen === 'quorate') return [];
   const strings = writtenStrings(sources);
   const remaining = jsonStringNotices(strings);
   if (chosen === 'ansible') return remaining;
-  const uses: MeaningUses = [
+  const uses: DifferenceUses = [
     ...plays.flatMap(play => usesInPlay(play, sources)),
     ...sources.flatMap(usesInText),
     ...sources.flatMap(source => parsedNumbers(source, machine)),
@@ -40,10 +40,13 @@ export function noticesOf(
     ...ambiguousLineBreaks(strings).map(span => ['line-breaks', span] as const),
   ];
   const first = new Map(uses.toReversed());
-  return [...[...first].flatMap(([name, span]) => (settled.includes(name) ? [] : noticeOf(name, span))), ...remaining];
+  return [
+    ...[...first].flatMap(([name, span]) => (settled.includes(name) ? [] : semanticsWarning(name, span))),
+    ...remaining,
+  ];
 }
 
-function usesInPlay(play: Play, sources: readonly Source[]): MeaningUses {
+function usesInPlay(play: Play, sources: readonly Source[]): DifferenceUses {
   const steps = [...stepsOf([...play.tasks, ...play.handlers])];
   const hasSeveralHosts = play.hosts.length > 1 || play.begin !== undefined;
   const once = hasSeveralHosts ? steps.filter(({ step }) => runsOnce(step)) : [];
@@ -109,7 +112,7 @@ const PARSES =
 /** Matches a whole float, an octal, a very long integer, or a number as a key. */
 const AMBIGUOUS_NUMBER = /(?<![\w."])(?:\d+\.0+|[\d.]+e[+-]?\d+|0\d+|\d{16,})(?![\w.])|(?<![\w.])\d+:\s/i;
 
-function parsedNumbers(source: Source, machine: Pick<Machine, 'text'> | undefined): MeaningUses {
+function parsedNumbers(source: Source, machine: Pick<Machine, 'text'> | undefined): DifferenceUses {
   const isHarmless = (file: string): boolean => {
     try {
       const text = machine?.text(pathsOf(file, lookupFolders(source.name)));
@@ -124,12 +127,12 @@ function parsedNumbers(source: Source, machine: Pick<Machine, 'text'> | undefine
     .map(({ index, 0: text }) => ['parsed-numbers', { source, start: index, end: index + text.length }]);
 }
 
-const isMeaning = (name: string): name is MeaningName => Object.hasOwn(meanings, name);
+const isMeaning = (name: string): name is DifferenceName => Object.hasOwn(semanticDifferences, name);
 
-function usesInText(source: Source): MeaningUses {
+function usesInText(source: Source): DifferenceUses {
   // Skip role metadata, which provides no values to the run.
   if (/(?:^|\/)meta\/[^/]+$/.test(source.name)) return [];
-  return Object.entries(meanings).flatMap(([name, meaning]) => {
+  return Object.entries(semanticDifferences).flatMap(([name, meaning]) => {
     if (!('signs' in meaning) || !isMeaning(name)) return [];
     const found = meaning.signs.flatMap(sign => [sign.exec(source.text)].filter(match => match !== null));
     return found.map(({ index, 0: text }) => [name, { source, start: index, end: index + text.length }] as const);

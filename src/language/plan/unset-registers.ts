@@ -2,9 +2,9 @@ import type { Diagnostic } from '../../core/diagnostic.ts';
 import {
   inheritedSettings,
   type LoginTemplates,
-  ownSettings,
   type Step,
   sectionsOf,
+  taskOnlySettings,
   tasksOf,
 } from '../../core/plan.ts';
 import type { NameUse, Template } from '../../core/template.ts';
@@ -45,7 +45,7 @@ function* usesIn(steps: readonly Step[]): Generator<NameUse> {
     if (step.kind !== 'task') continue;
     const { args, until, poll, changedWhen = [], failedWhen = [], environment = [], login = {} } = step;
     yield* usesOf([args, ...until, poll, ...changedWhen, ...failedWhen, ...environment, ...templatesOf(login)]);
-    yield* usesOf([...inheritedSettings, ...ownSettings].map(({ name }) => step[name]));
+    yield* usesOf([...inheritedSettings, ...taskOnlySettings].map(({ name }) => step[name]));
   }
 }
 

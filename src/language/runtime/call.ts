@@ -3,7 +3,7 @@ import type { Source } from '../../core/source.ts';
 import type { Machine, Scope, Template } from '../../core/template.ts';
 import { ExactNumber, isList, isMap, keysOfMap, type Unknown, type Value, type ValueMap } from '../../core/value.ts';
 import type { TemplateOptions } from '../syntax/expressions/statements/syntax.ts';
-import { ListWithGaps, need, type Slot } from './missing.ts';
+import { ListWithGaps, requireDefined, type Slot } from './missing.ts';
 import { plainFloat } from './numbers.ts';
 import { OperandError } from './operand-error.ts';
 import { charactersOf, kindOf, pythonText, textOf, truthy } from './text.ts';
@@ -61,7 +61,7 @@ export class Call {
 
   /** The input with `8.0` kept distinct from `8`, for filters that print it. */
   get exactInput(): Value {
-    return need(this.slot);
+    return requireDefined(this.slot);
   }
 
   /** Returns the machine that runs quorate. Only specs that set `usesMachine` may call this. */
@@ -112,11 +112,11 @@ export class Call {
   /** Returns the value of an optional argument, or undefined if it was omitted. */
   given(name: string): Value | undefined {
     const slot = this.#args.get(name);
-    return slot === undefined ? undefined : need(slot);
+    return slot === undefined ? undefined : requireDefined(slot);
   }
 
   argument(name: string): Value {
-    return need(this.argumentSlot(name));
+    return requireDefined(this.argumentSlot(name));
   }
 
   textArgument(name: string): string {

@@ -1,6 +1,6 @@
 import type { Locate } from '../../core/source.ts';
 import type { Scope } from '../../core/template.ts';
-import { isList, isMap, Lost, Unknown, unknownIn, type Value } from '../../core/value.ts';
+import { isList, isMap, LostValue, Unknown, unknownIn, type Value } from '../../core/value.ts';
 import {
   type Arguments,
   type CallNode,
@@ -14,7 +14,15 @@ import { alternatives, describe } from '../types/types.ts';
 import { bind } from './bind.ts';
 import { type BoundArguments, Call, type CallContext, type CompileTemplate, itemsOf } from './call.ts';
 import { privateCopy } from './methods/changes.ts';
-import { type Evaluate, ListWithGaps, listOfSlots, Missing, need, withOrigin, withoutGaps } from './missing.ts';
+import {
+  type Evaluate,
+  ListWithGaps,
+  listOfSlots,
+  Missing,
+  requireDefined,
+  withOrigin,
+  withoutGaps,
+} from './missing.ts';
 import { OperandError } from './operand-error.ts';
 import { not } from './operators.ts';
 import { type Place, PlacedFailures } from './placed-failures.ts';
@@ -73,8 +81,8 @@ export class CallEvaluator {
         const given = byName.get(key);
         return given ? given(scope) : parameters.find(p => p.name === key)?.default;
       },
-      rest: () => rest.map(evaluate => need(evaluate(scope))),
-      named: () => new Map(restNamed.map(([key, evaluate]) => [key, need(evaluate(scope))])),
+      rest: () => rest.map(evaluate => requireDefined(evaluate(scope))),
+      named: () => new Map(restNamed.map(([key, evaluate]) => [key, requireDefined(evaluate(scope))])),
     });
   }
 
@@ -84,10 +92,10 @@ export class CallEvaluator {
     const named = args.named.map(argument => [argument.name.text, this.#value(argument.value)] as const);
     const [list, map] = [args.spread, args.spreadNamed].map(node => (node ? this.#value(node) : () => null));
     return scope => {
-      const items = itemsOf(need(list?.(scope) ?? null)) ?? [];
-      const entries = Object.entries(need(map?.(scope) ?? null) ?? {});
-      const given = named.map(([key, value]) => [key, need(value(scope))] as const);
-      const values = positional.map(value => need(value(scope)));
+      const items = itemsOf(requireDefined(list?.(scope) ?? null)) ?? [];
+      const entries = Object.entries(requireDefined(map?.(scope) ?? null) ?? {});
+      const given = named.map(([key, value]) => [key, requireDefined(value(scope))] as const);
+      const values = positional.map(value => requireDefined(value(scope)));
       return boundValues(name, parameters, [...values, ...items], new Map([...given, ...entries]));
     };
   }
@@ -110,7 +118,7 @@ export class CallEvaluator {
       const result = this.#failures.at(place, () => applyFilter(spec, slot, args(scope), this.#context(scope, place)));
       withOrigin(scope, withoutGaps(slot), withoutGaps(result));
       if (!(result instanceof ListWithGaps)) return this.#failures.withPlace(place, result);
-      return keepsGaps ? result : this.#failures.at(place, () => need(result));
+      return keepsGaps ? result : this.#failures.at(place, () => requireDefined(result));
     };
   }
 
@@ -139,7 +147,7 @@ export class CallEvaluator {
     return scope => {
       const slot = of(scope);
       if (asksForBeing && slot instanceof Unknown) {
-        if (holder && slot instanceof Lost) return slot;
+        if (holder && slot instanceof LostValue) return slot;
         const held = holder?.(scope);
         return held instanceof Unknown ? held : (spec.name === 'defined') !== node.negated;
       }
@@ -162,7 +170,7 @@ export class CallEvaluator {
     return scope => {
       const result = this.#failures.at(node, () => {
         const bound = args(scope);
-        const values = spec.parameters.filter(p => !p.takes).map(p => need(bound.get(p.name) ?? null));
+        const values = spec.parameters.filter(p => !p.takes).map(p => requireDefined(bound.get(p.name) ?? null));
         const isOutOfReach = spec.usesMachine && !scope.machine;
         const unknown = isOutOfReach ? new Unknown('the run') : values.find(value => value instanceof Unknown);
         return unknown ?? spec.apply(new Call(spec.name, null, bound, this.#context(scope, node), vocabulary));
@@ -190,7 +198,7 @@ export class CallEvaluator {
           const input = this.#own ? slot : privateCopy(slot);
           return spec.apply(new Call(spec.name, input, bound, this.#context(scope, place), vocabulary));
         }
-        const values = spec.parameters.filter(p => !p.takes).map(p => need(bound.get(p.name) ?? null));
+        const values = spec.parameters.filter(p => !p.takes).map(p => requireDefined(bound.get(p.name) ?? null));
         return (
           unknownIn(values) ??
           withOrigin(scope, slot, spec.apply(new Call(spec.name, slot, bound, this.#context(scope, place), vocabulary)))

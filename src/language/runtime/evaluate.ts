@@ -15,7 +15,7 @@ import type {
 import { impliedValue, lookUp, slice, undefinedMessage, whyMissing } from './access.ts';
 import type { CompileTemplate } from './call.ts';
 import { CallEvaluator, type OwnFunctions } from './evaluate-calls.ts';
-import { type Evaluate, Missing, need, withOrigin } from './missing.ts';
+import { type Evaluate, Missing, requireDefined, withOrigin } from './missing.ts';
 import { floatOf, integerOf, keepsTypes } from './numbers.ts';
 import { OperandError } from './operand-error.ts';
 import { arithmetic, compare } from './operators.ts';
@@ -51,7 +51,7 @@ export class Evaluator {
       default: {
         const evaluate = this.value(node);
         return scope => {
-          const value = need(evaluate(scope));
+          const value = requireDefined(evaluate(scope));
           return value instanceof Unknown ? value : truthy(value);
         };
       }
@@ -79,7 +79,7 @@ export class Evaluator {
       }
       case 'list': {
         const items = node.items.map(item => this.value(item));
-        return scope => items.map(item => need(item(scope)));
+        return scope => items.map(item => requireDefined(item(scope)));
       }
       case 'map':
         return this.#map(node);
@@ -87,13 +87,13 @@ export class Evaluator {
         return this.#access(node, () => node.name.text, node.name);
       case 'index': {
         const index = this.value(node.index);
-        return this.#access(node, scope => need(index(scope)), node.index);
+        return this.#access(node, scope => requireDefined(index(scope)), node.index);
       }
       case 'slice': {
         const of = this.value(node.of);
         const bounds = [node.from, node.to, node.step].map(bound => (bound ? this.value(bound) : () => null));
         return scope => {
-          const values = [of, ...bounds].map(part => need(part(scope)));
+          const values = [of, ...bounds].map(part => requireDefined(part(scope)));
           const [value = null, from = null, to = null, step = null] = values;
           const unknown = values.find(v => v instanceof Unknown);
           return (
@@ -117,7 +117,7 @@ export class Evaluator {
       case 'sign': {
         const of = this.value(node.of);
         return scope => {
-          const slot = need(of(scope));
+          const slot = requireDefined(of(scope));
           if (slot instanceof Unknown) return slot;
           if (slot instanceof ExactNumber) return arithmetic(node.operator, 0, slot, scope);
           const value = typeof slot === 'boolean' ? Number(slot) : slot;
@@ -128,7 +128,7 @@ export class Evaluator {
       case 'not': {
         const of = this.value(node.of);
         return scope => {
-          const value = need(of(scope));
+          const value = requireDefined(of(scope));
           return value instanceof Unknown ? value : !truthy(value);
         };
       }
@@ -138,8 +138,8 @@ export class Evaluator {
         const left = this.value(node.left);
         const right = this.value(node.right);
         return scope => {
-          const a = need(left(scope));
-          const b = need(right(scope));
+          const a = requireDefined(left(scope));
+          const b = requireDefined(right(scope));
           if (a instanceof Unknown) return a;
           return b instanceof Unknown ? b : this.#failures.at(node, () => arithmetic(node.operator, a, b, scope));
         };
@@ -147,7 +147,7 @@ export class Evaluator {
       case 'join': {
         const items = node.items.map(item => this.value(item));
         return scope => {
-          const values = items.map(item => need(item(scope)));
+          const values = items.map(item => requireDefined(item(scope)));
           return unknownIn(values) ?? values.map(pythonText).join('');
         };
       }
@@ -163,12 +163,15 @@ export class Evaluator {
     return scope => {
       const made: [string | number, Value][] = [];
       for (const entry of entries) {
-        const key = need(entry.key(scope));
+        const key = requireDefined(entry.key(scope));
         if (key instanceof Unknown) return key;
         if (typeof key !== 'string' && !Number.isInteger(key)) {
           throw this.#failures.of(entry.node, new OperandError(`a key must be a string, not ${kindOf(key)}`));
         }
-        made.push([typeof key === 'number' && keepsTypes(scope) ? key : String(key), need(entry.value(scope))]);
+        made.push([
+          typeof key === 'number' && keepsTypes(scope) ? key : String(key),
+          requireDefined(entry.value(scope)),
+        ]);
       }
       return mapFrom(made);
     };
@@ -199,10 +202,10 @@ export class Evaluator {
   #logic(node: LogicNode, left: Evaluate, right: Evaluate): Evaluate {
     const settles = node.operator === 'or';
     return scope => {
-      const value = need(left(scope));
-      if (!(value instanceof Unknown)) return truthy(value) === settles ? value : need(right(scope));
+      const value = requireDefined(left(scope));
+      if (!(value instanceof Unknown)) return truthy(value) === settles ? value : requireDefined(right(scope));
       try {
-        const other = need(right(scope));
+        const other = requireDefined(right(scope));
         return other === settles ? other : value;
       } catch (error) {
         // The unknown left operand may be guarding against this failure.
@@ -216,10 +219,10 @@ export class Evaluator {
     const first = this.value(node.first);
     const rest = node.rest.map(({ operator, operand }) => ({ operator, evaluate: this.value(operand), operand }));
     return scope => {
-      let left = need(first(scope));
+      let left = requireDefined(first(scope));
       let unknown: Unknown | undefined;
       for (const { operator, evaluate } of rest) {
-        const right = need(evaluate(scope));
+        const right = requireDefined(evaluate(scope));
         const result = this.#failures.at(node, () => compare(operator, left, right));
         if (result === false) return false;
         if (result instanceof Unknown) unknown ??= result;
@@ -234,7 +237,7 @@ export class Evaluator {
     const fault = new OperandError('the condition is false and there is no `else`', 'add `else` and a value');
     const missing = new Missing(() => this.#failures.ofUndefined(node, fault), { silent: true });
     return scope => {
-      const decided = need(condition(scope));
+      const decided = requireDefined(condition(scope));
       if (decided instanceof Unknown) return decided;
       if (truthy(decided)) return value(scope);
       return otherwise ? otherwise(scope) : missing;

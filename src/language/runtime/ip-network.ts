@@ -72,7 +72,7 @@ export const lastOf = (network: IpNetwork): bigint => firstOf(network) + sizeOf(
 export const wholeNetwork = (network: IpNetwork): IpNetwork => ({ ...network, address: firstOf(network) });
 
 /** True if `outer` contains all addresses of `inner`. */
-export const holds = (outer: IpNetwork, inner: IpNetwork): boolean =>
+export const containsNetwork = (outer: IpNetwork, inner: IpNetwork): boolean =>
   outer.version === inner.version && firstOf(outer) <= firstOf(inner) && lastOf(outer) >= lastOf(inner);
 
 /** The first and last host address. The network and broadcast addresses are excluded if there are more than two. */
@@ -84,7 +84,7 @@ export function usableRange(network: IpNetwork): readonly [bigint, bigint] {
 const isIn = (network: IpNetwork, ranges: readonly string[]): boolean =>
   ranges.some(range => {
     const outer = readNetwork(range);
-    return outer !== undefined && holds(outer, { ...network, prefix: bitsOf(network.version) });
+    return outer !== undefined && containsNetwork(outer, { ...network, prefix: bitsOf(network.version) });
   });
 
 export const isLoopback = (network: IpNetwork): boolean => isIn(network, ['127.0.0.0/8', '::1/128']);
@@ -114,11 +114,16 @@ export function mergeNetworks(networks: readonly IpNetwork[]): readonly IpNetwor
   )) {
     let added = next;
     const last = kept.at(-1);
-    if (last && holds(last, added)) continue;
+    if (last && containsNetwork(last, added)) continue;
     for (;;) {
       const before = kept.at(-1);
       const joined = { ...added, prefix: added.prefix - 1 };
-      if (!before || before.prefix !== added.prefix || before.version !== added.version || !holds(joined, before))
+      if (
+        !before ||
+        before.prefix !== added.prefix ||
+        before.version !== added.version ||
+        !containsNetwork(joined, before)
+      )
         break;
       kept.pop();
       added = wholeNetwork(joined);
@@ -133,7 +138,7 @@ export function enclosingNetwork(networks: readonly IpNetwork[]): IpNetwork | un
   const [first] = networks;
   if (!first) return undefined;
   let around = first;
-  while (!networks.every(network => holds(around, network)) && around.prefix > 0)
+  while (!networks.every(network => containsNetwork(around, network)) && around.prefix > 0)
     around = { ...around, prefix: around.prefix - 1 };
   return wholeNetwork(around);
 }

@@ -1,6 +1,6 @@
 import { ValueLost } from '../../core/failure.ts';
 import type { Scope } from '../../core/template.ts';
-import { Lost, type Value } from '../../core/value.ts';
+import { LostValue, type Value } from '../../core/value.ts';
 
 /** Represents an undefined name, attribute or index. Using it fails, but testing for it does not. */
 export class Missing {
@@ -36,7 +36,7 @@ export class ListWithGaps extends Missing {
 /** Makes a list of items that may be undefined. */
 export function listOfSlots(slots: readonly Slot[]): Slot {
   const gap = slots.find(slot => slot instanceof Missing && slot.instead === undefined);
-  return gap instanceof Missing ? new ListWithGaps(slots, gap) : slots.map(need);
+  return gap instanceof Missing ? new ListWithGaps(slots, gap) : slots.map(requireDefined);
 }
 
 /** Drops the undefined items from a list. Any other value is returned unchanged. */
@@ -48,16 +48,16 @@ export function withoutGaps(slot: Slot): Slot {
 export type Slot = Value | Missing;
 
 /** Returns the value, or throws if it is undefined or lost. */
-export function need(slot: Slot): Value {
-  if (slot instanceof Lost) throw new ValueLost(slot);
+export function requireDefined(slot: Slot): Value {
+  if (slot instanceof LostValue) throw new ValueLost(slot);
   if (!(slot instanceof Missing)) return slot;
   if (slot.instead === undefined) throw slot.failure();
   return slot.instead;
 }
 
 /** Like `need`, but a silent undefined value becomes an empty string. */
-export function needInText(slot: Slot): Value {
-  return slot instanceof Missing && slot.silent ? '' : need(slot);
+export function requireDefinedInText(slot: Slot): Value {
+  return slot instanceof Missing && slot.silent ? '' : requireDefined(slot);
 }
 
 /** A compiled expression: a tree of closures. Throws `Failure`. */

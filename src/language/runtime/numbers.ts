@@ -30,7 +30,7 @@ export function isFloat(value: Value): boolean {
 }
 
 /** Converts an integer or boolean to a bigint. Returns undefined for any other value. */
-export function wholeOf(value: Value): bigint | undefined {
+export function toBigInt(value: Value): bigint | undefined {
   if (value instanceof ExactNumber) return value.whole;
   return typeof value === 'boolean' || (typeof value === 'number' && Number.isInteger(value))
     ? BigInt(value)
@@ -38,10 +38,10 @@ export function wholeOf(value: Value): bigint | undefined {
 }
 
 /**
- * Like `wholeOf`, for integers beyond 2^53. Also accepts digit strings, which is how facts and `from_json` represent
+ * Like `toBigInt`, for integers beyond 2^53. Also accepts digit strings, which is how facts and `from_json` represent
  * them.
  */
-export function largeWholeOf(value: Value): bigint | undefined {
+export function toLargeBigInt(value: Value): bigint | undefined {
   if (value instanceof ExactNumber) return value.whole;
   return typeof value === 'string' && /^-?\d{16,40}$/.test(value) && !Number.isSafeInteger(Number(value))
     ? BigInt(value)

@@ -3,7 +3,7 @@ import { ExactNumber, isList, isMap, keysOfMap, Unknown, unknownIn, type Value }
 import type { ArithmeticOperator, CompareOperator } from '../syntax/expressions/syntax.ts';
 import { listTooLong, MAX_LENGTH, textTooLong } from './limits.ts';
 import { timeBetween } from './methods/dates.ts';
-import { floatOf, integerOf, largeWholeOf, wholeOf } from './numbers.ts';
+import { floatOf, integerOf, toBigInt, toLargeBigInt } from './numbers.ts';
 import { OperandError } from './operand-error.ts';
 import { placesIn, sprintf } from './python/printf.ts';
 import { kindOf } from './text.ts';
@@ -29,7 +29,7 @@ export function arithmetic(operator: ArithmeticOperator, a: Value, b: Value, sco
   const [left, right] = [asNumber(a), asNumber(b)];
   if (typeof left === 'number' && typeof right === 'number') {
     const result = ofNumbers(operator, left, right);
-    const [x, y] = [wholeOf(a), wholeOf(b)];
+    const [x, y] = [toBigInt(a), toBigInt(b)];
     const isWhole = x !== undefined && y !== undefined && operator !== '/' && (operator !== '**' || y >= 0n);
     if (!isWhole) return scope ? floatOf(result, scope) : result;
     return [left, right, result].every(Number.isSafeInteger) ? result : integerOf(ofIntegers(operator, x, y));
@@ -158,7 +158,7 @@ export function equal(left: Value, right: Value): boolean | Unknown {
 /** Compares two integers exactly if at least one is an `ExactNumber`. Returns undefined otherwise. */
 function orderOfLarge(a: Value, b: Value): number | undefined {
   if (!(a instanceof ExactNumber || b instanceof ExactNumber)) return undefined;
-  const [left, right] = [a, b].map(value => wholeOf(value) ?? largeWholeOf(value));
+  const [left, right] = [a, b].map(value => toBigInt(value) ?? toLargeBigInt(value));
   return left === undefined || right === undefined ? undefined : Number(left - right);
 }
 

@@ -5,7 +5,7 @@ import { filters } from './filters/all.ts';
 import { functions } from './functions.ts';
 import { lookupFunctions } from './lookups/lookup-functions.ts';
 import { methods } from './methods/all.ts';
-import { ListWithGaps, Missing, need, type Slot } from './missing.ts';
+import { ListWithGaps, Missing, requireDefined, type Slot } from './missing.ts';
 import { OperandError } from './operand-error.ts';
 import { pluginFilter, pluginTest } from './plugins.ts';
 import type { FilterSpec, FunctionSpec, MethodSpec, ParameterSpec, TestSpec } from './signature.ts';
@@ -44,7 +44,7 @@ function unknownAmong(spec: FilterSpec | TestSpec, slot: Slot, args: BoundArgume
   if (input || spec.lazy) return input;
   for (const parameter of spec.parameters) {
     if (parameter.takes) continue;
-    const unknown = see(need(args.get(parameter.name) ?? null));
+    const unknown = see(requireDefined(args.get(parameter.name) ?? null));
     if (unknown) return unknown;
   }
   for (const value of [...args.rest(), ...args.named().values()]) {
@@ -61,14 +61,14 @@ function withoutMachine({ usesMachine }: FilterSpec | TestSpec, call: Call): Unk
 
 /** Applies a filter. Throws `OperandError`, or a `Failure` if the input or an argument is undefined. */
 export function applyFilter(spec: FilterSpec, slot: Slot, args: BoundArguments, context: CallContext): Slot {
-  if (!spec.takesUndefined && !(spec.takesGaps && slot instanceof ListWithGaps)) need(slot);
+  if (!spec.takesUndefined && !(spec.takesGaps && slot instanceof ListWithGaps)) requireDefined(slot);
   const call = new Call(spec.name, slot, args, context, vocabulary);
   return unknownAmong(spec, slot, args) ?? withoutMachine(spec, call) ?? spec.apply(call);
 }
 
 /** Evaluates a test. Throws `OperandError`, or a `Failure` if the input or an argument is undefined. */
 export function applyTest(spec: TestSpec, slot: Slot, args: BoundArguments, context: CallContext): boolean | Unknown {
-  if (!spec.takesUndefined) need(slot);
+  if (!spec.takesUndefined) requireDefined(slot);
   const call = new Call(spec.name, slot, args, context, vocabulary);
   return unknownAmong(spec, slot, args) ?? withoutMachine(spec, call) ?? spec.holds(call);
 }

@@ -1,4 +1,4 @@
-import { onceFor } from '../types/once-for.ts';
+import { memoizeByObject } from '../types/memoize.ts';
 
 /** A loosely typed JSON Schema, which is sufficient for traversing it. */
 export type Schema = Readonly<Record<string, unknown>>;
@@ -14,7 +14,7 @@ export function alternativesOf(schema: unknown): readonly Schema[] {
   return isSchema(schema) ? flattened(schema) : [];
 }
 
-const flattened = onceFor((schema: Schema): readonly Schema[] => {
+const flattened = memoizeByObject((schema: Schema): readonly Schema[] => {
   const parts = [schema.anyOf, schema.oneOf, schema.allOf].flatMap(list => (Array.isArray(list) ? list : []));
   return parts.length === 0
     ? [schema]
@@ -22,7 +22,7 @@ const flattened = onceFor((schema: Schema): readonly Schema[] => {
 });
 
 /** Returns the schemas of a map entry or list item, or an empty list if they are unknown. */
-export function below(schemas: readonly Schema[], key: string): readonly unknown[] {
+export function childSchemas(schemas: readonly Schema[], key: string): readonly unknown[] {
   return schemas.flatMap(alternativesOf).flatMap(schema => {
     if (isSchema(schema.properties) && Object.hasOwn(schema.properties, key)) return [schema.properties[key]];
     if (isSchema(schema.patternProperties)) {
@@ -37,7 +37,7 @@ export function below(schemas: readonly Schema[], key: string): readonly unknown
 /** Returns the schemas that apply at a path. */
 export function at(schema: unknown, path: readonly string[]): readonly Schema[] {
   let schemas = isSchema(schema) ? [schema] : [];
-  for (const key of path) schemas = below(schemas, key).filter(isSchema);
+  for (const key of path) schemas = childSchemas(schemas, key).filter(isSchema);
   return schemas;
 }
 

@@ -54,7 +54,7 @@ export function entry(map: MapNode, key: string): Entry | undefined {
 }
 
 /** Truncates a long string for display in a message. */
-export function shortened(text: string): string {
+export function truncate(text: string): string {
   return text.length <= LONGEST_SHOWN ? text : `${text.slice(0, LONGEST_SHOWN)}…`;
 }
 
@@ -67,7 +67,7 @@ export function describe(node: Node): string {
       return 'a map';
     case 'scalar':
       if (node.value === null) return 'nothing';
-      if (typeof node.value === 'string') return `the string ${JSON.stringify(shortened(node.value))}`;
+      if (typeof node.value === 'string') return `the string ${JSON.stringify(truncate(node.value))}`;
       return typeof node.value === 'number' ? `the number ${node.value}` : `${node.value}`;
   }
 }

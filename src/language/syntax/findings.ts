@@ -1,5 +1,5 @@
 import type { Code } from '../../core/codes.ts';
-import { type Absent, type Diagnostic, type Doubt, type Fix, weightOf } from '../../core/diagnostic.ts';
+import { type Diagnostic, type Doubt, type Fix, type MissingReference, severityRank } from '../../core/diagnostic.ts';
 import type { Source, Span } from '../../core/source.ts';
 import { describe, type Node } from './document.ts';
 
@@ -11,13 +11,13 @@ interface More {
   readonly related?: Diagnostic['related'];
   readonly fix?: Fix | undefined;
   readonly doubt?: Doubt | undefined;
-  readonly absent?: Absent | undefined;
+  readonly absent?: MissingReference | undefined;
   readonly module?: string | undefined;
   readonly isMinor?: boolean | undefined;
 }
 
 /** Builds the warning for a file that is skipped because it is outside the linted paths. */
-export function leftOutside(path: string): Diagnostic {
+export function outsideFileWarning(path: string): Diagnostic {
   const message = `${path} was left out: it, or what it links to, lies outside of what is linted`;
   const hint = 'where it may be read, name its folder on the command line too';
   return { code: 'outside-file', severity: 'warning', message, hint, doubt: 'not-checked' };
@@ -64,7 +64,7 @@ export class Findings {
       const key = `${d.code} ${d.span?.source.name}:${d.span?.start} ${d.message}`;
       const before = this.found.get(key);
       // Keep the most severe duplicate: the same problem can be an error for one task and a warning for another.
-      if (!before || weightOf(d) > weightOf(before)) this.found.set(key, ofReadableLength(d));
+      if (!before || severityRank(d) > severityRank(before)) this.found.set(key, ofReadableLength(d));
     }
   }
 

@@ -324,7 +324,7 @@ const includePassesOn = {
   no_log: inheritedKeywords.no_log,
 } as const satisfies Keywords;
 
-export const DEEPEST_INCLUDE = 1000;
+export const MAX_INCLUDE_DEPTH = 1000;
 
 export const includeKeywords = {
   ...everyStep,
@@ -333,7 +333,7 @@ export const includeKeywords = {
   ...listening,
   include_tasks: {
     shape: 'included',
-    about: `A file of tasks, included at run time. A file can include itself, up to ${DEEPEST_INCLUDE} levels deep.`,
+    about: `A file of tasks, included at run time. A file can include itself, up to ${MAX_INCLUDE_DEPTH} levels deep.`,
   },
 } as const satisfies Keywords;
 

@@ -1,5 +1,5 @@
 import { risks } from '../../core/risk-names.ts';
-import { didYouMean, surelyMeant } from '../hints/did-you-mean.ts';
+import { certainCorrection, didYouMean } from '../hints/did-you-mean.ts';
 import { invalidTemplate, literalTemplate, type TypedTemplate } from '../templates/typed-template.ts';
 import { holdsExpression, type Located, type MapNode, type Node, textsIn } from './document.ts';
 import { parseEnvironment } from './environment.ts';
@@ -79,13 +79,13 @@ type ValueOf<S extends Shape> = NonNullable<ReturnType<(typeof parsers)[S]>>;
 export type Values<K extends Keywords> = { readonly [Name in keyof K]?: ValueOf<K[Name]['shape']> };
 
 /** A YAML map, such as a play, block or task, with the parsed values of its keywords. */
-export interface Keyworded<K extends Keywords> {
+export interface KeywordMap<K extends Keywords> {
   readonly map: MapNode;
   readonly values: Values<K>;
 }
 
 /** Parses the values of those keys that are keywords. */
-export function parseKeywords<K extends Keywords>(parser: Parser, map: MapNode, keywords: K): Keyworded<K> {
+export function parseKeywords<K extends Keywords>(parser: Parser, map: MapNode, keywords: K): KeywordMap<K> {
   const values = map.entries.flatMap(({ key, value }) => {
     const keyword = Object.hasOwn(keywords, key) ? keywords[key] : undefined;
     if (keyword && hasNoEffect(parser, key, value, keyword.shape)) return [];
@@ -201,7 +201,7 @@ function parseStrategy(parser: Parser, node: Node, what: string): TypedTemplate 
  * wrong.
  */
 const mayBePlugin = (name: string, known: readonly string[]): boolean =>
-  name !== '' && surelyMeant(name, known) === undefined;
+  name !== '' && certainCorrection(name, known) === undefined;
 
 /** Parses a connection type. Ansible's `smart` and `paramiko` are treated as ssh. */
 function parseConnection(parser: Parser, node: Node, what: string): (typeof connectionTypes)[number] | undefined {

@@ -35,7 +35,7 @@ import { parseLateRoleUse, parseRoleUse } from './role-use.ts';
 import type {
   BlockSyntax,
   IncludeMode,
-  Looping,
+  LoopSyntax,
   MetaSyntax,
   ProcedureCall,
   RoleInclude,
@@ -258,7 +258,7 @@ function checkParallel(parser: Parser, control: MapNode, isInclude: boolean): vo
   }
 }
 
-function parseLoop(parser: Parser, map: MapNode, given: TypedTemplate | undefined, isInclude = true): Looping {
+function parseLoop(parser: Parser, map: MapNode, given: TypedTemplate | undefined, isInclude = true): LoopSyntax {
   let loop = given;
   for (const { key, value } of map.entries) {
     const lookup = loopLookup(key);

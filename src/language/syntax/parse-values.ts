@@ -1,4 +1,4 @@
-import { switchOf } from '../../core/ansible/connection-vars.ts';
+import { parseAnsibleBoolean } from '../../core/ansible/connection-vars.ts';
 import { type Outcome, withDoubt } from '../../core/diagnostic.ts';
 import type { Machine, Scope } from '../../core/template.ts';
 import { ExactNumber } from '../../core/value.ts';
@@ -12,7 +12,7 @@ import {
   type TypedTemplate,
 } from '../templates/template.ts';
 import { invalidTemplate } from '../templates/typed-template.ts';
-import { onceFor } from '../types/once-for.ts';
+import { memoizeByObject } from '../types/memoize.ts';
 import {
   describe,
   holdsExpression,
@@ -61,7 +61,7 @@ export function parseBooleanWord(parser: Parser, node: Node): boolean | undefine
 }
 
 /** Reports compile errors and returns the template, or a placeholder of any type if it is invalid. */
-export function compiled(parser: Parser, node: Node, outcome: Outcome<TypedTemplate>): TypedTemplate {
+export function templateOrPlaceholder(parser: Parser, node: Node, outcome: Outcome<TypedTemplate>): TypedTemplate {
   parser.report(...outcome.diagnostics);
   const template = outcome.value ?? invalidTemplate(node.span);
   return node.kind === 'scalar' && mayLookUp(String(node.value)) ? bindMachine(parser, template) : template;
@@ -89,7 +89,7 @@ function parseVaulted(parser: Parser, node: ScalarNode): TypedTemplate {
   const literal = text.replaceAll(/\s+/g, '\n').replaceAll("'", '');
   return bindMachine(
     parser,
-    compiled(
+    templateOrPlaceholder(
       parser,
       node,
       compileText(`{{ lookup('vaulted', '${literal}') }}`, () => node.span),
@@ -111,11 +111,11 @@ export function parseScalar(parser: Parser, node: ScalarNode): TypedTemplate {
   if (node.isVaulted) return parseVaulted(parser, node);
   if (node.exact) return exactTemplate(node);
   return typeof node.value === 'string' && !node.isUnsafe
-    ? compiled(parser, node, compileScalar(node))
+    ? templateOrPlaceholder(parser, node, compileScalar(node))
     : literalTemplate(node.value, node.span);
 }
 
-const compileScalar = onceFor(({ value, locate }: ScalarNode) => compileText(String(value), locate));
+const compileScalar = memoizeByObject(({ value, locate }: ScalarNode) => compileText(String(value), locate));
 
 export const numberKeysOf = ({ entries }: MapNode): ReadonlySet<string> =>
   new Set(entries.flatMap(({ key, isNumber }) => (isNumber ? key : [])));
@@ -164,7 +164,7 @@ export function parseConditions(parser: Parser, node: Node, what: string): reado
   if (node.kind === 'scalar' && (typeof node.value === 'boolean' || node.value === 0 || node.value === 1))
     return [literalTemplate(Boolean(node.value), node.span)];
   if (node.kind === 'scalar' && typeof node.value === 'string') {
-    return [compiled(parser, node, compileCondition(node.value, node.locate))];
+    return [templateOrPlaceholder(parser, node, compileCondition(node.value, node.locate))];
   }
   if (node.kind === 'map') reportMapAsCondition(parser, node, what);
   // Ansible accepts any number as a truth value and skips an empty item.
@@ -215,7 +215,8 @@ export function parseIdentifier(parser: Parser, node: Node, what: string): Locat
 }
 
 export function parseBoolean(parser: Parser, node: Node, what: string): Located<boolean> | undefined {
-  const value = parseBooleanWord(parser, node) ?? (node.kind === 'scalar' ? switchOf(node.value) : undefined);
+  const value =
+    parseBooleanWord(parser, node) ?? (node.kind === 'scalar' ? parseAnsibleBoolean(node.value) : undefined);
   if (value !== undefined) return { value, span: node.span };
   parser.unusable(node, what, 'true or false', holdsExpression(node));
   return undefined;

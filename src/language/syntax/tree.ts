@@ -15,7 +15,7 @@ import type {
   procedureKeywords,
   roleEntryKeywords,
 } from './keywords.ts';
-import type { Keyworded } from './parse-keywords.ts';
+import type { KeywordMap } from './parse-keywords.ts';
 import type { Vars } from './parse-values.ts';
 import type { RoleUse } from './role-use.ts';
 
@@ -24,7 +24,7 @@ import type { RoleUse } from './role-use.ts';
 
 export type PlaybookItem = PlaySyntax | PlaybookImport;
 
-export interface PlaySyntax extends Keyworded<typeof playKeywords> {
+export interface PlaySyntax extends KeywordMap<typeof playKeywords> {
   readonly kind: 'play';
   /** The play's sections in execution order. Sections without tasks are omitted. */
   readonly sections: readonly Section[];
@@ -36,7 +36,7 @@ export type Section = { readonly keyword: string; readonly node: Node } & (
   | { readonly kind: 'roles'; readonly roles: readonly RoleEntry[] }
 );
 
-export interface PlaybookImport extends Keyworded<typeof importPlaybookKeywords> {
+export interface PlaybookImport extends KeywordMap<typeof importPlaybookKeywords> {
   readonly kind: 'import';
   readonly file?: Located<string> | undefined;
   /** The file name, if it contains expressions. They can use only values that are known before the run. */
@@ -46,13 +46,13 @@ export interface PlaybookImport extends Keyworded<typeof importPlaybookKeywords>
 export type StepSyntax = TaskSyntax | BlockSyntax | MetaSyntax | TasksInclude | RoleInclude | ProcedureCall;
 
 /** A task or a handler. Keys that are not keywords name its module. */
-export interface TaskSyntax extends Keyworded<typeof handlerKeywords>, Looping {
+export interface TaskSyntax extends KeywordMap<typeof handlerKeywords>, LoopSyntax {
   readonly kind: 'task';
   /** Set if the task's module name contains expressions, which are rendered when the task is reached. */
   readonly lateModule?: { readonly entry: Entry; readonly name: TypedTemplate } | undefined;
 }
 
-export interface BlockSyntax extends Keyworded<typeof blockKeywords> {
+export interface BlockSyntax extends KeywordMap<typeof blockKeywords> {
   readonly kind: 'block';
   readonly body: readonly StepSyntax[];
   readonly rescue: readonly StepSyntax[];
@@ -60,7 +60,7 @@ export interface BlockSyntax extends Keyworded<typeof blockKeywords> {
   readonly undo: readonly StepSyntax[];
 }
 
-export interface MetaSyntax extends Keyworded<typeof metaKeywords> {
+export interface MetaSyntax extends KeywordMap<typeof metaKeywords> {
   readonly kind: 'meta';
   readonly action: Node;
 }
@@ -72,7 +72,7 @@ export interface MetaSyntax extends Keyworded<typeof metaKeywords> {
 export type IncludeMode = 'import' | 'include';
 
 /** An `include_tasks` or `import_tasks` step. */
-export interface TasksInclude extends Keyworded<typeof importKeywords & typeof includeKeywords>, Looping {
+export interface TasksInclude extends KeywordMap<typeof importKeywords & typeof includeKeywords>, LoopSyntax {
   readonly kind: 'tasks';
   readonly mode: IncludeMode;
   /** The name of the included file. Undefined if it was reported as invalid. */
@@ -82,18 +82,18 @@ export interface TasksInclude extends Keyworded<typeof importKeywords & typeof i
   readonly passesVars?: true;
   /** The host on which the tasks run as a play of their own. */
   readonly playOn?: TypedTemplate | undefined;
-  readonly apply?: Keyworded<typeof applyKeywords>;
+  readonly apply?: KeywordMap<typeof applyKeywords>;
 }
 
 /** An `include_role` or `import_role` step. */
-export interface RoleInclude extends Keyworded<typeof importRoleKeywords & typeof includeRoleKeywords>, Looping {
+export interface RoleInclude extends KeywordMap<typeof importRoleKeywords & typeof includeRoleKeywords>, LoopSyntax {
   readonly kind: 'role';
   readonly mode: IncludeMode;
   /** The role. Undefined if it was reported as invalid, or is only known at run time. */
   readonly use: RoleUse | undefined;
   /** A template for the role's `name`, `tasks_from` and similar options, set if they contain expressions. */
   readonly lateUse?: TypedTemplate | undefined;
-  readonly apply?: Keyworded<typeof applyKeywords>;
+  readonly apply?: KeywordMap<typeof applyKeywords>;
   readonly isPublic: boolean;
   /** True for `allow_duplicates: false`. */
   readonly runsOnce: boolean;
@@ -102,19 +102,19 @@ export interface RoleInclude extends Keyworded<typeof importRoleKeywords & typeo
 }
 
 /** An `include_procedure` step. */
-export interface ProcedureCall extends Keyworded<typeof procedureKeywords>, Looping {
+export interface ProcedureCall extends KeywordMap<typeof procedureKeywords>, LoopSyntax {
   readonly kind: 'procedure';
   readonly inputs: readonly (Entry & { readonly template: TypedTemplate })[];
 }
 
-export interface Looping {
+export interface LoopSyntax {
   /** The list of `loop`, or of a loop such as `with_items`. */
   readonly loop?: TypedTemplate | undefined;
-  readonly loopControl?: Keyworded<typeof loopControlKeywords> | undefined;
+  readonly loopControl?: KeywordMap<typeof loopControlKeywords> | undefined;
 }
 
 /** An item of `roles` or `dependencies`. */
-export interface RoleEntry extends Keyworded<typeof roleEntryKeywords> {
+export interface RoleEntry extends KeywordMap<typeof roleEntryKeywords> {
   readonly node: Node;
   readonly use: RoleUse;
   /** The role parameters written next to the role's name. */

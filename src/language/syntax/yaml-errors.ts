@@ -3,7 +3,7 @@ import type { Diagnostic } from '../../core/diagnostic.ts';
 import type { Source, Span } from '../../core/source.ts';
 import { quotingFix, sourceText } from '../hints/fixes.ts';
 import { falseSpaceInYaml, markdownFence } from '../hints/pasted-text.ts';
-import { shortened, startOf } from './document.ts';
+import { startOf, truncate } from './document.ts';
 
 /** Plain explanations of the most likely mistake behind each YAML parser error. */
 const explained: Partial<Record<ErrorCode, readonly [message: string, hint?: string]>> = {
@@ -24,13 +24,13 @@ export function duplicateKey(span: Span): Diagnostic {
 }
 
 /** A generous nesting limit that prevents stack overflow in code that walks the nodes. */
-export const DEEPEST = 100;
+export const MAX_YAML_DEPTH = 100;
 
 /**
  * Reports excessive nesting at the start of the file, because the point at which the parser's stack overflows varies.
  */
 export function tooDeep(source: Source): Diagnostic {
-  const message = `the file is nested more than ${DEEPEST} deep`;
+  const message = `the file is nested more than ${MAX_YAML_DEPTH} deep`;
   return { code: 'yaml-syntax', severity: 'error', message, span: startOf(source) };
 }
 
@@ -98,7 +98,7 @@ function lastQuote(document: Document): number | undefined {
 function plain(message: string): string {
   const line = message.split('\n')[0] ?? message;
   const text = line.replace(/ at line \d+, column \d+:?$/, '');
-  return shortened(text.charAt(0).toLowerCase() + text.slice(1));
+  return truncate(text.charAt(0).toLowerCase() + text.slice(1));
 }
 
 /**

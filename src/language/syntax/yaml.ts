@@ -15,12 +15,12 @@ import { whyUnreadable } from '../../core/limits/unreadable.ts';
 import type { Source, Span } from '../../core/source.ts';
 import { carriageReturns } from '../hints/pasted-text.ts';
 import { booleanWord, plainNumber } from '../runtime/python/plain-scalars.ts';
-import { type Entry, type MapNode, type Node, shortened, startOf } from './document.ts';
+import { type Entry, type MapNode, type Node, startOf, truncate } from './document.ts';
 import { locator, type ScalarStyle } from './locate.ts';
 import { parseWithLooseBrackets } from './loose-brackets.ts';
 import { parseWithLooseQuotes } from './loose-quotes.ts';
 import { encryptedFileDiagnostic, isEncrypted } from './vault.ts';
-import { DEEPEST, duplicateKey, misreadSpace, syntaxError, tooDeep, unquoted } from './yaml-errors.ts';
+import { duplicateKey, MAX_YAML_DEPTH, misreadSpace, syntaxError, tooDeep, unquoted } from './yaml-errors.ts';
 
 /** The maximum number of nodes after expanding aliases and merges. It guards against expansion bombs. */
 const MOST_NODES = 100_000;
@@ -148,7 +148,7 @@ class Reading {
       const tag = from.tag.replace(/^tag:yaml\.org,2002:/, '!!');
       this.fault(
         this.span(from),
-        `the tag ${shortened(tag)} is not known`,
+        `the tag ${truncate(tag)} is not known`,
         'write the value without a tag',
         ANSIBLE_TAGS.test(tag) ? 'unsupported' : undefined,
       );
@@ -156,7 +156,7 @@ class Reading {
     }
     if (isScalar(from)) return this.leaf(from);
     if (from.tag === UNSAFE_TAG) this.unsafe += 1;
-    if (this.open.size >= DEEPEST) {
+    if (this.open.size >= MAX_YAML_DEPTH) {
       this.diagnostics.push(tooDeep(this.source));
       this.stopped = true;
       return this.scalar(null, this.span(from));
@@ -180,8 +180,8 @@ class Reading {
 
   private alias(from: YamlNode & { source: string }, target: YamlNode | undefined): Node {
     const span = this.span(from);
-    if (!target) this.fault(span, `nothing before this is marked &${shortened(from.source)}`);
-    else if (this.open.has(target)) this.fault(span, `*${shortened(from.source)} holds itself`);
+    if (!target) this.fault(span, `nothing before this is marked &${truncate(from.source)}`);
+    else if (this.open.has(target)) this.fault(span, `*${truncate(from.source)} holds itself`);
     else return this.node(target);
     return this.scalar(null, span);
   }
@@ -210,7 +210,7 @@ class Reading {
     if (typeof value === 'boolean' || value === null) return this.scalar(value, span);
     if (typeof value === 'number' && Number.isFinite(value)) return numberNode(value, from.source ?? '', span);
     const written = this.source.text.slice(span.start, span.end);
-    this.fault(span, `${shortened(written)} is not a value that a playbook can hold`);
+    this.fault(span, `${truncate(written)} is not a value that a playbook can hold`);
     return this.scalar(null, span);
   }
 

@@ -1,4 +1,4 @@
-import { switchOf } from '../../core/ansible/connection-vars.ts';
+import { parseAnsibleBoolean } from '../../core/ansible/connection-vars.ts';
 import { Failure } from '../../core/failure.ts';
 import type { Template } from '../../core/template.ts';
 import { OMIT, type Value } from '../../core/value.ts';
@@ -44,7 +44,7 @@ function convert(value: Value, { kind }: Type): Value {
   if (typeof value !== 'string' && typeof value !== 'number') return value;
   const text = String(value).trim();
   if (kind === 'string') return String(value);
-  if (kind === 'boolean') return switchOf(text) ?? value;
+  if (kind === 'boolean') return parseAnsibleBoolean(text) ?? value;
   const isNumber = text !== '' && Number.isFinite(Number(text));
   return (kind === 'integer' || kind === 'number') && isNumber ? Number(text) : value;
 }

@@ -5,11 +5,11 @@ import { textOf } from '../runtime/text.ts';
 import { withBreaksOf } from './template-text.ts';
 import type { TypedTemplate } from './typed-template.ts';
 
-const isAsInAnsible = ({ machine }: Scope): boolean => machine?.semantics === 'ansible';
+const hasAnsibleSemantics = ({ machine }: Scope): boolean => machine?.semantics === 'ansible';
 
 /** Jinja writes every line break of a template as `\n`. */
 export const plainText = (text: string, scope: Scope): string =>
-  isAsInAnsible(scope) ? text.replace(/\r\n?/g, '\n') : text;
+  hasAnsibleSemantics(scope) ? text.replace(/\r\n?/g, '\n') : text;
 
 /**
  * Wraps a value whose `source` ends with a line break. Ansible renders it without that one, and then adds only as many
@@ -29,7 +29,7 @@ export function withAnsiblesBreaks(
     ...template,
     render: scope => {
       const value = template.render(scope);
-      if (!isAsInAnsible(scope)) return value;
+      if (!hasAnsibleSemantics(scope)) return value;
       if (typeof value === 'string') return withBreaksOf(source, isWritten ? value.slice(0, -1) : value);
       const isNumber = typeof value === 'number' || value instanceof ExactNumber;
       return isNumber && !isVariable ? withBreaksOf(source, textOf(value)) : value;

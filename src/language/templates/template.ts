@@ -7,7 +7,7 @@ import { check } from '../analysis/expressions/check.ts';
 import { checkedAs } from '../analysis/expressions/checked.ts';
 import { testedResults } from '../analysis/expressions/maybe-undefined.ts';
 import { Evaluator } from '../runtime/evaluate.ts';
-import { type Evaluate, needInText } from '../runtime/missing.ts';
+import { type Evaluate, requireDefinedInText } from '../runtime/missing.ts';
 import { keepsTypes } from '../runtime/numbers.ts';
 import { durationText, isDuration } from '../runtime/python/duration.ts';
 import { readLiteral } from '../runtime/python/literal.ts';
@@ -55,7 +55,7 @@ function evaluatorOf(node: Node, locate: Locate, as: Use, readsAsText: boolean):
   const slot = evaluator.value(node);
   if (as === 'expression') return slot;
   return scope => {
-    const value = needInText(slot(scope));
+    const value = requireDefinedInText(slot(scope));
     if (isDuration(value)) return durationText(value);
     return value === null && readsAsText ? '' : value;
   };
@@ -267,7 +267,7 @@ export function compileCondition(text: string, locate: Locate): Outcome<TypedTem
 }
 
 /** Returns a template's value with each expression replaced by the result of `part`. */
-export function outlined(template: Template, part: (expression: Template) => Value): Value {
+export function replaceExpressions(template: Template, part: (expression: Template) => Value): Value {
   return template.outline ? template.outline(part) : part(template);
 }
 
@@ -278,7 +278,7 @@ export function listTemplate(items: readonly TypedTemplate[], span: Span): Typed
     items,
     literal: items.every(item => item.literal),
     render: scope => items.map(item => item.render(scope)),
-    outline: part => items.map(item => outlined(item, part)),
+    outline: part => items.map(item => replaceExpressions(item, part)),
     check: types => {
       const checked = items.map(item => item.check(types));
       return checkedAs(listOf(union(...checked.map(({ type }) => type))), checked);
@@ -298,7 +298,8 @@ export function mapTemplate(
     entries,
     literal: entries.every(([, value]) => value.literal),
     render: (scope): ValueMap => mapFrom(entries.map(([key, value]) => [keyOf(key, scope), value.render(scope)])),
-    outline: (part): ValueMap => Object.fromEntries(entries.map(([key, value]) => [key, outlined(value, part)])),
+    outline: (part): ValueMap =>
+      Object.fromEntries(entries.map(([key, value]) => [key, replaceExpressions(value, part)])),
     check: types => {
       const checked = entries.map(([key, value]) => [key, value.check(types)] as const);
       const properties = new Map(checked.map(([key, { type }]) => [key, { type, optional: false }]));

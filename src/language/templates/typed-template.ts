@@ -3,8 +3,8 @@ import { Failure } from '../../core/failure.ts';
 import type { Locate, Span } from '../../core/source.ts';
 import type { Scope, Template } from '../../core/template.ts';
 import type { Value } from '../../core/value.ts';
-import { anyNames, type Checked, checkedAs, type TypeScope } from '../analysis/expressions/checked.ts';
-import { type Evaluate, need } from '../runtime/missing.ts';
+import { anyNames, type CheckedExpression, checkedAs, type TypeScope } from '../analysis/expressions/checked.ts';
+import { type Evaluate, requireDefined } from '../runtime/missing.ts';
 import { ExpressionSyntaxError } from '../syntax/expressions/syntax-error.ts';
 import { anything, type Conjunct, typeOfValue } from '../types/types.ts';
 
@@ -17,7 +17,7 @@ export interface TypedTemplate extends Template {
   /** For a condition, the results whose outcome or fields it tests. */
   readonly asks?: readonly string[] | undefined;
   /** Type-checks the template against the variables in scope. */
-  check(types: TypeScope): Checked;
+  check(types: TypeScope): CheckedExpression;
 }
 
 type Parts = Omit<TypedTemplate, 'uses' | 'definedWhenTrue' | 'literal'> & Partial<TypedTemplate>;
@@ -25,8 +25,8 @@ type Parts = Omit<TypedTemplate, 'uses' | 'definedWhenTrue' | 'literal'> & Parti
 /** Creates a template, filling in defaults for omitted members. */
 export function createTemplate(parts: Parts): TypedTemplate {
   // A value without expressions is the same everywhere, so all tasks and playbooks that use it share one check.
-  let checked: Checked | undefined;
-  const checkOnce = (): Checked => {
+  let checked: CheckedExpression | undefined;
+  const checkOnce = (): CheckedExpression => {
     checked ??= parts.check(anyNames);
     return checked;
   };
@@ -60,7 +60,7 @@ export const syntaxErrors = (error: unknown, locate: Locate): Outcome<never> => 
 /** Evaluates a compiled expression, turning a RangeError from an oversized value into an ordinary failure. */
 export function render(evaluate: Evaluate, scope: Scope, span: Span): Value {
   try {
-    return need(evaluate(scope));
+    return requireDefined(evaluate(scope));
   } catch (error) {
     if (!(error instanceof RangeError)) throw error;
     throw new Failure('evaluation-failed', 'the value becomes too large', { span, cause: error });

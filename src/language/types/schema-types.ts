@@ -1,4 +1,4 @@
-import { onceFor } from './once-for.ts';
+import { memoizeByObject } from './memoize.ts';
 import {
   anything,
   booleanType,
@@ -41,7 +41,7 @@ export function fromSchema(schema: unknown): Type {
   return isSchema(schema) ? knownTypeOf(schema) : anything;
 }
 
-const knownTypeOf = onceFor(typeOf);
+const knownTypeOf = memoizeByObject(typeOf);
 
 function typeOf(schema: Schema): Type {
   if ('const' in schema) return ofConstants([schema.const]);

@@ -17,13 +17,13 @@ export function junitDocument(name: string, suites: ReadonlyMap<string, readonly
 }
 
 export const failureElement = (type: string, message: string, description: string): string =>
-  `<failure type=${quoted(type)} message=${quoted(message)}>${escaped(description)}</failure>`;
+  `<failure type=${quoted(type)} message=${quoted(message)}>${escapeXml(description)}</failure>`;
 
 export const skippedElement = (reason: string): string =>
-  `<skipped message=${quoted(reason)}>${escaped(reason)}</skipped>`;
+  `<skipped message=${quoted(reason)}>${escapeXml(reason)}</skipped>`;
 
 export const outputElement = (lines: readonly string[]): string =>
-  lines.length === 0 ? '' : `<system-out>${escaped(lines.join('\n'))}</system-out>`;
+  lines.length === 0 ? '' : `<system-out>${escapeXml(lines.join('\n'))}</system-out>`;
 
 const countOf = (cases: readonly JunitCase[], outcome: JunitCase['outcome']): number =>
   cases.filter(one => one.outcome === outcome).length;
@@ -45,7 +45,7 @@ function suiteText(suite: string, cases: readonly JunitCase[]): string {
 /** Characters that XML 1.0 does not allow, not even escaped: most control characters, and halves of surrogate pairs. */
 const NOT_IN_XML = /[\u0000-\u0008\u000b\u000c\u000e-\u001f\ufffe\uffff]|\p{Surrogate}/gu;
 
-export function escaped(text: string): string {
+export function escapeXml(text: string): string {
   const plain = text
     .replaceAll(NOT_IN_XML, '\ufffd')
     .replaceAll('&', '&amp;')
@@ -60,6 +60,6 @@ export function escaped(text: string): string {
 
 /** Quotes an XML attribute value. Newlines and tabs are escaped, because XML parsers would turn them into spaces. */
 function quoted(text: string): string {
-  const whole = escaped(text).replaceAll('"', '&quot;');
+  const whole = escapeXml(text).replaceAll('"', '&quot;');
   return `"${whole.replaceAll('\t', '&#9;').replaceAll('\n', '&#10;').replaceAll('\r', '&#13;')}"`;
 }

@@ -4,7 +4,7 @@ import { textIfKnown } from '../../language/analysis/occurrences/static-values.t
 import { mayBeChosenTogether } from '../choices.ts';
 import { alwaysTogether, sameText, savesSnapshot, withExpressions } from '../task-effects.ts';
 import type { ClusterState } from './cluster-state.ts';
-import { advice, because, type Findings } from './findings.ts';
+import { advice, type Findings, relatedLocation } from './findings.ts';
 import type { Node } from './nodes.ts';
 import type { ProcedureStep } from './steps.ts';
 import { checkLearner } from './waits.ts';
@@ -34,7 +34,7 @@ export function* snapshot(state: ClusterState, step: ProcedureStep<'snapshot'>):
       occurrence,
       message: 'the snapshot is taken from a member that is still a learner',
       hint: 'take it from a voter: without `member`, `etcd_snapshot` selects a healthy one',
-      related: because(membership, 'the learner is added here'),
+      related: relatedLocation(membership, 'the learner is added here'),
     };
   } else if (node) yield* checkLearner(state, step, node, `the snapshot is taken from ${node.label}`);
   yield* checkLasts(step, textIfKnown(occurrence.params.directory), 'snapshot');
@@ -71,7 +71,7 @@ function* checkStopped(state: ClusterState, step: ProcedureStep, node: Node, wha
       playbookFor[step.kind] ?? 'remove-member',
       node,
     ),
-    related: isStopping ? because(service, 'the commit') : undefined,
+    related: isStopping ? relatedLocation(service, 'the commit') : undefined,
   };
 }
 
@@ -99,7 +99,7 @@ export function* copy(state: ClusterState, step: ProcedureStep<'copy'>): Finding
       node,
       message: `the data of ${node.label} is copied after it was removed`,
       hint: advice('copy it first', 'backup-member', node),
-      related: because(data, 'it is removed here'),
+      related: relatedLocation(data, 'it is removed here'),
     };
   }
   state.set(node, 'isCopyCurrent', true, step);
@@ -127,7 +127,7 @@ function restoreProblem(state: ClusterState, step: ProcedureStep<'restore'>) {
     return {
       message: `the copy of ${node.label} is stale by then, so it is not restored`,
       hint: rejoin,
-      related: because(current, 'it becomes stale here'),
+      related: relatedLocation(current, 'it becomes stale here'),
     };
   const path = step.path.replace(/\/$/, '');
   const copies = state.before(step).filter(other => other.kind === 'copy');

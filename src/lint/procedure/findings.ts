@@ -57,7 +57,7 @@ export function advice(step: string, playbook: Shipped, node: Node | undefined):
 }
 
 /** Builds a related location that points at the task that established a fact. */
-export function because(fact: Fact<unknown> | undefined, message: string): RuleFinding['related'] {
+export function relatedLocation(fact: Fact<unknown> | undefined, message: string): RuleFinding['related'] {
   return fact?.by && { occurrence: fact.by, message };
 }
 

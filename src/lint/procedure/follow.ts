@@ -11,10 +11,10 @@ import { ClusterState } from './cluster-state.ts';
 import { copy, restore, snapshot, wipe } from './data.ts';
 import { checkEndState } from './end-state.ts';
 import type { Findings, ProcedureFinding } from './findings.ts';
+import { inferInitialState } from './initial-state.ts';
 import { changeMembership } from './members.ts';
 import type { Node } from './nodes.ts';
 import { commit } from './overlays.ts';
-import { presume } from './presume.ts';
 import { restart, start, stop } from './services.ts';
 import { type ProcedureStep, procedureOf } from './steps.ts';
 import { awaitHealth, awaitMember, awaitUnit, moveLeader } from './waits.ts';
@@ -57,13 +57,14 @@ function* follow({ occurrences, isComplete }: TaskSequence, isCertain: boolean, 
   yield* checkIgnoredFailures(all);
   // Treat a step on the wrong host as having unknown effects, since it may have been meant for any node.
   const steps = all.map(
-    (step): ProcedureStep => (lacksDelegation(step, all) ? { kind: 'unknown', aboutEtcd: true, at: step.at } : step),
+    (step): ProcedureStep =>
+      lacksDelegation(step, all) ? { kind: 'unknown', etcdAssumptions: true, at: step.at } : step,
   );
   // The restore of a cluster stops all members on purpose, and replaces them.
   const restoresCluster = occurrences.some(({ task }) => task.module.name === 'etcd_restore');
   if (restoresCluster) return;
   const state = new ClusterState({ steps, nodes: procedure.nodes.slice(0, MAX_STEPS) }, { isComplete, isCertain });
-  if (isComplete) presume(state);
+  if (isComplete) inferInitialState(state);
   const results = new Set(occurrences.flatMap(({ task }) => task.register ?? []));
   for (const step of steps) {
     // A condition on a registered result probably ensures that the task runs only in a suitable state.
@@ -109,7 +110,7 @@ function take(state: ClusterState, step: ProcedureStep): Findings {
     case 'unknown':
       state.isCertain = false;
       state.forget('data');
-      if (step.aboutEtcd) state.forget('service', 'voters', 'learners');
+      if (step.etcdAssumptions) state.forget('service', 'voters', 'learners');
       return [];
   }
 }

@@ -1,7 +1,7 @@
 import { assessChange, type MemberChange, type RefusalReason } from '../../etcd/model/quorum-impact.ts';
 import type { MemberState } from '../../etcd/model/quorum-status.ts';
 import type { ClusterState } from './cluster-state.ts';
-import { advice, because, type Findings, needsAllow } from './findings.ts';
+import { advice, type Findings, needsAllow, relatedLocation } from './findings.ts';
 import { isItem, type Node } from './nodes.ts';
 import type { ProcedureStep } from './steps.ts';
 
@@ -72,7 +72,7 @@ export function* checkWithGuard(
       occurrence,
       message: `${what}, and ${lacking}, ${needsAllow(reason)}`,
       hint: advice(snapshotRemedy(state, step), isVoter(node) ? 'restore-member' : 'add-member', node),
-      related: because(snapshot, 'the membership changes here'),
+      related: relatedLocation(snapshot, 'the membership changes here'),
     };
     return;
   }
@@ -92,7 +92,7 @@ export function* checkWithGuard(
     isError,
     message: `${what} ${condition}, ${consequence}`,
     hint: reasons.includes('no-snapshot') ? `${snapshotRemedy(state, step)}, and ${remedy}` : remedy,
-    related: because(service, down ? 'it is stopped here' : 'it is started here'),
+    related: relatedLocation(service, down ? 'it is stopped here' : 'it is started here'),
   };
 }
 

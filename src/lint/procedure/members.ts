@@ -1,8 +1,8 @@
 // Checks the steps that add, promote and remove members.
 import { shellCommand } from '../../core/manual-steps.ts';
-import { alwaysTogether, describeMember, isIgnored, sameness, sameText } from '../task-effects.ts';
+import { alwaysTogether, compareMembers, describeMember, isIgnored, sameText } from '../task-effects.ts';
 import type { ClusterState } from './cluster-state.ts';
-import { advice, because, type Findings } from './findings.ts';
+import { advice, type Findings, relatedLocation } from './findings.ts';
 import { checkWithGuard } from './guard-verdict.ts';
 import { commandName, isItem, type Node } from './nodes.ts';
 import { isChange, nodesOf, type ProcedureStep } from './steps.ts';
@@ -37,7 +37,7 @@ function* add(state: ClusterState, step: Change): Findings {
       node: learner,
       message: `${node.label} is added while ${learner.label} is still a learner, and etcd allows only one at a time`,
       hint: advice(`start and promote ${learner.label} first`, 'add-member', learner),
-      related: because(added, 'the other learner is added here'),
+      related: relatedLocation(added, 'the other learner is added here'),
     };
   }
   const membership = state.of(node).at('membership', occurrence);
@@ -57,7 +57,7 @@ function* add(state: ClusterState, step: Change): Findings {
       node,
       message: `${node.label} is added again while BCM still runs it as a voter`,
       hint: advice('take it out of its overlay first, with `nodes_absent`', 'replace-online-member', node),
-      related: because(membership, 'it is removed here'),
+      related: relatedLocation(membership, 'it is removed here'),
     };
   }
   if (membership?.value === 'voter' && membership.by) return;
@@ -96,7 +96,7 @@ function* checkSynced(state: ClusterState, step: Change): Findings {
     node,
     message: `${describeMember(step.risk.member)} is promoted, and no task has waited until it is in sync`,
     hint: advice(synced.by ? wait : addFirst, 'add-member', node),
-    related: because(synced, isRestarted ? 'it is restarted here' : 'it is added here'),
+    related: relatedLocation(synced, isRestarted ? 'it is restarted here' : 'it is added here'),
   };
 }
 
@@ -162,7 +162,7 @@ function* checkReplacedFirst(state: ClusterState, step: Change): Findings {
   }
   const addition = next.find(isAdd);
   if (addition?.kind !== 'membership' || earlier.some(other => isAdd(other) || isChange(other, 'remove'))) return;
-  if (sameness(step.risk.member, addition.risk.member) === 'same') return;
+  if (compareMembers(step.risk.member, addition.risk.member) === 'same') return;
   const provesHealth = ({ kind, at }: ProcedureStep): boolean =>
     kind === 'await-health' && !isIgnored(at) && at.conditions.isSubsetOf(occurrence.conditions);
   // A condition that mentions health or failure suggests that the removed member has failed.
@@ -218,7 +218,7 @@ function* checkVerified(state: ClusterState, step: Change): Findings {
  * effect, and `checkSynced` covers adding and then promoting a learner.
  */
 function needsCheckBetween({ risk: one }: Change, { risk: other }: Change): boolean {
-  const same = sameness(one.member, other.member);
+  const same = compareMembers(one.member, other.member);
   if (one.change === 'add-learner' && other.change === 'promote') return same === 'different';
   return one.change !== other.change || same !== 'same';
 }

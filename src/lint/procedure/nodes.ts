@@ -7,7 +7,7 @@ import {
 } from '../../language/analysis/occurrences/static-values.ts';
 import type { TaskOccurrence } from '../../language/analysis/occurrences/task-occurrence.ts';
 import { isPlural } from '../hosts.ts';
-import { describeMember, type Member, memberChangesOf, sameness } from '../task-effects.ts';
+import { compareMembers, describeMember, type Member, memberChangesOf } from '../task-effects.ts';
 
 /** A node, or its member, as a playbook names it. Equal names give the same object. */
 export interface Node extends Member {
@@ -69,7 +69,7 @@ export class Nodes {
 
 /** True if two names may mean one node. Two inputs, such as `{{ old }}` and `{{ new }}`, are taken to differ. */
 export function mayBeSame(one: Node, other: Node): boolean {
-  return sameness(one, other) !== 'different' && !(one.isInput && other.isInput);
+  return compareMembers(one, other) !== 'different' && !(one.isInput && other.isInput);
 }
 
 function namesInput(name: string | undefined, { play }: TaskOccurrence): boolean {

@@ -2,7 +2,7 @@
 import { textIfKnown } from '../../language/analysis/occurrences/static-values.ts';
 import type { OverlayEdit } from './action.ts';
 import type { ClusterState } from './cluster-state.ts';
-import { advice, because, type Findings } from './findings.ts';
+import { advice, type Findings, relatedLocation } from './findings.ts';
 import { checkWithGuard } from './guard-verdict.ts';
 import { mayBeSame, type Node } from './nodes.ts';
 import { JOIN_OPTION, optionsOf } from './overlay-edits.ts';
@@ -86,7 +86,7 @@ function awaitsFirstStart(state: ClusterState, step: Commit, node: Node): boolea
   if (state.get(node, 'membership', step) !== 'learner') return false;
   const mayStart = (other: ProcedureStep): boolean =>
     other.kind === 'unknown'
-      ? other.aboutEtcd
+      ? other.etcdAssumptions
       : /^(?:commit|start|restart)$/.test(other.kind) && nodesOf(other).includes(node);
   const isAddition = (other: ProcedureStep): boolean => isChange(other, 'add-learner') && nodesOf(other).includes(node);
   const last = state.before(step).findLast(other => isAddition(other) || mayStart(other));
@@ -123,7 +123,7 @@ function* move(state: ClusterState, step: Commit, node: Node): Findings {
       node,
       message: `${node.label} leaves the overlay for learners before it is known to have joined, so it may start without ${JOIN_OPTION}`,
       hint: advice('add `wait_for_learner` before this task', 'add-member', node),
-      related: because(service, 'it is started here'),
+      related: relatedLocation(service, 'it is started here'),
     };
   }
   yield* restart(state, step, node);

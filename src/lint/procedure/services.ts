@@ -1,6 +1,6 @@
 // Checks the steps that start and stop etcd, through systemd or BCM.
 import type { ClusterState } from './cluster-state.ts';
-import { advice, because, type Findings, needsAllow } from './findings.ts';
+import { advice, type Findings, needsAllow, relatedLocation } from './findings.ts';
 import { checkWithGuard } from './guard-verdict.ts';
 import type { Node } from './nodes.ts';
 import { isChange, nodesOf, type ProcedureStep } from './steps.ts';
@@ -39,7 +39,7 @@ function* checkStop(state: ClusterState, step: ProcedureStep, node: Node, kind: 
     node,
     message: `${what} while it leads, ${needsAllow('leader')}`,
     hint: advice('move leadership with `away_from`, not `to`', 'remove-member', node),
-    related: because(leader, 'leadership is moved to it here'),
+    related: relatedLocation(leader, 'leadership is moved to it here'),
   };
 }
 
@@ -65,21 +65,21 @@ function* checkPrepared(state: ClusterState, step: ProcedureStep, node: Node): F
       hint: advice('first add it with `etcdctl_member` and `state: learner`', 'add-member', node),
       related: addition
         ? { occurrence: addition.at, message: 'it is added here' }
-        : because(membership, 'it is removed here'),
+        : relatedLocation(membership, 'it is removed here'),
     };
   } else if (data?.value === 'obsolete') {
     yield {
       ...found,
       message: `etcd is started on ${node.label} with the data of its removed member, which the cluster rejects`,
       hint: advice('first empty its data directory: `directory` with `state: empty`', 'replace-failed-member', node),
-      related: because(data, 'it is removed here'),
+      related: relatedLocation(data, 'it is removed here'),
     };
   } else if (data?.value === 'lost') {
     yield {
       ...found,
       message: `etcd is started on ${node.label} without its data, but the cluster still knows its old member`,
       hint: advice('remove the member and add it again as a learner', 'replace-failed-member', node),
-      related: because(data, 'the data is removed here'),
+      related: relatedLocation(data, 'the data is removed here'),
     };
   }
 }

@@ -1,7 +1,7 @@
 // Checks steps that wait for or require a state. A wait that can succeed also establishes that state.
 import { isIgnored } from '../task-effects.ts';
 import type { ClusterState } from './cluster-state.ts';
-import { advice, because, type Findings } from './findings.ts';
+import { advice, type Findings, relatedLocation } from './findings.ts';
 import type { Node } from './nodes.ts';
 import { isChange, nodesOf, type ProcedureStep } from './steps.ts';
 
@@ -17,7 +17,7 @@ export function* checkIsMember(state: ClusterState, step: ProcedureStep, node: N
     isError: state.isCertain && (membership.by !== undefined || addsLater),
     message: `${what}, but it is not a member at that point`,
     hint: advice('first add it with `etcdctl_member` and `state: learner`, and start it', 'add-member', node),
-    related: because(membership, 'it is removed here'),
+    related: relatedLocation(membership, 'it is removed here'),
   };
 }
 
@@ -41,7 +41,7 @@ export function* checkRuns(state: ClusterState, step: ProcedureStep, node: Node,
     hint: isVoter
       ? advice(`start ${node.label} before this task, or remove its member`, 'restore-member', node)
       : advice('start it before this task: `cmsh_overlay` puts it into the overlay for learners', 'add-member', node),
-    related: because(service, 'etcd is stopped from here on'),
+    related: relatedLocation(service, 'etcd is stopped from here on'),
   };
 }
 
@@ -74,7 +74,7 @@ export function* awaitUnit(state: ClusterState, step: ProcedureStep<'await-activ
       node,
       message: `this waits until etcd is stopped on ${node.label}, but no task has stopped it`,
       hint: advice('first take the node out of its overlay, with `nodes_absent`', 'remove-member', node),
-      related: because(service, 'etcd runs from here on'),
+      related: relatedLocation(service, 'etcd runs from here on'),
     };
   }
   const isPending =
@@ -85,7 +85,7 @@ export function* awaitUnit(state: ClusterState, step: ProcedureStep<'await-activ
       occurrence,
       message: `\`timeout: 0\` checks ${node.label} only once, but BCM applies a commit some time later`,
       hint: advice('remove `timeout`', isActive ? 'add-member' : 'remove-member', node),
-      related: because(service, 'the commit'),
+      related: relatedLocation(service, 'the commit'),
     };
   }
   state.set(node, 'service', isActive ? 'running' : 'stopped', step);
@@ -108,7 +108,7 @@ export function* awaitHealth(state: ClusterState, step: ProcedureStep<'await-hea
       node: learner,
       message: `this waits until there is no learner, but no task has promoted or removed ${learner.label}`,
       hint: advice('promote it first, with `state: voter`', 'add-member', learner),
-      related: because(state.of(learner).last('membership'), 'it is added here'),
+      related: relatedLocation(state.of(learner).last('membership'), 'it is added here'),
     };
   }
   if (typeof voters !== 'number') return;
@@ -119,7 +119,7 @@ export function* awaitHealth(state: ClusterState, step: ProcedureStep<'await-hea
       occurrence,
       message: `this waits for \`voters: ${voters}\`, but the tasks before it leave ${count.value}`,
       hint: 'correct the number, or the changes; a learner is not a voter until it is promoted',
-      related: because(count, `there are ${count.value} from here on`),
+      related: relatedLocation(count, `there are ${count.value} from here on`),
     };
   }
   state.shared.set('voterCount', voters, occurrence);

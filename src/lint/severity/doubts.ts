@@ -13,10 +13,10 @@ import { isNearMiss } from './slips.ts';
  * - `part`: any other file of a role or project that nothing includes.
  * - `guess`: a file that the user did not name, and that only looks like tasks, variables or an inventory.
  */
-export type Standing = 'playbook' | 'role' | 'part' | 'guess';
+export type FileUsage = 'playbook' | 'role' | 'part' | 'guess';
 
-export interface Surroundings {
-  readonly standing: Standing;
+export interface FileContext {
+  readonly standing: FileUsage;
   readonly project: Project | undefined;
   readonly isLintedRole: ((name: string) => boolean) | undefined;
   /** True if tasks were not read because their names are computed. */
@@ -28,7 +28,7 @@ export interface Surroundings {
 }
 
 /** Marks errors as unproven if the missing item may exist where the playbook runs. */
-export function withDoubts(findings: readonly Diagnostic[], surroundings: Surroundings): readonly Diagnostic[] {
+export function withDoubts(findings: readonly Diagnostic[], surroundings: FileContext): readonly Diagnostic[] {
   const doubted = findings.map(finding => withOwnDoubt(finding, surroundings));
   const lacksParts = doubted.some(({ code, absent, doubt }) => {
     const isPart = absent?.kind === 'role' || (absent?.kind === 'file' && /\.ya?ml$/.test(absent.name));
@@ -54,7 +54,7 @@ const OF_MACHINE = /^[/~$]/;
 /** Matches the file names of private keys, which are usually kept out of repositories. */
 const PRIVATE_KEY = /(?:^|\/)id_(?:rsa|ecdsa|ed25519)$|\.key$/;
 
-function withOwnDoubt(finding: Diagnostic, surroundings: Surroundings): Diagnostic {
+function withOwnDoubt(finding: Diagnostic, surroundings: FileContext): Diagnostic {
   const { absent, span, severity } = finding;
   const { project, isStrict, isLintedRole } = surroundings;
   if (absent?.kind === 'file' && !isStrict && isExpected(absent.name, span?.source.name ?? '', project)) {
@@ -92,7 +92,7 @@ export function isParseError({ code, severity, doubt }: Diagnostic): boolean {
   return severity === 'error' && !doubt && ['yaml-syntax', 'unquoted-expression', 'unreadable-file'].includes(code);
 }
 
-function doubtOf(finding: Diagnostic, { project, standing }: Surroundings): Doubt | undefined {
+function doubtOf(finding: Diagnostic, { project, standing }: FileContext): Doubt | undefined {
   const { code, absent, plugin, span } = finding;
   // Ansible would run the project's module of that name, but quorate runs its own.
   if (finding.module !== undefined && project?.hasPath(`library/${finding.module}.py`)) return 'unsupported';

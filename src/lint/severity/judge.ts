@@ -1,9 +1,9 @@
 import type { Diagnostic } from '../../core/diagnostic.ts';
-import type { Analyzed } from '../../language/analysis/analyze-playbook.ts';
-import { OF_EXPRESSIONS } from '../../language/analysis/handled-failures.ts';
+import type { AnalysisResult } from '../../language/analysis/analyze-playbook.ts';
+import { EXPRESSION_ERROR_CODES } from '../../language/analysis/handled-failures.ts';
 import { checkRules } from '../check-rules.ts';
 import type { LintOptions } from '../options.ts';
-import { type Standing, withDoubts } from './doubts.ts';
+import { type FileUsage, withDoubts } from './doubts.ts';
 import { isIntended } from './noise.ts';
 import { requireProof } from './proofs.ts';
 import { withSeverity } from './severity.ts';
@@ -13,9 +13,9 @@ const INSTALL_MODULE = 'install the role or collection that has it, or check its
 
 /** Decides the severity of what the analysis found, and adds the findings of the rules. */
 export function judge(
-  analyzed: Analyzed<unknown>,
+  analyzed: AnalysisResult<unknown>,
   path: string,
-  standing: Standing,
+  standing: FileUsage,
   options: LintOptions,
 ): readonly Diagnostic[] {
   const { diagnostics, isStrict = false, sequences, unfollowed = [] } = analyzed;
@@ -49,6 +49,6 @@ export function judge(
 
 /** True for an error after which tasks or their parameters may be missing from the analysis. */
 function distortsTasks({ severity, doubt, code }: Diagnostic): boolean {
-  const isOfExpression = OF_EXPRESSIONS.some(one => one === code);
+  const isOfExpression = EXPRESSION_ERROR_CODES.some(one => one === code);
   return severity === 'error' && doubt === undefined && !isOfExpression;
 }

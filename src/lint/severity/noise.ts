@@ -2,7 +2,7 @@
 import type { Code } from '../../core/codes.ts';
 import type { Diagnostic } from '../../core/diagnostic.ts';
 import { NAME_INVENTORY } from '../../language/hints/foreign-names.ts';
-import { EXPECTED_FILE, type Standing } from './doubts.ts';
+import { EXPECTED_FILE, type FileUsage } from './doubts.ts';
 import type { Project } from './project.ts';
 import { isMistypedVariable, isNearMiss } from './slips.ts';
 
@@ -34,12 +34,12 @@ const evidenceFor: Partial<Record<Code, FindingTest>> = {
 };
 
 /** True for a warning about something that this project probably does on purpose. */
-export function isIntended(finding: Diagnostic, project: Project, standing: Standing): boolean {
+export function isIntended(finding: Diagnostic, project: Project, standing: FileUsage): boolean {
   if (isProvidedByCaller(finding, project, standing)) return true;
   return !hasEvidence(finding, project, standing) && project.isForAnsible();
 }
 
-function hasEvidence(finding: Diagnostic, project: Project, standing: Standing): boolean {
+function hasEvidence(finding: Diagnostic, project: Project, standing: FileUsage): boolean {
   if (finding.doubt === 'unsupported') return true;
   // Roles and collections that are not installed bring their own filters, tests and lookups.
   if (finding.plugin && !isNearMiss(finding)) return !project.hasDependencies();
@@ -83,7 +83,7 @@ function isUnlikelyInput(finding: Diagnostic, project: Project): boolean {
  * True if a missing module, or a setting such as `become`, may be provided by a play or configuration that lint cannot
  * see.
  */
-function isProvidedByCaller({ absent }: Diagnostic, project: Project, standing: Standing): boolean {
+function isProvidedByCaller({ absent }: Diagnostic, project: Project, standing: FileUsage): boolean {
   if (absent?.kind === 'module')
     return (
       standing !== 'playbook' &&
@@ -97,7 +97,7 @@ function isProvidedByCaller({ absent }: Diagnostic, project: Project, standing: 
  * True if the rest of the project disproves the warning. Without an inventory, a variable counts as defined if any
  * project file sets it.
  */
-export function isAnswered({ code, absent }: Diagnostic, project: Project): boolean {
+export function isDisproved({ code, absent }: Diagnostic, project: Project): boolean {
   if (absent?.kind !== 'variable' || absent.name === 'item') return false;
   if (absent.isEvident) return project.supplies(absent.name) || project.registers(absent.name);
   return project.defines(absent.name) || (code === 'undefined-name' && project.registers(absent.name));

@@ -4,7 +4,7 @@ import { partsOf, strftime } from '../../language/runtime/python/date-format.ts'
 import { sizeOf } from '../commands/bytes.ts';
 import { lines } from '../commands/program.ts';
 import { type Entry, groupOf } from '../disk.ts';
-import { inModel, linesOf, printed, type Terminal, type TypedProgram } from './terminal.ts';
+import { inModel, linesOf, successWith, type Terminal, type TypedProgram } from './terminal.ts';
 
 export const absolutePath = (path: string, { job }: Terminal): string => posix.resolve(job.cwd ?? '/root', path);
 
@@ -24,11 +24,11 @@ const ls: TypedProgram = async (words, terminal, program) => {
   const path = absolutePath(operand, terminal);
   const listed = await inModel(terminal, [program, path]);
   if (listed?.code !== 0) return listed;
-  if (disk.get(path).kind !== 'directory') return printed(lines([longLine(operand, disk.get(path))]));
+  if (disk.get(path).kind !== 'directory') return successWith(lines([longLine(operand, disk.get(path))]));
   const names = ['.', '..', ...linesOf(listed.stdout)].filter(name => options !== '-l' || !name.startsWith('.'));
   const entries = names.map(name => ({ name, entry: disk.find(posix.join(path, name)) ?? disk.get(path) }));
   const kibibytes = entries.reduce((sum, { entry }) => sum + 4 * Math.ceil(bytesIn(entry) / 4096), 0);
-  return printed(lines([`total ${kibibytes}`, ...entries.map(({ name, entry }) => longLine(name, entry))]));
+  return successWith(lines([`total ${kibibytes}`, ...entries.map(({ name, entry }) => longLine(name, entry))]));
 };
 
 const bytesIn = (entry: Entry): number => (entry.kind === 'directory' ? 4096 : sizeOf(entry));

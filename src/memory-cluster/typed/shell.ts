@@ -8,7 +8,15 @@ import { etcdctl } from './etcdctl/etcdctl.ts';
 import { typedFilePrograms } from './files.ts';
 import { isAssignment, runLine, withVariables } from './run-line.ts';
 import { systemctl } from './systemctl.ts';
-import { followedBy, inModel, linesOf, printed, type Terminal, type TypedProgram, UnknownCommand } from './terminal.ts';
+import {
+  followedBy,
+  inModel,
+  linesOf,
+  successWith,
+  type Terminal,
+  type TypedProgram,
+  UnknownCommand,
+} from './terminal.ts';
 
 /** Returns the text of `sh -c TEXT`. */
 export function scriptIn([program = '', ...words]: readonly string[]): string | undefined {
@@ -93,7 +101,7 @@ const sleep: TypedProgram = async ([seconds, more], { cluster, job }) => {
 const date: TypedProgram = (words, terminal, program) => {
   const [, format] = /^\+((?:%[YmdHMSFT]|[\w:.-])+)$/.exec(words.join(' ')) ?? [];
   if (format === undefined) return onlyAs(/^\+%s$/)(words, terminal, program);
-  return printed(`${strftime(format, partsOf(terminal.cluster.clock.now(), true))}\n`);
+  return successWith(`${strftime(format, partsOf(terminal.cluster.clock.now(), true))}\n`);
 };
 
 const programs: Readonly<Record<string, TypedProgram>> = {
@@ -101,12 +109,12 @@ const programs: Readonly<Record<string, TypedProgram>> = {
   ...typedFilePrograms,
   date,
   df: onlyAs(/^--output=avail --block-size=1M \S+$/),
-  echo: words => (words[0]?.startsWith('-') ? undefined : printed(`${words.join(' ')}\n`)),
+  echo: words => (words[0]?.startsWith('-') ? undefined : successWith(`${words.join(' ')}\n`)),
   env: withAssignments,
   etcdctl,
   false: () => failed(1),
   find: onlyAs(/^\S+ -maxdepth 1 -name [\w.-]+(?:\[0-9\]){14}(?: -mmin -\d+)?$/),
-  hostname: (words, { machine }) => (words.length === 0 ? printed(`${machine.hostname}\n`) : undefined),
+  hostname: (words, { machine }) => (words.length === 0 ? successWith(`${machine.hostname}\n`) : undefined),
   pdsh,
   reboot: (words, terminal) => (words.length === 0 ? inModel(terminal, ['systemctl', 'reboot']) : undefined),
   sh: ownScript,

@@ -44,7 +44,7 @@ export async function inModel({ cluster, machine, job }: Terminal, argv: readonl
   }
 }
 
-export const printed = (stdout: string): Exit => ({ code: 0, stdout, stderr: '' });
+export const successWith = (stdout: string): Exit => ({ code: 0, stdout, stderr: '' });
 
 /** Combines the results of commands that have run one after the other. */
 export const followedBy = (first: Exit, second: Exit): Exit => ({

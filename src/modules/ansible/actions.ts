@@ -3,19 +3,19 @@ import type { Probe } from '../../core/host.ts';
 import { MANAGER_DEFAULTS } from '../../core/parameters/convert.ts';
 import type { Json } from '../../core/value.ts';
 import { absolutePath } from '../../host/host-path.ts';
+import { longCachedRead } from '../../host/read-cache.ts';
 import { readCommand } from '../../host/read-command.ts';
-import { lastingRead } from '../../host/shared-reads.ts';
 import type { ModuleResult } from './module-result.ts';
 import type { ParameterPath } from './sent-files.ts';
 import { synchronize } from './synchronize.ts';
-import type { Work } from './work.ts';
+import type { ModuleInvocation } from './work.ts';
 
 type Params = Readonly<Record<string, Json>>;
 
 /** The work that Ansible's action plugin does on the control node before the module runs. */
 export interface Action {
   /** Chooses the module to run on this host. The default is the task's module. */
-  readonly choose?: (params: Params, probe: Probe) => Promise<Work>;
+  readonly choose?: (params: Params, probe: Probe) => Promise<ModuleInvocation>;
   /** Returns the parameters that name local files, which are copied to the host first. */
   readonly sends?: (params: Params) => readonly ParameterPath[];
   /** Returns a result if there is nothing to do, in which case the module is not run. */
@@ -92,7 +92,7 @@ async function managerFor(
   { use, use_backend: backend, [MANAGER_DEFAULTS]: defaults, ...params }: Params,
   probe: Probe,
   isKnown: (module: string) => boolean,
-): Promise<Work> {
+): Promise<ModuleInvocation> {
   const wanted = String(use ?? backend ?? 'auto');
   const module = wanted === 'auto' ? await findManager(probe, isKnown) : wanted;
   const short = (name: string) => name.replace(/^.*\./, '');
@@ -102,7 +102,7 @@ async function managerFor(
 
 async function findManager(probe: Probe, isKnown: (module: string) => boolean): Promise<string> {
   for (const [path, module] of managers.filter(([, module]) => isKnown(module))) {
-    const { code } = await lastingRead(probe, 'layout', `ansible ${path}`, () =>
+    const { code } = await longCachedRead(probe, 'layout', `ansible ${path}`, () =>
       probe.read(readCommand(['test', '-e', path])),
     );
     if (code === 0) return module;

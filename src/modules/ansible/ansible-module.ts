@@ -13,10 +13,10 @@ import { exclusionFindings } from './parameter-rules.ts';
 import { paramsSchema, paramsValidator, undocumentedFindings } from './parameters.ts';
 import { runPacked } from './run-module.ts';
 import { filesAt, withSentFiles } from './sent-files.ts';
-import type { Work } from './work.ts';
+import type { ModuleInvocation } from './work.ts';
 
 /** The available information about an Ansible module. */
-export interface Foreign {
+export interface AnsibleModuleInfo {
   /** The module's name as written in the playbook. */
   readonly name: string;
   /** Absent if only the module's name is known. */
@@ -35,7 +35,7 @@ const READERS = /^(?:find|getent|setup|\w+_(?:info|facts))$/;
 const TAKES_TEXT = /(?:^|\.)win_(?:command|shell)$/;
 
 /** Wraps an Ansible module as a quorate module. */
-export function ansibleModule(foreign: Foreign): Module {
+export function ansibleModule(foreign: AnsibleModuleInfo): Module {
   const { name, traits } = foreign;
   const parameters = parametersIn(foreign);
   const common = {
@@ -65,7 +65,7 @@ export function ansibleModule(foreign: Foreign): Module {
  * Returns the documented parameters with corrections. For example, `name` of `package` may be a list, because it is
  * passed on to the package manager's module.
  */
-function parametersIn({ name, traits }: Foreign): ModuleTraits['parameters'] {
+function parametersIn({ name, traits }: AnsibleModuleInfo): ModuleTraits['parameters'] {
   const parameters = traits?.parameters ?? {};
   // The documentation of a project's own module is often behind its code.
   if (/^(?:ansible\.legacy\.)?\w+$/.test(traits?.name ?? ''))
@@ -81,7 +81,7 @@ function parametersIn({ name, traits }: Foreign): ModuleTraits['parameters'] {
 
 type Common = Omit<Parameters<typeof observe>[0], 'foresees' | 'observe'>;
 
-function reader(common: Common, foreign: Foreign): Module {
+function reader(common: Common, foreign: AnsibleModuleInfo): Module {
   return observe({
     ...common,
     foresees: false,
@@ -97,7 +97,7 @@ function reader(common: Common, foreign: Foreign): Module {
  * Wraps an Ansible module that may make changes. Its effect is unknown, so the guards compare the membership before and
  * after it, as for a command.
  */
-function changer(common: Common, foreign: Foreign): Module {
+function changer(common: Common, foreign: AnsibleModuleInfo): Module {
   const { name, traits } = foreign;
   const action = actionOf(foreign);
   const hasCheckMode = traits?.check_mode === 'full' || action.hasCheckMode === true;
@@ -129,19 +129,19 @@ function changer(common: Common, foreign: Foreign): Module {
   });
 }
 
-function actionOf({ name, traits }: Foreign): Action {
+function actionOf({ name, traits }: AnsibleModuleInfo): Action {
   return actions[traits?.name ?? `ansible.builtin.${name}`] ?? {};
 }
 
-async function workOf(module: string, { choose }: Action, params: Params, probe: Probe): Promise<Work> {
+async function workOf(module: string, { choose }: Action, params: Params, probe: Probe): Promise<ModuleInvocation> {
   return choose ? await choose(params, probe) : { module, params };
 }
 
 /** Runs the module in check mode. Returns undefined if it turns out not to support that. */
 async function runInCheckMode(
-  foreign: Foreign,
+  foreign: AnsibleModuleInfo,
   probe: Probe,
-  { module, params, on }: Work,
+  { module, params, on }: ModuleInvocation,
 ): Promise<ModuleResult | undefined> {
   const { name } = foreign;
   const host = on === undefined ? probe : probe.peer(on, { becomes: false });
@@ -159,7 +159,7 @@ async function runInCheckMode(
  * Packs a module as a Python program. Throws Failure `task-failed` if the module, or something that it imports, cannot
  * be read.
  */
-async function pack({ name, bridge }: Foreign, module: string): Promise<PackedModule> {
+async function pack({ name, bridge }: AnsibleModuleInfo, module: string): Promise<PackedModule> {
   if (!bridge) throw new Error(`${name} can only be checked`);
   try {
     return await bridge.pack(module);

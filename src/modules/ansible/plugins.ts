@@ -4,7 +4,7 @@ import type { Json } from '../../core/value.ts';
 import type { PluginCall, PluginName } from './bridge.ts';
 
 /** The data with which the `ansible-plugins.ts` thread is started. */
-export interface PluginsWork {
+export interface PluginWorkerData {
   readonly env: Readonly<Record<string, string | undefined>>;
   /** The path of `ansible-bridge/bridge.py`. */
   readonly script: string;
@@ -13,11 +13,11 @@ export interface PluginsWork {
   readonly answered: Int32Array;
 }
 
-export type PluginQuestion =
+export type PluginRequest =
   { readonly ask: 'exists'; readonly plugin: PluginName } | { readonly ask: 'result'; readonly plugin: PluginCall };
 
 /** A reply from the plugin thread. `exists` is undefined if ansible-core is not installed. */
-export type PluginAnswer =
+export type PluginResponse =
   { readonly exists: boolean | undefined } | { readonly result: Json } | { readonly error: string };
 
 /** Loads `node:worker_threads` only when a plugin is needed, because lint imports this file too. */
@@ -32,11 +32,11 @@ const TIMEOUT_MS = 60_000;
  */
 export class Plugins {
   readonly #file: string;
-  readonly #work: Pick<PluginsWork, 'env' | 'script'>;
+  readonly #work: Pick<PluginWorkerData, 'env' | 'script'>;
   #thread: { readonly worker: Worker; readonly port: MessagePort; readonly answered: Int32Array } | undefined;
 
   /** `file` is the path of the compiled `ansible-plugins.ts`. */
-  constructor(file: string, work: Pick<PluginsWork, 'env' | 'script'>) {
+  constructor(file: string, work: Pick<PluginWorkerData, 'env' | 'script'>) {
     this.#file = file;
     this.#work = work;
   }
@@ -55,7 +55,7 @@ export class Plugins {
     throw new Failure('evaluation-failed', `Ansible's ${plugin.kind} \`${plugin.name}\` failed: ${why}`);
   }
 
-  #ask(question: PluginQuestion): PluginAnswer {
+  #ask(question: PluginRequest): PluginResponse {
     this.#thread ??= this.#start();
     const { worker, port, answered } = this.#thread;
     Atomics.store(answered, 0, 0);
@@ -72,7 +72,7 @@ export class Plugins {
   #start() {
     const { port1, port2 } = new (threads().MessageChannel)();
     const answered = new Int32Array(new SharedArrayBuffer(4));
-    const workerData: PluginsWork = { ...this.#work, port: port2, answered };
+    const workerData: PluginWorkerData = { ...this.#work, port: port2, answered };
     const worker = new (threads().Worker)(this.#file, { workerData, transferList: [port2] });
     worker.unref();
     port1.unref();

@@ -2,8 +2,8 @@ import { mapWithForm, pythonJson } from '../../core/ansible/forms.ts';
 import { Failure } from '../../core/failure.ts';
 import { INPUT_FILE, type Out, type Probe, type RunOptions } from '../../core/host.ts';
 import type { Json } from '../../core/value.ts';
+import { longCachedRead } from '../../host/read-cache.ts';
 import { NO_PROGRAM, NO_PYTHON, PYTHON_PATH, RUN_ANSIBLE } from '../../host/scripts/run-ansible.ts';
-import { lastingRead } from '../../host/shared-reads.ts';
 import type { PackedModule } from './bridge.ts';
 import { hasFailed, type ModuleResult, parseResult } from './module-result.ts';
 
@@ -49,7 +49,7 @@ export async function runPacked(
   const run = (input: string) =>
     start(['sh', '-c', RUN_ANSIBLE, 'sh', INPUT_FILE, python], { input, sharesSession: true });
   const first = {};
-  const isFirst = (await lastingRead(host, 'constant', `ansible ${id}`, async () => first)) === first;
+  const isFirst = (await longCachedRead(host, 'constant', `ansible ${id}`, async () => first)) === first;
   const out = await run(isFirst ? head + program : head);
   // The program can be missing because another task is still sending it, or because it was removed.
   const result = out.code === NO_PROGRAM ? await run(head + program) : out;

@@ -1,9 +1,9 @@
-import { switchOf } from '../../core/ansible/connection-vars.ts';
+import { parseAnsibleBoolean } from '../../core/ansible/connection-vars.ts';
 import type { Probe, TaskHost } from '../../core/host.ts';
 import { shellCommand } from '../../core/manual-steps.ts';
 import type { Json } from '../../core/value.ts';
 import { withoutUndefined } from '../../core/without-undefined.ts';
-import type { Work } from './work.ts';
+import type { ModuleInvocation } from './work.ts';
 
 type Params = Readonly<Record<string, Json>>;
 
@@ -16,7 +16,7 @@ const MODULE = 'ansible.posix.synchronize';
 export async function synchronize(
   { mode = 'push', use_ssh_args: usesSshArgs = false, ...given }: Params,
   { name, taskHost, localPath, setting }: Probe,
-): Promise<Work> {
+): Promise<ModuleInvocation> {
   const [here, there] = mode === 'pull' ? ['dest', 'src'] : ['src', 'dest'];
   const pathHere = (parameter: string) => {
     const path = String(given[parameter]);
@@ -38,7 +38,7 @@ export async function synchronize(
     on: taskHost.isDelegated ? name : 'localhost',
     params: {
       ...connectionParams(taskHost),
-      ...(switchOf(usesSshArgs) && sshArgsOf(taskHost) !== '' ? { _ssh_args: sshArgsOf(taskHost) } : {}),
+      ...(parseAnsibleBoolean(usesSshArgs) && sshArgsOf(taskHost) !== '' ? { _ssh_args: sshArgsOf(taskHost) } : {}),
       ...params,
       [there]: path.includes('://') ? path : `${targetOf(taskHost, given.set_remote_user)}:${path}`,
     },

@@ -18,7 +18,7 @@ import { readStoredKubeadmServers } from '../../platforms/kubernetes/stored-conf
 import {
   editCommand,
   editManifest,
-  isReadyAnew,
+  isReadyAfterRestart,
   PREVIOUS,
   refuseUncomparedLoss,
   regenerateManifest,
@@ -129,7 +129,7 @@ export const apiServerMembers = converge<typeof params, typeof returns, State>({
     // The configuration is changed through an API server; after a change of members they may need a moment.
     const next = `${commandFor(host, { playbook: 'restart-api-server' })}, and then: ${updateCommand(host)}`;
     await waitUntilReady(host, timeout, 'the API server of Kubernetes', next, async () => {
-      const readiness = await Promise.all(hosts.map(node => isReadyAnew(host.peer(node), undefined)));
+      const readiness = await Promise.all(hosts.map(node => isReadyAfterRestart(host.peer(node), undefined)));
       return readiness.includes(true);
     });
     await runKubeadmManage(host, kubeCluster, ['update_configmap'], updateCommand(host));

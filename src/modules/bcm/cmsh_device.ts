@@ -5,8 +5,8 @@ import { type ManualStep, shellCommand } from '../../core/manual-steps.ts';
 import type { Change } from '../../core/module.ts';
 import { converge } from '../../core/module.ts';
 import { givenAccess } from '../../etcd/client/access.ts';
+import { longCachedRead } from '../../host/read-cache.ts';
 import { readCommand } from '../../host/read-command.ts';
-import { lastingRead } from '../../host/shared-reads.ts';
 import { expectReboot } from '../../host/stalls.ts';
 import { wait, waitUntil } from '../../host/wait.ts';
 import { CmshReading, change, Unreadable } from '../../platforms/bcm/client/cmsh.ts';
@@ -160,7 +160,7 @@ async function isOnlyForNodes(probe: Probe, given: Params): Promise<boolean> {
   const hasOthers = (given.install_mode ?? given.next_install_mode ?? given.provision ?? given.status) !== undefined;
   if (given.data_node === undefined || hasOthers) return false;
   // The list can be cached, because no node becomes a head node during a run.
-  const devices = await lastingRead(probe, 'layout', `devices of ${given.cmsh}`, () =>
+  const devices = await longCachedRead(probe, 'layout', `devices of ${given.cmsh}`, () =>
     readDevices(new CmshReading(probe, given.cmsh)),
   );
   return devices.some(({ name, kind }) => name === given.node && kind === 'head');

@@ -40,7 +40,11 @@ export async function regenerateManifest(head: Host, node: string, update: Manif
   // Wait until the API server is ready or a setting is lost. The script may return before the file is written, and an
   // API server that has lost a setting may never become ready.
   const lostByNow = async () => lostSettings(before, (await readText(host, MANIFEST)) ?? before);
-  await waitForApiServer(host, update, async () => (await lostByNow()).length > 0 || (await isReadyAnew(host, oldPid)));
+  await waitForApiServer(
+    host,
+    update,
+    async () => (await lostByNow()).length > 0 || (await isReadyAfterRestart(host, oldPid)),
+  );
   const lost = await lostByNow();
   if (lost.length > 0) await replaceList(host, before, update);
   await runChecked(host, ['mv', '--', UNCOMPARED, PREVIOUS]);
@@ -93,11 +97,11 @@ async function replaceList(host: Host, manifest: string, update: ManifestUpdate)
   const oldPid = (await readApiServer(host))?.pid;
   await writeText(host, NEXT, withEtcdServers(manifest, update.etcdServers));
   await runChecked(host, ['mv', '--', NEXT, MANIFEST]);
-  await waitForApiServer(host, update, () => isReadyAnew(host, oldPid));
+  await waitForApiServer(host, update, () => isReadyAfterRestart(host, oldPid));
 }
 
 /** True if the API server is ready and its process is no longer `oldPid`. */
-export async function isReadyAnew(probe: Probe, oldPid: number | undefined): Promise<boolean> {
+export async function isReadyAfterRestart(probe: Probe, oldPid: number | undefined): Promise<boolean> {
   const server = await readApiServer(probe);
   return server?.pid !== undefined && server.pid !== oldPid && (await askIfReady(probe, server)) === 'ready';
 }

@@ -4,20 +4,20 @@ import { Failure } from '../../core/failure.ts';
 import type { Host } from '../../core/host.ts';
 import { otherHost } from '../../etcd/client/client.ts';
 import { installArgv, installFilesArgv } from '../../host/install-file.ts';
+import { withoutReadCache } from '../../host/read-cache.ts';
 import { readCommand } from '../../host/read-command.ts';
 import { readAccess, readText } from '../../host/read-file.ts';
 import { pause } from '../../host/retry.ts';
-import { withoutReuse } from '../../host/shared-reads.ts';
 import { certificatesIn, nextKeyOf, recordOf } from '../../platforms/pki/authority.ts';
 import { requestArgv, requestLike, selfSignArgv, timestamp } from '../../platforms/pki/request.ts';
 import {
+  type CertificateOnHost,
   isExtension,
   isRenewable,
   issuedByOld,
   type KeyPlace,
   lackingNext,
   newKeyAt,
-  type Placed,
   type Rotation,
   trustingNext,
   trustingOld,
@@ -128,7 +128,7 @@ const besideKey = ({ probe, key }: KeyPlace, after: string, run: FileStep['run']
   run,
 });
 
-const editOf = ({ probe, path }: Placed, after: string, edit: (text: string) => string): FileStep => ({
+const editOf = ({ probe, path }: CertificateOnHost, after: string, edit: (text: string) => string): FileStep => ({
   host: probe.name,
   path,
   after,
@@ -176,7 +176,7 @@ async function extended(host: Host, { old, home, holders }: Rotation, days: numb
   const certificate = await runChecked(host, argv, { input: old.toString() });
   const startMs = Date.parse(certificatesIn(certificate)[0]?.validFrom ?? '');
   for (const { probe } of holders) {
-    const behindMs = startMs - Number((await withoutReuse(probe).read(readCommand(['date', '+%s']))).stdout) * 1000;
+    const behindMs = startMs - Number((await withoutReadCache(probe).read(readCommand(['date', '+%s']))).stdout) * 1000;
     if (behindMs > LONGEST_WAIT_MS)
       throw new Failure(
         'task-failed',

@@ -1,5 +1,5 @@
 import { shellCommand } from '../../core/manual-steps.ts';
-import type { NotSeen } from '../../core/module.ts';
+import type { UnknownState } from '../../core/module.ts';
 import { converge } from '../../core/module.ts';
 import { Mismatch, PARAMETERS } from '../../core/modules/mismatch.ts';
 import { change, Unreadable } from '../../platforms/bcm/client/cmsh.ts';
@@ -78,7 +78,7 @@ export const cmshOverlay = converge<typeof params, typeof returns, State>({
       // A start is attempted only once. If etcd fails again, the task that waits for it says why.
       return await compareOverlays(probe, applied ? { ...given, started: [] } : given);
     } catch (error) {
-      if (error instanceof Unreadable) return { kind: 'unknown', why: error.message } satisfies NotSeen;
+      if (error instanceof Unreadable) return { kind: 'unknown', why: error.message } satisfies UnknownState;
       throw error;
     }
   },

@@ -51,17 +51,21 @@ export async function compareOverlays(probe: Probe, given: Params) {
   const names = steps.flatMap(step => [...(step.before?.roles ?? []), ...(step.after?.roles ?? [])]).map(r => r.name);
   const touchesEtcd = names.some(name => sameName(name, given.etcd_role));
   const isNeeded = changes.length + devices.length > 0;
-  const seen =
-    isNeeded || namesNodes || touchesEtcd ? await nodeRoles?.catch(error => unreadable(error, isNeeded)) : undefined;
+  const currentRoles =
+    isNeeded || namesNodes || touchesEtcd
+      ? await nodeRoles?.catch(error => ignoreIfUnneeded(error, isNeeded))
+      : undefined;
   const assumed = assumedOverlays(probe);
   const before: KnownOverlays = new Map([...assumed, ...steps.map(step => [step.name, step.before] as const)]);
   const after: KnownOverlays = new Map([...before, ...steps.map(step => [step.name, step.after] as const)]);
-  const assigned = devices.filter(node => seen && hasDeviceRole(seen.roles, node, role));
+  const assigned = devices.filter(node => currentRoles && hasDeviceRole(currentRoles.roles, node, role));
   const unassignments = assigned.map(unassignment);
   changes.push(
     ...assigned.map(node => ({ what: `device ${node}: ${role}`, before: 'assigned', after: 'not assigned' })),
   );
-  const effects = seen && effectsOf(before, after, seen, role, afterUnassignments(seen.roles, unassignments, role));
+  const effects =
+    currentRoles &&
+    effectsOf(before, after, currentRoles, role, afterUnassignments(currentRoles.roles, unassignments, role));
   const shadow = effects?.shadowed[0];
   if (shadow !== undefined) {
     throw new Mismatch(
@@ -71,11 +75,11 @@ export async function compareOverlays(probe: Probe, given: Params) {
       { hint: `to see where its roles come from: cmsh -c "device use ${shadow.node}; roles; list -p"` },
     );
   }
-  if (seen) refuseUnknownNodes(steps, started, seen);
-  if (changes.length === 0 || seen === undefined || effects === undefined)
+  if (currentRoles) refuseUnknownNodes(steps, started, currentRoles);
+  if (changes.length === 0 || currentRoles === undefined || effects === undefined)
     return withoutCommit(result, await findFailedUnits(probe, started));
   const commands = [
-    ...changeCommands(steps, knownOf(found)),
+    ...changeCommands(steps, existingOverlays(found)),
     ...assigned.flatMap(node => unassignCommands(node, role)),
   ];
   const changed = steps.filter(step => differences(step).length > 0).map(step => [step.name, step.after] as const);
@@ -106,8 +110,10 @@ function changesOf(step: OverlayStep, { diff }: Probe): readonly Change[] {
 /** Reads the requested overlays and those to clone. */
 async function readOverlays(cmsh: CmshReading, given: Params): Promise<Map<string, Overlay | undefined>> {
   const assumed = assumedOverlays(cmsh.probe);
-  const asked = given.overlays.flatMap(entry => entry.roles ?? []).map(role => role.name);
-  const roles = [given.etcd_role, ...asked].filter((name, at, all) => all.findIndex(n => sameName(n, name)) === at);
+  const requestedRoles = given.overlays.flatMap(entry => entry.roles ?? []).map(role => role.name);
+  const roles = [given.etcd_role, ...requestedRoles].filter(
+    (name, at, all) => all.findIndex(n => sameName(n, name)) === at,
+  );
   const read = async (name: string): Promise<readonly [string, Overlay | undefined]> => {
     if (assumed.has(name)) return [name, assumed.get(name)];
     return [name, await readOverlay(cmsh, name, roles, given.etcd_role)];
@@ -153,7 +159,7 @@ async function readNodeRoles(cmsh: CmshReading, given: Params): Promise<NodeRole
 }
 
 /** Unreadable roles are an error only if there is a change to make. */
-function unreadable(error: unknown, isNeeded: boolean): undefined {
+function ignoreIfUnneeded(error: unknown, isNeeded: boolean): undefined {
   if (error instanceof Unreadable && !isNeeded) return undefined;
   throw error;
 }
@@ -175,7 +181,7 @@ function refuseUnknownNodes(steps: readonly OverlayStep[], started: readonly str
 
 const NO_EFFECTS: Effects = { start: [], stop: [], restart: [], mayRestart: [], shadowed: [], roleOptions: {} };
 
-function knownOf(found: KnownOverlays): Map<string, Overlay> {
+function existingOverlays(found: KnownOverlays): Map<string, Overlay> {
   return new Map([...found].flatMap(([name, overlay]) => (overlay === undefined ? [] : [[name, overlay] as const])));
 }
 

@@ -69,12 +69,12 @@ export function contradictions(overlays: Json | undefined): readonly ModuleFindi
     const error = (key: string, message: string, hint: string): void => {
       findings.push({ at: ['overlays', index, key], severity: 'error', message, hint });
     };
-    const itsName = requested.get('name');
-    if (itsName !== undefined && seen.has(itsName)) {
-      error('name', `the overlay ${itsName} is named twice`, 'combine both entries');
+    const overlayName = requested.get('name');
+    if (overlayName !== undefined && seen.has(overlayName)) {
+      error('name', `the overlay ${overlayName} is named twice`, 'combine both entries');
     }
-    if (itsName !== undefined) seen.add(itsName);
-    if (requested.has('clone_from') && requested.get('clone_from') === itsName) {
+    if (overlayName !== undefined) seen.add(overlayName);
+    if (requested.has('clone_from') && requested.get('clone_from') === overlayName) {
       error('clone_from', 'an overlay cannot be cloned from itself', 'name the overlay to copy');
     }
     if (requested.has('nodes')) {
@@ -82,7 +82,7 @@ export function contradictions(overlays: Json | undefined): readonly ModuleFindi
         if (requested.has(key)) error(key, `nodes is the exact list, so ${key} has no effect`, 'remove one of them');
       }
     }
-    const both = common(requested.get('nodes_present'), requested.get('nodes_absent'));
+    const both = firstCommonItem(requested.get('nodes_present'), requested.get('nodes_absent'));
     if (both !== undefined)
       error('nodes_absent', `${both} cannot be both present and absent`, 'remove it from one of them');
     if (requested.get('state') === 'absent') {
@@ -93,6 +93,6 @@ export function contradictions(overlays: Json | undefined): readonly ModuleFindi
   return findings;
 }
 
-function common(a: Json | undefined, b: Json | undefined): Json | undefined {
+function firstCommonItem(a: Json | undefined, b: Json | undefined): Json | undefined {
   return Array.isArray(a) && Array.isArray(b) ? a.find((item: Json) => b.includes(item)) : undefined;
 }

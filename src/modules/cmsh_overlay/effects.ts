@@ -29,15 +29,20 @@ interface RoleAssignment {
 }
 
 /** A node that would not get the role of its new overlay, because a source with a higher priority wins. */
-interface Shadowed {
+interface ShadowedRole {
   readonly node: string;
   readonly overlay: string;
   readonly by: string;
 }
 
 /** Finds the source of the role on `node`. Overlays in `known` replace those that are in effect now. */
-function assignmentOn(node: Device, known: KnownOverlays, seen: NodeRoles, role: string): RoleAssignment | undefined {
-  const winner = winningRole(seen.roles.get(node.name) ?? [], role);
+function assignmentOn(
+  node: Device,
+  known: KnownOverlays,
+  current: NodeRoles,
+  role: string,
+): RoleAssignment | undefined {
+  const winner = winningRole(current.roles.get(node.name) ?? [], role);
   const candidates: RoleAssignment[] = [];
   if (winner !== undefined && !(winner.from === 'overlay' && known.has(winner.source))) {
     const source = [winner.from, winner.source].filter(Boolean).join(' ');
@@ -68,7 +73,7 @@ export interface Effects {
   readonly restart: readonly string[];
   /** The nodes that keep the role while another one loses it, unless their restart is certain. */
   readonly mayRestart: readonly string[];
-  readonly shadowed: readonly Shadowed[];
+  readonly shadowed: readonly ShadowedRole[];
   /**
    * The role's options for each node that gains the role or whose options change. BCM rewrites the units of these
    * nodes.
@@ -80,19 +85,19 @@ export interface Effects {
 export function effectsOf(
   before: KnownOverlays,
   after: KnownOverlays,
-  seen: NodeRoles,
+  current: NodeRoles,
   role: string,
-  remainingRoles = seen.roles,
+  remainingRoles = current.roles,
 ): Effects {
   const start: string[] = [];
   const stop: string[] = [];
   const changed: string[] = [];
   const remaining: string[] = [];
-  const shadowed: Shadowed[] = [];
+  const shadowed: ShadowedRole[] = [];
   const clusters = new Set<string>();
-  const assignments = seen.devices.map(device => {
-    const was = assignmentOn(device, before, seen, role);
-    const is = assignmentOn(device, after, { ...seen, roles: remainingRoles }, role);
+  const assignments = current.devices.map(device => {
+    const was = assignmentOn(device, before, current, role);
+    const is = assignmentOn(device, after, { ...current, roles: remainingRoles }, role);
     if (was === undefined && is !== undefined && is.etcdCluster !== undefined) clusters.add(is.etcdCluster);
     return { device, was, is };
   });
@@ -107,8 +112,8 @@ export function effectsOf(
       if (was.source !== is.source || was.options !== is.options) changed.push(name);
     }
     for (const overlay of after.values()) {
-      const gives = overlay?.roles.some(other => sameName(other.name, role)) ?? false;
-      if (overlay === undefined || !gives || overlay.priority < 0 || is === undefined) continue;
+      const hasRole = overlay?.roles.some(other => sameName(other.name, role)) ?? false;
+      if (overlay === undefined || !hasRole || overlay.priority < 0 || is === undefined) continue;
       if (overlay.nodes.includes(name) && !is.source.startsWith('overlay ') && is.priority > overlay.priority) {
         shadowed.push({ node: name, overlay: overlay.name, by: `${is.source} (${is.priority})` });
       }

@@ -163,8 +163,8 @@ export const command = act({
     return [{ host, command: given.chdir === undefined ? fed : `cd ${shellCommand([given.chdir])} && ${fed}` }];
   },
   changes(given) {
-    const { looks, changes } = analyzeCommand(given);
-    if (looks) return 'no';
+    const { isReadOnly, changes } = analyzeCommand(given);
+    if (isReadOnly) return 'no';
     return changes ? 'yes' : 'unknown';
   },
   risks: risksOf,

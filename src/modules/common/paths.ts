@@ -33,6 +33,6 @@ export const plainPath = (path: string): string => path.replace(/\/+/g, '/').rep
 export const octal = (mode: string): string => Number.parseInt(mode, 8).toString(8);
 
 /** Formats a time for a file name, such as `20260401T083000Z`. */
-export function timeName(nowMs: number): string {
+export function fileTimestamp(nowMs: number): string {
   return new Date(nowMs).toISOString().replace(/\.\d+/, '').replace(/[-:]/g, '');
 }

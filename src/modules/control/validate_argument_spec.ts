@@ -1,4 +1,4 @@
-import { switchOf } from '../../core/ansible/connection-vars.ts';
+import { parseAnsibleBoolean } from '../../core/ansible/connection-vars.ts';
 import { secretArguments } from '../../core/commands/secret-arguments.ts';
 import { control } from '../../core/module.ts';
 import type { RunEffect } from '../../core/modules/run-effect.ts';
@@ -83,7 +83,7 @@ function problemsOf(about: Spec, value: Json, at: string): readonly string[] {
   const { choices } = about;
   if (Array.isArray(choices)) {
     // As in Ansible, true also stands for `yes`.
-    const allowed = choices.flatMap(choice => [String(choice), String(switchOf(choice) ?? choice)]);
+    const allowed = choices.flatMap(choice => [String(choice), String(parseAnsibleBoolean(choice) ?? choice)]);
     const off = (Array.isArray(value) ? value : [value]).filter(one => !allowed.includes(String(one)));
     if (off.length > 0) return [`the argument ${at} must be one of ${choices.join(', ')}, not ${off.join(', ')}`];
   }

@@ -6,7 +6,7 @@ import { compareTexts } from '../../core/value.ts';
 import { readSettings } from '../../etcd/client/read-settings.ts';
 import { CLOCK_LIMIT_MS } from '../../etcd/client/survey/member-data.ts';
 import { type Certificate, certificateFault, expiresWithin } from '../../facts/certificate.ts';
-import { type Examined, examineOrFail } from '../../facts/host/examine.ts';
+import { examineOrFail, type TimedNodeReport } from '../../facts/host/examine.ts';
 import { hostsOf } from '../../facts/host/node-report.ts';
 import { findOutdatedAuthorities } from '../../platforms/pki/present-authorities.ts';
 import { platformOf } from '../../platforms/registry.ts';
@@ -116,7 +116,7 @@ export const etcdCertificate = observe<typeof params, typeof returns>({
 function judge(
   probe: Probe,
   own: Certificate | null,
-  { report, clockOffsetMs }: Examined,
+  { report, clockOffsetMs }: TimedNodeReport,
   { address, days }: Static<typeof params>,
 ): { readonly problem: string; readonly expires: string; readonly isAccepted: boolean } {
   if (!own) return { problem: 'is missing, or cannot be read', expires: '', isAccepted: false };

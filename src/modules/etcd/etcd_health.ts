@@ -4,7 +4,7 @@ import { observe } from '../../core/module.ts';
 import { MEMBERS, Mismatch } from '../../core/modules/mismatch.ts';
 import type { Static } from '../../core/schema.ts';
 import { Type } from '../../core/schema.ts';
-import { type Suspect, watchProspects } from '../../diagnosis/hopeless-wait.ts';
+import { type Suspect, watchForObstacles } from '../../diagnosis/hopeless-wait.ts';
 import { accessOf } from '../../etcd/client/access.ts';
 import { otherHost } from '../../etcd/client/client.ts';
 import { toClusterResult } from '../../etcd/client/cluster-result.ts';
@@ -127,16 +127,17 @@ export const etcdHealth = observe<typeof params, typeof returns>({
       everyMs: POLL_MS,
       isEager: true,
       limit,
-      findCause: watchProspects(probe, 'task-failed'),
-      read: () => lookAt(probe, p),
-      async whyWait(look, { starts, heldMs }) {
+      findCause: watchForObstacles(probe, 'task-failed'),
+      read: () => readHealth(probe, p),
+      async whyWait(health, { starts, heldMs }) {
         const termBefore = term;
-        term = look.wrong ? undefined : termOf(look.seen.cluster);
-        if (look.wrong && (look.final || probe.assumed.length > 0)) throw look.wrong;
-        if (look.wrong) return { progress: starts.progress ?? { text: look.wrong.message }, suspect: look.suspect };
+        term = health.error ? undefined : termOf(health.seen.cluster);
+        if (health.error && (health.final || probe.assumed.length > 0)) throw health.error;
+        if (health.error)
+          return { progress: starts.progress ?? { text: health.error.message }, suspect: health.suspect };
         // In check mode no change follows, so there is no need to wait for stability.
         if (p.stable_for === 0 || probe.check) return undefined;
-        const readProvenMs = () => (p.count_proven ? provenStableMs(probe, look.seen.cluster, 'voting') : 0);
+        const readProvenMs = () => (p.count_proven ? provenStableMs(probe, health.seen.cluster, 'voting') : 0);
         const stableMs = await heldMs(term, readProvenMs);
         const holdForMs = p.stable_for * 1000 - stableMs;
         if (holdForMs <= 0) return undefined;
@@ -149,8 +150,8 @@ export const etcdHealth = observe<typeof params, typeof returns>({
         };
       },
     });
-    if (reading.wrong) {
-      const { code, message, hint, next } = reading.wrong;
+    if (reading.error) {
+      const { code, message, hint, next } = reading.error;
       throw new Failure(code, explain(message), { hint, next });
     }
     if (expired) throw elections();
@@ -160,23 +161,23 @@ export const etcdHealth = observe<typeof params, typeof returns>({
 
 interface Unhealthy {
   readonly suspect?: Suspect | undefined;
-  readonly wrong: Failure;
+  readonly error: Failure;
   /** True if waiting cannot help. */
   readonly final: boolean;
 }
 
-type Look = { readonly wrong: undefined; readonly seen: ClusterView } | Unhealthy;
+type HealthReading = { readonly error: undefined; readonly seen: ClusterView } | Unhealthy;
 
-async function lookAt(probe: Probe, p: Params): Promise<Look> {
+async function readHealth(probe: Probe, p: Params): Promise<HealthReading> {
   try {
     const seen = await readCluster(probe, accessOf(probe, p));
     const isIgnored = (member: ObservedMember): boolean =>
       !isStarted(member) && p.may_be_unstarted.includes(nodeOf(probe, member) ?? '');
     const members = seen.cluster.members.filter(member => !isIgnored(member));
-    const unhealthy = whatIsWrong({ ...seen.cluster, members }, p);
-    return unhealthy ? { ...unhealthy, suspect: silentVoter(probe, members) } : { wrong: undefined, seen };
+    const unhealthy = findHealthProblem({ ...seen.cluster, members }, p);
+    return unhealthy ? { ...unhealthy, suspect: silentVoter(probe, members) } : { error: undefined, seen };
   } catch (error) {
-    if (error instanceof Failure && error.code === 'no-quorum') return { wrong: error, final: false };
+    if (error instanceof Failure && error.code === 'no-quorum') return { error: error, final: false };
     throw error;
   }
 }
@@ -186,7 +187,7 @@ function silentVoter(probe: Probe, members: readonly ObservedMember[]): Suspect 
   return node === undefined ? undefined : { host: otherHost(probe, node), members };
 }
 
-function whatIsWrong(cluster: Cluster, p: Params): Unhealthy | undefined {
+function findHealthProblem(cluster: Cluster, p: Params): Unhealthy | undefined {
   const old = versionsOf(cluster).find(v => compareVersions(v, p.min_version) < 0);
   if (old !== undefined)
     return final(
@@ -199,13 +200,13 @@ function whatIsWrong(cluster: Cluster, p: Params): Unhealthy | undefined {
   const [problem] = problemsOf({ ...cluster, alarms: cluster.alarms.filter(alarm => !isKnown(alarm)) });
   if (problem) {
     const code = problem.kind === 'no-quorum' || problem.kind === 'wrong-cluster' ? problem.kind : 'task-failed';
-    const wrong = new Failure(code, describeAlone(problem, cluster), { hint: 'to see what to do: quorate status' });
-    return { wrong, final: problem.kind === 'alarm' || problem.kind === 'wrong-cluster' };
+    const error = new Failure(code, describeAlone(problem, cluster), { hint: 'to see what to do: quorate status' });
+    return { error, final: problem.kind === 'alarm' || problem.kind === 'wrong-cluster' };
   }
   const { voters, learners } = quorumStatusOf(cluster.members);
-  if (p.voters !== undefined && p.voters !== voters) return soon(`there are ${voters} voters, not ${p.voters}`);
+  if (p.voters !== undefined && p.voters !== voters) return retryable(`there are ${voters} voters, not ${p.voters}`);
   if (p.learners !== undefined && p.learners !== learners)
-    return soon(`there are ${learners} learners, not ${p.learners}${namesOf(learnersOf(cluster.members))}`);
+    return retryable(`there are ${learners} learners, not ${p.learners}${namesOf(learnersOf(cluster.members))}`);
   return undefined;
 }
 
@@ -213,15 +214,15 @@ const namesOf = (members: readonly ObservedMember[]): string =>
   members.length === 0 ? '' : `: ${members.map(displayName).join(', ')}`;
 
 const final = (code: 'version-refused', message: string, hint: string): Unhealthy => ({
-  wrong: new Failure(code, message, { hint }),
+  error: new Failure(code, message, { hint }),
   final: true,
 });
 
 const elections = (): Failure =>
   new Failure('task-failed', 'the voters keep electing a new leader', { hint: 'to see why: quorate status' });
 
-const soon = (message: string): Unhealthy => ({
-  wrong: new Mismatch(MEMBERS, 'task-failed', message, { hint: 'to see the members: quorate status' }),
+const retryable = (message: string): Unhealthy => ({
+  error: new Mismatch(MEMBERS, 'task-failed', message, { hint: 'to see the members: quorate status' }),
   final: false,
 });
 

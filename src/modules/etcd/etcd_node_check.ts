@@ -9,9 +9,9 @@ import { ETCD_CLUSTER } from '../../etcd/client/schemas.ts';
 import { separateWalDir } from '../../etcd/model/settings.ts';
 import { dataFaultIn, signsOfLastStart } from '../../facts/host/log/node-log.ts';
 import { checkNode } from '../../facts/new-member.ts';
+import { withoutReadCache } from '../../host/read-cache.ts';
 import { readCommand } from '../../host/read-command.ts';
 import { LOG_LINES } from '../../host/scripts/log-patterns.ts';
-import { withoutReuse } from '../../host/shared-reads.ts';
 import { PATH } from '../common/paths.ts';
 import { serviceNamed } from '../common/services.ts';
 
@@ -76,7 +76,7 @@ export const etcdNodeCheck = observe<typeof params, typeof returns>({
   async observe(probe, given) {
     const { unit, nextStart, freeMb } = await checkNode(probe, given);
     const walDir = separateWalDir(nextStart, given.data_dir) || posix.join(given.data_dir, 'member/wal');
-    const startable = isStopped(unit.state) && (await isStartable(withoutReuse(probe), given, walDir));
+    const startable = isStopped(unit.state) && (await isStartable(withoutReadCache(probe), given, walDir));
     const result = { state: unit.state, free_mb: freeMb, startable };
     return given.peers ? { ...result, closed: [...(await closedPeerUrls(probe, given.peers))] } : result;
   },

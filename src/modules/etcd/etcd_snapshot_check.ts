@@ -12,7 +12,7 @@ import { snapshotHolder, snapshotHosts } from '../../etcd/client/snapshot/copy.t
 import { openClientOrSpare } from '../../etcd/client/survey/spare-client.ts';
 import { readCommand } from '../../host/read-command.ts';
 import { platformOf } from '../../platforms/registry.ts';
-import { timeName } from '../common/paths.ts';
+import { fileTimestamp } from '../common/paths.ts';
 import { describeTime, modifiedAt } from './written-at.ts';
 
 const params = Type.Object(
@@ -117,7 +117,7 @@ export const etcdSnapshotCheck = observe<typeof params, typeof returns>({
       is_empty: needed > 0 && contents.revision === 0,
       written_at,
       time: await describeTime(probe, path),
-      checked_at: timeName(probe.clock.now()),
+      checked_at: fileTimestamp(probe.clock.now()),
     };
   },
 });

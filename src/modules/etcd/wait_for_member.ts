@@ -8,14 +8,14 @@ import { lastServed } from '../../core/platform/starting.ts';
 import { type Static, Type } from '../../core/schema.ts';
 import { storeIn } from '../../core/survey/cluster-cache.ts';
 import { requestedStarts } from '../../core/survey/possible-restart.ts';
-import { watchProspects } from '../../diagnosis/hopeless-wait.ts';
+import { watchForObstacles } from '../../diagnosis/hopeless-wait.ts';
 import { accessOf, clusterAt } from '../../etcd/client/access.ts';
 import { otherHost } from '../../etcd/client/client.ts';
 import { findMemberOrNode, nodeOf } from '../../etcd/client/find-member.ts';
 import { etcdctlLine } from '../../etcd/client/manual-steps.ts';
 import { readCluster } from '../../etcd/client/read-cluster.ts';
 import { accessParams } from '../../etcd/client/schemas.ts';
-import { Arrival, leaderBytes } from '../../etcd/client/snapshot/arrival.ts';
+import { DatabaseTransfer, leaderBytes } from '../../etcd/client/snapshot/database-transfer.ts';
 import { readStoredCluster } from '../../etcd/client/survey/survey.ts';
 import { type ObservedMember, votersOf } from '../../etcd/model/cluster.ts';
 import { quorumOf } from '../../etcd/model/quorum-status.ts';
@@ -93,13 +93,13 @@ export const waitForMember = observe<typeof params, typeof returns>({
   },
   async observe(probe, p) {
     const limit = { ms: p.timeout * 1000, parameter: 'timeout' };
-    const arrival = new Arrival();
+    const arrival = new DatabaseTransfer();
     let runsAtMs = probe.clock.now();
     let timeoutFromMs = runsAtMs;
     const { reading, expired, explain } = await wait(probe, {
       everyMs: POLL_MS,
       limit,
-      findCause: watchProspects(probe, 'task-failed'),
+      findCause: watchForObstacles(probe, 'task-failed'),
       async read() {
         const seen = await readMember(probe, p);
         const runs = seen.member?.health === 'healthy' || (await etcdRuns(probe, p.name));

@@ -11,9 +11,9 @@ import { etcdctlLine, etcdctlWord } from '../../etcd/client/manual-steps.ts';
 import { promote } from '../../etcd/client/promote.ts';
 import { readCluster } from '../../etcd/client/read-cluster.ts';
 import { accessParams, listedMemberSchema } from '../../etcd/client/schemas.ts';
-import { memberMeant } from './member-meant.ts';
-import { type Action, compareMembership, MIN_VERSION, withMembers } from './membership-change.ts';
+import { type Action, compareMembership, MIN_VERSION, withMemberDiff } from './membership-change.ts';
 import { checkPeerUrl } from './peer-url.ts';
+import { resolveWantedMember } from './resolve-member.ts';
 
 const params = Type.Object(
   {
@@ -97,19 +97,23 @@ export const etcdctlMember = converge<typeof params, typeof returns, Action>({
       return [{ at: [], severity: 'warning', message: 'adding a member needs both `name` and `peer_url`' }];
     return [];
   },
-  async observe(probe, p) {
-    const access = accessOf(probe, p);
+  async observe(probe, given) {
+    const access = accessOf(probe, given);
     const { cluster } = await readCluster(probe, access);
-    const seen = compareMembership(cluster, memberMeant(probe, cluster.members, p));
-    if (seen.kind === 'differs' && seen.state.do === 'add' && clusterKey(access) === clusterKey(probe.cluster.access))
-      await checkPeerUrl(probe, seen.state, cluster.members);
-    return probe.diff && seen.kind === 'differs' ? withMembers(seen, cluster) : seen;
+    const observation = compareMembership(cluster, resolveWantedMember(probe, cluster.members, given));
+    if (
+      observation.kind === 'differs' &&
+      observation.state.do === 'add' &&
+      clusterKey(access) === clusterKey(probe.cluster.access)
+    )
+      await checkPeerUrl(probe, observation.state, cluster.members);
+    return probe.diff && observation.kind === 'differs' ? withMemberDiff(observation, cluster) : observation;
   },
-  risks(p, action) {
+  risks(given, action) {
     if (action.do === 'none') return [];
     const { peerUrl } = action;
     // A learner that never started has no name yet.
-    const name = action.name || (p.name ?? '');
+    const name = action.name || (given.name ?? '');
     const risk: MembershipRisk = {
       kind: 'membership',
       change: action.do === 'add' ? 'add-learner' : action.do,
@@ -118,7 +122,7 @@ export const etcdctlMember = converge<typeof params, typeof returns, Action>({
         name: name === '' ? undefined : name,
         peerUrl: peerUrl === '' ? undefined : peerUrl,
       }),
-      access: givenAccess(p),
+      access: givenAccess(given),
     };
     return [risk];
   },
@@ -133,28 +137,28 @@ export const etcdctlMember = converge<typeof params, typeof returns, Action>({
     });
     return [{ kind: 'membership', change, member, access: {} }];
   },
-  async apply(host, p, action) {
+  async apply(host, given, action) {
     switch (action.do) {
       case 'none':
         break;
       case 'add':
-        await addLearner(host, accessOf(host, p), { ...action, otherPeerUrls: p.other_peer_urls });
+        await addLearner(host, accessOf(host, given), { ...action, otherPeerUrls: given.other_peer_urls });
         break;
       case 'promote':
-        await promote(host, accessOf(host, p), action.id);
+        await promote(host, accessOf(host, given), action.id);
         break;
       case 'remove':
-        await removeMember(host, accessOf(host, p), action.id);
+        await removeMember(host, accessOf(host, given), action.id);
         break;
     }
     return undefined;
   },
-  byHand(p, { cluster, etcdHosts }, action) {
+  byHand(given, { cluster, etcdHosts }, action) {
     if (action.do === 'none') return [];
     // A removed member cannot answer, so send the command through another one.
-    const host = p.via?.[0] ?? etcdHosts.find(name => name !== action.name) ?? etcdHosts[0] ?? '';
-    const access = accessOf({ cluster }, p);
-    const command = etcdctlLine(access, manualCommand(access, p, action));
+    const host = given.via?.[0] ?? etcdHosts.find(name => name !== action.name) ?? etcdHosts[0] ?? '';
+    const access = accessOf({ cluster }, given);
+    const command = etcdctlLine(access, manualCommand(access, given, action));
     const until = waitByHand[action.do];
     return [until === undefined ? { host, command } : { host, command, until }];
   },
@@ -165,17 +169,17 @@ export const etcdctlMember = converge<typeof params, typeof returns, Action>({
  * Returns the etcdctl arguments for making the membership change by hand. If the member does not exist yet, the command
  * looks up its ID when it runs.
  */
-function manualCommand(access: ClusterAccess, p: Params, action: Exclude<Action, { readonly do: 'none' }>): string {
+function manualCommand(access: ClusterAccess, given: Params, action: Exclude<Action, { readonly do: 'none' }>): string {
   if (action.do === 'add')
     return shellCommand([
       'member',
       'add',
       action.name,
       '--learner',
-      `--peer-urls=${[action.peerUrl, ...p.other_peer_urls].join(',')}`,
+      `--peer-urls=${[action.peerUrl, ...given.other_peer_urls].join(',')}`,
     ]);
   if (!action.id.startsWith(ASSUMED_ID)) return `member ${action.do} ${action.id}`;
-  return `member ${action.do} "$(${etcdctlWord(access)} member list | awk -F', ' '$4 == "${[action.peerUrl, ...p.other_peer_urls].sort().join(',')}" {print $1}')"`;
+  return `member ${action.do} "$(${etcdctlWord(access)} member list | awk -F', ' '$4 == "${[action.peerUrl, ...given.other_peer_urls].sort().join(',')}" {print $1}')"`;
 }
 
 const waitByHand: Readonly<Record<Exclude<Action['do'], 'none'>, string | undefined>> = {

@@ -35,24 +35,24 @@ export type Action =
 type MemberObservation = Observation<Action, ReturnType<typeof resultOf>>;
 
 /** Compares the membership with the requested state, and decides what to change. */
-export function compareMembership(cluster: Cluster, p: WantedMember): MemberObservation {
-  const member = selectMember(cluster, p);
-  if (p.state === 'absent' && !member) return same(p, cluster, undefined);
-  if (p.state !== 'absent' && member?.role === 'voter' && isStarted(member)) return same(p, cluster, member);
+export function compareMembership(cluster: Cluster, wanted: WantedMember): MemberObservation {
+  const member = selectMember(cluster, wanted);
+  if (wanted.state === 'absent' && !member) return same(wanted, cluster, undefined);
+  if (wanted.state !== 'absent' && member?.role === 'voter' && isStarted(member)) return same(wanted, cluster, member);
   refuseWithoutQuorum(cluster);
-  if (p.state === 'absent' && member) return differs('remove', member);
+  if (wanted.state === 'absent' && member) return differs('remove', member);
   refuseOldVersions(cluster);
-  if (p.state === 'voter') {
+  if (wanted.state === 'voter') {
     if (member?.role === 'learner') return differs('promote', member);
-    throw noSuchLearner(p, member);
+    throw noSuchLearner(wanted, member);
   }
-  if (member?.role === 'learner') return same(p, cluster, member);
+  if (member?.role === 'learner') return same(wanted, cluster, member);
   if (member) throw unstartedVoter(member);
-  return toAdd(p, cluster);
+  return planAddition(wanted, cluster);
 }
 
 /** Adds the member list before and after the change, one line per member. */
-export function withMembers(seen: Differs<Action>, { members }: Cluster): Differs<Action> {
+export function withMemberDiff(observation: Differs<Action>, { members }: Cluster): Differs<Action> {
   const lines = (list: readonly Pick<Member, 'name' | 'role' | 'peerUrls'>[]) =>
     list
       .map(({ name, role, peerUrls }) => `${peerUrls.join(',')} ${name || '(not started)'} ${role}\n`)
@@ -70,19 +70,19 @@ export function withMembers(seen: Differs<Action>, { members }: Cluster): Differ
         return members.filter(member => member.id !== action.id);
     }
   };
-  const texts = { before: lines(members), after: lines(after(seen.state)) };
-  return { ...seen, changes: seen.changes.map((change, i) => (i === 0 ? { ...change, texts } : change)) };
+  const texts = { before: lines(members), after: lines(after(observation.state)) };
+  return { ...observation, changes: observation.changes.map((change, i) => (i === 0 ? { ...change, texts } : change)) };
 }
 
-function same(p: WantedMember, cluster: Cluster, member: Member | undefined): MemberObservation {
-  return { kind: 'same', state: { do: 'none' }, result: resultOf(p, cluster, member) };
+function same(wanted: WantedMember, cluster: Cluster, member: Member | undefined): MemberObservation {
+  return { kind: 'same', state: { do: 'none' }, result: resultOf(wanted, cluster, member) };
 }
 
-function resultOf(p: WantedMember, cluster: Cluster, member: Member | undefined) {
+function resultOf(wanted: WantedMember, cluster: Cluster, member: Member | undefined) {
   return {
     member_id: member?.id ?? '',
-    name: member?.name || (p.name ?? ''),
-    peer_url: member?.peerUrls[0] ?? p.peer_url ?? '',
+    name: member?.name || (wanted.name ?? ''),
+    peer_url: member?.peerUrls[0] ?? wanted.peer_url ?? '',
     role: member?.role ?? ('absent' as const),
     started: member !== undefined && isStarted(member),
     cluster_id: cluster.id,
@@ -99,7 +99,7 @@ function differs(action: 'promote' | 'remove', member: Member): Differs<Action> 
   return { kind: 'differs', state: { do: action, id: member.id, name: member.name, peerUrl }, changes: [change] };
 }
 
-function toAdd({ name, peer_url: peerUrl }: WantedMember, cluster: Cluster): Differs<Action> {
+function planAddition({ name, peer_url: peerUrl }: WantedMember, cluster: Cluster): Differs<Action> {
   if (name === undefined || peerUrl === undefined)
     throw new Mismatch(
       MEMBERS,
@@ -139,13 +139,13 @@ function selectMember(cluster: Cluster, { name, peer_url: url, isUrlOnNode }: Wa
   const byName =
     byUrl?.name === name || isUrlOnNode ? byUrl : findMember(cluster.members, name === undefined ? {} : { name });
   if (byUrl && name !== undefined && isStarted(byUrl) && byUrl.name !== name)
-    throw otherIdentity(`${url} belongs to the member ${byUrl.name} (${byUrl.id}), not to ${name}`);
+    throw identityMismatch(`${url} belongs to the member ${byUrl.name} (${byUrl.id}), not to ${name}`);
   if (byName && url !== undefined && byName !== byUrl)
-    throw otherIdentity(`the member ${name} (${byName.id}) is at ${byName.peerUrls.join(', ')}, not at ${url}`);
+    throw identityMismatch(`the member ${name} (${byName.id}) is at ${byName.peerUrls.join(', ')}, not at ${url}`);
   return byUrl ?? byName;
 }
 
-function otherIdentity(what: string): Failure {
+function identityMismatch(what: string): Failure {
   return new Mismatch(MEMBERS, 'wrong-cluster', what, {
     hint: 'to see the members: quorate status; then correct the address, or remove the existing member',
   });
@@ -179,9 +179,12 @@ function refuseOldVersions(cluster: Cluster): void {
     );
 }
 
-function noSuchLearner(p: WantedMember, member: Member | undefined): Failure {
+function noSuchLearner(wanted: WantedMember, member: Member | undefined): Failure {
   if (member) return unstartedVoter(member);
-  return notAMember(`${p.name ?? p.peer_url} is not a member, so it cannot be promoted`, p.mayBeNamedLater === true);
+  return notAMember(
+    `${wanted.name ?? wanted.peer_url} is not a member, so it cannot be promoted`,
+    wanted.mayBeNamedLater === true,
+  );
 }
 
 function unstartedVoter(member: Member): Failure {

@@ -29,20 +29,21 @@ export async function checkPeerUrl(
 
   const [head = probe.name] = probe.platform.controlHosts(probe);
   const site = await orNothing(() => describeCluster(otherHost(probe, head)));
-  const own = site?.all_peer_urls[node] ?? [];
-  if (!site || own.length === 0 || comparePeerUrls(own, peerUrl) === 'fits') return;
+  const nodeUrls = site?.all_peer_urls[node] ?? [];
+  if (!site || nodeUrls.length === 0 || comparePeerUrls(nodeUrls, peerUrl) === 'fits') return;
 
   // A name that the inventory lacks may be an alias of the node.
-  const isElsewhere = hostOfUrl === undefined ? addressesIn([peerUrl, ...own]).every(isIpAddress) : hostOfUrl !== node;
+  const isElsewhere =
+    hostOfUrl === undefined ? addressesIn([peerUrl, ...nodeUrls]).every(isIpAddress) : hostOfUrl !== node;
   // Unless the platform writes etcd's settings, a later task may give the member any URL except its client URL.
   const isWrong = site.traits.writes_settings
-    ? isElsewhere || !resembles(own)
+    ? isElsewhere || !resembles(nodeUrls)
     : comparePeerUrls([peerUrl], site.client_urls[node] ?? '') === 'fits';
   if (isWrong)
     throw new Mismatch(
       SETUP,
       'invalid-value',
-      `etcd on ${node} would have the peer URL ${own.join(', ')}, so it could not join as ${peerUrl}`,
+      `etcd on ${node} would have the peer URL ${nodeUrls.join(', ')}, so it could not join as ${peerUrl}`,
       {
         hint: 'correct `peer_url`; `etcd_site` returns that of each node in `peer_urls`',
       },

@@ -1,4 +1,4 @@
-import { isAsInAnsible } from '../../core/ansible/task-semantics.ts';
+import { hasAnsibleSemantics } from '../../core/ansible/task-semantics.ts';
 import { Failure } from '../../core/failure.ts';
 import type { Risk } from '../../core/guard.ts';
 import { fileRisk } from '../../core/guard.ts';
@@ -86,7 +86,7 @@ export async function entriesOnHost(probe: Probe, directory: string): Promise<re
 /** Returns the mode of a directory that is copied. */
 function modeOfCopy(probe: Probe, { path, hostFile, mode }: Entry, wanted: FileToWrite): string | undefined {
   if (hostFile === undefined) return directoryModeOf(wanted);
-  if (!isAsInAnsible(probe)) return directoryModeOf(wanted) ?? mode;
+  if (!hasAnsibleSemantics(probe)) return directoryModeOf(wanted) ?? mode;
   return path === '' && wanted.mode !== 'preserve' ? (wanted.mode ?? mode) : mode;
 }
 

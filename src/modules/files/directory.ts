@@ -11,7 +11,7 @@ import { givenAccess } from '../../etcd/client/access.ts';
 import { isAssumedEmpty, isAssumedStopped } from '../../etcd/client/assumed.ts';
 import { accessParams, ENVIRONMENT_MODULE } from '../../etcd/client/schemas.ts';
 import { readCommand } from '../../host/read-command.ts';
-import { MODE, OWNER, octal, PATH, pathRefusal, plainPath, timeName } from '../common/paths.ts';
+import { fileTimestamp, MODE, OWNER, octal, PATH, pathRefusal, plainPath } from '../common/paths.ts';
 import { applyRetention, describeRetention, keepParam, NOTHING_DELETED, retentionFields } from '../common/retention.ts';
 import { runChecked } from '../common/run-checked.ts';
 import { isEtcdUnit, serviceNamed, stillRunning } from '../common/services.ts';
@@ -140,7 +140,7 @@ export const directory = converge<typeof params, typeof returns, DirectoryState>
     let movedTo = '';
     if (movesContents(found, given)) {
       await refuseWhileActive(host, given);
-      movedTo = `${asideOf(given)}/${timeName(host.clock.now())}`;
+      movedTo = `${asideOf(given)}/${fileTimestamp(host.clock.now())}`;
       await runChecked(host, ['mkdir', '-p', '-m', '0700', '--', movedTo]);
       await runChecked(host, [
         'find',

@@ -1,4 +1,4 @@
-import { isAsInAnsible } from '../../core/ansible/task-semantics.ts';
+import { hasAnsibleSemantics } from '../../core/ansible/task-semantics.ts';
 import { Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
 import { readCommand } from '../../host/read-command.ts';
@@ -56,7 +56,7 @@ export async function readPath(probe: Probe, given: Wanted): Promise<PathState |
   const destination =
     state === 'link' && given.follow && hasPermissions ? await fileStatus(probe, targetPath(given), true) : undefined;
   if (destination !== undefined && 'why' in destination) return destination;
-  const followsLinks = given.follow && isAsInAnsible(probe);
+  const followsLinks = given.follow && hasAnsibleSemantics(probe);
   return {
     destination,
     host: probe.name,

@@ -1,6 +1,6 @@
 // Writes a file to a host for `copy` and `template`. This is a single procedure, so it stays in one long file.
 
-import { isAsInAnsible } from '../../core/ansible/task-semantics.ts';
+import { hasAnsibleSemantics } from '../../core/ansible/task-semantics.ts';
 import { digest } from '../../core/digest.ts';
 import { Failure } from '../../core/failure.ts';
 import { fileRisk, type Risk } from '../../core/guard.ts';
@@ -274,7 +274,7 @@ const PRIVATE_MODE = '0600';
 /** The mode of a new file if `mode` is not given. */
 async function defaultMode(probe: Probe, { bytes, hostFile = '', isPrivate, newMode }: FileToWrite): Promise<string> {
   if (newMode !== undefined) return newMode.padStart(4, '0');
-  if (isAsInAnsible(probe)) return '0644';
+  if (hasAnsibleSemantics(probe)) return '0644';
   if (bytes) {
     return isPrivate || (bytes.length <= MAX_TEXT_BYTES && holdsSecret(probe, bytes)) ? PRIVATE_MODE : '0644';
   }

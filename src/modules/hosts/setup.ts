@@ -1,4 +1,4 @@
-import { isAsInAnsible } from '../../core/ansible/task-semantics.ts';
+import { hasAnsibleSemantics } from '../../core/ansible/task-semantics.ts';
 import { Failure } from '../../core/failure.ts';
 import { observe } from '../../core/module.ts';
 import { type Static, Type } from '../../core/schema.ts';
@@ -77,7 +77,7 @@ export const setup = observe<typeof params, typeof returns>({
     const otherFolder = fact_path === FACTS_FOLDER ? [] : ['sh', fact_path];
     const { code, stdout, stderr } = await probe.read(readCommand(['sh', '-c', GATHER_FACTS, ...otherFolder]));
     if (code !== 0) throw new Failure('task-failed', `the facts of ${probe.name} cannot be read: ${stderr.trim()}`);
-    const facts = parseFacts(stdout, isAsInAnsible(probe) ? 'ansible' : 'quorate');
+    const facts = parseFacts(stdout, hasAnsibleSemantics(probe) ? 'ansible' : 'quorate');
     return { ansible_facts: selected(facts, [filter].flat()) };
   },
 });

@@ -19,7 +19,7 @@ import { ADMIN_CONF } from '../../platforms/kubeadm/control-plane.ts';
 import { isManifest, peerUrlOf } from '../../platforms/kubeadm/rebuild/new-node.ts';
 import { marksOf } from '../../platforms/kubeadm/rebuild/node-marks.ts';
 import { MARKER, type Rebuild } from '../../platforms/kubeadm/rebuild/plan.ts';
-import { timeName } from '../common/paths.ts';
+import { fileTimestamp } from '../common/paths.ts';
 import { runChecked } from '../common/run-checked.ts';
 import { buildData, checkSource } from '../etcd/restore/build-data.ts';
 import { newIdentity } from '../etcd/restore/new-member.ts';
@@ -125,7 +125,7 @@ async function restoreData(
   if (manifest) await install(host, STOPPED_ETCD_MANIFEST, manifest);
   const { canBump } = await findRestoreTool(host, accessOf(host));
   await withSnapshotOn(host, copy, scratch, async ({ path, sha256 }) => {
-    const time = timeName(host.clock.now());
+    const time = fileTimestamp(host.clock.now());
     const member = {
       snapshot: path,
       sha256,

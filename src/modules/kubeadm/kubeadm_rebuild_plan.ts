@@ -3,7 +3,7 @@ import { act } from '../../core/module.ts';
 import { Type } from '../../core/schema.ts';
 import { fileOn, unlessDamaged } from '../../etcd/client/snapshot/pages.ts';
 import { countKeys } from '../../etcd/model/contents/values.ts';
-import { lastingRead } from '../../host/shared-reads.ts';
+import { longCachedRead } from '../../host/read-cache.ts';
 import { differencesOf } from '../../platforms/kubeadm/rebuild/differences.ts';
 import { hadNoEndpoint, isManifest, versionOf } from '../../platforms/kubeadm/rebuild/new-node.ts';
 import { parseMapping } from '../../platforms/kubeadm/rebuild/old-node.ts';
@@ -50,7 +50,7 @@ export const kubeadmRebuildPlan = act<typeof rebuildParams, typeof returns>({
         digest: rebuild.digest,
         files: [...rebuild.files.keys()],
         summary: [
-          ...linesAbout(copy, await lastingRead(copy.host, 'constant', `keys ${sha256}`, count)),
+          ...linesAbout(copy, await longCachedRead(copy.host, 'constant', `keys ${sha256}`, count)),
           ...summaryOf(rebuild, name),
         ],
       };

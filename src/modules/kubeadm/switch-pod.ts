@@ -3,7 +3,7 @@
 import { commandFor } from '../../core/commands/next-command.ts';
 import { Failure, Unreachable } from '../../core/failure.ts';
 import type { Host, Probe } from '../../core/host.ts';
-import { watchProspects } from '../../diagnosis/hopeless-wait.ts';
+import { watchForObstacles } from '../../diagnosis/hopeless-wait.ts';
 import { signalArgv } from '../../host/scripts/own-pids.ts';
 import { ETCD_MANIFEST, SAVE_POD_LOG, SAVED_LOG, STOPPED_ETCD_MANIFEST } from '../../host/scripts/static-pod.ts';
 import { wait } from '../../host/wait.ts';
@@ -89,7 +89,7 @@ async function waitForKubelet(
   const { expired, explain } = await wait(host, {
     everyMs: POLL_MS,
     limit: { ms: timeoutS * 1000, isFixed: true },
-    findCause: watchProspects(host, 'timed-out'),
+    findCause: watchForObstacles(host, 'timed-out'),
     read: () => readPod(host),
     whyWait: pod => (isDone(pod) ? undefined : { progress, suspect: verb === 'start' ? { host } : undefined }),
   });

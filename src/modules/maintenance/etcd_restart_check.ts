@@ -5,7 +5,7 @@ import { onNode } from '../../core/manual-steps.ts';
 import { observe } from '../../core/module.ts';
 import { Type } from '../../core/schema.ts';
 import { readSettings } from '../../etcd/client/read-settings.ts';
-import { startComplaint } from '../../etcd/client/try-settings.ts';
+import { trialStartError } from '../../etcd/client/try-settings.ts';
 import { bootOf } from '../../host/boot.ts';
 import { platformOf } from '../../platforms/registry.ts';
 import { checkInstalledVersion } from '../etcd/etcd_version.ts';
@@ -70,7 +70,7 @@ async function checkNextStart(probe: Probe, running: string): Promise<void> {
   if (program === undefined || !settings) return;
   const problem = running === '' ? '' : (await checkInstalledVersion(probe, running)).problem;
   if (problem !== '') throw new Failure('version-refused', `etcd on ${probe.name} must not be restarted: ${problem}`);
-  const complaint = await startComplaint(probe, program, settings);
+  const complaint = await trialStartError(probe, program, settings);
   if (complaint === undefined) return;
   throw new Failure('task-failed', `etcd on ${probe.name} would not start again: ${complaint}`, {
     hint: `correct its settings first. To see them: ${onNode(probe, platformOf(probe.cluster).etcd.commands.settings)}`,

@@ -16,7 +16,7 @@ import {
   takesAnyData,
 } from '../../etcd/model/preconditions/procedures.ts';
 import { isHealthyVoter, NO_INPUTS, type StartingState } from '../../etcd/model/preconditions/situation.ts';
-import { atLeast } from '../../host/freshness.ts';
+import { atLeast } from '../../host/cache-rules.ts';
 import { describeCluster } from '../../platforms/describe.ts';
 import { clusterDescription } from '../../platforms/description.ts';
 import { platformOf, whyUnsupported } from '../../platforms/registry.ts';

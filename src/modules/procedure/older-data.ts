@@ -4,9 +4,9 @@ import { commandFor, STATUS } from '../../core/commands/next-command.ts';
 import { Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
 import { readKnownCluster } from '../../etcd/client/survey/evidence.ts';
-import { pastOf } from '../../etcd/client/survey/lost-data.ts';
+import { recordedHistoryOf } from '../../etcd/client/survey/lost-data.ts';
 import { describeOlderData, searchOlderData } from '../../facts/older-data.ts';
-import { reusingReads, sharedRead } from '../../host/shared-reads.ts';
+import { cachedRead, withReadCache } from '../../host/read-cache.ts';
 import type { ClusterStatus } from '../etcd/etcd_status.ts';
 import { readInstallations } from './read-nodes.ts';
 
@@ -14,15 +14,15 @@ import { readInstallations } from './read-nodes.ts';
 export async function requireNoOlderData(probe: Probe, status: ClusterStatus): Promise<void> {
   if (probe.assumed.length > 0 || status.quorum_status.spare_voters < 0) return;
   const known = await readKnownCluster(probe, probe.cluster.access);
-  const { settledMs } = pastOf(known);
+  const { settledMs } = recordedHistoryOf(known);
   const healthy = status.members.filter(({ health, node }) => health === 'healthy' && node !== '');
   const continuesRecord =
     known.seen.clusterId === status.cluster_id && healthy.some(({ revision }) => revision >= known.seen.revision);
   if (settledMs > 0 && continuesRecord && !known.loss) return;
   const healthyNodes = healthy.map(({ node }) => node);
   // The age of data does not change by itself, so the real run can take the result of its dry run.
-  const reusing = reusingReads(probe, { takesDryRun: true });
-  const search = await sharedRead(reusing, { key: 'older data', topic: 'setup' }, async () => {
+  const reusing = withReadCache(probe, { takesDryRun: true });
+  const search = await cachedRead(reusing, { key: 'older data', topic: 'setup' }, async () => {
     const installations = await readInstallations(probe, healthyNodes);
     return await searchOlderData(probe, { memberNodes: status.member_nodes, installations, settledMs });
   });

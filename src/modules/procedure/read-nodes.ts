@@ -8,7 +8,7 @@ import { nodeOf } from '../../etcd/client/find-member.ts';
 import { readSettings } from '../../etcd/client/read-settings.ts';
 import { readInstallation } from '../../etcd/client/survey/member-data.ts';
 import { readStoredCluster, surveyHosts } from '../../etcd/client/survey/survey.ts';
-import { membersMeant } from '../../etcd/model/preconditions/membership.ts';
+import { targetMembers } from '../../etcd/model/preconditions/membership.ts';
 import type { Procedure } from '../../etcd/model/preconditions/procedures.ts';
 import {
   type HostReading,
@@ -25,7 +25,7 @@ import { platformOf } from '../../platforms/registry.ts';
 type NodeInputs = Pick<Inputs, 'node' | 'nodes' | 'id' | 'replacement' | 'from' | 'to'>;
 
 export function namedNodes(given: NodeInputs, situation: StartingState): string[] {
-  const byId = given.id === '' ? [] : membersMeant(given, situation).map(member => labelOf(member, situation));
+  const byId = given.id === '' ? [] : targetMembers(given, situation).map(member => labelOf(member, situation));
   return [...new Set([given.node, ...given.nodes, given.replacement, given.from, given.to, ...byId])].filter(Boolean);
 }
 

@@ -2,7 +2,7 @@
 import type { Probe } from '../../core/host.ts';
 import { type Static, Type } from '../../core/schema.ts';
 import { describeNode, type NodeStep } from '../../etcd/model/node-table.ts';
-import { membersMeant } from '../../etcd/model/preconditions/membership.ts';
+import { targetMembers } from '../../etcd/model/preconditions/membership.ts';
 import { readNode, stateOf } from '../../etcd/model/preconditions/node-states.ts';
 import type { Procedure } from '../../etcd/model/preconditions/procedures.ts';
 import {
@@ -79,7 +79,7 @@ export async function workResult(
     const state = stateOf(node, situation);
     return { node, state: state.name, text: textOf(node), steps: [...(state[steps] ?? [])] };
   };
-  const leaving = of === 'remove-member' || of === 'cancel-add' ? membersMeant(inputs, situation) : [];
+  const leaving = of === 'remove-member' || of === 'cancel-add' ? targetMembers(inputs, situation) : [];
   const unplaced = work.size === 0 ? leaving[0] : undefined;
   // A migration removes its source last, unless only the remains of that member are left.
   const staysForNow = (node: string): boolean =>

@@ -18,14 +18,14 @@ const PROGRESS = /(?<![\d,])([\d,]+)\s+(\d+)%/g;
 export async function copy(
   host: Host,
   transfer: Transfer,
-  o: { readonly exact: boolean; readonly sparse: boolean; readonly mayVanish?: boolean },
+  options: { readonly exact: boolean; readonly sparse: boolean; readonly mayVanish?: boolean },
   flags: readonly string[] = COPY_FLAGS,
 ): Promise<void> {
   const { from, to } = transfer;
-  const words = [
+  const args = [
     ...flags,
-    ...(o.exact ? ['--delete'] : []),
-    ...(o.sparse ? ['--sparse'] : []),
+    ...(options.exact ? ['--delete'] : []),
+    ...(options.sparse ? ['--sparse'] : []),
     ...exceptFlags(transfer),
     // By itself, rsync skips a file whose size and time are equal, although the comparison has found other contents.
     '--checksum',
@@ -35,23 +35,23 @@ export async function copy(
     `${from}/`,
     `${to}/`,
   ];
-  const out = await runWithProgress(host, words, `copying ${from}`);
+  const out = await runWithProgress(host, args, `copying ${from}`);
   if (out.code === 0) return;
-  if (flags === COPY_FLAGS && lacksAttributes(out)) return await copy(host, transfer, o, PLAIN_FLAGS);
-  if (!o.mayVanish || !onlyFilesVanished(out)) throw failure(host, transfer, causeOf(out));
-  if (o.exact && out.code === PARTIAL_TRANSFER) await deleteExtraFiles(host, transfer);
+  if (flags === COPY_FLAGS && lacksAttributes(out)) return await copy(host, transfer, options, PLAIN_FLAGS);
+  if (!options.mayVanish || !onlyFilesVanished(out)) throw failure(host, transfer, causeOf(out));
+  if (options.exact && out.code === PARTIAL_TRANSFER) await deleteExtraFiles(host, transfer);
 }
 
 /**
  * rsync writes its progress to a temporary file, because the output of a command is available only after it has ended.
  * If there is no place for that file, the copy is made without a display.
  */
-async function runWithProgress(host: Host, words: readonly string[], what: string): Promise<Out> {
+async function runWithProgress(host: Host, args: readonly string[], what: string): Promise<Out> {
   const temporary = await host.run(['mktemp', '--tmpdir', 'quorate-rsync.XXXXXXXX']);
-  if (temporary.code !== 0) return await host.run(['rsync', ...words]);
+  if (temporary.code !== 0) return await host.run(['rsync', ...args]);
   const progressFile = temporary.stdout.trim();
   const startMs = host.clock.now();
-  const copying = host.run(['sh', '-c', COPY_WITH_PROGRESS, 'sh', progressFile, ...words]);
+  const copying = host.run(['sh', '-c', COPY_WITH_PROGRESS, 'sh', progressFile, ...args]);
   for (;;) {
     const out = await within(host, POLL_MS, copying);
     if (out) return out;

@@ -13,20 +13,20 @@ import type { Params } from './schema.ts';
 /** Refuses a write-ahead log directory that contains unrelated files, because a restore would delete them. */
 export function refuseLogDirectory(probe: Probe, walDir: string, { entries }: Listing): void {
   const others = entries.filter(entry => !/\.(wal|tmp|broken)$|^lost\+found\//.test(entry));
-  if (others.length > 0) throw holdsOtherFiles(probe, walDir, others, 'wal_dir');
+  if (others.length > 0) throw unexpectedFilesFailure(probe, walDir, others, 'wal_dir');
 }
 
 /** Checks both paths, before and after resolving links. Returns the resolved paths. */
 export async function resolvePaths(probe: Probe, given: Params): Promise<readonly [string, string]> {
-  const written = wrongPaths(plainPath(given.src), plainPath(given.dest));
-  if (written !== undefined) throw new Mismatch(PARAMETERS, 'invalid-value', written);
+  const literalError = pathError(plainPath(given.src), plainPath(given.dest));
+  if (literalError !== undefined) throw new Mismatch(PARAMETERS, 'invalid-value', literalError);
   const [src, dest] = await Promise.all([realPath(probe, given.src), realPath(probe, given.dest)]);
-  const wrong = wrongPaths(src, dest);
-  if (wrong !== undefined) throw new Failure('invalid-value', wrong);
+  const resolvedError = pathError(src, dest);
+  if (resolvedError !== undefined) throw new Failure('invalid-value', resolvedError);
   return [src, dest];
 }
 
-export function wrongPaths(src: string, dest: string): string | undefined {
+export function pathError(src: string, dest: string): string | undefined {
   const refused = pathRefusal(src, true) ?? pathRefusal(dest, true);
   if (refused !== undefined) return refused;
   if (src === dest) return `${src} would be copied onto itself`;
@@ -83,26 +83,26 @@ export async function refuseTarget(
   { dest, source, target }: Omit<Directories, 'src'>,
   given: Params,
 ): Promise<void> {
-  const held = target.entries.filter(entry => entry !== 'lost+found/');
-  if (held.length === 0 || !given.delete) return;
+  const contents = target.entries.filter(entry => entry !== 'lost+found/');
+  if (contents.length === 0 || !given.delete) return;
   const isOurs = {
     write: async () => isMemberData(target) || (await readMarker(probe, dest)) !== undefined,
-    check: async () => held.includes('member/'),
-    none: async () => source.entries.some(entry => held.includes(entry)),
+    check: async () => contents.includes('member/'),
+    none: async () => source.entries.some(entry => contents.includes(entry)),
   };
-  if (!(await isOurs[given.marker]())) throw holdsOtherFiles(probe, dest, held);
+  if (!(await isOurs[given.marker]())) throw unexpectedFilesFailure(probe, dest, contents);
 }
 
 /** Refuses to replace `dest.partial` or `dest.previous`, unless an earlier copy has left them. */
 export async function refuseNeighbours(probe: Probe, dest: string, source: Listing): Promise<void> {
   for (const path of [`${dest}.partial`, `${dest}.previous`]) {
-    const held = (await list(probe, path)).entries.filter(entry => entry !== 'lost+found/');
-    if (held.length > 0 && !held.some(entry => source.entries.includes(entry)))
-      throw holdsOtherFiles(probe, path, held);
+    const contents = (await list(probe, path)).entries.filter(entry => entry !== 'lost+found/');
+    if (contents.length > 0 && !contents.some(entry => source.entries.includes(entry)))
+      throw unexpectedFilesFailure(probe, path, contents);
   }
 }
 
-function holdsOtherFiles(probe: Probe, path: string, entries: readonly string[], parameter = 'dest'): Failure {
+function unexpectedFilesFailure(probe: Probe, path: string, entries: readonly string[], parameter = 'dest'): Failure {
   return new Mismatch(
     filesOn(probe.name, path),
     'task-failed',

@@ -18,6 +18,7 @@ import { differences, exceptFlags, type Transfer } from './compare.ts';
 import { copy } from './copy.ts';
 import { createMarker, whyStale } from './marker.ts';
 import {
+  pathError,
   refuseInUse,
   refuseLogDirectory,
   refuseNeighbours,
@@ -25,7 +26,6 @@ import {
   refuseTarget,
   resolvePaths,
   validMarker,
-  wrongPaths,
 } from './refusals.ts';
 import { type Params, params, returns } from './schema.ts';
 
@@ -99,8 +99,8 @@ export const rsyncDir = converge<typeof params, typeof returns, State>({
   lint: given => {
     const { src, dest } = given;
     if (typeof src !== 'string' || typeof dest !== 'string') return [];
-    const wrong = wrongPaths(plainPath(src), plainPath(dest));
-    return wrong === undefined ? [] : [{ at: ['dest'], severity: 'error', message: wrong }];
+    const error = pathError(plainPath(src), plainPath(dest));
+    return error === undefined ? [] : [{ at: ['dest'], severity: 'error', message: error }];
   },
   async observe(probe, given, applied) {
     const [src, dest] = await resolvePaths(probe, given);
@@ -175,13 +175,13 @@ export const rsyncDir = converge<typeof params, typeof returns, State>({
  */
 const copiedStates = new WeakSet<State>();
 
-const LOG = 'member/wal';
+const WAL_PATH = 'member/wal';
 
 async function walDirOf(probe: Probe, { marker, src, dest, wal_dir, unless_active }: Params): Promise<string> {
   if (marker === 'none') return '';
   const walDir = await readWalDir(probe, plainPath(marker === 'write' ? src : dest), plainPath(wal_dir), unless_active);
-  const wrong = walDir === '' ? undefined : pathRefusal(walDir, true);
-  if (wrong !== undefined) throw new Failure('invalid-value', wrong);
+  const error = walDir === '' ? undefined : pathRefusal(walDir, true);
+  if (error !== undefined) throw new Failure('invalid-value', error);
   return walDir;
 }
 
@@ -190,8 +190,8 @@ async function walDirOf(probe: Probe, { marker, src, dest, wal_dir, unless_activ
  * `member/wal`.
  */
 function withLog(data: Listing, log: Listing): Listing {
-  const others = data.entries.filter(entry => !entry.startsWith(`${LOG}/`));
-  return { ...data, entries: [...others, ...log.entries.map(entry => `${LOG}/${entry}`)] };
+  const others = data.entries.filter(entry => !entry.startsWith(`${WAL_PATH}/`));
+  return { ...data, entries: [...others, ...log.entries.map(entry => `${WAL_PATH}/${entry}`)] };
 }
 
 /**
@@ -201,8 +201,9 @@ function withLog(data: Listing, log: Listing): Listing {
 function transfersOf({ marker }: Params, paths: Pick<State, 'src' | 'dest' | 'walDir'>): readonly Transfer[] {
   const { src: from, dest: to, walDir } = paths;
   if (walDir === '') return [{ from, to }];
-  const log = marker === 'write' ? { from: walDir, to: `${to}/${LOG}` } : { from: `${from}/${LOG}`, to: walDir };
-  return [log, { from, to, except: LOG }];
+  const log =
+    marker === 'write' ? { from: walDir, to: `${to}/${WAL_PATH}` } : { from: `${from}/${WAL_PATH}`, to: walDir };
+  return [log, { from, to, except: WAL_PATH }];
 }
 
 function staleCopy(probe: Probe, src: string, why: string): Failure {
@@ -232,7 +233,7 @@ async function backUp(host: Host, given: Params, { src, dest, walDir, copied }: 
     const partial = `${dest}.partial`;
     // The data contains Kubernetes secrets.
     await runChecked(host, ['mkdir', '-p', '-m', '0700', '--', posix.dirname(dest), partial]);
-    if (walDir !== '') await runChecked(host, ['mkdir', '-p', '--', `${partial}/${LOG}`]);
+    if (walDir !== '') await runChecked(host, ['mkdir', '-p', '--', `${partial}/${WAL_PATH}`]);
     const transfers = transfersOf(given, { src, dest: partial, walDir });
     for (const transfer of transfers) await copy(host, transfer, { exact: true, sparse: true });
     const [first] = await differences(host, transfers, true);

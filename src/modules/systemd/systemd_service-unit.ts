@@ -1,5 +1,5 @@
 // Reads the state of a unit for `systemd_service`.
-import { isAsInAnsible } from '../../core/ansible/task-semantics.ts';
+import { hasAnsibleSemantics } from '../../core/ansible/task-semantics.ts';
 import { Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
 import { readCommand } from '../../host/read-command.ts';
@@ -70,7 +70,7 @@ export async function readUnit(probe: Probe, name: string, given: Params): Promi
     'systemctl',
     ...scopeOption(given),
     'show',
-    ...(isAsInAnsible(probe) ? [] : [`--property=${PROPERTIES}`]),
+    ...(hasAnsibleSemantics(probe) ? [] : [`--property=${PROPERTIES}`]),
     '--',
     name,
   ];

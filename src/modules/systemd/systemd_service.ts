@@ -1,4 +1,4 @@
-import { isAsInAnsible } from '../../core/ansible/task-semantics.ts';
+import { hasAnsibleSemantics } from '../../core/ansible/task-semantics.ts';
 import { Failure } from '../../core/failure.ts';
 import type { Risk, ServiceRisk } from '../../core/guard.ts';
 import type { Host } from '../../core/host.ts';
@@ -111,7 +111,7 @@ export const systemdService = converge<typeof params, typeof returns, Unit>({
     const isChange = commandsFor(unit, given).some(([verb]) => !verb?.startsWith('daemon-'));
     return withoutUndefined({
       changed: isChange ? undefined : false,
-      status: isAsInAnsible(host) ? unit.status : undefined,
+      status: hasAnsibleSemantics(host) ? unit.status : undefined,
     });
   },
   byHand: (given, { host }, unit) =>

@@ -45,7 +45,7 @@ interface Expiry {
   readonly result: Result;
 }
 
-export function notReached(
+export function stateNotReachedFailure(
   host: string,
   { commands }: Service,
   given: Params,

@@ -1,13 +1,13 @@
 import type { Probe, Service } from '../../core/host.ts';
 import { observe } from '../../core/module.ts';
 import { isStopped } from '../../core/platform/service.ts';
-import { watchProspects } from '../../diagnosis/hopeless-wait.ts';
+import { watchForObstacles } from '../../diagnosis/hopeless-wait.ts';
 import { runsAsConfigured } from '../../etcd/client/read-settings.ts';
-import { Arrival } from '../../etcd/client/snapshot/arrival.ts';
+import { DatabaseTransfer } from '../../etcd/client/snapshot/database-transfer.ts';
 import { systemdUnit } from '../../host/systemd-unit.ts';
 import { wait } from '../../host/wait.ts';
 import { isEtcdUnit } from '../common/services.ts';
-import { describeStarts, describeSteady, describeUnit, notReached, waitByHand } from './messages.ts';
+import { describeStarts, describeSteady, describeUnit, stateNotReachedFailure, waitByHand } from './messages.ts';
 import { precheckUnit } from './precheck.ts';
 import { type Params, type Result, serviceParams, serviceResult, type Unit } from './schema.ts';
 
@@ -49,13 +49,13 @@ export async function waitForService(probe: Probe, service: Service, given: Para
   const timeout = { ms: given.timeout * 1000, parameter: 'timeout' };
   const tolerance = { ms: given.tolerate_for * 1000, parameter: 'tolerate_for' };
   const awaitsEtcd = isEtcdUnit(given.unit) && given.state === 'active';
-  const arrival = new Arrival();
+  const arrival = new DatabaseTransfer();
   const { reading, expired, waitedMs, explain } = await wait(probe, {
     everyMs: 1000,
     isEager: true,
     limit: timeout,
     hosts: awaitsEtcd ? undefined : [],
-    findCause: watchProspects(probe, 'timed-out'),
+    findCause: watchForObstacles(probe, 'timed-out'),
     async read(watch) {
       const { exists, state, detail, isEnabled, pid, restarts } = await service.readProcess(probe);
       const unit = { unit: given.unit, exists, state, sub_state: detail, enabled: isEnabled, main_pid: pid, restarts };
@@ -89,7 +89,11 @@ export async function waitForService(probe: Probe, service: Service, given: Para
   const result = { ...reading.unit, waited: waitedMs / 1000 };
   if (!expired || (expired === tolerance && given.accept_failed)) return result;
   const code = given.timeout === 0 || expired === tolerance ? 'task-failed' : 'timed-out';
-  throw notReached(probe.name, service, given, { code, result, missing: reading.missing && explain(reading.missing) });
+  throw stateNotReachedFailure(probe.name, service, given, {
+    code,
+    result,
+    missing: reading.missing && explain(reading.missing),
+  });
 }
 
 /** Returns why the unit is not in the requested state, as a phrase that follows "the unit", or undefined if it is. */

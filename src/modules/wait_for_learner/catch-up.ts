@@ -1,7 +1,7 @@
 import type { Reading } from './reading.ts';
 
 /** Even a growing lag fluctuates, so it counts as shrinking only below this fraction of its peak. */
-const SHRUNK = 0.99;
+const SHRINK_THRESHOLD = 0.99;
 
 /**
  * Decides whether a learner is getting nearer to being in sync. New entries alone don't show that: while clients write,
@@ -15,7 +15,7 @@ export class CatchUp {
   #match = -1;
   #peakLag = 0;
   #lagToBeat = 0;
-  #mostInARow = 0;
+  #maxInARow = 0;
 
   constructor(maxLag: number, nowMs: number) {
     this.#maxLag = maxLag;
@@ -28,11 +28,11 @@ export class CatchUp {
     const lag = Math.max(0, replication.lag - this.#maxLag);
     this.#firstCommit ??= commit;
     const reducesBacklog = match > this.#match && this.#match < this.#firstCommit;
-    if (reducesBacklog || lag < this.#lagToBeat || inARow > this.#mostInARow) this.movedMs = nowMs;
+    if (reducesBacklog || lag < this.#lagToBeat || inARow > this.#maxInARow) this.movedMs = nowMs;
 
-    this.#lagToBeat = lag > this.#peakLag ? lag * SHRUNK : Math.min(this.#lagToBeat, lag);
+    this.#lagToBeat = lag > this.#peakLag ? lag * SHRINK_THRESHOLD : Math.min(this.#lagToBeat, lag);
     this.#peakLag = Math.max(this.#peakLag, lag);
     this.#match = Math.max(this.#match, match);
-    this.#mostInARow = Math.max(this.#mostInARow, inARow);
+    this.#maxInARow = Math.max(this.#maxInARow, inARow);
   }
 }

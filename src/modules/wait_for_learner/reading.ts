@@ -14,45 +14,46 @@ import type { Params } from './schema.ts';
 export const NEEDS_LEARNER = 'wait_for_learner needs `name` or `peer_url`';
 const NO_VOTER_SERVES = 'no voter serves';
 
-interface Found extends ClusterView {
+interface LearnerView extends ClusterView {
   readonly member: ObservedMember;
 }
 
 export interface Reading {
   /** Absent if the cluster has no quorum, or cannot name the learner yet. */
-  readonly found?: Found;
+  readonly found?: LearnerView;
   readonly replication?: LearnerProgress;
   /** The number of readings in a row that have found the learner in sync. */
   readonly inARow: number;
-  readonly shown: Progress;
+  readonly statusLine: Progress;
 }
 
-export async function readLearner(probe: Probe, p: Params, last: Reading | undefined): Promise<Reading> {
+export async function readLearner(probe: Probe, given: Params, last: Reading | undefined): Promise<Reading> {
   // List the members again only if the leader stops reporting the progress of this learner.
   const isFollowed = last?.replication?.answers === true && last.replication.source === 'debug/vars';
-  const found = (isFollowed && last.found) || (await find(probe, p));
-  if ('why' in found) return { inARow: 0, shown: { text: found.why } };
+  const found = (isFollowed && last.found) || (await findLearner(probe, given));
+  if ('why' in found) return { inARow: 0, statusLine: { text: found.why } };
 
   const { client, cluster, member } = found;
-  const say = (state: string): string => displayName(member) + (isStarted(member) ? state : ' has not started yet');
+  const describe = (state: string): string =>
+    displayName(member) + (isStarted(member) ? state : ' has not started yet');
   if (member.role === 'voter' || probe.assumed.length > 0)
-    return { found, inARow: 0, shown: { text: say(' is a voter and is not healthy') } };
-  const answer = await readProgress(client, cluster, member);
-  if ('why' in answer) return { found, inARow: 0, shown: { text: say(`: ${answer.why}`) } };
+    return { found, inARow: 0, statusLine: { text: describe(' is a voter and is not healthy') } };
+  const progressResult = await readProgress(client, cluster, member);
+  if ('why' in progressResult) return { found, inARow: 0, statusLine: { text: describe(`: ${progressResult.why}`) } };
 
-  const replication = answer.value;
+  const replication = progressResult.value;
   const { lag, match, commit } = replication;
-  const inARow = inSync(replication, p.max_lag) ? (last?.inARow ?? 0) + 1 : 0;
-  const seen = inARow > 0 ? ` (seen ${inARow} of ${p.polls} times)` : '';
+  const inARow = inSync(replication, given.max_lag) ? (last?.inARow ?? 0) + 1 : 0;
+  const seen = inARow > 0 ? ` (seen ${inARow} of ${given.polls} times)` : '';
   const state = whyNotInSync(replication, Infinity) ?? `is ${lag} ${lag === 1 ? 'entry' : 'entries'} behind${seen}`;
   const fraction = commit > 0 ? Math.min(1, match / commit) : 0;
-  return { found, replication, inARow, shown: { text: say(` ${state}`), fraction } };
+  return { found, replication, inARow, statusLine: { text: describe(` ${state}`), fraction } };
 }
 
-async function find(probe: Probe, p: Params): Promise<Found | { readonly why: string }> {
+async function findLearner(probe: Probe, given: Params): Promise<LearnerView | { readonly why: string }> {
   let seen: ClusterView;
   try {
-    seen = await readCluster(probe, accessOf(probe, p));
+    seen = await readCluster(probe, accessOf(probe, given));
   } catch (error) {
     // A loss of quorum may be temporary, because BCM restarts the voters when an overlay gains a node.
     if (error instanceof Failure && error.code === 'no-quorum') return { why: `${NO_VOTER_SERVES}: ${error.message}` };
@@ -63,21 +64,21 @@ async function find(probe: Probe, p: Params): Promise<Found | { readonly why: st
   const member = findMember(
     members,
     withoutUndefined({
-      name: p.name === undefined ? undefined : memberName(probe, members, p.name),
-      peerUrl: p.peer_url,
+      name: given.name === undefined ? undefined : memberName(probe, members, given.name),
+      peerUrl: given.peer_url,
     }),
   );
   if (member) return { ...seen, member };
   // A member that never started has no name yet.
   const unstarted = members.find(m => m.role === 'learner' && !isStarted(m));
-  if (p.peer_url === undefined && unstarted) {
+  if (given.peer_url === undefined && unstarted) {
     // In check mode, assume that it starts.
-    if (probe.assumed.length > 0) return { ...seen, member: { ...unstarted, name: p.name ?? '' } };
-    return { why: `${p.name} has not started yet` };
+    if (probe.assumed.length > 0) return { ...seen, member: { ...unstarted, name: given.name ?? '' } };
+    return { why: `${given.name} has not started yet` };
   }
-  const wanted = p.name ?? p.peer_url;
+  const wanted = given.name ?? given.peer_url;
   throw notAMember(
     wanted === undefined ? NEEDS_LEARNER : `${wanted} is not a member`,
-    mayBeNamedLater(probe, members, p),
+    mayBeNamedLater(probe, members, given),
   );
 }

@@ -1,14 +1,14 @@
 import { Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
 import { observe } from '../../core/module.ts';
-import { watchProspects } from '../../diagnosis/hopeless-wait.ts';
+import { watchForObstacles } from '../../diagnosis/hopeless-wait.ts';
 import { accessOf } from '../../etcd/client/access.ts';
 import { otherHost } from '../../etcd/client/client.ts';
 import { nodeOf } from '../../etcd/client/find-member.ts';
 import { etcdctlLine } from '../../etcd/client/manual-steps.ts';
-import { Arrival, leaderBytes } from '../../etcd/client/snapshot/arrival.ts';
+import { DatabaseTransfer, leaderBytes } from '../../etcd/client/snapshot/database-transfer.ts';
 import { displayName } from '../../etcd/model/cluster.ts';
-import { type Waited, wait } from '../../host/wait.ts';
+import { type WaitResult, wait } from '../../host/wait.ts';
 import { CatchUp } from './catch-up.ts';
 import { NEEDS_LEARNER, type Reading, readLearner } from './reading.ts';
 import { type Params, params, type Result, returns } from './schema.ts';
@@ -43,76 +43,80 @@ export const waitForLearner = observe<typeof params, typeof returns>({
   foresees: true, // Also runs in check mode after skipped changes.
   members: 'judged', // Reads the members anew, and fails unless they are as expected.
   awaitsStart: true, // Check mode treats an added member as started after this task.
-  byHand(p, { cluster, etcdHosts }) {
-    const host = p.via?.[0] ?? etcdHosts.find(name => name !== p.name) ?? '';
-    const command = etcdctlLine(accessOf({ cluster }, p), 'endpoint status --cluster -w table');
-    const who = p.name ?? `the learner of the peer URL ${p.peer_url}`;
+  byHand(given, { cluster, etcdHosts }) {
+    const host = given.via?.[0] ?? etcdHosts.find(name => name !== given.name) ?? '';
+    const command = etcdctlLine(accessOf({ cluster }, given), 'endpoint status --cluster -w table');
+    const who = given.name ?? `the learner of the peer URL ${given.peer_url}`;
     return [
-      { host, command, until: `${who} is in the table, its RAFT INDEX at most ${p.max_lag} behind the leader's` },
+      { host, command, until: `${who} is in the table, its RAFT INDEX at most ${given.max_lag} behind the leader's` },
     ];
   },
   observe: waitUntilInSync,
 });
 
-async function waitUntilInSync(probe: Probe, p: Params): Promise<Result> {
-  const timeout = { ms: (p.timeout || Infinity) * 1000, parameter: 'timeout' };
-  const arrival = new Arrival();
-  const catchUp = new CatchUp(p.max_lag, probe.clock.now());
+async function waitUntilInSync(probe: Probe, given: Params): Promise<Result> {
+  const timeout = { ms: (given.timeout || Infinity) * 1000, parameter: 'timeout' };
+  const arrival = new DatabaseTransfer();
+  const catchUp = new CatchUp(given.max_lag, probe.clock.now());
   let last: Reading | undefined;
   const limits = () => [
-    { ms: p.stall * 1000, parameter: 'stall', sinceMs: Math.max(catchUp.movedMs, arrival.movedMs ?? 0) },
+    { ms: given.stall * 1000, parameter: 'stall', sinceMs: Math.max(catchUp.movedMs, arrival.movedMs ?? 0) },
     timeout,
   ];
   const waited = await wait(probe, {
     everyMs: POLL_MS,
     isEager: true,
-    limit: { ms: Math.min(p.stall * 1000, timeout.ms) },
-    findCause: watchProspects(probe, 'stalled'),
-    read: () => readLearner(probe, p, last),
+    limit: { ms: Math.min(given.stall * 1000, timeout.ms) },
+    findCause: watchForObstacles(probe, 'stalled'),
+    read: () => readLearner(probe, given, last),
     async whyWait(reading, { starts }) {
       last = reading;
-      const { found, replication, inARow, shown } = reading;
-      if (!found) return { progress: { text: starts.explain(shown.text) }, limits: limits() };
+      const { found, replication, inARow, statusLine } = reading;
+      if (!found) return { progress: { text: starts.explain(statusLine.text) }, limits: limits() };
       const { member, cluster, client } = found;
-      const votes = member.role === 'voter' && member.health === 'healthy';
+      const isHealthyVoter = member.role === 'voter' && member.health === 'healthy';
       // A learner that check mode only assumes never makes progress.
-      if (inARow >= p.polls || votes || probe.assumed.length > 0) return undefined;
+      if (inARow >= given.polls || isHealthyVoter || probe.assumed.length > 0) return undefined;
 
       catchUp.note(reading, probe.clock.now());
-      if (inARow > 0) return { progress: shown, limits: limits(), holdForMs: POLL_MS };
+      if (inARow > 0) return { progress: statusLine, limits: limits(), holdForMs: POLL_MS };
 
       const node = nodeOf(probe, member);
       const host = node === undefined ? undefined : otherHost(probe, node);
       const arriving =
-        host && !replication?.replicating && (await arrival.follow(host, p.data_dir, leaderBytes(cluster)));
+        host && !replication?.replicating && (await arrival.follow(host, given.data_dir, leaderBytes(cluster)));
       const answers = replication?.answers ?? member.status !== undefined;
       const needs = {
         clientHost: answers ? undefined : client.probe.name,
         fromLeader: replication?.connected === false,
       };
       const suspect = host && (!answers || needs.fromLeader) ? { host, members: cluster.members, needs } : undefined;
-      return { progress: arriving || shown, limits: limits(), suspect };
+      return { progress: arriving || statusLine, limits: limits(), suspect };
     },
   });
 
   const { found, replication } = waited.reading;
-  if (waited.expired || !found) throw notInSync(probe, p, waited);
+  if (waited.expired || !found) throw notInSyncFailure(probe, given, waited);
   const { id, name, role } = found.member;
   const { lag = 0, source = 'none' } = replication ?? {};
   return { member_id: id, name, role, lag, source, waited_ms: waited.waitedMs };
 }
 
-function notInSync({ platform }: Probe, p: Params, { reading, expired, explain }: Waited<Reading>): Failure {
+function notInSyncFailure(
+  { platform }: Probe,
+  given: Params,
+  { reading, expired, explain }: WaitResult<Reading>,
+): Failure {
   const { member } = reading.found ?? {};
-  const name = member ? displayName(member) : (p.name ?? p.peer_url);
-  const state = explain(reading.shown.text);
+  const name = member ? displayName(member) : (given.name ?? given.peer_url);
+  const state = explain(reading.statusLine.text);
   if (expired?.parameter === 'timeout')
-    return new Failure('timed-out', `${name} was not in sync within ${p.timeout} s: ${state}`, {
+    return new Failure('timed-out', `${name} was not in sync within ${given.timeout} s: ${state}`, {
       hint: 'the learner may need more time: run the playbook again',
     });
   // The hint uses the host name from the task, because a member can choose any name for itself.
-  let hint = `to see why: ${p.name === undefined ? 'on its host,' : `ssh ${p.name}`} ${platform.etcd.commands.log}`;
+  let hint = `to see why: ${given.name === undefined ? 'on its host,' : `ssh ${given.name}`} ${platform.etcd.commands.log}`;
   if (member?.role === 'learner')
     hint += `; a stuck learner blocks every other membership change. To remove it: etcdctl member remove ${member.id}`;
-  return new Failure('stalled', `${name} has made no progress for ${p.stall} s: ${state}`, { hint });
+  return new Failure('stalled', `${name} has made no progress for ${given.stall} s: ${state}`, { hint });
 }

@@ -1,4 +1,4 @@
-import { type EffectiveRole, type Question, winningRole } from './devices.ts';
+import { type CmshQuery, type EffectiveRole, winningRole } from './devices.ts';
 import { type RoleSource, rolePathAt } from './etcd-role.ts';
 import { parseTogether, readTogether } from './reading.ts';
 import { readYesNo } from './values.ts';
@@ -13,12 +13,12 @@ const KUBELET = /^(\w+::)?kubelet$/i;
 /** Returns the nodes on which BCM runs an API server. `ask` resolves to undefined if cmsh's output cannot be parsed. */
 export async function nodesWithApiServer(
   roles: ReadonlyMap<string, readonly EffectiveRole[]>,
-  ask: <T>(question: Question<T>) => Promise<T | undefined>,
+  ask: <T>(question: CmshQuery<T>) => Promise<T | undefined>,
 ): Promise<readonly string[]> {
   const known = new Map<string, Promise<boolean | undefined>>();
   const isControlPlane = ({ from, source: name, role }: EffectiveRole): Promise<boolean | undefined> => {
     const key = JSON.stringify([from, name, role]);
-    const asked = known.get(key) ?? ask(controlPlaneQuestion({ from, name }, role));
+    const asked = known.get(key) ?? ask(controlPlaneQuery({ from, name }, role));
     known.set(key, asked);
     return asked;
   };
@@ -30,7 +30,7 @@ export async function nodesWithApiServer(
   return (await Promise.all(found)).flat();
 }
 
-export function controlPlaneQuestion(source: RoleSource, role: string): Question<boolean> {
+export function controlPlaneQuery(source: RoleSource, role: string): CmshQuery<boolean> {
   const path = rolePathAt(source, role.toLowerCase());
   return {
     commands: readTogether(path, ['controlplane']),

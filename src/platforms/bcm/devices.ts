@@ -14,7 +14,7 @@ export interface Device {
 }
 
 /** A cmsh query: its commands, and a parser that returns undefined for output that it does not recognize. */
-export interface Question<T> {
+export interface CmshQuery<T> {
   readonly commands: readonly string[];
   parse(stdout: string): T | undefined;
 }
@@ -29,7 +29,7 @@ const DEFAULT_WIDTH = 20;
  * Queries that list all hosts, the most reliable first: JSON, delimited cells, and the human-readable table. Try the
  * next one if cmsh rejects a query or its output can't be parsed (an older cmsh, or a truncated cell).
  */
-export const hostQuestions: readonly Question<readonly Device[]>[] = [
+export const hostQueries: readonly CmshQuery<readonly Device[]>[] = [
   { commands: ['device', `list -d {} -f ${COLUMNS}`], parse: text => devicesFrom(jsonRows(text)) },
   { commands: ['device', `list -d ${DELIMITER} -f ${COLUMNS}`], parse: text => devicesFrom(delimitedRows(text)) },
   {
@@ -39,7 +39,7 @@ export const hostQuestions: readonly Question<readonly Device[]>[] = [
 ];
 
 /** The same queries for the head nodes and the nodes that BCM manages, which are those that can run etcd. */
-export const deviceQuestions: readonly Question<readonly Device[]>[] = hostQuestions.map(({ commands, parse }) => ({
+export const deviceQueries: readonly CmshQuery<readonly Device[]>[] = hostQueries.map(({ commands, parse }) => ({
   commands,
   parse: text => parse(text)?.filter(({ isUnmanaged }) => !isUnmanaged),
 }));
@@ -125,7 +125,7 @@ export interface Provisioning {
 }
 
 /** Asks for the status of a node; it may be followed by remarks, such as `[   UP   ] (health check failed)`. */
-export function statusQuestion(node: string): Question<string> {
+export function statusQuery(node: string): CmshQuery<string> {
   return {
     commands: ['device', command(['use', node]), 'status'],
     parse: stdout => {
@@ -136,7 +136,7 @@ export function statusQuestion(node: string): Question<string> {
 }
 
 /** The cmsh query for the status of every device, keyed by device name. */
-export const deviceStatusesQuestion: Question<ReadonlyMap<string, string>> = {
+export const deviceStatusesQuery: CmshQuery<ReadonlyMap<string, string>> = {
   commands: ['device', 'status'],
   parse: stdout => {
     const rows = cleanLines(stdout).flatMap((line): [string, string][] => {
@@ -157,7 +157,7 @@ export interface NodeInterface {
  * Builds a single cmsh query for the interfaces of `nodes` that have an address. An output row looks like `physical ib0
  * [prov] 10.142.0.1 ibnet always`.
  */
-export function interfacesQuestion(nodes: readonly string[]): Question<ReadonlyMap<string, readonly NodeInterface[]>> {
+export function interfacesQuery(nodes: readonly string[]): CmshQuery<ReadonlyMap<string, readonly NodeInterface[]>> {
   const ofOne = (node: string): string[] => [command(['use', node]), 'get hostname', 'interfaces', 'list', '..', '..'];
   return {
     commands: ['device', ...nodes.flatMap(ofOne)],
@@ -190,9 +190,9 @@ export interface EffectiveRole {
 }
 
 /** Builds a single cmsh query for the effective roles of each of `nodes`. */
-export function effectiveRolesQuestion(
+export function effectiveRolesQuery(
   nodes: readonly string[],
-): Question<ReadonlyMap<string, readonly EffectiveRole[]>> {
+): CmshQuery<ReadonlyMap<string, readonly EffectiveRole[]>> {
   const ofOne = (node: string): string[] => [command(['use', node]), 'get hostname', 'roles', 'list -p', '..', '..'];
   return {
     commands: ['device', ...nodes.flatMap(ofOne)],

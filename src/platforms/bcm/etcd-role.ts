@@ -1,4 +1,4 @@
-import type { Question } from './devices.ts';
+import type { CmshQuery } from './devices.ts';
 import { cleanLines, isRule } from './output.ts';
 import { type ObjectPath, readOne, type Values } from './reading.ts';
 import { command, isName, useCommand } from './script.ts';
@@ -86,7 +86,7 @@ export function readEtcdRole(values: Values): EtcdRole | undefined {
 }
 
 /** Builds the cmsh query for the etcd cluster name in the role that `source` assigns. */
-export function etcdClusterQuestion(source: RoleSource): Question<Pick<EtcdRole, 'etcdCluster'>> {
+export function etcdClusterQuery(source: RoleSource): CmshQuery<Pick<EtcdRole, 'etcdCluster'>> {
   return {
     commands: readOne(etcdRolePath(source), 'etcdcluster'),
     parse: stdout => {
@@ -97,7 +97,7 @@ export function etcdClusterQuestion(source: RoleSource): Question<Pick<EtcdRole,
 }
 
 /** Builds the query for the names of all objects in a cmsh mode. */
-const namesQuestion = (mode: string): Question<readonly string[]> => ({
+const namesQuestion = (mode: string): CmshQuery<readonly string[]> => ({
   commands: [mode, 'list -f name:128'],
   parse: stdout => {
     const names = cleanLines(stdout)
@@ -107,9 +107,9 @@ const namesQuestion = (mode: string): Question<readonly string[]> => ({
   },
 });
 
-export const overlayNamesQuestion = namesQuestion('configurationoverlay');
+export const overlayNamesQuery = namesQuestion('configurationoverlay');
 
-export const etcdClusterNamesQuestion = namesQuestion('etcd');
+export const etcdClusterNamesQuery = namesQuestion('etcd');
 
 /** Fills in `$hostname` and `$ip` in a role's URL or member name for one node. */
 export function urlOn(pattern: string, { name, ip }: { readonly name: string; readonly ip: string }): string {

@@ -5,7 +5,7 @@ import { CmshReading } from './client/cmsh.ts';
 import { BCM_DIRECTORIES, SHARED_STORAGE } from './cluster.ts';
 import { readServiceLog } from './commits/service-log.ts';
 import { describeOverlays } from './describe.ts';
-import { statusQuestion } from './devices.ts';
+import { statusQuery } from './devices.ts';
 import { devicesByAddress } from './etcd-network.ts';
 import { PACKAGED_ETCDCTL, requireEtcdPackage } from './etcd-package.ts';
 import { kubeadmManage } from './kubeadm-manage.ts';
@@ -44,7 +44,7 @@ export const bcm: Platform = {
   },
   async whyOutOfContact(node) {
     const [head = node.name] = node.group('headnode');
-    if ((await new CmshReading(otherHost(node, head)).tryToAsk(statusQuestion(node.name))) !== 'DOWN') return undefined;
+    if ((await new CmshReading(otherHost(node, head)).tryToAsk(statusQuery(node.name))) !== 'DOWN') return undefined;
     return `BCM lists ${node.name} as DOWN, although it answers ssh; check its CMDaemon: ssh ${node.name} systemctl status cmd`;
   },
   readOtherRoles,

@@ -9,8 +9,8 @@ import { shellCommand } from '../../core/manual-steps.ts';
 import type { BootObstacle } from '../../core/platform/provisioning.ts';
 import { otherHost } from '../../etcd/client/client.ts';
 import { readSettings } from '../../etcd/client/read-settings.ts';
+import { longCachedRead } from '../../host/read-cache.ts';
 import { readCommand } from '../../host/read-command.ts';
-import { lastingRead } from '../../host/shared-reads.ts';
 import { CmshReading, ifReadable, Unreadable } from './client/cmsh.ts';
 import type { Device, Provisioning } from './devices.ts';
 import { type ExcludeList, isExcluded, parseExcludeList } from './exclude-list.ts';
@@ -31,7 +31,7 @@ const headOf = (probe: Probe): Probe => otherHost(probe, probe.group('headnode')
 /** Returns the device of a host, or undefined if BCM does not provision it. */
 async function provisionedDevice(head: Probe, name: string): Promise<Device | undefined> {
   if (['headnode', 'passive_headnode'].some(group => head.group(group).includes(name))) return undefined;
-  const devices = await lastingRead(head, 'layout', 'devices of cmsh', () => readDevices(new CmshReading(head)));
+  const devices = await longCachedRead(head, 'layout', 'devices of cmsh', () => readDevices(new CmshReading(head)));
   return devices.find(device => device.name === name && device.kind === 'node');
 }
 
@@ -44,7 +44,7 @@ export async function whyBcmMayDelete(host: Probe, path: string): Promise<string
   try {
     const device = await provisionedDevice(head, host.name);
     if (!device) return undefined;
-    const lists = await lastingRead(head, 'installation', `exclude lists of ${host.name}`, () =>
+    const lists = await longCachedRead(head, 'installation', `exclude lists of ${host.name}`, () =>
       readSiteLists(head, device),
     );
     if (lists?.every(list => isExcluded(list, path)) || (await isImported(host, path))) return undefined;

@@ -2,19 +2,19 @@
 
 import { type CmshReading, Unreadable } from './client/cmsh.ts';
 import {
+  type CmshQuery,
   type Device,
-  deviceQuestions,
-  interfacesQuestion,
+  deviceQueries,
+  interfacesQuery,
   type NodeInterface,
   type Provisioning,
-  type Question,
-  statusQuestion,
+  statusQuery,
 } from './devices.ts';
 import {
   type EtcdRole,
   etcdRolePath,
   etcdRoleProperties,
-  overlayNamesQuestion,
+  overlayNamesQuery,
   type RoleSource,
   readEtcdRole,
 } from './etcd-role.ts';
@@ -66,7 +66,7 @@ export async function readEtcdRoleOf(cmsh: CmshReading, source: RoleSource): Pro
 }
 
 export function readOverlayNames(cmsh: CmshReading): Promise<readonly string[]> {
-  return askFirstSupported(cmsh, [overlayNamesQuestion], 'the list of overlays');
+  return askFirstSupported(cmsh, [overlayNamesQuery], 'the list of overlays');
 }
 
 /**
@@ -74,13 +74,13 @@ export function readOverlayNames(cmsh: CmshReading): Promise<readonly string[]> 
  * other queries of the batch. An empty list is no evidence, nor is the lack of a name that looks like the list's header.
  */
 export async function lacksOverlay(cmsh: CmshReading, name: string): Promise<boolean> {
-  const names = (await cmsh.tryToAsk(overlayNamesQuestion)) ?? [];
+  const names = (await cmsh.tryToAsk(overlayNamesQuery)) ?? [];
   return names.length > 0 && ![...names, 'name'].some(listed => sameName(listed, name));
 }
 
 /** Reads the install modes and the status of a node. Undefined if BCM does not know the node. */
 export async function readProvisioning(cmsh: CmshReading, node: string): Promise<Provisioning | undefined> {
-  const question = statusQuestion(node);
+  const question = statusQuery(node);
   const path = devicePath(node);
   const properties = ['installmode', 'nextinstallmode', 'datanode'];
   const stdout = await cmsh.ask([...readTogether(path, properties), 'status']);
@@ -101,7 +101,7 @@ export async function readProvisioning(cmsh: CmshReading, node: string): Promise
 
 /** Reads all head nodes and nodes that BCM knows. */
 export function readDevices(cmsh: CmshReading): Promise<readonly Device[]> {
-  return askFirstSupported(cmsh, deviceQuestions, 'the list of devices');
+  return askFirstSupported(cmsh, deviceQueries, 'the list of devices');
 }
 
 /** Reads the interfaces of `nodes`. Empty if cmsh does not report them. */
@@ -110,7 +110,7 @@ export async function readInterfaces(
   nodes: readonly string[],
 ): Promise<ReadonlyMap<string, readonly NodeInterface[]>> {
   if (nodes.length === 0) return new Map();
-  return (await cmsh.tryToAsk(interfacesQuestion(nodes))) ?? new Map();
+  return (await cmsh.tryToAsk(interfacesQuery(nodes))) ?? new Map();
 }
 
 /** Reads the roles in effect on `nodes`, as far as `readSiteRoles` does. */
@@ -120,7 +120,7 @@ export async function readEffectiveRoles(cmsh: CmshReading, nodes: readonly stri
   throw new Unreadable(`cannot read the roles in effect from cmsh on ${cmsh.probe.name}: ${roles}`);
 }
 
-async function askFirstSupported<T>(cmsh: CmshReading, questions: readonly Question<T>[], what: string): Promise<T> {
+async function askFirstSupported<T>(cmsh: CmshReading, questions: readonly CmshQuery<T>[], what: string): Promise<T> {
   let why = '';
   for (const { commands, parse } of questions) {
     try {

@@ -5,13 +5,13 @@ import { readCommand } from '../../host/read-command.ts';
 import type { EtcdRoleSource } from '../manual-steps.ts';
 import type { PlatformNodes } from '../platform.ts';
 import { nodesWithApiServer } from './control-plane.ts';
-import { deviceStatusesQuestion, type EffectiveRole, type Question, winningRole } from './devices.ts';
+import { type CmshQuery, deviceStatusesQuery, type EffectiveRole, winningRole } from './devices.ts';
 import { etcdRolePath, LEARNERS_SUFFIX, TRIAL_SUFFIX } from './etcd-role.ts';
 import { type CmshOutput, problemIn } from './output.ts';
 import { cmshRead } from './read-cmsh.ts';
 import { parseTogether, readTogether } from './reading.ts';
 import { type RunCmsh, readSiteRoles } from './roles/site-roles.ts';
-import { RELEASE_FILE, versionInRelease, versionQuestion } from './version.ts';
+import { RELEASE_FILE, versionInRelease, versionQuery } from './version.ts';
 
 const NO_ANSWER: CmshOutput = { code: 1, stdout: '', stderr: 'cmsh did not answer' };
 
@@ -31,15 +31,15 @@ export async function readBcmSite(
     isIncomplete ||= out === undefined;
     return out ?? NO_ANSWER;
   };
-  const ask = async <T>({ commands, parse }: Question<T>): Promise<T | undefined> => {
+  const ask = async <T>({ commands, parse }: CmshQuery<T>): Promise<T | undefined> => {
     const out = await run(commands);
     return problemIn(out) ? undefined : parse(out.stdout);
   };
-  const asked = ask(deviceStatusesQuestion);
+  const asked = ask(deviceStatusesQuery);
   // Try the release file first, because that is faster than another cmsh process.
   const versionAsked = orNothing(() =>
     head.read(readCommand(['cat', RELEASE_FILE], { timeoutMs: LIMITS.read.ms })),
-  ).then(out => versionInRelease(out?.stdout ?? '') ?? ask(versionQuestion));
+  ).then(out => versionInRelease(out?.stdout ?? '') ?? ask(versionQuery));
   const read = known ?? (await readSiteRoles(run, nodes));
   const roles = typeof read === 'string' ? undefined : read;
   const sources = [...(roles ?? [])].map(([node, all]): [string, EtcdRoleSource | null] => {
@@ -75,7 +75,7 @@ export async function readBcmSite(
 }
 
 /** Queries the etcd cluster to which the role of `source` belongs. */
-function clusterQuestion(source: EtcdRoleSource): Question<string> {
+function clusterQuestion(source: EtcdRoleSource): CmshQuery<string> {
   const path = etcdRolePath(source);
   return {
     commands: readTogether(path, ['etcdcluster']),

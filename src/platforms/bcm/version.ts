@@ -1,4 +1,4 @@
-import type { Question } from './devices.ts';
+import type { CmshQuery } from './devices.ts';
 import { cleanLines } from './output.ts';
 
 /** The file on head nodes and nodes that names the release. */
@@ -7,7 +7,7 @@ export const RELEASE_FILE = '/etc/cm-release';
 const VERSION = /\bv?(\d+\.\d+(?:\.\d+)*[a-z]?)\b/;
 
 /** Asks CMDaemon for the version, such as `11.0`. */
-export const versionQuestion: Question<string> = {
+export const versionQuery: CmshQuery<string> = {
   commands: ['main', 'versioninfo'],
   parse: stdout => {
     const line = cleanLines(stdout).find(text => /^\s*cluster manager\b/i.test(text));

@@ -6,11 +6,11 @@ import type { Out, Probe } from '../../core/host.ts';
 import { LIMITS } from '../../core/limits/site-limits.ts';
 import type { StartConditions } from '../../core/platform/settings.ts';
 import type { EtcdSettings, HostSettings, Launch } from '../../etcd/model/settings.ts';
+import { cachedOutput } from '../../host/read-cache.ts';
 import { readCommand } from '../../host/read-command.ts';
 import { scriptOutput } from '../../host/script-output.ts';
 import { ETCD_MANIFEST, READ_STATIC_POD } from '../../host/scripts/static-pod.ts';
 import { parseSections, processStartMs } from '../../host/sections.ts';
-import { sharedOutput } from '../../host/shared-reads.ts';
 import { assignments } from '../systemd/unit-syntax.ts';
 import { type Manifest, type Pod, parsePod, settingsOnHost, whyMalformed } from './manifest.ts';
 
@@ -59,7 +59,7 @@ export async function readPod(host: Probe): Promise<PodState> {
 
 /** Like `readPod`, but simultaneous callers and the tasks of a dry run share the result. Do not use it in a wait. */
 export async function readSharedPod(host: Probe): Promise<PodState> {
-  return podStateIn(await sharedOutput(host, 'setup', podCommand()), host);
+  return podStateIn(await cachedOutput(host, 'setup', podCommand()), host);
 }
 
 function podStateIn(out: Out, host: Probe): PodState {

@@ -1,7 +1,8 @@
 // Finds the clients of etcd whose files a rotation does not update, by their open connections.
+
+import { withoutReadCache } from '../../host/read-cache.ts';
 import { readCommand } from '../../host/read-command.ts';
 import { LIST_CONNECTIONS } from '../../host/scripts/tls.ts';
-import { withoutReuse } from '../../host/shared-reads.ts';
 import { urlsOf } from './handshake.ts';
 import type { Holder } from './holders.ts';
 
@@ -69,7 +70,7 @@ async function listConnections(
   { probe }: Holder,
   ports: readonly string[],
 ): Promise<readonly Connection[] | undefined> {
-  const { code, stdout } = await withoutReuse(probe).read(
+  const { code, stdout } = await withoutReadCache(probe).read(
     readCommand(['sh', '-c', LIST_CONNECTIONS, 'list', ...ports]),
   );
   if (code !== 0) return undefined;

@@ -3,9 +3,9 @@ import type { X509Certificate } from 'node:crypto';
 import { Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
 import type { CertificateFiles, EtcdSettings } from '../../etcd/model/settings.ts';
+import { withoutReadCache } from '../../host/read-cache.ts';
 import { readCommand } from '../../host/read-command.ts';
 import { READ_HANDSHAKE } from '../../host/scripts/tls.ts';
-import { withoutReuse } from '../../host/shared-reads.ts';
 import { certificatesIn } from './authority.ts';
 import type { Side } from './holders.ts';
 
@@ -34,7 +34,7 @@ export async function readHandshakes(probe: Probe, settings: EtcdSettings): Prom
     found.push({
       side,
       files,
-      ...(await connect(withoutReuse(probe), urls, caller.cert === undefined ? files : caller)),
+      ...(await connect(withoutReadCache(probe), urls, caller.cert === undefined ? files : caller)),
     });
   }
   return found;

@@ -8,10 +8,10 @@ import { describeFailure, openClient, otherHost } from '../../etcd/client/client
 import { readSettings } from '../../etcd/client/read-settings.ts';
 import { type CertificateFiles, type EtcdSettings, effectiveSettings } from '../../etcd/model/settings.ts';
 import { bootOf } from '../../host/boot.ts';
+import { longCachedRead } from '../../host/read-cache.ts';
 import { readCommand } from '../../host/read-command.ts';
 import { scriptOutput } from '../../host/script-output.ts';
 import { LIST_CERTIFICATES } from '../../host/scripts/list-certificates.ts';
-import { lastingRead } from '../../host/shared-reads.ts';
 import { type ApiServer, etcdServersOf, readApiServer } from '../kubernetes/api-server.ts';
 import { authorityPlaces, certificatesIn } from './authority.ts';
 import { isSignedBy } from './signatures.ts';
@@ -84,7 +84,7 @@ export async function findHolders(probe: Probe, apiHosts: readonly string[]): Pr
 
 async function isListedUnderOtherName(holders: readonly Holder[]): Promise<boolean> {
   const identities = await Promise.all(
-    holders.map(({ probe }) => lastingRead(probe, 'layout', 'boot', async () => await bootOf(probe))),
+    holders.map(({ probe }) => longCachedRead(probe, 'layout', 'boot', async () => await bootOf(probe))),
   );
   const own = identities[holders.findIndex(({ probe }) => probe.name === 'localhost')];
   return identities.filter(identity => identity === own).length > 1;

@@ -49,7 +49,7 @@ export interface Rotation {
   readonly keys: readonly KeyPlace[];
 }
 
-export interface Placed extends CertificateFile {
+export interface CertificateOnHost extends CertificateFile {
   readonly probe: Probe;
 }
 
@@ -143,22 +143,22 @@ export const newKeyAt = ({ key, isNext }: KeyPlace): string => (isNext ? key : n
 /** True if the new CA certificate reuses the old key, so that all other certificates stay valid. */
 export const isExtension = ({ old, next }: Rotation): boolean => next?.publicKey.equals(old.publicKey) === true;
 
-const placed = ({ holders }: Pick<Rotation, 'holders'>): readonly Placed[] =>
+const placed = ({ holders }: Pick<Rotation, 'holders'>): readonly CertificateOnHost[] =>
   holders.flatMap(({ probe, files }) => files.map(file => ({ ...file, probe })));
 
-export const trustingOld = (rotation: Rotation): readonly Placed[] =>
+export const trustingOld = (rotation: Rotation): readonly CertificateOnHost[] =>
   placed(rotation).filter(file => includes(file, rotation.old) && !isIssuedBy(file, rotation.old));
 
-export const lackingNext = (rotation: Rotation): readonly Placed[] =>
+export const lackingNext = (rotation: Rotation): readonly CertificateOnHost[] =>
   trustingOld(rotation).filter(file => !rotation.next || !includes(file, rotation.next));
 
-export const issuedByOld = (rotation: Rotation): readonly Placed[] =>
+export const issuedByOld = (rotation: Rotation): readonly CertificateOnHost[] =>
   placed(rotation).filter(file => isIssuedBy(file, rotation.old));
 
-export const issuedByNext = ({ next, ...rest }: Rotation): readonly Placed[] =>
+export const issuedByNext = ({ next, ...rest }: Rotation): readonly CertificateOnHost[] =>
   placed(rest).filter(file => next !== undefined && isIssuedBy(file, next));
 
-export const trustingNext = ({ next, ...rest }: Rotation): readonly Placed[] =>
+export const trustingNext = ({ next, ...rest }: Rotation): readonly CertificateOnHost[] =>
   placed(rest).filter(file => next !== undefined && includes(file, next));
 
 export const isRenewable = <File extends CertificateFile>(file: File): file is File & { readonly key: string } =>
@@ -173,7 +173,7 @@ export interface Restarts {
  * Returns the processes that need a restart to load their CA files, because those have changed since the process
  * started or are among the `changing` files.
  */
-export async function restartsFor({ holders }: Rotation, changing: readonly Placed[]): Promise<Restarts> {
+export async function restartsFor({ holders }: Rotation, changing: readonly CertificateOnHost[]): Promise<Restarts> {
   const where = async (read: (holder: Holder) => Promise<{ pid: number; paths: readonly string[] }>) => {
     const found = holders.map(async holder => {
       const { probe } = holder;

@@ -7,7 +7,7 @@ import type { EtcdSettings } from '../../etcd/model/settings.ts';
 import { type HostIdentity, hostOfUrl, memberName, type Renaming, rename, renamingOf } from './renaming.ts';
 import { settingsOf, type UnitFiles, withoutSetting, withSetting } from './unit-files.ts';
 
-export interface Derived {
+export interface DerivedUnit {
   /** The derived files, in the same order as the template's. */
   readonly unit: UnitFiles;
   readonly renaming: Renaming;
@@ -17,7 +17,7 @@ export interface Derived {
  * Derives the unit files for the host `to`. Throws Failure `task-failed` if the new member's address cannot be derived
  * from the files of `from`.
  */
-export function deriveUnit(template: UnitFiles, from: HostIdentity, to: HostIdentity): Derived {
+export function deriveUnit(template: UnitFiles, from: HostIdentity, to: HostIdentity): DerivedUnit {
   const original = settingsOf(template);
   const renaming = renamingOf(original, from, to);
   const files = template.files.map(file => ({

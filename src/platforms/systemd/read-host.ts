@@ -7,9 +7,9 @@ import { notPermitted } from '../../etcd/client/host-access.ts';
 import { readSettings } from '../../etcd/client/read-settings.ts';
 import { type EtcdSettings, effectiveSettings, type HostSettings } from '../../etcd/model/settings.ts';
 import { readStartsAtBoot } from '../../host/boot.ts';
+import { longCachedRead } from '../../host/read-cache.ts';
 import { readCommand } from '../../host/read-command.ts';
 import { readAccess, readText } from '../../host/read-file.ts';
-import { lastingRead } from '../../host/shared-reads.ts';
 import { type HostIdentity, hasPeerAddress } from './renaming.ts';
 import type { UnitFile, UnitFiles } from './unit-files.ts';
 
@@ -52,8 +52,8 @@ export async function readHost(probe: Probe, startsAtBoot: StartsAtBoot = isUnit
   const reading = readSettings(probe);
   const [etcd, hostname, addresses, isEnabled] = await Promise.all([
     reading,
-    lastingRead(probe, 'installation', 'host name', () => read('uname', '-n')),
-    lastingRead(probe, 'installation', 'addresses', () => read('hostname', '-I')),
+    longCachedRead(probe, 'installation', 'host name', () => read('uname', '-n')),
+    longCachedRead(probe, 'installation', 'addresses', () => read('hostname', '-I')),
     startsAtBoot(probe, reading),
   ]);
   if (etcd.unreadable.length > 0 && probe.setting('etcdctl_endpoints') === undefined)

@@ -8,12 +8,12 @@ import {
   resolveSettings,
   type Sourced,
 } from '../../etcd/model/settings.ts';
+import { cachedOutput } from '../../host/read-cache.ts';
 import { readCommand } from '../../host/read-command.ts';
 import { scriptOutput } from '../../host/script-output.ts';
 import { READ_SETTINGS } from '../../host/scripts/read-settings.ts';
 import { parseSections, type Section } from '../../host/sections.ts';
-import { sharedOutput } from '../../host/shared-reads.ts';
-import { patiently } from '../../host/timeouts.ts';
+import { retryOnTimeout } from '../../host/timeouts.ts';
 import { startConditionsIn } from './start-conditions.ts';
 import { assignments, launchOf, loadedService, orderDropIns, specifiersOf, writtenService } from './unit-syntax.ts';
 
@@ -22,7 +22,7 @@ import { assignments, launchOf, loadedService, orderDropIns, specifiersOf, writt
  */
 export async function readUnitSettings(probe: Probe, unit = 'etcd', isStartedByUnit = true): Promise<HostSettings> {
   const command = readCommand(['sh', '-c', READ_SETTINGS, 'settings', unit], { timeoutMs: LIMITS.read.ms });
-  const out = await patiently(command, attempt => sharedOutput(probe, 'setup', attempt));
+  const out = await retryOnTimeout(command, attempt => cachedOutput(probe, 'setup', attempt));
   const settings = parseSettings(scriptOutput(out, `the settings of etcd on ${probe.name}`), unit, isStartedByUnit);
   if (settings) return settings;
   throw new Failure('unknown-state', `${probe.name} does not report how etcd is started`, {

@@ -3,11 +3,11 @@
 import { posix } from 'node:path';
 import { Failure } from '../../core/failure.ts';
 import { LIMITS } from '../../core/limits/site-limits.ts';
+import { cachedOutput } from '../../host/read-cache.ts';
 import { readCommand } from '../../host/read-command.ts';
 import { scriptOutput } from '../../host/script-output.ts';
 import { EXAMINE_NODE } from '../../host/scripts/examine-node.ts';
 import { READ_MEMBER_DATA } from '../../host/scripts/read-member-data.ts';
-import { sharedOutput } from '../../host/shared-reads.ts';
 import { systemdUnit } from '../../host/systemd-unit.ts';
 import type { Platform } from '../platform.ts';
 import { readUnitSettings } from './read-settings.ts';
@@ -19,7 +19,7 @@ export const etcdAsUnit = {
 
   async readMemberData(host, { dataDir, walDir }) {
     const argv = ['sh', '-c', READ_MEMBER_DATA, 'data', dataDir, walDir];
-    return scriptOutput(await sharedOutput(host, 'data', readCommand(argv, { timeoutMs: LIMITS.read.ms })), dataDir);
+    return scriptOutput(await cachedOutput(host, 'data', readCommand(argv, { timeoutMs: LIMITS.read.ms })), dataDir);
   },
 
   async findEtcdctl(host, program) {

@@ -17,7 +17,7 @@ export interface ProjectFile {
   readonly mode: number;
 }
 
-export function furnishHosts({ machines }: MemoryCluster, project: readonly ProjectFile[]): void {
+export function populateHosts({ machines }: MemoryCluster, project: readonly ProjectFile[]): void {
   for (const { disk } of machines) for (const folder of USUAL_FOLDERS) disk.makeDirectory(folder);
   const [{ disk }] = machines;
   for (const { path, text, mode } of project) {

@@ -15,19 +15,19 @@ import { factsOf } from '../../memory-cluster/typed/facts.ts';
 import { runTyped, scriptIn } from '../../memory-cluster/typed/shell.ts';
 import { type Terminal, UnknownCommand } from '../../memory-cluster/typed/terminal.ts';
 import { TestFailure } from '../problem.ts';
-import type { WrittenAnswer } from '../schema.ts';
-import type { Answers } from './answers.ts';
+import type { WrittenStub } from '../schema.ts';
 import { ANSWERED, IS_ANSWERED, MADE_UP, TYPED } from './markers.ts';
+import type { Stubs } from './stubs.ts';
 
 export class TestHosts {
   readonly #cluster: MemoryCluster;
-  readonly #answers: Answers;
+  readonly #answers: Stubs;
   /** The results of the jobs that were started, by host and ID. A job that has not ended has none. */
   readonly #records = new Map<string, Out | undefined>();
   /** The executions whose change has reached its host since it was announced, by host and task. */
   readonly #begun = new Set<string>();
 
-  constructor(cluster: MemoryCluster, answers: Answers) {
+  constructor(cluster: MemoryCluster, answers: Stubs) {
     this.#cluster = cluster;
     this.#answers = answers;
   }
@@ -130,12 +130,12 @@ export class TestHosts {
       const message = `the in-memory cluster lacks something that quorate needs on ${error.host}`;
       throw new TestFailure({ message, hint: 'run this test with --lab' });
     }
-    const example: WrittenAnswer = JSON.parse(suggestion);
+    const example: WrittenStub = JSON.parse(suggestion);
     const subject = Object.values(example.params ?? {}).map(value => ` for ${value}`);
     return this.#answers.fail(`the module ${example.module}${subject.join('')} on ${error.host}`, example);
   }
 
-  async #applyEffect(terminal: Terminal, { does }: WrittenAnswer): Promise<void> {
+  async #applyEffect(terminal: Terminal, { does }: WrittenStub): Promise<void> {
     if (does === undefined) return;
     try {
       const { code, stderr } = await runTyped({ ...terminal, answer: async () => undefined }, ['sh', '-c', does]);

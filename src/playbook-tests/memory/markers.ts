@@ -2,7 +2,7 @@
 // and an unreachable host does not answer.
 import type { Host, Probe, RunOptions } from '../../core/host.ts';
 import type { TestedProbe } from '../../etcd/client/tested-probe.ts';
-import type { WrittenAnswer } from '../schema.ts';
+import type { WrittenStub } from '../schema.ts';
 
 /** Precedes a command that the playbook's author has written. */
 export const TYPED = '(typed)';
@@ -21,7 +21,7 @@ export const MADE_UP = 'QUORATE_TEST_ANSWER';
 export type Marking = (
   argv: readonly string[],
   isRead: boolean,
-) => { isTyped: boolean; suggestion?: WrittenAnswer | undefined };
+) => { isTyped: boolean; suggestion?: WrittenStub | undefined };
 
 function marked(marking: Marking, argv: readonly string[], options: RunOptions, isRead: boolean) {
   const { isTyped, suggestion } = marking(argv, isRead);

@@ -4,9 +4,9 @@ import type { Host, Probe, ReadCommand } from '../../core/host.ts';
 import type { ActModule, ConvergeModule, Module, ObserveModule } from '../../core/module.ts';
 import type { Json } from '../../core/value.ts';
 import { readCommand } from '../../host/read-command.ts';
-import type { WrittenAnswer } from '../schema.ts';
-import type { Answers, Params } from './answers.ts';
+import type { WrittenStub } from '../schema.ts';
 import { ANSWERED, IS_ANSWERED, type Marking, markedHost, markedProbe } from './markers.ts';
+import type { Params, Stubs } from './stubs.ts';
 
 type Given = Parameters<ActModule['apply']>[1];
 
@@ -21,7 +21,7 @@ const KNOWN_PORTS: readonly unknown[] = [22, 2379, 2380];
 const ANSWERED_STATE = { isAnswered: true };
 
 /** Adapts a built-in or custom module. */
-export function testedModule(module: Module, answers: Answers): Module {
+export function testedModule(module: Module, answers: Stubs): Module {
   const isAnswered = async (probe: Probe, given: Given): Promise<boolean> =>
     answers.hasModule(module.name) && (await probe.read(question(IS_ANSWERED, module, given))).code === 0;
   switch (module.kind) {
@@ -37,7 +37,7 @@ export function testedModule(module: Module, answers: Answers): Module {
 }
 
 /** Adapts a module of Ansible, which never runs. The risks of an action stay, so the guards still judge it. */
-export function answeredModule(module: Module): Module {
+export function stubbedModule(module: Module): Module {
   const always = async (): Promise<boolean> => true;
   if (module.kind === 'act') return testedAct(module, always);
   return module.kind === 'observe'
@@ -47,7 +47,7 @@ export function answeredModule(module: Module): Module {
 
 type IsAnswered = (probe: Probe, given: Given) => Promise<boolean>;
 
-function testedObserve(module: ObserveModule, isAnswered: IsAnswered, answers: Answers): ObserveModule {
+function testedObserve(module: ObserveModule, isAnswered: IsAnswered, answers: Stubs): ObserveModule {
   return {
     ...module,
     async observe(probe, given) {
@@ -142,7 +142,7 @@ function blankOf({ required = [], properties = {} }: Shape): Params {
   return Object.fromEntries(required.map(name => [name, blank(properties[name])]));
 }
 
-function exampleFor({ name, kind }: Module, given: Given): WrittenAnswer {
+function exampleFor({ name, kind }: Module, given: Given): WrittenStub {
   const params = paramsOf(given);
   const subject = SUBJECTS.find(key => params[key] !== undefined);
   const example = { module: name, ...(subject && { params: { [subject]: params[subject] ?? null } }) };

@@ -1,10 +1,10 @@
-import { isAsInAnsible } from '../../core/ansible/task-semantics.ts';
+import { hasAnsibleSemantics } from '../../core/ansible/task-semantics.ts';
 import { Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
 import type { Module } from '../../core/module.ts';
 import type { ValueMap } from '../../core/value.ts';
 import { FACTS_FOLDER } from '../../host/scripts/gather-facts.ts';
-import type { FindModule } from '../../language/analysis/modules/own-modules.ts';
+import type { FindModule } from '../../language/analysis/modules/custom-modules.ts';
 import { factsOfAnsible } from '../../modules/hosts/facts/facts-schema.ts';
 import { resultMap } from '../../runner/interpreter/variables/values.ts';
 
@@ -31,7 +31,7 @@ export function withAnsibleFacts(
   };
   const observe: typeof module.observe = async (probe, params) => {
     const needed = namedFacts();
-    if (isAsInAnsible(probe)) {
+    if (hasAnsibleSemantics(probe)) {
       try {
         return { ansible_facts: await factsFrom(await findSetup(), probe, resultMap(params), needed) };
       } catch (error) {

@@ -3,7 +3,7 @@ import { dirname, join, resolve } from 'node:path';
 import type { Module } from '../../core/module.ts';
 import type { Io } from '../../io/io.ts';
 import { isAnsibleModule } from '../../language/analysis/modules/ansible-modules.ts';
-import type { FindModule, ModuleProblem } from '../../language/analysis/modules/own-modules.ts';
+import type { FindModule, ModuleProblem } from '../../language/analysis/modules/custom-modules.ts';
 import { actions } from '../../modules/ansible/actions.ts';
 import { ansibleModule } from '../../modules/ansible/ansible-module.ts';
 import { type Bridge, BridgeError, type ModuleTraits } from '../../modules/ansible/bridge.ts';

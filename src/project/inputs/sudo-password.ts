@@ -1,4 +1,4 @@
-import { switchOf } from '../../core/ansible/connection-vars.ts';
+import { parseAnsibleBoolean } from '../../core/ansible/connection-vars.ts';
 import { ask } from '../../io/ask.ts';
 import type { Io } from '../../io/io.ts';
 import type { Conventions } from '../../io/io-parts.ts';
@@ -8,7 +8,7 @@ import { passwordIn } from './vault.ts';
 /** Adds the password of sudo, if the settings ask for one. */
 export async function withConventions(io: Io, conventions: Conventions): Promise<Io | undefined> {
   const { become_password_file: file, become_ask_pass: asks = 'no' } = conventions.settings;
-  if (file === undefined && !switchOf(asks)) return { ...io, conventions };
+  if (file === undefined && !parseAnsibleBoolean(asks)) return { ...io, conventions };
   const becomePassword =
     file === undefined
       ? await ask(io, 'BECOME password: ', { secret: true })

@@ -155,7 +155,7 @@ function withEncryptedTexts(plain: string, { password, salt }: { password: strin
  * Returns a function that reads text files and decrypts encrypted ones. A file that can't be decrypted is returned
  * unchanged.
  */
-export function readOpened(io: Pick<Io, 'cwd' | 'vault'>): (path: string) => string | undefined {
+export function decryptingReader(io: Pick<Io, 'cwd' | 'vault'>): (path: string) => string | undefined {
   const read = readText(io);
   return path => {
     const text = read(path);

@@ -7,12 +7,12 @@ import { readCommand } from '../../host/read-command.ts';
 import { inventoryFromDevices } from '../../language/inventory/devices.ts';
 import type { ParsedInventory } from '../../language/inventory/parsed-inventory.ts';
 import { bcmClusters } from '../../platforms/bcm/cluster.ts';
-import { type Device, type EffectiveRole, hostQuestions, winningRole } from '../../platforms/bcm/devices.ts';
-import { etcdClusterNamesQuestion, etcdClusterQuestion, overlayNamesQuestion } from '../../platforms/bcm/etcd-role.ts';
+import { type Device, type EffectiveRole, hostQueries, winningRole } from '../../platforms/bcm/devices.ts';
+import { etcdClusterNamesQuery, etcdClusterQuery, overlayNamesQuery } from '../../platforms/bcm/etcd-role.ts';
 import { activeHead, CMHA_PATHS } from '../../platforms/bcm/head-nodes.ts';
 import { problemIn } from '../../platforms/bcm/output.ts';
 import { cmshRead } from '../../platforms/bcm/read-cmsh.ts';
-import { answerTo, type RunCmsh, readSiteRoles } from '../../platforms/bcm/roles/site-roles.ts';
+import { type RunCmsh, readSiteRoles, resultOfQuery } from '../../platforms/bcm/roles/site-roles.ts';
 import { scriptText } from '../../platforms/bcm/script.ts';
 
 export interface BcmInventoryOptions {
@@ -49,17 +49,14 @@ export async function readBcmInventory(
     return out;
   };
   // With the overlays' names, a run can describe the site in a single further round.
-  const [devices] = await Promise.all([
-    readHosts(run),
-    forChanges && orNothing(() => run(overlayNamesQuestion.commands)),
-  ]);
+  const [devices] = await Promise.all([readHosts(run), forChanges && orNothing(() => run(overlayNamesQuery.commands))]);
   if (typeof devices === 'string') return refused(`cmsh does not list the devices: ${devices}`);
   const [roles, listed, active] = await Promise.all([
     readSiteRoles(
       run,
       devices.flatMap(({ name, isUnmanaged }) => (isUnmanaged ? [] : name)),
     ),
-    answerTo(run, etcdClusterNamesQuestion),
+    resultOfQuery(run, etcdClusterNamesQuery),
     findActiveHead(devices, local, connection, signal),
   ]);
   if (typeof roles === 'string') return refused(`cmsh does not list the roles: ${roles}`);
@@ -143,7 +140,7 @@ async function clusterOfEachNode(
   if (only !== undefined && others.length === 0) return new Map(winning.map(({ node }) => [node, only]));
   const names = new Map<string, string>();
   const asked = sources.map(async one => {
-    const answer = await answerTo(run, etcdClusterQuestion(one));
+    const answer = await resultOfQuery(run, etcdClusterQuery(one));
     if (typeof answer === 'string') return answer;
     names.set(one.source, answer.etcdCluster);
     return undefined;
@@ -156,8 +153,8 @@ async function clusterOfEachNode(
 /** Tries the queries for the hosts in order, and returns the first answer that can be parsed, or else the last error. */
 async function readHosts(run: RunCmsh): Promise<readonly Device[] | string> {
   let why = '';
-  for (const question of hostQuestions) {
-    const answer = await answerTo(run, question);
+  for (const question of hostQueries) {
+    const answer = await resultOfQuery(run, question);
     if (typeof answer !== 'string') return answer;
     why = answer;
   }

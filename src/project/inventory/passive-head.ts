@@ -19,7 +19,7 @@ export function activeHeadElsewhere({ groups }: Inventory, diagnostics: readonly
  * Prints a notice if this is the passive head node. It explains why no runs are found, since BCM mounts the shared
  * storage only on the active one.
  */
-export async function tellIfPassive(io: Io): Promise<void> {
+export async function printIfPassive(io: Io): Promise<void> {
   const { diagnostics } = await loadInventory(io, undefined);
   await printDiagnostics(io, diagnostics.filter(isAboutPassiveHead));
 }

@@ -3,13 +3,13 @@ import { dirname, join, relative, resolve } from 'node:path';
 import type { Diagnostic } from '../../core/diagnostic.ts';
 import type { Plan } from '../../core/plan.ts';
 import type { Io } from '../../io/io.ts';
-import type { Listed, VarsFolders } from '../../language/inventory/vars-beside.ts';
-import { readOpened } from '../inputs/vault.ts';
+import type { DirectoryEntry, VarsFolders } from '../../language/inventory/vars-beside.ts';
+import { decryptingReader } from '../inputs/vault.ts';
 
 /** Gives access to files and folders of this machine, and follows links. */
 export function varsFolders(io: Io): VarsFolders {
   return {
-    readFile: readOpened(io),
+    readFile: decryptingReader(io),
     list: path => {
       const folder = resolve(io.cwd, path);
       try {
@@ -22,7 +22,7 @@ export function varsFolders(io: Io): VarsFolders {
 }
 
 /** Describes a directory entry. Returns undefined for a dangling link. */
-function listedAt(folder: string, name: string): Listed | undefined {
+function listedAt(folder: string, name: string): DirectoryEntry | undefined {
   const found = statSync(join(folder, name), { throwIfNoEntry: false });
   return found && { name, isFolder: found.isDirectory() };
 }

@@ -4,7 +4,7 @@ import { visibleLine, visibleText } from '../../core/visible.ts';
 import { SHIPPED } from '../../history/recorded-files.ts';
 import { askYesNo } from '../../io/ask-yes-no.ts';
 import type { Io } from '../../io/io.ts';
-import type { About } from '../../runner/journal/format.ts';
+import type { RunMetadata } from '../../runner/journal/format.ts';
 import { inventoryOf, type LoadedPlan, maskOf, portablePath } from './run-origin.ts';
 
 /** A change since the run began, either to a file or to the list of hosts. */
@@ -15,7 +15,11 @@ export interface Difference {
 }
 
 /** Compares the playbook, its files and the hosts with those at the start of the run. */
-export function changesSinceStart(io: Io, about: About, { plan, inventory, files }: LoadedPlan): readonly Difference[] {
+export function changesSinceStart(
+  io: Io,
+  about: RunMetadata,
+  { plan, inventory, files }: LoadedPlan,
+): readonly Difference[] {
   const mask = maskOf({ plan, inventory }, io);
   const now = new Map(
     [...files].map(([path, text]) => [portablePath({ ...io, cwd: about.cwd }, path), mask.apply(text)]),
@@ -43,7 +47,7 @@ export function changesSinceStart(io: Io, about: About, { plan, inventory, files
  * Lists the hosts, one per line. Their connection is left out, because this may be the other head node. Groups are
  * compared only if they come from a file.
  */
-function hostLines({ hosts, groups }: About['inventory'], withGroups: boolean): string {
+function hostLines({ hosts, groups }: RunMetadata['inventory'], withGroups: boolean): string {
   const lines = hosts.map(({ connection: _connection, ...host }) => JSON.stringify(host));
   const named = withGroups ? Object.entries(groups).map(([name, members]) => `[${name}] ${members.join(' ')}`) : [];
   return [...lines, ...named, ''].join('\n');
@@ -63,7 +67,7 @@ function patchOf(what: string, before: string, after: string): string {
  */
 export async function confirmChangedFiles(
   io: Io,
-  about: About,
+  about: RunMetadata,
   planned: LoadedPlan,
   accepted: boolean,
   stop: AbortSignal,

@@ -11,7 +11,7 @@ import type { OpenOptions } from '../../host/transports/local.ts';
 import { openConnection } from '../../host/transports/open.ts';
 import { isSshPortSilent } from '../../host/transports/ssh-port.ts';
 import type { Io } from '../../io/io.ts';
-import { inTurn, Semaphore } from '../../runner/interpreter/parallel.ts';
+import { Semaphore, withPermit } from '../../runner/interpreter/parallel.ts';
 
 /**
  * Limits concurrent SSH handshakes, which are CPU-intensive. With too many at once, each takes so long that its host
@@ -35,7 +35,7 @@ export function connector(io: Io, run: string, { planned = [], warn = () => {}, 
     hasEnded: process => isDead(process) || isOfEarlierBoot(process),
   };
   const handshakes = new Semaphore(HANDSHAKES_PER_CORE * availableParallelism());
-  const takeTurn = <T>(work: () => Promise<T>) => inTurn(handshakes, TURN_MS, work);
+  const withHandshakePermit = <T>(work: () => Promise<T>) => withPermit(handshakes, TURN_MS, work);
   const fleet = new Fleet({ clock: io.clock, environment: io.env, opener, planned, warn });
   let cleared: Promise<void> | undefined;
   return async (host: InventoryHost, signal: AbortSignal): Promise<Connection> => {
@@ -45,9 +45,17 @@ export function connector(io: Io, run: string, { planned = [], warn = () => {}, 
     const { lastFailure } = host;
     if (lastFailure && (await isSshPortSilent(host, { environment: io.env }))) throw lastFailure;
     const open = () =>
-      openConnection(host, run, { clock: io.clock, environment: io.env, signal, opener, takeTurn, fleet, ...more });
+      openConnection(host, run, {
+        clock: io.clock,
+        environment: io.env,
+        signal,
+        opener,
+        withHandshakePermit,
+        fleet,
+        ...more,
+      });
     // A host behind a gateway needs no handshake slot, because the gateway performs the handshake.
-    return await (host.via ? open() : takeTurn(open));
+    return await (host.via ? open() : withHandshakePermit(open));
   };
 }
 

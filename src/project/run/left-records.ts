@@ -17,7 +17,7 @@ interface Connected {
 const VISIT_MS = 5_000;
 
 /** Makes the end of each task name the connections that were opened since the end of the one before. */
-export function notingConnections(deps: RunDeps): RunDeps {
+export function withOpenedConnections(deps: RunDeps): RunDeps {
   const opened: Connected[] = [];
   return {
     ...deps,

@@ -6,7 +6,7 @@ import { hostsOf, type Plan, tasksOfPlay } from '../../core/plan.ts';
 import type { PlaybookOptions } from '../../core/run-options.ts';
 import { paramsValidator } from '../../core/validate.ts';
 import { isMap, type Json } from '../../core/value.ts';
-import { watchProspects } from '../../diagnosis/hopeless-wait.ts';
+import { watchForObstacles } from '../../diagnosis/hopeless-wait.ts';
 import { transferLeadership } from '../../etcd/client/change.ts';
 import { etcdLock } from '../../etcd/client/lock/lock.ts';
 import { identityWriter } from '../../etcd/client/survey/identity.ts';
@@ -71,7 +71,7 @@ export function runDeps(io: Io, { id, plan, eventSink, interrupts, ...shared }: 
     guard: withApiServers(membershipGuard()),
     transferLeadership,
     lock: etcdLock(lockOwner(io, id)),
-    ownTrouble: async () => await fullDisk(stateDirectory(io), io.clock),
+    findLocalProblem: async () => await fullDisk(stateDirectory(io), io.clock),
     clusters,
     platform: platformOf(clusters[0]),
     detectPlatform:
@@ -81,7 +81,7 @@ export function runDeps(io: Io, { id, plan, eventSink, interrupts, ...shared }: 
         : undefined,
     learnAddresses,
     readDataPaths,
-    watchProspects,
+    watchProspects: watchForObstacles,
     memory: clusterMemory(io, {
       cluster: clusters[0],
       inventory: shared.options.inventory,

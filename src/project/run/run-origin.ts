@@ -11,7 +11,7 @@ import { packageVersion } from '../../io/package.ts';
 import type { Playbook } from '../../language/analysis/analyze-playbook.ts';
 import type { Inputs } from '../../language/analysis/inputs.ts';
 import { secretsOfPlan } from '../../runner/interpreter/variables/role-secrets.ts';
-import type { About } from '../../runner/journal/format.ts';
+import type { RunMetadata } from '../../runner/journal/format.ts';
 import { Mask } from '../../runner/journal/masking/mask.ts';
 
 /** A plan with everything it was made from. */
@@ -25,12 +25,12 @@ export interface LoadedPlan {
 }
 
 /** Returns the header of the journal: enough to rebuild the plan, without secrets. */
-export async function aboutRun(
+export async function journalHeaderOf(
   io: Io,
   playbook: string,
   options: RunCommandOptions,
   { plan, inventory, inputs, files }: LoadedPlan,
-): Promise<About> {
+): Promise<RunMetadata> {
   const mask = maskOf({ plan, inventory }, io);
   const { settings = {} } = io.conventions ?? {};
   const given = Object.entries(inputs.values);
@@ -74,7 +74,7 @@ export function portablePath(io: Io, path: string): string {
   return within.startsWith('playbooks/') ? within : whole;
 }
 
-export function inventoryOf({ origin, hosts, groups }: Inventory): About['inventory'] {
+export function inventoryOf({ origin, hosts, groups }: Inventory): RunMetadata['inventory'] {
   const fields = ({
     name,
     address,

@@ -3,7 +3,7 @@ import { formatCommand, STATUS } from '../../core/commands/next-command.ts';
 import { type RunCommandOptions, runOptions } from '../../core/run-options.ts';
 import { callerOf, commandLine, withStateDirectory } from '../../io/command-line.ts';
 import type { Io } from '../../io/io.ts';
-import type { About } from '../../runner/journal/format.ts';
+import type { RunMetadata } from '../../runner/journal/format.ts';
 import type { Suggestions } from '../../runner/run-deps.ts';
 import { readInputs } from '../inputs/inputs.ts';
 
@@ -14,7 +14,7 @@ import { readInputs } from '../inputs/inputs.ts';
 export async function suggestionsFor(
   io: Pick<Io, 'env' | 'cwd'>,
   id: string,
-  { playbook, options, inputs, secrets }: Pick<About, 'playbook' | 'options' | 'inputs' | 'secrets'>,
+  { playbook, options, inputs, secrets }: Pick<RunMetadata, 'playbook' | 'options' | 'inputs' | 'secrets'>,
   asked: RunCommandOptions,
 ): Promise<Suggestions> {
   const extraVars = await inputWords(io, asked.extraVars ?? [], inputs, secrets);
@@ -34,7 +34,7 @@ export async function suggestionsFor(
 async function inputWords(
   io: Pick<Io, 'env' | 'cwd'>,
   given: readonly string[],
-  inputs: About['inputs'],
+  inputs: RunMetadata['inputs'],
   secrets: readonly string[],
 ): Promise<readonly string[]> {
   const files = given.filter(word => word.startsWith('@'));

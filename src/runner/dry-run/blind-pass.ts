@@ -10,7 +10,7 @@ import type { RunDeps } from '../run-deps.ts';
 import type { BeginPass, CheckPass } from './check-pass.ts';
 
 /** The errors of expressions, of parameters, of `delegate_to`, and of `assert` and `fail`. */
-const OF_PLAYBOOK: readonly string[] = [
+const PLAYBOOK_ERROR_CODES: readonly string[] = [
   'undefined-name',
   'evaluation-failed',
   'invalid-value',
@@ -19,20 +19,27 @@ const OF_PLAYBOOK: readonly string[] = [
 ];
 
 /** The calls by which an expression reads something on this machine that a task or the time can change. */
-const READS: readonly PropertyKey[] = ['text', 'glob', 'run', 'fetch', 'now', 'plugin'] satisfies (keyof Machine)[];
+const MACHINE_READS: readonly PropertyKey[] = [
+  'text',
+  'glob',
+  'run',
+  'fetch',
+  'now',
+  'plugin',
+] satisfies (keyof Machine)[];
 
-export type Ended = Extract<RunEvent, { type: 'ended' }>;
+export type EndedEvent = Extract<RunEvent, { type: 'ended' }>;
 
 /** True if a task that has failed in the dry run fails in the same way whatever the skipped changes do. */
 export async function failsInAnyCase(
-  failed: Ended,
+  failed: EndedEvent,
   plan: Plan,
   deps: RunDeps,
   beginPass: BeginPass<CheckPass>,
 ): Promise<boolean> {
-  if (!OF_PLAYBOOK.includes(failed.error?.code ?? '')) return false;
+  if (!PLAYBOOK_ERROR_CODES.includes(failed.error?.code ?? '')) return false;
   const influences = new Influences(plan, failed.where);
-  const machine = deps.machine && watched(deps.machine, path => influences.noteLookup(path, blind));
+  const machine = deps.machine && withReadListener(deps.machine, path => influences.noteLookup(path, blind));
   const silent = { ...deps, ...(machine && { machine }), emit: () => {} };
   const blind: CheckPass = beginPass(silent, event => influences.events.push(event), { isBlind: true });
   await runPlays(plan, blind.pass);
@@ -40,7 +47,7 @@ export async function failsInAnyCase(
   return end >= 0 && !influences.ariseBefore(end, blind);
 }
 
-const isSameFailure = (a: Ended, b: Ended): boolean =>
+const isSameFailure = (a: EndedEvent, b: EndedEvent): boolean =>
   a.status === 'failed' && a.where.task === b.where.task && a.error?.message === b.error?.message;
 
 /** True if the task's own keywords may get it past an error. */
@@ -51,7 +58,7 @@ export function mayRecover({ until, retries, failedWhen, ignoreErrors, loop }: T
 }
 
 /** Reports each read of the machine. If `look` finds a file, its real path is reported too. */
-function watched(machine: Machine, onRead: (path?: string) => void): Machine {
+function withReadListener(machine: Machine, onRead: (path?: string) => void): Machine {
   const look: Machine['look'] = path => {
     const found = machine.look(path);
     onRead(found?.realPath);
@@ -59,7 +66,7 @@ function watched(machine: Machine, onRead: (path?: string) => void): Machine {
   };
   return new Proxy(machine, {
     get(target, name) {
-      if (READS.includes(name)) onRead();
+      if (MACHINE_READS.includes(name)) onRead();
       return name === 'look' ? look : Reflect.get(target, name);
     },
   });
@@ -84,11 +91,11 @@ class Influences {
   ariseBefore(end: number, { dryRun: { tasks }, pass }: CheckPass): boolean {
     // No task creates the playbook's own files, or the folders above them.
     const names = new Set(tasks.values().flatMap(({ span: { source } }) => [source.name, dirname(source.name)]));
-    const ownPaths = [...names].flatMap(name => pass.deps.machine?.look(name)?.realPath ?? []);
-    const isOwnFile = (path: string | undefined): boolean =>
-      path !== undefined && ownPaths.some(own => join(own, '/').startsWith(join(path, '/')));
+    const playbookPaths = [...names].flatMap(name => pass.deps.machine?.look(name)?.realPath ?? []);
+    const isPlaybookFile = (path: string | undefined): boolean =>
+      path !== undefined && playbookPaths.some(playbookPath => join(playbookPath, '/').startsWith(join(path, '/')));
     const lookups = this.#lookups.filter(({ at }) => at <= end);
-    if (lookups.some(({ at, path }) => !this.#isIsolated(this.#stepAfter(at)) && !isOwnFile(path))) return true;
+    if (lookups.some(({ at, path }) => !this.#isIsolated(this.#stepAfter(at)) && !isPlaybookFile(path))) return true;
     if (this.#steps.some(step => step.kind === 'clear' && step.what !== 'undo')) return true;
 
     const firstUnknown = this.events.findIndex(event => event.type === 'ended' && event.status === 'unknown');
@@ -99,7 +106,7 @@ class Influences {
       if (event.type !== 'task-started' || this.#isIsolated(event.task)) return false;
       const task = tasks.get(event.task);
       // A handler runs only if a change is really made, and a skipped task may write a file of variables.
-      if (event.handler) return event.task === this.#failed.task || !task || mayDivert(task);
+      if (event.handler) return event.task === this.#failed.task || !task || mayAffectLaterSteps(task);
       return at > firstUnknown && task?.included !== undefined;
     });
   }
@@ -108,10 +115,12 @@ class Influences {
   #hidesEffect(id: string, tasks: ReadonlyMap<string, Task>): boolean {
     if (this.#isIsolated(id)) return false;
     const step = tasks.get(id) ?? this.#steps.find(one => one.id === id);
-    if (!step || (step.kind === 'task' ? definesUnknownNames(step) : mayDivert(step))) return true;
+    if (!step || (step.kind === 'task' ? definesUnknownNames(step) : mayAffectLaterSteps(step))) return true;
     return this.#steps.some(block => {
       if (block.kind !== 'block' || !isInside(id, block)) return false;
-      return block.rescue.flatMap(withInnerSteps).some(one => mayDivert(one) || (one.kind === 'task' && one.register));
+      return block.rescue
+        .flatMap(withInnerSteps)
+        .some(one => mayAffectLaterSteps(one) || (one.kind === 'task' && one.register));
     });
   }
 
@@ -139,14 +148,16 @@ const definesUnknownNames = ({ module }: Task): boolean =>
   module.setsFacts !== undefined || (module.kind === 'control' && module.addsHosts === true);
 
 /** True if running the step, or not running it, may decide which tasks follow and which variables they see. */
-function mayDivert(step: Step): boolean {
+function mayAffectLaterSteps(step: Step): boolean {
   switch (step.kind) {
     case 'task':
       return definesUnknownNames(step) || step.included !== undefined || 'namesFacts' in step.module;
     case 'block':
-      return sectionsOf(step).some(mayDivert);
+      return sectionsOf(step).some(mayAffectLaterSteps);
     case 'include':
-      return !step.procedure && (step.late !== undefined || step.exposes === true || step.body.some(mayDivert));
+      return (
+        !step.procedure && (step.late !== undefined || step.exposes === true || step.body.some(mayAffectLaterSteps))
+      );
     default:
       return step.kind === 'end';
   }

@@ -15,7 +15,7 @@ import { refusalFailure } from './refusal.ts';
 export const CLUSTER_CHANGED = 'cluster-changed';
 
 /** The user's consent, with the means to ask for more. */
-export interface Confirming extends Pick<RunContext, 'deps' | 'emit'> {
+export interface ConfirmationContext extends Pick<RunContext, 'deps' | 'emit'> {
   readonly consent: Consent;
 }
 
@@ -23,11 +23,11 @@ export interface Confirming extends Pick<RunContext, 'deps' | 'emit'> {
  * Asks once for confirmation of all planned changes, unless `--yes` is set. Throws Failure `not-confirmed` if there is
  * no terminal, and `Cancelled` if the answer is no.
  */
-export async function confirmChanges(changes: readonly PlannedChange[], confirming: Confirming): Promise<void> {
-  const how = confirming.deps.options.yes ? '--yes' : 'typed';
-  if (how === 'typed') await ask(changes, confirming);
-  for (const change of changes) confirming.consent.confirm(change);
-  confirming.emit({ type: 'confirmed', how, to: changes.map(describeChange) });
+export async function confirmChanges(changes: readonly PlannedChange[], context: ConfirmationContext): Promise<void> {
+  const how = context.deps.options.yes ? '--yes' : 'typed';
+  if (how === 'typed') await ask(changes, context);
+  for (const change of changes) context.consent.confirm(change);
+  context.emit({ type: 'confirmed', how, to: changes.map(describeChange) });
 }
 
 /**
@@ -39,25 +39,25 @@ export async function confirmChanges(changes: readonly PlannedChange[], confirmi
 export async function confirmVerdict(
   change: PlannedChange,
   { outsideChanges, isCovered }: { readonly outsideChanges: readonly string[]; readonly isCovered: boolean },
-  confirming: Confirming,
+  context: ConfirmationContext,
 ): Promise<boolean> {
   const { verdict } = change;
-  const { options, prompts } = confirming.deps;
-  const confirmed = confirming.consent.confirmedVerdicts(change);
+  const { options, prompts } = context.deps;
+  const confirmed = context.consent.confirmedVerdicts(change);
   if (confirmed.some(other => isSameSituation(other, verdict))) return false;
-  const differences = confirming.consent.allows(CLUSTER_CHANGED) ? [] : outsideChanges;
+  const differences = context.consent.allows(CLUSTER_CHANGED) ? [] : outsideChanges;
   if (differences.length === 0) {
     if (verdict.kind === 'safe' || verdict.kind === 'refused') return false;
     if (confirmed.some(other => other.kind === verdict.kind || isMilder(verdict, other))) return false;
-    if (confirmed.length === 0 && options.yes) return await confirmChanges([change], confirming).then(() => false);
+    if (confirmed.length === 0 && options.yes) return await confirmChanges([change], context).then(() => false);
     if (confirmed.length === 0 && isCovered) return false;
   }
   if (verdict.kind === 'safe' && !costsHealthyVoter(verdict)) return false;
-  if (verdict.kind === 'refused' || (options.yes && !prompts.ask)) throw notCovered(change, differences);
-  if (differences.length > 0) confirming.emit({ type: 'warning', message: describeDifferences(differences) });
-  await ask([change], confirming);
-  confirming.consent.confirm(change);
-  confirming.emit({ type: 'confirmed', how: 'typed', to: [describeChange(change)] });
+  if (verdict.kind === 'refused' || (options.yes && !prompts.ask)) throw unconfirmedChangeFailure(change, differences);
+  if (differences.length > 0) context.emit({ type: 'warning', message: describeDifferences(differences) });
+  await ask([change], context);
+  context.consent.confirm(change);
+  context.emit({ type: 'confirmed', how: 'typed', to: [describeChange(change)] });
   return true;
 }
 
@@ -79,14 +79,17 @@ export function describeDifferences(differences: readonly string[]): string {
   return `the cluster has changed since the changes were planned: ${differences.join('; ')}`;
 }
 
-function notCovered({ name, verdict }: PlannedChange, differences: readonly string[]): Failure {
+function unconfirmedChangeFailure({ name, verdict }: PlannedChange, differences: readonly string[]): Failure {
   const now = `“${name}” is ${verdict.kind} now: ${verdict.reason}`;
   const hint = '--yes and --allow cover the planned changes only; a resume plans the rest again';
   if (differences.length === 0) return new Failure('not-confirmed', `unlike in the plan, ${now}`, { hint });
   return new Refused(`${describeDifferences(differences)}. ${now}`, hint, []);
 }
 
-async function ask(changes: readonly PlannedChange[], { deps: { prompts, mask }, emit }: Confirming): Promise<void> {
+async function ask(
+  changes: readonly PlannedChange[],
+  { deps: { prompts, mask }, emit }: ConfirmationContext,
+): Promise<void> {
   const only = changes.length === 1 ? changes[0] : undefined;
   const subject = only ? `“${only.name}”` : `the ${changes.length} planned steps`;
   const reason = only ? ` (${only.verdict.kind}: ${only.verdict.reason})` : '';
@@ -109,7 +112,7 @@ async function ask(changes: readonly PlannedChange[], { deps: { prompts, mask },
 export function showPlannedChanges(
   plan: Plan,
   { plannedChanges: changes, notes }: Pick<DryRunState, 'plannedChanges' | 'notes'>,
-  { emit, consent }: Confirming,
+  { emit, consent }: ConfirmationContext,
   leavesStopped: readonly string[] = [],
 ): void {
   const ifAny = <T>(list: readonly T[]): readonly T[] | undefined => (list.length > 0 ? list : undefined);

@@ -17,7 +17,7 @@ import { ProofCount } from './proof-count.ts';
 import { reachOf, type SkippedEffect } from './skipped-effects.ts';
 import type { PossibleStart } from './stopped-hosts.ts';
 
-export interface DryRunSurroundings {
+export interface DryRunDeps {
   readonly check: boolean;
   readonly isBlind?: boolean | undefined;
   readonly clock: Clock;
@@ -50,12 +50,12 @@ export class DryRunState implements DryRun {
   /** Only in a simulation: the changes that BCM will make by itself before the next change. */
   readonly #pendingEffects: Risk[] = [];
   readonly #manualTasks = new Map<string, ManualTask>();
-  readonly #surroundings: DryRunSurroundings;
+  readonly #deps: DryRunDeps;
   #hasSkippedChanges = false;
   #isExact = true;
 
-  constructor(surroundings: DryRunSurroundings) {
-    this.#surroundings = surroundings;
+  constructor(deps: DryRunDeps) {
+    this.#deps = deps;
   }
 
   get hasSkippedChanges(): boolean {
@@ -67,7 +67,7 @@ export class DryRunState implements DryRun {
   }
 
   get isBlind(): boolean {
-    return this.#surroundings.isBlind === true;
+    return this.#deps.isBlind === true;
   }
 
   /** The warnings that belong to the plan as a whole. */
@@ -92,7 +92,7 @@ export class DryRunState implements DryRun {
   }
 
   get allowed(): readonly string[] {
-    return this.#surroundings.consent.allowed;
+    return this.#deps.consent.allowed;
   }
 
   /** The risks that are assumed once BCM has applied its pending changes. */
@@ -130,7 +130,7 @@ export class DryRunState implements DryRun {
     this.assumedAt.push(change.where);
     this.#interruptions.push(...(change.interruptions ?? []));
     this.effects.push({ where: change.where, risks: change.risks, reach: reachOf(change.risks, change.paths) });
-    this.#surroundings.recorder?.changeSkipped(change);
+    this.#deps.recorder?.changeSkipped(change);
   }
 
   /** Notes the members that an earlier process of the run has stopped, which the remaining tasks may start. */
@@ -168,7 +168,7 @@ export class DryRunState implements DryRun {
   }
 
   assumeEvidence(where: Where): SnapshotEvidence {
-    const { clock, recorder } = this.#surroundings;
+    const { clock, recorder } = this.#deps;
     const assumedAfter = this.assumed.length;
     const evidence = { kind: 'snapshot', takenAtMs: clock.now(), path: '', membership: '', assumedAfter } as const;
     this.noteDifference();
@@ -178,7 +178,7 @@ export class DryRunState implements DryRun {
 
   assumeStarted(): void {
     this.#markStarted();
-    this.#surroundings.recorder?.membersStarted();
+    this.#deps.recorder?.membersStarted();
   }
 
   async noteKeptFiles(probe: Probe, files: readonly KeptFile[], risks: readonly Risk[]): Promise<void> {
@@ -191,12 +191,12 @@ export class DryRunState implements DryRun {
   }
 
   noteManualSteps(where: Where, byHand: ByHand): void {
-    const steps = this.#surroundings.manualStepsOf(byHand, where) ?? [];
+    const steps = this.#deps.manualStepsOf(byHand, where) ?? [];
     if (steps.length > 0) this.#manualTasks.set(executionKey(where), { where, steps });
   }
 
   taskEnded(where: Where, status: Status): readonly ManualStep[] | undefined {
-    if (this.#surroundings.check) {
+    if (this.#deps.check) {
       const isUndecided = status === 'unknown' && this.#isUnplannedChange(where);
       if (isUndecided || this.#dependsOnOthers(where, status))
         this.effects.push({ where, risks: [], reach: 'all', isUndecided });

@@ -11,10 +11,10 @@ export function describeInterruptions(
   const addsLearner = changes.some(
     ({ verdict: { risk } }) => risk.kind === 'membership' && risk.change === 'add-learner',
   );
-  const noticed = addsLearner ? changes.filter(change => !restartsOnlyLearner(change)) : changes;
-  const all = [...noticed.flatMap(interruptionsOfEtcd), ...others];
+  const disruptive = addsLearner ? changes.filter(change => !restartsOnlyLearner(change)) : changes;
+  const all = [...disruptive.flatMap(interruptionsOfEtcd), ...others];
   const clauses = [...Map.groupBy(all, ({ effect, of }) => `${effect}s ${of}`)].map(
-    ([action, alike]) => `${action} on ${[...new Set(alike.map(({ host }) => host))].toSorted().join(', ')}`,
+    ([action, group]) => `${action} on ${[...new Set(group.map(({ host }) => host))].toSorted().join(', ')}`,
   );
   return clauses.length === 0 ? undefined : `The run ${clauses.join('; it ')}.`;
 }

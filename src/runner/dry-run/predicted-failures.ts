@@ -31,13 +31,15 @@ export class PredictedFailures {
 
   async assess({ where, subject, isFinal, message }: DryFailure, probe: Probe): Promise<boolean> {
     if (await isAffected(subject, this.#effects, probe)) return false;
-    const excuse = this.#effects.findLast(effect => mayAffect(effect, subject));
-    if (isFinal && !excuse && !this.#mayDiverge) {
+    const possibleFix = this.#effects.findLast(effect => mayAffect(effect, subject));
+    if (isFinal && !possibleFix && !this.#mayDiverge) {
       this.#sure.add(executionKey(where));
       return true;
     }
     if (message !== undefined && !this.#doubts.has(where.task)) {
-      const condition = excuse?.where ? `, unless an earlier task such as “${excuse.where.name}” prevents it` : '';
+      const condition = possibleFix?.where
+        ? `, unless an earlier task such as “${possibleFix.where.name}” prevents it`
+        : '';
       this.#doubts.set(where.task, `“${where.name}” may fail${condition}: ${message}`);
     }
     return false;

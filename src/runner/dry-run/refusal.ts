@@ -12,13 +12,13 @@ export const UNKNOWN_EFFECT = 'unknown-effect';
  * (`listed`), the hint explains how to accept them.
  */
 export function refusalFailure(verdict: Verdict, listed: readonly string[], allowed: readonly string[] = []): Refused {
-  const open = refusalsOf(verdict).filter(({ name }) => !allowed.includes(name));
-  const names = open.map(({ name }) => name);
+  const unaccepted = refusalsOf(verdict).filter(({ name }) => !allowed.includes(name));
+  const names = unaccepted.map(({ name }) => name);
   const acceptedBy = names.every(name => name === UNKNOWN_EFFECT || listed.includes(name)) ? names : [];
-  const hints = new Set(open.map(({ next }) => next));
+  const hints = new Set(unaccepted.map(({ next }) => next));
   if (acceptedBy.length > 0) hints.add(`--allow ${acceptedBy.join(',')} accepts it`);
-  const reasons = open.map(({ reason }) => reason).join('; ');
-  return new Refused(`${reasons} (${describeRisks(open, verdict)})`, [...hints].join('; '), acceptedBy);
+  const reasons = unaccepted.map(({ reason }) => reason).join('; ');
+  return new Refused(`${reasons} (${describeRisks(unaccepted, verdict)})`, [...hints].join('; '), acceptedBy);
 }
 
 /** Describes the risks, as in "quorum-lost: 2 of 3 voters are healthy, quorum 2; after it 1 of 3, quorum 2". */

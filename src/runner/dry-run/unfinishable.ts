@@ -3,7 +3,7 @@ import { executionKey, isShippedStep, type RunEvent, type Where } from '../../co
 import { Refused } from '../../core/failure.ts';
 import type { RecordedRun } from '../../core/recorded-run.ts';
 import { formatSpan, type TaskFault } from '../interpreter/fault.ts';
-import { type Ended, mayRecover } from './blind-pass.ts';
+import { type EndedEvent, mayRecover } from './blind-pass.ts';
 import type { DryRunState } from './dry-run-state.ts';
 import { affectsCluster } from './planned-changes.ts';
 
@@ -13,7 +13,7 @@ export const UNFINISHABLE = 'unfinishable';
 /** These failures mean that something could not be read, which shows nothing about the real run. */
 const INCONCLUSIVE: readonly string[] = ['unknown-state', 'timed-out', 'answer-lost', 'no-quorum'];
 
-const OF_LIST: readonly string[] = ['membership', 'leadership'];
+const MEMBER_LIST_RISKS: readonly string[] = ['membership', 'leadership'];
 
 interface FailedDryRun {
   readonly dryRun: DryRunState;
@@ -23,7 +23,7 @@ interface FailedDryRun {
   /** The IDs of the tasks that cannot change the cluster. */
   readonly harmlessTasks: ReadonlySet<string>;
   /** Finds out whether a task fails whatever the skipped changes do. */
-  failsInAnyCase(failed: Ended): Promise<boolean>;
+  failsInAnyCase(failed: EndedEvent): Promise<boolean>;
 }
 
 /** Returns the refusal for a run that would make changes and then fail as its dry run has. */
@@ -67,14 +67,14 @@ async function isConclusive(run: FailedDryRun): Promise<boolean> {
  * if each earlier change could be planned, and either is a shipped step or changes only the member list.
  */
 function isTestedPrediction(
-  failed: Ended,
-  ended: readonly Ended[],
+  failed: EndedEvent,
+  ended: readonly EndedEvent[],
   { dryRun: { assumedAt, plannedChanges, tasks }, harmlessTasks }: FailedDryRun,
 ): boolean {
   const changesOnlyList = ({ task }: Where): boolean =>
     tasks.get(task)?.module.kind === 'converge' &&
     plannedChanges.some(change => change.task === task) &&
-    plannedChanges.every(change => change.task !== task || OF_LIST.includes(change.verdict.risk.kind));
+    plannedChanges.every(change => change.task !== task || MEMBER_LIST_RISKS.includes(change.verdict.risk.kind));
   const isFullyAssumed = (where: Where): boolean => isShippedStep(where) || changesOnlyList(where);
   if (!isShippedStep(failed.where) || !assumedAt.every(isFullyAssumed)) return false;
   const assumed = new Set(assumedAt.map(executionKey));

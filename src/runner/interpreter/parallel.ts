@@ -1,6 +1,6 @@
 import { after } from '../../core/timer.ts';
 
-export interface Turn {
+export interface Permit {
   /** True if the caller had to wait for the permit, so that its earlier observations may be outdated. */
   readonly waited: boolean;
   release(): void;
@@ -16,7 +16,7 @@ export class Semaphore {
   }
 
   /** Waits for a permit. The caller must release it in a `finally`. */
-  async acquire(): Promise<Turn> {
+  async acquire(): Promise<Permit> {
     const waited = this.#free === 0;
     if (waited) await new Promise<void>(resolve => this.#waiting.push(resolve));
     else this.#free -= 1;
@@ -34,22 +34,22 @@ export class Semaphore {
  * Returns the values of settled promises, or throws the first error. Unlike with `Promise.all`, no work is still
  * running when it throws.
  */
-export function valuesOf<T>(ends: readonly PromiseSettledResult<T>[]): readonly T[] {
-  return ends.map(end => {
+export function valuesOf<T>(results: readonly PromiseSettledResult<T>[]): readonly T[] {
+  return results.map(end => {
     if (end.status === 'rejected') throw end.reason;
     return end.value;
   });
 }
 
 /** Runs `work` under a semaphore permit. The permit is released after `maxHoldMs` even if the work has not finished. */
-export async function inTurn<T>(turns: Semaphore, longestMs: number, work: () => Promise<T>): Promise<T> {
-  const { release } = await turns.acquire();
+export async function withPermit<T>(semaphore: Semaphore, maxHoldMs: number, work: () => Promise<T>): Promise<T> {
+  const { release } = await semaphore.acquire();
   let isReleased = false;
   const end = () => {
     if (!isReleased) release();
     isReleased = true;
   };
-  const cancel = after(longestMs, end);
+  const cancel = after(maxHoldMs, end);
   try {
     return await work();
   } finally {

@@ -16,7 +16,7 @@ import type { Json, Value, ValueMap } from '../../core/value.ts';
 import type { Faults, TaskFault } from './fault.ts';
 import type { ConnectionOptions } from './hosts/host.ts';
 import type { Timeout } from './timeout.ts';
-import type { Names } from './variables/scope.ts';
+import type { VariableScope } from './variables/scope.ts';
 
 /** One attempt of a task on one host, with valid parameters. */
 export interface Attempt {
@@ -122,7 +122,7 @@ export interface Safety {
   afterTask(task: Task, result: Value): void;
 }
 
-export type Changing = Extract<RunEvent, { type: 'changing' }>;
+export type ChangingEvent = Extract<RunEvent, { type: 'changing' }>;
 
 /**
  * One change. Check mode only predicts it. A real run calls `permit`, `watch` and `conclude`, inside `runExclusively`.
@@ -134,9 +134,9 @@ export interface GuardedChange {
   readonly isRisky: boolean;
   predict(): Promise<void>;
   /** Runs the work when no other risky change is under way. `hasWaited` is true if one was, so the host may have changed. */
-  inTurn<T>(work: (hasWaited: boolean) => Promise<T>): Promise<T>;
+  runExclusively<T>(work: (hasWaited: boolean) => Promise<T>): Promise<T>;
   /** Checks the change just before it is made. Returns what the journal must record of it. */
-  permit(byHand: ByHand): Promise<Pick<Changing, 'commands' | 'starts' | 'mayStop' | 'outdates'>>;
+  permit(byHand: ByHand): Promise<Pick<ChangingEvent, 'commands' | 'starts' | 'mayStop' | 'outdates'>>;
   /**
    * Checks after a pause whether the last `permit` still holds, without writing to the journal. `hasBegun` is true if
    * the module has sent a part of its commands.
@@ -156,7 +156,7 @@ export interface ChangeWatch {
 }
 
 /** A result that an earlier process of the run has recorded. */
-export interface Recollection {
+export interface RecalledResult {
   readonly record: RecordedResult;
   /** True if the record is not sufficient, so that the task must run again. */
   readonly runsAgain: boolean;
@@ -167,7 +167,7 @@ export interface Resume {
   /** True while a resumed run repeats its checks from the beginning. Read-only commands then run in check mode too. */
   readonly isRechecking: boolean;
   /** Defined in the pass that looks for lost values, which runs no task on a host. Throws `ValueLost`. */
-  readonly lookAhead?: ((steps: readonly Step[], names: Names) => void) | undefined;
+  readonly lookAhead?: ((steps: readonly Step[], names: VariableScope) => void) | undefined;
   /** The IDs of the completed tasks that run again if their hidden values are lost. */
   readonly repeatedTasks: ReadonlySet<string>;
   /** Reads a hidden result from its host, once for all passes. */
@@ -178,9 +178,9 @@ export interface Resume {
    * Consumes the recorded result of an execution. If there is none, the host is live from then on. For each item, a loop
    * passes the value that `isLive` had when the loop began. Includes and whole loops pass no task.
    */
-  recall(where: Where, task?: Task, isLive?: boolean): Recollection | undefined;
+  recall(where: Where, task?: Task, isLive?: boolean): RecalledResult | undefined;
   /** True if the journal has an item of a hidden include under its own label, as formats before 10 do. */
-  hasOpenLabel(include: string, within: readonly string[]): boolean;
+  hasUnmaskedLabel(include: string, within: readonly string[]): boolean;
   /** The host on which an earlier process completed or started this task. */
   hostOf(task: string, within: readonly string[]): string | undefined;
   /** While the checks are repeated: the record of an action that was completed, and whose effect cannot be observed. */
@@ -214,7 +214,7 @@ export interface Undo {
   makeFinal(host?: string): void;
 }
 
-export interface Ended {
+export interface EndedTask {
   readonly where: Where;
   readonly status: Status;
   readonly changes?: readonly Change[];
@@ -227,7 +227,7 @@ export interface Ended {
 export interface TaskRecorder {
   factSet(where: Where, name: string, value: Value): void;
   /** `hidden` means that the journal would omit the result. */
-  taskEnded(event: Ended, register: Value, hidden: boolean): void;
+  taskEnded(event: EndedTask, register: Value, hidden: boolean): void;
   taskRecalled(record: RecordedResult, again: boolean): void;
 }
 
@@ -237,7 +237,7 @@ export interface Call {
   readonly within: readonly string[];
 }
 
-export interface LaterParts {
+export interface InterpreterHooks {
   readonly dryRun: DryRun;
   readonly safety: Safety;
   readonly resume: Resume;

@@ -1,12 +1,12 @@
 import type { ClusterCache } from '../../core/survey/cluster-cache.ts';
 import { withoutUndefined } from '../../core/without-undefined.ts';
-import { notePrompt } from '../../host/shared-reads.ts';
+import { notePrompt } from '../../host/read-cache.ts';
 import type { Prompts } from '../run-deps.ts';
 
 /**
  * Wraps the prompts so that each one invalidates the read cache, because the user may have changed a host meanwhile.
  */
-export function forgettingReads({ ask, prompt, decide }: Prompts, cache: ClusterCache): Prompts {
+export function withCacheInvalidation({ ask, prompt, decide }: Prompts, cache: ClusterCache): Prompts {
   const wrap = <Args extends unknown[], Reply>(show: ((...args: Args) => Promise<Reply>) | undefined) =>
     show && ((...args: Args): Promise<Reply> => show(...args).finally(() => notePrompt(cache)));
   return withoutUndefined({ ask: wrap(ask), prompt: wrap(prompt), decide: wrap(decide) });

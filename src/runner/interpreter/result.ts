@@ -9,7 +9,7 @@ import { isCatchable, type TaskFault } from './fault.ts';
 import type { Iteration } from './variables/loop.ts';
 
 /** The result of a module that ran. */
-export interface Done {
+export interface CompletedOutcome {
   readonly kind: 'done';
   readonly changed: boolean;
   readonly changes: readonly Change[];
@@ -31,18 +31,18 @@ export interface Done {
   /** True if `until` never held but `failed_when` accepts that. As in Ansible, the result's `failed` is still true. */
   readonly isExhausted?: true;
   /** Check mode: conditions on the result that could not be evaluated. */
-  readonly open?: OpenConditions;
+  readonly open?: UnevaluatedConditions;
 }
 
 /** Conditions on the result that depend on tasks that were not run. */
-export interface OpenConditions {
+export interface UnevaluatedConditions {
   /** The result fields that are unknown because these conditions could not be evaluated. */
   readonly fields: { readonly changed?: Unknown; readonly failed?: Unknown };
   readonly text: string;
 }
 
 /** Check mode: the task was not run, or depends on a task that was not run. */
-export interface NotRun {
+export interface UnknownOutcome {
   readonly kind: 'unknown';
   readonly because: Unknown;
   readonly changes: readonly Change[];
@@ -50,7 +50,7 @@ export interface NotRun {
   readonly text?: string | undefined;
 }
 
-export type ModuleOutcome = Done | NotRun;
+export type ModuleOutcome = CompletedOutcome | UnknownOutcome;
 
 /** The result of one execution of a task. */
 export interface ExecutionResult {

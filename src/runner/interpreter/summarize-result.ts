@@ -33,9 +33,9 @@ export function canBeCausedByMachine(outcome: RunResult): boolean {
  * Adds a problem on the local machine to the error as a possible cause, unless the error already mentions it. Errors on
  * the nodes do not reveal such a problem; for example, BCM simply fails to start anything there.
  */
-export function withTrouble(summary: RunSummary, { why, hint }: Trouble): RunSummary {
+export function withLocalProblem(summary: RunSummary, { why, hint }: Trouble): RunSummary {
   const { error } = summary;
-  if (!error || NO_ROOM.test(error.message)) return summary;
+  if (!error || NO_SPACE.test(error.message)) return summary;
   const combinedHint = error.hint === undefined ? hint : `${hint}; then ${error.hint}`;
   return {
     ...summary,
@@ -44,7 +44,7 @@ export function withTrouble(summary: RunSummary, { why, hint }: Trouble): RunSum
 }
 
 /** The C library's message for ENOSPC. */
-const NO_ROOM = /no space left on device/i;
+const NO_SPACE = /no space left on device/i;
 
 /** The completed and interrupted changes, in a sentence. */
 function describeProgress({ changed, partialChanges, unfinishedChanges }: Progress): string {

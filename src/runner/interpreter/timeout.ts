@@ -27,11 +27,11 @@ export function startTimeout(
   result: { readonly [key: string]: Json } = {},
 ): Timeout {
   if (limitMs === undefined) return { signal, explain: error => error, hold: () => () => {}, end: async () => {} };
-  const over = new AbortController();
+  const expiry = new AbortController();
   const startTimer = (ms: number) => {
     const ended = new AbortController();
     const alarm = clock.sleep(ms, ended.signal).then(
-      () => over.abort(),
+      () => expiry.abort(),
       () => {},
     );
     return { ended, alarm, dueMs: clock.now() + ms };
@@ -49,9 +49,9 @@ export function startTimeout(
     };
   };
   return {
-    signal: AbortSignal.any([signal, over.signal]),
+    signal: AbortSignal.any([signal, expiry.signal]),
     explain: error =>
-      over.signal.aborted && !signal.aborted && error instanceof Cancelled
+      expiry.signal.aborted && !signal.aborted && error instanceof Cancelled
         ? new TimedOut('timed-out', `it did not finish within the task's timeout of ${limitMs / 1000} s`, {
             cause: error,
             result,

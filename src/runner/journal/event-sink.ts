@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { RunEvent, StampedEvent, View } from '../../core/event.ts';
 import { Failure } from '../../core/failure.ts';
 import type { Clock } from '../../core/host.ts';
-import type { Derived } from '../../core/template.ts';
+import type { DerivationListener } from '../../core/template.ts';
 import type { Json } from '../../core/value.ts';
 import { withShortOutput } from './long-output.ts';
 import { Mask } from './masking/mask.ts';
@@ -19,7 +19,7 @@ export interface EventSink {
   /** Masks this value in all events from now on. */
   hide(secret: Json): void;
   /** Masks `to` from now on if `from` is secret. */
-  readonly derived: Derived;
+  readonly derived: DerivationListener;
   /** Returns the data with its secrets masked. */
   mask<T>(value: T): T;
   /** Call after the last event. Never throws. */
@@ -44,7 +44,7 @@ export function createEventSink(
   last = 0,
 ): EventSink {
   const mask = new Mask();
-  const living = new Set(views);
+  const activeViews = new Set(views);
   let journalFailure: Failure | undefined;
   let sequence = last;
   let pauses = 0;
@@ -52,11 +52,11 @@ export function createEventSink(
 
   const show = (event: StampedEvent) => {
     const failed: string[] = [];
-    for (const view of [...living]) {
+    for (const view of [...activeViews]) {
       try {
         view.event(event);
       } catch (error) {
-        living.delete(view);
+        activeViews.delete(view);
         failed.push(messageOf(error));
       }
     }
@@ -104,11 +104,11 @@ export function createEventSink(
     emit: send,
     persisted: async () => {
       if (journalFailure) throw journalFailure;
-      const askedMs = clock.now();
+      const startMs = clock.now();
       await journal?.persisted?.().catch((error: unknown) => {
         throw fail(error);
       });
-      if (clock.now() - askedMs >= PAUSE_MS) pauses += 1;
+      if (clock.now() - startMs >= PAUSE_MS) pauses += 1;
     },
     countPauses: () => pauses,
     hide: secret => mask.add(secret),

@@ -14,7 +14,7 @@ export const OLDEST_VERSION = 2;
 export const JOURNAL_FILE = 'journal.jsonl';
 
 /** How a run was started: enough to rebuild its plan. Contains no secrets. */
-export interface About {
+export interface RunMetadata {
   /** The version of quorate. */
   readonly version: string;
   readonly user: string;
@@ -57,5 +57,5 @@ export interface Header {
   /** The version of the format. */
   readonly journal: number;
   readonly run: string;
-  readonly about: About;
+  readonly about: RunMetadata;
 }

@@ -8,12 +8,12 @@ import { applyPatch, isJsonMap, type JsonMap, type Patch, patchBetween } from '.
 export const FIRST_VERSION_WITH_PATCHES = 9;
 
 /** A value whose JSON is shorter than this is written out, which keeps most journals easy to read. */
-const SHORTEST_PATCHED = 500;
+const MIN_PATCHED_LENGTH = 500;
 
 /** An event as the journal stores it. Each patch stands for the value at its path, such as `facts.nodes`. */
 export type JournalLine = StampedEvent & { readonly patches?: Readonly<Record<string, Patch>> };
 
-type Ended = Extract<StampedEvent, { type: 'ended' }>;
+type EndedEvent = Extract<StampedEvent, { type: 'ended' }>;
 
 /** A field of an event that holds a fact. */
 interface Place {
@@ -24,7 +24,7 @@ interface Place {
 }
 
 /** Copies an event as far as needed to replace its facts, and lists their places in the copy. */
-function openFacts(event: Ended): { readonly copy: Ended; readonly places: readonly Place[] } {
+function copyWithFactPlaces(event: EndedEvent): { readonly copy: EndedEvent; readonly places: readonly Place[] } {
   const result = isJsonMap(event.result) ? { ...event.result } : {};
   if (!event.facts || !isJsonMap(result.ansible_facts)) return { copy: event, places: [] };
   const [facts, returned] = [{ ...event.facts }, { ...result.ansible_facts }];
@@ -44,22 +44,22 @@ function openFacts(event: Ended): { readonly copy: Ended; readonly places: reado
   return { copy, places };
 }
 
-const endsSetFact = (event: StampedEvent): event is Ended =>
+const endsSetFact = (event: StampedEvent): event is EndedEvent =>
   event.type === 'ended' && event.where.module === 'set_fact';
 
-const keyOf = ({ where }: Ended, path: string): string => JSON.stringify([where.host, path]);
+const keyOf = ({ where }: EndedEvent, path: string): string => JSON.stringify([where.host, path]);
 
 /** Returns a function that turns each event of one process into its line. */
 export function factPacker(): (event: StampedEvent) => JournalLine {
   const latest = new Map<string, Json>();
   return event => {
     if (!endsSetFact(event)) return event;
-    const { copy, places } = openFacts(event);
+    const { copy, places } = copyWithFactPlaces(event);
     const patches: Record<string, Patch> = {};
     for (const { path, owner, key, value } of places) {
       const patch = patchBetween(latest.get(keyOf(event, path)), value);
       latest.set(keyOf(event, path), value);
-      if ('value' in patch || JSON.stringify(value).length < SHORTEST_PATCHED) continue;
+      if ('value' in patch || JSON.stringify(value).length < MIN_PATCHED_LENGTH) continue;
       patches[path] = patch;
       Object.defineProperty(owner, key, { value: null });
     }
@@ -75,7 +75,7 @@ export function factUnpacker(): (line: JournalLine) => StampedEvent {
   const histories = new Map<string, History>();
   return ({ patches = {}, ...event }) => {
     if (!endsSetFact(event)) return event;
-    const { copy, places } = openFacts(event);
+    const { copy, places } = copyWithFactPlaces(event);
     for (const { path, owner, key, value } of places) {
       const [history, patch] = [histories.get(keyOf(event, path)), patches[path]];
       if (history && patch) Object.defineProperty(owner, key, { get: history.add(patch) });

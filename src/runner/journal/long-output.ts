@@ -18,7 +18,9 @@ export function hasLongOutput(result: Json): boolean {
 }
 
 export function withShortOutput(event: StampedEvent): StampedEvent {
-  return event.type === 'ended' && hasLongOutput(event.result) ? { ...event, result: shortened(event.result) } : event;
+  return event.type === 'ended' && hasLongOutput(event.result)
+    ? { ...event, result: truncateOutput(event.result) }
+    : event;
 }
 
 /**
@@ -27,7 +29,7 @@ export function withShortOutput(event: StampedEvent): StampedEvent {
  */
 export function withoutOutput(event: StampedEvent): StampedEvent {
   const hasSucceeded = event.type === 'ended' && (event.status === 'ok' || event.status === 'changed');
-  return hasSucceeded ? { ...event, result: emptied(event.result) } : withShortOutput(event);
+  return hasSucceeded ? { ...event, result: clearOutput(event.result) } : withShortOutput(event);
 }
 
 /**
@@ -40,7 +42,7 @@ export function withoutUnregisteredOutput({ plays }: Plan): (event: StampedEvent
   return event => (event.type === 'ended' && unregistered.has(event.where.task) ? withoutOutput(event) : event);
 }
 
-function emptied(result: Json): Json {
+function clearOutput(result: Json): Json {
   // A needless copy would compute the facts that the journal has as patches.
   if (!isMap(result) || ![...STREAMS, 'results'].some(name => name in result)) return result;
   const empty = { ...result };
@@ -48,11 +50,11 @@ function emptied(result: Json): Json {
     if (name in result) empty[name] = '';
     if (`${name}_lines` in result) empty[`${name}_lines`] = [];
   }
-  if (Array.isArray(result.results)) empty.results = result.results.map(emptied);
+  if (Array.isArray(result.results)) empty.results = result.results.map(clearOutput);
   return empty;
 }
 
-function shortened(result: Json): Json {
+function truncateOutput(result: Json): Json {
   if (!isMap(result)) return result;
   const short = { ...result };
   for (const name of STREAMS) {
@@ -64,6 +66,6 @@ function shortened(result: Json): Json {
     short[name] = kept;
     if (`${name}_lines` in result) short[`${name}_lines`] = kept.split('\n');
   }
-  if (Array.isArray(result.results)) short.results = result.results.map(shortened);
+  if (Array.isArray(result.results)) short.results = result.results.map(truncateOutput);
   return short;
 }

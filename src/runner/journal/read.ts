@@ -30,38 +30,38 @@ export async function readJournal(state: string, run: string, abridge?: Abridge)
   const unpack = factUnpacker();
   const takeLine = (line: string): void => {
     if (!header) {
-      header = headerIn(line, path);
+      header = parseJournalHeader(line, path);
       return;
     }
     const sequence = events.length + 1;
     const event = unpack(eventOf(line, path, sequence + 1));
     if (event.sequence !== sequence)
-      throw damaged(path, sequence + 1, `it is event ${event.sequence} instead of ${sequence}`);
+      throw corruptLineFailure(path, sequence + 1, `it is event ${event.sequence} instead of ${sequence}`);
     events.push(abridge ? abridge(event) : event);
   };
   const torn = await eachLine(path, takeLine).catch((cause: unknown) => {
-    throw cause instanceof Failure ? cause : unreadable(run, path, cause);
+    throw cause instanceof Failure ? cause : unreadableJournalFailure(run, path, cause);
   });
-  return { header: header ?? headerIn('', path), events, torn };
+  return { header: header ?? parseJournalHeader('', path), events, torn };
 }
 
 /** Calls `take` with each complete line of a file. Returns true if the file ends with an incomplete line. */
 async function eachLine(path: string, take: (line: string) => void): Promise<boolean> {
-  let begun: Buffer[] = [];
+  let partialLine: Buffer[] = [];
   const chunks: AsyncIterable<Buffer> = createReadStream(path, { highWaterMark: 2 ** 20 });
   for await (const chunk of chunks) {
     let start = 0;
     for (let end = chunk.indexOf('\n'); end >= 0; end = chunk.indexOf('\n', start)) {
-      take(Buffer.concat([...begun, chunk.subarray(start, end)]).toString());
-      begun = [];
+      take(Buffer.concat([...partialLine, chunk.subarray(start, end)]).toString());
+      partialLine = [];
       start = end + 1;
     }
-    if (start < chunk.length) begun.push(chunk.subarray(start));
+    if (start < chunk.length) partialLine.push(chunk.subarray(start));
   }
-  return begun.length > 0;
+  return partialLine.length > 0;
 }
 
-function unreadable(run: string, path: string, cause: unknown): Failure {
+function unreadableJournalFailure(run: string, path: string, cause: unknown): Failure {
   const why = cause instanceof Error ? cause.message : String(cause);
   if (!/^(ENOENT|ENOTDIR|EACCES)\b/.test(why))
     return new Failure('invalid-journal', `${path} cannot be read: ${why}`, { cause });
@@ -72,7 +72,7 @@ function unreadable(run: string, path: string, cause: unknown): Failure {
 }
 
 /** Parses the first line of a journal. Throws the same failures as `readJournal`. */
-export function headerIn(line: string, path: string): Header {
+export function parseJournalHeader(line: string, path: string): Header {
   const header = parse(line, path, 1);
   if (!isHeader(header)) throw new Failure('invalid-journal', `${path} is not a journal`);
   if (header.journal >= OLDEST_VERSION && header.journal <= VERSION) return header;
@@ -89,19 +89,19 @@ function eventOf(line: string, path: string, number: number): JournalLine {
   const written = parse(line, path, number);
   const value = isFields(written) ? currentEvent(written) : written;
   if (isEvent(value)) return value;
-  throw damaged(path, number, 'it is not an event');
+  throw corruptLineFailure(path, number, 'it is not an event');
 }
 
 function parse(line: string, path: string, number: number): unknown {
   try {
     return JSON.parse(line);
   } catch {
-    throw damaged(path, number, 'it is not JSON');
+    throw corruptLineFailure(path, number, 'it is not JSON');
   }
 }
 
 /** Builds the error for a corrupt journal line. A kill can only damage the last line, so it cannot be the cause. */
-function damaged(path: string, line: number, why: string): Failure {
+function corruptLineFailure(path: string, line: number, why: string): Failure {
   return new Failure('invalid-journal', `${path}:${line} is damaged: ${why}`, {
     hint: 'check the cluster with quorate status; then run the playbook again: it checks the current state before it changes anything',
   });

@@ -42,9 +42,9 @@ export function recordedRunOf(
   const results = new RecordedResults(purpose);
   const onActive = heads ? events.map(event => onActiveHead(event, heads)) : events;
   for (const event of onActive) results.add(event);
-  const begun = events.find(({ type }) => type === 'run-started');
+  const startEvent = events.find(({ type }) => type === 'run-started');
   return {
-    begunAtMs: begun?.atMs ?? 0,
+    begunAtMs: startEvent?.atMs ?? 0,
     ended: results.ended,
     interrupted: results.interrupted,
     changes: results.changeLog.changes,
@@ -142,7 +142,7 @@ class RecordedResults {
       }
       case 'changing': {
         const { where, changes, state, job, atMs } = event;
-        this.#runsLive(where);
+        this.#invalidateLaterResults(where);
         if (event.outdates) this.#outdate(new Set(event.outdates.map(executionKey)), where);
         const cleanup = this.changeLog.isCleanup(where) ? { isCleanup: true } : {};
         const before = state === undefined ? {} : { state };
@@ -162,13 +162,13 @@ class RecordedResults {
     }
   }
 
-  #addEnd(ended: Ended): void {
+  #addEnd(ended: EndedEvent): void {
     const { where, status, changes, result, withheld, notMade, error, atMs } = ended;
     const facts = mapWithForm(ended.facts ?? {}, ended.factsForm);
     const key = executionKey(where);
     // A resume that stops because it needs a decision has run nothing.
     if (error?.code === 'outcome-unknown') return;
-    this.#runsLive(where);
+    this.#invalidateLaterResults(where);
     // If the task failed before it retried the change, the outcome of the earlier process's attempt is still unknown.
     const isConclusive = isFinal(status) || (this.#started.has(key) && !(error && inconclusive.has(error.code)));
     if (isConclusive) this.#interrupted.delete(key);
@@ -208,7 +208,7 @@ class RecordedResults {
   }
 
   /** Discards the results of this host that are no longer valid. */
-  #runsLive(where: Where): void {
+  #invalidateLaterResults(where: Where): void {
     const key = executionKey(where);
     if (this.#repeated.has(key) || this.changeLog.isCleanup(where)) return;
     if (gathersFacts(where) && !this.#earlier.some(it => executionKey(it.where) === key)) return;
@@ -216,4 +216,4 @@ class RecordedResults {
   }
 }
 
-type Ended = StampedEvent & { readonly type: 'ended' };
+type EndedEvent = StampedEvent & { readonly type: 'ended' };

@@ -1,6 +1,6 @@
 import { semanticsNames } from '../../core/ansible/semantics.ts';
 import { events } from '../../core/events/events.ts';
-import { anything, byName, moment, object, optional, texts, words } from '../../core/events/shapes.ts';
+import { anything, byName, enumOf, object, optional, texts, timestamp } from '../../core/events/shapes.ts';
 import { type RunOption, runOptions } from '../../core/run-options.ts';
 import { Type } from '../../core/schema.ts';
 import { OLDEST_VERSION, VERSION } from './format.ts';
@@ -37,7 +37,7 @@ const header = object(
       playbook: Type.String(),
       options: object(recordedOptions),
       seed: optional(Type.String()),
-      semantics: optional(words(semanticsNames)),
+      semantics: optional(enumOf(semanticsNames)),
       settings: optional(Type.Record(Type.String(), Type.String())),
       inputs: byName(anything()),
       writtenInputs: optional(Type.Record(Type.String(), Type.String())),
@@ -53,7 +53,7 @@ const header = object(
   'The first line.',
 );
 
-const line = { sequence: Type.Integer({ minimum: 1 }), atMs: moment('The time of the event') };
+const line = { sequence: Type.Integer({ minimum: 1 }), atMs: timestamp('The time of the event') };
 
 const patches = byName(
   anything(),

@@ -1,7 +1,7 @@
 import { closeSync, fstatSync, fsync, ftruncateSync, openSync, readSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 import type { View } from '../../core/event.ts';
-import type { About, Header } from './format.ts';
+import type { Header, RunMetadata } from './format.ts';
 import { JOURNAL_FILE, VERSION } from './format.ts';
 import { FIRST_VERSION_WITH_PATCHES, factPacker } from './growing-facts.ts';
 import { makeFolder } from './make-folder.ts';
@@ -18,7 +18,7 @@ export interface Journal extends View {
  * Creates the journal of a run in the state directory. Throws the file system's error if that fails. Only its owner can
  * read it, because results can contain confidential data. Writes are synchronous, so that a killed run loses none.
  */
-export function openJournal(state: string, run: string, about: About): Journal {
+export function openJournal(state: string, run: string, about: RunMetadata): Journal {
   const folder = join(state, 'runs', run);
   makeFolder(folder, 0o700);
   const file = openSync(join(folder, JOURNAL_FILE), 'ax', 0o600);
@@ -58,11 +58,11 @@ function journalOn(file: number, folder: string, version: number): Journal {
   // The release that began an older journal may read it again, and would read a patched fact as null.
   const pack = version >= FIRST_VERSION_WITH_PATCHES ? factPacker() : undefined;
   let open = true;
-  let isNamed = false;
+  let isFolderSynced = false;
   const persisted = sharedSync(async () => {
     await sync(file);
-    if (!isNamed) await syncFolder(folder);
-    isNamed = true;
+    if (!isFolderSynced) await syncFolder(folder);
+    isFolderSynced = true;
   });
   return {
     folder,

@@ -5,7 +5,7 @@ import type { UndoSummary } from '../../core/event.ts';
 import { Refused } from '../../core/failure.ts';
 import { shellCommand } from '../../core/manual-steps.ts';
 import type { HalfDone } from '../../core/survey/half-done.ts';
-import { findWays } from '../../core/survey/ways.ts';
+import { recoveryCommands } from '../../core/survey/recovery-commands.ts';
 import type { TaskFault } from '../interpreter/fault.ts';
 import type { Pass } from '../interpreter/state/pass.ts';
 import type { RunDeps } from '../run-deps.ts';
@@ -27,17 +27,17 @@ export function nextCommands(
   { undo, halfDone }: Leftovers,
 ): Record<'next' | 'back', readonly string[]> {
   const { deps } = pass;
-  const ways = findWays({
+  const recovery = recoveryCommands({
     resume: hasChanged(pass) || deps.recordedRun ? deps.resume : undefined,
     again: deps.suggestions.again,
     undo: undo?.command,
     // A resume keeps the results on which the failed check rests.
-    isResumeInVain: fault.failure.againWith !== undefined,
+    wouldResumeFail: fault.failure.againWith !== undefined,
     halfDone,
   });
-  const onward = commandsOnward(fault, ways.on ?? deps.suggestions.again, pass);
+  const onward = commandsToContinue(fault, recovery.on ?? deps.suggestions.again, pass);
   const next = (undo ? afterUndo(undo, fault, onward, deps) : onward).map(command => format(command, deps));
-  const back = ways.back.map(command => format(command, deps));
+  const back = recovery.back.map(command => format(command, deps));
   return { next, back: back.some(command => next.some(line => line.startsWith(command))) ? [] : back };
 }
 
@@ -51,24 +51,24 @@ function hasChanged({ deps, progress }: Pass): boolean {
  * Adds the options that `continueCommand` needs to get past the failure, or omits the command if it would only fail
  * again.
  */
-function commandsOnward({ kind, failure }: TaskFault, on: string, pass: Pass): readonly Command[] {
+function commandsToContinue({ kind, failure }: TaskFault, continueCommand: string, pass: Pass): readonly Command[] {
   const { suggestions, recordedRun, options } = pass.deps;
   const { status } = suggestions;
   const isUnchanged = !hasChanged(pass);
   if (kind === 'defect') return [status];
   // The user knows why the run was stopped, so without changes there is nothing to suggest.
-  if (kind === 'interrupted') return isUnchanged && !recordedRun ? [] : [on];
+  if (kind === 'interrupted') return isUnchanged && !recordedRun ? [] : [continueCommand];
   if (kind === 'refused' && failure.next) return failure.next;
   if (failure.next && (failure.againWith === undefined ? isUnchanged : failure.againWith === ''))
     return failure.next.map(next => withHostOptions(next, pass.deps));
-  if (failure.againWith !== undefined) return [status, `${on} ${failure.againWith}`.trimEnd()];
+  if (failure.againWith !== undefined) return [status, `${continueCommand} ${failure.againWith}`.trimEnd()];
   const isSameCommand = isUnchanged || recordedRun !== undefined;
-  if (failure.code === 'not-confirmed' && !(options.yes && isSameCommand)) return [`${on} --yes`];
+  if (failure.code === 'not-confirmed' && !(options.yes && isSameCommand)) return [`${continueCommand} --yes`];
   if (failure instanceof Refused && failure.acceptedBy.length > 0)
-    return [status, [on, ...failure.acceptedBy.map(name => `--allow ${name}`)].join(' ')];
+    return [status, [continueCommand, ...failure.acceptedBy.map(name => `--allow ${name}`)].join(' ')];
   if (kind === 'refused' && isSameCommand) return [status];
   // An initial check that failed will fail again, unless the user sets other inputs or follows the advice of `status`.
-  return isUnchanged && INPUT_CODES.has(failure.code) ? [status] : [status, on];
+  return isUnchanged && INPUT_CODES.has(failure.code) ? [status] : [status, continueCommand];
 }
 
 /** A run that has been taken back is not resumed, because it would fail in the same way. */

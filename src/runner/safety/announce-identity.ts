@@ -2,7 +2,7 @@ import { isSameRoute } from '../../core/cluster.ts';
 import { IDENTITY_ANNOUNCEMENT } from '../../core/event.ts';
 import type { PlannedChange } from '../../core/guard.ts';
 import { refusedChanges } from '../dry-run/planned-changes.ts';
-import { ownCluster, probeForRun } from './membership.ts';
+import { probeForRun, targetCluster } from './membership.ts';
 import type { SafetyState } from './safety-state.ts';
 
 /**
@@ -10,7 +10,7 @@ import type { SafetyState } from './safety-state.ts';
  * restores, which replace the data.
  */
 export async function announceIdentity(changes: readonly PlannedChange[], safety: SafetyState): Promise<boolean> {
-  const { access, hosts } = ownCluster(safety);
+  const { access, hosts } = targetCluster(safety);
   const risks = changes.map(({ verdict }) => verdict.risk);
   const locksCluster = risks.some(risk => 'access' in risk && isSameRoute(risk.access, access));
   const restores = risks.some(risk => risk.kind === 'service' && risk.effect === 'restore');

@@ -3,7 +3,7 @@
 import type { ClusterHosts } from '../../core/cluster.ts';
 import type { Probe, Progress } from '../../core/host.ts';
 import { rethrowUnlessFailure } from '../../core/limits/or-nothing.ts';
-import { type FindCause, type Waited, wait } from '../../host/wait.ts';
+import { type FindCause, type WaitResult, wait } from '../../host/wait.ts';
 import type { ClusterContext } from './cluster-context.ts';
 import { expectedVoters } from './life-cycle/cluster-record.ts';
 import { probeForRun } from './membership.ts';
@@ -25,7 +25,7 @@ export async function awaitCluster<T>(
   { access, hosts }: ClusterHosts,
   safety: ClusterContext,
   { limitMs, read, isSettled, suspect, progress }: ClusterWait<T>,
-): Promise<Waited<T>> {
+): Promise<WaitResult<T>> {
   const [from = ''] = hosts.length > 0 ? hosts : safety.inventory.hosts.keys();
   // Inside a task the change is already made, so a stop request takes effect only at the next poll.
   const probe = { ...probeForRun(from, safety), ...(progress && { progress, signal: new AbortController().signal }) };

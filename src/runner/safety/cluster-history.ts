@@ -27,8 +27,8 @@ export class ClusterHistory {
   #locksTaken = 0;
   #recheckedRevision = 0;
 
-  constructor(own: ClusterAccess, site: Site) {
-    this.#record = emptyRecord(own);
+  constructor(targetAccess: ClusterAccess, site: Site) {
+    this.#record = emptyRecord(targetAccess);
     this.#site = site;
   }
 

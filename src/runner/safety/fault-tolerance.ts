@@ -11,10 +11,14 @@ import type { SafetyState } from './safety-state.ts';
  * Before the first change: throws Failure `fault-tolerance-lost` if the planned changes would lower the fault tolerance
  * although no play declares this. `safety` is that of the dry run.
  */
-export async function predictLoss(plan: Plan, safety: SafetyState, before?: MembershipView): Promise<void> {
+export async function checkPlannedFaultTolerance(
+  plan: Plan,
+  safety: SafetyState,
+  before?: MembershipView,
+): Promise<void> {
   if (
     !before ||
-    mayLower(plan) ||
+    mayLowerFaultTolerance(plan) ||
     safety.dryRun.plannedChanges.length === 0 ||
     safety.halted(false) ||
     safety.failedHosts.size > 0
@@ -23,20 +27,21 @@ export async function predictLoss(plan: Plan, safety: SafetyState, before?: Memb
   // The guard's refusal is more precise: it names the rule and how to accept the risk.
   if (safety.dryRun.plannedChanges.some(({ verdict }) => verdict.kind === 'refused')) return;
   const after = await readMembership(safety, safety.dryRun.assumed);
-  if (!after || !isLower(after, before)) return;
+  if (!after || !hasLowerFaultTolerance(after, before)) return;
   const starts = possibleStarts(safety.dryRun.effects);
   if (starts.length > 0) {
     safety.dryRun.assumeReturns(starts);
-    return await predictLoss(plan, safety, before);
+    return await checkPlannedFaultTolerance(plan, safety, before);
   }
   throw new Failure('fault-tolerance-lost', `the run would lower ${describeLoss(before, after)}; nothing was changed`, {
     hint: 'to remove a member: quorate run remove-member; a playbook that is meant to lower the fault tolerance declares `lowers_fault_tolerance: true`',
   });
 }
 
-export const mayLower = ({ plays }: Plan): boolean => plays.some(play => play.lowersFaultTolerance === true);
+export const mayLowerFaultTolerance = ({ plays }: Plan): boolean =>
+  plays.some(play => play.lowersFaultTolerance === true);
 
-export const isLower = (after: MembershipView, before: MembershipView): boolean =>
+export const hasLowerFaultTolerance = (after: MembershipView, before: MembershipView): boolean =>
   after.quorumStatus.spareVoters < before.quorumStatus.spareVoters;
 
 /**

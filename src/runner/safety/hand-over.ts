@@ -2,7 +2,7 @@
 // the members never do.
 import { isDeepStrictEqual } from 'node:util';
 import type { MembershipView } from '../../core/guard.ts';
-import { forgetSharedReads } from '../../host/shared-reads.ts';
+import { invalidateReads } from '../../host/read-cache.ts';
 import { readMembership } from './membership.ts';
 import type { SafetyState } from './safety-state.ts';
 
@@ -11,15 +11,15 @@ import type { SafetyState } from './safety-state.ts';
  * confirmed and the lock is taken. It keeps the cached results only if the run has shown no prompt, is not a resume,
  * and finds no sign that another run or a person has changed the cluster meanwhile.
  */
-export function prepareHandOver(safety: SafetyState, before: MembershipView | undefined): () => Promise<void> {
+export function prepareCacheHandOver(safety: SafetyState, before: MembershipView | undefined): () => Promise<void> {
   const { options, recordedRun } = safety.deps;
   const { clusterCache } = safety.connections;
-  if (!options.yes || recordedRun) return async () => forgetSharedReads(clusterCache);
+  if (!options.yes || recordedRun) return async () => invalidateReads(clusterCache);
   // Another run may end during the dry run, and leave the same members with other settings.
   const wasLocked = before !== undefined && before.quorumStatus.spareVoters >= 0 && safety.locks.mayBeTaken();
   return async () => {
     const isUnchanged = !(await wasLocked) && isSameCluster(before, await readMembership(safety));
-    if (!isUnchanged) forgetSharedReads(clusterCache);
+    if (!isUnchanged) invalidateReads(clusterCache);
   };
 }
 

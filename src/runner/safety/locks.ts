@@ -7,7 +7,7 @@ import type { Connections } from '../interpreter/hosts/connections.ts';
 import { hostOf, withoutGateways } from '../interpreter/hosts/host.ts';
 import { loginOfGuards } from '../interpreter/hosts/login.ts';
 import type { RunDeps } from '../run-deps.ts';
-import { ownCluster } from './membership.ts';
+import { targetCluster } from './membership.ts';
 
 /** Errors after which the run may continue without a lock. The guards decide what may be changed then. */
 const errorsWithoutLock: ReadonlySet<string> = new Set(['no-quorum', 'no-space', 'unreachable', 'task-failed']);
@@ -55,7 +55,7 @@ export class Locks {
 
   /** True unless the run's own cluster is known to be unlocked. Never throws. */
   async mayBeTaken(): Promise<boolean> {
-    const { access, hosts } = ownCluster({ deps: this.#deps, inventory: this.#deps.inventory });
+    const { access, hosts } = targetCluster({ deps: this.#deps, inventory: this.#deps.inventory });
     const [host] = hosts;
     if (host === undefined) return true;
     return (await this.#deps.lock.isFree?.(this.#hostFor({ host }), access).catch(() => false)) !== true;
@@ -63,7 +63,7 @@ export class Locks {
 
   /** Writes the identity of the run's own cluster, if the run holds its lock. */
   async writeIdentity(): Promise<void> {
-    const { access, hosts } = ownCluster({ deps: this.#deps, inventory: this.#deps.inventory });
+    const { access, hosts } = targetCluster({ deps: this.#deps, inventory: this.#deps.inventory });
     const [host] = hosts;
     if (host !== undefined && this.#held.size > 0) await this.#deps.identity?.write(this.#hostFor({ host }), access);
   }
@@ -85,7 +85,7 @@ export class Locks {
     const {
       access,
       hosts: [host],
-    } = ownCluster({ deps: this.#deps, inventory: this.#deps.inventory });
+    } = targetCluster({ deps: this.#deps, inventory: this.#deps.inventory });
     if (host !== undefined) await this.#deps.lock.free(this.#hostFor({ host }), access);
   }
 

@@ -7,8 +7,8 @@ import {
   moduleSubstitutes,
 } from '../../core/manual-steps.ts';
 import { storeIn } from '../../core/survey/cluster-cache.ts';
-import type { ByHand, Changing } from '../interpreter/parts.ts';
-import { ownCluster } from './membership.ts';
+import type { ByHand, ChangingEvent } from '../interpreter/parts.ts';
+import { targetCluster } from './membership.ts';
 import type { GuardedAttempt, SafetyState } from './safety-state.ts';
 
 /** Returns the commands that do a task by hand. They load no environment module that their host was found to lack. */
@@ -18,9 +18,9 @@ export function manualStepsOf(byHand: ByHand, where: Where, safety: SafetyState)
   const substitutes = storeIn(safety.connections.clusterCache, moduleSubstitutes);
   return byHand(context)?.map(step => {
     // A node that has no member yet will get the same files as the others.
-    const isNew = !ownCluster(safety).hosts.includes(step.host);
-    const like = isNew ? context.etcdHosts.find(host => substitutes.has(host)) : undefined;
-    const substitute = substitutes.get(like ?? step.host);
+    const isNew = !targetCluster(safety).hosts.includes(step.host);
+    const modelHost = isNew ? context.etcdHosts.find(host => substitutes.has(host)) : undefined;
+    const substitute = substitutes.get(modelHost ?? step.host);
     if (module === undefined || substitute === undefined) return step;
     return { ...step, command: step.command.replace(`${loadModuleCommand(module)};`, () => `${substitute};`) };
   });
@@ -30,7 +30,7 @@ export function manualStepsOf(byHand: ByHand, where: Where, safety: SafetyState)
 export function manualStepContext(where: Where, safety: SafetyState): ManualStepContext {
   const { inventory } = safety.deps;
   const voters = healthyVoters(safety);
-  const known = new Set([...ownCluster(safety).hosts, ...voters]);
+  const known = new Set([...targetCluster(safety).hosts, ...voters]);
   const hosts = [...known].filter(host => inventory.hosts.has(host));
   const isHealthy = (host: string) => voters.has(host);
   const etcdHosts = [...hosts.filter(isHealthy), ...hosts.filter(host => !isHealthy(host))];
@@ -50,7 +50,7 @@ export function recordedCommands(
   risks: readonly Risk[],
   byHand: ByHand,
   { task: { module }, where, safety }: GuardedAttempt,
-): Pick<Changing, 'commands'> {
+): Pick<ChangingEvent, 'commands'> {
   const isGuarded = 'guarded' in module && module.guarded;
   const takesSnapshot = module.kind === 'act' && module.proves !== undefined;
   const maintains = risks.some(({ kind }) => kind === 'leadership' || kind === 'compaction');

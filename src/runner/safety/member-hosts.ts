@@ -2,7 +2,7 @@ import { Failure } from '../../core/failure.ts';
 import { rethrowUnlessFailure } from '../../core/limits/or-nothing.ts';
 import type { Play } from '../../core/plan.ts';
 import { readCommand } from '../../host/read-command.ts';
-import { hostOfViewMember, ownCluster, probeForRun, readMembership } from './membership.ts';
+import { hostOfViewMember, probeForRun, readMembership, targetCluster } from './membership.ts';
 import type { SafetyState } from './safety-state.ts';
 
 /**
@@ -19,23 +19,23 @@ export async function readMemberHosts({ id, name }: Play, safety: SafetyState): 
     if (refusal) throw new Failure(refusal.code, `${message}: ${refusal.message}`, { hint: refusal.hint });
     throw new Failure('no-quorum', message, { hint });
   }
-  const placed = view.members.map(member => {
+  const memberHosts = view.members.map(member => {
     const host = hostOfViewMember(safety.connections, member);
     if (host !== undefined) return { host, leader: member.leader };
     throw new Failure('no-hosts', `the host of the member at ${member.peerUrl} is not in the inventory`, { hint });
   });
-  const leader = placed.filter(one => one.leader).map(({ host }) => host);
-  const others = placed.filter(one => !one.leader).map(({ host }) => host);
-  const begun = (safety.deps.recordedRun?.history ?? []).flatMap(event =>
+  const leader = memberHosts.filter(one => one.leader).map(({ host }) => host);
+  const others = memberHosts.filter(one => !one.leader).map(({ host }) => host);
+  const startedHosts = (safety.deps.recordedRun?.history ?? []).flatMap(event =>
     event.type === 'play-started' && event.play === id ? event.hosts : [],
   );
   const present = [...others.toSorted(), ...leader];
-  return [...new Set([...begun.filter(host => present.includes(host)), ...present])];
+  return [...new Set([...startedHosts.filter(host => present.includes(host)), ...present])];
 }
 
 /** Returns the failure of `become` on a host of the cluster, if that is what keeps the run from reading it. */
 async function becomeRefusal(safety: SafetyState): Promise<Failure | undefined> {
-  const logins = ownCluster(safety).hosts.map(async host => {
+  const logins = targetCluster(safety).hosts.map(async host => {
     try {
       await probeForRun(host, safety).read(readCommand(['true']));
       return [];

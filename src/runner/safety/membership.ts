@@ -17,7 +17,7 @@ interface ClusterSource {
 }
 
 /** The run's target cluster, whose members are shown before and after the run. */
-export function ownCluster(site: ClusterSource): ClusterHosts {
+export function targetCluster(site: ClusterSource): ClusterHosts {
   return withHosts(site.deps.clusters[0], site);
 }
 
@@ -38,7 +38,7 @@ export function clusterOn(host: string, site: ClusterSource): ClusterHosts | und
 /** Returns the cluster that the access settings identify, with the hosts from which it can be read. */
 export function clusterAt(access: ClusterAccess, site: ClusterSource): ClusterHosts {
   const named = clustersOf(site).find(cluster => isSameRoute(cluster.access, access));
-  return { access, hosts: access.via ?? (named ?? ownCluster(site)).hosts };
+  return { access, hosts: access.via ?? (named ?? targetCluster(site)).hosts };
 }
 
 /** Like `clusterAt`, but with the inventory's own access settings, which stay valid when members move. */
@@ -59,7 +59,7 @@ export function hostForRun(host: string, run: RunContext): Host {
 /** Watches the members until `signal` fires, if a task of the plan counts the time in which they were seen healthy. */
 export function startWatch({ plays }: Plan, safety: ClusterContext, signal: AbortSignal): void {
   const isNeeded = plays.some(play => tasksOfPlay(play).some(({ module }) => module.needsWatch));
-  const [host] = ownCluster(safety).hosts;
+  const [host] = targetCluster(safety).hosts;
   if (safety.check || !isNeeded || host === undefined) return;
   const options = { ...optionsForRun(safety), task: 'watch', signal: AbortSignal.any([signal, safety.deps.abort]) };
   safety.deps.guard.watch?.(probeOf(host, options));
@@ -87,7 +87,7 @@ function optionsForRun({ deps, connections }: RunContext, assumed?: readonly Ris
 export async function readMembership(
   safety: ClusterContext,
   assumed?: readonly Risk[],
-  { access, hosts }: ClusterHosts = ownCluster(safety),
+  { access, hosts }: ClusterHosts = targetCluster(safety),
 ): Promise<MembershipView | undefined> {
   const { deps } = safety;
   // With an environment module, one read already queries all hosts, so trying the first is enough.
@@ -104,7 +104,7 @@ export async function readMembership(
 }
 
 /** Reads the members and records the result in the run's history, even if the read failed. */
-export async function watchMembership(
+export async function readAndRecordMembership(
   safety: ClusterContext,
   cluster: ClusterHosts,
 ): Promise<MembershipView | undefined> {
@@ -128,9 +128,9 @@ export function reportView(
   const last = history.lastReading(access);
   history.noteReading(access, { view, atMs: deps.clock.now() });
   const hasChangedMembers = (history.known(access)?.since.length ?? 0) > 0;
-  const isNews = !last || stateOf(last.view) !== stateOf(view) || isOwnDoing || hasChangedMembers;
+  const hasNewInformation = !last || stateOf(last.view) !== stateOf(view) || isOwnDoing || hasChangedMembers;
   // Views in check mode include assumed changes, so they are not recorded.
-  if (safety.check || !isNews) return;
+  if (safety.check || !hasNewInformation) return;
   safety.emit({ type: 'seen', access, ...withoutUndefined({ view, isOwnDoing: isOwnDoing || undefined }) });
 }
 

@@ -5,7 +5,7 @@ import type { MembershipView } from '../../core/guard.ts';
 import { faultOf } from '../interpreter/fault.ts';
 import type { RunContext } from '../interpreter/run-context.ts';
 import type { ClusterContext } from './cluster-context.ts';
-import { memberOn, ownCluster, probeForRun } from './membership.ts';
+import { memberOn, probeForRun, targetCluster } from './membership.ts';
 
 const NEW_CLUSTER = 'new-cluster';
 const HINT = 'to see which cluster has the data, and how to stop the other: quorate status';
@@ -25,7 +25,7 @@ interface Views {
 /**
  * Halts the run if commands of unknown effect started an etcd that formed a new cluster, which no guard could predict.
  */
-export async function haltIfClusterFounded(
+export async function haltIfClusterBootstrapped(
   safety: ClusterContext,
   cluster: ClusterHosts,
   { name, hosts: commandHosts, sinceMs }: Commands,
@@ -35,9 +35,13 @@ export async function haltIfClusterFounded(
   const [first] = hosts;
   if (first === undefined || safety.consent.allows(NEW_CLUSTER)) return;
   const query = { hosts, sinceMs, wasSeen: views.before !== undefined };
-  const founded = await safety.deps.guard.clustersFoundedSince(probeForRun(first, safety), cluster.access, query);
-  if (founded.length === 0) return;
-  const message = `${name} started etcd without data, which has bootstrapped a new cluster: ${founded.join('; ')}`;
+  const newClusters = await safety.deps.guard.clustersBootstrappedSince(
+    probeForRun(first, safety),
+    cluster.access,
+    query,
+  );
+  if (newClusters.length === 0) return;
+  const message = `${name} started etcd without data, which has bootstrapped a new cluster: ${newClusters.join('; ')}`;
   const hint = `${HINT}. Only to bootstrap a new cluster on purpose: --allow ${NEW_CLUSTER}`;
   safety.halt(faultOf(new Failure('guard-refused', message, { hint })));
 }
@@ -63,13 +67,13 @@ function suspectHosts(
  * Throws Failure `wrong-cluster` if another cluster is serving on the etcd hosts at the end of an otherwise successful
  * run. `pass` is the pass that did the work.
  */
-export async function refuseRivalClusters(safety: ClusterContext, pass: RunContext): Promise<void> {
-  const { access, hosts } = ownCluster(safety);
+export async function refuseConflictingClusters(safety: ClusterContext, pass: RunContext): Promise<void> {
+  const { access, hosts } = targetCluster(safety);
   const [first] = hosts;
   const hasFailed = safety.halted(false) !== undefined || pass.failedHosts.size > 0;
   if (first === undefined || safety.check || hasFailed || safety.consent.allows(NEW_CLUSTER)) return;
-  const rivals = await safety.deps.guard.rivalClusters(probeForRun(first, safety), access);
-  if (rivals.length === 0) return;
-  const message = `all tasks were done on the right cluster, but clients may also reach ${rivals.join('; ')}`;
+  const conflicts = await safety.deps.guard.conflictingClusters(probeForRun(first, safety), access);
+  if (conflicts.length === 0) return;
+  const message = `all tasks were done on the right cluster, but clients may also reach ${conflicts.join('; ')}`;
   throw new Failure('wrong-cluster', message, { hint: HINT, next: [safety.deps.suggestions.status] });
 }

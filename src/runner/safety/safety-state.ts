@@ -8,19 +8,19 @@ import { ClusterHistory } from './cluster-history.ts';
 import { Locks } from './locks.ts';
 import { clusterToProve, hostOfViewMember } from './membership.ts';
 import { CommandWatch } from './proof/command-watch.ts';
-import { Examinations, type Examining } from './proof/examinations.ts';
+import { type ExaminationContext, Examinations } from './proof/examinations.ts';
 import { PossibleRestarts } from './proof/possible-restarts.ts';
 import { WriteWatch } from './proof/write-watch.ts';
 
 /** The state of the run's safety in one pass. */
-export interface SafetyState extends Examining {
+export interface SafetyState extends ExaminationContext {
   readonly dryRun: DryRunState;
   readonly locks: Locks;
   readonly commandWatch: CommandWatch;
   readonly writeWatch: WriteWatch;
   readonly possibleRestarts: PossibleRestarts;
   /** Each change that could harm a cluster is checked, made and settled before the next one is checked. */
-  readonly changeTurns: Semaphore;
+  readonly changeMutex: Semaphore;
   /** The IDs of the tasks that restart members on several hosts one after the other. */
   readonly rollingRestarts: Set<string>;
   /** The IDs of the clusters that the run has restored, or whose restore it completes. */
@@ -28,7 +28,7 @@ export interface SafetyState extends Examining {
   /** The hosts whose members the run is going to remove. */
   readonly leavingHosts: Set<string>;
   /** By host: the stop or restart after which the run has already waited for the member without success. */
-  readonly awaitedInVain: Map<string, ServiceRisk | undefined>;
+  readonly timedOutWaits: Map<string, ServiceRisk | undefined>;
 }
 
 /** An attempt, together with the state that is needed to guard its change. */
@@ -56,10 +56,10 @@ export function newSafetyState(run: RunContext, consent: Consent, dryRun: DryRun
     locks: new Locks(deps, connections),
     writeWatch: new WriteWatch(context),
     commandWatch: new CommandWatch(context),
-    changeTurns: new Semaphore(1),
+    changeMutex: new Semaphore(1),
     rollingRestarts: new Set(),
     restoredClusters: new Set(),
     leavingHosts: new Set(),
-    awaitedInVain: new Map(),
+    timedOutWaits: new Map(),
   };
 }

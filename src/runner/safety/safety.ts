@@ -8,11 +8,11 @@ import type { GuardedChange, Safety } from '../interpreter/parts.ts';
 import { locateRisks, predictVerdicts, recordMembership } from './guards/check-guards.ts';
 import { prepareRecheck } from './guards/recheck.ts';
 import {
+  acquirePermitIfRisky,
   guardCommand,
   isRisky,
   permitChange,
   predictCommand,
-  turnIfRisky,
   unjudgedEffects,
   watchCommand,
 } from './guards/unknown-effects.ts';
@@ -65,16 +65,16 @@ function guardedChange(risks: readonly Risk[], attempt: GuardedAttempt, isMeasur
       await predictVerdicts(risks, attempt);
     },
 
-    async inTurn(work) {
-      const turn = await turnIfRisky(risks, attempt);
+    async runExclusively(work) {
+      const mutexPermit = await acquirePermitIfRisky(risks, attempt);
       try {
-        return await work(turn?.waited === true);
+        return await work(mutexPermit?.waited === true);
       } catch (error) {
         // The run halts before the next change gets the permit.
-        if (turn) safety.halt(faultOf(error));
+        if (mutexPermit) safety.halt(faultOf(error));
         throw error;
       } finally {
-        turn?.release();
+        mutexPermit?.release();
       }
     },
 

@@ -1,7 +1,7 @@
 import type { MembershipView } from '../../core/guard.ts';
 import { type Plan, tasksOfPlay } from '../../core/plan.ts';
 import { needsConfirmation } from '../dry-run/guarded-tasks.ts';
-import { ownCluster, watchMembership } from './membership.ts';
+import { readAndRecordMembership, targetCluster } from './membership.ts';
 import type { SafetyState } from './safety-state.ts';
 
 /** Reads the members and emits them, unless the plan can't affect them. Returns undefined if no host can read them. */
@@ -10,13 +10,13 @@ export async function showMembership(
   safety: SafetyState,
   moment: 'before' | 'after',
 ): Promise<MembershipView | undefined> {
-  const cluster = ownCluster(safety);
+  const cluster = targetCluster(safety);
   if (!needsConfirmation(plan)) {
     // Record the members without showing them, because a resume needs the state that the checks were based on.
-    if (moment === 'before' && !safety.check && checksAndChanges(plan)) await watchMembership(safety, cluster);
+    if (moment === 'before' && !safety.check && checksAndChanges(plan)) await readAndRecordMembership(safety, cluster);
     return undefined;
   }
-  const view = await watchMembership(safety, cluster);
+  const view = await readAndRecordMembership(safety, cluster);
   if (view) safety.emit({ type: 'membership', moment, view });
   return view;
 }

@@ -3,9 +3,9 @@ import { currentDefinition } from '../../compatibility/modules.ts';
 import type { Module } from '../../core/module.ts';
 import { isModule, whyNoModule } from './check.ts';
 import { importFile } from './import-file.ts';
-import { ownModule, placeIn } from './own.ts';
 import { compileParams } from './params.ts';
 import { resolveQuorate } from './resolve.ts';
+import { placeIn, wrapCustomModule } from './wrap.ts';
 
 /** The reason why a user's file could not be loaded as a module. */
 export interface NoModule {
@@ -51,7 +51,7 @@ export async function loadModule({ name, path, shown }: ModuleFile, dist: string
     };
   }
   try {
-    return ownModule(found, shown, compileParams(found.params));
+    return wrapCustomModule(found, shown, compileParams(found.params));
   } catch (error) {
     return {
       why: `${shown} has \`params\` that are no schema: ${inOneLine(error)}`,

@@ -14,12 +14,12 @@ import { LocalStorage } from '../../history/storage/local-storage.ts';
 import { StorageHangs } from '../../host/storage.ts';
 import { callerOf } from '../../io/command-line.ts';
 import type { Io } from '../../io/io.ts';
-import type { StatusSite, Wanted } from '../../project/site.ts';
+import type { SiteOptions, StatusSite } from '../../project/site.ts';
 import { unlessInUse } from './in-use.ts';
 import { isCompressedFile, readLocalFile } from './local-file.ts';
 import type { Reader, Watcher } from './reader.ts';
 
-export interface SourceOptions extends Wanted {
+export interface SourceOptions extends SiteOptions {
   readonly offsiteKey?: string;
   readonly scratchDir: string;
 }

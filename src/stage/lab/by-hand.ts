@@ -34,7 +34,7 @@ export async function isActive(lab: LabDriver, node: string): Promise<boolean> {
 }
 
 /** Waits until each of these members answers a linearizable read itself. */
-export async function serve(lab: LabDriver, nodes: readonly string[]): Promise<void> {
+export async function waitUntilServing(lab: LabDriver, nodes: readonly string[]): Promise<void> {
   const answers = async (node: string) => (await lab.exec(node, etcdctlArgv('endpoint health'))).exitCode === 0;
   for (const node of nodes) await until(lab, `${node} serves`, () => answers(node));
 }
@@ -57,7 +57,7 @@ export async function startLearnerByHand(
       ` append options "--initial-cluster-state=existing"; set membername ${name}; commit`,
   );
   await until(lab, `${node} runs`, () => isActive(lab, node));
-  await serve(lab, voters);
+  await waitUntilServing(lab, voters);
 }
 
 /** Switches a node off, empties its disk and switches it on again, so that BCM starts etcd without data. */

@@ -4,16 +4,16 @@ import type { Machine } from '../../lab/machine.ts';
 import { type LabPaths, labPaths } from '../../lab/paths.ts';
 import { LabProblem } from '../../lab/problem.ts';
 import { hostOf, mustReadRecord } from '../../lab/record.ts';
-import type { Finished } from '../stage.ts';
+import type { CommandResult } from '../stage.ts';
 
 export interface LabDriver {
   readonly name: string;
   /** The folders of the lab on this machine. */
   readonly paths: LabPaths;
   /** Runs `quorate lab VERB --name NAME WORDS…`. */
-  lab(verb: string, ...words: string[]): Promise<Finished>;
+  lab(verb: string, ...words: string[]): Promise<CommandResult>;
   /** Runs a command on a host as root, like `quorate lab exec`. */
-  exec(host: string, argv: readonly string[], input?: string): Promise<Finished>;
+  exec(host: string, argv: readonly string[], input?: string): Promise<CommandResult>;
   /** Like `exec`, but throws if the command fails. Returns its output. */
   must(host: string, argv: readonly string[], input?: string): Promise<string>;
   /** Runs etcdctl on a node of BCM, with the environment module, and returns its output. */
@@ -38,7 +38,7 @@ export const etcdctlArgv = (words: string): string[] => withEtcdctl(`etcdctl ${w
 export function labDriver(
   machine: Machine,
   name: string,
-  labCommand: (words: readonly string[]) => Promise<Finished>,
+  labCommand: (words: readonly string[]) => Promise<CommandResult>,
 ): LabDriver {
   const paths = labPaths(machine.stateDir, name);
   const exec: LabDriver['exec'] = async (hostName, argv, input) => {
@@ -70,7 +70,7 @@ export function labDriver(
 }
 
 /** Throws if the command has failed. */
-export function succeeded(finished: Finished): Finished {
+export function succeeded(finished: CommandResult): CommandResult {
   if (finished.exitCode !== 0) throw new Error(`ended with ${finished.exitCode}: ${finished.stderr}${finished.stdout}`);
   return finished;
 }

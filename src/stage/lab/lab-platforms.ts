@@ -4,7 +4,7 @@ import { hostOf, type LabRecord, mayRunEtcd, mustReadRecord } from '../../lab/re
 import { etcdClusterOf } from '../../lab/site/traits.ts';
 import { certificateOf } from '../../lab/systemd/installation.ts';
 import { until } from '../by-hand.ts';
-import type { Configured, Stage } from '../stage.ts';
+import type { ConfiguredNodes, Stage } from '../stage.ts';
 import { cmsh, isActive, overlays, replaceDisk, startLearnerByHand } from './by-hand.ts';
 import { etcdctlArgv, type LabDriver, succeeded } from './driver.ts';
 import { runTasks } from './runs.ts';
@@ -60,7 +60,7 @@ async function breakHeadApiServer(lab: LabDriver, how: 'hangs' | 'stopped'): Pro
 }
 
 /** Returns the connected nodes on which the command succeeds. */
-export async function configuredWhere(lab: LabDriver, argv: readonly string[]): Promise<Configured> {
+export async function configuredWhere(lab: LabDriver, argv: readonly string[]): Promise<ConfiguredNodes> {
   const record = await mustReadRecord(lab.paths, lab.name);
   const nodes = record.hosts.filter(host => mayRunEtcd(record, host) && !host.cut).map(({ name }) => name);
   const answers = await Promise.all(nodes.map(node => lab.exec(node, argv)));

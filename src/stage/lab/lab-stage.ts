@@ -6,7 +6,7 @@ import type { StatusReport } from '../../diagnosis/report.ts';
 import { type LabRecord, mustReadRecord } from '../../lab/record.ts';
 import { flagsOf } from '../../memory-cluster/settings.ts';
 import { until, untilServing } from '../by-hand.ts';
-import { type Ended, type Inputs, node as nodeNumber, type Stage } from '../stage.ts';
+import { type Inputs, node as nodeNumber, type RunOutcome, type Stage } from '../stage.ts';
 import { addressOf } from './by-hand.ts';
 import { type LabDriver, succeeded } from './driver.ts';
 import { kubeadmOnLab } from './kubeadm.ts';
@@ -46,7 +46,7 @@ async function statusOf(lab: LabDriver): Promise<StatusReport> {
  * Runs a suggested command in a login shell on the head node. A run also gets `--yes`, and the driver may add inputs
  * that shorten its health checks.
  */
-async function type(lab: LabDriver, command: string): Promise<Ended> {
+async function type(lab: LabDriver, command: string): Promise<RunOutcome> {
   const run = /^quorate run (.*)$/.exec(command)?.[1];
   const words = run === undefined ? command : `quorate run ${lab.runWords(run.split(' ')).join(' ')}`;
   const line = /^quorate (run|resume) /.test(command) ? `${words} --yes` : words;

@@ -1,6 +1,6 @@
 import { MANIFEST, STOPPED_MANIFEST } from '../../../src/host/scripts/find-api-server.ts';
 import type { ModuleCase } from '../../../src/sdk/testing/module-case.ts';
-import { NO_API_SERVER, pod, seen, stoppedPod, unit } from '../../support/api-server.ts';
+import { apiServerStubs, NO_API_SERVER, pod, stoppedPod, unit } from '../../support/api-server.ts';
 
 const OLD = 'https://10.141.0.1:5001';
 const NEW = 'https://10.141.0.2:5001';
@@ -11,7 +11,7 @@ export const cases: readonly ModuleCase[] = [
   {
     name: 'leaves a running unit unchanged',
     params: { state: 'started' },
-    hosts: { node001: { answers: seen(unit(OLD, 7)) } },
+    hosts: { node001: { answers: apiServerStubs(unit(OLD, 7)) } },
     expect: { changes: 'same', result: { running: true, runs_as: 'systemd unit', etcd_servers: [OLD] } },
   },
   {
@@ -20,7 +20,7 @@ export const cases: readonly ModuleCase[] = [
     hosts: {
       node001: {
         answers: {
-          ...seen(unit(OLD, 7), unit(OLD, 7), unit(OLD), unit(OLD), unit(OLD, 8)),
+          ...apiServerStubs(unit(OLD, 7), unit(OLD, 7), unit(OLD), unit(OLD), unit(OLD, 8)),
           ...silently('systemctl stop kube-apiserver.service'),
           ...silently('systemctl start kube-apiserver.service'),
         },
@@ -38,7 +38,7 @@ export const cases: readonly ModuleCase[] = [
     hosts: {
       node001: {
         answers: {
-          ...seen(pod(OLD, 7), pod(OLD, 7), pod(OLD, 7, STOPPED_MANIFEST), stoppedPod(OLD)),
+          ...apiServerStubs(pod(OLD, 7), pod(OLD, 7), pod(OLD, 7, STOPPED_MANIFEST), stoppedPod(OLD)),
           ...silently(`mv -- ${MANIFEST} ${STOPPED_MANIFEST}`),
         },
       },
@@ -55,7 +55,7 @@ export const cases: readonly ModuleCase[] = [
     hosts: {
       node001: {
         answers: {
-          ...seen(stoppedPod(OLD), stoppedPod(OLD), pod(NEW, 8)),
+          ...apiServerStubs(stoppedPod(OLD), stoppedPod(OLD), pod(NEW, 8)),
           ...silently(`sed --in-place s|--etcd-servers=[^"' ]*|--etcd-servers=${NEW}| ${STOPPED_MANIFEST}`),
           ...silently(`mv -- ${STOPPED_MANIFEST} ${MANIFEST}`),
         },
@@ -76,7 +76,7 @@ export const cases: readonly ModuleCase[] = [
   {
     name: 'reports an unknown state if there is neither a unit nor a static pod',
     params: { state: 'stopped' },
-    hosts: { node001: { answers: seen(NO_API_SERVER) } },
+    hosts: { node001: { answers: apiServerStubs(NO_API_SERVER) } },
     expect: { changes: 'unknown' },
   },
 ];

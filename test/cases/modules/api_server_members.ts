@@ -1,7 +1,7 @@
 import { MODULE_ENVIRONMENT } from '../../../src/host/read-command.ts';
 import { MANIFEST } from '../../../src/host/scripts/find-api-server.ts';
 import type { ModuleCase } from '../../../src/sdk/testing/module-case.ts';
-import { KUBEADM_CONFIG, kubeadmConfig, pod, READYZ, seen, unit } from '../../support/api-server.ts';
+import { apiServerStubs, KUBEADM_CONFIG, kubeadmConfig, pod, READYZ, unit } from '../../support/api-server.ts';
 
 const members = { node001: 'https://10.141.0.1:5001', node002: 'https://10.141.0.2:5001' };
 const [one, both] = [members.node001, Object.values(members).join(',')];
@@ -19,13 +19,13 @@ export const cases: readonly ModuleCase[] = [
   {
     name: 'changes nothing under BCM 9, which updates the API server itself',
     params: { ...params, hosts: ['headnode'] },
-    hosts: { headnode: { answers: seen(unit(one, 7)) } },
+    hosts: { headnode: { answers: apiServerStubs(unit(one, 7)) } },
     expect: { changes: 'same', result: { hosts: [], unreachable: [] } },
   },
   {
     name: 'changes nothing if all API servers list the members',
     params,
-    hosts: { headnode: {}, node001: { answers: { ...seen(pod(both, 7)), ...configured } } },
+    hosts: { headnode: {}, node001: { answers: { ...apiServerStubs(pod(both, 7)), ...configured } } },
     expect: { changes: 'same', result: { hosts: ['node001'] } },
   },
   {
@@ -37,7 +37,7 @@ export const cases: readonly ModuleCase[] = [
       },
       node001: {
         answers: {
-          ...seen(pod(one, 7), pod(one, 7), pod(one, 7), pod(both, 7), pod(both, 8)),
+          ...apiServerStubs(pod(one, 7), pod(one, 7), pod(one, 7), pod(both, 7), pod(both, 8)),
           [KUBEADM_CONFIG]: {
             stdout: kubeadmConfig(one),
             later: [{ stdout: kubeadmConfig(...Object.values(members)) }],
@@ -75,7 +75,7 @@ export const cases: readonly ModuleCase[] = [
       },
       node001: {
         answers: {
-          ...seen(pod(both, 7), pod(both, 7), pod(both, 7), pod(one, 8)),
+          ...apiServerStubs(pod(both, 7), pod(both, 7), pod(both, 7), pod(one, 8)),
           [KUBEADM_CONFIG]: { code: 22 },
           [READYZ]: 'ok',
           [KEEP]: '',
@@ -100,7 +100,7 @@ export const cases: readonly ModuleCase[] = [
       headnode: { answers: { ...hasScript, [`${MANAGE} update_configmap`]: '' } },
       node001: {
         answers: {
-          ...seen(pod(both, 7)),
+          ...apiServerStubs(pod(both, 7)),
           [READYZ]: 'ok',
           [KUBEADM_CONFIG]: {
             stdout: kubeadmConfig(one),
@@ -122,7 +122,7 @@ export const cases: readonly ModuleCase[] = [
       headnode: { answers: { ...hasScript, [`${MANAGE} update_configmap`]: '' } },
       node001: {
         answers: {
-          ...seen(pod(one, 7), pod(one, 7), pod(one, 7), pod(both, 8)),
+          ...apiServerStubs(pod(one, 7), pod(one, 7), pod(one, 7), pod(both, 8)),
           ...configured,
           [READYZ]: 'ok',
           [`mv -- ${COPY}.next ${MANIFEST}`]: '',
@@ -145,7 +145,7 @@ export const cases: readonly ModuleCase[] = [
     hosts: {
       headnode: {},
       node001: {
-        answers: seen(pod(both, 7)),
+        answers: apiServerStubs(pod(both, 7)),
         files: { [`${COPY}.uncompared`]: files[MANIFEST], [MANIFEST]: manifest(`--etcd-servers=${both}`) },
       },
     },
@@ -160,7 +160,7 @@ export const cases: readonly ModuleCase[] = [
       headnode: { answers: { 'test -x /cm/local/apps/cmd/scripts/cm-kubeadm-manage': { code: 1 } } },
       node001: {
         answers: {
-          ...seen(pod(both, 7)),
+          ...apiServerStubs(pod(both, 7)),
           [KUBEADM_CONFIG]: { code: 22 },
           [`bash -lc ${MODULE_ENVIRONMENT} bash etcd/kube-default`]: `ETCDCTL_ENDPOINTS=${one}\0QUORATE_ETCDCTL=etcdctl`,
           [`etcdctl --endpoints=${one} --command-timeout=2s get /registry/configmaps/kube-system/kubeadm-config --write-out=json`]:
@@ -173,7 +173,7 @@ export const cases: readonly ModuleCase[] = [
   {
     name: 'an empty list is never written',
     params: { ...params, members: {} },
-    hosts: { headnode: {}, node001: { answers: seen(pod(both, 7)) } },
+    hosts: { headnode: {}, node001: { answers: apiServerStubs(pod(both, 7)) } },
     expect: { failure: { code: 'invalid-value', message: /`members` is empty/ } },
   },
   {
@@ -186,7 +186,7 @@ export const cases: readonly ModuleCase[] = [
           [`${MANAGE} update_configmap`]: { code: 1, stderr: 'ERROR: no such Kubernetes cluster' },
         },
       },
-      node001: { answers: { ...seen(pod(one, 7)), [READYZ]: 'ok', ...configured } },
+      node001: { answers: { ...apiServerStubs(pod(one, 7)), [READYZ]: 'ok', ...configured } },
     },
     expect: {
       changes: [{ what: apiServer, before: 'node001', after: 'node001,node002' }],
@@ -197,7 +197,7 @@ export const cases: readonly ModuleCase[] = [
   {
     name: 'times out if no API server is ready to store the configuration',
     params: { ...params, timeout: 2 },
-    hosts: { headnode: { answers: hasScript }, node001: { answers: seen(pod(one)) } },
+    hosts: { headnode: { answers: hasScript }, node001: { answers: apiServerStubs(pod(one)) } },
     expect: {
       changes: [{ what: apiServer, before: 'node001', after: 'node001,node002' }],
       failure: { code: 'timed-out', hint: /restart-api-server/ },

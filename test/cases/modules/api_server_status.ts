@@ -1,5 +1,5 @@
 import type { ModuleCase } from '../../../src/sdk/testing/module-case.ts';
-import { NO_API_SERVER, pod, READYZ, READYZ_AS_CLIENT, seen, unit } from '../../support/api-server.ts';
+import { apiServerStubs, NO_API_SERVER, pod, READYZ, READYZ_AS_CLIENT, unit } from '../../support/api-server.ts';
 
 const URLS = { node001: 'https://10.141.0.1:5001', node002: 'https://10.141.0.2:5001' };
 const BOTH = Object.values(URLS).join(',');
@@ -12,8 +12,8 @@ export const cases: readonly ModuleCase[] = [
     name: 'reports a ready unit, and omits a host without an API server',
     params: { hosts: ['headnode', 'node001'], members: URLS },
     hosts: {
-      headnode: { answers: { ...seen(unit(BOTH, 7)), [unitReady]: 'ok' } },
-      node001: { answers: seen(NO_API_SERVER) },
+      headnode: { answers: { ...apiServerStubs(unit(BOTH, 7)), [unitReady]: 'ok' } },
+      node001: { answers: apiServerStubs(NO_API_SERVER) },
     },
     expect: {
       result: {
@@ -27,7 +27,7 @@ export const cases: readonly ModuleCase[] = [
   {
     name: 'reports a static pod that lacks a member and waits for etcd as outdated and not ready',
     params: { hosts: ['node001'], members: URLS },
-    hosts: { node001: { answers: { ...seen(pod(URLS.node001, 7)), [READYZ]: notReady } } },
+    hosts: { node001: { answers: { ...apiServerStubs(pod(URLS.node001, 7)), [READYZ]: notReady } } },
     expect: { result: { hosts: ['node001'], not_ready: ['node001'], outdated: ['node001'] } },
   },
   {
@@ -35,7 +35,10 @@ export const cases: readonly ModuleCase[] = [
     params: { hosts: ['node001'], updatable: true },
     hosts: {
       node001: {
-        answers: { ...seen(pod(BOTH, 7)), 'test -x /cm/local/apps/cmd/scripts/cm-kubeadm-manage': { code: 1 } },
+        answers: {
+          ...apiServerStubs(pod(BOTH, 7)),
+          'test -x /cm/local/apps/cmd/scripts/cm-kubeadm-manage': { code: 1 },
+        },
       },
     },
     expect: { failure: { code: 'task-failed', message: /has no \S+cm-kubeadm-manage/, hint: /download/ } },
@@ -43,13 +46,15 @@ export const cases: readonly ModuleCase[] = [
   {
     name: 'a unit can be updated without cm-kubeadm-manage',
     params: { hosts: ['headnode'], updatable: true },
-    hosts: { headnode: { answers: { ...seen(unit(BOTH, 7)), [unitReady]: 'ok' } } },
+    hosts: { headnode: { answers: { ...apiServerStubs(unit(BOTH, 7)), [unitReady]: 'ok' } } },
     expect: { result: { not_ready: [] } },
   },
   {
     name: 'waits until it is ready',
     params: { hosts: ['node001'], timeout: 5 },
-    hosts: { node001: { answers: { ...seen(pod(BOTH, 7)), [READYZ]: { ...notReady, later: [{ stdout: 'ok' }] } } } },
+    hosts: {
+      node001: { answers: { ...apiServerStubs(pod(BOTH, 7)), [READYZ]: { ...notReady, later: [{ stdout: 'ok' }] } } },
+    },
     expect: { result: { not_ready: [] }, sleptMs: 250, progress: [/the API server on node001 is not ready yet/] },
   },
   {
@@ -58,7 +63,7 @@ export const cases: readonly ModuleCase[] = [
     hosts: {
       node001: {
         answers: {
-          ...seen(pod(BOTH, 7)),
+          ...apiServerStubs(pod(BOTH, 7)),
           [READYZ]: { code: 22, stderr: 'curl: (22) The requested URL returned error: 401' },
           [READYZ_AS_CLIENT]: 'ok',
         },
@@ -71,7 +76,7 @@ export const cases: readonly ModuleCase[] = [
     params: { hosts: ['node001'], members: URLS },
     hosts: {
       node001: {
-        answers: { ...seen(pod('https://node001:5001,https://node002.cm.cluster:5001', 7)), [READYZ]: 'ok' },
+        answers: { ...apiServerStubs(pod('https://node001:5001,https://node002.cm.cluster:5001', 7)), [READYZ]: 'ok' },
       },
     },
     expect: { result: { outdated: [] } },
@@ -79,13 +84,13 @@ export const cases: readonly ModuleCase[] = [
   {
     name: 'omits an API server of another etcd cluster',
     params: { hosts: ['node001'], other_urls: ['https://10.141.0.2:'], required: true },
-    hosts: { node001: { answers: seen(pod(BOTH, 7)) } },
+    hosts: { node001: { answers: apiServerStubs(pod(BOTH, 7)) } },
     expect: { result: { servers: [], hosts: [] } },
   },
   {
     name: 'fails if an API server is required and none is found',
     params: { hosts: ['node001'], required: true },
-    hosts: { node001: { answers: seen(NO_API_SERVER) } },
+    hosts: { node001: { answers: apiServerStubs(NO_API_SERVER) } },
     expect: {
       failure: { code: 'task-failed', message: /no Kubernetes API server .* on node001/, hint: /-e api_hosts=none/ },
     },

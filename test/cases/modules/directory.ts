@@ -1,5 +1,5 @@
 import type { ModuleCase, ScriptedHost } from '../../../src/sdk/testing/module-case.ts';
-import { unreadableDatabase } from '../../support/database-answers.ts';
+import { unreadableDatabase } from '../../support/database-stubs.ts';
 
 const SPOOL = '/var/lib/etcd';
 const stat = (path: string): string => `stat -L --format=%a %U %G %F -- ${path}`;

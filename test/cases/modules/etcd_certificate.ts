@@ -1,7 +1,7 @@
 import { X509Certificate } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import type { ModuleCase } from '../../../src/sdk/testing/module-case.ts';
-import { nodeExamined } from '../../support/node-examined.ts';
+import { examinationStubs } from '../../support/examination-stubs.ts';
 
 const text = (name: string): string => readFileSync(new URL(`../certificates/${name}`, import.meta.url), 'utf8');
 const keyOf = (certificate: string): string =>
@@ -11,8 +11,8 @@ const keyOf = (certificate: string): string =>
 const [own, other] = [text('member.pem'), text('other.pem')];
 const settings = ['cert-file=/e/member.pem', 'key-file=/e/member.key'];
 const good = { settings, certificate: own, authority: text('authority.pem'), publicKey: keyOf(own) };
-const node = (found: Parameters<typeof nodeExamined>[0], atMs = in2030) => ({
-  node002: { answers: nodeExamined({ atMs, ...found }) },
+const node = (found: Parameters<typeof examinationStubs>[0], atMs = in2030) => ({
+  node002: { answers: examinationStubs({ atMs, ...found }) },
 });
 const twoPairs = [...settings, 'peer-cert-file=/e/peer.pem', 'peer-key-file=/e/peer.key'];
 const params = { address: '10.141.0.2' };

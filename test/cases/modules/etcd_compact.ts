@@ -1,8 +1,8 @@
 import type { Answer, ModuleCase } from '../../../src/sdk/testing/module-case.ts';
-import { answersOn, etcdctl, NODE1, NODE2, NODE3 } from '../../support/etcd-answers.ts';
+import { etcdctl, etcdStubsOn, NODE1, NODE2, NODE3 } from '../../support/etcd-stubs.ts';
 
 const groups = { etcd: ['node001'] };
-const all = answersOn('node001', { members: [NODE1, NODE2, NODE3] });
+const all = etcdStubsOn('node001', { members: [NODE1, NODE2, NODE3] });
 const get = (revision: number): string => etcdctl(['node001'], `get health --rev=${revision} --write-out=json`, 5);
 const compact = etcdctl(['node001'], 'compact 42 --physical', 900);
 const compacted: Answer = { code: 1, stderr: 'Error: etcdserver: mvcc: required revision has been compacted\n' };

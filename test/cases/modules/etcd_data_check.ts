@@ -1,18 +1,18 @@
 import type { Answer, ModuleCase } from '../../../src/sdk/testing/module-case.ts';
-import { databaseAnswers, databaseAt, unreadableDatabase } from '../../support/database-answers.ts';
-import { answersOn, environment, type FakeCluster, NODE1, NODE2 } from '../../support/etcd-answers.ts';
+import { databaseAt, databaseStubs, unreadableDatabase } from '../../support/database-stubs.ts';
+import { environmentStubs, etcdStubsOn, type FakeCluster, NODE1, NODE2 } from '../../support/etcd-stubs.ts';
 
 const DB = '/var/lib/etcd/member/snap/db';
 const written = { [`stat --format=%Y -- ${DB}`]: '1775032200\n' };
 const at = '2026-04-01 08:30:00 UTC';
 const PORT = 'port 10.141.0.1 2379';
 const silent = Object.fromEntries(
-  Object.keys(answersOn('node001', { members: [NODE1] }))
+  Object.keys(etcdStubsOn('node001', { members: [NODE1] }))
     .filter(words => words.endsWith(PORT))
     .map(words => [words, { code: 124 }]),
 );
 const stopped = (answers: Readonly<Record<string, string | Answer>>) => ({
-  node001: { answers: { ...written, ...environment('node001'), ...silent, ...answers } },
+  node001: { answers: { ...written, ...environmentStubs('node001'), ...silent, ...answers } },
 });
 
 const HOLDER = { run: 'r1', who: 'root', process: '7', cluster: '22', sinceMs: Date.UTC(2026, 3, 1) };
@@ -21,7 +21,7 @@ const LOCK =
 const lockWrittenAt = (revision: number): string =>
   JSON.stringify({ kvs: [{ lease: 7, mod_revision: revision, value: btoa(JSON.stringify(HOLDER)) }] });
 const running = (members: FakeCluster['members'], lock: string | Answer) => ({
-  node001: { answers: { ...written, ...answersOn('node001', { members }), [LOCK]: lock } },
+  node001: { answers: { ...written, ...etcdStubsOn('node001', { members }), [LOCK]: lock } },
 });
 
 export const cases: readonly ModuleCase[] = [
@@ -46,13 +46,13 @@ export const cases: readonly ModuleCase[] = [
   {
     name: 'reads the revision of a stopped member from its database',
     params: {},
-    hosts: stopped(databaseAnswers(DB, databaseAt(17))),
+    hosts: stopped(databaseStubs(DB, databaseAt(17))),
     expect: { result: { revision: 17, written_at: at } },
   },
   {
     name: 'reports revision 0 for a member that started on an empty disk',
     params: {},
-    hosts: stopped(databaseAnswers(DB, databaseAt(1))),
+    hosts: stopped(databaseStubs(DB, databaseAt(1))),
     expect: { result: { revision: 0, written_at: at } },
   },
   {

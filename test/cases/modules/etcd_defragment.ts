@@ -1,6 +1,6 @@
 import type { ModuleCase } from '../../../src/sdk/testing/module-case.ts';
-import type { FakeCluster } from '../../support/etcd-answers.ts';
-import { answersOn, etcdctl, inTurn, NODE1, NODE2, NODE3 } from '../../support/etcd-answers.ts';
+import type { FakeCluster } from '../../support/etcd-stubs.ts';
+import { etcdctl, etcdStubsOn, NODE1, NODE2, NODE3, stubSequence } from '../../support/etcd-stubs.ts';
 
 const MIB = 1024 * 1024;
 const groups = { etcd: ['node001'] };
@@ -12,9 +12,12 @@ const host = (answer: string | { readonly code: number; readonly stderr: string 
   headnode: {},
   node001: {
     answers: {
-      ...inTurn([2, answersOn('node001', withSpace(1000, 100))], [1, answersOn('node001', withSpace(101, 100))]),
+      ...stubSequence(
+        [2, etcdStubsOn('node001', withSpace(1000, 100))],
+        [1, etcdStubsOn('node001', withSpace(101, 100))],
+      ),
       // Metrics are read in each look, and the cluster once more by the change itself.
-      ...inTurn([1, metricsOf(withSpace(1000, 100))], [1, metricsOf(withSpace(101, 100))]),
+      ...stubSequence([1, metricsOf(withSpace(1000, 100))], [1, metricsOf(withSpace(101, 100))]),
       [defrag]: answer,
     },
   },
@@ -22,7 +25,7 @@ const host = (answer: string | { readonly code: number; readonly stderr: string 
 const changes = [{ what: 'node002: size of the database', before: '1000 MiB', after: 'about 100 MiB' }];
 
 function metricsOf(cluster: FakeCluster) {
-  const answers = Object.entries(answersOn('node001', cluster));
+  const answers = Object.entries(etcdStubsOn('node001', cluster));
   return Object.fromEntries(answers.filter(([command]) => command.endsWith('10.141.0.2:2379/metrics')));
 }
 
@@ -31,7 +34,7 @@ export const cases: readonly ModuleCase[] = [
     name: 'changes nothing if little space would be freed',
     params: { member: 'node002' },
     groups,
-    hosts: { headnode: {}, node001: { answers: answersOn('node001', withSpace(1000, 950)) } },
+    hosts: { headnode: {}, node001: { answers: etcdStubsOn('node001', withSpace(1000, 950)) } },
     expect: { changes: 'same', result: { member: 'node002', size: 1000 * MIB, size_before: 1000 * MIB } },
   },
   {
@@ -80,7 +83,7 @@ export const cases: readonly ModuleCase[] = [
     hosts: {
       headnode: {},
       node001: {
-        answers: answersOn('node001', { members: [NODE1, NODE2, { ...NODE3, name: 'node002', on: 'node003' }] }),
+        answers: etcdStubsOn('node001', { members: [NODE1, NODE2, { ...NODE3, name: 'node002', on: 'node003' }] }),
       },
     },
     expect: { failure: { code: 'ambiguous-member', hint: /member: https:\/\/10\.141\.0\.3:2380/ } },
@@ -89,7 +92,7 @@ export const cases: readonly ModuleCase[] = [
     name: 'fails for a name that is not a member',
     params: { member: 'node009' },
     groups,
-    hosts: { headnode: {}, node001: { answers: answersOn('node001', withSpace(1000, 950)) } },
+    hosts: { headnode: {}, node001: { answers: etcdStubsOn('node001', withSpace(1000, 950)) } },
     expect: { failure: { code: 'task-failed', message: /node009 is not a member/ } },
   },
 ];

@@ -1,6 +1,6 @@
 import type { ModuleCase } from '../../../src/sdk/testing/module-case.ts';
-import type { FakeCluster } from '../../support/etcd-answers.ts';
-import { answersOn, etcdctl, inTurn, NODE1, NODE2 } from '../../support/etcd-answers.ts';
+import type { FakeCluster } from '../../support/etcd-stubs.ts';
+import { etcdctl, etcdStubsOn, NODE1, NODE2, stubSequence } from '../../support/etcd-stubs.ts';
 
 const groups = { etcd: ['node001'] };
 const members = [NODE1, NODE2];
@@ -12,7 +12,7 @@ export const cases: readonly ModuleCase[] = [
     name: 'changes nothing if there is no alarm',
     params: {},
     groups,
-    hosts: { headnode: {}, node001: { answers: answersOn('node001', { members }) } },
+    hosts: { headnode: {}, node001: { answers: etcdStubsOn('node001', { members }) } },
     expect: { changes: 'same', result: { alarms: 0 } },
   },
   {
@@ -23,7 +23,7 @@ export const cases: readonly ModuleCase[] = [
       headnode: {},
       node001: {
         answers: {
-          ...inTurn([2, answersOn('node001', raised(1))], [1, answersOn('node001', { members })]),
+          ...stubSequence([2, etcdStubsOn('node001', raised(1))], [1, etcdStubsOn('node001', { members })]),
           [disarm]: '',
         },
       },
@@ -39,7 +39,7 @@ export const cases: readonly ModuleCase[] = [
     name: 'refuses to clear a CORRUPT alarm',
     params: {},
     groups,
-    hosts: { headnode: {}, node001: { answers: answersOn('node001', raised(2)) } },
+    hosts: { headnode: {}, node001: { answers: etcdStubsOn('node001', raised(2)) } },
     expect: { failure: { code: 'task-failed', message: /node002 has raised the alarm CORRUPT/ } },
   },
 ];

@@ -1,5 +1,5 @@
 import type { ModuleCase } from '../../../src/sdk/testing/module-case.ts';
-import { clean, FRESH, on } from '../../support/restore-answers.ts';
+import { clean, FRESH, on } from '../../support/restore-stubs.ts';
 
 const exists = `test -e ${FRESH}`;
 

@@ -1,12 +1,12 @@
 import type { ModuleCase } from '../../../src/sdk/testing/module-case.ts';
-import type { FakeCluster } from '../../support/etcd-answers.ts';
-import { answersOn, etcdctl, inTurn, NODE1, NODE2, NODE3 } from '../../support/etcd-answers.ts';
+import type { FakeCluster } from '../../support/etcd-stubs.ts';
+import { etcdctl, etcdStubsOn, NODE1, NODE2, NODE3, stubSequence } from '../../support/etcd-stubs.ts';
 
 const three: FakeCluster = { members: [NODE1, NODE2, NODE3] };
 const oneDown: FakeCluster = { members: [NODE1, NODE2, { ...NODE3, down: true }] };
 const hosts = (...phases: readonly (readonly [number, FakeCluster])[]) => ({
   headnode: {},
-  node001: { answers: inTurn(...phases.map(([n, c]) => [n, answersOn('node001', c)] as const)) },
+  node001: { answers: stubSequence(...phases.map(([n, c]) => [n, etcdStubsOn('node001', c)] as const)) },
 });
 const groups = { etcd: ['node001'] };
 
@@ -175,7 +175,7 @@ export const cases: readonly ModuleCase[] = [
       headnode: {},
       node001: {
         answers: {
-          ...answersOn('node001', { members: [NODE1] }),
+          ...etcdStubsOn('node001', { members: [NODE1] }),
           [etcdctl(['node001'], 'endpoint hashkv --rev=42 --write-out=json', 60)]: {
             code: 1,
             stdout: '[]',
@@ -196,7 +196,7 @@ export const cases: readonly ModuleCase[] = [
       headnode: {},
       node001: {
         answers: {
-          ...answersOn('node001', { members: [NODE1, { ...NODE2, learner: true }] }),
+          ...etcdStubsOn('node001', { members: [NODE1, { ...NODE2, learner: true }] }),
           [etcdctl(['node002'], 'endpoint hashkv --rev=42 --write-out=json', 60)]: {
             code: 1,
             stdout: '[]',
@@ -279,7 +279,7 @@ export const cases: readonly ModuleCase[] = [
       headnode: {},
       node001: {
         answers: {
-          ...answersOn('node001', three),
+          ...etcdStubsOn('node001', three),
           [etcdctl(['node001'], 'get health --write-out=json', 5)]: {
             code: 1,
             stderr: 'Error: etcdserver: permission denied\n',

@@ -1,6 +1,6 @@
 import type { ModuleCase } from '../../../src/sdk/testing/module-case.ts';
-import type { FakeCluster } from '../../support/etcd-answers.ts';
-import { answersOn, etcdctl, inTurn, NODE1, NODE2, NODE3 } from '../../support/etcd-answers.ts';
+import type { FakeCluster } from '../../support/etcd-stubs.ts';
+import { etcdctl, etcdStubsOn, NODE1, NODE2, NODE3, stubSequence } from '../../support/etcd-stubs.ts';
 
 const three: FakeCluster = { members: [NODE1, NODE2, NODE3] };
 const led: FakeCluster = { ...three, leader: 'node002' };
@@ -10,7 +10,7 @@ const alone: FakeCluster = { members: [NODE1] };
 
 const hosts = (...phases: readonly (readonly [number, FakeCluster])[]) => ({
   headnode: {},
-  node001: { answers: inTurn(...phases.map(([n, c]) => [n, answersOn('node001', c)] as const)) },
+  node001: { answers: stubSequence(...phases.map(([n, c]) => [n, etcdStubsOn('node001', c)] as const)) },
 });
 const groups = { etcd: ['node001'] };
 const move = (id: string) => etcdctl(['node001'], `move-leader ${id}`, 10);
@@ -78,9 +78,9 @@ export const cases: readonly ModuleCase[] = [
       headnode: {},
       node003: {
         answers: {
-          ...inTurn(
-            [2, answersOn('node003', { members: [NODE1, NODE3] })],
-            [1, answersOn('node003', { members: [NODE1, NODE3], leader: 'node003' })],
+          ...stubSequence(
+            [2, etcdStubsOn('node003', { members: [NODE1, NODE3] })],
+            [1, etcdStubsOn('node003', { members: [NODE1, NODE3], leader: 'node003' })],
           ),
           [move(NODE3.id)]: '',
         },

@@ -1,16 +1,16 @@
 import type { Answer, ModuleCase } from '../../../src/sdk/testing/module-case.ts';
 import {
-  answersOn,
   curl,
   etcdctl,
+  etcdStubsOn,
   type FakeCluster,
   type FakeMember,
-  inTurn,
   NODE1,
   NODE2,
   NODE3,
   peerUrlOf,
-} from '../../support/etcd-answers.ts';
+  stubSequence,
+} from '../../support/etcd-stubs.ts';
 
 const WRONG = 'https://wrong:2380';
 const three = (third: Partial<FakeMember>): FakeCluster => ({ members: [NODE1, NODE2, { ...NODE3, ...third }] });
@@ -20,7 +20,9 @@ const ask = `${curl('node003', 'version').replace(':2379', ':2380')} --http1.1`;
 
 const hosts = (answers: Readonly<Record<string, string | Answer>>, ...phases: readonly [number, FakeCluster][]) => ({
   headnode: {},
-  node001: { answers: { ...inTurn(...phases.map(([n, c]) => [n, answersOn('node001', c)] as const)), ...answers } },
+  node001: {
+    answers: { ...stubSequence(...phases.map(([n, c]) => [n, etcdStubsOn('node001', c)] as const)), ...answers },
+  },
 });
 const base = { params, groups: { etcd: ['node001'] } };
 

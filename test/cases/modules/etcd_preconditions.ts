@@ -1,11 +1,11 @@
 // The rules themselves are tried on the in-memory cluster: test/playbooks/refusals.slow.test.ts.
 import type { ModuleCase } from '../../../src/sdk/testing/module-case.ts';
-import { answersOn, NODE1, NODE2, NODE3 } from '../../support/etcd-answers.ts';
+import { etcdStubsOn, NODE1, NODE2, NODE3 } from '../../support/etcd-stubs.ts';
 import { siteOf } from '../../support/site-result.ts';
 
 const hosts = {
   headnode: {},
-  node001: { answers: answersOn('node001', { members: [NODE1, NODE2, NODE3], leader: 'node002' }) },
+  node001: { answers: etcdStubsOn('node001', { members: [NODE1, NODE2, NODE3], leader: 'node002' }) },
   ...{ node002: {}, node003: {}, node004: { files: { '/proc/sys/kernel/random/boot_id': 'a-boot\n' } } },
 };
 const groups = { etcd: ['node001'] };

@@ -14,7 +14,7 @@ import {
   SPOOL,
   toMember,
   tree,
-} from '../../support/restore-answers.ts';
+} from '../../support/restore-stubs.ts';
 
 const builds = {
   changes: [{ what: FRESH, after: toMember }],

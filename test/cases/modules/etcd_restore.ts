@@ -26,7 +26,7 @@ import {
   tree,
   WAL_DIR,
   wal,
-} from '../../support/restore-answers.ts';
+} from '../../support/restore-stubs.ts';
 import { SETTINGS_COMMAND, settingsPrinted } from '../../support/settings-printed.ts';
 
 const risk = {

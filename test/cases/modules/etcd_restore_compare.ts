@@ -1,5 +1,5 @@
 import type { ModuleCase } from '../../../src/sdk/testing/module-case.ts';
-import { databaseAnswers, databaseAt } from '../../support/database-answers.ts';
+import { databaseAt, databaseStubs } from '../../support/database-stubs.ts';
 import { SPOOL } from '../../support/member-copy.ts';
 import { NO_RECORD } from '../../support/restore-record.ts';
 
@@ -20,8 +20,8 @@ const params = {
 const holding = (revision?: number) => ({
   answers: {
     'test -f /s.db': '',
-    ...databaseAnswers('/s.db', databaseAt(40)),
-    ...databaseAnswers(DATABASE, databaseAt(revision ?? 0)),
+    ...databaseStubs('/s.db', databaseAt(40)),
+    ...databaseStubs(DATABASE, databaseAt(revision ?? 0)),
     [`stat --format=%Y -- ${DATABASE}`]: revision === undefined ? { code: 1 } : '1775032200\n',
   },
 });

@@ -1,8 +1,8 @@
 import type { Json } from '../../../src/core/value.ts';
 import { SNAPSHOT_SUMS } from '../../../src/host/read-command.ts';
 import type { Answer, ModuleCase } from '../../../src/sdk/testing/module-case.ts';
-import { databaseAnswers, databaseAt, fileStateAnswer, unreadableDatabase } from '../../support/database-answers.ts';
-import { environment } from '../../support/etcd-answers.ts';
+import { databaseAt, databaseStubs, fileStateStub, unreadableDatabase } from '../../support/database-stubs.ts';
+import { environmentStubs } from '../../support/etcd-stubs.ts';
 import { list, SPOOL, tree } from '../../support/member-copy.ts';
 import { NO_RECORD } from '../../support/restore-record.ts';
 import { SETTINGS_COMMAND, settingsPrinted } from '../../support/settings-printed.ts';
@@ -39,12 +39,12 @@ const version = (text: string): Answers => ({ '/cm/etcdctl version': `etcdctl ve
 function planning(name: string, params: Fields, expect: ModuleCase['expect'], last: Answers = {}): ModuleCase {
   const data = (params.data ?? dataAt(40, 0, 0)) as ReturnType<typeof dataAt>;
   const answersOf = (node: string): Answers => ({
-    ...databaseAnswers('/s.db', databaseAt(40)),
-    ...databaseAnswers(DATABASE, databaseAt((data.find(({ host }) => host === node)?.revision ?? 0) % BILLION)),
+    ...databaseStubs('/s.db', databaseAt(40)),
+    ...databaseStubs(DATABASE, databaseAt((data.find(({ host }) => host === node)?.revision ?? 0) % BILLION)),
     'test -f /s.db': '',
-    ...fileStateAnswer('/s.db'),
+    ...fileStateStub('/s.db'),
     [ROOM]: 'Avail\n40000\n',
-    ...environment(node),
+    ...environmentStubs(node),
     ...version('3.5.16'),
     [SETTINGS_COMMAND]: settingsPrinted({ flags: [`--data-dir=${SPOOL}`] }),
     [`sh -c ${SNAPSHOT_SUMS} sh /s.db`]: `20512 ${SHA} ${SHA}\n`,
@@ -124,7 +124,7 @@ export const cases: readonly ModuleCase[] = [
     'treats data of another history as newer, despite a lower revision',
     { data: dataAt(40, 0, 20) },
     { result: { newer_node: 'node003', newer_data: `revision 20, written ${written_at}` } },
-    databaseAnswers(DATABASE, databaseAt(20, 'after an empty start')),
+    databaseStubs(DATABASE, databaseAt(20, 'after an empty start')),
   ),
   planning(
     'a cluster without any key has no newer data',

@@ -1,6 +1,6 @@
 import { SNAPSHOT_SCHEDULE } from '../../../src/host/scripts/snapshot-schedule.ts';
 import type { ModuleCase } from '../../../src/sdk/testing/module-case.ts';
-import { answersOn, NODE1 } from '../../support/etcd-answers.ts';
+import { etcdStubsOn, NODE1 } from '../../support/etcd-stubs.ts';
 
 const READ = `sh -c ${SNAPSHOT_SCHEDULE} sh kube-default`;
 const SCRIPT = '/usr/local/sbin/etcd-snapshot-kube-default';
@@ -8,7 +8,7 @@ const STOPPED = 'calendar=*-*-* 00/1:00:00\nActiveState=inactive\ndirectory=/srv
 
 const site = (printed: string) => ({
   groups: { etcd: ['node001'] },
-  hosts: { node001: { answers: { ...answersOn('node001', { members: [NODE1] }), [READ]: printed } } },
+  hosts: { node001: { answers: { ...etcdStubsOn('node001', { members: [NODE1] }), [READ]: printed } } },
 });
 const hosts = ['node001'];
 

@@ -1,8 +1,8 @@
 import { COPY_DATABASE, SAVE_SNAPSHOT } from '../../../src/host/scripts/move-data.ts';
 import type { Answer, ModuleCase } from '../../../src/sdk/testing/module-case.ts';
-import { databaseAnswers, databaseAt } from '../../support/database-answers.ts';
-import type { FakeCluster } from '../../support/etcd-answers.ts';
-import { answersOn, CLUSTER_ID, environment, etcdctl, NODE1, NODE2, NODE3 } from '../../support/etcd-answers.ts';
+import { databaseAt, databaseStubs } from '../../support/database-stubs.ts';
+import type { FakeCluster } from '../../support/etcd-stubs.ts';
+import { CLUSTER_ID, environmentStubs, etcdctl, etcdStubsOn, NODE1, NODE2, NODE3 } from '../../support/etcd-stubs.ts';
 
 const two: FakeCluster = { members: [NODE1, NODE2] };
 const nowMs = Date.UTC(2022, 3, 5, 12, 37, 13);
@@ -37,8 +37,8 @@ export const cases: readonly ModuleCase[] = [
     groups: { etcd: ['node001', 'node002'] },
     hosts: {
       headnode: {},
-      node001: { answers: answersOn('node001', two) },
-      node002: { answers: { ...answersOn('node002', two), ...taking('node002') } },
+      node001: { answers: etcdStubsOn('node001', two) },
+      node002: { answers: { ...etcdStubsOn('node002', two), ...taking('node002') } },
     },
     expect: {
       repeat: 'safe',
@@ -67,7 +67,7 @@ export const cases: readonly ModuleCase[] = [
     hosts: {
       node001: {
         answers: {
-          ...answersOn('node001', { members: [NODE1] }),
+          ...etcdStubsOn('node001', { members: [NODE1] }),
           ...taking('node001', { [steps('node001').save]: `20512 ${SHA} ${SHA}\n${pathOf('node001')}\n/cm/shared` }),
         },
       },
@@ -83,7 +83,7 @@ export const cases: readonly ModuleCase[] = [
     },
   ].map(({ name, params, alarms }) => {
     const cluster: FakeCluster = { members: [NODE1, { ...NODE2, hash: 1 }, NODE3], alarms };
-    const host = (node: string) => ({ answers: { ...answersOn(node, cluster), ...taking(node) } });
+    const host = (node: string) => ({ answers: { ...etcdStubsOn(node, cluster), ...taking(node) } });
     return {
       name,
       params,
@@ -100,7 +100,7 @@ export const cases: readonly ModuleCase[] = [
     groups: { etcd: ['node001'] },
     hosts: {
       headnode: {},
-      node001: { answers: { ...answersOn('node001', { members: [NODE1] }), ...taking('node001') } },
+      node001: { answers: { ...etcdStubsOn('node001', { members: [NODE1] }), ...taking('node001') } },
     },
     expect: {
       runs: on('node001', ['save', 'status']),
@@ -116,7 +116,7 @@ export const cases: readonly ModuleCase[] = [
       headnode: {},
       node001: {
         answers: {
-          ...answersOn('node001', { members: [NODE1] }),
+          ...etcdStubsOn('node001', { members: [NODE1] }),
           ...taking('node001'),
           [`ls -A -1 -- ${directory}`]: [
             'etcd-node001-20220401000000',
@@ -128,10 +128,10 @@ export const cases: readonly ModuleCase[] = [
             'kube-default.restored.json',
             '',
           ].join('\n'),
-          ...databaseAnswers(`${directory}/etcd-node001-20220401000000`, databaseAt(10)),
-          ...databaseAnswers(`${directory}/etcd-node001-20220402000000-2`, databaseAt(20)),
-          ...databaseAnswers(`${directory}/etcd-node001-20220403000000`, databaseAt(30)),
-          ...databaseAnswers(`${directory}/etcd-node001-20220405123713`, databaseAt(40)),
+          ...databaseStubs(`${directory}/etcd-node001-20220401000000`, databaseAt(10)),
+          ...databaseStubs(`${directory}/etcd-node001-20220402000000-2`, databaseAt(20)),
+          ...databaseStubs(`${directory}/etcd-node001-20220403000000`, databaseAt(30)),
+          ...databaseStubs(`${directory}/etcd-node001-20220405123713`, databaseAt(40)),
           [`rm -rf -- ${directory}/etcd-node001-20220402000000-2 ${directory}/etcd-node001-20220401000000`]: '',
         },
       },
@@ -152,7 +152,7 @@ export const cases: readonly ModuleCase[] = [
     hosts: {
       headnode: {},
       node001: {
-        answers: { ...answersOn('node001', two), ...environment('node001'), ...taking('node002') },
+        answers: { ...etcdStubsOn('node001', two), ...environmentStubs('node001'), ...taking('node002') },
       },
     },
     expect: {
@@ -169,7 +169,7 @@ export const cases: readonly ModuleCase[] = [
       headnode: {},
       node001: {
         answers: {
-          ...answersOn('node001', { members: [NODE1] }),
+          ...etcdStubsOn('node001', { members: [NODE1] }),
           ...taking('node001', {
             [steps('node001').status]: 'NAME:\n\tsnapshot - Manages etcd node snapshots\n',
             [steps('node001').otherStatus]: '{"hash":1,"revision":77,"totalKey":3,"totalSize":20480}',
@@ -191,7 +191,7 @@ export const cases: readonly ModuleCase[] = [
       headnode: {},
       node001: {
         answers: {
-          ...answersOn('node001', { members: [NODE1] }),
+          ...etcdStubsOn('node001', { members: [NODE1] }),
           ...taking('node001', { [steps('node001').save]: `20001 ${SHA} ${SHA}\n` }),
         },
       },
@@ -210,7 +210,7 @@ export const cases: readonly ModuleCase[] = [
       headnode: {},
       node001: {
         answers: {
-          ...answersOn('node001', { members: [NODE1] }),
+          ...etcdStubsOn('node001', { members: [NODE1] }),
           ...taking('node001', { [steps('node001').save]: `20512 ${SHA} ${'0'.repeat(64)}\n` }),
         },
       },
@@ -227,9 +227,9 @@ export const cases: readonly ModuleCase[] = [
     groups: { etcd: ['node001', 'node002'] },
     hosts: {
       headnode: {},
-      node001: { answers: { ...answersOn('node001', two), ...taking('node001') } },
+      node001: { answers: { ...etcdStubsOn('node001', two), ...taking('node001') } },
       node002: {
-        answers: { ...answersOn('node002', two), ...taking('node002', { [steps('node002').save]: { lost: true } }) },
+        answers: { ...etcdStubsOn('node002', two), ...taking('node002', { [steps('node002').save]: { lost: true } }) },
       },
     },
     expect: {
@@ -245,10 +245,10 @@ export const cases: readonly ModuleCase[] = [
     groups: { etcd: ['node001', 'node002'] },
     hosts: {
       headnode: {},
-      node001: { answers: { ...answersOn('node001', two), ...taking('node001') } },
+      node001: { answers: { ...etcdStubsOn('node001', two), ...taking('node001') } },
       node002: {
         answers: {
-          ...answersOn('node002', two),
+          ...etcdStubsOn('node002', two),
           ...taking('node002', { [steps('node002').save]: { code: 5, stderr: 'Error: transport is closing\n' } }),
         },
       },
@@ -266,9 +266,9 @@ export const cases: readonly ModuleCase[] = [
     groups: { etcd: ['node001', 'node002'] },
     hosts: {
       headnode: {},
-      node001: { answers: answersOn('node001', two) },
+      node001: { answers: etcdStubsOn('node001', two) },
       node002: {
-        answers: { ...answersOn('node002', two), ...taking('node002', { [steps('node002').save]: { lost: true } }) },
+        answers: { ...etcdStubsOn('node002', two), ...taking('node002', { [steps('node002').save]: { lost: true } }) },
       },
     },
     expect: {
@@ -285,7 +285,7 @@ export const cases: readonly ModuleCase[] = [
       headnode: {},
       node001: {
         answers: {
-          ...answersOn('node001', { members: [NODE1] }),
+          ...etcdStubsOn('node001', { members: [NODE1] }),
           ...taking('node001', {
             [steps('node001').save]: { code: 5, stderr: 'Error: could not open file (permission denied)\n' },
           }),
@@ -309,7 +309,7 @@ export const cases: readonly ModuleCase[] = [
       headnode: {},
       node001: {
         answers: {
-          ...answersOn('node001', { members: [NODE1, { ...NODE2, down: true }] }),
+          ...etcdStubsOn('node001', { members: [NODE1, { ...NODE2, down: true }] }),
           ...taking('node001'),
           'stat --format=%Y -- /var/lib/etcd/member/snap/db': '1775032200\n',
         },
@@ -329,7 +329,7 @@ export const cases: readonly ModuleCase[] = [
       headnode: {},
       node001: {
         answers: {
-          ...answersOn('node001', { members: [{ ...NODE1, down: true }] }),
+          ...etcdStubsOn('node001', { members: [{ ...NODE1, down: true }] }),
           ...taking('node001'),
           [COPY]: `20512 ${SHA} ${SHA}\n${pathOf('node001')}`,
         },
@@ -342,7 +342,7 @@ export const cases: readonly ModuleCase[] = [
     params: { member: 'node003' },
     nowMs,
     groups: { etcd: ['node001'] },
-    hosts: { headnode: {}, node001: { answers: answersOn('node001', two) } },
+    hosts: { headnode: {}, node001: { answers: etcdStubsOn('node001', two) } },
     expect: { failure: { code: 'task-failed', message: /node003 is not a healthy voter/ } },
   },
 ];

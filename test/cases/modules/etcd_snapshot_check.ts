@@ -1,7 +1,7 @@
 import { SNAPSHOT_SUMS } from '../../../src/host/read-command.ts';
 import type { Answer, ModuleCase } from '../../../src/sdk/testing/module-case.ts';
-import { fileStateAnswer } from '../../support/database-answers.ts';
-import { environment } from '../../support/etcd-answers.ts';
+import { fileStateStub } from '../../support/database-stubs.ts';
+import { environmentStubs } from '../../support/etcd-stubs.ts';
 
 const directory = '/cm/shared/backup/etcd';
 const path = `${directory}/etcd-node001-20260401083000`;
@@ -15,7 +15,7 @@ const listed = ['etcd-node003-20260401083002', '.etcd-x.partial', 'kube-default.
 
 const on = (answers: Record<string, string | Answer>): Partial<ModuleCase> => ({
   nowMs: Date.UTC(2026, 3, 1, 9),
-  hosts: { node001: { answers: { ...environment('node001'), ...fileStateAnswer(path), ...answers } } },
+  hosts: { node001: { answers: { ...environmentStubs('node001'), ...fileStateStub(path), ...answers } } },
 });
 
 export const cases: readonly ModuleCase[] = [
@@ -23,8 +23,8 @@ export const cases: readonly ModuleCase[] = [
     name: 'fails if a host in `also_on` sees a different file',
     params: { path, also_on: ['node001', 'node002'] },
     hosts: {
-      node001: { answers: { ...fileStateAnswer(path), [there]: '', [sums]: `20512 ${SHA} ${SHA}\n` } },
-      node002: { answers: { ...fileStateAnswer(path), [there]: '', [sums]: `20512 ${OTHER_SHA} ${OTHER_SHA}\n` } },
+      node001: { answers: { ...fileStateStub(path), [there]: '', [sums]: `20512 ${SHA} ${SHA}\n` } },
+      node002: { answers: { ...fileStateStub(path), [there]: '', [sums]: `20512 ${OTHER_SHA} ${OTHER_SHA}\n` } },
     },
     expect: { failure: { code: 'task-failed', message: /is a different file on node002/ } },
   },

@@ -1,6 +1,6 @@
 import { SAVE_SNAPSHOT } from '../../../src/host/scripts/move-data.ts';
 import type { ModuleCase } from '../../../src/sdk/testing/module-case.ts';
-import { answersOn, etcdctl, type FakeCluster, NODE1, NODE2, NODE3 } from '../../support/etcd-answers.ts';
+import { etcdctl, etcdStubsOn, type FakeCluster, NODE1, NODE2, NODE3 } from '../../support/etcd-stubs.ts';
 
 const cluster: FakeCluster = { members: [NODE1, NODE2, { ...NODE3, down: true }] };
 const directory = '/cm/shared/backup/etcd';
@@ -14,7 +14,7 @@ const healthy = ['node001', 'node002'];
 
 function taking(node: string) {
   const answers = {
-    ...answersOn(node, cluster),
+    ...etcdStubsOn(node, cluster),
     [save(node)]: `20512 ${SHA} ${SHA}\n${directory}/${nameOf(node)}`,
     [status(node)]: '{"hash":1,"revision":42,"totalKey":3,"totalSize":20480}',
   };

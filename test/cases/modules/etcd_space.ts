@@ -1,5 +1,5 @@
 import type { ModuleCase } from '../../../src/sdk/testing/module-case.ts';
-import { answersOn, etcdctl, NODE1, NODE2, NODE3 } from '../../support/etcd-answers.ts';
+import { etcdctl, etcdStubsOn, NODE1, NODE2, NODE3 } from '../../support/etcd-stubs.ts';
 
 const MIB = 1024 * 1024;
 /** The lock is the same at the last two revisions, so a client has made the last change. */
@@ -18,7 +18,7 @@ export const cases: readonly ModuleCase[] = [
       node001: {
         answers: {
           ...written,
-          ...answersOn('node001', {
+          ...etcdStubsOn('node001', {
             members: [
               { ...NODE1, space: [2048, 2040] },
               { ...NODE2, down: true },
@@ -48,7 +48,7 @@ export const cases: readonly ModuleCase[] = [
     groups,
     hosts: {
       headnode: {},
-      node001: { answers: { ...written, ...answersOn('node001', { members: [{ ...NODE1, space: [100, 80] }] }) } },
+      node001: { answers: { ...written, ...etcdStubsOn('node001', { members: [{ ...NODE1, space: [100, 80] }] }) } },
     },
     expect: { result: { percent: 5, fragmented: true, history: true, nospace: false } },
   },

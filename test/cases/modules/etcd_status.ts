@@ -1,8 +1,8 @@
 import type { ModuleCase } from '../../../src/sdk/testing/module-case.ts';
-import type { FakeCluster } from '../../support/etcd-answers.ts';
-import { answersOn, CLUSTER_ID, etcdctl, NODE1, NODE2, NODE3 } from '../../support/etcd-answers.ts';
+import type { FakeCluster } from '../../support/etcd-stubs.ts';
+import { CLUSTER_ID, etcdctl, etcdStubsOn, NODE1, NODE2, NODE3 } from '../../support/etcd-stubs.ts';
 
-const hosts = (cluster: FakeCluster) => ({ headnode: {}, node001: { answers: answersOn('node001', cluster) } });
+const hosts = (cluster: FakeCluster) => ({ headnode: {}, node001: { answers: etcdStubsOn('node001', cluster) } });
 const keyCount = (node: string) => ({
   [etcdctl([node], 'get  --from-key --keys-only --limit=1 --write-out=json', 5)]: '{"count":7}',
 });
@@ -80,8 +80,8 @@ export const cases: readonly ModuleCase[] = [
     params: { via: ['node001', 'node002'] },
     hosts: {
       headnode: {},
-      node001: { answers: { ...answersOn('node001', { members: [NODE1] }), ...keyCount('node001') } },
-      node002: { answers: { ...answersOn('node002', { members: [NODE2], id: 'abcdef' }), ...keyCount('node002') } },
+      node001: { answers: { ...etcdStubsOn('node001', { members: [NODE1] }), ...keyCount('node001') } },
+      node002: { answers: { ...etcdStubsOn('node002', { members: [NODE2], id: 'abcdef' }), ...keyCount('node002') } },
     },
     expect: {
       failure: {

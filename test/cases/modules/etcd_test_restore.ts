@@ -1,8 +1,8 @@
 import { SNAPSHOT_SUMS } from '../../../src/host/read-command.ts';
 import { SNAPSHOT_FAILS, TEST_RESTORE } from '../../../src/host/scripts/snapshots.ts';
 import type { Answer, ModuleCase } from '../../../src/sdk/testing/module-case.ts';
-import { fileStateAnswer } from '../../support/database-answers.ts';
-import { answersOn, type FakeCluster, NODE1, NODE2 } from '../../support/etcd-answers.ts';
+import { fileStateStub } from '../../support/database-stubs.ts';
+import { etcdStubsOn, type FakeCluster, NODE1, NODE2 } from '../../support/etcd-stubs.ts';
 
 const cluster: FakeCluster = { members: [NODE1, NODE2] };
 const directory = '/backups';
@@ -19,8 +19,8 @@ const RESTORE = [
 
 /** node001 leads. Both see the same files. */
 function site(more: Readonly<Record<string, string | Answer>>): Pick<ModuleCase, 'hosts' | 'groups'> {
-  const common = { ...fileStateAnswer(PATH), [`test -f ${PATH}`]: '', [SUMS]: `20512 ${SHA} ${SHA}\n`, ...more };
-  const on = (node: string) => ({ answers: { ...answersOn(node, cluster), ...common } });
+  const common = { ...fileStateStub(PATH), [`test -f ${PATH}`]: '', [SUMS]: `20512 ${SHA} ${SHA}\n`, ...more };
+  const on = (node: string) => ({ answers: { ...etcdStubsOn(node, cluster), ...common } });
   return {
     groups: { etcd: ['node001', 'node002'] },
     hosts: { headnode: {}, node001: on('node001'), node002: on('node002') },

@@ -1,5 +1,5 @@
 import type { ModuleCase } from '../../../src/sdk/testing/module-case.ts';
-import { nodeExamined } from '../../support/node-examined.ts';
+import { examinationStubs } from '../../support/examination-stubs.ts';
 
 /** The beginning of a log of a member of the cluster eef6e88516650e5b. */
 const WAL = Buffer.from(
@@ -9,13 +9,13 @@ const WAL = Buffer.from(
 const DISTRIBUTION = '/lib/systemd/system/etcd.service';
 const MASKED = ['LoadState=masked', 'ActiveState=inactive'];
 
-const node = (found: Parameters<typeof nodeExamined>[0]) => ({
-  node003: { answers: nodeExamined(found) },
+const node = (found: Parameters<typeof examinationStubs>[0]) => ({
+  node003: { answers: examinationStubs(found) },
 });
 
 const refused = (
   name: string,
-  found: Parameters<typeof nodeExamined>[0],
+  found: Parameters<typeof examinationStubs>[0],
   message: RegExp,
   hint: RegExp,
 ): ModuleCase => ({
@@ -27,7 +27,7 @@ const refused = (
 
 /** The answers of a node whose time is up before it has read etcd's log. */
 const answersOfBusyNode = Object.fromEntries(
-  Object.entries(nodeExamined({})).map(([command, output]) => [
+  Object.entries(examinationStubs({})).map(([command, output]) => [
     command,
     output.replace(/^.*delivered-log[\s\S]*/m, ''),
   ]),

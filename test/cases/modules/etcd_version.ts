@@ -1,6 +1,6 @@
 import { OLD_DATA } from '../../../src/host/scripts/read-member-data.ts';
 import type { ModuleCase } from '../../../src/sdk/testing/module-case.ts';
-import { answersOn, NODE1, NODE2 } from '../../support/etcd-answers.ts';
+import { etcdStubsOn, NODE1, NODE2 } from '../../support/etcd-stubs.ts';
 import { SETTINGS_COMMAND, settingsPrinted } from '../../support/settings-printed.ts';
 
 const PROGRAM = '/cm/local/apps/etcd/current/bin/etcd';
@@ -14,7 +14,7 @@ const node = (
 ) => ({
   node002: {
     answers: {
-      ...answersOn('node002', { members: [NODE1, NODE2].map((member, i) => ({ ...member, version: versions[i] })) }),
+      ...etcdStubsOn('node002', { members: [NODE1, NODE2].map((member, i) => ({ ...member, version: versions[i] })) }),
       [SETTINGS_COMMAND]: settingsPrinted({ program, flags: ['--data-dir=/var/lib/etcd', flag] }),
       [`${PROGRAM} --version`]: said,
       [`${PROGRAM} --version --data-dir=/var/lib/etcd ${flag}`]: said,

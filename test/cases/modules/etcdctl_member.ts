@@ -1,16 +1,16 @@
 import type { Answer, ModuleCase } from '../../../src/sdk/testing/module-case.ts';
-import type { FakeCluster } from '../../support/etcd-answers.ts';
+import type { FakeCluster } from '../../support/etcd-stubs.ts';
 import {
-  answersOn,
   CLUSTER_ID,
   clientUrlOf,
   etcdctl,
-  inTurn,
+  etcdStubsOn,
   NODE1,
   NODE2,
   NODE3,
   peerUrlOf,
-} from '../../support/etcd-answers.ts';
+  stubSequence,
+} from '../../support/etcd-stubs.ts';
 
 const module = { module: 'etcd/kube-default' };
 const two: FakeCluster = { members: [NODE1, NODE2] };
@@ -24,7 +24,7 @@ const sameName: FakeCluster = { members: [NODE1, NODE2, { ...NODE3, name: 'node0
 
 const hosts = (...phases: readonly (readonly [number, FakeCluster])[]) => ({
   headnode: {},
-  node001: { answers: inTurn(...phases.map(([n, c]) => [n, answersOn('node001', c)] as const)) },
+  node001: { answers: stubSequence(...phases.map(([n, c]) => [n, etcdStubsOn('node001', c)] as const)) },
 });
 const changing = (
   words: string,
@@ -37,7 +37,7 @@ const changing = (
     node001: {
       answers: {
         ...node001.answers,
-        ...inTurn(...[answer].flat().map(a => [1, { [words]: a }] as const)),
+        ...stubSequence(...[answer].flat().map(a => [1, { [words]: a }] as const)),
         [del]: '0',
       },
     },
@@ -268,10 +268,10 @@ export const cases: readonly ModuleCase[] = [
     hosts: (() => {
       const { headnode, node001 } = changing(promote, { stdout: 'Member promoted' }, [2, withLearner], [2, three]);
       const list = etcdctl(['node002'], 'member list --write-out=json', 5);
-      const only = (c: FakeCluster) => ({ [list]: answersOn('node001', c)[list] ?? '' });
+      const only = (c: FakeCluster) => ({ [list]: etcdStubsOn('node001', c)[list] ?? '' });
       return {
         headnode,
-        node001: { answers: { ...node001.answers, ...inTurn([2, only(withLearner)], [1, only(three)]) } },
+        node001: { answers: { ...node001.answers, ...stubSequence([2, only(withLearner)], [1, only(three)]) } },
       };
     })(),
     expect: {
@@ -344,7 +344,10 @@ export const cases: readonly ModuleCase[] = [
     hosts: (() => {
       const moveLeader = etcdctl(['node001'], `move-leader ${NODE2.id}`, 10);
       const remove = etcdctl(['node002', 'node003'], `member remove ${NODE1.id}`, 10);
-      const answers = inTurn([2, answersOn('node002', three)], [1, answersOn('node002', { members: [NODE2, NODE3] })]);
+      const answers = stubSequence(
+        [2, etcdStubsOn('node002', three)],
+        [1, etcdStubsOn('node002', { members: [NODE2, NODE3] })],
+      );
       return {
         headnode: {},
         node002: { answers: { ...answers, [moveLeader]: 'moved', [remove]: 'Member removed' } },
@@ -391,7 +394,7 @@ export const cases: readonly ModuleCase[] = [
       headnode: {},
       node001: {
         answers: {
-          ...answersOn('node001', { members: [NODE1, { ...NODE2, down: true }] }),
+          ...etcdStubsOn('node001', { members: [NODE1, { ...NODE2, down: true }] }),
           [etcdctl(['node001'], 'member list --write-out=json', 5)]: {
             code: 1,
             stderr: 'Error: context deadline exceeded',
@@ -419,7 +422,7 @@ export const cases: readonly ModuleCase[] = [
     hosts: {
       headnode: {
         answers: Object.fromEntries(
-          Object.entries(answersOn('node001', { members: [NODE1] })).map(([words, answer]) => [
+          Object.entries(etcdStubsOn('node001', { members: [NODE1] })).map(([words, answer]) => [
             words.replace('/cm/etcdctl', '/opt/etcdctl').replace(/--cacert\S+ --cert\S+ --key\S+ /, ''),
             answer,
           ]),
@@ -436,7 +439,7 @@ export const cases: readonly ModuleCase[] = [
       headnode: {},
       node001: {
         answers: Object.fromEntries(
-          Object.keys(answersOn('node001', two))
+          Object.keys(etcdStubsOn('node001', two))
             .filter(words => words.startsWith('bash'))
             .map(words => [
               words.replace(/etcd\/kube-default$/, 'etcd/nonesuch'),

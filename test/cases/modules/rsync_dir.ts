@@ -1,6 +1,6 @@
 import { dirname } from 'node:path';
 import type { Answer, ModuleCase } from '../../../src/sdk/testing/module-case.ts';
-import { answersOn, type FakeCluster, NODE1, NODE2 } from '../../support/etcd-answers.ts';
+import { etcdStubsOn, type FakeCluster, NODE1, NODE2 } from '../../support/etcd-stubs.ts';
 import { COPY, list, marker, SEGMENT, SPOOL, stoppedMember, tree } from '../../support/member-copy.ts';
 
 const CONFIG = '/cm/local/apps/etcd/var/etc';
@@ -60,7 +60,7 @@ function on(answers: Answers, more: Record<string, string> = {}, seen = cluster)
     groups: { etcd: ['node001'] },
     hosts: {
       node003: { answers: { ...quiet, ...answers }, files: more },
-      node001: { answers: answersOn('node001', seen) },
+      node001: { answers: etcdStubsOn('node001', seen) },
     },
   };
 }

@@ -1,6 +1,6 @@
 import type { ModuleCase } from '../../../src/sdk/testing/module-case.ts';
-import type { FakeCluster } from '../../support/etcd-answers.ts';
-import { answersOn, curl, inTurn, NODE1, NODE2 } from '../../support/etcd-answers.ts';
+import type { FakeCluster } from '../../support/etcd-stubs.ts';
+import { curl, etcdStubsOn, NODE1, NODE2, stubSequence } from '../../support/etcd-stubs.ts';
 
 const learner = { ...NODE2, learner: true };
 const at = (match: number, state = 'StateReplicate'): FakeCluster => ({
@@ -9,7 +9,7 @@ const at = (match: number, state = 'StateReplicate'): FakeCluster => ({
 });
 const hosts = (...phases: readonly (readonly [number, FakeCluster])[]) => ({
   headnode: {},
-  node001: { answers: inTurn(...phases.map(([n, c]) => [n, answersOn('node001', c)] as const)) },
+  node001: { answers: stubSequence(...phases.map(([n, c]) => [n, etcdStubsOn('node001', c)] as const)) },
 });
 const arrived = (megabytes: number) => ({ stdout: `-rw------- 1 0 0 ${megabytes * 1e6} Apr  1 08:30 tmp123\n` });
 const groups = { etcd: ['node001'] };
@@ -92,7 +92,7 @@ export const cases: readonly ModuleCase[] = [
       headnode: {},
       node001: {
         answers: {
-          ...answersOn('node001', { members: [NODE1, { ...learner, applied: 993 }] }),
+          ...etcdStubsOn('node001', { members: [NODE1, { ...learner, applied: 993 }] }),
           [curl('node001')]: { code: 127, stderr: 'curl: not found' },
         },
       },
@@ -123,15 +123,15 @@ export const cases: readonly ModuleCase[] = [
     hosts: {
       headnode: {},
       node001: {
-        answers: inTurn(
+        answers: stubSequence(
           [
             2,
             {
-              ...answersOn('node001', { members: [NODE1, NODE2, { ...learner, id: 'aa', down: true }] }),
+              ...etcdStubsOn('node001', { members: [NODE1, NODE2, { ...learner, id: 'aa', down: true }] }),
               ...noAnswers('node001'),
             },
           ],
-          [twice(2), answersOn('node001', at(1000))],
+          [twice(2), etcdStubsOn('node001', at(1000))],
         ),
       },
     },
@@ -184,7 +184,7 @@ export const cases: readonly ModuleCase[] = [
 
 /** While the only voter restarts. */
 function noAnswers(node: string) {
-  const entries = Object.keys(answersOn(node, at(1000)))
+  const entries = Object.keys(etcdStubsOn(node, at(1000)))
     .filter(words => words.includes('get health') || words.includes('member list'))
     .map(words => [words, { code: 1, stderr: 'Error: connection refused' }] as const);
   return Object.fromEntries(entries);

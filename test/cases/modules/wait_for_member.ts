@@ -1,7 +1,7 @@
 import type { Answer, ModuleCase } from '../../../src/sdk/testing/module-case.ts';
-import type { FakeCluster } from '../../support/etcd-answers.ts';
-import { answersOn, inTurn, NODE1, NODE2, NODE3 } from '../../support/etcd-answers.ts';
-import { nodeExamined } from '../../support/node-examined.ts';
+import type { FakeCluster } from '../../support/etcd-stubs.ts';
+import { etcdStubsOn, NODE1, NODE2, NODE3, stubSequence } from '../../support/etcd-stubs.ts';
+import { examinationStubs } from '../../support/examination-stubs.ts';
 
 const SHOW = 'systemctl show --property=ActiveState -- etcd';
 const all: FakeCluster = { members: [NODE1, NODE2, NODE3] };
@@ -19,7 +19,7 @@ export const cases: readonly ModuleCase[] = [
     groups: { etcd: ['node001'] },
     hosts: {
       headnode: {},
-      node001: { answers: inTurn([4, answersOn('node001', without2)], [1, answersOn('node001', all)]) },
+      node001: { answers: stubSequence([4, etcdStubsOn('node001', without2)], [1, etcdStubsOn('node001', all)]) },
       node002: {
         answers: {
           ...unit('activating'),
@@ -33,7 +33,7 @@ export const cases: readonly ModuleCase[] = [
     name: 'succeeds once the member has stayed healthy',
     params,
     groups: { etcd: ['node001'] },
-    hosts: { headnode: {}, node001: { answers: answersOn('node001', all) }, node002: {} },
+    hosts: { headnode: {}, node001: { answers: etcdStubsOn('node001', all) }, node002: {} },
     expect: { result: { healthy: true, role: 'voter', stopped: [] }, sleptMs: 2000 },
   },
   {
@@ -42,7 +42,7 @@ export const cases: readonly ModuleCase[] = [
     groups: { etcd: ['node001'] },
     hosts: {
       headnode: {},
-      node001: { answers: inTurn([1, answersOn('node001', without2)], [1, answersOn('node001', all)]) },
+      node001: { answers: stubSequence([1, etcdStubsOn('node001', without2)], [1, etcdStubsOn('node001', all)]) },
       node002: { answers: unit('activating') },
     },
     expect: { result: { healthy: true, role: 'voter' }, sleptMs: 1000, progress: [/runs, but is not healthy yet/] },
@@ -53,11 +53,11 @@ export const cases: readonly ModuleCase[] = [
     groups: { etcd: ['node001'] },
     hosts: {
       headnode: {},
-      node001: { answers: answersOn('node001', without2) },
+      node001: { answers: etcdStubsOn('node001', without2) },
       node002: {
         answers: {
           ...unit('failed'),
-          ...nodeExamined({ errors: 'open /etc/member.pem: no such file or directory' }),
+          ...examinationStubs({ errors: 'open /etc/member.pem: no such file or directory' }),
         },
       },
     },
@@ -76,9 +76,9 @@ export const cases: readonly ModuleCase[] = [
     groups: { etcd: ['node001', 'node002', 'node003'] },
     hosts: {
       headnode: {},
-      node001: { answers: { ...answersOn('node001', allDown), ...unit('inactive') } },
-      node002: { answers: { ...answersOn('node002', allDown), ...unit('activating') } },
-      node003: { answers: { ...answersOn('node003', allDown), ...unit('failed') } },
+      node001: { answers: { ...etcdStubsOn('node001', allDown), ...unit('inactive') } },
+      node002: { answers: { ...etcdStubsOn('node002', allDown), ...unit('activating') } },
+      node003: { answers: { ...etcdStubsOn('node003', allDown), ...unit('failed') } },
     },
     expect: { result: { healthy: false, role: 'unknown', stopped: ['node001', 'node003'] } },
   },
@@ -86,7 +86,7 @@ export const cases: readonly ModuleCase[] = [
     name: 'fails for a name that is not a member, and suggests add-member',
     params: { name: 'node009' },
     groups: { etcd: ['node001'] },
-    hosts: { headnode: {}, node001: { answers: answersOn('node001', all) } },
+    hosts: { headnode: {}, node001: { answers: etcdStubsOn('node001', all) } },
     expect: {
       failure: { code: 'task-failed', message: /node009 is not a member/, hint: /add-member -e node=node009/ },
     },

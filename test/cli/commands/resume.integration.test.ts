@@ -6,9 +6,9 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { RECORDS } from '../../host/transports/jobs-cases.ts';
-import { answering } from '../../support/answering.ts';
 import { builtProgram } from '../../support/built-program.ts';
 import { faultsIn } from '../../support/journal-lines.ts';
+import { runWithAnswers } from '../../support/run-with-answers.ts';
 
 const SECRET = 'hunter2hunter2';
 let folder: string;
@@ -280,14 +280,14 @@ test('`resume` without a run name needs a terminal to confirm the newest unfinis
   expect(refused).toMatchObject({ exitCode: 2, stderr: expect.stringContaining(again(run)) });
 
   const question = /^Resume it\? Type yes or no: $/;
-  const no = await answering(folder, ['resume'], [[question, 'no\n']]);
+  const no = await runWithAnswers(folder, ['resume'], [[question, 'no\n']]);
   expect(no.shown).toMatch(
     new RegExp(`unfinished run:\\n {4}${run}: site\\.yml\\n {4}begun .* by \\S+ on \\S+, failed\\n`),
   );
   expect(no).toMatchObject({ exitCode: 130, shown: expect.stringMatching(/Nothing was changed\.\n$/) });
 
   await writeFile(join(folder, 'there'), '');
-  expect(await answering(folder, ['resume'], [[question, 'yes\n']])).toMatchObject({ exitCode: 0 });
+  expect(await runWithAnswers(folder, ['resume'], [[question, 'yes\n']])).toMatchObject({ exitCode: 0 });
 });
 
 test('`resume` reports changed hosts, a run that is still active, and a damaged journal', async () => {

@@ -4,7 +4,7 @@ import { describeChanges } from '../../../src/cli/output/changes.ts';
 import { RunProgress } from '../../../src/cli/output/run-progress.ts';
 import { titleWithItem } from '../../../src/cli/output/text/format.ts';
 import type { RunEvent } from '../../../src/core/event.ts';
-import { stamped, where } from '../../support/run-events.ts';
+import { stampEvents, where } from '../../support/run-events.ts';
 
 type Ended = Extract<RunEvent, { type: 'ended' }>;
 
@@ -70,7 +70,7 @@ test.each<[string, boolean, Ended[], string]>([
   ],
 ])('the last line of a run describes its changes after %s', (_, check, events, text) => {
   const progress = new RunProgress();
-  for (const event of stamped([begins(check), ...events])) progress.update(event);
+  for (const event of stampEvents([begins(check), ...events])) progress.update(event);
   expect(describeChanges(progress)).toBe(text);
 });
 

@@ -2,7 +2,7 @@
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { plainView } from '../../../src/cli/output/plain.ts';
 import type { RunEvent } from '../../../src/core/event.ts';
-import { stamped, where } from '../../support/run-events.ts';
+import { stampEvents, where } from '../../support/run-events.ts';
 
 const hosts = (count: number) => Array.from({ length: count }, (_, i) => `node${String(i + 1).padStart(3, '0')}`);
 
@@ -24,7 +24,7 @@ function log(count: number): readonly string[] {
   const view = plainView(more => {
     text += more;
   });
-  for (const event of stamped(eventsOf(count), 0)) view.event(event);
+  for (const event of stampEvents(eventsOf(count), 0)) view.event(event);
   return text.split('\n').map(line => line.slice(9));
 }
 
@@ -45,7 +45,7 @@ test('hosts that end one after the other share a line, which is written when no 
   onTestFinished(() => void vi.useRealTimers());
   const write = vi.fn();
   const view = plainView(write);
-  for (const event of stamped(eventsOf(200).slice(0, 7), 0)) {
+  for (const event of stampEvents(eventsOf(200).slice(0, 7), 0)) {
     view.event(event);
     vi.advanceTimersByTime(1_000);
   }

@@ -25,8 +25,8 @@ import { asJunit } from '../../../src/lint/formats/junit.ts';
 import { asSarif } from '../../../src/lint/formats/sarif.ts';
 import { after, NOW_MS } from '../../diagnosis/edits.ts';
 import { attacks, dangerIn } from '../../support/attacks.ts';
-import { HandClock } from '../../support/hand-clock.ts';
-import { goodRun, stamped, stoppedRun } from '../../support/run-events.ts';
+import { ManualClock } from '../../support/manual-clock.ts';
+import { goodRun, stampEvents, stoppedRun } from '../../support/run-events.ts';
 
 /** Fields whose values quorate itself sets and branches on, so that they never hold untrusted text. */
 const ENUM_FIELDS: ReadonlySet<string> = new Set([
@@ -70,7 +70,7 @@ function hostileEvents(attack: string): readonly StampedEvent[] {
     text: 'a\nb',
   } as const;
   const error = { code: 'command-failed', message: 'm\nm', hint: 'h', place: 'p' } as const;
-  return withAttack([...stamped([...goodRun, { ...failedTask, changes: [diff], error }, ...stoppedRun])], attack);
+  return withAttack([...stampEvents([...goodRun, { ...failedTask, changes: [diff], error }, ...stoppedRun])], attack);
 }
 
 function sendHostileEvents(view: View, attack: string): void {
@@ -151,7 +151,7 @@ describe.each(Object.entries(outputs))('the output of %s', (_, output) => {
 });
 
 test.each(Object.entries(attacks))('the live terminal view neutralizes a string that %s', async (_, attack) => {
-  const clock = new HandClock(0);
+  const clock = new ManualClock(0);
   let text = '';
   const out = safeTerminal({
     isTTY: true,

@@ -6,7 +6,7 @@ import { renderPlan } from '../../../src/cli/output/plan-text.ts';
 import { terminalView } from '../../../src/cli/output/terminal/terminal.ts';
 import type { StampedEvent } from '../../../src/core/event.ts';
 import { memoryCluster } from '../../../src/memory-cluster/cluster.ts';
-import { HandClock } from '../../support/hand-clock.ts';
+import { ManualClock } from '../../support/manual-clock.ts';
 import { runOn } from '../../support/memory-cluster/runs.ts';
 import { FakeTerminal } from '../../support/screen.ts';
 
@@ -24,7 +24,7 @@ beforeAll(async () => {
 
 async function linesOf(shown: readonly StampedEvent[]): Promise<string[]> {
   const terminal = new FakeTerminal(80);
-  const view = terminalView(terminal, { colour: false, clock: new HandClock(0), brief });
+  const view = terminalView(terminal, { colour: false, clock: new ManualClock(0), brief });
   for (const event of shown) view.event(event);
   await view.close();
   return terminal.text.trimEnd().split('\n');

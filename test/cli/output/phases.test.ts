@@ -3,8 +3,8 @@ import type { Detail } from '../../../src/cli/output/detail.ts';
 import { plainView } from '../../../src/cli/output/plain.ts';
 import { terminalView } from '../../../src/cli/output/terminal/terminal.ts';
 import type { RunEvent } from '../../../src/core/event.ts';
-import { HandClock } from '../../support/hand-clock.ts';
-import { halfWay, single, stamped, where } from '../../support/run-events.ts';
+import { ManualClock } from '../../support/manual-clock.ts';
+import { halfWay, single, stampEvents, where } from '../../support/run-events.ts';
 import { FakeTerminal } from '../../support/screen.ts';
 
 type Ended = Extract<RunEvent, { type: 'ended' }>;
@@ -36,7 +36,7 @@ const RUN: readonly RunEvent[] = [
 
 function start(detail: Detail = {}) {
   const terminal = new FakeTerminal(60);
-  const clock = new HandClock(0);
+  const clock = new ManualClock(0);
   const view = terminalView(terminal, { colour: false, clock, ...detail });
   const send = async (...events: readonly RunEvent[]) => {
     for (const event of events) view.event({ ...event, sequence: 1, atMs: clock.now() });
@@ -126,7 +126,7 @@ describe('in a log', () => {
   function logOf(events: readonly RunEvent[], detail: Detail = {}): string[] {
     const lines: string[] = [];
     const view = plainView(text => lines.push(...text.trimEnd().split('\n')), detail);
-    for (const event of stamped(events)) view.event(event);
+    for (const event of stampEvents(events)) view.event(event);
     return lines.map(line => line.slice('00:00:00 '.length).replace(/ +/, ' '));
   }
 

@@ -5,7 +5,7 @@ import { renderPlan } from '../../../src/cli/output/plan-text.ts';
 import type { RunEvent } from '../../../src/core/event.ts';
 import type { Risk, Verdict } from '../../../src/core/guard.ts';
 import type { SimulationReport } from '../../../src/core/simulation.ts';
-import { quorumStatusOf, single, stamped, where } from '../../support/run-events.ts';
+import { quorumStatusOf, single, stampEvents, where } from '../../support/run-events.ts';
 
 const access = {};
 const promote: Risk = { kind: 'membership', change: 'promote', member: { name: 'node002' }, access };
@@ -53,7 +53,7 @@ const events: readonly RunEvent[] = [
 
 function reportOf(told: readonly RunEvent[]) {
   const view = planView();
-  for (const event of stamped(told)) view.event(event);
+  for (const event of stampEvents(told)) view.event(event);
   return view.report();
 }
 

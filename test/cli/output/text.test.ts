@@ -11,7 +11,7 @@ import {
   quorumStatusOf,
   refuses,
   single,
-  stamped,
+  stampEvents,
   stoppedRun,
   three,
   where,
@@ -26,16 +26,16 @@ function shown(make: (write: (text: string) => void) => View, events: readonly S
   return text;
 }
 
-const plain = (...events: RunEvent[]) => shown(plainView, stamped(events));
+const plain = (...events: RunEvent[]) => shown(plainView, stampEvents(events));
 const looked = where('look');
 
 describe('plain log lines', () => {
   test('of a successful run match their snapshot', async () => {
-    await expect(shown(plainView, stamped(goodRun))).toMatchFileSnapshot('expected/plain-good.txt');
+    await expect(shown(plainView, stampEvents(goodRun))).toMatchFileSnapshot('expected/plain-good.txt');
   });
 
   test("of an interrupted run show the finished and interrupted tasks, the cluster's state and the next command", async () => {
-    await expect(shown(plainView, stamped(stoppedRun))).toMatchFileSnapshot('expected/plain-stopped.txt');
+    await expect(shown(plainView, stampEvents(stoppedRun))).toMatchFileSnapshot('expected/plain-stopped.txt');
   });
 
   test('of a failure have its code, place and hint', () => {
@@ -75,7 +75,7 @@ describe('plain log lines', () => {
   test('report the progress of a task at most every ten seconds', () => {
     const progress = (n: number): RunEvent => ({ type: 'progress', where: looked, progress: { text: `at ${n}` } });
     const events = Array.from({ length: 25 }, (_, i) => progress(i));
-    expect(shown(plainView, stamped(events)).match(/at \d+/g)).toEqual(['at 0', 'at 10', 'at 20']);
+    expect(shown(plainView, stampEvents(events)).match(/at \d+/g)).toEqual(['at 0', 'at 10', 'at 20']);
   });
 
   test('name the loop items and the delegate host', () => {
@@ -227,7 +227,7 @@ test('the summary lists the changed items of a loop, and not the loop itself aga
 });
 
 test('the JSON view prints each event as one line', () => {
-  const events = stamped(goodRun);
+  const events = stampEvents(goodRun);
   const lines = shown(jsonView, events).trimEnd().split('\n');
   expect(lines.map(line => JSON.parse(line))).toEqual(events);
   expect(lines[1]).toMatch(/^\{"type":"membership","moment":"before".*"sequence":2,"atMs":1795430536000\}$/);

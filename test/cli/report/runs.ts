@@ -3,11 +3,11 @@ import { type RunReport, reportOf } from '../../../src/cli/report/report.ts';
 import type { StampedEvent } from '../../../src/core/event.ts';
 import { memoryCluster } from '../../../src/memory-cluster/cluster.ts';
 import type { Moment } from '../../../src/memory-cluster/process.ts';
-import { type About, VERSION } from '../../../src/runner/journal/format.ts';
+import { type RunMetadata, VERSION } from '../../../src/runner/journal/format.ts';
 import { runOn } from '../../support/memory-cluster/runs.ts';
 
-export function reportFrom(events: readonly StampedEvent[], more: Partial<About> = {}): RunReport {
-  const about: About = {
+export function reportFrom(events: readonly StampedEvent[], more: Partial<RunMetadata> = {}): RunReport {
+  const about: RunMetadata = {
     ...{ version: '1', user: 'root', host: 'headnode', cwd: '/', playbook: 'extend-to-three', options: {} },
     ...{ inputs: {}, secrets: [], files: {}, inventory: { origin: '', hosts: [], groups: {} }, ...more },
   };

@@ -1,12 +1,12 @@
 import { expect, test } from 'vitest';
 import type { StampedEvent } from '../../../src/core/event.ts';
 import type { Json } from '../../../src/core/value.ts';
-import { repeats } from '../../../src/diagnosis/failed-advice.ts';
+import { repeatsFailedRun } from '../../../src/diagnosis/failed-advice.ts';
 import { failedRunIn } from '../../../src/history/failed-run.ts';
-import type { About } from '../../../src/runner/journal/format.ts';
-import { goodRun, stamped } from '../../support/run-events.ts';
+import type { RunMetadata } from '../../../src/runner/journal/format.ts';
+import { goodRun, stampEvents } from '../../support/run-events.ts';
 
-const about: About = {
+const about: RunMetadata = {
   ...{ version: '1', user: 'root', host: 'headnode', cwd: '/', playbook: 'start-member', options: { forks: 10 } },
   ...{ inputs: {}, secrets: [], files: {}, inventory: { origin: '', hosts: [], groups: {} } },
 };
@@ -41,8 +41,13 @@ test.each([
     journal({ node: 'node002' }, [{ ...end, outcome: 'done' }]),
     undefined,
   ],
-  ['one that changed members', start('node002'), journal({ node: 'node002' }, [...stamped(goodRun), end]), undefined],
+  [
+    'one that changed members',
+    start('node002'),
+    journal({ node: 'node002' }, [...stampEvents(goodRun), end]),
+    undefined,
+  ],
 ])('status decides whether its advice would repeat a failed run: %s', (_, command, past, why) => {
   const failed = failedRunIn(past, 0);
-  expect(failed && repeats(command, failed) ? failed.why : undefined).toBe(why);
+  expect(failed && repeatsFailedRun(command, failed) ? failed.why : undefined).toBe(why);
 });

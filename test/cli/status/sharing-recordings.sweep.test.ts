@@ -2,7 +2,7 @@
 // one must not inject anything into the commands that `status --from` advises.
 import { expect, test } from 'vitest';
 import { replayText } from '../../../src/cli/status/recordings.ts';
-import { anonymized } from '../../../src/diagnosis/recording/anonymize.ts';
+import { anonymizeRecording } from '../../../src/diagnosis/recording/anonymize.ts';
 import { recordingNames, recordingText, reportOfText } from '../../diagnosis/recordings.ts';
 import { fixedTest, sweepSize } from '../../support/sweeps.ts';
 
@@ -10,7 +10,7 @@ const BASE_RECORDING = recordingText('a member with a masked unit');
 const stride = sweepSize({ ci: 6, wide: 1, exhaustive: 1 });
 const SAMPLED_RECORDINGS = recordingNames().filter((_, index) => index % stride === 0);
 
-const anonymizeText = (text: string): string => anonymized(text, []);
+const anonymizeText = (text: string): string => anonymizeRecording(text, []);
 const findingKinds = (text: string) => reportOfText(text).causes.map(({ kind }) => kind);
 /** Returns the first few occurrences of the marker "zq", with some context for the failure message. */
 const markersIn = (text: string) => [...new Set(text.match(/.{0,30}zq.{0,20}/gi))].slice(0, 5);

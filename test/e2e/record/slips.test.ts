@@ -9,7 +9,7 @@ import { RECORDED_SLIPS } from '../../playbooks/past/recorded-slips.ts';
 import { typeWithSlips } from '../../playbooks/past/slips.ts';
 import { withCheckpoint } from '../../support/chain.ts';
 import { describeOnLab } from '../../support/lab.ts';
-import { PASSING, record } from '../../support/stage/record.ts';
+import { record, TRANSIENT_FINDINGS } from '../../support/stage/record.ts';
 
 /** CMDaemon does not say when it has carried out a commit, and after a slip there is no state to wait for. */
 const COMMIT_S = 4;
@@ -23,7 +23,10 @@ async function steadyRecording(stage: LabStage): Promise<string> {
     const { text, report } = await record(stage);
     const kinds = report.causes.map(({ kind }) => kind).filter(kind => !stage.noise.includes(kind));
     last = { text, kinds: kinds.join() };
-    return last.kinds === before.kinds && !kinds.some(kind => [...PASSING, 'node-slow', 'not-examined'].includes(kind));
+    return (
+      last.kinds === before.kinds &&
+      !kinds.some(kind => [...TRANSIENT_FINDINGS, 'node-slow', 'not-examined'].includes(kind))
+    );
   };
   await expect.poll(isSteady, { timeout: 120_000, interval: 2000 }).toBe(true);
   return last.text;

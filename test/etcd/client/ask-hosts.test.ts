@@ -1,6 +1,6 @@
 import { expect, onTestFinished, test } from 'vitest';
 import { Cancelled } from '../../../src/core/failure.ts';
-import { firstAnswer } from '../../../src/etcd/client/ask-hosts.ts';
+import { firstSuccessfulAttempt } from '../../../src/etcd/client/ask-hosts.ts';
 import { fakeClock } from '../../support/world.ts';
 
 test('a host that is cancelled after the others have answered leaves no unhandled rejection', async () => {
@@ -14,7 +14,7 @@ test('a host that is cancelled after the others have answered leaves no unhandle
     ['node002', slow.promise],
   ]);
   const probe = { clock: fakeClock(), signal: new AbortController().signal };
-  expect(await firstAnswer(attempts, ['node001'], probe)).toBeUndefined();
+  expect(await firstSuccessfulAttempt(attempts, ['node001'], probe)).toBeUndefined();
   slow.reject(new Cancelled('the connection was closed'));
   await new Promise(resolve => setImmediate(resolve));
   expect(unhandled).toEqual([]);

@@ -3,8 +3,8 @@ import type { Host, Out } from '../../../src/core/host.ts';
 import { openClient } from '../../../src/etcd/client/client.ts';
 import { etcdLock, type LockOwner, observeLocks } from '../../../src/etcd/client/lock/lock.ts';
 import { scriptedHost } from '../../../src/sdk/testing/scripted-host.ts';
-import { answersOn, CLUSTER_ID, type FakeCluster, NODE1, NODE2, NODE3 } from '../../support/etcd-answers.ts';
-import { HandClock } from '../../support/hand-clock.ts';
+import { CLUSTER_ID, etcdStubsOn, type FakeCluster, NODE1, NODE2, NODE3 } from '../../support/etcd-stubs.ts';
+import { ManualClock } from '../../support/manual-clock.ts';
 
 const access = { module: 'etcd/kube-default' };
 const START_MS = Date.UTC(2026, 10, 26, 3);
@@ -86,11 +86,11 @@ class FakeEtcd {
 
 const cluster: FakeCluster = { members: [NODE1, NODE2] };
 
-function hostOf(etcd: FakeEtcd, clock: HandClock, seen: FakeCluster = cluster): Host {
-  return hostAmong({ node001: { answers: answersOn('node001', seen) } }, etcd, clock);
+function hostOf(etcd: FakeEtcd, clock: ManualClock, seen: FakeCluster = cluster): Host {
+  return hostAmong({ node001: { answers: etcdStubsOn('node001', seen) } }, etcd, clock);
 }
 
-function hostAmong(nodes, etcd: FakeEtcd, clock: HandClock): Host {
+function hostAmong(nodes, etcd: FakeEtcd, clock: ManualClock): Host {
   const { host } = scriptedHost({
     name: '',
     params: {},
@@ -125,7 +125,7 @@ const owner = (run: string, more: Partial<LockOwner> = {}): LockOwner => ({
 describe('the lock on a membership', () => {
   test('is taken by one run; another is told who holds it, since when, and how long it would last', async () => {
     const etcd = new FakeEtcd();
-    const host = hostOf(etcd, new HandClock(START_MS));
+    const host = hostOf(etcd, new ManualClock(START_MS));
     const held = await etcdLock(owner('first')).take(host, access);
     expect(JSON.parse(etcd.key?.value ?? '')).toMatchObject({ run: 'first', cluster: CLUSTER_ID });
     await expect(etcdLock(owner('second')).take(host, access)).rejects.toMatchObject({
@@ -141,7 +141,7 @@ describe('the lock on a membership', () => {
 
   test('is renewed while it is held, and not after it', async () => {
     const etcd = new FakeEtcd();
-    const clock = new HandClock(START_MS);
+    const clock = new ManualClock(START_MS);
     const held = await etcdLock(owner('first')).take(hostOf(etcd, clock), access);
     const lease = etcd.key?.lease;
     for (let i = 0; i < 3; i += 1) await clock.advance(30_000);
@@ -153,7 +153,7 @@ describe('the lock on a membership', () => {
 
   test('that expired is taken again, unless somebody else has it by then', async () => {
     const etcd = new FakeEtcd();
-    const host = hostOf(etcd, new HandClock(START_MS));
+    const host = hostOf(etcd, new ManualClock(START_MS));
     const held = await etcdLock(owner('first')).take(host, access);
     etcd.expire(etcd.key?.lease ?? '');
     await held.confirm();
@@ -168,7 +168,7 @@ describe('the lock on a membership', () => {
     ['of the same run, before it was resumed', owner('first', { process: 'boot:head2:77:1' })],
   ])('is taken over from a holder %s', async (_, next) => {
     const etcd = new FakeEtcd();
-    const host = hostOf(etcd, new HandClock(START_MS));
+    const host = hostOf(etcd, new ManualClock(START_MS));
     await etcdLock(owner('first')).take(host, access);
     await etcdLock(next).take(host, access);
     expect(JSON.parse(etcd.key?.value ?? '').process).toBe(next.process);
@@ -179,7 +179,7 @@ describe('the lock on a membership', () => {
 
     test('is stored as an etcd role, which blocks other runs until it is released', async () => {
       const etcd = full();
-      const host = hostOf(etcd, new HandClock(START_MS));
+      const host = hostOf(etcd, new ManualClock(START_MS));
       const held = await etcdLock(owner('first')).take(host, access);
       const role = `quorate-lock,run=first,who=root%20on%20headnode,sinceMs=${START_MS},process=boot%3Aheadnode%3Afirst%3A1,cluster=${CLUSTER_ID}`;
       expect([[...etcd.roles], held.note]).toEqual([[role], expect.stringContaining(role)]);
@@ -200,7 +200,7 @@ describe('the lock on a membership', () => {
 
     test('still blocks other runs if it was taken before the alarm', async () => {
       const etcd = new FakeEtcd();
-      const host = hostOf(etcd, new HandClock(START_MS));
+      const host = hostOf(etcd, new ManualClock(START_MS));
       await etcdLock(owner('first')).take(host, access);
       etcd.full = true;
       await expect(etcdLock(owner('second')).take(host, access)).rejects.toMatchObject({ code: 'locked' });
@@ -209,7 +209,7 @@ describe('the lock on a membership', () => {
 
     test('is taken over from a dead process, and freed by a resume', async () => {
       const etcd = full();
-      const host = hostOf(etcd, new HandClock(START_MS));
+      const host = hostOf(etcd, new ManualClock(START_MS));
       await etcdLock(owner('first')).take(host, access);
       await etcdLock(owner('second', { isDead: name => name.includes('first') })).take(host, access);
       expect([...etcd.roles]).toEqual([expect.stringContaining('run=second')]);
@@ -219,7 +219,7 @@ describe('the lock on a membership', () => {
 
     test('fails with no-space for a user who may not add roles', async () => {
       const etcd = Object.assign(full(), { rolesAllowed: false });
-      const taken = etcdLock(owner('first')).take(hostOf(etcd, new HandClock(START_MS)), access);
+      const taken = etcdLock(owner('first')).take(hostOf(etcd, new ManualClock(START_MS)), access);
       await expect(taken).rejects.toMatchObject({ code: 'no-space' });
     });
   });
@@ -240,7 +240,7 @@ describe('the lock on a membership', () => {
   ])('an invalid lock %s is reported with the command that removes it', async (_, value, lease) => {
     const etcd = new FakeEtcd();
     etcd.key = { value: JSON.stringify(value), lease, revision: 4 };
-    await expect(etcdLock(owner('first')).take(hostOf(etcd, new HandClock(START_MS)), access)).rejects.toMatchObject({
+    await expect(etcdLock(owner('first')).take(hostOf(etcd, new ManualClock(START_MS)), access)).rejects.toMatchObject({
       code: 'locked',
       message: expect.stringMatching(/^the key quorate\/lock in etcd is not a lock of quorate/),
       hint: `make sure that nobody is changing this cluster, then remove it: ssh node001 "bash -lc 'module load etcd/kube-default; etcdctl del quorate/lock'"`,
@@ -255,14 +255,14 @@ describe('the lock on a membership', () => {
     const etcd = new FakeEtcd();
     etcd.leases.add('aa');
     etcd.key = { value: JSON.stringify({ ...good, sinceMs: 1e99 }), lease, revision: 4 };
-    const client = await openClient(hostOf(etcd, new HandClock(START_MS)).peer('node001'), access);
+    const client = await openClient(hostOf(etcd, new ManualClock(START_MS)).peer('node001'), access);
     const remove = `ssh node001 "bash -lc 'module load etcd/kube-default; etcdctl del quorate/lock'"`;
     expect(await observeLocks(client, access)).toEqual({ locks: [], broken: { remove, ...expires } });
   });
 
   test('is taken only once if the same cluster is reached in two ways', async () => {
     const etcd = new FakeEtcd();
-    const host = hostOf(etcd, new HandClock(START_MS));
+    const host = hostOf(etcd, new ManualClock(START_MS));
     const lock = etcdLock(owner('first'));
     const held = await lock.take(host, access);
     const { lease } = etcd.key ?? {};
@@ -272,7 +272,7 @@ describe('the lock on a membership', () => {
 
   test('is freed by a resume of the run that holds it, and by no other', async () => {
     const etcd = new FakeEtcd();
-    const host = hostOf(etcd, new HandClock(START_MS));
+    const host = hostOf(etcd, new ManualClock(START_MS));
     await etcdLock(owner('first')).take(host, access);
     await etcdLock(owner('second')).free(host, access);
     expect(etcd.key).toBeDefined();
@@ -283,7 +283,7 @@ describe('the lock on a membership', () => {
 
   test('is ignored if it was restored from a snapshot of another cluster', async () => {
     const etcd = new FakeEtcd();
-    const clock = new HandClock(START_MS);
+    const clock = new ManualClock(START_MS);
     await etcdLock(owner('first')).take(hostOf(etcd, clock), access);
     await etcdLock(owner('second')).take(hostOf(etcd, clock, { ...cluster, id: 'abcd' }), access);
     expect(JSON.parse(etcd.key?.value ?? '')).toMatchObject({ run: 'second', cluster: 'abcd' });
@@ -291,7 +291,7 @@ describe('the lock on a membership', () => {
 
   test('cannot be taken without a quorum', async () => {
     const down: FakeCluster = { members: [NODE1, { ...NODE2, down: true }] };
-    const host = hostOf(new FakeEtcd(), new HandClock(START_MS), down);
+    const host = hostOf(new FakeEtcd(), new ManualClock(START_MS), down);
     await expect(etcdLock(owner('first')).take(host, access)).rejects.toMatchObject({ code: 'no-quorum' });
   });
 });
@@ -300,10 +300,10 @@ describe('the lock on a membership', () => {
 describe('a lock whose cluster has members that are down', () => {
   const members = [NODE1, NODE2, NODE3];
   const nodesOf = (seen: FakeCluster) =>
-    Object.fromEntries(members.map(({ name }) => [name, { answers: answersOn(name, seen) }]));
+    Object.fromEntries(members.map(({ name }) => [name, { answers: etcdStubsOn(name, seen) }]));
 
   test('is confirmed, renewed and released through a member that answers', async () => {
-    const [etcd, clock] = [new FakeEtcd(), new HandClock(START_MS)];
+    const [etcd, clock] = [new FakeEtcd(), new ManualClock(START_MS)];
     const nodes = nodesOf({ members: [{ ...NODE1, down: true }, NODE2, NODE3], leader: 'node002' });
     const held = await etcdLock(owner('first')).take(hostAmong(nodes, etcd, clock), access);
     await held.confirm();
@@ -314,9 +314,9 @@ describe('a lock whose cluster has members that are down', () => {
 
   test('fails with no-quorum, without a request, if all members have stopped', async () => {
     const [etcd, nodes] = [new FakeEtcd(), nodesOf({ members })];
-    const held = await etcdLock(owner('first')).take(hostAmong(nodes, etcd, new HandClock(START_MS)), access);
+    const held = await etcdLock(owner('first')).take(hostAmong(nodes, etcd, new ManualClock(START_MS)), access);
     const stopped = { members: members.map(member => ({ ...member, down: true })) };
-    for (const { name } of members) Object.assign(nodes[name].answers, answersOn(name, stopped));
+    for (const { name } of members) Object.assign(nodes[name].answers, etcdStubsOn(name, stopped));
     etcd.askedOn.clear();
     await expect(held.confirm()).rejects.toMatchObject({ code: 'no-quorum' });
     expect([...etcd.askedOn]).toEqual([]);

@@ -9,8 +9,17 @@ import { problemsOf } from '../../../src/etcd/model/problems.ts';
 import { observedQuorumStatus } from '../../../src/etcd/model/quorum-status.ts';
 import type { ScriptedHost } from '../../../src/sdk/testing/module-case.ts';
 import { scriptedHost } from '../../../src/sdk/testing/scripted-host.ts';
-import type { FakeCluster } from '../../support/etcd-answers.ts';
-import { answersOn, CLUSTER_ID, etcdctl, inTurn, NODE1, NODE2, NODE3, peerUrlOf } from '../../support/etcd-answers.ts';
+import type { FakeCluster } from '../../support/etcd-stubs.ts';
+import {
+  CLUSTER_ID,
+  etcdctl,
+  etcdStubsOn,
+  NODE1,
+  NODE2,
+  NODE3,
+  peerUrlOf,
+  stubSequence,
+} from '../../support/etcd-stubs.ts';
 
 const access = { module: 'etcd/kube-default' };
 const three: FakeCluster = { members: [NODE1, NODE2, NODE3] };
@@ -21,7 +30,7 @@ function scene(
   more: { readonly assumed?: readonly Risk[]; readonly down?: readonly string[] } = {},
 ): Host {
   const hosts = Object.fromEntries(
-    Object.entries(clusters).map(([name, c]) => [name, c ? { answers: answersOn(name, c) } : {}]),
+    Object.entries(clusters).map(([name, c]) => [name, c ? { answers: etcdStubsOn(name, c) } : {}]),
   );
   const { host } = scriptedHost({
     name: '',
@@ -139,8 +148,8 @@ describe('readCluster', () => {
       params: {},
       hosts: {
         headnode: {},
-        node001: { answers: inTurn([1, answersOn('node001', before)], [1, answersOn('node001', stopped)]) },
-        node002: { answers: answersOn('node002', after) },
+        node001: { answers: stubSequence([1, etcdStubsOn('node001', before)], [1, etcdStubsOn('node001', stopped)]) },
+        node002: { answers: etcdStubsOn('node002', after) },
       },
       groups: { etcd: ['node001'] },
       expect: {},
@@ -156,7 +165,7 @@ describe('readCluster', () => {
     /** It answers reads, and says of all others that they are down. */
     const blind: FakeCluster = { members: [NODE1, { ...NODE2, down: true }, { ...NODE3, down: true }] };
     const blindAnswers = {
-      ...answersOn('node001', blind),
+      ...etcdStubsOn('node001', blind),
       [etcdctl(['node001'], 'get health --write-out=json', 3)]: '{}',
     };
     const askedFirst = (hosts: Readonly<Record<string, ScriptedHost>>) => {
@@ -172,7 +181,7 @@ describe('readCluster', () => {
     };
 
     test('the others are asked on their own hosts', async () => {
-      const own = (name: string) => ({ answers: answersOn(name, three) });
+      const own = (name: string) => ({ answers: etcdStubsOn(name, three) });
       const { cluster } = await readCluster(askedFirst({ node002: own('node002'), node003: own('node003') }), access);
       expect(cluster.members.map(m => m.health)).toEqual(['healthy', 'healthy', 'healthy']);
       expect(cluster.leaderId).toBe(NODE1.id);
@@ -284,7 +293,7 @@ describe('a membership change whose response was lost', () => {
   /** Loses the answer of every change; `before` reads see the first cluster, the ones after it the second. */
   function losing(before: FakeCluster, after: FakeCluster): { host: Host; runs: string[] } {
     const runs: string[] = [];
-    const answers = inTurn([1, answersOn('node001', before)], [1, answersOn('node001', after)]);
+    const answers = stubSequence([1, etcdStubsOn('node001', before)], [1, etcdStubsOn('node001', after)]);
     const { host } = scriptedHost({
       name: '',
       params: {},

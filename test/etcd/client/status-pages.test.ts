@@ -6,7 +6,7 @@ import { inSync, readProgress } from '../../../src/etcd/client/progress.ts';
 import { readCluster } from '../../../src/etcd/client/read-cluster.ts';
 import { readStatus } from '../../../src/etcd/client/reads.ts';
 import { scriptedHost } from '../../../src/sdk/testing/scripted-host.ts';
-import { answersOn, CLUSTER_ID, clientUrlOf, curl, NODE1, NODE2 } from '../../support/etcd-answers.ts';
+import { CLUSTER_ID, clientUrlOf, curl, etcdStubsOn, NODE1, NODE2 } from '../../support/etcd-stubs.ts';
 
 const LEARNER_URL = clientUrlOf('node002');
 const ACCESS = {
@@ -26,7 +26,7 @@ etcd_server_version{server_version="3.5.30"} 1
 function hostWithLearner(id: string): Host {
   const raft = { id, term: 2, vote: '0', commit: 1000, lead: NODE1.id, raftState: 'StateFollower', applied: 999 };
   const answers = {
-    ...answersOn('node001', { members: [NODE1, { ...NODE2, learner: true }] }),
+    ...etcdStubsOn('node001', { members: [NODE1, { ...NODE2, learner: true }] }),
     [curl('node002')]: JSON.stringify({ 'raft.status': raft }),
     [curl('node002', 'metrics')]: METRICS,
   };

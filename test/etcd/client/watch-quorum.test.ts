@@ -2,17 +2,17 @@ import { expect, test } from 'vitest';
 import { readCluster } from '../../../src/etcd/client/read-cluster.ts';
 import { whileQuorumHolds } from '../../../src/etcd/client/watch-quorum.ts';
 import { scriptedHost } from '../../../src/sdk/testing/scripted-host.ts';
-import { answersOn, NODE1, NODE2, NODE3 } from '../../support/etcd-answers.ts';
+import { etcdStubsOn, NODE1, NODE2, NODE3 } from '../../support/etcd-stubs.ts';
 
 const members = [NODE1, NODE2, NODE3];
 
 /** node001 after a look at the healthy cluster; from then on, the members in `down` don't answer. */
 async function restarting(down) {
-  const hosts = Object.fromEntries(members.map(({ name }) => [name, { answers: answersOn(name, { members }) }]));
+  const hosts = Object.fromEntries(members.map(({ name }) => [name, { answers: etcdStubsOn(name, { members }) }]));
   const { host } = scriptedHost({ name: '', params: {}, hosts, groups: { etcd: Object.keys(hosts) }, expect: {} });
   await readCluster(host, host.cluster.access);
   const later = { members: members.map(member => ({ ...member, down: down.includes(member) })) };
-  for (const { name } of members) Object.assign(hosts[name].answers, answersOn(name, later));
+  for (const { name } of members) Object.assign(hosts[name].answers, etcdStubsOn(name, later));
   return host;
 }
 

@@ -6,8 +6,8 @@ import { membershipGuard } from '../../../src/etcd/guards/membership.ts';
 import { LIST_PIDS_OUTSIDE_PODS } from '../../../src/host/scripts/own-pids.ts';
 import type { ScriptedHost } from '../../../src/sdk/testing/module-case.ts';
 import { scriptedHost } from '../../../src/sdk/testing/scripted-host.ts';
-import type { FakeCluster } from '../../support/etcd-answers.ts';
-import { answersOn, etcdctl, inTurn, NODE1, NODE2, NODE3, peerUrlOf } from '../../support/etcd-answers.ts';
+import type { FakeCluster } from '../../support/etcd-stubs.ts';
+import { etcdctl, etcdStubsOn, NODE1, NODE2, NODE3, peerUrlOf, stubSequence } from '../../support/etcd-stubs.ts';
 import { SETTINGS_COMMAND, settingsPrinted } from '../../support/settings-printed.ts';
 
 const access = { module: 'etcd/kube-default' };
@@ -41,7 +41,7 @@ const silent: Readonly<Record<string, ScriptedHost>> = {
   node001: {
     answers: {
       ...Object.fromEntries(
-        Object.entries(answersOn('node001', one)).map(([words, answer]) =>
+        Object.entries(etcdStubsOn('node001', one)).map(([words, answer]) =>
           /^(bash|timeout) /.test(words) ? [words, answer] : [words, { code: 1, stderr: 'Error: deadline exceeded' }],
         ),
       ),
@@ -66,7 +66,7 @@ interface Scene {
 }
 
 async function judge({ risk, phases, others, evidence = [], assumed = [], check = false, known, ...more }: Scene) {
-  const answers = inTurn(...phases.map(([n, c]) => [n, answersOn('node001', c)] as const));
+  const answers = stubSequence(...phases.map(([n, c]) => [n, etcdStubsOn('node001', c)] as const));
   const { host, recording } = scriptedHost({
     name: '',
     params: {},
@@ -584,7 +584,7 @@ describe('a restore from a snapshot', () => {
       const { verdict } = await judge({
         risk,
         phases: [],
-        others: { node001: { answers: { ...answersOn('node001', blind), ...read } } },
+        others: { node001: { answers: { ...etcdStubsOn('node001', blind), ...read } } },
       });
       expect(verdict).toMatchObject({ kind: 'refused', allowName });
     },
@@ -594,7 +594,7 @@ describe('a restore from a snapshot', () => {
     const { verdict } = await judge({
       risk: service('restore', 'node001'),
       phases: [],
-      others: { node001: { answers: { [Object.keys(answersOn('node001', one))[0] ?? '']: { code: 1 } } } },
+      others: { node001: { answers: { [Object.keys(etcdStubsOn('node001', one))[0] ?? '']: { code: 1 } } } },
     });
     expect(verdict).toMatchObject({ kind: 'refused', allowName: 'unseen' });
   });
@@ -624,7 +624,7 @@ test('`membership` returns the members with their roles and health, and the quor
   const { host } = scriptedHost({
     name: '',
     params: {},
-    hosts: { headnode: {}, node001: { answers: answersOn('node001', twoAndLearner) } },
+    hosts: { headnode: {}, node001: { answers: etcdStubsOn('node001', twoAndLearner) } },
     groups: { etcd: ['node001'] },
     expect: {},
   });

@@ -28,9 +28,9 @@ function effectText(effect: Effect): string {
   return `${effect.effect}${where}${effect.together ? '!' : ''}`;
 }
 
-function meaning({ effects, looks, changes, opaque }: CommandLine): string {
+function meaning({ effects, isReadOnly, changes, opaque }: CommandLine): string {
   if (effects.length > 0) return `${effects.map(effectText).join(' ')}${opaque ? ' + unknown' : ''}`;
-  if (looks) return 'looks';
+  if (isReadOnly) return 'looks';
   return changes ? (opaque ? 'changes' : 'harmless') : 'unknown';
 }
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { troubleOf } from '../../../src/host/transports/ssh-trouble.ts';
+import { explainSshFailure } from '../../../src/host/transports/ssh-trouble.ts';
 
 const target = { name: 'node002', address: '10.141.0.2', command: 'ssh root@10.141.0.2 true' };
 
@@ -30,7 +30,7 @@ test.each([
   ['first\nsomething new', 'something new', 'ssh root@10.141.0.2 true'],
   ['', 'without saying why', 'ssh root@10.141.0.2 true'],
 ])('the ssh error %j gets an explanation and a hint', (stderr, why, hint) => {
-  const trouble = troubleOf(stderr, target);
+  const trouble = explainSshFailure(stderr, target);
   expect(trouble.why).toContain(why);
   expect(trouble.hint).toContain(hint);
 });

@@ -9,7 +9,7 @@ import { statusOn } from '../../../src/memory-cluster/status.ts';
 import { exceedQuota } from '../../../src/stage/by-hand.ts';
 import { addLearner, announceLearner, saveSnapshot, stopForGood } from '../../support/changes-by-hand.ts';
 import { foundEmptyMajority, startEtcd, startStrayCluster, unmountDisk } from '../../support/cluster-events.ts';
-import { databaseAt } from '../../support/database-answers.ts';
+import { databaseAt } from '../../support/database-stubs.ts';
 import { runOn, stageOn } from '../../support/memory-cluster/runs.ts';
 import { copiesIn } from '../../support/whereabouts.ts';
 import { compact, foundAgain, OTHERS, put, restoreByHand, rollBack } from '../lost-majority.ts';

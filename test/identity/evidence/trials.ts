@@ -4,10 +4,10 @@ import type { Login } from '../../../src/memory-cluster/machine.ts';
 import type { AtMoment } from '../../../src/memory-cluster/process.ts';
 import { setLogin } from '../../support/cluster-events.ts';
 import {
-  type Failing,
+  type FailureInjector,
+  type FailureMode,
+  failureModesOf,
   type Read,
-  type Way,
-  waysOf,
   withFailingReads,
 } from '../../support/memory-cluster/failing-reads.ts';
 import { type Inputs, type MemoryRun, runOn } from '../../support/memory-cluster/runs.ts';
@@ -35,7 +35,7 @@ export const service = (host: string, state: string) =>
 
 /** A read that fails, or a host that cannot be read while its etcd goes on. */
 export type Gap =
-  | { readonly read: Read; readonly way: Way; readonly isOnce: boolean }
+  | { readonly read: Read; readonly way: FailureMode; readonly isOnce: boolean }
   | { readonly host: string; readonly login: Login };
 
 function describeGap(gap: Gap): string {
@@ -48,7 +48,7 @@ const LOGINS: readonly Login[] = ['hangs', 'refused', 'unprivileged'];
 export function gapsIn(reads: readonly Read[]): readonly Gap[] {
   const hosts = new Set(reads.map(({ host }) => host).filter(host => host !== 'headnode'));
   return [
-    ...reads.flatMap(read => waysOf(read).map(way => ({ read, way, isOnce: false }))),
+    ...reads.flatMap(read => failureModesOf(read).map(way => ({ read, way, isOnce: false }))),
     ...[...hosts].flatMap(host => LOGINS.map(login => ({ host, login }))),
   ];
 }
@@ -82,7 +82,7 @@ async function playWithout(scene: Scene, gap: Gap): Promise<Trial & { isRepeated
   const cluster = await stage(scene);
   let hasFailed = false;
   let isRepeated = false;
-  const failing: Failing = ({ host, text }) => {
+  const failing: FailureInjector = ({ host, text }) => {
     if ('login' in gap) return host === gap.host && gap.login === 'hangs' ? 'timeout' : undefined;
     if (text !== gap.read.text) return undefined;
     isRepeated ||= hasFailed;

@@ -105,7 +105,7 @@ describe('ranges', () => {
 test('a host name with colons is not split as a pattern', () => {
   const name = '2001:db8::1';
   const hosts = new Map([[name, { name, connection: 'ssh' as const, address: name, vars: {} }]]);
-  expect(selectHosts([name], { origin: 'x', hosts, groups: new Map([['all', [name]]]) }).hosts).toEqual([name]);
+  expect(selectHosts([name], { hosts, groups: new Map([['all', [name]]]) }).hosts).toEqual([name]);
 });
 
 // Where a pattern is taken apart.

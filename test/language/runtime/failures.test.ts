@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { Failure } from '../../../src/core/failure.ts';
 import { Unknown } from '../../../src/core/value.ts';
 import { compileCondition, compileText } from '../../../src/language/templates/template.ts';
-import { compiled, findingsIn, locateIn, marked, scopeOf, typesOf } from '../../support/expression.ts';
+import { findingsIn, locateIn, markSpan, mustCompile, scopeOf, typesOf } from '../../support/expression.ts';
 
 /** The text with the place of its error marked «so», the code, how the message begins, and the hint. */
 type Row = readonly [text: string, code: string, message: string, hint?: string];
@@ -80,7 +80,7 @@ describe('compile errors of expressions', () => {
     const [first] = findingsIn(outcome);
     expect(outcome.value === undefined).toBe(code === 'expression-syntax');
     expect(`${first?.code}: ${first?.message}`).toContain(`${code}: ${message}`);
-    expect(marked(text, first?.span)).toBe(withMark);
+    expect(markSpan(text, first?.span)).toBe(withMark);
     if (hint !== undefined) expect(first?.hint).toBe(hint);
   });
 
@@ -105,7 +105,7 @@ describe('compile errors of expressions', () => {
       'the expression is nested more than 100 deep',
     );
     const long = `{{ 1${' + 1'.repeat(900)} }}`;
-    expect(compiled(compileText, long).render(scopeOf({}))).toBe(901);
+    expect(mustCompile(compileText, long).render(scopeOf({}))).toBe(901);
     const tooLong = `{{ 1${' + 1'.repeat(1100)} }}`;
     expect(compileText(tooLong, locateIn(tooLong)).diagnostics[0]?.message).toBe(
       'the expression has more than 2000 words and signs',
@@ -151,26 +151,26 @@ describe('runtime errors of expressions', () => {
     const text = withMark.replace(/[«»]/g, '');
     let failure: unknown;
     try {
-      compiled(compileText, text).render(variables);
+      mustCompile(compileText, text).render(variables);
     } catch (error) {
       failure = error;
     }
     if (!(failure instanceof Failure)) throw new Error(`no Failure but ${String(failure)}`);
     expect(`${failure.code}: ${failure.message}`).toContain(`${code}: ${message}`);
-    expect(marked(text, failure.span)).toBe(withMark);
+    expect(markSpan(text, failure.span)).toBe(withMark);
     if (hint !== undefined) expect(failure.hint).toBe(hint);
   });
 
   test('what becomes too large is a failure, not a defect', () => {
     const doubling = `{{ 'x' * 1000000${' | replace("x", "xx")'.repeat(3)} }}`;
-    expect(() => compiled(compileText, doubling).render(variables)).toThrow(Failure);
+    expect(() => mustCompile(compileText, doubling).render(variables)).toThrow(Failure);
   });
 
   test('no message shows a value, which may be secret', () => {
     const scope = scopeOf({ password: 'hunter2', json: '{"token": "hunter2' });
     for (const text of ['{{ password + 1 }}', '{{ json | from_json }}', '{{ password.x }}']) {
-      expect(() => compiled(compileText, text).render(scope)).toThrow(Failure);
-      expect(() => compiled(compileText, text).render(scope)).not.toThrow(/hunter2/);
+      expect(() => mustCompile(compileText, text).render(scope)).toThrow(Failure);
+      expect(() => mustCompile(compileText, text).render(scope)).not.toThrow(/hunter2/);
     }
   });
 });
@@ -192,7 +192,7 @@ describe('conditions', () => {
     ['word | length > 0', true],
     ['l and n', false],
   ])('%s evaluates to the expected boolean', (text, wanted) => {
-    expect(compiled(compileCondition, text).render(values)).toBe(wanted);
+    expect(mustCompile(compileCondition, text).render(values)).toBe(wanted);
   });
 
   // As Ansible 2.14 decides.
@@ -208,7 +208,7 @@ describe('conditions', () => {
     ["word == '{{ 'fal' ~ \"se\" }}'", true],
     ["'it\\'s' == \"it's\" and '{{ n }}' is match('[0-9]')", true],
   ])('%s: %s', (text, wanted) => {
-    expect(compiled(compileCondition, text).render(values)).toBe(wanted);
+    expect(mustCompile(compileCondition, text).render(values)).toBe(wanted);
   });
 
   test.each([
@@ -221,6 +221,6 @@ describe('conditions', () => {
     const text = withMark.replace(/[«»]/g, '');
     const [first] = compileCondition(text, locateIn(text)).diagnostics;
     expect(first?.message).toBe(message);
-    expect(marked(text, first?.span)).toBe(withMark);
+    expect(markSpan(text, first?.span)).toBe(withMark);
   });
 });

@@ -5,7 +5,7 @@ import { Unknown } from '../../../src/core/value.ts';
 import { lookups } from '../../../src/language/runtime/lookups/all.ts';
 import { lookupPaths } from '../../../src/language/runtime/lookups/lookup-paths.ts';
 import { compileExpression } from '../../../src/language/templates/template.ts';
-import { compiled, marked, scopeOf } from '../../support/expression.ts';
+import { markSpan, mustCompile, scopeOf } from '../../support/expression.ts';
 import { machineWith } from '../../support/machine.ts';
 
 /** Files beside the playbook, which is called `test`. */
@@ -44,7 +44,7 @@ const variables = {
 };
 const scope: Scope = { ...scopeOf(variables), names: () => Object.keys(variables), machine };
 
-const rendered = (text: string, at = scope) => compiled(compileExpression, text).render(at);
+const rendered = (text: string, at = scope) => mustCompile(compileExpression, text).render(at);
 
 // What ansible-core 2.14 gives, where it has the same files.
 test.each([
@@ -213,7 +213,7 @@ describe('a failing lookup reports its position', () => {
     } catch (error) {
       if (!(error instanceof Failure)) throw error;
       expect(error.message).toContain(message);
-      expect(marked(text, error.span)).toBe(withMark);
+      expect(markSpan(text, error.span)).toBe(withMark);
     }
   });
 });

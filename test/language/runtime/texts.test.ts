@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { Value } from '../../../src/core/value.ts';
 import { compileText, listTemplate, literalTemplate, mapTemplate } from '../../../src/language/templates/template.ts';
-import { compiled, locateIn, scopeOf, typesOf } from '../../support/expression.ts';
+import { locateIn, mustCompile, scopeOf, typesOf } from '../../support/expression.ts';
 
 const scope = scopeOf({ n: 3, s: 'x', l: [1, 'a'], none_: null, yes: true, m: { k: "it's" } });
 
@@ -52,30 +52,30 @@ const texts: readonly (readonly [string, Value])[] = [
 
 describe('a templated string', () => {
   test.each(texts)('%j renders as expected', (text, wanted) => {
-    expect(compiled(compileText, text).render(scope)).toEqual(wanted);
+    expect(mustCompile(compileText, text).render(scope)).toEqual(wanted);
   });
 
   test('without expressions is a literal that needs no scope', () => {
-    expect(compiled(compileText, 'plain {').literal).toBe(true);
-    expect(compiled(compileText, 'a{# c #}').literal).toBe(true);
-    expect(compiled(compileText, '{{ 1 }}').literal).toBe(false);
+    expect(mustCompile(compileText, 'plain {').literal).toBe(true);
+    expect(mustCompile(compileText, 'a{# c #}').literal).toBe(true);
+    expect(mustCompile(compileText, '{{ 1 }}').literal).toBe(false);
   });
 
   test('that is one expression has the span of the whole value', () => {
-    const { span } = compiled(compileText, '{{ n }}');
+    const { span } = mustCompile(compileText, '{{ n }}');
     expect([span.start, span.end]).toEqual([0, 7]);
   });
 
   test('with other text is a string, whatever its expressions are', () => {
     const types = typesOf({});
-    expect(compiled(compileText, '{{ 1 }}').check(types).type).toEqual({ kind: 'integer' });
-    expect(compiled(compileText, 'a{{ 1 }}').check(types).type).toEqual({ kind: 'string' });
+    expect(mustCompile(compileText, '{{ 1 }}').check(types).type).toEqual({ kind: 'integer' });
+    expect(mustCompile(compileText, 'a{{ 1 }}').check(types).type).toEqual({ kind: 'string' });
   });
 });
 
 describe('the variables that an expression uses', () => {
   const uses = (text: string) =>
-    compiled(compileText, text)
+    mustCompile(compileText, text)
       .uses()
       .map(use => `${use.name}${use.tolerant ? '?' : ''} ${use.span.start}-${use.span.end}`);
 
@@ -103,7 +103,7 @@ describe('the variables that an expression uses', () => {
   });
 
   test('a condition says which names it proves to be defined', () => {
-    const defined = (text: string) => compiled(compileText, text).definedWhenTrue;
+    const defined = (text: string) => mustCompile(compileText, text).definedWhenTrue;
     expect(defined('{{ a is defined }}')).toEqual(['a']);
     expect(defined('{{ a.b is defined and b is not undefined and c }}')).toEqual(['a', 'a.b', 'b']);
     expect(defined("{{ 'port' in site and 'x' not in y }}")).toEqual(['site', 'site.port']);
@@ -113,7 +113,7 @@ describe('the variables that an expression uses', () => {
 
 describe('templates put together', () => {
   const at = locateIn('x')(0, 1);
-  const three = compiled(compileText, '{{ n }}');
+  const three = mustCompile(compileText, '{{ n }}');
 
   test('a list and a map render what is in them', () => {
     const list = listTemplate([three, literalTemplate('y', at)], at);

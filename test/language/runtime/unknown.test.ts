@@ -1,13 +1,13 @@
 import { describe, expect, test } from 'vitest';
 import { Unknown, type Value } from '../../../src/core/value.ts';
 import { compileCondition, compileExpression, compileText } from '../../../src/language/templates/template.ts';
-import { compiled, scopeOf } from '../../support/expression.ts';
+import { mustCompile, scopeOf } from '../../support/expression.ts';
 
 const u = new Unknown('the result of 6.2');
 const scope = scopeOf({ u, n: 3, yes: true, no: false, list: [1, u, 3], map: { known: 1, open: u }, s: 'a' });
 
 function result(text: string): Value {
-  return compiled(compileExpression, text).render(scope);
+  return mustCompile(compileExpression, text).render(scope);
 }
 
 describe('an unknown value spreads', () => {
@@ -77,9 +77,9 @@ describe('an unknown value spreads', () => {
   });
 
   test('through a text', () => {
-    expect(compiled(compileText, 'a {{ u }} b').render(scope)).toBe(u);
-    expect(compiled(compileText, 'a {{ list }} b').render(scope)).toBe(u);
-    expect(compiled(compileText, '{{ u }}').render(scope)).toBe(u);
+    expect(mustCompile(compileText, 'a {{ u }} b').render(scope)).toBe(u);
+    expect(mustCompile(compileText, 'a {{ list }} b').render(scope)).toBe(u);
+    expect(mustCompile(compileText, '{{ u }}').render(scope)).toBe(u);
   });
 });
 
@@ -139,6 +139,6 @@ describe('conditions with an unknown value', () => {
     ['u and [] ', false],
     ['yes if u else no', u],
   ])('%s', (text, wanted) => {
-    expect(compiled(compileCondition, text).render(scope)).toBe(wanted);
+    expect(mustCompile(compileCondition, text).render(scope)).toBe(wanted);
   });
 });

@@ -4,7 +4,7 @@ import { describe, expect, test } from 'vitest';
 import { Failure } from '../../../src/core/failure.ts';
 import type { Value } from '../../../src/core/value.ts';
 import { compileExpression } from '../../../src/language/templates/template.ts';
-import { compiled, scopeOf } from '../../support/expression.ts';
+import { mustCompile, scopeOf } from '../../support/expression.ts';
 
 const variables: Readonly<Record<string, Value>> = {
   a: 1,
@@ -35,7 +35,7 @@ function rowsOf(file: string): readonly { expression: string; wanted: string }[]
 
 function outcomeOf(expression: string): string {
   try {
-    return JSON.stringify(compiled(compileExpression, expression).render(scopeOf(variables)));
+    return JSON.stringify(mustCompile(compileExpression, expression).render(scopeOf(variables)));
   } catch (error) {
     if (error instanceof Failure) return `! ${error.message}`;
     throw error;

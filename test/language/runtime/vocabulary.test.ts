@@ -6,7 +6,7 @@ import { methods } from '../../../src/language/runtime/methods/all.ts';
 import { tests } from '../../../src/language/runtime/tests/all.ts';
 import { compileExpression } from '../../../src/language/templates/template.ts';
 import { fits, typeOfValue } from '../../../src/language/types/types.ts';
-import { compiled, findingsIn, locateIn, scopeOf, typesOf } from '../../support/expression.ts';
+import { findingsIn, locateIn, mustCompile, scopeOf, typesOf } from '../../support/expression.ts';
 import { machineWith } from '../../support/machine.ts';
 
 const tables = { filters, tests, methods, functions: [...functions, ...lookupFunctions] };
@@ -15,7 +15,7 @@ describe.each(Object.entries(tables))('%s', (_, specs) => {
   const examples = specs.flatMap(spec => spec.examples.map(example => ({ name: spec.name, ...example })));
 
   test.each(examples)('the example $expression has its documented value and type', ({ expression, value }) => {
-    const template = compiled(compileExpression, expression);
+    const template = mustCompile(compileExpression, expression);
     expect(template.render({ ...scopeOf({}), machine: machineWith() })).toEqual(value);
     const { type, diagnostics } = template.check(typesOf({}));
     expect(diagnostics.filter(d => d.severity === 'error')).toEqual([]);

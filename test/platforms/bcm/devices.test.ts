@@ -5,7 +5,7 @@ import { readCommand } from '../../../src/host/read-command.ts';
 import { applySetting } from '../../../src/lab/standin/cmdaemon/settings.ts';
 import { clusterState } from '../../../src/memory-cluster/platforms/bcm-state.ts';
 import { memoryStore } from '../../../src/memory-cluster/platforms/bcm-store.ts';
-import { deviceQuestions, effectiveRolesQuestion, winningRole } from '../../../src/platforms/bcm/devices.ts';
+import { deviceQueries, effectiveRolesQuery, winningRole } from '../../../src/platforms/bcm/devices.ts';
 import { problemIn } from '../../../src/platforms/bcm/output.ts';
 import { invocation, scriptText } from '../../../src/platforms/bcm/script.ts';
 import { cmshHost } from '../../support/cmsh-host.ts';
@@ -33,14 +33,14 @@ const SETTINGS = [
 ];
 
 describe('the list of devices', () => {
-  for (const [at, { commands, parse }] of deviceQuestions.entries()) {
+  for (const [at, { commands, parse }] of deviceQueries.entries()) {
     it.each(SETTINGS)(`is read by way ${at + 1} under %s`, async setting => {
       expect(parse(await answered(commands, setting))).toEqual(ALL);
     });
   }
 
   it('is not guessed from cells that were cut', async () => {
-    const [json, delimited, table] = deviceQuestions;
+    const [json, delimited, table] = deviceQueries;
     const cut = 'fault.cellWidth=6';
     expect(json?.parse(await answered(json.commands, cut))).toEqual(ALL);
     expect(delimited?.parse(await answered(delimited.commands, cut))).toEqual(ALL);
@@ -53,13 +53,13 @@ describe('the list of devices', () => {
       { 'Hostname (key)': 'node001', IP: '', Category: 'gpu', Type: 'PhysicalNode' },
       { 'Hostname (key)': 'switch01', IP: '10.141.253.1', Category: '', Type: 'EthernetSwitch' },
     ];
-    expect(deviceQuestions[0]?.parse(JSON.stringify(rows))).toEqual([
+    expect(deviceQueries[0]?.parse(JSON.stringify(rows))).toEqual([
       HEAD,
       { name: 'node001', ip: '', category: 'gpu', kind: 'node' },
     ]);
   });
 
-  it.each(deviceQuestions.map((question, at) => [at + 1, question] as const))(
+  it.each(deviceQueries.map((question, at) => [at + 1, question] as const))(
     'is undefined if the output of query %i cannot be parsed, and never throws',
     (_at, { parse }) => {
       expect(parse('')).toBeUndefined();
@@ -71,7 +71,7 @@ describe('the list of devices', () => {
 });
 
 describe('the roles in effect', () => {
-  const question = effectiveRolesQuestion(['node001', 'node003']);
+  const question = effectiveRolesQuery(['node001', 'node003']);
 
   it.each([...SETTINGS, 'fault.cellWidth=6'])('are read under %s', async setting => {
     const roles = question.parse(await answered(question.commands, setting));

@@ -4,7 +4,7 @@ import { runCmsh } from '../../../src/memory-cluster/commands/cmsh.ts';
 import { memoryStore } from '../../../src/memory-cluster/platforms/bcm-store.ts';
 import { bcmCluster } from '../../../src/platforms/bcm/cluster.ts';
 import { describeOverlays } from '../../../src/platforms/bcm/describe.ts';
-import { deviceQuestions, hostQuestions } from '../../../src/platforms/bcm/devices.ts';
+import { deviceQueries, hostQueries } from '../../../src/platforms/bcm/devices.ts';
 import { problemIn } from '../../../src/platforms/bcm/output.ts';
 import { roleHint } from '../../../src/platforms/bcm/roles/role-hint.ts';
 import { readBcmInventory } from '../../../src/project/inventory/bcm-inventory.ts';
@@ -108,15 +108,15 @@ describe('the parsers', () => {
 
   test('keep lite and unmanaged nodes as hosts, but not as nodes with roles', () => {
     const list = listOf(['PhysicalNode', 'default'], ['LiteNode', ''], ['UnmanagedNode', '']);
-    expect([hostQuestions[0].parse(list).length, deviceQuestions[0].parse(list).length]).toEqual([3, 1]);
+    expect([hostQueries[0].parse(list).length, deviceQueries[0].parse(list).length]).toEqual([3, 1]);
   });
 
   test('do not take a cut category for a name', () => {
-    expect(deviceQuestions[0].parse(listOf(['PhysicalNode', 'kubernetes-control-+']))).toBeUndefined();
+    expect(deviceQueries[0].parse(listOf(['PhysicalNode', 'kubernetes-control-+']))).toBeUndefined();
   });
 
   test('read and quote a category with a space', () => {
-    expect(deviceQuestions[2].parse('n1  10.141.0.1  GPU rack 2  PhysicalNode')).toMatchObject([
+    expect(deviceQueries[2].parse('n1  10.141.0.1  GPU rack 2  PhysicalNode')).toMatchObject([
       { category: 'GPU rack 2' },
     ]);
     const others = [{ from: 'category', name: 'GPU rack 2' }];

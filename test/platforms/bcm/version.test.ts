@@ -4,15 +4,15 @@ import { readCommand } from '../../../src/host/read-command.ts';
 import { clusterState } from '../../../src/memory-cluster/platforms/bcm-state.ts';
 import { memoryStore } from '../../../src/memory-cluster/platforms/bcm-store.ts';
 import { invocation, scriptText } from '../../../src/platforms/bcm/script.ts';
-import { versionInRelease, versionQuestion } from '../../../src/platforms/bcm/version.ts';
+import { versionInRelease, versionQuery } from '../../../src/platforms/bcm/version.ts';
 import { cmshHost } from '../../support/cmsh-host.ts';
 
 describe('the version of BCM', () => {
   it('is asked of cmsh', async () => {
     const { host } = cmshHost(memoryStore(clusterState([], { bcmVersion: '11.0' })));
-    const input = scriptText(versionQuestion.commands);
+    const input = scriptText(versionQuery.commands);
     const { stdout } = await host.read(readCommand(invocation(INPUT_FILE, 'cmsh'), { input }));
-    expect(versionQuestion.parse(stdout)).toBe('11.0');
+    expect(versionQuery.parse(stdout)).toBe('11.0');
   });
 
   it.each([
@@ -21,7 +21,7 @@ describe('the version of BCM', () => {
     ['Command not found: main', undefined],
     ['CMDaemon 3.1', undefined],
   ])('in the answer %j is %s', (stdout, version) => {
-    expect(versionQuestion.parse(stdout)).toBe(version);
+    expect(versionQuery.parse(stdout)).toBe(version);
   });
 
   it.each([

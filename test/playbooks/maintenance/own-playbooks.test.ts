@@ -5,7 +5,7 @@ import { memoryCluster } from '../../../src/memory-cluster/cluster.ts';
 import type { AtMoment } from '../../../src/memory-cluster/process.ts';
 import { readEtcd, writeEtcd } from '../../../src/sdk/custom/etcdctl.ts';
 import { scriptedHost } from '../../../src/sdk/testing/scripted-host.ts';
-import { answersOn, etcdctl, NODE1 } from '../../support/etcd-answers.ts';
+import { etcdctl, etcdStubsOn, NODE1 } from '../../support/etcd-stubs.ts';
 import { runOn, stageOn } from '../../support/memory-cluster/runs.ts';
 import { said, watch } from './watch.ts';
 
@@ -41,7 +41,7 @@ test('a host pattern can exclude the group of the members', async () => {
 
 test('custom modules reach the cluster with etcdctl, and a probe cannot write', async () => {
   const answers = {
-    ...answersOn('node001', { members: [NODE1] }),
+    ...etcdStubsOn('node001', { members: [NODE1] }),
     [etcdctl(['node001'], 'get a', 10)]: 'a\n1\n',
     [etcdctl(['node001'], 'put a 2', 10)]: { code: 1, stderr: 'Error: no space' },
   };

@@ -2,7 +2,7 @@
 import { drift } from '../../../src/etcd/guards/drift.ts';
 import type { MemoryCluster } from '../../../src/memory-cluster/cluster.ts';
 import type { AtMoment, Connect } from '../../../src/memory-cluster/process.ts';
-import { lookOn } from '../../../src/memory-cluster/status.ts';
+import { checkStatusOn } from '../../../src/memory-cluster/status.ts';
 import { unfinishedRun } from '../../../src/runner/recovery/earlier-runs/unfinished-run.ts';
 import { type MemoryRun, runOn, stageOn } from '../../support/memory-cluster/runs.ts';
 
@@ -16,7 +16,7 @@ export function operatorAt(cluster: MemoryCluster) {
 
   async function status() {
     const records = { unfinishedRun: now => unfinishedRun(earlierRuns(), now, drift) };
-    return (await lookOn(cluster, { records })).report;
+    return (await checkStatusOn(cluster, { records })).report;
   }
 
   async function type(command: string, at?: AtMoment, connect?: Connect): Promise<Pick<MemoryRun, 'error' | 'events'>> {

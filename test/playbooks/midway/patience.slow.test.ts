@@ -1,7 +1,7 @@
 // How long a run waits for stalled hosts and programs, and what it does after a slow journal write.
 import { describe, expect, test } from 'vitest';
 import { memoryCluster } from '../../../src/memory-cluster/cluster.ts';
-import { delayed } from '../../support/memory-cluster/delays.ts';
+import { connectWithDelays } from '../../support/memory-cluster/delays.ts';
 import { runOn } from '../../support/memory-cluster/runs.ts';
 import { after } from './operator.ts';
 import { stallOf } from './stalls.ts';
@@ -35,14 +35,14 @@ test.each([
 
 test('a host whose logins hung before the first change gets no extra minute', async () => {
   const ping = '{ ping: {}, delegate_to: node005, ignore_unreachable: true }';
-  const connect = delayed({ loginMs: host => (host === 'node005' ? Infinity : 0) });
+  const connect = connectWithDelays({ loginMs: host => (host === 'node005' ? Infinity : 0) });
   const { events } = await runOn(await memoryCluster({ voters: 3 }), play(ping, CHANGE, ping), {}, { connect });
   expect(events.findLast(({ type }) => type === 'ended')).toMatchObject({ status: 'ignored', durationMs: 30_000 });
 });
 
 test('a host that is first contacted after a change, and never answers, gets no extra minute', async () => {
   const ping = '{ ping: {}, delegate_to: node005, ignore_unreachable: true }';
-  const connect = delayed({ loginMs: host => (host === 'node005' ? Infinity : 0) });
+  const connect = connectWithDelays({ loginMs: host => (host === 'node005' ? Infinity : 0) });
   const { events } = await runOn(await memoryCluster({ voters: 3 }), play(CHANGE, ping), {}, { connect });
   expect(events.findLast(({ type }) => type === 'ended')).toMatchObject({ status: 'ignored', durationMs: 30_000 });
 });
@@ -79,14 +79,24 @@ test('a commit that has timed out is not sent again', async () => {
   let commits = 0;
   const commandMs = (_, { input }) => (/^commit/m.test(input ?? '') && ++commits ? Infinity : 0);
   const cluster = await memoryCluster({ voters: 2 });
-  const { error } = await runOn(cluster, 'add-member', { node: 'node003' }, { connect: delayed({ commandMs }) });
+  const { error } = await runOn(
+    cluster,
+    'add-member',
+    { node: 'node003' },
+    { connect: connectWithDelays({ commandMs }) },
+  );
   expect([error?.code, commits]).toEqual(['timed-out', 1]);
 });
 
 test('a batch of cmsh that times out gives way to single queries', async () => {
   const commandMs = (_, { argv, input }) => (argv[0].endsWith('cmsh') ? 500 * input.split('\n').length : 0);
   const cluster = await memoryCluster({ voters: 2 });
-  const { error } = await runOn(cluster, 'add-member', { node: 'node003' }, { connect: delayed({ commandMs }) });
+  const { error } = await runOn(
+    cluster,
+    'add-member',
+    { node: 'node003' },
+    { connect: connectWithDelays({ commandMs }) },
+  );
   expect(error).toBeUndefined();
 });
 

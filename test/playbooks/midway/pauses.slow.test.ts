@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { Unreachable } from '../../../src/core/failure.ts';
 import { memoryCluster } from '../../../src/memory-cluster/cluster.ts';
 import { connect } from '../../../src/memory-cluster/connection.ts';
-import { delayed } from '../../support/memory-cluster/delays.ts';
+import { connectWithDelays } from '../../support/memory-cluster/delays.ts';
 import { runOn } from '../../support/memory-cluster/runs.ts';
 
 const PLATFORMS = ['bcm', 'systemd', 'kubeadm'];
@@ -124,7 +124,7 @@ describe('a change of members that times out', () => {
       meanwhile();
       return Infinity;
     }
-    return { sent, connect: delayed({ commandMs }) };
+    return { sent, connect: connectWithDelays({ commandMs }) };
   }
   const REMOVAL = onThirdNode('etcdctl_member: { name: node003, state: absent }');
 

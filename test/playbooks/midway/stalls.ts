@@ -1,6 +1,6 @@
 // The things that a run uses, each of which can stall for a minute.
 import type { MemoryCluster } from '../../../src/memory-cluster/cluster.ts';
-import { type Delays, delayed } from '../../support/memory-cluster/delays.ts';
+import { connectWithDelays, type Delays } from '../../support/memory-cluster/delays.ts';
 
 type Affects = (host: string, line: string, cluster: MemoryCluster) => boolean;
 
@@ -8,7 +8,7 @@ type Affects = (host: string, line: string, cluster: MemoryCluster) => boolean;
 export function stallOf(kind: keyof Delays, affects: Affects, seconds = 60) {
   let leftMs = (_host: string, _line: string): number => 0;
   return {
-    connect: delayed(
+    connect: connectWithDelays(
       kind === 'loginMs'
         ? { loginMs: host => leftMs(host, '') }
         : { commandMs: (host, { argv }) => leftMs(host, argv.join(' ')) },

@@ -6,7 +6,7 @@ import { type MemoryCluster, memoryCluster } from '../../../src/memory-cluster/c
 import { emptyDisk, takeAway } from '../../../src/memory-cluster/events.ts';
 import { addMember } from '../../../src/memory-cluster/membership.ts';
 import type { AtMoment } from '../../../src/memory-cluster/process.ts';
-import { lookOn, statusOn } from '../../../src/memory-cluster/status.ts';
+import { checkStatusOn, statusOn } from '../../../src/memory-cluster/status.ts';
 import { addLearner, addVoter, removeNode } from '../../support/changes-by-hand.ts';
 import { acceptOn, forgetCluster } from '../../support/memory-cluster/record.ts';
 import { runOn } from '../../support/memory-cluster/runs.ts';
@@ -236,8 +236,8 @@ describe('a cluster that has started empty, and of which nothing is recorded', (
       await cluster.pass(SETTLE_S);
       for (let i = 0; i < 5; i += 1) cluster.write();
       await removeNode(cluster, 'node001');
-      expect((await lookOn(cluster)).recording.situation.olderData).toMatchObject({ found: [], unsearched: 0 });
-      expect((await lookOn(cluster)).recording.situation.olderData).toBeUndefined();
+      expect((await checkStatusOn(cluster)).recording.situation.olderData).toMatchObject({ found: [], unsearched: 0 });
+      expect((await checkStatusOn(cluster)).recording.situation.olderData).toBeUndefined();
     },
   );
 });

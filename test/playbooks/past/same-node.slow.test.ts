@@ -7,7 +7,7 @@ import { type MemoryCluster, memoryCluster } from '../../../src/memory-cluster/c
 import { setFlags } from '../../../src/memory-cluster/platforms/installed.ts';
 import { statusOn } from '../../../src/memory-cluster/status.ts';
 import { KUBEADM_MANAGE } from '../../../src/platforms/bcm/kubeadm-manage.ts';
-import { announce, misplace } from '../../../src/stage/by-hand.ts';
+import { addUnstartedMember, breakPeerUrl } from '../../../src/stage/by-hand.ts';
 import { addVoter, announceLearner, saveSnapshot } from '../../support/changes-by-hand.ts';
 import { runOn, stageOn } from '../../support/memory-cluster/runs.ts';
 import { addIdleNodes } from '../bcm/site.ts';
@@ -110,7 +110,7 @@ describe('the plan of status', () => {
   test('names the settings that a single member on localhost lacks, as the playbook does', async () => {
     const cluster = await memoryCluster({ platform: 'systemd', voters: 1 });
     const url = 'http://localhost:2380';
-    await misplace(stageOn(cluster), 'node001', url);
+    await breakPeerUrl(stageOn(cluster), 'node001', url);
     const machine = cluster.machine('node001');
     setFlags(machine, { 'listen-peer-urls': url, 'initial-advertise-peer-urls': url });
     machine.stop();
@@ -138,7 +138,7 @@ describe('the peer URL in the member list', () => {
 
   test('may have a host name', async () => {
     const cluster = await memoryCluster({ voters: 2 });
-    await announce(stageOn(cluster), 'node003', 'learner', 'https://node003:2380');
+    await addUnstartedMember(stageOn(cluster), 'node003', 'learner', 'https://node003:2380');
     expect(await screenOf(cluster)).not.toContain('was added with the peer URL');
     await followPlan(cluster);
     expect(votersOf(cluster)).toEqual(THREE);

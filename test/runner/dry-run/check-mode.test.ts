@@ -2,19 +2,19 @@ import { describe, expect, test } from 'vitest';
 import type { RecordedResult } from '../../../src/core/recorded-run.ts';
 import { run } from '../../../src/runner/run.ts';
 import {
-  acts,
+  actModule,
   args,
-  brings,
+  convergeModule,
+  debugModule,
   ends,
   eventsOf,
   guardOf,
   lit,
-  looks,
+  observeModule,
   plan,
   play,
   promote,
   ref,
-  says,
   task,
   world,
 } from '../../support/world.ts';
@@ -25,13 +25,15 @@ describe('check_mode: true', () => {
   test('in a real run, the change is not made, guarded or confirmed, and later tasks see the real state', async () => {
     const guard = guardOf('refused');
     const state = { value: 'old' };
-    const guarded = brings(state, 'new', { guarded: true, risks: () => [promote] });
-    const sees = looks(async probe => ({ assumed: probe.assumed.length }), { returns: brings(state, '').returns });
+    const guarded = convergeModule(state, 'new', { guarded: true, risks: () => [promote] });
+    const sees = observeModule(async probe => ({ assumed: probe.assumed.length }), {
+      returns: convergeModule(state, '').returns,
+    });
     const outside = world({ guard });
     const steps = [
       task(guarded, { ...alone, register: 'would' }),
       task(sees),
-      task(says, { args: args({ msg: ref('would.changed') }) }),
+      task(debugModule, { args: args({ msg: ref('would.changed') }) }),
     ];
     const { outcome } = await run(plan(play(steps)), outside.deps);
     expect({ outcome, value: state.value, judged: guard.contexts.length }).toEqual({
@@ -46,7 +48,7 @@ describe('check_mode: true', () => {
   });
 
   test('says that the change was not made, unless changed_when denies that there is one', async () => {
-    const probe = brings({ value: 'old' }, 'new');
+    const probe = convergeModule({ value: 'old' }, 'new');
     const outside = world();
     await run(plan(play([task(probe, alone), task(probe, { ...alone, changedWhen: [lit(false)] })])), outside.deps);
     const texts = eventsOf(outside.events, 'ended').map(({ text }) => text);
@@ -55,13 +57,13 @@ describe('check_mode: true', () => {
 
   test('an action module does not run, and tasks that use its result end as unknown', async () => {
     let begun = 0;
-    const act = acts(async () => {
+    const act = actModule(async () => {
       begun += 1;
       return {};
     });
     const outside = world();
     await run(
-      plan(play([task(act, { ...alone, register: 'r' }), task(says, { args: args({ msg: ref('r') }) })])),
+      plan(play([task(act, { ...alone, register: 'r' }), task(debugModule, { args: args({ msg: ref('r') }) })])),
       outside.deps,
     );
     expect(begun).toBe(0);
@@ -71,8 +73,8 @@ describe('check_mode: true', () => {
   test('a resume runs the task again instead of reusing its predicted result', async () => {
     const state = { value: 'old' };
     const steps = [
-      task(brings(state, 'new'), { ...alone, id: 't0', register: 'would' }),
-      task(says, { id: 't1', args: args({ msg: ref('would.value') }) }),
+      task(convergeModule(state, 'new'), { ...alone, id: 't0', register: 'would' }),
+      task(debugModule, { id: 't1', args: args({ msg: ref('would.value') }) }),
     ];
     const where = { task: 't0', name: 'brings', module: 'brings', host: 'node001', on: 'node001', within: [] };
     const ended: RecordedResult = {
@@ -98,7 +100,7 @@ describe('check_mode: false, in check mode', () => {
   test('runs only the tasks that are known to be read-only', async () => {
     const begun: string[] = [];
     const act = (name: string, changes: 'no' | 'unknown' | 'yes') =>
-      acts(
+      actModule(
         async () => {
           begun.push(name);
           return {};
@@ -112,7 +114,7 @@ describe('check_mode: false, in check mode', () => {
       task(act('not known', 'unknown'), only),
       task(act('said to look', 'unknown'), saysSo),
       task(act('writes', 'yes'), saysSo),
-      task(brings(state, 'new'), only),
+      task(convergeModule(state, 'new'), only),
     ];
     await run(plan(play(steps)), world({ options: { check: true } }).deps);
     expect(begun).toEqual(['looks', 'said to look']);

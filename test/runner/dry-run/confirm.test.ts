@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { memoryCluster } from '../../../src/memory-cluster/cluster.ts';
 import { addLearner } from '../../support/changes-by-hand.ts';
 import { runOn } from '../../support/memory-cluster/runs.ts';
-import { brings, guardOf, remove, runSteps, task } from '../../support/world.ts';
+import { convergeModule, guardOf, remove, runSteps, task } from '../../support/world.ts';
 
 const changesOf = ({ events }) => events.filter(({ type }) => type === 'changing').map(({ where }) => where.name);
 const when = (type, name, act) => moment => {
@@ -59,7 +59,7 @@ test('--yes does not cover the stop of a voter that was planned while it was dow
 test('the guard judges again after a prompt in the middle of a run', async () => {
   const verdicts = ['safe', 'fragile', 'refused'];
   const state = { value: 'voter' };
-  const module = brings(state, 'absent', { guarded: true, risks: () => [remove] });
+  const module = convergeModule(state, 'absent', { guarded: true, risks: () => [remove] });
   const guard = guardOf(() => verdicts.shift());
   const { outcome, asked } = await runSteps([task(module)], { guard, answer: () => true });
   expect([outcome, asked.length, state.value, verdicts]).toEqual(['refused', 2, 'voter', []]);
@@ -67,7 +67,7 @@ test('the guard judges again after a prompt in the middle of a run', async () =>
 
 test('--yes confirms a change for which there was no dry run', async () => {
   const state = { value: 'there' };
-  const module = brings(state, 'absent', { risks: () => [remove] });
+  const module = convergeModule(state, 'absent', { risks: () => [remove] });
   const { outcome } = await runSteps([task(module)], { guard: guardOf('fragile'), options: { yes: true } });
   expect([outcome, state.value]).toEqual(['done', 'absent']);
 });

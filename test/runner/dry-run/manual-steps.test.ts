@@ -1,12 +1,12 @@
 import { expect, test } from 'vitest';
 import type { Risk } from '../../../src/core/guard.ts';
-import { brings, eventsOf, fails, guardOf, promote, remove, runSteps, task } from '../../support/world.ts';
+import { convergeModule, eventsOf, failModule, guardOf, promote, remove, runSteps, task } from '../../support/world.ts';
 
 const step = { host: 'node001', command: 'etcdctl member promote 2f' };
 
 /** A guarded change that knows its commands, and a failure after it or before it. */
 const promotes = () =>
-  task(brings({ value: 'old' }, 'new', { guarded: true, risks: () => [promote], byHand: () => [step] }), {
+  task(convergeModule({ value: 'old' }, 'new', { guarded: true, risks: () => [promote], byHand: () => [step] }), {
     name: 'promote',
   });
 
@@ -18,7 +18,7 @@ test('check mode reports the manual commands for each change', async () => {
 
 test('a run that fails midway lists the manual steps for its remaining changes only', async () => {
   const one = promotes();
-  const broken = brings({ value: 'old' }, 'new', {
+  const broken = convergeModule({ value: 'old' }, 'new', {
     byHand: () => [{ ...step, command: 'mkdir -p /var/lib/etcd' }],
     apply: async () => undefined,
   });
@@ -34,7 +34,7 @@ test('a run that fails midway lists the manual steps for its remaining changes o
 test('no manual steps are listed after a refusal, before the confirmation, or for a task with no_log', async () => {
   const refused = await runSteps([promotes()], { guard: guardOf('refused'), options: { yes: true } });
   expect(refused.outcome).toBe('refused');
-  const failed = await runSteps([task(fails), promotes()], { guard: guardOf('safe'), options: { yes: true } });
+  const failed = await runSteps([task(failModule), promotes()], { guard: guardOf('safe'), options: { yes: true } });
   expect(failed.outcome).toBe('failed');
   for (const { events } of [refused, failed]) expect(eventsOf(events, 'run-ended')[0]?.remaining).toBeUndefined();
 
@@ -45,7 +45,7 @@ test('no manual steps are listed after a refusal, before the confirmation, or fo
 test('manual steps after a membership change name the hosts that are voters by then', async () => {
   const where = (risks: readonly Risk[]) =>
     task(
-      brings({ value: 'old' }, 'new', {
+      convergeModule({ value: 'old' }, 'new', {
         risks: () => risks,
         byHand: (_, { etcdHosts }) => [{ host: etcdHosts[0] ?? '', command: etcdHosts.join(' ') }],
       }),

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { refusedVerdict } from '../../../src/core/guard.ts';
-import { brings, guardOf, promote, runSteps, task } from '../../support/world.ts';
+import { convergeModule, guardOf, promote, runSteps, task } from '../../support/world.ts';
 
 const refusals = [
   { name: 'alarm', reason: 'there is an alarm', next: 'disarm it' },
@@ -10,7 +10,7 @@ const guard = { ...guardOf('safe'), judge: async risk => ({ verdict: refusedVerd
 
 async function promoteWith(allow) {
   const state = { value: 'learner' };
-  const module = brings(state, 'voter', { guarded: true, risks: () => [promote] });
+  const module = convergeModule(state, 'voter', { guarded: true, risks: () => [promote] });
   const tasks = [task(module, { name: 'promote', allow: ['alarm', 'not-in-sync'] })];
   const { outcome, events } = await runSteps(tasks, { guard, options: { allow, yes: true } });
   return { outcome, value: state.value, end: events.at(-1) };

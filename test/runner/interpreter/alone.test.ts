@@ -2,8 +2,8 @@
 import { expect, test } from 'vitest';
 import { memoryCluster } from '../../../src/memory-cluster/cluster.ts';
 import { Connections } from '../../../src/runner/interpreter/hosts/connections.ts';
-import type { LaterParts } from '../../../src/runner/interpreter/parts.ts';
-import { Halting } from '../../../src/runner/interpreter/state/halting.ts';
+import type { InterpreterHooks } from '../../../src/runner/interpreter/parts.ts';
+import { HaltController } from '../../../src/runner/interpreter/state/halt-controller.ts';
 import { HiddenTasks } from '../../../src/runner/interpreter/state/no-log.ts';
 import { newPass } from '../../../src/runner/interpreter/state/pass.ts';
 import { runPlays } from '../../../src/runner/interpreter/steps/run-plays.ts';
@@ -12,7 +12,7 @@ import { checkOn } from '../../support/memory-cluster/runs.ts';
 
 const nothing = () => undefined;
 
-const IDLE_PARTS: LaterParts = {
+const IDLE_PARTS: InterpreterHooks = {
   dryRun: {
     assumed: [],
     hasSkippedChanges: false,
@@ -36,7 +36,7 @@ const IDLE_PARTS: LaterParts = {
       risks,
       isRisky: false,
       predict: nothing,
-      inTurn: work => work(false),
+      runExclusively: work => work(false),
       permit: async () => ({}),
       isStillPermitted: async () => true,
       watch: async () => ({ beforeWrite: nothing, end: nothing }),
@@ -83,7 +83,7 @@ test('with stubs for the rest of the runner, the interpreter runs loops, blocks 
   const { plan, deps } = await checkOn(cluster, PLAYBOOK);
   const events = [];
   const emit = event => events.push(event);
-  const { halt, halted, waitSignal } = new Halting(deps, emit, nothing);
+  const { halt, halted, waitSignal } = new HaltController(deps, emit, nothing);
   const run = {
     deps,
     check: false,

@@ -4,16 +4,16 @@ import type { BatchSize, Play, Step } from '../../../src/core/plan.ts';
 import { batchesOf } from '../../../src/runner/interpreter/state/batch.ts';
 import { run } from '../../../src/runner/run.ts';
 import {
-  acts,
+  actModule,
   args,
   block,
   ends,
   eventsOf,
   expr,
-  fails,
+  failModule,
   lit,
-  looks,
-  notes,
+  loggingModule,
+  observeModule,
   plan,
   play,
   ref,
@@ -23,7 +23,7 @@ import {
 
 const four = ['a', 'b', 'c', 'd'];
 const onlyOn = (...hosts: string[]) => expr(scope => hosts.includes(String(scope.get('inventory_hostname'))));
-const down = looks(async probe => {
+const down = observeModule(async probe => {
   throw new Unreachable(probe.name, 'gone');
 });
 
@@ -53,13 +53,13 @@ describe('serial', () => {
 
   test('takes a batch through all tasks and its handlers before the next one begins', async () => {
     const log: string[] = [];
-    const handlers = [task(notes(log, 'h'), { id: 'h0' })];
+    const handlers = [task(loggingModule(log, 'h'), { id: 'h0' })];
     const steps = [
       task(
-        acts(async () => ({})),
+        actModule(async () => ({})),
         { notify: ['h0'] },
       ),
-      task(notes(log, 't')),
+      task(loggingModule(log, 't')),
     ];
     const { events } = await runPlays(playOf(steps, { serial: [{ hosts: 2 }], handlers }));
     expect(log).toEqual(['t@a', 't@b', 'h@a', 'h@b', 't@c', 't@d', 'h@c', 'h@d']);
@@ -67,14 +67,14 @@ describe('serial', () => {
   });
 
   test.each([
-    ['failed', fails],
+    ['failed', failModule],
     ['unreachable', down],
   ])('starts no further batch or play if all hosts of a batch drop out (%s)', async (outcome, module) => {
     const log: string[] = [];
-    const steps = [task(module, { when: [onlyOn('a', 'b')] }), task(notes(log, 't'))];
+    const steps = [task(module, { when: [onlyOn('a', 'b')] }), task(loggingModule(log, 't'))];
     const ended = await runPlays(
       playOf(steps, { serial: [{ hosts: 2 }] }),
-      play([task(notes(log, 'next'))], { id: 'p1', hosts: ['d'] }),
+      play([task(loggingModule(log, 'next'))], { id: 'p1', hosts: ['d'] }),
     );
     expect([ended.outcome, ended.said?.code, log]).toEqual([outcome, 'too-many-failed', []]);
     expect(ended.said?.message).toMatch(/^a, b: 2 of 2 hosts failed, and no host of the batch is left/);
@@ -82,7 +82,7 @@ describe('serial', () => {
 
   test('continues with the next batch if only some hosts of a batch fail', async () => {
     const log: string[] = [];
-    const steps = [task(fails, { when: [onlyOn('a')] }), task(notes(log, 't'))];
+    const steps = [task(failModule, { when: [onlyOn('a')] }), task(loggingModule(log, 't'))];
     expect((await runPlays(playOf(steps, { serial: [{ hosts: 2 }] }))).outcome).toBe('failed');
     expect(log).toEqual(['t@b', 't@c', 't@d']);
   });
@@ -94,12 +94,12 @@ describe('max_fail_percentage and any_errors_fatal', () => {
     ['one of four fails with a limit of 25%', 25, ['a'], ['b', 'c', 'd']],
     ['two of four fail with a limit of 25%', 25, ['a', 'b'], []],
   ])('decide whether the remaining hosts continue: %s', async (_, maxFailPercentage, failing, going) => {
-    for (const module of [fails, down]) {
+    for (const module of [failModule, down]) {
       const log: string[] = [];
-      const steps = [task(module, { when: [onlyOn(...failing)] }), task(notes(log, 't'))];
+      const steps = [task(module, { when: [onlyOn(...failing)] }), task(loggingModule(log, 't'))];
       const ended = await runPlays(playOf(steps, { maxFailPercentage }));
       expect(log).toEqual(going.map(host => `t@${host}`));
-      expect(ended.outcome).toBe(module === fails ? 'failed' : 'unreachable');
+      expect(ended.outcome).toBe(module === failModule ? 'failed' : 'unreachable');
       expect(ended.said?.code === 'too-many-failed').toBe(going.length === 0);
     }
   });
@@ -108,12 +108,12 @@ describe('max_fail_percentage and any_errors_fatal', () => {
     const log: string[] = [];
     const some = { when: [onlyOn('a')] };
     const steps = [
-      task(fails, { ...some, ignoreErrors: lit(true) }),
-      block([block([task(fails, some)])], { rescue: [task(notes(log, 'rescue'))] }),
-      block([task(fails, { when: [onlyOn('b')] }), task(notes(log, 'unreached'))], {
-        always: [task(notes(log, 'always'))],
+      task(failModule, { ...some, ignoreErrors: lit(true) }),
+      block([block([task(failModule, some)])], { rescue: [task(loggingModule(log, 'rescue'))] }),
+      block([task(failModule, { when: [onlyOn('b')] }), task(loggingModule(log, 'unreached'))], {
+        always: [task(loggingModule(log, 'always'))],
       }),
-      task(notes(log, 'unreached')),
+      task(loggingModule(log, 'unreached')),
     ];
     expect((await runPlays(playOf(steps, { maxFailPercentage: 0 }))).outcome).toBe('failed');
     expect(log).toEqual(['rescue@a', ...four.map(host => `always@${host}`)]);
@@ -122,7 +122,9 @@ describe('max_fail_percentage and any_errors_fatal', () => {
   test('a host that cannot be reached is not rescued, so it counts', async () => {
     const log: string[] = [];
     const steps = [
-      block([task(down, { when: [onlyOn('a')] }), task(notes(log, 'unreached'))], { rescue: [task(notes(log, 'r'))] }),
+      block([task(down, { when: [onlyOn('a')] }), task(loggingModule(log, 'unreached'))], {
+        rescue: [task(loggingModule(log, 'r'))],
+      }),
     ];
     expect((await runPlays(playOf(steps, { maxFailPercentage: 0 }))).outcome).toBe('unreachable');
     expect(log).toEqual([]);
@@ -131,12 +133,12 @@ describe('max_fail_percentage and any_errors_fatal', () => {
 
 describe('run_once', () => {
   const counting = (log: string[]) =>
-    acts(async host => {
+    actModule(async host => {
       log.push(host.name);
       return { stdout: `from ${host.name}` };
     });
   const tells = (log: string[]) =>
-    looks(async (probe, params) => {
+    observeModule(async (probe, params) => {
       log.push(`${probe.name} ${params.of}`);
       return {};
     });
@@ -169,7 +171,9 @@ describe('run_once', () => {
 
   test('if the task fails, it fails for all hosts', async () => {
     const log: string[] = [];
-    const { outcome } = await runPlays(playOf([task(fails, { runOnce: lit(true) }), task(notes(log, 't'))]));
+    const { outcome } = await runPlays(
+      playOf([task(failModule, { runOnce: lit(true) }), task(loggingModule(log, 't'))]),
+    );
     expect([outcome, log]).toEqual(['failed', []]);
   });
 });
@@ -177,7 +181,7 @@ describe('run_once', () => {
 test('`throttle` limits how many hosts run a task at once, up to `forks`', async () => {
   let now = 0;
   let peak = 0;
-  const module = looks(async probe => {
+  const module = observeModule(async probe => {
     now += 1;
     peak = Math.max(peak, now);
     await probe.clock.sleep(1, probe.signal);

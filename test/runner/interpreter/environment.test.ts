@@ -1,7 +1,19 @@
 import { expect, test } from 'vitest';
 import { readCommand } from '../../../src/host/read-command.ts';
 import { run } from '../../../src/runner/run.ts';
-import { acts, ends, guardOf, lit, looks, plan, play, promote, ref, task, world } from '../../support/world.ts';
+import {
+  actModule,
+  ends,
+  guardOf,
+  lit,
+  observeModule,
+  plan,
+  play,
+  promote,
+  ref,
+  task,
+  world,
+} from '../../support/world.ts';
 
 const environment = [lit({ A: 'play', B: 'play' }), lit({ B: 'task', ETCDCTL_ENDPOINTS: 'elsewhere' })];
 const look = readCommand(['cat', '/etc/hostname']);
@@ -13,11 +25,11 @@ async function jobsOf(...steps: Parameters<typeof play>[0]) {
 }
 
 test("a module's commands get the environment of the play, overridden by the task's and then by the module's", async () => {
-  const reads = looks(async probe => {
+  const reads = observeModule(async probe => {
     await probe.read(look);
     return {};
   });
-  const runs = acts(async host => {
+  const runs = actModule(async host => {
     await host.run(['one']);
     await host.run(['two'], { environment: { B: 'module' } });
     return {};
@@ -32,7 +44,7 @@ test("a module's commands get the environment of the play, overridden by the tas
 });
 
 test("etcdctl's variables reach only the commands that a playbook writes out", async () => {
-  const writes = acts(
+  const writes = actModule(
     async host => {
       await host.run(['one']);
       return {};
@@ -49,7 +61,7 @@ test.each([
   ['/opt/bin:/usr/bin', '/opt/bin:/usr/bin:/bin'],
   ['/bin:/usr/bin:/opt/bin', '/bin:/usr/bin:/opt/bin'],
 ])("with the PATH %s, a module still finds the system's programs", async (given, PATH) => {
-  const runs = acts(async host => {
+  const runs = actModule(async host => {
     await host.run(['one']);
     return {};
   });
@@ -59,7 +71,7 @@ test.each([
 test("a guard's commands do not get the task's environment", async () => {
   const guard = guardOf('safe');
   const outside = world({ guard, options: { yes: true } });
-  const risky = acts(async () => ({}), { guarded: true, risks: () => [promote] });
+  const risky = actModule(async () => ({}), { guarded: true, risks: () => [promote] });
   await run(plan(play([task(risky, { environment })])), outside.deps);
   for (const { probe } of guard.contexts) await probe.read(look);
   expect(outside.jobs.map(({ job }) => job.environment)).toEqual(guard.contexts.map(() => undefined));
@@ -69,11 +81,11 @@ test("a guard's commands do not get the task's environment", async () => {
 test('in check mode, a task ends as unknown if its environment depends on an unknown value', async () => {
   const outside = world({ options: { check: true } });
   const first = task(
-    acts(async () => ({})),
+    actModule(async () => ({})),
     { register: 'made' },
   );
   const second = task(
-    looks(async () => ({})),
+    observeModule(async () => ({})),
     { environment: [ref('made')] },
   );
   await run(plan(play([first, second])), outside.deps);

@@ -1,14 +1,14 @@
 import { expect, test } from 'vitest';
 import type { Json } from '../../../src/core/value.ts';
-import { args, eventsOf, expr, looks, runSteps, says, task } from '../../support/world.ts';
+import { args, debugModule, eventsOf, expr, observeModule, runSteps, task } from '../../support/world.ts';
 
 const returning = (facts: Readonly<Record<string, Json>>) =>
-  looks(async () => ({ ansible_facts: facts }), { setsFacts: 'as-named' });
+  observeModule(async () => ({ ansible_facts: facts }), { setsFacts: 'as-named' });
 
 /** What the names hold after a module returned these facts. */
 async function after(facts: Readonly<Record<string, Json>>, names: readonly string[]): Promise<unknown> {
   const shown = expr(scope => JSON.stringify(names.map(name => scope.get(name) ?? null)));
-  const { events } = await runSteps([task(returning(facts)), task(says, { args: args({ msg: shown }) })]);
+  const { events } = await runSteps([task(returning(facts)), task(debugModule, { args: args({ msg: shown }) })]);
   return JSON.parse(eventsOf(events, 'ended').at(-1)?.text ?? 'null');
 }
 

@@ -1,11 +1,11 @@
 import { describe, expect, test } from 'vitest';
 import { Failure, Unreachable } from '../../../src/core/failure.ts';
 import { readCommand } from '../../../src/host/read-command.ts';
-import { args, eventsOf, lit, looks, runSteps, task } from '../../support/world.ts';
+import { args, eventsOf, lit, observeModule, runSteps, task } from '../../support/world.ts';
 
 describe('probes', () => {
   test('peers are asked over their own connections, groups come from the inventory', async () => {
-    const module = looks(async probe => {
+    const module = observeModule(async probe => {
       await probe.peer('b').read(readCommand(['hostname']));
       await probe
         .peer('b')
@@ -28,7 +28,7 @@ describe('probes', () => {
 
   test('`memo` caches a result per host for the whole run, but does not cache a failure', async () => {
     let computed = 0;
-    const memo = looks(async probe => ({
+    const memo = observeModule(async probe => ({
       value: await probe.memo('version', async () => {
         computed += 1;
         if (computed === 1) throw new Failure('timed-out', 'slow');
@@ -45,7 +45,7 @@ describe('probes', () => {
   });
 
   test('a progress event names the task that reported it', async () => {
-    const module = looks(async probe => {
+    const module = observeModule(async probe => {
       probe.progress({ text: 'half', fraction: 0.5 });
       return {};
     });
@@ -56,7 +56,7 @@ describe('probes', () => {
   });
 
   test('a connection that cannot be closed does not fail the run', async () => {
-    const { outcome } = await runSteps([task(looks(async probe => ({ out: await probe.readFile('/x') })))], {
+    const { outcome } = await runSteps([task(observeModule(async probe => ({ out: await probe.readFile('/x') })))], {
       connect: async () => ({
         execute: async () => {
           throw new Unreachable('a', 'x');
@@ -75,7 +75,7 @@ describe('probes', () => {
     const { outcome } = await runSteps(
       [
         task(
-          looks(async probe => {
+          observeModule(async probe => {
             void probe
               .peer('b')
               .readFile('/x')
@@ -98,7 +98,7 @@ describe('probes', () => {
 
   test('the local files that a task names are read before each try, from the first folder that has them', async () => {
     const localFiles: Record<string, string> = { 'site/x.conf': 'one' };
-    const reads = looks(
+    const reads = observeModule(
       async ({ files }) => {
         const { path = '', bytes } = files.get('src') ?? {};
         return { path, text: new TextDecoder().decode(bytes) };
@@ -115,7 +115,7 @@ describe('probes', () => {
   });
 
   test('hosts are found by name or address, and the cluster cache is shared between tasks', async () => {
-    const module = looks(async probe => {
+    const module = observeModule(async probe => {
       const had = [...probe.clusterCache.unresponsive];
       probe.peer('b').clusterCache.unresponsive.add('x');
       return { had, found: ['b', '10.0.0.b', '10.0.0.9'].map(name => probe.hostAt(name) ?? '') };

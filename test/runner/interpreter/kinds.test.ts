@@ -1,6 +1,17 @@
 import { describe, expect, test } from 'vitest';
 import { readCommand } from '../../../src/host/read-command.ts';
-import { acts, args, brings, eventsOf, looks, ref, runSteps, says, setsFacts, task } from '../../support/world.ts';
+import {
+  actModule,
+  args,
+  convergeModule,
+  debugModule,
+  eventsOf,
+  observeModule,
+  ref,
+  runSteps,
+  setFactModule,
+  task,
+} from '../../support/world.ts';
 
 describe('the four kinds of module', () => {
   test('each kind runs on a host and is counted in the totals, and the connection is closed afterwards', async () => {
@@ -8,17 +19,17 @@ describe('the four kinds of module', () => {
     const { ends, outcome, jobs, closed, events } = await runSteps(
       [
         task(
-          looks(async probe => ({ said: (await probe.read(readCommand(['hostname']))).stdout }), {}),
+          observeModule(async probe => ({ said: (await probe.read(readCommand(['hostname']))).stdout }), {}),
           { name: 'look', register: 'seen' },
         ),
-        task(brings(state, 'new'), { name: 'bring', register: 'brought' }),
-        task(brings(state, 'new'), { name: 'bring again' }),
+        task(convergeModule(state, 'new'), { name: 'bring', register: 'brought' }),
+        task(convergeModule(state, 'new'), { name: 'bring again' }),
         task(
-          acts(async host => ({ rc: (await host.run(['systemctl', 'restart', 'x'])).code })),
+          actModule(async host => ({ rc: (await host.run(['systemctl', 'restart', 'x'])).code })),
           { name: 'act', register: 'acted' },
         ),
-        task(setsFacts, { name: 'note', args: args({ kept: ref('seen.said') }) }),
-        task(says, { name: 'say', args: args({ msg: ref('kept') }) }),
+        task(setFactModule, { name: 'note', args: args({ kept: ref('seen.said') }) }),
+        task(debugModule, { name: 'say', args: args({ msg: ref('kept') }) }),
       ],
       { execute: async (_host, job) => ({ code: 0, stdout: `out of ${job.argv[0]}`, stderr: '', durationMs: 1 }) },
     );

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { acts, args, eventsOf, lit, loopOver, ref, runSteps, task } from '../../support/world.ts';
+import { actModule, args, eventsOf, lit, loopOver, ref, runSteps, task } from '../../support/world.ts';
 
-const saves = acts(async host => ({ path: `/backup/${host.name}`, host: host.name }), {
+const saves = actModule(async host => ({ path: `/backup/${host.name}`, host: host.name }), {
   leaves: (_, on) => [
     { host: on, path: `/backup/${on}` },
     { host: on, path: '/backup/pruned' },
@@ -27,7 +27,7 @@ test('the summary lists the files that the run left on disks, with their sizes i
 });
 
 test('the summary lists the files that each item of a loop left on disk', async () => {
-  const module = acts(async (_, { item }) => ({ path: `/backup/${item}` }), {
+  const module = actModule(async (_, { item }) => ({ path: `/backup/${item}` }), {
     leaves: result => [{ host: 'a', path: (result as { path: string }).path }],
   });
   const { jobs } = await runSteps([task(module, { args: args({ item: ref('item') }), loop: loopOver([1, 2]) })], {

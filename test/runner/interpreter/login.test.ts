@@ -4,16 +4,16 @@ import type { LoginTemplates } from '../../../src/core/plan.ts';
 import { readCommand } from '../../../src/host/read-command.ts';
 import { run } from '../../../src/runner/run.ts';
 import {
-  acts,
+  actModule,
   eventsOf,
   guardOf,
   lit,
-  looks,
+  observeModule,
   plan,
   play,
   promote,
   task,
-  type WorldMore,
+  type WorldOptions,
   world,
 } from '../../support/world.ts';
 
@@ -22,7 +22,7 @@ const become: LoginTemplates = { become: lit(true) };
 const as = (user: string): LoginTemplates => ({ ...become, becomeUser: lit(user) });
 
 /** The ways in which hosts were connected to, in order. */
-async function waysOf(steps: Parameters<typeof play>[0], more: WorldMore = {}) {
+async function waysOf(steps: Parameters<typeof play>[0], more: WorldOptions = {}) {
   const ways: string[] = [];
   const connect = async ({ name, user, port, connection, become: other }: InventoryHost) => {
     ways.push([name, connection, user, port, other && `becomes ${other.user}`].filter(Boolean).join(' '));
@@ -38,7 +38,7 @@ async function waysOf(steps: Parameters<typeof play>[0], more: WorldMore = {}) {
   return { ways, outcome, events: outside.events };
 }
 
-const reads = looks(async probe => {
+const reads = observeModule(async probe => {
   await probe.read(look);
   await probe.peer('node002').read(look);
   return {};
@@ -59,7 +59,7 @@ describe("a task's login settings", () => {
   test("with `connection: local` run the task on this machine under the host's inventory name", async () => {
     const { ways, events } = await waysOf([
       task(
-        looks(async probe => ({ out: await probe.read(look) })),
+        observeModule(async probe => ({ out: await probe.read(look) })),
         { login: { connection: 'local' } },
       ),
     ]);
@@ -73,7 +73,7 @@ describe("a task's login settings", () => {
   });
 
   test('are journaled with the change, so that a resume reconnects as the same user', async () => {
-    const act = acts(async () => ({}));
+    const act = actModule(async () => ({}));
     const { events } = await waysOf([task(act, { login: become })]);
     const [changing] = eventsOf(events, 'changing');
     expect(changing?.where.as).toEqual({ become: { user: 'root', flags: ['-H'] } });
@@ -89,7 +89,7 @@ describe("a task's login settings", () => {
     const recordedRun = { begunAtMs: 0, ended: [], interrupted: [{ where, changes: [], begunAtMs: 0 }] };
     const ways: string[] = [];
     const outside = world();
-    await run(plan(play([task(looks(async () => ({})))])), {
+    await run(plan(play([task(observeModule(async () => ({})))])), {
       ...outside.deps,
       recordedRun,
       connect: async (host, signal) => {
@@ -102,7 +102,7 @@ describe("a task's login settings", () => {
 });
 
 describe('a guard reads the cluster', () => {
-  const risky = acts(async () => ({}), { guarded: true, risks: () => [promote] });
+  const risky = actModule(async () => ({}), { guarded: true, risks: () => [promote] });
 
   test.each([
     ['as root if the task becomes root', become, 'node001 ssh becomes root'],

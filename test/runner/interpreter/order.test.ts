@@ -2,25 +2,25 @@ import { describe, expect, test } from 'vitest';
 import { Unreachable } from '../../../src/core/failure.ts';
 import { run } from '../../../src/runner/run.ts';
 import {
-  acts,
+  actModule,
   args,
   block,
-  brings,
+  convergeModule,
+  debugModule,
   ends,
   eventsOf,
   expr,
-  fails,
+  failModule,
   guardOf,
   include,
   lit,
-  looks,
+  loggingModule,
   loopOver,
-  notes,
+  observeModule,
   plan,
   play,
   ref,
   runSteps,
-  says,
   task,
   world,
 } from '../../support/world.ts';
@@ -31,7 +31,7 @@ const onlyOn = (host: string) => expr(scope => scope.get('inventory_hostname') =
 describe('plays and hosts', () => {
   test('all hosts go through a task before any begins the next', async () => {
     const log: string[] = [];
-    await runSteps([task(notes(log, 'a')), task(notes(log, 'b'))], { hosts: two });
+    await runSteps([task(loggingModule(log, 'a')), task(loggingModule(log, 'b'))], { hosts: two });
     expect(log).toEqual(['a@node001', 'a@node002', 'b@node001', 'b@node002']);
   });
 
@@ -42,7 +42,7 @@ describe('plays and hosts', () => {
     ] as const) {
       let now = 0;
       let peak = 0;
-      const module = looks(async probe => {
+      const module = observeModule(async probe => {
         now += 1;
         peak = Math.max(peak, now);
         await probe.clock.sleep(1, probe.signal);
@@ -59,8 +59,8 @@ describe('plays and hosts', () => {
     const outside = world({ hosts: two });
     const { outcome } = await run(
       plan(
-        play([task(fails, { when: [onlyOn('node001')] }), task(notes(log, 'a'))], { hosts: two }),
-        play([task(notes(log, 'b'))], { hosts: two, id: 'p1' }),
+        play([task(failModule, { when: [onlyOn('node001')] }), task(loggingModule(log, 'a'))], { hosts: two }),
+        play([task(loggingModule(log, 'b'))], { hosts: two, id: 'p1' }),
       ),
       outside.deps,
     );
@@ -70,10 +70,10 @@ describe('plays and hosts', () => {
   });
 
   test('a run with one failed and one unreachable host ends as failed', async () => {
-    const down = looks(async () => {
+    const down = observeModule(async () => {
       throw new Unreachable('node001', 'gone');
     });
-    const steps = [task(down, { when: [onlyOn('node001')] }), task(fails)];
+    const steps = [task(down, { when: [onlyOn('node001')] }), task(failModule)];
     expect((await runSteps(steps, { hosts: two })).outcome).toBe('failed');
   });
 
@@ -84,14 +84,14 @@ describe('plays and hosts', () => {
         throw new TypeError('x is undefined');
       },
     };
-    const guarded = task(brings({ value: 'a' }, 'b', { guarded: true }));
+    const guarded = task(convergeModule({ value: 'a' }, 'b', { guarded: true }));
     const { outcome } = await runSteps([guarded], { guard, groups: { etcd: ['node001'] } });
     expect(outcome).toBe('defect');
   });
 
   test('a play without hosts left is named, not silently passed over', async () => {
     const outside = world();
-    await run(plan(play([task(fails)]), play([task(says)], { id: 'p1', name: 'the rest' })), outside.deps);
+    await run(plan(play([task(failModule)]), play([task(debugModule)], { id: 'p1', name: 'the rest' })), outside.deps);
     expect(eventsOf(outside.events, 'warning').map(event => event.message)).toEqual([
       'the play the rest is skipped: none of its hosts is left',
     ]);
@@ -99,15 +99,15 @@ describe('plays and hosts', () => {
 
   test('an unreachable host counts as unreachable, is not rescued, and its always section still runs', async () => {
     const log: string[] = [];
-    const down = looks(async () => {
+    const down = observeModule(async () => {
       throw new Unreachable('node001', 'connection timed out');
     });
     const { ends, outcome, events } = await runSteps([
       block([task(down, { name: 'look', ignoreErrors: lit(true) })], {
-        rescue: [task(notes(log, 'rescue'))],
-        always: [task(notes(log, 'always'), { name: 'always' })],
+        rescue: [task(loggingModule(log, 'rescue'))],
+        always: [task(loggingModule(log, 'always'), { name: 'always' })],
       }),
-      task(notes(log, 'later')),
+      task(loggingModule(log, 'later')),
     ]);
     expect(ends).toEqual(['look@node001 unreachable', 'always@node001 ok']);
     expect(log).toEqual(['always@node001']);
@@ -126,7 +126,7 @@ describe('plays and hosts', () => {
         throw new Unreachable(host.name, 'refused');
       },
     });
-    const asks = acts(async host => ({ rc: (await host.run(['true'])).code }));
+    const asks = actModule(async host => ({ rc: (await host.run(['true'])).code }));
     const steps = [block([task(asks)], { always: [task(asks)] })];
     const { outcome } = await run(plan(play(steps)), outside.deps);
     expect([outcome, tries]).toEqual(['unreachable', 2]);
@@ -134,15 +134,15 @@ describe('plays and hosts', () => {
 
   test('an exception other than a Failure ends the run as a defect, despite `rescue` and `ignore_errors`', async () => {
     const log: string[] = [];
-    const broken = looks(async () => {
+    const broken = observeModule(async () => {
       throw new TypeError('x is not a function');
     });
     const { outcome, events } = await runSteps(
       [
         block([task(broken, { when: [onlyOn('node001')], ignoreErrors: lit(true) })], {
-          rescue: [task(notes(log, 'rescue'))],
+          rescue: [task(loggingModule(log, 'rescue'))],
         }),
-        task(notes(log, 'later')),
+        task(loggingModule(log, 'later')),
       ],
       { hosts: two },
     );
@@ -160,18 +160,18 @@ describe('conditions', () => {
         return value;
       });
     const { ends } = await runSteps([
-      block([task(says, { name: 'a' }), task(says, { name: 'b', when: [count('own', false)] })], {
+      block([task(debugModule, { name: 'a' }), task(debugModule, { name: 'b', when: [count('own', false)] })], {
         when: [count('block', true)],
       }),
-      task(says, { name: 'c', when: [lit(true), lit(0)] }),
-      task(says, { name: 'd', when: [lit([1])] }),
+      task(debugModule, { name: 'c', when: [lit(true), lit(0)] }),
+      task(debugModule, { name: 'd', when: [lit([1])] }),
     ]);
     expect(ends).toEqual(['a@node001 ok', 'b@node001 skipped', 'c@node001 skipped', 'd@node001 ok']);
     expect(asked).toEqual(['block', 'block', 'own']);
   });
 
   test('a condition that evaluates to a string fails with type-mismatch', async () => {
-    const { events, outcome } = await runSteps([task(says, { when: [lit('false')] })]);
+    const { events, outcome } = await runSteps([task(debugModule, { when: [lit('false')] })]);
     expect(outcome).toBe('failed');
     expect(eventsOf(events, 'ended')[0]?.error).toMatchObject({ code: 'type-mismatch', place: 'site.yml:1:3' });
   });
@@ -181,11 +181,11 @@ describe('blocks', () => {
   test('a failure is rescued for the host that failed; always runs for all', async () => {
     const { ends, outcome, events } = await runSteps(
       [
-        block([task(fails, { name: 'body', when: [onlyOn('node001')] }), task(says, { name: 'body 2' })], {
-          rescue: [task(says, { name: 'rescue', args: args({ msg: ref('ansible_failed_result.msg') }) })],
-          always: [task(says, { name: 'always' })],
+        block([task(failModule, { name: 'body', when: [onlyOn('node001')] }), task(debugModule, { name: 'body 2' })], {
+          rescue: [task(debugModule, { name: 'rescue', args: args({ msg: ref('ansible_failed_result.msg') }) })],
+          always: [task(debugModule, { name: 'always' })],
         }),
-        task(says, { name: 'later' }),
+        task(debugModule, { name: 'later' }),
       ],
       { hosts: two, options: { forks: 1 } },
     );
@@ -205,12 +205,12 @@ describe('blocks', () => {
   });
 
   test('a failure in rescue counts, unless an outer block catches it', async () => {
-    const inner = block([task(fails, { name: 'a' })], { rescue: [task(fails, { name: 'b' })] });
+    const inner = block([task(failModule, { name: 'a' })], { rescue: [task(failModule, { name: 'b' })] });
     expect(await runSteps([inner])).toMatchObject({
       outcome: 'failed',
       ends: ['a@node001 rescued', 'b@node001 failed'],
     });
-    const outer = block([inner], { rescue: [task(says, { name: 'c' })] });
+    const outer = block([inner], { rescue: [task(debugModule, { name: 'c' })] });
     expect(await runSteps([outer])).toMatchObject({
       outcome: 'done',
       ends: ['a@node001 rescued', 'b@node001 rescued', 'c@node001 ok'],
@@ -219,8 +219,8 @@ describe('blocks', () => {
 
   test('ignore_errors lets a failure pass, and the result still says that it failed', async () => {
     const { ends, outcome, events } = await runSteps([
-      task(fails, { name: 'a', ignoreErrors: lit(true), register: 'a' }),
-      task(says, { name: 'b', args: args({ msg: ref('a.failed') }) }),
+      task(failModule, { name: 'a', ignoreErrors: lit(true), register: 'a' }),
+      task(debugModule, { name: 'b', args: args({ msg: ref('a.failed') }) }),
     ]);
     expect([outcome, ends]).toEqual(['done', ['a@node001 ignored', 'b@node001 ok']]);
     expect(eventsOf(events, 'ended')[1]?.text).toBe('true');
@@ -231,8 +231,8 @@ describe('includes', () => {
   test('a looped include runs once per item, and evaluates its conditions and vars once on entry', async () => {
     let worked = 0;
     const body = [
-      task(says, { name: 'one', args: args({ msg: ref('peer') }) }),
-      task(says, { name: 'two', args: args({ msg: ref('peer') }) }),
+      task(debugModule, { name: 'one', args: args({ msg: ref('peer') }) }),
+      task(debugModule, { name: 'two', args: args({ msg: ref('peer') }) }),
     ];
     const peer = expr(scope => {
       worked += 1;
@@ -270,7 +270,11 @@ describe('includes', () => {
     const log: string[] = [];
     const perHost = expr(scope => (scope.get('inventory_hostname') === 'c' ? ['x', 'z'] : ['x', 'y']));
     const { events } = await runSteps(
-      [include([task(fails, { when: [onlyOn('b')] }), task(notes(log, 't'))], { loop: loopOver(perHost) })],
+      [
+        include([task(failModule, { when: [onlyOn('b')] }), task(loggingModule(log, 't'))], {
+          loop: loopOver(perHost),
+        }),
+      ],
       { hosts: ['a', 'b', 'c'] },
     );
     expect(eventsOf(events, 'include-entered').map(event => [event.within[0], event.hosts])).toEqual([
@@ -282,7 +286,7 @@ describe('includes', () => {
   });
 
   test('a task in nested looped includes is labelled with the item of each loop', async () => {
-    const inner = include([task(says, { name: 't', loop: loopOver(['i']) })], { loop: loopOver(['b']) });
+    const inner = include([task(debugModule, { name: 't', loop: loopOver(['i']) })], { loop: loopOver(['b']) });
     const { ends } = await runSteps([include([inner], { loop: loopOver(['a']) })]);
     expect(ends).toEqual(['t[a][b][i]@node001 ok', 't[a][b]@node001 ok']);
   });
@@ -294,7 +298,7 @@ describe('includes', () => {
       return true;
     });
     const { ends, events } = await runSteps([
-      include([task(says, { name: 'a', args: args({ msg: ref('v') }) }), task(says, { name: 'b' })], {
+      include([task(debugModule, { name: 'a', args: args({ msg: ref('v') }) }), task(debugModule, { name: 'b' })], {
         mode: 'import',
         when: [when],
         vars: new Map([['v', lit('lazy')]]),
@@ -307,22 +311,22 @@ describe('includes', () => {
 
   test('a skipped include registers the results of its tasks as skipped', async () => {
     const { ends } = await runSteps([
-      include([task(says, { register: 'r' })], { name: lit('inc'), when: [lit(false)] }),
-      task(says, { name: 'uses it', when: [ref('r.skipped')] }),
+      include([task(debugModule, { register: 'r' })], { name: lit('inc'), when: [lit(false)] }),
+      task(debugModule, { name: 'uses it', when: [ref('r.skipped')] }),
     ]);
     expect(ends).toEqual(['inc@node001 skipped', 'uses it@node001 ok']);
   });
 
   test('an include whose loop cannot be evaluated fails, and `rescue` catches the failure', async () => {
-    const bad = include([task(says)], { name: lit('inc'), loop: loopOver('n1,n2') });
-    const { ends, outcome } = await runSteps([block([bad], { rescue: [task(says, { name: 'rescue' })] })]);
+    const bad = include([task(debugModule)], { name: lit('inc'), loop: loopOver('n1,n2') });
+    const { ends, outcome } = await runSteps([block([bad], { rescue: [task(debugModule, { name: 'rescue' })] })]);
     expect([outcome, ends]).toEqual(['done', ['inc@node001 rescued', 'rescue@node001 ok']]);
   });
 });
 
 test('a run emits run-started, play-started, task-started, ended and run-ended in that order', async () => {
   const outside = world();
-  await run(plan(play([task(says, { name: 'a' })])), outside.deps);
+  await run(plan(play([task(debugModule, { name: 'a' })])), outside.deps);
   expect(outside.events.map(event => event.type)).toEqual([
     'run-started',
     'play-started',

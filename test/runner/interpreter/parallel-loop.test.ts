@@ -2,12 +2,12 @@ import { expect, test } from 'vitest';
 import { Failure } from '../../../src/core/failure.ts';
 import { memoryCluster } from '../../../src/memory-cluster/cluster.ts';
 import { runOn } from '../../support/memory-cluster/runs.ts';
-import { args, eventsOf, looks, loopOver, ref, runSteps, task } from '../../support/world.ts';
+import { args, eventsOf, loopOver, observeModule, ref, runSteps, task } from '../../support/world.ts';
 
 /** Each item takes as many turns of the event loop as its number says, and `failing` fails. */
 async function runItems(items: readonly number[], { forks = 10, failing = 0 } = {}) {
   const log: string[] = [];
-  const module = looks(async (_, params) => {
+  const module = observeModule(async (_, params) => {
     const item = Number(Object.values(params)[0]);
     log.push(`begin ${item}`);
     for (let turn = 0; turn < item; turn += 1) await new Promise(setImmediate);

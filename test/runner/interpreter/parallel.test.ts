@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { inTurn, Semaphore } from '../../../src/runner/interpreter/parallel.ts';
+import { Semaphore, withPermit } from '../../../src/runner/interpreter/parallel.ts';
 
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());
@@ -9,7 +9,7 @@ test('slow work releases its semaphore permit after a time limit, so that other 
   const begun: number[] = [];
   const never = new Promise<void>(() => {});
   const begin = (i: number, work: Promise<void>) =>
-    void inTurn(turns, 5_000, () => {
+    void withPermit(turns, 5_000, () => {
       begun.push(i);
       return work;
     });

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import type { RunEffect } from '../../../src/core/modules/run-effect.ts';
-import { eventsOf, runSteps, says, task } from '../../support/world.ts';
+import { debugModule, eventsOf, runSteps, task } from '../../support/world.ts';
 
-const pauses = (effect: RunEffect) => ({ ...says, name: 'pause', control: () => [effect] });
+const pauses = (effect: RunEffect) => ({ ...debugModule, name: 'pause', control: () => [effect] });
 
 test('a timed `pause` sleeps in a real run, but not in check mode', async () => {
   const waits = [task(pauses({ kind: 'wait', ms: 5000 }), {})];

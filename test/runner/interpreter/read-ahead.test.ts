@@ -8,31 +8,31 @@ import { debug } from '../../../src/modules/control/debug.ts';
 import { run } from '../../../src/runner/run.ts';
 import { machineWith } from '../../support/machine.ts';
 import {
-  acts,
+  actModule,
   args,
   block,
   expr,
   lit,
-  looks,
   loopOver,
+  observeModule,
   plan,
   play,
   ref,
-  type TaskMore,
+  type TaskOverrides,
   task,
   world,
 } from '../../support/world.ts';
 
-const inspects = looks(
+const inspects = observeModule(
   async (probe, { path }) => {
     await probe.read(readCommand(['stat', String(path)]));
     return { next: `${path}2` };
   },
   { isInstant: true },
 );
-const read = (path: string | Template, more: TaskMore = {}) => task(inspects, { args: args({ path }), ...more });
+const read = (path: string | Template, more: TaskOverrides = {}) => task(inspects, { args: args({ path }), ...more });
 const show = (msg: Template) => task(debug, { args: args({ msg }) });
-const change = task(acts(async () => ({})));
+const change = task(actModule(async () => ({})));
 const lookup = expr(({ machine }) => machine?.run('touch b') ?? new Unknown('the run'));
 
 /** The requests in order, with a dot for the end of each task and item. */

@@ -2,17 +2,17 @@ import { describe, expect, test } from 'vitest';
 import type { RoleScope } from '../../../src/core/plan.ts';
 import { run } from '../../../src/runner/run.ts';
 import {
-  acts,
+  actModule,
   args,
   block,
-  brings,
+  convergeModule,
   ends,
-  fails,
+  failModule,
   guardOf,
   include,
   lit,
-  looks,
-  notes,
+  loggingModule,
+  observeModule,
   plan,
   play,
   promote,
@@ -35,13 +35,13 @@ const import_ = { mode: 'import' as const };
 describe('a role', () => {
   test("cannot bypass a guard's refusal with `rescue`, `ignore_errors` or `become`", async () => {
     const state = { value: 'old' };
-    const risky = task(brings(state, 'new', { guarded: true, risks: () => [promote] }), {
+    const risky = task(convergeModule(state, 'new', { guarded: true, risks: () => [promote] }), {
       ignoreErrors: lit(true),
       ignoreUnreachable: lit(true),
       login: { become: lit(true) },
     });
     const steps = [
-      block([include([risky], { ...import_, role: role() })], { rescue: [task(looks(async () => ({})))] }),
+      block([include([risky], { ...import_, role: role() })], { rescue: [task(observeModule(async () => ({})))] }),
     ];
     const { outcome } = await runSteps(steps, { guard: guardOf('refused'), options: { yes: true } });
     expect({ outcome, value: state.value }).toEqual({ outcome: 'refused', value: 'old' });
@@ -50,19 +50,19 @@ describe('a role', () => {
   test('without allow_duplicates runs once per host, but runs again after it has failed', async () => {
     const log: string[] = [];
     const identity = { key: 'web', keywords: '', allowsDuplicates: false };
-    const entry = (id: string) => include([task(notes(log, id))], { ...import_, role: role(), identity });
+    const entry = (id: string) => include([task(loggingModule(log, id))], { ...import_, role: role(), identity });
     await runSteps([entry('a'), entry('b')]);
     expect(log).toEqual(['a@node001']);
-    const failing = include([task(fails)], { ...import_, role: role(), identity });
+    const failing = include([task(failModule)], { ...import_, role: role(), identity });
     const again: string[] = [];
-    const rescue = [include([task(notes(again, 'again'))], { ...import_, role: role(), identity })];
+    const rescue = [include([task(loggingModule(again, 'again'))], { ...import_, role: role(), identity })];
     await runSteps([block([failing], { rescue })]);
     expect(again).toEqual(['again@node001']);
   });
 
   test('gives its params, vars and defaults the right precedence, in its tasks and in handlers', async () => {
     const seen: unknown[] = [];
-    const sees = looks(async (_probe, params) => {
+    const sees = observeModule(async (_probe, params) => {
       seen.push(params);
       return {};
     });
@@ -86,14 +86,14 @@ describe('a role', () => {
     ]);
     const steps = [
       task(
-        looks(async () => ({})),
+        observeModule(async () => ({})),
         { register: 'f' },
       ),
       include(
         [
           task(sees, { args: all, vars: new Map([['p', lit('task')]]) }),
           task(
-            acts(async () => ({})),
+            actModule(async () => ({})),
             { notify: ['h0'] },
           ),
         ],

@@ -3,25 +3,25 @@ import { Failure, Unreachable } from '../../../src/core/failure.ts';
 import type { Play, Step, Task } from '../../../src/core/plan.ts';
 import { run } from '../../../src/runner/run.ts';
 import {
-  acts,
+  actModule,
   args,
   block,
-  brings,
+  convergeModule,
   ends,
   eventsOf,
   expr,
-  fails,
+  failModule,
   flush,
   include,
   lit,
-  looks,
+  loggingModule,
   loopOver,
-  notes,
+  observeModule,
   plan,
   play,
   promote,
   ref,
-  type TaskMore,
+  type TaskOverrides,
   task,
   world,
 } from '../../support/world.ts';
@@ -30,15 +30,15 @@ const two = ['node001', 'node002'];
 const onlyOn = (host: string) => expr(scope => scope.get('inventory_hostname') === host);
 
 /** A change that wakes these handlers. */
-const changing = (notify: readonly string[], more: TaskMore = {}) =>
+const changing = (notify: readonly string[], more: TaskOverrides = {}) =>
   task(
-    acts(async () => ({})),
+    actModule(async () => ({})),
     { notify, ...more },
   );
 
 /** Handlers h0, h1 … that note their names. */
 const noting = (log: string[], ...names: string[]): Task[] =>
-  names.map((name, i) => task(notes(log, name), { id: `h${i}`, name }));
+  names.map((name, i) => task(loggingModule(log, name), { id: `h${i}`, name }));
 
 async function runPlay(steps: readonly Step[], more: Partial<Play>, deps: Parameters<typeof world>[0] = {}) {
   const outside = world({ hosts: two, ...deps });
@@ -53,7 +53,7 @@ describe('handlers', () => {
       changing(['h1', 'h0']),
       changing(['h1'], { when: [onlyOn('node002')] }),
       changing(['h2'], { when: [onlyOn('node002')] }),
-      task(notes(log, 'last')),
+      task(loggingModule(log, 'last')),
     ];
     await runPlay(steps, { handlers: noting(log, 'a', 'b', 'c') });
     expect(log).toEqual([
@@ -69,12 +69,12 @@ describe('handlers', () => {
 
   test('are not notified by a task that is unchanged, skipped or failed', async () => {
     const log: string[] = [];
-    const there = brings({ value: 'new' }, 'new');
+    const there = convergeModule({ value: 'new' }, 'new');
     const steps = [
       task(there, { notify: ['h0'] }),
       changing(['h0'], { when: [lit(false)] }),
       changing(['h0'], { changedWhen: [lit(false)] }),
-      task(fails, { notify: ['h0'], ignoreErrors: lit(true) }),
+      task(failModule, { notify: ['h0'], ignoreErrors: lit(true) }),
     ];
     expect((await runPlay(steps, { handlers: noting(log, 'a') })).outcome).toBe('done');
     expect(log).toEqual([]);
@@ -82,7 +82,7 @@ describe('handlers', () => {
 
   test('are notified by one changed item of a loop, even if another item fails and is ignored', async () => {
     const log: string[] = [];
-    const each = acts(async (_host, params) => {
+    const each = actModule(async (_host, params) => {
       if (params.item === 2) throw new Failure('command-failed', 'rc 1');
       return { changed: params.item === 3 };
     });
@@ -93,16 +93,16 @@ describe('handlers', () => {
 
   test("run at a flush with the play's variables, and run again only if notified again", async () => {
     const log: string[] = [];
-    const sees = looks(async (probe, params) => {
+    const sees = observeModule(async (probe, params) => {
       log.push(`${params.what}@${probe.name}`);
       return {};
     });
     const handlers = [task(sees, { id: 'h0', args: args({ what: ref('who') }) })];
-    const inside = [changing(['h0']), flush(), task(notes(log, 'inside'))];
+    const inside = [changing(['h0']), flush(), task(loggingModule(log, 'inside'))];
     const steps = [
       block(inside, { vars: new Map([['who', lit('block')]]), when: [onlyOn('node001')] }),
       include([changing(['h0'])], { loop: loopOver([1, 2]) }),
-      task(notes(log, 'last')),
+      task(loggingModule(log, 'last')),
     ];
     await runPlay(steps, { hosts: ['node001'], handlers, vars: new Map([['who', lit('play')]]) });
     expect(log).toEqual(['play@node001', 'inside@node001', 'last@node001', 'play@node001']);
@@ -110,14 +110,14 @@ describe('handlers', () => {
 
   test('can notify later handlers, which run in the same flush', async () => {
     const log: string[] = [];
-    const [a, b] = [changing(['h1'], { id: 'h0' }), task(notes(log, 'b'), { id: 'h1' })];
+    const [a, b] = [changing(['h1'], { id: 'h0' }), task(loggingModule(log, 'b'), { id: 'h1' })];
     await runPlay([changing(['h0'])], { hosts: ['node001'], handlers: [a, b] });
     expect(log).toEqual(['b@node001']);
   });
 
   test('are reported as pending on a failed host, and still run on the other hosts', async () => {
     const log: string[] = [];
-    const steps = [changing(['h0']), task(fails, { when: [onlyOn('node001')] })];
+    const steps = [changing(['h0']), task(failModule, { when: [onlyOn('node001')] })];
     const { outcome, events } = await runPlay(steps, { handlers: noting(log, 'a') });
     expect(outcome).toBe('failed');
     expect(log).toEqual(['a@node002']);
@@ -129,7 +129,7 @@ describe('handlers', () => {
   test('that fail remove their host from the play, and stay pending', async () => {
     const log: string[] = [];
     const handlers = [
-      task(fails, { id: 'h0', name: 'a', when: [onlyOn('node001')] }),
+      task(failModule, { id: 'h0', name: 'a', when: [onlyOn('node001')] }),
       ...noting(log, '', 'b').slice(1),
     ];
     const { outcome, events } = await runPlay([changing(['h0', 'h1'])], { handlers });
@@ -147,7 +147,7 @@ describe('handlers', () => {
     test('also run on failed hosts, even if the failure ends the run for all hosts', async () => {
       for (const more of [{}, { maxFailPercentage: 0 }]) {
         const log: string[] = [];
-        const steps = [changing(['h0']), task(fails, { when: [onlyOn('node001')] })];
+        const steps = [changing(['h0']), task(failModule, { when: [onlyOn('node001')] })];
         const { outcome, events } = await runPlay(steps, { handlers: noting(log, 'a'), ...force, ...more });
         expect({ outcome, log }).toEqual({ outcome: 'failed', log: ['a@node001', 'a@node002'] });
         expect(eventsOf(events, 'run-ended')[0]).not.toHaveProperty('waiting');
@@ -155,10 +155,10 @@ describe('handlers', () => {
     });
 
     test('do not run on an unreachable host or after a refused change', async () => {
-      const refused = acts(async () => {
+      const refused = actModule(async () => {
         throw new Failure('guard-refused', 'no');
       });
-      const gone = looks(async () => {
+      const gone = observeModule(async () => {
         throw new Unreachable('node001', 'gone');
       });
       for (const last of [refused, gone]) {
@@ -196,7 +196,10 @@ describe('handlers', () => {
 
   test('appear in the plan even if the dry run cannot tell whether they will be notified', async () => {
     const handlers = [
-      task(brings({ value: '' }, 'new', { guarded: true, risks: () => [promote] }), { id: 'h0', name: 'promote' }),
+      task(convergeModule({ value: '' }, 'new', { guarded: true, risks: () => [promote] }), {
+        id: 'h0',
+        name: 'promote',
+      }),
     ];
     const { events } = await runPlay(
       [changing(['h0'])],

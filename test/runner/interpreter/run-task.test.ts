@@ -3,28 +3,28 @@ import { AnswerLost, Failure, Unreachable } from '../../../src/core/failure.ts';
 import type { Json } from '../../../src/core/value.ts';
 import { OMIT } from '../../../src/core/value.ts';
 import {
-  acts,
+  actModule,
   args,
-  brings,
+  convergeModule,
+  debugModule,
   eventsOf,
   expr,
-  fails,
+  failModule,
   include,
   lit,
-  looks,
+  loggingModule,
   loopOver,
-  notes,
+  observeModule,
   ref,
   runSteps,
-  says,
-  setsFacts,
+  setFactModule,
   task,
 } from '../../support/world.ts';
 
 /** An observe module that gives each of `results` in turn; a Failure is thrown. */
 function inTurn(...results: (Failure | Readonly<Record<string, Json>>)[]) {
   const left = [...results];
-  return looks(async () => {
+  return observeModule(async () => {
     const next = left.shift();
     if (next === undefined) throw new Error('asked too often');
     if (next instanceof Failure) throw next;
@@ -37,7 +37,7 @@ describe('registered results', () => {
   test("have `changed`, `failed`, `message` and the module's fields, plus `skipped` for a skipped task", async () => {
     const { events } = await runSteps([
       task(inTurn({ rc: 0 }), { register: 'a' }),
-      task(says, { when: [lit(false)], register: 'b' }),
+      task(debugModule, { when: [lit(false)], register: 'b' }),
       task(inTurn(trouble({ rc: 1 })), { register: 'c', ignoreErrors: lit(true) }),
     ]);
     expect(eventsOf(events, 'ended').map(event => event.result)).toEqual([
@@ -57,12 +57,12 @@ describe('registered results', () => {
     const { events } = await runSteps(
       [
         task(
-          looks(async probe => ({ me: probe.name })),
+          observeModule(async probe => ({ me: probe.name })),
           { register: 'r' },
         ),
-        task(says, { args: args({ msg: ref('r.me') }) }),
-        task(says, { args: args({ msg: ref('hostvars.b.r.me') }) }),
-        task(says, { args: args({ msg: ref('hostvars.b.address') }) }),
+        task(debugModule, { args: args({ msg: ref('r.me') }) }),
+        task(debugModule, { args: args({ msg: ref('hostvars.b.r.me') }) }),
+        task(debugModule, { args: args({ msg: ref('hostvars.b.address') }) }),
       ],
       { hosts: ['a', 'b'] },
     );
@@ -81,7 +81,7 @@ describe('loops', () => {
   test('emit one event per item and one for the whole task, and register the results in order', async () => {
     const { ends, events } = await runSteps([
       task(
-        acts(async (_host, params) => ({ ...params, changed: params.n === 2 })),
+        actModule(async (_host, params) => ({ ...params, changed: params.n === 2 })),
         {
           name: 't',
           args: args({ n: ref('item') }),
@@ -105,7 +105,7 @@ describe('loops', () => {
 
   test('evaluate the condition per item, and continue after a failed item but not after an unreachable host', async () => {
     const done: Json[] = [];
-    const module = looks(async (_probe, { n }) => {
+    const module = observeModule(async (_probe, { n }) => {
       done.push(n as Json);
       if (n === 2) throw trouble();
       if (n === 4) throw new Unreachable('node001', 'gone');
@@ -130,18 +130,20 @@ describe('loops', () => {
   });
 
   test('are skipped for an empty list, fail for a non-list, and are not evaluated if the condition is false', async () => {
-    expect((await runSteps([task(says, { name: 't', loop: loopOver([]) })])).ends).toEqual(['t@node001 skipped']);
-    const notAList = task(says, { name: 't', loop: loopOver('abc') });
+    expect((await runSteps([task(debugModule, { name: 't', loop: loopOver([]) })])).ends).toEqual([
+      't@node001 skipped',
+    ]);
+    const notAList = task(debugModule, { name: 't', loop: loopOver('abc') });
     expect((await runSteps([notAList])).events.find(event => event.type === 'ended')).toMatchObject({
       status: 'failed',
       error: { code: 'type-mismatch', hint: "`| split(',')` turns a string of several items into a list" },
     });
-    const undefinedList = task(says, { name: 't', loop: loopOver(ref('nothing')), when: [lit(false)] });
+    const undefinedList = task(debugModule, { name: 't', loop: loopOver(ref('nothing')), when: [lit(false)] });
     expect((await runSteps([undefinedList])).ends).toEqual(['t@node001 skipped']);
   });
 
   test('pause waits between items, not after the last', async () => {
-    const { clock } = await runSteps([task(says, { loop: loopOver([1, 2, 3], { pause: lit(2) }) })]);
+    const { clock } = await runSteps([task(debugModule, { loop: loopOver([1, 2, 3], { pause: lit(2) }) })]);
     expect(clock.slept).toEqual([2000, 2000]);
   });
 });
@@ -196,7 +198,7 @@ describe('retries', () => {
   test('a non-repeatable action is not retried once it has started, neither after a failure nor for `until`', async () => {
     for (const more of [{}, { until: [lit(false)] }]) {
       let applied = 0;
-      const once = acts(
+      const once = actModule(
         async () => {
           applied += 1;
           if (!('until' in more)) throw trouble();
@@ -212,7 +214,7 @@ describe('retries', () => {
   test('a non-repeatable action is retried if it failed before it started', async () => {
     let asked = 0;
     let applied = 0;
-    const once = acts(
+    const once = actModule(
       async () => {
         applied += 1;
         return {};
@@ -233,7 +235,7 @@ describe('retries', () => {
   test('after a lost response, a converge module reads the state again before it repeats its change', async () => {
     const state = { value: 'old' };
     let applied = 0;
-    const module = brings(state, 'new', {
+    const module = convergeModule(state, 'new', {
       apply: async () => {
         applied += 1;
         if (applied === 2) state.value = 'new';
@@ -251,7 +253,7 @@ describe('retries', () => {
 
   test('timeout ends a try, and counts as a failure that may be tried again', async () => {
     let tries = 0;
-    const slow = looks(async probe => {
+    const slow = observeModule(async probe => {
       tries += 1;
       await new Promise((_, reject) => {
         probe.signal.addEventListener('abort', () => reject(probe.signal.reason));
@@ -271,11 +273,11 @@ describe('changed_when and failed_when', () => {
   test('changed_when overrides the changed status, and can use the registered result', async () => {
     const { ends } = await runSteps([
       task(
-        acts(async () => ({ rc: 3 })),
+        actModule(async () => ({ rc: 3 })),
         { name: 'a', register: 'r', changedWhen: [expr(s => (s.get('r') as { rc: number }).rc === 0)] },
       ),
       task(
-        acts(async () => ({ rc: 0 })),
+        actModule(async () => ({ rc: 0 })),
         { name: 'b', changedWhen: [lit(false)] },
       ),
       task(inTurn({}), { name: 'c', changedWhen: [lit(true)] }),
@@ -286,12 +288,12 @@ describe('changed_when and failed_when', () => {
   test('failed_when can fail a successful task, and accept a failed one', async () => {
     const { ends, events } = await runSteps([
       task(
-        acts(async () => {
+        actModule(async () => {
           throw trouble({ rc: 1 });
         }),
         { name: 'a', register: 'r', failedWhen: [expr(s => (s.get('r') as { rc: number }).rc > 1)] },
       ),
-      task(says, { name: 'b', args: args({ msg: ref('r.failed') }) }),
+      task(debugModule, { name: 'b', args: args({ msg: ref('r.failed') }) }),
       task(inTurn({ rc: 2 }), { name: 'c', failedWhen: [lit(true)] }),
     ]);
     expect(ends).toEqual(['a@node001 changed', 'b@node001 ok', 'c@node001 failed']);
@@ -303,7 +305,7 @@ describe('changed_when and failed_when', () => {
     const isExpected = expr(s => !(s.get('r') as { failed: boolean }).failed);
     const { ends } = await runSteps([
       task(
-        acts(async () => {
+        actModule(async () => {
           throw trouble({});
         }),
         { name: 'a', register: 'r', failedWhen: [isExpected] },
@@ -323,13 +325,13 @@ describe('delegation, parameters and variables', () => {
     const { events, jobs } = await runSteps(
       [
         task(
-          acts(async host => ({ on: host.name, rc: (await host.run(['true'])).code })),
+          actModule(async host => ({ on: host.name, rc: (await host.run(['true'])).code })),
           {
             delegateTo: lit('b'),
             register: 'r',
           },
         ),
-        task(says, { args: args({ msg: ref('r.on') }) }),
+        task(debugModule, { args: args({ msg: ref('r.on') }) }),
       ],
       { hosts: ['a', 'b'], play: { hosts: ['a'] } },
     );
@@ -348,7 +350,7 @@ describe('delegation, parameters and variables', () => {
 
   test('`omit` drops a parameter, defaults are filled in, and an invalid parameter fails before the module runs', async () => {
     const seen: unknown[] = [];
-    const module = looks(async (_probe, params) => {
+    const module = observeModule(async (_probe, params) => {
       seen.push(params);
       return {};
     });
@@ -364,7 +366,7 @@ describe('delegation, parameters and variables', () => {
   });
 
   test('the variable from the innermost scope takes precedence', async () => {
-    const show = (name: string, more: object) => task(says, { name, args: args({ msg: ref('x') }), ...more });
+    const show = (name: string, more: object) => task(debugModule, { name, args: args({ msg: ref('x') }), ...more });
     const vars = (value: string) => new Map([['x', lit(value)]]);
     const { events } = await runSteps([show('inventory', {})], { hostVars: { x: 'inventory' } });
     expect(eventsOf(events, 'ended')[0]?.text).toBe('inventory');
@@ -372,7 +374,7 @@ describe('delegation, parameters and variables', () => {
     const layered = await runSteps(
       [
         show('play vars', {}),
-        task(setsFacts, { args: args({ x: 'fact' }) }),
+        task(setFactModule, { args: args({ x: 'fact' }) }),
         show('fact', {}),
         show('still the fact', { vars: vars('task') }),
         include([show('include', {}), show('still the include', { vars: vars('task') })], { vars: vars('include') }),
@@ -387,12 +389,12 @@ describe('delegation, parameters and variables', () => {
   test('vars are rendered when they are used, and a self-reference resolves to the enclosing scope', async () => {
     const { events } = await runSteps(
       [
-        task(says, { args: args({ msg: ref('url') }), loop: loopOver(['n1']) }),
-        task(says, {
+        task(debugModule, { args: args({ msg: ref('url') }), loop: loopOver(['n1']) }),
+        task(debugModule, {
           args: args({ msg: ref('x') }),
           vars: new Map([['x', expr(scope => `${String(scope.get('x'))}!`)]]),
         }),
-        task(says, {
+        task(debugModule, {
           args: args({ msg: ref('a') }),
           vars: new Map([
             ['a', ref('b')],
@@ -413,12 +415,12 @@ describe('delegation, parameters and variables', () => {
   });
 
   test('a name that cannot be rendered is shown as it was written', async () => {
-    const { events } = await runSteps([{ ...task(says), name: ref('nothing') }]);
+    const { events } = await runSteps([{ ...task(debugModule), name: ref('nothing') }]);
     expect(eventsOf(events, 'task-started')[0]?.name).toBe('name');
   });
 
   test('a task name that uses `item` is rendered for each item, and shows "…" for the whole loop', async () => {
-    const looping = { ...task(says, { loop: loopOver(['n1', 'n2']) }), name: ref('item') };
+    const looping = { ...task(debugModule, { loop: loopOver(['n1', 'n2']) }), name: ref('item') };
     const { events } = await runSteps([looping]);
     expect(eventsOf(events, 'task-started')[0]?.name).toBe('…');
     expect(eventsOf(events, 'ended').map(({ where }) => where.name)).toEqual(['n1', 'n2', '…']);
@@ -426,11 +428,11 @@ describe('delegation, parameters and variables', () => {
 });
 
 test("no_log keeps a task's parameters, results and loop items out of all events", async () => {
-  const leaky = looks(async (probe, params) => {
+  const leaky = observeModule(async (probe, params) => {
     probe.progress({ text: `trying ${String(params.password)}` });
     throw trouble({ password: String(params.password) });
   });
-  const module = brings({ value: 'hunter2' }, 'hunter3');
+  const module = convergeModule({ value: 'hunter2' }, 'hunter3');
   const { events, ends } = await runSteps([
     task(leaky, {
       name: 't',
@@ -442,14 +444,14 @@ test("no_log keeps a task's parameters, results and loop items out of all events
       register: 'r',
     }),
     task(module, { name: 'u', noLog: true }),
-    task(says, { name: 'v', when: [expr(s => JSON.stringify(s.get('r')).includes('hunter2'))] }),
+    task(debugModule, { name: 'v', when: [expr(s => JSON.stringify(s.get('r')).includes('hunter2'))] }),
   ]);
   expect(JSON.stringify(events)).not.toContain('hunter');
   expect(ends).toEqual(['t[#1]@node001 ignored', 't@node001 ignored', 'u@node001 changed', 'v@node001 ok']);
 });
 
 test('the error of a failed task has its file, line and column', async () => {
-  const { events } = await runSteps([task(fails), task(notes([], 'x'))]);
+  const { events } = await runSteps([task(failModule), task(loggingModule([], 'x'))]);
   expect(eventsOf(events, 'ended')[0]?.error).toEqual({
     code: 'condition-not-met',
     message: 'told to fail',

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { Module } from '../../../src/core/module.ts';
-import { acts, brings, runSteps, task } from '../../support/world.ts';
+import { actModule, convergeModule, runSteps, task } from '../../support/world.ts';
 
 // A failure shows its way through the runner, and a newcomer follows it: both should stay short.
 const MOST_CALLS = 10;
@@ -15,8 +15,8 @@ afterAll(() => {
 
 describe('a module is at most ten calls away from `run`', () => {
   const modules: readonly [string, (work: () => Promise<Record<string, never>>) => Module][] = [
-    ['act', work => acts(work)],
-    ['converge', work => brings({ value: 'old' }, 'new', { apply: work })],
+    ['act', work => actModule(work)],
+    ['converge', work => convergeModule({ value: 'old' }, 'new', { apply: work })],
   ];
   test.each(modules)('%s', async (_kind, moduleWith) => {
     let names: readonly string[] = [];

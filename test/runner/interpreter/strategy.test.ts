@@ -1,6 +1,18 @@
 import { describe, expect, test } from 'vitest';
 import { run } from '../../../src/runner/run.ts';
-import { acts, block, expr, fails, lit, looks, notes, plan, play, task, world } from '../../support/world.ts';
+import {
+  actModule,
+  block,
+  expr,
+  failModule,
+  lit,
+  loggingModule,
+  observeModule,
+  plan,
+  play,
+  task,
+  world,
+} from '../../support/world.ts';
 
 const hosts = ['node001', 'node002', 'node003'];
 const onlyOn = (host: string) => expr(scope => scope.get('inventory_hostname') === host);
@@ -27,12 +39,12 @@ async function logOf(
 describe('strategy: free', () => {
   test('a host that waits does not hold up the other hosts', async () => {
     const done = Promise.withResolvers<void>();
-    const waits = looks(async probe => {
+    const waits = observeModule(async probe => {
       if (probe.name === 'node001') await done.promise;
       return {};
     });
     const last = (log: string[]) =>
-      looks(async probe => {
+      observeModule(async probe => {
         log.push(probe.name);
         if (probe.name === 'node003') done.resolve();
         return {};
@@ -42,12 +54,16 @@ describe('strategy: free', () => {
   });
 
   test('at most `forks` hosts run at once', async () => {
-    const { log } = await logOf(log => [task(notes(log, 'a')), task(notes(log, 'b'))], { free: true }, 1);
+    const { log } = await logOf(
+      log => [task(loggingModule(log, 'a')), task(loggingModule(log, 'b'))],
+      { free: true },
+      1,
+    );
     expect(log).toEqual(hosts.flatMap(host => [`a@${host}`, `b@${host}`]));
   });
 
   test('exceeding max_fail_percentage stops the other hosts too', async () => {
-    const steps = (log: string[]) => [task(fails, { when: [onlyOn('node001')] }), task(notes(log, 'a'))];
+    const steps = (log: string[]) => [task(failModule, { when: [onlyOn('node001')] }), task(loggingModule(log, 'a'))];
     const { log, outcome } = await logOf(steps, { free: true, maxFailPercentage: 0 }, 1);
     expect({ log, outcome }).toEqual({ log: [], outcome: 'failed' });
   });
@@ -65,20 +81,20 @@ describe('meta', () => {
       const handled: string[] = [];
       const steps = (log: string[]) => [
         task(
-          acts(async () => ({})),
+          actModule(async () => ({})),
           { notify: ['h0'] },
         ),
         block([end(of, [onlyOn(host)])], { always: [] }),
-        task(notes(log, 'b')),
+        task(loggingModule(log, 'b')),
       ];
-      const { log, outcome } = await logOf(steps, { handlers: [task(notes(handled, 'h'), { id: 'h0' })] }, 1);
+      const { log, outcome } = await logOf(steps, { handlers: [task(loggingModule(handled, 'h'), { id: 'h0' })] }, 1);
       expect({ log, outcome }).toEqual({ log: wanted, outcome: 'done' });
       expect(handled).toEqual(hosts.map(one => `h@${one}`));
     },
   );
 
   test('end_play leaves out the batches after it too', async () => {
-    const { log } = await logOf(log => [task(notes(log, 'a')), end('play')], { serial: [{ hosts: 1 }] });
+    const { log } = await logOf(log => [task(loggingModule(log, 'a')), end('play')], { serial: [{ hosts: 1 }] });
     expect(log).toEqual(['a@node001']);
   });
 });

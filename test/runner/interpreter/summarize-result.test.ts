@@ -4,13 +4,13 @@ import type { MembershipView } from '../../../src/core/guard.ts';
 import type { Step } from '../../../src/core/plan.ts';
 import type { RunSummary } from '../../../src/runner/interpreter/summarize-result.ts';
 import { run } from '../../../src/runner/run.ts';
-import { withoutQuorum } from '../../../src/runner/safety/without-quorum.ts';
+import { withQuorumLossCause } from '../../../src/runner/safety/quorum-loss-cause.ts';
 import {
-  brings,
+  convergeModule,
   eventsOf,
-  fails,
+  failModule,
   guardOf,
-  looks,
+  observeModule,
   plan,
   play,
   promote,
@@ -49,11 +49,11 @@ function view(health: Readonly<Record<string, 'healthy' | 'unhealthy' | 'unknown
 const message = 'etcd on node003 is not active after 30 s: it is activating';
 
 test('the error of a run without a quorum names the voters that do not answer', () => {
-  const ended = withoutQuorum(failedSummary(message), view({ node001: 'healthy', node002: 'unknown' }));
+  const ended = withQuorumLossCause(failedSummary(message), view({ node001: 'healthy', node002: 'unknown' }));
   expect(ended).toEqual({
     ...failedSummary(`${message}; there is no quorum, which may be the cause: node002 does not answer`),
   });
-  const both = withoutQuorum(
+  const both = withQuorumLossCause(
     failedSummary(message),
     view({ node001: 'healthy', node002: 'unknown', node004: 'unhealthy' }),
   );
@@ -70,18 +70,18 @@ test.each<[string, RunSummary, MembershipView | undefined]>([
   ['nothing was seen', failedSummary(message), undefined],
   ['the run has succeeded', { outcome: 'done' }, view({ node001: 'unknown', node002: 'unknown' })],
 ])('the summary gets no note about a lost quorum if %s', (_, said, seen) => {
-  expect(withoutQuorum(said, seen)).toBe(said);
+  expect(withQuorumLossCause(said, seen)).toBe(said);
 });
 
 describe('the suggested next commands', () => {
-  const changes = () => task(brings({ value: 'a' }, 'b'), { name: 'change' });
+  const changes = () => task(convergeModule({ value: 'a' }, 'b'), { name: 'change' });
   const breaks = task(
-    looks(async () => {
+    observeModule(async () => {
       throw new Failure('command-failed', 'rc 1');
     }),
   );
   const stops = (outside: { readonly stop: AbortController }) =>
-    looks(async () => {
+    observeModule(async () => {
       outside.stop.abort();
       return {};
     });
@@ -89,8 +89,8 @@ describe('the suggested next commands', () => {
   test.each<[string, readonly Step[], readonly string[]]>([
     ['after a failure', [breaks], ['quorate status', 'quorate run site.yml']],
     ['after a failure midway', [changes(), breaks], ['quorate status', 'quorate resume r1']],
-    ['after a failed check', [task(fails)], ['quorate status']],
-    ['after a failed check midway', [changes(), task(fails)], ['quorate status', 'quorate resume r1']],
+    ['after a failed check', [task(failModule)], ['quorate status']],
+    ['after a failed check midway', [changes(), task(failModule)], ['quorate status', 'quorate resume r1']],
   ])('%s', async (_, steps, next) => {
     const outside = world();
     await run(plan(play(steps)), { ...outside.deps, resume: 'quorate resume r1' });
@@ -106,7 +106,7 @@ describe('the suggested next commands', () => {
     ['omit the same command if the playbook does not declare every refused risk', [['lost-quorum'], []], []],
   ])('after a refusal: %s', async (_, allowed, more) => {
     const steps = allowed.map(allow =>
-      task(brings({ value: 'a' }, 'b', { guarded: true, risks: () => [promote] }), { allow }),
+      task(convergeModule({ value: 'a' }, 'b', { guarded: true, risks: () => [promote] }), { allow }),
     );
     const { events } = await runSteps(steps, { guard: guardOf('refused') });
     expect(eventsOf(events, 'run-ended')[0]?.next).toEqual(['quorate status', ...more]);

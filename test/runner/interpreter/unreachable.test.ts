@@ -2,14 +2,14 @@ import { describe, expect, test } from 'vitest';
 import { AnswerLost, Unreachable } from '../../../src/core/failure.ts';
 import { VirtualClock } from '../../../src/runner/recovery/simulation/virtual-clock.ts';
 import { run } from '../../../src/runner/run.ts';
-import { ends, eventsOf, lit, looks, notes, plan, play, task, world } from '../../support/world.ts';
+import { ends, eventsOf, lit, loggingModule, observeModule, plan, play, task, world } from '../../support/world.ts';
 
 const hosts = ['node001', 'node002'];
 const ignoring = { ignoreUnreachable: lit(true) };
 
 /** Throws on node001. */
 const fails = (error: Error) =>
-  looks(async probe => {
+  observeModule(async probe => {
     if (probe.name === 'node001') throw error;
     return {};
   });
@@ -18,7 +18,7 @@ describe('ignore_unreachable', () => {
   test('keeps the host in the play, and marks the result as unreachable', async () => {
     const log: string[] = [];
     const outside = world({ hosts, options: { forks: 1 } });
-    const steps = [task(fails(new Unreachable('node001', 'gone')), ignoring), task(notes(log, 'next'))];
+    const steps = [task(fails(new Unreachable('node001', 'gone')), ignoring), task(loggingModule(log, 'next'))];
     const { outcome } = await run(plan(play(steps, { hosts, maxFailPercentage: 0 })), outside.deps);
     expect({ outcome, log }).toEqual({ outcome: 'done', log: ['next@node001', 'next@node002'] });
     expect(ends(outside.events)[0]).toBe('looks@node001 ignored');
@@ -53,7 +53,7 @@ describe('a host that does not answer', () => {
     const outside = world({ connect, options: { check } });
     const waitedMs = [];
     const readsAfter = ms =>
-      looks(async probe => {
+      observeModule(async probe => {
         await probe.clock.sleep(ms, probe.signal);
         const startMs = probe.clock.now();
         await probe.readFile('/etc/hostname').finally(() => waitedMs.push(probe.clock.now() - startMs));

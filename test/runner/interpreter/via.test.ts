@@ -5,7 +5,7 @@ import type { Host } from '../../../src/core/host.ts';
 import { withHostDefaults } from '../../../src/language/inventory/connection-defaults.ts';
 import { Mask } from '../../../src/runner/journal/masking/mask.ts';
 import { run } from '../../../src/runner/run.ts';
-import { acts, plan, play, promote, task, world } from '../../support/world.ts';
+import { actModule, plan, play, promote, task, world } from '../../support/world.ts';
 
 const SECRET = 'hunter2hunter2';
 
@@ -47,7 +47,7 @@ async function routesOf({ risks = [], noLog = false, send = host => host.run(['t
   const mask = new Mask();
   mask.add(SECRET);
   const routes: string[] = [];
-  const module = acts(host => send(host).then(() => ({})), { risks: () => risks });
+  const module = actModule(host => send(host).then(() => ({})), { risks: () => risks });
   const { outcome } = await run(plan(play([task(module, { noLog })])), {
     ...deps,
     mask: value => mask.apply(value),

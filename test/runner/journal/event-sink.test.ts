@@ -4,7 +4,18 @@ import { Failure } from '../../../src/core/failure.ts';
 import { exitCode } from '../../../src/runner/exit-code.ts';
 import { createEventSink } from '../../../src/runner/journal/event-sink.ts';
 import { run } from '../../../src/runner/run.ts';
-import { acts, args, brings, fakeClock, plan, play, ref, says, task, world } from '../../support/world.ts';
+import {
+  actModule,
+  args,
+  convergeModule,
+  debugModule,
+  fakeClock,
+  plan,
+  play,
+  ref,
+  task,
+  world,
+} from '../../support/world.ts';
 
 const warning = (message: string): RunEvent => ({ type: 'warning', message });
 const changing: RunEvent = {
@@ -48,7 +59,7 @@ describe('the event sink', () => {
       plan(
         play([
           task(
-            acts(async () => ({ stdout, stdout_lines: [stdout] })),
+            actModule(async () => ({ stdout, stdout_lines: [stdout] })),
             { register },
           ),
         ]),
@@ -119,7 +130,7 @@ test("a run stops before its next change if the journal's disk is full", async (
     [],
   );
   const outside = world({ emit: event => exit.emit(event) });
-  const { outcome } = await run(plan(play(states.map(state => task(brings(state, 'b'))))), outside.deps);
+  const { outcome } = await run(plan(play(states.map(state => task(convergeModule(state, 'b'))))), outside.deps);
   // run-started, play-started, task-started, changing, settling: the result of the first change finds no room.
   expect(states.map(state => state.value)).toEqual(['b', 'a', 'a']);
   expect(outcome).toBe('failed');
@@ -136,7 +147,7 @@ test('a change is not made if its intent cannot be written to the journal', asyn
   };
   const exit = createEventSink(fakeClock(), journal, []);
   const outside = world({ emit: event => exit.emit(event) });
-  await run(plan(play([task(brings(state, 'b'))])), outside.deps);
+  await run(plan(play([task(convergeModule(state, 'b'))])), outside.deps);
   expect(state.value).toBe('a');
 });
 
@@ -145,7 +156,10 @@ test('a change is not made if its intent cannot be synced to disk', async () => 
   const persisted = () => Promise.reject(new Error('EIO'));
   const exit = createEventSink(fakeClock(), { ...collector(), persisted }, []);
   const outside = world({ emit: event => exit.emit(event) });
-  const { outcome } = await run(plan(play([task(brings(state, 'b'))])), { ...outside.deps, persisted: exit.persisted });
+  const { outcome } = await run(plan(play([task(convergeModule(state, 'b'))])), {
+    ...outside.deps,
+    persisted: exit.persisted,
+  });
   expect([state.value, outcome]).toEqual(['a', 'failed']);
   expect(outside.events).toContainEqual(
     expect.objectContaining({ type: 'ended', error: expect.objectContaining({ code: 'journal-failed' }) }),
@@ -167,7 +181,7 @@ test.each([
   ['unknown', 1],
 ] as const)('a command whose `changes` is "%s" waits for %d syncs of the journal', async (changes, times) => {
   const persisted = vi.fn(async () => {});
-  await run(plan(play([task(acts(async () => ({}), { changes: () => changes }))])), world({ persisted }).deps);
+  await run(plan(play([task(actModule(async () => ({}), { changes: () => changes }))])), world({ persisted }).deps);
   expect(persisted).toHaveBeenCalledTimes(times);
 });
 
@@ -177,11 +191,11 @@ test('the intent of a change is journaled before the change is made', async () =
   const exit = createEventSink(fakeClock(), journal, []);
   const outside = world({ emit: event => exit.emit(event) });
   const changes = () => journal.events.filter(event => event.type === 'changing').length;
-  const acting = acts(async () => {
+  const acting = actModule(async () => {
     seen.push(`act after ${changes()}`);
     return {};
   });
-  const bringing = brings({ value: 'a' }, 'b', {
+  const bringing = convergeModule({ value: 'a' }, 'b', {
     settleMs: () => 0,
     apply: async () => {
       seen.push(`apply after ${changes()}`);
@@ -198,16 +212,16 @@ describe('secrets', () => {
     const exit = createEventSink(fakeClock(), journal, []);
     const outside = world({ emit: event => exit.emit(event) });
     const { Type } = await import('typebox');
-    const token = acts(async () => ({ token: 'tok-4711' }), {
+    const token = actModule(async () => ({ token: 'tok-4711' }), {
       returns: Type.Object({ token: Type.String({ secret: true }) }),
     });
     await run(
       plan(
         play(
           [
-            task(says, { args: args({ msg: ref('password') }) }),
+            task(debugModule, { args: args({ msg: ref('password') }) }),
             task(token, { register: 't' }),
-            task(says, { args: args({ msg: ref('t.token') }) }),
+            task(debugModule, { args: args({ msg: ref('t.token') }) }),
           ],
           { params: { password: 'hunter2' }, secretParams: ['password'] },
         ),

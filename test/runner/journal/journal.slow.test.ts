@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test, vi } from 'vitest';
 import type { RunEvent, StampedEvent } from '../../../src/core/event.ts';
 import { Failure } from '../../../src/core/failure.ts';
-import type { About } from '../../../src/runner/journal/format.ts';
+import type { RunMetadata } from '../../../src/runner/journal/format.ts';
 import { withoutUnregisteredOutput, withShortOutput } from '../../../src/runner/journal/long-output.ts';
 import { readJournal } from '../../../src/runner/journal/read.ts';
 import { continueJournal, openJournal } from '../../../src/runner/journal/write.ts';
@@ -31,7 +31,7 @@ afterEach(async () => {
   await rm(state, { recursive: true });
 });
 
-const about: About = {
+const about: RunMetadata = {
   version: '0.1.0',
   user: 'root',
   host: 'headnode',

@@ -1,15 +1,15 @@
 import { expect, test } from 'vitest';
 import type { RunEvent } from '../../../src/core/event.ts';
 import { faultsIn, knownTypes } from '../../support/journal-lines.ts';
-import { goodRun, stamped, stoppedRun, where } from '../../support/run-events.ts';
+import { goodRun, stampEvents, stoppedRun, where } from '../../support/run-events.ts';
 
 test('the events of the sample runs match the event schema', () => {
-  for (const run of [goodRun, stoppedRun]) expect(faultsIn(stamped(run.map(plainStart)))).toEqual([]);
+  for (const run of [goodRun, stoppedRun]) expect(faultsIn(stampEvents(run.map(plainStart)))).toEqual([]);
 });
 
 test('the event schema knows every event type, and rejects extra, missing and invalid fields', () => {
   expect(knownTypes).toHaveLength(31);
-  const [good] = stamped([{ type: 'decided', where: where('t'), decision: 'done', how: 'typed' }]);
+  const [good] = stampEvents([{ type: 'decided', where: where('t'), decision: 'done', how: 'typed' }]);
   expect(faultsIn([good])).toEqual([]);
   for (const wrong of [
     { ...good, more: 1 },

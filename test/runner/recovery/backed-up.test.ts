@@ -5,13 +5,13 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import type { RunResult } from '../../../src/core/event.ts';
 import { earlierRuns } from '../../../src/history/recorded-runs.ts';
-import { type About, JOURNAL_FILE, VERSION } from '../../../src/runner/journal/format.ts';
+import { JOURNAL_FILE, type RunMetadata, VERSION } from '../../../src/runner/journal/format.ts';
 import { stoppedForBackup } from '../../../src/runner/recovery/earlier-runs/backed-up.ts';
 
-type Run = readonly [playbook: string, inputs: About['inputs'], outcome: RunResult];
+type Run = readonly [playbook: string, inputs: RunMetadata['inputs'], outcome: RunResult];
 
 function journal([playbook, inputs, outcome]: Run, atMs: number): string {
-  const about: About = {
+  const about: RunMetadata = {
     ...{ version: '1', user: 'root', host: 'headnode', cwd: '/', playbook, options: { forks: 10 } },
     ...{ inputs, secrets: [], files: {}, inventory: { origin: '', hosts: [], groups: {} } },
   };

@@ -4,7 +4,7 @@ import type { StampedEvent } from '../../../src/core/event.ts';
 import { Failure } from '../../../src/core/failure.ts';
 import { recordedRunOf } from '../../../src/runner/journal/recorded-run.ts';
 import { run } from '../../../src/runner/run.ts';
-import { acts, brings, plan, play, task, type WorldMore, world } from '../../support/world.ts';
+import { actModule, convergeModule, plan, play, task, type WorldOptions, world } from '../../support/world.ts';
 
 /** Each head node has services of its own; what BCM knows is the same on both. */
 function site() {
@@ -12,14 +12,14 @@ function site() {
   const services = new Map<string, string>();
   const overlay = { value: '' };
   const once = (name: string, work = async () => ({})) =>
-    acts(
+    actModule(
       async host => {
         log.push(`${name}@${host.name}`);
         return await work();
       },
       { name, repeat: () => 'never' },
     );
-  const service = brings({ value: '' }, 'stopped', {
+  const service = convergeModule({ value: '' }, 'stopped', {
     name: 'service',
     ofHost: true,
     observe: async ({ name }) =>
@@ -37,7 +37,7 @@ function site() {
       play(
         [
           task(once('once'), { id: 'p0.t0' }),
-          task(brings(overlay, 'new', { name: 'overlay' }), { id: 'p0.t1' }),
+          task(convergeModule(overlay, 'new', { name: 'overlay' }), { id: 'p0.t1' }),
           task(service, { id: 'p0.t2' }),
           task(
             once('last', async () => ({ ...(await last()) })),
@@ -55,7 +55,7 @@ const journalOf = (events: ReturnType<typeof world>['events']): readonly Stamped
 
 const heads = { active: 'headnode2', others: ['headnode'] };
 
-async function failOver(error: Failure, more: WorldMore = {}) {
+async function failOver(error: Failure, more: WorldOptions = {}) {
   const { log, overlay, on } = site();
   const first = world({ hosts: ['headnode', 'headnode2'] });
   await run(

@@ -7,13 +7,13 @@ import { afterEach, beforeEach, expect, test } from 'vitest';
 import type { Risk } from '../../../src/core/guard.ts';
 import type { Json } from '../../../src/core/value.ts';
 import { earlierRuns } from '../../../src/history/recorded-runs.ts';
-import { type About, JOURNAL_FILE, VERSION } from '../../../src/runner/journal/format.ts';
+import { JOURNAL_FILE, type RunMetadata, VERSION } from '../../../src/runner/journal/format.ts';
 import { Mask } from '../../../src/runner/journal/masking/mask.ts';
 import { isRepeated } from '../../../src/runner/recovery/earlier-runs/repeated-run.ts';
 import { fixturePath, releases } from '../../compatibility/releases.ts';
 import { checkOn } from '../../support/memory-cluster/runs.ts';
 import { clusterOf } from '../../support/memory-cluster/states.ts';
-import { goodRun, stamped } from '../../support/run-events.ts';
+import { goodRun, stampEvents } from '../../support/run-events.ts';
 
 const cwd = '/srv';
 let state: string;
@@ -28,7 +28,7 @@ const RISKS: Readonly<Record<string, Risk>> = {
   commanded: { kind: 'opaque', command: 'sh tidy.sh' },
 };
 const MOVE = { from: 'node001', to: 'node002' };
-const about: About = {
+const about: RunMetadata = {
   ...{ version: '1', user: 'root', host: 'headnode', cwd, playbook: 'migrate-member', options: { forks: 10 } },
   ...{ inputs: {}, secrets: [], files: {}, inventory: { origin: '', hosts: [], groups: {} } },
 };
@@ -48,7 +48,7 @@ async function remember(
   const folder = join(state, 'runs', `r${number}`);
   const lines = [
     { journal: VERSION, run: `r${number}`, about },
-    ...stamped(events).map(event => ({
+    ...stampEvents(events).map(event => ({
       ...event,
       ...(event.type === 'run-started' ? { playbook, inputs } : {}),
       atMs: event.atMs + number * 1e6,

@@ -12,25 +12,25 @@ import type { RunOptions } from '../../../src/runner/run-deps.ts';
 import { faultsIn } from '../../support/journal-lines.ts';
 import { fixedTest, shareOf } from '../../support/sweeps.ts';
 import {
-  acts,
+  actModule,
   args,
   block,
-  brings,
+  convergeModule,
+  debugModule,
   expr,
-  fails,
+  failModule,
   fakeClock,
   flush,
   guardOf,
   include,
   lit,
-  looks,
   loopOver,
+  observeModule,
   plan,
   play,
   promote,
   ref,
-  says,
-  setsFacts,
+  setFactModule,
   task,
   world,
 } from '../../support/world.ts';
@@ -108,7 +108,7 @@ function representative(): Site {
   const log: string[] = [];
   const values = new Map<string, string>();
   const once = (name: string) =>
-    acts(
+    actModule(
       async (host, params) => {
         log.push(`${name} ${JSON.stringify(params)}@${host.name}`);
         return { stdout: `${name} on ${host.name}` };
@@ -116,7 +116,7 @@ function representative(): Site {
       { name, repeat: () => 'never', done: async probe => doneOf(log, name, probe.name) },
     );
   const converges = (name: string, more: Partial<ConvergeModule> = {}) =>
-    brings({ value: '' }, 'new', {
+    convergeModule({ value: '' }, 'new', {
       observe: async (probe, params) => {
         const key = `${name} ${JSON.stringify(params)}@${probe.name}`;
         if (values.get(key) === 'new') return { kind: 'same', state: key, result: { value: 'new' } };
@@ -132,13 +132,13 @@ function representative(): Site {
   const handler = (name: string, number: number) =>
     task(once(name), { id: `p0.h${number}`, name, args: args({ handler: name }) });
   const handlers = [handler('early', 0), handler('both', 1), handler('late', 2), handler('idle', 3)];
-  const sees = looks(async probe => ({ nodes: ['a', 'b'], at: probe.name }), { name: 'sees' });
+  const sees = observeModule(async probe => ({ nodes: ['a', 'b'], at: probe.name }), { name: 'sees' });
 
   const steps = [
     task(sees, { id: 'p0.t0', name: 'look', register: 'seen' }),
     task(once('first'), { id: 'p0.t1', name: 'first', register: 'first', notify: ['p0.h0', 'p0.h1'] }),
-    task(setsFacts, { id: 'p0.t2', name: 'note', args: args({ noted: ref('first.stdout'), message: 'kept' }) }),
-    task(says, { id: 'p0.t3', name: 'say', args: args({ msg: ref('noted') }), register: 'said' }),
+    task(setFactModule, { id: 'p0.t2', name: 'note', args: args({ noted: ref('first.stdout'), message: 'kept' }) }),
+    task(debugModule, { id: 'p0.t3', name: 'say', args: args({ msg: ref('noted') }), register: 'said' }),
     task(once('each'), {
       id: 'p0.t4',
       name: 'each',
@@ -168,7 +168,7 @@ function representative(): Site {
     block(
       [
         task(once('risky'), { id: 'p0.b.t0', name: 'risky', notify: ['p0.h1', 'p0.h2'] }),
-        task(fails, { id: 'p0.b.t1', name: 'fail' }),
+        task(failModule, { id: 'p0.b.t1', name: 'fail' }),
         task(once('unreached'), { id: 'p0.b.t2', name: 'unreached' }),
       ],
       {
@@ -184,7 +184,7 @@ function representative(): Site {
         always: [task(once('clean'), { id: 'p0.b.a0', name: 'clean' })],
       },
     ),
-    task(fails, { id: 'p0.t6', name: 'ignored', ignoreErrors: lit(true), register: 'failed' }),
+    task(failModule, { id: 'p0.t6', name: 'ignored', ignoreErrors: lit(true), register: 'failed' }),
     task(once('skipped'), { id: 'p0.t7', name: 'skipped', when: [lit(false)], register: 'left', notify: ['p0.h3'] }),
     task(converges('last', { guarded: true, risks: () => [promote] }), {
       id: 'p0.t8',
@@ -292,11 +292,11 @@ describe('handlers', () => {
       const log: string[] = [];
       let broken = true;
       const act = (name: string) =>
-        acts(async () => {
+        actModule(async () => {
           log.push(name);
           return {};
         });
-      const flaky = acts(async () => {
+      const flaky = actModule(async () => {
         if (broken) throw new Failure('command-failed', 'rc 1');
         return {};
       });
@@ -325,7 +325,7 @@ describe('handlers', () => {
 describe('a resume', () => {
   const siteOf = (log: string[], ...steps: Step[]): Site => ({ plan: plan(play(steps)), log, state: () => log });
   const act = (log: string[], name: string, more: Partial<ActModule> = {}) =>
-    acts(
+    actModule(
       async () => {
         log.push(name);
         return { stdout: name };
@@ -336,7 +336,7 @@ describe('a resume', () => {
   fixedTest('retries the failed task and its `always` section, but no earlier task', async () => {
     const log: string[] = [];
     let broken = true;
-    const flaky = acts(async () => {
+    const flaky = actModule(async () => {
       log.push('flaky');
       if (broken) throw new Failure('command-failed', 'rc 1');
       return {};
@@ -360,7 +360,7 @@ describe('a resume', () => {
   fixedTest('repeats only the failed items of a loop', async () => {
     const log: string[] = [];
     let broken = true;
-    const each = acts(
+    const each = actModule(
       async (_host, params) => {
         log.push(String(params.item));
         if (broken && params.item === 2) throw new Failure('command-failed', 'rc 1');
@@ -385,7 +385,7 @@ describe('a resume', () => {
         task(act(log, 'use'), { id: 't1', args: args({ it: ref('kept.changed') }) }),
       );
     for (const [name, module, times] of [
-      ['looks', looks(async () => ({ at: log.push('looks') })), 2],
+      ['looks', observeModule(async () => ({ at: log.push('looks') })), 2],
       ['safe', act(log, 'safe', { repeat: () => 'safe' }), 1],
       ['done', act(log, 'done', { done: async () => (log.includes('done') ? {} : undefined) }), 1],
       ['once', act(log, 'once'), 1],
@@ -413,11 +413,11 @@ describe('a resume', () => {
   fixedTest('does not repeat a run_once task on a first host that had failed earlier', async () => {
     const log: string[] = [];
     let broken = true;
-    const flaky = acts(async host => {
+    const flaky = actModule(async host => {
       if (broken && host.name === 'node001') throw new Failure('command-failed', 'rc 1');
       return {};
     });
-    const once = acts(async host => {
+    const once = actModule(async host => {
       log.push(host.name);
       return {};
     });

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import type { MembershipView, Risk } from '../../../src/core/guard.ts';
 import { run } from '../../../src/runner/run.ts';
 import { quorumStatusOf, three } from '../../support/run-events.ts';
-import { acts, guardOf, plan, play, remove, task, world } from '../../support/world.ts';
+import { actModule, guardOf, plan, play, remove, task, world } from '../../support/world.ts';
 
 const health = (view: MembershipView, down: string): MembershipView => ({
   ...view,
@@ -23,7 +23,7 @@ async function ends(
   { lowers = false, verdict = 'safe' }: { lowers?: boolean; verdict?: 'safe' | 'refused' } = {},
 ) {
   let done = false;
-  const change = acts(
+  const change = actModule(
     async () => {
       done = true;
       return {};

@@ -4,33 +4,36 @@ import type { MembershipView, Risk } from '../../../src/core/guard.ts';
 import type { Task } from '../../../src/core/plan.ts';
 import { refusalFailure } from '../../../src/runner/dry-run/refusal.ts';
 import {
-  acts,
+  actModule,
   args,
   block,
-  brings,
+  convergeModule,
+  debugModule,
   eventsOf,
   expr,
-  fails,
+  failModule,
   guardOf,
   include,
   lit,
-  looks,
+  loggingModule,
   loopOver,
-  notes,
+  observeModule,
   promote,
   ref,
   remove,
   runSteps,
-  says,
-  setsFacts,
-  type TaskMore,
+  setFactModule,
+  type TaskOverrides,
   task,
 } from '../../support/world.ts';
 
 /** A task that brings a guarded state about once. */
-function guarded(risks: readonly Risk[] = [promote], more: TaskMore = {}): Task & { state: { value: string } } {
+function guarded(risks: readonly Risk[] = [promote], more: TaskOverrides = {}): Task & { state: { value: string } } {
   const state = { value: 'old' };
-  return { ...task(brings(state, 'new', { guarded: true, risks: () => risks }), { name: 'promote', ...more }), state };
+  return {
+    ...task(convergeModule(state, 'new', { guarded: true, risks: () => risks }), { name: 'promote', ...more }),
+    state,
+  };
 }
 
 test('a refusal names the risk, and the numbers of healthy voters before and after the change', () => {
@@ -58,7 +61,7 @@ describe('confirmation', () => {
     const log: string[] = [];
     const one = guarded();
     const two = guarded([remove], { name: 'remove' });
-    const { outcome, asked, events } = await runSteps([task(notes(log, 'before')), one, two], {
+    const { outcome, asked, events } = await runSteps([task(loggingModule(log, 'before')), one, two], {
       guard: guardOf('fragile'),
       answer: () => {
         log.push('asked');
@@ -100,7 +103,7 @@ describe('confirmation', () => {
     ['after a no', { answer: () => false }, 'interrupted', 'interrupted', []],
   ] as const)('%s nothing is done', async (_, more, ended, code, next) => {
     const one = guarded();
-    const { outcome, events, ends } = await runSteps([task(says), one], { guard: guardOf('safe'), ...more });
+    const { outcome, events, ends } = await runSteps([task(debugModule), one], { guard: guardOf('safe'), ...more });
     expect([outcome, ends, one.state.value]).toEqual([ended, [], 'old']);
     expect(eventsOf(events, 'planned-changes')).toHaveLength(1);
     expect(eventsOf(events, 'dry-run').filter(({ at }) => at === undefined)).toHaveLength(1);
@@ -115,8 +118,8 @@ describe('confirmation', () => {
   });
 
   test('a playbook that changes no membership just runs, opaque commands included', async () => {
-    const opaque = acts(async () => ({}), { risks: () => [{ kind: 'opaque', command: 'ls' }] });
-    const { outcome, events } = await runSteps([task(opaque), task(brings({ value: 'a' }, 'b'))], {
+    const opaque = actModule(async () => ({}), { risks: () => [{ kind: 'opaque', command: 'ls' }] });
+    const { outcome, events } = await runSteps([task(opaque), task(convergeModule({ value: 'a' }, 'b'))], {
       guard: guardOf('refused'),
     });
     expect(outcome).toBe('done');
@@ -146,7 +149,7 @@ describe('confirmation', () => {
   test('one confirmation covers all loop iterations that the plan showed', async () => {
     const rounds: string[] = [];
     const inner = task(
-      acts(async (_host, { node }) => ({ node: String(rounds.push(String(node))) }), {
+      actModule(async (_host, { node }) => ({ node: String(rounds.push(String(node))) }), {
         guarded: true,
         risks: () => [promote],
       }),
@@ -162,7 +165,7 @@ describe('confirmation', () => {
 
   test('the confirmation of one loop iteration does not cover the same verdict in another', async () => {
     const inner = task(
-      acts(async () => ({}), { guarded: true, risks: () => [promote] }),
+      actModule(async () => ({}), { guarded: true, risks: () => [promote] }),
       { name: 'promote' },
     );
     let judged = 0;
@@ -193,7 +196,8 @@ describe('refusals', () => {
         return {};
       };
       const more = { guarded: true, risks: () => [promote] };
-      const module = kind === 'act' ? acts(apply, more) : brings({ value: 'old' }, 'new', { ...more, apply });
+      const module =
+        kind === 'act' ? actModule(apply, more) : convergeModule({ value: 'old' }, 'new', { ...more, apply });
       const { outcome, ends } = await runSteps([task(module, { name: 't' })], {
         hosts: ['a', 'b'],
         guard,
@@ -206,7 +210,7 @@ describe('refusals', () => {
   test('a run changes nothing if any planned step is refused', async () => {
     const log: string[] = [];
     const one = guarded();
-    const acting = acts(async () => {
+    const acting = actModule(async () => {
       log.push('acted');
       return {};
     });
@@ -239,11 +243,11 @@ describe('refusals', () => {
     });
     const { outcome, ends } = await runSteps(
       [
-        block([one, task(notes(log, 'body'))], {
-          rescue: [task(notes(log, 'rescue'))],
-          always: [task(notes(log, 'always'), { name: 'always', when: [expr(() => judged > 2)] })],
+        block([one, task(loggingModule(log, 'body'))], {
+          rescue: [task(loggingModule(log, 'rescue'))],
+          always: [task(loggingModule(log, 'always'), { name: 'always', when: [expr(() => judged > 2)] })],
         }),
-        task(notes(log, 'later')),
+        task(loggingModule(log, 'later')),
         guarded([remove], { when: [expr(() => judged < 2)] }),
       ],
       { hosts: ['a', 'b'], guard: { ...guard }, options: { yes: true, forks: 1 } },
@@ -285,7 +289,7 @@ describe('guarded changes', () => {
     let peak = 0;
     let value = 'old';
     let applied = 0;
-    const module = brings({ value }, 'new', {
+    const module = convergeModule({ value }, 'new', {
       guarded: true,
       risks: () => [promote],
       observe: async () =>
@@ -321,7 +325,7 @@ describe('guarded changes', () => {
   test('are judged with the evidence of earlier actions, such as a snapshot, which the dry run assumes', async () => {
     const guard = guardOf('safe');
     const proof = { kind: 'snapshot', takenAtMs: 5, path: '/x', membership: 'a:voter' } as const;
-    const snapshot = task(acts(async () => ({}), { proves: () => [proof] }));
+    const snapshot = task(actModule(async () => ({}), { proves: () => [proof] }));
     await runSteps([guarded([promote]), snapshot, guarded([remove])], { guard, options: { yes: true } });
     expect(guard.contexts.map(({ probe, evidence }) => [probe.check, evidence])).toEqual([
       [true, []],
@@ -338,7 +342,7 @@ describe('guarded changes', () => {
       members: names.map(name => ({ id: name, name, role: 'voter', health: 'healthy', leader: false, peerUrl: '' })),
       quorumStatus: { voters: 2, healthy: 2, learners: 0, quorum: 2, spareVoters: 0 },
     });
-    const opaque = acts(
+    const opaque = actModule(
       async () => {
         names = ['node001'];
         return {};
@@ -375,27 +379,27 @@ describe('check mode', () => {
 
   test('changes nothing, and tasks that depend on the result of a skipped action end as unknown', async () => {
     const state = { value: 'old' };
-    const acting = acts(async () => {
+    const acting = actModule(async () => {
       throw new Error('must not run');
     });
     const { ends, events, outcome } = await runSteps(
       [
-        task(brings(state, 'new'), { name: 'bring', register: 'brought' }),
-        task(says, { name: 'is changed', when: [ref('brought.changed')] }),
-        task(says, { name: 'uses a field', args: args({ msg: ref('brought.value') }) }),
+        task(convergeModule(state, 'new'), { name: 'bring', register: 'brought' }),
+        task(debugModule, { name: 'is changed', when: [ref('brought.changed')] }),
+        task(debugModule, { name: 'uses a field', args: args({ msg: ref('brought.value') }) }),
         task(acting, { name: 'act', register: 'acted' }),
-        task(says, { name: 'asks', when: [ref('acted.rc')], register: 'asked' }),
-        task(says, { name: 'asks what was asked', when: [ref('asked.x')] }),
-        task(says, { name: 'false decides', when: [ref('acted.rc'), lit(false)] }),
-        task(says, { name: 'elsewhere', delegateTo: ref('acted.host') }),
-        task(says, { name: 'loops', loop: loopOver(ref('acted.items')) }),
+        task(debugModule, { name: 'asks', when: [ref('acted.rc')], register: 'asked' }),
+        task(debugModule, { name: 'asks what was asked', when: [ref('asked.x')] }),
+        task(debugModule, { name: 'false decides', when: [ref('acted.rc'), lit(false)] }),
+        task(debugModule, { name: 'elsewhere', delegateTo: ref('acted.host') }),
+        task(debugModule, { name: 'loops', loop: loopOver(ref('acted.items')) }),
         task(acting, { name: 'acts', loop: loopOver([1]), register: 'all' }),
-        task(says, { name: 'asks the loop', when: [ref('all.changed')] }),
-        include([task(says, { name: 'inner', register: 'inner' })], {
+        task(debugModule, { name: 'asks the loop', when: [ref('all.changed')] }),
+        include([task(debugModule, { name: 'inner', register: 'inner' })], {
           name: lit('includes'),
           loop: loopOver(ref('acted.items')),
         }),
-        task(says, { name: 'asks the inner', when: [ref('inner.x')] }),
+        task(debugModule, { name: 'asks the inner', when: [ref('inner.x')] }),
       ],
       check,
     );
@@ -423,14 +427,14 @@ describe('check mode', () => {
     const { ends } = await runSteps(
       [
         task(
-          acts(async () => ({})),
+          actModule(async () => ({})),
           { name: 'act', register: 'acted' },
         ),
-        task(setsFacts, { name: 'set', args: args({ a: 1, b: ref('acted.x') }) }),
-        task(setsFacts, { name: 'may set', args: args({ c: 1 }), when: [ref('acted.x')] }),
-        task(says, { name: 'a', args: args({ msg: ref('a') }) }),
-        task(says, { name: 'b', args: args({ msg: ref('b') }) }),
-        task(says, { name: 'c', args: args({ msg: ref('c') }) }),
+        task(setFactModule, { name: 'set', args: args({ a: 1, b: ref('acted.x') }) }),
+        task(setFactModule, { name: 'may set', args: args({ c: 1 }), when: [ref('acted.x')] }),
+        task(debugModule, { name: 'a', args: args({ msg: ref('a') }) }),
+        task(debugModule, { name: 'b', args: args({ msg: ref('b') }) }),
+        task(debugModule, { name: 'c', args: args({ msg: ref('c') }) }),
       ],
       check,
     );
@@ -444,11 +448,11 @@ describe('check mode', () => {
   });
 
   test('later tasks can use the result that a skipped change predicts', async () => {
-    const module = brings({ value: 'old' }, 'new', {
+    const module = convergeModule({ value: 'old' }, 'new', {
       observe: async () => ({ kind: 'differs', state: null, changes: [{ what: 'x' }], foreseen: { value: 'soon' } }),
     });
     const { events } = await runSteps(
-      [task(module, { register: 'r' }), task(says, { args: args({ msg: ref('r.value') }) })],
+      [task(module, { register: 'r' }), task(debugModule, { args: args({ msg: ref('r.value') }) })],
       check,
     );
     expect(eventsOf(events, 'ended')[1]?.text).toBe('soon');
@@ -458,7 +462,7 @@ describe('check mode', () => {
     const asked: string[] = [];
     const look = (name: string, foresees: boolean) =>
       task(
-        looks(
+        observeModule(
           async () => {
             asked.push(name);
             return {};
@@ -467,17 +471,17 @@ describe('check mode', () => {
         ),
         { name },
       );
-    const bring = task(brings({ value: 'old' }, 'new'), { name: 'bring' });
+    const bring = task(convergeModule({ value: 'old' }, 'new'), { name: 'bring' });
     const { ends } = await runSteps([look('a', false), bring, look('b', true), look('c', false)], check);
     expect(asked).toEqual(['a', 'b']);
     expect(ends.at(-1)).toBe('c@node001 unknown');
   });
 
   test('a failing task is not retried after a skipped change', async () => {
-    const failing = looks(async () => {
+    const failing = observeModule(async () => {
       throw new Failure('timed-out', 'not yet');
     });
-    const bring = task(brings({ value: 'old' }, 'new'));
+    const bring = task(convergeModule({ value: 'old' }, 'new'));
     const { clock, outcome } = await runSteps([bring, task(failing, { retries: lit(9) })], check);
     expect([outcome, clock.slept]).toEqual(['failed', []]);
   });
@@ -494,13 +498,13 @@ describe('check mode', () => {
   });
 
   test('a converge module that cannot read its state ends as unknown after a skipped change, and fails otherwise', async () => {
-    const blind = brings({ value: 'old' }, 'new', {
+    const blind = convergeModule({ value: 'old' }, 'new', {
       observe: async () => {
         throw new Failure('bcm-refused', 'no such overlay');
       },
     });
-    const unsure = brings({ value: 'old' }, 'new', { observe: async () => ({ kind: 'unknown', why: 'dark' }) });
-    const bring = task(brings({ value: 'old' }, 'new'));
+    const unsure = convergeModule({ value: 'old' }, 'new', { observe: async () => ({ kind: 'unknown', why: 'dark' }) });
+    const bring = task(convergeModule({ value: 'old' }, 'new'));
     const before = await runSteps([task(blind, { name: 't' })], check);
     expect([before.outcome, before.ends]).toEqual(['failed', ['t@node001 failed']]);
     const after = await runSteps([bring, task(blind, { name: 't' }), task(unsure, { name: 'u' })], check);
@@ -514,7 +518,7 @@ describe('the dry run', () => {
     const log: string[] = [];
     const one = guarded();
     one.state.value = 'new';
-    const { outcome, ends, events } = await runSteps([task(notes(log, 'look'), { name: 'look' }), one]);
+    const { outcome, ends, events } = await runSteps([task(loggingModule(log, 'look'), { name: 'look' }), one]);
     expect([outcome, log, ends]).toEqual(['done', ['look@node001'], ['look@node001 ok', 'promote@node001 ok']]);
     expect(eventsOf(events, 'play-started')).toHaveLength(1);
     expect(eventsOf(events, 'run-ended')[0]?.totals.node001).toMatchObject({ ok: 2 });
@@ -524,19 +528,22 @@ describe('the dry run', () => {
     const log: string[] = [];
     const same = guarded();
     same.state.value = 'new';
-    const real = task(notes(log, 'real'), { name: 'real', when: [expr(scope => scope.get('check_mode') === false)] });
+    const real = task(loggingModule(log, 'real'), {
+      name: 'real',
+      when: [expr(scope => scope.get('check_mode') === false)],
+    });
     expect((await runSteps([same, real])).ends).toEqual(['promote@node001 ok', 'real@node001 ok']);
-    const plain = task(brings({ value: 'a' }, 'b'), { name: 'plain' });
+    const plain = task(convergeModule({ value: 'a' }, 'b'), { name: 'plain' });
     expect((await runSteps([same, plain])).ends).toEqual(['promote@node001 ok', 'plain@node001 changed']);
     const proof = task(
-      acts(async () => ({}), { proves: () => [] }),
+      actModule(async () => ({}), { proves: () => [] }),
       { name: 'snapshot' },
     );
     expect((await runSteps([same, proof])).ends).toEqual(['promote@node001 ok', 'snapshot@node001 changed']);
   });
 
   test('fails the run without a prompt if a task fails before any skipped change', async () => {
-    const { outcome, asked, ends, events } = await runSteps([task(fails, { name: 'f' }), guarded()], {
+    const { outcome, asked, ends, events } = await runSteps([task(failModule, { name: 'f' }), guarded()], {
       answer: () => true,
     });
     expect([outcome, asked, ends]).toEqual(['failed', [], ['f@node001 failed']]);
@@ -545,7 +552,7 @@ describe('the dry run', () => {
 
   test('prevents all changes if a host that a later task needs is unreachable', async () => {
     const one = guarded();
-    const down = brings({ value: 'a' }, 'b', {
+    const down = convergeModule({ value: 'a' }, 'b', {
       observe: async () => {
         throw new Unreachable('node003', 'no route to host');
       },
@@ -563,7 +570,7 @@ describe('the dry run', () => {
 
   test('a failure after a skipped change leaves the later changes unknown, with a warning', async () => {
     const { events, outcome } = await runSteps(
-      [guarded(), task(fails, { name: 'f', when: [expr(scope => scope.get('check_mode') === true)] })],
+      [guarded(), task(failModule, { name: 'f', when: [expr(scope => scope.get('check_mode') === true)] })],
       { options: { yes: true } },
     );
     expect(outcome).toBe('done');
@@ -577,7 +584,7 @@ describe('the dry run', () => {
     ['warns, if the risk is allowed,', ['lost-quorum'], 1],
   ])('a run with a refused change %s that its later changes are unknown', async (_, allow, count) => {
     const inDryRun = [expr(scope => scope.get('check_mode') === true)];
-    const { events } = await runSteps([guarded(), task(fails, { name: 'f', when: inDryRun })], {
+    const { events } = await runSteps([guarded(), task(failModule, { name: 'f', when: inDryRun })], {
       guard: guardOf('refused'),
       options: { yes: true, allow },
     });
@@ -588,7 +595,7 @@ describe('the dry run', () => {
   test('does not leak its registered results into the real run', async () => {
     const { ends } = await runSteps(
       [
-        task(says, { name: 'first', when: [expr(scope => scope.get('r') === undefined)] }),
+        task(debugModule, { name: 'first', when: [expr(scope => scope.get('r') === undefined)] }),
         guarded([promote], { register: 'r' }),
       ],
       { options: { yes: true } },

@@ -5,13 +5,13 @@ import type { MembershipLock } from '../../../src/core/lock.ts';
 import { type Overlay, summarizeOverlay } from '../../../src/platforms/bcm/overlay.ts';
 import { run } from '../../../src/runner/run.ts';
 import {
-  acts,
-  brings,
+  actModule,
+  convergeModule,
   eventsOf,
   freeLock,
   guardOf,
-  looks,
-  notes,
+  loggingModule,
+  observeModule,
   plan,
   play,
   promote,
@@ -23,7 +23,7 @@ import {
 
 const state = () => ({ value: 'old' });
 const guarded = (risks: readonly Risk[] = [promote], more = {}) =>
-  task(brings(state(), 'new', { guarded: true, risks: () => risks, ...more }), { name: 'promote' });
+  task(convergeModule(state(), 'new', { guarded: true, risks: () => risks, ...more }), { name: 'promote' });
 const lockOf = (take: () => Promise<never>): MembershipLock => ({ ...freeLock(), take });
 const yes = { options: { yes: true } };
 
@@ -43,7 +43,7 @@ describe('the lock on the membership', () => {
 
   test('is not taken where nothing is to be changed, nor in check mode', async () => {
     const log: string[] = [];
-    const there = task(brings({ value: 'new' }, 'new', { guarded: true, risks: () => [promote] }));
+    const there = task(convergeModule({ value: 'new' }, 'new', { guarded: true, risks: () => [promote] }));
     expect((await runSteps([there], { lock: freeLock(log), ...yes })).outcome).toBe('done');
     await runSteps([guarded()], { lock: freeLock(log), options: { check: true } });
     expect(log).toEqual([]);
@@ -52,11 +52,11 @@ describe('the lock on the membership', () => {
   test('that a killed run left behind is released by a resume that does not need it', async () => {
     const recordedRun = { begunAtMs: 0, ended: [], interrupted: [] };
     const groups = new Map([['etcd', ['node001']]]);
-    const there = task(brings({ value: 'new' }, 'new', { guarded: true, risks: () => [promote] }));
+    const there = task(convergeModule({ value: 'new' }, 'new', { guarded: true, risks: () => [promote] }));
     for (const [steps, more, wanted] of [
       [[there], { recordedRun }, ['free']],
       [[there], {}, []],
-      [[task(looks(async () => ({})))], { recordedRun }, []],
+      [[task(observeModule(async () => ({})))], { recordedRun }, []],
       [[guarded()], { recordedRun }, ['take', 'confirm', 'release']],
     ] as const) {
       const log: string[] = [];
@@ -89,7 +89,7 @@ describe('the lock on the membership', () => {
       throw new Failure('locked', 'another run is changing this cluster: r0');
     });
     const log: string[] = [];
-    const { outcome, asked, events } = await runSteps([guarded(), task(notes(log, 'after'))], {
+    const { outcome, asked, events } = await runSteps([guarded(), task(loggingModule(log, 'after'))], {
       lock: held,
       answer: () => true,
     });
@@ -125,7 +125,7 @@ describe('the lock on the membership', () => {
 
   test('is not taken for a command of unknown effect', async () => {
     const log: string[] = [];
-    const opaque = task(acts(async () => ({}), { risks: () => [{ kind: 'opaque', command: 'make' }] }));
+    const opaque = task(actModule(async () => ({}), { risks: () => [{ kind: 'opaque', command: 'make' }] }));
     expect((await runSteps([opaque], { lock: freeLock(log) })).outcome).toBe('done');
     expect(log).toEqual([]);
   });
@@ -158,7 +158,7 @@ describe('the membership and overlays that a run expects', () => {
     };
     const old = state();
     const one = task(
-      brings(old, 'new', {
+      convergeModule(old, 'new', {
         guarded: true,
         risks: () => [promote],
         apply: async () => {

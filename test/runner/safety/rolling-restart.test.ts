@@ -3,7 +3,7 @@ import type { MembershipView, Risk } from '../../../src/core/guard.ts';
 import type { ActModule } from '../../../src/core/module.ts';
 import type { Play, Task } from '../../../src/core/plan.ts';
 import { run } from '../../../src/runner/run.ts';
-import { access, acts, brings, eventsOf, guardOf, plan, play, task, world } from '../../support/world.ts';
+import { access, actModule, convergeModule, eventsOf, guardOf, plan, play, task, world } from '../../support/world.ts';
 
 const HOSTS = ['node001', 'node002', 'node003'];
 const restart = (host: string): Risk => ({
@@ -87,7 +87,7 @@ const ROLLING = [
 
 describe('a restart of etcd on several hosts', () => {
   const restarts = (seen: Cluster, more = {}) =>
-    acts(apply(seen), { guarded: true, risks: (_params, host) => [restart(host)], ...more });
+    actModule(apply(seen), { guarded: true, risks: (_params, host) => [restart(host)], ...more });
 
   test.each([
     ['a task', (seen: Cluster) => [[task(restarts(seen))], {}] as const],
@@ -101,7 +101,7 @@ describe('a restart of etcd on several hosts', () => {
         [
           [
             task(
-              acts(async () => ({})),
+              actModule(async () => ({})),
               { notify: ['h'] },
             ),
           ],
@@ -138,7 +138,11 @@ describe('a restart of etcd on several hosts', () => {
   test('restarts nothing if the units are already in the desired state', async () => {
     const seen = cluster();
     const expectedRisks = () => [restart('')];
-    const there = brings({ value: 'new' }, 'new', { guarded: true, expectedRisks, risks: () => [restart('node001')] });
+    const there = convergeModule({ value: 'new' }, 'new', {
+      guarded: true,
+      expectedRisks,
+      risks: () => [restart('node001')],
+    });
     expect((await runOn(seen, [task(there)])).outcome).toBe('done');
     expect(seen.log).toEqual([]);
   });

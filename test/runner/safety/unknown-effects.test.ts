@@ -3,7 +3,7 @@ import { describe, expect, test, vi } from 'vitest';
 import type { RunEvent } from '../../../src/core/event.ts';
 import type { MembershipView } from '../../../src/core/guard.ts';
 import { recordedRunOf } from '../../../src/runner/journal/recorded-run.ts';
-import { acts, brings, eventsOf, expr, guardOf, lit, runSteps, task } from '../../support/world.ts';
+import { actModule, convergeModule, eventsOf, expr, guardOf, lit, runSteps, task } from '../../support/world.ts';
 
 const HOSTS = ['node001', 'node002', 'node003'];
 
@@ -43,7 +43,7 @@ function cluster(awayFor = Number.POSITIVE_INFINITY) {
     running -= 1;
   };
   const command = (stops: readonly string[]) =>
-    acts(
+    actModule(
       async ({ name }) => {
         await runOn(name, stops);
         return {};
@@ -71,7 +71,7 @@ test('an unknown command that stops etcd is not run on the next host', async () 
 test('a custom converge module that stops etcd is not run on the next host', async () => {
   const seen = cluster();
   const state = { value: 'old' };
-  const module = brings(state, 'new', {
+  const module = convergeModule(state, 'new', {
     risks: () => [{ kind: 'opaque', command: 'own' }],
     apply: async host => {
       await seen.runOn(host.name, HOSTS);
@@ -108,7 +108,7 @@ test('an unknown command runs on all hosts at once with `changed_when: false`, o
 test('an unknown command may run on the host of the stopped member, because it may start it again', async () => {
   const seen = cluster();
   const alone = { ...world(seen), hosts: ['node001'] };
-  const starts = acts(async () => ({ started: seen.away.delete('node001') }), {
+  const starts = actModule(async () => ({ started: seen.away.delete('node001') }), {
     risks: () => [{ kind: 'opaque', command: 'start.sh' }],
   });
   expect((await runSteps([task(seen.command(['node001'])), task(starts)], alone)).outcome).toBe('done');
@@ -142,7 +142,7 @@ async function runSeries(commands: string) {
   const view = vi.fn(seen.view);
   const tasks = commands.split(' ').map(word => {
     const apply = () => seen.runOn('node001', word.endsWith('!') ? HOSTS : []).then(() => ({}));
-    const module = acts(apply, { risks: () => [{ kind: 'opaque', command: word }] });
+    const module = actModule(apply, { risks: () => [{ kind: 'opaque', command: word }] });
     return task(module, { delegateTo: lit(word.replace('!', '')), runOnce: lit(true) });
   });
   const { outcome } = await runSteps(tasks, { ...world({ ...seen, view }), hosts: [...HOSTS, 'head'] });
@@ -221,7 +221,7 @@ test('a voter that came back and is stopped again holds back the next host', asy
       if (awayFor) seen.away.set('node001', awayFor);
       return {};
     };
-    const module = acts(apply, { risks: () => [{ kind: 'opaque', command: 'x' }] });
+    const module = actModule(apply, { risks: () => [{ kind: 'opaque', command: 'x' }] });
     return task(module, { delegateTo: lit(host), runOnce: lit(true) });
   };
   const tasks = [commandOn('head', 3), commandOn('node001', Number.POSITIVE_INFINITY), commandOn('node002')];

@@ -12,7 +12,7 @@ export interface Delays {
   loginMs?(host: string, isFirst: boolean): number;
 }
 
-export const delayed =
+export const connectWithDelays =
   ({ commandMs, loginMs }: Delays): Connect =>
   async (cluster, host) => {
     async function spend(ms = 0, limitMs: number, signal: AbortSignal | undefined, late: () => Failure): Promise<void> {

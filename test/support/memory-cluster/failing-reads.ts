@@ -6,7 +6,7 @@ import type { Connection, Job } from '../../../src/core/transport.ts';
 import { nameOfScript } from '../../../src/host/scripts/named-script.ts';
 import { RunProcess } from '../../../src/memory-cluster/process.ts';
 
-export type Way = 'timeout' | 'error' | 'silence' | 'delay';
+export type FailureMode = 'timeout' | 'error' | 'silence' | 'delay';
 
 export interface Read {
   readonly host: string;
@@ -17,7 +17,7 @@ export interface Read {
 }
 
 /** Decides whether a read fails this time, and how. */
-export type Failing = (read: Read) => Way | undefined;
+export type FailureInjector = (read: Read) => FailureMode | undefined;
 
 /** The programs and scripts that really can succeed without printing anything. */
 const MAY_BE_SILENT = [
@@ -33,7 +33,7 @@ const MAY_BE_SILENT = [
   ],
 ];
 
-export const waysOf = ({ program }: Read): readonly Way[] =>
+export const failureModesOf = ({ program }: Read): readonly FailureMode[] =>
   MAY_BE_SILENT.includes(program) ? ['timeout', 'error'] : ['timeout', 'error', 'silence'];
 
 /** How long a read without a limit of its own hangs, until its connection is given up. */
@@ -50,7 +50,12 @@ function readOf(host: string, { argv, input = '' }: Pick<Job, 'argv' | 'input'>)
   return { host, program, text: `${host}: ${argv.map(word => word.split('\n')[0]).join(' ')} ${input}`.trim() };
 }
 
-function disturbed(connection: Connection, host: string, { clock }: RunProcess, failing: Failing): Connection {
+function withInjectedFailures(
+  connection: Connection,
+  host: string,
+  { clock }: RunProcess,
+  failing: FailureInjector,
+): Connection {
   async function timeOut({ program }: Read, signal: AbortSignal, limitMs = UNLIMITED_MS): Promise<never> {
     await clock.sleep(limitMs, signal);
     throw new Failure('timed-out', `${host}: ${program} did not end in time`);
@@ -59,28 +64,28 @@ function disturbed(connection: Connection, host: string, { clock }: RunProcess, 
     ...connection,
     async execute(job) {
       const read = readOf(host, job);
-      const way = failing(read);
-      if (way === 'delay') await clock.sleep(DELAY_MS, job.signal);
-      if (way === undefined || way === 'delay') return await connection.execute(job);
-      if (way === 'timeout') return await timeOut(read, job.signal, job.timeoutMs);
-      return way === 'error' ? KILLED : { code: 0, stdout: '', stderr: '', durationMs: 0 };
+      const mode = failing(read);
+      if (mode === 'delay') await clock.sleep(DELAY_MS, job.signal);
+      if (mode === undefined || mode === 'delay') return await connection.execute(job);
+      if (mode === 'timeout') return await timeOut(read, job.signal, job.timeoutMs);
+      return mode === 'error' ? KILLED : { code: 0, stdout: '', stderr: '', durationMs: 0 };
     },
     async readFile(path, signal) {
       const read = readOf(host, { argv: ['readFile', path] });
-      const way = failing(read);
-      if (way === undefined) return await connection.readFile(path, signal);
-      if (way === 'timeout') return await timeOut(read, signal);
+      const mode = failing(read);
+      if (mode === undefined) return await connection.readFile(path, signal);
+      if (mode === 'timeout') return await timeOut(read, signal);
       throw new Failure('command-failed', `${host}: ${path}: Cannot allocate memory`);
     },
   };
 }
 
 /** Calls `work`, during which `failing` is asked before each command and each reading of a file. */
-export async function withFailingReads<T>(failing: Failing, work: () => Promise<T>): Promise<T> {
+export async function withFailingReads<T>(failing: FailureInjector, work: () => Promise<T>): Promise<T> {
   const { connect } = RunProcess.prototype;
   const spy = vi.spyOn(RunProcess.prototype, 'connect');
   spy.mockImplementation(async function (this: RunProcess, host, open) {
-    return disturbed(await connect.call(this, host, open), host, this, failing);
+    return withInjectedFailures(await connect.call(this, host, open), host, this, failing);
   });
   try {
     return await work();

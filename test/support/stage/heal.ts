@@ -1,20 +1,20 @@
 // A person on call who does what `quorate status` says and nothing else, until it finds nothing more.
 import type { Repair } from '../../../src/stage/faults.ts';
-import type { Ended, Stage } from '../../../src/stage/stage.ts';
+import type { RunOutcome, Stage } from '../../../src/stage/stage.ts';
 
-export interface Healed {
+export interface HealResult {
   /** The commands that were run, and `by hand: KIND` for each manual repair. */
   readonly steps: readonly string[];
   /** The advice that led to each repair. */
   readonly reasons: readonly string[];
   /** The commands that failed. A failure may lead on all the same, because it shows what is wrong. */
-  readonly failed: readonly (Ended & { readonly command: string })[];
+  readonly failed: readonly (RunOutcome & { readonly command: string })[];
 }
 
-const MOST_STEPS = 9;
+const MAX_STEPS = 9;
 const PAUSE_S = 2;
 /** A repair may take a moment to show in the status. */
-const MOST_PAUSES = 20;
+const MAX_PAUSES = 20;
 const REFUSED = 6;
 
 /** The faults really switch nodes off, so this step needs no action. */
@@ -25,10 +25,10 @@ const firstCommand = (plan = []) => plan.find(step => !isPrecaution(step))?.comm
 const commandAfterPrecaution = ({ plan }) => (isPrecaution(plan[0]) ? firstCommand(plan) : undefined);
 
 /** Throws on a dead end, on a circle, and if a guard refuses an advised command. */
-export async function heal(stage: Stage, repairs: readonly Repair[] = []): Promise<Healed> {
+export async function heal(stage: Stage, repairs: readonly Repair[] = []): Promise<HealResult> {
   const open = new Set(repairs);
   const [steps, reasons]: [string[], string[]] = [[], []];
-  const failed: Healed['failed'][number][] = [];
+  const failed: HealResult['failed'][number][] = [];
   for (let pauses = 0; ; ) {
     const report = await stage.status();
     const cause = report.causes.find(({ kind }) => !stage.noise.includes(kind));
@@ -37,7 +37,7 @@ export async function heal(stage: Stage, repairs: readonly Repair[] = []): Promi
       new Error(
         [`${why}: ${report.advice.reason}`, 'after:', ...steps, ...failed.map(({ said }) => said)].join('\n  '),
       );
-    if (steps.length === MOST_STEPS) throw stuck('too many steps');
+    if (steps.length === MAX_STEPS) throw stuck('too many steps');
 
     const fitting = [...open].filter(
       ({ shownAs, node = '' }) => shownAs.includes(cause.kind) && cause.text.includes(node),
@@ -57,7 +57,7 @@ export async function heal(stage: Stage, repairs: readonly Repair[] = []): Promi
       for (const action of actions) await action(report);
     } else {
       pauses += 1;
-      if (pauses > MOST_PAUSES) throw stuck('a dead end');
+      if (pauses > MAX_PAUSES) throw stuck('a dead end');
       await stage.pause(PAUSE_S);
       continue;
     }

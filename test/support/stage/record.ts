@@ -20,7 +20,7 @@ export async function record(stage: LabStage): Promise<{ text: string; report: S
 }
 
 /** These findings only say that the fault has not had its full effect yet. */
-export const PASSING = ['etcd-starting', 'node-starting', 'api-server-starting'];
+export const TRANSIENT_FINDINGS = ['etcd-starting', 'node-starting', 'api-server-starting'];
 
 const AN_ERROR = expect.objectContaining({ severity: 'error' });
 
@@ -46,7 +46,9 @@ export function describeRecordings(site: Site): void {
           recorded = { text };
           const isTelling = ({ kind }) =>
             !stage.noise.includes(kind) || name.includes('slow') || name.includes('stalls');
-          return isHealthy === true || report.causes.some(one => isTelling(one) && !PASSING.includes(one.kind));
+          return (
+            isHealthy === true || report.causes.some(one => isTelling(one) && !TRANSIENT_FINDINGS.includes(one.kind))
+          );
         };
         await expect.poll(showsFault, { timeout: 120_000, interval: 2000 }).toBe(true);
         await writeFile(recordingPath(name), gzipSync(recorded.text, { level: 9 }));

@@ -3,7 +3,7 @@ import { expect } from 'vitest';
 import { Refused, serves, until, untilServing } from '../../../src/stage/by-hand.ts';
 import type { Fault } from '../../../src/stage/faults.ts';
 import { nodesUpTo, type Stage } from '../../../src/stage/stage.ts';
-import { type Healed, heal } from './heal.ts';
+import { type HealResult, heal } from './heal.ts';
 import { memberNodes } from './members.ts';
 
 export interface Strike<On extends Stage> {
@@ -20,7 +20,7 @@ export async function strikeIfPossible<On extends Stage>(stage: On, { fault, nod
   }
 }
 
-export function healAfter<On extends Stage>(stage: On, strikes: readonly Strike<On>[]): Promise<Healed> {
+export function healAfter<On extends Stage>(stage: On, strikes: readonly Strike<On>[]): Promise<HealResult> {
   return heal(
     stage,
     strikes.flatMap(({ fault, node }) => fault.repair?.(stage, node) ?? []),

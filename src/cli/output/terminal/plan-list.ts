@@ -1,6 +1,6 @@
 import type { PlanStep, StepState } from '../../../core/events/plan-tracker.ts';
 import { countOf } from '../../../core/units/count-of.ts';
-import { titleAmong } from '../planned-changes.ts';
+import { distinctTitle } from '../planned-changes.ts';
 import { cut } from '../text/columns.ts';
 import type { Frame, Place, Screen } from './screen.ts';
 import { spinner, type TaskStyle } from './task-lines.ts';
@@ -83,7 +83,7 @@ export class PlanList extends TaskList {
   }
 
   #addStep(step: PlanStep, index: number): Row {
-    const name = titleAmong(this.#planned, step) + (this.#hasSeveralHosts ? `, ${step.host}` : '');
+    const name = distinctTitle(this.#planned, step) + (this.#hasSeveralHosts ? `, ${step.host}` : '');
     const number = String(step.number).padStart(String(this.#planned.length).length);
     const title = step.number === undefined ? `not in the plan: ${name}` : `${number}. ${name}`;
     const row: Row = { title, state: 'waiting' };

@@ -3,12 +3,12 @@ import { countOf } from '../../../core/units/count-of.ts';
 import { hostRanges } from '../../../core/units/node-ranges.ts';
 import { cut, pad, width, wrap } from '../text/columns.ts';
 import {
-  atMost,
   changeLine,
   conditionLine,
   durationColumn,
   elapsed,
   errorLines,
+  limitSuffix,
   oneLine,
   statusStyle,
   statusWord,
@@ -175,7 +175,7 @@ function waitLines(task: TaskState, row: RowState, nowMs: number, look: TaskStyl
   if (texts.length === 0) return [];
   const since = elapsed(nowMs - (sinceMs ?? nowMs));
   const bar = fraction === undefined ? '' : `  ${progressBar(fraction, look)}`;
-  const ending = `${atMost(limitMs)}${since && `: ${since}`}${bar}`;
+  const ending = `${limitSuffix(limitMs)}${since && `: ${since}`}${bar}`;
   const [text, room] = [texts.join('; '), inside(task, look)];
   if (width(text + ending) <= room) return [indent(task, 4) + text + ending];
   const [first = '', ...rest] = wrap(text, room);

@@ -39,7 +39,7 @@ export function elapsed(ms: number): string {
 }
 
 /** Formats the limit of a wait, to be appended to its description. */
-export function atMost(limitMs: number | undefined): string {
+export function limitSuffix(limitMs: number | undefined): string {
   return limitMs === undefined ? '' : `, at most ${formatDuration(limitMs)}`;
 }
 
@@ -79,7 +79,7 @@ export function titleOf(where: Where): string {
 }
 
 /** Puts a title before a message: `Promote node002: it is behind`, or `Is node002 in sync? it is behind`. */
-export function titled(title: string, text: string): string {
+export function withTitle(title: string, text: string): string {
   return `${title}${isQuestion(title) ? '' : ':'} ${text}`;
 }
 

@@ -1,7 +1,7 @@
 // Compares the members with their own past. That reveals a mistake that was made on all of them, or outside etcd.
 
 import { describeProperty, isOfCertificate, keyOf, sourceOf } from '../../../etcd/model/properties.ts';
-import { writtenSinceHealth } from '../../evidence/closer-look.ts';
+import { writtenSinceHealth } from '../../evidence/host-clues.ts';
 import { lateFacts } from '../../facts.ts';
 import { nodesOf } from '../../finding.ts';
 import type { HealthyState, NodeState, Situation } from '../../situation.ts';

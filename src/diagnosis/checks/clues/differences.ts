@@ -25,7 +25,7 @@ export interface Difference {
 
 /** Describes how a member differs from the healthy members, or from all others if none is healthy. */
 export const differencesOf = (node: ExaminedNode, evidence: ClusterEvidence): readonly string[] =>
-  shortened(compareWithOthers(node, evidence));
+  summarizeDifferences(compareWithOthers(node, evidence));
 
 /** True if at least two other members agree on a property, and this member differs from them. */
 export function isOddOneOut(node: ExaminedNode, trait: string, evidence: ClusterEvidence): boolean {
@@ -46,7 +46,7 @@ export const isHiddenByScript = (trait: string, report: NodeReport | undefined):
  * Formats the differences as a short list. Differences in files share one line, because they tend to have one cause,
  * such as a different user.
  */
-export function shortened(found: readonly Difference[]): readonly string[] {
+export function summarizeDifferences(found: readonly Difference[]): readonly string[] {
   const lines = found.filter(({ trait }) => !isFile(trait)).map(({ text }) => text);
   const [file, ...moreFiles] = found.filter(({ trait }) => isFile(trait));
   if (file) lines.push(moreFiles.length > 0 ? `${file.text} (${moreFiles.length + 1} files differ)` : file.text);

@@ -9,7 +9,7 @@ import { type ClusterEvidence, type ExaminedNode, examinedMembers, isExamined, n
 import { pendingSettings } from '../member/next-start.ts';
 import { changedTraits } from './changes.ts';
 import { differencesOf } from './differences.ts';
-import { type Lead, leadsAround, leadsInMember, leadsInSettings, leadsOf, networkLeads, ranked } from './leads.ts';
+import { type Lead, leadsAround, leadsInMember, leadsInSettings, leadsOf, networkLeads, sortByRank } from './leads.ts';
 import { errorsOf, mentionIn } from './mentions.ts';
 import { changedSurroundings } from './surroundings.ts';
 
@@ -25,16 +25,16 @@ export function withGuesses(findings: readonly Finding[], evidence: ClusterEvide
 
 function withGuess(finding: Finding, evidence: ClusterEvidence): Finding {
   const node = evidence.nodes.filter(isExamined).find(({ name }) => name === finding.node);
-  const repairs = laterChanges(finding, evidence);
-  const leads = ranked(leadsFor(finding, node, evidence)).filter(({ subject }) => !repairs.has(subject));
+  const changedAfterOnset = subjectsChangedAfterOnset(finding, evidence);
+  const leads = sortByRank(leadsFor(finding, node, evidence)).filter(({ subject }) => !changedAfterOnset.has(subject));
   // If the rule has made a guess itself, a lead replaces it only if it is recent or an error mentions it.
   const lead = leads.find(({ isRecent, mention }) => isRecent || mention !== 'none' || finding.guess === undefined);
-  const guess = lead ? undoing(lead, node, evidence) : finding.guess;
-  const restart = finding.suspects === 'anywhere' ? pendingRepair(evidence) : undefined;
-  const possibility = guess && `Possible cause: ${guess}`;
+  const guess = lead ? adviceToUndo(lead, node, evidence) : finding.guess;
+  const restartHint = finding.suspects === 'anywhere' ? pendingRestartHint(evidence) : undefined;
+  const guessSentence = guess && `Possible cause: ${guess}`;
   // The hint for a network fault rests on a measurement, so it precedes the guess. Other hints only point to the log.
   const isMeasured = finding.suspects === 'network';
-  const sentences = isMeasured ? [finding.hint, possibility] : [restart, possibility, finding.hint];
+  const sentences = isMeasured ? [finding.hint, guessSentence] : [restartHint, guessSentence, finding.hint];
   const hint = sentences.filter(Boolean).join('. ') || undefined;
   if (!node || finding.suspects !== 'member') return { ...finding, hint };
   const details = [...(lead ? [] : settingsInErrors(node)), ...differencesOf(node, evidence)];
@@ -57,8 +57,8 @@ function leadsFor(finding: Finding, node: ExaminedNode | undefined, evidence: Cl
 function recentLeads({ kind }: Finding, evidence: ClusterEvidence): readonly Lead[] {
   const nodes = examinedMembers(evidence).map(({ node }) => node);
   const names = KINDS[kind].mayBeNetwork ? nodes.map(({ name }) => name) : [];
-  const ofNodes = nodes.flatMap(node => [...leadsInSettings(node, evidence), ...leadsAround(node, evidence)]);
-  return [...networkLeads(names, evidence), ...ofNodes].filter(lead => lead.isRecent && !movesData(lead));
+  const nodeLeads = nodes.flatMap(node => [...leadsInSettings(node, evidence), ...leadsAround(node, evidence)]);
+  return [...networkLeads(names, evidence), ...nodeLeads].filter(lead => lead.isRecent && !movesData(lead));
 }
 
 /** True if a lead changed the location or the encryption of the data. Undoing it would lose later writes. */
@@ -71,7 +71,7 @@ const movesData = ({ subject, place }: Lead): boolean =>
  * Returns the subjects of all changes since the first check that found the trouble. They cannot have caused it, and may
  * be the repairs that `status` has advised.
  */
-function laterChanges({ sinceMs }: Finding, evidence: ClusterEvidence): ReadonlySet<string> {
+function subjectsChangedAfterOnset({ sinceMs }: Finding, evidence: ClusterEvidence): ReadonlySet<string> {
   const { onset, firstSeen = [] } = evidence;
   const hasBegun = sinceMs !== undefined || firstSeen.some(({ kind }) => isErrorKind(kind));
   if (!onset || !hasBegun) return new Set();
@@ -86,13 +86,13 @@ function laterChanges({ sinceMs }: Finding, evidence: ClusterEvidence): Readonly
   return new Set(subjects);
 }
 
-function undoing(lead: Lead, node: ExaminedNode | undefined, { site, overlay }: ClusterEvidence): string {
-  const where = node && lead.place === 'etcd' ? manualSteps(site, overlay).correctOptions(node).hint : undefined;
+function adviceToUndo(lead: Lead, node: ExaminedNode | undefined, { site, overlay }: ClusterEvidence): string {
+  const optionsHint = node && lead.place === 'etcd' ? manualSteps(site, overlay).correctOptions(node).hint : undefined;
   const advice = lead.mention === 'exact' ? 'Its error refers to that, so undo it' : 'Undoing that would confirm it';
-  return [lead.text, advice, where].filter(Boolean).join('. ');
+  return [lead.text, advice, optionsHint].filter(Boolean).join('. ');
 }
 
-function pendingRepair(evidence: ClusterEvidence): string | undefined {
+function pendingRestartHint(evidence: ClusterEvidence): string | undefined {
   const pending = nodesWhere(node => pendingSettings(node).length > 0, evidence);
   if (!pending || !evidence.cluster.linearizable) return undefined;
   return `etcd on ${pending} does not run with its present settings yet. If they are the repair: ${runCommand(evidence.site, 'rolling-restart')}`;

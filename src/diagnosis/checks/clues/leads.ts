@@ -2,14 +2,14 @@
 
 import { sourceOf } from '../../../etcd/model/properties.ts';
 import { tcpUrlsIn } from '../../../etcd/model/restart/listen-clash.ts';
-import type { Thing } from '../../../facts/host/surroundings.ts';
+import type { HostItem } from '../../../facts/host/surroundings.ts';
 import { MANIFEST } from '../../../host/scripts/find-api-server.ts';
 import { ETCD_MANIFEST } from '../../../host/scripts/static-pod.ts';
 import { type ClusterEvidence, type ExaminedNode, examinedMembers, nodesWhere } from '../check.ts';
 import { type Change, changedFiles, changedTraits } from './changes.ts';
 import { compareWithOthers, type Difference, suspicionOf } from './differences.ts';
 import { errorsOf, type Mention, mentionIn } from './mentions.ts';
-import { changedSurroundings, type Oddity, oddSurroundings } from './surroundings.ts';
+import { type Anomaly, changedSurroundings, oddSurroundings } from './surroundings.ts';
 
 export interface Lead {
   /** The key of the property, the line that lists the thing, or the path of the file. */
@@ -28,7 +28,7 @@ const RANKS = ['recent exact', 'recent related', 'old exact', 'recent none', 'ol
 
 const rankOf = ({ isRecent, mention }: Lead): number => RANKS.indexOf(`${isRecent ? 'recent' : 'old'} ${mention}`);
 
-export const ranked = (leads: readonly Lead[]): readonly Lead[] => leads.toSorted((a, b) => rankOf(a) - rankOf(b));
+export const sortByRank = (leads: readonly Lead[]): readonly Lead[] => leads.toSorted((a, b) => rankOf(a) - rankOf(b));
 
 /** Returns the differences that could explain a failure of the member, with the most likely one first. */
 export function suspectsOf(node: ExaminedNode, evidence: ClusterEvidence): readonly Difference[] {
@@ -85,7 +85,7 @@ function isProven({ trait, value }: Change, evidence: ClusterEvidence): boolean 
 export const leadsInMember = (node: ExaminedNode, evidence: ClusterEvidence): readonly Lead[] =>
   leadsInSettings(node, evidence).filter(({ place }) => place !== 'api-server');
 
-function aboutThing({ thing, text }: Oddity, nodes: string, isRecent: boolean, isConnected: boolean): Lead {
+function aboutThing({ thing, text }: Anomaly, nodes: string, isRecent: boolean, isConnected: boolean): Lead {
   const place = thing.isOfNetwork ? 'network' : 'host';
   const mention = isConnected ? 'related' : 'none';
   return { subject: thing.line, text: `on ${nodes}, ${text}`, place, isRecent, mention };
@@ -102,14 +102,14 @@ function changesAround(node: ExaminedNode, evidence: ClusterEvidence, errors: re
   });
 }
 
-function namesPortOfEtcd({ line, isOfNetwork }: Thing, { report }: ExaminedNode): boolean {
+function namesPortOfEtcd({ line, isOfNetwork }: HostItem, { report }: ExaminedNode): boolean {
   const urls = ['listen-peer-urls', 'listen-client-urls'].flatMap(flag => tcpUrlsIn(report.settings.get(flag)));
   const numbers = line.split(/\D+/);
   return isOfNetwork === true && urls.some(({ port }) => numbers.includes(port));
 }
 
 /** True if the thing has an address that is no member's, and about which a member complains. */
-function hasLoggedAddress({ line }: Thing, evidence: ClusterEvidence): boolean {
+function hasLoggedAddress({ line }: HostItem, evidence: ClusterEvidence): boolean {
   const nodes = examinedMembers(evidence).map(({ node }) => node);
   const addressesIn = (text: string): readonly string[] => text.match(/\b\d{1,3}(\.\d{1,3}){3}\b/g) ?? [];
   const usual = ['127.0.0.1', '0.0.0.0', ...nodes.map(({ address }) => address)];
@@ -118,7 +118,7 @@ function hasLoggedAddress({ line }: Thing, evidence: ClusterEvidence): boolean {
 }
 
 /** True if an error has the address or the mount point with which the thing begins, or the lookup of a name that it has. */
-function isMentioned({ line }: Thing, errors: readonly string[]): boolean {
+function isMentioned({ line }: HostItem, errors: readonly string[]): boolean {
   const [, address, mountPoint] = /^(?:(?!127\.0\.0\.1\b)(\d[\d.]{6,14})\b|(\/\S+))/.exec(line) ?? [];
   const words = errors.join(' ').split(/[^\w./-]+/);
   const isLookedUp = (word: string, at: number): boolean =>
@@ -159,7 +159,7 @@ export function leadsAround(node: ExaminedNode, evidence: ClusterEvidence): read
 
 /** Returns all leads about a member, the most likely first. */
 export const leadsOf = (node: ExaminedNode, evidence: ClusterEvidence): readonly Lead[] =>
-  ranked([...leadsInMember(node, evidence), ...leadsAround(node, evidence)]);
+  sortByRank([...leadsInMember(node, evidence), ...leadsAround(node, evidence)]);
 
 /** Returns the recent changes of the network on the hosts, and what only one of them has. */
 export function networkLeads(hosts: readonly string[], evidence: ClusterEvidence): readonly Lead[] {

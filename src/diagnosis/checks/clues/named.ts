@@ -5,7 +5,7 @@ import type { NodeReport } from '../../../facts/host/node-report.ts';
 import type { Finding } from '../../finding.ts';
 import { type ClusterEvidence, isExamined } from '../check.ts';
 
-export function withNamedThings(finding: Finding, evidence: ClusterEvidence): Finding {
+export function withMentionedItems(finding: Finding, evidence: ClusterEvidence): Finding {
   const { text, evidence: details = [] } = finding;
   const node = evidence.nodes.find(({ name }) => name === finding.node);
   if (!isExamined(node)) return finding;

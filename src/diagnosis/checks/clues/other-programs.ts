@@ -1,7 +1,7 @@
 // Names the programs beside etcd: a failed unit may be the cause of a malfunction, and a job may say what it did to etcd.
 
 import { withoutNumbers } from '../../../facts/host/log/lines.ts';
-import { ETCD_UNIT } from '../../evidence/closer-look.ts';
+import { ETCD_UNIT } from '../../evidence/host-clues.ts';
 import type { Situation } from '../../situation.ts';
 import type { HostNote } from '../check.ts';
 

@@ -5,7 +5,7 @@ import { writtenSettings } from '../../../etcd/model/restart/obstacles.ts';
 import { manualSteps } from '../../commands.ts';
 import type { Finding } from '../../finding.ts';
 import type { NodeState, PlacedCluster, PlacedMember } from '../../situation.ts';
-import { about, type ClusterEvidence, type ExaminedNode, examinedMembers, isExamined } from '../check.ts';
+import { type ClusterEvidence, type ExaminedNode, examinedMembers, isExamined, memberReference } from '../check.ts';
 import { wrongPeerUrl } from '../peer-url.ts';
 import { mistypedEntry } from './mistyped-entry.ts';
 
@@ -49,7 +49,7 @@ export function wrongInitialCluster(
   return [
     {
       kind: 'option-wrong',
-      ...about(member),
+      ...memberReference(member),
       text: `etcd on ${node.name} can't join, because its --initial-cluster does not match the members or its own name`,
       evidence: [
         `${node.name} has ${written ? `--initial-cluster=${written}` : 'no --initial-cluster'}`,

@@ -18,7 +18,7 @@ import {
   nodeOfMember,
 } from '../check.ts';
 import { stateOf } from '../node-states.ts';
-import { currentSigns, isRepairedSince } from '../obstacles.ts';
+import { currentSymptoms, isRepairedSince } from '../obstacles.ts';
 import { isRegisteredOnLoopback } from '../peer-url.ts';
 import { MANY_FAILURES } from '../threats.ts';
 import { isSetToJoin } from './initial-cluster.ts';
@@ -127,7 +127,7 @@ function aboutToJoin(
 /** True if the failures in the node's log are those of an earlier member or attempt, so that adding it anew ends them. */
 function endsWithCleanUp(node: ExaminedNode, evidence: ClusterEvidence): boolean {
   const { role, report } = node;
-  const fault = report.data.owner ? undefined : dataFaultIn(currentSigns(report));
+  const fault = report.data.owner ? undefined : dataFaultIn(currentSymptoms(report));
   return role === null || fault === 'removed' || fault === 'data-gone' || needsCleanUp(node, evidence);
 }
 

@@ -12,7 +12,7 @@ import {
   twinOf,
 } from '../check.ts';
 import { differencesOf } from '../clues/differences.ts';
-import { currentSigns } from '../obstacles.ts';
+import { currentSymptoms } from '../obstacles.ts';
 
 /** A wrong setting can look like a loss of data, so this shows how the member differs from the others. */
 export function lostData(member: PlacedMember, node: ExaminedNode, evidence: ClusterEvidence): Finding | undefined {
@@ -33,7 +33,7 @@ function lossIn(
   evidence: ClusterEvidence,
 ): Finding | undefined {
   const { directory, owner } = report.data;
-  const signs = currentSigns(report);
+  const signs = currentSymptoms(report);
   const fault = dataFaultIn(signs);
   if (fault === 'corrupt' || damage !== undefined)
     return {

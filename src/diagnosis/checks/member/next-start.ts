@@ -13,10 +13,10 @@ import { certificateObstacles } from '../certificates.ts';
 import {
   type Check,
   type ClusterEvidence,
+  describeUnexamined,
   type ExaminedNode,
   examinedMembers,
   hasOnlyImageUnit,
-  unexamined,
 } from '../check.ts';
 
 const KIND_OF_OBSTACLE = {
@@ -40,7 +40,11 @@ export const checkRestart: Check = evidence => {
       : [];
   return {
     remarks: serving.flatMap(({ member, node }) => changesAtRestart(member, node)),
-    gaps: [...unexamined(evidence), ...gaps, ...members.flatMap(({ node }) => node.nextStart?.whyUntried ?? [])],
+    gaps: [
+      ...describeUnexamined(evidence),
+      ...gaps,
+      ...members.flatMap(({ node }) => node.nextStart?.whyUntried ?? []),
+    ],
     proof: 'nothing in the files, settings and limits of a serving voter would keep it from starting again',
   };
 };

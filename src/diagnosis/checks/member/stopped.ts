@@ -90,7 +90,7 @@ function directStart(node: ExaminedNode, { cluster, site }: ClusterEvidence): st
 }
 
 /** The platform is about to try the new settings by itself, and a run would only wait for the same start. */
-export function launching(node: ExaminedNode, evidence: ClusterEvidence): Finding | undefined {
+export function pendingLaunchFinding(node: ExaminedNode, evidence: ClusterEvidence): Finding | undefined {
   if (isOverdue(node) || !leadsOfLaunch(node, evidence).some(({ isRecent }) => isRecent)) return undefined;
   return {
     kind: 'etcd-starting',

@@ -10,7 +10,7 @@ import type { Finding } from '../../finding.ts';
 import { adviceOnPath, isInNetwork } from '../../paths/explain.ts';
 import { endsOf, faultsOf, pathEvidence, pathGaps, targetOfPath } from '../../paths/faults.ts';
 import type { PlacedMember } from '../../situation.ts';
-import { about, type Check, type ClusterEvidence, isExamined, labelOf, nodeOfMember } from '../check.ts';
+import { type Check, type ClusterEvidence, isExamined, labelOf, memberReference, nodeOfMember } from '../check.ts';
 import { differencesOf } from '../clues/differences.ts';
 
 const clientPaths = ({ paths = [] }: ClusterEvidence): readonly Path[] => paths.filter(({ user }) => user !== 'peer');
@@ -55,7 +55,7 @@ function whyUnreachable(member: PlacedMember, evidence: ClusterEvidence): Findin
   if (other)
     return {
       kind: 'clients-blocked',
-      ...about(member),
+      ...memberReference(member),
       text: `etcd on ${node.name} advertises ${member.clientUrls.join(', ')} to clients, but ${labelOf(other)} answers there`,
       hint: `Set its --advertise-client-urls to its own address. To see the settings: ${onNode(node, etcdCommands(evidence.site).settings)}`,
     };
@@ -71,7 +71,7 @@ function whyUnreachable(member: PlacedMember, evidence: ClusterEvidence): Findin
     return undefined;
   return {
     kind: 'clients-blocked',
-    ...about(member),
+    ...memberReference(member),
     text: `clients on other hosts can't reach etcd on ${node.name}: ${why}`,
     evidence: [...pathEvidence([fault], evidence), ...differencesOf(node, evidence)],
     ...adviceOnPath(fault, endsOf(path, evidence), evidence),

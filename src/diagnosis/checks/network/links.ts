@@ -10,12 +10,12 @@ import { commonEnd, endsOf, faultsOf, pathEvidence, pathGaps } from '../../paths
 import type { PlacedMember } from '../../situation.ts';
 import { certificateObstacles } from '../certificates.ts';
 import {
-  about,
   type Check,
   type ClusterEvidence,
   examinedMembers,
   isExamined,
   labelOf,
+  memberReference,
   nodeOfMember,
 } from '../check.ts';
 import { differencesOf } from '../clues/differences.ts';
@@ -120,7 +120,9 @@ function aboutPeers(
   const { member, node } = odd;
   const text = `connections between ${node.name} and ${hosts.filter(host => host !== node.name).join(', ')} fail: ${why}`;
   const kind = layer === 'connection' ? 'port-blocked' : 'path-broken';
-  return [{ kind, ...about(member), text, evidence: [...lines, ...differencesOf(node, evidence)], ...advice }];
+  return [
+    { kind, ...memberReference(member), text, evidence: [...lines, ...differencesOf(node, evidence)], ...advice },
+  ];
 }
 
 const PROXY_ERROR = /proxyconnect|Proxy Authentication|Forbidden|Bad Gateway|Service Unavailable|Gateway Time/;
@@ -142,7 +144,7 @@ export function behindProxy(evidence: ClusterEvidence): readonly Finding[] {
     return [
       {
         kind: 'path-broken',
-        ...about(member),
+        ...memberReference(member),
         text: `etcd on ${node.name} connects to its peers through a proxy, because of ${describeProperty(variable)}, and that fails`,
         evidence: lines,
         hint: `Remove that variable, or list the members in NO_PROXY. To see the settings: ${onNode(node, etcdCommands(site).settings)}. Then: ${restart}`,

@@ -1,13 +1,13 @@
 // Reports members that their clients burden with too many requests, watchers or leases.
 
-import { MANY, type Traffic, totalOf } from '../../evidence/requests.ts';
+import { LEAK_THRESHOLDS, type Traffic, totalOf } from '../../evidence/requests.ts';
 import type { Finding } from '../../finding.ts';
 import type { PlacedMember } from '../../situation.ts';
 import { ageOf } from '../../words.ts';
-import { about, type ClusterEvidence, labelOf } from '../check.ts';
+import { type ClusterEvidence, labelOf, memberReference } from '../check.ts';
 import { FIND_CLIENT, loadOn, REDUCE_LOAD, starvation } from './load.ts';
 
-export interface Watched extends Traffic {
+export interface MemberTraffic extends Traffic {
   readonly member: PlacedMember;
 }
 
@@ -22,7 +22,7 @@ function isSlow({ slow, answers, sentBytes, receivedBytes }: Traffic): boolean {
 }
 
 /** Returns the traffic of the members, if they were watched and all of them serve. */
-export function watchedIn({ cluster, workloads }: ClusterEvidence): readonly Watched[] {
+export function memberTrafficIn({ cluster, workloads }: ClusterEvidence): readonly MemberTraffic[] {
   if (cluster.members.some(({ health }) => health !== 'healthy')) return [];
   return cluster.members.flatMap(member => {
     const traffic = workloads?.get(member.id)?.traffic;
@@ -34,25 +34,25 @@ type Burden = Pick<Finding, 'text' | 'hint' | 'guess' | 'shared'>;
 
 /** Makes the finder of a rule from a function that describes how clients burden one member. */
 const burdened =
-  (describe: (watched: Watched, name: string) => Burden | undefined) =>
+  (describe: (watched: MemberTraffic, name: string) => Burden | undefined) =>
   (evidence: ClusterEvidence): readonly Finding[] =>
-    watchedIn(evidence).flatMap(watched => {
+    memberTrafficIn(evidence).flatMap(watched => {
       const { member } = watched;
       const burden = describe(watched, labelOf(member));
       if (!burden) return [];
       const hint = starvation(member, evidence) ?? burden.hint;
-      return { kind: 'requests-slow', ...about(member), ...burden, hint, evidence: loadOn(member, evidence) };
+      return { kind: 'requests-slow', ...memberReference(member), ...burden, hint, evidence: loadOn(member, evidence) };
     });
 
 export const leaks = burdened(({ watchers, newWatchers, leases, answers, durationMs }, name) => {
-  if (watchers > MANY.watchers && newWatchers > 0)
+  if (watchers > LEAK_THRESHOLDS.watchers && newWatchers > 0)
     return {
       text: `etcd on ${name} has ${watchers} watchers, which take its memory, and got ${newWatchers} more in ${ageOf(durationMs)}`,
       guess: 'a client never closes its watches',
       hint: `Restart that client, and have it close them. ${FIND_CLIENT}`,
     };
   const grants = totalOf(answers.filter(({ method }) => method === 'LeaseGrant'));
-  if (leases <= MANY.leases || grants < 100) return undefined;
+  if (leases <= LEAK_THRESHOLDS.leases || grants < 100) return undefined;
   return {
     text: `etcd has at least ${leases} leases, and ${name} granted ${grants} more in ${ageOf(durationMs)}`,
     guess: 'a client takes a lease for each key',

@@ -6,12 +6,12 @@ import { type Finding, nodesOf } from '../../finding.ts';
 import type { Latency, MemberMetrics, PlacedMember } from '../../situation.ts';
 import { ageOf, timeOf } from '../../words.ts';
 import {
-  about,
   type Check,
   type ClusterEvidence,
+  describeUnexamined,
   examinedMembers,
   labelOf,
-  unexamined,
+  memberReference,
   WITHOUT_QUORUM,
 } from '../check.ts';
 import { lossyNetwork, quotesFrom } from '../member/quotes.ts';
@@ -47,7 +47,7 @@ const describeElections = ({ count }: Elections): string => `the leader changed 
 
 export const checkLeader: Check = evidence => {
   const proof = `fewer than ${MANY_ELECTIONS} unplanned elections in ten minutes, or they have ended`;
-  const gaps = evidence.cluster.linearizable ? unexamined(evidence) : [WITHOUT_QUORUM];
+  const gaps = evidence.cluster.linearizable ? describeUnexamined(evidence) : [WITHOUT_QUORUM];
   const elections = frequentElections(evidence);
   if (!elections || elections.sinceLastMs < elections.quietMs) return { gaps, proof };
   const { sinceLastMs } = elections;
@@ -79,7 +79,7 @@ export const NO_LEADER: Finding = {
 };
 
 /** Reports members that have a leader, and yet confirm no read in time. */
-export function overloaded(evidence: ClusterEvidence): Finding {
+export function overloadFindings(evidence: ClusterEvidence): Finding {
   const lines = examinedMembers(evidence).flatMap(({ member, node }) => {
     const { raftIndex = 0, raftAppliedIndex = 0 } = member.status ?? {};
     const backlog =
@@ -181,7 +181,7 @@ export function slowPeers(evidence: ClusterEvidence): Finding | undefined {
   if (!worst) return undefined;
   return {
     kind: 'peers-slow',
-    ...about(worst.member),
+    ...memberReference(worst.member),
     text: `the other members answer ${labelOf(worst.member)} slowly`,
     evidence: [
       ...slow.map(one => describeDelays(one, peerDelays(one))),
@@ -201,7 +201,7 @@ export function tooSlowToMeasure(evidence: ClusterEvidence): readonly Finding[] 
     .filter(member => member.status && member.health === 'healthy' && hasNoResult(member) && !metrics?.has(member.id))
     .map(member => ({
       kind: 'requests-slow',
-      ...about(member),
+      ...memberReference(member),
       text: `etcd on ${labelOf(member)} serves, but the measurements on its node did not end within ten seconds`,
       evidence: loadOn(member, evidence),
       hint: starvation(member, evidence) ?? REDUCE_LOAD,

@@ -1,16 +1,23 @@
 // Checks how the members answer their own clients, whose requests may fail although those of quorate succeed.
 
 import { etcdCommands, onNode } from '../../commands.ts';
-import { type Answers, alike, isFailure, totalOf } from '../../evidence/requests.ts';
+import { isFailure, type ResponseCount, totalOf, withSameMethodAndCode } from '../../evidence/requests.ts';
 import { type Finding, nodesOf } from '../../finding.ts';
 import type { PlacedMember } from '../../situation.ts';
 import { ageOf } from '../../words.ts';
-import { type Check, type ClusterEvidence, examinedMembers, labelOf, unexamined, WITHOUT_QUORUM } from '../check.ts';
-import { watchedIn } from './burdens.ts';
+import {
+  type Check,
+  type ClusterEvidence,
+  describeUnexamined,
+  examinedMembers,
+  labelOf,
+  WITHOUT_QUORUM,
+} from '../check.ts';
+import { memberTrafficIn } from './burdens.ts';
 import { describeBlockingRequest, loadOn, REDUCE_LOAD } from './load.ts';
 import { describeRepeated, repeatedErrors } from './logged-errors.ts';
 import { withoutMetrics } from './performance.ts';
-import { burdenedProcesses } from './usage.ts';
+import { describeOutlierProcesses } from './usage.ts';
 
 export const checkRequests: Check = evidence => {
   const proof = 'no requests of clients keep failing or being slow, and no member keeps logging an error';
@@ -18,8 +25,8 @@ export const checkRequests: Check = evidence => {
   if (!evidence.cluster.linearizable) return { remarks: blocking, gaps: [WITHOUT_QUORUM], proof };
   const past = repeatedErrors(evidence).filter(({ isLasting }) => !isLasting);
   return {
-    remarks: [...blocking, ...past.map(describeRepeated), ...burdenedProcesses(evidence)],
-    gaps: [...unexamined(evidence), ...withoutMetrics(evidence)],
+    remarks: [...blocking, ...past.map(describeRepeated), ...describeOutlierProcesses(evidence)],
+    gaps: [...describeUnexamined(evidence), ...withoutMetrics(evidence)],
     proof,
   };
 };
@@ -50,7 +57,7 @@ const REASONS: Readonly<Record<string, string>> = {
 const WRONG_LOGIN =
   'A client logs in with an unknown user or a wrong password. Correct its login, or set the password with `etcdctl user passwd NAME`';
 
-function reasonFor({ method, code }: Answers): string {
+function reasonFor({ method, code }: ResponseCount): string {
   if (method === 'Authenticate' && code === 'InvalidArgument') return WRONG_LOGIN;
   return REASONS[code] ?? 'The log of the client has the full error';
 }
@@ -61,11 +68,12 @@ const LEAST_SHARE = 0.01;
 const ENDS = 'This warning ends as soon as they stop';
 
 export function failingRequests(evidence: ClusterEvidence, isMeant: (code: string) => boolean): readonly Finding[] {
-  const watched = watchedIn(evidence);
+  const watched = memberTrafficIn(evidence);
   // The logged errors usually explain the failed requests, so they are quoted here.
   const logged = repeatedErrors(evidence).filter(({ isLasting }) => isLasting);
   // If quorate's own requests are denied, the check of its access reports that.
-  const isOwn = ({ code }: Answers): boolean => evidence.authentication === 'denied' && code === 'PermissionDenied';
+  const isOwn = ({ code }: ResponseCount): boolean =>
+    evidence.authentication === 'denied' && code === 'PermissionDenied';
   const answers = watched.flatMap(one => one.answers);
   const kinds = Map.groupBy(
     answers.filter(one => isFailure(one) && isMeant(one.code) && !isOwn(one)),
@@ -73,11 +81,11 @@ export function failingRequests(evidence: ClusterEvidence, isMeant: (code: strin
   );
   return [...kinds.values()].flatMap(([kind]): readonly Finding[] => {
     if (!kind) return [];
-    const failed = totalOf(alike(answers, kind));
+    const failed = totalOf(withSameMethodAndCode(answers, kind));
     const asked = totalOf(answers.filter(({ method }) => method === kind.method));
-    const sinceStart = totalOf(watched.flatMap(({ allAnswers }) => alike(allAnswers, kind)));
+    const sinceStart = totalOf(watched.flatMap(({ allAnswers }) => withSameMethodAndCode(allAnswers, kind)));
     if (failed < LEAST_FAILURES || failed <= asked * LEAST_SHARE) return [];
-    const affected = watched.filter(one => alike(one.answers, kind).length > 0);
+    const affected = watched.filter(one => withSameMethodAndCode(one.answers, kind).length > 0);
     const members = affected.map(({ member }) => member);
     const names = members.map(labelOf).toSorted().join(', ');
     const period = ageOf(Math.max(...affected.map(({ durationMs }) => durationMs)));

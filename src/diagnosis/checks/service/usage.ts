@@ -4,10 +4,10 @@ import { formatBytes } from '../../../core/units/bytes.ts';
 import { onNode } from '../../commands.ts';
 import type { Finding } from '../../finding.ts';
 import type { PlacedMember } from '../../situation.ts';
-import { about, type ClusterEvidence, labelOf, nodeOfMember } from '../check.ts';
+import { type ClusterEvidence, labelOf, memberReference, nodeOfMember } from '../check.ts';
 
 /** A member stands out if it uses this many times as much as any other. A defragmentation alone can halve a database. */
-export const FACTOR = 3;
+export const OUTLIER_FACTOR = 3;
 
 interface Measure {
   readonly read: (member: PlacedMember, evidence: ClusterEvidence) => number | undefined;
@@ -44,7 +44,7 @@ function excessOf(
 ): { readonly own: string; readonly usual: string } | undefined {
   const own = read(member, evidence) ?? 0;
   const usual = Math.max(0, ...servingVoters(evidence).map(one => (one === member ? 0 : (read(one, evidence) ?? 0))));
-  const standsOut = usual > 0 && own >= FACTOR * usual && own - usual >= leastExcess;
+  const standsOut = usual > 0 && own >= OUTLIER_FACTOR * usual && own - usual >= leastExcess;
   return standsOut ? { own: format(own), usual: format(usual) } : undefined;
 }
 
@@ -63,7 +63,7 @@ export function heldPages(evidence: ClusterEvidence): readonly Finding[] {
     return [
       {
         kind: 'pages-held',
-        ...about(member),
+        ...memberReference(member),
         text: `etcd on ${labelOf(member)} needs ${excess.own} of its database for data that take at most ${excess.usual} on the others, while it sends a snapshot to a client`,
         hint: `It cannot reuse its old pages until that ends, and a defragmentation would wait too. End that client if it has stalled, such as the \`etcdctl snapshot save\` of a backup job. ${listClients(member, evidence)}`,
         isLast: true,
@@ -73,7 +73,7 @@ export function heldPages(evidence: ClusterEvidence): readonly Finding[] {
 }
 
 /** Describes the processes that stand out. That may be as intended, for example if all clients use one member. */
-export function burdenedProcesses(evidence: ClusterEvidence): readonly string[] {
+export function describeOutlierProcesses(evidence: ClusterEvidence): readonly string[] {
   return servingVoters(evidence).flatMap(member => {
     const parts = Object.entries(OF_PROCESS).flatMap(([what, measure]) => {
       const excess = excessOf(member, measure, evidence);

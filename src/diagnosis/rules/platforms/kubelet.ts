@@ -78,7 +78,7 @@ export const REINSTALLED = onHost({
   needs: ['log'],
   explains: { rules: ['member', 'node'] },
   applies: subject => isDown(subject) && isStarted(subject.member),
-  find: ({ node }) => controlPlane.reinstalled(node),
+  find: ({ node }) => controlPlane.reinstalledHostFinding(node),
 });
 
 export const CONTROL_PLANE_RULES: readonly ClusterRule[] = [

@@ -30,8 +30,8 @@ export const requestBytes = ({ key, value }: GuardedPut): number => 2 * key.leng
 export async function largestRequestBytes({ probe }: Client): Promise<number> {
   const settings = probe.cluster.access.endpoints ? undefined : await orNothing(() => readSettings(probe));
   if (!settings?.running) return ETCDCTL_LIMIT_BYTES;
-  const ofEtcd = Number(settings.running.values.get('max-request-bytes')?.value ?? DEFAULT_LIMIT_BYTES);
-  return Math.min(ofEtcd || DEFAULT_LIMIT_BYTES, ETCDCTL_LIMIT_BYTES);
+  const serverLimit = Number(settings.running.values.get('max-request-bytes')?.value ?? DEFAULT_LIMIT_BYTES);
+  return Math.min(serverLimit || DEFAULT_LIMIT_BYTES, ETCDCTL_LIMIT_BYTES);
 }
 
 /**
@@ -79,7 +79,7 @@ function* batchesOf(puts: readonly GuardedPut[]): Iterable<readonly GuardedPut[]
 }
 
 /** Quotes any bytes as a string of Go, which is how `etcdctl txn` reads them. */
-const quoted = (bytes: string): string => `"${bytes.replace(/[^ !#-[\]-~]/g, escapeByte)}"`;
+const quoteGoString = (bytes: string): string => `"${bytes.replace(/[^ !#-[\]-~]/g, escapeByte)}"`;
 
 /** Writes all puts or none. Smaller batches may succeed where a large one does not. */
 async function transact(
@@ -87,8 +87,10 @@ async function transact(
   client: Client,
   batch: readonly GuardedPut[],
 ): Promise<'written' | 'changed' | 'too large'> {
-  const comparisons = batch.map(({ key, revision }) => `mod(${quoted(key)}) = "${revision}"\n`);
-  const requests = batch.map(({ key, value }) => `put -- ${quoted(key)} ${quoted(value.toString('latin1'))}\n`);
+  const comparisons = batch.map(({ key, revision }) => `mod(${quoteGoString(key)}) = "${revision}"\n`);
+  const requests = batch.map(
+    ({ key, value }) => `put -- ${quoteGoString(key)} ${quoteGoString(value.toString('latin1'))}\n`,
+  );
   const out = await host.run(etcdctlArgv(client, ['txn', '--write-out=json'], { timeoutS: TIMEOUT_S }), {
     input: `${comparisons.join('')}\n${requests.join('')}\n\n`,
     environment: { ...WITHOUT_PROXY, ...client.login },

@@ -32,21 +32,21 @@ export interface LockEntry {
  */
 export async function readLock(client: Client): Promise<LockEntry | undefined> {
   const out = await readEtcdctl(client, ['get', LOCK_KEY]);
-  const answer = out.code === 0 ? parseEtcdJson(out.stdout) : undefined;
-  if (answer === undefined) throw unreadable(out);
-  const [entry] = listIn(mapIn(answer).kvs);
+  const response = out.code === 0 ? parseEtcdJson(out.stdout) : undefined;
+  if (response === undefined) throw unreadableLockFailure(out);
+  const [entry] = listIn(mapIn(response).kvs);
   if (entry === undefined) return undefined;
   const { lease: id, mod_revision, value } = mapIn(entry);
   const lease = textIn(id).replace(/^0$/, '');
-  const holder = lockHolder(mapIn(parsed(Buffer.from(textIn(value), 'base64').toString())));
+  const holder = lockHolder(mapIn(tryParseJson(Buffer.from(textIn(value), 'base64').toString())));
   // `etcdctl make-mirror` copies the lock of its source without the lease. Such a copy locks nothing here.
-  const clusterId = textIn(mapIn(mapIn(answer).header).cluster_id);
+  const clusterId = textIn(mapIn(mapIn(response).header).cluster_id);
   const isCopy = clusterId !== '' && holder?.cluster !== clusterId;
   return { lease, modRevision: numberIn(mod_revision), holder: lease !== '' || isCopy ? holder : undefined };
 }
 
 /** Puts the hosts that answered the last read first, because etcdctl waits its full timeout for a silent member. */
-function hostsInTurn(probe: Probe, access: ClusterAccess): readonly string[] {
+function hostsByPreference(probe: Probe, access: ClusterAccess): readonly string[] {
   const { unresponsive, lastClient } = probe.clusterCache;
   const rank = (host: string): number =>
     unresponsive.has(host) ? 2 : Number(host !== lastClient.get(JSON.stringify(access)));
@@ -59,7 +59,7 @@ export async function readThroughAny<T>(
   access: ClusterAccess,
   read: (client: Client) => Promise<T>,
 ): Promise<T | undefined> {
-  for (const name of hostsInTurn(probe, access)) {
+  for (const name of hostsByPreference(probe, access)) {
     try {
       const client = await openClient(otherHost(probe, name), access);
       const endpoints = await reachableEndpoints(client.probe, client.endpoints);
@@ -71,7 +71,7 @@ export async function readThroughAny<T>(
   return undefined;
 }
 
-function parsed(text: string): Json | undefined {
+function tryParseJson(text: string): Json | undefined {
   try {
     return JSON.parse(text);
   } catch {
@@ -95,7 +95,7 @@ export async function grantLease(host: Host, client: Client): Promise<string | u
   const out = await runEtcdctl(host, client, ['lease', 'grant', String(LOCK_TTL_S), '--write-out=json']);
   if (/database space exceeded|corrupt cluster/.test(out.stderr)) return undefined;
   const lease = out.code === 0 ? textIn(mapIn(parseEtcdJson(out.stdout)).ID) : '';
-  if (lease === '') throw unreadable(out);
+  if (lease === '') throw unreadableLockFailure(out);
   return lease;
 }
 
@@ -120,16 +120,16 @@ const ascii = (text: string): string =>
 
 /** Renews a lease through any host that can. */
 export async function keepAlive(host: Host, access: ClusterAccess, lease: string): Promise<void> {
-  await throughAny(host, access, ['lease', 'keep-alive', '--once', lease]);
+  await runThroughAny(host, access, ['lease', 'keep-alive', '--once', lease]);
 }
 
 /** Revokes a lease, which releases the lock. If that fails, the lease expires. */
 export async function revokeLease(host: Host, access: ClusterAccess, lease: string): Promise<void> {
-  await throughAny(host, access, ['lease', 'revoke', lease]);
+  await runThroughAny(host, access, ['lease', 'revoke', lease]);
 }
 
-async function throughAny(host: Host, access: ClusterAccess, words: readonly string[]): Promise<void> {
-  for (const name of hostsInTurn(host, access)) {
+async function runThroughAny(host: Host, access: ClusterAccess, words: readonly string[]): Promise<void> {
+  for (const name of hostsByPreference(host, access)) {
     try {
       const client = await openClient(otherHost(host, name), access);
       // A spare host has no endpoint.
@@ -153,7 +153,7 @@ export function runEtcdctl(host: Host, client: Client, words: readonly string[],
   return otherHost(host, client.probe.name).run(argv, options);
 }
 
-function unreadable(out: Out): Failure {
+function unreadableLockFailure(out: Out): Failure {
   return new Failure('unknown-state', `cannot read who holds the membership lock: ${lastLine(out.stderr)}`, {
     hint: 'to see the state of the cluster: quorate status',
   });

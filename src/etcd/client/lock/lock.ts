@@ -42,14 +42,14 @@ export function etcdLock(owner: LockOwner): MembershipLock {
   const held = new Map<string, Held>();
   return {
     take: async (host, access) => {
-      const seen = await readCluster(host, access);
-      const there = held.get(seen.cluster.id);
-      if (there) {
-        await there.confirm();
-        return there;
+      const view = await readCluster(host, access);
+      const existing = held.get(view.cluster.id);
+      if (existing) {
+        await existing.confirm();
+        return existing;
       }
-      const lock = new Held(host, access, owner, await takeOver(host, access, owner, seen));
-      held.set(seen.cluster.id, lock);
+      const lock = new Held(host, access, owner, await takeOver(host, access, owner, view));
+      held.set(view.cluster.id, lock);
       return lock;
     },
     free: async (host, access) => {
@@ -85,51 +85,51 @@ export async function observeLocks(
   access: ClusterAccess,
 ): Promise<{ readonly locks: readonly ObservedLock[]; readonly broken?: BrokenLock }> {
   const { entry, roles } = await readLocks(client);
-  const typed = (words: string) => etcdctlOverSsh(client, access, words);
-  const kept = roles.map(({ role, holder }) => ({ ...holder, remove: typed(`role delete ${role}`) }));
-  if (!entry || entry.holder) return { locks: [...(entry?.holder ? [entry.holder] : []), ...kept] };
+  const manualCommand = (words: string) => etcdctlOverSsh(client, access, words);
+  const roleLocks = roles.map(({ role, holder }) => ({ ...holder, remove: manualCommand(`role delete ${role}`) }));
+  if (!entry || entry.holder) return { locks: [...(entry?.holder ? [entry.holder] : []), ...roleLocks] };
   const expiresS = await readTtl(client, entry.lease);
-  return { locks: kept, broken: { remove: typed(`del ${LOCK_KEY}`), expiresS } };
+  return { locks: roleLocks, broken: { remove: manualCommand(`del ${LOCK_KEY}`), expiresS } };
 }
 
 /** Identifies the stored lock, either by the lease of its key or by the name of its auth role. */
-type Kept = { readonly lease: string } | { readonly role: string };
+type LockHandle = { readonly lease: string } | { readonly role: string };
 
 class Held implements HeldLock {
   readonly #host: Host;
   readonly #access: ClusterAccess;
   readonly #owner: LockOwner;
-  readonly #over = new AbortController();
-  #kept: Kept;
+  readonly #released = new AbortController();
+  #handle: LockHandle;
 
-  constructor(host: Host, access: ClusterAccess, owner: LockOwner, kept: Kept) {
+  constructor(host: Host, access: ClusterAccess, owner: LockOwner, kept: LockHandle) {
     this.#host = host;
     this.#access = access;
     this.#owner = owner;
-    this.#kept = kept;
+    this.#handle = kept;
     void this.#renew();
   }
 
   get note(): string | undefined {
-    if ('lease' in this.#kept) return undefined;
-    return `etcd accepts no writes because of an alarm, so the membership lock is stored as the etcd role ${this.#kept.role} until the end of the run`;
+    if ('lease' in this.#handle) return undefined;
+    return `etcd accepts no writes because of an alarm, so the membership lock is stored as the etcd role ${this.#handle.role} until the end of the run`;
   }
 
   async confirm(): Promise<void> {
-    const kept = this.#kept;
+    const kept = this.#handle;
     const isOurs = await readThroughAny(this.#host, this.#access, async client => {
       if ('lease' in kept) return (await readLock(client))?.lease === kept.lease;
       return (await readLockRoles(client)).some(({ role }) => role === kept.role);
     });
     if (isOurs) return;
-    const seen = await readCluster(this.#host, this.#access);
-    this.#kept = await takeOver(this.#host, this.#access, this.#owner, seen);
+    const view = await readCluster(this.#host, this.#access);
+    this.#handle = await takeOver(this.#host, this.#access, this.#owner, view);
   }
 
   async release(): Promise<void> {
-    if (this.#over.signal.aborted) return;
-    this.#over.abort();
-    const kept = this.#kept;
+    if (this.#released.signal.aborted) return;
+    this.#released.abort();
+    const kept = this.#handle;
     if ('lease' in kept) await revokeLease(this.#host, this.#access, kept.lease);
     else
       await readThroughAny(this.#host, this.#access, async client => {
@@ -144,8 +144,8 @@ class Held implements HeldLock {
     const { clock } = this.#host;
     try {
       for (;;) {
-        await clock.sleep(RENEW_EVERY_MS, this.#over.signal);
-        if ('lease' in this.#kept) await keepAlive(this.#host, this.#access, this.#kept.lease);
+        await clock.sleep(RENEW_EVERY_MS, this.#released.signal);
+        if ('lease' in this.#handle) await keepAlive(this.#host, this.#access, this.#handle.lease);
       }
     } catch {
       // Released, or the run is over.
@@ -154,12 +154,12 @@ class Held implements HeldLock {
 }
 
 /** Takes the lock if it is free or can be taken over. */
-async function takeOver(host: Host, access: ClusterAccess, owner: LockOwner, seen: ClusterView): Promise<Kept> {
-  const { client, cluster } = seen;
+async function takeOver(host: Host, access: ClusterAccess, owner: LockOwner, view: ClusterView): Promise<LockHandle> {
+  const { client, cluster } = view;
   if (!cluster.linearizable) throw new Failure('no-quorum', 'there is no quorum');
   const { run, who, sinceMs, process } = owner;
   const holder = { run, who, sinceMs, process, cluster: cluster.id };
-  const free = () => freeLocks(client, cluster.id, owner, access);
+  const free = () => requireLocksFree(client, cluster.id, owner, access);
   const before = await free();
   const lease = await grantLease(host, client);
   const kept = lease === undefined ? { role: await addLockRole(host, client, holder) } : { lease };
@@ -191,7 +191,7 @@ async function takeOver(host: Host, access: ClusterAccess, owner: LockOwner, see
   });
 }
 
-async function drop(host: Host, access: ClusterAccess, client: Client, kept: Kept): Promise<void> {
+async function drop(host: Host, access: ClusterAccess, client: Client, kept: LockHandle): Promise<void> {
   if ('lease' in kept) await revokeLease(host, access, kept.lease);
   else await deleteLockRole(host, client, kept.role);
 }
@@ -207,7 +207,12 @@ async function readLocks(client: Client): Promise<Locks> {
 }
 
 /** Returns the existing locks if they may all be taken over. Otherwise throws Failure `locked`. */
-async function freeLocks(client: Client, clusterId: string, owner: LockOwner, access: ClusterAccess): Promise<Locks> {
+async function requireLocksFree(
+  client: Client,
+  clusterId: string,
+  owner: LockOwner,
+  access: ClusterAccess,
+): Promise<Locks> {
   const isFree = ({ cluster, run, process }: ClusterLockHolder) =>
     cluster !== clusterId || run === owner.run || owner.isDead(process);
   const locks = await readLocks(client);
@@ -215,17 +220,17 @@ async function freeLocks(client: Client, clusterId: string, owner: LockOwner, ac
   if (entry && !entry.holder) throw notALock(etcdctlOverSsh(client, access, `del ${LOCK_KEY}`));
   if (entry?.holder && !isFree(entry.holder)) {
     const ttlS = await readTtl(client, entry.lease);
-    throw locked(entry.holder, ttlS === undefined ? '' : `; if that run is dead, its lock expires in ${ttlS} s`);
+    throw lockedFailure(entry.holder, ttlS === undefined ? '' : `; if that run is dead, its lock expires in ${ttlS} s`);
   }
   const role = roles.find(({ holder }) => !isFree(holder));
   if (role) {
     const remove = etcdctlOverSsh(client, access, `role delete ${role.role}`);
-    throw locked(role.holder, `; if that run is dead, remove its lock: ${remove}`);
+    throw lockedFailure(role.holder, `; if that run is dead, remove its lock: ${remove}`);
   }
   return locks;
 }
 
-function locked({ run, who, sinceMs }: ClusterLockHolder, ifDead: string): Failure {
+function lockedFailure({ run, who, sinceMs }: ClusterLockHolder, ifDead: string): Failure {
   const since = new Date(sinceMs).toISOString();
   return new Failure('locked', `another run is changing this cluster: ${run}, by ${who}, since ${since}`, {
     hint: `wait until it ends, or see its step and how to stop it with \`quorate status\` on its host${ifDead}`,

@@ -59,11 +59,11 @@ function chooseIn(remote: string, copies: readonly OffsiteCopy[]): FoundCopy {
   const [best] = choice.ranked;
   if (!best)
     throw notChosen(`there is no copy in ${remote}${copies.length > 0 ? ' whose side file can be read' : ''}`, remote);
-  return { path: best.path, passedOver: choice.passedOver ?? aboutUnread(copies, best.takenMs) };
+  return { path: best.path, passedOver: choice.passedOver ?? describeUnreadCopy(copies, best.takenMs) };
 }
 
 /** A copy without a side file could have changed the choice if it is later than the chosen one, or the first of all. */
-function aboutUnread(copies: readonly OffsiteCopy[], chosenMs: number): string | undefined {
+function describeUnreadCopy(copies: readonly OffsiteCopy[], chosenMs: number): string | undefined {
   const unread = copies.find(copy => copy.revision === null && (copy.takenMs > chosenMs || copy === copies.at(-1)));
   return unread && `${unread.path} was passed over, because its side file is missing or cannot be read`;
 }

@@ -5,7 +5,7 @@ import type { Probe } from '../../../core/host.ts';
 import { orNothing } from '../../../core/limits/or-nothing.ts';
 import type { Measurement } from '../../../core/survey/checks.ts';
 import { type Store, storeIn } from '../../../core/survey/cluster-cache.ts';
-import { sharedRead } from '../../../host/shared-reads.ts';
+import { cachedRead } from '../../../host/read-cache.ts';
 import type { ObservedMember } from '../../model/cluster.ts';
 import { certificateForPeers, type HostSettings } from '../../model/settings.ts';
 import { openClient, otherHost } from '../client.ts';
@@ -19,7 +19,7 @@ export interface Connection extends Measurement {
   readonly end: Path['end'];
 }
 
-interface Hosted {
+interface MemberOnHost {
   readonly member: ObservedMember;
   readonly host: string;
 }
@@ -29,8 +29,8 @@ export const testedSettings: Store<Map<string, HostSettings | undefined>> = () =
 
 /** Reads the settings that name a member's certificates. */
 export async function readLaunch(from: Probe): Promise<HostSettings | undefined> {
-  const question = { key: `launch on ${from.name}`, topic: 'launch', host: from.name } as const;
-  const settings = await orNothing(() => sharedRead(from, question, () => readSettings(from)));
+  const query = { key: `launch on ${from.name}`, topic: 'launch', host: from.name } as const;
+  const settings = await orNothing(() => cachedRead(from, query, () => readSettings(from)));
   storeIn(from.clusterCache, testedSettings).set(from.name, settings);
   return settings;
 }
@@ -53,7 +53,7 @@ export async function tryConnections(
   linksOf?: readonly string[],
   tester: Tester = { settingsOf: readLaunch, follow: followRoutes },
 ): Promise<readonly Connection[]> {
-  const healthy = cluster.members.flatMap((member): Hosted[] => {
+  const healthy = cluster.members.flatMap((member): MemberOnHost[] => {
     const host = nodeOf(probe, member);
     return member.health === 'healthy' && host !== undefined ? [{ member, host }] : [];
   });
@@ -66,7 +66,7 @@ export async function tryConnections(
     const from = otherHost(probe, name);
     const peers = healthy.some(({ host }) => host === name) ? healthy.filter(({ host }) => host !== name) : [];
     const served = healthy.filter(({ member }, i) => member.role === 'voter' && clientHostOf(i) === name);
-    const isWanted = ({ host }: Hosted): boolean => !linksOf || linksOf.includes(name) || linksOf.includes(host);
+    const isWanted = ({ host }: MemberOnHost): boolean => !linksOf || linksOf.includes(name) || linksOf.includes(host);
     const routes = await Promise.all([
       peerRoutes(from, peers.filter(isWanted), tester),
       clientRoutes(from, served, access),
@@ -81,7 +81,11 @@ export async function tryConnections(
   });
 }
 
-async function peerRoutes(from: Probe, peers: readonly Hosted[], { settingsOf }: Tester): Promise<readonly Route[]> {
+async function peerRoutes(
+  from: Probe,
+  peers: readonly MemberOnHost[],
+  { settingsOf }: Tester,
+): Promise<readonly Route[]> {
   if (peers.length === 0) return [];
   const files = certificateForPeers((await settingsOf(from))?.running);
   return peers.flatMap(({ member }) =>
@@ -89,7 +93,11 @@ async function peerRoutes(from: Probe, peers: readonly Hosted[], { settingsOf }:
   );
 }
 
-async function clientRoutes(from: Probe, voters: readonly Hosted[], access: ClusterAccess): Promise<readonly Route[]> {
+async function clientRoutes(
+  from: Probe,
+  voters: readonly MemberOnHost[],
+  access: ClusterAccess,
+): Promise<readonly Route[]> {
   if (voters.length === 0) return [];
   const tls = (await orNothing(() => openClient(from, access)))?.tls;
   const files = tls && { authority: tls.cacert, cert: tls.cert, key: tls.key };

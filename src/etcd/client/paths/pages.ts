@@ -5,8 +5,8 @@
 // - `/debug/vars` has the member's ID, term and leader. It costs a tenth as much as `/metrics`.
 import { type Cluster, termOf } from '../../model/cluster.ts';
 import { listIn, mapIn, parseEtcdJson } from '../json.ts';
-import { isListedAlike } from '../look-again.ts';
 import { memberIn } from '../reads.ts';
+import { isListedAlike } from '../reread.ts';
 import { hasNoRoom, spaceIn } from '../space.ts';
 
 export type Page = 'members' | 'health' | 'debug/vars' | 'metrics';

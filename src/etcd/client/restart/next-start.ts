@@ -6,7 +6,6 @@ import type { CertificateFiles, EtcdSettings, HostSettings } from '../../../core
 import { readCommand } from '../../../host/read-command.ts';
 import { scriptOutput } from '../../../host/script-output.ts';
 import { INSPECT_START } from '../../../host/scripts/inspect-start.ts';
-import { type ValueOrReason, valueIfRead } from '../../model/answer.ts';
 import { parseStartFacts, type StartFacts } from '../../model/restart/facts.ts';
 import {
   certainSettings,
@@ -15,11 +14,12 @@ import {
   writtenSettings,
 } from '../../model/restart/obstacles.ts';
 import { variableOf } from '../../model/settings.ts';
+import { type ValueOrReason, valueIfRead } from '../../model/value-or-reason.ts';
 import { readSettings } from '../read-settings.ts';
 import { attempt } from '../reads.ts';
 import { dataPathsIn } from '../survey/member-data.ts';
-import { startComplaint } from '../try-settings.ts';
-import { flagComplaint } from '../update-checks.ts';
+import { trialStartError } from '../try-settings.ts';
+import { flagRejection } from '../update-checks.ts';
 export interface StartOutlook {
   readonly facts: StartFacts;
   readonly obstacles: readonly StartObstacle[];
@@ -114,7 +114,8 @@ async function rejectedSettings(
 ): Promise<readonly StartObstacle[]> {
   const program = await probe.platform.findEtcd(probe, host);
   if (program === undefined) return [];
-  const complaint = (await flagComplaint(probe, program, settings)) ?? (await startComplaint(probe, program, settings));
+  const complaint =
+    (await flagRejection(probe, program, settings)) ?? (await trialStartError(probe, program, settings));
   if (complaint === undefined || ABOUT_THE_HOST.test(complaint)) return [];
   const words = complaint.split(/[^\w-]+/).map(word => word.replace(/^-+/, ''));
   const [, named] =

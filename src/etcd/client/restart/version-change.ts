@@ -7,7 +7,7 @@ import { LIMITS } from '../../../core/limits/site-limits.ts';
 import type { HostSettings } from '../../../core/platform/settings.ts';
 import { readerOn } from '../../../host/read-bytes.ts';
 import { readCommand } from '../../../host/read-command.ts';
-import { isMute } from '../../../host/script-output.ts';
+import { endedWithoutOutput } from '../../../host/script-output.ts';
 import type { ObservedMember } from '../../model/cluster.ts';
 import { openBolt } from '../../model/database/bolt.ts';
 import { type StartObstacle, writtenSettings } from '../../model/restart/obstacles.ts';
@@ -24,7 +24,7 @@ export async function readInstalledVersion(probe: Probe, host: HostSettings): Pr
   const program = await orNothing(() => probe.platform.findEtcd(probe, host));
   if (program === undefined) return undefined;
   const out = await probe.read(readCommand([program, '--version'], { timeoutMs: LIMITS.read.ms }));
-  if (isMute(out)) throw new Failure('unknown-state', `${program} does not report its version`);
+  if (endedWithoutOutput(out)) throw new Failure('unknown-state', `${program} does not report its version`);
   return /^etcd Version: (\S+)/m.exec(out.stdout)?.[1];
 }
 

@@ -3,10 +3,10 @@
 import { Failure } from '../../../core/failure.ts';
 import type { Out, Probe } from '../../../core/host.ts';
 import { readBytes, readerOn } from '../../../host/read-bytes.ts';
+import { longCachedRead } from '../../../host/read-cache.ts';
 import { readCommand, SNAPSHOT_SUMS } from '../../../host/read-command.ts';
-import { lastingRead } from '../../../host/shared-reads.ts';
-import { valueIfRead } from '../../model/answer.ts';
 import { readHeader } from '../../model/database/bolt.ts';
+import { valueIfRead } from '../../model/value-or-reason.ts';
 import { type Client, otherHost } from '../client.ts';
 import { mapIn, numberIn, parseEtcdJson } from '../json.ts';
 import { readDatabaseOn } from '../stored-database.ts';
@@ -39,7 +39,7 @@ export function parseSnapshotSums(path: string, sums: string, hint: string): Sna
 export async function readOnce(probe: Probe, path: string, argv: readonly string[]): Promise<Out> {
   const state = await probe.read(readCommand(['stat', '-L', '--format=%d %i %s %z', '--', path]));
   if (state.code !== 0) return state;
-  return await lastingRead(probe, 'constant', JSON.stringify([state.stdout, argv]), () =>
+  return await longCachedRead(probe, 'constant', JSON.stringify([state.stdout, argv]), () =>
     probe.read(readCommand(argv)),
   );
 }
@@ -107,11 +107,11 @@ export async function checkOnAllHosts(
   const others = hosts.filter(host => host !== probe.name).map(host => otherHost(probe, host));
   const checkOthers = (sha256: string | undefined): Promise<unknown>[] =>
     others.map(other => checkSameSnapshot(other, path, { sha256, withoutChecksum }));
-  const own = checkSnapshot(probe, path, withoutChecksum);
-  await Promise.allSettled([own, ...checkOthers(undefined)]);
+  const localCheck = checkSnapshot(probe, path, withoutChecksum);
+  await Promise.allSettled([localCheck, ...checkOthers(undefined)]);
   // The checksums are cached now, so the comparison reads no file again.
-  await Promise.all(checkOthers((await own).sha256));
-  return await own;
+  await Promise.all(checkOthers((await localCheck).sha256));
+  return await localCheck;
 }
 
 interface Contents {

@@ -22,7 +22,7 @@ export class CompressedSnapshot extends Failure {
 }
 
 /** Four times the largest database that etcd recommends. A small archive could otherwise fill any disk. */
-const MOST_UNPACKED_BYTES = 32 * 2 ** 30;
+const MAX_UNPACKED_BYTES = 32 * 2 ** 30;
 
 /** Runs `work` with the path of a temporary, unpacked copy of a file. Throws Failure `task-failed`. */
 export function withUnpacked<T>(
@@ -33,7 +33,7 @@ export function withUnpacked<T>(
   return withScratch(host, { parent, bytes: 0 }, async directory => {
     const unpacked = posix.join(directory, 'snapshot');
     host.progress({ text: `unpacking ${path}` });
-    const out = await host.run(['sh', '-c', UNPACK_SNAPSHOT, 'sh', path, unpacked, String(MOST_UNPACKED_BYTES)]);
+    const out = await host.run(['sh', '-c', UNPACK_SNAPSHOT, 'sh', path, unpacked, String(MAX_UNPACKED_BYTES)]);
     if (out.code === 0) return await work(unpacked);
     throw new Failure('task-failed', `${path} cannot be unpacked on ${host.name}: ${lastLine(out.stderr)}`, {
       hint: 'unpack it yourself, and name the snapshot in it',

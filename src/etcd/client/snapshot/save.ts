@@ -38,24 +38,24 @@ export interface SavedSnapshot {
 export async function saveSnapshot(
   host: Host,
   client: Client,
-  o: { readonly from: SnapshotSource; readonly bytes: number; readonly directory: string; readonly name: string },
+  options: { readonly from: SnapshotSource; readonly bytes: number; readonly directory: string; readonly name: string },
 ): Promise<SavedSnapshot> {
-  const directory = o.directory.replace(/(?<!\/)\/+$/, '');
+  const directory = options.directory.replace(/(?<!\/)\/+$/, '');
   const save =
-    'endpoint' in o.from
-      ? etcdctlArgv(client, ['snapshot', 'save'], { endpoints: [o.from.endpoint] })
-      : ['bash', '-c', COPY_DATABASE, 'bash', o.from.database];
+    'endpoint' in options.from
+      ? etcdctlArgv(client, ['snapshot', 'save'], { endpoints: [options.from.endpoint] })
+      : ['bash', '-c', COPY_DATABASE, 'bash', options.from.database];
   const transfer = {
     what: `taking a snapshot on ${host.name}`,
-    total: o.bytes,
+    total: options.bytes,
     // An incomplete snapshot has a name that begins with a dot.
-    measure: () => bytesIn(host, directory, `.${o.name}.`),
-    findObstacle: async () => ('endpoint' in o.from ? await failureIfDeleted(host) : undefined),
+    measure: () => bytesIn(host, directory, `.${options.name}.`),
+    findObstacle: async () => ('endpoint' in options.from ? await failureIfDeleted(host) : undefined),
   };
   const out = await watchTransfer(host, transfer, stop =>
-    host.run(['sh', '-c', SAVE_SNAPSHOT, 'sh', directory, o.name, ...save], {
+    host.run(['sh', '-c', SAVE_SNAPSHOT, 'sh', directory, options.name, ...save], {
       stop,
-      environment: { ...WITHOUT_PROXY, ...client.login, SNAPSHOT_BYTES: String(o.bytes) },
+      environment: { ...WITHOUT_PROXY, ...client.login, SNAPSHOT_BYTES: String(options.bytes) },
     }),
   );
   const [sums = '', path = '', point = ''] = out.stdout.split('\n');
@@ -64,7 +64,7 @@ export async function saveSnapshot(
       hint: `check that ${directory} exists, is writable and has free space: ssh ${host.name} df -h ${directory}; or give another one with -e backup_dir=DIRECTORY`,
     });
   const measured = parseSnapshotSums(
-    `${directory}/${o.name}`,
+    `${directory}/${options.name}`,
     sums,
     'check the free space on that file system: df -h; then run the playbook again',
   );

@@ -1,9 +1,9 @@
 // Finds out whether a host holds data that a snapshot lacks. A restore and the plan of `status` both ask this.
 
 import type { Probe } from '../../../core/host.ts';
-import type { ValueOrReason } from '../../model/answer.ts';
 import type { Database } from '../../model/database/database.ts';
 import { EMPTY_REVISION } from '../../model/survey/clusters.ts';
+import type { ValueOrReason } from '../../model/value-or-reason.ts';
 import { findDeletedDatabase } from '../restart/next-start.ts';
 import { databaseIn, readCoverage, readDatabaseOn, readNewerAccounts } from '../stored-database.ts';
 import { readKnownCluster } from '../survey/evidence.ts';
@@ -14,7 +14,7 @@ export type Surplus =
   | { readonly kind: 'newer' | 'other-history'; readonly revision: number }
   | { readonly kind: 'accounts'; readonly revision: number; readonly accounts: readonly string[] };
 
-interface Circumstances {
+interface SurplusContext {
   /** The revision that the host reports. A running etcd writes its latest changes to the database with a short delay. */
   readonly reportedRevision: number;
   readonly snapshotRevision: number;
@@ -27,7 +27,7 @@ export async function findSurplus(
   host: Probe,
   data: ValueOrReason<Database>,
   copy: ValueOrReason<Database>,
-  { reportedRevision, snapshotRevision, isRestored }: Circumstances,
+  { reportedRevision, snapshotRevision, isRestored }: SurplusContext,
 ): Promise<ValueOrReason<Surplus>> {
   if ('why' in data) return data;
   if ('why' in copy) return copy;

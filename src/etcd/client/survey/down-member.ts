@@ -21,7 +21,7 @@ export async function isStillDown(
   client: Client,
   member: ObservedMember,
   othersMs: number,
-  outdated: () => void,
+  onOutdated: () => void,
 ): Promise<boolean> {
   const { probe } = client;
   const { unresponsive } = probe.clusterCache;
@@ -32,14 +32,14 @@ export async function isStillDown(
   // A member that had recovered would have answered the request that is still open.
   if (!isAwaited && unresponsive.has(request)) return true;
 
-  const asking = readStatus(client, member.clientUrls, { isPatient: !member.isClosed }).then(answer => {
+  const pending = readStatus(client, member.clientUrls, { isPatient: !member.isClosed }).then(answer => {
     const isSame = 'why' in answer && answer.isClosed === member.isClosed;
-    if (!isSame) outdated();
+    if (!isSame) onOutdated();
     return isSame;
   });
-  if (isAwaited) return await asking;
+  if (isAwaited) return await pending;
   unresponsive.add(request);
-  const answered = asking.finally(() => unresponsive.delete(request));
+  const answered = pending.finally(() => unresponsive.delete(request));
   const answers = await valuesWithin(probe, othersMs + GRACE_MS, new Map([[member.id, answered]]));
   return answers.get(member.id) ?? true;
 }

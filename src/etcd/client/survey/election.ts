@@ -1,6 +1,6 @@
 import type { Probe } from '../../../core/host.ts';
-import { valueIfRead } from '../../model/answer.ts';
 import { type MemberStatus, votersOf } from '../../model/cluster.ts';
+import { valueIfRead } from '../../model/value-or-reason.ts';
 import { reachableEndpoints } from '../reachable-endpoints.ts';
 import { readSettings } from '../read-settings.ts';
 import { databaseIn, readDatabaseOn } from '../stored-database.ts';

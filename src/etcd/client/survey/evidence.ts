@@ -3,10 +3,10 @@ import { posix } from 'node:path';
 import { type ClusterAccess, isSameRoute } from '../../../core/cluster.ts';
 import type { Probe } from '../../../core/host.ts';
 import { type ClusterMemory, type KnownCluster, UNKNOWN_CLUSTER } from '../../../core/survey/cluster-memory.ts';
-import { valueIfRead } from '../../model/answer.ts';
-import type { EarlierLook, RestoreEvidence } from '../../model/survey/choose.ts';
+import type { EarlierReading, RestoreEvidence } from '../../model/survey/choose.ts';
 import { EMPTY_REVISION } from '../../model/survey/clusters.ts';
 import type { SurveyedHost } from '../../model/survey/host.ts';
+import { valueIfRead } from '../../model/value-or-reason.ts';
 import { clusterAt } from '../access.ts';
 import { cacheKey, etcdctlHosts, otherHost } from '../client.ts';
 import { mapIn, parseEtcdJson, textIn } from '../json.ts';
@@ -14,8 +14,8 @@ import { attempt } from '../reads.ts';
 
 /** Returns the persistent record of the command's target cluster, or undefined if `access` leads to another cluster. */
 export function memoryOf(probe: Probe, access: ClusterAccess): ClusterMemory | undefined {
-  const isOwn = access.endpoints === undefined && isSameRoute(access, probe.cluster.access);
-  return isOwn ? probe.clusterCache.memory : undefined;
+  const isTargetCluster = access.endpoints === undefined && isSameRoute(access, probe.cluster.access);
+  return isTargetCluster ? probe.clusterCache.memory : undefined;
 }
 
 /**
@@ -32,11 +32,11 @@ export async function readKnownCluster(probe: Probe, access: ClusterAccess): Pro
  * Returns the latest observation of the cluster, from this process or an earlier command, unless a restore has replaced
  * that cluster since.
  */
-export async function readEarlierLook(probe: Probe, access: ClusterAccess): Promise<EarlierLook | undefined> {
+export async function readEarlierReading(probe: Probe, access: ClusterAccess): Promise<EarlierReading | undefined> {
   const { seen, memberIds, hosts, restore, acceptedMs } = await readKnownCluster(probe, access);
   const recorded = { ...seen, memberIds, hosts: hosts.map(({ name }) => name) };
-  const own = probe.clusterCache.members.get(cacheKey(access));
-  const last = own && own.atMs >= Math.max(seen.atMs, acceptedMs) ? own : recorded;
+  const cached = probe.clusterCache.members.get(cacheKey(access));
+  const last = cached && cached.atMs >= Math.max(seen.atMs, acceptedMs) ? cached : recorded;
   const isReplaced = restore !== undefined && restore.atMs >= last.atMs && restore.clusterId !== last.clusterId;
   const candidates = etcdctlHosts(probe, access);
   // The hosts that a task names may be unrelated to the cluster that was observed earlier.
@@ -53,12 +53,12 @@ export async function readRestores(
   hosts: readonly SurveyedHost[],
 ): Promise<readonly RestoreEvidence[]> {
   const { restore, seen, acceptedMs } = await readKnownCluster(probe, access);
-  const own = restore ? [{ ...restore, isFinished: seen.clusterId === restore.clusterId }] : [];
+  const localRestores = restore ? [{ ...restore, isFinished: seen.clusterId === restore.clusterId }] : [];
   const { name, directories } = clusterAt(probe, access) ?? probe.cluster;
   const path = posix.join(directories?.backup_dir ?? probe.platform.backupDirectory, `${name}.restored.json`);
   const readable = hosts.filter(({ installation }) => 'value' in installation);
   const recorded = await Promise.all(readable.map(host => readRestoreRecord(otherHost(probe, host.name), path)));
-  return [...own, ...recorded.flat()].filter(({ atMs }) => atMs >= acceptedMs);
+  return [...localRestores, ...recorded.flat()].filter(({ atMs }) => atMs >= acceptedMs);
 }
 
 async function readRestoreRecord(host: Probe, path: string): Promise<readonly RestoreEvidence[]> {

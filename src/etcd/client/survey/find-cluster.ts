@@ -4,40 +4,40 @@ import type { ClusterAccess } from '../../../core/cluster.ts';
 import { Failure, Unreachable } from '../../../core/failure.ts';
 import type { Probe } from '../../../core/host.ts';
 import { NotMeasured } from '../../../host/timeouts.ts';
-import { valueIfRead } from '../../model/answer.ts';
 import type { Cluster, MemberStatus } from '../../model/cluster.ts';
 import { isStarted } from '../../model/cluster.ts';
 import { similarity } from '../../model/survey/choose.ts';
 import { describeCluster, type FoundCluster } from '../../model/survey/clusters.ts';
 import { isDefaultPeerUrl } from '../../model/survey/host.ts';
+import { valueIfRead } from '../../model/value-or-reason.ts';
 import {
-  type Answering,
   type Attempt,
   type Attempts,
   askHost,
-  firstAnswer,
+  firstSuccessfulAttempt,
   NEEDS_LOGIN,
+  type SuccessfulAttempt,
   settleWithin,
 } from '../ask-hosts.ts';
 import { type Client, etcdctlHosts } from '../client.ts';
 import { nodeOf } from '../find-member.ts';
 import { listMembers } from '../reads.ts';
-import { readEarlierLook, readKnownCluster } from './evidence.ts';
+import { readEarlierReading, readKnownCluster } from './evidence.ts';
 import { type ClusterView, type MemberList, observeCluster, observeListed } from './observe.ts';
 import {
   chosenCluster,
-  noteRivalHosts,
-  runningStrangers,
+  noteConflictingHosts,
+  runningForeignClusters,
   type Survey,
   surveyCluster,
   undecidedFailure,
 } from './survey.ts';
 
 /** How long to wait for the host that answered last time before querying the others too. */
-const ALONE_MS = 1000;
+const HEAD_START_MS = 1000;
 
 /** How long to wait for conflicting answers from other hosts before a known cluster is accepted. */
-const OBJECTION_MS = 500;
+const CONFLICT_WAIT_MS = 500;
 
 /**
  * Finds the user's cluster by querying all hosts at once. If the first answer comes from the known cluster and nothing
@@ -45,17 +45,17 @@ const OBJECTION_MS = 500;
  */
 export async function findCluster(probe: Probe, access: ClusterAccess): Promise<ClusterView> {
   const hosts = etcdctlHosts(probe, access);
-  const lively = hosts.filter(host => !probe.clusterCache.unresponsive.has(host));
+  const responsiveHosts = hosts.filter(host => !probe.clusterCache.unresponsive.has(host));
   const attempts = await askHosts(probe, access, hosts);
-  const first = await firstAnswer(attempts, lively, probe);
+  const first = await firstSuccessfulAttempt(attempts, responsiveHosts, probe);
   if (!first) return await findWithoutQuorum(probe, access, attempts);
 
   const [view, others] = await Promise.all([
     observeThrough(first, probe, access),
-    settleWithin(OBJECTION_MS, attempts, lively, probe),
+    settleWithin(CONFLICT_WAIT_MS, attempts, responsiveHosts, probe),
   ]);
   if (hosts.length === 1) return view;
-  noteRivals(probe, access, attempts, view.cluster);
+  noteConflicts(probe, access, attempts, view.cluster);
   if (!isContradicted(view.cluster, others) && (await isKnown(probe, access, view.cluster))) return view;
 
   const survey = await surveyCluster(probe, access, { attempts });
@@ -65,13 +65,13 @@ export async function findCluster(probe: Probe, access: ClusterAccess): Promise<
 }
 
 /** Reads the members through a host that serves. If a read fails there, a second host is tried, so that one cannot blind the guards. */
-async function observeThrough(first: Answering, probe: Probe, access: ClusterAccess): Promise<ClusterView> {
+async function observeThrough(first: SuccessfulAttempt, probe: Probe, access: ClusterAccess): Promise<ClusterView> {
   try {
     return await observeCluster(first.client, first.status);
   } catch (error) {
     if (!(error instanceof Failure) || error.code !== 'unknown-state') throw error;
     const others = etcdctlHosts(probe, access).filter(host => host !== first.host);
-    const second = await firstAnswer(await askHosts(probe, access, others), others, probe);
+    const second = await firstSuccessfulAttempt(await askHosts(probe, access, others), others, probe);
     if (second?.status.clusterId !== first.status.clusterId) throw error;
     return await observeCluster(second.client, second.status);
   }
@@ -84,7 +84,7 @@ async function observeThrough(first: Answering, probe: Probe, access: ClusterAcc
 async function askHosts(probe: Probe, access: ClusterAccess, hosts: readonly string[]): Promise<Attempts> {
   const last = hosts.find(host => host === probe.clusterCache.lastClient.get(JSON.stringify(access)));
   const alone = new Map(last === undefined ? [] : [[last, askHost(probe, last, access)]]);
-  const [again] = await settleWithin(ALONE_MS, alone, [...alone.keys()], probe);
+  const [again] = await settleWithin(HEAD_START_MS, alone, [...alone.keys()], probe);
   if (again?.kind === 'answers') return alone;
   return new Map(hosts.map(host => [host, alone.get(host) ?? askHost(probe, host, access)]));
 }
@@ -93,11 +93,11 @@ async function askHosts(probe: Probe, access: ClusterAccess, hosts: readonly str
  * Records the hosts on which an etcd outside this cluster is serving, even if they answer late, so that the run can
  * check them before it ends.
  */
-function noteRivals(probe: Probe, access: ClusterAccess, attempts: Attempts, { id, members }: Cluster): void {
-  const note = (end: Attempt): void => {
-    if (end.kind !== 'answers') return;
-    const isMember = end.status.clusterId === id && members.some(member => member.id === end.status.memberId);
-    if (!isMember) noteRivalHosts(probe, access, [end.host]);
+function noteConflicts(probe: Probe, access: ClusterAccess, attempts: Attempts, { id, members }: Cluster): void {
+  const note = (outcome: Attempt): void => {
+    if (outcome.kind !== 'answers') return;
+    const isMember = outcome.status.clusterId === id && members.some(member => member.id === outcome.status.memberId);
+    if (!isMember) noteConflictingHosts(probe, access, [outcome.host]);
   };
   for (const attempt of attempts.values()) attempt.then(note, () => undefined);
 }
@@ -107,10 +107,10 @@ function isContradicted({ id, members, leaderId }: Cluster, attempts: readonly A
   const onHosts = attempts.flatMap(attempt => (attempt.kind === 'no-client' ? [] : (attempt.status ?? [])));
   const atUrls = members.flatMap(({ status }) => status ?? []);
   const isListed = (memberId: string): boolean => members.some(member => member.id === memberId);
-  const isStranger = [...onHosts, ...atUrls].some(status => status.clusterId !== id || !isListed(status.memberId));
+  const isForeign = [...onHosts, ...atUrls].some(status => status.clusterId !== id || !isListed(status.memberId));
   // Disagreement about the leader usually means an election. But it can also mean that a member has formed its own
   // cluster, which keeps the member ID and the cluster ID.
-  return isStranger || (leaderId === undefined && atUrls.every(status => status.leaderId !== undefined));
+  return isForeign || (leaderId === undefined && atUrls.every(status => status.leaderId !== undefined));
 }
 
 /**
@@ -118,7 +118,10 @@ function isContradicted({ id, members, leaderId }: Cluster, attempts: readonly A
  * hosts of the inventory.
  */
 async function isKnown(probe: Probe, access: ClusterAccess, { id, members }: Cluster): Promise<boolean> {
-  const [earlier, { restore }] = await Promise.all([readEarlierLook(probe, access), readKnownCluster(probe, access)]);
+  const [earlier, { restore }] = await Promise.all([
+    readEarlierReading(probe, access),
+    readKnownCluster(probe, access),
+  ]);
   if (restore && restore.clusterId !== id) return false;
   const memberIds = members.map(member => member.id);
   const isUnconfigured = members.flatMap(({ peerUrls }) => peerUrls).every(isDefaultPeerUrl);
@@ -131,21 +134,25 @@ async function isKnown(probe: Probe, access: ClusterAccess, { id, members }: Clu
 }
 
 async function findWithoutQuorum(probe: Probe, access: ClusterAccess, attempts: Attempts): Promise<ClusterView> {
-  const ends = await settleWithin(0, attempts, [...attempts.keys()], probe);
-  requireEvidence(ends);
-  const clusterIds = new Set(ends.flatMap(end => (end.kind === 'no-read' ? (end.status?.clusterId ?? []) : [])));
+  const outcomes = await settleWithin(0, attempts, [...attempts.keys()], probe);
+  requireEvidence(outcomes);
+  const clusterIds = new Set(
+    outcomes.flatMap(outcome => (outcome.kind === 'no-read' ? (outcome.status?.clusterId ?? []) : [])),
+  );
   if (clusterIds.size > 1)
     return await readChosen(probe, access, await surveyCluster(probe, access, { attempts }), attempts);
-  const view = await observeWithoutQuorum(ends);
+  const view = await observeWithoutQuorum(outcomes);
   if (view) return view;
-  throw noneAnswers(probe, ends, whereToAsk(probe, access));
+  throw noResponseFailure(probe, outcomes, accessHint(probe, access));
 }
 
 /** Throws `NotMeasured` if the members that were not measured outnumber those that have failed to serve. */
-function requireEvidence(ends: readonly Attempt[]): void {
-  const unmeasured = ends.filter(end => end.kind === 'no-client').filter(({ isUnmeasured }) => isUnmeasured);
-  const failing = ends.filter(end => end.kind === 'no-read' && !end.client.isSpare);
-  const isAnyReached = ends.some(end => end.kind !== 'no-client' || !end.unreachable);
+function requireEvidence(outcomes: readonly Attempt[]): void {
+  const unmeasured = outcomes
+    .filter(outcome => outcome.kind === 'no-client')
+    .filter(({ isUnmeasured }) => isUnmeasured);
+  const failing = outcomes.filter(outcome => outcome.kind === 'no-read' && !outcome.client.isSpare);
+  const isAnyReached = outcomes.some(outcome => outcome.kind !== 'no-client' || !outcome.unreachable);
   if (isAnyReached && unmeasured.length > failing.length) throw new NotMeasured(unmeasured);
 }
 
@@ -158,20 +165,24 @@ async function readChosen(
 ): Promise<ClusterView> {
   if (survey.choice.kind === 'undecided') {
     const { candidates } = survey.choice;
-    if (await isHalfRestored(probe, access, candidates)) throw besideStrangers(undefined, []);
+    if (await isHalfRestored(probe, access, candidates)) throw withForeignClusters(undefined, []);
     throw undecidedFailure(candidates, { ...probe.caller, cluster: probe.cluster });
   }
   const hosts = chosenCluster(survey)?.hosts ?? [];
-  const strangers = runningStrangers(survey);
-  const ends = await settleWithin(0, attempts, hosts, probe);
-  const own = ends.filter(({ host }) => hosts.includes(host));
-  const serving = own.find(end => end.kind === 'answers');
-  const view = serving ? await observeCluster(serving.client, serving.status) : await observeWithoutQuorum(own);
+  const foreignClusters = runningForeignClusters(survey);
+  const outcomes = await settleWithin(0, attempts, hosts, probe);
+  const chosenOutcomes = outcomes.filter(({ host }) => hosts.includes(host));
+  const serving = chosenOutcomes.find(outcome => outcome.kind === 'answers');
+  const view = serving
+    ? await observeCluster(serving.client, serving.status)
+    : await observeWithoutQuorum(chosenOutcomes);
   if (view) return view;
-  const others = ends.filter(({ host }) => !strangers.some(stranger => stranger.hosts.includes(host)));
-  throw besideStrangers(
-    others.length > 0 ? noneAnswers(probe, others, whereToAsk(probe, access)) : undefined,
-    strangers,
+  const others = outcomes.filter(
+    ({ host }) => !foreignClusters.some(foreignCluster => foreignCluster.hosts.includes(host)),
+  );
+  throw withForeignClusters(
+    others.length > 0 ? noResponseFailure(probe, others, accessHint(probe, access)) : undefined,
+    foreignClusters,
   );
 }
 
@@ -189,8 +200,10 @@ async function isHalfRestored(
   return isStopped && clusters.some(({ id }) => id === restore?.clusterId);
 }
 
-function besideStrangers(failure: Failure | undefined, strangers: readonly FoundCluster[]): Failure {
-  const found = strangers.map(stranger => `${describeCluster(stranger)} is not the one that is meant`);
+function withForeignClusters(failure: Failure | undefined, foreignClusters: readonly FoundCluster[]): Failure {
+  const found = foreignClusters.map(
+    foreignCluster => `${describeCluster(foreignCluster)} is not the one that is meant`,
+  );
   const message = [failure?.message ?? 'no member of etcd answers', ...found].join('; ');
   return new Failure('no-quorum', message, { hint: 'to see the state of these clusters: quorate status' });
 }
@@ -202,12 +215,12 @@ const LIST_WITHOUT_LEADER_S = 1;
  * Reads a cluster that has no quorum, which works because etcd 3.4 still lists its members then. Returns undefined if
  * no member returns the list.
  */
-async function observeWithoutQuorum(ends: readonly Attempt[]): Promise<ClusterView | undefined> {
-  const answering = ends.filter(end => end.kind === 'no-read').filter(({ status }) => status !== undefined);
+async function observeWithoutQuorum(outcomes: readonly Attempt[]): Promise<ClusterView | undefined> {
+  const answering = outcomes.filter(outcome => outcome.kind === 'no-read').filter(({ status }) => status !== undefined);
   const lists = await Promise.all(answering.map(({ client, status }) => listWithoutQuorum(client, status)));
   const first = lists.findIndex(list => list !== undefined);
-  const [end, list] = [answering[first], lists[first]];
-  return end && list && (await observeListed(end.client, list, { own: end.status, linearizable: false }));
+  const [outcome, list] = [answering[first], lists[first]];
+  return outcome && list && (await observeListed(outcome.client, list, { own: outcome.status, linearizable: false }));
 }
 
 /**
@@ -224,7 +237,7 @@ async function listWithoutQuorum(client: Client, status: MemberStatus | undefine
   return list;
 }
 
-function noneAnswers(probe: Probe, attempts: readonly Attempt[], hint: string): Failure {
+function noResponseFailure(probe: Probe, attempts: readonly Attempt[], hint: string): Failure {
   const hosts = attempts.map(a => a.host);
   const whys = attempts.map(a => (a.kind === 'answers' ? '' : `${a.host}: ${a.why}`)).join('; ');
   if (attempts.every(a => a.kind === 'no-client' && a.unreachable)) {
@@ -242,7 +255,7 @@ function noneAnswers(probe: Probe, attempts: readonly Attempt[], hint: string): 
   });
 }
 
-function whereToAsk(probe: Probe, access: ClusterAccess): string {
+function accessHint(probe: Probe, access: ClusterAccess): string {
   const [first] = etcdctlHosts(probe, access);
   if (access.group !== undefined)
     return `list the hosts of the members in the group ${access.group}; the inventory variables etcdctl_path and etcdctl_endpoints replace what is discovered`;

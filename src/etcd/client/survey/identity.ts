@@ -5,7 +5,7 @@ import type { Host, Probe } from '../../../core/host.ts';
 import { valuesWithin } from '../../../core/limits/within.ts';
 import type { DataIdentity } from '../../../core/survey/cluster-memory.ts';
 import type { IdentityWriter } from '../../../core/survey/identity-writer.ts';
-import { type ValueOrReason, valueIfRead } from '../../model/answer.ts';
+import { type ValueOrReason, valueIfRead } from '../../model/value-or-reason.ts';
 import { type Client, lastLine, readEtcdctl } from '../client.ts';
 import { listIn, mapIn, numberIn, parseEtcdJson, textIn } from '../json.ts';
 import { runEtcdctl } from '../lock/key.ts';
@@ -16,7 +16,7 @@ import { memoryOf, readKnownCluster } from './evidence.ts';
 export const IDENTITY_KEY = 'quorate/identity';
 
 /** Any client of etcd can write the key, so only this much of its value is kept. */
-const LONGEST_VALUE = 64;
+const MAX_VALUE_LENGTH = 64;
 
 /** Reads the identity key, optionally at a past `revision`. The value is undefined if the key does not exist. */
 export function readIdentity(client: Client, revision?: number): Promise<ValueOrReason<DataIdentity | undefined>> {
@@ -26,7 +26,7 @@ export function readIdentity(client: Client, revision?: number): Promise<ValueOr
     if (answer === undefined) return { why: lastLine(out.stderr) };
     const [entry] = listIn(mapIn(answer).kvs).map(mapIn);
     if (!entry) return { value: undefined };
-    const value = Buffer.from(textIn(entry.value), 'base64').toString().slice(0, LONGEST_VALUE);
+    const value = Buffer.from(textIn(entry.value), 'base64').toString().slice(0, MAX_VALUE_LENGTH);
     return { value: { value, revision: numberIn(entry.mod_revision) } };
   });
 }
@@ -50,9 +50,9 @@ export async function compareIdentity(client: Client, known: DataIdentity | unde
   const present = identity.value;
   if (present?.value === known.value) return { identity, continuity: 'same' };
   if (present && present.revision <= known.revision) return { identity, continuity: 'other' };
-  const then = await readIdentity(client, known.revision);
-  if ('why' in then) return { identity, continuity: 'unknown' };
-  return { identity, continuity: then.value?.value === known.value ? 'same' : 'other' };
+  const historical = await readIdentity(client, known.revision);
+  if ('why' in historical) return { identity, continuity: 'unknown' };
+  return { identity, continuity: historical.value?.value === known.value ? 'same' : 'other' };
 }
 
 /**

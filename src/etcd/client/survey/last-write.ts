@@ -2,12 +2,12 @@
 // no clock. The member's database is compared, and not its log, which may end with entries that were never committed.
 import type { ClusterAccess } from '../../../core/cluster.ts';
 import type { Probe } from '../../../core/host.ts';
-import { isHidden, type NoAnswer, type ValueOrReason, valueIfRead } from '../../model/answer.ts';
 import { displayName, type Member, revisionOf, votersOf } from '../../model/cluster.ts';
 import { lastWriteIn } from '../../model/database/compare.ts';
 import type { Database, StoredChange } from '../../model/database/database.ts';
 import { quorumOf } from '../../model/quorum-status.ts';
 import type { Installation, MemberData } from '../../model/survey/host.ts';
+import { isUpButUnreadable, type ReadFailure, type ValueOrReason, valueIfRead } from '../../model/value-or-reason.ts';
 import { fieldsOf } from '../../model/wal.ts';
 import { lastLine, otherHost, readEtcdctl } from '../client.ts';
 import { nodeOf } from '../find-member.ts';
@@ -16,7 +16,7 @@ import { attempt } from '../reads.ts';
 import { attemptToRead, databaseIn, readDatabaseOn } from '../stored-database.ts';
 import { hasServed } from './member-data.ts';
 import type { ClusterView } from './observe.ts';
-import { readServing, readServingFromAfar } from './serving.ts';
+import { readServing, readServingRemotely } from './serving.ts';
 
 export interface Comparison {
   readonly access: ClusterAccess;
@@ -35,9 +35,9 @@ type Peer = MemberData & { readonly host: string; readonly dataDir: string };
 const NONE = { value: [] };
 
 /** `isOwn` is set if the member's own data could not be read, and nothing on the hosts suggests another history. */
-export type Uncompared = NoAnswer & { readonly isOwn?: boolean };
+export type ComparisonFailure = ReadFailure & { readonly isOwn?: boolean };
 
-type Peers = { readonly value: readonly string[] } | Uncompared;
+type Peers = { readonly value: readonly string[] } | ComparisonFailure;
 
 /**
  * Returns the hosts of the voters that serve without the data of the stopped member on `probe`. There are none if that member
@@ -45,40 +45,40 @@ type Peers = { readonly value: readonly string[] } | Uncompared;
  */
 export async function readPeersWithoutData(probe: Probe, comparison: Comparison): Promise<Peers> {
   const { installations, access, settledMs } = comparison;
-  const own = installations.get(probe.name) ?? { why: `${probe.name} was not read` };
-  if ('why' in own) return { ...own, isOwn: true };
-  const { data, dataDir, settings } = own.value;
+  const localInstallation = installations.get(probe.name) ?? { why: `${probe.name} was not read` };
+  if ('why' in localInstallation) return { ...localInstallation, isOwn: true };
+  const { data, dataDir, settings } = localInstallation.value;
   if (!data || settings.running) return NONE;
   const running = runningPeers(data, installations);
-  const kinship = kinshipOf(data, running);
+  const relation = historyRelationOf(data, running);
   // A host that could not be read may run a voter too.
-  const unread = [...installations.values()].filter(answer => 'why' in answer);
+  const unread = [...installations.values()].filter(result => 'why' in result);
   if (running.length + unread.length === 0) return NONE;
-  if (kinship === 'younger' || isSettled(data, running, kinship, settledMs)) return NONE;
+  if (relation === 'younger' || isSettled(data, running, relation, settledMs)) return NONE;
 
   const path = databaseIn(dataDir);
   const opened = comparison.database ? { value: comparison.database } : await readDatabaseOn(probe, path);
-  if ('why' in opened) return { ...opened, isOwn: kinship !== 'older' };
+  if ('why' in opened) return { ...opened, isOwn: relation !== 'older' };
   const voterIds = votersOf(opened.value.members).map(({ id }) => id);
   const voters = running.filter(({ memberId }) => voterIds.includes(memberId));
   const lacking = quorumOf(voterIds.length) - voters.length;
   if (lacking > unread.length) return NONE;
-  const last = await attemptToRead(path, () => lastWritesIn(opened.value, kinship));
-  if ('why' in last) return { ...last, isOwn: kinship !== 'older' };
+  const last = await attemptToRead(path, () => lastWritesIn(opened.value, relation));
+  if ('why' in last) return { ...last, isOwn: relation !== 'older' };
   const writes = last.value;
   if (!writes) return NONE;
-  if (kinship === 'older' && lacking <= 0) return { value: voters.map(({ host }) => host) };
+  if (relation === 'older' && lacking <= 0) return { value: voters.map(({ host }) => host) };
 
   const serving = comparison.view ? { value: comparison.view } : await readServing(probe, access);
   // A host whose ssh is filtered looks as if it were off, so its etcd is asked as well.
   const unseen = votersOf(opened.value.members).filter(
     voter => 'why' in (installations.get(nodeOf(probe, voter) ?? '') ?? {}),
   );
-  const view = valueIfRead(serving) ?? (await readServingFromAfar(probe, access, unseen));
-  const member = { installation: own.value, data, voterIds, kinship, writes };
+  const view = valueIfRead(serving) ?? (await readServingRemotely(probe, access, unseen));
+  const member = { installation: localInstallation.value, data, voterIds, relation, writes };
   if (view) return await attempt(() => compareWithCluster(probe, member, view));
-  if ('value' in serving || lacking > unread.filter(isHidden).length) return NONE;
-  return kinship === 'same' && (await hasStored(probe, voters, writes.revision)) ? NONE : serving;
+  if ('value' in serving || lacking > unread.filter(isUpButUnreadable).length) return NONE;
+  return relation === 'same' && (await hasStored(probe, voters, writes.revision)) ? NONE : serving;
 }
 
 interface StoppedMember {
@@ -86,19 +86,19 @@ interface StoppedMember {
   readonly data: MemberData;
   /** The voters that its database lists. */
   readonly voterIds: readonly string[];
-  readonly kinship: Kinship;
+  readonly relation: HistoryRelation;
   readonly writes: LastWrites;
 }
 
 async function compareWithCluster(probe: Probe, member: StoppedMember, view: ClusterView): Promise<Peers> {
-  const { installation, data, voterIds, kinship, writes } = member;
+  const { installation, data, voterIds, relation, writes } = member;
   const { id, members } = view.cluster;
   const listed = members.find(one => one.id === data.memberId);
   const voters = members.filter(one => voterIds.includes(one.id) && one.health === 'healthy');
   // A member that was restarted with --force-new-cluster keeps the cluster's ID, but no longer talks to its peers.
   if (id !== data.clusterId || (!listed && voters.length < quorumOf(voterIds.length))) return NONE;
   const peers = { value: voters.map(voter => nodeOf(probe, voter) ?? displayName(voter)).toSorted() };
-  if (kinship === 'older' || (isAwaited(listed) && (await hasServed(probe, installation)))) return peers;
+  if (relation === 'older' || (isUnstartedVoter(listed) && (await hasServed(probe, installation)))) return peers;
   const lacks = await lacksWrites(view, writes);
   if ('why' in lacks) return lacks;
   return lacks.value ? peers : NONE;
@@ -111,9 +111,14 @@ async function hasStored(probe: Probe, peers: readonly Peer[], revision: number)
 }
 
 /** True if the data with which the peers serve were accepted or verified in spite of this member's. */
-function isSettled({ writtenMs }: MemberData, peers: readonly Peer[], kinship: Kinship, settledMs: number): boolean {
+function isSettled(
+  { writtenMs }: MemberData,
+  peers: readonly Peer[],
+  relation: HistoryRelation,
+  settledMs: number,
+): boolean {
   if (peers.every(({ createdMs = 0 }) => createdMs > settledMs)) return false;
-  const timesMs = [writtenMs, ...(kinship === 'same' ? [] : peers.map(peer => peer.createdMs))];
+  const timesMs = [writtenMs, ...(relation === 'same' ? [] : peers.map(peer => peer.createdMs))];
   return timesMs.some(atMs => atMs !== undefined && atMs < settledMs);
 }
 
@@ -121,23 +126,23 @@ function isSettled({ writtenMs }: MemberData, peers: readonly Peer[], kinship: K
  * True if the cluster lists the member as a voter that never started. If that member has served, the cluster was
  * restored or bootstrapped without it. Unlike a write, this evidence outlasts a compaction and a bumped revision.
  */
-export function isAwaited(listed: Member | undefined): boolean {
+export function isUnstartedVoter(listed: Member | undefined): boolean {
   // A member publishes its client URLs when it has joined. A learner can receive data before that.
   return listed?.role === 'voter' && listed.clientUrls.length === 0;
 }
 
 function runningPeers({ clusterId }: MemberData, installations: Comparison['installations']): readonly Peer[] {
-  return [...installations].flatMap(([host, answer]) => {
-    if ('why' in answer) return [];
-    const { settings, data, dataDir } = answer.value;
+  return [...installations].flatMap(([host, result]) => {
+    if ('why' in result) return [];
+    const { settings, data, dataDir } = result.value;
     return settings.running && data?.clusterId === clusterId ? [{ ...data, host, dataDir }] : [];
   });
 }
 
 /** Whether a member's history is that of its peers, or another one that is older or younger. */
-type Kinship = 'same' | 'older' | 'younger' | 'unknown';
+type HistoryRelation = 'same' | 'older' | 'younger' | 'unknown';
 
-function kinshipOf({ historyMs, writtenMs = 0 }: MemberData, peers: readonly Peer[]): Kinship {
+function historyRelationOf({ historyMs, writtenMs = 0 }: MemberData, peers: readonly Peer[]): HistoryRelation {
   const histories = peers.flatMap(peer => peer.historyMs ?? []);
   if (historyMs !== undefined && histories.length > 0) {
     if (histories.includes(historyMs)) return 'same';
@@ -154,9 +159,9 @@ interface LastWrites {
   readonly put: StoredChange | undefined;
 }
 
-async function lastWritesIn(database: Database, kinship: Kinship): Promise<LastWrites | undefined> {
+async function lastWritesIn(database: Database, relation: HistoryRelation): Promise<LastWrites | undefined> {
   const last = await lastWriteIn(database);
-  const put = kinship === 'unknown' ? await lastWriteIn(database, isPlainPut) : undefined;
+  const put = relation === 'unknown' ? await lastWriteIn(database, isPlainPut) : undefined;
   return last && { revision: last.revision, put: put && isPlainPut(put) ? put : undefined };
 }
 
@@ -173,10 +178,10 @@ async function lacksWrites(
   if (!put && revisionOf(cluster) >= revision) return { value: false };
   const get = (...flags: readonly string[]) =>
     readEtcdctl(client, ['get', put?.key ?? 'health', '--keys-only', ...flags], { timeoutS: 3 });
-  const then = await get(`--rev=${put?.revision ?? 0}`);
-  if (then.stderr.includes('future revision')) return { value: true };
-  const isCompacted = then.stderr.includes('has been compacted');
-  const out = isCompacted ? await get() : then;
+  const historical = await get(`--rev=${put?.revision ?? 0}`);
+  if (historical.stderr.includes('future revision')) return { value: true };
+  const isCompacted = historical.stderr.includes('has been compacted');
+  const out = isCompacted ? await get() : historical;
   const { header, kvs } = mapIn(parseEtcdJson(out.stdout));
   if (out.code !== 0 || header === undefined) return { why: lastLine(out.stderr) };
   if (numberIn(mapIn(header).revision) < revision) return { value: true };

@@ -1,7 +1,6 @@
 import type { ClusterAccess } from '../../../core/cluster.ts';
 import type { Probe } from '../../../core/host.ts';
 import type { KnownCluster } from '../../../core/survey/cluster-memory.ts';
-import { isHidden, type ValueOrReason, valueIfRead } from '../../model/answer.ts';
 import { votersOf } from '../../model/cluster.ts';
 import { EMPTY_REVISION } from '../../model/survey/clusters.ts';
 import type { Installation } from '../../model/survey/host.ts';
@@ -10,19 +9,20 @@ import {
   findRefounding,
   type HostData,
   isOfRefounding,
-  type Past,
+  type RecordedHistory,
   type Refounding,
   withComparisons,
 } from '../../model/survey/refounding.ts';
+import { isUpButUnreadable, type ValueOrReason, valueIfRead } from '../../model/value-or-reason.ts';
 import { cacheKey, etcdctlHosts, otherHost, seenHosts } from '../client.ts';
 import { databaseIn, readDatabaseOn } from '../stored-database.ts';
 import { readKnownCluster } from './evidence.ts';
-import { answersOfHosts } from './host-answers.ts';
-import { readPeersWithoutData, type Uncompared } from './last-write.ts';
+import { type ComparisonFailure, readPeersWithoutData } from './last-write.ts';
 import { readInstallation, startSettings } from './member-data.ts';
+import { readAllHosts } from './read-all-hosts.ts';
 
 /** Extracts the history of a cluster from this machine's record. */
-export function pastOf({ seen, acceptedMs, verifiedMs = 0, restore }: KnownCluster): Past {
+export function recordedHistoryOf({ seen, acceptedMs, verifiedMs = 0, restore }: KnownCluster): RecordedHistory {
   const restoredMs = restore?.clusterId === seen.clusterId ? restore.atMs : 0;
   return {
     sightingsMs: seen.revision > EMPTY_REVISION ? [seen.atMs] : [],
@@ -33,7 +33,7 @@ export function pastOf({ seen, acceptedMs, verifiedMs = 0, restore }: KnownClust
 export interface LostData {
   readonly refounding: Refounding | undefined;
   /** The reason for each host whose data could not be compared with the cluster's. */
-  readonly uncompared: ReadonlyMap<string, Uncompared>;
+  readonly uncompared: ReadonlyMap<string, ComparisonFailure>;
 }
 
 /**
@@ -49,14 +49,14 @@ export async function readLostData(
   const hosts = [...new Set([...etcdctlHosts(probe, access), ...moreHosts])];
   const [known, installations] = await Promise.all([
     readKnownCluster(probe, access),
-    answersOfHosts(probe, hosts, host => justRead.get(host) ?? readInstallation(otherHost(probe, host))),
+    readAllHosts(probe, hosts, host => justRead.get(host) ?? readInstallation(otherHost(probe, host))),
   ]);
   const voters =
     (await countFoundersVoters(probe, installations, known)) ??
     probe.clusterCache.members.get(cacheKey(access))?.memberIds.length;
-  const comparison = { access, installations, settledMs: pastOf(known).settledMs };
+  const comparison = { access, installations, settledMs: recordedHistoryOf(known).settledMs };
   const lacking = new Map<string, readonly string[]>();
-  const uncompared = new Map<string, Uncompared>();
+  const uncompared = new Map<string, ComparisonFailure>();
   for (const host of moreHosts) {
     const peers = await readPeersWithoutData(otherHost(probe, host), comparison);
     if ('why' in peers) uncompared.set(host, peers);
@@ -64,7 +64,7 @@ export async function readLostData(
   }
   const byAge = await refoundingByAge(probe, installations, { known, voters });
   const unreadPeers = seenHosts(probe, access).filter(
-    host => isHidden(installations.get(host)) && !moreHosts.includes(host),
+    host => isUpButUnreadable(installations.get(host)) && !moreHosts.includes(host),
   );
   if (!byAge && unreadPeers.length > 0) {
     const worst = await refoundingByAge(probe, withFoundersOn(unreadPeers, installations), { known, voters });
@@ -108,7 +108,7 @@ async function countFoundersVoters(
 async function refoundingByAge(
   probe: Probe,
   answers: Installations,
-  { known, voters }: Omit<Circumstances, 'emptyHosts'>,
+  { known, voters }: Omit<RefoundingContext, 'emptyHosts'>,
 ): Promise<Refounding | undefined> {
   const installations = [...answers].map(([name, answer]) => ({ name, answer }));
   const candidates = refoundingsAmong(installations, { known, voters, emptyHosts: [] });
@@ -132,7 +132,7 @@ interface HostInstallation {
   readonly answer: ValueOrReason<Installation>;
 }
 
-interface Circumstances {
+interface RefoundingContext {
   readonly known: KnownCluster;
   /** The size of the cluster, if it is known from its members or its data. */
   readonly voters: number | undefined;
@@ -143,7 +143,7 @@ interface Circumstances {
 /** Finds clusters that were bootstrapped again from empty data, with the ID or on the hosts of the previous cluster. */
 function refoundingsAmong(
   hosts: readonly HostInstallation[],
-  { known, voters, emptyHosts }: Circumstances,
+  { known, voters, emptyHosts }: RefoundingContext,
 ): readonly Refounding[] {
   const clusterIdOn = ({ answer }: HostInstallation): string | undefined => valueIfRead(answer)?.data?.clusterId;
   const founders = hosts.filter(({ answer }) => valueIfRead(answer)?.data?.isFounder);
@@ -159,7 +159,7 @@ function refoundingsAmong(
         holdsNothing: emptyHosts.includes(name),
       }),
     );
-    const past = pastOf(known);
+    const past = recordedHistoryOf(known);
     const sightingsMs = replacesKnown ? past.sightingsMs : [];
     return findRefounding(data, voters ?? foundingVoters(group), { ...past, sightingsMs }) ?? [];
   });

@@ -1,11 +1,11 @@
 import { posix } from 'node:path';
 import type { DataPaths, Probe } from '../../../core/host.ts';
 import { DEFAULT_DATA_DIRECTORY } from '../../../host/shell-analysis/data-directory.ts';
-import type { ValueOrReason } from '../../model/answer.ts';
 import type { EtcdSettings, HostSettings } from '../../model/settings.ts';
 import type { Installation, MemberData } from '../../model/survey/host.ts';
-import { foundingIds } from '../../model/survey/next-start.ts';
+import { bootstrapIds } from '../../model/survey/next-start.ts';
 import { isUnusedLog, originOf } from '../../model/survey/origin.ts';
+import type { ValueOrReason } from '../../model/value-or-reason.ts';
 import { ownerOfWal } from '../../model/wal.ts';
 import { readSettings } from '../read-settings.ts';
 import { attempt } from '../reads.ts';
@@ -91,7 +91,7 @@ export function parseMemberData(
   if (!owner) return undefined;
   const timeMs = (name: string): number | undefined => Number(fields.get(name)) * 1000 || undefined;
   // A member that was added later also starts empty, but it has another ID and receives the data of the others.
-  const hasFoundingId = settings !== undefined && foundingIds(settings).memberId === owner.memberId;
+  const hasFoundingId = settings !== undefined && bootstrapIds(settings).memberId === owner.memberId;
   const { isFromNothing, startedMs, historyMs } = originOf(fields.get('first-records') ?? '', owner.memberId, nowMs);
   const [createdMs] = [startedMs, timeMs('created')].filter(atMs => atMs !== undefined).toSorted((a, b) => a - b);
   const isFounder = isFromNothing && hasFoundingId && nowMs - (createdMs ?? 0) < SETTLING_MS;

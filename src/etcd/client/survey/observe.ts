@@ -1,9 +1,9 @@
 // Reads the state of whichever cluster a given client is connected to.
 
 import { Failure } from '../../../core/failure.ts';
-import type { ValueOrReason } from '../../model/answer.ts';
 import type { Alarm, Cluster, Health, Member, MemberStatus, ObservedMember } from '../../model/cluster.ts';
 import { isStarted, votersOf } from '../../model/cluster.ts';
+import type { ValueOrReason } from '../../model/value-or-reason.ts';
 import type { Client } from '../client.ts';
 import { listMembers, readAlarms, readHealth, readStatus, requireMeasured } from '../reads.ts';
 
@@ -38,7 +38,7 @@ export interface MemberList {
 }
 
 /** The answers that the client's own member has just given. */
-interface OwnAnswers {
+interface LocalReadings {
   readonly own: MemberStatus | undefined;
   readonly linearizable: boolean;
 }
@@ -47,7 +47,7 @@ interface OwnAnswers {
 export async function observeListed(
   client: Client,
   { clusterId, members }: MemberList,
-  { own, linearizable }: OwnAnswers,
+  { own, linearizable }: LocalReadings,
 ): Promise<ClusterView> {
   const [observed, alarms] = await Promise.all([
     observeMembers(client, members, { clusterId, own, linearizable }),
@@ -68,15 +68,15 @@ async function requireAlarms(client: Client): Promise<readonly Alarm[]> {
 async function observeMembers(
   client: Client,
   members: readonly Member[],
-  { clusterId, own, linearizable }: OwnAnswers & { readonly clusterId: string },
+  { clusterId, own, linearizable }: LocalReadings & { readonly clusterId: string },
 ): Promise<readonly ObservedMember[]> {
   const ask = async (m: Member): Promise<ValueOrReason<MemberStatus> | undefined> => {
     if (!isStarted(m)) return undefined;
     return own?.memberId === m.id ? { value: own } : await readStatus(client, m.clientUrls);
   };
-  const answers = await Promise.all(members.map(ask));
-  for (const answer of answers) requireMeasured(client, answer);
-  const statuses = answers.map(answer => (answer && 'value' in answer ? answer.value : undefined));
+  const results = await Promise.all(members.map(ask));
+  for (const result of results) requireMeasured(client, result);
+  const statuses = results.map(result => (result && 'value' in result ? result.value : undefined));
   // Skip voters that returned no status, because they would only time out again.
   const voters = members.filter((m, i) => m.role === 'voter' && statuses[i] !== undefined);
   const answering = await readHealth(client, linearizable ? voters.flatMap(m => m.clientUrls) : []);
@@ -85,8 +85,8 @@ async function observeMembers(
     const reads = !linearizable || member.role === 'learner' || member.clientUrls.some(url => answering.includes(url));
     const health = healthOf(member, status, { clusterId, reads });
     if (status) return { ...member, health, status };
-    const answer = answers[i];
-    return { ...member, health, ...(answer && 'why' in answer && answer.isClosed ? { isClosed: true } : {}) };
+    const result = results[i];
+    return { ...member, health, ...(result && 'why' in result && result.isClosed ? { isClosed: true } : {}) };
   });
 }
 
@@ -96,8 +96,8 @@ function healthOf(
   o: { readonly clusterId: string; readonly reads: boolean },
 ): Health {
   if (!isStarted(member)) return member.role === 'learner' ? 'unknown' : 'unhealthy';
-  const itself = status?.memberId === member.id && status.clusterId === o.clusterId;
-  return itself && o.reads ? 'healthy' : 'unhealthy';
+  const isExpectedMember = status?.memberId === member.id && status.clusterId === o.clusterId;
+  return isExpectedMember && o.reads ? 'healthy' : 'unhealthy';
 }
 
 /** Sets the leader that all healthy voters name, or none if they disagree. */

@@ -5,12 +5,12 @@ import type { Probe } from '../../../core/host.ts';
 import { LIMITS } from '../../../core/limits/site-limits.ts';
 import { valuesWithin } from '../../../core/limits/within.ts';
 import { addressesIn, hostsAt } from '../../../core/survey/placement.ts';
+import { longCachedRead } from '../../../host/read-cache.ts';
 import { readCommand } from '../../../host/read-command.ts';
-import { lastingRead } from '../../../host/shared-reads.ts';
-import { valueIfRead } from '../../model/answer.ts';
 import { hasPeerUrl, type Member } from '../../model/cluster.ts';
 import { effectiveSettings } from '../../model/settings.ts';
 import { type Installation, isUnconfigured, ownerOn, type SurveyedHost } from '../../model/survey/host.ts';
+import { valueIfRead } from '../../model/value-or-reason.ts';
 import { etcdctlHosts, otherHost } from '../client.ts';
 import { nodeOf } from '../find-member.ts';
 import { attempt } from '../reads.ts';
@@ -60,27 +60,29 @@ export async function placeMembers(
   const unplaced = (): readonly Member[] => members.filter(member => !isPlaced(via, member));
   if (unplaced().length === 0) return [];
   const likely = [...hosts, ...members.map(({ name }) => name)];
-  await lastingRead(
+  await longCachedRead(
     via,
     'layout',
     'likely addresses known to the platform',
     async () => await via.learnAddresses?.(likely),
   );
   if (unplaced().length === 0) return [];
-  await lastingRead(via, 'layout', 'addresses known to the platform', async () => await via.learnAddresses?.());
+  await longCachedRead(via, 'layout', 'addresses known to the platform', async () => await via.learnAddresses?.());
   if (unplaced().length === 0) return [];
   await Promise.all(
-    hosts.map(host => lastingRead(via, 'layout', `addresses of ${host}`, () => resolveName(via, host))),
+    hosts.map(host => longCachedRead(via, 'layout', `addresses of ${host}`, () => resolveName(via, host))),
   );
   if (unplaced().length === 0) return [];
 
   const reading = (host: string) =>
-    lastingRead(via, 'layout', `installation on ${host}`, () => attempt(() => readInstallation(otherHost(via, host))));
-  const answers = await valuesWithin(via, PLACEMENT_MS, new Map(hosts.map(host => [host, reading(host)])));
-  const silent = hosts.filter(host => !('value' in (answers.get(host) ?? {})));
-  for (const [host, answer] of answers) if ('value' in answer) noteAddresses(via, host, answer.value);
+    longCachedRead(via, 'layout', `installation on ${host}`, () =>
+      attempt(() => readInstallation(otherHost(via, host))),
+    );
+  const results = await valuesWithin(via, PLACEMENT_MS, new Map(hosts.map(host => [host, reading(host)])));
+  const silent = hosts.filter(host => !('value' in (results.get(host) ?? {})));
+  for (const [host, result] of results) if ('value' in result) noteAddresses(via, host, result.value);
   for (const member of unplaced()) {
-    const host = hostWithData(via, member, answers) ?? silentNamesake(via, member, members, silent);
+    const host = hostWithData(via, member, results) ?? unreachableHostOfSameName(via, member, members, silent);
     if (host !== undefined) via.clusterCache.memberHosts.set(member.id, host);
   }
   return silent;
@@ -111,8 +113,8 @@ type Installations = ReadonlyMap<string, SurveyedHost['installation']>;
 function hostWithData(via: Probe, { id, peerUrls }: Member, installations: Installations): string | undefined {
   const hosts = [...hostsAt(via, peerUrls), ...installations.keys()];
   return hosts.find(host => {
-    const answer = installations.get(host);
-    return answer !== undefined && valueIfRead(answer)?.data?.memberId === id;
+    const result = installations.get(host);
+    return result !== undefined && valueIfRead(result)?.data?.memberId === id;
   });
 }
 
@@ -120,7 +122,7 @@ function hostWithData(via: Probe, { id, peerUrls }: Member, installations: Insta
  * As a last resort, matches a member to the unreachable host of the same name, for sites with a separate etcd network.
  * No other member may have that name or run on that host.
  */
-function silentNamesake(
+function unreachableHostOfSameName(
   via: Probe,
   member: Member,
   members: readonly Member[],

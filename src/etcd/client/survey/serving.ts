@@ -3,8 +3,8 @@ import type { ClusterAccess } from '../../../core/cluster.ts';
 import { Failure } from '../../../core/failure.ts';
 import type { Probe } from '../../../core/host.ts';
 import { orNothing } from '../../../core/limits/or-nothing.ts';
-import type { ValueOrReason } from '../../model/answer.ts';
 import type { Member } from '../../model/cluster.ts';
+import type { ValueOrReason } from '../../model/value-or-reason.ts';
 import { openClient } from '../client.ts';
 import { readCluster } from '../read-cluster.ts';
 import { attempt, readLinearizable, readStatus } from '../reads.ts';
@@ -27,17 +27,17 @@ export function readServing(probe: Probe, access: ClusterAccess): Promise<ValueO
 }
 
 /** Asks these members from the probe's host, because their own hosts cannot be used. Returns undefined unless one serves. */
-export function readServingFromAfar(
+export function readServingRemotely(
   probe: Probe,
   access: ClusterAccess,
   members: readonly Member[],
 ): Promise<ClusterView | undefined> {
   return orNothing(async () => {
     for (const { clientUrls, peerUrls } of members) {
-      const own = await openClient(probe, access);
+      const localClient = await openClient(probe, access);
       // Some versions do not store the client URLs in the database.
-      const likely = own.endpoints.map(url => url.replace(hostIn(url), hostIn(peerUrls[0])));
-      const client = { ...own, endpoints: clientUrls.length > 0 ? clientUrls : likely };
+      const likely = localClient.endpoints.map(url => url.replace(hostIn(url), hostIn(peerUrls[0])));
+      const client = { ...localClient, endpoints: clientUrls.length > 0 ? clientUrls : likely };
       const status = await readStatus(client, client.endpoints);
       if ('value' in status && 'value' in (await readLinearizable(client)))
         return await observeCluster(client, status.value);

@@ -8,18 +8,18 @@ import type { Probe } from '../../../core/host.ts';
 import { orNothing } from '../../../core/limits/or-nothing.ts';
 import { LIMITS } from '../../../core/limits/site-limits.ts';
 import { valuesWithin } from '../../../core/limits/within.ts';
-import { sharedRead } from '../../../host/shared-reads.ts';
-import { type ValueOrReason, valueIfRead } from '../../model/answer.ts';
+import { cachedRead } from '../../../host/read-cache.ts';
 import type { Cluster, Member } from '../../model/cluster.ts';
 import { type Choice, chooseCluster } from '../../model/survey/choose.ts';
 import { describeCandidate, type FoundCluster, groupClusters, storedCluster } from '../../model/survey/clusters.ts';
 import type { Installation, SurveyedHost } from '../../model/survey/host.ts';
+import { type ValueOrReason, valueIfRead } from '../../model/value-or-reason.ts';
 import { type Attempt, type Attempts, askHost, reachableHosts } from '../ask-hosts.ts';
 import { type Client, cacheKey, etcdctlHosts, otherHost, readEtcdctl } from '../client.ts';
 import { mapIn, numberIn, parseEtcdJson } from '../json.ts';
 import { listMembers } from '../reads.ts';
 import { databaseIn, readDatabaseOn } from '../stored-database.ts';
-import { readEarlierLook, readRestores } from './evidence.ts';
+import { readEarlierReading, readRestores } from './evidence.ts';
 import { readInstallation } from './member-data.ts';
 import { noteHost } from './placement.ts';
 
@@ -44,13 +44,14 @@ export async function surveyCluster(probe: Probe, access: ClusterAccess, options
   const hosts = [...(await surveyHosts(probe, access, options)), ...(options.silentHosts ?? []).map(silentHost)];
   const clusters = groupClusters(hosts);
   const [earlier, restores] = await Promise.all([
-    readEarlierLook(probe, access),
+    readEarlierReading(probe, access),
     readRestores(probe, access, clusters.length > 1 ? hosts : []),
   ]);
   const unreadableHosts = hosts.filter(isUnreadable).map(({ name }) => name);
   const choice = chooseCluster(clusters, { earlier, restores, unreadableHosts });
   const survey = { hosts, clusters, choice: await withKeysCounted(choice, probe, access) };
-  for (const stranger of runningStrangers(survey)) noteRivalHosts(probe, access, stranger.servingHosts);
+  for (const foreignCluster of runningForeignClusters(survey))
+    noteConflictingHosts(probe, access, foreignCluster.servingHosts);
   return survey;
 }
 
@@ -58,8 +59,8 @@ async function withKeysCounted(choice: Choice, probe: Probe, access: ClusterAcce
   if (choice.kind !== 'undecided') return choice;
   const counted = choice.candidates.map(async cluster => {
     const [host] = cluster.servingHosts;
-    const asked = host === undefined ? undefined : await askHost(probe, host, access);
-    return { ...cluster, keys: asked?.kind === 'answers' ? await countKeys(asked.client) : undefined };
+    const response = host === undefined ? undefined : await askHost(probe, host, access);
+    return { ...cluster, keys: response?.kind === 'answers' ? await countKeys(response.client) : undefined };
   });
   return { ...choice, candidates: await Promise.all(counted) };
 }
@@ -69,7 +70,7 @@ async function countKeys(client: Client): Promise<number | undefined> {
   return out?.code === 0 ? numberIn(mapIn(parseEtcdJson(out.stdout)).count) : undefined;
 }
 
-export function noteRivalHosts({ clusterCache }: Probe, access: ClusterAccess, hosts: readonly string[]): void {
+export function noteConflictingHosts({ clusterCache }: Probe, access: ClusterAccess, hosts: readonly string[]): void {
   const known = clusterCache.rivalHosts.get(cacheKey(access)) ?? [];
   clusterCache.rivalHosts.set(cacheKey(access), new Set([...known, ...hosts]));
 }
@@ -84,10 +85,10 @@ export async function surveyHosts(
 ): Promise<readonly SurveyedHost[]> {
   const awaited = reachableHosts(probe, hosts);
   // etcd's answer counts even if the files of its host are not read in time.
-  const answered = new Map<string, EtcdAnswers>();
-  const ask = async (host: string): Promise<EtcdAnswers> => {
-    const asked = await (attempts?.get(host) ?? askHost(probe, host, access));
-    const answers = { status: statusIn(asked), members: await membersListedBy(asked) };
+  const answered = new Map<string, EtcdReadings>();
+  const ask = async (host: string): Promise<EtcdReadings> => {
+    const response = await (attempts?.get(host) ?? askHost(probe, host, access));
+    const answers = { status: statusIn(response), members: await membersListedBy(response) };
     answered.set(host, answers);
     return answers;
   };
@@ -98,31 +99,31 @@ export async function surveyHosts(
   return hosts.map(name => found.get(name) ?? { ...silentHost(name), ...answered.get(name) });
 }
 
-type EtcdAnswers = Pick<SurveyedHost, 'status' | 'members'>;
+type EtcdReadings = Pick<SurveyedHost, 'status' | 'members'>;
 
 function silentHost(name: string): SurveyedHost {
   const silence = { why: 'it does not answer' };
   return { name, installation: silence, status: silence, members: silence, database: silence };
 }
 
-async function surveyHost(host: Probe, asking: Promise<EtcdAnswers>, known?: Installation): Promise<SurveyedHost> {
-  const [installation, asked] = await Promise.all([known ? { value: known } : readInstallation(host), asking]);
+async function surveyHost(host: Probe, pending: Promise<EtcdReadings>, known?: Installation): Promise<SurveyedHost> {
+  const [installation, response] = await Promise.all([known ? { value: known } : readInstallation(host), pending]);
   const found = valueIfRead(installation);
-  const readsDatabase = found?.data !== undefined && 'why' in asked.members;
+  const readsDatabase = found?.data !== undefined && 'why' in response.members;
   const database = readsDatabase ? await readDatabaseOn(host, databaseIn(found.dataDir)) : { why: 'it was not read' };
-  const surveyed = { name: host.name, installation, ...asked, database };
+  const surveyed = { name: host.name, installation, ...response, database };
   noteHost(host, surveyed);
   return surveyed;
 }
 
-function statusIn(asked: Attempt): SurveyedHost['status'] {
-  if (asked.kind === 'answers') return { value: asked.status };
-  return asked.kind === 'no-read' && asked.status ? { value: asked.status } : { why: asked.why };
+function statusIn(response: Attempt): SurveyedHost['status'] {
+  if (response.kind === 'answers') return { value: response.status };
+  return response.kind === 'no-read' && response.status ? { value: response.status } : { why: response.why };
 }
 
-async function membersListedBy(asked: Attempt): Promise<ValueOrReason<readonly Member[]>> {
-  if (asked.kind !== 'answers') return { why: asked.why };
-  const listed = await listMembers(asked.client);
+async function membersListedBy(response: Attempt): Promise<ValueOrReason<readonly Member[]>> {
+  if (response.kind !== 'answers') return { why: response.why };
+  const listed = await listMembers(response.client);
   return 'value' in listed ? { value: listed.value.members } : listed;
 }
 
@@ -140,11 +141,11 @@ export function storedClusterIn(survey: Survey): Cluster | undefined {
 export async function readStoredCluster(probe: Probe, access: ClusterAccess): Promise<Cluster | undefined> {
   const survey = () => surveyCluster(probe, access);
   // Without a quorum, the stored members cannot change by themselves.
-  return storedClusterIn(await sharedRead(probe, { key: `survey of ${cacheKey(access)}`, topic: 'setup' }, survey));
+  return storedClusterIn(await cachedRead(probe, { key: `survey of ${cacheKey(access)}`, topic: 'setup' }, survey));
 }
 
 /** Returns the clusters other than the user's that have a running etcd. Leftover data alone are harmless. */
-export function runningStrangers(survey: Survey): readonly FoundCluster[] {
+export function runningForeignClusters(survey: Survey): readonly FoundCluster[] {
   return survey.clusters.filter(cluster => cluster !== chosenCluster(survey) && cluster.isRunning);
 }
 

@@ -11,10 +11,10 @@ import { otherHost } from '../client.ts';
 import { nodeOf } from '../find-member.ts';
 
 /** If more time lies between the ends of two readings, a member may have failed and recovered unseen. */
-const LONGEST_GAP_MS = 3000;
+const MAX_GAP_MS = 3000;
 
 /** The times since which every reading has found a member healthy: in any role, and as a voter. */
-interface Since {
+interface HealthySince {
   readonly connected: number;
   readonly voting: number | undefined;
 }
@@ -22,23 +22,23 @@ interface Since {
 interface Series {
   readonly term: number | undefined;
   readonly lastSeenMs: number;
-  readonly members: ReadonlyMap<string, Since>;
+  readonly members: ReadonlyMap<string, HealthySince>;
 }
 
 /** The readings of each cluster, keyed by cluster ID. */
 const seriesOfClusters: Store<Map<string, Series>> = () => new Map();
 
 /** Records a reading of the live cluster that has just ended. */
-export function noteLook({ clock, clusterCache }: Probe, cluster: Cluster): void {
+export function recordReading({ clock, clusterCache }: Probe, cluster: Cluster): void {
   const known = storeIn(clusterCache, seriesOfClusters);
   const before = known.get(cluster.id);
   const lastSeenMs = clock.now();
   const term = termOf(cluster);
   const isSound = cluster.linearizable && term !== undefined && cluster.alarms.length === 0;
-  const isContinued = before !== undefined && before.term === term && lastSeenMs - before.lastSeenMs <= LONGEST_GAP_MS;
+  const isContinued = before !== undefined && before.term === term && lastSeenMs - before.lastSeenMs <= MAX_GAP_MS;
   // A single member has no elections, so the age of its process covers the time before the first reading.
   const startMs = before === undefined && cluster.members.length === 1 ? Number.NEGATIVE_INFINITY : lastSeenMs;
-  const sinceOf = ({ id, role }: Member): [string, Since] => {
+  const sinceOf = ({ id, role }: Member): [string, HealthySince] => {
     const earlier = isContinued ? before.members.get(id) : undefined;
     const voting = role === 'voter' ? (earlier?.voting ?? startMs) : undefined;
     return [id, { connected: earlier?.connected ?? startMs, voting }];
@@ -48,7 +48,7 @@ export function noteLook({ clock, clusterCache }: Probe, cluster: Cluster): void
 }
 
 /** Records that a reading has failed, so that no time before it counts. */
-export function noteFailedLook({ clusterCache }: Probe): void {
+export function recordFailedReading({ clusterCache }: Probe): void {
   const known = storeIn(clusterCache, seriesOfClusters);
   for (const [id, series] of known) known.set(id, { ...series, members: new Map() });
 }
@@ -57,7 +57,7 @@ export function noteFailedLook({ clusterCache }: Probe): void {
  * Returns how long all voters of a freshly read cluster have been healthy since the run last changed one of them. With
  * `connected`, time as a learner counts too. Returns 0 without proof, such as when a member's host cannot be queried.
  */
-export async function provenStableMs(probe: Probe, cluster: Cluster, as: keyof Since): Promise<number> {
+export async function provenStableMs(probe: Probe, cluster: Cluster, as: keyof HealthySince): Promise<number> {
   const { clusterCache } = probe;
   const series = storeIn(clusterCache, seriesOfClusters).get(cluster.id);
   if (!series) return 0;

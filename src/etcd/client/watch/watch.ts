@@ -6,9 +6,9 @@ import { type Store, storeIn } from '../../../core/survey/cluster-cache.ts';
 import { NOT_NEEDED } from '../../../core/timer.ts';
 import type { Cluster } from '../../model/cluster.ts';
 import { otherHost } from '../client.ts';
-import { lookAtHealthy } from '../look-again.ts';
+import { rereadHealthyMembers } from '../reread.ts';
 import type { ClusterView } from '../survey/observe.ts';
-import { noteFailedLook, noteLook } from './stability.ts';
+import { recordFailedReading, recordReading } from './stability.ts';
 
 const EVERY_MS = 1000;
 
@@ -19,7 +19,7 @@ interface Watch {
   /** Absent if the run does not watch its members. */
   probe?: Probe;
   /** Ends the readings that follow a task's last one. */
-  interlude?: AbortController;
+  polling?: AbortController;
 }
 
 const watchOfRun: Store<Watch> = () => ({});
@@ -31,35 +31,40 @@ export function watchMembers(probe: Probe): void {
 
 /** Call this before a task reads the cluster, because the watch would only ask the same. */
 export function pauseWatch({ clusterCache }: Probe): void {
-  storeIn(clusterCache, watchOfRun).interlude?.abort(NOT_NEEDED);
+  storeIn(clusterCache, watchOfRun).polling?.abort(NOT_NEEDED);
 }
 
 /**
  * Continues the watch from a task's reading. It stops at the first reading that fails or finds a member down, and calls
  * `onOutdated`, so that it never adds to the load of a cluster in trouble.
  */
-export function continueWatch(view: ClusterView, outdated: () => void): void {
+export function continueWatch(view: ClusterView, onOutdated: () => void): void {
   const watch = storeIn(view.client.probe.clusterCache, watchOfRun);
   if (!watch.probe) return;
   pauseWatch(watch.probe);
-  watch.interlude = new AbortController();
+  watch.polling = new AbortController();
   // The rejection is that of the sleep, which the next task or the end of the run cuts short.
-  keepReading(watch.probe, view, watch.interlude.signal, outdated).catch(() => undefined);
+  keepReading(watch.probe, view, watch.polling.signal, onOutdated).catch(() => undefined);
 }
 
-async function keepReading(probe: Probe, view: ClusterView, paused: AbortSignal, outdated: () => void): Promise<void> {
+async function keepReading(
+  probe: Probe,
+  view: ClusterView,
+  paused: AbortSignal,
+  onOutdated: () => void,
+): Promise<void> {
   const { clock } = probe;
   const client = { ...view.client, probe: otherHost(probe, view.client.probe.name) };
   const untilMs = clock.now() + UNATTENDED_MS;
   let last = view.cluster;
   while (clock.now() < untilMs) {
     await clock.sleep(EVERY_MS, AbortSignal.any([probe.signal, paused]));
-    const cluster = await lookAtHealthy(client, last);
+    const cluster = await rereadHealthyMembers(client, last);
     const isWorse = cluster === undefined || hasLostMember(last, cluster);
     // A task's reading is the newer one, but must not hide a failure.
-    if (!cluster) noteFailedLook(probe);
-    else if (isWorse || !paused.aborted) noteLook(probe, cluster);
-    if (isWorse) return outdated();
+    if (!cluster) recordFailedReading(probe);
+    else if (isWorse || !paused.aborted) recordReading(probe, cluster);
+    if (isWorse) return onOutdated();
     last = cluster;
   }
 }

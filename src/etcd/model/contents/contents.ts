@@ -87,16 +87,16 @@ class Groups {
     return usage;
   }
 
-  list(most: number): Listing<NamedUsage> {
+  list(limit: number): Listing<NamedUsage> {
     const rows = [...this.#usages]
       .sort(([a, ofA], [b, ofB]) => spaceOf(ofB) - spaceOf(ofA) || compareTexts(a, b))
-      .slice(0, most)
+      .slice(0, limit)
       .map(([name, usage]) => ({ name: keyText(name), ...usage }));
-    return { rows, hasMore: this.#usages.size > most };
+    return { rows, hasMore: this.#usages.size > limit };
   }
 }
 
-const MOST_REMEMBERED_FOLDERS = 10_000;
+const MAX_REMEMBERED_FOLDERS = 10_000;
 
 /** Adds up the objects of Kubernetes by resource and by namespace. */
 class KubernetesObjects {
@@ -120,28 +120,28 @@ class KubernetesObjects {
     if (!place) return [];
     const usages = [this.resources.usageOf(place.resource)];
     if (place.namespace) usages.push(this.namespaces.usageOf(place.namespace));
-    if (this.#byFolder.size < MOST_REMEMBERED_FOLDERS) this.#byFolder.set(folder, usages);
+    if (this.#byFolder.size < MAX_REMEMBERED_FOLDERS) this.#byFolder.set(folder, usages);
     return usages;
   }
 }
 
 /** Keeps the keys with the highest scores above zero. */
 class Ranking {
-  readonly #most: number;
+  readonly #limit: number;
   readonly #score: (figures: KeyFigures) => number;
   #candidates: KeyFigures[] = [];
   /** The last of the best keys so far. Many keys can have its score, so their names must decide too. */
   #last: KeyFigures | undefined;
 
-  constructor(most: number, score: (figures: KeyFigures) => number) {
-    this.#most = most;
+  constructor(limit: number, score: (figures: KeyFigures) => number) {
+    this.#limit = limit;
     this.#score = score;
   }
 
   add(figures: KeyFigures): void {
     if (this.#score(figures) === 0 || (this.#last && this.#compare(figures, this.#last) > 0)) return;
     this.#candidates.push(figures);
-    if (this.#candidates.length < 2 * this.#most) return;
+    if (this.#candidates.length < 2 * this.#limit) return;
     this.#candidates = this.#best();
     this.#last = this.#candidates.at(-1);
   }
@@ -151,7 +151,7 @@ class Ranking {
   }
 
   #best(): KeyFigures[] {
-    return this.#candidates.sort((a, b) => this.#compare(a, b)).slice(0, this.#most);
+    return this.#candidates.sort((a, b) => this.#compare(a, b)).slice(0, this.#limit);
   }
 
   list(): readonly ListedKey[] {

@@ -21,11 +21,11 @@ const newFolder = (level: number): Folder => ({ ...noUsage(), level, children: n
 
 /** Matches the next part of a key, with the separator that ends it. */
 const PART = /.[^/:._-]*[/:._-]/sy;
-const DEEPEST = 8;
-const MOST_CHILDREN = 1000;
-const MOST_FOLDERS = 100_000;
+const MAX_DEPTH = 8;
+const MAX_CHILDREN = 1000;
+const MAX_FOLDERS = 100_000;
 /** When the search for the largest parts has this many candidates, it drops the smaller half. */
-const MOST_CANDIDATES = 400_000;
+const MAX_CANDIDATES = 400_000;
 /** A prefix with less than this share of the space is not split further. */
 const SPLIT_SHARE = 0.1;
 
@@ -62,7 +62,7 @@ export class PrefixTree {
     for (let position = length; folder; ) {
       addTo(folder, figures);
       const part: string | undefined =
-        folder.children && folder.level < DEEPEST && position < end ? partAt(figures.key, position) : undefined;
+        folder.children && folder.level < MAX_DEPTH && position < end ? partAt(figures.key, position) : undefined;
       if (part === undefined) return;
       folder = folder.children?.get(part) ?? this.#addChild(folder, part);
       position += part.length;
@@ -74,7 +74,7 @@ export class PrefixTree {
   }
 
   #addChild(folder: Folder, part: string): Folder | undefined {
-    if (folder.children?.size === MOST_CHILDREN || this.#folderCount >= MOST_FOLDERS) folder.children = undefined;
+    if (folder.children?.size === MAX_CHILDREN || this.#folderCount >= MAX_FOLDERS) folder.children = undefined;
     if (!folder.children) return undefined;
     const child = newFolder(folder.level + 1);
     folder.children.set(part, child);
@@ -83,14 +83,14 @@ export class PrefixTree {
   }
 
   /** Lists at most `limit` prefixes on each level, the largest first, each followed by those within it. */
-  list(most: number): Listing<PrefixUsage> {
+  list(limit: number): Listing<PrefixUsage> {
     let hasMore = false;
     const rowsBelow = (parent: Folder, start: string, depth: number): readonly PrefixUsage[] => {
-      const children = parent.children ?? this.#largestChildren(parent, start, most + 1);
-      hasMore ||= children.size > most;
+      const children = parent.children ?? this.#largestChildren(parent, start, limit + 1);
+      hasMore ||= children.size > limit;
       return [...children]
         .sort(([a, ofA], [b, ofB]) => spaceOf(ofB) - spaceOf(ofA) || compareTexts(a, b))
-        .slice(0, most)
+        .slice(0, limit)
         .flatMap(([part, child]) => {
           const [prefix, folder] = longestPrefix(start + part, child);
           const { keys, bytes, historyBytes } = folder;
@@ -106,10 +106,10 @@ export class PrefixTree {
   /** Finds the largest children of a folder in one pass through the keys, and adds them up exactly in a second one. */
   #largestChildren({ level }: Folder, prefix: string, count: number): ReadonlyMap<string, Folder> {
     let spaces = new Map<string, number>();
-    const largest = (most: number) => [...spaces].sort(([, a], [, b]) => b - a).slice(0, most);
+    const largest = (limit: number) => [...spaces].sort(([, a], [, b]) => b - a).slice(0, limit);
     for (const [part, figures] of this.#partsAfter(prefix)) {
       spaces.set(part, (spaces.get(part) ?? 0) + spaceOf(figures));
-      if (spaces.size === MOST_CANDIDATES) spaces = new Map(largest(MOST_CANDIDATES / 2));
+      if (spaces.size === MAX_CANDIDATES) spaces = new Map(largest(MAX_CANDIDATES / 2));
     }
     const children = new Map(largest(count).map(([part]) => [part, newFolder(level + 1)]));
     this.#folderCount = 0;

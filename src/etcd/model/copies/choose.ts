@@ -34,11 +34,11 @@ export function chooseCopy<T extends Copy>(copies: readonly T[]): Choice<T> {
       withData.push(history);
       present = history;
     } else if (relations.includes('emptied')) emptied.push(history);
-    else return ofTwoClusters(present.best, history.best);
+    else return ambiguousChoice(present.best, history.best);
   }
   // A copy for staging is restored too, but the original goes on beside it.
-  const rival = withData.find(history => history !== present && history.endMs > present.first.takenMs);
-  if (rival) return ofTwoClusters(rival.best, present.best);
+  const concurrent = withData.find(history => history !== present && history.endMs > present.first.takenMs);
+  if (concurrent) return ambiguousChoice(concurrent.best, present.best);
 
   const later = emptied.filter(({ endMs }) => endMs >= present.endMs);
   const unbumped = { ...present.best, revision: present.best.revision % REVISION_BUMP };
@@ -71,7 +71,7 @@ function historiesOf<T extends Copy>(copies: readonly T[]): readonly History<T>[
   return histories;
 }
 
-export const ofTwoClusters = (a: Labelled, b: Labelled): { readonly doubt: string } => ({
+export const ambiguousChoice = (a: Labelled, b: Labelled): { readonly doubt: string } => ({
   doubt: `${labelOf(a)} and ${labelOf(b)} may be of several clusters`,
 });
 

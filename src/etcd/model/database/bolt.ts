@@ -33,7 +33,7 @@ const PAGE_SIZES = [4096, 16_384, 65_536];
 const LARGEST_PAGE_BYTES = 2 ** 31 - 1;
 /** No memory is set aside for a larger page before the file is known to hold it. */
 const USUAL_PAGE_BYTES = 2 ** 24;
-const DEEPEST = 16;
+const MAX_DEPTH = 16;
 
 type ReadPage = (id: bigint) => Promise<Buffer>;
 
@@ -146,7 +146,7 @@ function bucketAt(root: Buffer, readPage: ReadPage): Bucket {
       const isWithin = ({ key }: Pick<Entry, 'key'>): boolean => key.compare(limit) <= 0;
       let page = root;
       for (let depth = 0; !isLeaf(page); depth += 1) {
-        if (depth > DEEPEST) throw new RangeError('a page is damaged');
+        if (depth > MAX_DEPTH) throw new RangeError('a page is damaged');
         const child = childrenOf(page).findLast(isWithin);
         if (!child) return undefined;
         page = await readPage(child.id);

@@ -15,7 +15,7 @@ export type Coverage =
   /** The database is newer than the copy, or has a different history. `revision` is that of its last client write. */
   | { readonly kind: 'newer' | 'other-history'; readonly revision: number };
 
-export interface KnownKinship {
+export interface KnownHistory {
   /** The revision at which the identity key of the cluster was written. */
   readonly identityRevision?: number | undefined;
   /** True if a recorded restore explains why the two databases have different members. */
@@ -25,7 +25,7 @@ export interface KnownKinship {
 /**
  * Determines whether `copy` contains everything in `data`. Throws `RangeError` if a page of either database is damaged.
  */
-export async function coverageOf(data: Database, copy: Database, known: KnownKinship = {}): Promise<Coverage> {
+export async function coverageOf(data: Database, copy: Database, known: KnownHistory = {}): Promise<Coverage> {
   const lastWrite = await lastWriteIn(data);
   if (!lastWrite) return { kind: 'empty' };
   const { revision } = lastWrite;
@@ -43,7 +43,7 @@ export async function coverageOf(data: Database, copy: Database, known: KnownKin
 const OWN_KEYS = 'quorate/';
 
 /** The maximum number of quorate's own writes to skip. Each run that takes the lock adds two. */
-const MOST_OWN_CHANGES = 1000;
+const MAX_OWN_CHANGES = 1000;
 
 /** Finds the last client write that is wanted, skipping the changes made by quorate itself or by a restore. */
 export async function lastWriteIn(
@@ -52,7 +52,7 @@ export async function lastWriteIn(
 ): Promise<StoredChange | undefined> {
   const isOwn = ({ key }: StoredChange): boolean => key === '' || key.startsWith(OWN_KEYS);
   let change = await database.changeUpTo(database.revision);
-  for (let skipped = 0; change && (isOwn(change) || !isWanted(change)) && skipped < MOST_OWN_CHANGES; skipped += 1)
+  for (let skipped = 0; change && (isOwn(change) || !isWanted(change)) && skipped < MAX_OWN_CHANGES; skipped += 1)
     change = await database.changeUpTo(Math.max(0, change.revision - 1));
   return change;
 }

@@ -1,7 +1,7 @@
 // The preconditions of the procedures that keep the members as they are, or replace the whole cluster.
 import { hasPeerUrl, learnersOf } from '../cluster.ts';
 import { needsNamedNode } from './roles.ts';
-import { addition, needsFreeNodes, needsMember, needsOddNumber, needsQuorum, needsRoomFor } from './rules.ts';
+import { needsFreeNodes, needsMember, needsOddNumber, needsQuorum, needsRoomFor, suggestAddition } from './rules.ts';
 import {
   hasQuorum,
   type Inputs,
@@ -33,7 +33,7 @@ export function* backupMember({ node }: Pick<Inputs, 'node'>, situation: Startin
 }
 
 export function* restoreMember({ node }: Pick<Inputs, 'node'>, situation: StartingState): Refusals {
-  if (!isVoter(node, situation)) yield refusal(`${node} is no longer a voter`, addition(node, situation));
+  if (!isVoter(node, situation)) yield refusal(`${node} is no longer a voter`, suggestAddition(node, situation));
 }
 
 /**
@@ -67,7 +67,7 @@ export function* renewCertificate({ nodes }: Pick<Inputs, 'nodes'>, situation: S
     yield refusal('no node runs a member of this etcd cluster, so no certificate was checked', SEE_STATUS);
   const other = nodes.find(node => !running.includes(node));
   if (other !== undefined)
-    yield refusal(`${other} is not set up to run etcd, so it gets no certificate`, addition(other, situation));
+    yield refusal(`${other} is not set up to run etcd, so it gets no certificate`, suggestAddition(other, situation));
 }
 
 /** The preconditions of the procedures that restart the members on `nodes`, or all members if `nodes` is empty. */
@@ -85,7 +85,7 @@ export function* preflight(_inputs: object, situation: StartingState): Refusals 
     const node = nodeOfMember(learner, situation);
     yield refusal(
       `the cluster has a learner at ${learner.peerUrls[0]}`,
-      node === undefined ? undefined : { ...addition(node, situation), purpose: 'To complete its addition' },
+      node === undefined ? undefined : { ...suggestAddition(node, situation), purpose: 'To complete its addition' },
       run('To cancel it', 'cancel-add', { id: learner.id }),
     );
   }

@@ -78,12 +78,12 @@ function* needsNoOtherMembers(nodes: readonly string[], situation: StartingState
   yield refusal(
     `${listOf(labels)} would still be ${noun}, in addition to ${listOf(nodes)}; add ${pronoun} to \`nodes\`, or remove ${pronoun} first`,
     canKeep ? run(`To keep ${pronoun}`, 'extend-to-three', { nodes: all }) : undefined,
-    nodes.length % 2 === 1 ? wayOut(first, nodes, situation) : undefined,
+    nodes.length % 2 === 1 ? suggestRemoval(first, nodes, situation) : undefined,
   );
 }
 
 /** Suggests how a member can leave. If one of the `wanted` nodes can take its place, the cluster loses no voter. */
-function wayOut(member: PlacedMember, wanted: readonly string[], situation: StartingState): SuggestedAction {
+function suggestRemoval(member: PlacedMember, wanted: readonly string[], situation: StartingState): SuggestedAction {
   const node = nodeOfMember(member, situation);
   const to = wanted.find(one => !isVoter(one, situation));
   if (member.role === 'voter' && node !== undefined && to !== undefined)
@@ -100,7 +100,7 @@ export function* extendCluster({ nodes }: Pick<Inputs, 'nodes'>, situation: Star
 }
 
 /** Returns the members that match the input `node` or `id`. */
-export function membersMeant({ node, id }: MemberInputs, situation: StartingState): readonly PlacedMember[] {
+export function targetMembers({ node, id }: MemberInputs, situation: StartingState): readonly PlacedMember[] {
   return situation.members.filter(member =>
     id === '' ? member.name === node || nodeOfMember(member, situation) === node : member.id === id.toLowerCase(),
   );
@@ -110,8 +110,8 @@ export function membersMeant({ node, id }: MemberInputs, situation: StartingStat
  * Returns the node from which to remove etcd, even if its member is already gone. Returns undefined if the member's
  * host is not in the inventory.
  */
-export function nodeMeant(inputs: MemberInputs, situation: StartingState): string | undefined {
-  const [member] = membersMeant(inputs, situation);
+export function targetNode(inputs: MemberInputs, situation: StartingState): string | undefined {
+  const [member] = targetMembers(inputs, situation);
   return inputs.node || (member && nodeOfMember(member, situation));
 }
 
@@ -123,37 +123,37 @@ function* needsOneMember(playbook: string, inputs: MemberInputs, situation: Star
       purpose: 'To list the nodes and IDs',
     });
   yield* needsQuorum(situation);
-  const meant = membersMeant(inputs, situation);
-  if (id !== '' && meant.length === 0 && !situation.isRepeated)
+  const matches = targetMembers(inputs, situation);
+  if (id !== '' && matches.length === 0 && !situation.isRepeated)
     yield refusal(
       `no member has the ID ${id}; members are ${listOf(situation.members.map(member => member.id))}`,
       SEE_STATUS,
     );
   const isElsewhere = (member: PlacedMember): boolean =>
     id === '' && (nodeOfMember(member, situation) ?? node) !== node;
-  if (meant.length > 1 || meant.some(isElsewhere))
+  if (matches.length > 1 || matches.some(isElsewhere))
     yield refusal(
-      `${node} could refer to the member at ${meant.map(({ peerUrls }) => peerUrls[0]).join(' or at ')}, so name it by its ID`,
-      ...meant.map(member => run(`For the one at ${member.peerUrls[0]}`, playbook, { id: member.id })),
+      `${node} could refer to the member at ${matches.map(({ peerUrls }) => peerUrls[0]).join(' or at ')}, so name it by its ID`,
+      ...matches.map(member => run(`For the one at ${member.peerUrls[0]}`, playbook, { id: member.id })),
     );
 }
 
 export function* removeMember(inputs: MemberInputs, situation: StartingState): Refusals {
   yield* needsOneMember('remove-member', inputs, situation);
-  yield* needsAnotherVoter(membersMeant(inputs, situation)[0], situation);
-  yield* needsRemovableRole(nodeMeant(inputs, situation) ?? '', situation);
+  yield* needsAnotherVoter(targetMembers(inputs, situation)[0], situation);
+  yield* needsRemovableRole(targetNode(inputs, situation) ?? '', situation);
 }
 
 export function* cancelAdd(inputs: MemberInputs, situation: StartingState): Refusals {
   yield* needsOneMember('cancel-add', inputs, situation);
-  const [voter] = votersOf(membersMeant(inputs, situation));
+  const [voter] = votersOf(targetMembers(inputs, situation));
   const { node, id } = inputs;
   if (voter)
     yield refusal(
       `${labelOf(voter, situation)} is already a voter`,
       run('To remove it', 'remove-member', { node, id }),
     );
-  yield* needsRemovableRole(nodeMeant(inputs, situation) ?? '', situation);
+  yield* needsRemovableRole(targetNode(inputs, situation) ?? '', situation);
 }
 
 /** True for a node without a member whose state shows that it had one, or was about to get one. */

@@ -100,12 +100,12 @@ function processOf(host: HostReading | undefined): NodeFacts['process'] {
  */
 export function lackingOptions(node: string, situation: StartingState): Record<string, string> | undefined {
   const runningOn = (name: string) => situation.hosts?.get(name)?.settings?.running;
-  const own = runningOn(node);
-  if (!own || situation.site.traits?.writes_settings || memberOn(node, situation)?.health !== 'healthy')
+  const nodeSettings = runningOn(node);
+  if (!nodeSettings || situation.site.traits?.writes_settings || memberOn(node, situation)?.health !== 'healthy')
     return undefined;
   const others = voterLabels(situation).filter(voter => voter !== node && isHealthyVoter(voter, situation));
   const lacking = lackingLimits(
-    own,
+    nodeSettings,
     others.flatMap(voter => runningOn(voter) ?? []),
   );
   return Object.keys(lacking).length > 0 ? lacking : undefined;

@@ -1,6 +1,6 @@
 // Checks the commands that a refusal suggests, so that none of them is refused in its turn.
 import { assessChange } from '../quorum-impact.ts';
-import { membersMeant } from './membership.ts';
+import { targetMembers } from './membership.ts';
 import { isProcedure, type Procedure, refusalOf } from './procedures.ts';
 import { needsHealthyVoters } from './rules.ts';
 import {
@@ -20,7 +20,7 @@ import {
 import { hasStoppedVoter, nodesNeeding, workOf } from './work.ts';
 
 /** The number of obstacles in a row that a hint explains. */
-const MOST_OBSTACLES = 3;
+const MAX_OBSTACLES = 3;
 
 /** Replaces each remedy that would be refused by the remedies for that refusal, and drops those that the platform lacks. */
 export function withWorkingRemedies(
@@ -38,7 +38,7 @@ export function withWorkingRemedies(
       { ...situation, isRepeated: false },
     );
     if (!obstacle) return [remedy];
-    const deeper = depth < MOST_OBSTACLES ? obstacle.remedies.flatMap(next => resolve(next, depth + 1)) : [];
+    const deeper = depth < MAX_OBSTACLES ? obstacle.remedies.flatMap(next => resolve(next, depth + 1)) : [];
     const [first = SEE_STATUS, ...others] = deeper;
     return [
       {
@@ -71,7 +71,7 @@ function* obstaclesTo(procedure: Procedure, inputs: Inputs, situation: StartingS
       procedure === 'replace-failed-member' ? [inputs.node, ...neverStarted] : neverStarted,
     );
   }
-  const [leaving] = procedure === 'remove-member' ? membersMeant(inputs, situation) : [];
+  const [leaving] = procedure === 'remove-member' ? targetMembers(inputs, situation) : [];
   const removal =
     leaving && assessChange(situation.members, { kind: 'remove', id: leaving.id }, { snapshotFresh: true });
   if (removal?.kind === 'refused') yield* needsHealthyVoters(situation, []);

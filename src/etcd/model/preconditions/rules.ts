@@ -110,14 +110,14 @@ export function* needsAnotherVoter(leaving: PlacedMember | undefined, situation:
 export function* needsMember(node: string, situation: StartingState, instead = node): Refusals {
   if (memberOn(node, situation) || situation.isRepeated) return;
   const reason = `${node} is not a member; members are ${listOf(memberLabels(situation))}`;
-  yield refusal(reason, memberOn(instead, situation) ? SEE_STATUS : addition(instead, situation));
+  yield refusal(reason, memberOn(instead, situation) ? SEE_STATUS : suggestAddition(instead, situation));
 }
 
 /**
  * Suggests `add-member`, with `even` if the number of voters would become even. Otherwise that command would be refused
  * too.
  */
-export function addition(node: string, { members }: StartingState): SuggestedAction {
+export function suggestAddition(node: string, { members }: StartingState): SuggestedAction {
   const even = votersOf(members).length % 2 === 1;
   return run(`To add ${node}`, 'add-member', { node, even });
 }
@@ -212,10 +212,12 @@ function* needsPeerAddress(situation: StartingState): Refusals {
  * BCM starts a new member with the list of all nodes that have the role, and etcd refuses a list that differs from its
  * own. A procedure puts only its own nodes in order.
  */
-function* needsRolesOfMembers(own: readonly string[], situation: StartingState): Refusals {
+function* needsRolesOfMembers(procedureNodes: readonly string[], situation: StartingState): Refusals {
   const { site } = situation;
   if (site.overlay === '') return;
-  const others = [...new Set([...site.nodes, ...voterLabels(situation)])].filter(node => !own.includes(node));
+  const others = [...new Set([...site.nodes, ...voterLabels(situation)])].filter(
+    node => !procedureNodes.includes(node),
+  );
   for (const node of others.filter(one => Object.hasOwn(site.peer_urls, one))) {
     const state = stateOf(node, situation);
     const reason = `no new member could join, because ${describeNode(node, state, true)}`;

@@ -2,7 +2,7 @@
 // or all of it.
 import { votersOf } from '../cluster.ts';
 import { ENTER, LEAVE, type NodeStep } from '../node-table.ts';
-import { isStoppedVoter, nodeMeant } from './membership.ts';
+import { isStoppedVoter, targetNode } from './membership.ts';
 import { isFinishedVoter, stateOf } from './node-states.ts';
 import type { Procedure } from './procedures.ts';
 import { hasQuorum, type Inputs, isHealthyVoter, isVoter, type StartingState } from './situation.ts';
@@ -27,7 +27,7 @@ export function workOf(procedure: Procedure, inputs: Inputs, situation: Starting
       return inOrder(toVoters(...nodes), situation);
     case 'remove-member':
     case 'cancel-add': {
-      const leaving = nodeMeant(inputs, situation);
+      const leaving = targetNode(inputs, situation);
       return new Map(leaving === undefined ? [] : [[leaving, LEAVE]]);
     }
     case 'replace-failed-member': {

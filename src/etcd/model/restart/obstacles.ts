@@ -237,8 +237,8 @@ function displacedData(
 ): readonly StartObstacle[] {
   // If the running process was started without the member's settings, the files that it has open are not the member's
   // data.
-  const isStranger = written.values.has('listen-peer-urls') && !running?.values.has('listen-peer-urls');
-  if (path === undefined || deleted.length > 0 || isStranger) return [];
+  const isForeignProcess = written.values.has('listen-peer-urls') && !running?.values.has('listen-peer-urls');
+  if (path === undefined || deleted.length > 0 || isForeignProcess) return [];
   const why = `it has ${path} open, and would not find that file under ${path.endsWith('.wal') ? written.walDir : written.dataDir}`;
   return [{ kind: 'file', why, fix: 'undo the move, the mount or the change of the data directory' }];
 }
@@ -276,10 +276,10 @@ function foreignAddresses({ addresses }: StartFacts, { values }: EtcdSettings): 
 export const RESERVED_FILES = 150;
 const LOG_SEGMENT_BYTES = 64_000_000;
 /** Even an empty etcd needs more memory than this. */
-const LEAST_MEMORY_BYTES = 8 * 1024 ** 2;
+const MIN_MEMORY_BYTES = 8 * 1024 ** 2;
 
 function tightLimits({ memoryBytes }: StartFacts, { properties }: StartConditions): readonly StartObstacle[] {
-  const memory = memoryBytes || LEAST_MEMORY_BYTES;
+  const memory = memoryBytes || MIN_MEMORY_BYTES;
   const needs = {
     LimitNOFILE: RESERVED_FILES + 1,
     LimitFSIZE: LOG_SEGMENT_BYTES,

@@ -4,7 +4,7 @@ import type { ReadAt } from '../database/bolt.ts';
 import { checksumAfter, isTorn } from '../wal.ts';
 
 const CHUNK_BYTES = 512 * 1024;
-const LONGEST_RECORD_BYTES = 64_000_000;
+const MAX_RECORD_BYTES = 64_000_000;
 
 /**
  * Returns the offset of the first invalid record. A write that a crash has cut short does not count, because etcd
@@ -26,7 +26,7 @@ export async function findDamage(readAt: ReadAt): Promise<number | undefined> {
     const frame = pending.readBigUInt64LE(0);
     if (frame === 0n) return undefined;
     const length = Number(BigInt.asUintN(56, frame));
-    if (length > LONGEST_RECORD_BYTES) return offset;
+    if (length > MAX_RECORD_BYTES) return offset;
     const size = 8 + Math.ceil(length / 8) * 8;
     if (!(await fill(size))) return undefined;
     const next = checksumAfter(pending.subarray(8, 8 + length), checksum);

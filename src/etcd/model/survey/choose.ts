@@ -2,7 +2,7 @@
 import { type FoundCluster, isEmpty } from './clusters.ts';
 
 /** The cluster as it was last observed, by this command or an earlier one. */
-export interface EarlierLook {
+export interface EarlierReading {
   readonly clusterId: string;
   readonly memberIds: readonly string[];
   readonly hosts: readonly string[];
@@ -20,7 +20,7 @@ export interface RestoreEvidence {
 
 export interface ChoiceEvidence {
   readonly restores: readonly RestoreEvidence[];
-  readonly earlier: EarlierLook | undefined;
+  readonly earlier: EarlierReading | undefined;
   /** The hosts that could not be read, and so may have a member of any cluster. */
   readonly unreadableHosts: readonly string[];
 }
@@ -62,7 +62,7 @@ function lastRestored(found: readonly FoundCluster[], restores: readonly Restore
  * Members that have lost their data form an empty cluster with the old ID. If another cluster on the same hosts has
  * data, it may be a restore by hand or belong to somebody else, so the user decides.
  */
-function chooseSuccessor(earlier: EarlierLook, found: readonly FoundCluster[]): Choice {
+function chooseSuccessor(earlier: EarlierReading, found: readonly FoundCluster[]): Choice {
   const successors = successorsOf(earlier, found);
   const withData = found.filter(one => !isEmpty(one) && one.hosts.some(host => earlier.hosts.includes(host)));
   const isEmptied = earlier.hadData && successors.length > 0 && successors.every(isEmpty);
@@ -75,7 +75,7 @@ function chooseSuccessor(earlier: EarlierLook, found: readonly FoundCluster[]): 
  * Returns the clusters that could be the one observed earlier. A cluster that serves on most of the old hosts counts as
  * its replacement, as after a manual restore. `status` then reports whether data were lost.
  */
-function successorsOf(earlier: EarlierLook, found: readonly FoundCluster[]): readonly FoundCluster[] {
+function successorsOf(earlier: EarlierReading, found: readonly FoundCluster[]): readonly FoundCluster[] {
   const sharedHosts = (hosts: readonly string[]): number => hosts.filter(host => earlier.hosts.includes(host)).length;
   const withItsId = found.filter(
     ({ id, hosts, isUnconfigured }) => id === earlier.clusterId && (!isUnconfigured || sharedHosts(hosts) > 0),
@@ -91,7 +91,7 @@ function successorsOf(earlier: EarlierLook, found: readonly FoundCluster[]): rea
  * Narrows down clusters with the same ID by comparing their members with the earlier observation, allowing for members
  * added since.
  */
-function withMembersOf(earlier: EarlierLook, clusters: readonly FoundCluster[]): readonly FoundCluster[] {
+function withMembersOf(earlier: EarlierReading, clusters: readonly FoundCluster[]): readonly FoundCluster[] {
   const unchanged = clusters.filter(({ memberIds }) => similarity(memberIds, earlier.memberIds) === 1);
   if (earlier.isAccepted && unchanged.length > 0) return unchanged;
   const complete = clusters.filter(({ memberIds }) => earlier.memberIds.every(id => memberIds.includes(id)));
@@ -119,7 +119,7 @@ function strongestOf(candidates: readonly FoundCluster[]): Choice {
 function outweighs(a: FoundCluster, b: FoundCluster): boolean {
   if (a.revision === undefined || b.revision === undefined || a.revision < b.revision) return false;
   const service = Math.sign(a.servingHosts.length) - Math.sign(b.servingHosts.length);
-  const [isYounger, isOlder] = [isFoundedAfter(a, b), isFoundedAfter(b, a)];
+  const [isYounger, isOlder] = [isBootstrappedAfter(a, b), isBootstrappedAfter(b, a)];
   if (isYounger && !isEmpty(b)) return false;
   // A cluster that was founded with the address of a running member of an older one is a failed attempt to join it.
   const sharesAddress = a.peerUrls?.some(url => b.peerUrls?.includes(url));
@@ -131,9 +131,9 @@ function outweighs(a: FoundCluster, b: FoundCluster): boolean {
 }
 
 /** The members of one cluster get their data directories within this time of each other, or join it later. */
-const FOUNDING_MS = 10_000;
+const BOOTSTRAP_WINDOW_MS = 10_000;
 
-function isFoundedAfter(a: FoundCluster, b: FoundCluster): boolean {
+function isBootstrappedAfter(a: FoundCluster, b: FoundCluster): boolean {
   if (a.createdMs === undefined || b.createdMs === undefined) return false;
-  return a.createdMs > b.createdMs + FOUNDING_MS && (a.id !== b.id || a.beganEmpty === true);
+  return a.createdMs > b.createdMs + BOOTSTRAP_WINDOW_MS && (a.id !== b.id || a.beganEmpty === true);
 }

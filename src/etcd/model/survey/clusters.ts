@@ -1,8 +1,8 @@
 // Groups the hosts of a survey into the clusters that they belong to.
 
-import { valueIfRead } from '../answer.ts';
 import type { Cluster, Member, ObservedMember } from '../cluster.ts';
 import { effectiveSettings } from '../settings.ts';
+import { valueIfRead } from '../value-or-reason.ts';
 import { dataFoundOn, isServing, isUnconfigured, ownerOn, revisionOn, runsEtcd, type SurveyedHost } from './host.ts';
 import { splitByMembership } from './split.ts';
 

@@ -1,8 +1,9 @@
 // The results of surveying one host.
-import type { ValueOrReason } from '../answer.ts';
+
 import type { Member, MemberStatus } from '../cluster.ts';
 import type { Database } from '../database/database.ts';
 import { effectiveSettings, type HostSettings } from '../settings.ts';
+import type { ValueOrReason } from '../value-or-reason.ts';
 import type { DataOwner } from '../wal.ts';
 
 /**

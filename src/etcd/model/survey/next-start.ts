@@ -32,19 +32,19 @@ export const initialNames = (settings: EtcdSettings): ReadonlySet<string> =>
  * Computes the member ID and cluster ID that result if this member bootstraps a cluster. They depend only on its
  * settings, so they are the same each time.
  */
-export function foundingIds(settings: EtcdSettings): DataOwner {
+export function bootstrapIds(settings: EtcdSettings): DataOwner {
   const token = settings.values.get('initial-cluster-token')?.value ?? DEFAULT_TOKEN;
-  const own = settings.peerUrls.map(peerUrl => ({ name: settings.name, peerUrl }));
+  const memberEntries = settings.peerUrls.map(peerUrl => ({ name: settings.name, peerUrl }));
   return {
-    memberId: initialIds(own, token).memberIds.get(settings.name) ?? '',
+    memberId: initialIds(memberEntries, token).memberIds.get(settings.name) ?? '',
     clusterId: initialIds(initialCluster(settings).map(initialMember), token).clusterId,
   };
 }
 
 /** True if a start without data would make this member a cluster of one, which serves clients at once. */
-export function foundsClusterAlone(settings: EtcdSettings): boolean {
+export function bootstrapsClusterAlone(settings: EtcdSettings): boolean {
   const { values } = settings;
   const discoversPeers = values.keys().some(name => name.startsWith('discovery'));
-  const founds = nextStart(values.get('initial-cluster-state')?.value, false) === 'found';
-  return founds && initialNames(settings).size === 1 && !discoversPeers;
+  const wouldBootstrap = nextStart(values.get('initial-cluster-state')?.value, false) === 'found';
+  return wouldBootstrap && initialNames(settings).size === 1 && !discoversPeers;
 }

@@ -24,11 +24,15 @@ export function originOf(printed: string, memberId: string, nowMs: number): Orig
   const records = withoutOverwritten(printed.trim().split(' '));
   const ids = records.flatMap(hex => numberIn(REQUEST, hex) ?? []);
   const [first] = ids;
-  const own = ids.find(id => id >> 48n === BigInt.asUintN(16, BigInt(`0x${memberId}`))) ?? first;
+  const memberRequestId = ids.find(id => id >> 48n === BigInt.asUintN(16, BigInt(`0x${memberId}`))) ?? first;
   const sequel = records.find(hex => REQUEST.test(hex) || SNAPSHOT.test(hex) || hex === 'end');
   const hasFirstEntry = records.some(hex => numberIn(ENTRY, hex) === 1n);
   const isFromNothing = hasFirstEntry && sequel !== undefined && !SNAPSHOT.test(sequel);
-  return { isFromNothing, startedMs: timeIn(own, nowMs), historyMs: isFromNothing ? timeIn(first, nowMs) : undefined };
+  return {
+    isFromNothing,
+    startedMs: timeIn(memberRequestId, nowMs),
+    historyMs: isFromNothing ? timeIn(first, nowMs) : undefined,
+  };
 }
 
 /** True if the printed records are the whole log, and none of them is a request. */

@@ -1,7 +1,8 @@
 // Members that start without data can bootstrap their cluster again ("refounding"). It gets the same IDs as before and
 // appears healthy, so only the age and the contents of the data reveal the loss.
-import type { ValueOrReason } from '../answer.ts';
+
 import { quorumOf } from '../quorum-status.ts';
+import type { ValueOrReason } from '../value-or-reason.ts';
 import type { MemberData } from './host.ts';
 
 /** The initial members of a new installation are assumed to start within this time. */
@@ -18,7 +19,7 @@ export interface HostData {
 }
 
 /** The recorded history of the cluster. */
-export interface Past {
+export interface RecordedHistory {
   /** The times at which the cluster was seen to hold data. */
   readonly sightingsMs: readonly number[];
   /** When the cluster was last accepted, restored or verified. A bootstrap before this time is not reported. */
@@ -53,7 +54,11 @@ interface DatedData {
  * Detects that a quorum of the `voters` started empty after the cluster had already held data. Returns undefined
  * otherwise.
  */
-export function findRefounding(hosts: readonly HostData[], voters: number, past: Past): Refounding | undefined {
+export function findRefounding(
+  hosts: readonly HostData[],
+  voters: number,
+  past: RecordedHistory,
+): Refounding | undefined {
   const dated = hosts.flatMap(datedData).toSorted((a, b) => b.createdMs - a.createdMs);
   // An initial member that joins its peers late receives their data. So data are lost only if a quorum of members is
   // empty at the same time.

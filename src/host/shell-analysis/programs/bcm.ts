@@ -1,15 +1,20 @@
-import type { Effect, Judge, MembershipEffect } from '../effects.ts';
+import type { Classifier, Effect, MembershipEffect } from '../effects.ts';
 import { readHosts } from '../hosts.ts';
 import { readOptions } from '../options.ts';
-import { isOpen } from '../shell-words.ts';
+import { isDynamic } from '../shell-words.ts';
 
 const OPTIONS = '--kube-cluster: -h --help';
 
 /** Analyses BCM's tool for managing etcd members: `cm-etcd-manage --kube-cluster NAME VERB NODE`. */
-export const etcdManage: Judge = ({ args }) => {
+export const etcdManage: Classifier = ({ args }) => {
   const [verb, node] = readOptions(args, OPTIONS, 'anywhere').operands;
   const change = (name: MembershipEffect['change']): readonly Effect[] => [
-    { kind: 'membership', change: name, member: node === undefined || isOpen(node) ? {} : { name: node }, access: {} },
+    {
+      kind: 'membership',
+      change: name,
+      member: node === undefined || isDynamic(node) ? {} : { name: node },
+      access: {},
+    },
   ];
   switch (verb) {
     case undefined:
@@ -31,7 +36,7 @@ export const etcdManage: Judge = ({ args }) => {
 };
 
 /** Analyses the tool that updates the Kubernetes control plane. Its updates are safe to repeat. */
-export const kubeadmManage: Judge = ({ args }) => {
+export const kubeadmManage: Classifier = ({ args }) => {
   const [verb] = readOptions(args, OPTIONS, 'anywhere').operands;
   if (verb === undefined || verb === 'status') return 'read-only';
   return /^update_(configmap|apiserver)$/.test(verb) ? 'harmless' : 'changes';

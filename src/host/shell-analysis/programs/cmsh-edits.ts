@@ -1,6 +1,6 @@
 import { type Effect, type Hosts, restarts, stops } from '../effects.ts';
 import { readHosts } from '../hosts.ts';
-import { isOpen } from '../shell-words.ts';
+import { isDynamic } from '../shell-words.ts';
 
 /**
  * The current mode, object and role in a cmsh script, for example after `device; use node001; roles; use etcd::host`.
@@ -18,7 +18,7 @@ const on = (effects: readonly Effect[], hosts: Hosts): readonly Effect[] =>
   effects.map(effect => ({ ...effect, hosts, together: true }));
 
 /** BCM's etcd overlays have "etcd" in their names. An overlay whose name is unknown may be one of them. */
-const isAboutEtcd = (name: string): boolean => /etcd/i.test(name) || isOpen(name);
+const isAboutEtcd = (name: string): boolean => /etcd/i.test(name) || isDynamic(name);
 
 /**
  * Returns the effect of a committed edit on etcd, or undefined if it has none. BCM stops etcd on nodes that lose the
@@ -26,25 +26,29 @@ const isAboutEtcd = (name: string): boolean => /etcd/i.test(name) || isOpen(name
  */
 export function effectOfEdit(verb: string, words: readonly string[], place: CmshPlace): readonly Effect[] | undefined {
   if (!/^(set|append|removefrom|clear|remove|unassign|assign|add|clone)$/.test(verb)) return undefined;
-  if (place.role !== undefined) return ofRole(verb, place.role || (words[0] ?? ''), place);
-  if (place.mode === 'configurationoverlay') return ofOverlay(verb, words, place.object);
+  if (place.role !== undefined) return effectOfRoleEdit(verb, place.role || (words[0] ?? ''), place);
+  if (place.mode === 'configurationoverlay') return effectOfOverlayEdit(verb, words, place.object);
   // The mode `etcd` has the settings that all members share.
   if (place.mode === 'etcd' && /^(set|append|removefrom|clear)$/.test(verb)) return on(restarts, ALL);
   return place.mode === 'device' && verb === 'remove' ? on(stops, readHosts(words)) : undefined;
 }
 
-function ofRole(verb: string, role: string, { mode, object }: CmshPlace): readonly Effect[] | undefined {
+function effectOfRoleEdit(verb: string, role: string, { mode, object }: CmshPlace): readonly Effect[] | undefined {
   if (!isAboutEtcd(role)) return undefined;
-  const own = mode === 'device' && object !== undefined ? readHosts([object]) : ALL;
-  if (verb === 'remove' || verb === 'unassign') return on(stops, own);
-  return on(restarts, verb === 'assign' || verb === 'add' ? ALL : own);
+  const roleHosts = mode === 'device' && object !== undefined ? readHosts([object]) : ALL;
+  if (verb === 'remove' || verb === 'unassign') return on(stops, roleHosts);
+  return on(restarts, verb === 'assign' || verb === 'add' ? ALL : roleHosts);
 }
 
 /**
  * Returns the effect of an overlay edit. The overlay is either already selected (`set nodes node001`) or named (`set
  * kube-default-etcd nodes node001`).
  */
-function ofOverlay(verb: string, words: readonly string[], used: string | undefined): readonly Effect[] | undefined {
+function effectOfOverlayEdit(
+  verb: string,
+  words: readonly string[],
+  used: string | undefined,
+): readonly Effect[] | undefined {
   const [overlay = '', property = '', ...values] = used === undefined ? words : [used, ...words];
   const isRemoved = verb === 'remove';
   if (!isAboutEtcd(isRemoved ? words.join(' ') || overlay : overlay)) return undefined;

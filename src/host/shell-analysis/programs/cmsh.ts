@@ -1,4 +1,4 @@
-import { type Effect, type Judge, type Meaning, reboots, restarts, stops } from '../effects.ts';
+import { type Classification, type Classifier, type Effect, reboots, restarts, stops } from '../effects.ts';
 import { readHosts } from '../hosts.ts';
 import { readOptions } from '../options.ts';
 import { type CmshPlace, effectOfEdit } from './cmsh-edits.ts';
@@ -7,26 +7,26 @@ const OPTIONS = `-c: -f: -x --echo -q --quit -Q --noquitconfirmation -n --norc -
   -h --help --version --color: --hide-events --disable-events --spool:`;
 
 const MODES = /^(configurationoverlay|device|category|etcd|kubernetes|partition|main|softwareimage|network)$/;
-const LOOKS =
+const READ_ONLY_VERBS =
   /^(use|get|show|list|status|interfaces|excludelist|validate|usedby|events|versioninfo|latesthealthdata|latestmonitoringdata|\.\.|home|exit|quit)?$/;
 
 /** Matches a line that prints a property of each device with a role, or in an overlay. */
 const READING_GROUP = /^foreach -[le] [\w.:-]+ \(get \w+\)$/gm;
 
 /** Analyses a cmsh script, given either after `-c` or on stdin. */
-export const cmsh: Judge = ({ args, input }) => {
+export const cmsh: Classifier = ({ args, input }) => {
   const { given, operands, understood } = readOptions(args, OPTIONS, 'anywhere');
   const script = given.get('-c')?.join('\n') ?? (given.has('-f') ? undefined : input);
   if (script === undefined) return given.has('--version') ? 'read-only' : undefined;
-  const { effects, looks } = readLines(script.replaceAll(READING_GROUP, ''));
+  const { effects, isReadOnly } = readLines(script.replaceAll(READING_GROUP, ''));
   if (effects.length > 0) return effects;
-  if (looks && understood && operands.length === 0) return 'read-only';
-  return looks ? undefined : 'changes';
+  if (isReadOnly && understood && operands.length === 0) return 'read-only';
+  return isReadOnly ? undefined : 'changes';
 };
 
 interface Lines {
   readonly effects: readonly Effect[];
-  readonly looks: boolean;
+  readonly isReadOnly: boolean;
 }
 
 /** Determines the effects of a script, tracking the current object from line to line. */
@@ -34,7 +34,7 @@ function readLines(script: string): Lines {
   const effects: Effect[] = [];
   const edits: Effect[] = [];
   // Shell escapes, redirections and command groups are not analysed.
-  let looks = !/[!|><`()]/.test(script);
+  let isReadOnly = !/[!|><`()]/.test(script);
   let place: CmshPlace = { mode: '' };
   for (const line of script.split(/[;\n()]/)) {
     const { verb, words, here, next } = readLine(line, place);
@@ -44,12 +44,12 @@ function readLines(script: string): Lines {
     else edits.push(...(effectOfEdit(verb, words, here) ?? []));
     // Edits that are never committed are dropped.
     if (verb === 'commit') effects.push(...edits.splice(0));
-    looks &&= LOOKS.test(verb);
+    isReadOnly &&= READ_ONLY_VERBS.test(verb);
   }
-  return { effects, looks };
+  return { effects, isReadOnly };
 }
 
-function effectOf(verb: string, words: readonly string[], at: readonly string[]): Meaning {
+function effectOf(verb: string, words: readonly string[], at: readonly string[]): Classification {
   const flag = words.indexOf('-n');
   const on = (effects: readonly Effect[], named: readonly string[]): readonly Effect[] =>
     effects.map(effect => ({ ...effect, hosts: readHosts(named), together: true }));

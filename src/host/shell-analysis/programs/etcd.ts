@@ -1,9 +1,9 @@
 import { withoutUndefined } from '../../../core/without-undefined.ts';
-import { type Effect, type Judge, type MembershipEffect, restarts, wipes } from '../effects.ts';
+import { type Classifier, type Effect, type MembershipEffect, restarts, wipes } from '../effects.ts';
 import { readHosts } from '../hosts.ts';
 import { type Options, readOptions } from '../options.ts';
-import { writtenAt } from '../paths.ts';
-import { isOpen } from '../shell-words.ts';
+import { contentOverwrittenAt } from '../paths.ts';
+import { isDynamic } from '../shell-words.ts';
 
 /** The options of etcdctl versions 2 and 3. */
 const OPTIONS = `--endpoints: --cacert: --cert: --key: --user: --password: --command-timeout: --dial-timeout: --keepalive-time:
@@ -14,7 +14,7 @@ const OPTIONS = `--endpoints: --cacert: --cert: --key: --user: --password: --com
   --ca-file: --cert-file: --key-file: -C: --no-sync -o: --output: -u: --username: --timeout: --total-timeout: --keys? --min-mod-rev:
   --max-mod-rev: --min-create-rev: --max-create-rev:`;
 
-const LOOKS =
+const READ_ONLY_VERBS =
   `member list|endpoint health|endpoint status|endpoint hashkv|alarm list|snapshot status|lease list|lease timetolive|
   user list|user get|role list|role get|auth status|get|version|help|hashkv|cluster-health|ls`.split(/\|\s*/);
 
@@ -23,26 +23,26 @@ const CHANGES =
   rm|rmdir|update|updatedir|import|backup|elect|lock`.split(/\|\s*/);
 
 /** Analyses a call of etcdctl or etcdutl. */
-export const etcdctl: Judge = ({ args, folder }) => {
+export const etcdctl: Classifier = ({ args, folder }) => {
   const options = readOptions(args, OPTIONS, 'anywhere');
   const { operands, given, understood } = options;
   const [noun, verb, ...rest] = operands;
   const starts = (verbs: readonly string[]) => verbs.some(words => `${operands.join(' ')} `.startsWith(`${words} `));
   if (noun === 'member' && verb !== undefined && verb !== 'list') return memberChange(verb, rest, options);
-  if (noun === 'move-leader') return isOpen(verb ?? '$') ? 'changes' : [{ kind: 'leadership', to: verb ?? '' }];
+  if (noun === 'move-leader') return isDynamic(verb ?? '$') ? 'changes' : [{ kind: 'leadership', to: verb ?? '' }];
   if (noun === 'defrag') return given.has('--data-dir') ? 'changes' : defragments(options);
   if (noun === 'snapshot' && verb === 'restore') {
-    const holds = writtenAt(given.get('--data-dir')?.at(-1) ?? 'default.etcd', folder);
+    const holds = contentOverwrittenAt(given.get('--data-dir')?.at(-1) ?? 'default.etcd', folder);
     return holds === undefined ? 'changes' : [{ kind: 'service', effect: 'restore' }];
   }
   // `etcdctl lock NAME COMMAND` runs an arbitrary command, so its effect is unknown.
   if (noun === 'lock' && rest.length > 0) return undefined;
   // Without a subcommand, etcdctl only prints its help.
-  if (noun === undefined || starts(LOOKS)) return understood ? 'read-only' : undefined;
+  if (noun === undefined || starts(READ_ONLY_VERBS)) return understood ? 'read-only' : undefined;
   return starts(CHANGES) ? 'changes' : undefined;
 };
 
-export const kubeadm: Judge = ({ args }) => {
+export const kubeadm: Classifier = ({ args }) => {
   const [verb, step, ...others] = args.filter(word => !word.startsWith('-'));
   if (verb === 'reset') return wipes;
   if (args.includes('--dry-run')) return undefined;
@@ -59,7 +59,7 @@ function memberChange(verb: string, [target, url]: readonly string[], options: O
   const change = (name: MembershipEffect['change'], member: MembershipEffect['member']): readonly Effect[] => [
     { kind: 'membership', change: name, member, access },
   ];
-  const id = target === undefined || isOpen(target) ? {} : { id: target };
+  const id = target === undefined || isDynamic(target) ? {} : { id: target };
   switch (verb) {
     case 'add': {
       const isLearner = /^(true)?$/.test(options.given.get('--learner')?.at(-1) ?? 'no');

@@ -1,5 +1,5 @@
-import { type Judge, stops } from '../effects.ts';
-import { isOpen } from '../shell-words.ts';
+import { type Classifier, stops } from '../effects.ts';
+import { isDynamic } from '../shell-words.ts';
 
 /** The client and peer ports: etcd's defaults, and those that BCM has used since version 10. */
 export const PORTS = [2379, 2380, 5001, 5002];
@@ -15,18 +15,18 @@ function namesPort(words: readonly string[]): boolean {
 }
 
 /** Detects iptables rules that drop traffic on etcd's ports, or all traffic. */
-export const iptables: Judge = ({ args }) => {
+export const iptables: Classifier = ({ args }) => {
   const text = ` ${args.join(' ')} `;
   if (/ (-L|-S|--list|--list-rules|-C|--check)[ \w]/.test(text) && !/ -[AIDRFXPZN] /.test(text)) return 'read-only';
   if (/ (-P|--policy) \w+ DROP /.test(text)) return stops;
   if (!/ (-A|-I|-R|--append|--insert|--replace) /.test(text) || !/ (DROP|REJECT) /.test(text)) return 'changes';
   const isAboutPorts = /port/.test(text);
   const isNarrow = isAboutPorts || / (-s|-d|-i|-p|-m|--source|--destination|--in-interface|--protocol) /.test(text);
-  return namesPort(args) || !isNarrow || (isAboutPorts && args.some(isOpen)) ? stops : 'changes';
+  return namesPort(args) || !isNarrow || (isAboutPorts && args.some(isDynamic)) ? stops : 'changes';
 };
 
 /** Detects nft, ufw and firewall-cmd commands that block etcd's ports. */
-export const firewall: Judge = ({ program, args }) => {
+export const firewall: Classifier = ({ program, args }) => {
   const text = args.join(' ');
   if (program === 'nft' && /^(-\w+ )*list /.test(text)) return 'read-only';
   const closes =

@@ -1,8 +1,8 @@
-import { type Effect, type Judge, type Meaning, reboots, restarts, starts, stops } from '../effects.ts';
+import { type Classification, type Classifier, type Effect, reboots, restarts, starts, stops } from '../effects.ts';
 import { readHosts } from '../hosts.ts';
 import { readOptions } from '../options.ts';
-import { heldBy } from '../paths.ts';
-import { alternatives, couldBe } from '../shell-words.ts';
+import { contentUnder } from '../paths.ts';
+import { couldBe, expandBraces } from '../shell-words.ts';
 import { PORTS } from './firewall.ts';
 
 const SYSTEMCTL = `-a --all -l --full -q --quiet -r --recursive --reverse --after --before --failed --no-pager --no-legend --legend: --plain
@@ -12,7 +12,7 @@ const SYSTEMCTL = `-a --all -l --full -q --quiet -r --recursive --reverse --afte
   -H: --host: -M: --machine: --root: --image: --image-policy: --what: --when: --message: --timestamp: --preset-mode: --boot-loader-menu:
   --boot-loader-entry: --reboot-argument: --drop-in: -T --version -h --help`;
 
-const LOOKS = new Set(
+const READ_ONLY_VERBS = new Set(
   `show status is-active is-enabled is-failed is-system-running cat list-units list-unit-files list-sockets list-timers list-paths
   list-dependencies list-jobs list-machines list-automounts get-default show-environment help`.split(/\s+/),
 );
@@ -49,13 +49,13 @@ const UNIT_VERBS: Readonly<Record<string, readonly Effect[]>> = {
   ),
 };
 
-export const systemctl: Judge = ({ args }) => {
+export const systemctl: Classifier = ({ args }) => {
   const { operands, given, understood } = readOptions(args, SYSTEMCTL, 'anywhere');
   const [verb = 'list-units', ...units] = operands;
   const remote = given.get('-H') ?? given.get('--host');
   const on = (effects: readonly Effect[]): readonly Effect[] =>
     remote === undefined ? effects : effects.map(effect => ({ ...effect, hosts: readHosts(remote) }));
-  for (const one of alternatives(verb)) {
+  for (const one of expandBraces(verb)) {
     const effects = HOST_VERBS[one] ?? (units.some(isEtcd) ? UNIT_VERBS[one] : undefined);
     if (effects) return on(effects);
   }
@@ -64,14 +64,14 @@ export const systemctl: Judge = ({ args }) => {
   const target = /^(start|restart|isolate|enable)$/.test(verb) ? units.find(unit => TARGETS.test(unit)) : undefined;
   if (target !== undefined && verb !== 'enable') return on(HOST_VERBS[target.replace('.target', '')] ?? stops);
   if (HARMLESS.has(verb)) return understood ? 'harmless' : 'changes';
-  if (LOOKS.has(verb)) return understood ? 'read-only' : undefined;
+  if (READ_ONLY_VERBS.has(verb)) return understood ? 'read-only' : undefined;
   return UNIT_VERBS[verb] ? 'changes' : undefined;
 };
 
 /** Classifies commands such as `service etcd stop` and `/etc/init.d/etcd stop`. */
-export const service: Judge = ({ args: [unit = '', verb = ''] }) => unitVerb(unit, verb);
+export const service: Classifier = ({ args: [unit = '', verb = ''] }) => unitVerb(unit, verb);
 
-function unitVerb(unit: string, verb: string): Meaning {
+function unitVerb(unit: string, verb: string): Classification {
   if (verb === 'status') return 'read-only';
   if (verb === 'start') return isEtcd(unit) ? starts : 'harmless';
   const effects = UNIT_VERBS[verb];
@@ -96,15 +96,15 @@ const PROCESSES = `-s: --signal: -n: --newest --oldest -o -x --exact -f --full -
   --list --table -a --timeout:`;
 
 /** Classifies kill, pkill and killall. They stop etcd if their target mentions it, as in `$(pidof etcd)`. */
-export const kill: Judge = ({ program, args }) => {
+export const kill: Classifier = ({ program, args }) => {
   const [first = ''] = args;
   if (/^(-0|-l|-L|--list|--table)$/.test(first) || args.join(' ').startsWith('-s 0 ')) return 'read-only';
   const plain = args.filter((word, at) => at > 0 || !/^-([A-Z]+\d*|\d+)$/.test(word));
   const { operands, given } = readOptions(plain, PROCESSES, 'anywhere');
   const named = [...operands, ...(given.get('-F') ?? []), ...(given.get('--pidfile') ?? [])];
-  const isMeant = program === 'kill' ? namesEtcd : (word: string) => namesEtcd(word) || matchesEtcd(word);
+  const targetsEtcd = program === 'kill' ? namesEtcd : (word: string) => namesEtcd(word) || matchesEtcd(word);
   const all = program === 'killall5' || (program === 'kill' && args.at(-1) === '-1');
-  return all || named.some(isMeant) ? stops : 'changes';
+  return all || named.some(targetsEtcd) ? stops : 'changes';
 };
 
 const namesEtcd = (word: string): boolean => /(?<![\w-])etcd([23]|-member|-server)?(?![\w-])/.test(word);
@@ -120,7 +120,7 @@ function matchesEtcd(pattern: string): boolean {
 }
 
 /** Classifies reboot, poweroff, halt, shutdown, init and telinit. */
-export const power: Judge = ({ program, args }) => {
+export const power: Classifier = ({ program, args }) => {
   if (args.some(word => /^(--help|--version)$/.test(word))) return 'read-only';
   if (program === 'kexec') return args.some(word => /^(-e|--exec)$/.test(word)) ? restarts : 'changes';
   if (program === 'reboot') return reboots;
@@ -135,18 +135,18 @@ export const power: Judge = ({ program, args }) => {
 };
 
 /** Classifies docker, podman, nerdctl and crictl. A container is assumed to run etcd if its name contains "etcd". */
-export const containers: Judge = ({ args }) => {
+export const containers: Classifier = ({ args }) => {
   const words = args.filter(word => !word.startsWith('-') && word !== 'container');
   const [verb = '', ...names] = words;
-  const isMeant = names.some(name => /etcd/.test(name));
-  if (/^(stop|kill|rm|pause|stopp|rmp)$/.test(verb)) return isMeant ? stops : 'changes';
+  const targetsEtcd = names.some(name => /etcd/.test(name));
+  if (/^(stop|kill|rm|pause|stopp|rmp)$/.test(verb)) return targetsEtcd ? stops : 'changes';
   if (/^(start|unpause)$/.test(verb) && names.some(namesEtcd)) return starts;
-  if (verb === 'restart') return isMeant ? restarts : 'changes';
+  if (verb === 'restart') return targetsEtcd ? restarts : 'changes';
   return /^(ps|images|version|info|inspect|logs|top|stats)$/.test(verb) ? 'read-only' : undefined;
 };
 
 /** Classifies containerd's client `ctr`. A task or container is assumed to run etcd if its name contains "etcd". */
-export const ctr: Judge = ({ args }) => {
+export const ctr: Classifier = ({ args }) => {
   const at = args.findIndex(word => /^(t|tasks?|c|containers?)$/.test(word));
   if (at < 0 || !/^(kill|pause|delete|del|remove|rm)$/.test(args[at + 1] ?? '')) return undefined;
   return args.slice(at + 2).some(word => word.includes('etcd')) ? stops : undefined;
@@ -156,16 +156,16 @@ export const ctr: Judge = ({ args }) => {
  * Classifies fuser. `fuser -k 2380/tcp` kills the process listening on that port, and `fuser -km /var` kills the
  * processes with open files there.
  */
-export const fuser: Judge = ({ args, folder }) => {
+export const fuser: Classifier = ({ args, folder }) => {
   if (!args.some(word => /^(-[a-zA-Z]*k[a-zA-Z]*|--kill)$/.test(word))) return 'read-only';
   const named = args.filter(word => !word.startsWith('-'));
-  return named.some(word => PORTS.includes(Number.parseInt(word, 10)) || heldBy(word, folder) !== undefined)
+  return named.some(word => PORTS.includes(Number.parseInt(word, 10)) || contentUnder(word, folder) !== undefined)
     ? stops
     : 'changes';
 };
 
 /** Classifies ipmitool's power commands. They affect the local host, or another host if `-H` names its controller. */
-export const ipmitool: Judge = ({ args }) => {
+export const ipmitool: Classifier = ({ args }) => {
   const [, action = ''] = / (?:power|chassis power) (\w+)/.exec(` ${args.join(' ')}`) ?? [];
   if (action === 'status') return 'read-only';
   if (!/^(off|soft|cycle|reset)$/.test(action)) return undefined;

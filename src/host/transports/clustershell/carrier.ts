@@ -9,7 +9,7 @@ import { RemoteShell } from './remote-shell.ts';
 
 /** How often the hosts are pinged, and how many pings in a row may go unanswered. */
 const PING_EVERY_MS = 5_000;
-const MOST_MISSED_PINGS = 3;
+const MAX_MISSED_PINGS = 3;
 /**
  * How long a request is held so that it can be batched with the requests for other hosts, which are probably identical.
  */
@@ -46,13 +46,13 @@ export class Carrier {
   readonly #clush: Child;
   readonly #shells: ReadonlyMap<string, RemoteShell>;
   readonly #outbox = new Outbox();
-  readonly #over = new AbortController();
+  readonly #closing = new AbortController();
   #cancelFlush = (): void => {};
   #hasAnswered = false;
   #missedPings = 0;
   #isBroken = false;
   /** The first error of `clush` itself, or of its connection to the gateway. */
-  #complaint: string | undefined;
+  #firstError: string | undefined;
 
   constructor(options: CarrierOptions) {
     const { topology, addresses, user, driver, command, environment } = options;
@@ -90,7 +90,7 @@ export class Carrier {
     const onStdout = lineReader(line => this.#receiveOutput(line));
     this.#clush.stdout.on('data', onStdout);
     this.#clush.stdin.write(remote.input);
-    void this.#clush.ended.then(() => this.#break(this.#complaint ?? 'the connection to it ended'));
+    void this.#clush.ended.then(() => this.#break(this.#firstError ?? 'the connection to it ended'));
     void this.#ping();
     // Close the carrier if no host claims a shell right away, which happens if they have all moved to another gateway.
     setImmediate(() => this.#closeIfUnused());
@@ -98,12 +98,12 @@ export class Carrier {
 
   /** Claims the driver shell of a host. Returns undefined if it is already claimed or has ended. */
   take(address: string): Child | undefined {
-    return this.#over.signal.aborted ? undefined : this.#shells.get(address)?.take();
+    return this.#closing.signal.aborted ? undefined : this.#shells.get(address)?.take();
   }
 
   /** True if an unclaimed driver shell is available for this host. */
   offers(address: string): boolean {
-    return !this.#over.signal.aborted && this.#shells.get(address)?.isFree === true;
+    return !this.#closing.signal.aborted && this.#shells.get(address)?.isFree === true;
   }
 
   /** True once the connection through the gateway has broken and `onBreak` was called. */
@@ -113,7 +113,7 @@ export class Carrier {
 
   /** True if a host has answered the last ping or the one before. */
   get isAnswering(): boolean {
-    return this.#hasAnswered && this.#missedPings <= 1 && !this.#over.signal.aborted;
+    return this.#hasAnswered && this.#missedPings <= 1 && !this.#closing.signal.aborted;
   }
 
   /** Resolves when the process has ended. */
@@ -143,7 +143,7 @@ export class Carrier {
     const [, address = '', text = line] = /^(?:clush: )?([^\s:]+): (.*)$/.exec(line) ?? [];
     const shell = this.#sender(address);
     const [, status] = /(?:quorate-relay ended|^exited with exit code) (\d+)$/.exec(text) ?? [];
-    if (!shell) this.#complaint ??= text.slice(0, 200);
+    if (!shell) this.#firstError ??= text.slice(0, 200);
     else if (status === undefined) shell.receiveError(text);
     else shell.end(Number(status));
   }
@@ -163,13 +163,13 @@ export class Carrier {
   async #ping(): Promise<void> {
     const { clock, isGatewayAnswering } = this.#options;
     for (;;) {
-      await clock.sleep(PING_EVERY_MS, this.#over.signal).catch(() => {});
-      if (this.#over.signal.aborted) return;
+      await clock.sleep(PING_EVERY_MS, this.#closing.signal).catch(() => {});
+      if (this.#closing.signal.aborted) return;
       this.#missedPings += 1;
-      if (this.#missedPings > MOST_MISSED_PINGS && !isGatewayAnswering()) this.#break('it does not answer');
+      if (this.#missedPings > MAX_MISSED_PINGS && !isGatewayAnswering()) this.#break('it does not answer');
       // A host may miss one more ping than the gateway, so that a gateway failure is not blamed on its hosts.
       for (const shell of this.#inUse())
-        if (shell.countPing() > MOST_MISSED_PINGS + 1) shell.kill('the connection timed out');
+        if (shell.countPing() > MAX_MISSED_PINGS + 1) shell.kill('the connection timed out');
       this.#clush.stdin.write('?\n');
     }
   }
@@ -184,14 +184,14 @@ export class Carrier {
       this.#isBroken = true;
       this.#options.onBreak(why);
     }
-    this.#over.abort(NOT_NEEDED);
+    this.#closing.abort(NOT_NEEDED);
     this.#clush.kill();
     for (const shell of this.#shells.values()) shell.end(undefined, `its gateway was lost: ${why}`);
   }
 
   #closeIfUnused(): void {
-    if (this.#over.signal.aborted || this.#inUse().length > 0) return;
-    this.#over.abort(NOT_NEEDED);
+    if (this.#closing.signal.aborted || this.#inUse().length > 0) return;
+    this.#closing.abort(NOT_NEEDED);
     this.#flush();
     this.#clush.stdin.end();
     void this.#clush.ended.then(after(END_LIMIT_MS, () => this.#clush.kill()));

@@ -12,7 +12,7 @@ import { readTopology, type Topology } from './topology.ts';
 /** Hosts that ask for a connection within this time share a `clush` process. */
 const GATHER_MS = 20;
 /** A gateway process has three pipes to each host, and usually may open 1,024 files. */
-const MOST_HOSTS_PER_CARRIER = 256;
+const MAX_HOSTS_PER_CARRIER = 256;
 
 export interface FleetOptions {
   readonly clock: Clock;
@@ -27,7 +27,7 @@ export interface FleetOptions {
 }
 
 /** A driver shell on a host, and the `clush` process that carries its connection. */
-export interface Carried {
+export interface GatewayShell {
   readonly shell: Child;
   readonly carrier: Pick<Carrier, 'isBroken'>;
 }
@@ -63,7 +63,7 @@ export class Fleet {
    * Opens a driver on the host through a gateway, or returns undefined if no gateway leads there. Throws Failure
    * `invalid-inventory`.
    */
-  async open(host: InventoryHost, driver: Driver): Promise<Carried | undefined> {
+  async open(host: InventoryHost, driver: Driver): Promise<GatewayShell | undefined> {
     this.#topology ??= readTopology(this.#options.environment);
     const topology = await this.#topology;
     for (;;) {
@@ -104,7 +104,7 @@ export class Fleet {
       await clock.sleep(GATHER_MS, new AbortController().signal);
       const folder = await connectionFolder(gateway, opener);
       const wanted = new Set([...(route.next?.addresses ?? []), ...this.#expectedOn(route, topology)]);
-      const addresses = [...wanted].slice(0, MOST_HOSTS_PER_CARRIER);
+      const addresses = [...wanted].slice(0, MAX_HOSTS_PER_CARRIER);
       const file = join(folder, 'topology.conf');
       await writeFile(file, `[routes]\n${topology.root}: ${gateway}\n${gateway}: ${addresses.join(',')}\n`);
       const carrier = new Carrier({

@@ -1,12 +1,12 @@
 import { PassThrough, Writable } from 'node:stream';
-import type { Child, Ending } from '../child.ts';
+import type { Child, ProcessExit } from '../child.ts';
 
 const KEPT_STDERR = 2_000;
 /**
  * The limit on a host's unread output; no valid request produces more. The connection is shared, so a single host
  * cannot be paused instead.
  */
-const MOST_UNREAD_BYTES = 2 ** 27;
+const MAX_UNREAD_BYTES = 2 ** 27;
 
 export interface RemoteShellOptions {
   /** Sends bytes to the relay with this token. An empty buffer ends its input. */
@@ -24,9 +24,9 @@ export class RemoteShell implements Child {
   readonly isLoaded = true;
   readonly stdin: Writable;
   readonly stdout = new PassThrough();
-  readonly ended: Promise<Ending>;
+  readonly ended: Promise<ProcessExit>;
   readonly #options: RemoteShellOptions;
-  readonly #resolve: (ending: Ending) => void;
+  readonly #resolve: (ending: ProcessExit) => void;
   /** The token that identifies the host in frames. It is unknown until the host's relay has started. */
   #token: string | undefined;
   /** The input that was written before the token was known. */
@@ -37,7 +37,7 @@ export class RemoteShell implements Child {
 
   constructor(options: RemoteShellOptions) {
     this.#options = options;
-    const { promise, resolve } = Promise.withResolvers<Ending>();
+    const { promise, resolve } = Promise.withResolvers<ProcessExit>();
     this.ended = promise;
     this.#resolve = resolve;
     this.stdin = new Writable({
@@ -72,7 +72,7 @@ export class RemoteShell implements Child {
     this.#missedPings = 0;
     if (this.#token !== undefined) {
       if (this.#state !== 'ended') this.stdout.write(Buffer.concat([line, NEWLINE]));
-      if (this.stdout.writableLength > MOST_UNREAD_BYTES) this.kill();
+      if (this.stdout.writableLength > MAX_UNREAD_BYTES) this.kill();
       return;
     }
     // A login profile may print a greeting before the token, even on the same line.

@@ -40,7 +40,7 @@ export interface ManagedNode {
 }
 
 /** A report from a node's monitor: the node came up or went down, or its etcd is running or stopped. */
-export type News = 'up' | 'down' | 'running' | 'stopped';
+export type MonitorEvent = 'up' | 'down' | 'running' | 'stopped';
 
 /** Issues certificates for etcd. */
 export interface CertificateAuthority {

@@ -46,7 +46,7 @@ export function newRecord(node: ManagedNode): NodeRecord {
 }
 
 /** Converts an inspection into fields of the node's record. */
-export function takeStock({ unit, running, certificate }: Inspection): Partial<NodeRecord> {
+export function fieldsFromInspection({ unit, running, certificate }: Inspection): Partial<NodeRecord> {
   return {
     unit,
     certificate,

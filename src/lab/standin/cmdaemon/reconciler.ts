@@ -18,20 +18,20 @@ import type { Store } from '../store.ts';
 import type { ApiServer } from './api-server.ts';
 import type { Clock } from './clock.ts';
 import { compareUnits, desiredUnits, type EtcdUnit, hasSameAuthority, ownedByEtcd } from './etcd-unit.ts';
-import type { CertificateAuthority, ManagedNode, News } from './managed-node.ts';
+import type { CertificateAuthority, ManagedNode, MonitorEvent } from './managed-node.ts';
 import type { NodeFile } from './node-file.ts';
 import {
   apiServerEvent,
   diedEvents,
+  fieldsFromInspection,
   type NodeRecord,
   newRecord,
   renew,
   stoppedEvent,
-  takeStock,
 } from './node-record.ts';
 import { Provisioning } from './provisioning.ts';
 import { restartDelayS } from './restart-delays.ts';
-import { FIRST_START_S, Gain } from './start-member.ts';
+import { FIRST_START_S, MemberStart } from './start-member.ts';
 
 const RETRY_S = 8;
 const SHORTEST_RETRY_MS = 200;
@@ -39,7 +39,7 @@ const MOST_ATTEMPTS = 10;
 
 export class Reconciler {
   readonly #records: ReadonlyMap<string, NodeRecord>;
-  readonly #gain: Gain;
+  readonly #gain: MemberStart;
   readonly #provisioning: Provisioning;
   readonly #store: Store;
   readonly #authority: CertificateAuthority;
@@ -70,7 +70,7 @@ export class Reconciler {
       log: event => this.#log(event),
       pause: (seconds, leastMs) => this.#afterSeconds(seconds, async () => undefined, leastMs),
     });
-    this.#gain = new Gain({
+    this.#gain = new MemberStart({
       authority,
       now: () => clock.now(),
       load: () => store.load(),
@@ -101,7 +101,7 @@ export class Reconciler {
   }
 
   /** Handles a report from a node's monitor. */
-  async heard(name: string, news: News): Promise<void> {
+  async heard(name: string, news: MonitorEvent): Promise<void> {
     const record = this.#records.get(name);
     if (record === undefined) return;
     switch (news) {
@@ -145,7 +145,7 @@ export class Reconciler {
     }
     const state = await this.#store.load();
     record.generation += 1;
-    Object.assign(record, takeStock(found));
+    Object.assign(record, fieldsFromInspection(found));
     if (state.bootstrapped && desiredUnits(state).has(record.node.name) && !record.hasRole && record.certificate) {
       // The node was switched on again and has its certificate, so etcd can start right away.
       record.pending = 'restart';

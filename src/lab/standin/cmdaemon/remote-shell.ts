@@ -3,7 +3,7 @@ import { spawn } from 'node:child_process';
 import { rmSync } from 'node:fs';
 import { createInterface } from 'node:readline';
 import { after } from '../../../core/timer.ts';
-import type { News } from './managed-node.ts';
+import type { MonitorEvent } from './managed-node.ts';
 
 const RUN_DIR = '/run/cmd';
 /** A node that is silent for this long is considered down. */
@@ -66,7 +66,7 @@ done
 `;
 
 /** Monitors `host` and reports its state, reconnecting after any failure, until `signal` aborts. */
-export function monitor(host: string, heard: (news: News) => void, signal: AbortSignal): void {
+export function monitor(host: string, heard: (news: MonitorEvent) => void, signal: AbortSignal): void {
   if (signal.aborted) return;
   rmSync(socketOf(host), { force: true });
   const child = spawn('ssh', [...sshOptions(host, 'yes'), host, 'bash', '-s'], { stdio: ['pipe', 'pipe', 'ignore'] });

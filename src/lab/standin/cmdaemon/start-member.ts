@@ -34,7 +34,7 @@ export interface StartMemberContext {
   now(): number;
 }
 
-export class Gain {
+export class MemberStart {
   readonly #context: StartMemberContext;
 
   constructor(context: StartMemberContext) {

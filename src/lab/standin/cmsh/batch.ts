@@ -4,7 +4,7 @@
 import { newEvents, printableEvents } from './event-output.ts';
 import { execute } from './execute.ts';
 import type { Invocation } from './invocation.ts';
-import { answer, type CommandOutput, type Session } from './session.ts';
+import { type CommandOutput, type Session, success } from './session.ts';
 import type { Command } from './tokens.ts';
 
 export interface Output {
@@ -49,6 +49,6 @@ function print(session: Session, { text, failed }: CommandOutput, output: Output
 }
 
 /** The message that cmsh prints if CMDaemon doesn't respond. cmsh then continues without modes. */
-export const NOT_CONNECTED: CommandOutput = answer(
+export const NOT_CONNECTED: CommandOutput = success(
   "CMMain::verifyAPI, rpc: Couldn't resolve host name.\nNot connected!",
 );

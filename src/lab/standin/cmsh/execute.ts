@@ -10,7 +10,7 @@ import { otherCommands } from './commands/other.ts';
 import { powerCommands } from './commands/power.ts';
 import { propertyCommands } from './commands/properties.ts';
 import { levelOf } from './location.ts';
-import { answer, type CommandOutput, failure, type Session } from './session.ts';
+import { type CommandOutput, failure, type Session, success } from './session.ts';
 import { type Command, parseCommands, type Word } from './tokens.ts';
 
 const MODES: readonly ObjectKind[] = ['category', 'configurationoverlay', 'device', 'etcd'];
@@ -41,14 +41,14 @@ export function availableNames(session: Session): string[] {
 async function dispatch(session: Session, words: readonly Word[]): Promise<CommandOutput> {
   const [head, ...rest] = words;
   const name = head?.text ?? '';
-  if (name === 'help' || name === '?') return answer(help(session));
+  if (name === 'help' || name === '?') return success(help(session));
   const command = available(session).find(candidate => candidate.names.includes(name));
   if (command !== undefined) return command.run(session, rest, executeAll);
   const mode = session.connected ? MODES.find(candidate => candidate === name) : undefined;
   if (mode === undefined) return failure(`Command not found: ${name}`);
   const before = session.location;
   session.location = { mode };
-  if (rest.length === 0) return answer();
+  if (rest.length === 0) return success();
   // Restore the location unless the command entered an object: `device status` does not move, but `device use node001`
   // does.
   const result = await dispatch(session, rest);

@@ -51,7 +51,7 @@ export function openSession(
   };
 }
 
-export function answer(text = ''): CommandOutput {
+export function success(text = ''): CommandOutput {
   return { text, failed: false };
 }
 
@@ -96,7 +96,7 @@ export function findTarget(session: Session, words: readonly string[]): Target |
   return { kind: kindOfRole(role), mode, objectName, object, role, rest: level === 'roles' ? words.slice(1) : words };
 }
 
-export function isAnswer(value: Target | CommandOutput): value is CommandOutput {
+export function isCommandOutput(value: Target | CommandOutput): value is CommandOutput {
   return 'failed' in value;
 }
 

@@ -1,6 +1,6 @@
 import { EVERY_NAME } from '../../../core/template.ts';
 import { bind } from '../../runtime/bind.ts';
-import { isIdleOption, lookupNamed, lookupParameters } from '../../runtime/lookups/lookup-functions.ts';
+import { isIgnoredOption, lookupNamed, lookupParameters } from '../../runtime/lookups/lookup-functions.ts';
 import type { ArgumentTypes, ParameterSpec } from '../../runtime/signature.ts';
 import { filterNamed, functionsByName, methodsByName, testNamed } from '../../runtime/vocabulary.ts';
 import {
@@ -119,7 +119,7 @@ function lookupType(walk: Walk, { name, args }: CallNode, view: View, given: Typ
   }
   if (lookup) {
     const parameters = lookupParameters(lookup);
-    const named = args.named.filter(option => !isIdleOption(lookup, option.name.text));
+    const named = args.named.filter(option => !isIgnoredOption(lookup, option.name.text));
     checkBinding(walk, { ...name, text: lookup.name }, parameters, { ...args, positional: terms, named });
     for (const { name: idle } of args.named.filter(option => !named.includes(option))) {
       const hint = `it has ${(lookup.options ?? []).map(option => option.name).join(', ') || 'no options of its own'}`;

@@ -26,12 +26,12 @@ import {
   type Type,
 } from '../../types/types.ts';
 import { check } from './check.ts';
-import { anyNames, type Checked, checkedAs, type TypeScope } from './checked.ts';
+import { anyNames, type CheckedExpression, checkedAs, type TypeScope } from './checked.ts';
 import { StatementScope } from './statement-scope.ts';
 import { type Enclosing, withDefined } from './walk.ts';
 
 /** Walks a template once and checks each expression against the variables that are set at that point. */
-export function checkStatements(template: ParsedTemplate, types: TypeScope): Checked {
+export function checkStatements(template: ParsedTemplate, types: TypeScope): CheckedExpression {
   const { body, macros, extended } = template;
   const checker = new StatementChecker(template);
   const scope = new StatementScope(types);
@@ -50,7 +50,7 @@ export function checkStatements(template: ParsedTemplate, types: TypeScope): Che
 }
 
 class StatementChecker {
-  readonly found: Checked[] = [];
+  readonly found: CheckedExpression[] = [];
   readonly #locate: Locate;
   readonly #macros: ReturnType<typeof macroSignatures>;
   readonly #changesValues: boolean;
@@ -69,7 +69,7 @@ class StatementChecker {
   }
 
   /** Records a check's result, omitting uses of variables that the template sets itself. */
-  other(checked: Checked, scope: StatementScope): void {
+  other(checked: CheckedExpression, scope: StatementScope): void {
     this.found.push({ ...checked, uses: checked.uses.filter(({ name }) => !scope.sets(name)) });
   }
 

@@ -17,12 +17,12 @@ import {
   union,
 } from '../../types/types.ts';
 import { callType, filterType, methodType, testType } from './calls.ts';
-import type { Checked, TypeScope } from './checked.ts';
+import type { CheckedExpression, TypeScope } from './checked.ts';
 import { compareType } from './compare.ts';
 import { memberType, nameType } from './properties.ts';
 import { Report } from './report.ts';
 import { arithmeticType } from './type-rules.ts';
-import { type Enclosing, nothingEnclosing, strict, tolerant, type View, type Walk, where } from './walk.ts';
+import { type Enclosing, narrowView, nothingEnclosing, strict, tolerant, type View, type Walk } from './walk.ts';
 
 /**
  * The warning for a string used as a condition. Any non-empty string counts as true, even `false` and `no`
@@ -66,7 +66,7 @@ export function check(
   locate: Locate,
   condition: boolean,
   enclosing: Enclosing = nothingEnclosing,
-): Checked {
+): CheckedExpression {
   const checker = new Checker(types, new Report(locate), enclosing);
   const outside = types.testedPaths ?? [];
   const defined = outside.length > 0 ? new Set([...enclosing.defined, ...outside]) : enclosing.defined;
@@ -96,7 +96,7 @@ class Checker implements Walk {
         break;
       case 'logic': {
         this.condition(node.left, inside);
-        const after = where(inside, node.left, node.operator === 'and');
+        const after = narrowView(inside, node.left, node.operator === 'and');
         // `x is not defined or not x` is a deliberate check for an empty value.
         const asksForEmpty = node.operator === 'or' && node.left.kind === 'test' && node.right.kind === 'not';
         if (asksForEmpty) this.type(node.right, after);
@@ -105,8 +105,8 @@ class Checker implements Walk {
       }
       case 'ternary':
         this.type(node.condition, inside);
-        this.condition(node.value, where(inside, node.condition, true));
-        if (node.otherwise) this.condition(node.otherwise, where(inside, node.condition, false));
+        this.condition(node.value, narrowView(inside, node.condition, true));
+        if (node.otherwise) this.condition(node.otherwise, narrowView(inside, node.condition, false));
         break;
       default: {
         const kinds = alternatives(this.type(node, inside));
@@ -173,7 +173,7 @@ class Checker implements Walk {
         return booleanType;
       case 'logic': {
         const left = this.type(node.left, inside);
-        return union(left, this.type(node.right, where(inside, node.left, node.operator === 'and')));
+        return union(left, this.type(node.right, narrowView(inside, node.left, node.operator === 'and')));
       }
       case 'arithmetic': {
         const left = this.type(node.left, inside);
@@ -197,8 +197,10 @@ class Checker implements Walk {
         return compareType(this, node, inside);
       case 'ternary': {
         this.type(node.condition, inside);
-        const value = this.type(node.value, where(view, node.condition, true));
-        return node.otherwise ? union(value, this.type(node.otherwise, where(view, node.condition, false))) : value;
+        const value = this.type(node.value, narrowView(view, node.condition, true));
+        return node.otherwise
+          ? union(value, this.type(node.otherwise, narrowView(view, node.condition, false)))
+          : value;
       }
     }
   }

@@ -50,7 +50,7 @@ export interface TypeScope {
 export const anyNames: TypeScope = { get: () => anything, names: () => [] };
 
 /** The result of checking an expression. */
-export interface Checked {
+export interface CheckedExpression {
   readonly type: Type;
   readonly diagnostics: readonly Diagnostic[];
   readonly uses: readonly NameUse[];
@@ -58,7 +58,7 @@ export interface Checked {
 }
 
 /** Merges the check results of several parts into one result with the given type. */
-export function checkedAs(type: Type, parts: readonly Checked[] = []): Checked {
+export function checkedAs(type: Type, parts: readonly CheckedExpression[] = []): CheckedExpression {
   const diagnostics: Diagnostic[] = [];
   const uses: NameUse[] = [];
   const lookups: LookupUse[] = [];

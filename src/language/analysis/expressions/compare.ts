@@ -1,4 +1,4 @@
-import { didYouMean, surelyMeant } from '../../hints/did-you-mean.ts';
+import { certainCorrection, didYouMean } from '../../hints/did-you-mean.ts';
 import type { CompareNode, CompareOperator, Node } from '../../syntax/expressions/syntax.ts';
 import { alternatives, booleanType, describe, type Type } from '../../types/types.ts';
 import { isReplaceable } from './properties.ts';
@@ -55,7 +55,8 @@ function isChoice(word: Type, operator: CompareOperator, list: Type, written: No
   if (!operator.endsWith('in') || word.kind !== 'string' || list.kind !== 'list' || written.kind !== 'name')
     return false;
   const isUnlike = (item: Type): boolean =>
-    item.kind === 'string' && (word.values ?? []).every(value => surelyMeant(value, item.values ?? []) === undefined);
+    item.kind === 'string' &&
+    (word.values ?? []).every(value => certainCorrection(value, item.values ?? []) === undefined);
   return alternatives(list.items).every(isUnlike);
 }
 
@@ -66,7 +67,7 @@ function isChoice(word: Type, operator: CompareOperator, list: Type, written: No
 function mayBeIntended(operands: readonly Node[], left: Type, right: Type): boolean {
   if (left.kind === 'string' && right.kind === 'string') {
     const words = (left.values ?? []).filter(value => !/\d/.test(value));
-    return words.every(word => surelyMeant(word, right.values ?? []) === undefined);
+    return words.every(word => certainCorrection(word, right.values ?? []) === undefined);
   }
   return operands.some(({ kind }) => kind === 'name') && left.kind !== 'map' && right.kind !== 'map';
 }

@@ -28,7 +28,7 @@ export const isSettledByDefined = ({ because }: MaybeUndefined): boolean =>
   because === 'untagged' || because === 'unreached';
 
 /** True for a field that every task result has, regardless of how the task ended. */
-export const isAlwaysThere = (field: string): boolean => fields.has(field);
+export const isCommonResultField = (field: string): boolean => fields.has(field);
 
 /** Returns the paths of the results whose outcome a condition tests, such as `added` for `not added.changed`. */
 export function testedResults(node: Node): readonly string[] {

@@ -1,5 +1,5 @@
 import { EVERY_NAME } from '../../../core/template.ts';
-import { didYouMean, surelyMeant } from '../../hints/did-you-mean.ts';
+import { certainCorrection, didYouMean } from '../../hints/did-you-mean.ts';
 import { knownReplacement } from '../../hints/foreign-names.ts';
 import { methodsByName } from '../../runtime/vocabulary.ts';
 import { type AttributeNode, type IndexNode, type Node, pathOf } from '../../syntax/expressions/syntax.ts';
@@ -18,9 +18,9 @@ import {
   type Type,
   union,
 } from '../../types/types.ts';
-import { isAlwaysThere, isSettledByDefined, maybeUndefinedField, maybeUndefinedName } from './maybe-undefined.ts';
+import { isCommonResultField, isSettledByDefined, maybeUndefinedField, maybeUndefinedName } from './maybe-undefined.ts';
 import type { Place } from './report.ts';
-import { deeper, propertyNames, propertyType } from './type-rules.ts';
+import { propertyNames, propertyType, suggestNestedPath } from './type-rules.ts';
 import { literalText, strict, type View, type Walk } from './walk.ts';
 
 /** Returns the type of a name and records the use. */
@@ -56,7 +56,7 @@ function definedType({ types, report }: Walk, name: string, at: Place, view: Vie
  * the name may be defined externally.
  */
 function hintAtName(name: string, types: Walk['types']): string | undefined {
-  if (types.isStrict === false && name.includes('_') && surelyMeant(name, types.names()) === undefined)
+  if (types.isStrict === false && name.includes('_') && certainCorrection(name, types.names()) === undefined)
     return types.hint;
   return didYouMean(name, types.names()) ?? types.hint;
 }
@@ -136,7 +136,7 @@ function propertyOf(walk: Walk, node: AttributeNode | IndexNode, of: Type, name:
   const path = pathOf(node);
   if (path !== undefined && view.defined.has(path)) return anything;
   if (view.tolerant) return ofUndefined(walk.types);
-  const near = didYouMean(name, propertyNames(of)) ?? deeper(of, name);
+  const near = didYouMean(name, propertyNames(of)) ?? suggestNestedPath(of, name);
   const method = methodsByName.has(name) ? `write .${name}() to call it` : undefined;
   const each = of.kind === 'list' ? `of each item: | map(attribute='${name}')` : undefined;
   // The condition may guard an optional key, and a value that overrides a role default may have more keys.
@@ -185,7 +185,7 @@ function reportIfMaybeUndefined(
   defined: ReadonlySet<string>,
 ): void {
   const doubt = alternatives(of).flatMap(one => (one.kind === 'map' && one.doubt ? [one.doubt] : []))[0];
-  if (!doubt || isAlwaysThere(name) || isTested(path, doubt, defined)) return;
+  if (!doubt || isCommonResultField(name) || isTested(path, doubt, defined)) return;
   report.maybeUndefined(at, maybeUndefinedField(path, name, doubt), doubt);
 }
 

@@ -5,7 +5,7 @@ import type { NameUse } from '../../../core/template.ts';
 import { spellingFix } from '../../hints/fixes.ts';
 import type { Word } from '../../syntax/expressions/syntax.ts';
 import { describe, type MaybeUndefined, type Type } from '../../types/types.ts';
-import type { Checked, LookupUse } from './checked.ts';
+import type { CheckedExpression, LookupUse } from './checked.ts';
 import type { MaybeUndefinedMessage } from './maybe-undefined.ts';
 import { conversionHint, conversionOf } from './type-rules.ts';
 
@@ -27,7 +27,7 @@ export interface UnknownWord {
 }
 
 /** Collects the diagnostics, variable uses and lookups found while an expression is checked. */
-export class Report implements Omit<Checked, 'type'> {
+export class Report implements Omit<CheckedExpression, 'type'> {
   readonly diagnostics: Diagnostic[] = [];
   readonly uses: NameUse[] = [];
   readonly lookups: LookupUse[] = [];

@@ -130,7 +130,7 @@ export function propertyNames(type: Type): readonly string[] {
 }
 
 /** Suggests a nested path for a missing property, such as `stat.exists` for `exists` in the result of `stat`. */
-export function deeper(type: Type, name: string): string | undefined {
+export function suggestNestedPath(type: Type, name: string): string | undefined {
   const path = propertyNames(type).find(key => propertyNames(propertyType(type, key) ?? type).includes(name));
   return path === undefined ? undefined : `did you mean \`${path}.${name}\`?`;
 }

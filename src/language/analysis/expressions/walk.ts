@@ -40,7 +40,7 @@ export const strict = (view: View): View => (view.tolerant ? { ...view, tolerant
 export const tolerant = (view: View): View => (view.tolerant ? view : { ...view, tolerant: true });
 
 /** Returns the view for a branch in which `condition` evaluated to `outcome`. */
-export function where(view: View, condition: Node, outcome: boolean): View {
+export function narrowView(view: View, condition: Node, outcome: boolean): View {
   return { ...view, defined: withDefined(view.defined, condition, outcome), isConditional: true };
 }
 

@@ -9,15 +9,15 @@ import type { Machine, Scope } from '../../../core/template.ts';
 import { paramsValidator } from '../../../core/validate.ts';
 import type { Json, Value } from '../../../core/value.ts';
 import { explain, nodeAt, type SchemaViolation } from '../../schemas/schema-errors.ts';
-import { alternativesOf, at, below, isSchema, type Schema } from '../../schemas/schema-walk.ts';
+import { alternativesOf, at, childSchemas, isSchema, type Schema } from '../../schemas/schema-walk.ts';
 import { entry, type MapNode, type Node, type ScalarNode } from '../../syntax/document.ts';
 import { Findings } from '../../syntax/findings.ts';
 import {
-  compiled,
   numberKeysOf,
   parseBooleanWord,
   parseScalar,
   reportMapAsCondition,
+  templateOrPlaceholder,
 } from '../../syntax/parse-values.ts';
 import {
   compileCondition,
@@ -39,7 +39,7 @@ const UNDEFINED = 'x-quorate-undefined';
 const WRITTEN_TO = 'x-quorate-written-to';
 
 /** Schema key that marks a parameter as an expression without braces, or a list of such expressions. */
-export const BARE = 'x-quorate-expression';
+export const BARE_EXPRESSION = 'x-quorate-expression';
 
 interface Built {
   readonly template: TypedTemplate;
@@ -107,11 +107,11 @@ class ArgsCompiler extends Findings {
   }
 
   build(node: Node, schemas: readonly Schema[], path: readonly string[], bare = false): Built {
-    const expression = bare || schemas.some(s => s[BARE] === true);
+    const expression = bare || schemas.some(s => s[BARE_EXPRESSION] === true);
     if (node.kind === 'scalar') return this.leaf(node, schemas, path, expression);
     const isCondition = expression && schemas.flatMap(alternativesOf).some(({ type }) => type === 'boolean');
     const inside = (value: Node, key: string): Built =>
-      this.build(value, below(schemas, key).filter(isSchema), [...path, key], expression);
+      this.build(value, childSchemas(schemas, key).filter(isSchema), [...path, key], expression);
     if (node.kind === 'list') {
       const items = node.items.map((item, i) => inside(item, String(i)));
       const templates = items.map(item => item.template);
@@ -124,7 +124,7 @@ class ArgsCompiler extends Findings {
     }
     const entries = node.entries.map(e => [e.key, inside(e.value, e.key)] as const);
     const written = node.entries.flatMap(({ key, value }): readonly (readonly [string, Built])[] => {
-      const into = below(schemas, key).find(isSchema)?.[WRITTEN_TO];
+      const into = childSchemas(schemas, key).find(isSchema)?.[WRITTEN_TO];
       if (typeof into !== 'string') return [];
       const text = value.kind === 'list' ? value.items.map(writtenText) : writtenText(value);
       return [[into, { template: literalTemplate(text, value.span), json: text }]];
@@ -152,7 +152,7 @@ class ArgsCompiler extends Findings {
         ...one,
         isMinor: !conditions && one.severity === 'warning',
       }));
-      const template = compiled(this, node, { ...outcome, diagnostics });
+      const template = templateOrPlaceholder(this, node, { ...outcome, diagnostics });
       const instead = schemas.map(schema => schema[UNDEFINED]).find(text => typeof text === 'string');
       // Expressions in braces are evaluated first and must be defined.
       if (instead === undefined || value.includes('{{'))

@@ -6,10 +6,10 @@ import { literalTemplate, mapTemplate } from '../../templates/template.ts';
 import type { CheckedPlay } from '../checked-play.ts';
 
 /** When facts are gathered: in every play, once per host, or only if a play asks for them. */
-export type Gathering = 'implicit' | 'smart' | 'explicit';
+export type GatheringPolicy = 'implicit' | 'smart' | 'explicit';
 
 /** Prepends a task to the play that gathers facts, unless the host's facts are up to date. */
-export function withFactsTask(play: CheckedPlay, module: Module, gathering: Gathering): CheckedPlay {
+export function withFactsTask(play: CheckedPlay, module: Module, gathering: GatheringPolicy): CheckedPlay {
   const { span, factPath } = play;
   // Drop `run_once`, because each host gathers its own facts, as in Ansible.
   const { runOnce: _, ...inherited } = play.inherited;

@@ -16,7 +16,7 @@ import type { Analysis } from '../analysis.ts';
 import { handledExpressions } from '../handled-failures.ts';
 import type { Names } from '../names/names.ts';
 import { analyzeRendered, withPreservedMode } from '../rendered-template.ts';
-import { BARE, type CompiledArgs, compileArgs, type Hole } from './compile-args.ts';
+import { BARE_EXPRESSION, type CompiledArgs, compileArgs, type Hole } from './compile-args.ts';
 import { withDefaults } from './module-defaults.ts';
 import {
   doubtOfCall,
@@ -136,7 +136,9 @@ function asPartial(args: CompiledArgs): CompiledArgs {
 
 /** Returns the parameters that are compiled with the playbook: bare expressions, and the name of a template. */
 function neededBeforeRun(module: Module): readonly string[] {
-  const bare = keysOf(at(module.params, [])).filter(name => at(module.params, [name]).some(one => one[BARE] === true));
+  const bare = keysOf(at(module.params, [])).filter(name =>
+    at(module.params, [name]).some(one => one[BARE_EXPRESSION] === true),
+  );
   return module.rendered ? [...bare, module.rendered.from] : bare;
 }
 

@@ -1,4 +1,4 @@
-import type { Absent } from '../../../core/diagnostic.ts';
+import type { MissingReference } from '../../../core/diagnostic.ts';
 import { Failure } from '../../../core/failure.ts';
 import { control, type Module } from '../../../core/module.ts';
 import { Type } from '../../../core/schema.ts';
@@ -8,10 +8,10 @@ import type { TypedTemplate } from '../../templates/template.ts';
 import type { Context } from '../context.ts';
 
 /** A missing file or module that a step needs. */
-export interface Lacking {
+export interface MissingDependency {
   readonly code: 'file-not-found' | 'unknown-module';
   readonly name: string;
-  readonly absent: Absent;
+  readonly absent: MissingReference;
   /** True if the missing item exists in Ansible, but quorate cannot use it. */
   readonly isUnsupported?: true | undefined;
   readonly span: Span;
@@ -24,7 +24,11 @@ export interface Lacking {
  * Warns and returns true if the error can be deferred to the run: the step may be skipped and the name is not a likely
  * typo. `when` holds the step's own conditions.
  */
-export function canWait({ analysis, names }: Context, when: readonly TypedTemplate[], lacking: Lacking): boolean {
+export function deferToRun(
+  { analysis, names }: Context,
+  when: readonly TypedTemplate[],
+  lacking: MissingDependency,
+): boolean {
   const { code, name, span, message, known, absent } = lacking;
   const isOptional = names.isOptional || (when.length > 0 && !names.isStrict);
   if (!isOptional || didYouMean(name, known) !== undefined) return false;
@@ -37,7 +41,7 @@ export function canWait({ analysis, names }: Context, when: readonly TypedTempla
 }
 
 /** Creates a placeholder for a missing module, which fails when it is run. */
-export function absentModule({ name, message }: Lacking, hint: string | undefined): Module {
+export function absentModule({ name, message }: MissingDependency, hint: string | undefined): Module {
   const open = Type.Object({}, { additionalProperties: true });
   const module = control({
     name,

@@ -1,7 +1,7 @@
 import type { Fix } from '../../../core/diagnostic.ts';
 import type { Module } from '../../../core/module.ts';
 import type { Span } from '../../../core/source.ts';
-import { didYouMean, surelyMeant } from '../../hints/did-you-mean.ts';
+import { certainCorrection, didYouMean } from '../../hints/did-you-mean.ts';
 import { spellingFix } from '../../hints/fixes.ts';
 import { at, keysOf } from '../../schemas/schema-walk.ts';
 import type { Entry, Node } from '../../syntax/document.ts';
@@ -10,7 +10,7 @@ import type { TypedTemplate } from '../../templates/template.ts';
 import type { Analysis } from '../analysis.ts';
 import type { Context } from '../context.ts';
 import { ansibleModuleNames, isAnsibleModule } from './ansible-modules.ts';
-import { absentModule, canWait } from './optional.ts';
+import { absentModule, deferToRun } from './optional.ts';
 
 /** Returns the names of the modules that a hint may suggest. */
 function offeredModules({ modules }: Analysis): readonly string[] {
@@ -62,7 +62,7 @@ export function standInFor(
     absent: { kind: 'module', name },
     isUnsupported: problem?.isUnsupported,
   } as const;
-  return canWait(context, when, lacking) ? absentModule(lacking, problem?.hint) : undefined;
+  return deferToRun(context, when, lacking) ? absentModule(lacking, problem?.hint) : undefined;
 }
 
 /** Offers a spelling fix only if the suggested module accepts the task's parameters. */
@@ -71,7 +71,7 @@ function respeltModule(analysis: Analysis, key: string, span: Span, given: Node)
   const module = analysis.modules.get(withoutPrefix(fix?.replacement.replaceAll(/['"]/g, '') ?? ''));
   if (!fix || !module) return undefined;
   const params = keysOf(at(module.params, []));
-  const isTaken = (param: string): boolean => params.includes(param) || surelyMeant(param, params) !== undefined;
+  const isTaken = (param: string): boolean => params.includes(param) || certainCorrection(param, params) !== undefined;
   if (given.kind === 'map') return given.entries.every(one => isTaken(one.key)) ? fix : undefined;
   return given.kind === 'scalar' && (given.value === null || module.freeForm !== undefined) ? fix : undefined;
 }

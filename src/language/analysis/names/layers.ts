@@ -14,8 +14,8 @@ import {
 } from '../../types/types.ts';
 
 /** A variable's definition: either a type, or a template whose type is inferred at each use. */
-export type Named = Type | TypedTemplate;
-export type Layer = ReadonlyMap<string, Named>;
+export type VariableDefinition = Type | TypedTemplate;
+export type Layer = ReadonlyMap<string, VariableDefinition>;
 
 /** The variables from one source, with their precedence level. */
 export interface PlacedLayer {
@@ -28,7 +28,7 @@ export interface PlacedLayer {
 }
 
 /** The variables visible at a step, and the conditions under which it runs. */
-export interface Surroundings {
+export interface StepScope {
   readonly layers: readonly PlacedLayer[];
   readonly when: readonly TypedTemplate[];
 }
@@ -52,7 +52,7 @@ const magicTypes: Readonly<Record<(typeof magicNames)[number], Type>> = {
 export const typesOfMagicNames: ReadonlyMap<string, Type> = new Map(Object.entries(magicTypes));
 
 /** The extra variables available in a `rescue`. */
-export const rescueNames: Layer = new Map<string, Named>([
+export const rescueNames: Layer = new Map<string, VariableDefinition>([
   ['ansible_failed_task', recordOf({ name: stringType, action: stringType })],
   ['ansible_failed_result', anyMap],
 ]);

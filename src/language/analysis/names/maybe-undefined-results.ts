@@ -25,12 +25,12 @@ export function mayFail(
   module: Module,
   { ignoreErrors, ignoreUnreachable, failedWhen }: Pick<Task, 'ignoreErrors' | 'ignoreUnreachable' | 'failedWhen'>,
 ): boolean {
-  if (ignoreUnreachable && !isNo(ignoreUnreachable)) return true;
+  if (ignoreUnreachable && !isLiteralFalse(ignoreUnreachable)) return true;
   if (module.failureKeeps) return false;
-  return (ignoreErrors !== undefined && !isNo(ignoreErrors)) || (failedWhen ?? []).some(isNo);
+  return (ignoreErrors !== undefined && !isLiteralFalse(ignoreErrors)) || (failedWhen ?? []).some(isLiteralFalse);
 }
 
-export function isNo(template: Template): boolean {
+export function isLiteralFalse(template: Template): boolean {
   return template.literal && template.render({ get: () => undefined }) === false;
 }
 

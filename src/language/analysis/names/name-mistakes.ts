@@ -1,5 +1,5 @@
 import type { Span } from '../../../core/source.ts';
-import { surelyMeant } from '../../hints/did-you-mean.ts';
+import { certainCorrection } from '../../hints/did-you-mean.ts';
 import type { Analysis } from '../analysis.ts';
 import { type PlacedLayer, typesOfMagicNames } from './layers.ts';
 import type { NamesStart } from './names-start.ts';
@@ -8,9 +8,13 @@ import type { NamesStart } from './names-start.ts';
  * Returns the variable that a misspelled name probably refers to. Without an inventory, the only candidates are names
  * that no inventory sets: registered results, facts and loop variables.
  */
-export function meantIn(layers: readonly PlacedLayer[], name: string, hasInventory: boolean): string | undefined {
+export function suggestVariable(
+  layers: readonly PlacedLayer[],
+  name: string,
+  hasInventory: boolean,
+): string | undefined {
   const compared = layers.filter(({ level, loop }) => hasInventory || level === 'found' || loop);
-  const meant = surelyMeant(
+  const meant = certainCorrection(
     name,
     compared.flatMap(({ names }) => [...names.keys()].filter(one => Math.abs(one.length - name.length) <= 2)),
   );
@@ -49,7 +53,7 @@ export function checkUnsetName(analysis: Analysis, name: string, span: Span, pla
   }
   // If all variables are known, the expression check has already reported this name as undefined.
   if (isSure || name.length < SHORTEST_COMPARED || name.startsWith('ansible_') || typesOfMagicNames.has(name)) return;
-  const meant = meantIn(place.layers, name, true);
+  const meant = suggestVariable(place.layers, name, true);
   if (meant === undefined) return;
   analysis.warning('undefined-name', span, `\`${name}\` is not defined in the files that were read`, {
     absent: { kind: 'variable', name },

@@ -10,12 +10,12 @@ import type { TypeScope } from '../expressions/checked.ts';
 import { handledExpressions } from '../handled-failures.ts';
 import { ansibleNames } from './ansible-names.ts';
 import { warnHidden, warnOfHidden } from './hidden-names.ts';
-import { type Layer, type PlacedLayer, type Surroundings, typeOfDefault, typesOfMagicNames } from './layers.ts';
-import { factSet, isNo, type Registered } from './maybe-undefined-results.ts';
-import { checkUnsetName, meantIn } from './name-mistakes.ts';
+import { type Layer, type PlacedLayer, type StepScope, typeOfDefault, typesOfMagicNames } from './layers.ts';
+import { factSet, isLiteralFalse, type Registered } from './maybe-undefined-results.ts';
+import { checkUnsetName, suggestVariable } from './name-mistakes.ts';
 import type { NamesStart } from './names-start.ts';
 import { PathConditions } from './path-conditions.ts';
-import { weighExpressionFinding } from './proof.ts';
+import { classifyExpressionFinding } from './proof.ts';
 import { TaskResults } from './task-results.ts';
 import { VariableTypes } from './variable-types.ts';
 
@@ -99,7 +99,7 @@ export class Names implements TypeScope {
   }
 
   isMisspelt(name: string): boolean {
-    return meantIn(this.layers, name, this.analysis.hosts === 'known') !== undefined;
+    return suggestVariable(this.layers, name, this.analysis.hosts === 'known') !== undefined;
   }
 
   /** True if the playbook defines the variable at the current step. */
@@ -141,7 +141,7 @@ export class Names implements TypeScope {
     if (lookups.length > 0) this.analysis.noteLookups(lookups, this.isOptional || this.analysis.isFailureHandled);
     const { mayBeSkipped } = this.analysis;
     const place = { mayBeSkipped, usesGuesses: this.variables.guesses > guessesBefore, isStrict: this.isStrict };
-    this.analysis.report(...diagnostics.map(finding => weighExpressionFinding(this.withCause(finding), place)));
+    this.analysis.report(...diagnostics.map(finding => classifyExpressionFinding(this.withCause(finding), place)));
     return type;
   }
 
@@ -243,7 +243,7 @@ export class Names implements TypeScope {
   }
 
   private suppose(condition: TypedTemplate): void {
-    this.analysis.mayBeSkipped ||= !condition.literal || isNo(condition);
+    this.analysis.mayBeSkipped ||= !condition.literal || isLiteralFalse(condition);
     this.circumstances.suppose(condition, name => this.results.doubts.conditionsOf(name));
     this.variables.forget();
   }
@@ -252,7 +252,7 @@ export class Names implements TypeScope {
     return this.circumstances.testedPaths;
   }
 
-  get surroundings(): Surroundings {
+  get surroundings(): StepScope {
     return { layers: this.layers, when: this.circumstances.written };
   }
 

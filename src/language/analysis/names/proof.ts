@@ -9,7 +9,7 @@ interface Place {
 }
 
 /** Decides whether a finding about an expression is proven at this place, and whether it stops a run. */
-export function weighExpressionFinding(
+export function classifyExpressionFinding(
   finding: Diagnostic,
   { mayBeSkipped, usesGuesses, isStrict }: Place,
 ): Diagnostic {

@@ -1,7 +1,7 @@
 import type { Span } from '../../../core/source.ts';
 import { alternatives, anything, type MaybeUndefined, type Type, union } from '../../types/types.ts';
 import { isSettledByDefined, withMaybeUndefined, withoutMaybeUndefined } from '../expressions/maybe-undefined.ts';
-import type { Layer, Named } from './layers.ts';
+import type { Layer, VariableDefinition } from './layers.ts';
 import { MaybeUndefinedResults, type Registered } from './maybe-undefined-results.ts';
 import type { PathConditions } from './path-conditions.ts';
 import type { VariableTypes } from './variable-types.ts';
@@ -39,9 +39,9 @@ const MOST_TYPES = 20;
 export class TaskResults {
   readonly types: Map<string, Type>;
   readonly doubts: MaybeUndefinedResults;
-  readonly included: Map<string, Named>;
+  readonly included: Map<string, VariableDefinition>;
   /** The variables that this play included, without those of earlier plays. */
-  readonly includedHere = new Map<string, Named>();
+  readonly includedHere = new Map<string, VariableDefinition>();
   /** For each enclosing conditional include, the previous state of the results that it has set so far. */
   private readonly replacedInIncludes: Map<string, Replaced>[] = [];
   /** True while handlers are analyzed. Results are trusted there, because the notifying task has run. */

@@ -1,6 +1,6 @@
 import type { TypedTemplate } from '../../templates/template.ts';
 import type { Type } from '../../types/types.ts';
-import type { Named } from './layers.ts';
+import type { VariableDefinition } from './layers.ts';
 
 interface Checks {
   /** Returns the type of a value and reports its mistakes. */
@@ -12,16 +12,16 @@ interface Checks {
 /** Computes the type of a variable where it is used, and remembers it until the visible names change. */
 export class VariableTypes {
   private readonly checks: Checks;
-  private readonly underway = new Set<Named>();
-  private readonly workedOut = new Set<Named>();
+  private readonly underway = new Set<VariableDefinition>();
+  private readonly workedOut = new Set<VariableDefinition>();
   /** The cached types of the variables in the current scope. */
-  private types = new Map<Named, Type>();
+  private types = new Map<VariableDefinition, Type>();
   /** Counts the variable changes that outlive their scope. */
   private changes = 0;
   /** Counts the uses of variables that may be overridden in a run. */
   guesses = 0;
   /** The variables whose types depend on values that may be overridden. */
-  private readonly guessed = new Set<Named>();
+  private readonly guessed = new Set<VariableDefinition>();
   /** True while errors are suppressed, because the expression being checked handles undefined values. */
   private tolerating = false;
 
@@ -35,20 +35,20 @@ export class VariableTypes {
   }
 
   /** True while the value of this variable is being checked, in which the variable itself is not visible. */
-  isUnderway(named: Named): boolean {
+  isUnderway(named: VariableDefinition): boolean {
     return this.underway.has(named);
   }
 
   /** True if the value of this variable uses the other variable whose value is being checked. */
-  isUnderwayOutside(named: Named): boolean {
+  isUnderwayOutside(named: VariableDefinition): boolean {
     return [...this.underway].slice(0, -1).includes(named);
   }
 
-  isChecked(named: Named): boolean {
+  isChecked(named: VariableDefinition): boolean {
     return this.workedOut.has(named);
   }
 
-  typeOf(named: Named): Type {
+  typeOf(named: VariableDefinition): Type {
     if (!('check' in named)) return named;
     if (this.guessed.has(named)) this.guesses += 1;
     const guessesBefore = this.guesses;
@@ -67,7 +67,7 @@ export class VariableTypes {
    * Infers a variable's type without reporting errors, for a use that tolerates undefined. Errors are reported at a
    * strict use, or at the end.
    */
-  tolerated(named: Named): Type {
+  tolerated(named: VariableDefinition): Type {
     const before = this.tolerating;
     this.tolerating = true;
     const type = this.typeOf(named);

@@ -5,7 +5,7 @@ import { convertParameters } from '../../../core/parameters/convert.ts';
 import type { Task } from '../../../core/plan.ts';
 import type { Template } from '../../../core/template.ts';
 import type { Json } from '../../../core/value.ts';
-import { onceFor } from '../../types/once-for.ts';
+import { memoizeByObject } from '../../types/memoize.ts';
 import { commandsOf, risksOf } from './declared.ts';
 import { hasHole, mapOrEmpty, type StaticNames, staticValue } from './static-values.ts';
 
@@ -23,7 +23,7 @@ export interface StaticCall {
 /** The maximum number of results cached per task, which bounds the time of a cache lookup. */
 const MOST_KEPT = 8;
 
-const keptFor = onceFor((_args: Template): StaticCall[] => []);
+const keptFor = memoizeByObject((_args: Template): StaticCall[] => []);
 
 /**
  * Computes a task's parameters, risks and commands, or reuses the result from an earlier occurrence whose variables had
@@ -58,7 +58,7 @@ function staticParams({ module, args }: Task, names: StaticNames): Params {
   return { ...defaultsOf(module), ...Object.fromEntries(given.filter(([, value]) => isOpen(value))), ...literal };
 }
 
-const defaultsOf = onceFor((module: Module): Params => {
+const defaultsOf = memoizeByObject((module: Module): Params => {
   const found = Object.entries<{ default?: Json }>(module.params.properties).flatMap(([key, schema]) =>
     schema.default === undefined ? [] : [[key, schema.default] as const],
   );

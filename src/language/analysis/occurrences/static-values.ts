@@ -1,7 +1,7 @@
 import type { Template } from '../../../core/template.ts';
 import { ExactNumber, isList, isMap, type Json, Unknown, type Value } from '../../../core/value.ts';
-import { outlined } from '../../templates/template.ts';
-import { onceFor } from '../../types/once-for.ts';
+import { replaceExpressions } from '../../templates/template.ts';
+import { memoizeByObject } from '../../types/memoize.ts';
 
 /** Looks up the value of a variable in the playbook's text; undefined if it is known only in a run. */
 export type StaticNames = (name: string) => Json | undefined;
@@ -55,14 +55,14 @@ export function fillHoles(text: string, replacement: (expression: string) => str
  * becomes a placeholder.
  */
 export function staticValue(template: Template, names: StaticNames): Json {
-  return asJson(outlined(template, expression => knownExpression(expression, names)));
+  return asJson(replaceExpressions(template, expression => knownExpression(expression, names)));
 }
 
 /**
  * Returns the source text of an expression. `path` is empty unless the expression is just a name with attributes, such
  * as `a.b`.
  */
-const writtenAs = onceFor(({ span }: Template) => {
+const writtenAs = memoizeByObject(({ span }: Template) => {
   const text = span.source.text
     .slice(span.start, span.end)
     // The header of a block scalar.

@@ -4,7 +4,7 @@ import type { Span } from '../../../core/source.ts';
 import type { Template } from '../../../core/template.ts';
 import type { Json } from '../../../core/value.ts';
 import type { CheckedPlay } from '../checked-play.ts';
-import type { Surroundings } from '../names/layers.ts';
+import type { StepScope } from '../names/layers.ts';
 import { type Iterations, StaticScope } from '../names/static-names.ts';
 import { type StaticCall, staticCallOf } from './static-call.ts';
 import type { StaticNames } from './static-values.ts';
@@ -87,7 +87,7 @@ export class TaskOccurrence {
 /** A task recorded during the analysis, with its context. */
 export interface NotedTask {
   readonly task: Task;
-  readonly around: Surroundings;
+  readonly around: StepScope;
   readonly entered: readonly Span[];
   readonly iterations: Iterations;
   readonly isCalled?: boolean;

@@ -2,7 +2,7 @@ import type { Task } from '../../../core/plan.ts';
 import type { Span } from '../../../core/source.ts';
 import type { TypedTemplate } from '../../templates/template.ts';
 import type { CheckedPlay } from '../checked-play.ts';
-import type { Surroundings } from '../names/layers.ts';
+import type { StepScope } from '../names/layers.ts';
 import { type NotedTask, TaskOccurrence } from './task-occurrence.ts';
 
 /** Tasks in the order in which they run if none fails. */
@@ -38,7 +38,7 @@ export class TaskOrder {
   #aside: (readonly NotedTask[])[] = [];
   #loops = 0;
 
-  add(task: Task, around: Surroundings, entered: readonly Span[]): void {
+  add(task: Task, around: StepScope, entered: readonly Span[]): void {
     this.#main.push({ task, around, entered, iterations: new Map() });
   }
 

@@ -1,4 +1,4 @@
-import { switchOf } from '../../../core/ansible/connection-vars.ts';
+import { parseAnsibleBoolean } from '../../../core/ansible/connection-vars.ts';
 import type { Include, Step } from '../../../core/plan.ts';
 import { isMap } from '../../../core/value.ts';
 import { withoutUndefined } from '../../../core/without-undefined.ts';
@@ -12,7 +12,7 @@ import { withApply } from '../apply.ts';
 import {
   type Context,
   lateSteps,
-  type RoleEntrance,
+  type RoleInvocation,
   type TypedRoleScope,
   tagsOf,
   withLoopOfInclude,
@@ -20,7 +20,7 @@ import {
 import { handledBy, handledFailure, notHandled } from '../handled-failures.ts';
 import { inherit, settingsOfInclude } from '../inherited.ts';
 import { moduleDefaultsIn } from '../modules/module-defaults.ts';
-import { canWait } from '../modules/optional.ts';
+import { deferToRun } from '../modules/optional.ts';
 import { registerOf } from '../names/registers.ts';
 import { namesOfRole } from '../names/role-names.ts';
 import { isRequired } from '../requirements.ts';
@@ -113,7 +113,7 @@ function mayStayMissing(context: Context, use: RoleUse, when: readonly TypedTemp
   if (findRole(analysis.files, use, roots)) return false;
   const known = roots.flatMap(root => analysis.files.namesIn?.(root) ?? []);
   const message = `there is no role ${use.name}`;
-  return canWait(context, when, {
+  return deferToRun(context, when, {
     code: 'file-not-found',
     name: use.name,
     span: use.node.span,
@@ -134,7 +134,8 @@ function analyzeLateRole(context: Context, include: RoleInclude, use: TypedTempl
       names.checkConditions(when);
       const late = lateSteps(context, use, (outer, value) => {
         const found = roleUseOf(value, map);
-        const isPublic = isMap(value) && value.public !== undefined ? switchOf(value.public) : include.isPublic;
+        const isPublic =
+          isMap(value) && value.public !== undefined ? parseAnsibleBoolean(value.public) : include.isPublic;
         if (found && isPublic !== undefined)
           return analyzeRoleInclude(outer, { ...withoutLoop(include), use: found, isPublic }, id);
         const message = found ? '`public` must be true or false' : 'this is not the name of a role';
@@ -157,7 +158,7 @@ function withoutLoop({ loop: _loop, loopControl: _control, values, ...include }:
 }
 
 /** Converts the role to a step. If it cannot be loaded, reports that and returns no steps. */
-function enterRole(context: Context, entrance: RoleEntrance): readonly Include[] {
+function enterRole(context: Context, entrance: RoleInvocation): readonly Include[] {
   const { analysis, names, rolesOfPlay } = context;
   const { use, id, when, tags, isDynamic } = entrance;
   if (!analysis.countStep(use.node.span, ENTRY_WEIGHT)) return [];
@@ -220,7 +221,7 @@ function enterRole(context: Context, entrance: RoleEntrance): readonly Include[]
  * Builds the task that validates the role's arguments. If a `rescue` handles its failure, invalid arguments are only
  * warnings.
  */
-const checkedArguments = (context: Context, role: Role, entrance: RoleEntrance): readonly Step[] =>
+const checkedArguments = (context: Context, role: Role, entrance: RoleInvocation): readonly Step[] =>
   context.analysis.handling(context.isRescued ? handledFailure : notHandled, () =>
     argumentsTask(context, role, entrance),
   );
@@ -272,7 +273,7 @@ function openRole({ analysis, roots, roleDirs, path }: Context, use: RoleUse, is
   return role;
 }
 
-function scopeOf(context: Context, role: Role, { use, params, blockVars, vars }: RoleEntrance): TypedRoleScope {
+function scopeOf(context: Context, role: Role, { use, params, blockVars, vars }: RoleInvocation): TypedRoleScope {
   return {
     name: use.name,
     params: params ?? new Map(),

@@ -15,7 +15,7 @@ import { isConvertible } from '../../types/conversions.ts';
 import { fromSchema } from '../../types/schema-types.ts';
 import { describe, fits, nullType, stringType, union } from '../../types/types.ts';
 import type { Analysis } from '../analysis.ts';
-import type { Context, RoleEntrance } from '../context.ts';
+import type { Context, RoleInvocation } from '../context.ts';
 
 /** The module that validates a role's actual argument values when the role starts. */
 const MODULE = 'validate_argument_spec';
@@ -24,7 +24,7 @@ const MODULE = 'validate_argument_spec';
  * Checks a role's arguments against its `meta/argument_specs.yml`, as far as they are known before the run. Returns a
  * task that checks the rest, which runs first regardless of the selected tags.
  */
-export function argumentsTask(context: Context, role: Role, entrance: RoleEntrance): readonly Task[] {
+export function argumentsTask(context: Context, role: Role, entrance: RoleInvocation): readonly Task[] {
   const { analysis, names } = context;
   const { use } = role;
   const { id, node, passedVars, params = new Map(), blockVars, vars } = entrance;

@@ -4,11 +4,11 @@ import { isMap, type Json } from '../../../core/value.ts';
 import { entry, type Node } from '../../syntax/document.ts';
 import type { Role } from '../../syntax/role.ts';
 import { toJson } from '../../syntax/to-json.ts';
-import type { RoleEntrance } from '../context.ts';
+import type { RoleInvocation } from '../context.ts';
 
 const NAMING_KEYS = ['role', 'name', 'when', 'tags', 'vars'];
 
-export function identityOf(role: Role, { use, node, params, allowsDuplicates }: RoleEntrance): RoleIdentity {
+export function identityOf(role: Role, { use, node, params, allowsDuplicates }: RoleInvocation): RoleIdentity {
   const vars = writtenValue(node, 'vars') ?? {};
   // Only `include_role` and `import_role` decide on duplicates themselves. Their other keywords belong to the task.
   if (allowsDuplicates !== undefined)

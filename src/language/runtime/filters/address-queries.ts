@@ -2,8 +2,8 @@ import { isList, type Value } from '../../../core/value.ts';
 import {
   addressText,
   bitsOf,
+  containsNetwork,
   firstOf,
-  holds,
   type IpNetwork,
   isLinkLocal,
   isLoopback,
@@ -178,8 +178,8 @@ const same: Readonly<Record<string, string>> = {
 };
 
 /** Runs a query on an address, a network or a list of them. Returns false for any other value. */
-export function ask(value: Value, query: string, version?: 4 | 6): Value {
-  if (isList(value)) return value.map(item => ask(item, query, version)).filter(Boolean);
+export function runAddressQuery(value: Value, query: string, version?: 4 | 6): Value {
+  if (isList(value)) return value.map(item => runAddressQuery(item, query, version)).filter(Boolean);
   if (value === null || value === '' || typeof value === 'boolean') return false;
   const subject = subjectOf(value);
   if (!subject || (version !== undefined && subject.network.version !== version)) return false;
@@ -191,7 +191,7 @@ export function ask(value: Value, query: string, version?: 4 | 6): Value {
       ? (answers['']?.(subject) ?? null)
       : nth(subject.network, BigInt(query), true);
   const outer = readNetwork(query);
-  if (outer) return holds(outer, subject.network) ? subject.text : null;
+  if (outer) return containsNetwork(outer, subject.network) ? subject.text : null;
   throw new OperandError(
     `\`${query}\` cannot be asked about an address`,
     Object.keys(answers).filter(Boolean).join(', '),

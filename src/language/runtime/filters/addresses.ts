@@ -13,9 +13,9 @@ import {
 import type { Call } from '../call.ts';
 import {
   bitsOf,
+  containsNetwork,
   enclosingNetwork,
   firstOf,
-  holds,
   type IpNetwork,
   lastOf,
   mergeNetworks,
@@ -27,7 +27,7 @@ import {
 import { OperandError } from '../operand-error.ts';
 import type { FilterSpec, ParameterSpec } from '../signature.ts';
 import { pythonText } from '../text.ts';
-import { addressTextIn, ask, neighbour, networkOf, nth, subjectOf } from './address-queries.ts';
+import { addressTextIn, neighbour, networkOf, nth, runAddressQuery, subjectOf } from './address-queries.ts';
 
 /** Returns a subnet by prefix length and index, or a subnet's position within a larger network. */
 function subnet(call: Call): Value {
@@ -56,7 +56,7 @@ function subnet(call: Call): Value {
 }
 
 function rankIn(outer: IpNetwork, inner: IpNetwork): Value {
-  if (!holds(outer, inner)) throw new OperandError(`${networkText(inner)} is not in ${networkText(outer)}`);
+  if (!containsNetwork(outer, inner)) throw new OperandError(`${networkText(inner)} is not in ${networkText(outer)}`);
   return String((inner.address - firstOf(outer)) / sizeOf(inner) + 1n);
 }
 
@@ -86,7 +86,7 @@ const queryParameter: ParameterSpec = { name: 'query', type: anything, default: 
 const input: Type = anything;
 const answer = () => anything;
 
-function asking(
+function addressQueryFilter(
   name: string,
   version: 4 | 6 | undefined,
   summary: string,
@@ -99,12 +99,18 @@ function asking(
     input,
     parameters: [queryParameter],
     returns: answer,
-    apply: call => ask(call.input, pythonText(call.argument('query')), version),
+    apply: call => runAddressQuery(call.input, pythonText(call.argument('query')), version),
   };
 }
 
 /** Builds a filter that tests whether one network contains another. With `usable`, only host addresses count. */
-function containing(name: string, usable: boolean, summary: string, example: string, value: boolean): FilterSpec {
+function containmentFilter(
+  name: string,
+  usable: boolean,
+  summary: string,
+  example: string,
+  value: boolean,
+): FilterSpec {
   return {
     name,
     summary,
@@ -120,7 +126,7 @@ function containing(name: string, usable: boolean, summary: string, example: str
   };
 }
 
-function stepping(name: string, direction: 1n | -1n, example: string, value: string): FilterSpec {
+function addressOffsetFilter(name: string, direction: 1n | -1n, example: string, value: string): FilterSpec {
   return {
     name,
     summary: `The address at the given distance ${direction > 0n ? 'after' : 'before'} this one, if a host of the network can have it.`,
@@ -137,7 +143,7 @@ function stepping(name: string, direction: 1n | -1n, example: string, value: str
 
 /** The IP address filters of the `ansible.utils` collection. */
 export const addressFilters: readonly FilterSpec[] = [
-  asking(
+  addressQueryFilter(
     'ipaddr',
     undefined,
     'The value if it is an address or a network, false otherwise; or what `query` asks about it, such as `address`, `netmask`, `network`, `prefix`, `private`, or an index, which gives the address at that position.',
@@ -148,8 +154,12 @@ export const addressFilters: readonly FilterSpec[] = [
       { expression: "['10.0.0.1', 'node001', '8.8.8.8'] | ipaddr('private')", value: ['10.0.0.1'] },
     ],
   ),
-  asking('ipv4', 4, 'The same for IPv4 only.', [{ expression: "['10.0.0.1', '::1'] | ipv4", value: ['10.0.0.1'] }]),
-  asking('ipv6', 6, 'The same for IPv6 only.', [{ expression: "['10.0.0.1', '::1'] | ipv6", value: ['::1'] }]),
+  addressQueryFilter('ipv4', 4, 'The same for IPv4 only.', [
+    { expression: "['10.0.0.1', '::1'] | ipv4", value: ['10.0.0.1'] },
+  ]),
+  addressQueryFilter('ipv6', 6, 'The same for IPv6 only.', [
+    { expression: "['10.0.0.1', '::1'] | ipv6", value: ['::1'] },
+  ]),
   {
     name: 'ipwrap',
     summary: 'An IPv6 address in brackets, as a URL requires. Other values are unchanged.',
@@ -160,7 +170,7 @@ export const addressFilters: readonly FilterSpec[] = [
     parameters: [queryParameter],
     returns: type => type,
     apply: call => {
-      const wrap = (value: Value): Value => ask(value, 'wrap') || value;
+      const wrap = (value: Value): Value => runAddressQuery(value, 'wrap') || value;
       return isList(call.input) ? call.input.map(wrap) : wrap(call.input);
     },
   },
@@ -190,22 +200,22 @@ export const addressFilters: readonly FilterSpec[] = [
       return addressTextIn(network, network.address + BigInt(call.wholeArgument('amount')));
     },
   },
-  containing(
+  containmentFilter(
     'network_in_usable',
     true,
     'True if a host of the network can have the address, or all of another network.',
     "'10.0.0.0/24' | network_in_usable('10.0.0.255')",
     false,
   ),
-  containing(
+  containmentFilter(
     'network_in_network',
     false,
     'True if the network contains the address, or all of another network.',
     "'10.0.0.0/24' | network_in_network('10.0.0.255')",
     true,
   ),
-  stepping('next_nth_usable', 1n, "'10.0.0.1/24' | next_nth_usable(2)", '10.0.0.3'),
-  stepping('previous_nth_usable', -1n, "'10.0.0.5/24' | previous_nth_usable(2)", '10.0.0.3'),
+  addressOffsetFilter('next_nth_usable', 1n, "'10.0.0.1/24' | next_nth_usable(2)", '10.0.0.3'),
+  addressOffsetFilter('previous_nth_usable', -1n, "'10.0.0.5/24' | previous_nth_usable(2)", '10.0.0.3'),
   {
     name: 'nthhost',
     summary: 'The address at an index of the network.',
@@ -226,7 +236,7 @@ export const addressFilters: readonly FilterSpec[] = [
     input: anyList,
     parameters: [{ name: 'network', type: stringType }],
     returns: () => listOf(stringType),
-    apply: call => call.items().filter(item => holds(networkOf(call.argument('network')), networkOf(item))),
+    apply: call => call.items().filter(item => containsNetwork(networkOf(call.argument('network')), networkOf(item))),
   },
   {
     name: 'cidr_merge',

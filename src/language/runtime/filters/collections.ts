@@ -15,7 +15,7 @@ import {
 import { followPath } from '../access.ts';
 import type { Call } from '../call.ts';
 import { pairsOf } from '../functions.ts';
-import { need } from '../missing.ts';
+import { requireDefined } from '../missing.ts';
 import { isFloat } from '../numbers.ts';
 import { OperandError } from '../operand-error.ts';
 import { equal } from '../operators.ts';
@@ -104,7 +104,7 @@ function grouped(call: Call): ValueMap {
   const attribute = call.argument('attribute');
   const found = new Map<string, Value>();
   for (const item of call.items()) {
-    const key = pythonText(need(followPath(item, attribute)));
+    const key = pythonText(requireDefined(followPath(item, attribute)));
     if (found.has(key)) throw new OperandError('two items have the same value there', 'group them with `groupby`');
     found.set(key, item);
   }
@@ -117,7 +117,7 @@ function mergedBy(call: Call): Value {
   const merged = new Map<string, ValueMap>();
   for (const item of lists.flat()) {
     if (!isMap(item)) throw new OperandError(`\`lists_mergeby\` wants lists of maps, not of ${kindOf(item)}`);
-    const key = pythonText(need(followPath(item, index)));
+    const key = pythonText(requireDefined(followPath(item, index)));
     merged.set(key, mapFrom([...Object.entries(merged.get(key) ?? {}), ...Object.entries(item)]));
   }
   return [...merged].toSorted(([a], [b]) => (a < b ? -1 : 1)).map(([, item]) => item);

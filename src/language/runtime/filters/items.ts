@@ -12,7 +12,7 @@ import {
 } from '../../types/types.ts';
 import { followPath } from '../access.ts';
 import type { Call } from '../call.ts';
-import { listOfSlots, Missing, need, type Slot } from '../missing.ts';
+import { listOfSlots, Missing, requireDefined, type Slot } from '../missing.ts';
 import { OperandError } from '../operand-error.ts';
 import type { FilterSpec, ParameterSpec } from '../signature.ts';
 import { truthy } from '../text.ts';
@@ -47,7 +47,7 @@ function mapped(call: Call): Slot {
 function holds(call: Call, subject: Slot): boolean | Unknown {
   const test = call.optionalText('test');
   if (test !== undefined) return call.vocabulary.test(test, subject, call.rest(), call.named(), call.context);
-  const value = need(subject);
+  const value = requireDefined(subject);
   return value instanceof Unknown ? value : truthy(value);
 }
 

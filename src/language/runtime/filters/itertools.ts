@@ -15,7 +15,7 @@ import {
 import { followPath, lookUp, whyMissing } from '../access.ts';
 import type { Call } from '../call.ts';
 import { listTooLong, MAX_LENGTH } from '../limits.ts';
-import { Missing, need } from '../missing.ts';
+import { Missing, requireDefined } from '../missing.ts';
 import { OperandError } from '../operand-error.ts';
 import { equal, order } from '../operators.ts';
 import type { FilterSpec, ParameterSpec } from '../signature.ts';
@@ -37,7 +37,7 @@ function grouped(call: Call): Value {
   const groups: { key: Value; value: Value; items: Value[] }[] = [];
   const keyed = call.items().map(item => {
     const found = followPath(item, at);
-    const value = found instanceof Missing && fallback !== null ? fallback : need(found);
+    const value = found instanceof Missing && fallback !== null ? fallback : requireDefined(found);
     return { item, value, key: folds && typeof value === 'string' ? value.toLowerCase() : value };
   });
   for (const { item, value, key } of keyed.sort((a, b) => order(a.key, b.key))) {
@@ -135,7 +135,7 @@ function subelements(call: Call): Value {
   return items.flatMap(item => {
     const found = followPath(item, keys);
     if (found instanceof Missing && call.flag('skip_missing')) return [];
-    const list = need(found);
+    const list = requireDefined(found);
     if (!isList(list)) throw new OperandError(`\`subelements\` wants a list there, not ${kindOf(list)}`);
     return list.map(inner => [item, inner]);
   });

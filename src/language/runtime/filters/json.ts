@@ -64,11 +64,12 @@ const marked = (json: string): string =>
   json.replace(token, one => (one.startsWith('"') ? `"t${one.slice(1)}` : `"n${one}"`));
 
 /** The maximum nesting depth of JSON, which may come from a host. Later recursion uses stack for each level. */
-export const DEEPEST = 100;
+export const MAX_JSON_DEPTH = 100;
 
 /** Converts parsed JSON, whose strings and numbers carry the type prefixes added by `marked`, to a runtime value. */
 function asValue(parsed: unknown, scope: Scope, depth = 0): Value {
-  if (depth > DEEPEST) throw new OperandError(`the JSON has more than ${DEEPEST} lists and maps within each other`);
+  if (depth > MAX_JSON_DEPTH)
+    throw new OperandError(`the JSON has more than ${MAX_JSON_DEPTH} lists and maps within each other`);
   if (typeof parsed === 'string') return parsed.startsWith('t') ? parsed.slice(1) : numberOf(parsed.slice(1), scope);
   if (typeof parsed !== 'object' || parsed === null) return parsed === null ? null : parsed === true;
   if (Array.isArray(parsed)) return parsed.map(item => asValue(item, scope, depth + 1));

@@ -2,7 +2,7 @@ import type { Value } from '../../../core/value.ts';
 import { booleanType, integerType, nullType, stringType, union } from '../../types/types.ts';
 import { followPath } from '../access.ts';
 import type { Call } from '../call.ts';
-import { need } from '../missing.ts';
+import { requireDefined } from '../missing.ts';
 import type { ParameterSpec } from '../signature.ts';
 
 export const attribute: ParameterSpec = {
@@ -28,7 +28,7 @@ export function keysOf(call: Call): (item: Value) => Value {
 function keyAt(call: Call, path: Value): (item: Value) => Value {
   const folds = !call.flag('case_sensitive');
   return item => {
-    const value = path === null ? item : need(followPath(item, path));
+    const value = path === null ? item : requireDefined(followPath(item, path));
     return folds && typeof value === 'string' ? value.toLowerCase() : value;
   };
 }

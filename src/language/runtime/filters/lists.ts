@@ -18,7 +18,7 @@ import {
 import { followPath } from '../access.ts';
 import { type Call, itemsOf as partsOf } from '../call.ts';
 import { MAX_LENGTH } from '../limits.ts';
-import { ListWithGaps, listOfSlots, Missing, need, type Slot } from '../missing.ts';
+import { ListWithGaps, listOfSlots, Missing, requireDefined, type Slot } from '../missing.ts';
 import { OperandError } from '../operand-error.ts';
 import { arithmetic, order } from '../operators.ts';
 import type { FilterSpec } from '../signature.ts';
@@ -52,7 +52,7 @@ function extreme(call: Call, sign: 1 | -1): Value | Missing {
 function sum(call: Call): Value {
   const path = call.argument('attribute');
   return call.items().reduce<Value>((total, item) => {
-    const value = path === null ? item : need(followPath(item, path));
+    const value = path === null ? item : requireDefined(followPath(item, path));
     return arithmetic('+', total, value, call.context.scope);
   }, call.argument('start'));
 }
@@ -67,7 +67,7 @@ function flatten(items: readonly Value[], levels: number, skipNulls: boolean): r
 
 function joined(call: Call): Value {
   const path = call.argument('attribute');
-  const parts = call.items().map(item => pythonText(path === null ? item : need(followPath(item, path))));
+  const parts = call.items().map(item => pythonText(path === null ? item : requireDefined(followPath(item, path))));
   return parts.join(call.textArgument('d'));
 }
 

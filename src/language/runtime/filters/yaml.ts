@@ -19,7 +19,7 @@ import { booleanWord, plainNumber } from '../python/plain-scalars.ts';
 import { pythonYaml } from '../python/yaml.ts';
 import type { FilterSpec, ParameterSpec } from '../signature.ts';
 import { kindOf } from '../text.ts';
-import { DEEPEST } from './json.ts';
+import { MAX_JSON_DEPTH } from './json.ts';
 
 const option = (name: string, type: Type, usual: Value): ParameterSpec => ({
   name,
@@ -88,7 +88,8 @@ function notYaml(error: unknown): OperandError {
 }
 
 function asValue(parsed: unknown, isTyped: boolean, depth = 0): Value {
-  if (depth > DEEPEST) throw new OperandError(`the YAML has more than ${DEEPEST} lists and maps within each other`);
+  if (depth > MAX_JSON_DEPTH)
+    throw new OperandError(`the YAML has more than ${MAX_JSON_DEPTH} lists and maps within each other`);
   if (parsed === null || parsed === undefined) return null;
   if (typeof parsed === 'bigint') {
     const whole = integerOf(parsed);

@@ -1,4 +1,4 @@
-import { expandDots, LONGEST_RANGE, numbersBetween } from '../../../core/units/node-ranges.ts';
+import { expandDots, MAX_RANGE_LENGTH, numbersBetween } from '../../../core/units/node-ranges.ts';
 
 /** The maximum length of a host name or range expression. Anything longer is treated as a typing error. */
 const LONGEST_NAME = 1000;
@@ -17,7 +17,7 @@ export function expandRange(text: string): readonly string[] | undefined {
     const parts = inside.split(',').map(part => partOf(part.trim()));
     if (!rest || parts.includes(undefined)) return undefined;
     const all = parts.flatMap(n => n ?? []);
-    if (all.length * rest.length > LONGEST_RANGE) return undefined;
+    if (all.length * rest.length > MAX_RANGE_LENGTH) return undefined;
     return all.flatMap(n => rest.map(end => before + n + end));
   }
   if (text.includes('..')) return expandDots(text);

@@ -1,9 +1,9 @@
 import { Unknown, type Value, type ValueMap } from '../../../core/value.ts';
-import { didYouMean, surelyMeant } from '../../hints/did-you-mean.ts';
+import { certainCorrection, didYouMean } from '../../hints/did-you-mean.ts';
 import { anyList, anything, booleanType, oneOf, stringType } from '../../types/types.ts';
 import { bind } from '../bind.ts';
 import { Call } from '../call.ts';
-import { Missing, need, type Slot } from '../missing.ts';
+import { Missing, requireDefined, type Slot } from '../missing.ts';
 import { OperandError } from '../operand-error.ts';
 import { pluginLookup } from '../plugins.ts';
 import type { FunctionSpec, ParameterSpec } from '../signature.ts';
@@ -38,9 +38,9 @@ export function lookupParameters(lookup: LookupSpec): readonly ParameterSpec[] {
 }
 
 /** True for an unknown option that is ignored, as in Ansible. A likely typo of a known option is not ignored. */
-export function isIdleOption(lookup: LookupSpec, option: string): boolean {
+export function isIgnoredOption(lookup: LookupSpec, option: string): boolean {
   const names = lookupParameters(lookup).map(({ name }) => name);
-  return !lookup.takesAnyOption && !names.includes(option) && surelyMeant(option, names) === undefined;
+  return !lookup.takesAnyOption && !names.includes(option) && certainCorrection(option, names) === undefined;
 }
 
 /** Runs the lookup that a call names, and returns its results for the call's terms. */
@@ -54,7 +54,7 @@ function found(call: Call, nothing: readonly Slot[] = []): readonly Slot[] | Val
   const parameters = lookupParameters(lookup);
   const { byName, rest, restNamed, problem } = bind(lookup.name, parameters, {
     positional: terms,
-    named: [...call.named()].filter(([option]) => !isIdleOption(lookup, option)),
+    named: [...call.named()].filter(([option]) => !isIgnoredOption(lookup, option)),
   });
   if (problem) throw new OperandError(problem.message, problem.hint);
   const args = {
@@ -79,7 +79,7 @@ function withErrors(
   if (call.textArgument('errors') === 'strict') return find();
   try {
     const slots = find();
-    return isSlots(slots) ? slots.map(need) : slots;
+    return isSlots(slots) ? slots.map(requireDefined) : slots;
   } catch {
     return nothing;
   }
@@ -91,7 +91,7 @@ const isSlots = (found: readonly Slot[] | ValueMap): found is readonly Slot[] =>
 function asOne(slots: readonly Slot[]): Slot {
   const [first, ...others] = slots;
   if (others.length === 0) return first === undefined ? [] : first;
-  const values = slots.map(need);
+  const values = slots.map(requireDefined);
   return values.every(value => typeof value === 'string') ? values.join(',') : values;
 }
 
@@ -121,7 +121,7 @@ export const lookupFunctions: readonly FunctionSpec[] = [
       if (slots instanceof Unknown) return slots;
       // Ansible treats a map as a list here, and so joins its keys.
       if (!isSlots(slots)) return isList ? slots : Object.keys(slots).join(',');
-      return isList ? slots.map(need) : asOne(slots);
+      return isList ? slots.map(requireDefined) : asOne(slots);
     },
   },
   {
@@ -133,7 +133,7 @@ export const lookupFunctions: readonly FunctionSpec[] = [
     returns: () => anyList,
     apply: call => {
       const slots = found(call);
-      return slots instanceof Unknown || !isSlots(slots) ? slots : slots.map(need);
+      return slots instanceof Unknown || !isSlots(slots) ? slots : slots.map(requireDefined);
     },
   },
 ];

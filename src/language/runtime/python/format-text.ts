@@ -1,6 +1,6 @@
 import { ExactNumber, type Value } from '../../../core/value.ts';
 import { followPath } from '../access.ts';
-import { need } from '../missing.ts';
+import { requireDefined } from '../missing.ts';
 import { OperandError } from '../operand-error.ts';
 import { charactersOf, pythonText } from '../text.ts';
 import { sprintf } from './printf.ts';
@@ -26,7 +26,7 @@ export function formatText(text: string, values: readonly Value[], named: Readon
     const value = key === '' ? values[next] : byKey;
     if (key === '') next += 1;
     if (value === undefined) throw new OperandError(`there is no value for \`${all}\``);
-    const held = rest === '' ? value : need(followPath(value, rest));
+    const held = rest === '' ? value : requireDefined(followPath(value, rest));
     return laidOut(conversion === 'r' ? pythonText([held]).slice(1, -1) : held, how, all);
   });
 }

@@ -1,6 +1,6 @@
 import { ExactNumber, type Value } from '../../../core/value.ts';
 import { MAX_LENGTH, textTooLong } from '../limits.ts';
-import { largeWholeOf } from '../numbers.ts';
+import { toLargeBigInt } from '../numbers.ts';
 import { OperandError } from '../operand-error.ts';
 import { charactersOf, kindOf, numberText, textOf } from '../text.ts';
 
@@ -57,7 +57,7 @@ function converted(kind: string, value: Value, flags: string, precision: number 
     return charactersOf(text).slice(0, precision).join('');
   }
   if (kind === 'c' && typeof value === 'string' && charactersOf(value).length === 1) return value;
-  const large = largeWholeOf(value);
+  const large = toLargeBigInt(value);
   if (large !== undefined && large > 0n && 'diuxXo'.includes(kind))
     return wholeText(kind, large, flags.includes('#'), precision);
   if (value instanceof ExactNumber) return converted(kind, Number(value), flags, precision, all);

@@ -1,4 +1,4 @@
-import type { Derived, Machine, Scope } from '../../../core/template.ts';
+import type { DerivationListener, Machine, Scope } from '../../../core/template.ts';
 import type { Value } from '../../../core/value.ts';
 import type { BoundArguments } from '../call.ts';
 import { MAX_LENGTH } from '../limits.ts';
@@ -77,7 +77,7 @@ export class Frame implements Scope {
     return new Frame(this, this.root, false);
   }
 
-  get derived(): Derived | undefined {
+  get derived(): DerivationListener | undefined {
     return this.#outer.derived;
   }
 

@@ -4,7 +4,7 @@ import type { Body, ParsedTemplate } from '../../syntax/expressions/statements/s
 import type { BoundArguments, CompileTemplate } from '../call.ts';
 import { changingMethods } from '../methods/changes.ts';
 import { Frame } from './frame.ts';
-import { Depends, type Write, Writer } from './write-statements.ts';
+import { DependsOnUnknown, type Write, Writer } from './write-statements.ts';
 
 interface Compiled {
   readonly writer: Writer;
@@ -43,7 +43,7 @@ export class Renderer {
       write(frame);
       return this.#other(extended).render(frame);
     } catch (error) {
-      if (error instanceof Depends) return error.on;
+      if (error instanceof DependsOnUnknown) return error.on;
       throw error;
     }
   }

@@ -14,7 +14,7 @@ import type { Node, Word } from '../../syntax/expressions/syntax.ts';
 import { type BoundArguments, type CompileTemplate, itemsOf } from '../call.ts';
 import { Evaluator } from '../evaluate.ts';
 import type { OwnFunctions } from '../evaluate-calls.ts';
-import { type Evaluate, Missing, need, needInText } from '../missing.ts';
+import { type Evaluate, Missing, requireDefined, requireDefinedInText } from '../missing.ts';
 import { OperandError } from '../operand-error.ts';
 import type { Callable } from '../signature.ts';
 import { kindOf, textOf, truthy } from '../text.ts';
@@ -25,7 +25,7 @@ import { macroSignatures } from './macros.ts';
 const SERIALIZERS = /^(?:ansible\.builtin\.)?(?:string|to_(?:nice_)?(?:json|yaml))$/;
 const VARIABLES: ReadonlySet<Node['kind']> = new Set(['name', 'attribute', 'index']);
 
-/** Renders a statement. Throws `Failure`, or `Depends` if the output depends on an unknown value. */
+/** Renders a statement. Throws `Failure`, or `DependsOnUnknown` if the output depends on an unknown value. */
 export type Write = (frame: Frame) => string;
 
 /** A template that is included or imported. */
@@ -36,7 +36,7 @@ interface OtherTemplate {
 }
 
 /** Thrown if the output depends on an unknown value. */
-export class Depends extends Error {
+export class DependsOnUnknown extends Error {
   readonly on: Unknown;
   constructor(on: Unknown) {
     super('unknown');
@@ -45,7 +45,7 @@ export class Depends extends Error {
 }
 
 function known(value: Value): Value {
-  if (value instanceof Unknown) throw new Depends(value);
+  if (value instanceof Unknown) throw new DependsOnUnknown(value);
   return value;
 }
 
@@ -125,9 +125,9 @@ export class Writer implements OwnFunctions {
       case 'output': {
         const evaluate = this.#evaluator.value(statement.of);
         return frame => {
-          const value = needInText(evaluate(frame));
+          const value = requireDefinedInText(evaluate(frame));
           const unknown = unknownIn(value);
-          if (unknown) throw new Depends(unknown);
+          if (unknown) throw new DependsOnUnknown(unknown);
           if (isSerialized(statement.of, value)) frame.root.serialized = textOf(value);
           return this.#at(statement.of, () => spent(frame, textOf(value)));
         };
@@ -150,7 +150,7 @@ export class Writer implements OwnFunctions {
           // As in Jinja, an undefined value can be assigned to a variable and tested later.
           if (slot instanceof Missing && only && others.length === 0)
             frame.set(only.text, slot.silent ? '' : slot.instead);
-          else this.#assign(frame, statement.targets, need(slot), statement.value);
+          else this.#assign(frame, statement.targets, requireDefined(slot), statement.value);
           return '';
         };
       }
@@ -237,7 +237,7 @@ export class Writer implements OwnFunctions {
 
   #value(node: Node): (frame: Frame) => Value {
     const evaluate: Evaluate = this.#evaluator.value(node);
-    return frame => need(evaluate(frame));
+    return frame => requireDefined(evaluate(frame));
   }
 
   #at<T>(node: Pick<Node, 'start' | 'end'>, work: () => T): T {
@@ -297,7 +297,7 @@ export class Writer implements OwnFunctions {
         const inner = within(item);
         inner.set('loop', loopOf(items, i, depth));
         if (statement.recursive)
-          inner.define('loop', args => goThrough(frame, need(args.get('items') ?? null), depth + 1));
+          inner.define('loop', args => goThrough(frame, requireDefined(args.get('items') ?? null), depth + 1));
         const round = finished(() => write(inner));
         text += round.text;
         if (round.ends) break;

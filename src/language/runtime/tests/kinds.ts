@@ -1,7 +1,7 @@
 import { isList, isMap, type Value } from '../../../core/value.ts';
 import { anything, booleanType } from '../../types/types.ts';
 import { Missing } from '../missing.ts';
-import { isFloat, wholeOf } from '../numbers.ts';
+import { isFloat, toBigInt } from '../numbers.ts';
 import type { TestSpec } from '../signature.ts';
 import { truthy } from '../text.ts';
 
@@ -48,7 +48,7 @@ function truth(name: string, summary: string, [yes, no]: readonly [string, strin
   };
 }
 
-const whole = (value: Value): boolean => typeof value !== 'boolean' && wholeOf(value) !== undefined;
+const whole = (value: Value): boolean => typeof value !== 'boolean' && toBigInt(value) !== undefined;
 const hasLength = (value: Value): boolean => typeof value === 'string' || isList(value) || isMap(value);
 
 function cased(value: Value, as: 'lower' | 'upper'): boolean {

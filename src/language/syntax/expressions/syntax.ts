@@ -1,4 +1,4 @@
-import { onceFor } from '../../types/once-for.ts';
+import { memoizeByObject } from '../../types/memoize.ts';
 
 interface Base {
   /** Offsets in the text that holds the expression; `end` is exclusive. */
@@ -192,7 +192,7 @@ export function partsWhere(node: Node, outcome: boolean): readonly Node[] {
 }
 
 /** Returns a key that is equal for expressions that differ only in formatting. */
-export const identityOf: (node: Node) => string = onceFor(node =>
+export const identityOf: (node: Node) => string = memoizeByObject(node =>
   JSON.stringify(node, (key, value: unknown) => (key === 'start' || key === 'end' ? undefined : value)),
 );
 

@@ -1,8 +1,8 @@
 // The commands of etcdctl for keys, leases, alarms and roles.
 import { type Exit, failed, lines } from '../../commands/program.ts';
-import { printed } from '../terminal.ts';
+import { successWith } from '../terminal.ts';
 import type { Call, Command } from './call.ts';
-import { BAD_ARGUMENTS, type Header, print, reworded, withId } from './output.ts';
+import { asEtcdctlError, BAD_ARGUMENTS, type Header, print, withId } from './output.ts';
 
 interface Range {
   readonly kvs?: readonly { readonly key: string; readonly value?: string }[];
@@ -70,7 +70,7 @@ const compaction: Command = {
     if (!/^\d+$/.test(revision))
       return failed(1, `Error: strconv.ParseInt: parsing ${JSON.stringify(revision)}: invalid syntax`);
     const exit = await call.request(['compact', revision]);
-    return exit.code === 0 ? printed(`compacted revision ${revision}\n`) : exit;
+    return exit.code === 0 ? successWith(`compacted revision ${revision}\n`) : exit;
   },
 };
 
@@ -121,7 +121,7 @@ function ofLease(run: (call: Call, id: string) => Promise<Exit>, options = ''): 
 }
 
 const keepAlive = ofLease(async (call, ID) => {
-  const exit = reworded(await call.request(['lease', 'keep-alive', ID]), 2, reason => `Error: ${reason}`);
+  const exit = asEtcdctlError(await call.request(['lease', 'keep-alive', ID]), 2, reason => `Error: ${reason}`);
   return print<Lease>(call, exit, {
     text: ({ TTL }) => leaseText(ID, `keepalived with TTL(${TTL})`),
     json: ({ header, TTL }) => ({ ...header, ID, TTL }),
@@ -133,7 +133,11 @@ const leaseCommands: Readonly<Record<string, Command>> = {
     operands: [1],
     async run(call, [seconds = '']) {
       if (!/^\d+$/.test(seconds)) return undefined;
-      const exit = reworded(await call.request(call.words), 1, reason => `Error: failed to grant lease (${reason})`);
+      const exit = asEtcdctlError(
+        await call.request(call.words),
+        1,
+        reason => `Error: failed to grant lease (${reason})`,
+      );
       return print<Lease>(call, exit, {
         text: ({ ID, TTL }) => leaseText(ID, `granted with TTL(${TTL}s)`),
         json: ({ header, ID, TTL }) => ({ ...header, ID, TTL, Error: '' }),
@@ -146,7 +150,7 @@ const leaseCommands: Readonly<Record<string, Command>> = {
     run: async (call, ids) => (call.flags.has('once') ? keepAlive.run(call, ids) : undefined),
   },
   'lease revoke': ofLease(async (call, id) => {
-    const exit = reworded(
+    const exit = asEtcdctlError(
       await call.request(['lease', 'revoke', id]),
       1,
       reason => `Error: failed to revoke lease (${reason})`,

@@ -1,6 +1,6 @@
 // The commands of etcdctl that ask each endpoint by itself.
 import { type Exit, failed, lines } from '../../commands/program.ts';
-import { followedBy, printed } from '../terminal.ts';
+import { followedBy, successWith } from '../terminal.ts';
 import type { Call, Command } from './call.ts';
 import type { MemberResponse } from './members.ts';
 import { asJson, asRows, type Header, parseResponse, print, type Row, reasonOf, sizeText, withId } from './output.ts';
@@ -138,7 +138,7 @@ async function health(call: Call, endpoints: readonly string[]): Promise<Exit> {
     if (error !== undefined) return failed(1, `${endpoint} is unhealthy: failed to commit proposal: ${error}`);
     const line = `${endpoint} is healthy: successfully committed proposal: took = ${took}`;
     // etcdctl 3.4 prints even this line on standard error.
-    return call.isAtLeast('3.5') ? printed(lines([line])) : failed(0, line);
+    return call.isAtLeast('3.5') ? successWith(lines([line])) : failed(0, line);
   });
   return [...reports, verdict].reduce(followedBy);
 }
@@ -148,7 +148,7 @@ async function defragment(call: Call, endpoints: readonly string[]): Promise<Exi
   for (const endpoint of endpoints) {
     const exit = await call.request(['defrag'], [endpoint]);
     const took = call.isAtLeast('3.6') ? '. took 2ms' : '';
-    if (exit.code === 0) reports.push(printed(`Finished defragmenting etcd member[${endpoint}]${took}\n`));
+    if (exit.code === 0) reports.push(successWith(`Finished defragmenting etcd member[${endpoint}]${took}\n`));
     else
       reports.push(failed(1, `Failed to defragment etcd member[${endpoint}]${took}${took && '.'} (${reasonOf(exit)})`));
   }

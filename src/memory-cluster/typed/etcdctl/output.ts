@@ -1,6 +1,6 @@
 // Reads the model's JSON, and prints it in the formats of etcdctl.
 import { type Exit, failed, lines } from '../../commands/program.ts';
-import { printed } from '../terminal.ts';
+import { successWith } from '../terminal.ts';
 import type { Call } from './call.ts';
 
 /** etcdctl's exit status for a wrong command line. */
@@ -54,14 +54,14 @@ export interface Printer<Response> {
 export function print<Response>(call: Call, exit: Exit, { text, json }: Printer<Response>): Exit {
   if (exit.code !== 0) return exit;
   const response = parseResponse<Response>(exit);
-  return printed(call.format === 'json' ? asJson(json?.(response) ?? response) : text(response));
+  return successWith(call.format === 'json' ? asJson(json?.(response) ?? response) : text(response));
 }
 
 /** Returns the reason in the model's `Error: REASON`. */
 export const reasonOf = ({ stderr }: Exit): string => stderr.replace(/^Error: /, '').trim();
 
 /** Gives an error of the model the wording and the exit status that a command of etcdctl has for it. */
-export function reworded(exit: Exit, code: number, message: (reason: string) => string): Exit {
+export function asEtcdctlError(exit: Exit, code: number, message: (reason: string) => string): Exit {
   return exit.code === 1 ? failed(code, message(reasonOf(exit))) : exit;
 }
 

@@ -3,9 +3,9 @@ import { posix } from 'node:path';
 import { failed } from '../../commands/program.ts';
 import { RESTORE_OPTIONS } from '../../commands/snapshots.ts';
 import { absolutePath } from '../files.ts';
-import { printed } from '../terminal.ts';
+import { successWith } from '../terminal.ts';
 import type { Command } from './call.ts';
-import { asRows, print, reworded, sizeText } from './output.ts';
+import { asEtcdctlError, asRows, print, sizeText } from './output.ts';
 
 interface SnapshotStatus {
   readonly hash: number;
@@ -29,9 +29,13 @@ const save: Command = {
       );
     if (!terminal.machine.disk.find(posix.dirname(path)))
       return failed(INTERRUPTED, `Error: could not open ${given}.part (open ${given}.part: no such file or directory)`);
-    const exit = reworded(await call.request(['snapshot', 'save', path]), INTERRUPTED, reason => `Error: ${reason}`);
+    const exit = asEtcdctlError(
+      await call.request(['snapshot', 'save', path]),
+      INTERRUPTED,
+      reason => `Error: ${reason}`,
+    );
     if (exit.code !== 0) return exit;
-    return printed(`Snapshot saved at ${given}\n${call.isAtLeast('3.6') ? 'Server version 3.6.0\n' : ''}`);
+    return successWith(`Snapshot saved at ${given}\n${call.isAtLeast('3.6') ? 'Server version 3.6.0\n' : ''}`);
   },
 };
 

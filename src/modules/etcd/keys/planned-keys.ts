@@ -19,7 +19,7 @@ import {
   objectPlaceOf,
 } from '../../../etcd/model/contents/key-names.ts';
 import { readValues, type Values } from '../../../etcd/model/contents/values.ts';
-import { lastingRead } from '../../../host/shared-reads.ts';
+import { longCachedRead } from '../../../host/read-cache.ts';
 import { type OpenSnapshot, type Source, sourceParams, withSnapshot } from '../snapshots/snapshot-source.ts';
 
 /** The most keys that a result names. */
@@ -50,7 +50,7 @@ export async function readStoredKeys(from: Host, wanted: Wanted): Promise<Stored
       sha256,
       time,
       passedOver,
-      ...(await lastingRead(host, 'constant', `values ${sha256} ${prefix}`, read)),
+      ...(await longCachedRead(host, 'constant', `values ${sha256} ${prefix}`, read)),
     };
   });
   if (stored.values.size === 0)

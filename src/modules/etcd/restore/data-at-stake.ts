@@ -5,8 +5,8 @@ import { otherHost } from '../../../etcd/client/client.ts';
 import { snapshotHolder } from '../../../etcd/client/snapshot/copy.ts';
 import { findSurplus, readDataOn } from '../../../etcd/client/snapshot/surplus.ts';
 import { isLeftByFailedJoin, readDatabaseOn } from '../../../etcd/client/stored-database.ts';
-import type { ValueOrReason } from '../../../etcd/model/answer.ts';
 import type { Database } from '../../../etcd/model/database/database.ts';
+import type { ValueOrReason } from '../../../etcd/model/value-or-reason.ts';
 import { dataDirOf, type Params, type Result } from './restore-plan-schema.ts';
 
 type HeldData = Params['data'][number];

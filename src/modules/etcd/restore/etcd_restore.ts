@@ -6,12 +6,12 @@ import { Type } from '../../../core/schema.ts';
 import { accessOf, givenAccess } from '../../../etcd/client/access.ts';
 import { isAssumedStopped } from '../../../etcd/client/assumed.ts';
 import { withModule } from '../../../etcd/client/manual-steps.ts';
-import { forgetLastLooks } from '../../../etcd/client/read-cluster.ts';
+import { invalidateLastReadings } from '../../../etcd/client/read-cluster.ts';
 import { readWalDir } from '../../../etcd/client/read-settings.ts';
 import { recordRestore } from '../../../etcd/client/survey/evidence.ts';
 import { PUT_IN_PLACE } from '../../../host/scripts/move-data.ts';
 import { whyInUse } from '../../common/directory-listing.ts';
-import { plainPath, timeName } from '../../common/paths.ts';
+import { fileTimestamp, plainPath } from '../../common/paths.ts';
 import { runChecked } from '../../common/run-checked.ts';
 import { walDirParam } from '../wal-dir-param.ts';
 import { buildData, checkSource, giveToEtcd, isPrepared, type RestoreSource } from './build-data.ts';
@@ -107,7 +107,7 @@ export const etcdRestore = converge<typeof params, typeof returns, State>({
         hint: 'take the node out of its configuration overlay first, which stops etcd',
       });
     }
-    if (!probe.check) forgetLastLooks(probe);
+    if (!probe.check) invalidateLastReadings(probe);
     const result = { dest: given.dest, cluster_id: ids.cluster, member_id: ids.member, moved_to: '' };
     const found = await identityIn(probe, dest, data, walDir === '' ? undefined : { path: walDir, ...wal });
     const target = { host: probe.name, walDir, occupied };
@@ -148,7 +148,7 @@ export const etcdRestore = converge<typeof params, typeof returns, State>({
     if (source && !isBuilt) await buildData(host, given, source);
     await giveToEtcd(host, dest);
     await recordRestore(host, accessOf(host, given), ids.cluster);
-    const time = timeName(host.clock.now());
+    const time = fileTimestamp(host.clock.now());
     await runChecked(host, ['sh', '-c', PUT_IN_PLACE, 'sh', dest, TEMPORARY, time, walDir]);
     return { moved_to: occupied.includes(dest) ? `${asideOf(dest)}/${time}` : '' };
   },

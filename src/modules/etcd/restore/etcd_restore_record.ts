@@ -2,7 +2,7 @@ import { observe } from '../../../core/module.ts';
 import { Type } from '../../../core/schema.ts';
 import { reachableHosts } from '../../../etcd/client/ask-hosts.ts';
 import { attempt } from '../../../etcd/client/reads.ts';
-import { valueIfRead } from '../../../etcd/model/answer.ts';
+import { valueIfRead } from '../../../etcd/model/value-or-reason.ts';
 import { PATH } from '../../common/paths.ts';
 import { parseRecord, type RestoreRecord, recordSchema, refillOverlay, refillSchema } from './restore-record.ts';
 

@@ -11,7 +11,7 @@ import { saveSnapshot } from '../../../etcd/client/snapshot/save.ts';
 import { databaseIn } from '../../../etcd/client/stored-database.ts';
 import { openClientOrSpare } from '../../../etcd/client/survey/spare-client.ts';
 import { freeMegabytes } from '../../../host/disk-usage.ts';
-import { PATH, plainPath, timeName } from '../../common/paths.ts';
+import { fileTimestamp, PATH, plainPath } from '../../common/paths.ts';
 import { runChecked } from '../../common/run-checked.ts';
 import { findOnlyCopies, type OnlyCopy } from './only-copies.ts';
 
@@ -137,7 +137,7 @@ async function save(host: Host, { dataDir, bytes, damagedName }: OnlyCopy, direc
   const [endpoint = ''] = client.endpoints;
   const answers = (await readSettings(host)).running && 'value' in (await readStatus(client, [endpoint]));
   const from = answers ? { endpoint } : { database: databaseIn(dataDir) };
-  const name = `etcd-${host.name}-${timeName(host.clock.now())}`;
+  const name = `etcd-${host.name}-${fileTimestamp(host.clock.now())}`;
   return (await saveSnapshot(host, client, { from, bytes, directory, name })).path;
 }
 

@@ -6,7 +6,7 @@ import { mapIn, numberIn, parseEtcdJson } from '../../../etcd/client/json.ts';
 import { TEST_RESTORE } from '../../../host/scripts/snapshots.ts';
 import { keyInPrefix } from '../../../platforms/kubernetes/encryption.ts';
 import { checkRebuild } from '../../kubeadm/check-rebuild.ts';
-import { firstAnswering, followersFirst } from '../snapshots/choose-snapshot.ts';
+import { firstReachable, followersFirst } from '../snapshots/choose-snapshot.ts';
 import {
   linesAbout,
   type OpenSnapshot,
@@ -80,7 +80,7 @@ export const etcdTestRestore = act<typeof params, typeof returns>({
   async apply(from, given) {
     const hosts = given.node === '' ? await followersFirst(from) : [given.node];
     return await withSnapshot(from, given, hosts, async found => {
-      const host = found.files ? otherHost(from, await firstAnswering(from, hosts)) : found.host;
+      const host = found.files ? otherHost(from, await firstReachable(from, hosts)) : found.host;
       return await withSnapshotOn(host, found, given.scratch_dir, snapshot =>
         restoreAndRead(snapshot, given.scratch_dir),
       );

@@ -5,10 +5,10 @@ import { otherHost } from '../../../etcd/client/client.ts';
 import { attempt } from '../../../etcd/client/reads.ts';
 import { databaseIn, readDatabaseOn } from '../../../etcd/client/stored-database.ts';
 import { readKnownCluster } from '../../../etcd/client/survey/evidence.ts';
-import { answersOfHosts } from '../../../etcd/client/survey/host-answers.ts';
+import { readAllHosts } from '../../../etcd/client/survey/read-all-hosts.ts';
 import { surveyHosts } from '../../../etcd/client/survey/survey.ts';
-import { mayBeOff, type ValueOrReason } from '../../../etcd/model/answer.ts';
 import { isUnconfigured, ownerOn } from '../../../etcd/model/survey/host.ts';
+import { mayBeOff, type ValueOrReason } from '../../../etcd/model/value-or-reason.ts';
 import { modifiedAt, UNKNOWN_TIME } from '../written-at.ts';
 
 /**
@@ -43,7 +43,7 @@ export async function hostsWithData(
       value: surveyed !== undefined && !isUnconfigured(surveyed) && (hasFile || ownerOn(surveyed) !== undefined),
     };
   };
-  const answers = await answersOfHosts(probe, candidates, name => attempt(() => holdsData(name)));
+  const answers = await readAllHosts(probe, candidates, name => attempt(() => holdsData(name)));
   const holders = [...answers].filter(([name, answer]) => {
     if ('value' in answer) return answer.value;
     if (!withDatabase.has(name)) return seenOn.includes(name) && !mayBeOff(answer);

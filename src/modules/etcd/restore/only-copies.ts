@@ -11,8 +11,8 @@ import {
   readNewerAccounts,
 } from '../../../etcd/client/stored-database.ts';
 import { readInstallation } from '../../../etcd/client/survey/member-data.ts';
-import { valueIfRead } from '../../../etcd/model/answer.ts';
 import type { Database } from '../../../etcd/model/database/database.ts';
+import { valueIfRead } from '../../../etcd/model/value-or-reason.ts';
 import { readCommand } from '../../../host/read-command.ts';
 
 export interface OnlyCopy {

@@ -10,7 +10,7 @@ import { findRestoreTool } from '../../../etcd/client/snapshot/restore-tool.ts';
 import { WITHOUT_PROXY } from '../../../host/read-command.ts';
 import { SCRATCH, SNAPSHOT_FAILS } from '../../../host/scripts/snapshots.ts';
 import { platformOf } from '../../../platforms/registry.ts';
-import { type OpenSnapshot, unusable } from '../snapshots/snapshot-source.ts';
+import { type OpenSnapshot, unusableSnapshotFailure } from '../snapshots/snapshot-source.ts';
 import { restoreWords } from './restore-command.ts';
 
 /**
@@ -55,7 +55,8 @@ export async function runOnScratchEtcd({ host, name, path, size }: OpenSnapshot,
   );
   if (out.code === 0) return out;
   const why = lastLine(out.stderr);
-  if (out.code === SNAPSHOT_FAILS) throw unusable(name, `${name} cannot be restored on ${host.name}: ${why}`);
+  if (out.code === SNAPSHOT_FAILS)
+    throw unusableSnapshotFailure(name, `${name} cannot be restored on ${host.name}: ${why}`);
   throw new Failure('task-failed', `${name} could not be ${job.done} on ${host.name}: ${why}`, { hint: hintFor(why) });
 }
 

@@ -92,7 +92,7 @@ export async function followersFirst(probe: Probe): Promise<readonly string[]> {
 }
 
 /** Returns the first of `hosts` that answers. */
-export async function firstAnswering(probe: Probe, hosts: readonly string[]): Promise<string> {
+export async function firstReachable(probe: Probe, hosts: readonly string[]): Promise<string> {
   const unasked = new Map<string, string>();
   for (const node of hosts) {
     try {

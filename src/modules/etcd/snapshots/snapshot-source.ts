@@ -106,7 +106,7 @@ async function verified(place: Omit<OpenSnapshot, keyof CheckedSnapshot | 'time'
     return { ...place, ...(await checkSnapshot(host, path, false)), time: await describeTime(host, name) };
   } catch (error) {
     if (!(error instanceof Failure) || error instanceof CompressedSnapshot || error.code !== 'task-failed') throw error;
-    throw unusable(name, error.message.replace(path, name));
+    throw unusableSnapshotFailure(name, error.message.replace(path, name));
   }
 }
 
@@ -114,7 +114,7 @@ async function verified(place: Omit<OpenSnapshot, keyof CheckedSnapshot | 'time'
  * Builds the failure for an unusable snapshot. Its result includes the path, so that `quorate snapshots` can find the
  * failed check in the journal.
  */
-export function unusable(path: string, message: string): Failure {
+export function unusableSnapshotFailure(path: string, message: string): Failure {
   return new Failure('task-failed', message, {
     hint: 'to see the other snapshots: quorate snapshots',
     next: [{ report: 'snapshots' }],

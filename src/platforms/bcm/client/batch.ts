@@ -2,17 +2,17 @@
 // a query. If anything in such a batch fails, each query gets its own process, so that no error is misattributed.
 
 import type { Probe } from '../../../core/host.ts';
-import { isTimeout, readPatiently } from '../../../host/timeouts.ts';
+import { isTimeout, readWithRetry } from '../../../host/timeouts.ts';
 import { type CmshOutput, cleanLines, problemIn } from '../output.ts';
 import { cmshRead } from '../read-cmsh.ts';
 import { scriptText } from '../script.ts';
-import { versionQuestion } from '../version.ts';
+import { versionQuery } from '../version.ts';
 
 /** Commands that only read, beginning at cmsh's top level. */
 export type Query = readonly string[];
 
 /** These commands need no object and always print the same lines, so their output separates the answers. */
-const SEPARATOR = [...versionQuestion.commands, 'home'];
+const SEPARATOR = [...versionQuery.commands, 'home'];
 
 const joinQueries = (queries: readonly Query[]): Query =>
   SEPARATOR.concat(queries.flatMap(query => [...query, 'home', ...SEPARATOR]));
@@ -83,7 +83,7 @@ export class Batches {
   }
 
   async #runAlone(probe: Probe, query: Query): Promise<CmshOutput> {
-    const out = await readPatiently(probe, cmshRead(this.#path, query));
+    const out = await readWithRetry(probe, cmshRead(this.#path, query));
     if (problemIn(out)) this.#failing.add(scriptText(query));
     else this.#failing.delete(scriptText(query));
     return out;

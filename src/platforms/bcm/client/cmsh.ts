@@ -3,10 +3,10 @@
 import { Failure } from '../../../core/failure.ts';
 import { type Host, INPUT_FILE, type Probe } from '../../../core/host.ts';
 import { LIMITS } from '../../../core/limits/site-limits.ts';
+import { cachedRead, cachedResult, cacheQueryFor, longCachedRead, withoutReadCache } from '../../../host/read-cache.ts';
 import { readCommand } from '../../../host/read-command.ts';
-import { lastingRead, questionTo, sharedRead, standingAnswer, withoutReuse } from '../../../host/shared-reads.ts';
 import { CMSH_PATH } from '../cluster.ts';
-import type { Question } from '../devices.ts';
+import type { CmshQuery } from '../devices.ts';
 import { type CmshOutput, problemIn } from '../output.ts';
 import { invocation, scriptText } from '../script.ts';
 import { Batches, type Query } from './batch.ts';
@@ -46,7 +46,7 @@ export class CmshReading {
   }
 
   /** Returns the parsed answer, or undefined if cmsh gives none. */
-  async tryToAsk<T>({ commands, parse }: Question<T>): Promise<T | undefined> {
+  async tryToAsk<T>({ commands, parse }: CmshQuery<T>): Promise<T | undefined> {
     const out = await this.run(commands);
     return problemIn(out) ? undefined : parse(out.stdout);
   }
@@ -69,10 +69,10 @@ export class CmshReading {
       // The inventory was read before any lock, so no change may rest on it.
       const mayInherit = probe.readPolicy === 'dry-run' && !probe.keepsAnswers && this.#program === 'cmsh';
       const stdout =
-        mayInherit && probe.group('headnode').includes(probe.name) && (await standingAnswer(probe, scriptText(query)));
+        mayInherit && probe.group('headnode').includes(probe.name) && (await cachedResult(probe, scriptText(query)));
       if (typeof stdout === 'string') return { code: 0, stdout, stderr: '' };
-      return await sharedRead(probe, await questionTo(probe, 'setup', key), () =>
-        batches.run(withoutReuse(probe), query),
+      return await cachedRead(probe, await cacheQueryFor(probe, 'setup', key), () =>
+        batches.run(withoutReadCache(probe), query),
       );
     };
     const output = this.#outputs.get(key) ?? read();
@@ -116,7 +116,7 @@ function complaint(host: string, problem: ReturnType<typeof problemIn> & object)
  */
 export function pathOf(probe: Probe, cmsh: string): Promise<string> {
   if (cmsh !== 'cmsh') return Promise.resolve(cmsh);
-  return lastingRead(probe, 'layout', 'path of cmsh', async () => {
+  return longCachedRead(probe, 'layout', 'path of cmsh', async () => {
     const installed: CmshOutput = await probe.read(readCommand(['test', '-x', CMSH_PATH]));
     return installed.code === 0 ? CMSH_PATH : cmsh;
   });

@@ -1,6 +1,6 @@
 import { Failure } from '../../../core/failure.ts';
 import type { Probe } from '../../../core/host.ts';
-import { lastingRead } from '../../../host/shared-reads.ts';
+import { longCachedRead } from '../../../host/read-cache.ts';
 
 /** BCM's manual gives CMDaemon about 30 s to configure a service, and in the vendor's article a restart takes 10 more. */
 const REACTION_MS = 40_000;
@@ -11,7 +11,7 @@ const SLOWEST_PACE = 100;
 
 /** Reads how long after a commit BCM may still restart a service. */
 export async function readReactionMs(head: Probe): Promise<number> {
-  const bytes = await lastingRead(head, 'layout', PACE_FILE, () => head.readFile(PACE_FILE));
+  const bytes = await longCachedRead(head, 'layout', PACE_FILE, () => head.readFile(PACE_FILE));
   const pace = bytes === undefined ? 1 : Number(new TextDecoder().decode(bytes));
   if (pace > 0 && pace <= SLOWEST_PACE) return Math.round(pace * REACTION_MS);
   throw new Failure(

@@ -1,7 +1,7 @@
 // Reads the roles of a site's devices. It asks little of a large site, and a device without etcd cannot make it fail.
-import { controlPlaneQuestion } from '../control-plane.ts';
-import { type EffectiveRole, effectiveRolesQuestion, type Question } from '../devices.ts';
-import { overlayNamesQuestion } from '../etcd-role.ts';
+import { controlPlaneQuery } from '../control-plane.ts';
+import { type CmshQuery, type EffectiveRole, effectiveRolesQuery } from '../devices.ts';
+import { overlayNamesQuery } from '../etcd-role.ts';
 import { type CmshOutput, cleanLines, problemIn } from '../output.ts';
 import { isName } from '../script.ts';
 import { hasDeviceRole } from './device-role.ts';
@@ -23,14 +23,14 @@ const NO_SUBMODE = /Command not found: roles/;
  */
 export async function readSiteRoles(run: RunCmsh, devices: readonly string[]): Promise<RolesByDevice | string> {
   if (devices.length <= SMALL_SITE) {
-    const all = await answerTo(run, effectiveRolesQuestion(devices));
+    const all = await resultOfQuery(run, effectiveRolesQuery(devices));
     if (typeof all !== 'string') return all;
   }
   const members = await devicesIn(run, '-l', 'etcd::host');
   // An empty list is no evidence, because this release of cmsh may not select by that role.
   if (members.length === 0) return await rolesOfEach(run, devices);
   const chosen = new Set([...members, ...(await devicesWithApiServer(run))]);
-  const roles = await answerTo(run, effectiveRolesQuestion(devices.filter(name => chosen.has(name))));
+  const roles = await resultOfQuery(run, effectiveRolesQuery(devices.filter(name => chosen.has(name))));
   if (typeof roles === 'string') return roles;
   // Nor is a list of devices that all have the role themselves, because cmsh may not select by inherited roles.
   if (members.every(name => hasDeviceRole(roles, name, 'Etcd::Host'))) return await rolesOfEach(run, devices);
@@ -39,7 +39,7 @@ export async function readSiteRoles(run: RunCmsh, devices: readonly string[]): P
 
 /** Asks every device. cmsh stops at the first one that has no submode `roles`, so the list is halved until that is alone. */
 async function rolesOfEach(run: RunCmsh, devices: readonly string[]): Promise<RolesByDevice | string> {
-  const roles = await answerTo(run, effectiveRolesQuestion(devices));
+  const roles = await resultOfQuery(run, effectiveRolesQuery(devices));
   if (typeof roles !== 'string' || !NO_SUBMODE.test(roles)) return roles;
   if (devices.length <= 1) return new Map(devices.map(name => [name, []]));
   const middle = Math.ceil(devices.length / 2);
@@ -53,16 +53,16 @@ async function rolesOfEach(run: RunCmsh, devices: readonly string[]): Promise<Ro
 async function devicesWithApiServer(run: RunCmsh): Promise<readonly string[]> {
   const devices = await devicesIn(run, '-l', 'kubernetes::apiserver');
   if (devices.length > 0) return devices;
-  const overlays = await answerTo(run, overlayNamesQuestion);
+  const overlays = await resultOfQuery(run, overlayNamesQuery);
   const ofOverlays = (typeof overlays === 'string' ? [] : overlays).map(async name => {
-    const isControlPlane = await answerTo(run, controlPlaneQuestion({ from: 'overlay', name }, 'kubelet'));
+    const isControlPlane = await resultOfQuery(run, controlPlaneQuery({ from: 'overlay', name }, 'kubelet'));
     return isControlPlane === true ? await devicesIn(run, '-e', name) : [];
   });
   return (await Promise.all(ofOverlays)).flat();
 }
 
 /** Builds the query for the devices that have a role (`-l`), or that are in an overlay (`-e`). */
-export function groupQuestion(option: '-l' | '-e', group: string): Question<readonly string[]> {
+export function groupQuery(option: '-l' | '-e', group: string): CmshQuery<readonly string[]> {
   return {
     commands: ['device', `foreach ${option} ${group} (get hostname)`],
     parse: stdout => {
@@ -73,12 +73,12 @@ export function groupQuestion(option: '-l' | '-e', group: string): Question<read
 }
 
 async function devicesIn(run: RunCmsh, option: '-l' | '-e', group: string): Promise<readonly string[]> {
-  const names = await answerTo(run, groupQuestion(option, group));
+  const names = await resultOfQuery(run, groupQuery(option, group));
   return typeof names === 'string' ? [] : names;
 }
 
 /** Returns the parsed answer, or else cmsh's error message. */
-export async function answerTo<T>(run: RunCmsh, { commands, parse }: Question<T>): Promise<T | string> {
+export async function resultOfQuery<T>(run: RunCmsh, { commands, parse }: CmshQuery<T>): Promise<T | string> {
   const out = await run(commands);
   return problemIn(out)?.message ?? parse(out.stdout) ?? 'its answer cannot be parsed';
 }

@@ -7,7 +7,7 @@ import { ETCD_MANIFEST, MANIFESTS } from '../../../host/scripts/static-pod.ts';
 import { pathOnHost } from '../../kubernetes/api-server-files.ts';
 import { hostOfUrl, rename } from '../../systemd/renaming.ts';
 import { parsePod, withFlags } from '../manifest.ts';
-import { flagOf, KUBELET_CONFIG, LASTING, type OldNode, PKI } from './old-node.ts';
+import { flagOf, IRREPLACEABLE_FILES, KUBELET_CONFIG, type OldNode, PKI } from './old-node.ts';
 
 export interface NewNode {
   readonly name: string;
@@ -55,7 +55,7 @@ export const peerUrlOf = (old: OldNode, { address }: NewNode): string =>
 export function filesFor(old: OldNode, node: NewNode): CopiedFiles {
   const named = [
     ...wordsInManifests(old).map(({ path }) => path),
-    ...LASTING.map(name => `${old.certificatesDir}/${name}`),
+    ...IRREPLACEABLE_FILES.map(name => `${old.certificatesDir}/${name}`),
   ];
   const isInstalled = (path: string): boolean =>
     (path.startsWith('/etc/kubernetes/') || named.includes(path)) &&

@@ -21,7 +21,7 @@ export const KUBELET_CONFIG = '/var/lib/kubelet/config.yaml';
 const AUTHORITIES = ['ca', 'front-proxy-ca', 'etcd/ca'];
 
 /** The files of the certificate directory that cannot be made anew. */
-export const LASTING = [...AUTHORITIES.flatMap(name => [`${name}.crt`, `${name}.key`]), 'sa.key'];
+export const IRREPLACEABLE_FILES = [...AUTHORITIES.flatMap(name => [`${name}.crt`, `${name}.key`]), 'sa.key'];
 
 /** A manifest may have been moved away while the copy was made. */
 const STOPPED: ReadonlyMap<string, string> = new Map([
@@ -84,7 +84,7 @@ export function readOldNode(copy: string, copied: CopiedFiles): OldNode {
   const apiServer = read(API_SERVER, text => parsePod({ path: API_SERVER, text }));
   const inFlags = posix.dirname(pathOnHost(flagOf(apiServer, 'client-ca-file') ?? `${PKI}/ca.crt`, apiServer.mounts));
   const directory = realDirectoryOf(inFlags, files);
-  need(...[...LASTING, 'apiserver.crt'].map(name => `${directory}/${name}`));
+  need(...[...IRREPLACEABLE_FILES, 'apiserver.crt'].map(name => `${directory}/${name}`));
 
   const crypto = process.getBuiltinModule('node:crypto');
   const certificate = (name: string) => read(`${directory}/${name}.crt`, text => new crypto.X509Certificate(text));
@@ -118,7 +118,8 @@ export function readOldNode(copy: string, copied: CopiedFiles): OldNode {
  * has all files under the real name.
  */
 function realDirectoryOf(inFlags: string, files: CopiedFiles): string {
-  const isComplete = (directory: string): boolean => LASTING.every(name => files.has(`${directory}/${name}`));
+  const isComplete = (directory: string): boolean =>
+    IRREPLACEABLE_FILES.every(name => files.has(`${directory}/${name}`));
   if (isComplete(inFlags) || !files.has(`${inFlags}/ca.crt`)) return inFlags;
   const directories = [...files.keys()].filter(path => posix.basename(path) === 'sa.key').map(posix.dirname);
   return directories.sort().find(one => isComplete(one) && isAliasOf(one, inFlags, files)) ?? inFlags;

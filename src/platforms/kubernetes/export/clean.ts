@@ -57,7 +57,7 @@ const BY_TYPE: Readonly<Record<string, (body: unknown) => readonly Path[]>> = {
 export const hasClusterIp = (service: unknown): boolean => !['', 'None'].includes(textAt(service, 'spec', 'clusterIP'));
 
 /** Returns the object's body as it is to be created. */
-export function cleaned(object: KubernetesObject): unknown {
+export function cleanObject(object: KubernetesObject): unknown {
   const body = structuredClone(object.body);
   for (const path of [...OF_ALL, ...(BY_TYPE[typeOf(object)]?.(body) ?? [])]) {
     const parent = valueAt(body, ...path.slice(0, -1));

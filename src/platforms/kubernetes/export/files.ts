@@ -1,7 +1,7 @@
 // Turns the objects of a snapshot into files for `kubectl create`, which reads a folder in the order of the names.
 import { compareTexts } from '../../../core/value.ts';
 import { accountFor } from './account.ts';
-import { cleaned } from './clean.ts';
+import { cleanObject } from './clean.ts';
 import { lossesOf } from './dropped.ts';
 import { controllerOf, whyLeftOut } from './left-out.ts';
 import { type KubernetesObject, labelOf, type ReadObjects, type Selection, textAt, typeOf } from './objects.ts';
@@ -149,7 +149,7 @@ function stemOf(object: KubernetesObject): string {
 function filesOf(stem: string, objects: readonly KubernetesObject[]): (readonly [name: string, text: string])[] {
   const texts: string[] = [];
   for (const object of objects) {
-    const document = yamlOf(cleaned(object));
+    const document = yamlOf(cleanObject(object));
     const hasRoom = texts.length > 0 && (texts.at(-1)?.length ?? 0) + document.length <= LARGEST_FILE_CHARACTERS;
     texts.push(hasRoom ? `${texts.pop()}---\n${document}` : document);
   }

@@ -3,7 +3,7 @@ import { Failure, type Unreachable } from '../../../core/failure.ts';
 import type { Inventory, InventoryHost, Login } from '../../../core/inventory.ts';
 import { type ClusterCache, newClusterCache } from '../../../core/survey/cluster-cache.ts';
 import type { Connection } from '../../../core/transport.ts';
-import { inheritAnswers } from '../../../host/shared-reads.ts';
+import { seedFromInventory } from '../../../host/read-cache.ts';
 import { beginPatience } from '../../../host/stalls.ts';
 import type { RunDeps } from '../../run-deps.ts';
 
@@ -47,10 +47,10 @@ export class Connections {
       Partial<Pick<RunDeps, 'clock'>>,
     process: string,
     connect: (host: InventoryHost, signal: AbortSignal) => Promise<Connection>,
-    still = false,
+    isFrozen = false,
   ) {
-    this.frozen = still;
-    this.keepsAnswers = still || site.keepsAnswers;
+    this.frozen = isFrozen;
+    this.keepsAnswers = isFrozen || site.keepsAnswers;
     this.#process = process;
     this.inventory = site.inventory;
     this.clusters = site.clusters;
@@ -60,7 +60,7 @@ export class Connections {
     this.readDataPaths = site.readDataPaths;
     this.clusterCache = newClusterCache(site.memory);
     const { answers } = site.inventory;
-    if (answers && site.clock) inheritAnswers(this.clusterCache, answers, site.clock.now());
+    if (answers && site.clock) seedFromInventory(this.clusterCache, answers, site.clock.now());
     this.#connect = connect;
     this.#usesGateways = site.inventory.hosts.values().some(({ via }) => via !== undefined);
   }
@@ -166,11 +166,11 @@ export function connectionKey(host: InventoryHost): string {
     sshExtraArgs,
     checksHostKey,
   } = host;
-  const ofSsh =
+  const sshSettings =
     connection === 'ssh'
       ? [address, user, port, identityFile, via, sshArgs, sshCommonArgs, sshExtraArgs, checksHostKey]
       : [];
-  return JSON.stringify([name, connection, become, ...ofSsh]);
+  return JSON.stringify([name, connection, become, ...sshSettings]);
 }
 
 function cacheUnlessFailed<T>(cache: Map<string, Promise<T>>, key: string, create: () => Promise<T>): Promise<T> {

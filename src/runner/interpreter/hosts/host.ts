@@ -18,10 +18,10 @@ import { computeOnce, type ReadPolicy } from '../../../core/survey/cluster-cache
 import type { Connection, Job } from '../../../core/transport.ts';
 import type { Value } from '../../../core/value.ts';
 import { withoutUndefined } from '../../../core/without-undefined.ts';
+import type { Reach } from '../../../host/cache-rules.ts';
 import { logIn, noteUp } from '../../../host/down-hosts.ts';
-import type { Reach } from '../../../host/freshness.ts';
+import { noteChange } from '../../../host/read-cache.ts';
 import { readCommand } from '../../../host/read-command.ts';
-import { noteChange } from '../../../host/shared-reads.ts';
 import { outlastStall } from '../../../host/stalls.ts';
 import { type StorageFolder, whileStorageAnswers } from '../../../host/storage.ts';
 import { programOf } from '../../../host/timeouts.ts';
@@ -108,7 +108,7 @@ export function probeOf(name: string, connectionOptions: ConnectionOptions): Pro
     assumed: connectionOptions.assumed,
     evidence: connectionOptions.evidence ?? [],
     read: command =>
-      despiteStalls(name, connectionOptions, command.argv, true, attempt =>
+      retryOnStall(name, connectionOptions, command.argv, true, attempt =>
         execute(name, connectionOptions, {
           ...folderOn(name, connectionOptions),
           ...withVariables(command, connectionOptions),
@@ -120,9 +120,9 @@ export function probeOf(name: string, connectionOptions: ConnectionOptions): Pro
         }),
       ),
     readFile: path =>
-      despiteStalls(name, connectionOptions, ['cat'], true, async () => {
+      retryOnStall(name, connectionOptions, ['cat'], true, async () => {
         const connection = await connectionTo(name, routeFor([path], connectionOptions));
-        return await watchingStorage(name, connectionOptions, [path], stop => connection.readFile(path, stop));
+        return await withStorageWatch(name, connectionOptions, [path], stop => connection.readFile(path, stop));
       }),
     peer: (peer, options) => probeOf(peer, forPeers(connectionOptions, options)),
     group: group => connections.inventory.groups.get(group) ?? [],
@@ -132,7 +132,7 @@ export function probeOf(name: string, connectionOptions: ConnectionOptions): Pro
     progress: progress => connectionOptions.progress(progress),
     ...(connectionOptions.holdsSecret ? { holdsSecret: connectionOptions.holdsSecret } : {}),
     memo: async (key, compute) =>
-      await computeOnce(connections.clusterCache, `${name}\0${key}${nearKey(connectionOptions)}`, compute),
+      await computeOnce(connections.clusterCache, `${name}\0${key}${cacheKeySuffix(connectionOptions)}`, compute),
     cluster: connections.clusters[0],
     clusters: connections.clusters,
     platform: connections.platform,
@@ -180,7 +180,7 @@ export function hostOf(name: string, connectionOptions: ConnectionOptions): Host
       await sendChange(name, connectionOptions, ['cat'], async () => {
         const connection = await connectionTo(name, routeFor([path, bytes], connectionOptions));
         const write = (stop: AbortSignal) => connection.writeFile(path, bytes, mode, stop);
-        await watchingStorage(name, connectionOptions, [path], write);
+        await withStorageWatch(name, connectionOptions, [path], write);
       });
     },
     peer: (peer, options) => hostOf(peer, forPeers(connectionOptions, options)),
@@ -198,7 +198,7 @@ async function sendChange<T>(
   await beforeChange?.(host);
   await beforeSending?.(false);
   // quorate's own keys are written under a condition, or with the same effect each time.
-  return await despiteStalls(host, options, argv, reach === 'own-keys', async attempt => {
+  return await retryOnStall(host, options, argv, reach === 'own-keys', async attempt => {
     if (attempt > 1 && beforeSending) {
       // A harmless command waits for the end of the stall, which would otherwise outdate the new verdict too.
       await probeOf(host, options).read(readCommand(['true']));
@@ -209,7 +209,7 @@ async function sendChange<T>(
   });
 }
 
-async function despiteStalls<T>(
+async function retryOnStall<T>(
   host: string,
   { connections: { clusterCache }, clock, signal, login, userLimitMs, progress }: ConnectionOptions,
   argv: readonly string[],
@@ -217,9 +217,9 @@ async function despiteStalls<T>(
   send: (attempt: number) => Promise<T>,
 ): Promise<T> {
   const request = { host, login, program: programOf(argv), isRepeatable, userLimitMs, progress };
-  const answer = await outlastStall({ clock, signal, clusterCache }, request, send);
+  const result = await outlastStall({ clock, signal, clusterCache }, request, send);
   noteUp(clusterCache, host);
-  return answer;
+  return result;
 }
 
 async function execute(name: string, connectionOptions: ConnectionOptions, job: Job): Promise<Out> {
@@ -228,11 +228,11 @@ async function execute(name: string, connectionOptions: ConnectionOptions, job: 
   const connection = await connectionTo(name, route);
   if (job.timeoutMs !== undefined) return await connection.execute(job);
   const options = { ...connectionOptions, signal: job.signal };
-  return await watchingStorage(name, options, argv, signal => connection.execute({ ...job, signal }));
+  return await withStorageWatch(name, options, argv, signal => connection.execute({ ...job, signal }));
 }
 
 /** Ends work without a time limit if one of its `words` is a path on storage that stops answering. */
-function watchingStorage<T>(
+function withStorageWatch<T>(
   name: string,
   connectionOptions: ConnectionOptions,
   words: readonly string[],
@@ -280,7 +280,7 @@ export async function connectionTo(name: string, connectionOptions: ConnectionOp
 }
 
 /** The maximum size of a request through a gateway, which keeps a copy for each of its hosts. */
-const MOST_BROADCAST_BYTES = 2 ** 20;
+const MAX_BROADCAST_BYTES = 2 ** 20;
 
 /**
  * All hosts behind a gateway receive what is sent to one of them, so secrets and large files take a direct connection.
@@ -289,7 +289,7 @@ function routeFor(payload: readonly (string | Uint8Array)[], connectionOptions: 
   const { connections, holdsSecret } = connectionOptions;
   if (!connections.usesGateways) return connectionOptions;
   const isSecret = (text: string) => PRIVATE_KEY.test(text) || holdsSecret?.(text) === true;
-  const isDirect = payload.some(part => part.length > MOST_BROADCAST_BYTES || isSecret(Buffer.from(part).toString()));
+  const isDirect = payload.some(part => part.length > MAX_BROADCAST_BYTES || isSecret(Buffer.from(part).toString()));
   return isDirect ? withoutGateways(connectionOptions) : connectionOptions;
 }
 
@@ -318,10 +318,10 @@ export function withoutTaskOptions({
 }
 
 function forPeers(connectionOptions: ConnectionOptions, options?: PeerOptions): ConnectionOptions {
-  const ofPeers: ConnectionOptions = options ? connectionOptions : { ...connectionOptions, isPeer: true };
-  if (!connectionOptions.login) return ofPeers;
+  const peerOptions: ConnectionOptions = options ? connectionOptions : { ...connectionOptions, isPeer: true };
+  if (!connectionOptions.login) return peerOptions;
   const { become, ...login } = loginOfPeers(connectionOptions.login);
-  return { ...ofPeers, login: { ...login, ...(become && !options ? { become } : {}) } };
+  return { ...peerOptions, login: { ...login, ...(become && !options ? { become } : {}) } };
 }
 
 const folderOn = (name: string, { folder }: ConnectionOptions): Pick<RunOptions, 'cwd'> =>
@@ -333,6 +333,6 @@ function withVariables<T extends RunOptions>(options: T, { environment }: Connec
 }
 
 /** Returns a cache key suffix, so that values are shared only between equal environments, logins and folders. */
-function nearKey({ environment, login, folder }: ConnectionOptions): string {
+function cacheKeySuffix({ environment, login, folder }: ConnectionOptions): string {
   return environment || login || folder ? `\0${JSON.stringify([environment, login, folder])}` : '';
 }

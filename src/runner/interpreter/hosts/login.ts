@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import { connectionVarNames, readConnectionVar, switchOf } from '../../../core/ansible/connection-vars.ts';
+import { connectionVarNames, parseAnsibleBoolean, readConnectionVar } from '../../../core/ansible/connection-vars.ts';
 import { Failure } from '../../../core/failure.ts';
 import {
   AS_ROOT,
@@ -14,7 +14,7 @@ import type { Span } from '../../../core/source.ts';
 import type { Scope, Template } from '../../../core/template.ts';
 import { OMIT, Unknown, type Value } from '../../../core/value.ts';
 import { withoutUndefined } from '../../../core/without-undefined.ts';
-import { unnamedAddress } from '../variables/run-inventory.ts';
+import { implicitAddress } from '../variables/run-inventory.ts';
 import { type Layer, valuesLayer, varsLayer } from '../variables/scope.ts';
 import { allHold, numberIfKnown, textOf } from '../variables/values.ts';
 
@@ -35,26 +35,26 @@ export interface TaskLogin {
  * `invalid-value` or `unreachable`.
  */
 export function loginOf(
-  { login: ofTask, span }: Task,
+  { login: taskLogin, span }: Task,
   scope: Scope,
   host: InventoryHost,
-  ofHost: Scope,
+  hostScope: Scope,
 ): TaskLogin | Unknown {
-  const templates = { ...ofTask, ...becomeOfHost(span, ofHost) };
+  const templates = { ...taskLogin, ...becomeOfHost(span, hostScope) };
   const isBecoming = templates.become ? allHold([templates.become], scope) : false;
   const user = nameIn(templates.user, scope, 'remote_user');
   const port = numberIfKnown(templates.port, scope, 'port') || undefined;
   for (const value of [isBecoming, user]) if (value instanceof Unknown) return value;
   const become = isBecoming === true ? becomeOf(templates, scope) : undefined;
   if (become instanceof Unknown) return become;
-  const ofKeywords: ConnectionVars = withoutUndefined({
+  const keywordVars: ConnectionVars = withoutUndefined({
     connection: templates.connection,
     user: typeof user === 'string' ? user : undefined,
     port,
   });
-  const reached = withVariables(ofKeywords, host, ofHost, become !== undefined);
-  if (reached instanceof Unknown) return reached;
-  const { becomePassword, unsupportedConnection, via: _, ...login } = reached;
+  const connectionVars = withVariables(keywordVars, host, hostScope, become !== undefined);
+  if (connectionVars instanceof Unknown) return connectionVars;
+  const { becomePassword, unsupportedConnection, via: _, ...login } = connectionVars;
   if (unsupportedConnection !== undefined)
     throw new Failure(
       'unreachable',
@@ -85,12 +85,12 @@ export function loginNamesOfKeywords({ connection, user, port }: LoginTemplates 
 
 /** Overrides the keywords' settings with connection variables, omitting values that the inventory already has. */
 function withVariables(
-  ofKeywords: ConnectionVars,
+  keywordVars: ConnectionVars,
   host: InventoryHost,
   scope: Scope,
   isBecoming: boolean,
 ): ConnectionVars | Unknown {
-  const reached = { ...ofKeywords };
+  const connectionVars = { ...keywordVars };
   for (const [name, property] of Object.entries(connectionVarNames)) {
     const value = property === 'becomePassword' && !isBecoming ? undefined : scope.get(name);
     if (value instanceof Unknown) return value;
@@ -98,14 +98,14 @@ function withVariables(
     const read = readConnectionVar(name, value);
     if ('wanted' in read) throw new Failure('invalid-value', `\`${name}\` must be ${read.wanted}`, { hint: read.hint });
     // `ansible_host` defaults to the host's name.
-    const written = host.vars[name] ?? (name === 'ansible_host' ? (unnamedAddress(host) ?? host.name) : undefined);
-    const isOfInventory = host.templates?.has(name)
+    const written = host.vars[name] ?? (name === 'ansible_host' ? (implicitAddress(host) ?? host.name) : undefined);
+    const isFromInventory = host.templates?.has(name)
       ? isDeepStrictEqual(read[property], host[property])
       : value === written;
-    if (isOfInventory) delete reached[property];
-    else Object.assign(reached, read);
+    if (isFromInventory) delete connectionVars[property];
+    else Object.assign(connectionVars, read);
   }
-  return reached;
+  return connectionVars;
 }
 
 function becomeOfHost(span: Span, scope: Scope): LoginTemplates {
@@ -114,7 +114,9 @@ function becomeOfHost(span: Span, scope: Scope): LoginTemplates {
     return value === undefined ? undefined : { span, literal: false, uses: () => [], render: () => read(value) };
   };
   // An INI inventory can give this boolean as a string.
-  const become = variable('ansible_become', value => (typeof value === 'string' ? switchOf(value) === true : value));
+  const become = variable('ansible_become', value =>
+    typeof value === 'string' ? parseAnsibleBoolean(value) === true : value,
+  );
   const becomeUser = variable('ansible_become_user');
   const becomeFlags = variable('ansible_become_flags');
   return withoutUndefined({ become, becomeUser, becomeFlags });
@@ -180,9 +182,9 @@ export function loginOfRun(tasks: Iterable<Task>): Login | undefined {
   for (const { login } of tasks) {
     const { become, becomeUser } = login ?? {};
     if (!become?.literal || (becomeUser && !becomeUser.literal)) continue;
-    const nothing = { get: () => undefined };
-    const user = becomeUser?.render(nothing) ?? ROOT;
-    if (become.render(nothing) === true && user === ROOT) return { become: AS_ROOT };
+    const emptyScope = { get: () => undefined };
+    const user = becomeUser?.render(emptyScope) ?? ROOT;
+    if (become.render(emptyScope) === true && user === ROOT) return { become: AS_ROOT };
   }
   return undefined;
 }

@@ -27,8 +27,8 @@ export class Batch {
   readonly hosts: readonly string[];
   readonly #play: Play;
   readonly #isLast: boolean;
-  readonly #lost = new Map<string, TaskFault>();
-  readonly #over = new Set<string>();
+  readonly #faults = new Map<string, TaskFault>();
+  readonly #endedHosts = new Set<string>();
   readonly #forgiven = new Set<string>();
   #endsPlay = false;
   #isFatal = false;
@@ -41,7 +41,7 @@ export class Batch {
 
   /** Ends the play for these hosts. */
   endHosts(hosts: Iterable<string>): void {
-    for (const host of hosts) this.#over.add(host);
+    for (const host of hosts) this.#endedHosts.add(host);
   }
 
   /** Ends the whole play: later batches do not start. */
@@ -60,11 +60,11 @@ export class Batch {
 
   /** True for a host that has failed, or for which the play has ended. */
   hasLeft(host: string): boolean {
-    return this.#over.has(host) || (this.#lost.has(host) && !this.#forgiven.has(host));
+    return this.#endedHosts.has(host) || (this.#faults.has(host) && !this.#forgiven.has(host));
   }
 
   isOver(host: string): boolean {
-    return this.#over.has(host);
+    return this.#endedHosts.has(host);
   }
 
   /**
@@ -72,13 +72,13 @@ export class Batch {
    * counts: it comes from the innermost step, whose task may override the play.
    */
   recordFault(host: string, fault: TaskFault, fatal: boolean): void {
-    if (fatal && !this.#lost.has(host)) this.#isFatal = true;
-    this.#lost.set(host, fault);
+    if (fatal && !this.#faults.has(host)) this.#isFatal = true;
+    this.#faults.set(host, fault);
   }
 
   /** Lets the hosts that have failed so far take part in later plays. */
   forgiveFailures(): void {
-    for (const host of this.#lost.keys()) this.#forgiven.add(host);
+    for (const host of this.#faults.keys()) this.#forgiven.add(host);
   }
 
   isForgiven(host: string): boolean {
@@ -87,22 +87,22 @@ export class Batch {
 
   /** Returns the fault that halts the whole run if too many hosts have failed, and otherwise undefined. */
   get excessFailures(): TaskFault | undefined {
-    const { maxFailPercentage: most, serial } = this.#play;
-    const failed = this.#lost.size;
+    const { maxFailPercentage: maxPercent, serial } = this.#play;
+    const failed = this.#faults.size;
     const total = this.hosts.length;
     if (this.#isFatal) return this.#fault('no host may fail');
-    if (most !== undefined && (100 * failed) / total > most)
-      return this.#fault(most === 0 ? 'no host may fail' : `at most ${most} % may`);
+    if (maxPercent !== undefined && (100 * failed) / total > maxPercent)
+      return this.#fault(maxPercent === 0 ? 'no host may fail' : `at most ${maxPercent} % may`);
     if (serial && failed === total && !this.#isLast)
       return this.#fault('no host of the batch is left, so the next batch does not start');
     return undefined;
   }
 
   #fault(why: string): TaskFault {
-    const faults = [...this.#lost.values()];
+    const faults = [...this.#faults.values()];
     const { kind, failure } = worstOf(faults) ?? { kind: 'failed' as const, failure: undefined };
-    const hosts = [...this.#lost.keys()].join(', ');
-    const message = `${hosts}: ${this.#lost.size} of ${this.hosts.length} hosts failed, and ${why}: ${failure?.message ?? ''}`;
+    const hosts = [...this.#faults.keys()].join(', ');
+    const message = `${hosts}: ${this.#faults.size} of ${this.hosts.length} hosts failed, and ${why}: ${failure?.message ?? ''}`;
     const hint = failure?.hint;
     return { kind, failure: new Failure('too-many-failed', message, { hint }) };
   }

@@ -6,7 +6,7 @@ import { OMIT, Unknown, type Value } from '../../../core/value.ts';
 import type { Faults } from '../fault.ts';
 import { loginNamesOfHost, loginNamesOfKeywords } from '../hosts/login.ts';
 import type { RunInventory } from '../variables/run-inventory.ts';
-import { type Layer, Names, valuesLayer, varsLayer } from '../variables/scope.ts';
+import { type Layer, VariableScope, valuesLayer, varsLayer } from '../variables/scope.ts';
 import type { Batch } from './batch.ts';
 import { forksOf, type Pass } from './pass.ts';
 import type { RoleRun } from './role-runs.ts';
@@ -14,7 +14,7 @@ import type { RoleRun } from './role-runs.ts';
 /** A host that is running the steps, with the variables in scope at this point. */
 export interface HostContext {
   readonly host: string;
-  readonly names: Names;
+  readonly names: VariableScope;
 }
 
 /** The settings that a step inherits from its blocks, includes and play, and the state of the pass. */
@@ -73,12 +73,12 @@ type PlayState = Pick<StepContext, 'play' | 'pass'> & Partial<Pick<StepContext, 
 /** The contexts of a play's hosts. `hosts` are those that have not failed. */
 export function hostContexts(state: PlayState, hosts: readonly string[]): readonly HostContext[] {
   const hostvars = {};
-  return hosts.map(host => ({ host, names: namesOf(state, host, hostvars) }));
+  return hosts.map(host => ({ host, names: scopeOf(state, host, hostvars) }));
 }
 
 /** Returns the variables of a delegate host. As in Ansible, its host-specific `vars_files` may be missing. */
-export function namesOfDelegate({ play, ...state }: PlayState, host: string): Names {
-  return namesOf({ ...state, play: { ...play, lateFiles: (play.lateFiles ?? []).map(ifPresent) } }, host, {});
+export function scopeOfDelegate({ play, ...state }: PlayState, host: string): VariableScope {
+  return scopeOf({ ...state, play: { ...play, lateFiles: (play.lateFiles ?? []).map(ifPresent) } }, host, {});
 }
 
 function ifPresent(read: LateVarsFile): LateVarsFile {
@@ -94,12 +94,12 @@ function ifPresent(read: LateVarsFile): LateVarsFile {
 
 /** The value of `hostvars`. */
 export function hostvarsOf(state: PlayState, hostvars: Record<string, Value> = {}): Value {
-  addHostvars(hostvars, name => namesOf(state, name, hostvars), state);
+  addHostvars(hostvars, name => scopeOf(state, name, hostvars), state);
   return hostvars;
 }
 
 /** Adds any missing hosts to `hostvars`, because tasks can add hosts to the inventory. */
-function addHostvars(hostvars: Record<string, Value>, names: (host: string) => Names, state: PlayState): void {
+function addHostvars(hostvars: Record<string, Value>, names: (host: string) => VariableScope, state: PlayState): void {
   const { hosts } = state.pass.inventory;
   if (Object.getOwnPropertyNames(hostvars).length === hosts.size) return;
   for (const [name, { isImplicit = false }] of hosts) {
@@ -109,19 +109,19 @@ function addHostvars(hostvars: Record<string, Value>, names: (host: string) => N
   }
 }
 
-function namesOf(state: PlayState, host: string, hostvars: Record<string, Value>): Names {
+function scopeOf(state: PlayState, host: string, hostvars: Record<string, Value>): VariableScope {
   const { play, pass, batch } = state;
   const isActive = (name: string) => !pass.failedHosts.has(name) && batch?.hasLeft(name) !== true;
   const activeInBatch = () => (batch?.hosts ?? play.hosts).filter(isActive);
-  const changing = (value: () => Value): Template => ({
+  const dynamicTemplate = (value: () => Value): Template => ({
     span: play.span,
     literal: false,
     uses: () => [],
     render: value,
   });
   const hostLists = new Map([
-    ['ansible_play_hosts', changing(() => (play.unordered ?? play.hosts).filter(isActive))],
-    ['ansible_play_batch', changing(activeInBatch)],
+    ['ansible_play_hosts', dynamicTemplate(() => (play.unordered ?? play.hosts).filter(isActive))],
+    ['ansible_play_batch', dynamicTemplate(activeInBatch)],
   ]);
   const { inventory } = pass;
   const known = inventory.hosts.get(host);
@@ -174,7 +174,7 @@ function namesOf(state: PlayState, host: string, hostvars: Record<string, Value>
   ];
   const { derived, machine } = pass.deps;
   const { extraVars, mergesMaps, lateFiles = [] } = play;
-  const names = new Names(fixed, layers, {
+  const names = new VariableScope(fixed, layers, {
     derived,
     machine: machine && pass.readAhead.watch(machine),
     overridesMachine: machine !== undefined,
@@ -188,7 +188,7 @@ function namesOf(state: PlayState, host: string, hostvars: Record<string, Value>
  * Creates the variable layer for a `vars_files` entry. The file is resolved at each use, because facts can change its
  * name.
  */
-function lateFileLayer(read: LateVarsFile, names: Names): Layer {
+function lateFileLayer(read: LateVarsFile, names: VariableScope): Layer {
   return {
     level: 'vars-files',
     kind: 'vars',
@@ -238,7 +238,7 @@ function groupsOf(host: string, { groups }: Inventory): readonly string[] {
 }
 
 /** A host's address, variables, registers and facts, rendered when they are read. */
-function variablesOf(name: string, names: (host: string) => Names, { play, pass }: PlayState): Value {
+function variablesOf(name: string, names: (host: string) => VariableScope, { play, pass }: PlayState): Value {
   const host = pass.inventory.hosts.get(name);
   if (!host) return {};
   const { inventory } = pass;

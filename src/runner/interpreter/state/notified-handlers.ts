@@ -14,7 +14,7 @@ export class NotifiedHandlers {
   readonly #hosts = new Map<Handler, Map<string, readonly (RoleInclude | undefined)[]>>();
   readonly #names = new Map<Handler, string>();
   /** Hosts where the notification came from this process, not from an earlier one. */
-  readonly #anew = new Map<Handler, Set<string>>();
+  readonly #notifiedLive = new Map<Handler, Set<string>>();
   readonly #failed = new Map<Handler, Set<string>>();
 
   /**
@@ -23,7 +23,7 @@ export class NotifiedHandlers {
    */
   notify(handler: Handler, host: string, name: string, live: boolean): void {
     this.#failed.get(handler)?.delete(host);
-    if (live) this.#anew.set(handler, (this.#anew.get(handler) ?? new Set()).add(host));
+    if (live) this.#notifiedLive.set(handler, (this.#notifiedLive.get(handler) ?? new Set()).add(host));
     const earlier = this.runsOf(handler, host);
     const include = this.includes.of(handler, host);
     const isAnother = earlier.length === 0 || (include?.passesVars === true && !earlier.includes(include));
@@ -48,11 +48,11 @@ export class NotifiedHandlers {
 
   /** True if the notification is from an earlier process, which may also have run the handler. */
   isRecalled(handler: Handler, host: string): boolean {
-    return this.#anew.get(handler)?.has(host) !== true;
+    return this.#notifiedLive.get(handler)?.has(host) !== true;
   }
 
   done(handler: Handler, host: string): void {
-    this.#anew.get(handler)?.delete(host);
+    this.#notifiedLive.get(handler)?.delete(host);
     this.#hosts.get(handler)?.delete(host);
   }
 

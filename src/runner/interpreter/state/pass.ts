@@ -2,7 +2,7 @@ import type { SnapshotEvidence } from '../../../core/guard.ts';
 import type { Value } from '../../../core/value.ts';
 import type { TaskFault } from '../fault.ts';
 import type { Semaphore } from '../parallel.ts';
-import type { LaterParts } from '../parts.ts';
+import type { InterpreterHooks } from '../parts.ts';
 import type { ExecutionResult } from '../result.ts';
 import type { RunContext } from '../run-context.ts';
 import { Variables } from '../variables/variables.ts';
@@ -18,7 +18,7 @@ import { RoleRuns } from './role-runs.ts';
 const DEFAULT_FORKS = 50;
 
 /** Coordinates the hosts of a pass in work that runs only once, or on a limited number of hosts at a time. */
-interface Shared {
+interface SharedState {
   /** The results of tasks with `run_once`, by task and items, and the batch in which each ran. */
   readonly runOnceResults: Map<string, { readonly result: ExecutionResult; readonly batch: Batch }>;
   readonly roleRuns: RoleRuns;
@@ -27,11 +27,11 @@ interface Shared {
   /** The answers that the user has given to earlier processes of the run, under the same keys. */
   readonly recordedAnswers: Map<string, Value>;
   /** One semaphore for each task, which enforces `throttle` under the strategy `free`. */
-  readonly throttleTurns: Map<string, Semaphore>;
+  readonly throttleSemaphores: Map<string, Semaphore>;
 }
 
 /** The interpreter's dependencies for one pass. */
-export interface PassSurroundings extends RunContext, LaterParts {
+export interface PassDeps extends RunContext, InterpreterHooks {
   readonly failedHosts: Map<string, TaskFault>;
   readonly hiddenTasks: HiddenTasks;
   /**
@@ -42,25 +42,25 @@ export interface PassSurroundings extends RunContext, LaterParts {
 }
 
 /** The interpreter's state in one pass over a plan: the real run, a run in check mode, or the dry run before a real one. */
-export interface Pass extends PassSurroundings {
+export interface Pass extends PassDeps {
   readonly variables: Variables;
   readonly progress: Progress;
   readonly notifiedHandlers: NotifiedHandlers;
   readonly loops: RecordedLoops;
   readonly jobs: DetachedJobs;
   readonly readAhead: ReadAhead;
-  readonly shared: Shared;
+  readonly shared: SharedState;
   /** The evidence that tasks have produced, such as that a snapshot exists. Probes get this list. */
   readonly evidence: SnapshotEvidence[];
 }
 
-export function newPass(surroundings: PassSurroundings, hosts: Iterable<string>): Pass {
+export function newPass(passDeps: PassDeps, hosts: Iterable<string>): Pass {
   return {
-    ...surroundings,
+    ...passDeps,
     variables: new Variables(),
     progress: new Progress(hosts),
     notifiedHandlers: new NotifiedHandlers(),
-    loops: new RecordedLoops(surroundings),
+    loops: new RecordedLoops(passDeps),
     jobs: new DetachedJobs(),
     readAhead: new ReadAhead(),
     shared: {
@@ -68,7 +68,7 @@ export function newPass(surroundings: PassSurroundings, hosts: Iterable<string>)
       roleRuns: new RoleRuns(),
       promptAnswers: new Map(),
       recordedAnswers: new Map(),
-      throttleTurns: new Map(),
+      throttleSemaphores: new Map(),
     },
     evidence: [],
   };

@@ -1,12 +1,12 @@
 import { executionKey, type LeftFile, type Where } from '../../../core/event.ts';
-import { Executions, RECENT } from '../../../core/events/executions.ts';
+import { Executions, MAX_KEPT_EXECUTIONS } from '../../../core/events/executions.ts';
 import { Totals } from './totals.ts';
 
 /** Records the work of a pass, for its summary. */
 export class Progress {
   readonly totals: Totals;
   /** The completed changes. */
-  readonly changed = new Executions(RECENT);
+  readonly changed = new Executions(MAX_KEPT_EXECUTIONS);
   /** The tasks that failed after they had started to change something. */
   readonly partialChanges: Where[] = [];
   /** The files that the run has left on disks, including those of earlier processes. */

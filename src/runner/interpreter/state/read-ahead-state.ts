@@ -5,24 +5,24 @@ import type { Machine } from '../../../core/template.ts';
 const EFFECTS: readonly PropertyKey[] = ['run', 'fetch', 'save', 'plugin'] satisfies (keyof Machine)[];
 
 /** The reads that were prefetched for one host. */
-export interface Window {
+export interface PrefetchWindow {
   /** The tasks that have not started yet. */
   readonly tasks: Set<Task>;
-  readonly answers: Map<string, Promise<unknown>>;
+  readonly results: Map<string, Promise<unknown>>;
   readonly requestedAtMs: number;
 }
 
 /** The observations that were started before their tasks. */
 export class ReadAhead {
   /** The prefetched reads of each host. */
-  readonly windows = new Map<string, Window>();
+  readonly windows = new Map<string, PrefetchWindow>();
 
   /**
    * Drops the prefetched results of all hosts, since hosts can share files. Call it before anything that may change a
    * host.
    */
   discard(): void {
-    for (const { answers } of this.windows.values()) answers.clear();
+    for (const { results } of this.windows.values()) results.clear();
   }
 
   /** Wraps the machine so that lookups with side effects discard the prefetched results. */

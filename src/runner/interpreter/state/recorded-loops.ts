@@ -5,7 +5,7 @@ import { Failure } from '../../../core/failure.ts';
 import { isFinal, type RecordedResult } from '../../../core/recorded-run.ts';
 import { countOf } from '../../../core/units/count-of.ts';
 import { maskWhere } from '../../journal/masking/mask-event.ts';
-import type { LaterParts } from '../parts.ts';
+import type { InterpreterHooks } from '../parts.ts';
 import type { RunContext } from '../run-context.ts';
 import type { Iteration } from '../variables/loop.ts';
 
@@ -13,12 +13,12 @@ import type { Iteration } from '../variables/loop.ts';
 export class LoopChanged extends Failure {}
 
 export class RecordedLoops {
-  readonly #run: RunContext & Pick<LaterParts, 'resume'>;
+  readonly #run: RunContext & Pick<InterpreterHooks, 'resume'>;
   readonly #rescued: ReadonlyMap<string, RecordedResult>;
   /** How often each loop has begun in this pass. */
   readonly #counts = new Map<string, number>();
 
-  constructor(run: RunContext & Pick<LaterParts, 'resume'>) {
+  constructor(run: RunContext & Pick<InterpreterHooks, 'resume'>) {
     this.#run = run;
     const rescued = run.deps.recordedRun?.ended.filter(({ status }) => status === 'rescued');
     this.#rescued = new Map(rescued?.map(record => [executionKey(record.where), record]));

@@ -3,14 +3,14 @@
 import type { RunEvent, Where } from '../../../core/event.ts';
 import type { Value } from '../../../core/value.ts';
 import { withoutUndefined } from '../../../core/without-undefined.ts';
-import type { Changing, Recollection } from '../parts.ts';
+import type { ChangingEvent, RecalledResult } from '../parts.ts';
 import type { Pass } from './pass.ts';
 
 type EndedEvent = Extract<RunEvent, { type: 'ended' }>;
 type TaskEnd = Pick<EndedEvent, 'where' | 'status' | 'durationMs' | 'result'> & Partial<Omit<EndedEvent, 'type'>>;
 
 /** Records a change before it is made, so that it is known even after a power failure. Throws Failure `journal-failed`. */
-export async function recordChange(event: Changing, pass: Pass): Promise<void> {
+export async function recordChange(event: ChangingEvent, pass: Pass): Promise<void> {
   pass.undo.beforeChange(event.where.host);
   pass.emit(event);
   await pass.deps.persisted?.();
@@ -30,7 +30,7 @@ export function reportTaskEnd(event: TaskEnd, pass: Pass, register: Value = even
 }
 
 /** Emits that an earlier process has completed the task. It is counted unless it runs again. */
-export function reportRecollection({ record, runsAgain }: Recollection, place: Where, pass: Pass): void {
+export function reportRecalledResult({ record, runsAgain }: RecalledResult, place: Where, pass: Pass): void {
   const { status, changes, endedAtMs } = record;
   const where = { ...place, on: record.where.on };
   if (!runsAgain && where.item === undefined) pass.progress.totals.count(where.host, status);

@@ -7,7 +7,7 @@ import { faultOf, isCatchable, reportOf, type TaskFault } from '../fault.ts';
 import { skippedRegister, statusOf } from '../result.ts';
 import type { HostContext, StepContext } from '../state/host-context.ts';
 import { hiddenFault } from '../state/no-log.ts';
-import { reportRecollection, reportTaskEnd } from '../state/report.ts';
+import { reportRecalledResult, reportTaskEnd } from '../state/report.ts';
 import { phaseOf } from '../tasks/phase.ts';
 import { includeName } from '../variables/step-name.ts';
 import { isSurelyTrue } from '../variables/values.ts';
@@ -32,9 +32,9 @@ export function reportSkipped(
     else if (!hostVars.has(task.register)) hostVars.set(task.register, skippedRegister());
   }
   const where = whereOf(include, context, stepContext, label);
-  const recollection = pass.resume.recall(where);
-  if (recollection) {
-    reportRecollection(recollection, where, pass);
+  const recalled = pass.resume.recall(where);
+  if (recalled) {
+    reportRecalledResult(recalled, where, pass);
     return;
   }
   reportTaskEnd(

@@ -13,7 +13,7 @@ import { enterRole } from '../variables/role-secrets.ts';
 import { countFailures } from './count-failures.ts';
 
 /** Wraps the function that runs the steps of an include, so that the handlers of an included role get its variables. */
-export function notingRole(include: Include, { pass, within }: StepContext, enter: RunSteps): RunSteps {
+export function withRoleHandlerScope(include: Include, { pass, within }: StepContext, enter: RunSteps): RunSteps {
   return (steps, contexts, inside) => {
     for (const { host, names } of contexts) pass.notifiedHandlers.includes.enter(include, within, host, names);
     return enter(steps, contexts, inside);

@@ -13,15 +13,15 @@ import { enteringHosts } from '../tasks/once.ts';
 import { phaseOf } from '../tasks/phase.ts';
 import { type Iteration, iterationsOf } from '../variables/loop.ts';
 import { enterRole } from '../variables/role-secrets.ts';
-import { type Names, valuesLayer, varsLayer } from '../variables/scope.ts';
+import { type VariableScope, valuesLayer, varsLayer } from '../variables/scope.ts';
 import { includeName } from '../variables/step-name.ts';
 import { allHold, jsonOf, numberIfKnown } from '../variables/values.ts';
 import { reportFailure, reportSkipped, whereOf } from './report-include.ts';
 import { runNestedPlay } from './run-nested-play.ts';
-import { namesInProcedure, runApart } from './run-procedure.ts';
+import { runIsolated, scopeInProcedure } from './run-procedure.ts';
 
 /** The steps of an include whose file or role is resolved at run time. */
-interface Late {
+interface ResolvedInclude {
   /** Identifies the file or role, including its options. */
   readonly name: string;
   readonly steps: readonly Step[];
@@ -31,7 +31,7 @@ interface Late {
 interface Entry {
   readonly context: HostContext;
   readonly iteration: Iteration;
-  readonly late?: Late | undefined;
+  readonly late?: ResolvedInclude | undefined;
 }
 
 /** Runs an import like a block. */
@@ -48,11 +48,11 @@ export async function runImport(
     return { ...context, names: inRole(include, names, pass) };
   });
   const conditions = [...stepContext.conditions, ...include.when];
-  return await trackingRole(include, null, enter)(include.body, inner, { ...stepContext, conditions });
+  return await withRoleTracking(include, null, enter)(include.body, inner, { ...stepContext, conditions });
 }
 
 /** Wraps the function that runs the steps of a role, so that it records on which hosts the role is completed. */
-function trackingRole({ identity }: Include, item: Value, enter: RunSteps): RunSteps {
+function withRoleTracking({ identity }: Include, item: Value, enter: RunSteps): RunSteps {
   if (!identity) return enter;
   return async (steps, contexts, stepContext) => {
     const roleRun = stepContext.pass.shared.roleRuns.of(stepContext.play, identity, jsonOf(item));
@@ -72,7 +72,7 @@ export async function runInclude(
   const faults: Faults = new Map();
   const contexts = enteringHosts(include, hosts, stepContext);
   // With `run_once`, one host enters for all, so the role around the include has then run for the others too.
-  const standsForAll = contexts.length < hosts.length && stepContext.play.semantics !== 'ansible';
+  const entersForAllHosts = contexts.length < hosts.length && stepContext.play.semantics !== 'ansible';
   const iterationsByHost = new Map<string, readonly Iteration[]>();
   const registers = new Map<string, Value[]>();
   const fail = (context: HostContext, error: unknown) => {
@@ -102,19 +102,19 @@ export async function runInclude(
   for (let index = 0; index < longest; index += 1) {
     if (index > 0) await pauseBetweenItems(include, contexts[0], stepContext);
     const entries: Entry[] = [];
-    const known = new Map<string, Late>();
+    const known = new Map<string, ResolvedInclude>();
     for (const context of contexts) {
       const iteration = faults.has(context.host) ? undefined : iterationsByHost.get(context.host)?.[index];
       if (!iteration) continue;
       try {
         const inner = enteredContext(include, context, iteration, stepContext);
-        const ofHost = registers.get(context.host) ?? [];
+        const hostResults = registers.get(context.host) ?? [];
         registers.set(context.host, [
-          ...ofHost,
+          ...hostResults,
           withItem(include.register === undefined ? {} : registerOf(include, inner), iteration),
         ]);
         if (!inner) continue;
-        for (const { host } of standsForAll ? hosts : [context]) stepContext.roleRun?.started.add(host);
+        for (const { host } of entersForAllHosts ? hosts : [context]) stepContext.roleRun?.started.add(host);
         const late = include.late ? lateSteps(include.late, inner.names, known) : chosenSteps(include, inner.names);
         if (late instanceof Unknown) reportSkipped(include, inner, stepContext, late, iteration.label);
         else entries.push({ context: inner, iteration, late });
@@ -127,7 +127,7 @@ export async function runInclude(
       const [first] = group;
       const inner = group.map(entry => entry.context);
       const entered = first?.late ? { ...include, body: first.late.steps } : include;
-      const run = trackingRole(include, first?.iteration.item ?? null, enter);
+      const run = withRoleTracking(include, first?.iteration.item ?? null, enter);
       for (const [host, fault] of await runIteration(entered, first?.iteration, inner, stepContext, run))
         faults.set(host, fault);
     }
@@ -159,7 +159,7 @@ function iterationsOfInclude(
     const iterations = iterationsOf(loop, withVars, true);
     if (iterations instanceof Unknown) return iterations;
     return iterations.map(one =>
-      one.key && pass.resume.hasOpenLabel(id, [...within, one.key]) ? { ...one, label: one.key } : one,
+      one.key && pass.resume.hasUnmaskedLabel(id, [...within, one.key]) ? { ...one, label: one.key } : one,
     );
   } catch (error) {
     if (isSurelyFalse([...conditions, ...when], withVars)) return [];
@@ -167,7 +167,7 @@ function iterationsOfInclude(
   }
 }
 
-function isSurelyFalse(conditions: readonly Template[], names: Names): boolean {
+function isSurelyFalse(conditions: readonly Template[], names: VariableScope): boolean {
   try {
     return allHold(conditions, names) === false;
   } catch (error) {
@@ -192,7 +192,11 @@ function entryKey({ iteration, late }: Entry): string {
 }
 
 /** Resolves a computed include and loads its steps, once for all hosts that resolve the same name. */
-function lateSteps(late: LateSteps, names: Names, known: Map<string, Late>): Late | Unknown {
+function lateSteps(
+  late: LateSteps,
+  names: VariableScope,
+  known: Map<string, ResolvedInclude>,
+): ResolvedInclude | Unknown {
   const value = late.name.render(names);
   const unknown = unknownIn(value);
   if (unknown) return unknown;
@@ -203,7 +207,7 @@ function lateSteps(late: LateSteps, names: Names, known: Map<string, Late>): Lat
 }
 
 /** For a per-platform include, returns the steps for the cluster's platform. */
-function chosenSteps({ choice, body }: Include, names: Names): Late | Unknown | undefined {
+function chosenSteps({ choice, body }: Include, names: VariableScope): ResolvedInclude | Unknown | undefined {
   if (!choice) return undefined;
   const value = choice.render(names);
   const unknown = unknownIn(value);
@@ -246,7 +250,7 @@ async function runIteration(
   const nested = first?.kind === 'block' && first.play ? { ...first.play, tasks: first.body } : undefined;
   const run = (context: StepContext): Promise<Faults> =>
     nested ? runNestedPlay(nested, contexts, context, enter) : enter(include.body, contexts, context);
-  return await (include.procedure ? runApart(include, contexts, inside, run) : run(inside));
+  return await (include.procedure ? runIsolated(include, contexts, inside, run) : run(inside));
 }
 
 /**
@@ -266,7 +270,7 @@ function enteredContext(
     return undefined;
   }
   if (include.procedure) {
-    const inside = namesInProcedure(include.procedure, names, stepContext);
+    const inside = scopeInProcedure(include.procedure, names, stepContext);
     if (!(inside instanceof Unknown)) return { ...context, names: inside };
     reportSkipped(include, { ...context, names }, stepContext, inside, iteration.label);
     return undefined;
@@ -285,7 +289,7 @@ function exportRole({ exposes, role }: Include, { play, pass }: StepContext): vo
   if (exposes && role) pass.variables.roleExportsOf(play.id).take(role);
 }
 
-function inRole({ role }: Include, names: Names, pass: Pass): Names {
+function inRole({ role }: Include, names: VariableScope, pass: Pass): VariableScope {
   return role ? enterRole(role, names, pass.deps) : names;
 }
 

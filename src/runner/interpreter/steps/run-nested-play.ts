@@ -6,7 +6,7 @@ import { Unknown, type Value } from '../../../core/value.ts';
 import { type Faults, faultOf, type TaskFault } from '../fault.ts';
 import { Batch } from '../state/batch.ts';
 import { type HostContext, hostContexts, type RunSteps, type StepContext } from '../state/host-context.ts';
-import type { Names } from '../variables/scope.ts';
+import type { VariableScope } from '../variables/scope.ts';
 import { textOf } from '../variables/values.ts';
 
 type Nested = NestedPlay & Pick<Play, 'tasks'>;
@@ -69,12 +69,12 @@ const describesHost = (variable: string): boolean => /^(?:ansible|quorate|etcd)_
  * Builds the play. The variables of the including playbook are its `vars`. The results and variables of the including
  * host have the lowest precedence, and those that describe that host are left out.
  */
-function playOn(host: string, nested: Nested, outer: Play, caller: Names): Play {
+function playOn(host: string, nested: Nested, outer: Play, caller: VariableScope): Play {
   const { id, name, span, semantics = 'quorate', extraVars } = outer;
   const template = (render: () => Value): Template => ({ span, literal: false, uses: () => [], render });
   const fromCaller = (names: Iterable<string>) =>
     [...names].map(variable => [variable, template(() => caller.get(variable) ?? null)] as const);
-  const ofCaller = [...caller.names()].filter(variable => !describesHost(variable));
+  const callerVariables = [...caller.names()].filter(variable => !describesHost(variable));
   return {
     ...{ id, name, span, semantics, extraVars, params: extraVars ?? {}, secretParams: [] },
     hosts: [host],
@@ -83,7 +83,7 @@ function playOn(host: string, nested: Nested, outer: Play, caller: Names): Play 
     vars: new Map(fromCaller(caller.namesOfPlaybook())),
     roleVars: nested.roleVars,
     roleDefaults: new Map([
-      ...fromCaller(ofCaller),
+      ...fromCaller(callerVariables),
       ...(outer.roleDefaults ?? []),
       ['ansible_play_hosts_all', template(() => [host])],
       ...nested.roleDefaults,

@@ -13,7 +13,7 @@ export async function runPlays(plan: Plan, pass: Pass): Promise<void> {
   for (const planned of plan.plays) {
     if (planned.beginsPlaybook && pass.failedHosts.size > 0) return;
     if (planned.beginsPlaybook && !pass.halted(false)) pass.undo.makeFinal();
-    const play = await begunPlay(planned, pass);
+    const play = await resolvePlay(planned, pass);
     if (!play) continue;
     // As in Ansible, hosts that have failed keep their places in the batches.
     const batches = batchesOf(play, play.hosts)
@@ -32,15 +32,15 @@ export async function runPlays(plan: Plan, pass: Pass): Promise<void> {
 /**
  * Resolves a play's hosts at the moment when it begins. Warns and returns undefined if they are unknown in check mode.
  */
-async function begunPlay(play: Play, pass: Pass): Promise<Play | undefined> {
+async function resolvePlay(play: Play, pass: Pass): Promise<Play | undefined> {
   if (!play.begin || pass.halted(false)) return play;
   const members = play.needsMembers ? await pass.safety.beforePlay(play) : undefined;
-  const begun = play.begin(pass.inventory, hostvarsOf({ play, pass }), members);
-  if (!(begun instanceof Unknown))
-    return begun ? { ...begun, needsMembers: members !== undefined } : { ...play, hosts: [] };
+  const resolved = play.begin(pass.inventory, hostvarsOf({ play, pass }), members);
+  if (!(resolved instanceof Unknown))
+    return resolved ? { ...resolved, needsMembers: members !== undefined } : { ...play, hosts: [] };
   pass.emit({
     type: 'warning',
-    message: `the play ${play.name} is not shown: its hosts depend on ${begun.dependsOn}`,
+    message: `the play ${play.name} is not shown: its hosts depend on ${resolved.dependsOn}`,
   });
   return undefined;
 }
@@ -74,17 +74,17 @@ async function runBatch(play: Play, hosts: readonly string[], isLast: boolean, p
  */
 async function runFree(contexts: readonly HostContext[], stepContext: StepContext): Promise<Faults> {
   const { play, forks, pass } = stepContext;
-  const turns = new Semaphore(pass.check ? 1 : forks);
+  const semaphore = new Semaphore(pass.check ? 1 : forks);
   const runHost = async (context: HostContext) => {
-    const turn = await turns.acquire();
+    const permit = await semaphore.acquire();
     try {
       return await runSteps(play.tasks, [context], stepContext);
     } finally {
-      turn.release();
+      permit.release();
     }
   };
   const faults = valuesOf(await Promise.allSettled(contexts.map(runHost)));
-  return new Map(faults.flatMap(ofHost => [...ofHost]));
+  return new Map(faults.flatMap(hostFaults => [...hostFaults]));
 }
 
 /**

@@ -2,18 +2,18 @@ import type { Include, Play, Procedure } from '../../../core/plan.ts';
 import { type Json, OMIT, Unknown, unknownIn } from '../../../core/value.ts';
 import type { Faults } from '../fault.ts';
 import type { HostContext, StepContext } from '../state/host-context.ts';
-import { type Names, valuesLayer, varsLayer } from '../variables/scope.ts';
+import { type VariableScope, valuesLayer, varsLayer } from '../variables/scope.ts';
 import { jsonOf } from '../variables/values.ts';
 
 /**
  * Returns the variable scope inside a procedure, with its own params and vars instead of the caller's. Throws Failure
  * if an input is invalid.
  */
-export function namesInProcedure(
+export function scopeInProcedure(
   { params, vars }: Procedure,
-  caller: Names,
+  caller: VariableScope,
   stepContext: StepContext,
-): Names | Unknown {
+): VariableScope | Unknown {
   const given: Record<string, Json> = {};
   for (const [name, template] of params.given) {
     const value = template.render(caller);
@@ -29,7 +29,7 @@ export function namesInProcedure(
  * Runs a procedure in isolation: it shares no results with its caller, and the caller's conditions are not evaluated
  * again.
  */
-export async function runApart(
+export async function runIsolated(
   include: Include,
   contexts: readonly HostContext[],
   stepContext: StepContext,
@@ -37,7 +37,7 @@ export async function runApart(
 ): Promise<Faults> {
   const { extraVars: _values, extraTemplates: _templates, ...play } = stepContext.play;
   const results = contexts.map(({ host }) => stepContext.pass.variables.hostVarsOf(host));
-  const ofCaller = results.map(live => ({ live, saved: new Map(live) }));
+  const callerResults = results.map(live => ({ live, saved: new Map(live) }));
   for (const live of results) live.clear();
   try {
     const { pass, within } = stepContext;
@@ -45,7 +45,7 @@ export async function runApart(
       pass.undo.runProcedure(() => run({ ...stepContext, play, conditions: [] })),
     );
   } finally {
-    for (const { live, saved } of ofCaller) {
+    for (const { live, saved } of callerResults) {
       live.clear();
       for (const [name, value] of saved) live.set(name, value);
     }

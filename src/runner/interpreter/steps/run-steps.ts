@@ -11,7 +11,7 @@ import { valuesLayer, varsLayer } from '../variables/scope.ts';
 import { stepName } from '../variables/step-name.ts';
 import { allHold } from '../variables/values.ts';
 import { countFailures } from './count-failures.ts';
-import { notingRole, runHandlers } from './run-handlers.ts';
+import { runHandlers, withRoleHandlerScope } from './run-handlers.ts';
 import { runImport, runInclude } from './run-include.ts';
 import { runUndoable } from './undoable-block.ts';
 
@@ -58,7 +58,7 @@ export function runStep(
       return runBlock(step, contexts, stepContext);
     case 'include':
       if (step.mode === 'import') return runImport(step, contexts, stepContext, runSteps);
-      return runInclude(step, contexts, stepContext, notingRole(step, stepContext, runSteps));
+      return runInclude(step, contexts, stepContext, withRoleHandlerScope(step, stepContext, runSteps));
     case 'flush':
       return runFlush(step, contexts, stepContext);
     case 'end':

@@ -4,10 +4,10 @@ import type { LocalFiles, Probe, TaskHost } from '../../../core/host.ts';
 import { withPathsBeside } from '../../../core/parameters/local-path.ts';
 import type { Json, Value } from '../../../core/value.ts';
 import { withAbsolutePaths } from '../../../host/host-path.ts';
-import { reusingReads } from '../../../host/shared-reads.ts';
+import { withReadCache } from '../../../host/read-cache.ts';
 import { type ConnectionOptions, type Environment, probeOf, withoutGateways } from '../hosts/host.ts';
 import type { Attempt } from '../parts.ts';
-import { jsonOf, ownDiff } from '../variables/values.ts';
+import { jsonOf, taskDiffSetting } from '../variables/values.ts';
 import { adoptStartLimit, isChosenByUser, userLimitMs } from './chosen-limits.ts';
 import { moduleVariables } from './environment.ts';
 import type { Execution } from './execution.ts';
@@ -55,7 +55,7 @@ export async function attemptContext(
   const { deps, connections } = pass;
   adoptStartLimit(execution);
   const environment = moduleVariables(task, variables);
-  const showsDiff = ownDiff(task, execution.names) ?? deps.options.diff;
+  const showsDiff = taskDiffSetting(task, execution.names) ?? deps.options.diff;
   const options: ConnectionOptions = {
     connections,
     task: where.task,
@@ -95,7 +95,7 @@ export async function attemptContext(
  */
 export function probeForObservation({ task, params, probe }: AttemptContext): Probe {
   const { module } = task;
-  return module.checksSetup?.(params) ? reusingReads(probe, { takesDryRun: module.kind === 'observe' }) : probe;
+  return module.checksSetup?.(params) ? withReadCache(probe, { takesDryRun: module.kind === 'observe' }) : probe;
 }
 
 /**

@@ -2,14 +2,14 @@ import type { FalseCondition } from '../../../core/event.ts';
 import type { Template } from '../../../core/template.ts';
 import { isMap, type Json, Unknown, type Value } from '../../../core/value.ts';
 import { formatSpan } from '../fault.ts';
-import type { Names } from '../variables/scope.ts';
+import type { VariableScope } from '../variables/scope.ts';
 
 /** The maximum length of a value shown with a false condition, so that it stays readable. */
-const LONGEST_VALUE = 40;
+const MAX_VALUE_LENGTH = 40;
 const PATH = /(?<![\w.'"])[A-Za-z_]\w*(?:\.[A-Za-z_]\w*)*(?!\()/g;
 
 /** Describes a false condition: its text, its location, and the short values in it. */
-export function describeCondition(condition: Template, names: Names): FalseCondition {
+export function describeCondition(condition: Template, names: VariableScope): FalseCondition {
   const { span } = condition;
   const written = span.source.text.slice(span.start, span.end).trim();
   const text = written.replace(/^(["'])(.*)\1$/s, '$2').replaceAll(/\s+/g, ' ');
@@ -22,14 +22,14 @@ export function describeCondition(condition: Template, names: Names): FalseCondi
   return { text, place: formatSpan(span), values: Object.fromEntries(values) };
 }
 
-function valueAt(path: string, names: Names): Json | undefined {
+function valueAt(path: string, names: VariableScope): Json | undefined {
   const [name = '', ...fields] = path.split('.');
   try {
     let value: Value | undefined = names.get(name);
     for (const field of fields) value = value !== undefined && isMap(value) ? value[field] : undefined;
     if (value === undefined || value instanceof Unknown || (typeof value === 'object' && value !== null))
       return undefined;
-    return String(value).length > LONGEST_VALUE ? undefined : value;
+    return String(value).length > MAX_VALUE_LENGTH ? undefined : value;
   } catch {
     return undefined;
   }

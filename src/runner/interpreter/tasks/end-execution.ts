@@ -2,7 +2,7 @@
 
 import { formOf } from '../../../core/ansible/forms.ts';
 import { isShippedStep } from '../../../core/event.ts';
-import { saysNoChange } from '../../../core/plan.ts';
+import { declaresNoChange } from '../../../core/plan.ts';
 import type { Template } from '../../../core/template.ts';
 import { isMap, Unknown, type ValueMap } from '../../../core/value.ts';
 import { withoutUndefined } from '../../../core/without-undefined.ts';
@@ -55,7 +55,8 @@ export function reportEnd(execution: Execution, result: ExecutionResult, startMs
 
 /** Unlike the status, this is false for a command that only reads, and for a loop, whose items make its changes. */
 function mayHaveChanged({ task, pass, where }: Execution, { status, fault }: ExecutionResult): boolean {
-  if (pass.progress.isChanging(where)) return fault ? !saysNoChange(task) : status === 'changed' || saysNoChange(task);
+  if (pass.progress.isChanging(where))
+    return fault ? !declaresNoChange(task) : status === 'changed' || declaresNoChange(task);
   return status === 'changed' && (task.poll !== undefined || pass.resume.interruptedChange(where) !== undefined);
 }
 
@@ -73,7 +74,7 @@ function failedPartway({ task, pass, where }: Execution, { fault, register }: Ex
     return false;
   if (task.module.kind !== 'act') return true;
   // With Ansible's semantics, a command that was ended at its timeout is not `changed`, whatever it has done.
-  const wasCutShort = fault.failure.code === 'timed-out' && !saysNoChange(task);
+  const wasCutShort = fault.failure.code === 'timed-out' && !declaresNoChange(task);
   return wasCutShort || (isMap(register) && register.changed === true);
 }
 

@@ -13,7 +13,7 @@ import { textOf, withoutOmitted } from '../variables/values.ts';
  */
 export function environmentOf({ environment = [], module }: Task, scope: Scope): Environment | Unknown {
   const variables: Record<string, string> = {};
-  const render = module.setsFacts === true ? whereDefined : (template: Template) => template.render(scope);
+  const render = module.setsFacts === true ? renderDefinedEntries : (template: Template) => template.render(scope);
   for (const template of environment) {
     const value = withoutOmitted(render(template, scope));
     if (value === OMIT || !value) continue;
@@ -33,13 +33,15 @@ export function environmentOf({ environment = [], module }: Task, scope: Scope):
  * Renders the environment for gathering facts, omitting entries that need those facts, such as `PATH: "{{
  * ansible_env.PATH }}:/opt/bin"`.
  */
-function whereDefined(template: Template, scope: Scope): Value {
+function renderDefinedEntries(template: Template, scope: Scope): Value {
   try {
     return template.render(scope);
   } catch (error) {
     if (!(error instanceof Undefined)) throw error;
     const { entries } = template;
-    return entries ? Object.fromEntries(entries.map(([name, value]) => [name, whereDefined(value, scope)])) : OMIT;
+    return entries
+      ? Object.fromEntries(entries.map(([name, value]) => [name, renderDefinedEntries(value, scope)]))
+      : OMIT;
   }
 }
 
@@ -64,8 +66,8 @@ function invalid(message: string, span: Span): Failure {
  */
 export function moduleVariables({ module }: Task, variables: Environment): Environment {
   if (module.kind === 'act' && module.freeForm !== undefined) return { LC_ALL: '', ...variables };
-  const own = Object.fromEntries(Object.entries(variables).filter(([name]) => !name.startsWith('ETCDCTL_')));
-  return own.PATH === undefined ? own : { ...own, PATH: withSystemFolders(own.PATH) };
+  const filtered = Object.fromEntries(Object.entries(variables).filter(([name]) => !name.startsWith('ETCDCTL_')));
+  return filtered.PATH === undefined ? filtered : { ...filtered, PATH: withSystemFolders(filtered.PATH) };
 }
 
 /**

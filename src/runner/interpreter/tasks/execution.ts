@@ -2,12 +2,12 @@ import type { Where } from '../../../core/event.ts';
 import type { Task } from '../../../core/plan.ts';
 import type { Template } from '../../../core/template.ts';
 import type { StepContext } from '../state/host-context.ts';
-import type { Names } from '../variables/scope.ts';
+import type { VariableScope } from '../variables/scope.ts';
 
 /** One execution of a task on one host: for one item of a loop, or for the loop as a whole. */
 export interface Execution extends StepContext {
   readonly task: Task;
-  readonly names: Names;
+  readonly names: VariableScope;
   readonly where: Where;
 }
 

@@ -2,7 +2,7 @@ import { isLoginVariable } from '../../../core/ansible/connection-vars.ts';
 import type { Where } from '../../../core/event.ts';
 import type { Module } from '../../../core/module.ts';
 import type { Task } from '../../../core/plan.ts';
-import { isMap, type Json, Lost, type Value, type ValueMap } from '../../../core/value.ts';
+import { isMap, type Json, LostValue, type Value, type ValueMap } from '../../../core/value.ts';
 import { jsonOf } from '../variables/values.ts';
 import type { AttemptContext } from './attempt-context.ts';
 import type { Execution } from './execution.ts';
@@ -18,7 +18,7 @@ export function assumeFacts({ task, where, pass }: Execution, args: Value, inste
   for (const [name, value] of Object.entries(args)) {
     const hostVars = pass.variables.hostVarsOf(factsHost(task, where));
     // If the task may be skipped, a lost value may remain.
-    if (!instead || !(hostVars.get(name) instanceof Lost)) hostVars.set(name, instead ?? value);
+    if (!instead || !(hostVars.get(name) instanceof LostValue)) hostVars.set(name, instead ?? value);
     pass.recorder?.factSet(where, name, instead ?? value);
   }
 }
@@ -67,7 +67,7 @@ export function addFacts(
   const all: ValueMap = { ...earlier, ...Object.fromEntries([...named, ...local]) };
   const variables = { ansible_facts: all, ...(module.setsFacts === 'as-named' ? gathered : {}) };
   for (const [name, value] of Object.entries(variables)) pass.variables.setFact(host, name, value);
-  const kept = Object.fromEntries(Object.entries(all).filter(([, value]) => !(value instanceof Lost)));
+  const kept = Object.fromEntries(Object.entries(all).filter(([, value]) => !(value instanceof LostValue)));
   return Object.fromEntries(
     Object.entries({ ...variables, ansible_facts: kept }).map(([name, value]) => [name, jsonOf(value)]),
   );

@@ -4,34 +4,45 @@ import { isMap, type Value, type ValueMap } from '../../../core/value.ts';
 import type { Pass } from '../state/pass.ts';
 import type { RunInventory } from '../variables/run-inventory.ts';
 
-type Growth =
+type InventoryAddition =
   | Extract<RunEffect, { kind: 'join-group' }>
   | (Omit<Extract<RunEffect, { kind: 'add-host' }>, 'vars'> & { readonly vars: ValueMap });
 
-interface Grown {
+interface AdditionResult {
   readonly changed: boolean;
   /** The result in the format of Ansible's `add_host` and `group_by`. */
   readonly result: ValueMap;
 }
 
 /** Adds a host or a group to the inventory of the run. */
-export function growInventory(effect: Growth, host: string, { inventory, connections }: Pass): Grown {
+export function growInventory(
+  effect: InventoryAddition,
+  host: string,
+  { inventory, connections }: Pass,
+): AdditionResult {
   const name = effect.kind === 'join-group' ? host : effect.name;
-  const grown = effect.kind === 'join-group' ? joinGroup(effect, host, inventory) : addHost(effect, inventory);
-  const added = grown.changed ? inventory.hosts.get(name) : undefined;
+  const outcome = effect.kind === 'join-group' ? joinGroup(effect, host, inventory) : addHost(effect, inventory);
+  const added = outcome.changed ? inventory.hosts.get(name) : undefined;
   if (added) connections.addHost(added);
-  return grown;
+  return outcome;
 }
 
-function joinGroup({ group, parents }: Extract<Growth, { kind: 'join-group' }>, host: string, inventory: RunInventory) {
+function joinGroup(
+  { group, parents }: Extract<InventoryAddition, { kind: 'join-group' }>,
+  host: string,
+  inventory: RunInventory,
+) {
   const joined = [
     inventory.joinGroup(host, group),
-    ...parents.filter(parent => parent !== 'all').map(parent => inventory.putInto(parent, group)),
+    ...parents.filter(parent => parent !== 'all').map(parent => inventory.addChildGroup(parent, group)),
   ];
   return { changed: joined.includes(true), result: { add_group: group, parent_groups: parents } };
 }
 
-function addHost({ name, groups, vars }: Extract<Growth, { kind: 'add-host' }>, inventory: RunInventory): Grown {
+function addHost(
+  { name, groups, vars }: Extract<InventoryAddition, { kind: 'add-host' }>,
+  inventory: RunInventory,
+): AdditionResult {
   const changes = [inventory.addHost(name, vars), ...groups.map(group => inventory.joinGroup(name, group))];
   // The journal keeps a result as JSON, from which a resume adds the host again.
   const form = formOf(vars);
@@ -40,7 +51,7 @@ function addHost({ name, groups, vars }: Extract<Growth, { kind: 'add-host' }>, 
 }
 
 /** On resume, replays an `add_host` or `group_by` from its recorded result. */
-export function restoreGrowth(host: string, result: Value, pass: Pass): void {
+export function restoreInventoryAddition(host: string, result: Value, pass: Pass): void {
   if (!isMap(result)) return;
   const { add_host: added, add_group: group, parent_groups: parents } = result;
   if (typeof group === 'string') {

@@ -7,7 +7,7 @@ import { Failure, ValueLost } from '../../../core/failure.ts';
 import type { Risk } from '../../../core/guard.ts';
 import type { ActModule, ControlModule, ConvergeModule } from '../../../core/module.ts';
 import { isCompleted, type RecordedResult } from '../../../core/recorded-run.ts';
-import { isMap, Lost, OTHER_FIELDS, Unknown, type Value, type ValueMap } from '../../../core/value.ts';
+import { isMap, LostValue, OTHER_FIELDS, Unknown, type Value, type ValueMap } from '../../../core/value.ts';
 import { MASK } from '../../journal/masking/mask.ts';
 import { faultOf, isCatchable } from '../fault.ts';
 import { hostOf } from '../hosts/host.ts';
@@ -44,16 +44,16 @@ async function valuesOf(record: RecordedResult, execution: Execution): Promise<V
     return new Unknown(describeResult(record.where));
   }
   const setsFacts = 'namesFacts' in module || module.setsFacts !== undefined;
-  if (task.register === undefined && !setsFacts && record.status !== 'rescued') return new Lost(record.where);
+  if (task.register === undefined && !setsFacts && record.status !== 'rescued') return new LostValue(record.where);
   // A fact or a read that depends on a lost value comes back with that value, but the result of a change does not.
-  const follows = module.kind === 'control' || module.kind === 'observe';
+  const isDerived = module.kind === 'control' || module.kind === 'observe';
   try {
     const attempt = await prepareAttempt(execution, 'real');
-    if (attempt instanceof Unknown) return follows ? attempt : new Lost(record.where);
+    if (attempt instanceof Unknown) return isDerived ? attempt : new LostValue(record.where);
     return module.kind === 'control' ? await evaluateAgain(module, attempt) : await valuesOnHost(record, attempt);
   } catch (error) {
     if (!(error instanceof Failure)) throw error;
-    return follows && error instanceof ValueLost ? error.lost : new Lost(record.where);
+    return isDerived && error instanceof ValueLost ? error.lost : new LostValue(record.where);
   }
 }
 
@@ -74,11 +74,11 @@ function unmaskedFields(recorded: Value): ValueMap {
   return Object.fromEntries(fields.filter(field => !textOf(field).includes(MASK)));
 }
 
-async function evaluateAgain(module: ControlModule, attempt: AttemptContext): Promise<Values | Lost> {
+async function evaluateAgain(module: ControlModule, attempt: AttemptContext): Promise<Values | LostValue> {
   const { task, names, where } = attempt;
-  const lost = new Lost(where);
+  const lost = new LostValue(where);
   const effects = module.control(attempt.params).map(({ kind }) => kind);
-  if (effects.includes('ask')) return new Lost(where, true);
+  if (effects.includes('ask')) return new LostValue(where, true);
   if (effects.includes('job')) return lost;
   // A second evaluation at another time shows which values depend on chance or on the clock.
   const one = resultMap(task.args.render(names));
@@ -92,7 +92,7 @@ async function evaluateAgain(module: ControlModule, attempt: AttemptContext): Pr
   return { result: isDeepStrictEqual(one, other) ? result : { [OTHER_FIELDS]: lost }, facts: kept };
 }
 
-async function valuesOnHost(record: RecordedResult, attempt: AttemptContext): Promise<Values | Lost> {
+async function valuesOnHost(record: RecordedResult, attempt: AttemptContext): Promise<Values | LostValue> {
   const { task, pass } = attempt;
   const { module } = task;
   if (record.outdatedBy) return await outdatedValues(record, attempt);
@@ -100,7 +100,7 @@ async function valuesOnHost(record: RecordedResult, attempt: AttemptContext): Pr
   const result = canRead ? await pass.resume.readOnce(record, () => readAgain(record, attempt)) : undefined;
   // Only `failed_when` can have excused a failure of the module.
   if (!result || (result.failed === true && isCompleted(record) && !task.failedWhen))
-    return new Lost(record.where, isRepeatable(attempt));
+    return new LostValue(record.where, isRepeatable(attempt));
   for (const secret of secretsOf(module, result)) pass.deps.hide(jsonOf(secret));
   if (onlyReads(attempt)) pass.hiddenTasks.noteRead(attempt);
   const facts = addFacts(module, result, attempt);
@@ -108,9 +108,9 @@ async function valuesOnHost(record: RecordedResult, attempt: AttemptContext): Pr
 }
 
 /** Marks the values of an outdated read as lost. Facts are gathered once more, but only for their names. */
-async function outdatedValues(record: RecordedResult, attempt: AttemptContext): Promise<Values | Lost> {
+async function outdatedValues(record: RecordedResult, attempt: AttemptContext): Promise<Values | LostValue> {
   const { task, pass } = attempt;
-  const lost = new Lost(record.where, false, record.outdatedBy?.name);
+  const lost = new LostValue(record.where, false, record.outdatedBy?.name);
   if (!task.module.setsFacts || pass.undo.isReplaying) return lost;
   const { ansible_facts: present = null } =
     (await pass.resume.readOnce(record, () => readAgain(record, attempt))) ?? {};
@@ -154,7 +154,7 @@ async function readAgain(record: RecordedResult, attempt: AttemptContext): Promi
   const filled = Object.entries(present).filter(([, value]) => value && textOf(value) !== '[]');
   return {
     ...Object.fromEntries(filled),
-    [OTHER_FIELDS]: new Lost(record.where, isShippedStep(where) && isRepeatable(attempt)),
+    [OTHER_FIELDS]: new LostValue(record.where, isShippedStep(where) && isRepeatable(attempt)),
   };
 }
 

@@ -26,17 +26,17 @@ export async function orderOfHosts(
     const context = byHost.get(host);
     return context ? expectedRisks(task, context, pass) : [];
   };
-  const inTurn = await pass.safety.beforeTask({
+  const serialHosts = await pass.safety.beforeTask({
     task,
     play,
     hosts: [...byHost.keys()],
     isInstant: isInstant(task),
     risksOn,
   });
-  if (inTurn.length === 0) return { atOnce: contexts, oneByOne: [] };
+  if (serialHosts.length === 0) return { atOnce: contexts, oneByOne: [] };
   return {
-    atOnce: contexts.filter(({ host }) => !inTurn.includes(host)),
-    oneByOne: inTurn.flatMap(host => byHost.get(host) ?? []),
+    atOnce: contexts.filter(({ host }) => !serialHosts.includes(host)),
+    oneByOne: serialHosts.flatMap(host => byHost.get(host) ?? []),
   };
 }
 

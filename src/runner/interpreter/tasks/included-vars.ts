@@ -4,14 +4,14 @@ import { mergedTemplate, type Scope, type Template } from '../../../core/templat
 import { isMap, Unknown, type Value, type ValueMap } from '../../../core/value.ts';
 import type { Pass } from '../state/pass.ts';
 
-interface Including {
+interface IncludeVarsContext {
   readonly task: Task;
   readonly names: Scope;
   readonly pass: Pass;
 }
 
 /** Sets the variables of a file for a host. */
-export function includeVars({ task, names, pass }: Including, host: string, file: string): void {
+export function includeVars({ task, names, pass }: IncludeVarsContext, host: string, file: string): void {
   const hostVars = pass.variables.includedVarsOf(host);
   for (const [name, template] of task.included?.from(file, names) ?? []) {
     const earlier = pass.deps.machine?.mergesMaps ? hostVars.get(name) : undefined;
@@ -23,7 +23,7 @@ export function includeVars({ task, names, pass }: Including, host: string, file
  * Builds the result of `include_vars`, which contains the variables only if it is registered. A variable that cannot be
  * evaluated yet appears as its source text.
  */
-export function includedVarsResult({ task, names }: Including, file: string): ValueMap {
+export function includedVarsResult({ task, names }: IncludeVarsContext, file: string): ValueMap {
   const files = { ansible_included_var_files: [file] };
   if (task.register === undefined) return files;
   const variables = [...(task.included?.from(file, names) ?? [])].map(([name, template]) => {
@@ -38,7 +38,7 @@ export function includedVarsResult({ task, names }: Including, file: string): Va
 }
 
 /** Sets the variables again for a task that an earlier process completed. In a simulation, the file may be unknown. */
-export function restoreIncludedVars(execution: Including, host: string, result: Value): void {
+export function restoreIncludedVars(execution: IncludeVarsContext, host: string, result: Value): void {
   const { task, pass } = execution;
   if (!task.included) return;
   const files = isMap(result) ? result.ansible_included_var_files : result;

@@ -1,8 +1,8 @@
 import { isShippedStep } from '../../../core/event.ts';
-import { saysNoChange, type Task } from '../../../core/plan.ts';
+import { declaresNoChange, type Task } from '../../../core/plan.ts';
 import type { Json } from '../../../core/value.ts';
 import type { Attempt } from '../parts.ts';
-import { switchIfKnown } from '../variables/values.ts';
+import { booleanIfKnown } from '../variables/values.ts';
 import type { Execution } from './execution.ts';
 
 /**
@@ -15,7 +15,7 @@ type Params = Readonly<Record<string, Json>>;
 
 /** The mode of a task in a pass. `check_mode: false` only counts if the task is known to change nothing. */
 export function modeOf({ task, names, pass }: Execution, params: Params): Mode {
-  const ownMode = switchIfKnown(task.checkMode, names);
+  const ownMode = booleanIfKnown(task.checkMode, names);
   if (ownMode === true) return 'alone';
   // When a resume repeats its checks, read-only commands really run too.
   const mayRun = ownMode === false || (pass.resume.isRechecking && !pass.dryRun.hasSkippedChanges);
@@ -28,7 +28,7 @@ export function modeOf({ task, names, pass }: Execution, params: Params): Mode {
  */
 export function isReadOnly(task: Task, params: Params): boolean {
   const changes = (task.module.kind === 'act' && task.module.changes?.(params)) || 'yes';
-  return changes === 'no' || (changes === 'unknown' && saysNoChange(task));
+  return changes === 'no' || (changes === 'unknown' && declaresNoChange(task));
 }
 
 export const onlyReads = ({ task, params }: Attempt): boolean =>
@@ -50,7 +50,7 @@ export function leavesWaitsToRun({ pass }: Execution): boolean {
 }
 
 /** True if a blind pass must treat the task's result as unknown, because the real run may get another one. */
-export function isOutOfSight({ task: { module }, pass }: Execution, params: Params): boolean {
+export function isUnknownInBlindPass({ task: { module }, pass }: Execution, params: Params): boolean {
   const { isBlind, hasSkippedChanges } = pass.dryRun;
   if (!isBlind) return false;
   if (module.kind === 'control') return module.control(params).some(({ kind }) => kind === 'ask' || kind === 'job');

@@ -3,14 +3,14 @@ import { Failure } from '../../../core/failure.ts';
 import { isCompleted, type RecordedResult } from '../../../core/recorded-run.ts';
 import { isMap, OTHER_FIELDS, type Value } from '../../../core/value.ts';
 import type { TaskFault } from '../fault.ts';
-import type { Recollection } from '../parts.ts';
+import type { RecalledResult } from '../parts.ts';
 import { type ExecutionResult, skippedRegister, withReachability } from '../result.ts';
 import type { Pass } from '../state/pass.ts';
-import { reportRecollection } from '../state/report.ts';
+import { reportRecalledResult } from '../state/report.ts';
 import { jsonOf } from '../variables/values.ts';
 import type { Execution } from './execution.ts';
 import { factsHost } from './facts.ts';
-import { restoreGrowth } from './grow-inventory.ts';
+import { restoreInventoryAddition } from './grow-inventory.ts';
 import { withHiddenValues } from './hidden-result.ts';
 import { restoreIncludedVars } from './included-vars.ts';
 import { restoreAnswer } from './kinds/control.ts';
@@ -19,17 +19,18 @@ import { jobAt } from './run-detached.ts';
 /** Restores a recorded result, with its facts and evidence. Returns undefined if the task must run again. */
 export async function restoreResult(
   execution: Execution,
-  recalled: Recollection,
+  recalled: RecalledResult,
 ): Promise<ExecutionResult | undefined> {
   const { pass, task, where } = execution;
-  const { record, runsAgain } = await completed(recalled, execution);
-  reportRecollection({ record, runsAgain }, where, pass);
+  const { record, runsAgain } = await fillInHiddenValues(recalled, execution);
+  reportRecalledResult({ record, runsAgain }, where, pass);
   if (runsAgain) return undefined;
   for (const [name, value] of Object.entries(record.facts))
     pass.variables.setFact(factsHost(task, record.where), name, value);
   if (isCompleted(record)) restoreIncludedVars(execution, factsHost(task, record.where), record.result);
   if (task.poll) restoreJob(where, record.result, pass);
-  if (task.module.kind === 'control' && task.module.addsHosts) restoreGrowth(where.host, record.result, pass);
+  if (task.module.kind === 'control' && task.module.addsHosts)
+    restoreInventoryAddition(where.host, record.result, pass);
   if (task.module.kind === 'act' && task.module.proves && isCompleted(record)) {
     pass.evidence.push(...(record.proved ?? task.module.proves(record.result, record.endedAtMs)));
   }
@@ -45,7 +46,7 @@ export async function restoreResult(
   };
 }
 
-async function completed(recalled: Recollection, execution: Execution): Promise<Recollection> {
+async function fillInHiddenValues(recalled: RecalledResult, execution: Execution): Promise<RecalledResult> {
   const { resume, connections } = execution.pass;
   const { withheld, status, where } = recalled.record;
   if (recalled.runsAgain || !withheld || status === 'skipped' || connections.frozen) return recalled;

@@ -4,7 +4,13 @@ import { Failure } from '../../../core/failure.ts';
 import type { Template } from '../../../core/template.ts';
 import { type Json, Unknown, unknownIn, type Value } from '../../../core/value.ts';
 import { faultOf, isCatchable } from '../fault.ts';
-import { commonFields, type Done, type ModuleOutcome, type OpenConditions, secretsOf } from '../result.ts';
+import {
+  type CompletedOutcome,
+  commonFields,
+  type ModuleOutcome,
+  secretsOf,
+  type UnevaluatedConditions,
+} from '../result.ts';
 import {
   allHold,
   jsonOf,
@@ -22,7 +28,7 @@ import { acceptedFailure } from './failures/failed-attempt.ts';
 import { startTaskTimeout } from './failures/time-limit.ts';
 import { applyModule } from './kinds/apply-module.ts';
 import { checkKnownParameters } from './known-parameters.ts';
-import { isOutOfSight, isSameInCheckMode, modeOf, onlyReads } from './mode.ts';
+import { isSameInCheckMode, isUnknownInBlindPass, modeOf, onlyReads } from './mode.ts';
 
 /** Records whether an action that must run only once has started. */
 export interface OnceOnly {
@@ -56,7 +62,7 @@ export async function runAttempt(
   // The run will gather these facts anew, so it does not matter if they are lost.
   if (pass.resume.lookAhead && task.module.kind === 'observe' && task.module.setsFacts)
     pass.variables.clearFacts(factsHost(task, execution.where));
-  if (isOutOfSight(execution, params)) return unseenOutcome(execution);
+  if (isUnknownInBlindPass(execution, params)) return blindOutcome(execution);
   const mode = modeOf(execution, params);
   if (pass.check && !isSameInCheckMode(execution, params)) pass.dryRun.noteDifference();
   const timeout = startTaskTimeout(execution);
@@ -82,14 +88,14 @@ export async function runAttempt(
   }
   if (outcome.kind === 'unknown' || outcome.assumed) return outcome;
   // A module that can make changes may return other fields in check mode.
-  if (pass.dryRun.isBlind && ['act', 'converge'].includes(task.module.kind)) return unseenOutcome(execution);
+  if (pass.dryRun.isBlind && ['act', 'converge'].includes(task.module.kind)) return blindOutcome(execution);
   const done = { ...outcome, result: { ...outcome.result, ...attemptCount } };
   for (const secret of secretsOf(task.module, done.result)) pass.deps.hide(jsonOf(secret));
   if (read) endRead(read, done);
   return evaluateConditions(execution, done, once, isAccepted);
 }
 
-function endRead(attempt: AttemptContext, { result }: Done): void {
+function endRead(attempt: AttemptContext, { result }: CompletedOutcome): void {
   const { task, where, pass } = attempt;
   pass.progress.endChange(where);
   if (pass.check || task.noLog || task.register === undefined) return;
@@ -109,7 +115,12 @@ async function repeatIfDisturbed(error: unknown, attempt: AttemptContext, once: 
  * Evaluates the task's conditions on its result. `isAccepted` means that `failed_when` has already accepted the
  * module's failure. Throws Failure `condition-not-met`.
  */
-function evaluateConditions(execution: Execution, outcome: Done, once: OnceOnly, isAccepted: boolean): Done {
+function evaluateConditions(
+  execution: Execution,
+  outcome: CompletedOutcome,
+  once: OnceOnly,
+  isAccepted: boolean,
+): CompletedOutcome {
   const { task } = execution;
   const changes = task.changedWhen && evaluateFor('changed_when_result', task.changedWhen, execution, outcome);
   const done = { ...outcome, changed: valueIfKnown(changes ?? outcome.changed) ?? outcome.changed };
@@ -124,7 +135,7 @@ function evaluateConditions(execution: Execution, outcome: Done, once: OnceOnly,
     const why = once.isFinal() ? ', and the task is not repeated, because it must run only once' : '';
     throw conditionFailure(`its \`until\` is false${why}`, task.until, judged);
   }
-  const open = openConditions({ changes, hasFailed, stops });
+  const open = unevaluatedConditions({ changes, hasFailed, stops });
   return open ? { ...judged, open } : judged;
 }
 
@@ -134,7 +145,7 @@ function ignoresUntil({ task, names, play }: Execution): boolean {
 }
 
 /** Adds `failed_when_result` to the result, as Ansible does. */
-const withVerdict = (done: Done, hasFailed: boolean): Done => ({
+const withVerdict = (done: CompletedOutcome, hasFailed: boolean): CompletedOutcome => ({
   ...done,
   result: { ...done.result, failed_when_result: hasFailed },
 });
@@ -142,7 +153,7 @@ const withVerdict = (done: Done, hasFailed: boolean): Done => ({
 type ConditionResult = boolean | Unknown | undefined;
 
 /** Check mode: lists the conditions on the result that depend on tasks that were not run. */
-function openConditions({
+function unevaluatedConditions({
   changes,
   hasFailed,
   stops,
@@ -150,7 +161,7 @@ function openConditions({
   changes: ConditionResult;
   hasFailed: ConditionResult;
   stops: ConditionResult;
-}): OpenConditions | undefined {
+}): UnevaluatedConditions | undefined {
   const conditions = [
     ['it changes something', changes],
     ['it fails', hasFailed],
@@ -167,7 +178,7 @@ function openConditions({
   return { fields, text: texts.join(', ') };
 }
 
-const unseenOutcome = ({ where }: Execution): ModuleOutcome => ({
+const blindOutcome = ({ where }: Execution): ModuleOutcome => ({
   kind: 'unknown',
   because: new Unknown(describeResult(where)),
   changes: [],
@@ -182,7 +193,11 @@ async function unknownOutcome(execution: Execution, args: Value, because: Unknow
 }
 
 /** Evaluates conditions on the result, which they access through the task's register. */
-function evaluate(conditions: readonly Template[], { task, names }: Execution, done: Done): boolean | Unknown {
+function evaluate(
+  conditions: readonly Template[],
+  { task, names }: Execution,
+  done: CompletedOutcome,
+): boolean | Unknown {
   const register = commonFields({ changed: done.changed }, done.result);
   return allHold(conditions, withRegister(task, names, register));
 }
@@ -192,7 +207,7 @@ function evaluateFor(
   name: 'changed_when_result' | 'failed_when_result',
   conditions: readonly Template[],
   execution: Execution,
-  done: Done,
+  done: CompletedOutcome,
 ): boolean | Unknown {
   try {
     return evaluate(conditions, execution, done);
@@ -202,10 +217,10 @@ function evaluateFor(
   }
 }
 
-const fieldsOf = ({ result, changed }: Done): Readonly<Record<string, Json>> =>
+const fieldsOf = ({ result, changed }: CompletedOutcome): Readonly<Record<string, Json>> =>
   Object.fromEntries(Object.entries({ ...result, changed }).map(([key, value]) => [key, jsonOf(value)]));
 
-function conditionFailure(message: string, [first]: readonly Template[], done: Done): Failure {
+function conditionFailure(message: string, [first]: readonly Template[], done: CompletedOutcome): Failure {
   return new Failure('condition-not-met', message, {
     result: fieldsOf(done),
     span: first?.span,

@@ -32,7 +32,7 @@ export function startDetached(
       reportEnd(job, result, startMs);
       return isMap(result.register) ? result.register : {};
     } catch (error) {
-      return failed(job, error, startMs);
+      return recordJobFailure(job, error, startMs);
     }
   });
   return {
@@ -51,7 +51,7 @@ export function jobAt(where: Where, id: string): Where {
  * Records a background job's failure, which counts only if `async_status` queries it. Losing the host, often to an
  * intended reboot, does not stop the run.
  */
-function failed(job: Execution, error: unknown, startMs: number): ValueMap {
+function recordJobFailure(job: Execution, error: unknown, startMs: number): ValueMap {
   const fault = faultOf(error);
   const isGone = fault.kind === 'unreachable' || fault.failure.code === 'answer-lost';
   const result = isGone ? { changes: [], register: failedRegister(fault) } : failedResult(job, error);

@@ -3,14 +3,14 @@ import type { Task } from '../../../core/plan.ts';
 import { isMap, Unknown } from '../../../core/value.ts';
 import { withoutUndefined } from '../../../core/without-undefined.ts';
 import {
+  type CompletedOutcome,
   commonFields,
-  type Done,
   type ExecutionResult,
   type ModuleOutcome,
   skippedRegister,
   withReachability,
 } from '../result.ts';
-import { type Names, valuesLayer } from '../variables/scope.ts';
+import { type VariableScope, valuesLayer } from '../variables/scope.ts';
 import { firstFailing } from '../variables/values.ts';
 import { failedResult, reportEnd, skippedResult, unknownResult } from './end-execution.ts';
 import { conditionsOf, type Execution, isLive } from './execution.ts';
@@ -25,8 +25,8 @@ import { delegateOf, type Target, targetOn } from './target.ts';
  * and never throws. See `Resume.recall` for `live`.
  */
 export async function runTaskOnHost(execution: Execution, live = isLive(execution)): Promise<ExecutionResult> {
-  const recollection = execution.pass.resume.recall(execution.where, execution.task, live);
-  const restored = recollection && (await restoreResult(execution, recollection));
+  const recalled = execution.pass.resume.recall(execution.where, execution.task, live);
+  const restored = recalled && (await restoreResult(execution, recalled));
   if (restored) {
     recordLeftFiles(execution, restored);
     passOnResult(execution, restored);
@@ -61,8 +61,8 @@ export async function runTaskOnHost(execution: Execution, live = isLive(executio
     result = { ...failedResult(execution, error), on };
   }
   // A task that runs again has still made its change.
-  if (recollection?.record.status === 'changed' && result.status === 'ok' && isMap(result.register)) {
-    const { changes, notMade } = recollection.record;
+  if (recalled?.record.status === 'changed' && result.status === 'ok' && isMap(result.register)) {
+    const { changes, notMade } = recalled.record;
     const register = { ...result.register, changed: true };
     result = { ...result, status: 'changed', changes, register, ...withoutUndefined({ notMade }) };
   }
@@ -76,14 +76,14 @@ function passOnResult({ task, pass }: Execution, { status, register }: Execution
 }
 
 /** Adds `ansible_delegated_vars`: the variables of the host that does the task for `host`. */
-function withDelegatedVars(names: Names, host: string, delegate: string): Names {
+function withDelegatedVars(names: VariableScope, host: string, delegate: string): VariableScope {
   const vars = Object.defineProperty({}, delegate, {
     enumerable: true,
     get: () => {
       const hostvars = names.get('hostvars') ?? null;
       const all = (isMap(hostvars) ? hostvars[delegate] : null) ?? null;
-      const own = isMap(all) ? Object.getOwnPropertyDescriptors(all) : {};
-      return Object.defineProperties({}, { ...own, inventory_hostname: { enumerable: true, value: host } });
+      const descriptors = isMap(all) ? Object.getOwnPropertyDescriptors(all) : {};
+      return Object.defineProperties({}, { ...descriptors, inventory_hostname: { enumerable: true, value: host } });
     },
   });
   return names.with(valuesLayer('handed', { ansible_delegated_vars: vars }));
@@ -124,13 +124,16 @@ function resultOf(task: Task, outcome: ModuleOutcome): ExecutionResult {
     changes,
     register,
     ...(facts ? { facts } : {}),
-    ...(status === 'ok' ? answerOf(task.module, outcome) : {}),
+    ...(status === 'ok' ? verdictOf(task.module, outcome) : {}),
     ...withoutUndefined({ text: texts.length > 0 ? texts.join('\n') : undefined, notMade }),
   };
 }
 
 /** Returns the yes-or-no verdict of a module that checks something. */
-function answerOf({ answer }: Module, { answer: knownAnswer, result }: Done): Pick<Done, 'answer'> {
-  if (knownAnswer) return { answer: knownAnswer };
+function verdictOf(
+  { answer }: Module,
+  { answer: knownVerdict, result }: CompletedOutcome,
+): Pick<CompletedOutcome, 'answer'> {
+  if (knownVerdict) return { answer: knownVerdict };
   return answer ? { answer: answer(result) ? 'yes' : 'no' } : {};
 }

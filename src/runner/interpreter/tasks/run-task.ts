@@ -10,7 +10,7 @@ import type { HostContext, StepContext } from '../state/host-context.ts';
 import type { Pass } from '../state/pass.ts';
 import { varsLayer } from '../variables/scope.ts';
 import { shippedTaskName, taskName } from '../variables/step-name.ts';
-import { numberIfKnown, ownDiff } from '../variables/values.ts';
+import { numberIfKnown, taskDiffSetting } from '../variables/values.ts';
 import { isInstant, startReadAhead } from './ahead/read-ahead.ts';
 import { failedResult } from './end-execution.ts';
 import type { Execution } from './execution.ts';
@@ -35,10 +35,10 @@ export async function runTask(
   announceTask(task, contexts, stepContext, once);
   if (once) return await runOnce(task, contexts, stepContext);
 
-  const turns = turnsOf(task, contexts, stepContext);
-  const ends = await Promise.allSettled(atOnce.map(context => runOnHost(task, context, stepContext, turns)));
-  const results = [...valuesOf(ends)];
-  for (const context of oneByOne) results.push(await runOnHost(task, context, stepContext, turns));
+  const semaphore = semaphoreFor(task, contexts, stepContext);
+  const settled = await Promise.allSettled(atOnce.map(context => runOnHost(task, context, stepContext, semaphore)));
+  const results = [...valuesOf(settled)];
+  for (const context of oneByOne) results.push(await runOnHost(task, context, stepContext, semaphore));
 
   const faults: Faults = new Map();
   for (const [i, { host }] of contexts.entries()) {
@@ -56,7 +56,7 @@ function announceTask(task: Task, contexts: readonly HostContext[], stepContext:
   const name = taskName(task, names);
   const phase = phaseOf(task, name, stepContext);
   if (task.noLog) pass.hiddenTasks.noLog.add(task.id);
-  if (task.diff && contexts.some(context => ownDiff(task, namesOf(context)) === false))
+  if (task.diff && contexts.some(context => taskDiffSetting(task, namesOf(context)) === false))
     pass.hiddenTasks.noDiff.add(task.id);
   pass.emit({
     type: 'task-started',
@@ -80,13 +80,13 @@ function isRunOnce({ module, runOnce, vars }: Task, hosts: readonly HostContext[
 }
 
 /** Returns a semaphore that admits `forks` hosts at once, or `throttle` if that is lower. */
-function turnsOf(task: Task, [context]: readonly HostContext[], { forks, play, pass }: StepContext): Semaphore {
+function semaphoreFor(task: Task, [context]: readonly HostContext[], { forks, play, pass }: StepContext): Semaphore {
   const limit = task.throttle && context ? numberIfKnown(task.throttle, context.names, 'throttle') : undefined;
-  const turns = new Semaphore(limit ? Math.min(forks, limit) : forks);
-  if (!limit || !play.free) return turns;
+  const semaphore = new Semaphore(limit ? Math.min(forks, limit) : forks);
+  if (!limit || !play.free) return semaphore;
   // With the `free` strategy, hosts reach the task separately, so they must share one semaphore.
-  const shared = pass.shared.throttleTurns.get(task.id) ?? turns;
-  pass.shared.throttleTurns.set(task.id, shared);
+  const shared = pass.shared.throttleSemaphores.get(task.id) ?? semaphore;
+  pass.shared.throttleSemaphores.set(task.id, shared);
   return shared;
 }
 
@@ -100,23 +100,23 @@ async function runOnce(task: Task, contexts: readonly HostContext[], stepContext
   const onAllHosts = (fault: TaskFault | undefined): Faults =>
     new Map(fault ? contexts.map(({ host }) => [host, fault]) : []);
   const key = JSON.stringify([task.id, stepContext.iterationKeys]);
-  const isAsInAnsible = stepContext.play.semantics === 'ansible';
-  const earlierBatch = isAsInAnsible ? undefined : pass.shared.runOnceResults.get(key);
+  const hasAnsibleSemantics = stepContext.play.semantics === 'ansible';
+  const earlierBatch = hasAnsibleSemantics ? undefined : pass.shared.runOnceResults.get(key);
   const recordedHost = pass.resume.hostOf(task.id, within);
   const isRecorded = ({ host }: HostContext) => host === recordedHost;
   let result = earlierBatch && earlierBatch.batch !== batch ? earlierBatch.result : undefined;
-  const turns = new Semaphore(1);
+  const semaphore = new Semaphore(1);
   for (const context of contexts.toSorted((a, b) => Number(isRecorded(b)) - Number(isRecorded(a)))) {
     if (result) break;
-    const hostResult = await runOnHost(task, context, stepContext, turns);
+    const hostResult = await runOnHost(task, context, stepContext, semaphore);
     if (!hostResult) return onAllHosts(pass.halted(cleaning));
-    if (isAsInAnsible || hostResult.status !== 'skipped') result = hostResult;
+    if (hasAnsibleSemantics || hostResult.status !== 'skipped') result = hostResult;
   }
   if (!result) return new Map();
   pass.shared.runOnceResults.set(key, { result, batch });
   for (const { host } of contexts) {
     registerResult(task, host, result, pass);
-    if (!isAsInAnsible) stepContext.roleRun?.started.add(host);
+    if (!hasAnsibleSemantics) stepContext.roleRun?.started.add(host);
     if (task.delegateFacts) continue;
     for (const [name, value] of Object.entries(result.facts ?? {})) pass.variables.setFact(host, name, value);
   }
@@ -128,10 +128,10 @@ async function runOnHost(
   task: Task,
   { host, names: hostNames }: HostContext,
   stepContext: StepContext,
-  turns: Semaphore,
+  semaphore: Semaphore,
 ): Promise<ExecutionResult | undefined> {
   const { pass, within, cleaning } = stepContext;
-  const turn = await turns.acquire();
+  const permit = await semaphore.acquire();
   try {
     if (pass.halted(cleaning)) return undefined;
     await startReadAhead(task, { host, names: hostNames }, stepContext);
@@ -145,7 +145,7 @@ async function runOnHost(
     if (result.status !== 'skipped') stepContext.roleRun?.started.add(host);
     return notifyHandlers(execution, result);
   } finally {
-    turn.release();
+    permit.release();
   }
 }
 

@@ -3,7 +3,7 @@ import type { Task } from '../../../core/plan.ts';
 import type { Scope } from '../../../core/template.ts';
 import { Unknown } from '../../../core/value.ts';
 import { executionHost, loginOf } from '../hosts/login.ts';
-import { namesOfDelegate } from '../state/host-context.ts';
+import { scopeOfDelegate } from '../state/host-context.ts';
 import { textOf } from '../variables/values.ts';
 import type { Execution } from './execution.ts';
 
@@ -18,13 +18,13 @@ export function targetOn(execution: Execution, name: string): Target | Unknown {
   const host = pass.inventory.hosts.get(name);
   // A control module needs no connection, and may be about to set the variables for one.
   if (!host || task.module.kind === 'control') return { on: name };
-  const ofHost = name === where.host ? names : names.onHost(namesOfDelegate(execution, name));
-  const reached = loginOf(task, names, host, ofHost.withoutLogin());
-  if (reached instanceof Unknown) return reached;
-  const target = executionHost(host, reached.login, pass.inventory);
-  if (reached.becomePassword !== undefined) {
-    pass.deps.hide(reached.becomePassword);
-    pass.connections.becomePasswords.set(target.on, reached.becomePassword);
+  const hostScope = name === where.host ? names : names.onHost(scopeOfDelegate(execution, name));
+  const taskLogin = loginOf(task, names, host, hostScope.withoutLogin());
+  if (taskLogin instanceof Unknown) return taskLogin;
+  const target = executionHost(host, taskLogin.login, pass.inventory);
+  if (taskLogin.becomePassword !== undefined) {
+    pass.deps.hide(taskLogin.becomePassword);
+    pass.connections.becomePasswords.set(target.on, taskLogin.becomePassword);
   }
   return target;
 }

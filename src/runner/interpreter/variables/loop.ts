@@ -3,7 +3,7 @@ import { VARIABLE_NAME } from '../../../core/host.ts';
 import type { Loop } from '../../../core/plan.ts';
 import { isList, OMIT, Unknown, type Value, type ValueMap } from '../../../core/value.ts';
 import { withoutUndefined } from '../../../core/without-undefined.ts';
-import { type Names, valuesLayer } from './scope.ts';
+import { type VariableScope, valuesLayer } from './scope.ts';
 import { textOf, throwIfLost } from './values.ts';
 
 /**
@@ -11,7 +11,7 @@ import { textOf, throwIfLost } from './values.ts';
  * label.
  */
 export interface Iteration {
-  readonly names: Names;
+  readonly names: VariableScope;
   /** Names the iteration in events. If the items are hidden, it is their number. */
   readonly label?: string;
   /** The label as it would be without `no_log`. Hosts whose keys are equal share the iteration. */
@@ -25,7 +25,7 @@ export interface Iteration {
  * Returns the iterations of a loop, or `Unknown` if its list is unknown. Throws Failure if the loop's value is not a
  * list.
  */
-export function iterationsOf(loop: Loop, names: Names, isHidden = false): readonly Iteration[] | Unknown {
+export function iterationsOf(loop: Loop, names: VariableScope, isHidden = false): readonly Iteration[] | Unknown {
   const list = loop.list.render(names);
   if (list instanceof Unknown) return list;
   if (!isList(list)) {
@@ -59,7 +59,7 @@ export function iterationsOf(loop: Loop, names: Names, isHidden = false): readon
   });
 }
 
-function variableOf({ variable, computedVariable }: Loop, names: Names): string | Unknown {
+function variableOf({ variable, computedVariable }: Loop, names: VariableScope): string | Unknown {
   if (!computedVariable) return variable;
   const name = computedVariable.render(names);
   if (name === OMIT || name === '') return variable;

@@ -1,11 +1,11 @@
 import type { Handler, Include } from '../../../core/plan.ts';
-import type { Names } from './scope.ts';
+import type { VariableScope } from './scope.ts';
 
 /** An `include_role` that a host has entered. */
 export interface RoleInclude {
   readonly role: string;
   /** The variables inside the role. As in Ansible, those of a loop are the ones of its latest item. */
-  names: Names;
+  names: VariableScope;
   /** True if the include passes `vars`, so that its handlers may do something else than those of another one. */
   readonly passesVars: boolean;
 }
@@ -19,7 +19,7 @@ export class RoleIncludes {
   readonly #latest = new Map<string, { readonly place: string; readonly include: RoleInclude }>();
 
   /** Notes that a host enters an included role. `within` holds the items of the loops around the include. */
-  enter(step: Include, within: readonly string[], host: string, names: Names): void {
+  enter(step: Include, within: readonly string[], host: string, names: VariableScope): void {
     if (!step.role) return;
     const key = keyOf(step, host, step.role.name);
     const place = JSON.stringify([step.id, within]);

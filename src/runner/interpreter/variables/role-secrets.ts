@@ -15,7 +15,7 @@ import {
 import { isMap, type Json, Unknown, unknownIn } from '../../../core/value.ts';
 import type { RunDeps } from '../../run-deps.ts';
 import { iterationsOf } from './loop.ts';
-import { Names, valuesLayer, varsLayer } from './scope.ts';
+import { VariableScope, valuesLayer, varsLayer } from './scope.ts';
 import { jsonOf } from './values.ts';
 
 /**
@@ -24,13 +24,13 @@ import { jsonOf } from './values.ts';
  */
 export function secretsOfRole(
   { argumentSpecs, defaults, vars, params, blockVars }: RoleScope,
-  names: Names,
+  names: VariableScope,
 ): readonly Json[] {
   if (!argumentSpecs) return [];
   return [
-    ...secretArguments(argumentSpecs, name => whereKnown(() => names.get(name))),
+    ...secretArguments(argumentSpecs, name => evaluateIfKnown(() => names.get(name))),
     ...[defaults, vars, params, blockVars].flatMap(layer =>
-      secretArguments(argumentSpecs, name => whereKnown(() => layer.get(name)?.render(names))),
+      secretArguments(argumentSpecs, name => evaluateIfKnown(() => layer.get(name)?.render(names))),
     ),
   ];
 }
@@ -40,7 +40,7 @@ export function secretsOfRole(
  * that depend on tasks are added when their role is entered.
  */
 export function secretsOfPlan({ plays }: Plan, inventory: Inventory): readonly Json[] {
-  const ofPlays = plays.flatMap(play => [
+  const playSecrets = plays.flatMap(play => [
     ...play.secretParams.map(name => play.params[name] ?? null),
     ...writtenPasswords(play),
     ...(mayHaveSecrets(play) ? play.hosts.flatMap(host => secretsOnHost(play, host, inventory)) : []),
@@ -49,21 +49,21 @@ export function secretsOfPlan({ plays }: Plan, inventory: Inventory): readonly J
     host.becomePassword,
     host.etcdVars?.etcdctl_password,
   ]);
-  return [...ofPlays, ...new Set(passwords.filter(password => password !== undefined))];
+  return [...playSecrets, ...new Set(passwords.filter(password => password !== undefined))];
 }
 
 const PASSWORD_NAMES = Object.keys(connectionVarNames).filter(name => connectionVarNames[name] === 'becomePassword');
 
 /** Returns the sudo passwords that are set in the variables of a play and its steps. */
 function writtenPasswords(play: Play): readonly Json[] {
-  const ofPlay = [play.roleDefaults, play.vars, play.fileVars, play.roleVars].flatMap(vars => vars ?? []);
-  const ofSteps = [...stepsOf([...play.tasks, ...play.handlers])].map(({ step }) => step.vars);
-  const templates = [...ofPlay, ...ofSteps].flatMap(vars => PASSWORD_NAMES.flatMap(name => vars.get(name) ?? []));
-  const names = new Names(new Map(), [
-    ...ofPlay.flatMap(vars => varsLayer('play', vars)),
+  const playVars = [play.roleDefaults, play.vars, play.fileVars, play.roleVars].flatMap(vars => vars ?? []);
+  const stepVars = [...stepsOf([...play.tasks, ...play.handlers])].map(({ step }) => step.vars);
+  const templates = [...playVars, ...stepVars].flatMap(vars => PASSWORD_NAMES.flatMap(name => vars.get(name) ?? []));
+  const names = new VariableScope(new Map(), [
+    ...playVars.flatMap(vars => varsLayer('play', vars)),
     valuesLayer('params', play.params),
   ]);
-  return templates.map(template => jsonOf(whereKnown(() => template.render(names)) ?? null));
+  return templates.map(template => jsonOf(evaluateIfKnown(() => template.render(names)) ?? null));
 }
 
 function mayHaveSecrets({ tasks, handlers }: Play): boolean {
@@ -79,7 +79,7 @@ function mayHaveSecrets({ tasks, handlers }: Play): boolean {
 
 function secretsOnHost(play: Play, name: string, { hosts }: Inventory): readonly Json[] {
   const { vars = {}, templates = new Map() } = hosts.get(name) ?? {};
-  const names = new Names(new Map([['inventory_hostname', () => name]]), [
+  const names = new VariableScope(new Map([['inventory_hostname', () => name]]), [
     ...varsLayer('role-defaults', play.roleDefaults ?? new Map()),
     valuesLayer('hosts-beside-playbook', vars),
     ...varsLayer('hosts-beside-playbook', templates),
@@ -91,7 +91,7 @@ function secretsOnHost(play: Play, name: string, { hosts }: Inventory): readonly
   return secretsIn([...play.tasks, ...play.handlers], names);
 }
 
-function secretsIn(steps: readonly Step[], names: Names): readonly Json[] {
+function secretsIn(steps: readonly Step[], names: VariableScope): readonly Json[] {
   return steps.flatMap(step => {
     switch (step.kind) {
       case 'block': {
@@ -100,8 +100,8 @@ function secretsIn(steps: readonly Step[], names: Names): readonly Json[] {
       }
       case 'include':
         return knownIterations(step, names).flatMap(iteration => {
-          const handed = iteration.with(...varsLayer(step.mode === 'import' ? 'block' : 'handed', step.vars));
-          const inner = step.role ? handed.inRole(step.role) : handed;
+          const includeScope = iteration.with(...varsLayer(step.mode === 'import' ? 'block' : 'handed', step.vars));
+          const inner = step.role ? includeScope.inRole(step.role) : includeScope;
           return [...(step.role ? secretsOfRole(step.role, inner) : []), ...secretsIn(step.body, inner)];
         });
       case 'task':
@@ -116,18 +116,18 @@ function secretsIn(steps: readonly Step[], names: Names): readonly Json[] {
  * Returns the secrets in a task's parameters. For a handler, it includes the secrets of the roles that the handler
  * belongs to.
  */
-function secretsOfTask({ module, args, vars, roles = [] }: Task, names: Names): readonly Json[] {
+function secretsOfTask({ module, args, vars, roles = [] }: Task, names: VariableScope): readonly Json[] {
   const scopes = roles.map((_, i) => roles.slice(0, i + 1).reduce((inner, role) => inner.inRole(role), names));
-  const ofRoles = roles.flatMap((role, i) => secretsOfRole(role, scopes[i] ?? names));
+  const roleSecrets = roles.flatMap((role, i) => secretsOfRole(role, scopes[i] ?? names));
   const inner = (scopes.at(-1) ?? names).with(...varsLayer('task', vars));
-  const params = module.secretsIn && whereKnown(() => args.render(inner));
+  const params = module.secretsIn && evaluateIfKnown(() => args.render(inner));
   const known = params === undefined || unknownIn(params) ? null : jsonOf(params);
-  return [...ofRoles, ...(isMap(known) ? (module.secretsIn?.(known) ?? []) : [])];
+  return [...roleSecrets, ...(isMap(known) ? (module.secretsIn?.(known) ?? []) : [])];
 }
 
 /** Returns the variable scope of each loop iteration, or just the outer scope if the items are not known yet. */
-function knownIterations({ loop }: Include | Task, names: Names): readonly Names[] {
-  const iterations = loop && whereKnown(() => iterationsOf(loop, names));
+function knownIterations({ loop }: Include | Task, names: VariableScope): readonly VariableScope[] {
+  const iterations = loop && evaluateIfKnown(() => iterationsOf(loop, names));
   return iterations === undefined || iterations instanceof Unknown
     ? [names]
     : iterations.map(iteration => iteration.names);
@@ -137,7 +137,7 @@ function knownIterations({ loop }: Include | Task, names: Names): readonly Names
  * Evaluates a value, or returns undefined if it depends on a task that has not run. The task itself reports any missing
  * value.
  */
-function whereKnown<T>(work: () => T): T | undefined {
+function evaluateIfKnown<T>(work: () => T): T | undefined {
   try {
     return work();
   } catch (error) {
@@ -147,7 +147,7 @@ function whereKnown<T>(work: () => T): T | undefined {
 }
 
 /** Returns the variables that are visible inside a role, and masks the role's secrets from now on. */
-export function enterRole(role: RoleScope, names: Names, { hide }: Pick<RunDeps, 'hide'>): Names {
+export function enterRole(role: RoleScope, names: VariableScope, { hide }: Pick<RunDeps, 'hide'>): VariableScope {
   const inside = names.inRole(role);
   for (const secret of secretsOfRole(role, inside)) hide(secret);
   return inside;

@@ -9,7 +9,7 @@ export class RunInventory implements Inventory {
   readonly hosts: Map<string, InventoryHost>;
   readonly groups: Map<string, readonly string[]>;
   readonly clusters?: NonNullable<Inventory['clusters']>;
-  #given: Inventory;
+  #base: Inventory;
   /** Hosts that tasks have added. */
   readonly #added = new Set<string>();
   /** The variables that tasks have added, by host. */
@@ -20,7 +20,7 @@ export class RunInventory implements Inventory {
   readonly #joined = new Map<string, ReadonlySet<string>>();
 
   constructor(given: Inventory) {
-    this.#given = given;
+    this.#base = given;
     this.origin = given.origin;
     if (given.clusters) this.clusters = given.clusters;
     this.hosts = new Map(given.hosts);
@@ -29,7 +29,7 @@ export class RunInventory implements Inventory {
 
   /** Replaces the base inventory and reapplies the additions made by tasks. */
   replace(given: Inventory): void {
-    this.#given = given;
+    this.#base = given;
     this.hosts.clear();
     this.groups.clear();
     for (const [name, host] of given.hosts) this.hosts.set(name, host);
@@ -40,7 +40,7 @@ export class RunInventory implements Inventory {
       for (const group of groups) this.#join(name, group);
     }
     for (const name of new Set([...this.#vars.keys(), ...this.#joined.keys()]))
-      if (this.#added.has(name) || given.hosts.has(name)) this.#workOut(name);
+      if (this.#added.has(name) || given.hosts.has(name)) this.#recomputeHost(name);
   }
 
   /** Adds a host, or adds variables to an existing one. Returns true if that changes anything. */
@@ -52,36 +52,36 @@ export class RunInventory implements Inventory {
     this.#vars.set(name, { ...this.#vars.get(name), ...vars });
     if (isNew) this.#added.add(name);
     if (isNew) this.#join(name, 'all');
-    this.#workOut(name);
+    this.#recomputeHost(name);
     return true;
   }
 
   /** Returns a host's literal variables. Values added by tasks keep type details that JSON would lose. */
   valuesOf(host: InventoryHost): ValueMap {
-    return { ...withoutUndefined({ ansible_host: unnamedAddress(host) }), ...host.vars, ...this.#vars.get(host.name) };
+    return { ...withoutUndefined({ ansible_host: implicitAddress(host) }), ...host.vars, ...this.#vars.get(host.name) };
   }
 
   /** Adds a host to a group and its ancestors. Returns true if the host is new to the group. */
   joinGroup(name: string, group: string): boolean {
     const hasJoined = this.#join(name, group);
     if (hasJoined) this.#joined.set(name, new Set([...(this.#joined.get(name) ?? []), group]));
-    if (hasJoined) this.#workOut(name);
+    if (hasJoined) this.#recomputeHost(name);
     return hasJoined;
   }
 
   /** Makes a group a child of `parent`. Returns true if it was not one already. */
-  putInto(parent: string, group: string): boolean {
+  addChildGroup(parent: string, group: string): boolean {
     if (this.#parentsOf(group).includes(parent) || parent === group) return false;
     this.#parents.set(group, new Set([...(this.#parents.get(group) ?? []), parent]));
     for (const host of this.groups.get(group) ?? []) {
       this.#join(host, parent);
-      this.#workOut(host);
+      this.#recomputeHost(host);
     }
     return true;
   }
 
   #parentsOf(group: string): readonly string[] {
-    return [...(this.#given.parentsOf?.(group) ?? []), ...(this.#parents.get(group) ?? [])];
+    return [...(this.#base.parentsOf?.(group) ?? []), ...(this.#parents.get(group) ?? [])];
   }
 
   #join(name: string, group: string): boolean {
@@ -103,18 +103,18 @@ export class RunInventory implements Inventory {
   }
 
   /** Recomputes a host's variables and connection settings from its groups. */
-  #workOut(name: string): void {
+  #recomputeHost(name: string): void {
     const groups = [...this.groups].filter(([, hosts]) => hosts.includes(name)).map(([group]) => group);
     const vars = Object.fromEntries(
       Object.entries(this.#vars.get(name) ?? {}).map(([key, value]) => [key, jsonOf(value)]),
     );
-    const host = this.#given.grownHost?.(name, { vars, groups, parentsOf: group => this.#parentsOf(group) });
+    const host = this.#base.hostWithAdditions?.(name, { vars, groups, parentsOf: group => this.#parentsOf(group) });
     this.hosts.set(name, host ?? { ...(this.hosts.get(name) ?? { name, connection: 'ssh', address: name }), vars });
   }
 }
 
 /** Returns a host's address if no variable gives it, as in the inventory of BCM. Playbooks get it as `ansible_host`. */
-export function unnamedAddress({ name, address, vars, templates, isImplicit }: InventoryHost): string | undefined {
+export function implicitAddress({ name, address, vars, templates, isImplicit }: InventoryHost): string | undefined {
   const isNamed = ['ansible_host', 'ansible_ssh_host'].some(key => Object.hasOwn(vars, key) || templates?.has(key));
   return isNamed || isImplicit || address === name ? undefined : address;
 }

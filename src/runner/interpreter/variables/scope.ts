@@ -1,6 +1,6 @@
 import type { Play, RoleScope } from '../../../core/plan.ts';
 import { byLevel, type Level } from '../../../core/precedence.ts';
-import type { Derived, Machine, Scope, Template } from '../../../core/template.ts';
+import type { DerivationListener, Machine, Scope, Template } from '../../../core/template.ts';
 import { isMap, mergedMaps, type Value } from '../../../core/value.ts';
 
 /** Variables of one origin. `values` are constant; `vars` are rendered at each use, as in Ansible. */
@@ -20,20 +20,26 @@ interface ScopeOptions extends Pick<Scope, 'derived' | 'machine' | 'overridesMac
  * The precedence levels whose variables are specific to a host. They include `vars_files`, whose file names can depend
  * on the host.
  */
-const OF_HOST: ReadonlySet<Level> = new Set(['hosts-beside-playbook', 'facts', 'vars-files', 'included-vars', 'found']);
+const HOST_LEVELS: ReadonlySet<Level> = new Set([
+  'hosts-beside-playbook',
+  'facts',
+  'vars-files',
+  'included-vars',
+  'found',
+]);
 
 /**
  * A task's variable scope, as layers from the highest precedence to the lowest. `fixed` variables cannot be overridden.
  * A variable is rendered in the scope that uses it, so a play's variables may use a loop's item. A variable that refers
  * to its own name gets the value from the next lower layer.
  */
-export class Names implements Scope {
+export class VariableScope implements Scope {
   readonly #fixed: ReadonlyMap<string, () => Value>;
   readonly #layers: readonly Layer[];
   readonly #options: ScopeOptions;
   readonly #rendering = new Set<Template>();
 
-  readonly derived: Derived | undefined;
+  readonly derived: DerivationListener | undefined;
   readonly machine: Machine | undefined;
   readonly overridesMachine: boolean | undefined;
 
@@ -81,47 +87,55 @@ export class Names implements Scope {
 
   /** Returns the names that the playbook sets, as opposed to those of the host and its results. */
   namesOfPlaybook(): ReadonlySet<string> {
-    const layers = this.#layers.filter(({ level }) => !OF_HOST.has(level) && byLevel(level, 'play') >= 0);
-    return new Set(new Names(new Map(), layers).names());
+    const layers = this.#layers.filter(({ level }) => !HOST_LEVELS.has(level) && byLevel(level, 'play') >= 0);
+    return new Set(new VariableScope(new Map(), layers).names());
   }
 
   /** Returns this scope with additional layers. Each overrides the existing layers of the same level. */
-  with(...layers: readonly Layer[]): Names {
-    return new Names(this.#fixed, [...this.#layers.toReversed(), ...layers], this.#options);
+  with(...layers: readonly Layer[]): VariableScope {
+    return new VariableScope(this.#fixed, [...this.#layers.toReversed(), ...layers], this.#options);
   }
 
   /** Returns this scope with another host's variables and facts. */
-  onHost(other: Names): Names {
-    const own = this.#layers.filter(({ level }) => !OF_HOST.has(level));
-    const ofHost = other.#layers.filter(({ level }) => OF_HOST.has(level));
-    return new Names(other.#fixed, [...own, ...ofHost].toReversed(), this.#options);
+  onHost(other: VariableScope): VariableScope {
+    const sharedLayers = this.#layers.filter(({ level }) => !HOST_LEVELS.has(level));
+    const hostLayers = other.#layers.filter(({ level }) => HOST_LEVELS.has(level));
+    return new VariableScope(other.#fixed, [...sharedLayers, ...hostLayers].toReversed(), this.#options);
   }
 
   /**
    * Returns this scope without access to the local machine, so expressions have no side effects. Values that need it
    * are unknown.
    */
-  withoutMachine(): Names {
+  withoutMachine(): VariableScope {
     return this.withMachine(undefined);
   }
 
-  withMachine(machine: Machine | undefined): Names {
-    return new Names(this.#fixed, this.#layers.toReversed(), { ...this.#options, machine, overridesMachine: true });
+  withMachine(machine: Machine | undefined): VariableScope {
+    return new VariableScope(this.#fixed, this.#layers.toReversed(), {
+      ...this.#options,
+      machine,
+      overridesMachine: true,
+    });
   }
 
   /** Returns this scope without the playbook's variables and params. Results and facts remain. */
-  withoutPlaybook(): Names {
+  withoutPlaybook(): VariableScope {
     const kept = this.#layers.filter(({ level }) => level === 'found' || byLevel(level, 'play') < 0);
-    return new Names(this.#fixed, kept.toReversed(), { ...this.#options, extraVars: undefined });
+    return new VariableScope(this.#fixed, kept.toReversed(), { ...this.#options, extraVars: undefined });
   }
 
   /** Returns this scope without the variables that merely report the login, so that they cannot determine it. */
-  withoutLogin(): Names {
-    return new Names(this.#fixed, this.#layers.filter(({ level }) => level !== 'login').toReversed(), this.#options);
+  withoutLogin(): VariableScope {
+    return new VariableScope(
+      this.#fixed,
+      this.#layers.filter(({ level }) => level !== 'login').toReversed(),
+      this.#options,
+    );
   }
 
   /** Returns this scope with a role's variables added. */
-  inRole({ params, blockVars, vars, defaults }: RoleScope): Names {
+  inRole({ params, blockVars, vars, defaults }: RoleScope): VariableScope {
     return this.with(
       ...varsLayer('role-params', params),
       ...varsLayer('block', blockVars),

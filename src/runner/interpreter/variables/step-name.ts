@@ -2,7 +2,7 @@ import type { Include, Task } from '../../../core/plan.ts';
 import type { Scope, Template } from '../../../core/template.ts';
 import { Unknown } from '../../../core/value.ts';
 import { iterationsOf } from './loop.ts';
-import { type Names, valuesLayer } from './scope.ts';
+import { type VariableScope, valuesLayer } from './scope.ts';
 import { textOf } from './values.ts';
 
 /**
@@ -28,7 +28,7 @@ export function includeName(include: Include, names: Scope | undefined): string 
 }
 
 /** The name of a whole task. In the name of a loop, `…` replaces what differs between items. */
-export function taskName(task: Task, names: Names | undefined): string {
+export function taskName(task: Task, names: VariableScope | undefined): string {
   const { loop, module } = task;
   if (!loop || !names) return stepName(task, module.name, names);
   const allItems = names.with(valuesLayer('handed', { [loop.variable]: '…' }));
@@ -39,7 +39,7 @@ export function taskName(task: Task, names: Names | undefined): string {
  * The name under which a task of a shipped playbook is announced. The items in these names are nodes, and the lists have
  * no lookups, so it is harmless to evaluate them once more.
  */
-export function shippedTaskName(task: Task, names: Names): string {
+export function shippedTaskName(task: Task, names: VariableScope): string {
   try {
     const iterations = task.loop && !task.noLog ? iterationsOf(task.loop, names) : [];
     const [first, second] = iterations instanceof Unknown ? [] : iterations;

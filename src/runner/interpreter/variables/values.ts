@@ -8,14 +8,14 @@ import {
   isList,
   isMap,
   type Json,
-  Lost,
+  LostValue,
   mapFrom,
   OMIT,
   Unknown,
   type Value,
   type ValueMap,
 } from '../../../core/value.ts';
-import { type Names, valuesLayer } from './scope.ts';
+import { type VariableScope, valuesLayer } from './scope.ts';
 
 /** Removes parameters that were set to `omit`. */
 export function withoutOmitted(value: Value): Value {
@@ -83,7 +83,7 @@ export function numberIfKnown(template: Template | undefined, scope: Scope, keyw
 }
 
 /** The boolean in a keyword such as `check_mode`; `undefined` if it is not set, or unknown in check mode. */
-export function switchIfKnown(template: Template | undefined, scope: Scope): boolean | undefined {
+export function booleanIfKnown(template: Template | undefined, scope: Scope): boolean | undefined {
   if (template === undefined) return undefined;
   const value = template.render(scope);
   return value === null || value instanceof Unknown ? undefined : holds(value, template.span);
@@ -91,7 +91,7 @@ export function switchIfKnown(template: Template | undefined, scope: Scope): boo
 
 /** Throws `ValueLost` if any part of a value is lost. */
 export function throwIfLost(value: Value): void {
-  if (value instanceof Lost) throw new ValueLost(value);
+  if (value instanceof LostValue) throw new ValueLost(value);
   if (isList(value) || isMap(value)) Object.values(value).forEach(throwIfLost);
 }
 
@@ -101,7 +101,7 @@ export function valueIfKnown<T>(value: T | Unknown): T | undefined {
 }
 
 /** Returns the variable scope for a task's own conditions, which includes its registered result. */
-export function withRegister(task: Task, names: Names, result: ValueMap): Names {
+export function withRegister(task: Task, names: VariableScope, result: ValueMap): VariableScope {
   return task.register === undefined ? names : names.with(valuesLayer('handed', { [task.register]: result }));
 }
 
@@ -139,7 +139,7 @@ function holds(value: Value, span: Span): boolean {
 }
 
 /** True only if the condition evaluates to true without an error. */
-export function isSurelyTrue(condition: Template | undefined, names: Names): boolean {
+export function isSurelyTrue(condition: Template | undefined, names: VariableScope): boolean {
   try {
     return condition !== undefined && allHold([condition], names) === true;
   } catch {
@@ -148,7 +148,7 @@ export function isSurelyTrue(condition: Template | undefined, names: Names): boo
 }
 
 /** The task's own `diff`, if it is set. A value that cannot be determined hides the content, which may be secret. */
-export function ownDiff({ diff }: Task, names: Names): boolean | undefined {
+export function taskDiffSetting({ diff }: Task, names: VariableScope): boolean | undefined {
   try {
     return diff === undefined || diff.render(names) === null ? undefined : isSurelyTrue(diff, names);
   } catch {

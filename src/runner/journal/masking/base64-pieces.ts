@@ -1,6 +1,6 @@
 /** The minimum length of a masked base64 piece. Shorter ones reveal little and occur by chance. */
-const SHORTEST = 8;
-const RUNS = new RegExp(`[A-Za-z0-9+/_-]{${SHORTEST},}`, 'g');
+const MIN_PIECE_LENGTH = 8;
+const RUNS = new RegExp(`[A-Za-z0-9+/_-]{${MIN_PIECE_LENGTH},}`, 'g');
 
 /**
  * Finds pieces of base64-encoded secrets, at any offset and across line breaks. A string's encoding depends on its
@@ -17,8 +17,8 @@ export class Base64Pieces {
         before === 0 ? 0 : before + 1,
         Math.floor(((before + Buffer.byteLength(text)) * 8) / 6),
       );
-      for (let at = 0; at + SHORTEST <= ownCharacters.length; at += 1)
-        this.#pieces.add(ownCharacters.slice(at, at + SHORTEST));
+      for (let at = 0; at + MIN_PIECE_LENGTH <= ownCharacters.length; at += 1)
+        this.#pieces.add(ownCharacters.slice(at, at + MIN_PIECE_LENGTH));
     }
   }
 
@@ -27,7 +27,7 @@ export class Base64Pieces {
     return text.replace(RUNS, run => {
       const parts: string[] = [];
       let shownTo = 0;
-      for (const { from, to } of this.#found(run.replaceAll('-', '+').replaceAll('_', '/'))) {
+      for (const { from, to } of this.#findRanges(run.replaceAll('-', '+').replaceAll('_', '/'))) {
         parts.push(run.slice(shownTo, from), mask);
         shownTo = to;
       }
@@ -35,13 +35,13 @@ export class Base64Pieces {
     });
   }
 
-  #found(run: string): readonly { readonly from: number; readonly to: number }[] {
+  #findRanges(run: string): readonly { readonly from: number; readonly to: number }[] {
     const ranges: { from: number; to: number }[] = [];
-    for (let from = 0; from + SHORTEST <= run.length; from += 1) {
-      if (!this.#pieces.has(run.slice(from, from + SHORTEST))) continue;
+    for (let from = 0; from + MIN_PIECE_LENGTH <= run.length; from += 1) {
+      if (!this.#pieces.has(run.slice(from, from + MIN_PIECE_LENGTH))) continue;
       const last = ranges.at(-1);
-      if (last && from <= last.to) last.to = from + SHORTEST;
-      else ranges.push({ from, to: from + SHORTEST });
+      if (last && from <= last.to) last.to = from + MIN_PIECE_LENGTH;
+      else ranges.push({ from, to: from + MIN_PIECE_LENGTH });
     }
     return ranges;
   }

@@ -34,7 +34,7 @@ function maskFields(fields: object, { properties }: Shape, mask: Mask): object {
 }
 
 function masked(value: unknown, shape: Shape, mask: Mask): unknown {
-  if (isOwn(value, shape)) return value;
+  if (isExemptFromMasking(value, shape)) return value;
   if (Array.isArray(value) && isShape(shape.items)) {
     const { items } = shape;
     return value.map(item => masked(item, items, mask));
@@ -58,7 +58,7 @@ function maskNamed(map: object, shape: Shape, mask: Mask): object {
   return result;
 }
 
-function isOwn(value: unknown, shape: Shape): boolean {
+function isExemptFromMasking(value: unknown, shape: Shape): boolean {
   if (typeof value === 'number') return shape.type === 'number' || shape.type === 'integer';
   if (typeof value !== 'string') return false;
   if ('x-quorate-own' in shape || value === shape.const) return true;

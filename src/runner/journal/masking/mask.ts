@@ -1,11 +1,11 @@
 import { isList, isMap, type Json, type Value } from '../../../core/value.ts';
 import { Base64Pieces } from './base64-pieces.ts';
-import { SecretTexts, SHORTEST_WITHIN } from './secret-texts.ts';
+import { MIN_SUBSTRING_LENGTH, SecretTexts } from './secret-texts.ts';
 
 export const MASK = '••••••';
 
 /** The minimum length of a masked string derived from a secret. Shorter ones reveal little and occur by chance. */
-const SHORTEST_DERIVED = 8;
+const MIN_DERIVED_LENGTH = 8;
 
 /** Masks secrets in everything that leaves a run, in all forms in which commands print them. */
 export class Mask {
@@ -37,7 +37,7 @@ export class Mask {
     const isSecret = this.#whole.has(from);
     if (!isSecret && this.text(from) === from) return;
     for (const text of textsIn(to)) {
-      if (text.length < Math.min(from.length, SHORTEST_DERIVED) || this.text(text) === MASK) continue;
+      if (text.length < Math.min(from.length, MIN_DERIVED_LENGTH) || this.text(text) === MASK) continue;
       if (isSecret || !sharesWords(from, text)) this.#addText(text);
     }
   }
@@ -45,7 +45,7 @@ export class Mask {
   /** Returns the data with all secrets masked, including those in keys. */
   apply<T>(data: T): T {
     // The shape stays the same; only a number that is a secret becomes a string.
-    return this.#whole.size === 0 ? data : (this.#masked(data) as T);
+    return this.#whole.size === 0 ? data : (this.#maskValue(data) as T);
   }
 
   /** True if there are no secrets. */
@@ -65,15 +65,15 @@ export class Mask {
     this.#encoded.add(trimmed);
     // Output often quotes a multi-line key line by line.
     const lines = trimmed.split('\n').map(line => line.trim());
-    for (const text of [trimmed, ...lines.filter(line => line.length >= SHORTEST_WITHIN)]) this.#texts.add(text);
+    for (const text of [trimmed, ...lines.filter(line => line.length >= MIN_SUBSTRING_LENGTH)]) this.#texts.add(text);
   }
 
-  #masked(value: unknown): unknown {
+  #maskValue(value: unknown): unknown {
     if (typeof value === 'string') return this.text(value);
     if (typeof value === 'number') return this.text(String(value)) === String(value) ? value : MASK;
-    if (Array.isArray(value)) return value.map(item => this.#masked(item));
+    if (Array.isArray(value)) return value.map(item => this.#maskValue(item));
     if (typeof value !== 'object' || value === null) return value;
-    return Object.fromEntries(Object.entries(value).map(([key, inner]) => [this.text(key), this.#masked(inner)]));
+    return Object.fromEntries(Object.entries(value).map(([key, inner]) => [this.text(key), this.#maskValue(inner)]));
   }
 }
 
@@ -85,5 +85,5 @@ function textsIn(value: Value): readonly string[] {
 
 /** True if the two strings have a word in common. */
 function sharesWords(from: string, to: string): boolean {
-  return from.split(/[^\p{L}\d]+/u).some(word => word.length >= SHORTEST_WITHIN && to.includes(word));
+  return from.split(/[^\p{L}\d]+/u).some(word => word.length >= MIN_SUBSTRING_LENGTH && to.includes(word));
 }

@@ -1,5 +1,5 @@
 /** The shortest secret that is masked within words: the password "no" must not mask a part of every "node001". */
-export const SHORTEST_WITHIN = 4;
+export const MIN_SUBSTRING_LENGTH = 4;
 
 /**
  * Finds secrets in the forms in which commands and formats write them: with other quotes, escapes, white space or
@@ -7,7 +7,7 @@ export const SHORTEST_WITHIN = 4;
  */
 export class SecretTexts {
   /** The normalized secrets, grouped by their first characters, with the longest first in each group. */
-  readonly #bare = new Map<string, string[]>();
+  readonly #normalized = new Map<string, string[]>();
   /** A quick prefilter on the first two characters of each secret, which rules out most positions. */
   readonly #pairs = new Uint8Array(2 ** 16);
   /** Secrets of two or three characters, matched as whole words. */
@@ -16,48 +16,48 @@ export class SecretTexts {
   readonly #quotes = new Set<string>();
 
   add(text: string): void {
-    const bare = bareOf(text, true).text.trim();
-    if (bare.length >= SHORTEST_WITHIN) for (const form of formsOf(text)) this.#addForm(form);
-    else if (text.length >= SHORTEST_WITHIN) this.#quotes.add(text).add(JSON.stringify(text).slice(1, -1));
+    const normalized = normalize(text, true).text.trim();
+    if (normalized.length >= MIN_SUBSTRING_LENGTH) for (const form of formsOf(text)) this.#addForm(form);
+    else if (text.length >= MIN_SUBSTRING_LENGTH) this.#quotes.add(text).add(JSON.stringify(text).slice(1, -1));
     else if (/^\w{2,}$/.test(text)) this.#words.add(text.toLowerCase());
   }
 
   replace(text: string, mask: string): string {
-    let masked = this.#bare.size === 0 ? text : this.#replaceBare(text, mask, true);
+    let masked = this.#normalized.size === 0 ? text : this.#replaceNormalized(text, mask, true);
     // `\\n` can be a line break or the start of a name, as in `CORP\\nina`.
-    if (this.#bare.size > 0 && masked.includes('\\')) masked = this.#replaceBare(masked, mask, false);
+    if (this.#normalized.size > 0 && masked.includes('\\')) masked = this.#replaceNormalized(masked, mask, false);
     for (const quotes of this.#quotes) masked = masked.replaceAll(quotes, mask);
     if (this.#words.size === 0) return masked;
     return masked.replace(/\b\w{2,3}\b/g, word => (this.#words.has(word.toLowerCase()) ? mask : word));
   }
 
   #addForm(form: string): void {
-    for (const bare of [bareOf(form, true).text.trim(), bareOf(form, false).text.trim()]) {
-      const first = bare.slice(0, SHORTEST_WITHIN);
-      const same = this.#bare.get(first) ?? [];
-      if (bare.length < SHORTEST_WITHIN || same.includes(bare)) continue;
-      this.#bare.set(
+    for (const normalized of [normalize(form, true).text.trim(), normalize(form, false).text.trim()]) {
+      const first = normalized.slice(0, MIN_SUBSTRING_LENGTH);
+      const same = this.#normalized.get(first) ?? [];
+      if (normalized.length < MIN_SUBSTRING_LENGTH || same.includes(normalized)) continue;
+      this.#normalized.set(
         first,
-        [...same, bare].sort((a, b) => b.length - a.length),
+        [...same, normalized].sort((a, b) => b.length - a.length),
       );
-      this.#pairs[pairAt(bare, 0)] = 1;
+      this.#pairs[pairAt(normalized, 0)] = 1;
     }
   }
 
-  #replaceBare(text: string, mask: string, withEscapes: boolean): string {
-    const bare = bareOf(text, withEscapes);
+  #replaceNormalized(text: string, mask: string, withEscapes: boolean): string {
+    const normalized = normalize(text, withEscapes);
     const parts: string[] = [];
     let shownTo = 0;
-    let cut = bare.text.indexOf('…');
-    for (let at = 0; at + SHORTEST_WITHIN <= bare.text.length; at += 1) {
-      if (cut >= 0 && cut < at) cut = bare.text.indexOf('…', at);
-      if (this.#pairs[pairAt(bare.text, at)] === 0) continue;
-      const candidates = this.#bare.get(bare.text.slice(at, at + SHORTEST_WITHIN));
-      const length = candidates ? lengthAt(bare.text, at, candidates, cut) : 0;
+    let cut = normalized.text.indexOf('…');
+    for (let at = 0; at + MIN_SUBSTRING_LENGTH <= normalized.text.length; at += 1) {
+      if (cut >= 0 && cut < at) cut = normalized.text.indexOf('…', at);
+      if (this.#pairs[pairAt(normalized.text, at)] === 0) continue;
+      const candidates = this.#normalized.get(normalized.text.slice(at, at + MIN_SUBSTRING_LENGTH));
+      const length = candidates ? lengthAt(normalized.text, at, candidates, cut) : 0;
       if (length === 0) continue;
-      parts.push(text.slice(shownTo, bare.from[at]), mask);
+      parts.push(text.slice(shownTo, normalized.from[at]), mask);
       at += length - 1;
-      shownTo = (bare.from[at] ?? text.length) + 1;
+      shownTo = (normalized.from[at] ?? text.length) + 1;
     }
     return parts.length === 0 ? text : parts.join('') + text.slice(shownTo);
   }
@@ -75,7 +75,8 @@ function lengthAt(text: string, at: number, candidates: readonly string[], cut: 
   if (whole !== undefined) return whole.length;
   const left = cut - at;
   const isCut =
-    left >= SHORTEST_WITHIN && candidates.some(one => left < one.length && text.startsWith(one.slice(0, left), at));
+    left >= MIN_SUBSTRING_LENGTH &&
+    candidates.some(one => left < one.length && text.startsWith(one.slice(0, left), at));
   return isCut ? left : 0;
 }
 
@@ -108,7 +109,7 @@ const isQuote = (code: number) => code === 34 || code === 39;
  * `withEscapes`, escaped line breaks and tabs count as white space. `from` holds the original position of each
  * character.
  */
-function bareOf(text: string, withEscapes: boolean): { readonly text: string; readonly from: Uint32Array } {
+function normalize(text: string, withEscapes: boolean): { readonly text: string; readonly from: Uint32Array } {
   const codes = new Uint16Array(text.length);
   const from = new Uint32Array(text.length);
   let length = 0;

@@ -1,7 +1,7 @@
 import { type EarlierRun, type EarlierRuns, nodesOf } from './earlier-run.ts';
 
 /** The number of earlier runs to search for backups. */
-const RECENT = 10;
+const MAX_RUNS_SEARCHED = 10;
 
 /** Runs with these outcomes are ignored, because they reveal nothing about a member's state. */
 const WITHOUT_EFFECT: ReadonlySet<EarlierRun['outcome']> = new Set(['refused', 'locked', 'interrupted']);
@@ -25,7 +25,7 @@ export async function stoppedForBackup(runs: EarlierRuns): Promise<readonly Stop
     if (playbook === 'backup-member' && run.outcome === 'done' && typeof node === 'string' && !seen.has(node))
       found.push({ node, copiesDir: typeof copiesDir === 'string' ? copiesDir : undefined });
     for (const name of nodesOf(run)) seen.add(name);
-    if (++searched === RECENT) break;
+    if (++searched === MAX_RUNS_SEARCHED) break;
   }
   return found;
 }

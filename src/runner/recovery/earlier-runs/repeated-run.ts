@@ -29,22 +29,23 @@ export async function isRepeated({ plan, cwd, isShipped, mask }: NewRun, runs: E
   const name = basename(plan.source.name, '.yml');
   for await (const { outcome, header, events } of runs) {
     const risks = events.flatMap(riskTaken);
-    const begun = events.find(event => event.type === 'run-started');
-    if (outcome === 'running' || !begun || risks.length === 0) continue;
+    const startEvent = events.find(event => event.type === 'run-started');
+    if (outcome === 'running' || !startEvent || risks.length === 0) continue;
     const { about } = header;
-    const wasShipped = about.playbook === name && begun.playbook.endsWith(`/playbooks/${name}.yml`);
+    const wasShipped = about.playbook === name && startEvent.playbook.endsWith(`/playbooks/${name}.yml`);
     const isSamePlaybook =
-      (isShipped && wasShipped) || resolve(about.cwd, begun.playbook) === resolve(cwd, plan.source.name);
+      (isShipped && wasShipped) || resolve(about.cwd, startEvent.playbook) === resolve(cwd, plan.source.name);
     const isSame =
-      isSamePlaybook && plan.plays.every(({ params }) => isSameJob(begun.inputs, about.inputs, mask.apply(params)));
+      isSamePlaybook &&
+      plan.plays.every(({ params }) => isSameJob(startEvent.inputs, about.inputs, mask.apply(params)));
     if (isSame || risks.includes('membership')) return isSame;
   }
   return false;
 }
 
 /** True if the later run has successfully done the same work as `recorded`. */
-export function completes({ header, events }: JournalContents, recorded: JournalContents): boolean {
-  const begun = recorded.events.find(event => event.type === 'run-started');
+export function completesRun({ header, events }: JournalContents, recorded: JournalContents): boolean {
+  const startEvent = recorded.events.find(event => event.type === 'run-started');
   const lastAtMs = recorded.events.at(-1)?.atMs ?? 0;
   const jobOf = ({ about: { playbook, cwd, options } }: JournalContents['header']) => [
     /[/.]/.test(playbook) ? resolve(cwd, playbook) : playbook,
@@ -54,9 +55,10 @@ export function completes({ header, events }: JournalContents, recorded: Journal
     options.skipTags,
   ];
   const [start, end] = [events.find(event => event.type === 'run-started'), events.at(-1)];
-  if (!begun || !start || end?.type !== 'run-ended' || end.outcome !== 'done' || wasUndoneOnRequest(end)) return false;
+  if (!startEvent || !start || end?.type !== 'run-ended' || end.outcome !== 'done' || wasUndoneOnRequest(end))
+    return false;
   const isSame = isDeepStrictEqual(jobOf(header), jobOf(recorded.header));
-  return isSame && isSameJob(begun.inputs, recorded.header.about.inputs, start.inputs) && end.atMs > lastAtMs;
+  return isSame && isSameJob(startEvent.inputs, recorded.header.about.inputs, start.inputs) && end.atMs > lastAtMs;
 }
 
 /**

@@ -5,7 +5,7 @@ import type { MembershipView } from '../../../core/guard.ts';
 import { endsUndone, undoableBlocks } from '../../journal/undo-state.ts';
 import { recordedWayBack } from '../way-back.ts';
 import { type EarlierRun, type EarlierRuns, nodesOf } from './earlier-run.ts';
-import { completes } from './repeated-run.ts';
+import { completesRun } from './repeated-run.ts';
 
 /** The states, in their order of precedence. */
 const RUN_STATES = [
@@ -45,15 +45,15 @@ export async function stateOfRun(
   const decided = stateByOutcome(run.outcome);
   if (decided) return decided;
   if (endsUndone(run.events.at(-1))) return 'taken back';
-  const own = hasLeftChanges(run) ? 'halfway' : 'pending';
+  const baseState = hasLeftChanges(run) ? 'halfway' : 'pending';
   const states = new Set<RunState | undefined>();
   for await (const later of runs) {
     if (later.run === run.run) break;
-    if (completes(later, run)) return 'completed later';
-    if (own === 'halfway') states.add(stateAfter(later, run, now));
+    if (completesRun(later, run)) return 'completed later';
+    if (baseState === 'halfway') states.add(stateAfter(later, run, now));
     else if (makesObsolete(later, run)) states.add('obsolete');
   }
-  return RUN_STATES.find(state => states.has(state)) ?? own;
+  return RUN_STATES.find(state => states.has(state)) ?? baseState;
 }
 
 /**

@@ -7,7 +7,7 @@ import { advisedInputs, type EarlierRun, type EarlierRuns, givenInputs, nodesOf 
 import { hasReplacedData, isDeclined, stateOfRun } from './run-state.ts';
 
 /** The number of earlier runs to search for one that changed members. */
-const RECENT = 10;
+const MAX_RUNS_SEARCHED = 10;
 
 /**
  * Returns the latest run that changed etcd members, if it is unfinished and nobody has changed the members since (`now`,
@@ -25,7 +25,7 @@ export async function unfinishedRun(
       return lacksOnlyApiServer(events.at(-1)) || isOutdated(events, now, drift)
         ? undefined
         : describeRun(earlier, now);
-    if (later.push(earlier) === RECENT) break;
+    if (later.push(earlier) === MAX_RUNS_SEARCHED) break;
   }
   return undefined;
 }

@@ -42,7 +42,7 @@ export function compareData(
   const restored = history.changes.flatMap(({ risks }) => risks.filter(isRestore)).flatMap(({ hosts }) => hosts);
   const found = [...revisionsByHost(plan, results)].filter(([host]) => !restored.includes(host));
   const recorded = revisionsByHost(plan, deps.recordedRun?.ended ?? []);
-  const revision = Math.max(liveRevision, ...found.map(([, ofHost]) => ofHost));
+  const revision = Math.max(liveRevision, ...found.map(([, hostRevision]) => hostRevision));
   const expected = history.expectedRevision(Math.max(0, ...recorded.values()));
   // Format 2 journals do not record the revision of a writable cluster.
   const hadQuorum = (history.at(deps.clusters[0].access)?.first?.quorumStatus.spareVoters ?? -1) >= 0;
@@ -51,7 +51,9 @@ export function compareData(
   if (expected !== undefined && revision > expected)
     return { revision, differences: [`there are newer data (revision ${revision} instead of ${expected})`] };
   // Hosts that were cut off may have returned, and their data may be of unknown age.
-  const unread = found.filter(([host, ofHost]) => ofHost < 0 && !recorded.has(host) && history.changes.length > 0);
+  const unread = found.filter(
+    ([host, hostRevision]) => hostRevision < 0 && !recorded.has(host) && history.changes.length > 0,
+  );
   return { revision, differences: unread.map(([host]) => `${host} has data that the run has not checked`) };
 }
 

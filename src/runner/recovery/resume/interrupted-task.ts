@@ -16,7 +16,7 @@ interface Decision {
 export class Decisions {
   readonly #byExecution = new Map<string, Decision>();
   /** Several hosts may need an answer at the same time. */
-  readonly #promptTurns = new Semaphore(1);
+  readonly #promptMutex = new Semaphore(1);
   readonly #run: RunContext;
 
   constructor(run: RunContext) {
@@ -32,7 +32,7 @@ export class Decisions {
   async of(interrupted: InterruptedChange, where: Where): Promise<Decision['decision']> {
     const { deps, check, emit } = this.#run;
     const key = executionKey(where);
-    const decision = this.#byExecution.get(key) ?? (await askForDecision(interrupted, where, deps, this.#promptTurns));
+    const decision = this.#byExecution.get(key) ?? (await askForDecision(interrupted, where, deps, this.#promptMutex));
     this.#byExecution.set(key, decision);
     if (!check) emit({ type: 'decided', where, ...decision });
     return decision.decision;
@@ -43,7 +43,7 @@ async function askForDecision(
   { begunAtMs }: InterruptedChange,
   where: Where,
   { options, prompts, resume, mask }: RunDeps,
-  promptTurns: Semaphore,
+  promptMutex: Semaphore,
 ): Promise<Decision> {
   if (isNamedIn(options.assumeDone, where)) return { decision: 'done', how: '--assume-done' };
   if (isNamedIn(options.repeat, where)) return { decision: 'again', how: '--repeat' };
@@ -51,8 +51,8 @@ async function askForDecision(
   const items = [...where.within, ...(where.item === undefined ? [] : [where.item])];
   const name = items.length === 0 ? where.name : `${where.name} (${items.join(', ')})`;
   const message = `“${name}” on ${where.on} must run only once; it was started at ${at}, and its outcome is unknown`;
-  const turn = await promptTurns.acquire();
-  const answer = await Promise.resolve(prompts.decide?.(mask(message), where)).finally(turn.release);
+  const permit = await promptMutex.acquire();
+  const answer = await Promise.resolve(prompts.decide?.(mask(message), where)).finally(permit.release);
   if (answer === 'done' || answer === 'again') return { decision: answer, how: 'typed' };
   const command = withAnswers(resume ?? 'quorate resume', options).trimEnd();
   throw new Failure('outcome-unknown', message, {

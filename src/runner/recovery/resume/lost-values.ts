@@ -2,28 +2,28 @@
 // pass restores the recorded results, and then evaluates the expressions of each step that may still run.
 
 import { Failure, ValueLost } from '../../../core/failure.ts';
-import { hostsOf, inheritedSettings, ownSettings, type Plan, type Step, sectionsOf } from '../../../core/plan.ts';
+import { hostsOf, inheritedSettings, type Plan, type Step, sectionsOf, taskOnlySettings } from '../../../core/plan.ts';
 import type { Template } from '../../../core/template.ts';
-import { type Lost, OTHER_FIELDS, Unknown, type Value } from '../../../core/value.ts';
+import { type LostValue, OTHER_FIELDS, Unknown, type Value } from '../../../core/value.ts';
 import { faultOf } from '../../interpreter/fault.ts';
 import { LoopChanged } from '../../interpreter/state/recorded-loops.ts';
 import { runPlays } from '../../interpreter/steps/run-plays.ts';
-import { type Names, varsLayer } from '../../interpreter/variables/scope.ts';
+import { type VariableScope, varsLayer } from '../../interpreter/variables/scope.ts';
 import { throwIfLost, withRegister } from '../../interpreter/variables/values.ts';
-import type { Assemble, Assembly } from '../assembly.ts';
+import type { Assemble, PassParts } from '../pass-parts.ts';
 import { isNamedIn, openDoubts, withAnswers } from './doubted-changes.ts';
 
 /**
  * Marks tasks for repetition if their lost values are still needed. Throws Failure `outcome-unknown` if the user must
  * allow that.
  */
-export async function settleLostValues(plan: Plan, own: Assembly, assemble: Assemble): Promise<void> {
-  const { recordedRun, options, resume = 'quorate resume' } = own.pass.deps;
-  const { repeatedTasks } = own.resumption;
+export async function planRepeatsForLostValues(plan: Plan, parts: PassParts, assemble: Assemble): Promise<void> {
+  const { recordedRun, options, resume = 'quorate resume' } = parts.pass.deps;
+  const { repeatedTasks } = parts.resumption;
   if (!recordedRun) return;
   const hasHiddenResults = recordedRun.ended.some(({ withheld, status }) => withheld && status !== 'skipped');
   if (!hasHiddenResults && !recordedRun.loopLengths?.size) return;
-  const isNamed = (origin: Lost['origin']): boolean => isNamedIn(options.repeat, origin);
+  const isNamed = (origin: LostValue['origin']): boolean => isNamedIn(options.repeat, origin);
   // If executions of a task were interrupted or are in doubt, `--repeat` means only those, unless others' values are needed.
   const unsettled = new Set(
     [...recordedRun.interrupted, ...openDoubts(recordedRun.changes)].map(({ where }) => where.task),
@@ -31,12 +31,12 @@ export async function settleLostValues(plan: Plan, own: Assembly, assemble: Asse
   for (const { where } of recordedRun.ended)
     if (isNamed(where) && !unsettled.has(where.task)) repeatedTasks.add(where.task);
 
-  const needed: Lost[] = [];
-  let lost = await findNeededValue(plan, own, assemble);
+  const needed: LostValue[] = [];
+  let lost = await findNeededValue(plan, parts, assemble);
   while (lost && !repeatedTasks.has(lost.origin.task)) {
     repeatedTasks.add(lost.origin.task);
     if (!lost.isRepeatable && !isNamed(lost.origin)) needed.push(lost);
-    lost = await findNeededValue(plan, own, assemble);
+    lost = await findNeededValue(plan, parts, assemble);
   }
   if (needed.length === 0) return;
   const command = withAnswers(resume, options, { repeat: needed.map(({ origin }) => origin.task) });
@@ -53,8 +53,8 @@ export async function settleLostValues(plan: Plan, own: Assembly, assemble: Asse
   });
 }
 
-async function findNeededValue(plan: Plan, own: Assembly, assemble: Assemble): Promise<Lost | undefined> {
-  const { deps, connections } = own.pass;
+async function findNeededValue(plan: Plan, parts: PassParts, assemble: Assemble): Promise<LostValue | undefined> {
+  const { deps, connections } = parts.pass;
   const emit = (): void => {};
   const options = { check: true, isBlind: true, hosts: hostsOf(plan), connections, emit };
   const { pass, resumption } = assemble({ ...deps, emit }, options);
@@ -68,7 +68,7 @@ async function findNeededValue(plan: Plan, own: Assembly, assemble: Assemble): P
 const LATER = new Unknown('a later task');
 
 /** Throws `ValueLost` if one of the steps may use a lost value. */
-function lookAhead(steps: readonly Step[], outer: Names): void {
+function lookAhead(steps: readonly Step[], outer: VariableScope): void {
   for (const step of steps) {
     const inRole = step.kind === 'include' && step.role ? outer.inRole(step.role) : outer;
     const names = inRole.with(...varsLayer('task', step.vars));
@@ -82,7 +82,7 @@ function lookAhead(steps: readonly Step[], outer: Names): void {
     }
     if (step.kind !== 'task') continue;
     const { args, loop, environment = [], until, changedWhen = [], failedWhen = [] } = step;
-    const settings = [...inheritedSettings, ...ownSettings].map(({ name }) => step[name]);
+    const settings = [...inheritedSettings, ...taskOnlySettings].map(({ name }) => step[name]);
     for (const template of [args, ...environment, ...settings]) throwIfLost(evaluate(template, names));
     evaluate(loop?.list, names);
     const withResult = withRegister(step, names, { [OTHER_FIELDS]: LATER });
@@ -92,7 +92,7 @@ function lookAhead(steps: readonly Step[], outer: Names): void {
 }
 
 /** A name that is undefined may still be set. Other errors are left to the task. */
-function evaluate(template: Template | undefined, names: Names): Value {
+function evaluate(template: Template | undefined, names: VariableScope): Value {
   try {
     // An unknown expression in a string must not hide those after it.
     template?.outline?.(expression => evaluate(expression, names));

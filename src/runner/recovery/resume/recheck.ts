@@ -9,17 +9,17 @@ import { CLUSTER_CHANGED } from '../../dry-run/confirm.ts';
 import type { DryRunState } from '../../dry-run/dry-run-state.ts';
 import { needsConfirmation } from '../../dry-run/guarded-tasks.ts';
 import { runPlays } from '../../interpreter/steps/run-plays.ts';
-import { clusterAt, ownCluster, watchMembership } from '../../safety/membership.ts';
+import { clusterAt, readAndRecordMembership, targetCluster } from '../../safety/membership.ts';
 import type { SafetyState } from '../../safety/safety-state.ts';
-import type { Assemble } from '../assembly.ts';
+import type { Assemble } from '../pass-parts.ts';
 import { compareData, isRestorePending } from './compare-data.ts';
 
-type Ended = Extract<RunEvent, { type: 'ended' }>;
+type EndedEvent = Extract<RunEvent, { type: 'ended' }>;
 
 /** The result of running the playbook from the beginning, in check mode, against the current cluster. */
 interface NewRun {
   readonly dryRun: DryRunState;
-  readonly ended: readonly Ended[];
+  readonly ended: readonly EndedEvent[];
 }
 
 /**
@@ -30,9 +30,9 @@ export async function findDifferences(plan: Plan, safety: SafetyState, wasSeen: 
   const { deps, history } = safety;
   if (!deps.recordedRun) return [];
   const unread = history.clusters.filter(({ access }) => !history.lastReading(access));
-  for (const { access } of unread) await watchMembership(safety, clusterAt(access, safety));
-  const isUnfounded = !wasSeen && needsConfirmation(plan) && history.clusters.length > 0 && hasRecordedAllow(safety);
-  const differences = isUnfounded
+  for (const { access } of unread) await readAndRecordMembership(safety, clusterAt(access, safety));
+  const lacksBaseline = !wasSeen && needsConfirmation(plan) && history.clusters.length > 0 && hasRecordedAllow(safety);
+  const differences = lacksBaseline
     ? ['a change cannot be ruled out, because the run was interrupted before it had read the cluster']
     : history.differences;
   reportDifferences(differences, safety);
@@ -87,11 +87,11 @@ function doubtsAboutCluster({ ended }: NewRun): readonly string[] {
  * unknown whether the revision includes that lock's expiry.
  */
 async function readLiveRevision(safety: SafetyState): Promise<number> {
-  const cluster = ownCluster(safety);
+  const cluster = targetCluster(safety);
   const view = safety.history.at(cluster.access)?.latest;
   if (!view || view.quorumStatus.spareVoters < 0) return view?.revision ?? 0;
   await safety.locks.freeEarlier();
-  return (await watchMembership(safety, cluster))?.revision ?? 0;
+  return (await readAndRecordMembership(safety, cluster))?.revision ?? 0;
 }
 
 async function dryRunFromStart(
@@ -100,7 +100,7 @@ async function dryRunFromStart(
   assemble: Assemble,
 ): Promise<NewRun> {
   const { recordedRun, ...asNew } = deps;
-  const ended: Ended[] = [];
+  const ended: EndedEvent[] = [];
   const emit = (event: RunEvent) => {
     if (event.type === 'task-started') deps.emit({ type: 'dry-run', at: [event.name, ...event.within].join(', ') });
     if (event.type === 'ended') ended.push(event);

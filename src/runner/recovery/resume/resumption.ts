@@ -1,11 +1,11 @@
 import { executionKey, isPartOf, isShippedStep, type Where } from '../../../core/event.ts';
 import type { Out } from '../../../core/host.ts';
 import { LIMITS } from '../../../core/limits/site-limits.ts';
-import { saysNoChange, type Task } from '../../../core/plan.ts';
+import { declaresNoChange, type Task } from '../../../core/plan.ts';
 import { type InterruptedChange, isCompleted, type RecordedResult } from '../../../core/recorded-run.ts';
 import { storeIn } from '../../../core/survey/cluster-cache.ts';
 import { isMap, type ValueMap } from '../../../core/value.ts';
-import type { Attempt, Recollection, Resume } from '../../interpreter/parts.ts';
+import type { Attempt, RecalledResult, Resume } from '../../interpreter/parts.ts';
 import type { RunContext } from '../../interpreter/run-context.ts';
 import { ChangeLog } from '../../journal/change-log.ts';
 import { maskWhere } from '../../journal/masking/mask-event.ts';
@@ -13,9 +13,9 @@ import type { UndoLog } from '../undo/undo-log.ts';
 import { findCompletedAction } from './completed-action.ts';
 import { isNamedIn, openDoubts } from './doubted-changes.ts';
 import { Decisions } from './interrupted-task.ts';
-import { isOpenStart } from './open-start.ts';
 import { recoverJob } from './recorded-job.ts';
 import { ResumeState } from './resume-state.ts';
+import { isUnverifiedStart } from './unverified-start.ts';
 
 /** The passes of a resume share these decisions and readings, so that they all see the same values. */
 const hiddenResults = () => ({
@@ -69,7 +69,7 @@ export class Resumption implements Resume {
     return this.results.isLive(host);
   }
 
-  recall(where: Where, task?: Task, isLive?: boolean): Recollection | undefined {
+  recall(where: Where, task?: Task, isLive?: boolean): RecalledResult | undefined {
     const record = this.results.takeResult(where, isLive);
     if (!record) return undefined;
     if (!task) return { record, runsAgain: false };
@@ -80,11 +80,11 @@ export class Resumption implements Resume {
       this.#isRepeated(record, task) ||
       record.mustRunAgain === true ||
       this.#isInsufficient(record, task) ||
-      isOpenStart(record, task, this.#run.deps.recordedRun);
+      isUnverifiedStart(record, task, this.#run.deps.recordedRun);
     return { record, runsAgain };
   }
 
-  hasOpenLabel(include: string, within: readonly string[]): boolean {
+  hasUnmaskedLabel(include: string, within: readonly string[]): boolean {
     const { recordedRun, mask } = this.#run.deps;
     const labels = mask(within);
     const hasLabel = ({ where }: { readonly where: Where }): boolean =>
@@ -156,6 +156,6 @@ export class Resumption implements Resume {
 function isWaitOrCheck(task: Task, { status }: RecordedResult): boolean {
   const { module, register, until } = task;
   if (module.setsFacts || task.poll || (register !== undefined && until.length === 0)) return false;
-  if (module.kind === 'act') return saysNoChange(task) || status === 'changed';
+  if (module.kind === 'act') return declaresNoChange(task) || status === 'changed';
   return module.kind === 'observe' || module.awaitsOthers === true;
 }

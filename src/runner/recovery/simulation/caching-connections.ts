@@ -13,7 +13,7 @@ import { runDueWork } from './virtual-clock.ts';
 export class CachingConnections {
   readonly #deps: Pick<RunDeps, 'connect' | 'localFile'>;
   readonly #connections = new Map<string, Promise<Connection>>();
-  readonly #answers = new Map<string, Promise<unknown>>();
+  readonly #results = new Map<string, Promise<unknown>>();
   readonly #closing = new AbortController();
   #frozen = false;
   #pending = 0;
@@ -43,13 +43,13 @@ export class CachingConnections {
    */
   async connect(host: InventoryHost, signal: AbortSignal): Promise<Connection> {
     const { name } = host;
-    const way = connectionKey(host);
+    const route = connectionKey(host);
     await unlessAborted(this.#open(host), signal);
     // The connection may have been closed by the time of the next command.
     const onHost = async <T>(work: (to: Connection) => Promise<T>) => await work(await this.#open(host));
     return {
-      execute: job => this.#read(['run', way, jobKey(job)], () => onHost(to => to.execute(job))),
-      readFile: (path, signal) => this.#read(['read', way, path], () => onHost(to => to.readFile(path, signal))),
+      execute: job => this.#read(['run', route, jobKey(job)], () => onHost(to => to.execute(job))),
+      readFile: (path, signal) => this.#read(['read', route, path], () => onHost(to => to.readFile(path, signal))),
       writeFile: async () => {
         throw new Error(`check mode writes nothing on ${name}`);
       },
@@ -68,32 +68,32 @@ export class CachingConnections {
   }
 
   async #open(host: InventoryHost): Promise<Connection> {
-    const there = this.#connections.get(connectionKey(host));
-    if (there) return await there;
-    const made = this.#counted(() => this.#deps.connect(host, this.#closing.signal));
-    this.#connections.set(connectionKey(host), made);
-    made.catch(() => {
+    const existing = this.#connections.get(connectionKey(host));
+    if (existing) return await existing;
+    const pending = this.#trackPending(() => this.#deps.connect(host, this.#closing.signal));
+    this.#connections.set(connectionKey(host), pending);
+    pending.catch(() => {
       // Try an unreachable host again, until the cache is frozen.
       if (!this.#frozen) this.#connections.delete(connectionKey(host));
     });
-    return await made;
+    return await pending;
   }
 
-  async #read<T>(about: readonly unknown[], read: () => Promise<T>): Promise<T> {
-    const key = JSON.stringify(about);
-    const known = this.#frozen ? this.#answers.get(key) : undefined;
+  async #read<T>(keyParts: readonly unknown[], read: () => Promise<T>): Promise<T> {
+    const key = JSON.stringify(keyParts);
+    const known = this.#frozen ? this.#results.get(key) : undefined;
     // The key contains the kind of the result, so the type is the same.
     if (known) return (await known) as T;
-    const made = this.#counted(read);
-    this.#answers.set(key, made);
-    made.catch(error => {
+    const pending = this.#trackPending(read);
+    this.#results.set(key, pending);
+    pending.catch(error => {
       // Do not cache a cancellation, because it is not a result from the host.
-      if (error instanceof Cancelled && this.#answers.get(key) === made) this.#answers.delete(key);
+      if (error instanceof Cancelled && this.#results.get(key) === pending) this.#results.delete(key);
     });
-    return await made;
+    return await pending;
   }
 
-  async #counted<T>(work: () => Promise<T>): Promise<T> {
+  async #trackPending<T>(work: () => Promise<T>): Promise<T> {
     this.#pending += 1;
     try {
       return await work();

@@ -4,18 +4,18 @@ import type { SimulationFinding } from '../../../core/simulation.ts';
 import { overlaysIn } from '../../dry-run/expected-overlays.ts';
 import type { SimulatedPass } from './simulated-pass.ts';
 
-const ONCE =
+const REPEATED_CHANGE_HINT =
   'use a module that checks the state first (etcdctl_member, cmsh_overlay, systemd_service), or add `creates` to the command';
-const CHECK_STATE = 'make its conditions depend on the current state, not on what an earlier task changed';
+const CHECK_STATE_HINT = 'make its conditions depend on the current state, not on what an earlier task changed';
 
-type Found = Omit<SimulationFinding, 'killed' | 'times'>;
+type Difference = Omit<SimulationFinding, 'killed' | 'times'>;
 
 /**
  * The differences between the outcomes of a killed run and an undisturbed one. `undecided` is true if the comparison
  * depends on data that only the hosts have.
  */
 export interface Comparison {
-  readonly found: readonly Found[];
+  readonly found: readonly Difference[];
   readonly undecided: boolean;
 }
 
@@ -28,39 +28,39 @@ export function compareOutcomes(undisturbed: SimulatedPass, pass: SimulatedPass,
     const { outcome, message, hint } = pass;
     return { found: [{ kind: 'stops', outcome, message, hint }], undecided: false };
   }
-  const done = counted(pass.made);
-  const wanted = counted(undisturbed.made);
-  const again = beyond(done, wanted);
+  const done = countRisks(pass.made);
+  const wanted = countRisks(undisturbed.made);
+  const again = excessOver(done, wanted);
   // Whether a new run would repeat a service change depends on the real host's state, so leave this undecided.
   if (anew && again.some(({ risk }) => risk.kind === 'service')) return { found: [], undecided: true };
   const twice = again.filter(it => it.risk.kind === 'membership' || (!anew && !isRepeatable(it.risk)));
-  const missing = anew ? [] : beyond(wanted, done);
-  const found: Found[] = twice.map(({ text }) => ({
+  const missing = anew ? [] : excessOver(wanted, done);
+  const found: Difference[] = twice.map(({ text }) => ({
     kind: 'twice',
     message: `it would repeat a change: ${text}`,
-    hint: ONCE,
+    hint: REPEATED_CHANGE_HINT,
   }));
-  if (dependsOnMore(undisturbed, pass)) return { found, undecided: found.length === 0 };
-  const because = unpredictable(undisturbed, pass);
+  if (hasMoreUnknowns(undisturbed, pass)) return { found, undecided: found.length === 0 };
+  const because = describeUnpredictable(undisturbed, pass);
   found.push(
     ...missing.map(({ text }) => ({
       kind: 'missing' as const,
       message: `it would never make a change: ${text}${because}`,
-      hint: CHECK_STATE,
+      hint: CHECK_STATE_HINT,
     })),
   );
-  if (found.length === 0) found.push(...otherEnds(undisturbed, pass, because));
+  if (found.length === 0) found.push(...finalStateDifferences(undisturbed, pass, because));
   return { found, undecided: false };
 }
 
-interface Counted {
+interface RiskCount {
   readonly risk: Risk;
   readonly text: string;
   readonly times: number;
 }
 
-function counted(risks: readonly Risk[]): ReadonlyMap<string, Counted> {
-  const all = new Map<string, Counted>();
+function countRisks(risks: readonly Risk[]): ReadonlyMap<string, RiskCount> {
+  const all = new Map<string, RiskCount>();
   for (const risk of risks) {
     // Leadership can move at any time, so only the last leader is compared; a start can be repeated.
     if (risk.kind === 'leadership' || risk.kind === 'start') continue;
@@ -70,8 +70,10 @@ function counted(risks: readonly Risk[]): ReadonlyMap<string, Counted> {
   return all;
 }
 
-const beyond = (some: ReadonlyMap<string, Counted>, others: ReadonlyMap<string, Counted>): readonly Counted[] =>
-  [...some.values()].filter(({ text, times }) => times > (others.get(text)?.times ?? 0));
+const excessOver = (
+  some: ReadonlyMap<string, RiskCount>,
+  others: ReadonlyMap<string, RiskCount>,
+): readonly RiskCount[] => [...some.values()].filter(({ text, times }) => times > (others.get(text)?.times ?? 0));
 
 /** An opaque command that a resume reruns without asking must have been declared repeatable. */
 const isRepeatable = ({ kind }: Risk): boolean => kind === 'opaque';
@@ -99,15 +101,19 @@ function riskText(risk: Risk): string {
   }
 }
 
-function otherEnds(undisturbed: SimulatedPass, pass: SimulatedPass, because: string): readonly Found[] {
-  const end = (what: string, is: string, was: string): readonly Found[] =>
+function finalStateDifferences(
+  undisturbed: SimulatedPass,
+  pass: SimulatedPass,
+  because: string,
+): readonly Difference[] {
+  const end = (what: string, is: string, was: string): readonly Difference[] =>
     is === was
       ? []
       : [
           {
             kind: 'other end',
             message: `${what} would be ${is || 'none'}, not ${was || 'none'}${because}`,
-            hint: CHECK_STATE,
+            hint: CHECK_STATE_HINT,
           },
         ];
   const overlays = (made: readonly Risk[]) =>
@@ -129,7 +135,7 @@ function membersText(view: MembershipView | undefined): string {
 }
 
 /** True if more tasks depend on unknown values than in the undisturbed run. */
-function dependsOnMore(undisturbed: SimulatedPass, pass: SimulatedPass): boolean {
+function hasMoreUnknowns(undisturbed: SimulatedPass, pass: SimulatedPass): boolean {
   const open = (of: SimulatedPass) =>
     of.log.flatMap(entry =>
       entry.kind === 'ended' && entry.open && !isUnpredictable(entry.text) ? [keyOf(entry)] : [],
@@ -142,7 +148,7 @@ function dependsOnMore(undisturbed: SimulatedPass, pass: SimulatedPass): boolean
  * Describes the first change that is unpredictable in this pass but not in the undisturbed run. That change would
  * probably fail.
  */
-function unpredictable(undisturbed: SimulatedPass, pass: SimulatedPass): string {
+function describeUnpredictable(undisturbed: SimulatedPass, pass: SimulatedPass): string {
   const known = new Set(
     undisturbed.log.flatMap(entry => (entry.kind === 'ended' && isUnpredictable(entry.text) ? [keyOf(entry)] : [])),
   );

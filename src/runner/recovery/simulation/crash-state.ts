@@ -100,7 +100,7 @@ class CrashStates {
   #changeSkipped(change: SkippedChange, atMs: number): void {
     const { where, changes, once } = change;
     const key = executionKey(where);
-    this.#runsLive(where);
+    this.#invalidateLaterResults(where);
     this.#interrupted.set(key, { where, changes, begunAtMs: atMs });
     this.#reallyDone.delete(key);
     this.#addState({ moment: 'announced', where }, atMs, 1);
@@ -123,7 +123,7 @@ class CrashStates {
 
   #taskEnded(record: RecordedResult): void {
     const key = executionKey(record.where);
-    this.#runsLive(record.where);
+    this.#invalidateLaterResults(record.where);
     if (!record.error) this.#interrupted.delete(key);
     if (this.#repeated.delete(key)) {
       const at = this.#current.findLastIndex(it => executionKey(it.where) === key);
@@ -141,7 +141,7 @@ class CrashStates {
   }
 
   /** Discards the results of this host that are no longer valid. */
-  #runsLive(where: Where): void {
+  #invalidateLaterResults(where: Where): void {
     if (this.#repeated.has(executionKey(where))) return;
     this.#earlier = stillValid(this.#earlier, where);
   }

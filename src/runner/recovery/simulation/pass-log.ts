@@ -4,7 +4,7 @@ import type { SnapshotEvidence } from '../../../core/guard.ts';
 import type { RecordedResult } from '../../../core/recorded-run.ts';
 import type { Value } from '../../../core/value.ts';
 import type { DryRunRecorder } from '../../dry-run/dry-run-recorder.ts';
-import type { Ended, SkippedChange, TaskRecorder } from '../../interpreter/parts.ts';
+import type { EndedTask, SkippedChange, TaskRecorder } from '../../interpreter/parts.ts';
 import { jsonOf } from '../../interpreter/variables/values.ts';
 import { maskWhere } from '../../journal/masking/mask-event.ts';
 import type { RunDeps } from '../../run-deps.ts';
@@ -61,7 +61,7 @@ export class PassLog implements DryRunRecorder, TaskRecorder {
   }
 
   /** A task with an unknown result counts as completed. */
-  taskEnded({ where, status, changes = [], facts, error, text }: Ended, register: Value, hidden: boolean): void {
+  taskEnded({ where, status, changes = [], facts, error, text }: EndedTask, register: Value, hidden: boolean): void {
     const { clock, mask } = this.#deps;
     const key = executionKey(where);
     const proved = this.#proved.get(key);

@@ -5,7 +5,7 @@ import { loginOfRun } from '../../interpreter/hosts/login.ts';
 import { compareOutcomes } from './compare-outcomes.ts';
 import { type CrashState, crashStateKey, crashStatesOf, freshState } from './crash-state.ts';
 import { randomFrom } from './random.ts';
-import { type SimulatedPass, type Stage, simulatedPass } from './simulated-pass.ts';
+import { type SimulatedPass, type SimulationContext, simulatedPass } from './simulated-pass.ts';
 import { runDueWork } from './virtual-clock.ts';
 
 export interface SimulateOptions {
@@ -19,11 +19,11 @@ export interface SimulateOptions {
 }
 
 /** The maximum number of random kills of one run. */
-const LONGEST = 15;
+const MAX_KILLS_PER_RUN = 15;
 /** The maximum number of runs for which a finding lists the kill points. */
-const MOST_LISTED = 20;
+const MAX_LISTED_RUNS = 20;
 /** The simulated delay before some resumes, long enough for guards to reject snapshots as too old. */
-const LATER_MS = 60 * 60_000;
+const RESUME_DELAY_MS = 60 * 60_000;
 
 /**
  * Simulates that the run is killed after each line of its journal, and then resumed or run again. It uses the real
@@ -31,18 +31,18 @@ const LATER_MS = 60 * 60_000;
  * yet. Returns undefined if the user stops it.
  */
 export async function simulateKills(
-  { plan, deps, cache, assemble }: Pick<Stage, 'plan' | 'deps' | 'cache' | 'assemble'>,
+  { plan, deps, cache, assemble }: Pick<SimulationContext, 'plan' | 'deps' | 'cache' | 'assemble'>,
   { chains, stopwatch }: SimulateOptions,
 ): Promise<SimulationReport | undefined> {
   const hosts = hostsOf(plan);
   const connections = new Connections(deps, 'simulation', (host, signal) => cache.connect(host, signal), true);
   connections.defaultLogin = loginOfRun(plan.plays.flatMap(play => [...tasksOfPlay(play)]));
-  const stage: Stage = { plan, hosts, deps, connections, cache, assemble };
+  const context: SimulationContext = { plan, hosts, deps, connections, cache, assemble };
   cache.freeze();
   const start = freshState(deps.clock.now());
-  const undisturbed = await simulatedPass(stage, start, true);
+  const undisturbed = await simulatedPass(context, start, true);
   const beganMs = stopwatch();
-  const killedRuns = new KilledRuns(stage, undisturbed);
+  const killedRuns = new KilledRuns(context, undisturbed);
   if (undisturbed.outcome !== 'done') {
     await killedRuns.resume([start]);
     return { boundaries: 0, states: 0, ...killedRuns.report(), durationMs: stopwatch() - beganMs };
@@ -74,7 +74,7 @@ interface ResumedRun {
 
 /** Continues killed runs, and collects how they end. */
 class KilledRuns {
-  readonly #stage: Stage;
+  readonly #context: SimulationContext;
   readonly #undisturbed: SimulatedPass;
   readonly #passes = new Map<string, ResumedRun>();
   readonly #asks = new Map<string, KillPoint>();
@@ -85,8 +85,8 @@ class KilledRuns {
   #undecided = 0;
   #undecidedAnew = 0;
 
-  constructor(stage: Stage, undisturbed: SimulatedPass) {
-    this.#stage = stage;
+  constructor(context: SimulationContext, undisturbed: SimulatedPass) {
+    this.#context = context;
     this.#undisturbed = undisturbed;
   }
 
@@ -109,7 +109,7 @@ class KilledRuns {
     const key = crashStateKey({ ...from, atMs: from.atMs + laterMs });
     const known = this.#passes.get(key);
     if (known) return known;
-    const made = { from, pass: await simulatedPass(this.#stage, from, false, laterMs) };
+    const made = { from, pass: await simulatedPass(this.#context, from, false, laterMs) };
     this.#passes.set(key, made);
     return made;
   }
@@ -119,7 +119,7 @@ class KilledRuns {
     const key = JSON.stringify([from.made, from.changes > 0, from.pendingEffects]);
     if (this.#runAgainFrom.has(key)) return;
     this.#runAgainFrom.add(key);
-    this.#compare(await simulatedPass(this.#stage, from, true), [from], true);
+    this.#compare(await simulatedPass(this.#context, from, true), [from], true);
   }
 
   report(): Pick<SimulationReport, 'asks' | 'failed' | 'findings' | 'anew' | 'undecided' | 'undecidedAnew'> {
@@ -138,7 +138,7 @@ class KilledRuns {
     for (const one of found) {
       const key = `${one.kind} ${one.message}`;
       const { times = 0, killed: before = [] } = all.get(key) ?? {};
-      all.set(key, { ...one, times: times + 1, killed: times < MOST_LISTED ? [...before, killed] : before });
+      all.set(key, { ...one, times: times + 1, killed: times < MAX_LISTED_RUNS ? [...before, killed] : before });
     }
   }
 }
@@ -153,14 +153,14 @@ async function simulateRandomKills(
   const random = randomFrom(seed);
   let [done, count, longest] = [0, 0, 0];
   while (done < kills && !stop.aborted) {
-    const length = Math.min(1 + Math.floor(random() * LONGEST), kills - done);
+    const length = Math.min(1 + Math.floor(random() * MAX_KILLS_PER_RUN), kills - done);
     const chain: CrashState[] = [];
     let crashStates = first;
     let laterMs = 0;
     while (chain.length < length) {
       const next = randomState(crashStates, random);
       chain.push(next);
-      laterMs = random() < 0.2 ? LATER_MS : 0;
+      laterMs = random() < 0.2 ? RESUME_DELAY_MS : 0;
       if (chain.length < length) {
         const { from, pass } = await runs.resumedRun(next, laterMs);
         if (pass.outcome !== 'done') break;

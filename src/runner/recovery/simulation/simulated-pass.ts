@@ -12,14 +12,14 @@ import { summarizeResult } from '../../interpreter/summarize-result.ts';
 import { maskWhere } from '../../journal/masking/mask-event.ts';
 import type { RunDeps } from '../../run-deps.ts';
 import { readMembership } from '../../safety/membership.ts';
-import type { Assemble } from '../assembly.ts';
+import type { Assemble } from '../pass-parts.ts';
 import type { CachingConnections } from './caching-connections.ts';
 import type { CrashState } from './crash-state.ts';
 import { type Entry, PassLog } from './pass-log.ts';
 import { VirtualClock } from './virtual-clock.ts';
 
 /** The input that all passes of a simulation share. */
-export interface Stage {
+export interface SimulationContext {
   readonly plan: Plan;
   readonly hosts: readonly string[];
   readonly deps: RunDeps;
@@ -48,32 +48,32 @@ export interface SimulatedPass {
  * whether an interrupted task was completed are answered truthfully.
  */
 export async function simulatedPass(
-  stage: Stage,
+  context: SimulationContext,
   from: CrashState,
   anew: boolean,
   laterMs = 0,
 ): Promise<SimulatedPass> {
-  const { plan, hosts, connections, cache } = stage;
+  const { plan, hosts, connections, cache } = context;
   const clock = new VirtualClock(from.atMs + laterMs, () => cache.settled());
-  const log = new PassLog({ clock, mask: stage.deps.mask });
+  const log = new PassLog({ clock, mask: context.deps.mask });
   let asked = false;
-  const { recordedRun: _recordedRun, ...common } = stage.deps;
+  const { recordedRun: _recordedRun, ...common } = context.deps;
   const deps: RunDeps = {
     ...common,
     clock,
     emit: log.emit,
     localFile: (name, folders, decrypts) => cache.localFile(name, folders, decrypts),
-    options: { ...stage.deps.options, check: true },
+    options: { ...context.deps.options, check: true },
     prompts: {
       decide: async (_what, where) => {
         asked = true;
-        return from.reallyDone.has(executionKey(maskWhere(where, stage.deps.mask))) ? 'done' : 'again';
+        return from.reallyDone.has(executionKey(maskWhere(where, context.deps.mask))) ? 'done' : 'again';
       },
     },
     repeated: anew && from.made.some(({ kind }) => kind === 'membership'),
     recordedRun: anew ? undefined : { begunAtMs: from.atMs, ended: from.ended, interrupted: from.interrupted },
   };
-  const { pass, dryRun, safety } = stage.assemble(deps, {
+  const { pass, dryRun, safety } = context.assemble(deps, {
     check: true,
     hosts,
     connections,

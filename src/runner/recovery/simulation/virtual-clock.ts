@@ -14,7 +14,7 @@ export class VirtualClock implements Clock {
   #nowMs: number;
   readonly #settled: () => Promise<void>;
   readonly #sleepers = new Set<Sleeper>();
-  #runs = false;
+  #isRunning = false;
 
   constructor(nowMs: number, settled: () => Promise<void>) {
     this.#nowMs = nowMs;
@@ -43,12 +43,12 @@ export class VirtualClock implements Clock {
       const sleeper = { atMs: this.#nowMs + ms, wake };
       this.#sleepers.add(sleeper);
       signal.addEventListener('abort', stop);
-      if (!this.#runs) void this.#run();
+      if (!this.#isRunning) void this.#run();
     });
   }
 
   async #run(): Promise<void> {
-    this.#runs = true;
+    this.#isRunning = true;
     while (this.#sleepers.size > 0) {
       await runDueWork();
       await this.#settled();
@@ -57,7 +57,7 @@ export class VirtualClock implements Clock {
       this.#nowMs = Math.max(this.#nowMs, next.atMs);
       next.wake();
     }
-    this.#runs = false;
+    this.#isRunning = false;
   }
 }
 

@@ -8,7 +8,7 @@ import { haltsRun, reportOf } from '../../interpreter/fault.ts';
 import type { SafetyState } from '../../safety/safety-state.ts';
 import type { Undoable, UndoLog } from './undo-log.ts';
 
-export interface Undoing {
+export interface UndoContext {
   readonly undo: UndoLog;
   readonly safety: SafetyState;
 }
@@ -20,13 +20,13 @@ export interface Undoing {
 export async function takeBackAfter(
   outcome: RunResult,
   undoables: readonly Undoable[],
-  undoing: Undoing,
+  context: UndoContext,
 ): Promise<void> {
-  if (outcome === 'failed' || outcome === 'refused' || outcome === 'unreachable') await takeBack(undoables, undoing);
+  if (outcome === 'failed' || outcome === 'refused' || outcome === 'unreachable') await takeBack(undoables, context);
   else if (outcome === 'interrupted')
     await takeBack(
       undoables.filter(({ progress }) => progress === 'failed'),
-      undoing,
+      context,
     );
 }
 
@@ -34,7 +34,7 @@ export async function takeBackAfter(
  * Runs the `undo` sections of the armed blocks: first on the hosts whose members are not proven, then the latest first.
  * A section that fails does not keep the others from running, but a refusal does.
  */
-async function takeBack(undoables: readonly Undoable[], { undo, safety }: Undoing): Promise<void> {
+async function takeBack(undoables: readonly Undoable[], { undo, safety }: UndoContext): Promise<void> {
   const isUnproven = ({ block }: Undoable): number => Number(safety.history.isTouched(block.host));
   for (const undoable of undoables.toReversed().toSorted((a, b) => isUnproven(b) - isUnproven(a))) {
     const { block } = undoable;
@@ -54,15 +54,15 @@ async function takeBack(undoables: readonly Undoable[], { undo, safety }: Undoin
  * Implements `quorate undo`. It replays the recorded results, which enters each block with the variables that it had,
  * and then takes the armed blocks back. Throws the reason if any is left.
  */
-export async function undoRecordedRun(undoing: Undoing, replay: () => Promise<void>): Promise<void> {
-  const { undo, safety } = undoing;
+export async function undoRecordedRun(context: UndoContext, replay: () => Promise<void>): Promise<void> {
+  const { undo, safety } = context;
   refuseIfMembersChanged(safety);
   const wanted = undo.armed.length;
   undo.isReplaying = true;
   await replay().finally(() => {
     undo.isReplaying = false;
   });
-  await takeBack(undo.entered, undoing);
+  await takeBack(undo.entered, context);
   if (undo.fault) throw undo.fault.failure;
   const [left] = undo.armed;
   if (!left && undo.takenBack.length < wanted)
@@ -89,7 +89,7 @@ function refuseIfMembersChanged({ history, consent, deps }: SafetyState): void {
 }
 
 /** Summarizes the undo for the last event of a run. A run that succeeded has nothing to take back. */
-export function summarizeUndo(outcome: RunResult, { undo, safety: { deps } }: Undoing): UndoSummary | undefined {
+export function summarizeUndo(outcome: RunResult, { undo, safety: { deps } }: UndoContext): UndoSummary | undefined {
   const done = undo.takenBack.map(({ name }) => name);
   const left = outcome === 'done' ? [] : undo.armed.map(({ name }) => name);
   if (done.length + left.length === 0) return undefined;

@@ -4,11 +4,11 @@ import { faultOf, type TaskFault, worstOf } from '../../interpreter/fault.ts';
 import type { Resume, Undo } from '../../interpreter/parts.ts';
 import { proveAfterUndo, proveTouchedMembers } from '../../safety/proof/prove-members.ts';
 import type { SafetyState } from '../../safety/safety-state.ts';
-import { takeBackAfter, type Undoing } from './take-back.ts';
+import { takeBackAfter, type UndoContext } from './take-back.ts';
 import type { Undoable } from './undo-log.ts';
 
-export function undoOf(undoing: Undoing, resume: Pick<Resume, 'isLive'>): Undo {
-  const { undo, safety } = undoing;
+export function undoOf(context: UndoContext, resume: Pick<Resume, 'isLive'>): Undo {
+  const { undo, safety } = context;
   return {
     get isReplaying() {
       return undo.isReplaying;
@@ -44,7 +44,7 @@ export function undoOf(undoing: Undoing, resume: Pick<Resume, 'isLive'>): Undo {
       if (undo.isReplaying) return faults;
       const undoables = undo.entered.slice(enteredBefore);
       const fault = worstOf([...faults.values()]);
-      if (fault) await takeBackAfter(fault.kind, undoables, undoing);
+      if (fault) await takeBackAfter(fault.kind, undoables, context);
       else undo.clear(undoables);
       return faults;
     },

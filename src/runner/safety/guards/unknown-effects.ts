@@ -9,16 +9,16 @@ import {
   type Verdict,
 } from '../../../core/guard.ts';
 import { LIMITS } from '../../../core/limits/site-limits.ts';
-import { saysNoChange } from '../../../core/plan.ts';
+import { declaresNoChange } from '../../../core/plan.ts';
 import { CLUSTER_CHANGED, describeDifferences } from '../../dry-run/confirm.ts';
 import { describeChange, needsGuard, plannedChange } from '../../dry-run/planned-changes.ts';
 import { refusalFailure, UNKNOWN_EFFECT } from '../../dry-run/refusal.ts';
 import { faultOf } from '../../interpreter/fault.ts';
 import { probeOf, withoutTaskOptions } from '../../interpreter/hosts/host.ts';
-import type { Turn } from '../../interpreter/parallel.ts';
-import type { Changing } from '../../interpreter/parts.ts';
+import type { Permit } from '../../interpreter/parallel.ts';
+import type { ChangingEvent } from '../../interpreter/parts.ts';
 import { awaitCluster } from '../await-cluster.ts';
-import { clusterOn, memberOn, readMembership, reportView, watchMembership } from '../membership.ts';
+import { clusterOn, memberOn, readAndRecordMembership, readMembership, reportView } from '../membership.ts';
 import { healthyVoters } from '../proof/command-watch.ts';
 import { awaitStarts, awaitStops } from '../proof/pending-effects.ts';
 import { proveQuickly } from '../proof/prove-quickly.ts';
@@ -36,20 +36,23 @@ import { checkGuards } from './check-guards.ts';
  * Waits for exclusive access if the change could harm a cluster, so that such changes are made one at a time instead of
  * in parallel. Throws `Cancelled` if the run was halted in the meantime.
  */
-export async function turnIfRisky(risks: readonly Risk[], attempt: GuardedAttempt): Promise<Turn | undefined> {
+export async function acquirePermitIfRisky(
+  risks: readonly Risk[],
+  attempt: GuardedAttempt,
+): Promise<Permit | undefined> {
   const { safety, cleaning, where } = attempt;
   if (!isRisky(risks, attempt)) return undefined;
-  const turn = await safety.changeTurns.acquire();
+  const permit = await safety.changeMutex.acquire();
   try {
     if (needsGuard(risks)) await safety.commandWatch.compare();
     else await safety.commandWatch.compare(where.on, cluster => proveQuickly(cluster, where.on, safety));
     const halted = safety.halted(cleaning);
     if (halted) throw new Cancelled(`not started, because the run is being stopped: ${halted.failure.message}`);
     await awaitEarlierMembers(risks, attempt);
-    return turn;
+    return permit;
   } catch (error) {
     safety.halt(faultOf(error));
-    turn.release();
+    permit.release();
     throw error;
   }
 }
@@ -90,14 +93,19 @@ export async function permitChange(risks: readonly Risk[], attempt: GuardedAttem
  * members if it runs on all.
  */
 function endangeredCluster(risks: readonly Risk[], { safety, task, where }: GuardedAttempt): ClusterHosts | undefined {
-  return risks.some(({ kind }) => kind === 'opaque') && !saysNoChange(task) ? clusterOn(where.on, safety) : undefined;
+  return risks.some(({ kind }) => kind === 'opaque') && !declaresNoChange(task)
+    ? clusterOn(where.on, safety)
+    : undefined;
 }
 
 /**
  * Returns, for the journal, the effects that no guard verdict covers: the hosts on which a change may start etcd, and
  * whether it may stop etcd unexpectedly.
  */
-export function unjudgedEffects(risks: readonly Risk[], attempt: GuardedAttempt): Pick<Changing, 'starts' | 'mayStop'> {
+export function unjudgedEffects(
+  risks: readonly Risk[],
+  attempt: GuardedAttempt,
+): Pick<ChangingEvent, 'starts' | 'mayStop'> {
   const starts = risks.flatMap(risk => {
     // A `start` risk lists no host if etcd's settings are not written yet, because the guard then has nothing to check.
     if (risk.kind === 'start' && risk.hosts.length === 0 && !risk.anyHost) return [attempt.where.on];
@@ -120,10 +128,10 @@ export async function guardCommand(risks: readonly Risk[], attempt: GuardedAttem
   if (stopped) return await guardNextStop(stopped, cluster, attempt);
   // After the last member has stopped, the latest view is still the one in which it served.
   const rows = safety.history.at(cluster.access)?.members ?? [];
-  const own = rows.find(({ host, state }) => host === where.on && state === 'stopped');
+  const stoppedRow = rows.find(({ host, state }) => host === where.on && state === 'stopped');
   // The command may start the member, which shows only if it was seen down before.
-  if (own?.serves) await watchMembership(safety, cluster);
-  if (own) return;
+  if (stoppedRow?.serves) await readAndRecordMembership(safety, cluster);
+  if (stoppedRow) return;
   const verdict = verdictOnCommand(risks, await safety.commandWatch.recentView(cluster), attempt);
   if (!verdict) return;
   safety.emit({ type: 'judged', where, verdict });

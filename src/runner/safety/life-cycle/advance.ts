@@ -166,7 +166,7 @@ function withExamination(cluster: ClusterRecord, { access, passed, unproven }: E
   const members = withRowsFor([...touches.keys()], cluster).members.map(row =>
     nextRow(row, { kind: 'examined', passed: checksOf(row.host), touchedBy: touches.get(row.host) }),
   );
-  const ofMembers = new Set(members.flatMap(({ host }) => checksOf(host)));
+  const memberChecks = new Set(members.flatMap(({ host }) => checksOf(host)));
   const examinedThrough = cluster.examinedThrough ?? access;
-  return { ...cluster, members, passed: passed.filter(key => !ofMembers.has(key)), examinedThrough };
+  return { ...cluster, members, passed: passed.filter(key => !memberChecks.has(key)), examinedThrough };
 }

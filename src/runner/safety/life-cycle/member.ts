@@ -84,7 +84,7 @@ export function nextRow(row: MemberRow, transition: Transition): MemberRow {
       return { ...row, state, touchedBy, wasServing, mustServe: false, isStarting: false, mayStop: true };
     }
     case 'start':
-      if (row.state === 'stopped') return running({ ...row, isStarting: true, mayStart: true });
+      if (row.state === 'stopped') return asRunning({ ...row, isStarting: true, mayStart: true });
       return { ...row, isStarting: !row.serves, mayStart: true };
     case 'disturb': {
       const touchedBy = row.state === 'stopped' ? transition.task : row.touchedBy;
@@ -121,14 +121,17 @@ function afterReading(row: MemberRow, { found, isWatched }: Reading): MemberRow 
   // A stop can take a while. Only a member that was down has been started again: by a script, a reboot or the platform.
   if (row.state === 'stopped' && row.serves) return up;
   const isOwnDoing = row.mayStart || row.role !== 'voter';
-  return running({ ...up, mustServe: row.mustServe || (role === 'voter' && isOwnDoing) });
+  return asRunning({ ...up, mustServe: row.mustServe || (role === 'voter' && isOwnDoing) });
 }
 
-const running = (row: MemberRow): MemberRow => ({ ...row, state: row.touchedBy === undefined ? 'proven' : 'touched' });
+const asRunning = (row: MemberRow): MemberRow => ({
+  ...row,
+  state: row.touchedBy === undefined ? 'proven' : 'touched',
+});
 
 function withTouch(row: MemberRow, touchedBy: string | undefined): MemberRow {
   const keepsState = row.state === 'harmed' || isOutOfService(row);
-  return keepsState ? { ...row, touchedBy } : running({ ...row, touchedBy });
+  return keepsState ? { ...row, touchedBy } : asRunning({ ...row, touchedBy });
 }
 
 /** True if nothing is expected of the member at present. */

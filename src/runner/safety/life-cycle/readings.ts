@@ -64,10 +64,16 @@ function withRowForEach(listed: readonly ListedMember[], before: readonly Member
   const isVacant = (row: MemberRow): boolean => !listed.some(({ id }) => id === row.id);
   for (const member of listed) {
     const [id, host] = [member.id, site.hostOf(member)];
-    const own = rows.find(row => row.id === id) ?? rows.find(row => row.host === host && isVacant(row));
-    if (!own) rows.push({ ...newRow(host), id });
-    else if (own.state !== 'removed') rows[rows.indexOf(own)] = { ...own, id, host };
-    else rows[rows.indexOf(own)] = { ...newRow(host), id, mayStart: own.mayStart, isStarting: own.isStarting };
+    const existing = rows.find(row => row.id === id) ?? rows.find(row => row.host === host && isVacant(row));
+    if (!existing) rows.push({ ...newRow(host), id });
+    else if (existing.state !== 'removed') rows[rows.indexOf(existing)] = { ...existing, id, host };
+    else
+      rows[rows.indexOf(existing)] = {
+        ...newRow(host),
+        id,
+        mayStart: existing.mayStart,
+        isStarting: existing.isStarting,
+      };
   }
   return rows;
 }

@@ -6,7 +6,7 @@ import { LIMITS } from '../../../core/limits/site-limits.ts';
 import type { ApiServerReading } from '../../../core/survey/checks.ts';
 import { wait } from '../../../host/wait.ts';
 import { isOutOfService } from '../life-cycle/member.ts';
-import { ownCluster, probeForRun } from '../membership.ts';
+import { probeForRun, targetCluster } from '../membership.ts';
 import type { SafetyState } from '../safety-state.ts';
 
 /** A shorter wait is usual after a restart, and not worth a warning. */
@@ -48,7 +48,7 @@ export async function compareApiServers(safety: SafetyState): Promise<void> {
   const { history, deps } = safety;
   const { apiServers } = deps.guard;
   if (!apiServers) return;
-  const members = history.at(ownCluster(safety).access)?.members ?? [];
+  const members = history.at(targetCluster(safety).access)?.members ?? [];
   const { ready = [], unasked = [] } = history.apiServers ?? {};
   const recorded = [...ready, ...unasked];
   const formerHead = recorded.find(host => hasFailedOver(host, safety));

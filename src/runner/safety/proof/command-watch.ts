@@ -2,20 +2,20 @@ import { isDeepStrictEqual } from 'node:util';
 import type { ClusterHosts } from '../../../core/cluster.ts';
 import type { WatchedVoter, Where } from '../../../core/event.ts';
 import type { ClusterAccess, MembershipView } from '../../../core/guard.ts';
-import { isFresh } from '../../../host/freshness.ts';
+import { isFresh } from '../../../host/cache-rules.ts';
 import { Semaphore } from '../../interpreter/parallel.ts';
 import type { ClusterContext } from '../cluster-context.ts';
 import {
   clusterOn,
   memberOn,
   membersText,
-  ownCluster,
+  readAndRecordMembership,
   readMembership,
   reportMembers,
   reportView,
-  watchMembership,
+  targetCluster,
 } from '../membership.ts';
-import { haltIfClusterFounded } from '../other-clusters.ts';
+import { haltIfClusterBootstrapped } from '../other-clusters.ts';
 
 /** Consecutive commands whose effect on the members has not been checked yet. */
 interface Series {
@@ -34,7 +34,7 @@ type Shortcut = (cluster: ClusterHosts) => Promise<MembershipView | undefined>;
  */
 export class CommandWatch {
   readonly #safety: ClusterContext;
-  readonly #turns = new Semaphore(1);
+  readonly #mutex = new Semaphore(1);
   /** The membership reads in progress, which commands on several hosts share. */
   readonly #readings = new Map<ClusterAccess, Promise<MembershipView | undefined>>();
   /**
@@ -78,14 +78,14 @@ export class CommandWatch {
    * on the host `continuesOn`, the check is deferred instead.
    */
   async compare(continuesOn?: string, shortcut?: Shortcut): Promise<void> {
-    const turn = await this.#turns.acquire();
+    const permit = await this.#mutex.acquire();
     try {
       await this.#readInherited();
       const series = this.#series;
       if (series?.hosts.values().some(host => host !== continuesOn)) await this.#compareSeries(series, shortcut);
       if (this.#runningCommands === 0 && !this.#series) this.#watch(this.#safety.history.harmedVoters);
     } finally {
-      turn.release();
+      permit.release();
     }
   }
 
@@ -100,7 +100,7 @@ export class CommandWatch {
     const { access } = cluster;
     const last = history.lastReading(access);
     if (last && isFresh('series', deps.clock.now() - last.atMs)) return last.view;
-    const reading = this.#readings.get(access) ?? watchMembership(this.#safety, cluster);
+    const reading = this.#readings.get(access) ?? readAndRecordMembership(this.#safety, cluster);
     this.#readings.set(access, reading);
     return await reading.finally(() => this.#readings.delete(access));
   }
@@ -110,7 +110,7 @@ export class CommandWatch {
    * reach.
    */
   #clusterOf(host: string): ClusterHosts {
-    return clusterOn(host, this.#safety) ?? ownCluster(this.#safety);
+    return clusterOn(host, this.#safety) ?? targetCluster(this.#safety);
   }
 
   #clustersOf(hosts: Iterable<string>): readonly ClusterHosts[] {
@@ -122,7 +122,7 @@ export class CommandWatch {
   async #readInherited(): Promise<void> {
     const { history } = this.#safety;
     for (const cluster of this.#clustersOf(history.watchedVoters.map(({ on }) => on)))
-      if (!history.lastReading(cluster.access)) await watchMembership(this.#safety, cluster);
+      if (!history.lastReading(cluster.access)) await readAndRecordMembership(this.#safety, cluster);
   }
 
   async #compareSeries(series: Series, shortcut?: Shortcut): Promise<void> {
@@ -132,7 +132,7 @@ export class CommandWatch {
       const after = before && ((await shortcut?.(cluster)) ?? (await readMembership(this.#safety, undefined, cluster)));
       if (before) this.#report(series, cluster, before, after);
       const commands = { name: anyOf(series.names), hosts: [...series.hosts], sinceMs: this.#firstCommandMs ?? 0 };
-      await haltIfClusterFounded(this.#safety, cluster, commands, { before, after });
+      await haltIfClusterBootstrapped(this.#safety, cluster, commands, { before, after });
     }
     this.#viewsBefore.clear();
   }
@@ -173,8 +173,8 @@ export class CommandWatch {
     const stopped = safety.history.harmedVoters.filter(({ id }) => healthyVoters(before).has(id));
     for (const { id } of stopped) this.#culprits.set(id, name);
     // The host from which a voter was stopped is the one from which it may be started again.
-    const stoppedFromAfar = stopped.filter(voter => !hosts.has(voter.on)).map(({ id }) => ({ id, on }));
-    this.#watch([...safety.history.watchedVoters, ...stoppedFromAfar]);
+    const stoppedRemotely = stopped.filter(voter => !hosts.has(voter.on)).map(({ id }) => ({ id, on }));
+    this.#watch([...safety.history.watchedVoters, ...stoppedRemotely]);
   }
 }
 

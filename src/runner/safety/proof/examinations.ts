@@ -6,7 +6,7 @@ import { checkKey, type ExaminationScope, type Measurement } from '../../../core
 import type { ClusterContext } from '../cluster-context.ts';
 import { hasQuorum, passedChecks, touchedHosts } from '../life-cycle/cluster-record.ts';
 import { isOutOfService } from '../life-cycle/member.ts';
-import { clusterAt, hostForRun, watchMembership } from '../membership.ts';
+import { clusterAt, hostForRun, readAndRecordMembership } from '../membership.ts';
 
 /** The examinations that this process need not repeat. The maps are keyed by cluster. */
 export class Examinations {
@@ -19,12 +19,12 @@ export class Examinations {
   /** The kinds of checks that the run has already reported as impossible. */
   readonly untestedKinds = new Set<string>();
   /** The hosts whose members were touched only by commands since their last proof. */
-  readonly onlyCommanded = new Set<string>();
+  readonly touchedOnlyByCommands = new Set<string>();
   /** The number of quick rounds in a row that have proven nothing. */
-  vainRounds = 0;
+  failedRounds = 0;
 }
 
-export interface Examining extends ClusterContext {
+export interface ExaminationContext extends ClusterContext {
   readonly examinations: Examinations;
 }
 
@@ -34,13 +34,13 @@ export interface Examining extends ClusterContext {
  */
 export async function examineBeforeChange(
   cluster: ClusterHosts,
-  safety: Examining,
+  safety: ExaminationContext,
   connections = false,
 ): Promise<void> {
   const { examinations, history } = safety;
   const { access } = cluster;
   const examineFirst = async (): Promise<void> => {
-    if (!history.at(access)) await watchMembership(safety, cluster);
+    if (!history.at(access)) await readAndRecordMembership(safety, cluster);
     const record = history.at(access);
     if (record?.examinedThrough) return;
     const checks = hasQuorum(record?.first) ? await examine(access, { connections }, safety) : undefined;
@@ -56,7 +56,7 @@ export async function examineBeforeChange(
 export async function examineUntouched(
   access: ClusterAccess,
   hosts: readonly string[],
-  safety: Examining,
+  safety: ExaminationContext,
 ): Promise<void> {
   const cluster = safety.history.at(access);
   const touched = touchedHosts(cluster);
@@ -75,7 +75,11 @@ export async function examineUntouched(
   recordExamination(access, { checks: found.filter(check => check.result === 'passed' || !isSuspect(check)) }, safety);
 }
 
-function noteConnected(access: ClusterAccess, checks: readonly Measurement[], { examinations }: Examining): void {
+function noteConnected(
+  access: ClusterAccess,
+  checks: readonly Measurement[],
+  { examinations }: ExaminationContext,
+): void {
   const serving = checks.filter(({ kind, result }) => kind === 'serves' && result === 'passed');
   examinations.connectedHosts.set(clusterKey(access), new Set(serving.flatMap(({ subjects }) => subjects)));
 }
@@ -108,7 +112,7 @@ export function recordExamination(
 }
 
 /** Returns the checks that fail or time out although they passed before, except those of members that the run has stopped. */
-export function worseAmong(
+export function findRegressions(
   checks: readonly Measurement[],
   access: ClusterAccess,
   { history }: ClusterContext,
@@ -132,7 +136,7 @@ export function worseAmong(
 export async function examine(
   access: ClusterAccess,
   scope: ExaminationScope,
-  safety: Examining,
+  safety: ExaminationContext,
 ): Promise<readonly Measurement[] | undefined> {
   const { deps, examinations } = safety;
   const [host] = clusterAt(access, safety).hosts;
@@ -142,8 +146,8 @@ export async function examine(
   const checks = first?.some(({ isLate }) => isLate) ? await measure() : first;
   if (checks && scope.connections && !scope.linksOf)
     examinations.latest.set(clusterKey(access), { checks, atMs: deps.clock.now() });
-  const worse = worseAmong(checks ?? [], access, safety);
-  for (const { kind, result, why } of checks?.filter(check => !worse.includes(check)) ?? []) {
+  const regressions = findRegressions(checks ?? [], access, safety);
+  for (const { kind, result, why } of checks?.filter(check => !regressions.includes(check)) ?? []) {
     const group = kind === 'client' ? 'peer' : kind;
     if (result !== 'untested' || examinations.untestedKinds.has(group)) continue;
     examinations.untestedKinds.add(group);

@@ -8,7 +8,7 @@ import type { Plan } from '../../../core/plan.ts';
 import { CLUSTER_CHANGED } from '../../dry-run/confirm.ts';
 import { needsConfirmation } from '../../dry-run/guarded-tasks.ts';
 import { awaitCluster } from '../await-cluster.ts';
-import { describeLoss, isLower, mayLower } from '../fault-tolerance.ts';
+import { describeLoss, hasLowerFaultTolerance, mayLowerFaultTolerance } from '../fault-tolerance.ts';
 import {
   areQuorum,
   type ClusterRecord,
@@ -18,10 +18,10 @@ import {
   touchedHosts,
 } from '../life-cycle/cluster-record.ts';
 import { isOutOfService, type MemberRow } from '../life-cycle/member.ts';
-import { clusterAt, ownCluster, watchMembership } from '../membership.ts';
+import { clusterAt, readAndRecordMembership, targetCluster } from '../membership.ts';
 import type { SafetyState } from '../safety-state.ts';
 import { healthyVoters } from './command-watch.ts';
-import { examine, worseAmong } from './examinations.ts';
+import { examine, findRegressions } from './examinations.ts';
 import { awaitStops, effectLimitMs } from './pending-effects.ts';
 import { allowsVotersDown, MEMBER_HARMED } from './prove-members.ts';
 
@@ -37,15 +37,15 @@ const HINT = 'to see the cause and the next command: quorate status';
 export async function checkFinalState(plan: Plan, safety: SafetyState): Promise<void> {
   if (safety.halted(false) || safety.failedHosts.size > 0) return;
   const { history } = safety;
-  const own = ownCluster(safety);
+  const target = targetCluster(safety);
   const isPlanned = needsConfirmation(plan);
   const changed = history.examined.map(access => clusterAt(access, safety));
-  const isOwnChanged = changed.some(({ access }) => clusterKey(access) === clusterKey(own.access));
-  const isOwnAffected = isPlanned || history.harmedVoters.length > 0;
-  for (const cluster of isOwnAffected && !isOwnChanged ? [own, ...changed] : changed)
-    await compareVoters(plan, cluster, isPlanned && clusterKey(cluster.access) === clusterKey(own.access), safety);
+  const isTargetChanged = changed.some(({ access }) => clusterKey(access) === clusterKey(target.access));
+  const isTargetAffected = isPlanned || history.harmedVoters.length > 0;
+  for (const cluster of isTargetAffected && !isTargetChanged ? [target, ...changed] : changed)
+    await compareVoters(plan, cluster, isPlanned && clusterKey(cluster.access) === clusterKey(target.access), safety);
   for (const access of history.examined) await compareChecks(access, safety);
-  if (isPlanned) refuseDrift(own, safety);
+  if (isPlanned) refuseDrift(target, safety);
 }
 
 /** `isJustRead` is true if the run has read the members for its summary. */
@@ -68,7 +68,7 @@ async function compareVoters(
   const limitMs = isStarting ? effectLimitMs(safety) : LIMITS.finalComparison.ms;
   const findLoss = (): Loss | undefined => lossIn(history.at(cluster.access) ?? known, plan, safety);
   if (isJustRead && !findLoss()) return;
-  const read = () => watchMembership(safety, cluster).then(findLoss);
+  const read = () => readAndRecordMembership(safety, cluster).then(findLoss);
   const { reading: loss, explain } = await awaitCluster(cluster, safety, { limitMs, read, isSettled: found => !found });
   if (loss)
     throw new Failure('fault-tolerance-lost', explain(`all tasks are done, but ${loss.what}`), { hint: loss.hint });
@@ -82,7 +82,7 @@ interface Loss {
 /** Returns the loss of the quorum, of a voter or of fault tolerance that the user has not accepted. */
 function lossIn(cluster: ClusterRecord, plan: Plan, safety: SafetyState): Loss | undefined {
   const { first, latest, members } = cluster;
-  const lowered = first && latest && isLower(latest, first) ? describeLoss(first, latest) : undefined;
+  const lowered = first && latest && hasLowerFaultTolerance(latest, first) ? describeLoss(first, latest) : undefined;
   const loss = (otherwise: string, hint = HINT): Loss => ({
     what: lowered === undefined ? otherwise : `the run has lowered ${lowered}`,
     hint,
@@ -91,7 +91,7 @@ function lossIn(cluster: ClusterRecord, plan: Plan, safety: SafetyState): Loss |
     return loss(NO_QUORUM, `${HINT}. A run that is meant to stop the cluster needs --allow ${QUORUM_LOST}`);
 
   // If the run has stopped or removed a member, `lowers_fault_tolerance` is about that one, and excuses no other.
-  const isDeclared = mayLower(plan) && !members.some(isOutOfService);
+  const isDeclared = mayLowerFaultTolerance(plan) && !members.some(isOutOfService);
   if (isDeclared || safety.consent.allows(MEMBER_HARMED)) return undefined;
   const due = expectedVoters(cluster).filter(({ state }) => state !== 'harmed' || !allowsVotersDown(safety));
   if (!hasQuorum(latest)) return areQuorum(due, cluster) ? loss(NO_QUORUM) : undefined;
@@ -107,13 +107,13 @@ function lossIn(cluster: ClusterRecord, plan: Plan, safety: SafetyState): Loss |
 
   const wasGivenUp = (id: string): boolean =>
     !members.some(row => row.id === id && row.mustServe && (row.state === 'removed' || due.includes(row)));
-  const isIntended = mayLower(plan) || healthyVoters(first).values().some(wasGivenUp);
+  const isIntended = mayLowerFaultTolerance(plan) || healthyVoters(first).values().some(wasGivenUp);
   return lowered === undefined || isIntended ? undefined : loss(lowered);
 }
 
 /** Returns the voters that the run has stopped and not started again, although their loss was neither declared nor allowed. */
 function unexcusedStops({ members }: ClusterRecord, plan: Plan, safety: SafetyState): readonly MemberRow[] {
-  if (mayLower(plan) || allowsVotersDown(safety)) return [];
+  if (mayLowerFaultTolerance(plan) || allowsVotersDown(safety)) return [];
   return members.filter(
     ({ host, state, wasServing }) => state === 'stopped' && wasServing && !safety.history.plannedStops.includes(host),
   );
@@ -135,14 +135,16 @@ async function compareChecks(access: ClusterAccess, safety: SafetyState): Promis
     async read() {
       // The voters were compared already, so a cluster without quorum is one whose loss was accepted.
       const checks = (await examine(access, { connections }, safety)) ?? [];
-      const ofFiles = await safety.writeWatch.measureAtEnd(access);
-      return worseAmong([...checks, ...ofFiles], access, safety).filter(({ kind }) => kind !== 'serves');
+      const fileChecks = await safety.writeWatch.measureAtEnd(access);
+      return findRegressions([...checks, ...fileChecks], access, safety).filter(({ kind }) => kind !== 'serves');
     },
     isSettled: found => found.every(({ kind }) => kind === 'alarm'),
   });
-  const [worse] = reading;
-  if (worse)
-    throw new Failure('cluster-harmed', `all tasks are done, but ${worse.why}, unlike before the run`, { hint: HINT });
+  const [regression] = reading;
+  if (regression)
+    throw new Failure('cluster-harmed', `all tasks are done, but ${regression.why}, unlike before the run`, {
+      hint: HINT,
+    });
 }
 
 function refuseDrift({ access }: ClusterHosts, { history, consent, deps }: SafetyState): void {

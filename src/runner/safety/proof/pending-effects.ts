@@ -6,14 +6,14 @@ import { Refused } from '../../../core/failure.ts';
 import type { Risk, ServiceRisk } from '../../../core/guard.ts';
 import { orNothing } from '../../../core/limits/or-nothing.ts';
 import { LIMITS } from '../../../core/limits/site-limits.ts';
+import { withoutReadCache } from '../../../host/read-cache.ts';
 import { pause } from '../../../host/retry.ts';
-import { withoutReuse } from '../../../host/shared-reads.ts';
 import { waiterOf } from '../../interpreter/run-context.ts';
 import { awaitCluster } from '../await-cluster.ts';
 import type { ClusterContext } from '../cluster-context.ts';
 import { areQuorum, type ClusterRecord, expectedVoters, hasQuorum } from '../life-cycle/cluster-record.ts';
 import type { MemberRow } from '../life-cycle/member.ts';
-import { probeForRun, watchMembership } from '../membership.ts';
+import { probeForRun, readAndRecordMembership } from '../membership.ts';
 import type { SafetyState } from '../safety-state.ts';
 
 /** Before the kubelet starts etcd, it may try twice to reach the node's API server, which is waiting for that etcd. */
@@ -41,7 +41,7 @@ export async function awaitStarts(
   };
   if (record?.members.some(mayHaveStarted)) await awaitReturns(cluster, isOther, safety);
   for (const row of safety.history.at(cluster.access)?.members.filter(isOther) ?? [])
-    await outwaitRevival(row, cluster, safety);
+    await awaitAutoRestart(row, cluster, safety);
 }
 
 async function awaitReturns(
@@ -52,32 +52,32 @@ async function awaitReturns(
   let returning: readonly MemberRow[] = [];
   const isPending = async (now: ClusterRecord): Promise<boolean> => {
     const rows = now.members.filter(isWanted);
-    const areOnTheirWay = await Promise.all(rows.map(row => mayReturn(row, safety) && isOnItsWay(row, safety)));
-    returning = rows.filter((_, i) => areOnTheirWay[i]);
+    const areComingUp = await Promise.all(rows.map(row => mayReturn(row, safety) && isComingUp(row, safety)));
+    returning = rows.filter((_, i) => areComingUp[i]);
     const isStarted = rows.some(row => row.state === 'touched' && row.isStarting && row.passed.length > 0);
     return (isStarted || returning.length > 0) && areQuorum([...expectedVoters(now), ...returning], now);
   };
   await readWhile(isPending, cluster, safety);
-  for (const { host } of returning) safety.awaitedInVain.set(host, lastSwitch(host, safety));
+  for (const { host } of returning) safety.timedOutWaits.set(host, lastStopOrRestart(host, safety));
 }
 
 /** True for a voter that is down, and that something other than a declared start may be bringing back. */
 function mayReturn({ host, role, state, serves, mustServe }: MemberRow, safety: SafetyState): boolean {
   if (role !== 'voter' || serves || mustServe || state === 'removed' || safety.leavingHosts.has(host)) return false;
-  const last = lastSwitch(host, safety);
-  return safety.awaitedInVain.get(host) !== last && (state === 'stopped' || isOwnRestart(last));
+  const last = lastStopOrRestart(host, safety);
+  return safety.timedOutWaits.get(host) !== last && (state === 'stopped' || isOwnRestart(last));
 }
 
 /** After a reboot, it can take a while until anything starts etcd. In any other case the host shows the start at once. */
-async function isOnItsWay({ host }: MemberRow, safety: SafetyState): Promise<boolean> {
-  if (isOwnRestart(lastSwitch(host, safety))) return true;
-  const probe = withoutReuse(probeForRun(host, safety));
+async function isComingUp({ host }: MemberRow, safety: SafetyState): Promise<boolean> {
+  if (isOwnRestart(lastStopOrRestart(host, safety))) return true;
+  const probe = withoutReadCache(probeForRun(host, safety));
   const state = await orNothing(() => probe.platform.etcd.readState(probe));
   return state === 'active' || state === 'activating';
 }
 
 /** Returns the run's last stop or restart of etcd on a host. */
-function lastSwitch(host: string, { history }: SafetyState): ServiceRisk | undefined {
+function lastStopOrRestart(host: string, { history }: SafetyState): ServiceRisk | undefined {
   const risks = history.changes.flatMap(change => change.risks).filter(risk => risk.kind === 'service');
   return risks.findLast(({ hosts }) => hosts.includes(host));
 }
@@ -86,13 +86,13 @@ const isOwnRestart = (risk: ServiceRisk | undefined): boolean =>
   risk?.effect === 'restart' && risk.hosts.length === 1 && !risk.keepsProcess;
 
 /** In the vendor's transcript, BCM restarts etcd 8 s after it has found it dead. */
-const REVIVAL_MS = 10_000;
+const AUTO_RESTART_MS = 10_000;
 
 /**
  * BCM treats any stop that it did not make itself as a crash. It may then restart a member that is running again by
  * that time.
  */
-async function outwaitRevival(
+async function awaitAutoRestart(
   { host, state, serves, wasServing }: MemberRow,
   cluster: ClusterHosts,
   safety: SafetyState,
@@ -105,8 +105,8 @@ async function outwaitRevival(
   const stop = safety.history.changes.findLast(({ risks }) => risks.some(stopsHost));
   if (!stop || provisioner?.serviceLog?.modules.includes(stop.module) !== false) return;
   const ageMs = (await orNothing(() => etcd.readAgeMs(probe))) ?? 0;
-  if (ageMs >= REVIVAL_MS) return;
-  await pause(waiterOf(safety), REVIVAL_MS - ageMs);
+  if (ageMs >= AUTO_RESTART_MS) return;
+  await pause(waiterOf(safety), AUTO_RESTART_MS - ageMs);
   await readWhile(({ members }) => members.some(row => row.host === host && !row.serves), cluster, safety);
 }
 
@@ -119,14 +119,14 @@ export async function awaitStops(
   nextHosts: readonly string[],
   safety: SafetyState,
 ): Promise<void> {
-  const { history, awaitedInVain, dryRun } = safety;
+  const { history, timedOutWaits, dryRun } = safety;
   const pending = (): readonly string[] =>
     history
       .stillServing(cluster.access)
-      .filter(host => !nextHosts.includes(host) && awaitedInVain.get(host) !== lastSwitch(host, safety));
+      .filter(host => !nextHosts.includes(host) && timedOutWaits.get(host) !== lastStopOrRestart(host, safety));
   if (pending().length > 0) await readWhile(() => pending().length > 0, cluster, safety);
   for (const host of pending()) {
-    awaitedInVain.set(host, lastSwitch(host, safety));
+    timedOutWaits.set(host, lastStopOrRestart(host, safety));
     if (!dryRun.assumedReturns.has(host)) continue;
     const hint = 'wait for the stop with `wait_for_etcd`, or restart etcd in a task of its own';
     throw new Refused(
@@ -152,7 +152,7 @@ async function readWhile(
 ): Promise<void> {
   await awaitCluster(cluster, safety, {
     limitMs: effectLimitMs(safety),
-    read: () => watchMembership(safety, cluster).then(() => safety.history.at(cluster.access)),
+    read: () => readAndRecordMembership(safety, cluster).then(() => safety.history.at(cluster.access)),
     isSettled: async record => !record || !(await isPending(record)),
   });
 }

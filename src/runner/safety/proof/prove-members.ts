@@ -7,7 +7,7 @@ import { awaitCluster } from '../await-cluster.ts';
 import { areQuorum, expectedVoters, touchedHosts } from '../life-cycle/cluster-record.ts';
 import { clusterAt, hostForRun } from '../membership.ts';
 import type { SafetyState } from '../safety-state.ts';
-import { examine, recordExamination, worseAmong } from './examinations.ts';
+import { examine, findRegressions, recordExamination } from './examinations.ts';
 import { awaitStarts } from './pending-effects.ts';
 
 /** The `--allow` name for going on although a change has harmed a member. */
@@ -38,7 +38,7 @@ export async function proveTouchedMembers(safety: SafetyState): Promise<void> {
 export async function proveAfterUndo(safety: SafetyState): Promise<void> {
   for (const access of safety.history.examined) {
     for (const host of touchedHosts(safety.history.at(access)).keys()) {
-      if (await answers(host, safety)) continue;
+      if (await isReachable(host, safety)) continue;
       safety.emit({ type: 'warning', message: `${host} does not answer, so its member is not checked after the undo` });
       recordExamination(access, { proven: [host] }, safety);
     }
@@ -47,7 +47,7 @@ export async function proveAfterUndo(safety: SafetyState): Promise<void> {
 }
 
 /** A host that is busy, or that keeps ssh out, still counts as reachable. */
-async function answers(host: string, safety: SafetyState): Promise<boolean> {
+async function isReachable(host: string, safety: SafetyState): Promise<boolean> {
   try {
     await hostForRun(host, safety).read(readCommand(['true']));
     return true;
@@ -74,7 +74,7 @@ export async function proveBeforeStopping(safety: SafetyState): Promise<void> {
  * - `touch`: a command or a file for another member, whose own proof comes next. Connections between two untouched
  *   peers are left to the last proof of such a series.
  */
-type Sequel = 'guard' | 'touch' | 'nothing';
+type NextStep = 'guard' | 'touch' | 'nothing';
 
 /**
  * Proves that the members on `hosts` serve, take writes and accept new connections as well as before. Throws `Refused`
@@ -84,20 +84,20 @@ export async function proveMembers(
   access: ClusterAccess,
   hosts: readonly string[],
   safety: SafetyState,
-  sequel: Sequel = 'nothing',
+  nextStep: NextStep = 'nothing',
 ): Promise<void> {
   if (hosts.length === 0) return;
   const touched = touchedHosts(safety.history.at(access));
-  const leavesDownToGuard = sequel === 'guard';
-  const scope = { connections: true, linksOf: sequel === 'touch' ? hosts : undefined, writesThrough: hosts };
+  const leavesDownToGuard = nextStep === 'guard';
+  const scope = { connections: true, linksOf: nextStep === 'touch' ? hosts : undefined, writesThrough: hosts };
   const isJudgedByGuard = leavesDownToGuard || allowsVotersDown(safety);
   const read = async () => {
     const found = await examine(access, scope, safety);
-    const ofFiles = await safety.writeWatch.measureForProof(access, hosts);
-    const checks = [...(found ?? hosts.map(withoutQuorum)), ...ofFiles].filter(check =>
+    const fileChecks = await safety.writeWatch.measureForProof(access, hosts);
+    const checks = [...(found ?? hosts.map(noQuorumMeasurement)), ...fileChecks].filter(check =>
       concerns(check, hosts, touched),
     );
-    const worse = worseAmong(checks, access, safety).filter(({ kind }) => !(isJudgedByGuard && kind === 'serves'));
+    const worse = findRegressions(checks, access, safety).filter(({ kind }) => !(isJudgedByGuard && kind === 'serves'));
     return { checks, worse };
   };
   const { reading } = await awaitCluster(clusterAt(access, safety), safety, {
@@ -107,7 +107,9 @@ export async function proveMembers(
   });
   const { checks, worse } = reading;
   if (worse.length > 0) refuseUnlessAllowed(worse, hosts, access, safety);
-  const stayDown = leavesDownToGuard ? worseAmong(checks, access, safety).filter(({ kind }) => kind === 'serves') : [];
+  const stayDown = leavesDownToGuard
+    ? findRegressions(checks, access, safety).filter(({ kind }) => kind === 'serves')
+    : [];
   const proven = hosts.filter(host => !stayDown.some(({ subjects }) => subjects.includes(host)));
   recordExamination(access, { checks: checks.filter(check => !stayDown.includes(check)), proven }, safety);
 }
@@ -118,7 +120,7 @@ function concerns(check: Measurement, hosts: readonly string[], touched: Readonl
   return (check.kind === 'peer' || check.kind === 'client') && !check.subjects.some(host => touched.has(host));
 }
 
-const withoutQuorum = (host: string): Measurement => ({
+const noQuorumMeasurement = (host: string): Measurement => ({
   kind: 'serves',
   subjects: [host],
   result: 'failed',

@@ -3,10 +3,10 @@ import type { MembershipView } from '../../../core/guard.ts';
 import { touchedHosts } from '../life-cycle/cluster-record.ts';
 import { hostForRun, memberOn } from '../membership.ts';
 import type { SafetyState } from '../safety-state.ts';
-import { recordExamination, worseAmong } from './examinations.ts';
+import { findRegressions, recordExamination } from './examinations.ts';
 
 /** On some sites the round can never succeed, as without curl. A run stops trying after this many failures in a row. */
-const MOST_VAIN_ROUNDS = 3;
+const MAX_FAILED_ROUNDS = 3;
 
 /**
  * Tries to prove the one member that commands have touched, before the member on `nextHost` is touched. Returns
@@ -20,14 +20,14 @@ export async function proveQuickly(
   const { examinations, history, deps } = safety;
   const record = history.at(access);
   const [host, ...others] = touchedHosts(record).keys();
-  if (host === undefined || others.length > 0 || !examinations.onlyCommanded.has(host)) return undefined;
+  if (host === undefined || others.length > 0 || !examinations.touchedOnlyByCommands.has(host)) return undefined;
   const movesOn = nextHost !== host && record?.latest && memberOn(nextHost, record.latest, safety);
-  if (!movesOn || examinations.vainRounds >= MOST_VAIN_ROUNDS) return undefined;
+  if (!movesOn || examinations.failedRounds >= MAX_FAILED_ROUNDS) return undefined;
 
-  const ofFiles = safety.writeWatch.isFinished(host) ? await safety.writeWatch.measureForProof(access, [host]) : [];
-  if (worseAmong(ofFiles, access, safety).length > 0) return undefined;
+  const fileChecks = safety.writeWatch.isFinished(host) ? await safety.writeWatch.measureForProof(access, [host]) : [];
+  if (findRegressions(fileChecks, access, safety).length > 0) return undefined;
   const round = await deps.guard.quickRound?.(hostForRun(first ?? host, safety), access, host);
-  examinations.vainRounds = round ? 0 : examinations.vainRounds + 1;
+  examinations.failedRounds = round ? 0 : examinations.failedRounds + 1;
   if (round) recordExamination(access, { checks: round.checks, proven: [host] }, safety);
   return round?.view;
 }

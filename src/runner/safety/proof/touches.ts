@@ -2,8 +2,8 @@
 
 import { type ClusterHosts, clusterKey } from '../../../core/cluster.ts';
 import type { FileRisk, MembershipRisk, Risk } from '../../../core/guard.ts';
-import { isFresh } from '../../../host/freshness.ts';
-import { lastingRead } from '../../../host/shared-reads.ts';
+import { isFresh } from '../../../host/cache-rules.ts';
+import { longCachedRead } from '../../../host/read-cache.ts';
 import { probeOf, withoutTaskOptions } from '../../interpreter/hosts/host.ts';
 import { hasQuorum, touchedHosts } from '../life-cycle/cluster-record.ts';
 import { clusterOn, clusterToProve, memberOn } from '../membership.ts';
@@ -31,8 +31,8 @@ export function touchesOf(
   { safety, where }: GuardedAttempt,
 ): readonly Touch[] {
   const known = risks.flatMap((risk): readonly Touch[] => {
-    const ofFile = risk.kind === 'file' ? clusterOn(risk.host, safety) : undefined;
-    if (risk.kind === 'file' && ofFile) return [{ cluster: ofFile, hosts: [risk.host], expects: 'proof' }];
+    const fileCluster = risk.kind === 'file' ? clusterOn(risk.host, safety) : undefined;
+    if (risk.kind === 'file' && fileCluster) return [{ cluster: fileCluster, hosts: [risk.host], expects: 'proof' }];
     if (risk.kind !== 'service') return [];
     const cluster = clusterToProve(risk.access, safety);
     const hosts = risk.anyHost ? cluster.hosts : risk.hosts;
@@ -112,8 +112,8 @@ function noteKindOfTouch(
   { examinations, history }: SafetyState,
 ): void {
   for (const host of hosts) {
-    if (!isCommand || !healthy.includes(host)) examinations.onlyCommanded.delete(host);
-    else if (!history.isTouched(host)) examinations.onlyCommanded.add(host);
+    if (!isCommand || !healthy.includes(host)) examinations.touchedOnlyByCommands.delete(host);
+    else if (!history.isTouched(host)) examinations.touchedOnlyByCommands.add(host);
   }
 }
 
@@ -128,8 +128,8 @@ function healthyAmong(hosts: readonly string[], { access }: ClusterHosts, safety
 export function hasProvenConnections(host: string, { examinations, deps }: SafetyState): boolean {
   return examinations.latest.values().some(latest => {
     const checks = latest.checks.filter(({ kind, subjects }) => kind === 'peer' && subjects.includes(host));
-    const stands = isFresh('members', deps.clock.now() - latest.atMs);
-    return stands && checks.length > 0 && checks.every(({ result }) => result === 'passed');
+    const isRecent = isFresh('members', deps.clock.now() - latest.atMs);
+    return isRecent && checks.length > 0 && checks.every(({ result }) => result === 'passed');
   });
 }
 
@@ -143,7 +143,7 @@ export async function concernsEtcd(
   const probe = probeOf(host, withoutTaskOptions(connectionOptions));
   // A restart can give etcd other files.
   const restarts = safety.history.changes.filter(({ risks, starts }) => risks.length + starts.length > 0).length;
-  const files = await lastingRead(probe, 'layout', `files of etcd ${restarts}`, () =>
+  const files = await longCachedRead(probe, 'layout', `files of etcd ${restarts}`, () =>
     safety.deps.guard.filesOfEtcd(probe),
   );
   return files === undefined || files.some(file => paths.some(path => isWithin(path, file) || isWithin(file, path)));

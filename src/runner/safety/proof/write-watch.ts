@@ -6,21 +6,21 @@ import { lastChangingTask } from '../../dry-run/guarded-tasks.ts';
 import type { Attempt } from '../../interpreter/parts.ts';
 import { hasQuorum, passedChecks } from '../life-cycle/cluster-record.ts';
 import { probeForRun } from '../membership.ts';
-import { type Examining, examineBeforeChange, examineUntouched, recordExamination } from './examinations.ts';
+import { type ExaminationContext, examineBeforeChange, examineUntouched, recordExamination } from './examinations.ts';
 
 /**
  * Measures what a user's tasks do to the files of members, whatever risks their modules declare. Settings may be
  * incomplete between two tasks, so they are judged only when no task is left that could complete them.
  */
 export class WriteWatch {
-  readonly #safety: Examining;
+  readonly #safety: ExaminationContext;
   /** The measurements before the first write, by the cluster and its serving members. */
   readonly #baselines = new Map<string, Promise<void>>();
   /** The hosts on which the plan's last changing task has begun. */
   readonly #finishedHosts = new Set<string>();
   #lastTask: Task | undefined;
 
-  constructor(safety: Examining) {
+  constructor(safety: ExaminationContext) {
     this.#safety = safety;
   }
 

@@ -2,8 +2,8 @@
 import { expect, test } from 'vitest';
 import { plainView } from '../../../../src/cli/output/plain.ts';
 import { terminalView } from '../../../../src/cli/output/terminal/terminal.ts';
-import { HandClock } from '../../../support/hand-clock.ts';
-import { promotes, stamped, where } from '../../../support/run-events.ts';
+import { ManualClock } from '../../../support/manual-clock.ts';
+import { promotes, stampEvents, where } from '../../../support/run-events.ts';
 import { FakeTerminal } from '../../../support/screen.ts';
 
 const at = name => where(name, { phase: 'Add the nodes' });
@@ -20,9 +20,9 @@ const runEnded = outcome => ({ type: 'run-ended', outcome, durationMs: 0, totals
 /** Returns the lines below the heading of the play, with `*` for each spinner. */
 async function screenAfter(...events) {
   const terminal = new FakeTerminal(80);
-  const clock = new HandClock(0);
+  const clock = new ManualClock(0);
   const view = terminalView(terminal, { colour: false, clock });
-  for (const event of stamped(events.flat())) view.event(event);
+  for (const event of stampEvents(events.flat())) view.event(event);
   await new Promise(setImmediate);
   await clock.advance(80);
   return terminal.text.split('Play  headnode\n')[1].replace(/[⠀-⣿]/g, '*');
@@ -89,7 +89,7 @@ test('the log numbers each change and its waits, which have their time and their
     wait,
     runEnded('done'),
   ];
-  for (const event of stamped(events, 20_000)) view.event(event);
+  for (const event of stampEvents(events, 20_000)) view.event(event);
   expect(log).toMatch(/changed +Add \(5ms\), step 1 of 2\n/);
   expect(log).toMatch(/waiting +Wait: etcd starts \(20s, at most 5m\), step 2 of 2\n/);
 });

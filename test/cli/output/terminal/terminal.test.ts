@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import { terminalView } from '../../../../src/cli/output/terminal/terminal.ts';
 import type { RunEvent } from '../../../../src/core/event.ts';
-import { HandClock } from '../../../support/hand-clock.ts';
-import { goodRun, promotes, stamped, stoppedRun, where } from '../../../support/run-events.ts';
+import { ManualClock } from '../../../support/manual-clock.ts';
+import { goodRun, promotes, stampEvents, stoppedRun, where } from '../../../support/run-events.ts';
 import { FakeTerminal } from '../../../support/screen.ts';
 
 const BEGIN_MS = Date.UTC(2026, 10, 23, 10, 42, 15);
@@ -10,7 +10,7 @@ const BEGIN_MS = Date.UTC(2026, 10, 23, 10, 42, 15);
 function start(options: { columns?: number; colour?: boolean; unicode?: boolean } = {}) {
   const { columns = 80, colour = false, unicode = true } = options;
   const terminal = new FakeTerminal(columns);
-  const clock = new HandClock(BEGIN_MS);
+  const clock = new ManualClock(BEGIN_MS);
   const view = terminalView(terminal, { colour, clock, unicode });
   let sequence = 0;
   const send = async (...events: RunEvent[]) => {
@@ -33,7 +33,7 @@ describe('the last frame', () => {
     ['stopped', stoppedRun],
   ])('of a %s run matches its snapshot', async (name, run) => {
     const { terminal, clock, view } = start({ columns: 100 });
-    for (const event of stamped(run)) {
+    for (const event of stampEvents(run)) {
       view.event(event);
       await clock.advance(1_000);
     }
@@ -44,7 +44,7 @@ describe('the last frame', () => {
 
   test('is the same where all events come at once', async () => {
     const { terminal, view } = start({ columns: 100 });
-    for (const event of stamped(goodRun)) view.event(event);
+    for (const event of stampEvents(goodRun)) view.event(event);
     await view.close();
     await expect(terminal.text).toMatchFileSnapshot('expected/terminal-good.txt');
   });

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { plainView } from '../../../../src/cli/output/plain.ts';
 import { patchLines } from '../../../../src/cli/output/text/patch.ts';
-import { stamped, where } from '../../../support/run-events.ts';
+import { stampEvents, where } from '../../../support/run-events.ts';
 
 const change = (before: string, after: string) => ({ what: '/a: content', texts: { before, after } });
 
@@ -44,7 +44,7 @@ test('the log prints a patch below its change', () => {
     },
     { patch: patchLines },
   );
-  const [event] = stamped([{ type: 'changing', where: where('write'), changes: [change('a\n', 'b\n')] }]);
+  const [event] = stampEvents([{ type: 'changing', where: where('write'), changes: [change('a\n', 'b\n')] }]);
   if (event) view.event(event);
   expect(text.split('\n').map(line => line.trim())).toEqual(
     expect.arrayContaining(['/a: content', '@@ -1,1 +1,1 @@', '-a', '+b']),

@@ -4,7 +4,7 @@ import { beforeAll, expect, test } from 'vitest';
 import type { ListedSnapshot } from '../../../../src/snapshots/listing.ts';
 import { withChain } from '../../../support/chain.ts';
 import { describeOnLab, succeeded, withEtcdctl } from '../../../support/lab.ts';
-import { written } from '../../../support/manual.ts';
+import { commandsInManual } from '../../../support/manual.ts';
 import { installAgeAndRclone, useFolderAsRemote } from '../../../support/offsite.ts';
 
 const FOLDER = '/cm/shared/backup/etcd';
@@ -32,7 +32,7 @@ describeOnLab('backups', () => {
   });
 
   test("the manual's example copies each snapshot off the site, encrypted", async () => {
-    succeeded(await type(await written('backups', 'age-keygen')));
+    succeeded(await type(await commandsInManual('backups', 'age-keygen')));
     const [{ path } = { path: '' }] = await listed();
     const copy = `${path.slice(FOLDER.length + 1)}-headnode`;
     expect(await lab.must('headnode', ['ls', '/cm/shared/offsite/etcd'])).toBe(`${copy}.history\n${copy}.tar.gz.age`);
@@ -66,7 +66,7 @@ describeOnLab('backups', () => {
     // Its term and revision.
     const state = async () => JSON.parse(await lab.etcdctl('node001', 'get none --write-out=json')).header;
     const before = await state();
-    const { stdout } = succeeded(await type(await written('backups', 'snapshots --remote')));
+    const { stdout } = succeeded(await type(await commandsInManual('backups', 'snapshots --remote')));
     expect(stdout).toMatch(/revision \d+, 4 keys; restored, started and read in [\d.]+ s on node001/);
     expect(stdout).toContain('pods 2, certificates.cert-manager.io 1, nodes 1');
     succeeded(await type('quorate run test-restore'));

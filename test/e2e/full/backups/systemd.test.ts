@@ -7,7 +7,7 @@ import { labStage } from '../../../../src/stage/lab/lab-stage.ts';
 import { nodesUpTo } from '../../../../src/stage/stage.ts';
 import { withChain } from '../../../support/chain.ts';
 import { describeOnLab } from '../../../support/lab.ts';
-import { written } from '../../../support/manual.ts';
+import { commandsInManual } from '../../../support/manual.ts';
 import { installAgeAndRclone, useFolderAsRemote } from '../../../support/offsite.ts';
 import { runPlaybookUntil } from '../../../support/runs.ts';
 import { accessTo, etcdctlAt, mustRun, whileWriting } from '../../../support/systemd-lab.ts';
@@ -48,8 +48,8 @@ describeOnLab('schedule-snapshots under systemd', () => {
       false,
     ]);
     // As the manual says for an etcd without Kubernetes.
-    await type((await written('backups', 'age-keygen')).replace(' -e kubernetes_files=true', ''));
-    const said = await type(await written('backups', 'snapshots --remote'));
+    await type((await commandsInManual('backups', 'age-keygen')).replace(' -e kubernetes_files=true', ''));
+    const said = await type(await commandsInManual('backups', 'snapshots --remote'));
     expect(said).toMatch(/node001\.tar\.gz\.age.*can be restored/s);
     expect(
       await sh('node002', `systemctl start ${(await schedule()).unit} && cat /var/backups/etcd/*.history`),
@@ -72,7 +72,7 @@ describeOnLab('schedule-snapshots under systemd', () => {
 
     await whileWriting(lab, async () => {
       await etcdctlAt(lab, 'node001', 'del', '--prefix', '/app/');
-      const restore = await written('getting-data-back', 'restore-keys -e');
+      const restore = await commandsInManual('getting-data-back', 'restore-keys -e');
       const hasKeys = `${etcdctlLine} get --prefix /app/ --limit=1 | grep -q .`;
       await type(`${restore} --yes > /dev/null & until ${hasKeys}; do kill -0 $!; done; kill -KILL $!`);
       const { count } = JSON.parse(await read('--limit=1', '--write-out=json'));

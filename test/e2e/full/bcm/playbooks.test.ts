@@ -5,7 +5,7 @@ import { labStage } from '../../../../src/stage/lab/lab-stage.ts';
 import { LONGEST_GAP_MS, play } from '../../../playbooks/scenario.ts';
 import { scenarioFor } from '../../../playbooks/scenarios.ts';
 import { withChain } from '../../../support/chain.ts';
-import { killed } from '../../../support/killed.ts';
+import { killAtOutput } from '../../../support/kill-at-output.ts';
 import { describeOnLab, programsOfEtcd35, succeeded } from '../../../support/lab.ts';
 import { leaderOf, resumeNewest, runPlaybook } from '../../../support/runs.ts';
 
@@ -56,7 +56,7 @@ describeOnLab('routine work under BCM 9', () => {
     const starts = async (node: string): Promise<number> =>
       (await lab.must(node, ['journalctl', '--unit=etcd', '--output=cat'])).match(/^Started etcd/gm).length;
     const before = await Promise.all([first, second, leader].map(starts));
-    const out = await killed(
+    const out = await killAtOutput(
       lab,
       'quorate run update-etcd -e stable_for=1 --yes --json',
       `"type":"settling".*"name":"Restart etcd on (${first}|${second})`,

@@ -12,7 +12,7 @@ import { AWKWARD_TEXTS, awkwardText } from '../../../support/awkward-texts.ts';
 import { withChain } from '../../../support/chain.ts';
 import { describeWithKubernetes, untilApiServerIsReady } from '../../../support/kubeadm-lab.ts';
 import { succeeded } from '../../../support/lab.ts';
-import { written } from '../../../support/manual.ts';
+import { commandsInManual } from '../../../support/manual.ts';
 import { encryptAtRest, installAgeAndRclone, useS3AsRemote } from '../../../support/offsite.ts';
 import { until } from '../../../support/runs.ts';
 import { etcdctlAt, votersAt } from '../../../support/systemd-lab.ts';
@@ -91,9 +91,9 @@ describeWithKubernetes('parts of a snapshot, and copies off the site, under kube
   }, 1_200_000);
 
   test('the schedule sends a copy to S3, which restores and has the key of its Secrets', async () => {
-    await type(await written('backups', 'age-keygen'));
+    await type(await commandsInManual('backups', 'age-keygen'));
     expect(await lab.must('node001', ['journalctl', '--unit=etcd-snapshot-etcd'])).toContain('is its copy');
-    const said = await type(await written('backups', 'snapshots --remote'));
+    const said = await type(await commandsInManual('backups', 'snapshots --remote'));
     expect(said).toMatch(/was\s+taken\s+at\s+20.*\d+\s+keys\s+at\s+revision/s);
     expect(said).toMatch(/offsite:etcd\/etcd-etcd-\d{14}-node001\.tar\.gz\.age .* snapshot, files/);
     expect(said).toMatch(/can be restored.*aescbc\s+first,\s+which\s+the\s+copy\s+names/s);
@@ -151,7 +151,7 @@ describeWithKubernetes('parts of a snapshot, and copies off the site, under kube
     await type('kubectl create configmap newer');
     const newer = "kubectl get configmap newer -o jsonpath='{.metadata.resourceVersion}'";
     const version = await type(newer);
-    const said = await type(await written('getting-data-back', 'export-objects -e'));
+    const said = await type(await commandsInManual('getting-data-back', 'export-objects -e'));
     expect(said).toMatch(/left out: Job migrate: it would run again/);
     expect(await type('stat -c %a shop shop/*-secret.yaml')).toMatch(/^700(\n600)+\s*$/);
     expect(await attempt("grep -rlE '(uid|ownerReferences|resourceVersion).?:' shop")).toMatchObject({
@@ -178,7 +178,7 @@ describeWithKubernetes('parts of a snapshot, and copies off the site, under kube
   });
 
   test('a control plane that still exists is not rebuilt', async () => {
-    const refused = await attempt(`${await written('getting-data-back', 'rebuild-control-plane -e')} --yes`);
+    const refused = await attempt(`${await commandsInManual('getting-data-back', 'rebuild-control-plane -e')} --yes`);
     expect(refused).toMatchObject({ exitCode: 4, stdout: expect.stringMatching(/is\s+not\s+gone/) });
   });
 
@@ -199,14 +199,14 @@ describeWithKubernetes('parts of a snapshot, and copies off the site, under kube
     );
     for (const fault of ['wipe', 'power-on']) for (const node of NODES) succeeded(await lab.lab('fault', fault, node));
     expect((await attempt('quorate status')).stdout).toContain('rebuild-control-plane');
-    const rebuild = `${await written('getting-data-back', 'rebuild-control-plane -e')} --yes`;
+    const rebuild = `${await commandsInManual('getting-data-back', 'rebuild-control-plane -e')} --yes`;
     for (const file of ['/etc/kubernetes/pki/apiserver.crt', MANIFEST]) {
       const wait = `until ssh node002 test -e ${file}; do kill -0 $!; done`;
       const { exitCode, stdout } = await attempt(`${rebuild} & ${wait}; kill -KILL $!; wait $!`);
       expect(exitCode, `the run has ended before ${file} was there: ${stdout}`).toBe(137);
     }
     const said = await type(rebuild);
-    const [, fingerprint] = (await type(await written('getting-data-back', '-fingerprint'))).trim().split('=');
+    const [, fingerprint] = (await type(await commandsInManual('getting-data-back', '-fingerprint'))).trim().split('=');
     expect(said).toContain(fingerprint);
     expect(said).toContain('install /srv/keys/at-rest');
     expect(said).toMatch(
@@ -223,7 +223,7 @@ describeWithKubernetes('parts of a snapshot, and copies off the site, under kube
 
   test('the rebuilt cluster counts as the same one', async () => {
     await installAgeAndRclone(lab, ['node002']);
-    await type((await written('backups', 'age-keygen')).replace(/^age-keygen -o.*\n/, ''));
+    await type((await commandsInManual('backups', 'age-keygen')).replace(/^age-keygen -o.*\n/, ''));
     expect(await type(`quorate run test-restore ${COPY}`)).toMatch(/-node002\.tar\.gz\.age\s+can\s+be\s+restored/);
   });
 

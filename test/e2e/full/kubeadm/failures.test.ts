@@ -15,7 +15,7 @@ import {
   whileCreating,
 } from '../../../support/kubeadm-lab.ts';
 import { succeeded } from '../../../support/lab.ts';
-import { written } from '../../../support/manual.ts';
+import { commandsInManual } from '../../../support/manual.ts';
 import { inputs, killRun, resumeNewest, runPlaybook, until } from '../../../support/runs.ts';
 import { mustRun, votersAt } from '../../../support/systemd-lab.ts';
 
@@ -148,7 +148,7 @@ describeWithKubernetes('failures under kubeadm', () => {
   });
 
   test('the schedule takes snapshots that can be restored, also while a member is down', async () => {
-    await sh('headnode', await written('backups', 'every=12'));
+    await sh('headnode', await commandsInManual('backups', 'every=12'));
     const { snapshotSchedule: schedule } = await statusOf(lab);
     expect(schedule).toMatchObject({ keep: 14, isActive: true, missingOn: [] });
     const counts = () => Promise.all(NODES.map(async node => Number(await sh(node, `ls ${FOLDER}/*.history | wc -l`))));
@@ -157,7 +157,7 @@ describeWithKubernetes('failures under kubeadm', () => {
     for (const node of ['node001', 'node003']) await sh(node, `systemctl start ${schedule?.unit}`);
     expect(await counts()).toEqual([first + 1, second, third + 1]);
     expect(await sh('headnode', 'quorate run test-restore')).toMatch(/can be restored.*configmaps \d+/s);
-    await confirm(await written('lost-quorum', 'start-member'));
+    await confirm(await commandsInManual('lost-quorum', 'start-member'));
     await untilApiServerIsReady(lab, 'node002');
   });
 
@@ -198,9 +198,9 @@ describeWithKubernetes('failures under kubeadm', () => {
     await until('etcd runs again', async () => (await lab.exec('node001', ['pgrep', '-x', 'etcd'])).exitCode === 0);
     await expect.poll(status, PATIENCE).toMatch(/^it is unknown whether .*: node002, node003 can't be asked/);
 
-    const saved = await confirm(await written('lost-quorum', 'snapshot-without-quorum'));
+    const saved = await confirm(await commandsInManual('lost-quorum', 'snapshot-without-quorum'));
     const [snapshot = ''] = /\/\S+\/etcd-\S+-\d{14}/.exec(saved) ?? [];
-    await confirm((await written('lost-quorum', 'nodes=node001 -e')).replace('FILE', snapshot));
+    await confirm((await commandsInManual('lost-quorum', 'nodes=node001 -e')).replace('FILE', snapshot));
     expect(await votersAt(lab, 'node001')).toEqual(['node001']);
     expect(await configMapsAt(lab, 'node001')).toEqual(before);
   });

@@ -2,7 +2,7 @@
 import { expect, test, vi } from 'vitest';
 import { stopForGood } from '../../../../src/stage/lab/lab-platforms.ts';
 import { withCheckpoint } from '../../../support/chain.ts';
-import { killed } from '../../../support/killed.ts';
+import { killAtOutput } from '../../../support/kill-at-output.ts';
 import { describeOnLab, succeeded } from '../../../support/lab.ts';
 import {
   addressOf,
@@ -140,7 +140,7 @@ describeOnLab('known ways to lose the quorum or data', () => {
     for (const node of ['node002', 'node003']) await fault('cut', node);
     const restore = `restore-cluster -e nodes=node001 -e lost=node002,node003 -e snapshot=${SNAPSHOT}`;
     const command = `quorate run ${restore} --yes --allow quorum-lost --allow unseen`;
-    expect(await killed(lab, command, 'changed .*Stop the API server')).toContain('status 137');
+    expect(await killAtOutput(lab, command, 'changed .*Stop the API server')).toContain('status 137');
     for (const node of ['node002', 'node003']) await fault('heal', node);
     await expect.poll(() => healthyIn('node001'), PATIENCE).toBe(3);
     await lab.etcdctl('node002', 'put late yes');

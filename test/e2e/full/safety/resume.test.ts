@@ -2,7 +2,7 @@
 
 import { expect, test } from 'vitest';
 import { withChain } from '../../../support/chain.ts';
-import { killed } from '../../../support/killed.ts';
+import { killAtOutput } from '../../../support/kill-at-output.ts';
 import { describeOnLab, type Finished, succeeded, type TestLab } from '../../../support/lab.ts';
 import { newestRun } from '../../../support/runs.ts';
 import { Terminal } from '../../../support/terminal.ts';
@@ -56,7 +56,7 @@ describeOnLab('an interrupted task that must not be repeated', () => {
   test("is neither repeated nor skipped without the user's decision", async () => {
     await lab.must('headnode', ['sh', '-c', 'cat > /root/once.yml'], ONCE);
     const run = `quorate run /root/once.yml -e token=${SECRET} --json`;
-    await killed(lab, run, '"type":"changing".*"item":"two"', IN_MID_COMMAND);
+    await killAtOutput(lab, run, '"type":"changing".*"item":"two"', IN_MID_COMMAND);
 
     const without = await resume(lab);
     expect(without).toMatchObject({ exitCode: 3, stderr: expect.stringContaining('-e token=') });
@@ -71,7 +71,7 @@ describeOnLab('an interrupted task that must not be repeated', () => {
 
     // Said of all three; a kill after that does not make anybody forget it. Where the first item was under way, the second
     // one was not begun, and is done now.
-    const out = await killed(
+    const out = await killAtOutput(
       lab,
       `quorate resume ${(await newestRun(lab)).run} -e token=${SECRET} --assume-done count --json`,
       '"type":"task-started".*"name":"waits"',
@@ -88,7 +88,7 @@ describeOnLab('an interrupted task that must not be repeated', () => {
     await lab.must('headnode', ['sh', '-c', 'cat > /root/once.yml'], ONCE);
     for (const node of NODES) await lab.must(node, ['rm', '-f', '/root/count']);
     const run = `quorate run /root/once.yml -e token=${SECRET} --limit node001 --json`;
-    await killed(lab, run, '"type":"changing".*"item":"two"', IN_MID_COMMAND);
+    await killAtOutput(lab, run, '"type":"changing".*"item":"two"', IN_MID_COMMAND);
     const person = new Terminal(lab.name, 'headnode');
     const sees = (text: string) => person.waitFor(printed => printed.includes(text), text);
     try {
@@ -124,7 +124,7 @@ describeOnLab('an interrupted task that must not be repeated', () => {
     const before = await starts();
     await lab.must('headnode', ['sh', '-c', 'cat > /root/restart.yml'], RESTART);
     const at = '"type":"settling".*"name":"restart it"';
-    await killed(lab, 'quorate run /root/restart.yml --json', at);
+    await killAtOutput(lab, 'quorate run /root/restart.yml --json', at);
     succeeded(await resume(lab));
     expect(await starts()).toBe(before + 1);
     expect(await lab.must('headnode', ['cat', '/root/told'])).toBe('told');

@@ -2,7 +2,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { afterAll, expect, test, vi } from 'vitest';
 import { Carrier } from '../../../../src/host/transports/clustershell/carrier.ts';
-import { HandClock } from '../../../support/hand-clock.ts';
+import { ManualClock } from '../../../support/manual-clock.ts';
 import { SYSTEM_PATH } from '../../../support/system-path.ts';
 
 const bin = mkdtempSync('/tmp/quorate-test-clush-');
@@ -10,7 +10,7 @@ writeFileSync(`${bin}/clush`, '#!/bin/sh\ncat > /dev/null\n', { mode: 0o755 });
 afterAll(() => rmSync(bin, { recursive: true }));
 
 function start(isGatewayAnswering: boolean) {
-  const [clock, onBreak] = [new HandClock(0), vi.fn()];
+  const [clock, onBreak] = [new ManualClock(0), vi.fn()];
   const carrier = new Carrier({
     ...{ topology: '', addresses: ['node001'], user: undefined, driver: { command: '', text: '' }, command: '' },
     ...{ clock, onBreak, environment: { PATH: `${bin}:${SYSTEM_PATH}` }, isGatewayAnswering: () => isGatewayAnswering },

@@ -21,7 +21,7 @@ import {
   type Type,
   unknownUntilRun,
 } from '../../../../src/language/types/types.ts';
-import { compiled, marked, typesOf } from '../../../support/expression.ts';
+import { markSpan, mustCompile, typesOf } from '../../../support/expression.ts';
 
 const member = Schema.Object({
   id: Schema.String(),
@@ -117,7 +117,7 @@ describe('the type of an expression', () => {
     ['facts.x', 'a value that is known only after include_vars'],
     ["node is version('3.4', '>=')", 'a boolean'],
   ])('%s: %s', (text, wanted) => {
-    const { type, diagnostics } = compiled(compileExpression, text).check(types);
+    const { type, diagnostics } = mustCompile(compileExpression, text).check(types);
     expect(diagnostics).toEqual([]);
     expect(describeType(type)).toBe(wanted);
   });
@@ -214,16 +214,16 @@ const findings: readonly Row[] = [
 describe('the type checker reports', () => {
   test.each(findings.map(named))('$withMark', ({ withMark, code, message, hint }) => {
     const text = withMark.replace(/[«»]/g, '');
-    const [first, ...others] = compiled(compileExpression, text).check(types).diagnostics;
+    const [first, ...others] = mustCompile(compileExpression, text).check(types).diagnostics;
     expect(others).toEqual([]);
     expect(`${first?.severity} ${first?.code}: ${first?.message}`).toContain(`${code}: ${message}`);
-    expect(marked(text, first?.span)).toBe(withMark);
+    expect(markSpan(text, first?.span)).toBe(withMark);
     if (hint !== undefined) expect(first?.hint).toBe(hint);
   });
 
   test('everything in a value is reported, with its place in the text', () => {
     const text = 'x {{ nod }} y {{ added.nope }}';
-    const template = compiled(compileText, text);
+    const template = mustCompile(compileText, text);
     const together = mapTemplate([['a', listTemplate([template], template.span)]], template.span);
     const { diagnostics } = together.check(types);
     expect(diagnostics.map(d => [d.code, d.span?.start, d.span?.end])).toEqual([
@@ -267,7 +267,7 @@ describe('the type checker accepts', () => {
     'added[node]',
     'mode in ["fast", "slow"]',
   ])('%s', text => {
-    expect(compiled(compileExpression, text).check(types).diagnostics).toEqual([]);
+    expect(mustCompile(compileExpression, text).check(types).diagnostics).toEqual([]);
   });
 });
 
@@ -281,15 +281,15 @@ describe('conditions', () => {
     "wipe if count else «'x'»",
   ])('a string is warned of: %s', withMark => {
     const text = withMark.replace(/[«»]/g, '');
-    const [first] = compiled(compileCondition, text).check(types).diagnostics;
+    const [first] = mustCompile(compileCondition, text).check(types).diagnostics;
     expect(first).toMatchObject({ code: 'type-mismatch', severity: 'warning' });
-    expect(marked(text, first?.span)).toBe(withMark);
+    expect(markSpan(text, first?.span)).toBe(withMark);
   });
 
   test.each(['wipe', 'count', 'nodes', 'node == "a"', 'added.leader', 'open', 'facts', 'not (node is defined)'])(
     '%s is accepted as a boolean',
     text => {
-      const { type, diagnostics } = compiled(compileCondition, text).check(types);
+      const { type, diagnostics } = mustCompile(compileCondition, text).check(types);
       expect(hasErrors(diagnostics)).toBe(false);
       expect(type).toEqual(booleanType);
     },
@@ -297,7 +297,7 @@ describe('conditions', () => {
 });
 
 test('a compiled template can be checked against different scopes', () => {
-  const template = compiled(compileText, '{{ a + 1 }}');
+  const template = mustCompile(compileText, '{{ a + 1 }}');
   const check = (a: Type) => template.check(typesOf({ a })).diagnostics.length;
   expect([check(integerType), check(stringType), check(anything)]).toEqual([0, 1, 0]);
 });

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import type { Value } from '../../../../src/core/value.ts';
 import { compileCondition, compileText } from '../../../../src/language/templates/template.ts';
-import { compiled, scopeOf } from '../../../support/expression.ts';
+import { mustCompile, scopeOf } from '../../../support/expression.ts';
 
 const read = (name: string): string => readFileSync(join(import.meta.dirname, name), 'utf8');
 const variables: Readonly<Record<string, Value>> = JSON.parse(read('variables.json'));
@@ -18,6 +18,6 @@ const rows = read('values.txt')
 test.each(rows)('$given evaluates as in Ansible', ({ given, wanted }) => {
   const isCondition = given.startsWith('when ');
   const text: string = JSON.parse(isCondition ? given.slice(5) : given);
-  const template = compiled(isCondition ? compileCondition : compileText, text);
+  const template = mustCompile(isCondition ? compileCondition : compileText, text);
   expect(JSON.stringify(template.render(scopeOf(variables)))).toBe(wanted);
 });

@@ -3,7 +3,7 @@ import { Failure } from '../../../../src/core/failure.ts';
 import { Unknown, type Value } from '../../../../src/core/value.ts';
 import { compileTemplate } from '../../../../src/language/templates/template-text.ts';
 import { integerType, listOf, recordOf, stringType } from '../../../../src/language/types/types.ts';
-import { findingsIn, marked, scopeOf, typesOf } from '../../../support/expression.ts';
+import { findingsIn, markSpan, scopeOf, typesOf } from '../../../support/expression.ts';
 import { rows } from './rows.ts';
 
 const variables: Readonly<Record<string, Value>> = {
@@ -154,7 +154,7 @@ describe('a syntax error in a template has a position and a reason', () => {
     const [found] = findingsIn(compiled(text));
     expect(found?.message).toContain(message);
     if (hint !== undefined) expect(found?.hint).toContain(hint);
-    expect(marked(text, found?.span)).toBe(withMark);
+    expect(markSpan(text, found?.span)).toBe(withMark);
   });
 
   test('nesting is bounded', () => {
@@ -184,7 +184,7 @@ describe('a rendering error has a position and a reason', () => {
       if (!(error instanceof Failure)) throw error;
       expect(error.message).toBe(message);
       expect(error.span?.source.name).toBe('t.j2');
-      expect(marked(text, error.span)).toBe(withMark);
+      expect(markSpan(text, error.span)).toBe(withMark);
     }
   });
 
@@ -264,7 +264,7 @@ describe('the static check of a template', () => {
     const [found] = compiled(text).value?.check(types).diagnostics ?? [];
     expect(found?.message).toContain(message);
     if (hint !== undefined) expect(found?.hint).toBe(hint);
-    expect(marked(text, found?.span)).toBe(withMark);
+    expect(markSpan(text, found?.span)).toBe(withMark);
   });
 
   test('lists only the variables that the template does not set itself', () => {

@@ -2,7 +2,7 @@ import type { State } from '../../state.ts';
 import { type Draft, mergeDraft } from '../drafts.ts';
 import { levelOf } from '../location.ts';
 import { findProperty, KINDS, propertyKey, readValue } from '../properties.ts';
-import { answer, type CommandOutput, failure, notFound, type Session } from '../session.ts';
+import { type CommandOutput, failure, notFound, type Session, success } from '../session.ts';
 import { listTable, problemTable } from '../tables.ts';
 import { type Problem, validateObject } from '../validate.ts';
 import { type CommandDescription, takeOptions, texts } from './command.ts';
@@ -29,7 +29,7 @@ export const commitCommands: readonly CommandDescription[] = [
         const { mode } = session.location;
         session.location = mode === undefined ? {} : { mode };
       }
-      return answer();
+      return success();
     },
   },
   {
@@ -48,7 +48,7 @@ export const commitCommands: readonly CommandDescription[] = [
         { header: 'Name', width: 0 },
       ];
       const { noHeaders } = session.state.faults;
-      return answer(rows.length === 0 ? '' : listTable(columns, rows, { headers: !noHeaders, cellWidth: 0 }));
+      return success(rows.length === 0 ? '' : listTable(columns, rows, { headers: !noHeaders, cellWidth: 0 }));
     },
   },
   {
@@ -58,7 +58,7 @@ export const commitCommands: readonly CommandDescription[] = [
     run: session => {
       const state = structuredClone(session.state);
       const outcome = mergeAndValidate(state, inScope(session), false);
-      return outcome.failed ? outcome : answer();
+      return outcome.failed ? outcome : success();
     },
   },
 ];
@@ -70,10 +70,10 @@ function inScope(session: Session): Draft[] {
 
 async function commit(session: Session): Promise<CommandOutput> {
   const drafts = inScope(session);
-  if (drafts.length === 0) return answer();
+  if (drafts.length === 0) return success();
   if (session.passiveHost !== undefined)
     return failure('This is the passive head node: changes are made on the active one');
-  let outcome = answer();
+  let outcome = success();
   session.state = await session.store.update(state => {
     letOtherEditorIn(state);
     outcome = mergeAndValidate(state, drafts, state.faults.commitLosesChange);
@@ -86,7 +86,7 @@ async function commit(session: Session): Promise<CommandOutput> {
   }
   session.drafts.forget(drafts);
   const level = levelOf(session.location);
-  return level === 'mode' || level === 'main' ? answer(summarise(drafts)) : answer();
+  return level === 'mode' || level === 'main' ? success(summarise(drafts)) : success();
 }
 
 function mergeAndValidate(state: State, drafts: readonly Draft[], loseOne: boolean): CommandOutput {
@@ -94,7 +94,7 @@ function mergeAndValidate(state: State, drafts: readonly Draft[], loseOne: boole
   const problems: Problem[] = drafts
     .filter(draft => !draft.removed)
     .flatMap(draft => validateObject(state, draft.kind, draft.object));
-  return problems.length === 0 ? answer() : failure(problemTable(problems, !state.site.includes('cmsh-forms')));
+  return problems.length === 0 ? success() : failure(problemTable(problems, !state.site.includes('cmsh-forms')));
 }
 
 /** Summarizes a commit for each kind of object: `Successfully committed 2 ConfigurationOverlays`. */

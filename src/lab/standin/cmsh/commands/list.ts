@@ -3,7 +3,7 @@ import { effectiveRoles } from '../../cmdaemon/effective-roles.ts';
 import type { CmObject, Role } from '../../state.ts';
 import { levelOf } from '../location.ts';
 import { findProperty, isNameKey, KINDS, type Kind, valueLines } from '../properties.ts';
-import { answer, type CommandOutput, failure, notFound, type Session } from '../session.ts';
+import { type CommandOutput, failure, notFound, type Session, success } from '../session.ts';
 import { type Column, cutCell, delimitedList, listTable } from '../tables.ts';
 import { type CommandDescription, takeOptions, texts } from './command.ts';
 
@@ -29,12 +29,12 @@ export const listCommands: readonly CommandDescription[] = [
       if (delimiter !== undefined) {
         const cut = (row: readonly string[]): string[] =>
           row.map((text, at) => cutCell(text, columns[at]?.width || DEFAULT_WIDTH));
-        return answer(
+        return success(
           delimitedList(columns, session.state.site.includes('list-cuts-cells') ? rows.map(cut) : rows, delimiter),
         );
       }
       const { cellWidth, noHeaders } = session.state.faults;
-      return answer(listTable(columns, rows, { headers: !noHeaders, cellWidth }));
+      return success(listTable(columns, rows, { headers: !noHeaders, cellWidth }));
     },
   },
   {
@@ -53,7 +53,7 @@ export const listCommands: readonly CommandDescription[] = [
         header,
         width: 0,
       }));
-      return answer(listTable(columns, rows, { headers: !state.faults.noHeaders, cellWidth: state.faults.cellWidth }));
+      return success(listTable(columns, rows, { headers: !state.faults.noHeaders, cellWidth: state.faults.cellWidth }));
     },
   },
 ];
@@ -109,5 +109,5 @@ function listEffective(session: Session): CommandOutput {
     `[${from === 'node' ? '' : `${from}:${source}:`}${priority}] ${role.name}`,
   ]);
   const { noHeaders } = session.state.faults;
-  return answer(listTable([{ header: 'Name (key)', width: 0 }], rows, { headers: !noHeaders, cellWidth: 0 }));
+  return success(listTable([{ header: 'Name (key)', width: 0 }], rows, { headers: !noHeaders, cellWidth: 0 }));
 }

@@ -1,6 +1,6 @@
 import { hasRoles } from '../../state.ts';
 import { levelOf, parentOf } from '../location.ts';
-import { answer, failure, findRole, notFound } from '../session.ts';
+import { failure, findRole, notFound, success } from '../session.ts';
 import type { CommandDescription } from './command.ts';
 
 export const navigationCommands: readonly CommandDescription[] = [
@@ -17,7 +17,7 @@ export const navigationCommands: readonly CommandDescription[] = [
       if (level === 'mode' || level === 'object') {
         if (session.drafts.find(session.state, mode, name) === undefined) return notFound(mode, name);
         session.location = { mode, object: name };
-        return answer();
+        return success();
       }
       const { object: objectName } = session.location;
       const object = objectName === undefined ? undefined : session.drafts.find(session.state, mode, objectName);
@@ -25,7 +25,7 @@ export const navigationCommands: readonly CommandDescription[] = [
       const role = findRole(object, name);
       if (role === undefined) return notFound('role', name);
       session.location = { mode, object: objectName, roles: true, role: role.name };
-      return answer();
+      return success();
     },
   },
   {
@@ -39,7 +39,7 @@ export const navigationCommands: readonly CommandDescription[] = [
       const device = session.state.objects.device.find(({ name }) => mode === 'device' && name === object);
       if (device && !hasRoles(device)) return failure('Command not found: roles');
       session.location = { ...session.location, roles: true };
-      return answer();
+      return success();
     },
   },
   {
@@ -50,7 +50,7 @@ export const navigationCommands: readonly CommandDescription[] = [
     modes: ['device'],
     run: session => {
       session.location = { ...session.location, interfaces: true };
-      return answer();
+      return success();
     },
   },
   {
@@ -60,7 +60,7 @@ export const navigationCommands: readonly CommandDescription[] = [
     run: session => {
       if (levelOf(session.location) === 'main') session.ended = true;
       session.location = parentOf(session.location);
-      return answer();
+      return success();
     },
   },
   {
@@ -69,7 +69,7 @@ export const navigationCommands: readonly CommandDescription[] = [
     summary: 'To the main level',
     run: session => {
       session.location = {};
-      return answer();
+      return success();
     },
   },
   {
@@ -78,7 +78,7 @@ export const navigationCommands: readonly CommandDescription[] = [
     summary: 'Leave; what is not committed is lost',
     run: session => {
       session.ended = true;
-      return answer();
+      return success();
     },
   },
 ];

@@ -1,6 +1,6 @@
 import { type CmObject, etcdHostRole, type ObjectKind, type Role } from '../../state.ts';
 import { KINDS, propertyKey } from '../properties.ts';
-import { answer, failure, findRole, notFound, type Session } from '../session.ts';
+import { failure, findRole, notFound, type Session, success } from '../session.ts';
 import { type CommandDescription, texts } from './command.ts';
 
 export const objectCommands: readonly CommandDescription[] = [
@@ -40,9 +40,9 @@ export const objectCommands: readonly CommandDescription[] = [
       const { mode } = session.location;
       if (mode === undefined || words.length === 0) return failure('Usage: remove <object> ...');
       // Seen at one site: `cmsh -c "... remove X; commit"` did nothing and exited with 0.
-      if (session.state.profile === 'silent' && !session.interactive) return answer();
+      if (session.state.profile === 'silent' && !session.interactive) return success();
       const missing = texts(words).filter(name => !session.drafts.remove(session.state, mode, name));
-      return missing[0] === undefined ? answer() : notFound(mode, missing[0]);
+      return missing[0] === undefined ? success() : notFound(mode, missing[0]);
     },
   },
   {
@@ -61,7 +61,7 @@ export const objectCommands: readonly CommandDescription[] = [
       draft.object.roles.push(role);
       draft.touched.add(`roles/${role.name}`);
       session.location = { mode, object, roles: true, role: role.name };
-      return answer();
+      return success();
     },
   },
   {
@@ -76,17 +76,17 @@ export const objectCommands: readonly CommandDescription[] = [
       if (draft === undefined || role === undefined) return notFound('role', name);
       draft.object.roles = draft.object.roles.filter(other => other !== role);
       draft.touched.add(`roles/${role.name}`);
-      return answer();
+      return success();
     },
   },
 ];
 
-function addObject(session: Session, mode: ObjectKind, object: CmObject): ReturnType<typeof answer> {
+function addObject(session: Session, mode: ObjectKind, object: CmObject): ReturnType<typeof success> {
   if (session.drafts.find(session.state, mode, object.name) !== undefined)
     return failure(`${KINDS[mode].typeName} ${object.name} exists already`);
   session.drafts.add(mode, object);
   session.location = { mode, object: object.name };
-  return answer();
+  return success();
 }
 
 function openHere(session: Session): ReturnType<Session['drafts']['open']> {

@@ -3,7 +3,7 @@ import { appliesTo, effectiveRoles } from '../../cmdaemon/effective-roles.ts';
 import { formatEvent } from '../../events.ts';
 import type { CmObject, ObjectKind, Role } from '../../state.ts';
 import { KINDS, type Kind, kindOfRole, readProperty } from '../properties.ts';
-import { answer, type CommandOutput, failure, notFound, type Session } from '../session.ts';
+import { type CommandOutput, failure, notFound, type Session, success } from '../session.ts';
 import { listTable } from '../tables.ts';
 import { type CommandDescription, takeOptions, texts } from './command.ts';
 import { formatStatus } from './list.ts';
@@ -14,14 +14,14 @@ export const otherCommands: readonly CommandDescription[] = [
     usage: 'main',
     summary: 'Enter the mode of the cluster manager itself',
     levels: ['main'],
-    run: (session, words, execute) => (words.length === 0 ? answer() : execute(session, texts(words).join(' '))),
+    run: (session, words, execute) => (words.length === 0 ? success() : execute(session, texts(words).join(' '))),
   },
   {
     names: ['versioninfo'],
     usage: 'versioninfo',
     summary: 'The version of the cluster manager',
     levels: ['main'],
-    run: ({ state }) => answer(`${'Cluster Manager'.padEnd(24)} ${state.bcmVersion}`),
+    run: ({ state }) => success(`${'Cluster Manager'.padEnd(24)} ${state.bcmVersion}`),
   },
   {
     names: ['status'],
@@ -40,7 +40,7 @@ export const otherCommands: readonly CommandDescription[] = [
       const missing = names.find(name => !devices.some(device => device.name === name));
       if (missing !== undefined) return notFound('device', missing);
       const lines = devices.filter(device => names.includes(device.name)).map(statusLine);
-      return answer(lines.join('\n'));
+      return success(lines.join('\n'));
     },
   },
   {
@@ -83,12 +83,12 @@ export const otherCommands: readonly CommandDescription[] = [
       if (mode === undefined || name === undefined) return failure('Usage: usedby <object>');
       if (session.drafts.find(session.state, mode, name) === undefined) return notFound(mode, name);
       const users = namedBy(session, mode, name);
-      if (users.length === 0) return answer(`${KINDS[mode].typeName} ${name} is not used`);
+      if (users.length === 0) return success(`${KINDS[mode].typeName} ${name} is not used`);
       const columns = [
         { header: 'Type', width: 24 },
         { header: 'Name', width: 0 },
       ];
-      return answer(listTable(columns, users, { headers: !session.state.faults.noHeaders, cellWidth: 0 }));
+      return success(listTable(columns, users, { headers: !session.state.faults.noHeaders, cellWidth: 0 }));
     },
   },
   {
@@ -101,7 +101,7 @@ export const otherCommands: readonly CommandDescription[] = [
       const { state, eventsBefore } = session;
       const showsPast = !state.site.includes('no-past-events');
       const events = state.events.filter(({ sequence }) => showsPast || sequence > eventsBefore);
-      return answer(
+      return success(
         events
           .slice(Math.max(events.length - Number(wanted), 0))
           .map(formatEvent)

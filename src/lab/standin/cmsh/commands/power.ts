@@ -4,7 +4,7 @@ import { parseNodeList } from '../../../../host/node-list.ts';
 import { excludeListOf } from '../../cmdaemon/exclude-lists.ts';
 import { bootOf } from '../../cmdaemon/provisioning.ts';
 import type { BootRecord } from '../../state.ts';
-import { answer, type CommandOutput, failure, notFound, type Session } from '../session.ts';
+import { type CommandOutput, failure, notFound, type Session, success } from '../session.ts';
 import { type CommandDescription, takeOptions, texts } from './command.ts';
 
 export const powerCommands: readonly CommandDescription[] = [
@@ -18,7 +18,7 @@ export const powerCommands: readonly CommandDescription[] = [
       const nodes = nodesOf(session, texts(words));
       if ('failed' in nodes) return nodes;
       await wantBoots(session, nodes.names, 'reboot');
-      return answer(`Reboot in progress for: ${nodes.names.join(',')}`);
+      return success(`Reboot in progress for: ${nodes.names.join(',')}`);
     },
   },
   {
@@ -33,7 +33,7 @@ export const powerCommands: readonly CommandDescription[] = [
       const nodes = nodesOf(session, rest);
       if ('failed' in nodes) return nodes;
       await wantBoots(session, nodes.names, 'reset');
-      return answer(nodes.names.map(name => `custom ${'.'.repeat(17)} [  RESET   ] ${name}`).join('\n'));
+      return success(nodes.names.map(name => `custom ${'.'.repeat(17)} [  RESET   ] ${name}`).join('\n'));
     },
   },
   {
@@ -46,9 +46,9 @@ export const powerCommands: readonly CommandDescription[] = [
       const rest = texts(words).filter(word => word !== '-w' && word !== '--write');
       const nodes = nodesOf(session, rest);
       if ('failed' in nodes) return nodes;
-      if (rest.length === words.length) return answer('Performing dry run (pass -w to perform real update)...');
+      if (rest.length === words.length) return success('Performing dry run (pass -w to perform real update)...');
       await wantBoots(session, nodes.names, 'imageupdate');
-      return answer(nodes.names.map(name => `Provisioning started on node ${name}`).join('\n'));
+      return success(nodes.names.map(name => `Provisioning started on node ${name}`).join('\n'));
     },
   },
   {
@@ -62,7 +62,7 @@ export const powerCommands: readonly CommandDescription[] = [
       const device = state.objects.device.find(({ name }) => name === location.object);
       if (!device || verb !== 'get' || (mode !== 'sync' && mode !== 'update') || path !== '/')
         return failure('Usage: excludelist get sync|update /');
-      return answer(excludeListOf(state, device, mode).join('\n'));
+      return success(excludeListOf(state, device, mode).join('\n'));
     },
   },
   {
@@ -87,7 +87,7 @@ export const powerCommands: readonly CommandDescription[] = [
           boot.installer = verdict;
         });
       }
-      return answer(waiting.map(name => `${name}: FULL install ${verdict ?? 'waits for confirmation'}`).join('\n'));
+      return success(waiting.map(name => `${name}: FULL install ${verdict ?? 'waits for confirmation'}`).join('\n'));
     },
   },
 ];

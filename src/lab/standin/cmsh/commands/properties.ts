@@ -10,7 +10,15 @@ import {
   readValue,
   valueLines,
 } from '../properties.ts';
-import { answer, type CommandOutput, failure, findTarget, isAnswer, type Session, type Target } from '../session.ts';
+import {
+  type CommandOutput,
+  failure,
+  findTarget,
+  isCommandOutput,
+  type Session,
+  success,
+  type Target,
+} from '../session.ts';
 import { parameterTable } from '../tables.ts';
 import { type CommandDescription, texts } from './command.ts';
 
@@ -24,14 +32,14 @@ export const propertyCommands: readonly CommandDescription[] = [
     levels: ['mode', 'object', 'roles', 'role'],
     run: (session, words) => {
       const target = findTarget(session, texts(words));
-      if (isAnswer(target)) return target;
+      if (isCommandOutput(target)) return target;
       const { faults } = session.state;
       const shown = target.role ?? target.object;
       const rows = KINDS[target.kind].properties.map(
         property => [property.label, valueLines(shown, property, faults.collapsedRanges).join(',')] as const,
       );
       const name = [KINDS[target.kind].nameLabel, shown.name] as const;
-      return answer(parameterTable([name, ...rows], { headers: !faults.noHeaders, cellWidth: 0 }));
+      return success(parameterTable([name, ...rows], { headers: !faults.noHeaders, cellWidth: 0 }));
     },
   },
   {
@@ -41,18 +49,18 @@ export const propertyCommands: readonly CommandDescription[] = [
     levels: ['mode', 'object', 'roles', 'role'],
     run: (session, words) => {
       const target = findTarget(session, texts(words));
-      if (isAnswer(target)) return target;
+      if (isCommandOutput(target)) return target;
       const key = target.rest[0] ?? '';
       const shown = target.role ?? target.object;
-      if (isNameKey(target.kind, key)) return answer(shown.name);
+      if (isNameKey(target.kind, key)) return success(shown.name);
       const property = findProperty(target.kind, key);
       if (property === undefined) return noProperty(key);
       const lines = valueLines(shown, property, session.state.faults.collapsedRanges);
       const category = categoryOf(session.state, target.object);
       if (lines.length === 0 && propertyKey(property) === 'installmode' && category)
-        return answer(`${valueLines(category, property, false).join()} (${category.name})`);
+        return success(`${valueLines(category, property, false).join()} (${category.name})`);
       // It is unknown whether the real cmsh prints nodes one per line or separated by commas, so the profile decides.
-      return answer(lines.join(property.refersTo === 'device' && session.state.profile === 'strict' ? ',' : '\n'));
+      return success(lines.join(property.refersTo === 'device' && session.state.profile === 'strict' ? ',' : '\n'));
     },
   },
   changing('set', 'set [object] <property> [value ...]', 'Change a property; without a value, empty it', readValue),
@@ -92,7 +100,7 @@ function changing(name: string, usage: string, summary: string, change: Change):
     levels: ['mode', 'object', 'roles', 'role'],
     run: (session, words) => {
       const target = findTarget(session, texts(words));
-      if (isAnswer(target)) return target;
+      if (isCommandOutput(target)) return target;
       const [key = '', ...values] = target.rest;
       if (name === 'set' && isNameKey(target.kind, key)) return rename(session, target, values[0]);
       const property = findProperty(target.kind, key);
@@ -102,7 +110,7 @@ function changing(name: string, usage: string, summary: string, change: Change):
       const result = change(property, values, readProperty(target.role ?? target.object, property));
       if ('problem' in result) return failure(result.problem);
       write(session, target, propertyKey(property), result.value);
-      return answer();
+      return success();
     },
   };
 }
@@ -128,5 +136,5 @@ function rename(session: Session, target: Target, name: string | undefined): Com
   draft.object.name = name;
   draft.touched.add('name');
   if (session.location.object !== undefined) session.location = { ...session.location, object: name };
-  return answer();
+  return success();
 }

@@ -4,7 +4,7 @@ import type { Task } from '../../../../core/plan.ts';
 import { Unknown, unknownIn } from '../../../../core/value.ts';
 import type { HostContext, StepContext } from '../../state/host-context.ts';
 import { iterationsOf } from '../../variables/loop.ts';
-import { type Names, varsLayer } from '../../variables/scope.ts';
+import { type VariableScope, varsLayer } from '../../variables/scope.ts';
 import { allHold, withoutOmitted } from '../../variables/values.ts';
 import { type AttemptContext, attemptContext, validParams } from '../attempt-context.ts';
 import { environmentOf } from '../environment.ts';
@@ -13,7 +13,7 @@ import { type Mode, modeOf } from '../mode.ts';
 import { delegateOf, targetOn } from '../target.ts';
 
 /** The maximum number of attempts that start early for one host. */
-export const MOST_AHEAD = 100;
+export const MAX_PREFETCHES = 100;
 
 /** Returns the attempts that a task will make, as far as they can be determined in advance. Throws Failure. */
 export async function prepareAttempts(
@@ -30,9 +30,9 @@ export async function prepareAttempts(
   return (await Promise.all(attempts)).flatMap(attempt => (attempt instanceof Unknown ? [] : [attempt]));
 }
 
-function scopesOf({ loop }: Task, names: Names): readonly Names[] {
+function scopesOf({ loop }: Task, names: VariableScope): readonly VariableScope[] {
   const iterations = loop ? iterationsOf(loop, names) : [{ names }];
-  return iterations instanceof Unknown ? [] : iterations.slice(0, MOST_AHEAD).map(iteration => iteration.names);
+  return iterations instanceof Unknown ? [] : iterations.slice(0, MAX_PREFETCHES).map(iteration => iteration.names);
 }
 
 /** Prepares an attempt without evaluating the task's conditions, or returns the unknown value that prevents that. */

@@ -5,13 +5,13 @@
 import type { ObserveModule } from '../../../../core/module.ts';
 import type { Step, Task } from '../../../../core/plan.ts';
 import { Unknown } from '../../../../core/value.ts';
-import { isFresh } from '../../../../host/freshness.ts';
+import { isFresh } from '../../../../host/cache-rules.ts';
 import { probeOf } from '../../hosts/host.ts';
 import type { HostContext, StepContext } from '../../state/host-context.ts';
-import type { Window } from '../../state/read-ahead-state.ts';
+import type { PrefetchWindow } from '../../state/read-ahead-state.ts';
 import { valuesLayer } from '../../variables/scope.ts';
 import { type AttemptContext, probeForObservation } from '../attempt-context.ts';
-import { MOST_AHEAD, prepareAttempts } from './prepare-attempts.ts';
+import { MAX_PREFETCHES, prepareAttempts } from './prepare-attempts.ts';
 
 /**
  * Starts prefetching the reads of this task and the following ones, unless an earlier task has already done so. Never
@@ -22,7 +22,7 @@ export async function startReadAhead(
   { host, names }: HostContext,
   stepContext: StepContext,
 ): Promise<void> {
-  if (task.module.kind !== 'observe' || !isInstant(task) || !isQuiet(host, stepContext)) return;
+  if (task.module.kind !== 'observe' || !isInstant(task) || !canPrefetch(host, stepContext)) return;
   const { windows } = stepContext.pass.readAhead;
   if (windows.get(host)?.tasks.delete(task)) return;
   const attempts: AttemptContext[] = [];
@@ -30,27 +30,27 @@ export async function startReadAhead(
   // Lookups are not evaluated, and results that are still to come are unknown.
   let known = names.withoutMachine();
   for (const next of instantTasksFrom(task, stepContext.siblings)) {
-    if (attempts.length >= MOST_AHEAD || tasks.size >= 2 * MOST_AHEAD) break;
+    if (attempts.length >= MAX_PREFETCHES || tasks.size >= 2 * MAX_PREFETCHES) break;
     if (next !== task) tasks.add(next);
     if (next.register) known = known.with(valuesLayer('found', { [next.register]: new Unknown('an earlier task') }));
     if (next.module.kind !== 'observe') continue;
-    const ofNext = await prepareAttempts(next, { host, names: known }, stepContext).catch(() => undefined);
+    const nextAttempts = await prepareAttempts(next, { host, names: known }, stepContext).catch(() => undefined);
     // The task reports the error when it runs.
-    if (!ofNext) break;
-    attempts.push(...ofNext);
+    if (!nextAttempts) break;
+    attempts.push(...nextAttempts);
   }
-  const answers = new Map<string, Promise<unknown>>();
-  for (const attempt of attempts.length > 1 ? attempts.slice(0, MOST_AHEAD) : []) request(attempt, answers);
-  windows.set(host, { tasks, answers, requestedAtMs: stepContext.pass.deps.clock.now() });
+  const results = new Map<string, Promise<unknown>>();
+  for (const attempt of attempts.length > 1 ? attempts.slice(0, MAX_PREFETCHES) : []) prefetch(attempt, results);
+  windows.set(host, { tasks, results, requestedAtMs: stepContext.pass.deps.clock.now() });
 }
 
 /** Returns the module's prefetched result, or runs the module now. */
-export async function observeOrTakeAnswer(module: ObserveModule, attempt: AttemptContext): Promise<unknown> {
+export async function observeOrUsePrefetched(module: ObserveModule, attempt: AttemptContext): Promise<unknown> {
   const window = attempt.pass.readAhead.windows.get(attempt.where.host);
-  const stands = window && isFresh('series', attempt.probe.clock.now() - window.requestedAtMs);
-  const answer = stands ? window.answers.get(keyOf(attempt)) : undefined;
-  window?.answers.delete(keyOf(attempt));
-  return await (answer ?? module.observe(probeForObservation(attempt), attempt.params));
+  const isUsable = window && isFresh('series', attempt.probe.clock.now() - window.requestedAtMs);
+  const result = isUsable ? window.results.get(keyOf(attempt)) : undefined;
+  window?.results.delete(keyOf(attempt));
+  return await (result ?? module.observe(probeForObservation(attempt), attempt.params));
 }
 
 /**
@@ -67,7 +67,7 @@ export function isInstant(task: Task): boolean {
  * True if reading ahead is safe: the next tasks will really query the host, and nothing else in the run can change it
  * meanwhile.
  */
-function isQuiet(host: string, { pass, play }: StepContext): boolean {
+function canPrefetch(host: string, { pass, play }: StepContext): boolean {
   return !play.free && !pass.jobs.isRunning && !pass.dryRun.hasSkippedChanges && pass.resume.isLive(host);
 }
 
@@ -79,13 +79,13 @@ function* instantTasksFrom(task: Task, siblings: readonly Step[] = []): Generato
   }
 }
 
-function request(attempt: AttemptContext, answers: Window['answers']): void {
+function prefetch(attempt: AttemptContext, results: PrefetchWindow['results']): void {
   const { task, where, connectionOptions, params } = attempt;
   if (task.module.kind !== 'observe') return;
-  const answer = task.module.observe(probeOf(where.on, { ...connectionOptions, isPipelined: true }), params);
+  const result = task.module.observe(probeOf(where.on, { ...connectionOptions, isPipelined: true }), params);
   // A failed prefetch matters only if its task uses the result.
-  answer.catch(() => {});
-  answers.set(keyOf(attempt), answer);
+  result.catch(() => {});
+  results.set(keyOf(attempt), result);
 }
 
 const keyOf = ({ where, params, mode, connectionOptions }: AttemptContext): string =>

@@ -1,13 +1,17 @@
 // Applies `changed_when` and `failed_when` to the failure of a module.
 import { faultOf, isCatchable, type TaskFault } from '../../fault.ts';
-import { type Done, failedRegister, secretsOf } from '../../result.ts';
+import { type CompletedOutcome, failedRegister, secretsOf } from '../../result.ts';
 import { TimedOut } from '../../timeout.ts';
 import { allHold, jsonOf, valueIfKnown, withRegister } from '../../variables/values.ts';
 import type { Execution } from '../execution.ts';
 import { isFinalTimeout } from './time-limit.ts';
 
 /** Converts a failure to a result if `failed_when` is false. Otherwise throws it, with the fields that `until` can test. */
-export function acceptedFailure(execution: Execution, error: unknown, count: { readonly attempts?: number }): Done {
+export function acceptedFailure(
+  execution: Execution,
+  error: unknown,
+  count: { readonly attempts?: number },
+): CompletedOutcome {
   const { task, names, where, pass } = execution;
   const fault = faultOf(error);
   const { result } = fault.failure;

@@ -4,17 +4,17 @@ import { numberIfKnown } from '../../variables/values.ts';
 import type { Execution } from '../execution.ts';
 
 /** Ansible checks a background job only this often, so `async: 1` is enough there for `sleep 2 && reboot`. */
-const SHORTEST_BACKGROUND_S = 5;
+const MIN_BACKGROUND_S = 5;
 
 /** Returns the seconds of `async`, or undefined if it is switched off. */
 export function asyncLimitS({ task, names }: Execution): number | undefined {
   const seconds = numberIfKnown(task.async, names, 'async');
   if (!seconds) return undefined;
-  return task.poll ? Math.max(SHORTEST_BACKGROUND_S, seconds) : seconds;
+  return task.poll ? Math.max(MIN_BACKGROUND_S, seconds) : seconds;
 }
 
 /** Ansible ends no background job sooner, and `sleep 2 && reboot` with `async: 1` relies on that. */
-const SHORTEST_JOB_S = 10;
+const MIN_JOB_S = 10;
 
 /**
  * Starts the task's time limit; 0 means that there is none. A read-only task is also cancelled by a stop request,
@@ -25,9 +25,7 @@ export function startTaskTimeout(execution: Execution): Timeout {
   const { clock, abort } = pass.deps;
   const asyncS = asyncLimitS(execution);
   const isDetached = asyncS !== undefined && numberIfKnown(task.poll, names, 'poll') === 0;
-  const limitS = isDetached
-    ? Math.max(asyncS, SHORTEST_JOB_S)
-    : (asyncS ?? numberIfKnown(task.timeout, names, 'timeout'));
+  const limitS = isDetached ? Math.max(asyncS, MIN_JOB_S) : (asyncS ?? numberIfKnown(task.timeout, names, 'timeout'));
   const onlyReads = task.module.kind === 'observe' || task.module.kind === 'control';
   const signal = onlyReads ? pass.waitSignal(cleaning) : abort;
   // Use Ansible's wording, because playbooks match on this message.

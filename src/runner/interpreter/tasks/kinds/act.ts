@@ -4,14 +4,14 @@ import type { Risk } from '../../../../core/guard.ts';
 import type { Host, Probe } from '../../../../core/host.ts';
 import { shellCommand } from '../../../../core/manual-steps.ts';
 import type { ActModule, Change } from '../../../../core/module.ts';
-import { saysNoChange } from '../../../../core/plan.ts';
+import { declaresNoChange } from '../../../../core/plan.ts';
 import type { InterruptedChange } from '../../../../core/recorded-run.ts';
 import type { JobRecord } from '../../../../core/transport.ts';
 import { type Json, Unknown, type ValueMap } from '../../../../core/value.ts';
 import { withoutUndefined } from '../../../../core/without-undefined.ts';
 import { connectionTo, hostOf } from '../../hosts/host.ts';
 import type { GuardedChange } from '../../parts.ts';
-import type { Done, ModuleOutcome } from '../../result.ts';
+import type { CompletedOutcome, ModuleOutcome } from '../../result.ts';
 import { recordChange } from '../../state/report.ts';
 import { resultMap } from '../../variables/values.ts';
 import { changesInDiff } from '../ansible-diff.ts';
@@ -53,10 +53,10 @@ export async function applyAct(module: ActModule, attempt: AttemptContext): Prom
   if (attempt.mode === 'alone') return skippedByOwnMode(where, describeAction(module, risks, attempt));
   // A command that runs in spite of check mode does not see the skipped changes.
   if (pass.dryRun.hasSkippedChanges) pass.dryRun.noteDivergence();
-  return await change.inTurn(() => runAction(module, change, attempt));
+  return await change.runExclusively(() => runAction(module, change, attempt));
 }
 
-async function runAction(module: ActModule, change: GuardedChange, attempt: AttemptContext): Promise<Done> {
+async function runAction(module: ActModule, change: GuardedChange, attempt: AttemptContext): Promise<CompletedOutcome> {
   const { pass, where, params } = attempt;
   const changes = describeAction(module, change.risks, attempt);
   // Risky commands get no job record: their exit status cannot show whether a member was harmed, so the user must check
@@ -95,7 +95,7 @@ async function completedEarlier(
   risks: readonly Risk[],
   interrupted: InterruptedChange,
   attempt: AttemptContext,
-): Promise<Done | undefined> {
+): Promise<CompletedOutcome | undefined> {
   const done = { kind: 'done', changed: true, changes: interrupted.changes } as const;
   const out = await attempt.pass.resume.outcomeOf(interrupted, attempt);
   if (out === 'again') return undefined;
@@ -113,7 +113,7 @@ function showDiff({ diff }: ValueMap, { pass, where, connectionOptions }: Attemp
 }
 
 /** Runs a module's own check mode. Returns undefined if the module cannot predict its effect. */
-async function predictAct(module: ActModule, attempt: AttemptContext): Promise<Done | undefined> {
+async function predictAct(module: ActModule, attempt: AttemptContext): Promise<CompletedOutcome | undefined> {
   const { pass, where, params, mode } = attempt;
   let returned: unknown;
   try {
@@ -129,8 +129,8 @@ async function predictAct(module: ActModule, attempt: AttemptContext): Promise<D
   const outcome = { kind: 'done', result, ...(facts ? { facts } : {}) } as const;
   if (result.changed === false) return { ...outcome, changed: false, changes: [] };
   const change = await guardChange(module.risks(params, where.on, attempt.probe.files), attempt);
-  const shown = changesInDiff(result.diff);
-  const changes = shown.length > 0 ? shown : describeAction(module, change.risks, attempt);
+  const diffChanges = changesInDiff(result.diff);
+  const changes = diffChanges.length > 0 ? diffChanges : describeAction(module, change.risks, attempt);
   if (mode === 'alone') return { ...outcome, changed: true, changes, notMade: true };
   await assumeAction(module, change, changes, attempt, true);
   return { ...outcome, changed: true, changes };
@@ -141,10 +141,10 @@ async function skipAct(
   module: ActModule,
   change: GuardedChange,
   attempt: AttemptContext,
-  seen: boolean,
+  isObservable: boolean,
 ): Promise<ModuleOutcome> {
   const changes = describeAction(module, change.risks, attempt);
-  await assumeAction(module, change, changes, attempt, seen);
+  await assumeAction(module, change, changes, attempt, isObservable);
   return { kind: 'unknown', because: new Unknown(describeResult(attempt.where)), changes };
 }
 
@@ -156,7 +156,7 @@ async function assumeAction(
   { risks, predict }: GuardedChange,
   changes: readonly Change[],
   attempt: AttemptContext,
-  seen: boolean,
+  isObservable: boolean,
 ): Promise<void> {
   const { pass, where, task, params } = attempt;
   await predict();
@@ -171,9 +171,9 @@ async function assumeAction(
         kept.map(({ path }) => path),
       );
   } else {
-    const [once, starts] = [mustRunOnce(module, risks, attempt), !saysNoChange(task)];
+    const [once, starts] = [mustRunOnce(module, risks, attempt), !declaresNoChange(task)];
     const paths = module.changes?.(params) === 'no' ? [] : undefined;
-    pass.dryRun.assumeChange({ where, changes, risks, once, observable: seen, starts, paths });
+    pass.dryRun.assumeChange({ where, changes, risks, once, observable: isObservable, starts, paths });
   }
 }
 
@@ -192,7 +192,7 @@ function skippedByOwnMode(where: Where, changes: readonly Change[]): ModuleOutco
 function mustRunOnce(module: ActModule, risks: readonly Risk[], { task, params }: AttemptContext): boolean {
   return (
     module.repeat(params) === 'never' &&
-    !(saysNoChange(task) && risks.every(({ kind }) => kind === 'opaque' || kind === 'start'))
+    !(declaresNoChange(task) && risks.every(({ kind }) => kind === 'opaque' || kind === 'start'))
   );
 }
 

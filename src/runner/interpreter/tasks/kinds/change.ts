@@ -32,9 +32,9 @@ export async function guardChange(risks: readonly Risk[], attempt: AttemptContex
       const { beforeWrite, end } = await untimed(change.watch);
       return { beforeWrite: host => untimed(() => beforeWrite(host)), end: () => untimed(end) };
     },
-    inTurn(work) {
+    runExclusively(work) {
       const release = timeout?.hold();
-      return change.inTurn(hasWaited => {
+      return change.runExclusively(hasWaited => {
         release?.();
         // `Safety` would mistake the task's timeout for an interruption of the run.
         return work(hasWaited).catch(error => Promise.reject(timeout?.explain(error) ?? error));

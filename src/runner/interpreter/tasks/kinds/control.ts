@@ -14,7 +14,7 @@ import {
   type ValueMap,
 } from '../../../../core/value.ts';
 import { pause } from '../../../../host/retry.ts';
-import type { Done } from '../../result.ts';
+import type { CompletedOutcome } from '../../result.ts';
 import { jsonOf } from '../../variables/values.ts';
 import { type AttemptContext, describeResult } from '../attempt-context.ts';
 import type { Execution } from '../execution.ts';
@@ -23,7 +23,7 @@ import { growInventory } from '../grow-inventory.ts';
 import { includedVarsResult, includeVars } from '../included-vars.ts';
 
 /** Carries out the effects that a module requests from the runner. */
-export async function applyControl(module: ControlModule, attempt: AttemptContext): Promise<Done> {
+export async function applyControl(module: ControlModule, attempt: AttemptContext): Promise<CompletedOutcome> {
   const texts: string[] = [];
   let result: ValueMap = {};
   let facts: ValueMap | undefined;
@@ -40,9 +40,9 @@ export async function applyControl(module: ControlModule, attempt: AttemptContex
         break;
       case 'add-host':
       case 'join-group': {
-        const growth =
+        const addition =
           effect.kind === 'add-host' ? { ...effect, vars: mapWithForm(effect.vars, attempt.probe.paramsForm) } : effect;
-        const grown = growInventory(growth, attempt.where.host, attempt.pass);
+        const grown = growInventory(addition, attempt.where.host, attempt.pass);
         changed ||= grown.changed;
         result = { ...result, ...grown.result };
         break;
@@ -181,9 +181,9 @@ async function ask(text: string, attempt: AttemptContext): Promise<string> {
     });
   }
   const key = promptKey(attempt);
-  const typed = pass.shared.promptAnswers.get(key) ?? prompts.prompt(pass.deps.mask(text));
-  pass.shared.promptAnswers.set(key, typed);
-  return await typed;
+  const pendingAnswer = pass.shared.promptAnswers.get(key) ?? prompts.prompt(pass.deps.mask(text));
+  pass.shared.promptAnswers.set(key, pendingAnswer);
+  return await pendingAnswer;
 }
 
 const promptKey = ({ task, iterationKeys, play, batch }: Execution): string =>

@@ -6,7 +6,7 @@ import type { ConvergeModule, Differs, Same } from '../../../../core/module.ts';
 import { Mismatch } from '../../../../core/modules/mismatch.ts';
 import { Unknown } from '../../../../core/value.ts';
 import { wait } from '../../../../host/wait.ts';
-import { type Done, type ModuleOutcome, unknownRegister } from '../../result.ts';
+import { type CompletedOutcome, type ModuleOutcome, unknownRegister } from '../../result.ts';
 import { recordChange } from '../../state/report.ts';
 import { jsonOf, resultMap } from '../../variables/values.ts';
 import { type AttemptContext, describeResult, probeForObservation } from '../attempt-context.ts';
@@ -28,13 +28,13 @@ export async function applyConverge(module: ConvergeModule, attempt: AttemptCont
   const first = await observeState(module, attempt);
   if (first.kind === 'same') return unchangedOutcome(first, attempt);
   let needed = await neededChange(module, first, attempt);
-  const observeAgain = async (): Promise<NeededChange<Applied> | { readonly result: Applied }> => {
+  const observeAgain = async (): Promise<NeededChange<ApplyResult> | { readonly result: ApplyResult }> => {
     const now = await observeState(module, attempt);
     if (now.kind === 'same') return { result: { reached: now } };
     needed = await neededChange(module, now, attempt);
     return needed;
   };
-  return await needed.guarded.inTurn(async hasWaited => {
+  return await needed.guarded.runExclusively(async hasWaited => {
     if (hasWaited) {
       const now = await observeState(module, attempt);
       if (now.kind === 'same') return unchangedOutcome(now, attempt);
@@ -51,7 +51,7 @@ export async function applyConverge(module: ConvergeModule, attempt: AttemptCont
   });
 }
 
-interface Applied {
+interface ApplyResult {
   readonly returnValue?: unknown;
   readonly lostAnswer?: AnswerLost;
   /** Set if the state was found after a pause. As after a resume, the recorded change then counts as made. */
@@ -62,7 +62,7 @@ async function neededChange(
   module: ConvergeModule,
   observation: Differs<unknown>,
   attempt: AttemptContext,
-): Promise<NeededChange<Applied> & { readonly observation: Differs<unknown> }> {
+): Promise<NeededChange<ApplyResult> & { readonly observation: Differs<unknown> }> {
   const { pass, where, params } = attempt;
   const { state, changes } = observation;
   const guarded = await guardChange(module.risks(params, state), attempt);
@@ -218,7 +218,7 @@ async function checkSettled(
  * Returns the outcome if the desired state already exists. If an earlier process of the run had started the change, it
  * is reported as this run's change.
  */
-function unchangedOutcome(observation: Same<unknown, unknown>, { pass, where }: AttemptContext): Done {
+function unchangedOutcome(observation: Same<unknown, unknown>, { pass, where }: AttemptContext): CompletedOutcome {
   const { changes = [] } = pass.resume.interruptedChange(where) ?? {};
   return { kind: 'done', changed: changes.length > 0, changes, result: resultMap(observation.result) };
 }

@@ -6,8 +6,8 @@ import { ChangeNotMade, Failure } from '../../../../core/failure.ts';
 import type { Risk } from '../../../../core/guard.ts';
 import type { Host } from '../../../../core/host.ts';
 import type { Change } from '../../../../core/module.ts';
+import { invalidateReads } from '../../../../host/read-cache.ts';
 import { pause, WHILE_NOT_MADE } from '../../../../host/retry.ts';
-import { forgetSharedReads } from '../../../../host/shared-reads.ts';
 import { countStalls, expectReboot } from '../../../../host/stalls.ts';
 import { type ConnectionOptions, hostOf } from '../../hosts/host.ts';
 import type { GuardedChange } from '../../parts.ts';
@@ -52,7 +52,7 @@ export async function makeChange<T>(
       permission.outdate();
       await pause(attempt.probe, WHILE_NOT_MADE.delayMs);
     }
-    forgetSharedReads(attempt.probe.clusterCache);
+    invalidateReads(attempt.probe.clusterCache);
     const next = (await observeAgain?.()) ?? needed;
     if ('result' in next) return next.result;
     const isSame = isDeepStrictEqual([next.changes, next.guarded.risks], [needed.changes, needed.guarded.risks]);

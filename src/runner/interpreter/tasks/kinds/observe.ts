@@ -3,10 +3,10 @@ import { rethrowUnlessFailure } from '../../../../core/limits/or-nothing.ts';
 import type { ObserveModule } from '../../../../core/module.ts';
 import { Mismatch } from '../../../../core/modules/mismatch.ts';
 import { Unknown } from '../../../../core/value.ts';
-import { forgetLiveReads } from '../../../../host/shared-reads.ts';
+import { invalidateMemberReads } from '../../../../host/read-cache.ts';
 import type { ModuleOutcome } from '../../result.ts';
 import { resultMap } from '../../variables/values.ts';
-import { observeOrTakeAnswer } from '../ahead/read-ahead.ts';
+import { observeOrUsePrefetched } from '../ahead/read-ahead.ts';
 import { type AttemptContext, describeResult } from '../attempt-context.ts';
 import { addFacts, withAnsibleNames } from '../facts.ts';
 import { noteManualSteps } from '../manual-steps.ts';
@@ -28,8 +28,8 @@ export async function applyObserve(module: ObserveModule, attempt: AttemptContex
     return { kind: 'unknown', because: new Unknown(describeResult(attempt.where)), changes: [], text };
   }
   // A verdict on the members never rests on a reading from before its task.
-  if (module.members === 'judged' && !pass.check) forgetLiveReads(pass.connections.clusterCache);
-  const returned = await observeOrTakeAnswer(module, attempt).catch(async (error: unknown) => {
+  if (module.members === 'judged' && !pass.check) invalidateMemberReads(pass.connections.clusterCache);
+  const returned = await observeOrUsePrefetched(module, attempt).catch(async (error: unknown) => {
     if (pass.check && error instanceof Mismatch) await isSureFailure(error, attempt, true);
     throw error;
   });

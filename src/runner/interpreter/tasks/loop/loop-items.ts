@@ -5,7 +5,7 @@ import { isCatchable, type TaskFault, worstOf } from '../../fault.ts';
 import { Semaphore, valuesOf } from '../../parallel.ts';
 import { type ExecutionResult, loopResult, loopStatus, withItem } from '../../result.ts';
 import { waiterOf } from '../../run-context.ts';
-import { reportRecollection } from '../../state/report.ts';
+import { reportRecalledResult } from '../../state/report.ts';
 import { type Iteration, iterationsOf } from '../../variables/loop.ts';
 import { stepName } from '../../variables/step-name.ts';
 import { allHold, firstFailing, numberIfKnown, withRegister } from '../../variables/values.ts';
@@ -34,8 +34,8 @@ export async function runLoopItems(execution: Execution, loop: Loop): Promise<Ex
     // An invalid list does not matter if the condition skips the task anyway.
     result = skippedByCondition(execution) ?? failedResult(execution, error);
   }
-  const recollection = pass.resume.recall(where);
-  if (recollection) reportRecollection(recollection, where, pass);
+  const recalled = pass.resume.recall(where);
+  if (recalled) reportRecalledResult(recalled, where, pass);
   else reportEnd(execution, loopResultToReport(execution, result), startMs);
   return result;
 }
@@ -52,7 +52,7 @@ async function runIterations(
   pauseMs: number,
 ): Promise<ExecutionResult> {
   const { results, halted } = runsInParallel(execution)
-    ? await runAtOnce(execution, iterations)
+    ? await runInParallel(execution, iterations)
     : await runInOrder(execution, iterations, pauseMs);
   const faults = results.flatMap(({ fault, status }) => (fault && status !== 'ignored' ? [fault] : []));
   const fault = halted ?? worstOf(faults.filter(one => !isCatchable(one))) ?? faults[0];
@@ -102,14 +102,14 @@ async function runInOrder(
   return { results, halted: undefined };
 }
 
-async function runAtOnce(execution: Execution, iterations: readonly Iteration[]): Promise<ItemResults> {
+async function runInParallel(execution: Execution, iterations: readonly Iteration[]): Promise<ItemResults> {
   const { cleaning, pass, forks } = execution;
   const live = isLive(execution);
-  const turns = new Semaphore(forks);
+  const semaphore = new Semaphore(forks);
   let halted: TaskFault | undefined;
   let isEnded = false;
   const runs = iterations.map(async (iteration, index): Promise<readonly ExecutionResult[]> => {
-    const turn = await turns.acquire();
+    const permit = await semaphore.acquire();
     try {
       if (!isEnded) halted ??= pass.halted(cleaning);
       if (isEnded || halted) return [];
@@ -117,7 +117,7 @@ async function runAtOnce(execution: Execution, iterations: readonly Iteration[])
       isEnded ||= endsLoop(result);
       return [withItemOf(iteration, itemResultToKeep(execution, index, result))];
     } finally {
-      turn.release();
+      permit.release();
     }
   });
   const results = valuesOf(await Promise.allSettled(runs)).flat();

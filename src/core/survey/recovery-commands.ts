@@ -1,0 +1,35 @@
+// Chooses the commands that finish or roll back a stopped run. The run's summary, `undo` and `status` show them.
+import type { NextRun } from '../commands/next-command.ts';
+import type { HalfDone } from './half-done.ts';
+
+/** A stopped run, with the commands that the caller can offer for it. */
+interface StoppedRun<Command> {
+  /** Absent if there is nothing to resume. */
+  readonly resume?: Command | undefined;
+  /** A new run with the same inputs. Unlike a resume, it does not trust the steps that have succeeded once. */
+  readonly again?: Command | undefined;
+  /** Present if changes of blocks with an `undo` section are in effect. */
+  readonly undo?: Command | undefined;
+  readonly wouldResumeFail?: boolean;
+  /** The result of `findWayBack`. */
+  readonly halfDone: readonly HalfDone[];
+}
+
+export interface RecoveryCommands<Command> {
+  readonly on: Command | undefined;
+  /** The commands that roll the run back, in order. */
+  readonly back: readonly (Command | NextRun)[];
+}
+
+export function recoveryCommands<Command = never>({
+  resume,
+  again,
+  undo,
+  wouldResumeFail,
+  halfDone,
+}: StoppedRun<Command>): RecoveryCommands<Command> {
+  return {
+    on: wouldResumeFail ? (again ?? resume) : (resume ?? again),
+    back: undo === undefined ? halfDone.map(({ playbook, inputs }) => ({ playbook, inputs })) : [undo],
+  };
+}

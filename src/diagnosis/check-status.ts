@@ -1,0 +1,161 @@
+// Runs one status check of a cluster, from gathering the evidence to updating the stored record.
+
+import { Unreachable } from '../core/failure.ts';
+import type { Probe } from '../core/host.ts';
+import { UNKNOWN_CLUSTER } from '../core/survey/cluster-memory.ts';
+import { revisionOf, votersOf } from '../etcd/model/cluster.ts';
+import { SnapshotChecks } from '../facts/snapshots/snapshot-checks.ts';
+import { healthyStateOf, listedAt } from './checks/clues/changes.ts';
+import { nextMismatchRecord } from './checks/data.ts';
+import { hasFoundersData } from './checks/started-empty.ts';
+import type { SiteInputs } from './commands.ts';
+import { diagnose } from './diagnose.ts';
+import { isUpdaterMissing } from './evidence/clients.ts';
+import { readHostClues } from './evidence/host-clues.ts';
+import type { EmptyStart, Memory } from './evidence/memory.ts';
+import { samplesToKeep } from './evidence/metrics.ts';
+import { type EvidenceSources, type GatheredEvidence, readSituation } from './evidence/read-situation.ts';
+import { isUnchanged, withSurroundings } from './evidence/survey-surroundings.ts';
+import { isMalfunction } from './finding.ts';
+import { updatesApiServers } from './plan/updater.ts';
+import type { Recording } from './recording/recording.ts';
+import { reportOf, type StatusReport } from './report.ts';
+import type { HealthyState, NodeState, PlacedCluster, Situation } from './situation.ts';
+
+export interface StatusCheck extends Pick<GatheredEvidence, 'failure'> {
+  readonly recording: Recording;
+  readonly report: StatusReport;
+  /** The record to store for the next status check. */
+  readonly memory: Memory;
+  /** True if that record has the present state of the cluster, which needs a quorum and no doubt about the data. */
+  readonly isSettled: boolean;
+}
+
+export interface StatusCheckOptions extends EvidenceSources {
+  /** Called with the provisional report, before its plan waits for the checksum of a large snapshot. */
+  readonly onVerifying?: ((report: StatusReport, path: string) => void) | undefined;
+  /** Monitoring needs the verdict in time, and never waits for that checksum. */
+  readonly isForMonitoring?: boolean;
+}
+
+/** `isThorough` also gathers the evidence that no check needs, although the cluster is healthy and unchanged. */
+export async function checkStatus(
+  probe: Probe,
+  surroundings: StatusCheckOptions,
+  site: SiteInputs,
+  isThorough = false,
+): Promise<StatusCheck> {
+  const checks = new SnapshotChecks();
+  for (;;) {
+    const look = await lookOnce(probe, surroundings, site, { isThorough, checks });
+    const { report, recording } = look;
+    const { backups } = recording.situation;
+    const path = checks.postponedPath;
+    if (!backups || path === undefined || surroundings.isForMonitoring || !mayRestoreSnapshot(report, path))
+      return look;
+    surroundings.onVerifying?.(report, path);
+    if (!(await checks.isPostponedIntact())) continue;
+    const situation = { ...recording.situation, backups: { ...backups, isUnverified: undefined } };
+    const verified = { ...recording, situation };
+    return {
+      ...look,
+      recording: verified,
+      report: reportOf(diagnose(situation, site, recording.atMs), situation, site),
+    };
+  }
+}
+
+/** True if a step names the snapshot, as an input or in the advice for a restore by hand. */
+function mayRestoreSnapshot({ plan, fallback }: StatusReport, path: string): boolean {
+  return JSON.stringify([plan, fallback]).includes(JSON.stringify(path).slice(1, -1));
+}
+
+async function lookOnce(
+  probe: Probe,
+  surroundings: EvidenceSources,
+  site: SiteInputs,
+  { isThorough, checks }: { readonly isThorough: boolean; readonly checks: SnapshotChecks },
+): Promise<StatusCheck> {
+  const askedMs = probe.clock.now();
+  const { situation: gathered, readings, failure, apiServers } = await readSituation(probe, surroundings, checks);
+  const atMs = probe.clock.now();
+  const first = diagnose(gathered, site, atMs);
+  const isHealthy = !first.findings.some(isMalfunction);
+  const isBrief = isHealthy && !isThorough && isUnchanged(gathered, askedMs);
+  const needsUpdater = [...first.steps, ...(first.fallback?.steps ?? [])].some(({ run }) =>
+    updatesApiServers(run, gathered),
+  );
+  const [nodes, closerLooks, lacksUpdater] = await Promise.all([
+    isBrief ? gathered.nodes : withSurroundings(probe, gathered.nodes),
+    isHealthy ? undefined : readHostClues(probe, gathered),
+    needsUpdater ? isUpdaterMissing(probe, apiServers) : undefined,
+  ]);
+  const situation = { ...gathered, nodes, lacksUpdater, ...(closerLooks && { closerLooks }) };
+  const diagnosis = isBrief && !lacksUpdater ? first : diagnose(situation, site, atMs);
+  const why = failure && (failure instanceof Unreachable ? 'unreachable' : 'failed');
+  const recording: Recording = { situation, site, atMs, failure: why };
+  const looked = { recording, report: reportOf(diagnosis, situation, site), failure };
+
+  const { memory } = await surroundings.records;
+  const { cluster } = situation;
+  const present = healthyStateOf(situation, askedMs);
+  const course = {
+    firstSeen: diagnosis.findings.map(({ kind, node, sinceMs = askedMs }) => ({ kind, node, atMs: sinceMs })),
+    onset: isHealthy ? undefined : (memory.onset ?? present),
+  };
+  const unsettled = { ...course, emptyStart: emptyStartIn(situation) ?? memory.emptyStart };
+  // After a data loss, keep the record of the original data, however often the damaged cluster is checked.
+  if (diagnosis.loss) return { ...looked, memory: { ...memory, ...unsettled, loss: diagnosis.loss }, isSettled: true };
+  const isDoubted = diagnosis.findings.some(({ kind }) => DOUBTS.includes(kind));
+  if (!cluster?.linearizable || isDoubted)
+    return { ...looked, memory: { ...withoutNewCluster(memory, situation), ...unsettled }, isSettled: false };
+  const samples = readings.flatMap(reading => samplesToKeep(reading, memory.samples, isHealthy));
+  const isWhole = situation.nodes.every(({ unread = [] }) => unread.length === 0);
+  const lastHealthy = isHealthy && isWhole ? renewed(memory.lastHealthy, present, isBrief) : memory.lastHealthy;
+  const sound = soundMemory(memory, { ...situation, cluster }, askedMs);
+  return { ...looked, memory: { ...sound, ...course, samples, lastHealthy }, isSettled: true };
+}
+
+function emptyStartIn({ cluster, olderData }: Situation): EmptyStart | undefined {
+  const [newest] = olderData?.found ?? [];
+  if (!cluster || !olderData || !newest) return undefined;
+  return { clusterId: cluster.id, foundedMs: olderData.foundedMs, olderRevision: newest.revision };
+}
+
+/**
+ * A run records the first cluster that it sees. If that has started empty in place of an older one, the record would make
+ * the return to the older data look like a loss.
+ */
+function withoutNewCluster(memory: Memory, { olderData }: Situation): Memory {
+  if (!olderData?.found.length || memory.seen.atMs < olderData.foundedMs) return memory;
+  return { ...memory, ...UNKNOWN_CLUSTER, acceptedMs: memory.acceptedMs, identity: undefined };
+}
+
+/** After a brief check, the hosts are as they were stored, and only the time is new. */
+const renewed = (stored: HealthyState | undefined, present: HealthyState, isBrief: boolean): HealthyState =>
+  stored && isBrief ? { ...stored, atMs: present.atMs, listedMs: listedAt(stored) } : present;
+
+const DOUBTS: readonly string[] = ['started-empty', 'empty-members-run', 'cluster-undecided'];
+
+/** Returns the record to store after checking a cluster that has a quorum and the correct data. */
+function soundMemory(memory: Memory, situation: Situation & { readonly cluster: PlacedCluster }, atMs: number): Memory {
+  const { cluster, nodes, hashes = [], identity, loss } = situation;
+  const dispute = nextMismatchRecord(situation);
+  const voters = votersOf(cluster.members).length;
+  const isVerified = dispute === undefined && (voters === 1 || hashes.length === voters);
+  const hasMember = ({ name }: NodeState): boolean => cluster.members.some(({ node }) => node === name);
+  return {
+    seen: { clusterId: cluster.id, revision: revisionOf(cluster), atMs },
+    memberIds: cluster.members.map(({ id }) => id),
+    hosts: nodes.filter(hasMember).map(({ name, address }) => ({ name, address })),
+    acceptedMs: memory.acceptedMs,
+    verifiedMs: isVerified ? atMs : memory.verifiedMs,
+    identity: identity && 'value' in identity.identity ? identity.identity.value : memory.identity,
+    restore: memory.restore?.clusterId === cluster.id ? memory.restore : undefined,
+    // Keep the record of a repaired data loss as long as any member still holds data from the accidentally founded
+    // cluster.
+    loss: nodes.some(node => hasFoundersData(node, loss)) ? loss : undefined,
+    samples: memory.samples,
+    dispute,
+  };
+}

@@ -1,0 +1,15 @@
+/**
+ * Memoizes a function by its object key, which must be immutable. This helps because a file that many playbooks include
+ * has one syntax tree, but is analyzed for each of them.
+ */
+export function memoizeByObject<K extends object, T extends object | string>(compute: (key: K) => T): (key: K) => T {
+  const known = new WeakMap<K, T>();
+  return key => {
+    let value = known.get(key);
+    if (value === undefined) {
+      value = compute(key);
+      known.set(key, value);
+    }
+    return value;
+  };
+}
