@@ -273,7 +273,8 @@ describe('two clusters with data', () => {
     cluster.write('node001');
     await cluster.pass(60);
     expect(await kindsOn(cluster)).toEqual(['cluster-undecided']);
-    expect((await acceptOn(cluster, 'node001')).advice.command).toBe(`ssh ${empty[0]} systemctl disable --now etcd`);
+    const stops = empty.map(node => `ssh ${node} systemctl disable --now etcd`);
+    expect((await acceptOn(cluster, 'node001')).advice.command).toBe(stops.join(' && '));
     expect((await acceptOn(cluster, 'node003')).advice.command).toBe('ssh node001 systemctl disable --now etcd');
   });
 });
