@@ -197,7 +197,7 @@ test('a missing journal, a file that is not a journal and an unknown format each
   await openJournal(state, 'r1', about).close?.();
   const whole = await readFile(pathOf('r1'), 'utf8');
   await writeFile(pathOf('r1'), whole.replace('"journal":11', '"journal":12'));
-  await expect(readJournal(state, 'r1')).rejects.toThrow('has format 11');
+  await expect(readJournal(state, 'r1')).rejects.toThrow('has format 12');
   await writeFile(pathOf('r1'), '{"a":1}\n');
   await expect(readJournal(state, 'r1')).rejects.toThrow('is not a journal');
 });
