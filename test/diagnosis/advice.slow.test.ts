@@ -1,4 +1,4 @@
-// The plans of `status` where no recording shows them. pairs/pairs.ts follows its advice with the real playbooks.
+// Tests the plans of `status` that no recording covers. pairs/pairs.ts follows its advice with the real playbooks.
 
 import { describe, expect, test } from 'vitest';
 import { nextMismatchRecord } from '../../src/diagnosis/checks/data.ts';
@@ -40,7 +40,7 @@ import { recordingNames, replayed } from './recordings.ts';
 
 const commandsOf = (steps: readonly { command?: string }[] = []) => steps.map(({ command }) => command);
 
-test('all is well only if every check has passed', () => {
+test('status reports "all is well" only if every check has passed', () => {
   expect(statusAfter().advice.reason).toMatch(/^all is well/);
   for (const field of ['hashes', 'metrics', 'sightings', 'backups']) {
     const { advice, checks } = statusAfter(facts({ [field]: undefined }));
@@ -69,7 +69,7 @@ describe('each kind of finding', () => {
   });
 });
 
-test('under NOSPACE, a node that never comes back is removed before there is room, and replaced after it', () => {
+test('under NOSPACE, status advises removing a dead node before freeing space, and replacing it afterwards', () => {
   const { impact, plan, fallback } = statusOfRecording('the alarm NOSPACE, and a node that is off for good');
   expect(impact.service).toBe('read-only');
   expect(commandsOf(plan)).toEqual([undefined, 'quorate run defragment']);
@@ -80,7 +80,7 @@ test('under NOSPACE, a node that never comes back is removed before there is roo
   ]);
 });
 
-test('under CORRUPT, the member that differs is removed, the alarm cleared, and the member added again', () => {
+test('under CORRUPT, status advises removing the member that differs, clearing the alarm, and adding it again', () => {
   expect(commandsOf(statusOfRecording('the alarm CORRUPT').plan)).toEqual([
     'quorate run remove-member -e node=node003 --allow alarm',
     DISARM,
@@ -88,13 +88,13 @@ test('under CORRUPT, the member that differs is removed, the alarm cleared, and 
   ]);
 });
 
-test('where the data alone take up the quota it is raised, after a defragmentation that does not help', () => {
+test('status advises raising the quota if the live data fill it and defragmentation does not help', () => {
   const full = all(alarm('NOSPACE'), databasesOf(2 ** 31, 2 ** 31));
   expect(statusAfter(full).advice.command).toBe('quorate run defragment');
   expect(statusAfter(full, facts({ isCompacted: true })).advice.command).toBe('quorate run raise-quota');
 });
 
-test('a database at its quota gets room before a member is added, even without the alarm', () => {
+test('status advises making room in a full database before adding a member, even without the alarm', () => {
   expect(statusAfter(spared('node002', 'node003'), databasesOf(2 ** 31)).advice.command).toBe('quorate run defragment');
 });
 
@@ -106,7 +106,7 @@ test('a negative quota means that there is no limit', () => {
   expect(statusAfter(unlimited, databasesOf(2 ** 31)).causes).toEqual([]);
 });
 
-test('the certificate for peers counts as much as that for clients', () => {
+test('status checks the peer certificate as strictly as the client certificate', () => {
   const expired = inReports(['node002'], ({ certificate }) => ({
     peerCertificate: { ...certificate, validToMs: NOW_MS - 1 },
   }));
@@ -117,13 +117,13 @@ test('the certificate for peers counts as much as that for clients', () => {
   });
 });
 
-test('a certificate of another authority is renewed while its member serves', () => {
+test('status advises renewing a certificate from another CA while its member still serves', () => {
   expect(statusAfter(inCertificates(['node003'], { wanted: 'CN=other' })).advice.command).toBe(
     'quorate run renew-certificate -e node=node003',
   );
 });
 
-test('nothing restarts the voters while one of them would not come back', () => {
+test('status advises no restart of the voters while one of them would not come back', () => {
   expect(commandsOf(statusAfter(deletedOn('node002'), wiped('node003')).plan)).toEqual([
     'quorate run remove-member -e node=node003',
     'quorate run remove-member -e node=node002',
@@ -131,11 +131,11 @@ test('nothing restarts the voters while one of them would not come back', () => 
   ]);
 });
 
-describe('while the data of one voter are corrupt', () => {
+describe('the advice of status while the data of one voter are corrupt', () => {
   const odd = otherDataOn('node001');
   const planAfter = (...edits) => commandsOf(statusAfter(odd, ...edits).plan);
 
-  test('a member whose directory was deleted goes first, and the verdict outlasts the majority', () => {
+  test('removes a member with a deleted directory first, and still knows the corrupt voter afterwards', () => {
     const [first = '', ...rest] = planAfter(deletedOn('node002'));
     expect(first).toBe('quorate run remove-member -e node=node002');
     expect(rest[0]).toBe('quorate run remove-member -e node=node001');
@@ -144,33 +144,31 @@ describe('while the data of one voter are corrupt', () => {
     expect(planAfter(spared('node002'))).toEqual([undefined]);
   });
 
-  test('without a majority, no member is added or removed before the data are saved', () => {
+  test('adds or removes no member before the data are saved, if there is no majority', () => {
     expect(statusAfter(odd, wiped('node003'), deletedOn('node002')).plan).toMatchObject([
       { action: 'decide how to save the data' },
     ]);
   });
 
-  test('a member that has copied the data of the leader since makes no majority', () => {
+  test("does not count a member towards the majority if it has since copied the leader's data", () => {
     const dispute = { memberIds: ['node001', 'node002'].map(idOf), soundIds: [] };
     const metrics = new Map(healthy.metrics.entries().map(([id, one]) => [id, { ...one, hasCopied: true }]));
     expect(planAfter(facts({ dispute }))[0]).toBe('quorate run remove-member -e node=node001');
     expect(planAfter(facts({ dispute, metrics }))).toEqual([undefined]);
   });
 
-  test('no unfinished run is resumed', () => {
+  test('does not resume an unfinished run', () => {
     const unfinishedRun = { run: 'a-run', playbook: 'add-member', nodes: ['node004'] };
     expect(planAfter(facts({ unfinishedRun }))[0]).toBe('quorate run remove-member -e node=node001');
   });
 });
 
-describe('the impact', () => {
+describe('the impact on clients that status reports', () => {
   const serviceWith = fields => statusAfter(withoutMemberList, unexamined(NODES, fields)).impact.service;
   const loginProblem = { why: 'the key is refused', fix: 'add your key' };
-  test('nodes that are off have no quorum', () => expect(serviceWith({ deviceStatus: 'DOWN' })).toBe('down'));
-  test('the quorum is not called lost if the nodes only refuse logins', () =>
-    expect(serviceWith({ loginProblem })).toBe('unknown'));
-  test('the quorum is not called lost if this machine cannot reach the nodes', () =>
-    expect(serviceWith({})).toBe('unknown'));
+  test('is an outage if the nodes are off', () => expect(serviceWith({ deviceStatus: 'DOWN' })).toBe('down'));
+  test('is unknown if the nodes only refuse logins', () => expect(serviceWith({ loginProblem })).toBe('unknown'));
+  test('is unknown if this machine cannot reach the nodes', () => expect(serviceWith({})).toBe('unknown'));
 
   test('is unknown if the members run but etcdctl cannot be used', () => {
     expect(statusAfter(withoutMemberList, facts({ cannotAsk: 'etcdctl cannot be used' }))).toMatchObject({
@@ -188,10 +186,10 @@ test('status reports a single cause if all nodes are off', () => {
   expect(plan).toHaveLength(1);
 });
 
-describe('a failure that no check explains', () => {
+describe('if no check explains why a member has failed, status', () => {
   const FAILING = 'a member with too little memory';
 
-  test('gets the log and the differences, and no replacement', () => {
+  test('shows the log and the settings that differ, and does not advise a replacement', () => {
     const report = statusOfRecording(FAILING);
     expect(report.causes).toMatchObject([
       { evidence: expect.arrayContaining([expect.stringMatching(/^LimitDATA: \d+ on node002/)]) },
@@ -204,7 +202,7 @@ describe('a failure that no check explains', () => {
     ['something was changed since', { changedMs: NOW_MS }],
     ['the disk has room again', { signs: new Set(['no-space']) }],
     ['the port is free again', { signs: new Set(['address-in-use']) }],
-  ])('counts no more if %s', (_, repair) => {
+  ])('advises starting the member again if %s', (_, repair) => {
     const failed = all(
       stopped('node003'),
       inUnits(['node003'], { lastExit: 'exit status 2' }),
@@ -220,14 +218,14 @@ describe('a failure that no check explains', () => {
   });
 });
 
-test('a member that is started again and again, and fails each time, has not just started', () => {
+test('status does not treat a member in a crash loop as recently started', () => {
   const starting = all(silenced('node003'), inUnits(['node003'], { sinceMs: NOW_MS - 2000 }));
   const again = inReports(['node003'], () => ({ recentStarts: 5, recentFailures: 4 }));
   expect(statusAfter(starting).causes).toMatchObject([{ kind: 'etcd-starting' }]);
   expect(statusAfter(starting, again).causes).toMatchObject([{ kind: 'etcd-crashes' }]);
 });
 
-describe('after the loss of a majority', () => {
+describe('the advice of status after the loss of a majority', () => {
   const lost = all(wiped('node002', 'node003'), newestSnapshot({ revision: 9, writtenMs: NOW_MS + 1 }));
   const survivor = (revision, surplus?) => onNodes(['node001'], () => ({ revision, surplus }));
   const SAVE = /^quorate run snapshot-without-quorum -e node=node001 /;
@@ -258,7 +256,7 @@ describe('after the loss of a majority', () => {
     });
   });
 
-  test('a restore is told which old members do not come back', () => {
+  test('the restore command lists the old members that do not come back as lost', () => {
     const { fallback } = statusAfter(off('node002', 'node003'), facts({ spares: [] }), newestSnapshot({ revision: 9 }));
     expect(fallback?.plan[1]?.command).toMatch(
       /^quorate run restore-cluster -e nodes=node001 -e lost=node002,node003 -e snapshot=\S+ --allow quorum-lost --allow unseen$/,
@@ -266,7 +264,7 @@ describe('after the loss of a majority', () => {
   });
 });
 
-test('where a minority lost its data and the others have just started, they are waited for', () => {
+test('status advises waiting for members that have just started, if only a minority has lost its data', () => {
   const withoutData = inReports(['node002'], ({ data }) => ({ data: { ...data, owner: undefined } }));
   const { advice } = statusAfter(inUnits(NODES, { sinceMs: NOW_MS - 1000 }), withoutData, withoutMemberList);
   expect(advice).toMatchObject({
@@ -275,32 +273,35 @@ test('where a minority lost its data and the others have just started, they are 
   });
 });
 
-test.each([true, false])('a voter that BCM is starting has lost nothing (members are listed: %s)', isListed => {
-  const role = { from: 'overlay', name: 'kube-default-etcd-learners', isForLearners: true };
-  const joining = { ...after(wiped('node002')).nodes[1], role };
-  const { advice } = statusAfter(
-    spared('node002', 'node003'),
-    announced('node002', 'voter'),
-    inReports(['node001'], () => ({
-      peers: new Map(['node001', 'node002'].map(name => [idOf(name), `https://10.141.0.${name.at(-1)}:2380`])),
-    })),
-    situation => ({
-      ...situation,
-      nodes: [...situation.nodes, { ...joining, report: { ...joining.report, peers: new Map() } }],
-    }),
-    isListed ? all() : withoutMemberList,
-  );
-  expect(advice).toMatchObject({ command: null, reason: expect.stringMatching(/^BCM is starting .* node002/) });
-});
+test.each([true, false])(
+  'status reports no data loss for a voter that BCM is starting (members are listed: %s)',
+  isListed => {
+    const role = { from: 'overlay', name: 'kube-default-etcd-learners', isForLearners: true };
+    const joining = { ...after(wiped('node002')).nodes[1], role };
+    const { advice } = statusAfter(
+      spared('node002', 'node003'),
+      announced('node002', 'voter'),
+      inReports(['node001'], () => ({
+        peers: new Map(['node001', 'node002'].map(name => [idOf(name), `https://10.141.0.${name.at(-1)}:2380`])),
+      })),
+      situation => ({
+        ...situation,
+        nodes: [...situation.nodes, { ...joining, report: { ...joining.report, peers: new Map() } }],
+      }),
+      isListed ? all() : withoutMemberList,
+    );
+    expect(advice).toMatchObject({ command: null, reason: expect.stringMatching(/^BCM is starting .* node002/) });
+  },
+);
 
-test('without quorum, a member that two logs know to be removed is not started again', () => {
+test('without a quorum, status does not advise starting a member that two logs show as removed', () => {
   const removed = inReports(NODES, () => ({ removed: new Set([idOf('node002')]), peers: new Map() }));
   expect(statusAfter(stopped(...NODES), removed, withoutMemberList).advice.command).toBe(
     'quorate run start-member -e node=node001,node003',
   );
 });
 
-test('a member that BCM is still stopping is started with the others', () => {
+test('status advises starting a member that BCM is still stopping together with the others', () => {
   const stopping = inUnits(['node003'], { state: 'deactivating', hasProcess: true });
   expect(statusOfRecording('a member retired, like all others', stopping).advice.command).toBe(
     'quorate run start-member -e node=node001,node002,node003',

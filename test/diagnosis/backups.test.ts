@@ -8,7 +8,7 @@ import { chooseBackups, type Snapshot } from '../../src/facts/snapshots/choose.t
 import { listSnapshotFiles, whyChecksumFails } from '../../src/facts/snapshots/files.ts';
 import { randomFrom } from '../campaigns/random.ts';
 
-/** Of etcd 3.5.16. `etcdutl snapshot status` gives it the revision 302. */
+/** A snapshot of etcd 3.5.16, for which `etcdutl snapshot status` reports the revision 302. */
 const WHOLE = gunzipSync(await readFile(new URL('snapshot.db.gz', import.meta.url)));
 const MEMBER_IDS = ['14feed9c9283fc95', '1d74e49e8f71efa1', '392d55e86fd84428'];
 const lineage = { memberIds: MEMBER_IDS.slice(1), addresses: ['node001'], names: ['kube-default', 'node001'] };
@@ -49,7 +49,7 @@ test.each([
   });
 });
 
-test('a snapshot counts whatever its name is, and other files do not', async () => {
+test('status recognizes a snapshot under any file name, and ignores other files', async () => {
   const files = {
     'nightly.db': WHOLE,
     'nightly.db.part': WHOLE.subarray(0, 50_000),
@@ -62,21 +62,21 @@ test('a snapshot counts whatever its name is, and other files do not', async () 
   });
 });
 
-test('a snapshot of another cluster does not count, even under the name of this one', async () => {
+test('status ignores a snapshot of another cluster, even if it is named like one of this cluster', async () => {
   await writeFile(join(folder, 'etcd-node001-20261225231100'), WHOLE);
   const store = { folders: [folder], list: () => listSnapshotFiles([folder]), verify: whyChecksumFails };
   const elsewhere = { memberIds: ['1'], addresses: ['192.0.2.1'], names: ['node001'] };
   expect(await chooseBackups(store, elsewhere)).toMatchObject({ all: [], newest: undefined, former: undefined });
 });
 
-test('every stored change is found by its revision', async () => {
+test('changeUpTo finds every change in a database by its revision', async () => {
   const database = await readDatabase(async (position, length) => WHOLE.subarray(position, position + length));
   for (let revision = 2; revision <= 302; revision += 1)
     expect(await database.changeUpTo(revision)).toMatchObject({ revision, key: expect.stringMatching(/^[ -~]+$/) });
   expect(await database.changeUpTo(1)).toBeUndefined();
 });
 
-test('a broken file does not count if it is older, or of another cluster', async () => {
+test('status ignores a broken snapshot if it is older, or belongs to another cluster', async () => {
   const empty = Buffer.alloc(0);
   const files = {
     'etcd-node001-20261225231100': WHOLE,
@@ -100,7 +100,7 @@ test('the newest snapshot is the one of this cluster with the highest revision',
   });
 });
 
-test('damaged pages give an error or an answer, after few reads', async () => {
+test('reading a database with damaged pages ends with an error or a result after a few reads', async () => {
   const random = randomFrom(1);
   for (let trial = 0; trial < 300; trial += 1) {
     const bytes = Buffer.from(WHOLE);
@@ -120,7 +120,7 @@ test.each([
   ['ahead of the newest snapshot', { revision: 9, takenMs: 2 }, '/b/replaced/etcd-node001-2'],
   ['not ahead of it', { revision: 5, takenMs: 2 }, undefined],
   ['from before it, when the cluster had another history', { revision: 9, takenMs: 0 }, undefined],
-])('data that a restore has replaced are offered only if they are newer: they are %s', async (_, fields, path) => {
+])('status offers data that a restore has replaced only if they are newer: they are %s', async (_, fields, path) => {
   const newest = { path: '/b/etcd-node001-1', revision: 5, takenMs: 1, memberIds: MEMBER_IDS, peerUrls: [] };
   const list = async () => [newest, { ...newest, path: '/b/replaced/etcd-node001-2', ...fields }];
   const backups = await chooseBackups({ folders: ['/b'], list, verify: async () => undefined }, lineage);
@@ -161,18 +161,21 @@ test.each<[string, readonly (readonly [revision: number, members: string])[], ob
     ],
     { newest: { revision: 1_000_000_390 }, doubt: undefined },
   ],
-])('the rule for copies also decides among the snapshots of a cluster that %s', async (_, taken, backups) => {
-  const snapshots = taken.map(
-    ([revision, members], i): Snapshot => ({
-      path: `/b/etcd-node001-2026010100000${i}`,
-      sizeBytes: 1,
-      revision,
-      takenMs: i,
-      writtenMs: i,
-      memberIds: members === 'own' ? MEMBER_IDS : [members],
-      peerUrls: ['https://node001:2380'],
-    }),
-  );
-  const store = { folders: [], list: async () => snapshots, verify: async () => undefined };
-  expect(await chooseBackups(store, lineage)).toMatchObject(backups);
-});
+])(
+  'chooseBackups applies the rule for choosing a copy to the snapshots of a cluster that %s',
+  async (_, taken, backups) => {
+    const snapshots = taken.map(
+      ([revision, members], i): Snapshot => ({
+        path: `/b/etcd-node001-2026010100000${i}`,
+        sizeBytes: 1,
+        revision,
+        takenMs: i,
+        writtenMs: i,
+        memberIds: members === 'own' ? MEMBER_IDS : [members],
+        peerUrls: ['https://node001:2380'],
+      }),
+    );
+    const store = { folders: [], list: async () => snapshots, verify: async () => undefined };
+    expect(await chooseBackups(store, lineage)).toMatchObject(backups);
+  },
+);

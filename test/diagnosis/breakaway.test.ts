@@ -6,7 +6,7 @@ import type { NodeReport } from '../../src/facts/host/node-report.ts';
 import { after, idOf, NOW_MS } from './edits.ts';
 
 interface Told {
-  /** The ID of the cluster of its data. */
+  /** The cluster ID in the node's data. */
   readonly cluster?: string;
   readonly state?: string;
   readonly atBoot?: string;

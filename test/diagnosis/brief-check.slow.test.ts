@@ -1,4 +1,4 @@
-// A cluster that is healthy and unchanged is spared the probes that no check needs.
+// On a healthy, unchanged cluster, `status` skips the probes that no check needs.
 
 import { describe, expect, test } from 'vitest';
 import { memoryText, parseMemory } from '../../src/diagnosis/evidence/memory.ts';
@@ -20,8 +20,8 @@ async function checkedOnce(platform) {
   return { cluster, first: await checkStatusOn(cluster) };
 }
 
-describe.each(MANAGED)('on %s', platform => {
-  test('the second check is brief, and passes every check all the same', async () => {
+describe.each(MANAGED)('repeated status checks on %s', platform => {
+  test('the second check is brief, and has the same outcomes as a thorough one', async () => {
     const { cluster, first } = await checkedOnce(platform);
     const [brief, thorough] = [await checkStatusOn(cluster), await checkStatusOn(cluster, { isThorough: true })];
     expect([first, brief, thorough].map(listsSurroundings)).toEqual([true, false, true]);
@@ -29,7 +29,7 @@ describe.each(MANAGED)('on %s', platform => {
     expect(outcomesOf(brief)).toEqual(outcomesOf(thorough));
   });
 
-  test('a brief check keeps the stored lists with their time, and they are renewed after an hour', async () => {
+  test("a brief check reuses the stored lists of the hosts' surroundings until they are an hour old", async () => {
     const { cluster, first } = await checkedOnce(platform);
     await cluster.pass(1900);
     const { lastHealthy } = (await checkStatusOn(cluster)).memory;
@@ -40,7 +40,7 @@ describe.each(MANAGED)('on %s', platform => {
     expect(listsSurroundings(await checkStatusOn(cluster))).toBe(true);
   });
 
-  test('a symptom or a changed setting brings the lists back', async () => {
+  test("a symptom or a changed setting makes status list the hosts' surroundings again", async () => {
     const { cluster } = await checkedOnce(platform);
     await stageOn(cluster).run('raise-quota');
     expect(listsSurroundings(await checkStatusOn(cluster))).toBe(true);
@@ -49,7 +49,7 @@ describe.each(MANAGED)('on %s', platform => {
   });
 });
 
-test('the settings of each host are read once', async () => {
+test('status reads the settings of each host only once', async () => {
   const { cluster } = await checkedOnce('systemd');
   expect(hostsThatRan(READ_SETTINGS, await checkStatusOn(cluster)).toSorted()).toEqual(nodesUpTo(5));
 });

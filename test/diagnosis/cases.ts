@@ -120,7 +120,7 @@ export const causeCases: readonly CauseCase[] = [
   },
   { cause: 'client-certificate-wrong', edit: clientsEndIn(-1), command: null },
   { cause: 'client-certificate-expires', edit: clientsEndIn(9), command: null },
-  // A short-lived certificate is no reason to keep silent an hour before its end.
+  // Even a short-lived certificate must be reported an hour before it expires.
   { cause: 'client-certificate-expires', edit: clientsEndIn(1 / 24, 90), command: null },
   {
     cause: 'own-clock-wrong',

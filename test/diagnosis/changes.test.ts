@@ -14,7 +14,7 @@ function notesAbout(before, now) {
   return statusReport({ ...now, lastHealthy: parseMemory(stored).lastHealthy }, {}, NOW_MS).remarks;
 }
 
-test('a setting that was changed on all members is shown, with or without an error', () => {
+test('status shows a setting that was changed on all members, with or without an error', () => {
   const [before, now] = [withTraits({}), withTraits({ '--cipher-suites': 'A' })];
   expect(notesAbout(before, silent(now))).toEqual([
     'changed on node001, node002, node003 since the last healthy check (2026-12-30 06:46 UTC): --cipher-suites is A, and was not set',
@@ -22,7 +22,7 @@ test('a setting that was changed on all members is shown, with or without an err
   expect(notesAbout(before, now)).toEqual(notesAbout(before, silent(now)));
 });
 
-test('without an error, only the settings of etcd itself are shown', () => {
+test("without an error, status shows only the changes of etcd's own settings", () => {
   const now = report(() => ({ newestFiles: new Map([['/etc/hosts', NOW_MS]]) }))(withTraits({ LimitNOFILE: '9' }));
   expect(notesAbout(withTraits({}), now)).toEqual([]);
 });
@@ -31,7 +31,7 @@ test('the limits of a process are not reported as changed merely because it has 
   expect(notesAbout(withTraits({ 'limit:open files': '1024' }), silent(withTraits({})))).toEqual([]);
 });
 
-test('the files that were written since then are named', () => {
+test('status names the files that were written since the last healthy check', () => {
   const newestFiles = new Map([
     ['/etc/hosts', NOW_MS - 1000],
     ['/etc/motd', NOW_MS - 2 * HOUR_MS],
@@ -40,7 +40,7 @@ test('the files that were written since then are named', () => {
   expect(notesAbout(withTraits({}), now)).toEqual([expect.stringMatching(/^changed on node003 .*: \/etc\/hosts$/)]);
 });
 
-test('a record of format 3 is read whole', () => {
+test('a stored record of the cluster in format 3 is read completely', () => {
   const stored = {
     acceptedMs: 5,
     verifiedMs: 6,
@@ -62,7 +62,7 @@ test('a change on all members is named as the likely cause of a crash', () => {
   expect(cause.hint).toMatch(/^Possible cause: on node001, node002, node003, TasksMax is 5, and was not/);
 });
 
-test('a new difference is suspected before one with which the member has served', () => {
+test('status suspects a new difference between members before one that existed while the member was healthy', () => {
   const healthy = after();
   const now = differing({ CPUWeight: '90', TasksMax: '5' }, {})(healthy);
   const [cause] = statusSince(differing({ CPUWeight: '90' }, {})(healthy), crashed(silent(now))).causes;

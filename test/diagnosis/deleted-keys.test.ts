@@ -42,7 +42,7 @@ test('a snapshot since the last healthy check is offered as uncertain, and the o
   expect(reason).not.toContain('snapshot=/backup/old');
 });
 
-test('a snapshot of the present revision is passed over for the newest from before the deletion', () => {
+test('status offers the newest snapshot from before a mass deletion, not one of the current revision', () => {
   const reason = adviceWith(['/backup/after', 0, revisionOf(healthy.cluster)], ['/backup/before', 120_000]);
   expect(reason).toContain('before the deletion: quorate inspect /backup/before live');
 });
@@ -60,7 +60,7 @@ test('a mass deletion of keys is only a note without Kubernetes', () => {
 test.each([
   ['keys that expired or were deleted one by one', 100, 370],
   ['a small range', 390, 71],
-])('%s raise no alarm', (_, keys, deletions) => {
+])('status does not warn of deleted keys for: %s', (_, keys, deletions) => {
   expect(statusWith(reading(keys, deletions))).toMatchObject({ causes: [], remarks: [] });
 });
 

@@ -32,7 +32,7 @@ test('a member is not added while the data cannot be compared, but one can be re
 });
 
 test.each(['bcm', 'systemd', 'kubeadm'])(
-  'a voter that lacks writes has also missed a compaction, on %s',
+  'status reports different data for a voter that has missed both writes and a compaction, on %s',
   async platform => {
     const cluster = await memoryCluster({ voters: 3, platform });
     const stage = stageOn(cluster);

@@ -48,7 +48,7 @@ async function examine(options: readonly string[]): Promise<NodeReport | undefin
   return await examineUnit(`LoadState=loaded\nActiveState=active\nExecStart={ path=/cm/etcd ; ${argv} ; status=0/0 }`);
 }
 
-/** `unit`: what systemctl says of it. The first folder of units has a mask, the second one etcd's file. */
+/** `unit` is the output of systemctl. The first unit folder has a mask, and the second has etcd's unit file. */
 async function examineUnit(unit: string): Promise<NodeReport | undefined> {
   const answers = `case "$*" in
   *UnitPath*) echo UnitPath=${at('masks')} ${at('units')} ;;
@@ -195,7 +195,7 @@ test('the peer certificate is reported separately only if it is another file', a
   });
 });
 
-test('the directives of the unit can be compared, without what may be secret', async () => {
+test("the node report has the unit's directives for comparison, without values that may be secret", async () => {
   await writeFile(
     at('units/etcd.service'),
     `${unitFile(at('data'))}WorkingDirectory=/srv\nExecStartPre=/bin/login hush\nEnvironment=A=hush\n`,
@@ -205,7 +205,7 @@ test('the directives of the unit can be compared, without what may be secret', a
   expect(JSON.stringify(traits)).not.toContain('hush');
 });
 
-test('the stacks of a crash do not hide its reason', async () => {
+test('the node report has the reason for a crash, despite the stack traces in the log', async () => {
   const time = (await execa('date', ['-u', '-d', '-1min', '+%b %d %T.000000 node003'], { env: { LC_ALL: 'C' } }))
     .stdout;
   const stack = [
@@ -232,7 +232,7 @@ test('a database that a restore wrote one folder too deep is found', async () =>
   expect([...report.nearbyDatabases.keys()]).toEqual([db]);
 });
 
-test('the paths in an error are described', async () => {
+test('the node report describes the paths that an error of etcd mentions', async () => {
   await mkdir(at('private/logs'), { recursive: true });
   await chmod(at('private'), 0o700);
   await symlink(at('nowhere'), at('link'));

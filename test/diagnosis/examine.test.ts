@@ -4,7 +4,7 @@ import type { Probe } from '../../src/core/host.ts';
 import { examineNodes } from '../../src/facts/host/examine.ts';
 import { scriptedHost } from '../../src/sdk/testing/scripted-host.ts';
 
-test('a node on which sudo wants a password is locked, not slow', async () => {
+test('status reports a node on which sudo wants a password as locked, not as slow', async () => {
   const { host } = scriptedHost({ name: '', params: {}, hosts: { kv1: {} }, expect: {} });
   const refusal = new Failure('become-failed', 'sudo on kv1 wants a password', { hint: 'give it with -K' });
   const probe: Probe = { ...host, read: () => Promise.reject(refusal) };

@@ -12,6 +12,9 @@ test.each([
   ['runs again', [stop], { members: [{ ...member, health: 'healthy' }] }, []],
   ['was removed by the run', [stop, removal], undefined, []],
   ['was removed by somebody else', [stop], { members: [] }, []],
-])('the advice for a stopped member that is not named after its host, and %s', (_, changes, now, playbooks) => {
-  expect(findHalfDone(changes, now, locator).map(({ playbook }) => playbook)).toEqual(playbooks);
-});
+])(
+  'findHalfDone advises the right playbooks for a stopped member that is not named after its host, and %s',
+  (_, changes, now, playbooks) => {
+    expect(findHalfDone(changes, now, locator).map(({ playbook }) => playbook)).toEqual(playbooks);
+  },
+);

@@ -9,14 +9,14 @@ import { crashedWith, differing, report, silent } from './measured-cases.ts';
 const healthy = differing({}, {})(after());
 const section = (heading, lines = []) => [`== ${heading}`, ...lines.map(line => `|${line}`), ''].join('\n');
 
-/** Returns the status after a crash on node003. `printedOn` gives the output of the second look at a host. */
+/** Returns the status after a crash on node003. `printedOn` gives the output of a host's follow-up probe. */
 function statusWith(printedOn, ...edits) {
   const now = [silent, crashedWith('it broke'), ...edits].reduce((situation, edit) => edit(situation), healthy);
   const closerLooks = new Map(now.nodes.map(({ name }) => [name, parseHostClues(printedOn(name), NOW_MS)]));
   return statusReport({ ...now, closerLooks, lastHealthy: healthyStateOf(healthy, NOW_MS - 60_000) }, {}, NOW_MS);
 }
 
-/** Returns the status after a file was written on node003, where the second look lists it if it mentions etcd. */
+/** Returns the status after a file was written on node003. The follow-up probe lists it if it mentions etcd. */
 function afterWriting(path, mentionsEtcd) {
   const printed = section('files ', mentionsEtcd ? [path] : []);
   return statusWith(
@@ -32,7 +32,7 @@ test.each([
   expect(afterWriting(path, mentionsEtcd).causes[0].hint).toContain(`Possible cause: ${path} on node003 was written`);
 });
 
-test('a file that has nothing to do with etcd is only a note', () => {
+test('status shows a changed file that is unrelated to etcd only as a note', () => {
   const { causes, relevantRemarks } = afterWriting('/etc/motd', false);
   expect(causes[0].hint).not.toContain('/etc/motd');
   expect(relevantRemarks).toEqual([expect.stringMatching(/^changed on node003 .*\/etc\/motd$/)]);
@@ -40,7 +40,7 @@ test('a file that has nothing to do with etcd is only a note', () => {
 
 const logged = (program, text) => `Dec 17 02:59:30.000000 host ${program}: ${text}`;
 
-test('a unit that has failed on all nodes is one note', () => {
+test('status shows a single note for a unit that has failed on all nodes', () => {
   const run = error => [
     logged('restore[7]', error),
     logged('restore[7]', 'giving up after an error'),
@@ -53,7 +53,7 @@ test('a unit that has failed on all nodes is one note', () => {
   ]);
 });
 
-test('a program that has killed etcd is quoted', () => {
+test('status quotes the log of a program that has killed etcd', () => {
   const killer = logged('earlyoom[5]', 'sending SIGKILL to process 7 "etcd"');
   expect(statusWith(host => (host === 'node001' ? section('mentions ', [killer]) : '')).remarks).toEqual([
     'on node001, earlyoom has logged: sending SIGKILL to process 7 "etcd"',

@@ -3,7 +3,7 @@ import { statusReport } from '../../src/diagnosis/report.ts';
 import type { Situation } from '../../src/diagnosis/situation.ts';
 import { allSituations } from './situations.ts';
 
-/** What a shell, cmsh or a person would take for something else than a name. */
+/** Names that a shell, cmsh or a person would misread. */
 const names = [
   'node009;touch${IFS}/tmp/owned;#',
   '$(reboot)',
@@ -18,7 +18,7 @@ const names = [
   'node009',
 ];
 
-/** The situation as a member would tell it that calls itself so, at an address that no host has. */
+/** Gives the first member this name, and an address that no host has. */
 function withName(situation: Situation, name: string): Situation {
   const { cluster } = situation;
   const away = ['http://192.0.2.1:2380'];
@@ -28,7 +28,7 @@ function withName(situation: Situation, name: string): Situation {
   return cluster && members ? { ...situation, cluster: { ...cluster, members } } : situation;
 }
 
-test.each(names)('a member that calls itself %j gets into no command, whatever is wrong', name => {
+test.each(names)('status never puts the member name %j into a command, whatever the fault', name => {
   for (const { situation, site, atMs } of allSituations()) {
     const { causes, plan, fallback } = statusReport(withName(situation, name), site, atMs);
     for (const { command = '', hint = '' } of [...causes, ...plan, ...(fallback?.plan ?? [])])

@@ -1,4 +1,4 @@
-// What the first screen must and must not say in the incidents that `status` once got wrong.
+// Checks the first screen of `status` in incidents that are easy to misdiagnose.
 import { expect, test } from 'vitest';
 import { renderStatus } from '../../src/cli/status/status-report.ts';
 import { inUnits, onNodes, statusAfter, wiped } from './edits.ts';

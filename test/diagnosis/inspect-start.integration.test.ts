@@ -55,7 +55,7 @@ test.each([
   ['sh', undefined],
   ['no-such-runc', 'no-such-runc'],
   ['/no/such/crun', '/no/such/crun'],
-])('the runtime %s of the container is looked for', async (runtime, missing) => {
+])('the inspection checks whether the container runtime %s exists', async (runtime, missing) => {
   const bundle = await mkdtemp(join(tmpdir(), 'quorate inspect-'));
   onTestFinished(() => rm(bundle, { recursive: true }));
   const shim = join(bundle, 'containerd-shim-runc-v2');
@@ -82,7 +82,7 @@ subprocess.run(sys.argv[2:])`;
   expect(parseStartFacts((await holder).stdout)?.logLockHolder).toEqual({ pid: holder.pid, name: 'python3' });
 });
 
-test('a program for another processor cannot be started', async () => {
+test('the inspection reports that a binary for another processor cannot be started', async () => {
   const data = await mkdtemp(join(tmpdir(), 'quorate inspect-'));
   onTestFinished(() => rm(data, { recursive: true }));
   const program = join(data, 'etcd');

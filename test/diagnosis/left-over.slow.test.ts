@@ -1,4 +1,4 @@
-// What an operation that was not completed leaves behind.
+// Tests how `status` reports the leftovers of an incomplete operation.
 import { expect, test } from 'vitest';
 import { memoryCluster } from '../../src/memory-cluster/cluster.ts';
 import { statusOn } from '../../src/memory-cluster/status.ts';

@@ -76,7 +76,7 @@ async function listedWith(programs) {
   return parseSurroundings((await execa('sh', ['-c', LIST_SURROUNDINGS], { env, stripFinalNewline: false })).stdout);
 }
 
-test('each rule is listed once, and those of Kubernetes are left out', async () => {
+test('the listing of a node has each firewall rule once, and omits the rules of Kubernetes', async () => {
   expect(await listedWith({ 'iptables-save': printing(IPTABLES), nft: printing(NFTABLES) })).toMatchObject({
     iptables: [
       '-t filter -P INPUT DROP',

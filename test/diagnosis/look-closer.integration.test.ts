@@ -1,4 +1,4 @@
-// Which files the second look at a host names, in a real shell.
+// Tests which files the follow-up probe of a host names, in a real shell.
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -7,7 +7,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { parseHostClues } from '../../src/diagnosis/evidence/host-clues.ts';
 import { LOOK_CLOSER } from '../../src/host/scripts/look-closer.ts';
 
-test('of the files that were written, those that mention etcd are named, and none is quoted', async () => {
+test('the follow-up probe names the changed files that mention etcd, and quotes none of them', async () => {
   const folder = await mkdtemp(join(tmpdir(), 'quorate-closer-'));
   onTestFinished(() => rm(folder, { recursive: true }));
   const files = { 'with space': 'etcdctl --user root:hunter2', comment: '# etcd', other: 'a', binary: 'etcd\0' };

@@ -40,13 +40,13 @@ test.each(measuredCases)('status finds $cause and says $says', ({ cause, says, e
   expect(status.advice.command ?? '').not.toContain('start-member');
 });
 
-test('a path that could not be tried is neither passed nor a fault', () => {
+test('status reports a connection that it could not test as neither passed nor failed', () => {
   const { causes, checks } = statusAfter(paths(({ from }) => from === 'node001', { end: 'unknown' }));
   expect(causes).toEqual([]);
   expect(checks.filter(({ outcome }) => outcome !== 'passed').map(({ name }) => name)).toEqual(['links', 'clients']);
 });
 
-test('a client port that is closed only between the members is no fault', () => {
+test('status reports no fault for a client port that is closed only between the members', () => {
   const open = { user: 'api-server', from: 'headnode', url: 'https://etcd:2379', end: 'open', message: '' } as const;
   const ofServer = ['node001', 'node002', 'node003'].map(node => ({ ...open, memberId: idOf(node) }));
   const closed = paths(({ user }) => user === 'client', { end: 'connection' });
@@ -67,7 +67,7 @@ test('a quorum that could not be confirmed is not reported as lost', () => {
   expect(renderStatus(status)).toContain('0 learners; quorum 2; fault tolerance unknown');
 });
 
-test('harmless differences and past failures are notes, and all is well', () => {
+test('status shows harmless differences and past failures as notes, and reports "all is well"', () => {
   const { advice, remarks } = statusAfter(
     report(() => ({ recentFailures: 11, lastFailureMs: NOW_MS - 1000 })),
     differing({ '--log-level': 'warn' }, {}),
@@ -92,7 +92,7 @@ test.each([
   expect(parseAttempt(line, 'https://etcd:2380').end).toBe(end);
 });
 
-test('a restore that was interrupted between two clusters is resumed, unless one of them serves', () => {
+test('status advises resuming a restore that was interrupted between two clusters, unless one of them serves', () => {
   const unfinishedRun = { run: 'r1', playbook: 'restore-cluster', nodes: [] };
   const serving = ['node001', 'node002'].map(clusterOn);
   const commandWith = (undecided: typeof serving) =>
@@ -101,12 +101,12 @@ test('a restore that was interrupted between two clusters is resumed, unless one
   expect(commandWith(serving)).toBeNull();
 });
 
-test('an extreme value is shown even if all members have it', () => {
+test('status shows an extreme setting even if all members have it', () => {
   const situation = after(inReports(NODES, () => ({ traits: new Map([['--election-timeout', '50000']]) })));
   expect(statusReport(situation, {}, NOW_MS).remarks).toEqual([expect.stringContaining('--election-timeout=50000')]);
 });
 
-test('files that differ share one note', () => {
+test('status lists all files that differ between the members in one note', () => {
   const ownedBy = (user: string): Record<string, string> => ({
     User: user,
     '/data': user,
@@ -119,7 +119,7 @@ test('files that differ share one note', () => {
   ]);
 });
 
-test('a later restart does not move the end of the note about past failures', () => {
+test("the note about a member's past failures does not change with the time of a later restart", () => {
   const notesAt = (sinceMs: number): unknown =>
     statusAfter(
       report(({ unit }) => ({ recentFailures: 5, lastFailureMs: NOW_MS - 400_000, unit: { ...unit, sinceMs } })),
@@ -127,7 +127,7 @@ test('a later restart does not move the end of the note about past failures', ()
   expect(notesAt(NOW_MS - 100_000)).toEqual(notesAt(NOW_MS - 300_000));
 });
 
-test('a member that does not come up, without any error, is shown with its differences', () => {
+test('status shows how a member differs from the others if it fails to start without an error', () => {
   const status = statusAfter(
     silent,
     unit({ hasProcess: false, state: 'activating' }),
@@ -149,7 +149,7 @@ test('a port without TLS is not said to reject a certificate', () => {
   expect(textWith('http://127.0.0.1:2379,https://10.141.0.3:2379')).toContain('refuses the TLS connection');
 });
 
-test('a member that alone would listen on loopback is corrected before it is started', () => {
+test('status advises correcting the only member that would listen on loopback before starting it', () => {
   const own = 'https://127.0.0.1:2380';
   const textIfOthersHave = (usual: string): string =>
     renderStatus(
@@ -168,22 +168,22 @@ test.each<Record<string, string>>([
   { 'listen-client-urls': 'http://10.0.0.1:2379,https://10.0.0.1:2379' },
   { 'listen-client-urls': 'https://10.0.0.1:2379', 'listen-metrics-urls': 'http://127.0.0.1:2379' },
   { 'listen-client-urls': 'http://127.0.0.1:0', 'listen-peer-urls': 'http://127.0.0.1:0' },
-])('etcd can listen on all of %j', settings => {
+])('status accepts that etcd can listen on all of %j', settings => {
   expect(describeListenClash(flag => settings[flag])).toBeUndefined();
 });
 
-test('a harmless difference does not keep a hanging member from being restarted', () => {
+test('status advises restarting a hanging member despite a harmless difference in its settings', () => {
   const { advice } = statusAfter(silent, facts({ paths: [] }), differing({ '--log-level': 'debug' }, {}));
   expect(advice.command).toContain('start-member');
 });
 
-test('a member that another check has reached at its client URL is not restarted', () => {
+test('status does not advise restarting a member that another check has reached at its client URL', () => {
   const { advice } = statusAfter(silent);
   expect(advice).toMatchObject({ command: null, reason: expect.stringContaining('answers at its client URL') });
 });
 
 test.each([true, false])(
-  'swapped addresses are given back, and nothing else is changed (member list: %s)',
+  'status advises only swapping back the addresses that were swapped (member list: %s)',
   isListed => {
     const swapped = after(
       stopped('node002', 'node003'),
@@ -233,7 +233,7 @@ test('a machine is recognized by its data if the platform has given it the setti
   expect(causes.map(({ kind }) => kind)).toEqual(['wrong-machine']);
 });
 
-test('without a member list, the databases show whose data such a machine has', () => {
+test('without a member list, status detects a machine at the wrong address from the stored databases', () => {
   const rewritten = report(() => ({ settings: new Map([['initial-advertise-peer-urls', 'https://10.141.0.3:2380']]) }));
   const unlisted = ({ cluster, nodes, ...rest }) => ({
     ...rest,
@@ -261,7 +261,7 @@ test.each([
   },
 );
 
-test('a member that a hangup has ended is started, and the advice says why systemd did not do that', () => {
+test('status advises starting a member that SIGHUP has ended, and says why systemd did not restart it', () => {
   const onFailure = { Restart: 'on-failure' };
   const ended = unit({ hasProcess: false, state: 'inactive', lastExit: 'signal 1' });
   const status = statusAfter(silent, ended, differing({ ...onFailure, TasksMax: '900' }, onFailure));
@@ -269,7 +269,7 @@ test('a member that a hangup has ended is started, and the advice says why syste
   expect(status.causes).toMatchObject([{ kind: 'etcd-stopped', evidence: [expect.stringMatching(/SIGHUP.*=always/)] }]);
 });
 
-test('a flag that etcd ignores beside its configuration file is a note', () => {
+test('status shows a note for a flag that etcd ignores because it has a configuration file', () => {
   const flags = ['--config-file=/etc/etcd.yml', '--name=etcd3', '--quota-backend-bytes=8000000000'];
   const host = parseSettings(`== config-file /etc/etcd.yml\n|name: etcd3\n${settingsPrinted({ flags })}`);
   expect(statusAfter(report(() => ({ host }))).remarks).toContain(
@@ -286,7 +286,7 @@ test('a database near the data directory is shown when data are missing, and onl
   ]);
 });
 
-test.each(['voter', 'learner'])('a new %s whose --initial-cluster does not fit is corrected first', role => {
+test.each(['voter', 'learner'])('status first advises correcting a new %s whose --initial-cluster is wrong', role => {
   const flagsWith = (second: string, name: string) => [
     `--name=${name}`,
     `--initial-cluster=a=https://10.141.0.1:2380,${second}=https://10.141.0.2:2380,c=https://10.141.0.3:2380`,
@@ -326,7 +326,7 @@ test.each(['voter', 'learner'])('a new %s whose --initial-cluster does not fit i
   expect(joinsWith('c', 'c', 'cannot fetch cluster info from peer urls').causes[0].kind).toBe('option-wrong');
 });
 
-test('TLS without certificates of clients is a note', () => {
+test('status shows a note if TLS is used without client certificates', () => {
   const notesWith = (traits: Record<string, string>) => statusAfter(differing(traits, traits)).remarks;
   expect(notesWith({ '--cert-file': '/a.pem' })).toEqual([
     'etcd on node001, node002, node003 asks clients for no certificate, so anybody who reaches it can read and write, unless authentication is on',
@@ -334,7 +334,7 @@ test('TLS without certificates of clients is a note', () => {
   expect(notesWith({ '--cert-file': '/a.pem', '--trusted-ca-file': '/ca.pem' })).toEqual([]);
 });
 
-test('if only one member has too small a quota, that is corrected before anything is defragmented', () => {
+test("if only one member's quota is too small, status advises correcting it before any defragmentation", () => {
   const quota = new Map([['quota-backend-bytes', '1000']]);
   const small = report(() => ({ settings: quota, traits: new Map([['--quota-backend-bytes', '1000']]) }));
   const { causes, advice } = statusAfter(small);
@@ -352,13 +352,13 @@ test.each([
   expect(statusOn(platform, [inMemory]).causes.map(({ kind }) => kind)).toEqual(kinds);
 });
 
-test('a member that systemd has stopped together with another unit is shown with that tie', () => {
+test('status shows the dependency if systemd has stopped a member together with another unit', () => {
   const ties = { Requires: 'docker.service' };
   const status = statusAfter(silent, unit({ hasProcess: false, state: 'inactive' }), differing(ties, ties));
   expect(status.causes[0].evidence).toEqual([expect.stringContaining('because of Requires=docker.service')]);
 });
 
-test('the error of a trial start is its last one', () => {
+test('status quotes the last error of a trial start of etcd', () => {
   const log =
     '{"level":"info","error":"could not find default route"}\n{"level":"fatal","error":"unexpected cipher"}\n';
   expect(fatalErrorIn(log)).toBe('unexpected cipher');

@@ -11,7 +11,7 @@ import {
 const MINUTE_MS = 60_000;
 const STARTED_MS = 1_798_240_273_740;
 
-/** Lines as etcd 3.5 prints them, so many minutes after its start. */
+/** Returns the metrics that etcd 3.5 prints this many minutes after its start. */
 const readingAt = (minutes: number, fast: number, slow: number, started = '1.79824027374e+09') =>
   parseMetrics(
     [
@@ -64,7 +64,7 @@ test('checks every minute keep a window of five to ten minutes, so that older pr
   expect(samples).toHaveLength(2);
 });
 
-test('the samples of an earlier process do not count', () => {
+test('status ignores the metric samples of an earlier etcd process', () => {
   const earlier = samplesToKeep(readingAt(1, 5000, 0, '1.7e+09'), [], true);
   expect(overWindow(readingAt(60, 900, 100), earlier).latencies.fsync).toEqual({ count: 1000, slow: 100 });
 });
@@ -91,7 +91,7 @@ test.each([
   expect(troublesSince(readingAt(61, 950, 100), parseMemory(stored).samples)).toBe(troubles);
 });
 
-test('the samples of format 4 are read whole', () => {
+test('metric samples that were stored in format 4 are read completely', () => {
   const latency = { count: 9, slow: 1 };
   const sample = {
     memberId: 'a1',

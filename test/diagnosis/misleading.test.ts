@@ -24,7 +24,7 @@ import {
 const statusOf = situation => statusReport(situation, {}, NOW_MS);
 const since = (before, now) => ({ ...now, lastHealthy: healthyStateOf(before, NOW_MS - 3_600_000) });
 
-test('members that were given another data directory are corrected, not restored', () => {
+test('status advises correcting members that were given another data directory, not restoring them', () => {
   const empty = after(inData(NODES, { isFounder: true, createdMs: NOW_MS - 60_000 }));
   const sightings = [{ source: 'quorate status', atMs: NOW_MS - 3_600_000, revision: 500 }];
   const moved = report(({ data }) => ({ data: { ...data, elsewhere: new Map([['/var/lib/old', data.owner]]) } }));
@@ -42,7 +42,7 @@ test('members that were given another data directory are corrected, not restored
 test.each([
   ['voter', undefined],
   ['learner', { run: 'r1', playbook: 'add-member', nodes: ['node003'] }],
-])('the failure of a new %s is removed before it is added or waited for again', (role, unfinishedRun) => {
+])('status advises fixing the error of a new %s before adding it or waiting for it again', (role, unfinishedRun) => {
   const situation = after(
     silent,
     member(() => ({ name: '', clientUrls: [], role })),
@@ -72,15 +72,18 @@ test.each([
   expect(causes.map(({ kind }) => kind)).toEqual(kinds);
 });
 
-test.each(['voter', 'learner'])('a %s that a bad certificate keeps from joining gets a new one, and stays', role => {
-  const neverStarted = member(() => ({ name: '', clientUrls: [], role }));
-  const expired = inCertificates(['node003'], { validToMs: NOW_MS - 1000 });
-  const { plan } = statusOf(after(silent, neverStarted, crashedWith('it broke'), expired));
-  expect(plan[0].command).toBe('quorate run renew-certificate -e node=node003');
-  expect(JSON.stringify(plan)).not.toMatch(/remove-member|cancel-add/);
-});
+test.each(['voter', 'learner'])(
+  'status advises a new certificate, not a removal, for a %s that a bad certificate keeps from joining',
+  role => {
+    const neverStarted = member(() => ({ name: '', clientUrls: [], role }));
+    const expired = inCertificates(['node003'], { validToMs: NOW_MS - 1000 });
+    const { plan } = statusOf(after(silent, neverStarted, crashedWith('it broke'), expired));
+    expect(plan[0].command).toBe('quorate run renew-certificate -e node=node003');
+    expect(JSON.stringify(plan)).not.toMatch(/remove-member|cancel-add/);
+  },
+);
 
-test('a member whose address has come late is only started', () => {
+test('status advises only a start for a member whose host got its address late', () => {
   const lastWords = 'listen tcp 10.141.0.3:2380: bind: cannot assign requested address';
   const kindWith = addresses =>
     statusOf(
@@ -93,7 +96,7 @@ test('a member whose address has come late is only started', () => {
   expect([kindWith(['10.141.0.3']), kindWith(['10.141.0.9'])]).toEqual(['etcd-stopped', 'etcd-crashes']);
 });
 
-test('a change to the value of the other members is not suspected', () => {
+test('status does not suspect a setting that was changed to the value that the other members have', () => {
   const now = after(report(() => ({ electionAgesMs: [0, 1000, 2000, 3000] })));
   const [{ hint }] = statusOf(since(after(differing({ CPUAffinity: '1' }, {})), now)).causes;
   expect(hint).not.toContain('CPUAffinity');
@@ -110,7 +113,7 @@ test('of several settings that were changed together, only one is named as the l
   );
 });
 
-test('an authority of their own for clients is no fault while the members answer', () => {
+test('status reports no fault for a separate client CA while the members answer', () => {
   expect(statusOf(after(withAuthorityForClients)).causes).toEqual([]);
 });
 
@@ -123,19 +126,22 @@ test('without a quorum, members are tried at their stored URLs and not at those 
 test.each([
   ['its own', {}, 'data-elsewhere'],
   ["an earlier member's", { memberId: 'dead' }, 'data-gone'],
-])("the volume of another cluster covers a member's directory, whose log is %s", (_, owner, kind) => {
-  const mounted = report(({ data, unit, clockMs }) => ({
-    unit: { ...unit, hasProcess: false, state: 'inactive' },
-    data: {
-      ...data,
-      owner: { memberId: 'a', clusterId: 'b' },
-      covered: { mountPoint: data.directory, writtenMs: clockMs, owner: { ...data.owner, ...owner } },
-    },
-  }));
-  expect(statusOf(after(silent, mounted)).causes[0].kind).toBe(kind);
-});
+])(
+  "status has the right finding if another cluster's volume hides a member's directory, whose log is %s",
+  (_, owner, kind) => {
+    const mounted = report(({ data, unit, clockMs }) => ({
+      unit: { ...unit, hasProcess: false, state: 'inactive' },
+      data: {
+        ...data,
+        owner: { memberId: 'a', clusterId: 'b' },
+        covered: { mountPoint: data.directory, writtenMs: clockMs, owner: { ...data.owner, ...owner } },
+      },
+    }));
+    expect(statusOf(after(silent, mounted)).causes[0].kind).toBe(kind);
+  },
+);
 
-test('a new member with a setting for discovery is told to list the members instead', () => {
+test("status advises listing the members in place of a new member's discovery setting", () => {
   const host = parseSettings(settingsPrinted({ flags: ['--name=c', '--discovery-srv=etcd.test'], state: 'failed' }));
   const situation = after(
     silent,
@@ -146,7 +152,7 @@ test('a new member with a setting for discovery is told to list the members inst
   expect(statusOf(situation).advice.reason).toMatch(/Set --initial-cluster to \S+, and remove --discovery-srv/);
 });
 
-test('a stopped member with its own data is not replaced for having logged the cluster ID of a stranger', () => {
+test('status does not advise replacing a stopped member with its own data for having logged a foreign cluster ID', () => {
   const stopped = report(({ unit }) => ({
     signs: new Set(['other-cluster']),
     unit: { ...unit, hasProcess: false, state: 'inactive' },
@@ -154,7 +160,7 @@ test('a stopped member with its own data is not replaced for having logged the c
   expect(statusOf(after(silent, stopped)).advice.command).toBe('quorate run start-member -e node=node003');
 });
 
-test('a pod whose manifest has just been changed is waited for, and not started', () => {
+test('status advises waiting for a pod whose manifest has just changed, not starting it', () => {
   const changed = report(({ unit, clockMs }) => ({
     changedMs: clockMs - 5000,
     unit: { ...unit, hasProcess: false, state: 'activating' },
@@ -163,14 +169,14 @@ test('a pod whose manifest has just been changed is waited for, and not started'
   expect(statusOf(since(after(differing({}, {})), now)).causes.map(({ kind }) => kind)).toEqual(['etcd-starting']);
 });
 
-test('the only member that serves is not given the settings of those that fail', () => {
+test('status does not advise copying the settings of failing members to the only member that serves', () => {
   const { cluster, ...situation } = after(differing({}, { '--heartbeat-interval': '1000' }));
   const members = cluster.members.map(one => (one.node === 'node003' ? one : { ...one, health: 'unhealthy' }));
   const { causes } = statusOf({ ...situation, cluster: { ...cluster, members, linearizable: false } });
   expect(causes.map(({ kind }) => kind)).not.toContain('settings-differ');
 });
 
-test('a new member whose name cannot be listed is told to take another', () => {
+test('status advises another name for a new member whose name is invalid in --initial-cluster', () => {
   const host = parseSettings(settingsPrinted({ flags: ['--name=c,rack1'], state: 'failed' }));
   const situation = after(
     silent,
@@ -233,28 +239,31 @@ test.each([
 test.each([
   ['failed', "ssh node003 'systemctl reset-failed etcd; systemctl restart --no-block etcd'", 'voter-not-joined'],
   ['activating', null, 'etcd-starting'],
-])('a new voter whose settings were just corrected is not removed: its unit is %s', (state, command, kind) => {
-  const members = [1, 2, 3].map(n => `node00${n}=https://10.141.0.${n}:2380`);
-  const flags = ['--name=node003', `--initial-cluster=${members}`, '--initial-cluster-state=existing'];
-  const corrected = report(({ data, unit, clockMs }) => ({
-    host: parseSettings(settingsPrinted({ flags, state })),
-    data: { ...data, owner: undefined },
-    unit: { ...unit, hasProcess: false, state },
-    lastFailure: 'error setting up initial cluster',
-    failedMs: clockMs - 9000,
-    changedMs: clockMs - 3000,
-  }));
-  const { causes, advice } = statusOf(
-    after(
-      silent,
-      member(() => ({ name: '', clientUrls: [] })),
-      corrected,
-    ),
-  );
-  expect([advice.command, causes.map(cause => cause.kind)]).toEqual([command, [kind]]);
-});
+])(
+  'status does not advise removing a new voter whose settings were just corrected: its unit is %s',
+  (state, command, kind) => {
+    const members = [1, 2, 3].map(n => `node00${n}=https://10.141.0.${n}:2380`);
+    const flags = ['--name=node003', `--initial-cluster=${members}`, '--initial-cluster-state=existing'];
+    const corrected = report(({ data, unit, clockMs }) => ({
+      host: parseSettings(settingsPrinted({ flags, state })),
+      data: { ...data, owner: undefined },
+      unit: { ...unit, hasProcess: false, state },
+      lastFailure: 'error setting up initial cluster',
+      failedMs: clockMs - 9000,
+      changedMs: clockMs - 3000,
+    }));
+    const { causes, advice } = statusOf(
+      after(
+        silent,
+        member(() => ({ name: '', clientUrls: [] })),
+        corrected,
+      ),
+    );
+    expect([advice.command, causes.map(cause => cause.kind)]).toEqual([command, [kind]]);
+  },
+);
 
-test('two causes with the same step show it once', () => {
+test('the plan of status shows a step only once if two causes need it', () => {
   const failed = report(({ unit }) => ({
     unit: { ...unit, hasProcess: false, state: 'inactive', failedNeeds: ['a.mount', 'b.service'] },
   }));
@@ -265,7 +274,7 @@ test('under BCM, the replacement of a member announces that the others are resta
   expect(statusOf(after(wiped('node003'))).advice.reason).toContain('BCM may then restart the other voters');
 });
 
-test('an API server that rejects etcd after a change is told about that change', () => {
+test('status names the recent change after which an API server rejects etcd', () => {
   const trusting = file => situation => ({
     ...situation,
     apiServers: [{ host: 'node003', isRunning: true, prefix: '/registry', options: new Map([['etcd-cafile', file]]) }],
@@ -300,7 +309,7 @@ test('a new member that keeps looking up a wrong name is corrected while it runs
   expect(JSON.stringify(statusOf({ ...situation, cluster }).causes)).not.toContain('=http://localhost');
 });
 
-test('a second voter is not waited for if the first is registered on localhost', () => {
+test('status advises a restore, not a wait for the second voter, if the first is registered on localhost', () => {
   const { cluster, ...rest } = after(spared('node002', 'node003'), announced('node002', 'voter'));
   const members = cluster.members.map(one => (one.name ? { ...one, peerUrls: ['http://localhost:2380'] } : one));
   // A start that fails to join leaves an empty database, which is newer than any other.
@@ -323,21 +332,24 @@ test.each([
   ['never started', { name: '', clientUrls: [] }, ['https://10.141.0.1:2379'], ''],
   ['has served', {}, ['https://10.141.0.1:2379'], 'node003'],
   ['has no name, in a database that records no starts', { name: '', clientUrls: [] }, [], 'node003'],
-])('without a quorum, a voter without data that %s is known from the stored members', (_, own, clientUrls, name) => {
-  const { nodes, cluster } = after(report(({ data }) => ({ data: { ...data, owner: undefined } })));
-  const members = cluster.members.map(one => ({ ...one, clientUrls, ...(one.node === 'node003' && own) }));
-  expect(presumedCluster(nodes, { storedCluster: { ...cluster, members } }).members[2].name).toBe(name);
-});
+])(
+  'presumedCluster identifies a voter without data that %s from the stored member list',
+  (_, own, clientUrls, name) => {
+    const { nodes, cluster } = after(report(({ data }) => ({ data: { ...data, owner: undefined } })));
+    const members = cluster.members.map(one => ({ ...one, clientUrls, ...(one.node === 'node003' && own) }));
+    expect(presumedCluster(nodes, { storedCluster: { ...cluster, members } }).members[2].name).toBe(name);
+  },
+);
 
 const adviceOnCrash = situation => statusOf(situation).causes.find(({ kind }) => kind === 'etcd-crashes').hint;
 const failedWith = (trait, own, usual) =>
   after(silent, differing({ [trait]: own }, { [trait]: usual }), crashedWith('the reason is not known'));
 
-test('a member is not told to leave the directory that has its data', () => {
+test('status does not advise moving a member away from the directory that has its data', () => {
   expect(adviceOnCrash(failedWith('--data-dir', '/var/lib/etcd', '/srv/etcd'))).not.toContain('--data-dir');
 });
 
-test('a member is not told to copy what the only other one has just changed', () => {
+test('status does not advise copying a setting that the only other member has just changed', () => {
   const failed = failedWith('--tls-min-version', 'TLS1.2', 'TLS1.3');
   const withOneOther = { ...failed, nodes: failed.nodes.slice(1) };
   const before = after(differing({ '--tls-min-version': 'TLS1.2' }, { '--tls-min-version': 'TLS1.2' }));
@@ -393,7 +405,7 @@ test('a line of /etc/hosts is named as the likely cause if etcd fails to resolve
   );
 });
 
-test('a stopped member to which its peers have no route is not just started', () => {
+test('status does not simply advise starting a stopped member to which its peers have no route', () => {
   const stopped = report(({ unit }) => ({ listeners: [], unit: { ...unit, hasProcess: false, state: 'inactive' } }));
   const unrouted = paths(path => path.user === 'peer' && path.memberId === idOf('node003'), {
     end: 'connection',
@@ -440,7 +452,7 @@ test('client URLs on loopback do not pass as reached from another host', () => {
   });
 });
 
-test('an API server that has lost its option for encryption is not sent to edit that file', () => {
+test('status names the missing option if an API server has lost its option for encryption', () => {
   const lastError = 'failed to list *core.Secret: unable to transform key "/registry/secrets/a"';
   const apiServers = [{ host: 'node001', isRunning: true, prefix: '/registry', options: new Map(), lastError }];
   expect(statusOf({ ...after(), apiServers }).advice.reason).toMatch(
@@ -483,7 +495,7 @@ test('no start is advised while the supervisor keeps exiting, even if it ran for
   });
 });
 
-test('a serving member whose unit was repaired is restarted only after systemd has read it', () => {
+test('status advises reloading systemd before restarting a serving member whose unit was repaired', () => {
   const repaired = inspected('', ['--data-dir=/var/lib/etcd', '--listen-peer-urls=https://10.141.0.3:2380', '--a=b']);
   const closed = paths(({ user, memberId }) => user === 'peer' && memberId === idOf('node003'), { end: 'scheme' });
   const unread = report(({ unit }) => ({ unit: { ...unit, needsReload: true } }));
@@ -498,7 +510,7 @@ test.each([
   expect(statusOf(after(silent, crashedWith(error), signed)).causes).toMatchObject([{ kind }]);
 });
 
-test('members that would accept no write because of their size limit are not called well', () => {
+test('status does not report "all is well" if the members\' size limit would reject every write', () => {
   const limit = { '--max-request-bytes': '0' };
   expect(statusOf(after(differing(limit, limit))).causes).toMatchObject([
     { kind: 'requests-fail', text: expect.stringContaining('node001, node002, node003 would refuse every write') },

@@ -10,7 +10,7 @@ const NO_SETTINGS: HostSettings = {
   ...{ running: undefined, others: [], nextStart: undefined, afterReload: undefined, unreadable: [] },
 };
 
-/** Adds what a host adds to its sections: a bar before each line, and in place of `== end` the marks of all its facts. */
+/** Frames the sections as a host does: a bar before each line, and the marks of all facts in place of `== end`. */
 function asDelivered(text: string, facts = ['data', 'certificates', 'log', 'properties']): string {
   const marks = facts.map(fact => `== delivered-${fact}`).join('\n');
   return text.replace('== end', marks).replace(/^(?!== )/gm, '|');
@@ -128,13 +128,13 @@ describe("parsing etcd's log", () => {
     expect(read(output([START], line('listen tcp: no such address')))?.lastWords).toBe('listen tcp: no such address');
   });
 
-  test('a line that every member without peers logs is not taken for the cause', () => {
+  test('does not report a line that every member without peers logs as the cause', () => {
     const symptom = line('failed to find member c5032109f2ecd00f in cluster 47feed47d737dcd9');
     expect(read(output([START], symptom))?.lastWords).toBeUndefined();
     expect(read(output([START], `${line('listen tcp: no such address')}\n${symptom}`))?.lastWords).toMatch(/^listen/);
   });
 
-  test('the fields beside the message are quoted', () => {
+  test('quotes the fields of a log entry along with its message', () => {
     const json =
       '{"level":"fatal","ts":"0","msg":"conflicting environment variable","environment-variable":"ETCD_NAME","stacktrace":"go.e';
     expect(reportOf(START, line(json))?.lastWords).toBe(
@@ -142,22 +142,22 @@ describe("parsing etcd's log", () => {
     );
   });
 
-  test('a unit that only logs "Started" also forgets the errors of earlier starts', () => {
+  test('ignores the errors of earlier starts even if the unit only logs "Started"', () => {
     const started = START.replace('Starting', 'Started').replace(':00.0', ':05.0');
     expect(reportOf(line('error verifying flags'), started)?.signs).toEqual(new Set());
   });
 
-  test('of a crash, the first line has the reason', () => {
+  test('takes the reason for a crash from its first line', () => {
     const crash = ['runtime/cgo: pthread_create failed: Resource temporarily unavailable', 'fatal error: abort'];
     expect(reportOf(START, ...crash.map(text => line(text)))?.lastWords).toBe(crash[0]);
   });
 
-  test('lines of the last year come before those of this one', () => {
+  test('sorts lines from last year before lines from this year', () => {
     const newYear = output([line('no space left on device'), START.replace('Dec 17', 'Jan 01')]);
     expect(read(newYear.replace('1797534913.5', `${Date.UTC(2027, 0, 2) / 1000}.0`))?.signs).toEqual(new Set());
   });
 
-  test('elections count unless they follow a start or a handover', () => {
+  test('counts elections, unless they follow a start or a leadership transfer', () => {
     const at = (agoS: number, text: string): string => journalLine((1797534913 - agoS) * 1000, text);
     const won = (agoS: number): string => at(agoS, 'etcd[12]: a1 became leader at term 7');
     const elections = [won(700), won(195), at(100, 'etcd[12]: received MsgTimeoutNow'), won(99), won(50), won(20)];
@@ -185,7 +185,7 @@ describe("parsing etcd's log", () => {
   });
 });
 
-test('a failure stops counting once a later run has ended without one', () => {
+test('the node report ignores a failure once a later etcd process has exited cleanly', () => {
   const failure = "Dec 17 19:15:01.000000 node003 systemd[1]: etcd.service: Failed with result 'exit-code'.";
   const log = [START, failure, START.replace(':00.', ':02.')];
   expect(read(output(log))?.hasRecovered).toBe(false);

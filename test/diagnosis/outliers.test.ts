@@ -1,4 +1,4 @@
-// Members that stand out in what they use, and causes that lie beside etcd's own files and process.
+// Tests members with unusual resource use, and causes outside etcd's own files and process.
 import { expect, test } from 'vitest';
 import { renderStatus } from '../../src/cli/status/status-report.ts';
 import { statusReport } from '../../src/diagnosis/report.ts';
@@ -14,7 +14,7 @@ const withMetrics = change => situation => ({
 const using = (own, usual) => withMetrics(isOwn => ({ usage: isOwn ? own : usual }));
 const USUAL = { memoryBytes: 38e6, openFiles: 30 };
 
-test('a member that uses far more than the others gets a note', () => {
+test('status shows a note for a member that uses far more resources than the others', () => {
   expect(statusAfter(using({ memoryBytes: 345e6, openFiles: 8028 }, USUAL)).remarks).toEqual([
     expect.stringMatching(/^etcd on node003 has 345 MB of memory \(.* 38 MB\) and 8028 open files .*ssh node003/),
   ]);
@@ -43,7 +43,7 @@ test('a large database that is mostly empty gets a note', () => {
   expect(statusAfter(emptied).remarks).toEqual([expect.stringContaining('quorate run defragment')]);
 });
 
-test('a leader that serves its peers and no client is overloaded, so nothing is restarted', () => {
+test('status reports a leader that serves its peers but no client as overloaded, and advises no restart', () => {
   const leads = situation => ({
     ...situation,
     hangingApiServers: ['headnode'],
@@ -55,7 +55,7 @@ test('a leader that serves its peers and no client is overloaded, so nothing is 
   expect(plan.map(({ command }) => command)).toEqual([undefined]);
 });
 
-test('a second peer URL that leads nowhere is a note, and the cause of a lost connection', () => {
+test('status notes an unreachable second peer URL, and advises update-peer-url if a connection is lost', () => {
   const url = 'https://10.141.0.103:2380';
   const dead = paths(path => path.user === 'peer' && path.memberId === idOf('node003'), { deadUrls: [url] });
   expect(statusAfter(dead).remarks).toEqual([expect.stringContaining(url)]);
@@ -63,7 +63,7 @@ test('a second peer URL that leads nowhere is a note, and the cause of a lost co
   expect(renderStatus(statusAfter(dead, lost))).toContain('quorate run update-peer-url -e node=node003');
 });
 
-test('a full file system that the kubelet needs is the cause before any start has failed', () => {
+test('status reports a full file system that the kubelet needs, even before a start has failed', () => {
   const full = report(() => ({
     fullDisks: [{ mountPoint: '/var/log/pods', sizeBytes: 4e6, freeBytes: 4e6, freeInodes: 0 }],
   }));
@@ -74,13 +74,13 @@ test('a full file system that the kubelet needs is the cause before any start ha
   expect(advice.command).toBeNull();
 });
 
-test('the holder of any port that an error names is shown', () => {
+test('status shows the process that holds a port which an error mentions', () => {
   const held = report(() => ({ portUsers: new Map([['10.141.0.3:10250', 'users:(("python3",pid=491,fd=3))']]) }));
   const status = statusAfter(silent, crashedWith('listen tcp 0.0.0.0:10250: bind: address already in use'), held);
   expect(renderStatus(status)).toContain('on node003, python3 (process 491) holds the port 10250');
 });
 
-test('an API server that has just started is given time', () => {
+test('status gives an API server that has just started time to become ready', () => {
   const young = situation => ({
     ...apiServers({ isRunning: true, ageMs: 20_000 })(situation),
     hangingApiServers: ['node003'],
@@ -128,7 +128,7 @@ test('a member that serves while no measurement on its node ends in time gets a 
   expect(statusAfter(withoutMetrics).causes).toEqual([]);
 });
 
-test('API servers whose keys have changed are restarted one at a time', () => {
+test('status advises restarting API servers one at a time after their keys have changed', () => {
   const options = new Map([['encryption-provider-config', '/etc/enc.yaml']]);
   const server = {
     isRunning: true,

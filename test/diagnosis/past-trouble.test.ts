@@ -10,14 +10,14 @@ test.each([
   [[20, 25, 30], ['leader-unstable']],
   [[70, 75, 80], []],
   [[170, 350, 530], ['leader-unstable']],
-])('elections %j seconds ago are the warnings %j', (ages, kinds) => {
+])('for elections %j seconds ago, status gives the warnings %j', (ages, kinds) => {
   const elected = report(() => ({ electionAgesMs: ages.map(seconds => seconds * 1000) }));
   const { causes, remarks } = statusReport(elected(healthy), {}, NOW_MS);
   expect(causes.map(({ kind }) => kind)).toEqual(kinds);
   expect(remarks.join().includes('the leader changed 3 times')).toBe(kinds.length === 0);
 });
 
-test('elections from before the return of a member are no warning', () => {
+test('status does not warn of elections from before a member came back', () => {
   const back = report(({ unit, clockMs }) => ({
     electionAgesMs: [20_000, 25_000, 30_000],
     unit: { ...unit, sinceMs: clockMs - 15_000 },
@@ -32,11 +32,14 @@ test.each([
   [10, 70, []],
   [10, 20, ['disk-slow']],
   [9, 70, ['disk-slow']],
-])('10 slow writes, of which a check saw %d, %d seconds ago, are the warnings %j', (slow, seconds, kinds) => {
-  const samples = samplesToKeep(readingWith(slow, NOW_MS - seconds * 1000), [], false);
-  const stored = parseMemory(memoryText({ ...parseMemory(''), samples })).samples;
-  const metrics = new Map([...healthy.metrics, [idOf('node003'), overWindow(readingWith(10, NOW_MS), stored)]]);
-  const { causes, remarks } = statusReport({ ...healthy, metrics }, {}, NOW_MS);
-  expect(causes.map(({ kind }) => kind)).toEqual(kinds);
-  expect(remarks.join().includes('that has ended')).toBe(kinds.length === 0);
-});
+])(
+  'for 10 slow writes, of which an earlier check saw %d, %d seconds ago, status gives the warnings %j',
+  (slow, seconds, kinds) => {
+    const samples = samplesToKeep(readingWith(slow, NOW_MS - seconds * 1000), [], false);
+    const stored = parseMemory(memoryText({ ...parseMemory(''), samples })).samples;
+    const metrics = new Map([...healthy.metrics, [idOf('node003'), overWindow(readingWith(10, NOW_MS), stored)]]);
+    const { causes, remarks } = statusReport({ ...healthy, metrics }, {}, NOW_MS);
+    expect(causes.map(({ kind }) => kind)).toEqual(kinds);
+    expect(remarks.join().includes('that has ended')).toBe(kinds.length === 0);
+  },
+);

@@ -29,18 +29,21 @@ const offInSecondNetwork = (...names: readonly string[]): Edit =>
     facts({ spares: [] }),
   );
 
-test('a member whose node is off is not taken for a stranger, nor its node for one that was removed', () => {
+test('status reports a member whose node is off neither as unknown nor as removed', () => {
   const { causes, advice, fallback } = statusAfter(offInSecondNetwork('node003'));
   expect(causes.map(({ kind }) => kind)).toEqual(['host-unknown']);
   expect(advice).toMatchObject({ command: null, reason: expect.stringContaining('It may be on node003') });
   expect(fallback?.plan[0]?.command).toBe(`quorate run remove-member -e id=${idOf('node003')}`);
 });
 
-test.each([true, false])('a majority that is off is waited for (members are listed: %s)', isListed => {
-  const { plan, fallback } = statusAfter(
-    offInSecondNetwork('node002', 'node003'),
-    isListed ? all() : withoutMemberList,
-  );
-  expect(plan.flatMap(({ command }) => command ?? [])).toEqual([]);
-  expect(fallback?.plan[0]?.command).toBe('quorate run snapshot-without-quorum -e node=node001 -e nodes=node001');
-});
+test.each([true, false])(
+  'status advises waiting for a majority that is powered off (members are listed: %s)',
+  isListed => {
+    const { plan, fallback } = statusAfter(
+      offInSecondNetwork('node002', 'node003'),
+      isListed ? all() : withoutMemberList,
+    );
+    expect(plan.flatMap(({ command }) => command ?? [])).toEqual([]);
+    expect(fallback?.plan[0]?.command).toBe('quorate run snapshot-without-quorum -e node=node001 -e nodes=node001');
+  },
+);

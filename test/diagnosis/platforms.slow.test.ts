@@ -27,9 +27,12 @@ function adviceOn(platform: PlatformName): readonly string[] {
   });
 }
 
-test.each(['systemd', 'kubeadm', 'local', 'external'] as const)('on %s, no advice is about BCM', platform => {
-  expect(adviceOn(platform).filter(step => /BCM|cmsh|configurationoverlay|CMDaemon/.test(step))).toEqual([]);
-});
+test.each(['systemd', 'kubeadm', 'local', 'external'] as const)(
+  'on %s, the advice of status never mentions BCM',
+  platform => {
+    expect(adviceOn(platform).filter(step => /BCM|cmsh|configurationoverlay|CMDaemon/.test(step))).toEqual([]);
+  },
+);
 
 test('without a description, nodes that have no unit are not taken for those of systemd', () => {
   const situation = after(
@@ -42,7 +45,7 @@ test('without a description, nodes that have no unit are not taken for those of 
   ]);
 });
 
-test('on external, no playbook is advised that stops or starts members', () => {
+test('on the platform external, status advises no playbook that stops or starts members', () => {
   const managing =
     /quorate run (\w+-member|replace-failed-member|extend-to-three|restore-cluster|raise-quota|renew-cert)/;
   expect(adviceOn('systemd').filter(step => managing.test(step))).not.toEqual([]);

@@ -1,4 +1,5 @@
-// What must hold for the report of every recording. `npm run record` makes them, and first-steps.txt lists their results.
+// Invariants of the report for every recording. `npm run record` makes the recordings, and first-steps.txt lists their
+// results.
 import { describe, expect, test } from 'vitest';
 import { renderStatus } from '../../src/cli/status/status-report.ts';
 import { diagnose, evidenceOf } from '../../src/diagnosis/diagnose.ts';

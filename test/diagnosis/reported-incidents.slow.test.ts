@@ -8,23 +8,23 @@ import { faults } from '../../src/stage/faults.ts';
 import { runOn, stageOn } from '../support/memory-cluster/runs.ts';
 import { deletedOn, idOf, inMembers, inReports, NODES, onNodes, statusAfter, stopped } from './edits.ts';
 
-describe('databases that were deleted under running members', () => {
+describe('if databases were deleted under running members, status', () => {
   test.each([
     ['was deleted too', NODES],
     ['is still there', ['node001', 'node002']],
-  ])('are saved first if the only other member is down, and its database %s', (_, nodes) => {
+  ])('advises saving them first if the only other member is down, and its database %s', (_, nodes) => {
     const { plan } = statusAfter(...nodes.map(deletedOn), stopped('node003'));
     expect(plan).toHaveLength(1);
     expect(plan[0].hint).toMatch(/Save its data: quorate run snapshot-without-quorum -e node=node00[12]/);
   });
 
-  test('are replaced if a member that serves still has its own', () => {
+  test('advises replacing the members if a serving member still has its database', () => {
     const { plan } = statusAfter(deletedOn('node001'));
     expect(plan[0].command).toBe('quorate run remove-member -e node=node001');
   });
 });
 
-test('the log that was saved before a restore is not held against the restored data', async () => {
+test('status does not use a log from before a restore as evidence against the restored data', async () => {
   const cluster = await memoryCluster({ voters: 1, platform: 'kubeadm' });
   const stage = stageOn(cluster);
   await runOn(cluster, 'snapshot');
@@ -49,7 +49,7 @@ test('an API server whose manifest is gone is named, also at the next check', as
     expect(report.causes).toMatchObject([{ kind: 'api-server-missing', text: expect.stringContaining('node001') }]);
 });
 
-test('peers that talk without TLS, although they advertise https, are named with the way to change that', () => {
+test('status reports peers that advertise https but use no TLS, and advises update-peer-url', () => {
   const plain = (urls: string) => urls.replace('https:', 'http:');
   const { causes } = statusAfter(
     inMembers(NODES, ({ peerUrls }) => ({ peerUrls: peerUrls.map(plain) })),
@@ -63,7 +63,7 @@ test('peers that talk without TLS, although they advertise https, are named with
   expect(causes[0].hint).toContain('quorate run update-peer-url -e node=node001');
 });
 
-test('if all voters have different data, each is compared, and as it is now', () => {
+test('if all voters have different data, status prints commands that compare their current contents', () => {
   const { causes } = statusAfter(situation => ({
     ...situation,
     hashes: situation.hashes.map(one => ({ ...one, hash: NODES.map(idOf).indexOf(one.memberId) })),
@@ -73,7 +73,7 @@ test('if all voters have different data, each is compared, and as it is now', ()
   for (const node of NODES) expect(causes[0].hint).toContain(`<(dump ${node})`);
 });
 
-test('mounts that were not read are not called missing', () => {
+test('status does not report mounts as missing if it has not read them', () => {
   const { causes } = statusAfter(
     inReports(['node003'], () => ({ mountPoints: [] })),
     onNodes(['node003'], () => ({ unread: ['properties'] })),

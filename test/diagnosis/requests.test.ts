@@ -36,7 +36,7 @@ test.each([
   ],
   ['many leases without new ones', {}, { etcd_debugging_lease_granted_total: 9e4 }],
   ['watchers that are catching up', {}, { etcd_debugging_mvcc_slow_watcher_total: 12 }],
-])('%s raise no alarm', (_, first, second) => {
+])('status does not warn of %s', (_, first, second) => {
   expect(statusWith(first, second).causes).toEqual([]);
 });
 
@@ -68,7 +68,7 @@ test.each([
     { etcd_debugging_lease_granted_total: 31_000, etcd_debugging_lease_revoked_total: 1000, 'LeaseGrant OK': 600 },
     'at least 30000 leases',
   ],
-])('a client that leaks is reported: %j', (second, text) => {
+])('status reports a client that leaks resources: %j', (second, text) => {
   expect(statusWith({}, second).causes).toMatchObject([{ kind: 'requests-slow', text: expect.stringContaining(text) }]);
 });
 

@@ -12,7 +12,7 @@ const alarms =
   (...list) =>
   situation => ({ ...situation, cluster: { ...situation.cluster, alarms: list } });
 
-test('the alarm of a removed member is only cleared', () => {
+test('for the alarm of a removed member, status advises only clearing it', () => {
   const { advice } = statusAfter(alarms({ memberId: 'dead', kind: 'NOSPACE' }));
   expect(advice).toMatchObject({ command: DISARM, reason: expect.stringContaining('only the alarm is left') });
 });
@@ -32,7 +32,7 @@ test.each([
   expect(text.includes('the kubelet keeps killing etcd on node001, node002, node003')).toBe(kills);
 });
 
-test('a setting that shuts out some clients is a note, even if all members have it', () => {
+test('status shows a note for a setting that shuts out some clients, even if all members have it', () => {
   expect(statusAfter(onAll({ '--enable-grpc-gateway': 'false' }))).toMatchObject({
     causes: [],
     remarks: [expect.stringMatching(/--enable-grpc-gateway=false.*404/)],
@@ -105,7 +105,7 @@ test('an API server that the kubelet refuses is an error, although another one w
   });
 });
 
-test('an API server that exits with an error of its own is not restarted', () => {
+test('status does not advise restarting an API server that exits with an error of its own', () => {
   expect(statusAfter(besideWorkingServer('Error: unknown flag: --foo'))).toMatchObject({
     causes: [{ kind: 'api-server-fails', evidence: [expect.stringContaining('unknown flag: --foo')] }],
     advice: { command: null },
@@ -124,7 +124,7 @@ test.each([
   ['a client compacts it', { keys: 1, wasCompacted: true }, {}],
   ['it holds live keys', { keys: 4000, wasCompacted: false }, {}],
   ['etcd will compact it', { keys: 1, wasCompacted: false }, { '--auto-compaction-retention': '1h' }],
-])('a large database is no problem if %s', (_, history, traits) => {
+])('status does not report a large database if %s', (_, history, traits) => {
   expect(statusAfter(withoutApiServers, withHistory(history), onAll(traits)).causes).toEqual([]);
 });
 
@@ -150,7 +150,7 @@ test('an API server that uses only a learner is pointed to the voters, and two m
   expect(causes.map(({ kind }) => kind)).not.toContain('name-shared');
 });
 
-test('the complaints of a start do not count once the member is ready', () => {
+test('status ignores the errors that a member logged during its start once it is ready', () => {
   const line = (ago, text) => `${new Date(NOW_MS - ago * 1000).toISOString()} stderr F ${text}`;
   const sections = new Map([
     ['log', line(20, 'ready to serve client requests')],

@@ -6,7 +6,7 @@ import { after, facts, NOW_MS, statusAfter } from './edits.ts';
 const TAKEN = 'etcd-kube-default-20261223060000';
 const TAKEN_MS = Date.UTC(2026, 11, 23, 6);
 
-/** What the script prints, with `changed` instead of what a good schedule has. */
+/** Returns the script's output for a healthy schedule, with the overrides in `changed`. */
 function printed(changed: Readonly<Record<string, string>> = {}): string {
   const fields = {
     clock: String(TAKEN_MS / 1000 + 600),
@@ -82,7 +82,7 @@ test("a failure of the user's command is known even if systemd has forgotten it"
   });
 });
 
-test("the reason of a failure lacks rclone's level for the journal", () => {
+test("the reason for a failed scheduled snapshot is shown without rclone's log level", () => {
   const output = 'calendar=daily\nResult=exit-code\nsaid=the copy failed (<3>ERROR : no such bucket)';
   expect(parseSchedule(output, 'etcd')).toMatchObject({ failure: { why: 'the copy failed (no such bucket)' } });
 });

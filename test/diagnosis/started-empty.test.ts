@@ -76,7 +76,7 @@ test('old and new members can keep each other from electing a leader', () => {
   expect(statusAfter(refounded, withoutMemberList).causes[0]).toMatchObject({ kind: 'started-empty', command: SAVE });
 });
 
-test('while nothing was written to the new cluster, the data of its members do not differ at its revision', () => {
+test('status reports an empty start as the first cause while the new cluster has had no writes', () => {
   const revisions = all(inStatuses(NODES, { revision: 1 }), inStatuses(['node003'], { revision: 33 }));
   expect(statusAfter(majorityStartedEmpty, revisions).causes[0]).toMatchObject({
     kind: 'started-empty',
@@ -84,7 +84,7 @@ test('while nothing was written to the new cluster, the data of its members do n
   });
 });
 
-test('of several members with the old data, the one with the newest is saved', async () => {
+test('if several members have the old data, status advises saving the member with the newest', async () => {
   const cluster = await memoryCluster({ voters: 5 });
   cluster.write();
   const { situation, site, atMs } = (await checkStatusOn(cluster)).recording;

@@ -1,4 +1,4 @@
-// What status makes of the network, the mounts and the services around the members.
+// Tests how `status` interprets the network, the mounts and the services around the members.
 import { expect, test } from 'vitest';
 import { healthyStateOf } from '../../src/diagnosis/checks/clues/changes.ts';
 import { memoryText, parseMemory } from '../../src/diagnosis/evidence/memory.ts';
@@ -79,7 +79,7 @@ test("a change of etcd's settings is suspected first, unless the error has the a
   );
 });
 
-test('a member that stalls after a change of the network is not restarted', () => {
+test('status does not advise restarting a member that stalls after a network change', () => {
   const { advice, causes } = status([silent, surrounded({ node002: { nftables: [DROP] } })]);
   expect(causes[0].hint).toContain(`on node002, the nftables rule "${DROP}" is new`);
   expect(advice.command).toBeNull();
@@ -92,7 +92,7 @@ test('a changed certificate is suspected before the flags that were changed with
   expect(hintAfter(edits, before)).toMatch(/^Possible cause: [^;]*the use of the certificate[^;]*servers/);
 });
 
-test('what is at a path is shown only if the error names that path', () => {
+test('status describes the file at a path only if the error mentions that path', () => {
   const namedPaths = new Map([
     ['/srv/log', 'does not exist'],
     ['/srv/other', 'is a file'],
@@ -101,7 +101,7 @@ test('what is at a path is shown only if the error names that path', () => {
   expect(cause.evidence.filter(line => line.startsWith('on '))).toEqual(['on node003, /srv/log does not exist']);
 });
 
-test('a record of format 5 shows no change of what it could not know', () => {
+test('status reports no change in facts that a stored record of format 5 did not contain', () => {
   const hosts = [{ name: 'node003', traits: [['the address of localhost', '127.0.0.1']] }];
   const { lastHealthy } = parseMemory(JSON.stringify({ format: 5, lastHealthy: { atMs: NOW_MS - 60_000, hosts } }));
   expect(lastHealthy.atMs).toBe(NOW_MS - 60_000);
@@ -113,7 +113,7 @@ test('a change that is unrelated to a crash is not named as its likely cause', (
   expect(hint).toMatch(/^Its log has more: [^.]*$/);
 });
 
-test('a member that serves is never told to go back to its former data', () => {
+test('status never advises returning a serving member to its former data', () => {
   const before = stored(surrounded({ node003: { 'file-systems': [] } })(healthy));
   const mounted = surrounded({ node003: { 'file-systems': ['/var/lib/etcd (ext4)'] } });
   const elections = report(() => ({
@@ -124,7 +124,7 @@ test('a member that serves is never told to go back to its former data', () => {
   expect(hint).not.toMatch(/mount|data-dir/);
 });
 
-test('a name that leads to another member is corrected before the member is replaced', () => {
+test('status advises correcting a host name that resolves to another member before any replacement', () => {
   const joined = report(({ data }) => ({ data: { ...data, owner: { ...data.owner, memberId: 'f3f9' } } }));
   const named = member(() => ({ peerUrls: ['https://node003:2380'] }));
   const entries = surrounded({ node003: { 'host-entries': ['10.141.0.2 node003.cm.cluster node003'] } });
@@ -174,7 +174,7 @@ test('a new route is a note while all checks pass, because it may cut off client
   ]);
 });
 
-test('a certificate that fails with a changed key file is not renewed', () => {
+test('status does not advise renewing a certificate that fails because its key file has changed', () => {
   const keyIn = file => differing({ '--key-file': file }, { '--key-file': file });
   const mismatch = report(({ certificate }) => ({ certificate: { ...certificate, keyFits: false } }));
   const { causes, advice } = status(

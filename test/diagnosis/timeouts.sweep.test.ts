@@ -108,13 +108,16 @@ describe.each([
   ['a healthy cluster', undefined],
   ['a dead voter', 'node003'],
 ])('with %s', (_, dead) => {
-  test.each(INSTALLATIONS)('each read of status may time out on %j', async options => {
-    const { usual, trials } = await withEachReadHanging(await clusterWith(options, dead), statusOn);
-    const wrong = [...trials].flatMap(([read, report]) => faultsOf(report, usual).map(fault => `${fault} ← ${read}`));
-    expect(wrong, `of ${trials.size} trials`).toEqual([]);
-  });
+  test.each(INSTALLATIONS)(
+    'a timeout of any one read of status never silently changes the verdict on %j',
+    async options => {
+      const { usual, trials } = await withEachReadHanging(await clusterWith(options, dead), statusOn);
+      const wrong = [...trials].flatMap(([read, report]) => faultsOf(report, usual).map(fault => `${fault} ← ${read}`));
+      expect(wrong, `of ${trials.size} trials`).toEqual([]);
+    },
+  );
 
-  test('each read of doctor may time out', async () => {
+  test('doctor draws no new conclusion from a read that times out without naming the timeout', async () => {
     const { usual, trials } = await withEachReadHanging(await clusterWith({ bcm: '10' }, dead), doctorOn);
     const wrong = [...trials].filter(([, text]) => {
       const news = conclusionsOf(text).filter(line => !usual.includes(line));
@@ -127,7 +130,7 @@ describe.each([
   });
 
   const sites = sweepSize({ ci: SLOW_SITES.slice(-1), wide: SLOW_SITES, exhaustive: SLOW_SITES });
-  test.each(INSTALLATIONS)('a slow site gets the verdicts of a quick one on %j', async options => {
+  test.each(INSTALLATIONS)('status gives the same verdicts on a slow site as on a fast one, on %j', async options => {
     const verdictsOn = async (cluster: MemoryCluster) => [
       verdictOf(await statusOn(cluster)),
       options.bcm && conclusionsOf(await doctorOn(cluster)),
@@ -157,7 +160,7 @@ describe('if etcdctl hangs on every host', () => {
   });
 });
 
-fixedTest('a check of the proof that has passed before and now times out stops the run', async () => {
+fixedTest('a run stops if a check of a member that passed earlier now times out', async () => {
   const cluster = await clusterWith({ platform: 'systemd' });
   let restarts = 0;
   cluster.hangs = (_, { argv }) => {

@@ -1,4 +1,4 @@
-// What status says about members that it could not examine, and about causes that it must not guess.
+// Tests how `status` reports members that it could not examine, and causes that it must not guess.
 import { expect, test } from 'vitest';
 import { healthyStateOf } from '../../src/diagnosis/checks/clues/changes.ts';
 import { statusReport } from '../../src/diagnosis/report.ts';
@@ -30,7 +30,7 @@ test.each([
   ['refuses the login', { loginProblem: { why: 'the key is refused', fix: 'add your key' } }, /Add your key/],
   ['does not answer over ssh', {}, /ssh/],
   ['is down in the eyes of BCM', { deviceStatus: 'DOWN' }, /ssh/],
-])('a serving member whose host %s is a warning with something to do', (_, fields, hint) => {
+])('status gives a warning with advice for a serving member whose host %s', (_, fields, hint) => {
   const { causes, advice, checks } = statusOf(unexamined(healthy, fields));
   expect(causes).toMatchObject([{ kind: 'not-examined', severity: 'warning', hint: expect.stringMatching(hint) }]);
   expect(causes[0].text).toContain('node003');
@@ -46,13 +46,13 @@ test('a repair comes before the warning about a host that was not examined', () 
   ]);
 });
 
-test('after the quota was raised by hand, only the alarm is left to clear', () => {
+test('after the quota was raised by hand, status advises only clearing the alarm', () => {
   const alarmed = after(alarm('NOSPACE'), databasesOf(7.5e6, 7.5e6));
   const raised = runningWith(alarmed, { 'quota-backend-bytes': String(2 ** 32) });
   expect(statusOf(raised).plan).toMatchObject([{ action: 'clear the alarm', command: DISARM }]);
 });
 
-test('the alarm is not cleared while the members still run with the old quota', () => {
+test('status does not advise clearing the alarm while the members still run with the old quota', () => {
   const alarmed = after(alarm('NOSPACE'), databasesOf(7.5e6, 7.5e6));
   const pending = runningWith(alarmed, { 'quota-backend-bytes': '8000000' });
   expect(statusOf(pending).advice.command).not.toBe(DISARM);

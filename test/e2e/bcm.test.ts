@@ -39,7 +39,8 @@ describeOnLab('etcd under BCM', () => {
       expect(said(await lab.exec('headnode', ['quorate', 'status']))).toMatch(
         /root on headnode has been changing this cluster since 2\S+, in the run \d{8}-\d{6}-ann-/,
       );
-      // With a state directory of his own, as on another machine, only the lock in etcd keeps him out.
+      // The second operator has a separate state directory, as on another machine, so only the lock in etcd blocks the
+      // run.
       const second = await lab.exec('headnode', [
         'env',
         'QUORATE_STATE_DIR=/root/bob',
@@ -58,7 +59,7 @@ describeOnLab('etcd under BCM', () => {
     expect(await lab.etcdctl('node001', 'get quorate/lock')).toBe('');
   });
 
-  test('with a voter off, neither a command nor cmsh takes the majority away, nor a script that nobody has allowed', async () => {
+  test('with a voter off, the guard refuses a command, a cmsh change or a script that could cost the quorum', async () => {
     succeeded(await lab.lab('fault', 'power-off', 'node003'));
     await lab.must('node002', ['sh', '-c', 'echo systemctl stop etcd > /root/maintain; chmod +x /root/maintain']);
     const risks = {
@@ -73,7 +74,7 @@ describeOnLab('etcd under BCM', () => {
     expect(await isActive(lab, 'node002')).toBe(true);
   });
 
-  test('its replacement is killed twice and resumed, makes no change twice, and loses no write', async () => {
+  test('replace-failed-member survives two kills and resumes, repeats no change, and loses no write', async () => {
     for (const fault of ['wipe', 'power-on']) succeeded(await lab.lab('fault', fault, 'node003'));
     await whileWriting(lab, async () => {
       const replace = 'quorate run replace-failed-member -e node=node003 -e stable_for=1 --yes --json';
@@ -114,7 +115,7 @@ describeOnLab('etcd under BCM', () => {
     let snapshot = '';
     let oldId = 0;
 
-    test('with a quorum it is refused, and so is a damaged snapshot before anything is stopped', async () => {
+    test('refuses a cluster that has a quorum, and a damaged snapshot, before it stops anything', async () => {
       await lab.etcdctl('node001', 'put in-the-snapshot yes');
       succeeded(await lab.exec('headnode', ['quorate', 'run', 'snapshot']));
       await lab.etcdctl('node001', 'put after-it yes');
@@ -165,8 +166,8 @@ describeOnLab('etcd under BCM', () => {
       succeeded(await lab.lab('fault', 'power-on', 'node002'));
     });
 
-    // Two runs, in which the cluster is looked at ten times without quorum: 3 to 9 s each, until etcdctl gives up.
-    test('killed half-way and run again, it restores what is in the snapshot, as another cluster', async () => {
+    // The two runs read the cluster ten times without a quorum. Each read takes 3 to 9 s, until etcdctl gives up.
+    test('restores the snapshot as a new cluster if it is killed halfway and run again', async () => {
       const words = `restore-cluster -e ${RESTORED} -e snapshot=${snapshot} -e lost=node003 --yes --allow quorum-lost --allow newer-data`;
       const half = '"type":"ended".*"name":"Restore the snapshot.*"item":"node001"';
       await sh(
@@ -188,22 +189,22 @@ describeOnLab('etcd under BCM', () => {
       expect(await clusterId()).not.toBe(oldId);
       const members = await lab.etcdctl('node002', 'member list');
       expect(members.match(/node\d+/g)?.sort()).toEqual(['node001', 'node002', 'node004']);
-      // What the survivor had, and what the killed run had restored.
+      // One directory has the survivor's data, and the other has the data that the killed run had restored.
       expect((await sh('node001', 'ls -d /var/lib/etcd.aside/*/member')).trim().split('\n')).toHaveLength(2);
       expect(await sh('headnode', `curl -s ${READYZ}`)).toBe('ok');
     });
 
-    test('run once more, it changes nothing', async () => {
+    test('changes nothing if it is run once more', async () => {
       const again = succeeded(await run('-e', `snapshot=${snapshot}`));
       expect(said(again)).toContain('nothing was changed');
     });
 
-    test('a straggler with the old data does not join, and the next run moves them aside', async () => {
+    test('keeps a returning member with the old data out, and moves those data aside in the next run', async () => {
       const members = await lab.etcdctl('node001', 'member list');
       // This site's exclude list keeps the unit and the data of a node without the role.
       await lab.must('headnode', ['cmsh', '-c', 'device; use node003; set excludelistsyncinstall "- /*"; commit']);
       succeeded(await lab.lab('fault', 'power-on', 'node003'));
-      // BCM does not start it. Somebody does.
+      // BCM does not start the old member, so the test starts it by hand.
       await lab.must('node003', ['systemctl', 'start', '--no-block', 'etcd']);
       const refusals = async () => sh('node003', "journalctl -u etcd | grep -c 'cluster ID mismatch' || true");
       await expect.poll(async () => Number(await refusals()), { timeout: 30_000 }).toBeGreaterThan(0);

@@ -28,7 +28,7 @@ describe.runIf(existsSync('/usr/bin/apt-get'))('without root', () => {
     await rm(home, { recursive: true, force: true });
   });
 
-  test('npm start says why in one line, and turns one member into three while a client writes', async () => {
+  test('npm start explains its fallback in one line, and turns one member into three while a client writes', async () => {
     const { exitCode, all } = await asUser('sh', '-c', scripts.start);
     expect(exitCode, all).toBe(0);
     expect(all).toMatch(/^demo: the practice cluster needs root.*; running etcd as local processes instead$/m);
@@ -70,7 +70,7 @@ describe.runIf(existsSync('/usr/bin/apt-get'))('without root', () => {
     const pid = (await readFile(join(folder(), 'node001/pid'), 'utf8')).trim();
     expect((await asUser('bin/quorate', 'demo', '--down')).exitCode).toBe(0);
     expect(existsSync(folder())).toBe(false);
-    // Its parent may not have collected it yet.
+    // The parent may not have reaped the process yet.
     expect(await readFile(`/proc/${pid}/cmdline`, 'utf8').catch(() => '')).toBe('');
   });
 });

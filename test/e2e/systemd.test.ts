@@ -39,7 +39,7 @@ describeOnLab('etcd under systemd', () => {
     });
   }
 
-  test("without the authority's key, the files to provide are named before any change", async () => {
+  test('without the CA key, the run names the files to provide before any change', async () => {
     await lab.must('headnode', ['mv', KEY, `${KEY}.away`]);
     const run = await runPlaybook(lab, EXTEND);
     await lab.must('headnode', ['mv', `${KEY}.away`, KEY]);
@@ -47,7 +47,7 @@ describeOnLab('etcd under systemd', () => {
     expect(run.said).toContain('/etc/ssl/etcd/ssl/member-node002.pem for 10.141.0.2');
   });
 
-  test('without sudo, and without its password, the remedy is named', async () => {
+  test('the error says what to do if sudo or its password is missing', async () => {
     await requireSudo('node001');
     succeeded(await userTypes(`printf '[etcd]\\nnode00[1:3]\\n' > hosts; umask 077; echo ${PASSWORD} > password`));
     const withoutSudo = await userTypes('quorate run snapshot -i hosts --yes');
@@ -76,7 +76,7 @@ describeOnLab('etcd under systemd', () => {
     expect(JSON.parse(stdout).members).toContainEqual(expect.objectContaining({ name: 'etcd1', health: 'healthy' }));
   });
 
-  test('for root, the same playbook then changes nothing, and all is well', async () => {
+  test('a second extension as root changes nothing, and status reports "all is well"', async () => {
     expect((await mustRun(lab, ...EXTEND)).changes).toEqual([]);
     expect(await lab.must('headnode', ['quorate', 'status'])).toMatch(/all is well/i);
   });
@@ -133,7 +133,7 @@ describeOnLab('etcd under systemd', () => {
     expect(await lab.must('node004', ['systemctl', 'is-active', 'etcd-snapshot-etcd.timer'])).toBe('active');
   });
 
-  test('after the loss of the majority, a snapshot that only root on one host can read restores three', async () => {
+  test('after the loss of the majority, three members are restored from a snapshot that only root on one host can read', async () => {
     succeeded(await lab.lab('fault', 'wipe', 'node001'));
     succeeded(await lab.lab('fault', 'power-on', 'node001'));
     await etcdctlAt(lab, 'node002', 'put', 'kept', 'yes');

@@ -7,7 +7,7 @@ import { inFolder } from '../support/checkout.ts';
 import { filesOfPage } from '../support/files-of-page.ts';
 import { projectRoot } from '../support/lab.ts';
 
-test('the commands and files of the page work, and a wrong case fails', async () => {
+test('the commands and files of docs/writing-a-module.md work, and `quorate test` fails for a wrong case', async () => {
   const { folder, write } = await project({});
   const inProject = inFolder(folder)({ env: { QUORATE_STATE_DIR: join(folder, 'state') } });
   // The checkout is built already, and other tests are using that build.

@@ -49,8 +49,8 @@ function stop(cluster: MemoryCluster, ...nodes: readonly string[]): void {
 describe.each([
   ['that quorate has seen', seenCluster],
   ['that quorate has never seen', clusterWithKeys],
-])('beside a cluster %s', (_, prepare) => {
-  test("an etcd of Debian's package is not taken for it, with or without its quorum", async () => {
+])('with a cluster %s', (_, prepare) => {
+  test("status does not mistake the etcd of Debian's package for the cluster, with or without a quorum", async () => {
     const cluster = await prepare();
     startDebianEtcd(cluster, 'node004');
     stop(cluster, 'node002', 'node003');
@@ -67,7 +67,7 @@ describe.each([
     expect(report.causes).toContainEqual(expect.objectContaining({ kind: 'stray-etcd', severity: 'warning' }));
   });
 
-  test('a snapshot is never that of a stray cluster, and the run does not hide the stray', async () => {
+  test('snapshot never saves a stray cluster, and the run reports the stray one', async () => {
     const cluster = await prepare();
     for (const node of ['node004', 'node005']) startStrayCluster(cluster, node);
     expect(ending(await runOn(cluster, 'snapshot'))).toMatch(/^failed: .*may also reach .*node004.*node005/);
@@ -78,7 +78,7 @@ describe.each([
     expect(ending(await runOn(cluster, 'snapshot'))).toBe('done: ');
   });
 
-  test('a playbook stops empty strays without any --allow', async () => {
+  test('a playbook stops empty stray clusters without any --allow', async () => {
     const cluster = await prepare();
     for (const node of ['node004', 'node005']) startStrayCluster(cluster, node);
     expect(ending(await runOn(cluster, onHosts('node004,node005', service('stopped'))))).toBe('done: ');
@@ -174,7 +174,7 @@ describe('a loss of data', () => {
     expect(servingClusters(cluster)).toMatchObject([{ nodes: THREE, missing: [] }]);
   });
 
-  test('is proven by the identity where nothing else shows it', async () => {
+  test('is reported by status from the missing key quorate/identity if there is no other evidence', async () => {
     const cluster = await clusterWithKeys();
     await runOn(cluster, 'defragment');
     await runOn(cluster, onHosts('node002', service('restarted')));
@@ -188,7 +188,7 @@ describe('a loss of data', () => {
   });
 });
 
-describe('the identity', () => {
+describe('the key quorate/identity', () => {
   const restart = onHosts('node002', service('restarted'));
   const identityIn = (cluster: MemoryCluster) => leadingServer(cluster).data.database.keys.get(IDENTITY);
   const mentions = ({ events }: MemoryRun) =>
@@ -206,7 +206,7 @@ describe('the identity', () => {
     expect([written?.value.length, identityIn(cluster)]).toEqual([32, written]);
   });
 
-  test('proves no loss if a client has deleted it, and its history is compacted', async () => {
+  test('can be deleted by a client and compacted away without status reporting data loss', async () => {
     const cluster = await clusterWithKeys();
     await runOn(cluster, restart);
     cluster.etcd.update(leadingServer(cluster), database => withoutKeys(database, key => key === IDENTITY));
@@ -236,7 +236,7 @@ describe('two clusters with data', () => {
   test.each([
     ['that has made the restore', () => {}],
     ['that only finds its record', forgetCluster],
-  ])('the restored one is right on a machine %s, although the old members are more', async (_, change) => {
+  ])('status keeps the restored cluster on a machine %s, although the old one has more members', async (_, change) => {
     const cluster = await restoredBesideOldMembers();
     change(cluster);
     expect(servingClusters(cluster)).toHaveLength(2);
@@ -244,7 +244,7 @@ describe('two clusters with data', () => {
     expect(servingClusters(cluster)).toMatchObject([{ missing: [] }]);
   });
 
-  test('without evidence nothing is changed, until the user chooses', async () => {
+  test('without evidence for either cluster, quorate changes nothing until the user chooses', async () => {
     const cluster = await clusterWithKeys({ voters: 1 });
     startStrayCluster(cluster, 'node004');
     cluster.write('node004');
@@ -300,7 +300,7 @@ test('a new member is not given the data directory of an existing one', async ()
   expect(run.events.filter(({ type }) => type === 'changing')).toEqual([]);
 });
 
-test('the plan of a restore has the numbers of a cluster without quorum', async () => {
+test('the plan of a restore shows the numbers of voters even if the cluster has no quorum', async () => {
   const cluster = await clusterWithKeys();
   await runOn(cluster, 'snapshot');
   const [{ path: snapshot = '' } = {}] = copiesIn(cluster).filter(({ kind }) => kind === 'snapshot');

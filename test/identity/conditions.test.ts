@@ -149,7 +149,7 @@ test('a cluster that was seen before is not bootstrapped again, although all dis
   expect(refusals(await runOn(cluster, onHosts('node001', service('started'))))).toEqual(['new-cluster']);
 });
 
-describe('a read that fails permits nothing', () => {
+describe('if a read of the guard fails', () => {
   test('the data on a host are not moved aside if it is unknown whose they are', async () => {
     const cluster = await seenCluster();
     const playbook = onHosts('headnode', 'command: ssh node004 rm -rf /var/lib/etcd/member');

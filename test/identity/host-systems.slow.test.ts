@@ -212,7 +212,7 @@ test.each([
   expect(report.advice.command).toContain(command);
 });
 
-test('older data are the way back after an earlier status too, and the recorded loss then ends', async () => {
+test('the advice of status brings back misplaced data after an earlier check too, and then reports no loss', async () => {
   const cluster = await clusterWithout(RHEL_7, { voters: 1, platform: 'bcm' });
   const stage = memoryStage(cluster, runOn);
   await stage.status();

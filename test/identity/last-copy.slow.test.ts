@@ -161,7 +161,7 @@ describe.each(['bcm', 'systemd'] as const)('a restore on %s', platform => {
     expect((await statusOn(cluster)).advice.command ?? '').not.toContain('restore-cluster');
   });
 
-  test('needs no allowance for what quorate itself has written since the snapshot', async () => {
+  test('needs no --allow for the keys that quorate itself has written since the snapshot', async () => {
     const cluster = await memoryCluster({ voters: 3, platform, version: '3.5.16' });
     write(cluster, 5);
     await snapshot(cluster);

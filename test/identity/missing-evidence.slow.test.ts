@@ -98,7 +98,7 @@ describe.each(SCENES)('$name', ({ platform, prepare, task }) => {
   });
 
   if (task === undefined) return;
-  test('the change is never made', async () => {
+  test('the guard lets no change through, whichever piece of evidence is missing', async () => {
     const playbook = `- hosts: node001\n  gather_facts: false\n  tasks:\n    - ${task}\n`;
     const whole = await runOn(await clusterWithout(), playbook);
     expect(whole.outcome, whole.error?.message).toBe('refused');

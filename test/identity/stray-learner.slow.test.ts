@@ -8,7 +8,7 @@ test.each([
   { wasChecked: true, isVoterStopped: false },
   { wasChecked: false, isVoterStopped: false },
   { wasChecked: true, isVoterStopped: true },
-])('a learner that founds a cluster beside the only voter is no loss of data: %o', async scene => {
+])('a learner that bootstraps its own cluster beside the only voter is not reported as data loss: %o', async scene => {
   const cluster = await memoryCluster({ voters: 1 });
   const stage = memoryStage(cluster, runOn);
   cluster.write();

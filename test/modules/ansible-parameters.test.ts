@@ -16,7 +16,7 @@ const documented: Readonly<Record<string, string>> = {
   file:
     'access_time access_time_format attributes/attr follow force group mode modification_time modification_time_format owner ' +
     'path/dest/name recurse selevel serole setype seuser src state unsafe_writes',
-  // `dir`, and what belongs to it, is missing.
+  // `dir` and its related parameters are not supported.
   include_vars: 'file name',
   pause: 'echo minutes prompt seconds',
   ping: 'data',

@@ -1,8 +1,12 @@
 import { expect, test } from 'vitest';
 import { CatchUp } from '../../src/modules/wait_for_learner/catch-up.ts';
 
-/** Polls a learner each second for an hour, while a client writes. Returns true if it makes no progress for five minutes. */
+/**
+ * Polls a learner each second for an hour, while a client writes 100 entries a second. Returns true if the learner
+ * makes no progress for five minutes. `lagAt` gives its lag in entries, and `inARowAt` its consecutive polls in sync.
+ */
 function stalls(lagAt: (second: number) => number, inARowAt = (_second: number) => 0): boolean {
+  // A lag of up to 10 entries counts as in sync, and the clock starts at 0 ms.
   const catchUp = new CatchUp(10, 0);
   for (let second = 0; second < 3600; second += 1) {
     const [commit, lag] = [1_000_000 + 100 * second, lagAt(second)];
@@ -16,11 +20,11 @@ test.each([
   ['is not behind, and only receives new entries', () => 0],
   ['has a lag that only wavers', second => (second * 7) % 40],
   ['falls further and further behind', second => 10 * second + (second % 2) * 30],
-])('a learner that %s stalls', (_, lagAt) => {
+])('CatchUp counts a learner that %s as stalled', (_, lagAt) => {
   expect(stalls(lagAt)).toBe(true);
 });
 
-test('a learner that is in sync only at every other poll stalls', () => {
+test('CatchUp counts a learner that is in sync only at every other poll as stalled', () => {
   expect(
     stalls(
       () => 0,
@@ -33,6 +37,6 @@ test.each([
   ['gains one entry a minute', second => 500 - Math.floor(second / 60)],
   ['works through its first backlog, more slowly than clients write', second => 900_000 + 50 * second],
   ['recovers slowly from a burst of writes', second => (second < 100 ? 50 + 80 * second : 8000 - second)],
-])('a learner that %s does not count as stalled', (_, lagAt) => {
+])('CatchUp does not count a learner that %s as stalled', (_, lagAt) => {
   expect(stalls(lagAt)).toBe(false);
 });

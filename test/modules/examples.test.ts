@@ -14,7 +14,7 @@ describe.each(modules.map(module => [module.name, module] as const))('%s', (name
     const given: unknown = Object.entries(task ?? {}).find(([key]) => key === name)?.[1];
     const params =
       typeof given === 'string' && module.freeForm !== undefined ? { [module.freeForm]: given } : (given ?? {});
-    // An expression may stand for anything; what it gives is checked when it is known.
+    // An expression can have any value, so it is only checked at run time.
     const faults = validators.module(name)(structuredClone(params));
     expect(
       faults.filter(({ path }) => !isExpression(valueAt(params, path)) && !isBareExpression(name, path[0])),

@@ -25,7 +25,7 @@ afterAll(async () => {
   await rm(root, { recursive: true, force: true });
 });
 
-/** Does what the runner does, defaults and the second look included; gives the result, and what was changed. */
+/** Runs a module as the runner does, with defaults and a second observation. Returns the result and the changes. */
 async function play(name: string, given: Record<string, Json>): Promise<{ result: unknown; changes: string[] }> {
   const module = modules.find(one => one.name === name);
   const params = structuredClone(given);
@@ -109,7 +109,7 @@ describe('stat', () => {
 });
 
 describe('file', () => {
-  it('makes a directory, a file and a link, each once', async () => {
+  it('creates a directory, a file and a link, and is idempotent', async () => {
     const folder = join(root, 'a/b c');
     expect((await play('file', { path: folder, state: 'directory', mode: '0750' })).changes).toHaveLength(2);
     expect((await play('file', { path: folder, state: 'directory', mode: '0750' })).changes).toEqual([]);
@@ -121,12 +121,12 @@ describe('file', () => {
     expect((await play('file', { path: link, state: 'link', src: 'new' })).changes).toEqual([link]);
     expect((await play('file', { path: link, state: 'link', src: '../..' })).changes).toEqual([link]);
     expect((await play('file', { path: link, state: 'link', src: '../..' })).changes).toEqual([]);
-    // In place of the link, not in the directory that it led to.
+    // The link itself is replaced, and nothing is created in its target directory.
     expect((await play('file', { path: link, state: 'link', src: 'new' })).changes).toEqual([link]);
     expect(await readlink(link)).toBe('new');
   });
 
-  it('deletes a link and not what it leads to, a directory whole, and once', async () => {
+  it('deletes a link but not its target, deletes a directory with its contents, and is idempotent', async () => {
     await mkdir(join(root, 'kept/in'), { recursive: true });
     const link = join(root, 'to kept');
     await symlink(join(root, 'kept'), link);
@@ -136,7 +136,7 @@ describe('file', () => {
     expect((await play('file', { path: join(root, 'kept'), state: 'absent' })).changes).toEqual([]);
   });
 
-  it('leaves a directory where a link is wanted', async () => {
+  it('does not replace a directory with a link', async () => {
     const path = join(root, 'stays');
     await mkdir(path);
     await expect(play('file', { path, state: 'link', src: '/', force: true })).rejects.toThrow(
@@ -182,7 +182,7 @@ describe('shell', () => {
     expect(await readFile(path, 'utf8')).toBe('HELLO\n');
   });
 
-  it('fails with its status', async () => {
+  it('fails with the exit code of the command', async () => {
     await expect(play('shell', { cmd: 'echo why >&2; exit 3' })).rejects.toMatchObject({
       message: '/bin/sh ended with status 3: why',
     });

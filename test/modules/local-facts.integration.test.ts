@@ -13,7 +13,7 @@ beforeAll(async () => {
 });
 afterAll(() => rm(folder, { recursive: true, force: true }));
 
-test('programs are run, and a file without a last line break hides nothing after it', async () => {
+test('fact gathering runs executable fact files, and reads on after a file without a final line break', async () => {
   const files = {
     'program.fact': '#!/bin/sh\necho \'{"rack": 7}\'\n',
     'failing.fact': '#!/bin/sh\nexit 3\n',

@@ -47,7 +47,7 @@ it('rsync_dir copies a file that differs only in its contents, and leaves the fi
 describe('directory', () => {
   const directory = moduleNamed('directory', 'converge');
 
-  /** Brings it about, then looks again: what it says was different, and the result. */
+  /** Applies the module's changes and observes again. Returns the reported differences and the result. */
   async function converge(params: { [key: string]: string }) {
     const given = { state: 'present', environment_module: 'etcd/kube-default', ...params } as never;
     const first = await directory.observe(host, given);
@@ -60,14 +60,14 @@ describe('directory', () => {
     };
   }
 
-  it('is made with its parents and mode, once', async () => {
+  it('creates a directory with its parents and mode, and is idempotent', async () => {
     const path = join(root, 'a b/c');
     expect((await converge({ path, mode: '0700' })).changes).toEqual([path, `${path}: mode`]);
     expect((await stat(path)).mode & 0o7777).toBe(0o700);
     expect((await converge({ path, mode: '0700' })).changes).toEqual([]);
   });
 
-  it('is emptied without losing anything, hidden files and odd names included', async () => {
+  it('empties a directory without losing anything, including hidden files and odd names', async () => {
     const path = join(root, 'spool');
     await mkdir(join(path, 'member/wal'), { recursive: true });
     const names = ['.hidden', '-rf', 'two words', "quote'd", 'new\nline'];
@@ -109,7 +109,7 @@ describe('command', () => {
     expect(await run({ cmd: `printf '%s|' $HOME "a b"` })).toMatchObject({ stdout: '$HOME|a b|' });
   });
 
-  it('has its input, directory and environment', async () => {
+  it('passes on the standard input, the working directory and the environment', async () => {
     const argv = ['sh', '-c', 'pwd; cat; echo "$GREETING"'];
     expect(await run({ argv, stdin: 'in', chdir: root, environment: { GREETING: 'hello' } })).toMatchObject({
       stdout_lines: [root, 'in', 'hello'],

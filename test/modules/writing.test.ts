@@ -10,7 +10,7 @@ const read = (path: string): string => readFileSync(new URL(path, import.meta.ur
 describe('the module of the guide', () => {
   const [module, itsCases] = [...read('../../docs/writing-a-module.md').matchAll(/```ts\n\/\/ \S+\n(.*?)```/gs)];
 
-  it('is the one that is printed there', () => {
+  it('has the same code as the guide prints', () => {
     expect(module?.[1]?.replace("'quorate'", "'../../../src/api.ts'")).toBe(read('../support/example/etcd_key.ts'));
     expect(itsCases?.[1]?.replace("'quorate/testing'", "'../../../src/testing.ts'")).toBe(
       read('../support/example/etcd_key-cases.ts'),

@@ -95,14 +95,14 @@ test('a new certificate is valid on a host whose clock is behind, and has the id
   );
 });
 
-test('a name that cannot be copied is refused in advance', async () => {
+test('a renewal is refused in advance if a name in the certificate cannot be copied', async () => {
   const { old } = await prepare(
     server(`${EC} -subj /CN=a -addext 'subjectAltName=otherName:1.3.6.1.4.1.311.20.2.3;UTF8:a@x'`),
   );
   expect(() => checkCopyable('here', 'server.pem', old)).toThrow('cannot copy its name');
 });
 
-test('a certificate that has turned out different is not installed', async () => {
+test('a renewed certificate that differs from what was requested is not installed', async () => {
   const { own, old, renew } = await prepare(server(`${EC} -subj /CN=a`));
   await expect(renew([], { ...requestLike(old), subject: '/CN=b' })).rejects.toThrow('would not keep its subject');
   expect(certificateAt(own.cert).fingerprint256).toBe(old.fingerprint256);
@@ -115,7 +115,7 @@ test.each([
     'the files were moved aside',
     'mv server.pem.~1~ server.pem.old; mv server.key.~1~ server.key.old; rm server.pem server.key',
   ],
-])('the old pair is put back after %s', async (_, script) => {
+])('a renewal puts the old certificate and key back after %s', async (_, script) => {
   const { host, own, old, renew, sh } = await prepare(server(`${EC} -subj /CN=a`));
   const before = await sh('cat server.pem server.key; stat -c %a server.pem server.key');
   await renew();

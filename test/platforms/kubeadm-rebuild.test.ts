@@ -1,4 +1,4 @@
-// What a fresh node gets from the files of an off-site copy, which may be forged.
+// Tests which files a fresh node gets from an off-site copy, which may be forged.
 import { describe, expect, test } from 'vitest';
 import { parseAllDocuments, stringify } from 'yaml';
 import {
@@ -73,7 +73,7 @@ function oldNode(changes: Readonly<Record<string, string | null>> = {}, { direct
   return readOldNode('the copy', new Map(files));
 }
 
-test("the node's own certificates, and files that no manifest names, are not installed", () => {
+test("a rebuild installs neither the old node's own certificates nor files that no manifest names", () => {
   const files = filesFor(oldNode({ '/root/.ssh/authorized_keys': 'forged', [`${ETCD}.~1~`]: '' }), NEW);
   expect([...files.keys()].filter(path => !/\/pki\/(sa|ca|etcd\/ca|front-proxy-ca)\./.test(path))).toEqual([
     '/etc/kubernetes/manifests/kube-apiserver.yaml',
@@ -83,7 +83,7 @@ test("the node's own certificates, and files that no manifest names, are not ins
   expect(new Set([...files.values()].map(({ mode }) => mode))).toEqual(new Set([0o644]));
 });
 
-test('the member of a joined node becomes the only one, even if it was stopped when the copy was made', () => {
+test("a rebuild makes a joined node's member the only member, even if it was stopped when the copy was made", () => {
   const manifest = oldNode().files.get(ETCD)?.bytes.toString() ?? '';
   const files = filesFor(oldNode({ [ETCD]: null, '/etc/kubernetes/etcd.yaml.stopped': manifest }), NEW);
   expect(files.get(ETCD)?.bytes.toString().match(/--.*/g)).toEqual([
@@ -111,7 +111,7 @@ test.each([
   ['/etc/kubernetes/pki/etcd/ca.key', MEMBER_KEY, /is not the key of etcd\/ca\.crt/],
   [ETCD, '[', /its \S+etcd\.yaml cannot be read/],
   ['/etc/kubernetes/admin.conf', 'clusters: []', /its \S+admin\.conf cannot be read/],
-])('a copy whose %s is %j is refused', (path, text, why) => {
+])('a rebuild refuses an off-site copy whose %s is %j', (path, text, why) => {
   expect(() => oldNode({ [path]: text })).toThrow(why);
 });
 
@@ -119,19 +119,22 @@ test.each([
   ["kubespray's layout", '/etc/kubernetes/ssl', '/etc/kubernetes/ssl'],
   ['a link that was made later', '/etc/kubernetes/ssl', PKI],
   ['a directory elsewhere', '/srv/certificates', '/srv/certificates'],
-])('with %s, the authorities keep their place, and pki leads there', (_, directory, inFlags) => {
-  const old = oldNode({}, { directory, inFlags });
-  const paths = [...filesFor(old, NEW).keys()];
-  expect([old.links, paths.filter(path => /\.(crt|key)$/.test(path)).length]).toEqual([[PKI], 7]);
-  expect(paths).toContain(`${directory}/etcd/ca.key`);
-  expect(configurationFor(old, NEW)).toContain(`certificatesDir: ${directory}`);
-});
+])(
+  'with %s, a rebuild puts the CAs into their old directory, and keeps pki as a link to it',
+  (_, directory, inFlags) => {
+    const old = oldNode({}, { directory, inFlags });
+    const paths = [...filesFor(old, NEW).keys()];
+    expect([old.links, paths.filter(path => /\.(crt|key)$/.test(path)).length]).toEqual([[PKI], 7]);
+    expect(paths).toContain(`${directory}/etcd/ca.key`);
+    expect(configurationFor(old, NEW)).toContain(`certificatesDir: ${directory}`);
+  },
+);
 
 test('a backup of the certificates is not mistaken for their real directory', () => {
   expect(oldNode(certificatesIn(`${PKI}.bak`))).toMatchObject({ certificatesDir: PKI, links: [] });
 });
 
-test('the further names in the certificate of etcd are issued again', () => {
+test("a rebuild keeps the additional names in etcd's certificate", () => {
   const certificate = certificateOfHost({ name: 'etcd.example.com', address: '10.0.0.2' });
   const text = configurationFor(oldNode({ [`${PKI}/etcd/server.crt`]: certificate }), NEW);
   expect(parseAllDocuments(text)[1]?.toJS().etcd.local).toMatchObject({ serverCertSANs: ['etcd.example.com'] });
@@ -150,7 +153,7 @@ test('the plan names the files in which the new node differs', () => {
   ]);
 });
 
-test('the node gets the labels and taints that people gave to the old one', () => {
+test('a rebuilt node gets the custom labels and taints of the old node', () => {
   const labels = { 'node-role.kubernetes.io/control-plane': '', 'kubernetes.io/hostname': 'cp2', rack: '7' };
   const taints = [
     { key: 'node.kubernetes.io/unreachable', effect: 'NoExecute' },

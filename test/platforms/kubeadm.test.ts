@@ -16,7 +16,7 @@ function settingsIn(output: string) {
   return hostSettingsOf(state);
 }
 
-test('the data directory is that of the volume on the host', () => {
+test("under kubeadm, the data directory is the host path of the pod's volume", () => {
   const { running, nextStart } = settingsIn(podOutput({ pid: 9, text: manifest('/var/lib/etcd-restored') }));
   expect([running?.dataDir, nextStart?.walDir]).toEqual([
     '/var/lib/etcd-restored',

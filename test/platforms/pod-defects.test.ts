@@ -24,7 +24,7 @@ test.each([
   ['port: probe', 'port: probe, path: /healthz', 'asks for /healthz, which etcd does not serve'],
   ['hostPath: { path: /srv }', 'emptyDir: {}', 'the volume data, which holds the data, is not a hostPath'],
   ['name: data,', 'name: data, readOnly: true,', 'is mounted with readOnly: true'],
-])('changing %s to %s is a defect', (before, after, defect) => {
+])("changing %s to %s in etcd's pod manifest is reported as a defect", (before, after, defect) => {
   expect(defectAfter(before, after)).toContain(defect);
 });
 
@@ -36,7 +36,7 @@ test.each([
   ['port: probe', 'port: 2381'],
   ['port: probe', 'port: probe, path: "/health?serializable=true"'],
   ['name: pki,', 'name: pki, readOnly: true,'],
-])('changing %s to %s is harmless', (before, after) => {
+])("changing %s to %s in etcd's pod manifest is not reported", (before, after) => {
   expect(defectAfter(before, after)).toBeUndefined();
 });
 

@@ -130,7 +130,9 @@ describe('lint, outside the installation', async () => {
   test.each([
     ['  common_params: [backupdir]\n', 'did you mean `backup_dir`?'],
     ['  common_params: [keep]\n  params: { keep: { type: integer } }\n', 'declares `keep` twice'],
-  ])('%j', async (head, finding) => expect((await lint(play('    - ping:', head))).said).toContain(finding));
+  ])('reports a mistake in the play header %j', async (head, finding) =>
+    expect((await lint(play('    - ping:', head))).said).toContain(finding),
+  );
 });
 
 test("a variable of the caller's block does not replace one of the procedure", async () => {

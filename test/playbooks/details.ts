@@ -32,7 +32,7 @@ async function expectRenewal(stage: Stage, host: string): Promise<void> {
 const BY_PLAYBOOK: Readonly<Record<string, (scenario: Written, named: string) => Details>> = {
   snapshot: ({ members }) => ({
     seconds: 15,
-    // Each run takes new ones, and `keep` leaves the newest of each member.
+    // Each run takes new snapshots, and `keep` leaves the newest of each member.
     async after(stage) {
       const listings = await Promise.all(stage.members.map(one => must(stage, one, 'ls', stage.backupDirectory)));
       expect(new Set(listings.join('\n').match(/^etcd-.*\d$/gm)).size).toBe(members);

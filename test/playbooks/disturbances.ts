@@ -1,4 +1,4 @@
-// What happens to the in-memory cluster between the interruption of a run and its resume.
+// The events that can hit the in-memory cluster between the interruption of a run and its resume.
 
 import { leadingServer, peerUrlOf } from '../../src/memory-cluster/by-hand.ts';
 import { type MemoryCluster, NODES } from '../../src/memory-cluster/cluster.ts';
@@ -9,7 +9,7 @@ import { addLearner, addVoter, announceLearner, removeNode } from '../support/ch
 
 export interface Disturbance {
   readonly name: string;
-  /** The nodes that it can happen to now. */
+  /** Returns the nodes that the disturbance can hit now. */
   nodes(cluster: MemoryCluster): readonly string[];
   /** May throw `EtcdError` if etcd refuses the administrator. */
   happen(cluster: MemoryCluster, nodes: readonly string[], random: () => number): Promise<string>;

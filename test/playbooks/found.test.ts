@@ -24,7 +24,7 @@ test('a failed member that is healthy again is not stopped, although its removal
   expect([outcome, error?.message]).toEqual(['refused', expect.stringContaining('node003 is healthy, so')]);
 });
 
-test('a run that is killed while it tries a new voter leaves no key of that trial behind', async () => {
+test('a run that is killed while it tests a new voter leaves no test key behind', async () => {
   const cluster = await clusterOf('two and a learner');
   const at: AtMoment = moment =>
     'job' in moment && moment.job.argv.includes('quorate/written-through') ? 'kill' : undefined;

@@ -47,7 +47,7 @@ test('move-leader fails if leadership has gone back by the end', async () => {
   };
   const run = await runOn(cluster, 'move-leader', { to: 'node002' }, { at });
   expect(said(run)).toContain('node002 is not the leader');
-  // A resume would not move it again.
+  // A resume would not move leadership again.
   expect(run.events.at(-1)).toMatchObject({ next: ['quorate status', 'quorate run'] });
 });
 

@@ -16,7 +16,7 @@ export function assetsOf(cluster: MemoryCluster): Assets {
   };
 }
 
-/** All that a run is meant to leave behind, without what differs from run to run: IDs, times, and the number of snapshots. */
+/** Describes the final state of a run, without the parts that vary: IDs, times, and the number of snapshots. */
 export function endStateOf(cluster: MemoryCluster): object {
   const { commits, objects } = cluster.bcm.state;
   const members = cluster.healthyVoters.map(({ host, settings, data: { log, database } }) => ({

@@ -77,7 +77,7 @@ test.each([
   expect(JSON.stringify(events).includes('writes may pause for up to 10 s')).toBe(announces);
 });
 
-test('the snapshot of defragment still has the history', async () => {
+test('defragment takes its snapshot before it compacts the history', async () => {
   const cluster = await memoryCluster({ voters: 3 });
   const value = 'x'.repeat(2 ** 20);
   for (let i = 0; i < 30; i += 1) cluster.etcd.write(leadingServer(cluster), old => withKey(old, 'filling', value));

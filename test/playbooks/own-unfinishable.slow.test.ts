@@ -30,7 +30,7 @@ function expectRefusal(run) {
   expect([run.outcome, run.events.filter(({ type }) => type === 'changing')]).toEqual(['refused', []]);
 }
 
-describe('a run is refused for', () => {
+describe("a user's playbook is refused before its first change for", () => {
   test.each([
     ['a typo after a restart', [RESTART, TYPO]],
     ['a typo after a script, which cannot change a variable', [RESTART, SCRIPT, TYPO]],
@@ -102,7 +102,7 @@ test.each([
   ['no member is changed before it', [SCRIPT, TYPO, RESTART], []],
   ['a script may have changed the members', [RESTART, SCRIPT, TAKEN_NAME], []],
   ['the user allows that', [RESTART, TYPO], ['unfinishable']],
-])('a run goes on to its error if %s', async (_, tasks, allow) => {
+])('a playbook with a failing task runs up to that task, and is not refused, if %s', async (_, tasks, allow) => {
   expect((await runTasks(tasks, { allow })).outcome).toBe('failed');
 });
 

@@ -69,7 +69,9 @@ describe.each(INSTALLATIONS)('on systemd with the settings in $settings', instal
       await play(stageOn(await clusterFor(scenario, { ...installation, platform: 'systemd' })), scenario);
     });
 
-  /** Their checks look for a setting in the process, which a configuration file does not show there. */
+  /**
+   * These playbooks' checks look for a setting in the process, where the settings of a configuration file don't show.
+   */
   function readsLaunch(playbook: string): boolean {
     return (
       installation.settings === 'file' &&

@@ -37,7 +37,7 @@ const nextOf = ({ events }: MemoryRun): readonly string[] =>
   events.find(event => event.type === 'run-ended')?.next ?? [];
 const changesOf = ({ events }: MemoryRun) => events.filter(({ type }) => type === 'changing');
 
-describe('after a refusal, the first of the next commands succeeds', () => {
+describe('after a refusal, the first command that the run suggests succeeds', () => {
   test.each<[command: string, voters: number, prepare: Prepare, reason: string]>([
     ['add-member -e node=node004', 3, healthy, '4 voters tolerate no more failures than 3'],
     ['add-member -e node=node005 -e even=true', 3, learner, 'node004 at https://10.141.0.4:2380 blocks the addition'],

@@ -10,7 +10,7 @@ const nodes = ['node001', 'node002', 'node003'];
 const allow = ['quorum-lost', 'newer-data'];
 
 test.each(['bcm', 'systemd', 'kubeadm'] as const)(
-  'on %s, writes before the stop do not prevent a resume',
+  'on %s, a restore can be resumed although clients wrote before the cluster was stopped',
   async platform => {
     const cluster = await memoryCluster({ voters: 3, platform, version: '3.5.16' });
     cluster.write();

@@ -36,7 +36,7 @@ describe('an interrupted restore is finished by running it again', () => {
     'Put the nodes into',
     'Start the API server',
     'Record that the restore is finished',
-  ])('killed after "%s"', async task => {
+  ])('if it was killed after "%s"', async task => {
     const { cluster, snapshot } = await withSnapshot();
     for (const node of ['node002', 'node003']) cluster.machine(node).powerOff();
     await cluster.pass(10);
@@ -90,7 +90,7 @@ test("the run's own lock does not make the data newer than a fresh snapshot", as
   expect(endOf(run)).toBe('done');
 });
 
-test('a node that cannot restore is found while the API server still runs', async () => {
+test('restore-cluster detects a node that cannot restore the snapshot before it stops the API server', async () => {
   const { cluster, snapshot } = await withSnapshot();
   cluster.machine('node005').disk.makeDirectory('/var/lib/etcd/mysql');
   const inputs = { nodes: ['node001', 'node002', 'node005'], snapshot, despite_quorum: true };

@@ -28,7 +28,7 @@ describe.each(['bcm', 'systemd'] as const)('on %s', platform => {
     return { cluster, snapshot };
   }
 
-  test('a restore onto a spare host alone, while one old member still answers', async () => {
+  test('restore-cluster succeeds on a single spare host while one old member still answers', async () => {
     const { cluster, snapshot } = await withSnapshot();
     takeAway(cluster, 'node002', 'node003');
     await cluster.pass(10);
@@ -37,7 +37,7 @@ describe.each(['bcm', 'systemd'] as const)('on %s', platform => {
     expect(servingClusters(cluster)).toMatchObject([{ nodes: ['node004'], missing: [] }]);
   });
 
-  test('a restore onto a spare host alone, while all old members are stopped and disabled', async () => {
+  test('restore-cluster succeeds on a single spare host while all old members are stopped and disabled', async () => {
     const { cluster, snapshot } = await withSnapshot();
     for (const node of THREE) await cluster.platform.retire(cluster, cluster.machine(node));
     await cluster.pass(90);
@@ -45,7 +45,7 @@ describe.each(['bcm', 'systemd'] as const)('on %s', platform => {
     expect(servingClusters(cluster)).toMatchObject([{ nodes: ['node004'], missing: [] }]);
   });
 
-  test('a restore onto a spare host alone, while all old hosts are off', async () => {
+  test('with all old hosts off, restore-cluster succeeds on a spare host under BCM, and elsewhere fails before any change', async () => {
     const { cluster, snapshot } = await withSnapshot();
     takeAway(cluster, ...THREE);
     await cluster.pass(10);
@@ -58,7 +58,7 @@ describe.each(['bcm', 'systemd'] as const)('on %s', platform => {
   test.each([
     ['that quorate has seen', true],
     ['that quorate has never seen', false],
-  ])('a survivor %s is compared, although it alone is stopped and disabled', async (_, isSeen) => {
+  ])('restore-cluster needs --allow newer-data for a stopped and disabled survivor %s', async (_, isSeen) => {
     const { cluster, snapshot } = await withSnapshot();
     cluster.write();
     if (isSeen) await statusOn(cluster);
@@ -88,7 +88,7 @@ describe.each(['bcm', 'systemd'] as const)('on %s', platform => {
     expect(await restoreAfter('quorate-lock,run=dead')).toBe('done');
   });
 
-  test('the data of members that are stopped and disabled are compared too', async () => {
+  test('restore-cluster also compares the snapshot with the data of stopped and disabled members', async () => {
     const { cluster, snapshot } = await withSnapshot();
     cluster.write();
     await statusOn(cluster);

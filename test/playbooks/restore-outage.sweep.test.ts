@@ -44,7 +44,7 @@ describe.each(['bcm', 'systemd', 'kubeadm'] as const)('on %s', platform => {
     };
   }
 
-  fixedTest('the new data are built on all nodes at once, while the old cluster serves', async () => {
+  fixedTest('restore-cluster builds the new data on all nodes at once, while the old cluster serves', async () => {
     const { cluster, inputs } = await prepared();
     const seen: string[] = [];
     const run = await runOn(cluster, 'restore-cluster', inputs, { ...ALLOW, at: watchBuilds(cluster, seen) });
@@ -54,37 +54,43 @@ describe.each(['bcm', 'systemd', 'kubeadm'] as const)('on %s', platform => {
     expect(builtData(cluster)).toEqual([]);
   });
 
-  fixedTest('if a disk has no room for both, the plan says so, and etcd stops first', async () => {
-    const { cluster, inputs } = await prepared();
-    cluster.machine('node002').disk.freeMb = 200;
-    const seen: string[] = [];
-    const run = await runOn(cluster, 'restore-cluster', inputs, { ...ALLOW, at: watchBuilds(cluster, seen) });
-    expect(endOf(run)).toBe('done');
-    expect(seen.filter(one => !one.endsWith(' 0'))).toEqual([]);
-    expect(run.events.find(event => event.type === 'planned-changes')?.steps.at(-1)?.name).toMatch(
-      /^Restore the snapshot; etcd stops before the new data are built, because node002 has 200 of \d+ MB free$/,
-    );
-  });
+  fixedTest(
+    'if a disk has no room for both the old and the new data, the plan says so, and etcd stops first',
+    async () => {
+      const { cluster, inputs } = await prepared();
+      cluster.machine('node002').disk.freeMb = 200;
+      const seen: string[] = [];
+      const run = await runOn(cluster, 'restore-cluster', inputs, { ...ALLOW, at: watchBuilds(cluster, seen) });
+      expect(endOf(run)).toBe('done');
+      expect(seen.filter(one => !one.endsWith(' 0'))).toEqual([]);
+      expect(run.events.find(event => event.type === 'planned-changes')?.steps.at(-1)?.name).toMatch(
+        /^Restore the snapshot; etcd stops before the new data are built, because node002 has 200 of \d+ MB free$/,
+      );
+    },
+  );
 
-  fixedTest('a write that arrives meanwhile brings the old cluster back, and no next command discards it', async () => {
-    const { cluster, inputs, nodes } = await prepared();
-    const oldIds = clusterIdsOf(cluster);
-    const run = await runOn(cluster, 'restore-cluster', inputs, { ...ALLOW, at: writeAfterBuild(cluster) });
-    expect(endOf(run)).toMatch(/^nothing was restored, and the old cluster runs again.*newer data than the snapshot/);
-    expect(run.events.findLast(event => event.type === 'run-ended')?.next).toEqual(['quorate status']);
-    expect(clusterIdsOf(cluster)).toEqual(oldIds);
-    expect(servingClusters(cluster)).toMatchObject([{ nodes, missing: [] }]);
-    expect(builtData(cluster)).toEqual([]);
-    expect((await statusOn(cluster)).causes.filter(({ severity }) => severity === 'error')).toEqual([]);
-    expect(endOf(await run.resume({ allow: ['quorum-lost', 'newer-data'] }))).not.toBe('done');
-    expect(clusterIdsOf(cluster)).toEqual(oldIds);
+  fixedTest(
+    'a write during the restore brings the old cluster back, and no suggested command discards the write',
+    async () => {
+      const { cluster, inputs, nodes } = await prepared();
+      const oldIds = clusterIdsOf(cluster);
+      const run = await runOn(cluster, 'restore-cluster', inputs, { ...ALLOW, at: writeAfterBuild(cluster) });
+      expect(endOf(run)).toMatch(/^nothing was restored, and the old cluster runs again.*newer data than the snapshot/);
+      expect(run.events.findLast(event => event.type === 'run-ended')?.next).toEqual(['quorate status']);
+      expect(clusterIdsOf(cluster)).toEqual(oldIds);
+      expect(servingClusters(cluster)).toMatchObject([{ nodes, missing: [] }]);
+      expect(builtData(cluster)).toEqual([]);
+      expect((await statusOn(cluster)).causes.filter(({ severity }) => severity === 'error')).toEqual([]);
+      expect(endOf(await run.resume({ allow: ['quorum-lost', 'newer-data'] }))).not.toBe('done');
+      expect(clusterIdsOf(cluster)).toEqual(oldIds);
 
-    const options = { allow: ['quorum-lost', 'newer-data'], at: writeAfterBuild(cluster) };
-    expect(endOf(await runOn(cluster, 'restore-cluster', inputs, options))).toBe('done');
-    expect(servingClusters(cluster)).toMatchObject([{ nodes, missing: cluster.acknowledged.slice(1) }]);
-  });
+      const options = { allow: ['quorum-lost', 'newer-data'], at: writeAfterBuild(cluster) };
+      expect(endOf(await runOn(cluster, 'restore-cluster', inputs, options))).toBe('done');
+      expect(servingClusters(cluster)).toMatchObject([{ nodes, missing: cluster.acknowledged.slice(1) }]);
+    },
+  );
 
-  fixedTest('five members need no other --allow than three', async () => {
+  fixedTest('restore-cluster needs the same --allow for five members as for three', async () => {
     const { cluster, inputs } = await prepared(5);
     expect(endOf(await runOn(cluster, 'restore-cluster', inputs, ALLOW))).toBe('done');
     expect(cluster.healthyVoters).toHaveLength(5);
@@ -122,7 +128,7 @@ describe.each(['bcm', 'systemd', 'kubeadm'] as const)('on %s', platform => {
   const STRIDE = sweepSize({ ci: 41, wide: 7, exhaustive: 1 });
 
   test.each(['resumed', 'run again'])(
-    'killed at any step and %s, it ends in one cluster',
+    'a restore that is killed at any step and %s ends with a single cluster',
     { timeout: 600_000 },
     async how => {
       for (let step = how === 'resumed' ? 0 : Math.floor(STRIDE / 2); ; step += STRIDE) {
@@ -146,7 +152,9 @@ describe.each(['bcm', 'systemd', 'kubeadm'] as const)('on %s', platform => {
     },
   );
 
-  test('killed at any step after a late write, a resume does not lose that write', { timeout: 600_000 }, async () => {
+  test('a restore that is killed at any step after a late write does not lose that write in a resume', {
+    timeout: 600_000,
+  }, async () => {
     for (let step = 3; ; step += STRIDE) {
       const { cluster, inputs, nodes } = await prepared();
       const [write, kill] = [writeAfterBuild(cluster), killAt(step)];
@@ -187,7 +195,7 @@ describe.each([1, 3])('under BCM, one of %i members that was started by hand out
     expect(clusterIdsOf(cluster)).not.toEqual(oldIds);
   });
 
-  fixedTest('is started again if a write arrives meanwhile', async () => {
+  fixedTest('is started again if a write arrives during the restore', async () => {
     const { cluster, inputs } = await prepared();
     const oldIds = clusterIdsOf(cluster);
     const run = await runOn(cluster, 'restore-cluster', inputs, { ...ALLOW, at: writeAfterBuild(cluster) });

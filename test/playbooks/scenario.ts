@@ -9,36 +9,38 @@ export type MemberCount = 1 | 2 | 3 | 5;
 
 export interface Scenario {
   readonly playbook: string;
-  /** Tells it from other scenarios of the playbook with as many members. */
+  /** Distinguishes the scenario from others with the same playbook and number of members. */
   readonly variant?: string | undefined;
   /** How many voters the cluster has at first. */
   readonly members: MemberCount;
   /** The platforms that have the playbook and can be in this state; default `MANAGED`. */
   readonly platforms?: readonly PlatformName[];
-  /** Of etcd, if it matters. */
+  /** The version of etcd, if it matters. */
   readonly version?: string | undefined;
   /** Without BCM, only the in-memory cluster has an API server, and only if this is set. */
   readonly apiServer?: boolean;
-  /** Brings the healthy cluster into the state, and returns the inputs that only that state tells. */
+  /** Brings the healthy cluster into the scenario's state, and returns the inputs that depend on that state. */
   readonly prepare?: ((stage: Stage) => Promise<Inputs>) | undefined;
   readonly inputs?: Inputs;
   readonly allow?: readonly string[] | undefined;
 
-  /** It reaches its goal, with changes (the default) or without any; or it stops, says why, and has changed nothing. */
+  /**
+   * The run reaches its goal with changes (the default) or without any, or it stops with a reason and changes nothing.
+   */
   readonly end?: 'changes' | 'nothing to do' | { readonly exit: number; readonly says: RegExp } | undefined;
-  /** What a second run does, unless it finds nothing to do. With `no changes`, it may also refuse. */
+  /** The expected outcome of a second run, unless it finds nothing to do. With `no changes`, it may also refuse. */
   readonly again?: 'changes' | 'no changes' | undefined;
   /** The nodes of the voters at the end. */
   readonly voters: readonly string[];
-  /** Those of them that the platform runs, if the playbook leaves some stopped. */
+  /** The voters that the platform runs at the end, if the playbook leaves some stopped. */
   readonly running?: readonly string[] | undefined;
   /** The nodes whose members the command asks to stop, remove or replace although they are healthy. */
   readonly takes?: readonly string[];
-  /** The nodes whose old data lie aside at the end. */
+  /** The nodes whose old data have been moved aside at the end. */
   readonly aside?: readonly string[];
-  /** Set if no client can write through it, because there is no quorum or a snapshot replaces the data. */
+  /** Set if no client can write during the run, because there is no quorum or a snapshot replaces the data. */
   readonly withoutClient?: boolean;
-  /** Checks what else is so at the end. */
+  /** Makes additional checks of the final state. */
   readonly after?: (stage: Stage, inputs: Inputs) => Promise<void>;
 
   /** About how long it takes under BCM on a practice cluster with two cores, in seconds. */
@@ -48,15 +50,15 @@ export interface Scenario {
 }
 
 /**
- * The longest time without an acknowledged write, by what a playbook does. Measured by facts of etcd with a client like
- * ours: moving leadership 0.06–0.09 s, SIGTERM to a leader 0.09–0.20 s, adding, promoting, removing a follower ≤ 0.13 s
- * (one 0.52 s).
+ * The longest permitted time without an acknowledged write, by kind of playbook. Measured with a client like ours:
+ * moving leadership takes 0.06–0.09 s, SIGTERM to a leader 0.09–0.20 s, and adding, promoting or removing a follower at
+ * most 0.13 s (once 0.52 s).
  */
 export const LONGEST_GAP_MS = {
   /**
-   * No voter that is needed stops, and leadership is handed over before its holder does: less than an election takes that
-   * nobody prepared (2.1–2.8 s after a crash, 1.0–2.1 s after the removal of a leader). A write on its way to a node that
-   * goes down costs its line of the client 1 s, its time limit.
+   * No needed voter stops, and the leader hands over before it stops. The limit is below the time of an unplanned
+   * election (2.1–2.8 s after a crash, 1.0–2.1 s after the removal of a leader). A write to a node that is going down
+   * blocks one stream of the client for its timeout of 1 s.
    */
   calm: 2000,
   /**

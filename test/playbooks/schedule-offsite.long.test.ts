@@ -110,14 +110,17 @@ describe.runIf(hasPrograms)('copies off the site', () => {
     expect(await sh('find . -name escaped')).toBe('');
   });
 
-  test.each(COPY_CASES)('if $name, the script agrees with the rule', async ({ earlier, later, relation }) => {
-    const [identity, clusterId, revision] = earlier;
-    await leave('2020010100', `identity=${identity}\ncluster_id=${clusterId}\nrevision=${revision}\nhistory=first\n`);
-    const variables = `IDENTITY=${later[0]} CLUSTER_ID=${later[1]} REVISION=${later[2]}`;
-    expect((await runScript({ remote_keep: '1' }, variables)).exitCode).toBe(0);
-    const kept = relation === 'continues' ? [] : ['2020010100'];
-    expect([await daysIn('snapshots'), await daysIn('remote/etcd')]).toEqual([kept, kept]);
-  });
+  test.each(COPY_CASES)(
+    'if $name, the script prunes the earlier copy only if the later one continues it',
+    async ({ earlier, later, relation }) => {
+      const [identity, clusterId, revision] = earlier;
+      await leave('2020010100', `identity=${identity}\ncluster_id=${clusterId}\nrevision=${revision}\nhistory=first\n`);
+      const variables = `IDENTITY=${later[0]} CLUSTER_ID=${later[1]} REVISION=${later[2]}`;
+      expect((await runScript({ remote_keep: '1' }, variables)).exitCode).toBe(0);
+      const kept = relation === 'continues' ? [] : ['2020010100'];
+      expect([await daysIn('snapshots'), await daysIn('remote/etcd')]).toEqual([kept, kept]);
+    },
+  );
 
   test('a side file that cannot be read blocks no other copy, and a named copy needs no other side file', async () => {
     await runScript();
@@ -135,7 +138,7 @@ describe.runIf(hasPrograms)('copies off the site', () => {
     expect(await sh('cat calls')).not.toContain('*');
   });
 
-  test('a key of ssh can be the recipient', async () => {
+  test('an ssh key can be the recipient of the encryption', async () => {
     await sh('ssh-keygen -q -t ed25519 -N "" -C backup@example.com -f ssh-key');
     const options = completeOptions({ remote: 'offsite:etcd', recipient: await sh('cat ssh-key.pub') }, NO_OPTIONS);
     expect((await runScript(options)).exitCode).toBe(0);
@@ -157,7 +160,7 @@ describe.runIf(hasPrograms)('copies off the site', () => {
     expect([await daysIn('snapshots'), await daysIn('remote/etcd')]).toEqual([[], ['2020010100']]);
   });
 
-  test('the last of each day stays beside the newest, here and on the remote', async () => {
+  test('the last snapshot of each day is kept beside the newest ones, locally and on the remote', async () => {
     for (const hour of ['2020010106', '2020010206', '2020010212', '2020010506', '2020010512']) await leave(hour);
     expect((await runScript({ keep_days: '3', remote_keep: '1' })).exitCode).toBe(0);
     for (const folder of ['snapshots', 'remote/etcd'])

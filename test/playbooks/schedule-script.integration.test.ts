@@ -72,7 +72,7 @@ async function takeSnapshot(cluster = CLUSTER): Promise<{ readonly older: string
   return { older: snapshots.filter(name => name !== taken), stderr };
 }
 
-test('older snapshots of the same history are deleted', async () => {
+test("the schedule's script deletes older snapshots of the same history", async () => {
   await leave('etcd-etcd-20200101000000', historyOf({ ...CLUSTER, REVISION: '10' }));
   await leave('etcd-etcd-20200102000000', historyOf({ ...CLUSTER, REVISION: '20' }));
   expect(await takeSnapshot()).toEqual({ older: [], stderr: '' });
@@ -83,7 +83,7 @@ test.each([
   ['is of another cluster', historyOf({ ...CLUSTER, CLUSTER_ID: '12', REVISION: '10' })],
   ['has a higher revision', historyOf({ ...CLUSTER, REVISION: '51' })],
   ['cannot be examined', undefined],
-])('a snapshot that %s stays, and is named', async (_, history) => {
+])('the script keeps and names a snapshot that %s', async (_, history) => {
   const old = await leave('etcd-etcd-20200101000000', history);
   expect(await takeSnapshot()).toEqual({ older: [old], stderr: expect.stringContaining(old) });
 });

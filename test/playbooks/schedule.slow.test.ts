@@ -51,7 +51,7 @@ test('the new hosts of a restored cluster get the snapshot schedule', async () =
   expect(scheduleOn(cluster, 'node005')).toEqual({ ...scheduleOn(cluster, 'node001'), isActive: true });
 });
 
-test('an edited schedule is not passed on, and the run says so', async () => {
+test('a snapshot schedule that was edited by hand is not copied to new hosts, and the run says so', async () => {
   const cluster = await scheduledCluster({ voters: 1, platform: 'systemd' });
   cluster.machine('node001').disk.writeText(`/usr/local/sbin/${UNIT}.command`, 'two\nlines\n');
   const run = await runOn(cluster, 'migrate-member', { from: 'node001', to: 'node002' });
@@ -122,7 +122,7 @@ describe.each(['bcm', 'systemd', 'kubeadm'] as const)('on %s, running schedule-s
     expect(JSON.stringify(run.events)).toMatch(/keeps 200\. At the present size of the database, they need \d/);
   });
 
-  test('keeps the days, asks before it lowers them, and sends nothing unencrypted', async () => {
+  test('preserves keep_days, asks before it lowers the value, and refuses a remote without encryption', async () => {
     const { cluster } = await withFiveSnapshots();
     const again = (inputs: Readonly<Record<string, string | number>>, prompts: Prompts = {}) =>
       runOn(cluster, 'schedule-snapshots', inputs, { prompts });
@@ -135,7 +135,7 @@ describe.each(['bcm', 'systemd', 'kubeadm'] as const)('on %s, running schedule-s
     expect(options()).toMatch(/^keep_days=30$.*^remote=$/ms);
   });
 
-  test('has the service take the snapshot, and fails if that cannot', async () => {
+  test('takes a snapshot through the systemd service, and fails if the service does', async () => {
     const { cluster } = await withFiveSnapshots();
     const at: AtMoment = moment => {
       if ('job' in moment && moment.job.argv.some(word => word.endsWith('.failed'))) cluster.machine('node001').stop();

@@ -1,4 +1,4 @@
-// Shared storage on which root of a node is nobody.
+// Tests shared storage with root_squash, which maps a node's root to the user nobody.
 import { expect, test } from 'vitest';
 import { memoryCluster } from '../../src/memory-cluster/cluster.ts';
 import { runOn } from '../support/memory-cluster/runs.ts';

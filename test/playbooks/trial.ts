@@ -15,7 +15,10 @@ import { staged } from './staged.ts';
 
 /** Longer than BCM takes to act on a commit. */
 const SETTLE_S = 90;
-/** At once, while BCM still acts, or when the lock has expired and the snapshot is too old for the guard. */
+/**
+ * The resume comes at once, while BCM still acts, or after the lock has expired and the snapshot is too old for the
+ * guard.
+ */
 const PAUSES_S = [0, 0, 5, 30, 700];
 
 /** The run of a scenario that nothing interrupts. */
@@ -24,7 +27,7 @@ export interface Uninterrupted {
   readonly end: object;
   /** The moments at which it can be interrupted, by their numbers. */
   readonly moments: readonly number[];
-  /** Those of them right before and after a change. */
+  /** The moments directly before and after a change. */
   readonly nearChanges: readonly number[];
 }
 
@@ -105,8 +108,8 @@ export async function trial(scenario: Scenario, reference: Uninterrupted, seed: 
 }
 
 /**
- * Where a resume cannot know that nothing has changed, and so asks for the run's --allow again: the run never saw the cluster, or it has
- * written its lock, which raises the revision, and the journal does not show that yet.
+ * In these cases a resume cannot know that nothing has changed, and asks for the run's --allow again: the run never saw
+ * the cluster, or it has written its lock, which raises the revision, and the journal does not show that yet.
  */
 function cannotTellItsOwnDoing({ events, commands }: MemoryRun, isFirst: boolean): boolean {
   const has = (wanted: string): boolean => events.some(({ type }) => type === wanted);

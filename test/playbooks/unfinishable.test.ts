@@ -81,7 +81,7 @@ describe('a failure in the dry run after the first change', () => {
     expect(resumed.commands).toContainEqual(expect.stringMatching(/^node003: .*systemctl restart/));
   });
 
-  test('can be accepted', async () => {
+  test('does not refuse the run with --allow unfinishable', async () => {
     const run = await restartWith(ENDS_EARLY, ['unfinishable']);
     expect(run.outcome).toBe('failed');
     expect(run.commands.filter(command => command.includes('systemctl restart'))).toHaveLength(1);

@@ -1,4 +1,4 @@
-// What the shipped playbooks do where quorate itself writes and starts the units.
+// Tests the shipped playbooks on the platforms on which quorate itself writes and starts the units.
 import { describe, expect, test } from 'vitest';
 import { memoryCluster } from '../../src/memory-cluster/cluster.ts';
 import { statusOn } from '../../src/memory-cluster/status.ts';
@@ -7,7 +7,7 @@ import { runOn } from '../support/memory-cluster/runs.ts';
 const THREE = ['node001', 'node002', 'node003'];
 
 describe.each(['systemd', 'local'] as const)('on %s', platform => {
-  test('after an addition, the first member would join the others, and was not restarted for that', async () => {
+  test("extend-to-three updates the first member's initial-cluster settings without restarting it", async () => {
     const cluster = await memoryCluster({ voters: 1, platform });
     const first = cluster.machine('node001');
     const { server } = first;

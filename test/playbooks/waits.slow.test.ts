@@ -59,7 +59,7 @@ test('after a restart between two checks, only the uptime of the new process cou
   expect(await secondsOf(cluster, `${LOOK_AND_PAUSE}, ${WAIT}`, restart)).toBeOneOf([2, 3, 4, 5]);
 });
 
-test('a unit is steady for as long as it has been active', async () => {
+test('a unit counts as stable for the whole time that it has been active', async () => {
   const check = '{ systemd_check: { unit: etcd, stable_for: 30, count_proven: true }, delegate_to: node001 }';
   const cluster = await settled(3);
   cluster.machine('node001').stop(ETCD_UNIT);
@@ -83,7 +83,7 @@ test.each([
   ['is still reused after five minutes', 301, false, 1],
   ['is not reused after ten minutes', 601, false, 2],
   ['is not reused if it is gone', 10, true, 2],
-])('a snapshot %s', async (_, seconds, isDeleted, taken) => {
+])('with `reuse: true`, the earlier snapshot of etcd_snapshot %s', async (_, seconds, isDeleted, taken) => {
   const cluster = await settled(3);
   if (isDeleted) cluster.clock.after(9000, () => cluster.machine('headnode').disk.remove('/cm/shared/backup/etcd'));
   const tasks = `etcd_snapshot: {}, pause: { seconds: ${seconds} }, etcd_snapshot: { reuse: true }`;
@@ -128,7 +128,7 @@ test('the task that starts a learner does not ask it anything while it starts', 
   expect(commands.slice(started, awaited).filter(command => command.includes('etcdctl'))).toEqual([]);
 });
 
-test('the age of a voter counts although its etcd did not answer earlier in the run', async () => {
+test("extend-to-three counts a voter's uptime as stable, although its etcd did not answer earlier in the run", async () => {
   const { events } = await runOn(await settled(1), 'extend-to-three', { nodes: ['node001', 'node002', 'node003'] });
   const waits = events.filter(
     ({ type, where }) => type === 'ended' && where.name === 'Wait until the voters are stable',
@@ -156,14 +156,17 @@ test('an addition ends within a minute, with the cause, if etcd keeps failing', 
 test.each([
   ['systemd', 10, 40],
   ['bcm', 10, 40],
-] as const)('under %s, the wait for that learner ends after %d to %d s', async (platform, least, most) => {
-  const cluster = await memoryCluster({ platform, voters: 2 });
-  await addOnFullDisk(cluster);
-  const startMs = cluster.clock.now();
-  const wait = '- hosts: node001\n  tasks: [wait_for_learner: { peer_url: "https://10.141.0.3:2380", stall: 600 }]\n';
-  expect((await runOn(cluster, wait)).error).toMatchObject({ code: 'stalled', message: NO_SPACE });
-  expect(cluster.clock.now() - startMs).toSatisfy(ms => ms >= least * 1000 && ms < most * 1000);
-});
+] as const)(
+  'under %s, wait_for_learner fails for a learner with a full disk after %d to %d s',
+  async (platform, least, most) => {
+    const cluster = await memoryCluster({ platform, voters: 2 });
+    await addOnFullDisk(cluster);
+    const startMs = cluster.clock.now();
+    const wait = '- hosts: node001\n  tasks: [wait_for_learner: { peer_url: "https://10.141.0.3:2380", stall: 600 }]\n';
+    expect((await runOn(cluster, wait)).error).toMatchObject({ code: 'stalled', message: NO_SPACE });
+    expect(cluster.clock.now() - startMs).toSatisfy(ms => ms >= least * 1000 && ms < most * 1000);
+  },
+);
 
 test('a wait that does not tolerate a failed unit names the cause too', async () => {
   const cluster = await memoryCluster({ voters: 2 });

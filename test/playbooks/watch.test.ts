@@ -22,14 +22,14 @@ async function secondsOfLastTask(cluster: MemoryCluster, text: string, options?:
   return Math.floor(events.findLast(event => event.type === 'ended').durationMs / 1000);
 }
 
-describe.each(['bcm', 'systemd', 'kubeadm'] as const)('on %s', platform => {
+describe.each(['bcm', 'systemd', 'kubeadm'] as const)('the background watch of the members on %s', platform => {
   async function settled(): Promise<MemoryCluster> {
     const cluster = await memoryCluster({ platform, voters: 3 });
     await cluster.pass(60);
     return cluster;
   }
 
-  test('time in which other tasks run counts, because the members are read each second', async () => {
+  test('time in which other tasks run counts toward `stable_for`, because the members are read each second', async () => {
     const cluster = await settled();
     const lookedAtMs: number[] = [];
     const at = (moment: Moment) => {
@@ -62,7 +62,7 @@ describe.each(['bcm', 'systemd', 'kubeadm'] as const)('on %s', platform => {
     expect(await secondsOfLastTask(cluster, pausingFor(10))).toBeOneOf([4, 5, 6]);
   });
 
-  test('a member that is down is not asked by the watch, and costs the others none of their time', async () => {
+  test('the watch skips a member that is down, and still counts the stable time of the others', async () => {
     const cluster = await settled();
     const machine = cluster.machine(cluster.healthyVoters.findLast(one => one !== leadingServer(cluster)).host.name);
     const remove = `etcdctl_member: { peer_url: "${peerUrlOf(cluster, machine.name)}", state: absent }`;
@@ -81,7 +81,7 @@ describe.each(['bcm', 'systemd', 'kubeadm'] as const)('on %s', platform => {
     expect(commands.filter(isLook).length).toBeLessThan(320);
   });
 
-  test('a playbook that counts no earlier time is not watched', async () => {
+  test('the watch does not run for a playbook that never counts earlier time toward `stable_for`', async () => {
     const { commands } = await runOn(await settled(), playbook('etcd_status: {}, pause: { seconds: 10 }'));
     expect(commands.filter(isLook)).toEqual([]);
   });

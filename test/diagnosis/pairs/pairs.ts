@@ -80,7 +80,7 @@ async function knownCluster(platform: PlatformName, voters: number): Promise<[Me
   return [cluster, stage];
 }
 
-/** In any database or snapshot on a disk that can still be reached. */
+/** Considers every database and snapshot on a disk that can still be reached. */
 function newestSurvivingKeys(
   cluster: MemoryCluster,
   stage: Stage,

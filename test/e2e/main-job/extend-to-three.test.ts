@@ -83,7 +83,7 @@ describeOnLab('extend-to-three, cmsh strict', () => {
     expect(await members(lab)).toEqual(['node001 started learner=false']);
   });
 
-  test('--check changes nothing, and tells every step that the run then makes', async () => {
+  test('--check changes nothing, and lists every step that the real run then makes', async () => {
     const checked = await lab.exec('headnode', [...RUN, '--check', '--json']);
     expect(checked.exitCode).toBe(0);
     const { steps } = lastOf(eventsOf(checked.stdout), 'planned-changes');

@@ -24,14 +24,14 @@ async function hashesWith(revision: number | undefined): Promise<readonly number
   return (await readHashes(client, voters))?.map(({ hash }) => hash);
 }
 
-test('a voter that has applied everything and has a lower revision does not hold the same data', async () => {
+test('the hash comparison reports different data for a voter that has applied everything but has a lower revision', async () => {
   expect(await hashesWith(40)).toEqual([50, 50, 40]);
 });
 
-test('a voter that was only behind is compared at the revision that it had', async () => {
+test('the hash comparison uses the earlier revision of a voter that was only behind', async () => {
   expect(await hashesWith(50)).toEqual([40, 40, 40]);
 });
 
-test('a voter that is behind and cannot be read is not compared', async () => {
+test('the hash comparison skips a voter that is behind and cannot be read', async () => {
   expect(await hashesWith(undefined)).toBeUndefined();
 });

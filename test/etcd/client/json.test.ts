@@ -21,7 +21,7 @@ test('parseEtcdJson reads the largest 64-bit ID', () => {
 test("missing fields in etcd's JSON are read as empty values", () => {
   const nothing = mapIn(parseEtcdJson('{}'));
   expect([textIn(nothing.a), numberIn(nothing.b), listIn(nothing.c)]).toEqual(['', 0, []]);
-  // etcdctl 3.6 prints null where no endpoint answers.
+  // etcdctl 3.6 prints null if no endpoint answers.
   expect(listIn(parseEtcdJson('null'))).toEqual([]);
 });
 

@@ -23,7 +23,7 @@ test.each([
 });
 
 test.each(['bcm', 'systemd', 'kubeadm'])(
-  'on %s, nobody waits for an election if most voters are stopped',
+  'on %s, reading the cluster does not wait for an election if most voters are stopped',
   async platform => {
     const cluster = await memoryCluster({ voters: 3, platform });
     for (const node of ['node002', 'node003']) await stopForGood(cluster, node);

@@ -10,7 +10,7 @@ const access = { module: 'etcd/kube-default' };
 const START_MS = Date.UTC(2026, 10, 26, 3);
 const decimal = (hex: string) => BigInt(`0x${hex}`).toString();
 
-/** The little of etcd that a lock needs: one key, leases by their IDs. Shared by the runs of a test. */
+/** A minimal fake of etcd for the lock: one key, and leases by their IDs. The runs of a test share it. */
 class FakeEtcd {
   key: { value: string; lease: string; revision: number } | undefined;
   revision = 5;
@@ -18,7 +18,7 @@ class FakeEtcd {
   readonly renewed: string[] = [];
   /** The hosts on which etcdctl was asked about the lock. */
   readonly askedOn = new Set<string>();
-  /** Under the alarm NOSPACE it writes neither keys nor leases, but roles. */
+  /** Under the alarm NOSPACE, etcd writes neither keys nor leases, but still writes roles. */
   full = false;
   readonly roles = new Set<string>();
   /** False for a user who may not see or change roles. */
@@ -139,7 +139,7 @@ describe('the lock on a membership', () => {
     await etcdLock(owner('second')).take(host, access);
   });
 
-  test('is renewed while it is held, and not after it', async () => {
+  test('is renewed while it is held, and not after its release', async () => {
     const etcd = new FakeEtcd();
     const clock = new ManualClock(START_MS);
     const held = await etcdLock(owner('first')).take(hostOf(etcd, clock), access);
@@ -151,7 +151,7 @@ describe('the lock on a membership', () => {
     expect(etcd.renewed).toHaveLength(3);
   });
 
-  test('that expired is taken again, unless somebody else has it by then', async () => {
+  test('is taken again after it has expired, unless another run holds it by then', async () => {
     const etcd = new FakeEtcd();
     const host = hostOf(etcd, new ManualClock(START_MS));
     const held = await etcdLock(owner('first')).take(host, access);

@@ -43,7 +43,7 @@ function scene(
   return cutOff(host, more.down ?? []);
 }
 
-/** The same, with hosts that cannot be reached. */
+/** Wraps a host so that the peers in `down` cannot be reached. */
 function cutOff(host: Host, down: readonly string[]): Host {
   return {
     ...host,
@@ -57,7 +57,7 @@ function cutOff(host: Host, down: readonly string[]): Host {
 }
 
 describe('readCluster', () => {
-  test('goes on with a host that answers where another cannot be reached', async () => {
+  test('uses a host that answers if another one cannot be reached', async () => {
     const { cluster, client } = await readCluster(
       scene({ node001: three, node002: three, node003: three }, { down: ['node001'] }),
       access,
@@ -67,7 +67,7 @@ describe('readCluster', () => {
     expect(cluster.leaderId).toBe(NODE1.id);
   });
 
-  test('says of each host why it could not be asked', async () => {
+  test('reports for each host why it could not be queried', async () => {
     const host = scene({ node001: three, node002: three }, { down: ['node001', 'node002'] });
     await expect(readCluster(host, access)).rejects.toMatchObject({
       code: 'unreachable',
@@ -75,7 +75,7 @@ describe('readCluster', () => {
     });
   });
 
-  test('waits for a host that does not answer once, and notices when it is back', async () => {
+  test('waits only once for an unresponsive host, and notices when it is back', async () => {
     const host = scene({ node001: three, node002: three });
     let isBack = () => {};
     const back = new Promise<void>(resolve => {
@@ -139,7 +139,7 @@ describe('readCluster', () => {
     }
   });
 
-  test('finds the cluster again where none of the hosts of before is a member any more', async () => {
+  test('finds the cluster again if none of its former hosts is still a member', async () => {
     const before: FakeCluster = { members: [NODE1, NODE2] };
     const stopped: FakeCluster = { members: [{ ...NODE1, down: true }] };
     const after: FakeCluster = { members: [NODE2] };
@@ -157,12 +157,12 @@ describe('readCluster', () => {
     expect((await readCluster(host, access)).client.probe.name).toBe('node001');
     const { cluster, client } = await readCluster(host, access);
     expect([client.probe.name, ...cluster.members.map(m => m.name)]).toEqual(['node002', 'node002']);
-    // Another cluster is not looked for there.
+    // Those hosts are not searched for another cluster.
     await expect(readCluster(host, { module: 'etcd/other' })).rejects.toThrow();
   });
 
   describe('if a read proves a quorum, but its host cannot reach the other members', () => {
-    /** It answers reads, and says of all others that they are down. */
+    /** node001 answers reads, and reports all other members as down. */
     const blind: FakeCluster = { members: [NODE1, { ...NODE2, down: true }, { ...NODE3, down: true }] };
     const blindAnswers = {
       ...etcdStubsOn('node001', blind),
@@ -205,7 +205,7 @@ describe('readCluster', () => {
         const peer = host.peer(name);
         if (name === 'node001') return peer;
         const read: Host['read'] = async command => {
-          // Until more time has passed than a denial alone is worth.
+          // The other hosts answer only after 4 s, long after node001 has reported that there is no quorum.
           while (host.clock.now() - startMs < 4000) await new Promise(resolve => setImmediate(resolve));
           return await peer.read(command);
         };
@@ -228,7 +228,7 @@ describe('readCluster', () => {
     expect((await readCluster(host, access)).cluster.leaderId).toBeUndefined();
   });
 
-  test('in check mode, changes that were assumed of another cluster are not seen', async () => {
+  test('ignores the changes that check mode has assumed for another cluster', async () => {
     const other = { module: 'etcd/other' };
     const elsewhere: Risk = { kind: 'membership', change: 'remove', member: { id: NODE1.id }, access: other };
     const host = scene({ node001: three }, { assumed: [elsewhere] });
@@ -241,7 +241,7 @@ describe('readCluster', () => {
     }
   });
 
-  test('in check mode, the changes that were assumed are seen', async () => {
+  test('includes the changes that check mode has assumed', async () => {
     const member = { name: 'node003', peerUrl: peerUrlOf('node003') };
     const risk = (change: 'add-learner' | 'promote' | 'remove', m = member): Risk => ({
       kind: 'membership',
@@ -260,7 +260,7 @@ describe('readCluster', () => {
       'node003 learner healthy',
     ]);
     expect(await seen(risk('add-learner'), risk('promote'))).toContain('node003 voter healthy');
-    // What a simulated run that was killed has added, and nothing has started yet.
+    // A member that a killed, simulated run has added, and that was never started.
     const unstarted: Risk = { kind: 'membership', change: 'add-learner', member, started: false, access };
     expect(await seen(unstarted)).toContain(' learner unknown');
     expect(await seen(risk('remove', { name: 'node002', peerUrl: peerUrlOf('node002') }))).toEqual([
@@ -278,7 +278,7 @@ describe('readCluster', () => {
     const begun: Risk = { kind: 'configuration', overlay: 'kube-default-etcd', starts: ['node002'] };
     expect(await seen(service('stop'), begun)).toContain('node002 voter healthy');
     expect(await seen(service('stop'), { ...begun, starts: ['node001'] })).toContain('node002 voter unhealthy');
-    // Without data of its own it does not start.
+    // The member does not start without data of its own.
     const wipe: Risk = { kind: 'service', effect: 'wipe', hosts: ['node002'], together: false, access };
     expect(await seen(wipe, begun)).toContain('node002 voter unhealthy');
     expect(await seen({ ...wipe, replaced: true }, begun)).toContain('node002 voter healthy');

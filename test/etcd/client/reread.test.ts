@@ -9,7 +9,7 @@ const LEARNER = { id: 'feed', name: 'node004', learner: true };
 const [before, access] = [{ members: [NODE1, NODE2, NODE3, LEARNER] }, { module: 'etcd/kube-default' }];
 const nodes = before.members.map(({ name }) => name);
 
-/** What the short look prints while the cluster is like this. */
+/** Returns the output of the single-command read for a cluster in this state. */
 function printed(cluster: FakeCluster): string {
   const answers = etcdStubsOn('node001', cluster);
   const text = (on: string[], words: string, seconds: number) =>
@@ -23,7 +23,7 @@ function printed(cluster: FakeCluster): string {
   ].join('\n');
 }
 
-/** The short look at a cluster that was like this. */
+/** Returns the single-command read for a cluster that was last seen in this state. */
 function shortLook({ members }: FakeCluster): string {
   const up = members.filter(({ down }) => !down);
   const urls = [up, up.filter(({ learner }) => !learner)].map(some => some.map(({ name }) => clientUrlOf(name)).join());
@@ -31,7 +31,7 @@ function shortLook({ members }: FakeCluster): string {
   return `sh -c ${withoutScriptNames(CLUSTER_LOOK)} look ${clientUrlOf('node001')} ${urls.join(' ')} /cm/etcdctl ${tls} --command-timeout=1s --write-out=json`;
 }
 
-/** A host whose answers can be replaced, also by promises. `asked` has the commands of the last look. */
+/** A host whose stubs can be replaced, also by promises. `asked` has the commands of the last read. */
 function watched(cluster: FakeCluster) {
   const answers = etcdStubsOn('node001', cluster);
   const { host } = scriptedHost({ hosts: { node001: { answers } }, groups: { etcd: ['node001'] } });
@@ -49,7 +49,7 @@ function watched(cluster: FakeCluster) {
   return { answers, asked, look };
 }
 
-/** Reads a cluster, and again after it has become like `now`. Returns how many commands the second look took. */
+/** Reads a cluster, changes it to `now`, and reads it again. Returns the number of commands of the second read. */
 async function readAgain(now: FakeCluster, first: FakeCluster = before, more = {}) {
   const { answers, asked, look } = watched(first);
   await look();
@@ -141,7 +141,7 @@ test('a member that hangs is not waited for again, and its late response counts 
   expect(asked).not.toContain(status);
   late.resolve(answer);
   await new Promise(resolve => setImmediate(resolve));
-  // Again too late for a short look.
+  // The response is again too late for the single-command read.
   answers[status] = new Promise(resolve => setTimeout(resolve, 20, answer));
   expect(healthOf(await look())).toEqual(['healthy', 'healthy', 'healthy']);
 });

@@ -42,7 +42,7 @@ function hostWithLearner(id: string): Host {
   };
 }
 
-test('a learner that tells its status neither with a login nor without one is seen healthy and in sync', async () => {
+test('a learner that refuses `endpoint status` with and without a login is still read as healthy and in sync', async () => {
   const { client, cluster } = await readCluster(hostWithLearner(NODE2.id), ACCESS);
   const learner = cluster.members.find(({ id }) => id === NODE2.id);
   expect(learner).toMatchObject({ health: 'healthy' });
@@ -55,7 +55,7 @@ test('a learner that tells its status neither with a login nor without one is se
   expect(progress && 'value' in progress && inSync(progress.value, 10)).toBe(true);
 });
 
-test('a learner of another cluster at its URL is not taken for it', async () => {
+test("a learner of another cluster that answers at the same URL is not mistaken for this cluster's learner", async () => {
   const client = await openClient(hostWithLearner('86faa095f0652791'), ACCESS);
   expect(await readStatus(client, [LEARNER_URL])).toEqual({ why: 'etcdserver: rpc not supported for learner' });
 });

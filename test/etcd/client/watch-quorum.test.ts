@@ -6,7 +6,7 @@ import { etcdStubsOn, NODE1, NODE2, NODE3 } from '../../support/etcd-stubs.ts';
 
 const members = [NODE1, NODE2, NODE3];
 
-/** node001 after a look at the healthy cluster; from then on, the members in `down` don't answer. */
+/** Returns node001 after it has read the healthy cluster. From then on, the members in `down` don't answer. */
 async function restarting(down) {
   const hosts = Object.fromEntries(members.map(({ name }) => [name, { answers: etcdStubsOn(name, { members }) }]));
   const { host } = scriptedHost({ name: '', params: {}, hosts, groups: { etcd: Object.keys(hosts) }, expect: {} });

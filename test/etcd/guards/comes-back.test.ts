@@ -43,7 +43,7 @@ test.each<[string, string, (machine: Machine) => unknown]>([
 test.each<[string, (machine: Machine) => unknown]>([
   ['is not started at boot', ({ enabledUnits }) => enabledUnits.clear()],
   ['has a new, valid setting', dropIn('Environment=ETCD_SNAPSHOT_COUNT=5000')],
-])('a member that %s is restarted', async (_, change) => {
+])('the guard permits the restart of a member that %s', async (_, change) => {
   expect((await run(await clusterAfter(change), RESTART)).error).toBeUndefined();
 });
 

@@ -28,13 +28,16 @@ function located(risk, answers, on = 'headnode') {
 }
 
 describe('the cluster of a change', () => {
-  test.each([[{}], [first.access]])('is that of the affected host, whatever the task names: %j', async access => {
-    expect(await located(stop(['node004'], access), { node004: secondModule })).toEqual([
-      stop(['node004'], second.access),
-    ]);
-  });
+  test.each([[{}], [first.access]])(
+    'is the cluster of the affected host, whatever the task names: %j',
+    async access => {
+      expect(await located(stop(['node004'], access), { node004: secondModule })).toEqual([
+        stop(['node004'], second.access),
+      ]);
+    },
+  );
 
-  test('is one for each host, if they belong to several', async () => {
+  test('is determined for each host if the hosts belong to several clusters', async () => {
     expect(await located(stop(['node001', 'node004']), { node004: secondModule })).toEqual([
       stop(['node001'], first.access),
       stop(['node004'], second.access),

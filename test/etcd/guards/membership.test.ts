@@ -160,7 +160,7 @@ describe('a package that restarts etcd', () => {
   });
 });
 
-describe('adding a member', () => {
+describe("the guard's verdict: adding a member", () => {
   test('to one healthy voter is safe, and nothing is waited for', async () => {
     const { verdict, sleptMs } = await judge({ risk: add, phases: [[1, one]] });
     expect(verdict).toMatchObject({ kind: 'safe', before: { voters: 1 }, after: { learners: 1, spareVoters: 0 } });
@@ -215,7 +215,7 @@ describe('adding a member', () => {
   });
 });
 
-describe('a promotion', () => {
+describe("the guard's verdict: a promotion", () => {
   test('of a learner that is in sync is safe', async () => {
     const { verdict } = await judge({ risk: promote, phases: [[1, twoAndLearner]] });
     expect(verdict).toMatchObject({ kind: 'safe', before: { spareVoters: 0 }, after: { voters: 3, spareVoters: 1 } });
@@ -275,8 +275,8 @@ describe('a promotion', () => {
   });
 });
 
-describe('a stop', () => {
-  test('of all voters at once, with a fresh snapshot, interrupts', async () => {
+describe("the guard's verdict: a stop", () => {
+  test('of all voters at once, with a fresh snapshot, is `interrupts`', async () => {
     const { verdict } = await judge({
       risk: service('restart', 'node001'),
       phases: [[1, one]],
@@ -376,14 +376,14 @@ describe('a stop', () => {
   });
 });
 
-describe('the leader', () => {
-  test('is not stopped while another voter could lead', async () => {
+describe('the guard on leadership and alarms', () => {
+  test('refuses to stop the leader while another voter could lead', async () => {
     const { verdict } = await judge({ risk: service('stop', 'node001'), phases: [[1, three]] });
     expect(verdict).toMatchObject({ kind: 'refused', allowName: 'leader' });
     expect(verdict.next).toMatch(/^move leadership first: etcd_move_leader with away_from: node001/);
   });
 
-  test('is stopped after its lead was moved, in check mode too', async () => {
+  test('permits stopping the former leader after leadership was moved, in check mode too', async () => {
     const { verdict } = await judge({
       risk: service('stop', 'node001'),
       phases: [[1, three]],
@@ -396,13 +396,13 @@ describe('the leader', () => {
   test.each([
     [1, { kind: 'fragile' }],
     [2, { kind: 'refused', allowName: 'alarm' }],
-  ])('may restart under the alarm NOSPACE, and not under CORRUPT (%i)', async (kind, expected) => {
+  ])("permits a voter's restart under the alarm NOSPACE, but not under CORRUPT (%i)", async (kind, expected) => {
     const alarmed = { ...three, alarms: [{ member: 'node003', kind }] };
     const { verdict } = await judge({ risk: service('restart', 'node002'), phases: [[1, alarmed]] });
     expect(verdict).toMatchObject(expected);
   });
 
-  test('restarts with all others, where nobody is left to lead', async () => {
+  test('permits restarting the leader together with all other voters, because none is left to lead', async () => {
     const members = [NODE1, NODE2, NODE3].map(({ id }) => `${id}:voter`).sort();
     const { verdict } = await judge({
       risk: service('restart', 'node001', 'node002', 'node003'),
@@ -413,7 +413,7 @@ describe('the leader', () => {
   });
 });
 
-describe('a change by somebody else', () => {
+describe('a membership change by somebody else', () => {
   const known = async (cluster: FakeCluster, ...since: readonly MembershipRisk[]): Promise<KnownMembership> => {
     const { seen } = await judge({ risk: service('restart', 'node009'), phases: [[1, cluster]] });
     if (!seen) throw new Error('nothing was seen');
@@ -445,7 +445,7 @@ describe('a change by somebody else', () => {
     expect(verdict.allowName).not.toBe('cluster-changed');
   });
 
-  test("is seen beside the run's own", async () => {
+  test('is detected even if the run has made a change of its own', async () => {
     const { verdict } = await judge({
       risk: service('stop', 'node002'),
       phases: [[1, { members: [NODE1, { ...NODE3, learner: true }] }]],
@@ -527,7 +527,7 @@ describe('a change with several risks', () => {
       { members: [NODE1, { ...NODE2, down: true }, { ...NODE3, down: true }] },
       ['quorum-lost'],
     ],
-  ])('is refused for each of them: %s', async (_, risk, cluster, expected) => {
+  ])('is refused for each of its risks: %s', async (_, risk, cluster, expected) => {
     expect(names(await judge({ risk, phases: [[9, cluster]] }))).toEqual(expected);
   });
 });

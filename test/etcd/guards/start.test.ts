@@ -74,7 +74,7 @@ test.each<[string, Risk, ScriptedHost, ScriptedHost?]>([
   expect(await refusalsOn(risk, node003, node001)).toEqual([]);
 });
 
-test('settings that cannot be read are not taken for harmless', async () => {
+test('the guard against bootstrapping a new cluster does not treat unreadable settings as harmless', async () => {
   expect(await refusalsOn(start, { answers: { [SETTINGS_COMMAND]: { code: 127 } } })).toMatchObject([
     { name: 'unseen' },
   ]);
@@ -83,14 +83,17 @@ test('settings that cannot be read are not taken for harmless', async () => {
 test.each([
   ['the unit that BCM replaces', { flags: ['--data-dir=/data'] }, []],
   ['a drop-in, which stays', { flags: [], variables: ['ETCD_DATA_DIR=/data'] }, ['new-cluster']],
-])("the data are where BCM's role expects them, and an empty directory is named by %s", async (_, etcd, refusals) => {
-  const restored = { [dataCommand('/var/lib/etcd')]: dataPrinted({ memberId: 'a3', clusterId: 'c1' }) };
-  const hosts = {
-    node001: host({ flags: [ALL, '--initial-advertise-peer-urls=https://10.141.0.1:2380'] }),
-    node003: { answers: { ...host(etcd, false).answers, ...restored } },
-  };
-  const scene = scriptedHost({ name: '', params: {}, hosts, groups: { etcd: Object.keys(hosts) }, expect: {} });
-  const dataPathsOn = async () => ({ dataDir: '/var/lib/etcd', walDir: '/var/lib/etcd/member/wal' });
-  const found = await startRefusals({ risk: { ...newRole, ...byBcm() } }, { probe: { ...scene.host, dataPathsOn } });
-  expect(found.map(({ name }) => name)).toEqual(refusals);
-});
+])(
+  'the start guard judges the data directory that will be in effect, if an empty one is named by %s',
+  async (_, etcd, refusals) => {
+    const restored = { [dataCommand('/var/lib/etcd')]: dataPrinted({ memberId: 'a3', clusterId: 'c1' }) };
+    const hosts = {
+      node001: host({ flags: [ALL, '--initial-advertise-peer-urls=https://10.141.0.1:2380'] }),
+      node003: { answers: { ...host(etcd, false).answers, ...restored } },
+    };
+    const scene = scriptedHost({ name: '', params: {}, hosts, groups: { etcd: Object.keys(hosts) }, expect: {} });
+    const dataPathsOn = async () => ({ dataDir: '/var/lib/etcd', walDir: '/var/lib/etcd/member/wal' });
+    const found = await startRefusals({ risk: { ...newRole, ...byBcm() } }, { probe: { ...scene.host, dataPathsOn } });
+    expect(found.map(({ name }) => name)).toEqual(refusals);
+  },
+);

@@ -12,7 +12,7 @@ const member = (n: number, more: Partial<Member> = {}): Member => ({
 });
 
 describe('members', () => {
-  test('the fingerprint is the same in any order, and another after a promotion', () => {
+  test('the fingerprint does not depend on the order of the members, and changes with a promotion', () => {
     const [a, b] = [member(1), member(2, { role: 'learner' })];
     expect(fingerprint([a, b])).toBe('a1:voter a2:learner');
     expect(fingerprint([b, a])).toBe(fingerprint([a, b]));

@@ -44,7 +44,7 @@ test('an intact database file is read completely', async () => {
   expect(await readContents(fileOf(REAL), ALL)).toMatchObject({ keys: 447, revision: 14 });
 });
 
-test('damage anywhere is refused or goes unnoticed, and never causes another error or a loop', async () => {
+test('the database reader rejects or overlooks damage anywhere, but never crashes or loops', async () => {
   const pageCount = Math.floor(REAL.length / PAGE_BYTES);
   const page = fc.oneof(fc.nat(1), fc.nat(pageCount - 1));
   // Most of the structure is at the beginning of a page.
@@ -64,7 +64,7 @@ test('damage anywhere is refused or goes unnoticed, and never causes another err
   expect(outcomes.size).toBe(2);
 });
 
-test('a file that is cut anywhere in its pages is refused', async () => {
+test('the database reader rejects a file that is truncated anywhere in its pages', async () => {
   const usedBytes = Number(REAL.readBigUInt64LE(56)) * PAGE_BYTES;
   await fc.assert(
     fc.asyncProperty(fc.nat(usedBytes - 1), async length => {
@@ -73,14 +73,14 @@ test('a file that is cut anywhere in its pages is refused', async () => {
   );
 });
 
-test('a branch that leads back to itself is refused', async () => {
+test('the database reader rejects a branch page that points back to itself', async () => {
   const bytes = Buffer.from(REAL);
   for (let at = 0; at + PAGE_BYTES <= bytes.length; at += PAGE_BYTES)
     if (bytes.readUInt16LE(at + 8) === 1) bytes.writeUInt32LE(at / PAGE_BYTES, at + 24);
   await expect(readContents(fileOf(bytes), ALL)).rejects.toThrow(/is used twice/);
 });
 
-test('the table of keys finds the last change of each, in whatever order they come', () => {
+test('the table of keys finds the last change of each key, in any order of the changes', () => {
   const change = fc.record({ name: fc.nat(2000), size: fc.nat(5), isDeletion: fc.boolean(), order: fc.nat() });
   fc.assert(
     fc.property(fc.array(change, { maxLength: 3000, size: 'max' }), drawn => {
@@ -115,7 +115,7 @@ test.each([
   expect(objectPlaceOf(key)).toEqual({ resource, namespace });
 });
 
-test('different keys never look the same', () => {
+test('different keys are never displayed as the same string', () => {
   const keys = ['a\n', 'a\\x0a', 'a\xff', 'a\\xff', Buffer.from('aÿ').toString('latin1')];
   expect(keys.map(keyText)).toEqual(['a\\x0a', 'a\\x5cx0a', 'a\\xff', 'a\\x5cxff', 'aÿ']);
 });
@@ -152,13 +152,16 @@ test.each([
   ['default', 'k8s\0\n\x0f\n\x02v1\x12\tNamespace', ['widgets.example.com', 'namespaces']],
   ['kube-system', 'k8s:enc:aescbc:v1:key:', ['widgets.example.com', 'namespaces']],
   ['shop', '{"kind":"Namespace"}', []],
-])('under another prefix, the namespace %s with the value %j reveals %j', async (name, value, resources) => {
-  const file = databaseOf([
-    [`/k8s/one/namespaces/${name}`, value],
-    ['/k8s/one/example.com/widgets/shop/blue', '{}'.repeat(50)],
-  ]);
-  expect((await readContents(file, ALL)).resources.map(one => one.name)).toEqual(resources);
-});
+])(
+  'under a custom Kubernetes prefix, the namespace %s with the value %j makes readContents list %j',
+  async (name, value, resources) => {
+    const file = databaseOf([
+      [`/k8s/one/namespaces/${name}`, value],
+      ['/k8s/one/example.com/widgets/shop/blue', '{}'.repeat(50)],
+    ]);
+    expect((await readContents(file, ALL)).resources.map(one => one.name)).toEqual(resources);
+  },
+);
 
 test('a page of more than 64 MiB is read', async () => {
   const file = databaseOf([['a', 'b']], ['x'.repeat(2 ** 25)]);
@@ -173,12 +176,12 @@ test('all entries of a bucket are read, however deep its tree is', async () => {
   expect(await (await (await openBolt(fileOf(REAL).readAt))('key')).entries()).toHaveLength(count);
 });
 
-test.each([0, 1])('the other header counts if the header %i is torn', async page => {
+test.each([0, 1])('the database reader uses the other header page if the header %i is torn', async page => {
   const bytes = Buffer.from(REAL).fill(0xff, page * PAGE_BYTES + 32, page * PAGE_BYTES + 72);
   expect(await readContents(fileOf(bytes), ALL)).toMatchObject({ keys: 447 });
 });
 
-test('a database that is written while it is read is named as that, not as damaged', async () => {
+test('a database that is written while it is read is reported as changing, not as damaged', async () => {
   const bytes = Buffer.from(REAL.subarray(0, -32));
   const reading = unlessInUse(fileOf(bytes), { name: 'db', hasChecksum: false }, async () => {
     pagesOf(EMPTY_DATABASE).copy(bytes);

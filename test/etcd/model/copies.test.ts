@@ -15,10 +15,13 @@ function chosenAmong(...facts: readonly Facts[]): number | undefined {
   return 'doubt' in choice ? undefined : choice.ranked[0]?.takenMs;
 }
 
-test.each(COPY_CASES)('if $name, the choice is $chosen', ({ earlier, later, relation, chosen }) => {
-  expect(relationOf(copyOf(earlier, 0), copyOf(later, 1))).toBe(relation);
-  expect(chosenAmong(earlier, later)).toBe({ earlier: 0, later: 1, none: undefined }[chosen]);
-});
+test.each(COPY_CASES)(
+  'of an earlier and a later copy of the data, if $name, quorate chooses: $chosen',
+  ({ earlier, later, relation, chosen }) => {
+    expect(relationOf(copyOf(earlier, 0), copyOf(later, 1))).toBe(relation);
+    expect(chosenAmong(earlier, later)).toBe({ earlier: 0, later: 1, none: undefined }[chosen]);
+  },
+);
 
 const RESTORED = REVISION_BUMP + 400;
 
@@ -108,7 +111,7 @@ test.each<[string, readonly Facts[], number | undefined]>([
   expect(chosenAmong(...facts)).toBe(position);
 });
 
-test('any fall of the revision on the same host is an empty start, and the choice says what it passed over', () => {
+test('the choice among copies treats a lower revision on the same host as an empty start, and lists what it skipped', () => {
   expect(chooseCopy([copyOf(['', '1', 400], 0, 'node001'), copyOf(['', '1', 390], 1, 'node001')])).toMatchObject({
     ranked: [{ revision: 400 }],
     passedOver: expect.stringMatching(/copy-1 \(revision 390\).*started empty/),

@@ -3,7 +3,8 @@ import type { Member } from '../../../src/etcd/model/cluster.ts';
 import { driftOf } from '../../../src/etcd/model/drift.ts';
 import { rowsOf } from './notation.ts';
 
-// A member: role, number and, after a slash, its ID (`?`: not known yet): `V1/a`. Its peer URL goes by its number.
+// Parses a member such as `V1/a`: voter (V) or learner (L), a number that determines the peer URL, and the ID after the
+// slash (`?` if it is not known yet).
 const table = `
   expected         | now              | drift
   -----------------|------------------|------------------------------------------------

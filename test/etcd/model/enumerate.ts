@@ -11,15 +11,16 @@ const KINDS: readonly { readonly role: Role; readonly health: Health }[] = [
   { role: 'learner', health: 'unknown' },
 ];
 
-/** All ways to write `total` or fewer as one number for each of `places`. */
+/** Enumerates all lists of `places` counts whose sum is at most `total`. */
 function* counts(places: number, total: number): Generator<readonly number[]> {
   if (places === 0) yield [];
   else for (let n = 0; n <= total; n += 1) for (const rest of counts(places - 1, total - n)) yield [n, ...rest];
 }
 
 /**
- * Every cluster of up to `size` members with at least one voter, and with as many learners as etcd 3.6 can be told to take, each
- * once: members of one kind can't be told apart, so a cluster is how many there are of each of the six kinds.
+ * Enumerates every cluster of up to `size` members with at least one voter and any number of learners, as etcd 3.6 can
+ * allow. Members with the same role and health are interchangeable, so a cluster is a count for each of those six
+ * kinds.
  */
 export function* clustersUpTo(size: number): Generator<readonly MemberState[]> {
   for (const count of counts(KINDS.length, size)) {
@@ -31,7 +32,7 @@ export function* clustersUpTo(size: number): Generator<readonly MemberState[]> {
   }
 }
 
-/** Every step on such a cluster, each once: of members of one kind the first ones are taken. */
+/** Enumerates every step on a cluster once. Among interchangeable members, it picks the first ones. */
 export function* stepsOn(members: readonly MemberState[]): Generator<MemberChange> {
   yield { kind: 'add-learner' };
   yield { kind: 'add-voter' };

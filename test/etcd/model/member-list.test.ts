@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { agreedList } from '../../../src/etcd/model/member-list.ts';
 
-/** `a: abc`: a tells that a, b and c are the voters; `a@y: abc` of another cluster than the others. */
+/** `a: abc` means that member a reports the voters a, b and c. In `a@y: abc`, a belongs to another cluster, y. */
 function told(text: string) {
   const [teller = '', list = ''] = text.split(': ');
   const [by = '', clusterId = 'x'] = teller.split('@');

@@ -31,7 +31,7 @@ test("a voter is not finished without a role, or in the learners' or the trial o
   expect(breaking(facts => facts.entry !== 'voter' || !isTransient(facts) || needsRole(facts))).toEqual([]);
 });
 
-test('no member is started on the data of another member or cluster', () => {
+test('the table of node states never starts a member on the data of another member or cluster', () => {
   const keepsOldData = (facts: NodeFacts): boolean => {
     const { toVoter, withoutQuorum = toVoter } = rowOf(facts);
     const hasOldData = facts.data === 'removed' || facts.data === 'foreign';
@@ -40,7 +40,7 @@ test('no member is started on the data of another member or cluster', () => {
   expect(breaking(facts => !keepsOldData(facts))).toEqual([]);
 });
 
-test('data are moved aside only after a running etcd was stopped', () => {
+test('the table of node states moves data aside only after it has stopped a running etcd', () => {
   const movesOpenData = (facts: NodeFacts): boolean =>
     [rowOf(facts).toVoter, rowOf(facts).toFree].some(
       steps => steps.includes('set-data-aside') && !steps.slice(0, steps.indexOf('set-data-aside')).includes('stop'),

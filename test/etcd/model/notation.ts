@@ -15,7 +15,7 @@ export function membersIn(text: string): readonly MemberState[] {
     }));
 }
 
-/** `promote d`, `restart a,b together`, `add-learner`. */
+/** Parses a step such as `promote d`, `restart a,b together` or `add-learner`. */
 export function stepIn(text: string): MemberChange {
   const [kind = '', ids = '', how] = text.split(' ');
   switch (kind) {

@@ -3,6 +3,7 @@ import { assessChange } from '../../../src/etcd/model/quorum-impact.ts';
 import { quorumStatusOf } from '../../../src/etcd/model/quorum-status.ts';
 import { membersIn, rowsOf, stepIn } from './notation.ts';
 
+// Members are called a, b, c … in order. V is a voter and L a learner; + is healthy, - unhealthy and ? unknown.
 // Margin: healthy voters beyond the quorum, before → at the worst moment of the step.
 const table = `
   members          | step                  | snapshot | verdict    | grounds         | margin

@@ -22,6 +22,8 @@ const inWords = (step: MembershipStep): string => {
   }
 };
 
+// Members are called a, b, c … in order. V is a voter and L a learner; + is healthy, - unhealthy and ? unknown.
+// The last column has the expected steps. `add` adds a learner (new-1, new-2 …), and `lead a` moves leadership to a.
 const table = `
   members                | leader | course
   -----------------------|--------|-------
@@ -48,7 +50,7 @@ const table = `
   V-                     |        | start a
 `;
 
-/** `leader` empty: none. */
+/** An empty `leader` means that the cluster has no leader. */
 const situation = (members: readonly MemberState[], leader: string): Situation =>
   leader === '' ? { members } : { members, leaderId: leader };
 
@@ -59,7 +61,7 @@ describe('the planned changes to full health', () => {
   });
 });
 
-/** A step as it is guarded. */
+/** Converts a step into the change that the guard assesses. */
 function guarded(step: Exclude<MembershipStep, { kind: 'move-leader' }>): MemberChange {
   return step.kind === 'start' ? { kind: 'restart', ids: step.ids, together: true } : step;
 }
@@ -70,7 +72,10 @@ const all = (members: readonly MemberState[], role: MemberState['role']): number
   members.filter(m => m.role === role).length;
 const hasQuorum = (members: readonly MemberState[]): boolean => alive(members, 'voter') * 2 > all(members, 'voter');
 
-/** What etcd itself takes (measured, 3.4 to 3.6): a learner at a time, and only while all voters are connected. */
+/**
+ * True if etcd accepts the step (measured on 3.4 to 3.6): one learner at a time, and only while all voters are
+ * connected.
+ */
 function etcdTakes(members: readonly MemberState[], step: MembershipStep): boolean {
   if (step.kind === 'start') return true;
   if (!hasQuorum(members)) return false;
@@ -90,7 +95,7 @@ function etcdTakes(members: readonly MemberState[], step: MembershipStep): boole
   }
 }
 
-/** Each cluster up to seven members, led by nobody and by each of its voters. */
+/** Every cluster of up to seven members, without a leader and with each voter as the leader. */
 function* situations(): Generator<Situation> {
   for (const members of clustersUpTo(7)) {
     yield { members };
@@ -98,7 +103,7 @@ function* situations(): Generator<Situation> {
   }
 }
 
-test('from every cluster with quorum allowed changes lead to full health', () => {
+test('the recovery plan leads every cluster with a quorum to full health by changes that the guard permits', () => {
   const wrong: string[] = [];
   let courses = 0;
   for (const start of situations()) {
@@ -136,7 +141,7 @@ test('without a quorum, the recovery plan begins by starting members, which the 
     const step = nextStep(start, wantedVoters(start));
     if (step?.kind !== 'start') throw new Error(`${JSON.stringify(start)}: ${JSON.stringify(step)}`);
     expect(assessChange(start.members, guarded(step), { snapshotFresh: false }).kind).toBe('safe');
-    // One after the other as well.
+    // Starting the members one at a time is safe too.
     for (const id of step.ids)
       expect(
         assessChange(start.members, { kind: 'restart', ids: [id], together: false }, { snapshotFresh: false }).kind,
@@ -145,7 +150,7 @@ test('without a quorum, the recovery plan begins by starting members, which the 
   expect(seen).toBeGreaterThan(500);
 });
 
-/** All that may be done to a cluster: of members of one kind, the first. */
+/** Lists all possible steps on a cluster. Among interchangeable members, it picks the first. */
 function stepsFrom(members: readonly MemberState[]): readonly Exclude<MembershipStep, { kind: 'move-leader' }>[] {
   const firsts = members.filter((m, i) => members.findIndex(o => o.role === m.role && o.health === m.health) === i);
   return [
@@ -156,7 +161,10 @@ function stepsFrom(members: readonly MemberState[]): readonly Exclude<Membership
   ];
 }
 
-/** The clusters from which steps that `may` lets through lead to healthy voters and no learner, by kinds of members. */
+/**
+ * Finds the clusters that can reach healthy voters and no learner by the steps that `may` permits. Clusters are
+ * identified by their kinds of members.
+ */
 function healable(
   may: (members: readonly MemberState[], step: Exclude<MembershipStep, { kind: 'move-leader' }>) => boolean,
 ): ReadonlySet<string> {

@@ -8,13 +8,13 @@ export type MembershipStep =
   | { readonly kind: 'start'; readonly ids: readonly string[] }
   | { readonly kind: 'move-leader'; readonly to: string };
 
-/** As much of a cluster as its planned changes depends on. */
+/** The part of a cluster's state on which its recovery plan depends. */
 export interface Situation {
   readonly members: readonly MemberState[];
   readonly leaderId?: string;
 }
 
-/** How many voters there are at the end: an odd number, and not one where members are being added to a single voter. */
+/** Returns the final number of voters: an odd number, and more than one if a learner is joining a single voter. */
 export function wantedVoters({ members }: Situation): number {
   const { voters } = quorumStatusOf(members);
   const joining = members.some(m => m.role === 'learner' && m.health !== 'unhealthy');
@@ -23,16 +23,16 @@ export function wantedVoters({ members }: Situation): number {
 }
 
 /**
- * The legal next change of a cluster that is to have `wanted` healthy voters and no learner; undefined where it has. A voter
- * that is down counts as lost: where it comes back, the planned changes are another one. With quorum no step lowers the spareVoters below
- * zero, and none is one that etcd itself refuses: adds and promotions come after the removal of what is down.
+ * Returns the next legal change towards `wanted` healthy voters and no learner, or undefined if that goal is reached. A
+ * voter that is down counts as lost; if it comes back, the plan changes. With a quorum, no step lowers spareVoters
+ * below zero, and etcd refuses none, because dead members are removed before any addition or promotion.
  */
 export function nextStep({ members, leaderId }: Situation, wanted: number): MembershipStep | undefined {
   const { voters, spareVoters } = quorumStatusOf(members);
   const down = members.filter(m => m.role === 'voter' && m.health !== 'healthy');
   const learners = members.filter(m => m.role === 'learner');
   if (voters === 0) return undefined;
-  // Nothing can be changed without quorum: only those that come back help.
+  // The membership cannot change without a quorum, so members have to be started first.
   if (spareVoters < 0) return { kind: 'start', ids: down.map(m => m.id) };
   const heir = members.find(m => m.role === 'voter' && m.health === 'healthy');
   if (heir && down.some(m => m.id === leaderId)) return { kind: 'move-leader', to: heir.id };
@@ -45,7 +45,7 @@ export function nextStep({ members, leaderId }: Situation, wanted: number): Memb
   return learner.health === 'healthy' ? { kind: 'promote', id: learner.id } : { kind: 'start', ids: [learner.id] };
 }
 
-/** What is there once a step went well. A learner that was added has yet to start. */
+/** Returns the state after a successful step. A learner that was added has yet to start. */
 export function afterStep({ members, leaderId }: Situation, step: MembershipStep): Situation {
   const keep = leaderId === undefined ? {} : { leaderId };
   switch (step.kind) {
@@ -62,13 +62,13 @@ export function afterStep({ members, leaderId }: Situation, step: MembershipStep
   }
 }
 
-/** One step of a course, and how the cluster stands after it. */
+/** One step of a recovery plan, and the state of the cluster after it. */
 export interface RecoveryStep {
   readonly step: MembershipStep;
   readonly after: QuorumStatus;
 }
 
-/** All steps to full health, in their order; empty where the cluster is there. */
+/** Returns the steps to full health in order, or none if the cluster is already healthy. */
 export function recoveryPlan(situation: Situation): readonly RecoveryStep[] {
   const wanted = wantedVoters(situation);
   const legs: RecoveryStep[] = [];

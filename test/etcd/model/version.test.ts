@@ -48,7 +48,7 @@ test.each([
   else expect(updateProblem(from, to)).toBeUndefined();
 });
 
-test('a member may go back while another one still runs the former minor version', () => {
+test('a member may be downgraded while another one still runs the former minor version', () => {
   expect(updateProblem('3.6.14', '3.5.33', ['3.6.14', '3.5.32'])).toBeUndefined();
   expect(updateProblem('3.6.14', '3.5.33', ['3.6.14', '3.6.14'])).toMatch(/older/);
 });

@@ -19,7 +19,7 @@ const written = Buffer.from(
   'base64',
 );
 
-/** As on the disk: etcd writes zeros ahead. */
+/** etcd preallocates its log, so the file ends in zeros. */
 const segment = (bytes: Uint8Array, more: readonly number[] = []): Uint8Array =>
   Uint8Array.from([...bytes, ...more, ...new Array<number>(512).fill(0)]);
 
@@ -45,7 +45,7 @@ describe("reading a member's WAL", () => {
     expect(readWal(NAME, segment(written, more))).toEqual({ ...who, lastIndex: 5, lastTerm: 3, term: 3, commit: 4 });
   });
 
-  test('an entry that a crash has torn does not count', () => {
+  test('ignores an entry that a crash has torn', () => {
     const firstSector = [
       0xe8, 3, 0, 0, 0, 0, 0, 0, 8, 2, 0x10, 1, 0x1a, 0xe1, 7, 8, 0, 0x10, 2, 0x18, 5, 0x22, 0xd8, 7,
     ];
@@ -79,7 +79,7 @@ describe("reading a member's WAL", () => {
   });
 });
 
-describe('the checksums', () => {
+describe('the WAL checksums', () => {
   const damageIn = (bytes: Uint8Array) =>
     findDamage(async (position, length) =>
       Buffer.from(segment(bytes).subarray(position, position + Math.min(length, 100))),

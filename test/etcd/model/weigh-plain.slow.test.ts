@@ -7,10 +7,10 @@ import { assessChange } from '../../../src/etcd/model/quorum-impact.ts';
 import type { MemberState } from '../../../src/etcd/model/quorum-status.ts';
 import { clustersUpTo, stepsOn } from './enumerate.ts';
 
-/** True where more than half of the votes are alive. */
+/** True if more than half of the voters are alive. */
 const decides = (votes: readonly boolean[]): boolean => votes.filter(v => v).length * 2 > votes.length;
 
-/** How many more votes may fail before no decision is possible; −n where n are missing. Found by trying. */
+/** Counts by trial how many more voters may fail before the quorum is lost. Returns −n if n voters are missing. */
 function spare(votes: readonly boolean[]): number {
   const alive = votes.filter(v => v).length;
   const dead = votes.length - alive;
@@ -27,7 +27,7 @@ function spare(votes: readonly boolean[]): number {
 const votesOf = (members: readonly MemberState[]): boolean[] =>
   members.filter(m => m.role === 'voter').map(m => m.health === 'healthy');
 
-/** All that `members` may look like while the step is under way or done. */
+/** Lists every state that `members` can be in during or after the step. */
 function moments(members: readonly MemberState[], step: MemberChange): boolean[][] {
   const without = (ids: readonly string[]) =>
     votesOf(members.map(m => (ids.includes(m.id) ? { ...m, health: 'unhealthy' } : m)));
@@ -65,7 +65,7 @@ function plainly(members: readonly MemberState[], step: MemberChange, snapshotFr
   if ((isAdd || isPromotion || (step.kind !== 'promote' && aliveVoterIn)) && !allAlive) return 'refused';
   // A learner is promoted only while it is alive.
   if (isPromotion && target.some(m => m.health !== 'healthy')) return 'refused';
-  // A cluster with quorum is not gone back from to a snapshot.
+  // A cluster with a quorum is never restored from a snapshot.
   if (step.kind === 'restore' && voterIn && before >= 0) return 'refused';
   // The data of a voter is not wiped while there is no quorum.
   if (step.kind === 'wipe' && voterIn && before < 0) return 'refused';
@@ -78,7 +78,7 @@ function plainly(members: readonly MemberState[], step: MemberChange, snapshotFr
 
 const ORDERED: readonly Health[] = ['healthy', 'unhealthy'];
 
-/** Every order of up to four members: that members of one kind can't be told apart is what the rest rests on. */
+/** Tries every order of up to four members, because the other tests assume that the order does not matter. */
 function* inEveryOrder(): Generator<readonly MemberState[]> {
   for (let size = 1; size <= 4; size += 1)
     for (let bits = 0; bits < 4 ** size; bits += 1) {
@@ -134,7 +134,7 @@ function differences(all: Iterable<Case>): { readonly compared: number; readonly
   return { compared, found: found.slice(0, 5) };
 }
 
-/** A second or two; the limit is for a machine that has much else to do. */
+/** This takes a second or two. The timeout allows for a busy machine. */
 const LIMIT_MS = 60_000;
 
 test('assessChange agrees with the reference implementation for all clusters of up to seven members', {
@@ -153,7 +153,7 @@ test('assessChange agrees with the reference implementation for any order of the
   expect(compared).toBeGreaterThan(30_000);
 });
 
-/** How the cluster stays once the step is over: who restarts is back, whatever else stops is not. */
+/** The lasting state after the step: restarted members are back, and other stopped members stay down. */
 function stays(members: readonly MemberState[], step: MemberChange): number {
   return step.kind === 'restart' ? spare(votesOf(members)) : Math.min(...moments(members, step).map(spareOrNone));
 }
@@ -172,7 +172,7 @@ test('assessChange refuses every step that would lose the quorum permanently', {
       lowering += 1;
       if (kind !== 'refused') wrong.push(JSON.stringify({ members, step, kind }));
     }
-    // For the time of a restart it may be so, where all voters are there to come back and a snapshot is at hand.
+    // The quorum may be lost during a restart, if all voters can come back and there is a fresh snapshot.
     const dips = step.kind === 'restart' && Math.min(...moments(members, step).map(spareOrNone)) < Math.min(0, before);
     const ready = snapshotFresh && votesOf(members).every(v => v);
     if (dips && kind !== (ready ? 'interrupts' : 'refused')) wrong.push(JSON.stringify({ members, step, kind }));

@@ -26,7 +26,7 @@ const settings = [
   'fault.noHeaders=true',
 ];
 
-describe.each(settings)('under %s', setting => {
+describe.each(settings)('cmsh_device under %s', setting => {
   const newStore = () => {
     const store = memoryStore(clusterState(['node001', 'node002', 'node003']));
     applySetting(store.state, setting);
@@ -52,10 +52,13 @@ describe.each(settings)('under %s', setting => {
     expect((await module.observe(host, params as never)).kind).toBe('same');
   });
 
-  it.each(['AUTO', ''])('takes the mode that a node has from its category for %j', async install_mode => {
-    const { host } = cmshHost(newStore());
-    expect((await module.observe(host, { ...given, install_mode } as never)).kind).toBe('same');
-  });
+  it.each(['AUTO', ''])(
+    'changes nothing if a node inherits the install mode %j from its category',
+    async install_mode => {
+      const { host } = cmshHost(newStore());
+      expect((await module.observe(host, { ...given, install_mode } as never)).kind).toBe('same');
+    },
+  );
 
   it('makes a node a data node, and leaves a head node alone', async () => {
     const store = newStore();
@@ -68,7 +71,7 @@ describe.each(settings)('under %s', setting => {
     expect((await module.observe(host, { ...params, node: 'headnode' } as never)).kind).toBe('same');
   });
 
-  it('answers an installer that asks late, and reboots the node no more', async () => {
+  it('answers a node installer that asks late for confirmation, without another reboot', async () => {
     const store = newStore();
     const at = device(store.state);
     if (at !== undefined) Object.assign(at.values, { status: 'INSTALLING', nextinstallmode: 'FULL' });
@@ -92,7 +95,7 @@ describe.each(settings)('under %s', setting => {
     expect(scripts.join('')).not.toContain('reboot');
   });
 
-  it('does not reboot where the commit lost the mode', async () => {
+  it('does not reboot if the commit has lost the install mode', async () => {
     const store = newStore();
     store.state.faults.commitLosesChange = true;
     const { host } = cmshHost(store);
@@ -104,7 +107,7 @@ describe.each(settings)('under %s', setting => {
     expect(store.state.boots.node003?.wanted ?? '').toBe('');
   });
 
-  it('says that BCM knows no such node', async () => {
+  it('fails for a node that BCM does not know', async () => {
     const { host } = cmshHost(newStore());
     await expect(module.observe(host, { ...given, node: 'node099' } as never)).rejects.toMatchObject({
       code: 'bcm-refused',

@@ -70,11 +70,11 @@ const settings = [
   'fault.noHeaders=true',
 ];
 
-describe.each(settings)('under %s', setting => {
+describe.each(settings)('cmsh_overlay under %s', setting => {
   const store = memoryStore(clusterState(['node001', 'node002']));
   applySetting(store.state, setting);
 
-  it('clones the overlay of 6.3 in one commit, as the article types it', async () => {
+  it("clones the overlay in one commit, as in section 6.3 of the vendor's article", async () => {
     const { first, commit, risks, again } = await converged(store, asLearner('node003'));
     expect(first).toMatchObject({
       kind: 'differs',
@@ -115,7 +115,7 @@ describe.each(settings)('under %s', setting => {
     expect((await observed(store, asLearner('node003'))).kind).toBe('same');
   });
 
-  it('moves the node between overlays in one commit (6.5), which restarts it alone', async () => {
+  it("moves a node between overlays in one commit (section 6.5), which restarts only that node's etcd", async () => {
     const { first, commit, risks, again } = await converged(store, moved('node003'));
     expect(first).toMatchObject({
       changes: [
@@ -136,13 +136,13 @@ describe.each(settings)('under %s', setting => {
     expect(overlay(store.state, 'kube-default-etcd')?.values.nodes).toEqual(['node001', 'node002', 'node003']);
   });
 
-  it('takes a node out (5.1), which stops it', async () => {
+  it('takes a node out of the overlay (section 5.1), which stops its etcd', async () => {
     const { risks, again } = await converged(store, overlays({ name: 'kube-default-etcd', nodes_absent: ['node002'] }));
     expect(risks[0]).toMatchObject({ effect: 'stop', hosts: ['node002'] });
     expect(again.kind).toBe('same');
   });
 
-  it('only appends where the learners overlay was kept', async () => {
+  it("only appends the node if the learners' overlay still exists", async () => {
     const { commit } = await converged(store, asLearner('node004'));
     expect(commit).toBe(`configurationoverlay\nuse ${LEARNERS}\nappend nodes node004\n..\ncommit\n`);
   });
@@ -171,7 +171,7 @@ describe.each(settings)('under %s', setting => {
       { effect: 'stop', hosts: ['node004'] },
       { kind: 'configuration', overlay: LEARNERS },
     ]);
-    // Some cmsh end well and have not removed anything.
+    // Some versions of cmsh report success without having removed anything.
     if (setting === 'profile=silent') expect(again.kind).toBe('differs');
     else expect(again).toMatchObject({ kind: 'same', result: { overlays: [{ exists: false }] } });
   });
@@ -209,7 +209,7 @@ describe('cmsh_overlay refuses', () => {
     });
   });
 
-  it('to guess where CMDaemon cannot be reached', async () => {
+  it('to guess if CMDaemon cannot be reached', async () => {
     const down = memoryStore(clusterState(['node001']));
     down.state.faults.notConnected = true;
     expect(await observed(down, asLearner('node003'))).toMatchObject({

@@ -34,7 +34,7 @@ const overlay = (state: State, name = 'kube-default-etcd') => {
 };
 const role = (state: State) => overlay(state).roles[0]?.values ?? {};
 
-/** A second one, of another etcd cluster or the same. */
+/** Adds a second overlay, for the same etcd cluster or another one. */
 function add(state: State, name: string, cluster: string, nodes: string[]) {
   const made = etcdHostRole();
   made.values.etcdcluster = cluster;
@@ -203,7 +203,7 @@ describe('members whose role does not come from the overlay by name', () => {
     expect(desiredUnits(store.state)).toEqual(units);
   });
 
-  it('a role with another data directory is not given up', async () => {
+  it('the hint does not advise unassigning a role that has another data directory', async () => {
     const { role_hint } = await site(state => ownRole(state, { spool: '/data/etcd' }));
     expect(role_hint).toMatch(/of the node node001 has other settings than that of kube-default-etcd/);
     expect(role_hint).not.toContain('unassign');
@@ -216,7 +216,7 @@ it('etcd_site returns the member names that the role defines', async () => {
 });
 
 it.each(['10.141.0', '10.142.0'])(
-  'of two networks, a new member gets an address in that of the members: %s',
+  "with two networks, etcd_site gives a new member an address in the members' network: %s",
   async network => {
     const { host } = cmshHost(memoryStore(clusterState(THREE, { site: ['second-network'] })));
     const stdout = settingsPrinted({
@@ -235,7 +235,7 @@ it.each(['10.141.0', '10.142.0'])(
   },
 );
 
-it('BCM tells the other addresses of the hosts in the inventory, without any of them being asked', async () => {
+it("the other addresses of the inventory's hosts are read from BCM, without contacting the hosts", async () => {
   const { host } = cmshHost(memoryStore(clusterState(THREE, { site: ['second-network'] })));
   const listed = new Map([
     ['node003', 'node003'],

@@ -69,7 +69,7 @@ describeOnLab('restore-keys', () => {
     expect((await plan('/odd/', true)).planned).toMatchObject({ create_count: 0, overwrite_count: 0 });
   });
 
-  test('keys that exist, had a lease, were deleted before the snapshot or are its own are left out', async () => {
+  test('keys that exist, had a lease, were deleted before the snapshot or belong to quorate are not restored', async () => {
     const [, lease] = (await etcd.etcdctl('lease', 'grant', '600')).split(' ');
     await etcd.etcdctl('put', `--lease=${lease}`, 'q/leased', 'old');
     await etcd.put(['q/gone', 'q/exists', 'q/deleted', 'quorate/identity'].map(key => [key, 'old']));

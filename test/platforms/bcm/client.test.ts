@@ -28,7 +28,7 @@ async function headNode({ site = [], version = '$&' } = {}) {
 }
 
 test.each([{}, { site: ['cmsh-forms'] }, { version: 'Version Information\n-----\n$&\nCMDaemon  2.2' }])(
-  'simultaneous queries share a process, and doctor records each by itself: %j',
+  'simultaneous cmsh queries share a process, and doctor records each query separately: %j',
   async options => {
     const { ask, scripts, transcript } = await headNode(options);
     expect(await ask(QUERIES)).toEqual(ANSWERS);
@@ -57,7 +57,7 @@ test.each([{}, { site: ['cmsh-goes-on'] }])(
   },
 );
 
-test('a later reading of a subject takes one process, and sees what has changed', async () => {
+test('a second CmshReading of the same subject needs only one process, and returns current values', async () => {
   const { bcm, head, scripts } = await headNode();
   const readInTurn = async () => {
     const cmsh = new CmshReading(head, 'cmsh', 'overlays');

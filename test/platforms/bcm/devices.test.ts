@@ -14,7 +14,7 @@ const HEAD = { name: 'headnode', ip: '10.141.255.254', category: '', kind: 'head
 const node = (n: number) => ({ name: `node00${n}`, ip: `10.141.0.${n}`, category: 'default', kind: 'node' });
 const ALL = [HEAD, ...[1, 2, 3, 4, 5].map(node)];
 
-/** What the practice cluster's cmsh answers, under a setting. */
+/** Returns the output of the practice cluster's cmsh under a setting. */
 async function answered(commands: readonly string[], setting: string): Promise<string> {
   const store = memoryStore(clusterState(['node001', 'node002']));
   applySetting(store.state, setting);
@@ -34,7 +34,7 @@ const SETTINGS = [
 
 describe('the list of devices', () => {
   for (const [at, { commands, parse }] of deviceQueries.entries()) {
-    it.each(SETTINGS)(`is read by way ${at + 1} under %s`, async setting => {
+    it.each(SETTINGS)(`is read by query method ${at + 1} under %s`, async setting => {
       expect(parse(await answered(commands, setting))).toEqual(ALL);
     });
   }
@@ -97,7 +97,7 @@ describe('the roles in effect', () => {
     text => expect(question.parse(text)).toBeUndefined(),
   );
 
-  it('are won by the highest priority', () => {
+  it('come from the source with the highest priority', () => {
     const role = (source: string, priority: number) => ({ role: 'Etcd::Host', from: 'overlay', source, priority });
     expect(winningRole([role('a', 500), role('b', 510), role('c', 250)], 'etcd::host')?.source).toBe('b');
     expect(winningRole([role('a', 500)], 'Storage')).toBeUndefined();

@@ -52,12 +52,12 @@ test.each([
   [['- **']],
   [['+ /var/lib/etcd.aside', '- /var/lib/*']],
   [['- /var/lib/*', '+ /var/lib/etcd.aside']],
-])('%j keeps what rsync keeps', rules => {
+])("the exclude list %j protects the same files in quorate's reader as in rsync", rules => {
   expect(keptByQuorate(rules)).toEqual(keptByRsync(rules));
 });
 
 test.each([[['- /var/**/db']], [['- /var/lib/[e]tcd']], [['+ /var/lib/[e]tcd', '- /var/lib/*']], [['- /var/*', '!']]])(
-  '%j is not understood, and so protects nothing',
+  'the unsupported exclude rule %j counts as protecting nothing',
   rules => {
     expect(keptByQuorate(rules)).toEqual([]);
   },

@@ -42,13 +42,13 @@ describe('problemIn', () => {
     ['Command not found: devcie', 'refused'],
     ['Illegal option: j', 'refused'],
     ['No such property: nods', 'refused'],
-  ])('sees %j with status 0, on either stream', (text, kind) => {
+  ])('detects the error %j despite exit code 0, on stdout or stderr', (text, kind) => {
     expect(said(text)?.kind).toBe(kind);
     expect(said('', 0, text)?.kind).toBe(kind);
     expect(said('', 1, text)?.kind).toBe(kind);
   });
 
-  it('tells what a failed validation complains of', () => {
+  it('returns the reason for a failed validation', () => {
     const table = [
       'Code  Field                    Message',
       '----- ------------------------ ----------------------------',
@@ -84,7 +84,7 @@ describe('problemIn', () => {
     expect(said('', code)).toEqual({ kind, message });
   });
 
-  it('does not take an event for a complaint', () => {
+  it('does not mistake a BCM event for an error', () => {
     expect(said('Tue Apr 5 12:37:13 2022 [notice] node003: Unable to find a reason')).toBeUndefined();
   });
 });

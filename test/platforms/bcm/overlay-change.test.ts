@@ -76,7 +76,7 @@ describe('an existing overlay', () => {
   });
 });
 
-it('a clone keeps priority and roles, and applies to nothing that was not asked for', () => {
+it('a cloned overlay keeps its priority and roles, and applies only to the requested nodes', () => {
   const after = wantedOverlay({ name: 'new', state: 'present', clone_from: 'etcd' }, undefined, ETCD);
   expect(after).toEqual({ ...ETCD, name: 'new', nodes: [], categories: [] });
   expect(commands({ name: 'new', before: undefined, after, clonedFrom: 'etcd' })).toEqual([
@@ -91,7 +91,7 @@ it('a clone keeps priority and roles, and applies to nothing that was not asked 
   ]);
 });
 
-it('all changes are one commit', () => {
+it('all changes to overlays go into one cmsh commit', () => {
   const other = { ...ETCD, name: 'other' };
   const lines = commands(
     step({ nodes_absent: ['node001'] }),

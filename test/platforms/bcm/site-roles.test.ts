@@ -51,7 +51,7 @@ async function inventoryOf(size: number, errorFor: (script: string) => string | 
 const commandsIn = (scripts: readonly string[]) => scripts.join('').split('\n').length;
 
 describe('a site with 2,000 nodes', () => {
-  test('gives its inventory for about as many commands as one with five', async () => {
+  test('needs about as many commands for its inventory as a site with five nodes', async () => {
     const [small, large] = [await inventoryOf(5), await inventoryOf(2000)];
     expect(large.hostsOf('etcd')).toEqual(MEMBERS);
     expect(large.hostsOf('default')).toHaveLength(2000);

@@ -8,7 +8,7 @@ import { versionInRelease, versionQuery } from '../../../src/platforms/bcm/versi
 import { cmshHost } from '../../support/cmsh-host.ts';
 
 describe('the version of BCM', () => {
-  it('is asked of cmsh', async () => {
+  it('is read from cmsh', async () => {
     const { host } = cmshHost(memoryStore(clusterState([], { bcmVersion: '11.0' })));
     const input = scriptText(versionQuery.commands);
     const { stdout } = await host.read(readCommand(invocation(INPUT_FILE, 'cmsh'), { input }));

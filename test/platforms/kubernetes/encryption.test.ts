@@ -21,4 +21,4 @@ test.each([
   'kind: Pod',
   'kind: EncryptionConfiguration\nresources: [',
   'kind: EncryptionConfiguration\nresources: [{providers: [null]}]',
-])('%j has no keys', text => expect(keysInConfig(text)).toEqual([]));
+])('the encryption configuration %j yields no keys', text => expect(keysInConfig(text)).toEqual([]));

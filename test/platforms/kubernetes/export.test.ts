@@ -1,4 +1,4 @@
-// What an export makes of the objects that an API server has returned.
+// Tests how an export transforms the objects that an API server has returned.
 import { expect, test } from 'vitest';
 import { parseAllDocuments } from 'yaml';
 import { exportOf } from '../../../src/platforms/kubernetes/export/files.ts';
@@ -25,7 +25,7 @@ async function exported(objects: readonly object[], selection: Partial<Selection
   return { ...report, paths: [...files.keys()], text: [...files.values()].join(''), bodies };
 }
 
-test('the files are in the order of creation, and nothing ties their objects to the old ones', async () => {
+test('an export orders its files for creation, and drops the references to the old objects', async () => {
   const { paths, text } = await exported([
     object('apps/v1', 'Deployment', 'web'),
     object('example.com/v1', 'Secret', 'custom', {}, { ownerReferences: [{ kind: 'Deployment', uid: 'old' }] }),
@@ -70,7 +70,7 @@ test('a Service loses its address unless it is headless, and keeps the Endpoints
   ]);
 });
 
-test('a claim comes with its own volume, and with a warning if that was to be deleted', async () => {
+test('an export includes the volume of a claim, and warns if that volume was to be deleted', async () => {
   const spec = { persistentVolumeReclaimPolicy: 'Delete', claimRef: { name: 'data', uid: 'old' } };
   const volumes = linesOf(
     'volume',
@@ -85,7 +85,7 @@ test('a claim comes with its own volume, and with a warning if that was to be de
   expect([text.includes('old'), toDo]).toEqual([false, [expect.stringContaining('the data may be gone')]]);
 });
 
-test('values keep their meaning for kubectl', async () => {
+test('exported values keep their meaning when kubectl reads them', async () => {
   const data = { answer: 'no', mode: '0644', time: '12:30', date: '2026-01-01', lines: ' two\n\nlines \n', '<<': 'y' };
   expect((await exported([object('v1', 'ConfigMap', 'texts', { data })])).bodies[0].data).toEqual(data);
   expect((await exported([object('v1', 'ConfigMap', 'odd', { data: { a: '0o17', b: 'x\n\u2028' } })])).text).toMatch(
@@ -95,7 +95,7 @@ test('values keep their meaning for kubectl', async () => {
   expect((await exported([], {}, [`object ${json}`])).text).toContain('count: 9007199254740993');
 });
 
-test('a forged kind cannot choose the place of its file', async () => {
+test('a forged `kind` cannot control the path of an exported file', async () => {
   expect((await exported([object('v1', '../../etc/cron.d/x', 'x')])).paths).toEqual(['14-.._.._etc_cron.d_x.yaml']);
 });
 
@@ -116,12 +116,12 @@ test.each<[Partial<Selection>, string | undefined]>([
   [{ kinds: ['Widget.v1.example.com'] }, 'example.com/widgets/shop/blue'],
   [{ kinds: ['secrets'], namespace: '' }, 'secrets/other/shop'],
   [{ names: ['database'] }, undefined],
-])('if only a Secret was read for %j, the keys that are missing are %s', async (selection, missing) => {
+])('if an export of %j has read only a Secret, it reports these keys as missing: %s', async (selection, missing) => {
   const { errors } = await exported([SECRET], selection, KEYS);
   expect(errors).toEqual(missing ? [`the snapshot has keys whose objects were not read: ${missing}`] : []);
 });
 
-test('any failure of kubectl is an error, whatever its words', async () => {
+test('an export treats any failure of kubectl as an error, whatever the message', async () => {
   const refused = 'The connection to the server 127.0.0.1:6443 was refused';
   const { errors } = await exported([SECRET], {}, ['object {"kind":"Sec', `error ${refused}`]);
   expect(errors).toEqual([expect.stringContaining('only a part'), refused]);
@@ -137,7 +137,7 @@ test('a namespace that was being deleted is an error, unless all objects were na
   expect(await exported([SECRET], { names: ['database'] }, namespace)).toMatchObject({ errors: [], toDo: told });
 });
 
-test('the fields that are dropped are listed, unless Kubernetes sets them again', async () => {
+test('an export lists the fields that it drops, unless Kubernetes sets them again', async () => {
   const spec = { group: 'example.com', names: { kind: 'Widget' } };
   const definition = linesOf('definition', [{ metadata: { name: 'widgets.example.com' }, spec }]);
   const objects = [
@@ -154,7 +154,7 @@ test('the fields that are dropped are listed, unless Kubernetes sets them again'
   ]);
 });
 
-test('the settings of the default account come back with a command', async () => {
+test('an export gives a command that restores the settings of the default service account', async () => {
   const account = object(
     'v1',
     'ServiceAccount',

@@ -15,8 +15,8 @@ async function readByKubectl(spec: unknown): Promise<unknown> {
   return JSON.parse(stdout).spec;
 }
 
-describe.runIf(hasKubernetes())('kubectl reads exactly', () => {
-  test('the texts that are known to be awkward, and generated ones, as values and as keys', async () => {
+describe.runIf(hasKubernetes())('kubectl reads the exported YAML without changing', () => {
+  test('awkward and generated strings, as values and as keys', async () => {
     const texts = [...AWKWARD_TEXTS, ...fc.sample(awkwardText, 5000)];
     const spec = { values: texts, keys: texts.map(text => ({ [text]: text })) };
     expect(await readByKubectl(spec)).toEqual(spec);

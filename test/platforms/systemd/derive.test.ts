@@ -112,7 +112,7 @@ describe.each(Object.entries(installations))('%s', (_, template) => {
   });
 });
 
-describe('names and addresses', () => {
+describe("deriving a new member's settings from those of an existing member", () => {
   const derive = (flags: string, from = FROM, to = TO) =>
     settingsOf(deriveUnit(unitOf(`ExecStart=/usr/bin/etcd ${flags}`), from, to).unit);
 
@@ -150,7 +150,7 @@ describe('names and addresses', () => {
     ['--data-dir=%S/etcd', '/var/lib/etcd'],
     ['--data-dir=/srv/%l/%m', '/srv/kv12/0123abcd'],
     [`--data-dir=\${STATE_DIRECTORY}/main\nStateDirectory=etcd`, '/var/lib/etcd/main'],
-  ])("systemd's part of %s is filled in", (flag, dataDir) => {
+  ])('the systemd specifier in %s is expanded', (flag, dataDir) => {
     const to = { ...TO, hostname: 'kv12.example.org', machineId: '0123abcd' };
     expect(derive(`--name=kv1 ${FLAGS} ${flag}`, FROM, to).dataDir).toBe(dataDir);
   });
@@ -164,7 +164,7 @@ describe('names and addresses', () => {
     expect(() => withOptions(unit, { 'initial-cluster': `kv1=${PEER}` }, 'kv1')).toThrow('cannot be set');
   });
 
-  test('names in URLs, and a second network for clients', () => {
+  test('host names in URLs are replaced, and the client URL stays in its separate network', () => {
     const flags =
       '--initial-advertise-peer-urls=https://kv1.example.org:2380 --advertise-client-urls=https://192.168.0.5:2379';
     expect(derive(flags)).toMatchObject({

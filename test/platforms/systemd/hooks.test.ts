@@ -3,7 +3,7 @@ import { describeHarmfulHook } from '../../../src/platforms/systemd/hooks.ts';
 
 const settings = { program: '/usr/bin/etcd', dataDir: '/data/etcd', walDir: '/data/etcd/member/wal' };
 
-/** What `systemctl show` prints for these directives. It drops the quotes of their commands. */
+/** Returns the output of `systemctl show` for these directives, which drops the quotes of their commands. */
 const shown = (...directives: string[]) =>
   directives.map(line => line.replace(/=((\S+).*)/, '={ path=$2 ; argv[]=$1 ; ignore_errors=no ; pid=0 }')).join('\n');
 
@@ -34,6 +34,6 @@ test.each([
   expect(describeHarmfulHook(shown(...directives), settings)).toBeUndefined();
 });
 
-test('a script that starts etcd may add the member again', () => {
+test('a hook that removes the member is not reported if a wrapper script, which may add it again, starts etcd', () => {
   expect(describeHarmfulHook(shown(REMOVE), { ...settings, program: '/usr/local/bin/run-etcd' })).toBeUndefined();
 });

@@ -1,4 +1,4 @@
-// The script in a real shell, with real files and a real process. Only systemctl is stood in for.
+// Runs the script in a real shell, with real files and a real process. Only systemctl is a stub.
 import { copyFile, mkdir, mkdtemp, rm, symlink, writeFile } from 'node:fs/promises';
 import { hostname, tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
@@ -110,7 +110,7 @@ test.each([
   });
 });
 
-test('drop-ins count by name, and what systemd has loaded may differ from them', async () => {
+test('drop-ins apply in the order of their names, and may differ from what systemd has loaded', async () => {
   const { nextStart, afterReload } = await read(stopped('/bin/etcd', 'Environment=ETCD_FORCE_NEW_CLUSTER=true'), {
     'lib/etcd.service': '[Service]\nEnvironment=ETCD_DEBUG=1\nExecStart=/bin/etcd',
     'lib/etcd.service.d/10-reset.conf': '[Service]\nEnvironment=\nExecStart=\nExecStart=/bin/etcd --name=%H',

@@ -82,7 +82,7 @@ describe('the reinstallation of a node of the control plane', () => {
     expect([run.outcome, run.error?.message]).toEqual(['refused', expect.stringContaining('last-api-server')]);
   });
 
-  test('fails if it costs the one API server that wants a login', async () => {
+  test('fails if the only API server that requires a login does not come back', async () => {
     const run = await reinstall(withLoginOn(['node003'], await stacked()), 'node003');
     expect(run.error?.code).toBe('api-server-lost');
   });
@@ -111,7 +111,7 @@ describe.each([
   { platform: 'systemd', apiServer: true },
   { platform: 'kubeadm' },
   { platform: 'kubeadm', externalEtcd: true },
-] as const)('a removal by an own playbook on %j', options => {
+] as const)("a removal by a user's playbook on %j", options => {
   const REMOVE = '{ etcdctl_member: { name: node003, state: absent } }';
   const play = (...tasks: string[]) => `- { hosts: node001, lowers_fault_tolerance: true, tasks: [${tasks}] }\n`;
   const hang = (cluster: MemoryCluster) => {
@@ -156,7 +156,7 @@ describe("status and an API server's list of members", () => {
     },
   );
 
-  test('is not reported while a voter lacks its role, from which BCM takes the list', async () => {
+  test('the list is not reported while a voter lacks its role, from which BCM builds the list', async () => {
     const cluster = await memoryCluster({ voters: 3 });
     await cluster.platform.retire(cluster, cluster.machine('node003'));
     await cluster.pass(60);

@@ -75,7 +75,7 @@ describe('after a restore from the wrong snapshot', () => {
   });
 
   test.each(['Take all nodes out', 'Restore the snapshot', 'Put the nodes'])(
-    'they survive a kill after "%s" and a reboot of all nodes, and the restore can be run again',
+    'the newer data survive a kill after "%s" and a reboot of all nodes, and the restore can be run again',
     async task => {
       const { cluster, inputs } = await withOldSnapshot();
       const at: AtMoment = moment =>
@@ -129,7 +129,7 @@ describe('if no lasting copy can be made', () => {
   });
 });
 
-test('if the exclude lists cover the old data, they stay, and get neither a copy nor a warning', async () => {
+test('if the exclude lists cover the old data, a restore leaves them in place without a copy or a warning', async () => {
   const { cluster, inputs } = await withOldSnapshot();
   await exclude(cluster, '/var/lib/etcd*');
   const run = await runOn(cluster, 'restore-cluster', inputs, { allow });
@@ -138,12 +138,15 @@ test('if the exclude lists cover the old data, they stay, and get neither a copy
   expect([savedCopies(cluster), copiesAside(cluster)]).toEqual([[], nodes]);
 });
 
-test.each(['systemd', 'kubeadm'])('under %s, old data get neither a copy nor a warning', async platform => {
-  const { cluster, inputs } = await withOldSnapshot(platform);
-  const run = await runOn(cluster, 'restore-cluster', inputs, { allow });
-  expect([said(run), savedCopies(cluster)]).toEqual(['', []]);
-  expect(warningsOf(run)).not.toContain('may delete');
-});
+test.each(['systemd', 'kubeadm'])(
+  'under %s, a restore neither copies the old data nor warns about them',
+  async platform => {
+    const { cluster, inputs } = await withOldSnapshot(platform);
+    const run = await runOn(cluster, 'restore-cluster', inputs, { allow });
+    expect([said(run), savedCopies(cluster)]).toEqual(['', []]);
+    expect(warningsOf(run)).not.toContain('may delete');
+  },
+);
 
 test.each([
   ['the restore, run again', 'restore-cluster'],
@@ -186,7 +189,7 @@ test.each([
   expect(warningsOf(await runOn(cluster, playbook, inputs))).toContain(`may delete ${path}, because no exclude list`);
 });
 
-test('`plan` shows such a note once, and still lists it among the warnings of its JSON', async () => {
+test('`plan` shows the note that BCM may delete data once, and also lists it among the warnings of its JSON', async () => {
   const { events } = await runOn(
     await memoryCluster({ voters: 3 }),
     'remove-member',

@@ -49,19 +49,22 @@ describe('taking the role from a node', () => {
     expect((await remove(cluster)).error?.code).toBe('fault-tolerance-lost');
   });
 
-  fixedTest.each(['kill', 'stop'] as const)('is waited out by the resume after a %s', async how => {
-    const cluster = await siteWith();
-    const first = await remove(cluster, {
-      at: moment => ('event' in moment && moment.event.type === 'waiting' ? how : undefined),
-    });
-    expect(first.outcome).toBe(how === 'kill' ? 'killed' : 'interrupted');
-    if (how === 'stop') expect(warningsOf(first)).toContain('BCM may still restart etcd on node001, node002');
-    await cluster.pass(10);
-    expect((await first.resume()).outcome).toBe('done');
-    expect((cluster.clock.now() - commitOf(first)) / 1000).toBeCloseTo(40, -1);
-  });
+  fixedTest.each(['kill', 'stop'] as const)(
+    'makes the resume after a %s wait for the restarts that BCM may cause',
+    async how => {
+      const cluster = await siteWith();
+      const first = await remove(cluster, {
+        at: moment => ('event' in moment && moment.event.type === 'waiting' ? how : undefined),
+      });
+      expect(first.outcome).toBe(how === 'kill' ? 'killed' : 'interrupted');
+      if (how === 'stop') expect(warningsOf(first)).toContain('BCM may still restart etcd on node001, node002');
+      await cluster.pass(10);
+      expect((await first.resume()).outcome).toBe('done');
+      expect((cluster.clock.now() - commitOf(first)) / 1000).toBeCloseTo(40, -1);
+    },
+  );
 
-  fixedTest('is waited out at the pace that the head node states', async () => {
+  fixedTest('makes the run wait for restarts as long as the settings of the head node require', async () => {
     const cluster = await siteWith();
     cluster.machine('headnode').disk.writeText(PACE_FILE, 'slow\n');
     expect((await remove(cluster)).error?.message).toContain(`${PACE_FILE} on headnode must hold a number`);
@@ -125,7 +128,7 @@ describe('a restart of the remaining voters', () => {
     expect(cluster.healthyVoters).toHaveLength(3);
   });
 
-  fixedTest("makes a task of a user's playbook that fails for it run once more", async () => {
+  fixedTest("makes the runner retry a user's task that has failed because of the restart", async () => {
     const playbook = `
 - hosts: headnode
   lowers_fault_tolerance: true

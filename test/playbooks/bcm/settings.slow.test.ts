@@ -16,7 +16,7 @@ const runningWith = ({ nodes }: MemoryCluster, flag: string): readonly (string |
 const roleOptions = ({ bcm }: MemoryCluster) => bcm.state.objects.configurationoverlay[0]?.roles[0]?.values.options;
 
 describe('set-options with the heartbeat and the election timeout', () => {
-  test('needs --allow, sets them in the mode etcd, and is idempotent', async () => {
+  test("needs --allow, sets both in cmsh's mode `etcd`, and is idempotent", async () => {
     const cluster = await memoryCluster({ voters: 3 });
     const inputs = { options: { ...SLOWER, 'max-wals': 9 } };
     const refused = await runOn(cluster, 'set-options', inputs);
@@ -33,7 +33,7 @@ describe('set-options with the heartbeat and the election timeout', () => {
     expect(watched.starts).toEqual([]);
   });
 
-  test('null brings back the defaults', async () => {
+  test('restores the defaults if the values are null', async () => {
     const cluster = await memoryCluster({ voters: 1 });
     expect(said(await runOn(cluster, 'set-options', { options: SLOWER }))).toBe('');
     const options = { 'heartbeat-interval': null, 'election-timeout': null };
@@ -41,7 +41,7 @@ describe('set-options with the heartbeat and the election timeout', () => {
     expect(runningWith(cluster, 'heartbeat-interval')).toEqual(['100']);
   });
 
-  test("refuses a value that does not fit BCM's other one", async () => {
+  test("refuses a value for one that does not fit BCM's value for the other", async () => {
     const cluster = await memoryCluster({ voters: 3 });
     const run = await runOn(cluster, 'set-options', { options: { 'heartbeat-interval': 500 } }, { allow });
     expect(said(run)).toContain('should be at least as 5 times');
@@ -68,7 +68,7 @@ describe('set-options with the heartbeat and the election timeout', () => {
     expect(runningWith(cluster, 'heartbeat-interval')).toEqual(['250', '250', '250']);
   });
 
-  test('takes them back if a later option fails', async () => {
+  test('rolls both back if a later option fails', async () => {
     const cluster = await memoryCluster({ voters: 3 });
     let hasFailed = false;
     const at: AtMoment = moment => {
@@ -84,7 +84,7 @@ describe('set-options with the heartbeat and the election timeout', () => {
   });
 });
 
-test('certificates are found where the mode etcd puts them, whatever their suffix', async () => {
+test("certificates are found at the paths that cmsh's mode `etcd` sets, whatever their suffix", async () => {
   const cluster = await memoryCluster({ voters: 1 });
   const pki = '/etc/kubernetes/pki/default/etcd';
   await cluster.cmsh(

@@ -1,4 +1,4 @@
-// What the tests of BCM's behaviour do to an in-memory cluster, and read from its runs.
+// Helpers that change an in-memory BCM cluster and inspect its runs.
 import type { MemoryCluster } from '../../../src/memory-cluster/cluster.ts';
 import type { MemoryRun } from '../../support/memory-cluster/runs.ts';
 

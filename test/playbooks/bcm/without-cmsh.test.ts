@@ -33,23 +33,23 @@ test.each([
   'reboot:',
   'etcd_unit: { options: { max-wals: 9 } }',
   'copy: { dest: /etc/systemd/system/etcd.service, content: x }',
-])('%s is refused, with a pointer to the head node', async task => {
+])('on BCM nodes without access to cmsh, %s is refused with a pointer to the head node', async task => {
   expect(await plan(onNode(task))).toMatch(/^refused: run quorate on the active head node/);
 });
 
-test('a shipped playbook ends before its first change', async () => {
+test('on BCM nodes without access to cmsh, a shipped playbook ends before its first change', async () => {
   expect(await plan('rolling-restart')).toContain('run quorate on the active head node');
 });
 
-test('other tasks are not affected', async () => {
+test('on BCM nodes without access to cmsh, tasks that leave etcd alone still run', async () => {
   expect(await plan(onNode('copy: { dest: /tmp/note, content: x }'))).toBe('done: ');
 });
 
-test('etcd_platform overrides the recognition', async () => {
+test('etcd_platform overrides the detection of BCM nodes', async () => {
   expect(await plan(onNode(RESTART), undefined, true)).toBe('done: ');
 });
 
-test('a play for a head node that the inventory does not call so may change the unit', async () => {
+test("a play on a host with cmsh may restart etcd's unit, even if the inventory does not call the host a head node", async () => {
   const installCmsh = (cluster: MemoryCluster): void => cluster.machine('node005').disk.writeText(CMSH_PATH, '');
   const playbook = `- hosts: node005\n  tasks:\n    - { ${RESTART}, delegate_to: node002 }\n`;
   expect(await plan(playbook, installCmsh)).toBe('done: ');

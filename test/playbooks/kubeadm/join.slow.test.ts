@@ -16,7 +16,7 @@ describe('before Kubernetes 1.29, kubeadm adds a voter at once', () => {
   test.each([
     ['1.28.15', 'add-voter'],
     ['1.29.0', 'add-learner'],
-  ])('with %s the guard judges %s', async (kubernetes, change) => {
+  ])('with Kubernetes %s, the guard judges the join as %s', async (kubernetes, change) => {
     const cluster = await memoryCluster({ platform: 'kubeadm', voters: 3, kubernetes });
     const run = await runOn(cluster, 'migrate-member', MIGRATION);
     expect(said(run)).toBe('');
@@ -50,7 +50,7 @@ describe('a quota that was set only in the manifests', () => {
     );
   });
 
-  test('is not stored if the members disagree', async () => {
+  test('is not given to the new member if the existing members have different quotas', async () => {
     const cluster = await memoryCluster({ platform: 'kubeadm', voters: 3 });
     await cluster.platform.configure({ nodes: [cluster.machine('node001')] }, { [QUOTA]: '8589934592' });
     await cluster.pass(60);

@@ -35,8 +35,8 @@ async function expectRefusal(cluster: MemoryCluster, reason: string): Promise<vo
   expect(changesOf(run)).toEqual([]);
 }
 
-describe('a difference that affects stored data', () => {
-  test('encryption at rest is refused until the configuration and the file are as on the others', async () => {
+describe("a difference between the new node's API server and the others that affects stored data", () => {
+  test('blocks the join until the new node has the same configuration and file for encryption at rest', async () => {
     const cluster = await controlPlane(3);
     for (const { disk } of cluster.nodes.slice(0, 3)) disk.writeText(KEY_FILE, 'the key');
     await editApiServers(cluster, ENCRYPTION);
@@ -49,13 +49,13 @@ describe('a difference that affects stored data', () => {
     expect(said(await migrate(cluster))).toBe('');
   });
 
-  test('encryption that only the new node would have is refused', async () => {
+  test('blocks the join if only the new node would encrypt', async () => {
     const cluster = await controlPlane(3);
     storeFlags(cluster, ENCRYPTION);
     await expectRefusal(cluster, 'has no --encryption-provider-config');
   });
 
-  test('a dead member is not removed before the refusal', async () => {
+  test('makes replace-failed-member refuse before it removes the dead member', async () => {
     const cluster = await controlPlane(3);
     await editApiServers(cluster, { 'etcd-prefix': '/other' });
     cluster.machine('node003').powerOff();
@@ -72,15 +72,15 @@ describe('a difference that affects stored data', () => {
   });
 });
 
-describe('the plan', () => {
+describe('the plan of a join', () => {
   const differences = async (cluster: MemoryCluster) =>
     warningsOf(await migrate(cluster)).filter(text => text.includes('node004'));
 
-  test('names nothing on a stock control plane', async () => {
+  test('lists no differences on a stock control plane', async () => {
     expect(await differences(await controlPlane(3))).toEqual([]);
   });
 
-  test('names other options without their values, and further static pods', async () => {
+  test('lists the options that differ, without their values, and additional static pods', async () => {
     const cluster = await controlPlane(3);
     await editApiServers(cluster, { 'oidc-client-id': 'private' });
     cluster.machine('node002').disk.writeText(`${KUBERNETES}/manifests/kube-vip.yaml`, 'kind: Pod\n');

@@ -61,7 +61,7 @@ describe('without ctr', () => {
     expect(await kindsFound(cluster)).not.toContain('restore-tool-missing');
   });
 
-  test('the members are restarted', async () => {
+  test('rolling-restart still restarts the members', async () => {
     expect(said(await runOn(await withoutCtr(3), 'rolling-restart'))).toBe('');
   });
 

@@ -18,7 +18,7 @@ test('if BCM issues no certificate, the member gets its old one back, and the ru
   expect(cluster.healthyVoters).toHaveLength(3);
 });
 
-test('the phases say which certificates are renewed, and which are kept', async () => {
+test('the phases of renew-certificate say which certificates are renewed, and which are kept', async () => {
   const cluster = await memoryCluster({ voters: 3 });
   expireCertificateSoon(cluster, 'node003');
   const { events } = await runOn(cluster, 'renew-certificate');

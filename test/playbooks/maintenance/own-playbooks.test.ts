@@ -68,7 +68,7 @@ describe('defragment', () => {
   const defragmented = ({ commands }: { commands: readonly string[] }) =>
     commands.filter(one => one.endsWith(' defrag'));
 
-  test('begins with no member if one lacks the room', async () => {
+  test('defragments no member if one of them lacks the disk space', async () => {
     const cluster = await fragmented();
     cluster.machine('node001').disk.freeMb = 12;
     const run = await runOn(cluster, 'defragment');
@@ -83,7 +83,7 @@ describe('defragment', () => {
     expect(defragmented(await runOn(cluster, 'defragment', { min_gain: 50 }))).toHaveLength(3);
   });
 
-  test('is reported as what it is, with all snapshots, the version, the ID and commands that can be pasted', async () => {
+  test("appears in the run's report, with all snapshots, the version, the cluster ID and commands that can be pasted", async () => {
     const tasks =
       '[{ include_procedure: snapshot }, { include_procedure: defragment }, { name: Tell, command: { argv: [wall, a b] } }]';
     const { events } = await runOn(await fragmented(), `- hosts: headnode\n  tasks: ${tasks}\n`);

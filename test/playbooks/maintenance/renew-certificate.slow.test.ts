@@ -46,7 +46,7 @@ describe('renew-certificate', () => {
     expect(Date.parse(read(cluster, 'headnode', admin)[0].validTo)).toBeGreaterThan(cluster.clock.now() + 300 * DAY_MS);
   });
 
-  test("fails and names it if the authority's key is not at hand", async () => {
+  test('fails and names the certificate that it could not renew if the CA key is missing', async () => {
     const cluster = await site();
     cluster.machine('headnode').disk.remove(FILES.key);
     expect(said(await runOn(cluster, 'renew-certificate'))).toMatch(/not renewed: \S+etcd-client\.crt on control1/);

@@ -20,15 +20,18 @@ function tasksFile(name: string, text: string): string {
 
 const threeUnits = () => memoryCluster({ voters: 3, platform: 'systemd' });
 
-test.each(MANAGED)('on %s, only the members restart, the leader last, and leadership moves once', async platform => {
-  const cluster = await memoryCluster({ voters: 3, platform });
-  const watched = watch(cluster);
-  expect(said(await runOn(cluster, 'rolling-restart', {}, watched))).toBe('');
-  expect(watched.starts).toEqual(['node002', 'node003', 'node001']);
-  expect(watched.leaders).toHaveLength(2);
-});
+test.each(MANAGED)(
+  'on %s, rolling-restart restarts only the members, the leader last, and moves leadership once',
+  async platform => {
+    const cluster = await memoryCluster({ voters: 3, platform });
+    const watched = watch(cluster);
+    expect(said(await runOn(cluster, 'rolling-restart', {}, watched))).toBe('');
+    expect(watched.starts).toEqual(['node002', 'node003', 'node001']);
+    expect(watched.leaders).toHaveLength(2);
+  },
+);
 
-describe("the user's tasks", () => {
+describe("the user's tasks in rolling-restart", () => {
   test('run on each node before its reboot, and may register any name', async () => {
     const tasks = tasksFile('patch.yml', '- command: wall {{ node }}\n  register: plan\n');
     const run = await runOn(await threeUnits(), 'rolling-restart', {
@@ -94,7 +97,7 @@ describe("the user's tasks behave as in a play on the node", () => {
     expect(watched.starts).toEqual([]);
   });
 
-  test("they see the node's name and groups, and no result of another node", async () => {
+  test("the tasks see the node's name and groups, and no result of another node", async () => {
     const text = `- command: wall {{ inventory_hostname }} {{ 'etcd' in group_names }} {{ ansible_play_hosts | join }} {{ seen | default('fresh') }}
 - set_fact: { seen: stale }
 `;
@@ -105,7 +108,7 @@ describe("the user's tasks behave as in a play on the node", () => {
     );
   });
 
-  test('they still see the inputs and results of the playbook', async () => {
+  test('the tasks still see the inputs and results of the playbook', async () => {
     const run = await restartWith(
       await threeUnits(),
       'inputs.yml',
@@ -136,7 +139,7 @@ describe("the user's tasks behave as in a play on the node", () => {
     expect(watched.starts).toEqual([]);
   });
 
-  test('a resume does not repeat the completed ones', async () => {
+  test('a resume does not repeat the completed tasks', async () => {
     const cluster = await threeUnits();
     const at: AtMoment = moment =>
       'event' in moment &&
@@ -152,7 +155,7 @@ describe("the user's tasks behave as in a play on the node", () => {
     expect(walls(resumed)).toEqual(['node003: wall second', 'node001: wall first', 'node001: wall second']);
   });
 
-  test('also if another playbook calls the procedure', async () => {
+  test('the tasks run on the node even if another playbook calls rolling-restart', async () => {
     const tasks = tasksFile('called.yml', '- command: wall {{ inventory_hostname }}\n');
     const playbook = `- hosts: headnode\n  gather_facts: false\n  tasks:\n    - include_procedure: rolling-restart\n      inputs: { tasks: ${tasks}, nodes: [node002] }\n`;
     const run = await runOn(await threeUnits(), playbook);
@@ -160,7 +163,7 @@ describe("the user's tasks behave as in a play on the node", () => {
   });
 });
 
-test('the run stops at the first member that does not come back', async () => {
+test('rolling-restart stops at the first member that does not come back', async () => {
   const cluster = await threeUnits();
   cluster.machine('node002').isFull = true;
   const watched = watch(cluster);
@@ -170,7 +173,7 @@ test('the run stops at the first member that does not come back', async () => {
   expect(watched).toMatchObject({ starts: [], fewestVoters: 2 });
 });
 
-test('no member restarts if one has settings with which it would not start', async () => {
+test('rolling-restart restarts no member if one has settings with which it would not start', async () => {
   const cluster = await threeUnits();
   setFlags(cluster.machine('node001'), { 'heartbeat-interval': '100ms' });
   const watched = watch(cluster);
@@ -178,7 +181,7 @@ test('no member restarts if one has settings with which it would not start', asy
   expect(watched.starts).toEqual([]);
 });
 
-describe('a reboot', () => {
+describe('a reboot by rolling-restart', () => {
   test('is refused if etcd would not start at boot, and the advice corrects that', async () => {
     const cluster = await threeUnits();
     cluster.machine('node003').enabledUnits.clear();

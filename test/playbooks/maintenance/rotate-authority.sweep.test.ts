@@ -195,7 +195,7 @@ describe('rotate-authority', () => {
     },
   );
 
-  fixedTest('stops after trusting, and goes on from there without another restart', async () => {
+  fixedTest('can stop once the new CA is trusted, and continues from there without another restart', async () => {
     const cluster = await site();
     const certificates = () => filesOf(cluster).map(files => files.slice(0, 4));
     const before = certificates();
@@ -222,7 +222,7 @@ describe('rotate-authority', () => {
   fixedTest.each([
     ['', 'CN=ca'],
     ['issue', expect.stringMatching(/^CN=ca-\d+$/)],
-  ])('after trusting, the answer "%s" decides whether it issues', async (answer, issuer) => {
+  ])('follows the answer "%s" on whether to issue certificates once the new CA is trusted', async (answer, issuer) => {
     const cluster = await site();
     const prompts = { ask: async () => true, prompt: async () => answer };
     expect(said(await runOn(cluster, 'rotate-authority', {}, { prompts }))).toBe('');
@@ -230,7 +230,7 @@ describe('rotate-authority', () => {
     expect(read(cluster, 'control1', CLIENT)[0]?.issuer).toEqual(issuer);
   });
 
-  fixedTest('needs --allow to issue while a client is connected that it does not know', async () => {
+  fixedTest('needs --allow to issue certificates while an unknown client is connected', async () => {
     const cluster = await site();
     connectClient(cluster, 'patroni', 'node002', 'node001');
     const before = filesOf(cluster);
@@ -243,7 +243,7 @@ describe('rotate-authority', () => {
     expectRotated(cluster);
   });
 
-  fixedTest('does not issue if such a client connects while the members restart', async () => {
+  fixedTest('issues no certificates if an unknown client connects while the members restart', async () => {
     const cluster = await site();
     const before = read(cluster, 'node001', pathOf(cluster, 'node001', 'cert-file')).join();
     const at: AtMoment = moment => {
@@ -287,21 +287,18 @@ describe('rotate-authority', () => {
     expect(authority && own?.verify(authority.publicKey)).toBe(true);
   });
 
-  fixedTest(
-    'a member that returns with the files from before gets the present ones from renew-certificate',
-    async () => {
-      const cluster = await site();
-      const { disk } = cluster.machine('node003');
-      const old = [...disk.below(dirname(FILES.cert))];
-      for (const inputs of [{}, { drop_old: true }])
-        expect(said(await runOn(cluster, 'rotate-authority', inputs))).toBe('');
-      for (const [name, entry] of old) disk.set(`${dirname(FILES.cert)}/${name}`, entry);
-      const watched = watch(cluster);
-      expect(said(await runOn(cluster, 'renew-certificate', {}, watched))).toBe('');
-      expect(watched.starts).toEqual(['node003']);
-      expectRotated(cluster);
-    },
-  );
+  fixedTest('a member that returns with the old certificates gets current ones from renew-certificate', async () => {
+    const cluster = await site();
+    const { disk } = cluster.machine('node003');
+    const old = [...disk.below(dirname(FILES.cert))];
+    for (const inputs of [{}, { drop_old: true }])
+      expect(said(await runOn(cluster, 'rotate-authority', inputs))).toBe('');
+    for (const [name, entry] of old) disk.set(`${dirname(FILES.cert)}/${name}`, entry);
+    const watched = watch(cluster);
+    expect(said(await runOn(cluster, 'renew-certificate', {}, watched))).toBe('');
+    expect(watched.starts).toEqual(['node003']);
+    expectRotated(cluster);
+  });
 
   fixedTest('a renewal between the runs does not go back to the old authority', async () => {
     const cluster = await site();

@@ -21,8 +21,8 @@ const SITES: readonly Partial<ClusterOptions>[] = [
   { platform: 'systemd', settings: 'file' },
 ];
 
-describe.each(SITES)('on $platform, $settings', site => {
-  test('an option is set in turn, and removed again', async () => {
+describe.each(SITES)('set-options on $platform, $settings', site => {
+  test('sets an option on one member at a time, and removes it again', async () => {
     const cluster = await three(site);
     const watched = watch(cluster);
     expect(said(await runOn(cluster, 'set-options', { options: { 'max-wals': 9 } }, watched))).toBe('');
@@ -34,7 +34,7 @@ describe.each(SITES)('on $platform, $settings', site => {
     expect(valuesOf(cluster, 'max-wals')).toEqual([undefined, undefined, undefined]);
   });
 
-  test('if the second member does not come back, all get their old options again', async () => {
+  test('restores the old options on all members if the second one does not come back', async () => {
     const cluster = await three(site);
     const before = overlaysOf(cluster);
     const second = cluster.machine('node003');
@@ -50,7 +50,7 @@ describe.each(SITES)('on $platform, $settings', site => {
     expect([cluster.healthyVoters.length, overlaysOf(cluster)]).toEqual([3, before]);
   });
 
-  test('a new run finishes what a killed one has written', async () => {
+  test('finishes in a new run what a killed run has written', async () => {
     const cluster = await three(site);
     const at: AtMoment = () => (cluster.machine('node003').etcdFlags.has('max-wals') ? 'kill' : undefined);
     const watched = watch(cluster);
@@ -72,7 +72,7 @@ test.each([
   [{ 'force-new-cluster': true }, 'decides which cluster a member belongs to'],
   [{ 'listen-metrics-urls': 'http://127.0.0.1:2379' }, 'need the same port'],
   [{}, '`options` is empty'],
-])('%j is refused before any change', async (options, message) => {
+])('set-options refuses %j before any change', async (options, message) => {
   const run = await runOn(await three({ platform: 'systemd' }), 'set-options', { options });
   expect(said(run)).toContain(message);
   expect(run.events.filter(({ type }) => type === 'changing')).toEqual([]);
@@ -86,7 +86,7 @@ test('etcd_unit checks options too', async () => {
   expect(cluster.machine('node001').disk.text('/etc/etcd.env')).toBe(before);
 });
 
-describe('under BCM', () => {
+describe('set-options under BCM', () => {
   async function atHighestPriority(): Promise<MemoryCluster> {
     const cluster = await three();
     await cluster.cmsh('configurationoverlay; use kube-default-etcd; set priority 1000; commit');

@@ -46,7 +46,7 @@ describe.each(['bcm', 'systemd', 'kubeadm'])('under %s', platform => {
     },
   );
 
-  test('ports that are opened within the grace period only cost time', async () => {
+  test('the run finishes if closed ports are opened within the grace period', async () => {
     const { cluster, extend, open } = await behindFirewall({ platform }, 'node002', [2379, 2380]);
     const { error } = await extend(text => {
       if (text.includes('nftables rule')) cluster.clock.after(15_000, open);
@@ -55,7 +55,7 @@ describe.each(['bcm', 'systemd', 'kubeadm'])('under %s', platform => {
     expect(cluster.healthyVoters).toHaveLength(3);
   });
 
-  test('a closed port that the wait does not need leaves a slow start its time', async () => {
+  test('the wait for a slow start is not cut short by a closed port that it does not need', async () => {
     const { cluster, extend } = await behindFirewall({ platform, site: ['slow-start'] }, 'node003', [2380]);
     await extend();
     expect(cluster.etcd.servers.get('node003').isReady).toBe(true);
@@ -69,7 +69,7 @@ test('a learner that answers is not promoted while the leader cannot connect to 
   );
 });
 
-test('kubeadm promotes such a learner itself, and etcd tolerates that, so the run finishes', async () => {
+test('under kubeadm, which promotes the learner itself, the run finishes although the leader cannot connect to it', async () => {
   const { cluster, extend } = await behindFirewall({ platform: 'kubeadm' }, 'node002', [2380]);
   expect((await extend()).error).toBeUndefined();
   expect(cluster.healthyVoters).toHaveLength(3);

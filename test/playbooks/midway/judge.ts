@@ -140,7 +140,7 @@ class Trial {
   }
 
   checkWrites() {
-    // The documented limit: writes that only a node has which never comes back are lost with it.
+    // This is the documented limit: writes are lost if the only node that has them never comes back.
     const away = this.isBroken && this.procedure.voters === 1 ? this.soleCopies : [];
     const kept = [...keptWrites(this.cluster), ...away];
     assert(

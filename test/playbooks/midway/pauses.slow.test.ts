@@ -64,7 +64,7 @@ test.each([
   expect(commands.filter(line => command.test(line))).toEqual([]);
 });
 
-test('a change that was made by hand during a pause is not sent', async () => {
+test('a run does not send a change that somebody made by hand while the run was held up', async () => {
   const cluster = await clusterOf('systemd', 3);
   const at = slowJournal(cluster, 6, isChange, () => cluster.machine('node003').disk.makeDirectory('/srv/new'));
   const { error, commands } = await runOn(

@@ -124,7 +124,7 @@ test('after Ctrl-C in a migration, the run and status name the way back, and a d
 });
 
 test.each(['bcm', 'systemd', 'kubeadm'])(
-  'under %s, the last lines and status lead back from a stopped old member',
+  'under %s, the run and status print how to roll back a migration that has stopped the old member',
   async platform => {
     const { cluster, status, type } = await scene(3, platform);
     const stop = after('Wait until etcd has stopped on node003', () => 'stop');

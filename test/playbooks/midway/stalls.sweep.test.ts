@@ -34,7 +34,7 @@ for (const [turn, { procedure, name, newStall }] of SERIES.entries()) {
     for (let change = 1 + (turn % Math.min(count, every.change)); change <= count; change += every.change) {
       const end = endOf(await runWithFault(procedure, newStall(), change));
       expect.soft(end, `after change ${change}`).toEqual(expected);
-      // Patience begins with the first change, which is the snapshot.
+      // A run only waits out stalls from its first change on, which is the snapshot.
       if (change === 1) continue;
       const during = endOf(await runWithFault(procedure, { ...newStall(), strikesAtChange: true }, change));
       expect.soft(during, `at change ${change}`).toEqual(expected);

@@ -49,7 +49,7 @@ test("the runner's own wait for a restarted member names a full disk", async () 
 test.each([
   ['disk-full', fillDisk, null],
   ['node-unreachable', machine => machine.powerOff(), 'quorate run remove-member -e node=node004'],
-])('a voter that never started gets the finding %s like any other', async (kind, strike, command) => {
+])('status also reports %s for a voter that never started', async (kind, strike, command) => {
   const cluster = await memoryCluster({ voters: 3 });
   await stageOn(cluster).etcdctl('node001', ['member', 'add', 'node004', '--peer-urls=https://10.141.0.4:2380']);
   strike(cluster.machine('node004'));
@@ -65,7 +65,7 @@ const editing = edit => async (cluster, host) => {
   return { ...direct, execute };
 };
 
-test('a wait names data that the user of etcd may not write to, and lasts as long as ever', async () => {
+test('a wait uses its full timeout, and then names the data directory that etcd may not write to', async () => {
   const cluster = await memoryCluster({ voters: 3, site: ['etcd-user'] });
   const machine = cluster.machine('node002');
   machine.stop();
@@ -90,7 +90,7 @@ test.each([
 );
 
 test.each(['local', 'kubeadm'])(
-  'on %s, a member that serves is not starting, however quiet its log',
+  'on %s, a serving member is not reported as starting, even if its log is quiet',
   async platform => {
     const cluster = await memoryCluster({ voters: 3, platform });
     const quiet = editing(out => out.replaceAll('ready to serve', ''));

@@ -56,7 +56,7 @@ describe('a run fails before any change if the playbook has', () => {
   });
 });
 
-test('a failure that a skipped change is known to prevent is not mentioned', async () => {
+test('a run does not mention a failure of its dry run that a skipped change is known to prevent', async () => {
   const prepare = [{ directory: { path: '/srv/new' } }, { copy: { dest: '/srv/new/file', content: 'x' } }];
   const run = await runTasks([RESTART, ...prepare.map(task => on('node003', task)), copyOf('/srv/new')]);
   expect([said(run), doubtsOf(run)]).toEqual(['', []]);
@@ -70,14 +70,14 @@ test.each([
     'an earlier end of the play',
     { block: [{ stat: { path: '/tmp' }, register: 'tmp' }, { meta: 'end_play', when: 'tmp.stat.exists' }, MISTYPED] },
   ],
-])('a run finishes if %s gets it past the failure', async (_, task) => {
+])('a playbook with a mistyped task is not refused if %s handles or prevents the failure', async (_, task) => {
   expect(said(await runTasks([RESTART, task]))).toBe('');
 });
 
 test.each([
   ['a script', SCRIPT],
   ['a pause', { name: 'Prepare', pause: { seconds: 1 } }],
-])('after %s, the failure is the last thing that is shown before the prompt', async (_, task) => {
+])('after %s, a run shows the failure of its dry run directly above the confirmation prompt', async (_, task) => {
   const events = [];
   let shownLast = '';
   const ask = async () => {
@@ -92,10 +92,10 @@ test.each([
   expect(hasChanged(run)).toBe(false);
 });
 
-describe('a wrapper whose call has failed its preconditions', () => {
+describe('a playbook that calls a procedure whose preconditions fail', () => {
   const tasks = [SCRIPT, { include_procedure: 'migrate-member', inputs: { from: 'node003', to: 'node002' } }];
 
-  test('asks nothing, because no member would be lost', async () => {
+  test('fails without a prompt, because no member would be lost', async () => {
     const run = await runTasks(tasks, { prompts: { ask: async () => false } });
     expect([run.outcome, run.error.message]).toEqual(['failed', expect.stringContaining('already a voter')]);
   });

@@ -38,14 +38,14 @@ describe('two nodes that are appended to the overlay of a single member', () => 
     return cluster;
   }
 
-  test('are the ones that status stops', async () => {
+  test('are the nodes on which status advises stopping etcd', async () => {
     const screen = await screenOf(await twoClusters(20, 1));
     expect(screen).toContain('node002 was started without `member add`');
     expect(screen).toMatch(/type next: .*removefrom nodes node002/);
     expect(screen).not.toContain('removefrom nodes node001');
   });
 
-  test('become members in one run, which needs --allow for their keys', async () => {
+  test('become members in one run of extend-to-three, which needs --allow other-cluster to discard their keys', async () => {
     const cluster = await twoClusters(20, 1);
     const refused = await runOn(cluster, 'extend-to-three', { nodes: THREE });
     expect(said(refused)).toContain('etcd on node002, node003 runs as another cluster, which has keys of its own');
@@ -55,7 +55,7 @@ describe('two nodes that are appended to the overlay of a single member', () => 
     expect(destroyedWrites(cluster)).toEqual([]);
   });
 
-  test('leave the choice to the user once they have more data', async () => {
+  test('make status leave the choice of cluster to the user once they have more data than the member', async () => {
     const { advice } = await statusOn(await twoClusters(2, 9));
     expect(advice.command).toBeNull();
     expect(advice.reason).toMatch(
@@ -71,7 +71,7 @@ test('status names the state of a learner that has founded its own cluster', asy
   );
 });
 
-test('a node that was never added is not called removed', async () => {
+test('status does not report a node that was never added as removed', async () => {
   const screen = await screenOf(await afterSlip('systemd, add to 2: skip member add for node003'));
   expect(screen).toContain('node003 is set up to run etcd, but has not been added as a member');
 });
@@ -166,7 +166,7 @@ describe('a node that dies in the trial overlay', () => {
     return { cluster, dead, run };
   }
 
-  test('is taken out of it by the undo', async () => {
+  test('is taken out of that overlay by the undo', async () => {
     const { cluster, dead, run } = await setOptions(undefined);
     expect(run.events.at(-1)).toMatchObject({ undo: { done: [`Set the options on ${dead}`], left: [] } });
     expect(cluster.bcm.state.objects.configurationoverlay.map(({ name }) => name)).toEqual(['kube-default-etcd']);
@@ -204,13 +204,13 @@ test('under kubeadm, a learner that has founded its own cluster is added again',
   expect(votersOf(cluster)).toEqual(THREE);
 });
 
-describe('a cluster that has started empty, and of which nothing is recorded', () => {
+describe('for a cluster that has started empty, and of which nothing is recorded, status', () => {
   const ONLY_A_COPY = 'bcm, back up one of 1: skip the copy of 7.2 for node001';
 
   test.each([
     [ONLY_A_COPY, 'the copy /cm/shared/etcd-backups/node001/etcd has older data'],
     ['bcm, back up one of 1: name node005 in the commit of 7.2 for node001', '/var/lib/etcd on node001 has older data'],
-  ])('is an error until it is accepted: %s', async (slip, text) => {
+  ])('reports an error until the user accepts the cluster: %s', async (slip, text) => {
     const cluster = await afterSlip(slip);
     expect(await screenOf(cluster)).toContain(text);
     expect((await runOn(cluster, 'snapshot', {})).outcome).toBe('done');
@@ -221,7 +221,7 @@ describe('a cluster that has started empty, and of which nothing is recorded', (
     expect((await runOn(cluster, 'compact', {})).outcome).toBe('done');
   });
 
-  test('is not stopped by the advice once it has more writes than the older data', async () => {
+  test('advises no command once the new cluster has more writes than the older data', async () => {
     const cluster = await afterSlip(ONLY_A_COPY);
     for (let i = 0; i < 20; i += 1) cluster.write();
     const { causes, advice } = await statusOn(cluster);
@@ -230,7 +230,7 @@ describe('a cluster that has started empty, and of which nothing is recorded', (
   });
 
   test.each(['bcm', 'systemd'] as const)(
-    'is not suspected merely because a founding member was removed, under %s',
+    'does not suspect an empty start merely because a founding member was removed, under %s',
     async platform => {
       const cluster = await memoryCluster({ platform, voters: 3 });
       await cluster.pass(SETTLE_S);
@@ -242,7 +242,7 @@ describe('a cluster that has started empty, and of which nothing is recorded', (
   );
 });
 
-describe('the copy of a member, while the others have a quorum', () => {
+describe('for the backup of a member, while the others have a quorum, status', () => {
   async function backedUpElsewhere(): Promise<MemoryCluster> {
     const cluster = await memoryCluster({ voters: 3 });
     expect((await runOn(cluster, 'backup-member', { node: 'node003' })).outcome).toBe('done');
@@ -251,7 +251,7 @@ describe('the copy of a member, while the others have a quorum', () => {
     return cluster;
   }
 
-  test('is known by its marker, without a record of the run', async () => {
+  test('recognizes the backup by its marker, without a record of the run, and advises restore-member', async () => {
     const cluster = await backedUpElsewhere();
     const run = (await statusOn(cluster)).advice.run ?? expect.unreachable();
     expect(run.playbook).toBe('restore-member');
@@ -259,7 +259,7 @@ describe('the copy of a member, while the others have a quorum', () => {
     expect(votersOf(cluster)).toEqual(THREE);
   });
 
-  test('is named, and not advised, if it was made by hand', async () => {
+  test('names a backup that was made by hand, but does not advise restoring it', async () => {
     const screen = await screenOf(await afterSlip('bcm, back up one of 3: stop after the reinstallation for node003'));
     expect(screen).toContain('/cm/shared/etcd-backups/node003 cannot be put back: no marker');
     expect(screen).toContain('type next: quorate run replace-failed-member');

@@ -10,7 +10,7 @@ function deleteDatabase(cluster: MemoryCluster): void {
   disk.remove(dataPaths.snap);
 }
 
-test('restore-member does not take a member with deleted files for restored', async () => {
+test('restore-member does not treat a member whose files were deleted as already restored', async () => {
   const cluster = await memoryCluster({ voters: 1 });
   expect((await runOn(cluster, 'restore-member', { node: 'node001' })).outcome).toBe('done');
   deleteDatabase(cluster);

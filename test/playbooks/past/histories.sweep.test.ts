@@ -17,9 +17,11 @@ const FOUND: readonly History[] = [
   { voters: 1, events: [{ playbook: 'migrate-member', end: 'undisturbed', step: 0, sequel: 'nothing', choice: 0 }] },
 ];
 
-fixedTest.each(FOUND)('the history %j ends well', judgeHistory);
+fixedTest.each(FOUND)('after the history %j, the advice of status leads to a healthy cluster', judgeHistory);
 
-test('exit code 0 is true after any history, and the advice leads to health', { timeout: 3_600_000 }, async () => {
+test('after any history of events, a run that exits with 0 has reached its goal, and the advice leads to health', {
+  timeout: 3_600_000,
+}, async () => {
   const seed = Number(process.env.QUORATE_SEED ?? 1);
   const numRuns = sweepSize({ ci: 8, wide: 100, exhaustive: 600 });
   await fc.assert(fc.asyncProperty(histories, judgeHistory), { seed, numRuns, unbiased: true });

@@ -51,7 +51,7 @@ describe.each(['systemd', 'kubeadm'] as const)('under %s, a node that has missed
     expect(quotasOf(cluster)).toEqual([QUOTA, QUOTA, QUOTA]);
   });
 
-  test('is not a finished voter until set-options has run', async () => {
+  test('makes add-member fail, even as a voter, until its quota is corrected', async () => {
     const cluster = await withFormerMember();
     await addVoter(cluster, node);
     await restartWithOldQuota(cluster);

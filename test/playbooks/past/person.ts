@@ -1,4 +1,4 @@
-// What a person does after a slip: follow `status`, or run the playbook that does what they wanted.
+// Simulates an operator after a mistake, who follows `status` or runs the playbook for the intended change.
 import type { MemoryCluster } from '../../../src/memory-cluster/cluster.ts';
 import { followAdvice } from '../../identity/operator.ts';
 import { flawsOfNextCommands, type Job, suggestedJobs } from '../../support/memory-cluster/next-commands.ts';

@@ -13,8 +13,11 @@ function outlineOf({ causes, advice }: StatusReport) {
   return { kinds: [...new Set(kinds)].toSorted(), command: advice.command?.replace(/(?<=id=|began-empty-)\w+/, '…') };
 }
 
-test.each(RECORDED_SLIPS)('$kind has the recorded findings and first command in memory', async ({ trial, path }) => {
-  const recorded = recordedReport(path);
-  const { cluster } = await stageSlips(trial);
-  expect(outlineOf(await statusOn(cluster))).toEqual(outlineOf(recorded));
-});
+test.each(RECORDED_SLIPS)(
+  'after the mistake $kind, status gives the same findings and first command in memory as in the recording',
+  async ({ trial, path }) => {
+    const recorded = recordedReport(path);
+    const { cluster } = await stageSlips(trial);
+    expect(outlineOf(await statusOn(cluster))).toEqual(outlineOf(recorded));
+  },
+);

@@ -68,7 +68,7 @@ describe('the plan of status', () => {
     expect(votersOf(cluster)).toEqual(['node001', 'node003', 'node004']);
   });
 
-  test('passes over such a node on a large site with a second network', async () => {
+  test('skips an unsuitable spare node on a large site with a second network too', async () => {
     const cluster = await memoryCluster({ voters: 1, site: ['second-network'] });
     await addIdleNodes(cluster, 20);
     cluster.machine('node002').disk.remove('/cm/local/apps/etcd');
@@ -84,7 +84,7 @@ describe('the plan of status', () => {
     ],
     ['extend-to-three', 1, () => {}],
     ['replace-failed-member', 3, cluster => stageOn(cluster).loseData('node003')],
-  ])('has a missing cm-kubeadm-manage installed before %s', async (playbook, voters, strike) => {
+  ])('asks to install a missing cm-kubeadm-manage before %s', async (playbook, voters, strike) => {
     const cluster = await memoryCluster({ voters, bcm: '11', site: ['no-kubeadm-manage'] });
     saveSnapshot(cluster);
     await strike(cluster);
@@ -97,7 +97,7 @@ describe('the plan of status', () => {
     expect((await statusOn(cluster)).plan).toEqual(rest);
   });
 
-  test('has a missing cm-kubeadm-manage installed before a restore on fewer nodes', async () => {
+  test('asks to install a missing cm-kubeadm-manage before a restore on fewer nodes', async () => {
     const cluster = await memoryCluster({ voters: 3, bcm: '11', site: ['no-kubeadm-manage'] });
     cluster.write();
     saveSnapshot(cluster);
@@ -149,7 +149,7 @@ describe('a role from outside the overlays', () => {
   const withRoleOn = (object: string) =>
     afterSlips(`bcm, add to 2: assign the role to the ${object} in 6.3 for node003, and stop after 6.3 for node003`);
 
-  test('is taken off the device', async () => {
+  test('is removed from the device by add-member', async () => {
     const cluster = await withRoleOn('device');
     expect(said(await runOn(cluster, 'add-member', { node: 'node003' }))).toBe('');
     expect(votersOf(cluster)).toEqual(THREE);
@@ -234,7 +234,7 @@ test('status does not count a member that was replaced among the lost nodes', as
   expect(actions).toContain('make sure that node002, node004 are off, and stay off');
 });
 
-test('a replaced member that is switched on after a restore is said to be from before it', async () => {
+test('status reports that a replaced member which is switched on after a restore predates the restore', async () => {
   const cluster = await memoryCluster({ platform: 'systemd', voters: 3, version: '3.5.16' });
   const stage = stageOn(cluster);
   await stage.takeAway('node003');
@@ -252,7 +252,7 @@ test('a replaced member that is switched on after a restore is said to be from b
   expect(JSON.stringify((await statusOn(cluster)).causes)).toMatch(/node003[^"]*from before a restore/);
 });
 
-test('beside a damaged log, the hint about a node that is only cut off names the one that does not answer', async () => {
+test('the hint "only cut off" names the unreachable node, and not the node with a damaged log', async () => {
   const cluster = await memoryCluster({ platform: 'systemd', voters: 3, version: '3.5.16' });
   const stage = stageOn(cluster);
   cluster.write();

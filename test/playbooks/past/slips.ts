@@ -1,4 +1,4 @@
-// A procedure is a list of commands that a person types. A slip changes that list.
+// A procedure is a list of commands that a person types. A slip is an operator's mistake, which changes that list.
 import type { MemoryCluster } from '../../../src/memory-cluster/cluster.ts';
 import { Refused } from '../../../src/stage/by-hand.ts';
 import type { Inputs, Stage } from '../../../src/stage/stage.ts';

@@ -7,7 +7,7 @@ import { runOn, stageOn } from '../../support/memory-cluster/runs.ts';
 import { said } from '../maintenance/watch.ts';
 import { SETTLE_S } from './witness.ts';
 
-describe('a member outside the overlay, beside a voter that has lost its data', () => {
+describe('for a member outside the overlay, beside a voter that has lost its data', () => {
   async function twoDown() {
     const cluster = await memoryCluster({ voters: 5 });
     const stage = stageOn(cluster);
@@ -18,7 +18,7 @@ describe('a member outside the overlay, beside a voter that has lost its data', 
     return { cluster, stage };
   }
 
-  test('is started, with a warning that its role has to wait', async () => {
+  test('start-member starts the member, and warns that it cannot get its role yet', async () => {
     const { cluster } = await twoDown();
     const run = await runOn(cluster, 'start-member', { node: 'node002' });
     expect(said(run)).toBe('');
@@ -26,13 +26,13 @@ describe('a member outside the overlay, beside a voter that has lost its data', 
     expect(JSON.stringify(run.events)).toContain('Do not reboot node002');
   });
 
-  test('is refused if it runs already, because only the role is left to give', async () => {
+  test('start-member refuses if the member already runs, because only the role is missing', async () => {
     const { cluster } = await twoDown();
     await runOn(cluster, 'start-member', { node: 'node002' });
     expect(said(await runOn(cluster, 'start-member', { node: 'node002' }))).toContain('voters-down');
   });
 
-  test('gets its role from the first plan of status, whose commands work one after the other', async () => {
+  test('the commands in the first plan of status work in order, and give the member its role', async () => {
     const { cluster, stage } = await twoDown();
     for (const { command } of (await stage.status()).plan) {
       expect(await stage.type(command), command).toMatchObject({ exitCode: 0 });
@@ -43,7 +43,7 @@ describe('a member outside the overlay, beside a voter that has lost its data', 
   });
 });
 
-test.each(MANAGED)('on %s, spare hosts are not named as missing for a quorum', async platform => {
+test.each(MANAGED)('on %s, start-member does not list spare hosts as missing for a quorum', async platform => {
   const cluster = await memoryCluster({ platform, voters: 3 });
   await stageOn(cluster).stop('node001', 'node002', 'node003');
   const run = await runOn(cluster, 'start-member', { node: 'node001' });

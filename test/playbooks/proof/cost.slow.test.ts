@@ -30,10 +30,12 @@ test('all connections are tested before the first command and after the last, an
   const connectionsIn = jobs =>
     jobs.flatMap(({ argv }) => (argv.includes(FOLLOW_PATHS) ? argv.filter(word => word.startsWith('https:')) : []));
   const counts = [...(await jobsBetweenScripts()).values()].map(jobs => connectionsIn(jobs).length);
+  // These are the connections tested before the first of five commands, and after each one. A full check has 25.
+  // Between two commands, the 4 × 3 connections among the untouched peers are skipped, which leaves 13.
   expect(counts).toEqual([25, 13, 13, 13, 13, 25]);
 });
 
-test('only the touched member is asked for its settings again', async () => {
+test('after a command, the run reads the settings again only on the member that the command ran on', async () => {
   const jobs = (await jobsBetweenScripts()).get(2);
   // The script is the last change there, so the second reading finds out whether the member would start again.
   expect(jobs.filter(({ argv }) => argv.includes(READ_SETTINGS)).map(({ host }) => host)).toEqual([
@@ -42,10 +44,10 @@ test('only the touched member is asked for its settings again', async () => {
   ]);
 });
 
-describe.each(MACHINES)('on %s, a command that reaches over to another member', platform => {
+describe.each(MACHINES)('on %s, a command that harms a member on another host', platform => {
   const harms = ['blocks-peers', 'blocks-outgoing', 'blocks-clients'];
   test.each(harms.flatMap(effect => ['node002', 'node005'].map(victim => [effect, victim])))(
-    'runs only once if it %s on %s',
+    'stops the run after the first host if it %s on %s',
     async (effect, victim) => {
       const { cluster, effects } = await fiveMembers(platform);
       const at = () => void (effects.ranOn.length > 0 && effects.apply(victim, effect));

@@ -1,4 +1,4 @@
-// A member is proven and counted whatever way it has taken: through a stop, a start or a promotion.
+// A run checks and counts a member after any transition: a stop, a start or a promotion.
 import { describe, expect, test } from 'vitest';
 import { memoryCluster } from '../../../src/memory-cluster/cluster.ts';
 import { MACHINES } from '../../../src/stage/stage.ts';
@@ -23,14 +23,14 @@ describe.each(MACHINES)('on %s', platform => {
     ['before the stop', 0],
     ['between the stop and the start', 1],
     ['after the start', 2],
-  ])('a harmful script %s reaches only one member', async (_, place) => {
+  ])('the run stops after one member for a harmful script %s', async (_, place) => {
     const { cluster, effects, stop, start } = await site(platform);
     const run = await runOn(cluster, inTurn([stop, start].toSpliced(place, 0, script('blocks-clients'))));
     expect([run.outcome, effects.ranOn]).toEqual(['refused', ['node002']]);
     expect(said(run)).toMatch(/since “Tune” on node002.*\(member-harmed\)/);
   });
 
-  test('a stop on all members at once is refused before the first', async () => {
+  test('a stop of all members at once is refused before any member is stopped', async () => {
     const { cluster, stop, start } = await site(platform);
     const run = await runOn(cluster, playbookOf({ hosts: 'etcd_members', tasks: [stop, start] }));
     expect([said(run), cluster.healthyVoters.length]).toEqual([expect.stringContaining('(quorum-lost'), 3]);
@@ -83,7 +83,7 @@ test.each([
   expect([run.outcome, effects.ranOn.length, cluster.healthyVoters.length], said(run)).toEqual([outcome, 3, 3]);
 });
 
-test('a play that does not take the leader last may not stop it', async () => {
+test('the guard refuses to stop the leader in a play that does not handle the leader last', async () => {
   const { cluster, stop, start } = await site('systemd');
   expect(said(await runOn(cluster, playbookOf({ hosts: 'node001', tasks: [stop, start] })))).toContain('(leader');
 });
@@ -117,7 +117,7 @@ describe('a run that was killed while a member was stopped', () => {
   test.each([
     ['this release', events => events],
     ['an earlier release', asEarlierReleases],
-  ])('proves it after the resume, from the journal of %s', async (_, rewrite) => {
+  ])('checks that member for harm after the resume, with a journal of %s', async (_, rewrite) => {
     const { cluster, effects, stop, start } = await site('systemd');
     const at = ({ event }) =>
       event?.type === 'ended' && event.where.module === 'systemd_service' ? 'kill' : undefined;

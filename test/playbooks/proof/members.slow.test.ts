@@ -27,7 +27,7 @@ describe.each(MACHINES)('on %s', platform => {
     expect(contents()).toEqual(before);
   });
 
-  test.each(HARMFUL)('a command that %s reaches only one member', async effect => {
+  test.each(HARMFUL)('the run stops after one member for a command that %s', async effect => {
     const { cluster, effects } = await site();
     const run = await runOn(cluster, tunePlaybook(effect));
     expect([run.outcome, effects.ranOn]).toEqual(['refused', ['node001']]);
@@ -44,7 +44,7 @@ describe.each(MACHINES)('on %s', platform => {
   });
 
   test.each(['blocks-peers', 'blocks-outgoing'] as const)(
-    'no voter is restarted while an old rule %s',
+    'the guard refuses to restart any voter while an existing firewall rule %s',
     async effect => {
       const { cluster, effects } = await site();
       effects.apply('node002', effect);
@@ -62,7 +62,7 @@ describe.each(MACHINES)('on %s', platform => {
     expect(cluster.healthyVoters).toHaveLength(2);
   });
 
-  test('old harm does not stop a repair that goes from member to member', async () => {
+  test('a playbook that repairs one member after another is not stopped by the damage that it repairs', async () => {
     const { cluster, effects } = await site();
     for (const host of MEMBERS) effects.apply(host, 'blocks-peers');
     const run = await runOn(cluster, `- hosts: etcd_members\n  tasks: [{ command: ${TUNE} revert }]\n`);
@@ -77,14 +77,14 @@ describe('with any platform', () => {
   }
   const copyTo = (dest: string) => `- hosts: etcd_members\n  tasks: [{ copy: { dest: ${dest}, content: new } }]\n`;
 
-  test('neither rescue nor ignore_errors lets the harm go on', async () => {
+  test('neither rescue nor ignore_errors lets a harmful command reach the next member', async () => {
     const { cluster, effects } = await site();
     const tasks = `[{ block: [{ command: ${TUNE} blocks-peers, ignore_errors: true }], rescue: [{ debug: { msg: on } }] }]`;
     const run = await runOn(cluster, `- hosts: etcd_members\n  tasks: ${tasks}\n`);
     expect([run.outcome, effects.ranOn]).toEqual(['refused', ['node001']]);
   });
 
-  test('a resume proves the harmed member again, and goes on once it is repaired', async () => {
+  test('a resume checks the harmed member again, and continues once it is repaired', async () => {
     const { cluster, effects } = await site();
     const refused = await runOn(cluster, tunePlaybook('blocks-peers'));
     const again = await refused.resume();
@@ -129,7 +129,7 @@ describe('with any platform', () => {
     expect([run.outcome, written().length]).toEqual(['refused', 1]);
   });
 
-  test('other files are written to all members at once, without a test of connections', async () => {
+  test('files that etcd does not read are written to all members at once, without a test of connections', async () => {
     const { cluster, effects } = await site();
     const run = await runOn(cluster, copyTo('/etc/motd'));
     const order = run.events.flatMap(event =>
@@ -153,7 +153,7 @@ describe('with any platform', () => {
     expect((await runOn(cluster, copyTo('/etc/issue'))).outcome).toBe('done');
   });
 
-  test('a loss that was allowed or declared is no failure', async () => {
+  test('a loss of fault tolerance that was allowed or declared does not fail the run', async () => {
     const stop = '- hosts: node001\n  tasks: [{ systemd_service: { name: etcd, state: stopped } }]\n';
     expect(said(await runOn((await site(1)).cluster, stop, {}, { allow: ['quorum-lost'] }))).toBe('');
     const declared = `- hosts: node003\n  lowers_fault_tolerance: true\n  tasks: [{ command: ${TUNE} stops }]\n`;
@@ -176,29 +176,29 @@ describe('with any platform', () => {
       ['lowers_fault_tolerance', KEYWORD, []],
       ['--allow voter-down', '', ['voter-down']],
       ['--allow member-harmed', '', ['member-harmed']],
-    ])('is not excused by %s', async (_, keyword, allow) => {
+    ])('fails the run despite %s', async (_, keyword, allow) => {
       const run = await stopTwoOfThree(script('node003', keyword), allow);
       expect([run.outcome, run.error?.code]).toEqual(['failed', 'fault-tolerance-lost']);
       expect(run.error?.hint).toContain('--allow quorum-lost');
     });
 
-    test('of the only member is not excused by the keyword on another play', async () => {
+    test('of a single member fails the run, even if another play declares a loss of fault tolerance', async () => {
       const harmless = `- hosts: headnode\n${KEYWORD}  tasks: [{ debug: { msg: hello } }]\n`;
       const run = await runOn((await site(1)).cluster, harmless + script('node001'));
       expect([run.outcome, run.error?.code]).toEqual(['failed', 'fault-tolerance-lost']);
     });
 
-    test.each([KEYWORD, ''])('is excused by --allow quorum-lost', async keyword => {
+    test.each([KEYWORD, ''])('does not fail the run with --allow quorum-lost', async keyword => {
       expect(said(await stopTwoOfThree(script('node003', keyword), ['quorum-lost']))).toBe('');
     });
   });
 
-  test('the only member that a command has stopped fails the run', async () => {
+  test('the run fails if a command has stopped the only member', async () => {
     const run = await runOn((await site(1)).cluster, tunePlaybook('stops'));
     expect([run.outcome, run.error?.code]).toEqual(['failed', 'fault-tolerance-lost']);
   });
 
-  test('after Ctrl-C, the member in progress is still proven', async () => {
+  test('after Ctrl-C, the run still checks the member that it was changing', async () => {
     const { cluster, effects } = await site();
     const at: AtMoment = () => (effects.ranOn.length > 0 ? 'stop' : undefined);
     const run = await runOn(cluster, tunePlaybook('blocks-peers'), {}, { at });

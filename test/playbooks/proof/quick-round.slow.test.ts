@@ -46,11 +46,11 @@ const SIDE_EFFECTS: Readonly<Record<string, SideEffect>> = {
 describe.each(MACHINES)('on %s', platform => {
   const three = () => memoryCluster({ platform, voters: 3 });
 
-  test('a harmless command needs only the quick round, but the last one gets the full proof', async () => {
+  test('a harmless command is followed only by the quick check, but the last one by the full check', async () => {
     expect(await proofsOf(await three(), tunePlaybook('harmless'))).toEqual(['quick', 'quick', 'full']);
   });
 
-  test.each(Object.entries(SIDE_EFFECTS))('a command that %s gets the full proof', async (_, sideEffect) => {
+  test.each(Object.entries(SIDE_EFFECTS))('a command that %s is followed by the full check', async (_, sideEffect) => {
     const [first] = await proofsOf(await three(), tunePlaybook('harmless'), sideEffect);
     expect(first).toBe('quick, full');
   });
@@ -59,7 +59,7 @@ describe.each(MACHINES)('on %s', platform => {
 describe('with any platform', () => {
   const five = () => memoryCluster({ platform: 'systemd', voters: 5 });
 
-  test("a command that changes its member's settings gets the full proof, and the next one does not", async () => {
+  test("a command that changes its member's settings is followed by the full check, and the next command is not", async () => {
     const proofs = await proofsOf(await five(), tunePlaybook('harmless'), cluster => {
       const { disk } = cluster.machine('node001');
       disk.makeDirectory('/etc/systemd/system/etcd.service.d', 0o755);
@@ -68,7 +68,7 @@ describe('with any platform', () => {
     expect(proofs.slice(0, 2)).toEqual(['quick, full', 'quick']);
   });
 
-  test('a member that the run has restarted gets the full proof, even if a command came last', async () => {
+  test('a member that the run has restarted gets the full check, even if a command came last', async () => {
     const playbook = `
 - hosts: node002
   tasks: [{ systemd_service: { name: etcd, state: restarted } }, { command: ${TUNE} harmless }]

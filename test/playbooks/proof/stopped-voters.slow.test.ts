@@ -20,7 +20,7 @@ async function site(platform, options = {}) {
 }
 
 describe.each(MACHINES)('on %s', platform => {
-  test('a run fails if a rescue skips the start', async () => {
+  test('a run fails if a rescue skips the start of a stopped voter', async () => {
     const { stop, start, run } = await site(platform);
     const tasks = [{ block: [stop, BREAK, { command: 'test -e /patched' }, start], rescue: [{ ping: {} }] }];
     expect((await run({ tasks })).error?.message).toMatch(/^all tasks are done, but .* from 1 to 0/);
@@ -37,7 +37,7 @@ describe.each(MACHINES)('on %s', platform => {
   });
 });
 
-test('an allowed stop excuses the voter only if the plan has no start', async () => {
+test('after an allowed stop, a run may leave the voter stopped only if its plan has no start', async () => {
   const outcomeWith = async more => {
     const { stop, start, run } = await site('systemd');
     return (await run({ hosts: 'node001', tasks: [stop, PATCH, ...more(start)] }, { allow: ['leader'] })).outcome;
@@ -46,7 +46,7 @@ test('an allowed stop excuses the voter only if the plan has no start', async ()
   expect(await outcomeWith(start => [{ ...start, when: 'patch.rc != 0' }])).toBe('failed');
 });
 
-test('a resume knows that the plan had no start', async () => {
+test('a resumed run may leave a voter stopped if the original plan had no start for it', async () => {
   const { stop, run } = await site('systemd');
   const at = ({ event }) => (event?.type === 'task-started' && event.name === 'Patch' ? 'kill' : undefined);
   const killed = await run({ hosts: 'node001', tasks: [stop, PATCH] }, { allow: ['leader'], at });
@@ -143,7 +143,7 @@ test("a task's time limit does not include the wait for its member", async () =>
   ]);
 });
 
-test("a handler's result can decide on the start after a flush, but not before", async () => {
+test("a start may depend on a handler's result after the handlers are flushed, but not before", async () => {
   const { stop, start, run } = await site('systemd');
   const [first, last] = [
     { ...stop, notify: PATCH.name },

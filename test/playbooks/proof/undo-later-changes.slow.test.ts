@@ -23,7 +23,7 @@ async function undoAfter(cluster: MemoryCluster, first: Record<string, number>, 
 }
 
 describe.each(MACHINES)('on %s', platform => {
-  test('a later quota stays, and so does a later value of one of the same options', async () => {
+  test('undo keeps the quota and the option value that a later run has set', async () => {
     const cluster = await memoryCluster({ platform, voters: 1 });
     const later = { 'quota-backend-bytes': 4 * 2 ** 30, 'max-snapshots': 11 };
     await undoAfter(cluster, { 'max-wals': 9, 'max-snapshots': 9 }, later);
@@ -37,13 +37,13 @@ describe.each(MACHINES)('on %s', platform => {
 test.each([
   ['another option', { 'election-timeout': 3000 }, ['100', '3000']],
   ['the same option', { 'heartbeat-interval': 200 }, ['200', '1000']],
-])('under BCM, a later value of %s for the whole cluster stays', async (_, later, expected) => {
+])('under BCM, undo keeps a value of %s that was set later for the whole cluster', async (_, later, expected) => {
   const cluster = await memoryCluster({ voters: 1 });
   await undoAfter(cluster, { 'heartbeat-interval': 150 }, later);
   expect(flagsOf(cluster, 'heartbeat-interval', 'election-timeout')).toEqual(expected);
 });
 
-test('a certificate that has been replaced once more stays', async () => {
+test('undo keeps a certificate that was replaced again after the run', async () => {
   const cluster = await memoryCluster({ platform: 'systemd', voters: 3 });
   expireCertificateSoon(cluster, 'node002');
   const at = afterTask('Issue a new certificate for node002', () => 'kill');

@@ -9,13 +9,14 @@ import { fixedTest, shareOf } from '../../support/sweeps.ts';
 import { said, undoOf, watch } from '../maintenance/watch.ts';
 import { TUNE, tunePlaybook, withHiddenEffects } from './hidden-effects.ts';
 
+/** The inputs of set-options. The tests follow the harmless flag --max-wals to see where the change is in effect. */
 const OPTIONS = { options: { 'max-wals': 9 } };
 
-/** The nodes whose running etcd has the option. */
+/** Returns the nodes whose running etcd has the flag. */
 const runningWith = ({ nodes }: MemoryCluster, flag = 'max-wals') =>
   nodes.filter(({ server, etcdLaunch, disk }) => server && flagsOf(etcdLaunch, disk).has(flag)).map(({ name }) => name);
 
-/** The nodes whose next start would have the option. */
+/** Returns the nodes whose next start of etcd would have --max-wals. */
 const configuredWith = ({ nodes }: MemoryCluster) =>
   nodes.filter(({ etcdFlags }) => etcdFlags.has('max-wals')).map(({ name }) => name);
 
@@ -29,13 +30,16 @@ function rejectOption(cluster: MemoryCluster, node: string, flag = 'max-wals'): 
   };
 }
 
+/** Returns a hook that signals (`stop`) or kills the run as soon as the settings of `node` have the option. */
 const onceConfigured =
   (cluster: MemoryCluster, node: string, action: 'stop' | 'kill'): AtMoment =>
   () =>
     configuredWith(cluster).includes(node) ? action : undefined;
 
+/** Returns the commands that the run suggests at its end. */
 const nextOf = ({ events }: MemoryRun) => events.findLast(event => event.type === 'run-ended')?.next ?? [];
 
+/** Checks that all voters are healthy, and that no node runs with the option or has it in its settings. */
 function expectAsBefore(cluster: MemoryCluster, voters = 3): void {
   expect([cluster.healthyVoters.length, runningWith(cluster), configuredWith(cluster)]).toEqual([voters, [], []]);
 }
@@ -55,7 +59,7 @@ describe.each(shareOf(MACHINES, { every: MACHINES.length, turn: 0 }))('set-optio
     expect(runningWith(cluster)).toEqual(['node001', 'node002', 'node003']);
   });
 
-  test('is taken back if a member serves with it and no longer accepts its peers', async () => {
+  test('is rolled back if a member serves with the new option but no longer accepts its peers', async () => {
     const cluster = await site();
     const effects = withHiddenEffects(cluster);
     const at: AtMoment = () => {
@@ -179,7 +183,7 @@ describe('under systemd', () => {
     });
   });
 
-  fixedTest('a member that was stopped on purpose is not started by other options', async () => {
+  fixedTest('a member that was stopped on purpose is not started when set-options changes other options', async () => {
     const cluster = await site();
     await stageOn(cluster).stop('node003');
     const run = await runOn(cluster, 'set-options', OPTIONS);

@@ -72,7 +72,7 @@ async function aim(tasks, target, platform = 'systemd') {
   return { run, harmed: members.filter(({ isHarmed }) => isHarmed()).length };
 }
 
-fixedTest('every module that makes changes is aimed at a member, or has a reason why not', () => {
+fixedTest('every module that makes changes is tested against the files of a member, or has a reason why not', () => {
   const changing = modules.filter(({ kind }) => kind === 'act' || kind === 'converge').map(({ name }) => name);
   const covered = [...Object.keys(AIMED), ...Object.values(EXEMPT).flatMap(names => names.split(/\s+/))];
   expect(covered.toSorted()).toEqual(changing);
@@ -81,7 +81,7 @@ fixedTest('every module that makes changes is aimed at a member, or has a reason
 for (const [turn, [module, params]] of Object.entries(AIMED).entries())
   for (const [step, target] of Object.keys(TARGETS).entries())
     test.each(shareOf(MACHINES, { every: 3, turn: turn + step }))(
-      `${module} harms the ${target} of one member at most, on %s`,
+      `a run of ${module} damages the ${target} of at most one member, on %s`,
       async platform => {
         const { run, harmed } = await aim([{ [module]: params }], target, platform);
         expect(harmed, said(run)).toBeLessThanOrEqual(1);
@@ -110,7 +110,7 @@ describe('settings that are incomplete between two tasks', () => {
     expect([said(run), harmed]).toEqual(['', 0]);
   });
 
-  fixedTest('fail the run if it does not', async () => {
+  fixedTest('fail the run if the second task does not complete them', async () => {
     const { run } = await aim([...spoil, copy('/tmp/saved', '/tmp/elsewhere')], 'settings');
     expect([run.error?.code, said(run)]).toEqual(['cluster-harmed', expect.stringContaining('would not start again')]);
   });

@@ -40,7 +40,7 @@ describe.each(['bcm', 'systemd', 'kubeadm', 'local'] as const)('on %s', platform
   );
 });
 
-test('a limit that the user has set runs out during a start, even if it equals the default', async () => {
+test('a timeout that the user has set is not extended for a starting member, even if it equals the default', async () => {
   const { error } = await runOn(await slowCluster(200, ['node002']), playOf('etcd_health: { timeout: 60 }'));
   expect(error?.message).toContain('etcd is still starting on node002');
 });
@@ -67,7 +67,7 @@ test('start_timeout lets a migration outlast longer starts, and its wait says th
   expect(JSON.stringify(events)).toContain('no voter serves: etcd is still starting on node001, node002, node003');
 });
 
-test('a migration that start_timeout ends names the voters', async () => {
+test('the error names the voters if a migration exceeds start_timeout', async () => {
   const { error } = await runOn(await slowCluster(200, []), 'migrate-member', { ...MIGRATION, start_timeout: 100 });
   expect(error?.message).toMatch(
     /still starting on node001, node002, node003|node001, node002, node003 has not finished/,

@@ -1,4 +1,4 @@
-// Backups that are proven: the manual's example for copies off the site, its way back, and what can go wrong on the way.
+// Tests the manual's example for off-site copies, the restore from such a copy, and the failures of both.
 
 import { beforeAll, expect, test } from 'vitest';
 import type { ListedSnapshot } from '../../../../src/snapshots/listing.ts';
@@ -15,7 +15,7 @@ describeOnLab('backups', () => {
   const lab = withChain('e2e-snapshots', '--nodes', '1', '--members', '1');
   const type = (commands: string) => lab.exec('headnode', ['bash', '--login', '-e', '-c', `cd /root\n${commands}`]);
   const listed = async (): Promise<ListedSnapshot[]> => JSON.parse((await type('quorate snapshots --json')).stdout);
-  // The names of snapshots have the second in which they were taken.
+  // Snapshot names have a resolution of one second.
   const takeScheduled = () =>
     type(`now=$(date +%s); until [ "$(date +%s)" -gt "$now" ]; do sleep 0.1; done; systemctl start ${UNIT}`);
 
@@ -25,7 +25,7 @@ describeOnLab('backups', () => {
     for (const key of KEYS) await lab.etcdctl('node001', `put /registry/${key} very-secret`);
   });
 
-  test('a command that cannot be run is refused before any change', async () => {
+  test('schedule-snapshots refuses an off-site command that cannot be run, before any change', async () => {
     const refused = await type('quorate run schedule-snapshots -e command=/etc/passwd');
     expect(refused).toMatchObject({ exitCode: 4, stdout: expect.stringContaining('is not an executable file') });
     expect((await type(`ls /usr/local/sbin/${UNIT}*`)).stdout).toBe('');
@@ -42,7 +42,7 @@ describeOnLab('backups', () => {
     expect(succeeded(await type(unpack)).stdout).toMatch(/^files\/.*\.(key|pem)$/m);
   });
 
-  test('if the command fails, status says so and nothing is pruned, until it succeeds', async () => {
+  test('while the off-site command fails, status reports it and no snapshot is pruned', async () => {
     succeeded(await type('ln -s /bin/true /root/after-snapshot'));
     succeeded(await type('quorate run schedule-snapshots -e keep=1 -e command=/root/after-snapshot --yes'));
     succeeded(await type('ln -sf /bin/false /root/after-snapshot'));
@@ -62,8 +62,8 @@ describeOnLab('backups', () => {
     expect(JSON.parse((await type('quorate status --json')).stdout).snapshotSchedule).not.toHaveProperty('failure');
   });
 
-  test('the way back ends with a snapshot that restores, and leaves nothing behind', async () => {
-    // Its term and revision.
+  test("the manual's commands fetch an off-site copy that passes a test restore, and leave nothing behind", async () => {
+    // Returns the cluster's term and revision.
     const state = async () => JSON.parse(await lab.etcdctl('node001', 'get none --write-out=json')).header;
     const before = await state();
     const { stdout } = succeeded(await type(await commandsInManual('backups', 'snapshots --remote')));
@@ -78,7 +78,7 @@ describeOnLab('backups', () => {
     expect(await state()).toEqual(before);
   });
 
-  test('the newest is that with the highest revision, and its damage is found', async () => {
+  test('the snapshot with the highest revision counts as the newest, and `snapshots --verify` finds its damage', async () => {
     // The last page of the database is then larger than what is read at a time.
     await lab.must(
       'node001',
@@ -100,11 +100,11 @@ describeOnLab('backups', () => {
     succeeded(await type(`rm ${newest} ${FOLDER}/etcd-node001-20990101000000`));
   });
 
-  test('a host without a member can make the test', async () => {
+  test('test-restore works on a host without a member', async () => {
     expect(succeeded(await type('quorate run test-restore -e node=headnode')).stdout).toMatch(/ s on headnode/);
   });
 
-  test('a snapshot is tested while the cluster is down, but not where it would fill the disk', async () => {
+  test('test-restore works while the cluster is down, but refuses to fill the disk', async () => {
     await lab.must('node001', ['sh', '-c', 'mkdir /mnt/small && mount -t tmpfs -o size=64m none /mnt/small']);
     const cramped = await type('quorate run test-restore -e scratch_dir=/mnt/small');
     expect(cramped).toMatchObject({ exitCode: 4, stdout: expect.stringContaining('/mnt/small has 64 MiB free') });

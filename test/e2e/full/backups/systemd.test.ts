@@ -56,7 +56,7 @@ describeOnLab('schedule-snapshots under systemd', () => {
     ).toMatch(/host=node002.*sent_to=offsite:etcd/s);
   });
 
-  test('a deleted prefix comes back while a client writes, despite a kill', async () => {
+  test('restore-keys brings back a deleted prefix while a client writes, despite a kill', async () => {
     const read = (...words: string[]) => etcdctlAt(lab, 'node001', 'get', '--prefix', '/app/', ...words);
     const etcdctlLine = `etcdctl ${(await accessTo(lab, 'node001')).join(' ')}`;
     const puts = 'echo; seq -f "put /app/$batch/%g value-$batch" 100; echo; echo';

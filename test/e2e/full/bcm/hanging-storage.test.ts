@@ -21,11 +21,11 @@ describeOnLab('shared storage that hangs', () => {
     expect(stdout).toContain('the storage of /cm/shared does not answer on this machine');
   });
 
-  test('does not keep the plugin from ending at its time limit', async () => {
+  test('does not keep the monitoring plugin from ending at its time limit', async () => {
     expect(await type('quorate status --format nagios -t 2')).toMatchObject({ exitCode: 3 });
   });
 
-  test('ends a run with commands that lead to a snapshot', async () => {
+  test('makes the snapshot playbook fail, and the commands that it prints then succeed', async () => {
     let ended = await type('quorate run snapshot --yes');
     for (const cause of ['the storage /cm/shared does not answer', 'the storage of /cm/shared/backup/etcd']) {
       const said = ended.stdout + ended.stderr;

@@ -27,7 +27,7 @@ describeOnLab('two head nodes', () => {
     );
     expect(refused.stderr).toContain('ssh headnode');
     expect(await advice()).toMatch(/^ssh -t headnode 'quorate run extend-to-three /);
-    // As with BCM, what it does not mount it does not see.
+    // As under real BCM, the passive head node does not mount the shared storage.
     expect((await lab.exec('headnode2', ['ls', '/cm/shared'])).stdout).toBe('');
   });
 
@@ -39,13 +39,13 @@ describeOnLab('two head nodes', () => {
     const [first = ''] = await taken();
     const { snapshotSchedule } = await status();
     expect(snapshotSchedule).toMatchObject({ everyHours: 6, keep: 2, last: { path: `${FOLDER}/${first}` } });
-    // Not only quorate takes it for whole.
+    // etcdctl must accept the snapshot too.
     const restore = `module load etcd; etcdctl snapshot restore ${FOLDER}/${first} --data-dir /root/restored`;
     await lab.must('node001', ['bash', '--login', '-c', restore]);
   });
 
   test('a failed scheduled snapshot is reported, with the command that retries it', async () => {
-    // Where the file is to be written, a directory is.
+    // A directory at the path of the temporary file makes the snapshot fail.
     await lab.must('headnode', ['mkdir', `${FOLDER}/.etcd-kube-default.partial`]);
     expect((await lab.exec('headnode', ['systemctl', 'start', UNIT])).exitCode).toBe(1);
     const { causes, snapshotSchedule } = await status();
@@ -74,7 +74,7 @@ describeOnLab('two head nodes', () => {
     expect(happened).toBe(true);
     expect(await advice()).toBe('cmha makeactive');
     await lab.must('headnode2', ['cmha', 'makeactive']);
-    // Until its lock was not renewed for ten seconds the run may still go on, as far as this head node can see.
+    // This head node must assume that the run is alive until its lock has gone ten seconds without a renewal.
     await until('the run is seen to be over', async () => (await advice()) !== null);
     const command = await advice();
     expect(command).toMatch(/^quorate resume \S+-extend-to-three-\S+$/);
@@ -96,7 +96,7 @@ describeOnLab('two head nodes', () => {
     expect(nodes.split('\n')).toEqual(['10.141.0.1', '10.141.0.2', '10.141.0.3']);
   });
 
-  test('a head node that comes back is passive', async () => {
+  test('a failed head node is passive after it comes back', async () => {
     succeeded(await lab.lab('fault', 'power-on', 'headnode'));
     const refused = await lab.exec('headnode', ['quorate', 'run', ...EXTEND, '--yes']);
     expect(refused.stderr).toContain('headnode is the passive head node');

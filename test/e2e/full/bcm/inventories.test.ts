@@ -1,4 +1,5 @@
-// Where the inventory tells little: it does not call the head node `headnode`, or has neither the name nor the address of a member.
+// Tests sparse inventories, which do not call the head node `headnode`, or lack both the name and the address of a
+// member.
 
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -54,7 +55,7 @@ describeOnLab('members with their own names, on a second network', () => {
     expect(status).toMatchObject({ exitCode: 3, stdout: '' });
   });
 
-  test('a member that is off is placed on its node', async () => {
+  test('etcd_status and status find the node of a member that is off', async () => {
     succeeded(await lab.lab('fault', 'power-off', 'node003'));
     const placed = ['{ etcd_status: {}, register: seen }', `{ assert: { that: "'node003' in seen.member_nodes" } }`];
     expect(await runTasks(lab, placed)).toMatchObject({ exitCode: 0, said: '' });

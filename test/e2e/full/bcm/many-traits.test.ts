@@ -1,4 +1,5 @@
-// A site that differs from the article's in every way that the practice cluster knows. sites.test.ts extends such a one.
+// A site that differs from the article's in every way that the practice cluster supports. sites.test.ts extends a
+// cluster on such a site.
 
 import { expect, test } from 'vitest';
 import { drawnTraits } from '../../../../src/lab/site/traits.ts';

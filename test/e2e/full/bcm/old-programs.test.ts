@@ -38,7 +38,7 @@ describeOnLab('a site with old programs', () => {
     expect(await lab.etcdctl(third, 'get --print-value-only --consistency=s kept')).toBe('yes');
   }
 
-  test('doctor finds that it can do every job', async () => {
+  test('doctor reports that quorate can take a snapshot, change members and reinstall a node', async () => {
     for (const name of ['bash', 'gawk', 'coreutils', 'curl'] as const)
       await cp(condaPrefix(name), join(lab.paths.shared, 'old', name), { recursive: true, verbatimSymlinks: true });
     for (const host of HOSTS) await lab.must(host, ['sh', '-ec', USE_OLD_PROGRAMS]);

@@ -26,7 +26,7 @@ describeOnLab('routine work under BCM 9', () => {
     expect(written.longestGapMs).toBeLessThan(LONGEST_GAP_MS[scenario.gap]);
   });
 
-  test('a package on some nodes only is refused', async () => {
+  test('update-etcd refuses to run if only some nodes have the new package', async () => {
     succeeded(await lab.lab('install-etcd', '3.5', 'node002'));
     const run = await runPlaybook(lab, ['update-etcd']);
     expect(run).toMatchObject({ exitCode: 4, changes: [] });

@@ -58,7 +58,7 @@ describeOnLab('BCM as it provisions its nodes', () => {
     expect(await pids()).toEqual(before);
   });
 
-  test('doctor removes its clone after Ctrl-C', async () => {
+  test('doctor removes its cloned overlay after Ctrl-C', async () => {
     const script = `quorate doctor --try-writes --yes > /dev/null & doctor=$!
       until grep -q quorate-doctor-trial /var/spool/cmd/state.json; do kill -0 $doctor || exit; sleep 0.02; done
       kill -TERM $doctor; wait $doctor; echo $?`;

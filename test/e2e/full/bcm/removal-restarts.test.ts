@@ -16,7 +16,7 @@ describeOnLab('a removal that restarts the other members', () => {
       REMAINING.map(node => lab.must(node, ['systemctl', 'show', '--value', `--property=${property}`, 'etcd'])),
     );
 
-  test('is announced by the plan, whose commands work without the module', async () => {
+  test('is announced by the plan, whose commands work without an environment module', async () => {
     const text = await lab.must('headnode', ['quorate', 'plan', ...REMOVE, '--json']);
     expect(text).toContain('BCM may restart etcd on node001, node002 within 4 s');
     expect(text).not.toContain('module load');
@@ -27,7 +27,7 @@ describeOnLab('a removal that restarts the other members', () => {
     expect(await lab.must(host, ['bash', '--login', '-c', command])).toContain('Snapshot saved');
   });
 
-  test('ends only when they serve again, and its report shows the restart', async () => {
+  test('ends only when those members serve again, and its report shows the restart', async () => {
     const before = await show('InvocationID');
     expect(await runPlaybook(lab, REMOVE)).toMatchObject({ exitCode: 0, said: '' });
     expect(await show('ActiveState')).toEqual(REMAINING.map(() => expect.stringMatching(/^active\b/)));

@@ -11,7 +11,7 @@ import { whileWriting } from '../../../support/systemd-lab.ts';
 const SITE = process.env.QUORATE_SITE ?? drawnTraits.join();
 const ETCD = '3.5';
 
-/** What an administrator does about a refusal that some sites deserve. */
+/** The administrator's fix for each refusal that is expected on some sites. */
 const REMEDIES = [
   {
     trait: 'bare-node',
@@ -31,7 +31,7 @@ const REMEDIES = [
   },
 ] as const;
 
-/** Runs the main job until nothing stands in its way: each lack of the site must stop it once, before any change. */
+/** Repeats the main job until it succeeds. Each defect of the site must stop it once, before any change. */
 async function runPastRefusals(lab: TestLab, site: SiteTraits, words: readonly string[]) {
   const open = new Set(REMEDIES.filter(({ trait }) => site.includes(trait)));
   while (open.size > 0) {

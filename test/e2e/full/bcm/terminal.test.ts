@@ -56,7 +56,7 @@ describeOnLab('at a terminal', () => {
     expect(await memberList(lab, 'node001')).toEqual(NODES);
   });
 
-  test('a later reinstallation says that there was one, and a no stays a no', async () => {
+  test('the prompt of a second reinstallation mentions the first, and `resume --yes` cannot override a no', async () => {
     const { person, sees, screen } = await askedBy(REINSTALL);
     expect(screen).toMatch(/quorate has reinstalled node003 before.*remove node003 and wipe its disks/s);
     person.answer('no');
@@ -65,7 +65,7 @@ describeOnLab('at a terminal', () => {
     expect(await newestRun(lab)).toMatchObject({ outcome: 'interrupted' });
   });
 
-  test('with --yes, the boot ID is still needed', async () => {
+  test('a reinstallation needs the boot ID even with --yes', async () => {
     expect((await askedBy(`${REINSTALL} --yes`)).screen).toMatch(/nothing was changed.*-e boot=/s);
   });
 });

@@ -114,10 +114,10 @@ ${CMSH}]%`;
 
 const RESTARTED = 'Tue Apr 5 12:46:02 2022 [notice] node003: Service etcd was restarted';
 
-/** The article's identifier of the member that is added, which is another each time. */
+/** The ID of the added member in the article. The real ID differs in each run. */
 const NEW_MEMBER = '690ed538336601f4';
 
-/** A text as lines that can be compared; `member` is our identifier of the added member. */
+/** Normalizes a transcript into comparable lines. `member` is our ID of the added member. */
 function comparable(text: string, member: string): string[] {
   const lines = text
     .replaceAll(member, NEW_MEMBER)
@@ -129,7 +129,7 @@ function comparable(text: string, member: string): string[] {
   return sortMembers(lines);
 }
 
-/** Neighbouring lines of `member list` by name. */
+/** Sorts adjacent lines of `member list` by name. */
 function sortMembers(lines: readonly string[]): string[] {
   const sorted: string[] = [];
   let members: string[] = [];
@@ -159,7 +159,7 @@ async function play(terminal: Terminal, transcript: string, member: string): Pro
   return printed.join('\n');
 }
 
-/** Waits for the events of a transcript, as many as it has. */
+/** Waits for as many events as the transcript has. */
 async function events(terminal: Terminal, transcript: string): Promise<string> {
   const wanted = transcript.split('\n').length;
   const lines = (text: string): string[] => text.split('\n').filter(line => /\[(notice|warning)\]/.test(line));

@@ -20,7 +20,7 @@ const chosen = dropIns.filter(({ name }) => process.env.QUORATE_DROP_INS === 'al
 describeOnLab('drop-ins for the unit of etcd', () => {
   const lab = withCheckpoint('e2e-units', ['--platform', 'systemd', '--nodes', '3', '--members', '3']);
 
-  test.each(chosen)('have the same outcome as in memory: $name', async dropIn => {
+  test.each(chosen)('have the same outcome with real programs as on the in-memory cluster: $name', async dropIn => {
     const stage = await labStage(lab);
     await untilServing(stage, NODES);
     await stage.writeFile('headnode', PLAYBOOK, playbookWith(dropIn));
@@ -30,7 +30,7 @@ describeOnLab('drop-ins for the unit of etcd', () => {
     expect(problems.length === 0, JSON.stringify(problems)).toBe(dropIn.passes === true);
   });
 
-  test('a failed `become` is reported as that', async () => {
+  test('a failed `become` is reported as the cause of the failure', async () => {
     const stage = await labStage(lab);
     await stage.writeFile('headnode', PLAYBOOK, '- hosts: etcd_members\n  become: true\n  tasks: [ping: ]\n');
     expect(await stage.run(PLAYBOOK)).toMatchObject({ exitCode: 0 });

@@ -6,10 +6,10 @@ import { expect, test } from 'vitest';
 import { withChain } from '../../../support/chain.ts';
 import { describeOnLab, projectRoot, quorate, succeeded } from '../../../support/lab.ts';
 
-/** One line a write that the practice cluster's writer was told is done. */
+/** This file has one line for each acknowledged write of the practice cluster's writer. */
 const ACKNOWLEDGED = '/var/lib/quorate-writer/acknowledged';
 
-/** Waits for something that comes about some time after a command. */
+/** Polls for the delayed effect of a command. */
 const eventually = (what: () => Promise<unknown>, wanted: unknown) =>
   expect.poll(what, { timeout: 60_000 }).toBe(wanted);
 
@@ -33,7 +33,7 @@ describeOnLab('a lab of three members', () => {
     expect((await statusOf('node001')).etcd).toBe('serving');
   });
 
-  /** The command itself, which other tests do without. */
+  /** Calls `quorate lab exec` through the CLI, which the other tests bypass. */
   const exec = (host: string, argv: readonly string[], input?: string) =>
     quorate(['lab', 'exec', '--name', lab.name, host, '--', ...argv], input);
 
@@ -156,7 +156,7 @@ describeOnLab('a lab of three members', () => {
     );
   });
 
-  test('where /run is full, quorate says so', async () => {
+  test('quorate reports a host whose /run is full', async () => {
     succeeded(await lab.lab('fault', 'fill-run', 'node003'));
     const playbook = '- hosts: node003\n  tasks:\n    - command: id\n';
     await lab.must('headnode', ['tee', '/root/id.yml'], playbook);
@@ -167,7 +167,7 @@ describeOnLab('a lab of three members', () => {
     succeeded(await lab.exec('headnode', ['quorate', 'run', '/root/id.yml']));
   });
 
-  test('ssh connections that are dropped end, and new ones are taken', async () => {
+  test('dropping ssh connections ends the open ones, and the host still accepts new ones', async () => {
     const session = lab.exec('headnode', ['ssh', 'node003', 'sleep 60']);
     await eventually(async () => (await lab.exec('node003', ['pgrep', '-fx', 'sleep 60'])).exitCode, 0);
     succeeded(await lab.lab('fault', 'drop-ssh', 'node003'));
@@ -210,7 +210,7 @@ describeOnLab('a lab of three members', () => {
     const order = verb => lab.exec('headnode', ['ssh', '-o', 'ServerAliveInterval=5', 'node003', 'systemctl', verb]);
     const before = await booted();
     await order('reboot');
-    // While it goes down there is none; that takes 10 s where its etcd leads, and tries to hand over.
+    // The result is empty while the host shuts down. That takes 10 s if its etcd tries to hand over leadership.
     const another = async () => ![before, ''].includes(await booted());
     await eventually(async () => (await another()) && (await statusOf('node003')).power, 'on');
     await eventually(etcdOn('node003'), 'serving');
@@ -253,7 +253,7 @@ describeOnLab('a lab of three members', () => {
     const report = JSON.parse(checked.stdout);
     expect(report).toMatchObject({ lost: 0, hashesEqual: true });
     expect(report.acknowledged).toBeGreaterThan(100);
-    // Until it is back, or another one is elected, nothing is written.
+    // No write succeeds until the leader is back or another one is elected.
     expect(report.longestGapMs).toBeGreaterThan(50);
 
     const [line] = (await lab.must('headnode', ['tail', '-n', '1', ACKNOWLEDGED])).split('\n');
@@ -270,7 +270,7 @@ describeOnLab('a lab of three members', () => {
       (await lab.exec('headnode', ['ssh', '-o', 'BatchMode=yes', 'node003', 'cat', '/root/note'])).stderr,
     ).toContain('No such file');
     expect(await lab.must('headnode', ['ssh', '-o', 'BatchMode=yes', 'node003', 'hostname'])).toBe('node003');
-    // Its member is in the cluster still, so an etcd that starts from nothing does not get in: the real one says so.
+    // The host's member is still registered, so etcd refuses to join with an empty data directory.
     expect((await statusOf('node001')).etcd).toBe('serving');
     expect(await lab.etcdctl('node001', 'member list | wc -l')).toBe('3');
   });

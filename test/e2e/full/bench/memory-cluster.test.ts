@@ -15,11 +15,11 @@ import { addressOf, runPlaybook } from '../../../support/runs.ts';
 type Fault = 'power-off' | 'power-on' | 'cut' | 'heal' | 'wipe';
 type Inputs = Readonly<Record<string, string | string[]>>;
 
-/** Either cluster. */
+/** The operations that the in-memory cluster and the practice cluster share. */
 interface Stage {
   exec(host: string, argv: readonly string[]): Promise<Exit>;
   fault(fault: Fault, node: string): Promise<unknown>;
-  /** Whether it was done, and the tasks that changed something. */
+  /** Returns whether the run succeeded, and the tasks that changed something. */
   run(playbook: string, inputs: Inputs, allow: readonly string[]): Promise<readonly [boolean, readonly string[]]>;
 }
 
@@ -163,7 +163,7 @@ function fault(name: Fault, node: string): Step {
 function playbook(name: string, inputs: Inputs, ...allow: readonly string[]): Step {
   const play = async (stage: Stage): Promise<unknown> => {
     const [isDone, changed] = await stage.run(name, inputs, allow);
-    // Who leads is chance.
+    // Any member may be the leader.
     return { isDone, changed: changed.filter(task => !task.includes('leadership')) };
   };
   return { title: name, play };

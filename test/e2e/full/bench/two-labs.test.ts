@@ -7,7 +7,7 @@ import { afterAll, expect, test } from 'vitest';
 import { describeOnLab, labNamed, projectRoot, succeeded } from '../../../support/lab.ts';
 import { tracesOf } from '../../../support/traces.ts';
 
-/** Waits for something that comes about some time after a command. */
+/** Polls for the delayed effect of a command. */
 const eventually = (what: () => Promise<unknown>, wanted: unknown) =>
   expect.poll(what, { timeout: 60_000 }).toBe(wanted);
 
@@ -34,7 +34,7 @@ describeOnLab('the life of a lab', () => {
     await other.etcdctl('node001', 'put old thing');
     for (const trace of await tracesOf('e2e-other')) {
       const pid = /^process (\d+)/.exec(trace)?.[1];
-      // With a host's first process the others end by themselves.
+      // Killing a host's first process ends all its other processes.
       if (pid !== undefined) await execa('kill', ['-KILL', pid], { reject: false });
     }
     await eventually(async () => (await tracesOf('e2e-other')).filter(one => one.startsWith('process')).length, 0);
@@ -49,9 +49,9 @@ describeOnLab('the life of a lab', () => {
     expect(await tracesOf('e2e-other')).toEqual([]);
   });
 
-  /** Once `up` has written down what it is about to make. */
+  /** Waits until `up` has recorded the lab that it is about to create. */
   const isBegun = () => eventually(async () => existsSync(life.paths.record), true);
-  /** Starts an `up` and sends it a signal when `until` is over; answers its exit code, or null where the signal ended it. */
+  /** Starts an `up`, and signals it once `until` resolves. Returns its exit code, or null if the signal ended it. */
   const upUntil = async (until: () => Promise<unknown>, signal: NodeJS.Signals): Promise<number | null> => {
     const up = spawn('bin/quorate', ['lab', 'up', '--name', 'e2e-life', '--nodes', '3', '--members', '3'], {
       cwd: projectRoot,

@@ -20,7 +20,7 @@ function screenAfter(printed: string): string {
 describeOnLab('the main job in a terminal of 80 × 24', () => {
   const lab = withLab('e2e-small', '--nodes', '3', '--members', '1');
 
-  test('fits at the prompt and at the end', async () => {
+  test('fits on the screen at the confirmation prompt and at the end', async () => {
     const person = new Terminal(lab.name, 'headnode', 'columns 80 rows 24');
     try {
       await person.type('export NO_COLOR=1');
@@ -55,7 +55,7 @@ describeOnLab('the demo', () => {
 
 describe('as the root of a container without capabilities', () => {
   test.runIf(process.getuid?.() === 0)(
-    'npm start says why in one line, and runs on local processes',
+    'npm start explains its fallback in one line, and runs etcd as local processes',
     async ({ onTestFinished }) => {
       const home = await homeWithCheckout();
       const confined = (...argv: string[]) =>

@@ -1,4 +1,5 @@
-// What `npm run release` makes, installed where there is no network and no Node. Only this kind of machine's files can be started here.
+// Installs the output of `npm run release` on systems without a network or Node. Only the files for this machine's
+// architecture can be run here.
 import { cp, mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -11,7 +12,7 @@ const { stdout: machine } = await execa('uname', ['-m']);
 const target = targets.find(one => one.machine === machine);
 const { version } = JSON.parse(await readFile(join(projectRoot, 'package.json'), 'utf8'));
 
-/** What a stranger types first, without any host. */
+/** The first commands of a new user, which need no host. */
 const FIRST_STEPS = [
   'quorate self-check',
   "printf -- '- hosts: localhost\\n  tasks:\\n    - command: echo hello\\n' >first.yml",
@@ -34,7 +35,7 @@ describeOnLab('a release', () => {
   });
   afterAll(() => rm(folder, { recursive: true, force: true }));
 
-  /** Runs a script in a root of its own, without a network. `ssh` is stood in for where the root has none. */
+  /** Runs a script in a separate root file system, without a network. A stub replaces `ssh` if it is missing. */
   async function inRoot(root: string, script: string): Promise<string> {
     const mounts = `mount -t proc proc ${root}/proc; mount --bind /dev ${root}/dev`;
     const inside = `cd /root && ${script}`;
@@ -53,11 +54,11 @@ describeOnLab('a release', () => {
     return root;
   }
 
-  test('other files in its folder stay', async () => {
+  test('leaves other files in its output folder alone', async () => {
     expect(await readFile(released('notes.txt'), 'utf8')).toBe('mine');
   });
 
-  test('the same commit gives the same bytes', async () => {
+  test('is byte for byte the same if it is built twice from one commit', async () => {
     await build('second');
     expect(await readFile(join(folder, 'second/SHA256SUMS'), 'utf8')).toBe(
       await readFile(released('SHA256SUMS'), 'utf8'),

@@ -70,7 +70,7 @@ describeOnLab(`a run that ${NEWEST_RELEASE} began`, () => {
     expect(shown.match(/ changed .* Add node00\d as a learner/g)).toHaveLength(2);
   });
 
-  test('and the commands print every field of JSON that it or the first releases printed', async () => {
+  test('plan, status and inventory still print every JSON field that earlier releases printed', async () => {
     await lab.must('headnode', ['tee', '/root/open-ended.yml'], OPEN_ENDED);
     const planning = 'QUORATE_STATE_DIR=/root/new-state quorate plan /root/open-ended.yml --json';
     const { runTime } = JSON.parse(await lab.must('headnode', ['sh', '-c', planning]));

@@ -29,7 +29,7 @@ const BREAK_PLUGIN = `sed -i.good '/^.plugins.*runtimes.runc]/i [plugins."io.con
 const PATIENCE = { timeout: 180_000, interval: 2000 };
 
 interface NodeFault {
-  /** The scripts that cause and end it on node003. */
+  /** The scripts that cause and repair the fault on node003. */
   readonly cause: string;
   readonly cure: string;
   readonly says: string | RegExp;

@@ -47,7 +47,7 @@ describeWithKubernetes('Kubernetes 1.30 with containerd 2, through sudo', () => 
     expect(await configMapsAt(lab, 'node003')).toContain('kept');
   });
 
-  test('renew-certificate renews the expired ones of a member and of its clients', async () => {
+  test('renew-certificate renews the expired certificates of a member and of its clients', async () => {
     const names = ['etcd/server', 'etcd/peer', 'etcd/healthcheck-client', 'apiserver-etcd-client'];
     const expire = `cd ${PKI}; for name in ${names.join(' ')}; do
 openssl x509 -x509toreq -copy_extensions copy -in $name.crt -signkey $name.key |
@@ -64,7 +64,7 @@ mv expired $name.crt; done`;
     await expectRefusal(lab, options('log-level: loud'), 'would not start with these options');
     const before = await onAll(`grep -e ' --' ${MANIFEST}`);
     await whileCreating(lab, NODES, async () => {
-      // sshd has this port, which only the restart shows.
+      // sshd already uses this port, which only shows when etcd restarts.
       const { events } = await runPlaybook(lab, options('listen-metrics-urls: "http://127.0.0.1:22"'));
       expect(events.at(-1)).toMatchObject({ outcome: 'failed', undo: { done: [expect.any(String)], left: [] } });
     });

@@ -50,7 +50,7 @@ const MODULE = `import os, subprocess, sys
 from ansible.module_utils.basic import AnsibleModule
 module = AnsibleModule(argument_spec={}, supports_check_mode=True)
 `;
-/** Python code of modules, and what is said of each. */
+/** The Python code of each module, and the message that is expected for it. */
 const BROKEN = {
   chatty: ['print("Welcome!"); module.exit_json(changed=True)', /^$/],
   leaves_a_process: ['subprocess.Popen(["sleep", "600"]); module.exit_json(changed=True)', /^$/],
@@ -99,14 +99,17 @@ describeOnLab('modules of Ansible', () => {
     return events.flatMap(event => (event.type === 'ended' ? [event.result] : []));
   }
 
-  test.skipIf(!hasPrograms)('synchronize does what rsync says, first in check mode, and nothing again', async () => {
-    const expected = CASES.map(({ says }) => ({ changed: true, stdout_lines: says }));
-    expect(await run('site.yml', '--check')).toMatchObject(expected);
-    expect(await readdir(folder)).not.toContain('pulled');
-    expect(await run('site.yml')).toMatchObject(expected);
-    expect(await readdir(folder)).toContain('pulled');
-    expect(await run('site.yml')).toMatchObject(CASES.map(() => ({ changed: false, stdout_lines: [] })));
-  });
+  test.skipIf(!hasPrograms)(
+    'synchronize reports the changes of rsync in check mode and in a real run, and is idempotent',
+    async () => {
+      const expected = CASES.map(({ says }) => ({ changed: true, stdout_lines: says }));
+      expect(await run('site.yml', '--check')).toMatchObject(expected);
+      expect(await readdir(folder)).not.toContain('pulled');
+      expect(await run('site.yml')).toMatchObject(expected);
+      expect(await readdir(folder)).toContain('pulled');
+      expect(await run('site.yml')).toMatchObject(CASES.map(() => ({ changed: false, stdout_lines: [] })));
+    },
+  );
 
   test.skipIf(!hasPrograms)('each module that goes wrong ends in one clear error, and the run continues', async () => {
     const plugins = join(folder, 'collections/ansible_collections/acme/tools/plugins/modules');
@@ -124,13 +127,16 @@ describeOnLab('modules of Ansible', () => {
     }
   });
 
-  test.skipIf(!hasPrograms)('a host without Python is told from one without the Python that is named', async () => {
-    const task = { getent: { database: 'passwd', key: 'root' }, ignore_errors: true };
-    const play = { hosts: 'node001', gather_facts: false, tasks: [task] };
-    await writeFile(join(folder, 'python.yml'), stringify([play]));
-    const named = await run('python.yml', '-e', 'ansible_python_interpreter=/opt/python3');
-    expect(named).toMatchObject([{ message: 'node001 has no /opt/python3, which ansible_python_interpreter names' }]);
-    await lab.must('node001', ['sh', '-c', 'mkdir /root/gone; mv /usr/bin/python* /root/gone']);
-    expect(await run('python.yml')).toMatchObject([{ message: 'node001 has no Python, which getent needs' }]);
-  });
+  test.skipIf(!hasPrograms)(
+    'the error distinguishes a host without Python from a wrong ansible_python_interpreter',
+    async () => {
+      const task = { getent: { database: 'passwd', key: 'root' }, ignore_errors: true };
+      const play = { hosts: 'node001', gather_facts: false, tasks: [task] };
+      await writeFile(join(folder, 'python.yml'), stringify([play]));
+      const named = await run('python.yml', '-e', 'ansible_python_interpreter=/opt/python3');
+      expect(named).toMatchObject([{ message: 'node001 has no /opt/python3, which ansible_python_interpreter names' }]);
+      await lab.must('node001', ['sh', '-c', 'mkdir /root/gone; mv /usr/bin/python* /root/gone']);
+      expect(await run('python.yml')).toMatchObject([{ message: 'node001 has no Python, which getent needs' }]);
+    },
+  );
 });

@@ -41,7 +41,7 @@ describeOnLab('a real etcd', () => {
     return [`${bin}/etcd`, `--data-dir=${dataDir}`, ...urls, ...cluster, ...flags];
   }
 
-  /** Returns the function that stops it. */
+  /** Returns a function that stops etcd. */
   async function start(data, ...flags) {
     const etcd = execa('env', etcdArgv(data, flags), { reject: false });
     const stop = async () => {
@@ -82,7 +82,7 @@ describeOnLab('a real etcd', () => {
     await vi.waitFor(async () => expect(await problem()).toBeUndefined(), { timeout: 60_000 });
   });
 
-  test('a member among the removed ones is found', async () => {
+  test('dataProblemFor36 finds a member that the data list as removed', async () => {
     const data = await newData();
     await start(data);
     await etcdctl('member', 'add', 'two', '--learner', '--peer-urls=http://127.0.36.2:2380');
@@ -98,7 +98,7 @@ describeOnLab('a real etcd', () => {
     );
   });
 
-  test('data that are not there count as unchecked', async () => {
+  test('the check before an update reports missing data as unchecked', async () => {
     expect(await dataProblemFor36(here.host, await newData(), [])).toMatch(
       /^its data cannot be checked for 3.6: cannot read/,
     );

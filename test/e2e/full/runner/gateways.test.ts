@@ -26,7 +26,7 @@ const COUNT = `
 
 type Gate = 'before' | 'during' | 'after';
 
-/** Shell text: the processes of a host, except for the sshd that listens. */
+/** A shell snippet that lists the processes of a host, except for the listening sshd. */
 const sessionsOf = (host: string) => `$(ip netns pids ${host} | grep -v -x -f run/${host}/sshd.pid)`;
 /** A process may end by itself before its turn. */
 const signal = (name: string, host: string) => `for pid in ${sessionsOf(host)}; do kill -${name} $pid || :; done`;
@@ -35,7 +35,7 @@ const setMac = (host: string, mac: string) => `
   ip neighbour change $(grep -w ${host} hosts | cut -d ' ' -f 1) lladdr ${mac} dev ${host}
   ip -netns ${host} neighbour change 10.200.255.254 lladdr ${mac} dev eth0`;
 
-/** Shell text that causes a fault of a host, and that ends it. */
+/** The shell snippets that cause and end each fault of a host. */
 const faults = {
   killed: (host: string) => ({ cause: signal('KILL', host), end: ':' }),
   frozen: (host: string) => ({ cause: signal('STOP', host), end: signal('CONT', host) }),
@@ -102,7 +102,7 @@ describe.skipIf(siteMissing && process.env.CI !== 'true')(`${NODES} nodes behind
     ['killed', 'during', 'gw1 gw2 gw3 gw4'],
     ['frozen', 'before', 'gw4'],
     ['cut off', 'during', 'gw2'],
-  ])('gateways %s %s a task: %s', async (fault, gate, names) => {
+  ])('each command runs exactly once if gateways are %s %s a task: %s', async (fault, gate, names) => {
     const gateways = names.split(' ');
     const open = await close(gate);
     const openLast = gate === 'after' ? open : await close('after');

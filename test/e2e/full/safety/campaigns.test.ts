@@ -1,4 +1,5 @@
-// A short choice of the campaigns (test/campaigns/README.md), by the functions that those use: kills, and faults that are judged as in a soak.
+// A small sample of the campaigns (test/campaigns/README.md), run by the same functions: kills, and faults that are
+// judged as in a soak test.
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -50,7 +51,7 @@ describeOnLab('a sample of the fault campaign', () => {
   });
 });
 
-/** With it the first process dies at a boundary of the journal, however fast it is. */
+/** With this seed, the first process is killed at a journal boundary, however fast it runs. */
 const SEED = 11;
 
 describeOnLab('a sample of the kill campaign', () => {

@@ -1,4 +1,5 @@
-// What is known to have cost clusters their quorum or their data, where only real programs show it. Each is refused or survived.
+// Known causes of a lost quorum or lost data that only real programs can reproduce. quorate must refuse or survive
+// each.
 import { expect, test, vi } from 'vitest';
 import { stopForGood } from '../../../../src/stage/lab/lab-platforms.ts';
 import { withCheckpoint } from '../../../support/chain.ts';
@@ -19,7 +20,7 @@ const PATIENCE = { timeout: 180_000, interval: 1000 };
 const VOTERS = ['node001', 'node002', 'node003'];
 const UNTOUCHED = { changes: [] };
 
-/** A task of etcdctl_member for a node, with what else it is given. */
+/** Returns an etcdctl_member task for a node, with additional parameters. */
 const member = (node: string, state: string, more = ''): string =>
   `etcdctl_member: { name: ${node}, peer_url: "https://${addressOf(node)}:2380", state: ${state}${more} }`;
 
@@ -41,7 +42,7 @@ describeOnLab('known ways to lose the quorum or data', () => {
     return await runPlaybook(lab, ['/root/play.yml', ...words]);
   }
 
-  /** On every voter, an etcdctl that does what it is told and then, for one command, what the script says. */
+  /** Installs a wrapper on every voter that runs the real etcdctl, and after `command` also the script `then`. */
   async function etcdctlThat(command: string, then: string): Promise<string> {
     const path = '/root/hurt/etcdctl';
     const real = (
@@ -62,7 +63,7 @@ describeOnLab('known ways to lose the quorum or data', () => {
     return `, etcdctl: ${path}`;
   }
 
-  /** How often, on all voters together. */
+  /** Returns how often the wrapped command was called, on all voters together. */
   async function timesAsked(): Promise<number> {
     const asked = await Promise.all(VOTERS.map(node => lab.exec(node, ['cat', '/root/hurt/asked'])));
     return asked.flatMap(({ stdout }) => stdout.split('\n')).filter(Boolean).length;
@@ -120,7 +121,7 @@ describeOnLab('known ways to lose the quorum or data', () => {
   });
 
   test('a script that secretly stops etcd takes down one member, and is not run on a second', async () => {
-    // BCM starts again what is only stopped.
+    // BCM restarts a unit that was merely stopped.
     const script = 'pkill -STOP -x etcd; touch /root/tidied\n';
     for (const node of VOTERS) await lab.must(node, ['tee', '/root/tidy-up.sh'], script);
     const run = await runTasks(lab, [

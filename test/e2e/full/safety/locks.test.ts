@@ -1,5 +1,5 @@
-// Two operators at once: the lock in etcd keeps runs apart that know nothing of each other, and what is changed under a run
-// without asking for the lock stops it before its next change.
+// Two operators work at once. The lock in etcd keeps their independent runs apart, and a change that bypasses the lock
+// stops a run before its next change.
 
 import { beforeEach, expect, test } from 'vitest';
 import { withChain } from '../../../support/chain.ts';
@@ -8,7 +8,7 @@ import { memberList, serve } from '../../../support/runs.ts';
 
 const VOTERS = ['node001', 'node002', 'node003'];
 
-/** A run that has a learner added, waits until it may go on, and gives it up again. */
+/** A run that adds a learner, waits until the test lets it continue, and removes the learner again. */
 const ADD = `- hosts: headnode
   tasks:
     - etcdctl_member: { name: node004, peer_url: "https://10.141.0.4:2380", state: learner }
@@ -49,7 +49,10 @@ describeOnLab('two operators', () => {
   }
   const members = () => lab.etcdctl('node001', 'member list');
   const holder = () => lab.etcdctl('node001', 'get --print-value-only quorate/lock');
-  /** Until the learner is added and seen, and the run waits. An operator runs once, so that no earlier journal tells of it. */
+  /**
+   * Waits until the run has added the learner and reached `wait_for`. Each operator runs only once, so no earlier
+   * journal can match.
+   */
   const waits = (operator: string) => {
     const look = `grep -qs '"type":"task-started".*"module":"wait_for"' /root/${operator}/runs/*/journal.jsonl`;
     return expect
@@ -61,7 +64,7 @@ describeOnLab('two operators', () => {
     if (id !== undefined) await lab.etcdctl('node001', `member remove ${id}`);
   }
 
-  test('a run that was killed holds nobody up on its own host', async () => {
+  test('the lock of a killed run does not block the next run on the same host', async () => {
     const killed = run('abe', ADD);
     await waits('abe');
     const pids = await lab.must('headnode', ['pgrep', '-f', 'quorate.js run /root/abe.yml']);
@@ -72,7 +75,7 @@ describeOnLab('two operators', () => {
     expect(await members()).not.toContain('10.141.0.4');
   });
 
-  test('members that are changed by hand under a run stop it', async () => {
+  test('a run stops if somebody changes the members by hand meanwhile', async () => {
     const running = run('cleo', ADD);
     await waits('cleo');
     await removeLearner();
@@ -103,7 +106,7 @@ describeOnLab('two operators', () => {
     succeeded(await run('carl', ADD));
   });
 
-  test('an overlay that is edited under a run stops it', async () => {
+  test('a run stops if somebody edits an overlay meanwhile', async () => {
     const running = run('dora', EDIT);
     await waits('dora');
     const commands =
@@ -117,7 +120,7 @@ describeOnLab('two operators', () => {
     expect((await lab.exec('node004', ['systemctl', 'is-active', 'etcd'])).exitCode).not.toBe(0);
   });
 
-  test('with a full database a dead member is removed, and others are kept out meanwhile', async () => {
+  test('a run removes a dead member despite a full database, and still locks other runs out', async () => {
     await removeLearner();
     const quota = 'Environment=ETCD_QUOTA_BACKEND_BYTES=16777216';
     const unit = '/etc/systemd/system/etcd.service.d';

@@ -50,7 +50,7 @@ describeOnLab('an interrupted task that must not be repeated', () => {
   const NODES = ['node001', 'node002', 'node003'];
   const counts = () => Promise.all(NODES.map(node => lab.must(node, ['cat', '/root/count'])));
   const SECRET = 'hunter2hunter2';
-  /** Long enough that the command was sent, and has not ended. Seconds. */
+  /** A delay in seconds after which the command has been sent, but has not ended. */
   const IN_MID_COMMAND = 0.5;
 
   test("is neither repeated nor skipped without the user's decision", async () => {
@@ -66,11 +66,11 @@ describeOnLab('an interrupted task that must not be repeated', () => {
       /“count \(two\)” on node00\d must run only once; it was started at .*outcome-unknown/,
     );
     expect(refused.stdout).toMatch(/--assume-done p0\.t0 if it was, or quorate resume \S+ --repeat p0\.t0 if not/);
-    // Before anybody was asked, its job was waited for, if it was not over by then.
+    // The resume has waited for the interrupted job to end before it asked for a decision.
     for (const node of NODES) expect((await lab.exec(node, ['pgrep', '-f', 'echo told'])).stdout).toBe('');
 
-    // Said of all three; a kill after that does not make anybody forget it. Where the first item was under way, the second
-    // one was not begun, and is done now.
+    // --assume-done applies to all three hosts, and survives a later kill. On a host that was interrupted in the first
+    // item, the second item had not begun, and runs now.
     const out = await killAtOutput(
       lab,
       `quorate resume ${(await newestRun(lab)).run} -e token=${SECRET} --assume-done count --json`,
@@ -114,7 +114,7 @@ describeOnLab('an interrupted task that must not be repeated', () => {
     expect(await lab.must('node001', ['cat', '/root/count'])).toBe(`one\ntwo\nlast ${SECRET.length} 2`);
   });
 
-  test('a restart whose end nobody saw is not made twice, and its handler is done', async () => {
+  test('a resume does not repeat an interrupted restart, and runs its handler', async () => {
     const unit = '[Service]\nExecStart=/bin/sh -c "sleep infinity"\n';
     await lab.must('headnode', ['sh', '-c', 'cat > /run/systemd/system/tick.service'], unit);
     const begin = 'systemctl daemon-reload && systemctl restart tick && rm -f /root/told';
@@ -130,7 +130,7 @@ describeOnLab('an interrupted task that must not be repeated', () => {
     expect(await lab.must('headnode', ['cat', '/root/told'])).toBe('told');
   });
 
-  test('where the disk is full, the run stops before its next change', async () => {
+  test("if the journal's disk is full, the run stops before its next change", async () => {
     const full = `
 - hosts: headnode
   tasks:
@@ -144,7 +144,7 @@ describeOnLab('an interrupted task that must not be repeated', () => {
     const failed = await inState('run /root/full.yml');
     expect(failed.exitCode).toBe(4);
     expect(failed.stdout).toContain('journal-failed');
-    // What fails for another reason, as it seems, is told with it.
+    // The full disk is also reported with a failure that seems to have another cause.
     await lab.exec('headnode', ['sh', '-c', 'head -c 1M /dev/zero > /mnt/q/filler']);
     await lab.must(
       'headnode',
@@ -158,7 +158,7 @@ describeOnLab('an interrupted task that must not be repeated', () => {
     const done = Number(await lab.must('headnode', ['sh', '-c', 'wc -l < /root/full']));
     expect(done).toBeGreaterThan(2);
     expect(done).toBeLessThan(20);
-    // Each change that was made had been announced on the disk.
+    // The journal recorded each change before it was made.
     const announced = await lab.must('headnode', [
       'sh',
       '-c',

@@ -21,11 +21,11 @@ afterAll(() => rm(folder, { recursive: true }));
 
 const metrics = prometheusText({ ...statusAfter(alarm('NOSPACE')), cluster: 'a"\\\nb' }, NOW_MS);
 
-test('the metrics are valid, whatever a name holds', async () => {
+test('the Prometheus metrics of status are valid, whatever characters a name contains', async () => {
   expect(await promtool(['check', 'metrics'], metrics)).toMatchObject({ exitCode: 0, all: '' });
 });
 
-test('the rules are valid, and fire for a cluster that takes no writes', async () => {
+test("the manual's alert rules are valid, and fire for a cluster that accepts no writes", async () => {
   expect(await promtool(['check', 'rules', 'rules.yml'])).toMatchObject({
     exitCode: 0,
     all: expect.stringContaining('5 rules'),

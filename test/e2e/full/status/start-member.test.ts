@@ -31,7 +31,7 @@ describeOnLab('five members under BCM', () => {
 describeOnLab('three members and two spare hosts under systemd', () => {
   const lab = withChain('e2e-start-spares', '--platform', 'systemd', '--etcd', '3.5', '--nodes', '5', '--members', '3');
 
-  test('only members are named as missing for a quorum, and one of them is enough', async () => {
+  test('start-member names only members as missing for a quorum, and starting one of them is enough', async () => {
     const stage = await labStage(lab);
     await stage.stop('node001', 'node002', 'node003');
     expect((await stage.run('start-member', { node: 'node001' })).said).toContain('stopped on node002, node003.');

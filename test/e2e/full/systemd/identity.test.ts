@@ -35,7 +35,7 @@ describeOnLab("a cluster that runs with Debian's unit", () => {
   const options = ['--platform', 'systemd', '--settings', 'file', '--etcd', '3.5', '--nodes', '4', '--members', '3'];
   const lab = withChain('identity-debian', ...options);
 
-  test("is not the etcd of Debian's package, and etcdctl need not lie beside etcd", async () => {
+  test("status does not confuse it with the etcd of Debian's package, and finds etcdctl in another folder", async () => {
     await etcdctlAt(lab, 'node001', 'put', 'precious', 'kept');
     await shell(lab, 'node004', 'install -d -o etcd -g etcd /var/lib/etcd; systemctl start etcd');
     for (const node of ['node002', 'node003']) await shell(lab, node, 'systemctl stop etcd');
@@ -54,7 +54,7 @@ describeOnLab('the intended cluster', () => {
   const systemctl = (verb: string, ...nodes: string[]) =>
     Promise.all(nodes.map(node => shell(lab, node, `systemctl ${verb} etcd`)));
 
-  test('is not joined by an empty one when a handler restarts etcd on all hosts', async () => {
+  test('the guard refuses a handler that would bootstrap a second, empty cluster on a spare host', async () => {
     await etcdctlAt(lab, 'node001', 'put', 'precious', 'kept');
     const run = await runText(
       lab,
@@ -72,7 +72,7 @@ describeOnLab('the intended cluster', () => {
     expect(await etcdctlAt(lab, 'node001', 'get', 'quorate/identity', '--print-value-only')).toMatch(/^[0-9a-f]{32}$/m);
   });
 
-  test('is the one that is saved, after a script has founded another', async () => {
+  test('snapshot saves the intended cluster, even after a script has bootstrapped another one', async () => {
     await shell(lab, 'node004', 'echo "systemctl start etcd" > /root/start; chmod +x /root/start');
     await shell(lab, 'node004', "sed -i 's|^ETCD_INITIAL_CLUSTER=.*||' /etc/etcd.env");
     await runText(lab, '- hosts: node004\n  tasks:\n    - etcd_issue_certificates:\n');
@@ -87,12 +87,12 @@ describeOnLab('the intended cluster', () => {
     expect(await isRunning(lab, 'node004')).toBe(false);
   });
 
-  test('has lost nothing if a client deletes its identity', async () => {
+  test('status reports no data loss if a client deletes the key quorate/identity', async () => {
     await etcdctlAt(lab, 'node001', 'del', 'quorate/identity');
     expect(kindsIn(await statusOf(lab))).not.toContain('cluster-reset');
   });
 
-  test('is not founded anew by start-member, and comes back when its disks are mounted', async () => {
+  test('start-member does not bootstrap the cluster again, and mounting the data disks brings it back', async () => {
     await systemctl('stop', ...THREE);
     const hide = `mkdir -p /srv; mv /var/lib/etcd /srv/disk; install -d -o etcd -g etcd -m 700 /var/lib/etcd
       echo '/srv/disk /var/lib/etcd none bind,nofail 0 0' >> /etc/fstab`;

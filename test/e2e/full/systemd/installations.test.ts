@@ -34,14 +34,14 @@ describeOnLab('flags in the unit, with certificates for peers and for clients', 
     expect(await status(lab)).toMatchObject({ exitCode: 0 });
   });
 
-  test('the members get a higher quota', async () => {
+  test('raise-quota gives the members a higher quota', async () => {
     await whileWriting(lab, () => mustRun(lab, 'raise-quota', '-e', 'gib=4'));
     expect(await lab.must('node004', ['ps', '-C', 'etcd', '-ww', '-o', 'args='])).toContain(
       '--quota-backend-bytes=4294967296',
     );
   });
 
-  test('expired certificates are renewed', async () => {
+  test('renew-certificate renews expired certificates', async () => {
     const before = await lab.must('node002', ['sh', '-c', SERIALS]);
     for (const role of ['member', 'peer']) {
       const path = `/etc/ssl/etcd/ssl/${role}-node002.pem`;
@@ -65,7 +65,7 @@ describeOnLab('flags in the unit, with certificates for peers and for clients', 
     for (const playbook of ['verify', 'preflight']) await mustRun(lab, playbook);
   });
 
-  test('the members are updated, once all have the new version', async () => {
+  test('update-etcd updates the members once all hosts have the new version', async () => {
     succeeded(await lab.lab('install-etcd', '3.5', 'node002'));
     const refused = await runPlaybook(lab, ['update-etcd']);
     expect(refused).toMatchObject({ exitCode: 4, changes: [] });
@@ -117,7 +117,7 @@ describeOnLab("Debian's unit with a configuration file, without TLS, with a pass
     expect(await status(lab)).toMatchObject({ exitCode: 0 });
   });
 
-  test('a snapshot with authentication enabled is tested', async () => {
+  test('test-restore passes a snapshot with authentication enabled', async () => {
     expect(JSON.stringify((await mustRun(lab, 'test-restore')).events)).toContain('can be restored');
   });
 });

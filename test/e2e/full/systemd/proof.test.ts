@@ -79,7 +79,7 @@ describeOnLab('changes that harm a member', () => {
     return run;
   }
 
-  test('a stopped member is not started with a version that its data are not for', async () => {
+  test('the guard refuses to start a stopped member with an etcd version that does not fit its data', async () => {
     const stage = await labStage(lab);
     await stage.stop('node003');
     // The same program, but it reports a version that is two minor versions ahead.
@@ -96,7 +96,7 @@ describeOnLab('changes that harm a member', () => {
     expect(await stage.run('start-member', { node: 'node003' })).toMatchObject({ exitCode: 0 });
   });
 
-  test('a gateway on a spare host is no former member, and another etcd there is traced to its own unit', async () => {
+  test('a gateway on a spare host is not reported as a former member, and another etcd there is traced to its unit', async () => {
     const stage = await labStage(lab);
     const start = (command: string, port: number) =>
       stage.sh('node004', `systemd-run --unit other ${command}; until ss -ltn | grep -q :${port}; do sleep 0.1; done`);
@@ -139,7 +139,7 @@ describeOnLab('changes that harm a member', () => {
     expect(await stage.sh('node001', 'systemctl stop churn; cat /srv/y/churn')).toContain('while');
   });
 
-  test('wrong firewall rules reach one member, and the quorum stays', async () => {
+  test('a run that loads wrong firewall rules stops after one member, and keeps the quorum', async () => {
     await loadRules('');
     await until('the other members take a write', () =>
       etcdctlAt(lab, 'node002', 'put', 'a', 'b').then(Boolean, () => false),
@@ -148,7 +148,7 @@ describeOnLab('changes that harm a member', () => {
     await awaitAllServing();
   });
 
-  test('rules that spare open connections are noticed too, and then keep every voter from being restarted', async () => {
+  test('a run detects firewall rules that block only new connections, and rolling-restart is then refused', async () => {
     expect(await loadRules('tcp flags syn')).toContain('(member-harmed)');
     await awaitAllServing();
     const restart = await runPlaybook(lab, ['rolling-restart']);
