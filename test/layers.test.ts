@@ -34,7 +34,9 @@ const runner = [
 
 const etcd = ['etcd/model', 'etcd/client', 'etcd/guards'];
 
-/** Who may import whom, besides its own layer. A name stands for all layers in that folder. Layers that are not listed do not exist. */
+/**
+ * The other layers that each layer may import. A name stands for all layers in that folder. Every layer must be listed.
+ */
 const layers: Readonly<Record<string, readonly string[]>> = {
   core: [],
   compatibility: ['core'],
@@ -104,7 +106,7 @@ const layers: Readonly<Record<string, readonly string[]>> = {
   entry: ['core', 'modules', 'sdk', 'io', 'lint-driver', 'cli', 'api.ts', 'testing.ts'],
 };
 
-/** The programs' own entry points. Only they touch what belongs to a process. */
+/** The entry points of the programs. Only they may use the state of the process. */
 const entryPoints = [
   'entry/start.ts',
   'entry/start-lint-worker.ts',
@@ -122,7 +124,7 @@ const entryPoints = [
   'lab/writer.ts',
 ];
 
-/** Layers in which the clock, randomness and the environment arrive as arguments. The others are where these come from. */
+/** Layers that receive the clock, randomness and the environment as arguments. The other layers supply them. */
 const inside = new Set(Object.keys(layers).filter(layer => !['lab', 'host/transports', 'entry'].includes(layer)));
 
 const root = fileURLToPath(new URL('../src/', import.meta.url));
@@ -138,7 +140,7 @@ function importsOf(text: string): readonly string[] {
   return [...text.matchAll(/(?:\bfrom\s+|\bimport\s*\(\s*|^import\s+)'(\.[^']+)'/gm)].flatMap(match => match[1] ?? []);
 }
 
-/** Imports that are there when the program runs and that it can't do without at its start; relative ones by default. */
+/** Returns the imports that are loaded at startup, by default only the relative ones. */
 function valueImportsOf(text: string, isWanted = (target: string) => target.startsWith('.')): readonly string[] {
   const statements = text.matchAll(/^(?:import|export)\s+(?!type\b)([^'";]*?)\s*from\s+'([^']+)'/gm);
   return [...statements].flatMap(([, names = '', target]) => {
@@ -150,7 +152,7 @@ function valueImportsOf(text: string, isWanted = (target: string) => target.star
   });
 }
 
-/** The groups of files that lead back to themselves, sorted. */
+/** Returns the import cycles, sorted. */
 function cyclesIn(imports: ReadonlyMap<string, readonly string[]>): readonly (readonly string[])[] {
   const reachable = (from: string): ReadonlySet<string> => {
     const found = new Set<string>();
@@ -221,7 +223,7 @@ describe('layers', () => {
     for (const file of files.filter(f => !entryPoints.includes(f))) {
       const text = await readFile(join(root, file), 'utf8');
       const code = text.replace(/\/\*[\s\S]*?\*\/|\/\/.*$/gm, '').replace(/`[^`]*`|'[^'\n]*'/g, '');
-      // Where Node lies, and its own modules, are the same for every process.
+      // Node's path and its built-in modules are the same for every process.
       const touched = [
         ...code.matchAll(/(?<![\w.])(console\.\w+|process\.(?!execPath|version\b|getBuiltinModule)\w+)/g),
       ];
@@ -233,7 +235,7 @@ describe('layers', () => {
     expect(wrong).toEqual([]);
   });
 
-  test('nothing sets a timer but core/timer, which knows the longest one', async () => {
+  test('only core/timer sets timers, because it handles the maximum delay', async () => {
     const wrong: string[] = [];
     for (const file of files.filter(f => f !== 'core/timer.ts')) {
       const text = await readFile(join(root, file), 'utf8');
@@ -258,7 +260,7 @@ describe('layers', () => {
     expect(wrong).toEqual([]);
   });
 
-  test('lint loads nothing at its start that runs programs, encrypts or asks: that takes longer than to lint', async () => {
+  test('lint starts without the slow imports for running programs, encrypting and prompting', async () => {
     const slow = /^(execa|node:(child_process|crypto|http|https|net|readline|stream|tls|worker_threads)(\/.*)?)$/;
     const loaded = await loadedAtStart('lint');
     expect([...loaded].filter(([target]) => slow.test(target))).toEqual([]);
@@ -304,7 +306,7 @@ describe('layers', () => {
     expect(declared.toSorted()).toEqual(['Answer', 'Check', 'Fault', 'Outcome', 'Risk']);
   });
 
-  test('no folder has more files than a reader can take in', () => {
+  test('no folder exceeds the limit on the number of files', () => {
     const sizes = Map.groupBy(files, dirname);
     const large = [...sizes].filter(([, inside]) => inside.length > 27).map(([folder]) => folder);
     expect(large).toEqual([]);
@@ -360,7 +362,7 @@ const ofPlatforms: Readonly<Record<string, readonly string[]>> = {
 describe('platforms', () => {
   const names = PLATFORM_NAMES.join('|');
 
-  test('no other code names one, or imports its folder', async () => {
+  test('shared code neither names a platform nor imports its folder', async () => {
     // `local`, `systemd` and `external` also mean other things, so these count only beside the word "platform".
     const named = new RegExp(`platforms/(${names})/|'(bcm)'|[Pp]latform\\w*\\b[^\\n]{0,40}?'(${names})'`, 'g');
     const wrong: string[] = [];
@@ -382,7 +384,7 @@ describe('platforms', () => {
     expect(wrong).toEqual([]);
   });
 
-  test('no shared playbook names one, or takes etcd for a unit', async () => {
+  test('no shared playbook names a platform, or assumes that etcd is a systemd unit', async () => {
     const folder = join(root, '../playbooks');
     const shared = (await readdir(folder, { recursive: true })).filter(
       // These are procedures that only BCM has.
@@ -401,7 +403,7 @@ describe('platforms', () => {
     expect(shared.length).toBeGreaterThan(40);
   });
 
-  test('each has the steps that shared playbooks include for it', async () => {
+  test('each platform has the steps that shared playbooks include', async () => {
     const folder = join(root, '../playbooks');
     const shared = (await readdir(folder, { recursive: true })).filter(file => /^(steps\/)?[\w-]+\.yml$/.test(file));
     const texts = await Promise.all(shared.map(file => readFile(join(folder, file), 'utf8')));

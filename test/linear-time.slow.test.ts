@@ -12,7 +12,7 @@ import { locateIn, scopeOf } from './support/expression.ts';
 const root = fileURLToPath(new URL('../src/', import.meta.url));
 const files = (await readdir(root, { recursive: true })).filter(f => /\.ts$/.test(f) && !/^(generated|lab)\//.test(f));
 
-/** A literal stands where an expression may begin. */
+/** A regular expression literal can only appear where an expression may begin. */
 const LITERAL =
   /(?<=(?:[(,=:[!&|?{};]|=>|\breturn|^)\s*)\/(?![*/])((?:[^\\/[\n]|\\.|\[(?:[^\]\\\n]|\\.)*\])+)\/([dgimsuvy]*)(?=[\s.,;)\]}]|$)/gm;
 
@@ -39,7 +39,7 @@ async function literals(): Promise<readonly Found[]> {
 const USUAL = [' ', '\n', '\r', '\t', 'a', '0', '_', '.', '/', ':', '-'];
 const ENDS = ['\u0000', '\n\u0000'];
 
-/** What is repeated to make a text long: what the expression speaks of itself, alone and in pairs. */
+/** The fragments that are repeated to build a long input. They come from the expression, singly and in pairs. */
 function pieces({ source }: RegExp): readonly string[] {
   const spoken = source.replace(/\\[bBdDwWsSnrtpPukxc]|\(\?<?[:!=]/g, ' ').replace(/\\(.)/g, '$1');
   const characters = [...new Set([...spoken.replace(/\w{2,}/g, '')])].slice(0, 8);
@@ -48,7 +48,7 @@ function pieces({ source }: RegExp): readonly string[] {
   return [...new Set([...USUAL, ...characters, ...pairs, ...words.slice(0, 6)])];
 }
 
-/** What comes first, so that an attack gets past the beginning of the expression. */
+/** The prefixes that get an attack past the beginning of the expression. */
 function beginnings({ source }: RegExp): readonly string[] {
   const plain = source.replace(/\\[bBdDwWsSnrtpPu]/g, ' ').replace(/\\(.)/g, '$1');
   return ['', ...(plain.match(/[\w#:"'./{[-]+/g) ?? []).slice(0, 2)];
@@ -73,7 +73,7 @@ function readWhole(text: string): number {
 /** The allowed multiple of the time for reading the text once. Quadratic expressions take thousands of times as long. */
 const MARGIN = 1000;
 
-/** The short one is for those that would take for ever with the long one. */
+/** The short input catches the expressions that would never finish on the long one. */
 const LENGTHS = [24, 5000];
 
 function slowOn(expression: RegExp): string | undefined {

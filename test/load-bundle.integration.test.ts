@@ -33,7 +33,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(root, { recursive: true, force: true }));
 
-test('keeps compiled code, adds to it a few times, then only reads it', async () => {
+test('the loader caches compiled code, extends the cache a few times, and then only reads it', async () => {
   const seen = new Set<string>();
   for (let i = 0; i < 7; i += 1) {
     await start();
@@ -44,7 +44,7 @@ test('keeps compiled code, adds to it a few times, then only reads it', async ()
   expect(seen.size).toBe(5);
 });
 
-test.each([0, 4, 500_000])('does not run compiled code that is damaged at byte %d', async offset => {
+test.each([0, 4, 500_000])('the loader does not run cached code that is damaged at byte %d', async offset => {
   await start();
   const path = join(compiled, keptFiles()[0] ?? '');
   const bytes = readFileSync(path);
@@ -54,12 +54,12 @@ test.each([0, 4, 500_000])('does not run compiled code that is damaged at byte %
   expect((await start()).stdout).toMatch(/^1 file checked/);
 });
 
-test('starts where no compiled code can be kept', async () => {
+test('quorate starts even if it cannot cache compiled code', async () => {
   writeFileSync(compiled, 'not a folder');
   expect((await start()).stdout).toMatch(/^1 file checked/);
 });
 
-test('the script of the installers leaves compiled code for status and for lint', async () => {
+test("the installers' script caches compiled code for status and lint", async () => {
   mkdirSync(join(root, 'bin'));
   copyFileSync(join(built, '../bin/quorate'), join(root, 'bin/quorate'));
   symlinkSync(join(built, '../node_modules'), join(root, 'node_modules'));
@@ -69,7 +69,7 @@ test('the script of the installers leaves compiled code for status and for lint'
   );
 });
 
-test('plan leaves its compiled code for run', async () => {
+test('`plan` caches compiled code that `run` can use', async () => {
   await execa(process.execPath, [join(root, 'dist/quorate.js'), 'plan', '--help']);
   expect(keptFiles()).toEqual([expect.stringMatching(/^run-/)]);
 });

@@ -25,7 +25,7 @@ test.each([
   ['package', { name: 'a', use: 'dnf4' }, '/usr/bin/apt-get', 'dnf'],
   ['yum', { name: 'a' }, '/usr/bin/dnf', 'dnf'],
   ['dnf', { name: 'a', use_backend: 'auto' }, '/usr/bin/dnf5', 'dnf5'],
-])('%s with %j on a host with %s runs %s', async (name, params, program, module) => {
+])('the action %s with %j, on a host that has %s, chooses the module %s', async (name, params, program, module) => {
   const work = await actions[`ansible.builtin.${name}`]?.choose?.(params, hostWith(program));
   expect(work).toEqual({ module, params: { name: 'a' } });
 });
@@ -85,14 +85,17 @@ test.each([
     { mode: 'push', src: '/a', dest: 'rsync://backup/b', verify_host: true },
     'localhost',
   ],
-] as const)('synchronize: %s', async (_, taskHost, given, params, on) => {
-  const localPath = (path: string) => (path.startsWith('/') ? path : `/site/${path}`);
-  const probe = { ...hostWith(), name: 'node001', taskHost, localPath };
-  const module = 'ansible.posix.synchronize';
-  expect(await actions[module]?.choose?.(given, probe)).toEqual({ module, params, ...(on ? { on } : {}) });
-});
+] as const)(
+  '`synchronize` chooses the host and the parameters for rsync: %s',
+  async (_, taskHost, given, params, on) => {
+    const localPath = (path: string) => (path.startsWith('/') ? path : `/site/${path}`);
+    const probe = { ...hostWith(), name: 'node001', taskHost, localPath };
+    const module = 'ansible.posix.synchronize';
+    expect(await actions[module]?.choose?.(given, probe)).toEqual({ module, params, ...(on ? { on } : {}) });
+  },
+);
 
-test('dnf does not become apt', async () => {
+test('the `dnf` action fails on a host that has only apt', async () => {
   const choice = actions['ansible.builtin.dnf']?.choose?.({ name: 'a' }, hostWith('/usr/bin/apt-get'));
   await expect(choice).rejects.toMatchObject({ message: 'node001 has no package manager for this module' });
 });
@@ -119,7 +122,7 @@ test.each([
   [{}, undefined],
   [{ creates: '/usr/bin/zypper' }, undefined],
   [{ creates: '/usr/bin/dnf' }, { changed: false, skipped: true, msg: 'skipped, since /usr/bin/dnf exists' }],
-])('unarchive with %j does not run if that exists', async (params, result) => {
+])('unarchive with %j is skipped only if the path in `creates` exists', async (params, result) => {
   expect(await actions['ansible.builtin.unarchive']?.done?.(params, hostWith('/usr/bin/dnf'))).toEqual(result);
 });
 

@@ -1,4 +1,5 @@
-// With the ansible-core of this machine (`apt-get install ansible-core`); without one, only what needs none is tested.
+// These tests use this machine's ansible-core (`apt-get install ansible-core`). Those that need it are skipped if it is
+// not installed.
 import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -48,16 +49,16 @@ test('without ansible-core, a run says what to install, and what to write instea
   );
 });
 
-describe.skipIf(!bridge)('with ansible-core', () => {
+describe.skipIf(!bridge)('the bridge to an installed ansible-core', () => {
   test.each([
     ['lineinfile', { name: 'ansible.builtin.lineinfile', check_mode: 'full', action: false }],
     ['ansible.builtin.user', { name: 'ansible.builtin.user', no_log: ['password', 'ssh_key_passphrase'] }],
     ['greet', { check_mode: 'unknown', no_log: ['key', 'token'] }],
-  ])('describes %s', async (module, traits) => {
+  ])('describes the module %s', async (module, traits) => {
     expect(await bridge?.describe(module)).toMatchObject(traits);
   });
 
-  test('says that there is no such module, and goes on', async () => {
+  test('reports a missing module, and still serves the next request', async () => {
     await expect(bridge?.describe('acme.tools.frobnicate')).rejects.toMatchObject({ isMissing: true });
     expect(await bridge?.pack('ping')).toMatchObject({ program: expect.stringContaining('ansible_params') });
   });
@@ -82,7 +83,7 @@ describe.skipIf(!bridge)('with ansible-core', () => {
     expect(second).toMatchObject({ exitCode: 0, all: expect.stringContaining('nothing was changed') });
   });
 
-  test('keeps packed modules, and packs one again whose file is damaged', async () => {
+  test('caches packed modules, and packs a module again if its cache file is damaged', async () => {
     const cache = join(folder, 'cache');
     const kept = join(cache, 'quorate/ansible-modules');
     const task = `    - lineinfile: { path: ${folder}/kept, line: b, create: true }\n    - greet: { name: you }\n`;
@@ -91,13 +92,13 @@ describe.skipIf(!bridge)('with ansible-core', () => {
       if (file !== undefined) await writeFile(join(kept, file), '{"id": ');
       expect(await run(task, [], { XDG_CACHE_HOME: cache })).toMatchObject({ exitCode: 0 });
       const [only = '', ...others] = await readdir(kept);
-      // The module of the playbook's own is not among them.
+      // The playbook's own module is not cached.
       expect(others).toEqual([]);
       expect(JSON.parse(await readFile(join(kept, only), 'utf8'))).toHaveProperty('program');
     }
   });
 
-  test('a file of this machine travels to the host', async () => {
+  test('sends a local file that a module needs to the host', async () => {
     await mkdir(join(folder, 'files'), { recursive: true });
     await writeFile(join(folder, 'a.txt'), 'packed\n');
     await execa('tar', ['-C', folder, '-czf', join(folder, 'files/a.tgz'), 'a.txt']);
@@ -114,14 +115,14 @@ describe.skipIf(!bridge)('with ansible-core', () => {
       'from ansible.module_utils.missing import x\nfrom ansible.module_utils.basic import AnsibleModule\n',
       /incomplete cannot be packed: .*missing/,
     ],
-  ])('a %s module is one clear error', async (name, source, message) => {
+  ])('reports one clear error for a %s module', async (name, source, message) => {
     await writeFile(join(folder, `library/${name}.py`), source);
     const { all } = await run(`    - ${name}: { a: 1 }\n`);
     expect(all).toMatch(message);
     expect(all).not.toContain('defect');
   });
 
-  test('a module that is not installed stops the run before it begins', async () => {
+  test('stops the run before it begins if a module is not installed', async () => {
     const { exitCode, all } = await run('    - acme.tools.frobnicate: { a: 1 }\n');
     expect(exitCode).toBe(3);
     expect(all).toContain('ansible-galaxy collection install acme.tools');

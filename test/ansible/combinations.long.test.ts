@@ -38,7 +38,7 @@ test("skipped, failed, looped and rescued results have Ansible's keys and flags"
   expect(expected.filter(key => !actual.has(key))).toEqual([]);
 });
 
-test('the folders that the file modules create have the same modes and owners', async () => {
+test('the file modules create folders with the same modes and owners as Ansible', async () => {
   const { folder } = await runWithBoth(tasksThatCreateFolders, exhaustive ? 1 : 4);
   const foldersIn = async (out: string) => {
     const { stdout } = await execa('find', [join(folder, out), '-type', 'd', '-printf', '%P %m %u:%g\n']);

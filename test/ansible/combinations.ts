@@ -60,7 +60,7 @@ const CREATORS: Record<string, (folder: string) => [string, object]> = {
 const PERMISSIONS = {
   mode: { mode: '0750' },
   'directory-mode': { directory_mode: '0700' },
-  // Only root can give a folder away.
+  // Only root can change a folder's owner.
   owner: process.getuid?.() === 0 ? { owner: 'daemon', group: 'daemon' } : {},
 };
 

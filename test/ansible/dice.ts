@@ -23,7 +23,7 @@ export class Dice {
     return this.shuffled(items).slice(0, least + Math.floor(this.#next() * (most - least + 1)));
   }
 
-  /** One of the entries, with this chance. */
+  /** Returns one of the entries with the given probability. */
   maybe(share: number, key: string, values: readonly unknown[]): Readonly<Record<string, unknown>> {
     return this.chance(share) ? { [key]: this.shuffled(values)[0] } : {};
   }

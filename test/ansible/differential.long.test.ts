@@ -10,16 +10,20 @@ const seeds = Array.from({ length: last - first + 1 }, (_, i) => first + i);
 
 const reportsIn = (said: string): readonly string[] => said.match(/<<[^<>]*>>/g) ?? [];
 
-test.each(seeds)('the project of seed %i', { timeout: 180_000 }, async seed => {
-  const { files, args } = generatedProject(seed);
-  const here = await siteWithFakeSsh(files);
-  const theirs = await ansiblePlaybook(here, ...args);
-  const ours = await here.quorate('run', ...args);
-  expect(theirs.exitCode, theirs.said).toBe(0);
-  expect(reportsIn(ours.stdout), ours.stderr).toEqual(reportsIn(theirs.said));
-});
+test.each(seeds)(
+  'the generated project of seed %i runs the same way as with ansible-playbook',
+  { timeout: 180_000 },
+  async seed => {
+    const { files, args } = generatedProject(seed);
+    const here = await siteWithFakeSsh(files);
+    const theirs = await ansiblePlaybook(here, ...args);
+    const ours = await here.quorate('run', ...args);
+    expect(theirs.exitCode, theirs.said).toBe(0);
+    expect(reportsIn(ours.stdout), ours.stderr).toEqual(reportsIn(theirs.said));
+  },
+);
 
-test.each(seeds)('the same roles run on each host, in the graphs of seed %i', async seed => {
+test.each(seeds)('each host runs the same roles as with Ansible, in the role graphs of seed %i', async seed => {
   const { files, args } = generatedRoles(seed);
   const here = await siteWithFakeSsh(files);
   const theirs = await ansiblePlaybook(here, ...args);

@@ -3,7 +3,7 @@ import { Dice } from './dice.ts';
 
 const HOSTS = ['ash', 'birch', 'cedar', 'elm', 'fir', 'oak', 'pine'];
 const GROUPS = ['north', 'south', 'west', 'inner'];
-/** Each is set at a random choice of places. */
+/** Each variable is set in a random selection of places. */
 const NAMES = [
   'colour',
   'shape',
@@ -51,7 +51,7 @@ function patternOf(dice: Dice): string {
   return [...parts, ...dice.some(['!west', '&both', '!north[0]', '!absent'], 0, 1)].join(',');
 }
 
-/** Tasks that say where they run and what they see. */
+/** Tasks that print their host and their variables. */
 function reports(dice: Dice, label: string): readonly unknown[] {
   const seen =
     "{{ colour | default('-') }} {{ shape | default('-') }} {{ ansible_play_batch | join('+') }} {{ ansible_play_hosts | join('+') }} {{ ansible_play_name }}";

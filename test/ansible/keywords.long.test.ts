@@ -49,7 +49,7 @@ test.each(byKeyword.filter(([keyword]) => exhaustive || ['timeout', 'retries'].i
       cases.map(({ play }) => play),
     );
     for (const { name, play } of cases.filter(({ name }) => !ACCIDENTS.test(name))) {
-      // Some values end all of Ansible's run.
+      // Some values abort Ansible's whole run.
       const { reports } = together.exitCode === 0 ? together : await runWith('ansible', [play]);
       const expected = reports.filter(report => report.startsWith(`${name}: changed=`));
       if (expected.length === 0) continue;

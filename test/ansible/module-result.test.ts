@@ -23,7 +23,7 @@ test.each([
   ['a text', 'Traceback (most recent call last):'],
   ['a list', '[1]'],
   ['half a result', '{"changed": true'],
-])('finds no result in %s', (_, stdout) => {
+])('the parser finds no module result in %s', (_, stdout) => {
   expect(parseResult({ stdout })).toBeUndefined();
 });
 
@@ -33,6 +33,6 @@ test.each([
   [{ rc: 1, failed: false }, false],
   [{ rc: 0 }, false],
   [{}, false],
-])('%j: has it failed? %s', (result, expected) => {
+])('hasFailed(%j) returns %s', (result, expected) => {
   expect(hasFailed(result)).toBe(expected);
 });

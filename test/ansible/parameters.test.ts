@@ -21,7 +21,7 @@ const traits: ModuleTraits = {
   },
 };
 
-/** The parameters as the module gets them, or what is wrong with them. */
+/** Returns the parameters as the module receives them, or the validation errors. */
 function check(module: Parameters<typeof ansibleModule>[0], given: Readonly<Record<string, unknown>>) {
   const params = { ...given };
   const errors = paramsValidator(ansibleModule(module), validators)(params);
@@ -67,12 +67,12 @@ test.each([
   ['the default of a condition', { path: '/a' }, ['needs `text` or `src` if `state` is `present`']],
   ['another value', { path: '/a', state: 'absent' }, []],
   ['a condition', { path: '/a', state: 'sized' }, ['needs `size` and `unit` if `state` is `sized`']],
-])('given %s, rules between parameters say what is missing', (_, given, expected) => {
+])('given %s, the check of dependent parameters names the missing ones', (_, given, expected) => {
   const errors = paramsValidator(ansibleModule({ name: 'put', traits: ruled }), validators)({ ...given });
   expect(errors.map(({ message }) => message)).toEqual(expected);
 });
 
-test('parameters that exclude each other are found', () => {
+test('mutually exclusive parameters of an Ansible module are rejected', () => {
   const find = ansibleModule({ name: 'put', traits: ruled }).lint;
   expect(find?.({ path: '/a', text: 'a' })).toEqual([]);
   expect(find?.({ text: 'a', src: 'b' })).toMatchObject([{ message: '`text` and `src` cannot be used together' }]);
@@ -86,15 +86,15 @@ test('parameters that are not documented are warnings, unless they are misspelt'
   expect(ansibleModule({ name: 'greet' }).lint?.({ something_new: 1 })).toEqual([]);
 });
 
-test('without documentation, everything is passed on, and permissions are read', () => {
+test('an undocumented Ansible module gets all its parameters, with a numeric `mode` converted to an octal string', () => {
   expect(check({ name: 'greet' }, { a: 1, mode: 755 })).toEqual({ a: 1, mode: '0755' });
 });
 
-test('nothing is required where Ansible itself adds parameters', () => {
+test('a module with an action plugin has no required parameters, because the plugin may add them', () => {
   expect(check({ name: 'greet', traits: { ...traits, action: true } }, {})).toEqual({});
 });
 
-test('secrets are known at any depth', () => {
+test('the secret parameters of an Ansible module are found at any nesting depth', () => {
   const params = { name: 'a', token: 's3cret', friends: [{ token: 'other' }] };
   expect(ansibleModule({ name: 'greet', traits }).secretsIn?.(params)).toEqual(['s3cret', 'other']);
 });

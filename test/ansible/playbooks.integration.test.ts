@@ -15,7 +15,7 @@ async function project(files: Readonly<Record<string, string>> = {}) {
 }
 
 describe.each(PLAYBOOKS)('%s.yml', { timeout: 120_000 }, name => {
-  test('passes', async () => {
+  test('passes its own assertions with quorate', async () => {
     const { exitCode, said } = await (await project()).quorate('run', `${name}.yml`, ...EXTRA);
     expect(exitCode, said).toBe(0);
   });
@@ -84,7 +84,7 @@ test('a resume has the facts, the added hosts and the values of -e with their ty
   expect(said).toContain("<{443: 8.0, 80: 13803658152347727308} [2.0, 'alpha', False]>");
 });
 
-test("Ansible's modules are known in any tasks file of a role that an include finds when it is reached", async () => {
+test("a dynamically included task file of a role can use Ansible's modules", async () => {
   const here = await project({
     'site.yml': '- { hosts: alpha, gather_facts: false, roles: [late] }\n',
     'roles/late/tasks/main.yml': '- { include_tasks: "{{ item }}", with_first_found: [systems/any.yml] }\n',
@@ -101,7 +101,7 @@ test('an expression of -e that cannot be read is reported without its text', asy
   expect(said).not.toContain('sesame');
 });
 
-test('variables beside an imported playbook are not passed over in silence', async () => {
+test('a run warns if it ignores the group_vars beside an imported playbook', async () => {
   const here = await project({
     'site.yml': '- import_playbook: more/site.yml\n',
     'more/site.yml': play('debug: { msg: hello }')['site.yml'],
@@ -136,7 +136,7 @@ test('without `semantics`, each difference from Ansible gets a notice and keeps 
     expect(stderr).toContain(`here ${semanticDifferences[name].subject}`);
 });
 
-describe('under a condition, what is missing', () => {
+describe('a reference to something missing in a conditional task', () => {
   test.each([
     ['include_role: { name: absent }', 'there is no role absent'],
     ['include_tasks: tasks/absent.yml', 'there is no file tasks/absent.yml'],

@@ -1,4 +1,4 @@
-// Filters, tests and lookups of a playbook's own and of collections, with the ansible-core of this machine.
+// Filter, test and lookup plugins from a playbook's folder and from collections, run with this machine's ansible-core.
 import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
@@ -76,7 +76,7 @@ async function runTasks(tasks: string, variables = {}) {
   return { all, values: [...all.matchAll(/= (.*)\.$/gm)].map(([, value]) => value) };
 }
 
-test.skipIf(!hasAnsible)('plugins run, also inside other filters', async () => {
+test.skipIf(!hasAnsible)("Ansible's plugins can be used in expressions, also inside other filters", async () => {
   const expected = {
     "'a' | shout(times=2)": 'A!!',
     "['a', 'b'] | map('shout') | join": 'A!B!',
@@ -92,7 +92,7 @@ test.skipIf(!hasAnsible)('plugins run, also inside other filters', async () => {
   expect(values, all).toEqual(Object.values(expected));
 });
 
-test.skipIf(!hasAnsible)('lookups are loops', async () => {
+test.skipIf(!hasAnsible)('a lookup plugin can be used as a `with_` loop', async () => {
   const loops = ['with_greeting: [ada, bob]', 'with_acme.tools.names: x'];
   const tasks = loops.map(loop => `    - debug: { msg: "= {{ item }}." }\n      ${loop}\n`);
   const { values, all } = await runTasks(tasks.join(''));

@@ -44,10 +44,10 @@ const run = (program: string, params = {}) => {
   return runPacked(packed, params, { name: 'greet', host, start, check: true });
 };
 
-describe('a packed module', () => {
+describe('a packed Ansible module', () => {
   const echo = 'import json; print(json.dumps({"params": json.loads(ansible_params)["ANSIBLE_MODULE_ARGS"]}))';
 
-  test('gets its parameters, also on the second run, for which its program does not travel again', async () => {
+  test('gets its parameters on a second run too, without its program being sent again', async () => {
     inputs.length = 0;
     expect(await run(echo, { name: 'é "quoted"\n$x' })).toMatchObject({
       params: { name: 'é "quoted"\n$x', _ansible_check_mode: true, _ansible_version: '2.14' },
@@ -79,7 +79,7 @@ describe('a packed module', () => {
     expect(await run(`${echo} # a`, { name: 'again' })).toMatchObject({ params: { name: 'again' } });
   });
 
-  describe('forks from the process of an earlier one', () => {
+  describe('that can fork from the process of an earlier module', () => {
     const program = `import json, os, time
 ansible_ready()
 given = json.loads(ansible_params)["ANSIBLE_MODULE_ARGS"]
@@ -87,19 +87,19 @@ if given.get("kill"): os.kill(os.getppid() if given["kill"] == "parent" else os.
 time.sleep(given.get("sleep", 0))
 print(json.dumps({"pid": os.getpid(), "parent": os.getppid(), "group": os.getpgrp(), "folder": os.getcwd(),
     "variable": os.environ.get("COLOUR"), "mask": os.umask(0)}))`;
-    /** Once the process is there. */
+    /** Waits until there is a parent process to fork from, and then runs the module. */
     const runForked = async (params = {}) => {
       await vi.waitFor(async () => expect((await run(program)).parent).toBe((await run(program)).parent), WAIT);
       return await run(program, params);
     };
 
-    test('and takes the place of the shell that asked', async () => {
+    test('gets the same working directory and umask each time, in its own process group', async () => {
       const [first, second] = [await runForked(), await run(program)];
       expect(second).toMatchObject({ parent: first.parent, folder: first.folder, mask: first.mask });
       expect(second.group).not.toBe(first.group);
     });
 
-    test('but not if its environment differs', async () => {
+    test('does not fork if its environment differs', async () => {
       await runForked();
       environment.COLOUR = 'green';
       expect(await run(program)).toMatchObject({ variable: 'green' });
@@ -107,14 +107,14 @@ print(json.dumps({"pid": os.getpid(), "parent": os.getppid(), "group": os.getpgr
       expect(await run(program)).toMatchObject({ variable: null });
     });
 
-    test.each(['itself', 'parent'])('and fails if %s is killed, and the next one runs', async kill => {
+    test.each(['itself', 'parent'])('fails if %s is killed, and the next module still runs', async kill => {
       await expect(runForked({ kill, sleep: 60 })).rejects.toMatchObject({
         message: 'greet ended with status 137 (killed) and without a result',
       });
       expect(await run(program)).toMatchObject({ changed: false });
     });
 
-    test('and ends with the time limit of the task', async () => {
+    test("is stopped at the task's timeout", async () => {
       await runForked();
       limits.timeoutMs = 300;
       await expect(run(program, { sleep: 60 })).rejects.toMatchObject({ code: 'timed-out' });

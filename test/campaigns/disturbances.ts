@@ -1,4 +1,4 @@
-// What happens to a practice cluster between the kill of a run and its resume, and what the cluster then has to lose.
+// Disturbs a practice cluster between the kill of a run and its resume, and records what the resume must not lose.
 import { setTimeout as sleep } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
 import { type Finished, succeeded, type TestLab } from '../support/lab.ts';
@@ -8,7 +8,7 @@ import { NODES, waitsOf } from './faults/prepared.ts';
 import { pick } from './random.ts';
 
 const PREFIX = 'disturbance/';
-/** No scenario uses it. */
+/** A node that no scenario uses. */
 const SPARE = 'node005';
 /** Longer than the longest pause between two actions of the stand-in for CMDaemon. */
 const QUIET_MS = 5000;
@@ -28,7 +28,7 @@ export class DisturbedLab {
     this.#random = random;
   }
 
-  /** Lets one thing happen that can happen now, and then a client write. Returns what it was. */
+  /** Applies one of the currently possible disturbances, followed by a client write. Returns its description. */
   async disturb(): Promise<string> {
     const voters = [...(await this.assets()).voters.values()];
     const answers = await Promise.all(NODES.map(node => this.#lab.exec(node, ['true'])));
@@ -43,7 +43,7 @@ export class DisturbedLab {
     return `${what}${(await this.#write()) ? ', then a write' : ''}`;
   }
 
-  /** As soon as nothing moves any more. A voter is healthy if it answers a linearizable read itself. */
+  /** Waits for the cluster to settle first. A voter is healthy if it answers a linearizable read itself. */
   async assets(): Promise<Assets> {
     let before = await this.#look();
     for (let looks = 0; looks < 20; looks += 1) {
@@ -82,7 +82,7 @@ export class DisturbedLab {
     return true;
   }
 
-  /** Only a learner, by hand, or a voter, by a run of its own. */
+  /** Adds either a learner with etcdctl, or a voter with a separate run. */
   async #add([asked = '']: readonly string[]): Promise<string> {
     if (this.#random() < 0.5) {
       const words = `member add ${SPARE} --learner --peer-urls=https://${addressOf(SPARE)}:2380`;

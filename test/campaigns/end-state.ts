@@ -1,4 +1,5 @@
-// What a practice cluster is after a run, seen by other eyes than quorate's, less what differs from run to run.
+// The state of a practice cluster after a run, read independently of quorate, without the details that vary between
+// runs.
 import type { TestLab } from '../support/lab.ts';
 import { isActive, memberList, overlays } from '../support/runs.ts';
 
@@ -7,12 +8,12 @@ export interface EndState {
   readonly overlays: { readonly members: readonly string[]; readonly learners: readonly string[] };
   /** By node. */
   readonly nodes: Readonly<Record<string, NodeState>>;
-  /** How often cmsh committed something since the lab was made: a change that was made twice counts twice. */
+  /** The number of cmsh commits since the lab was created. A repeated change counts twice. */
   readonly commits: number;
-  /** How many members were ever added, and removed, by etcd's own logs. */
+  /** The number of members that were ever added and removed, according to etcd's logs. */
   readonly added: number;
   readonly removed: number;
-  /** The lock on the membership; empty where nobody holds it. */
+  /** The lock on the membership, or empty if nobody holds it. */
   readonly lock: string;
 }
 
@@ -39,7 +40,7 @@ export async function endState(lab: TestLab, nodes: readonly string[], asked: st
   };
 }
 
-/** Members differ by their IDs, and each host's log tells of all of them. */
+/** Members are distinguished by their IDs, because each host's log mentions all of them. */
 function countOf(pattern: RegExp, logs: string): number {
   return new Set([...logs.matchAll(pattern)].map(([, id, other]) => id ?? other)).size;
 }

@@ -1,7 +1,7 @@
-// Faults: each playbook with each fault at each of its phases. A run comes to its goal, or stops safely and tells the cause in one
-// line, with the cluster quorate wherever the fault itself left it so; and once the fault is undone it comes to its goal. In
-// pieces: the same seed goes on where it stopped, first with what failed.
-//
+// The fault campaign runs each playbook with each fault at each of its phases. A run must reach its goal, or stop
+// safely and report the cause in one line. The cluster must keep its quorum unless the fault itself removes it. Once
+// the fault is undone, the run must reach its goal. With the same seed, the campaign continues where it stopped, and
+// retries the failures first.
 //   npm run campaign:faults -- --combinations 100 --seed 7 --only add-member --faults cut,fill --minutes 15
 import { parseArgs } from 'node:util';
 import { kinds } from '../faults/during-runs.ts';
@@ -41,10 +41,10 @@ const faults = listed(values.faults);
 const playbooks = campaignPlaybooks.filter(name => only.length === 0 || only.includes(name));
 const faultNames = Object.keys(kinds).filter(name => faults.length === 0 || faults.includes(name));
 
-/** So many of the playbooks that are known, before the next one is run undisturbed. */
+/** How many combinations run for each known playbook before the next playbook gets its undisturbed run. */
 const COMBINATIONS_EACH = 3;
 
-/** What is remembered between the pieces. */
+/** The progress that is saved between invocations. */
 interface Remembered {
   /** By playbook. */
   readonly courses: Record<string, Course>;
@@ -54,7 +54,7 @@ interface Remembered {
 
 const random = randomFrom(seed);
 const done = remembered<Remembered>(stateFile, { courses: {}, ran: [], failures: [] });
-// Another piece goes on with other draws.
+// A later invocation continues with different random choices.
 for (let draw = 0; draw < done.ran.length; draw += 1) random();
 const startMs = Date.now();
 const deadlineMs = startMs + Number(values.minutes) * 60_000;
@@ -96,7 +96,7 @@ console.log(
 );
 process.exitCode = done.failures.length > 0 || struck().length < wanted ? 1 : 0;
 
-/** The playbook whose phases are to be found out next: one after each few combinations, the quickest first. */
+/** Returns the playbook whose phases to discover next. One is due every few combinations, the quickest first. */
 function nextToLearn(): string | undefined {
   const known = playbooks.filter(name => done.courses[name]);
   if (known.length > 0 && struck().length < known.length * COMBINATIONS_EACH) return undefined;

@@ -1,4 +1,4 @@
-/** What is remembered of a campaign of kills between its pieces. */
+/** The progress of a kill campaign, which is saved between invocations. */
 export interface KillProgress {
   /** Boundaries at which a run was killed already, by scenario. */
   readonly covered: Record<string, readonly string[]>;
@@ -8,7 +8,7 @@ export interface KillProgress {
   disturbed: number;
   failures: string[];
   longestGapMs: number;
-  /** What was killed on the model, by scenario. */
+  /** The simulated kills, by scenario. */
   readonly simulated: Record<
     string,
     {

@@ -12,14 +12,14 @@ import { BASE, keepsWrites, MEMBERS, prepared } from './prepare.ts';
 
 const KILL_AT = '/root/kill-at.mjs';
 const COVERED = '/root/covered';
-/** A process that is to die at a random instant dies within so many seconds: the next one begins where it was. */
+/** A random kill happens within this many seconds. The next process continues from that point. */
 const LONGEST_S = 40;
 /** Done, failed, unreachable, refused. */
 const ORDERLY_ENDS: readonly number[] = [0, 4, 5, 6];
-/** A run that was killed before this line was begun by nobody. */
+/** A run that was killed before this journal line counts as never started. */
 const HAS_BEGUN = `grep -qs '"type":"run-started"' /root/.local/state/quorate/runs/*/journal.jsonl`;
 
-/** A lab as these runs need it, with the checkpoint that they begin with. */
+/** Creates the lab for these runs, and the checkpoint from which they start. */
 export async function makeLab(lab: TestLab): Promise<void> {
   await lab.lab('down');
   succeeded(await lab.lab('up', '--nodes', String(NODES.length), '--members', String(MEMBERS)));
@@ -31,14 +31,14 @@ export async function makeLab(lab: TestLab): Promise<void> {
 interface Undisturbed {
   readonly end: EndState;
   readonly seconds: number;
-  /** How many lines of its journal `kill-at.mjs` can kill it at. */
+  /** The number of journal lines at which `kill-at.mjs` can kill the run. */
   readonly boundaries: number;
 }
 
 interface Killing {
   /**
-   * One run of a scenario, killed at most so often, and resumed to its end; answers what happened, in a line. Throws where it
-   * does not end as an undisturbed run does.
+   * Runs a scenario with a limited number of kills, and resumes it to its end. Returns a one-line summary. Throws if it
+   * ends differently from an undisturbed run.
    */
   chain(playbook: string, most: number): Promise<string>;
   /**
@@ -48,11 +48,11 @@ interface Killing {
   inChangedWorld(playbook: string): Promise<string>;
 }
 
-/** What was done is added to `done`; boundaries at which it says that a run was killed already are left for later. */
+/** Progress is added to `done`. Boundaries that it already lists as killed are left for later. */
 export function killing(lab: TestLab, random: () => number, done: KillProgress): Killing {
   const undisturbed = new Map<string, Undisturbed>();
 
-  /** How an undisturbed run ends, found out once. */
+  /** The end state of an undisturbed run, which is determined only once. */
   async function reference(playbook: string): Promise<Undisturbed> {
     const known = undisturbed.get(playbook);
     if (known) return known;
@@ -126,7 +126,7 @@ export function killing(lab: TestLab, random: () => number, done: KillProgress):
     return `${playbook}: ${story}, and nothing is lost`;
   }
 
-  /** The command with a death of its own: mostly at a boundary of the journal, some of them in the middle of a line. */
+  /** Wraps the command so that it is killed, usually at a journal boundary and sometimes in the middle of a line. */
   function doomed(argv: readonly string[], seconds: number): readonly string[] {
     const way = random();
     if (way < 0.25)
@@ -135,7 +135,7 @@ export function killing(lab: TestLab, random: () => number, done: KillProgress):
     return killedAt(line, argv, { onlyNew: way >= 0.5, torn: random() < 0.3 });
   }
 
-  /** Waits until nothing moves any more, and tells what is. */
+  /** Waits for the cluster to settle, and returns its state. */
   async function settled(asked: string): Promise<EndState> {
     let before = '';
     for (let look = 0; look < 30; look += 1) {
@@ -164,7 +164,10 @@ export function killing(lab: TestLab, random: () => number, done: KillProgress):
   return { chain, inChangedWorld };
 }
 
-/** The command, killed after so many boundaries of its journal; with `onlyNew`, of those at which no run was killed yet. */
+/**
+ * Wraps the command so that it is killed after a number of journal boundaries. With `onlyNew`, only boundaries at which
+ * no run has been killed yet are counted.
+ */
 function killedAt(skipped: number, argv: readonly string[], { onlyNew = false, torn = false } = {}): readonly string[] {
   return [
     'env',

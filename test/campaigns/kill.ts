@@ -1,12 +1,9 @@
-// Kill anywhere: each playbook is killed with SIGKILL at boundaries of its journal and at random instants, again and again
-// within one run, resumed each time, and must come to the end of an undisturbed run, with nothing made twice and no
-// acknowledged write lost. Other runs are killed once and resumed after the cluster has changed; these must lose nothing.
-// In pieces: the same seed goes on where it stopped.
-//
+// The kill campaign repeatedly kills each playbook with SIGKILL, at journal boundaries and at random moments, and
+// resumes it each time. It must end like an undisturbed run, with no change repeated and no acknowledged write lost.
+// Other runs are killed once and resumed after the cluster has changed; these must lose nothing. With the same seed,
+// the campaign continues where it stopped.
 //   npm run campaign:kill -- --kills 200 --seed 7 --only add-member,remove-member --minutes 30
-//
-// With --simulated nothing is really killed: the same on the model, by `quorate plan --simulate`, from the same states.
-//
+// With --simulated, `quorate plan --simulate` simulates the kills from the same initial states.
 //   npm run campaign:kill -- --simulated 10000 --seed 7
 import { parseArgs } from 'node:util';
 import { labNamed } from '../support/lab.ts';
@@ -21,7 +18,7 @@ const { values } = parseArgs({
   options: {
     seed: { type: 'string', default: String(Math.floor(Math.random() * 1e6)) },
     kills: { type: 'string', default: '200' },
-    /** At most so many in one run. */
+    /** The maximum number of kills in one run. */
     chain: { type: 'string', default: '15' },
     /** The share of runs in which the cluster changes before the resume. */
     disturb: { type: 'string', default: '0.5' },
@@ -29,7 +26,7 @@ const { values } = parseArgs({
     minutes: { type: 'string', default: '600' },
     state: { type: 'string' },
     lab: { type: 'string', default: 'campaign-kill' },
-    /** Else it stops at the first failure, and leaves the lab as it is then. */
+    /** Without this, the campaign stops at the first failure and leaves the lab as it is. */
     'keep-going': { type: 'boolean', default: false },
     simulated: { type: 'string' },
   },

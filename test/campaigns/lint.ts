@@ -1,6 +1,5 @@
-// Inputs that nobody would write: the shipped playbooks and those of the tests with something broken in them, and playbooks of any
-// values. No text may crash the linter, make it hang, or be broken and pass. With the same seed the same inputs come again.
-//
+// Fuzzes lint with damaged copies of the shipped and test playbooks, and with playbooks of random values. No input may
+// crash the linter, make it hang, or pass although it is broken. The same seed gives the same inputs.
 //   npm run campaign:lint -- --count 100000 --seed 7
 import { mkdir, writeFile } from 'node:fs/promises';
 import { parseArgs } from 'node:util';
@@ -12,7 +11,7 @@ import { inputsOf } from './lint/inputs.ts';
 import { shrunk } from './lint/shrink.ts';
 import { Watched } from './lint/watched.ts';
 
-/** Failures after which a campaign ends: there are enough to mend. */
+/** The campaign stops after this many failures. */
 const MOST_FAILURES = 25;
 const BATCH = 1000;
 
@@ -55,7 +54,7 @@ await watched.close();
 console.log(`campaign lint, seed ${seed}: ${judged} inputs, ${failures.size} failures, ${minutes()} min`);
 process.exitCode = failures.size > 0 || judged < count ? 1 : 0;
 
-/** Made as small as it can be, and kept. What fails alike is one failure. */
+/** The failing input is shrunk and saved. Inputs that fail in the same way count as one failure. */
 async function failed(input: Input, fault: string): Promise<void> {
   const kind = kindOf(fault);
   if (failures.has(kind)) return;
@@ -69,7 +68,7 @@ async function failed(input: Input, fault: string): Promise<void> {
   );
 }
 
-/** Without what differs from one input to another. */
+/** Omits the details that vary between inputs. */
 function kindOf(fault: string): string {
   return fault
     .replaceAll(/"[^"]*"|`[^`]*`|\d+/g, '…')

@@ -1,6 +1,6 @@
-// Pairs: two random faults strike two members of three, and a person does what `quorate status` says. That must end with three
-// healthy voters that have every acknowledged write. In pieces: the same seed goes on where it stopped.
-//
+// The pairs campaign injects two random faults into two of three members, and follows the advice of `quorate status`.
+// That must end with three healthy voters that have every acknowledged write. With the same seed, the campaign
+// continues where it stopped.
 //   npm run campaign:pairs -- --pairs 30 --seed 7 --minutes 15
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
@@ -26,7 +26,7 @@ const { values } = parseArgs({
 const platform = values.platform === 'systemd' ? 'systemd' : 'bcm';
 if (platform !== values.platform) throw new Error(`--platform must be bcm or systemd, not ${values.platform}`);
 const NODES = ['node001', 'node002', 'node003'];
-/** Until BCM and the other members have noticed. */
+/** Gives BCM and the other members time to notice. */
 const SHOWS_MS = 8000;
 
 const random = randomFrom(Number(values.seed));

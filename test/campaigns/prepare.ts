@@ -33,7 +33,10 @@ export const beginsWithQuorum = (playbook: string): boolean => !scenarioOf(playb
 export const keepsWrites = (playbook: string): boolean =>
   beginsWithQuorum(playbook) && scenarioOf(playbook).running === undefined;
 
-/** Brings the cluster into the state of a scenario. Returns the words of its run, and a node that can be asked at its end. */
+/**
+ * Brings the cluster into a scenario's initial state. Returns the arguments of its run, and a node that can be queried
+ * afterwards.
+ */
 export async function prepared(
   lab: TestLab,
   playbook: string,

@@ -1,7 +1,7 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 
-/** What earlier pieces of the campaign with this file did, over what a new one begins with. */
+/** Loads the progress that earlier invocations saved in this file, merged over the initial values. */
 export function remembered<T extends object>(path: string, nothing: T): T {
   try {
     return { ...nothing, ...JSON.parse(readFileSync(path, 'utf8')) };

@@ -1,6 +1,6 @@
 export { randomFrom } from '../../src/runner/recovery/simulation/random.ts';
 
-/** The items in another order. */
+/** Returns the items in a random order. */
 export function shuffled<T>(items: readonly T[], random: () => number): readonly T[] {
   return items
     .map(item => ({ item, at: random() }))

@@ -7,7 +7,7 @@ import { remember } from './progress-file.ts';
 export interface SimulatedCampaign {
   readonly lab: TestLab;
   readonly playbooks: readonly string[];
-  /** How many random kills there are to be in all, over all playbooks. */
+  /** The total number of random kills for all playbooks. */
   readonly kills: number;
   readonly seed: number;
   readonly deadlineMs: number;
@@ -16,8 +16,9 @@ export interface SimulatedCampaign {
 }
 
 /**
- * Has each playbook killed by `quorate plan --simulate` where its scenario begins: at every boundary, and so many times at random
- * that all together make the number that is wanted. What earlier pieces did is not done again. Prints what ran and what failed.
+ * Runs `quorate plan --simulate` for each playbook from its scenario's initial state, with a kill at every boundary and
+ * enough random kills to reach the requested total. Skips the work of earlier invocations. Prints what ran and what
+ * failed.
  */
 export async function simulatedKills(campaign: SimulatedCampaign): Promise<void> {
   const { lab, playbooks, kills, seed, deadlineMs, stateFile, done } = campaign;
@@ -64,7 +65,7 @@ export async function simulatedKills(campaign: SimulatedCampaign): Promise<void>
   }
 }
 
-/** The line of figures. */
+/** The summary line. */
 export function simulatedFigures(done: KillProgress): string {
   return (
     `${sum(done, 'kills')} random kills and ${sum(done, 'boundaries')} boundaries of ${Object.keys(done.simulated).length} playbooks ` +

@@ -1,7 +1,7 @@
-// Soak: scenarios in a row on one lab, chosen at random, most of them with a fault at one of their phases. After each the cluster is
-// what the scenario wants, no acknowledged write is lost, nothing is left on any host, and each run has exactly one journal; over the whole
-// neither the memory of quorate nor what is left grows. In pieces: the same seed goes on where it stopped, first with what failed.
-//
+// The soak runs random scenarios in a row on one lab, most of them with a fault. After each, the scenario's goal must
+// be reached, no acknowledged write may be lost, nothing may be left on a host, and each run must have exactly one
+// journal. Neither quorate's memory use nor the leftovers may grow over time. With the same seed, the soak continues
+// where it stopped, and retries the failures first.
 //   npm run campaign:soak -- --scenarios 50 --seed 7 --minutes 30
 import { parseArgs } from 'node:util';
 import { labNamed } from '../support/lab.ts';
@@ -30,13 +30,13 @@ const wanted = Number(values.scenarios);
 const stateFile = values.state ?? `.campaigns/soak-${seed}.json`;
 const playbooks = Object.fromEntries(campaignPlaybooks.map(name => [name, scenarioOf(name).seconds]));
 
-/** What is remembered between the pieces. */
+/** The progress that is saved between invocations. */
 interface Remembered {
   /** By playbook. */
   readonly courses: Record<string, Course>;
   readonly ran: (Played & { readonly seconds: number })[];
   failures: { readonly drawn: Drawn; readonly why: string }[];
-  /** How often something was drawn: another piece goes on with other draws. */
+  /** The number of draws so far, so that a later invocation continues with different ones. */
   draws: number;
 }
 
@@ -54,7 +54,7 @@ try {
     done.failures = done.failures.filter(other => other !== failure);
     await attempt(failure.drawn, before);
   }
-  // What fails is one of them, so that a piece comes to its end; the next one tries it again.
+  // Failed scenarios count too, so that this invocation ends. The next one retries them.
   for (let left = leftToDo(); left > 0 && Date.now() < deadlineMs; left = leftToDo()) {
     done.draws += 1;
     await attempt(draw(playbooks, done.courses, left, random), before);

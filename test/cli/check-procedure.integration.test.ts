@@ -16,7 +16,7 @@ const here = await site({
 afterAll(() => here.remove());
 
 test.each([[['run', '--yes']], [['run', '--check']], [['plan']]])(
-  '%j refuses a step that cannot succeed',
+  'quorate %j refuses a playbook with a step that cannot succeed',
   async words => {
     const { exitCode, stdout, stderr } = await here.quorate(...words, 'two.yml', '-i', 'hosts.yml');
     expect(stderr).toMatch(/^error: second is added while first is still a learner.*\n {2}two\.yml:4:7$/m);
@@ -28,7 +28,7 @@ test.each([
   [['port.yml'], /^warning: .* has the port for clients/m],
   [['two.yml', '--skip-tags', 'never'], /^warning: second is added while first/m],
   [['ignored.yml'], /^(?![\s\S]*\[impossible-step\])/],
-])('%j goes on to the dry run', async (words, says) => {
+])('`run --check` with %j passes the procedure check and starts the dry run', async (words, says) => {
   const { exitCode, stderr } = await here.quorate('run', '--check', ...words, '-i', 'hosts.yml');
   expect(stderr).toMatch(says);
   // There is no cluster.

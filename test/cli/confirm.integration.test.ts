@@ -1,4 +1,5 @@
-// The question before a change, at a real terminal. The host's systemctl is a script, and no cluster can be seen, which is allowed.
+// The confirmation prompt at a real terminal. The host's systemctl is a script, and the run is allowed to proceed
+// without a readable cluster.
 import { chmod } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
@@ -42,7 +43,7 @@ test.each<[string, string, Answers]>([
   ],
   ['Ctrl-C', 'Interrupted', [[first, '\u0003']]],
   ['the end of the input', 'Interrupted', [[first, '\u0004']]],
-])('%s changes nothing, and says so: %s', async (_, word, answers) => {
+])('%s at the confirmation prompt changes nothing, and the run prints: %s', async (_, word, answers) => {
   const { exitCode, shown } = await run(answers);
   expect(shown.endsWith(`\n${word}. Nothing was changed.\n`)).toBe(true);
   expect(shown.match(/^Planned changes$/gm)).toHaveLength(1);

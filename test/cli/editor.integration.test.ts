@@ -29,7 +29,7 @@ async function schemaLineOf(file: string): Promise<string> {
 const playbook = (...lines: string[]) => `${line}- hosts: all\n  tasks:\n    ${lines.join('\n    ')}\n`;
 
 describe('in a playbook, the editor', () => {
-  test('finds nothing in what quorate new writes', async () => {
+  test('reports no problem in the output of `quorate new`', async () => {
     expect(line).toBe('# yaml-language-server: $schema=.schemas/playbook.schema.json\n');
     for (const file of [
       'mine.yml',
@@ -53,7 +53,7 @@ describe('in a playbook, the editor', () => {
     expect(offered).toEqual(['learner', 'voter', 'absent']);
   });
 
-  test('offers modules, keywords and kinds of step where a task begins, and nothing that is not here', async () => {
+  test('offers only supported modules, keywords and kinds of step at the start of a task', async () => {
     const offered = await open.completions('mine.yml', playbook('- ¦'));
     expect(offered).toEqual(expect.arrayContaining(['etcd_health', 'register', 'block', 'include_role', 'meta']));
     expect(offered.filter(label => /^with_|^ansible\.builtin\.|^local_action$/.test(label))).toEqual([]);
@@ -68,7 +68,7 @@ describe('in a playbook, the editor', () => {
     expect(inputs).not.toContain('node');
   });
 
-  test('offers how a playbook begins', async () => {
+  test('offers `hosts` and `import_playbook` at the start of a play', async () => {
     const offered = await open.completions('mine.yml', `${line}- ¦\n`);
     expect(offered).toEqual(expect.arrayContaining(['hosts', 'import_playbook']));
   });
@@ -78,7 +78,7 @@ describe('in a playbook, the editor', () => {
     ['a parameter', ['- etcdctl_member:', '    sta¦te: voter'], /`learner`: [\s\S]*Allowed Values:[\s\S]*`absent`/],
     ['a keyword', ['- command: x', '  reg¦ister: y'], /The variable that stores the result/],
     ['a keyword with examples', ['- command: x', '  loo¦p: [1]'], /once for each item[\s\S]*Example[\s\S]*node001/],
-  ])('shows what %s is', async (_, lines, says) => {
+  ])('shows the documentation of %s', async (_, lines, says) => {
     expect(await open.hover('mine.yml', playbook(...lines))).toMatch(says);
   });
 
@@ -100,7 +100,7 @@ describe('in a playbook, the editor', () => {
     ['a missing parameter', ['- copy: { content: x }'], /Missing property "dest"/],
     ['an unknown parameter of a module of Ansible', ['- lineinfile: { pth: /a }'], /Property pth is not allowed/],
     ['an unknown keyword', ['- command: x', '  notfy: y'], /^5: Property notfy is not allowed/],
-  ])('finds %s', async (_, lines, says) => {
+  ])('reports %s', async (_, lines, says) => {
     expect(await open.findings('mine.yml', playbook(...lines))).toEqual([expect.stringMatching(says)]);
   });
 
@@ -129,7 +129,7 @@ describe('in the other files', () => {
     );
   });
 
-  test('an inventory: it finds a key that hosts do not have', async () => {
+  test('the editor reports an unknown key of a host in an inventory', async () => {
     const schema = await schemaLineOf('hosts.yml');
     const wrong = `${schema}all:\n  hosts:\n    a: { adress: 10.0.0.1 }\n`;
     expect(await open.findings('hosts.yml', wrong)).toEqual([
@@ -141,7 +141,7 @@ describe('in the other files', () => {
     ]);
   });
 
-  test('an inventory: it offers what a group has, however deep', async () => {
+  test('the editor offers the keys of an inventory group at any depth', async () => {
     const schema = await schemaLineOf('hosts.yml');
     const offered = await open.completions(
       'hosts.yml',
@@ -164,7 +164,7 @@ describe('in the other files', () => {
   });
 });
 
-test('a schema is found by a relative path, too', async () => {
+test('the editor also finds a schema by a relative path', async () => {
   await mkdir(join(here.folder, 'node_modules'));
   await symlink(fileURLToPath(new URL('../..', import.meta.url)), join(here.folder, 'node_modules/quorate'));
   const relative = '# yaml-language-server: $schema=../node_modules/quorate/schemas/tasks.schema.json\n';

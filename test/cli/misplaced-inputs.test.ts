@@ -39,7 +39,7 @@ test.each([
 });
 
 test.each(['run site.yml site.yml -e nodes=a', 'run site.yml verify', 'run site.yml verfy -e nodes=a'])(
-  'quorate %s names several playbooks',
+  '`quorate %s` treats the extra argument as a playbook, not as a misplaced input',
   async typed => {
     const { exitCode, stderr } = await here.quorate(...typed.split(' '));
     expect(stderr).toContain('there is no inventory');

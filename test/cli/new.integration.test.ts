@@ -1,4 +1,4 @@
-// What `quorate new` writes is used at once, as it is: linted, tested or run in check mode, and not written over.
+// The files from `quorate new` must work unedited in lint, tests and check mode, and are never overwritten.
 import { chmod, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
@@ -14,7 +14,7 @@ afterEach(() => here.remove());
 const text = (file: string) => readFile(join(here.folder, file), 'utf8');
 
 describe('quorate new playbook', () => {
-  test('writes one that lints clean and passes its test, and says how', async () => {
+  test('writes a playbook that passes lint and its test, and prints the commands for that', async () => {
     const made = await here.quorate('new', 'playbook', 'check-disks');
     expect(made.stdout).toMatch(/^check-disks\.yml\ncheck-disks\.test\.yml\nhosts\.yml\n/);
     const commands = [...made.stdout.matchAll(/^quorate (.*?) {2,}/gm)].map(([, words = '']) => words.split(' '));
@@ -71,7 +71,7 @@ describe('quorate new role', () => {
   const play = (role: string) => `- hosts: all\n  roles:\n${role}`;
   const inventory = 'all:\n  hosts:\n    localhost: { connection: local }\n';
 
-  test('writes one that lints clean and is entered by the play that it shows', async () => {
+  test('writes a role that passes lint, and prints a play that runs the role', async () => {
     const made = await here.quorate('new', 'role', 'time-zone');
     expect(made.exitCode).toBe(0);
     const [, shown = ''] = /^ {2}roles:\n([\s\S]*)/m.exec(made.stdout) ?? [];

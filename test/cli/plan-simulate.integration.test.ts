@@ -18,7 +18,7 @@ const GOOD = `
     - name: tell
       command: { cmd: touch FOLDER/made, repeatable: true }
 `;
-/** Once it was done, nobody knows what it said. */
+/** If the run is killed during the command, the output that the next task needs is lost. */
 const BAD = `
 - hosts: all
   tasks:
@@ -53,7 +53,7 @@ async function plan(...words: string[]) {
   return { exitCode, stdout, stderr };
 }
 
-test('a playbook that can be killed anywhere ends with 0, and nothing was changed', async () => {
+test('--simulate exits with 0, and changes nothing, if the playbook can be resumed after any kill', async () => {
   const { exitCode, stdout } = await plan('good.yml', '--simulate');
   expect(stdout).toMatch(
     /\nSimulated kills\nkilled after each of \d+ journal lines \(\d+ different states\): every resume ends as it should\n/,

@@ -90,20 +90,20 @@ test.each<[string[], number, RegExp]>([
   [['runs'], 0, /there are no runs in/],
   [['runs', 'prune', '--keep', 'all'], 2, /whole number/],
   [['lab', 'exec', '--name', 'NO', 'headnode', '--', 'true'], 2, /name/],
-])('quorate %j ends with %i', async (words, code, says) => {
+])('quorate %j exits with %i', async (words, code, says) => {
   const { exitCode, said } = await quorate(...words);
   expect(said).toMatch(says);
   expect(said).not.toMatch(/^\s+at .*:\d+:\d+\)?$/m);
   expect(exitCode).toBe(code);
 });
 
-test('a run says what it did, and ends with 0', async () => {
+test('a successful run prints what it did, and exits with 0', async () => {
   const { exitCode, stdout } = await quorate('run', 'sound.yml', '-i', 'hosts.yml');
   expect(stdout).toMatch(/ok +here: debug[\s\S]*hi[\s\S]*nothing was changed/);
   expect(exitCode).toBe(0);
 });
 
-// Any number may be the user in a container. Only root can become somebody whom the system does not know.
+// A container may run under any user ID. Only root can switch to an ID that has no passwd entry.
 describe.runIf(process.getuid?.() === 0)('a user without an entry in passwd', () => {
   const reachable = withReachableProgram();
 
@@ -112,7 +112,7 @@ describe.runIf(process.getuid?.() === 0)('a user without an entry in passwd', ()
     [{}, ['runs'], 0, /there are no runs in \/\.local\/state/],
     [{ HOME: '/' }, ['doc', 'copy'], 0, /^copy/],
     [{ HOME: '/nonexistent' }, ['run', 'verify'], 3, /invalid-inventory/],
-  ])('with %j: quorate %j ends with %i', async (env, words, code, says) => {
+  ])('with %j: quorate %j exits with %i', async (env, words, code, says) => {
     const as = { uid: 54_321, gid: 54_321, cwd: '/', env, extendEnv: false, reject: false, all: true } as const;
     const { node, program } = reachable();
     const { exitCode, all } = await execa(node, [program, ...words], { ...as, stdin: 'ignore' });

@@ -28,15 +28,15 @@ const longName = ({ flags }: RunOption): string => /.*(--[a-z-]+)/.exec(flags)?.
 describe.each<[string, Readonly<Record<string, RunOption>>]>([
   ['run', runOptions],
   ['resume', resumeOptions],
-])('%s', (command, table) => {
-  test('has no other options than those of the table', async () => {
+])('quorate %s', (command, table) => {
+  test('has only the options that the option table defines', async () => {
     const { stdout } = await folder.quorate('complete', '--', command, '--');
     const offered = stdout.split('\n').map(line => line.split('\t')[0]);
     expect(offered).toEqual([...Object.values(table).map(longName), '--help']);
   });
 
   test.each(Object.entries(table))(
-    '%s is shown, completed, recorded and suggested as its row says',
+    'shows, completes, records and suggests the option %s as the option table defines it',
     async (name, row) => {
       const { stdout: help } = await folder.quorate(command, '--help');
       expect(help.replace(/\s+/g, ' ')).toContain(`${row.flags} ${row.help}`);

@@ -7,7 +7,7 @@ import { execa } from 'execa';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { builtProgram } from '../support/built-program.ts';
 
-/** With what shells, JSON, URLs and regular expressions write otherwise. */
+/** Contains characters that shells, JSON, URLs and regular expressions escape. */
 const SECRET = `Zq9'hunter "r\\tty+ul/m$d`;
 const sha = (name: string) => createHash(name).update(SECRET).digest('hex');
 const base64 = (text: string) => Buffer.from(text).toString('base64');
@@ -127,7 +127,7 @@ async function quorate(...words: readonly string[]): Promise<string> {
 const RUN = ['run', 'site.yml', '-i', 'hosts.yml'];
 const PLAN = ['plan', 'site.yml', '-i', 'hosts.yml', '-e', 'finish=false'];
 
-/** The forms that a text shows, with the line in which it does. */
+/** Returns the encodings of the secret that occur in `text`, each with its line. */
 function shown(text: string): readonly string[] {
   const lines = text.split('\n');
   return Object.entries(FORMS).flatMap(([name, form]) => {
@@ -136,7 +136,7 @@ function shown(text: string): readonly string[] {
   });
 }
 
-/** With the id of the last run in the place of `RUN`. */
+/** Replaces `RUN` with the ID of the last run. */
 async function named(words: readonly string[]): Promise<readonly string[]> {
   if (!words.includes('RUN')) return words;
   const runs = await readdir(join(folder, 'state/runs'));
@@ -178,7 +178,7 @@ describe('a secret is nowhere to be seen', { timeout: 120_000 }, () => {
 
   test('in the arguments of processes, although it reaches its target file', async () => {
     const argv = await readFile(join(folder, 'argv'), 'utf8');
-    // That of this very run is among them.
+    // The captured command lines include that of this run.
     expect(argv).toContain('\0site.yml\0');
     expect(shown(argv)).toEqual([]);
     expect(await readFile(join(folder, 'written'), 'utf8')).toContain(SECRET);

@@ -1,4 +1,4 @@
-// What a person is told after typing a name or an option from memory.
+// The suggestions for a mistyped name or option.
 import { beforeAll, expect, test } from 'vitest';
 import { type Site, site } from '../support/cli.ts';
 
@@ -44,7 +44,7 @@ test('--dry-run gets the suggestion to use `plan`', async () => {
   expect((await here.quorate('run', 'snapshot', '--dry-run')).stderr).toContain('quorate plan');
 });
 
-test('a risk that does not exist gets a warning with the nearest one', async () => {
+test('an unknown risk name gets a warning that suggests the closest one', async () => {
   const { stderr } = await here.quorate('run', 'none.yml', '-i', 'hosts.yml', '--allow', 'unseen,qourum-lost');
   expect(stderr.match(/--allow \S+ names no risk/g)).toEqual(['--allow qourum-lost names no risk']);
   expect(stderr).toContain('the nearest name is quorum-lost');

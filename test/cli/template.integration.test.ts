@@ -1,4 +1,4 @@
-// A template as a user has it: rendered on this machine, checked with its playbook, and part of what a resume compares.
+// Templates from end to end: they are rendered locally, checked with their playbook, and compared by a resume.
 import { mkdir, mkdtemp, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

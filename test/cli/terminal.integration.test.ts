@@ -87,7 +87,7 @@ test('the answer to a pause decides about a guarded task', async () => {
   expect(exists('stopped')).toBe(true);
 });
 
-describe('consent', () => {
+describe('the confirmation prompt', () => {
   test('a declined run is resumed only by its name', async () => {
     await finishChange();
     await atTerminal(RUN).answer('no');
@@ -101,19 +101,25 @@ describe('consent', () => {
     expect(await atTerminal('quorate resume last --yes --allow unseen').exitCode).toBe(0);
   });
 
-  test.each(['| tee log', '> log 2>&1'])('with %s, the plan and the question are at the terminal', async output => {
-    await finishChange();
-    const person = atTerminal(`${RUN} ${output}`);
-    await person.answer('yes');
-    await person.sees(/\n1\. +Stop etcd .*the run goes on even if this terminal is closed/s);
-    expect(await outcomeOfRun()).toBe('done');
-  });
+  test.each(['| tee log', '> log 2>&1'])(
+    'with %s, the plan and the prompt still appear on the terminal',
+    async output => {
+      await finishChange();
+      const person = atTerminal(`${RUN} ${output}`);
+      await person.answer('yes');
+      await person.sees(/\n1\. +Stop etcd .*the run goes on even if this terminal is closed/s);
+      expect(await outcomeOfRun()).toBe('done');
+    },
+  );
 
-  test.each([`${RUN} < /dev/null`, `set -m; ${RUN} > log & wait $!`])('%s waits for no answer', async line => {
-    expect(await atTerminal(line).exitCode).toBe(6);
-  });
+  test.each([`${RUN} < /dev/null`, `set -m; ${RUN} > log & wait $!`])(
+    '%s is refused instead of waiting for an answer',
+    async line => {
+      expect(await atTerminal(line).exitCode).toBe(6);
+    },
+  );
 
-  test('a pipe that sudo has put into the background is named', async () => {
+  test('if sudo has put a piped run into the background, the error advises moving the pipe inside sudo', async () => {
     await atTerminal(`set -m; SUDO_USER=admin ${RUN} | cat & wait`).sees('put the pipe inside sudo');
   });
 });

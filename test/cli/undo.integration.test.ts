@@ -55,7 +55,7 @@ async function killedRun(): Promise<string> {
   return JSON.parse((await running).stdout.split('\n')[0] ?? '').run;
 }
 
-test('a killed run is taken back once, with the results that each block had', async () => {
+test('`quorate undo` reverts a killed run only once, with the results that each block had', async () => {
   const run = await killedRun();
   const unconfirmed = await quorate('undo', run);
   expect([unconfirmed.exitCode, marks()]).toEqual([6, ['first', 'second']]);
@@ -69,7 +69,7 @@ test('a killed run is taken back once, with the results that each block had', as
   expect((await quorate('resume', run)).all).toContain('was taken back');
 });
 
-test('a killed run that a later one has completed is neither resumed nor taken back', async () => {
+test('a killed run can be neither resumed nor undone once a later run has completed its work', async () => {
   const run = await killedRun();
   await writeFile(join(folder, 'gate'), '');
   expect((await quorate(...RUN)).exitCode).toBe(0);

@@ -31,7 +31,7 @@ async function quorate(...words: string[]) {
   return { exitCode, stdout, stderr };
 }
 
-/** What the debug tasks of a run show, in order. */
+/** Returns the messages of a run's debug tasks, in order. */
 async function shown(...words: string[]): Promise<readonly string[]> {
   const { stdout, stderr, exitCode } = await quorate('run', ...words, '--json');
   expect([exitCode, stderr.match(/^error.*$/gm)]).toEqual([0, null]);
@@ -42,11 +42,11 @@ async function shown(...words: string[]): Promise<readonly string[]> {
   return events.flatMap(event => (event.type === 'ended' && event.where.module === 'debug' ? [event.text] : []));
 }
 
-// Roles, facts and the login are placed by their level alone: test/core/precedence.test.ts.
+// test/core/precedence.test.ts covers the levels of roles, facts and the login.
 const given = levels.map(({ level }) => level).filter(level => !/^(role-.*|facts|login)$/.test(level));
 
-describe('each level in turn wins over all below it', () => {
-  /** A var for each level, which it and all below it give a value: its own name. */
+describe('each level of variables overrides all lower levels', () => {
+  /** There is one variable for each level. That level and all lower ones set it to their own name. */
   const varsOf = (level: Level) =>
     given.slice(given.indexOf(level)).map(seen => [`v_${seen.replaceAll('-', '_')}`, level] as const);
   const block = (level: Level, indent: string) =>
@@ -58,7 +58,7 @@ describe('each level in turn wins over all below it', () => {
       .map(pair => pair.join('='))
       .join(separator);
 
-  test('in one run that gives them all', async () => {
+  test('in a run that sets variables at every level', async () => {
     await write({
       'inventory/hosts': [
         '[etcd]',
@@ -104,7 +104,7 @@ describe('each level in turn wins over all below it', () => {
       ].join('\n'),
     });
     expect(await shown('site/site.yml', '-i', 'inventory/hosts')).toEqual(given);
-    // What is given on the command line, there or in a file, has the level of the params, and is checked by their types.
+    // Inputs from the command line or a file have the precedence of params, and are checked against their types.
     await write({ 'more.yml': 'v_params: a file\n' });
     const file = await shown('site/site.yml', '-i', 'inventory/hosts', '-e', '@more.yml');
     expect(file[given.indexOf('params')]).toBe('a file');

@@ -14,7 +14,7 @@ import { rememberFor } from '../support/memory-cluster/record.ts';
 import { runOn } from '../support/memory-cluster/runs.ts';
 import { copyOfPlaybook, fixture, fixturePath, missingFields } from './releases.ts';
 
-/** With the task in which the recorded extend-to-three was killed. */
+/** Each release is listed with the task in which its recorded extend-to-three was killed. */
 const RELEASES = [
   { commit: 'fd0cb673', killedIn: '6.3 Start node002' },
   { commit: '543e2508', killedIn: 'Start node002' },
@@ -94,13 +94,13 @@ describe('the fixtures of release 4a95258d', () => {
     expect(JSON.parse(fixture(release, 'stored/status-memory.json'))).toMatchObject({ format: 2 });
   });
 
-  test('the memory of status is read whole', () => {
+  test('the cluster record that status stored is read without loss', () => {
     const text = fixture(release, 'stored/status-memory.json');
     const { format: _, ...stored } = JSON.parse(text);
     expect(parseMemory(text)).toMatchObject(stored);
   });
 
-  test('with that memory, status notices that the same cluster has come back empty', async () => {
+  test('with that record, status notices that the same cluster has come back empty', async () => {
     const kinds = async (memory: string): Promise<readonly string[]> => {
       const cluster = await memoryCluster({ voters: 1 });
       rememberFor(cluster, memory);
@@ -110,7 +110,7 @@ describe('the fixtures of release 4a95258d', () => {
     expect(await kinds(fixture(release, 'stored/status-memory.json'))).toContain('cluster-reset');
   });
 
-  test('status --json has all fields', async () => {
+  test('status --json still has all fields of that release', async () => {
     const cluster = await memoryCluster({ voters: 3 });
     await runOn(cluster, 'snapshot');
     const printed = withFormerStatusFields(await statusOn(cluster));

@@ -97,7 +97,7 @@ describe('quorate test', () => {
     expect(await quorate('test')).toEqual(ends(4, words));
   });
 
-  test('leaves alone helpers, other programs, and the other modules if one test is named', async () => {
+  test('ignores helpers and other programs, and also the other modules if one test is named', async () => {
     here = await site({
       ...passing,
       'modules/m.ts': moduleText('m', LOOKS),

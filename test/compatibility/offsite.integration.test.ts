@@ -8,11 +8,14 @@ const hasPrograms = ['/usr/bin/age', '/usr/bin/rclone'].every(existsSync) || pro
 const folder = fixturePath('../later-releases/784cf994', 'stored/systemd/offsite');
 const remote = 'offsite:remote';
 
-test.runIf(hasPrograms)('all copies are listed, and one is chosen and opened', async () => {
-  const here = await site({ '.config/rclone/rclone.conf': `[offsite]\ntype = alias\nremote = ${folder}\n` });
-  onTestFinished(() => here.remove());
-  const listed = await here.quorate('snapshots', '--remote', remote, '--json');
-  expect(JSON.parse(listed.stdout)).toHaveLength(4);
-  const opened = await here.quorate('inspect', remote, '--offsite-key', `${folder}/age.key`, '--scratch-dir', '.');
-  expect([opened.exitCode, opened.said]).toEqual([0, expect.stringContaining('revision 5')]);
-});
+test.runIf(hasPrograms)(
+  '`snapshots --remote` lists the off-site copies of a release, and `inspect` opens one',
+  async () => {
+    const here = await site({ '.config/rclone/rclone.conf': `[offsite]\ntype = alias\nremote = ${folder}\n` });
+    onTestFinished(() => here.remove());
+    const listed = await here.quorate('snapshots', '--remote', remote, '--json');
+    expect(JSON.parse(listed.stdout)).toHaveLength(4);
+    const opened = await here.quorate('inspect', remote, '--offsite-key', `${folder}/age.key`, '--scratch-dir', '.');
+    expect([opened.exitCode, opened.said]).toEqual([0, expect.stringContaining('revision 5')]);
+  },
+);

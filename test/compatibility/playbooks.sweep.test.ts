@@ -11,10 +11,10 @@ import { runOn } from '../support/memory-cluster/runs.ts';
 import { fixedTest, shareOf } from '../support/sweeps.ts';
 import { copyOfPlaybook, fixturePath, releases } from './releases.ts';
 
-/** Other variants are for what playbooks have learned since. */
+/** The other variants need features that were added to the playbooks later. */
 const variants = [undefined, 'by rsync', 'with two nodes cut off', 'despite a quorum'];
 
-describe.each(releases)('the playbooks of %s', release => {
+describe.each(releases)('the playbooks of release %s still work', release => {
   const names = readdirSync(fixturePath(release, 'playbooks')).flatMap(file => /^(.*)\.yml$/.exec(file)?.[1] ?? []);
   const tried = usualScenarios.filter(
     ({ playbook, variant }) => names.includes(playbook) && variants.includes(variant),
@@ -73,7 +73,7 @@ const COPIES: readonly (readonly [commit: string, PlatformName])[] = [
 ];
 
 describe.each(COPIES.map((copy, turn) => [...copy, turn] as const))(
-  'copies of the playbooks of %s, with their steps, on %s',
+  'copies of the playbooks and steps of release %s still work on %s',
   (commit, platform, turn) => {
     const release = `../later-releases/${commit}`;
     const firstOfEach = usualScenarios.filter(

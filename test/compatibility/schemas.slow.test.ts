@@ -28,7 +28,7 @@ test.each([
 describe.each([
   ['playbook', acceptsPlaybook],
   ['tasks', acceptsTasks],
-])('the schema %s passes what only another file or version can decide', (_name, accepts) => {
+])('the schema %s accepts what it cannot check without another file or version', (_name, accepts) => {
   test("a newer parameter of each of Ansible's modules", () => {
     const names = ansibleModules(modules).map(({ name }) => name);
     expect(names.filter(name => !accepts([{ [name]: { added_later: true } }]))).toEqual([]);

@@ -1,4 +1,4 @@
-// What a user made with a release, and the runs that it recorded, used with today's program.
+// Uses the project files and recorded runs of a release with today's program.
 import { cp, mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -10,7 +10,7 @@ import { builtProgram } from '../support/built-program.ts';
 import { faultsIn } from '../support/journal-lines.ts';
 import { fixture, fixturePath, missingFields, releases } from './releases.ts';
 
-/** Where the fixtures were made, on the head node of a practice cluster. */
+/** The folder in which the fixtures were made, on the head node of a practice cluster. */
 const MADE_IN = '/root/site';
 
 let folder: string;
@@ -51,7 +51,7 @@ describe.each(releases)('a project made with release %s', release => {
     return codes.filter(code => report.includes(`[${code}]`));
   }
 
-  test('the configuration, the baseline and the comments still silence lint, and only what they did', async () => {
+  test('the configuration, the baseline and the comments still suppress exactly the same lint findings', async () => {
     const known = await quorate('lint', 'plays');
     expect(known.stdout).toContain('1 ignored, 5 in the baseline');
     expect(releasedCodesIn(known.stderr)).toEqual([]);

@@ -19,12 +19,15 @@ test('the fixtures have the formats journal 7, record of a cluster 9 and recordi
   expect(JSON.parse(fixture(release, 'stored/recording-anonymized.json'))).toMatchObject({ format: 1 });
 });
 
-test.each(['status-memory.json', 'status-memory-restored.json'])('the record %s is read whole', name => {
-  const text = fixture(release, `stored/${name}`);
-  // A count of no troubles is read as no count.
-  const { format: _, ...stored } = JSON.parse(text.replaceAll('"pastTroubles":0,', ''));
-  expect(parseMemory(text)).toMatchObject(stored);
-});
+test.each(['status-memory.json', 'status-memory-restored.json'])(
+  'the stored cluster record %s is read without loss',
+  name => {
+    const text = fixture(release, `stored/${name}`);
+    // A `pastTroubles` of 0 is read as absent.
+    const { format: _, ...stored } = JSON.parse(text.replaceAll('"pastTroubles":0,', ''));
+    expect(parseMemory(text)).toMatchObject(stored);
+  },
+);
 
 test('a recording of a stopped member gives the members and the advice that the release gave', async () => {
   const then = JSON.parse(fixture(release, 'output/status-member-down.json'));

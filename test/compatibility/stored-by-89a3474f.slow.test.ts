@@ -30,18 +30,21 @@ test('the fixtures have the formats journal 6, baseline 3, record of a cluster 7
   expect(storedJson('stored/kube-default.restored.json')).toMatchObject({ format: 2 });
 });
 
-test.each(['status-memory.json', 'status-memory-restored.json'])('the record %s is read whole', name => {
-  const text = fixture(release, `stored/${name}`);
-  // A count of no troubles is read as no count.
-  const { format: _, ...stored } = JSON.parse(text.replaceAll('"pastTroubles":0,', ''));
-  const memory = parseMemory(text);
-  // The record has the labels of the properties, which are now read as keys.
-  for (const node of memory.lastHealthy.hosts)
-    node.traits = node.traits.map(([key, value]) => [describeProperty(key), value]);
-  expect(memory).toMatchObject(stored);
-});
+test.each(['status-memory.json', 'status-memory-restored.json'])(
+  'the stored cluster record %s is read without loss',
+  name => {
+    const text = fixture(release, `stored/${name}`);
+    // A `pastTroubles` of 0 is read as absent.
+    const { format: _, ...stored } = JSON.parse(text.replaceAll('"pastTroubles":0,', ''));
+    const memory = parseMemory(text);
+    // The record has the labels of the properties, which are now read as keys.
+    for (const node of memory.lastHealthy.hosts)
+      node.traits = node.traits.map(([key, value]) => [describeProperty(key), value]);
+    expect(memory).toMatchObject(stored);
+  },
+);
 
-test('the record of a restore is read whole', () => {
+test('the stored record of a restore is read without loss', () => {
   const { format: _, ...stored } = storedJson('stored/kube-default.restored.json');
   expect(parseRecord(fixture(release, 'stored/kube-default.restored.json'), '')).toMatchObject(stored);
 });
@@ -90,7 +93,7 @@ test('a set-options that was killed after the first restart resumes, and restart
   expect(cluster.healthyVoters.map(({ host }) => host.etcdFlags.get('snapshot-count'))).toEqual(Array(3).fill('12345'));
 });
 
-test('a rotation that it has begun is finished, with the authority that it has created', async () => {
+test('a rotation that the release began is finished with the certificate authority that the release created', async () => {
   const cluster = await threeUnits();
   const folder = '/etc/ssl/etcd/ssl';
   const hosts = readdirSync(fixturePath(release, 'stored/systemd/rotation'));
@@ -126,7 +129,7 @@ const changedExamples = readdirSync(fixturePath(release, 'playbook-tests')).filt
   return !existsSync(today) || readFileSync(today, 'utf8') !== fixture(release, `playbook-tests/${name}`);
 });
 
-test.each(changedExamples)('its example %s still passes', async name => {
+test.each(changedExamples)("the release's example %s still passes", async name => {
   const here = await project({ [name]: fixture(release, `playbook-tests/${name}`) });
   const { exitCode, said } = await here.quorate('test', name, '--trial', 'systemd/3');
   expect([exitCode, said]).toEqual([0, expect.stringMatching(/[1-9]\d* passed, 0 failed/)]);

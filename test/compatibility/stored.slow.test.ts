@@ -1,4 +1,4 @@
-// What a release left on a cluster, and the JSON that it printed about one.
+// The data that a release stored on a cluster, and the JSON that it printed.
 import { describe, expect, test } from 'vitest';
 import { planView } from '../../src/cli/output/plan.ts';
 import { type StatusReport, statusReport } from '../../src/cli/status/status-report.ts';
@@ -48,7 +48,7 @@ describe.each([...releases, ...laterReleases])('data stored by release %s', rele
   });
 });
 
-// later-releases.slow.test.ts has these for the others.
+// later-releases.slow.test.ts has these tests for the other releases.
 describe.each(releases)('runs and JSON of release %s', release => {
   test('a killed extend-to-three resumes to three voters, and adds no member twice', async () => {
     const cluster = await memoryCluster({ voters: 1 });
@@ -75,7 +75,7 @@ describe.each(releases)('runs and JSON of release %s', release => {
     expect(commands.flatMap(command => /member add (\w+)/.exec(command)?.[1] ?? [])).toEqual(['node003']);
   });
 
-  test('status --json has all fields', () => {
+  test('status --json still has all fields of that release', () => {
     const lock = { run: 'r', who: 'root', sinceMs: 0, process: 'p', cluster: 'c' };
     const printed = (...edits): object => {
       const found = statusReport({ ...after(...edits), bcmVersion: '9.1' }, {}, NOW_MS);
@@ -86,7 +86,7 @@ describe.each(releases)('runs and JSON of release %s', release => {
     expect(missingFields(release, 'output/status-learner.json', printed(spared('node002', 'node003')))).toEqual([]);
   });
 
-  test('plan --json has all fields', async () => {
+  test('plan --json still has all fields of that release', async () => {
     const cluster = await memoryCluster({ voters: 3 });
     const { events } = await runOn(cluster, 'remove-member', { node: 'node003' }, { check: true });
     const view = planView();

@@ -19,7 +19,10 @@ const today = await surfaceOf({
   quorate: async (...words) => (await here.quorate(...words)).stdout,
 });
 
-/** Where the first two releases contradict each other, the second one counts. Each break, and the words by which the manual names it. */
+/**
+ * If the first two releases contradict each other, the second one counts. Each break is listed with the manual's words
+ * for it.
+ */
 const contradictions: ReadonlyMap<string, string> = new Map([
   ['module command returns: delta:number', '`delta`'],
   ['module script returns: delta:number', '`delta`'],
@@ -33,13 +36,13 @@ const contradictions: ReadonlyMap<string, string> = new Map([
   ['event consent', '`consent`'],
 ]);
 
-/** Accepted, and not in the reference. */
+/** These inputs are still accepted, but are not in the reference. */
 const inputsWithoutEffect = formerInputs.flatMap(({ playbooks, names }) =>
   playbooks.flatMap(playbook => names.map(name => `playbook ${playbook}: ${name}`)),
 );
 
 describe('the public surface', () => {
-  test.each([...releases, ...laterReleases])('has all that %s had', release => {
+  test.each([...releases, ...laterReleases])('still has everything that release %s had', release => {
     const known = release === '4802f82' ? [...contradictions.keys(), ...inputsWithoutEffect] : [];
     const breaks = breaksOf(JSON.parse(fixture(release, 'surface.json')), today);
     expect(breaks.toSorted()).toEqual(known.toSorted());
@@ -56,7 +59,7 @@ describe('the public surface', () => {
     expect({ exitCode, notes: stderr.match(/^note: .* has no effect/gm)?.length }).toEqual({ exitCode: 0, notes: 3 });
   });
 
-  test('does not include them for other playbooks', async () => {
+  test('does not let other playbooks accept those former inputs', async () => {
     const { exitCode, stderr } = await here.quorate('run', 'snapshot', '--syntax-check', '-e', 'api_unit=x');
     expect({ exitCode, stderr }).toEqual({ exitCode: 3, stderr: expect.stringContaining('[unknown-input]') });
   });

@@ -3,7 +3,7 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { alternativesOf, isSchema, type Schema } from '../../src/language/schemas/schema-walk.ts';
 
-/** What each subject offers: `"command run": ["--yes", …]`. */
+/** The names that each subject offers: `"command run": ["--yes", …]`. */
 export type Surface = Readonly<Record<string, readonly string[]>>;
 
 type Entry = readonly [subject: string, offers: readonly string[]];
@@ -37,7 +37,7 @@ export async function surfaceOf(build: Build): Promise<Surface> {
   return Object.fromEntries(entries.map(([subject, offers]) => [subject, [...new Set(offers)].sort()]));
 }
 
-/** What a release offered and `today` does not, and what `today` requires and the release did not. Additions are no breaks. */
+/** Lists the names that `today` has dropped, and the requirements that it has added. Other additions are compatible. */
 export function breaksOf(release: Surface, today: Surface): readonly string[] {
   return Object.entries(release).flatMap(([subject, before]) => {
     const now = today[subject];
@@ -49,7 +49,7 @@ export function breaksOf(release: Surface, today: Surface): readonly string[] {
   });
 }
 
-/** A field that takes any value, any number or any text still takes what it took before. */
+/** A field that accepts any value, any number or any string still accepts its former values. */
 function isOffered(offer: string, now: readonly string[]): boolean {
   const [field] = offer.split(/[:=]/);
   const wider = [offer, `${field}:any`, offer.replace(/:integer$/, ':number')];
@@ -62,7 +62,7 @@ const matches = (text: string, pattern: RegExp): readonly string[] =>
 
 async function commands(build: Build, words: readonly string[]): Promise<readonly Entry[]> {
   const help = await build.quorate(...words, '--help');
-  // The options stand under `Options`, or under the headings of their groups.
+  // The options are listed under `Options`, or under the headings of their groups.
   const options = help
     .split('\n\n')
     .flatMap(section => section.split(/\n {2}(?=-)/).slice(1))
@@ -72,7 +72,7 @@ async function commands(build: Build, words: readonly string[]): Promise<readonl
       return [...flags, ...matches(choices, /"([^"]+)"/g).map(choice => `${flags.at(-1)} ${choice}`)];
     });
   const entries: Entry[] = [[['command', 'quorate', ...words].join(' '), options]];
-  // The commands stand under `Commands`, or under the headings of their groups.
+  // The commands are listed under `Commands`, or under the headings of their groups.
   const hasCommands = /^Usage: .*\[command\]/.test(help);
   const lists = help.split('\n\n').filter(part => hasCommands && /^(?!Options|Arguments)[A-Z][\w ]*:\n/.test(part));
   for (const name of matches(lists.join('\n'), /^ {2}([a-z][\w-]*)/gm)) {
@@ -101,7 +101,7 @@ function vocabulary(build: Build): Promise<readonly Entry[]> {
   return Promise.all(kinds.map(async (kind): Promise<Entry> => [kind, await listed(build, kind)]));
 }
 
-/** Values and types alike, which only the source has. */
+/** Includes both values and types. Only the source has the types. */
 async function exportsOf({ root }: Build, entry: string): Promise<readonly string[]> {
   const text = await readFile(join(root, 'src', `${entry}.ts`), 'utf8');
   const lists = matches(text, /^export (?:type )?\{([^}]*)\}/gm).flatMap(list => matches(list, /(\w+)\s*(?:,|$)/g));

@@ -1,4 +1,4 @@
-// The examples of docs/reference/keywords.md: what happens when they are run stands beside them, and each keyword has one.
+// Runs the examples of docs/reference/keywords.md against their documented outcomes. Each keyword must have one.
 import { describe, expect, test } from 'vitest';
 import { examplesFolder, readExamples } from '../../scripts/examples.ts';
 import { keywordTables, shownBy } from '../../scripts/keyword-tables.ts';

@@ -12,19 +12,19 @@ const caller = {
 };
 const HOSTS = "-i 'my hosts.ini' --user admin --become --vault-id prod@prompt";
 
-test('a run has the inventory, the login and the cluster of the caller', () => {
+test("a suggested `quorate run` includes the caller's inventory, login and cluster", () => {
   const inputs = { nodes: ['a', 'b'], lost: [], snapshot: '/my backups/db', despite_quorum: false, keep: 0 };
   expect(formatCommand({ playbook: 'restore-cluster', inputs, allow: ['unseen'] }, caller)).toBe(
     `quorate run restore-cluster ${HOSTS} -e nodes=a,b -e 'snapshot=/my backups/db' -e keep=0 -e etcd_cluster=events --allow unseen`,
   );
 });
 
-test('status names the cluster by its own option, unless the default one is meant', () => {
+test('a suggested `quorate status` names the cluster with its own option, unless it is the default one', () => {
   expect(formatCommand(STATUS, caller)).toBe(`quorate status ${HOSTS} --etcd-cluster events`);
   expect(formatCommand({ ...STATUS, site: { etcd_cluster: '' } }, caller)).toBe(`quorate status ${HOSTS}`);
 });
 
-test('a playbook gets only those inputs about the site that it takes', () => {
+test('a suggested playbook is passed only the site inputs that it accepts', () => {
   const site = { overlay: 'o', learners_overlay: 'l', spool: '/s' };
   expect(formatCommand({ playbook: 'restore-member', site }, {})).toBe(
     'quorate run restore-member -e overlay=o -e spool=/s',
@@ -38,9 +38,12 @@ const taking = (input: string): readonly string[] =>
     .filter(name => parse(readFileSync(`playbooks/${name}`, 'utf8'))[0].common_params.includes(input))
     .map(name => name.replace('.yml', ''));
 
-test.each(Object.entries(SITE_INPUTS))('the table lists the playbooks that take %s', (input, playbooks) => {
-  expect(playbooks.toSorted()).toEqual(taking(input).toSorted());
-});
+test.each(Object.entries(SITE_INPUTS))(
+  'the table of site inputs lists the playbooks that accept %s',
+  (input, playbooks) => {
+    expect(playbooks.toSorted()).toEqual(taking(input).toSorted());
+  },
+);
 
 test('every shipped playbook takes the name of the cluster', () => {
   expect(taking('etcd_cluster')).toHaveLength(shipped.length);

@@ -18,7 +18,7 @@ test.each([
   expect(patternFault(pattern, text)).toBe(fault);
 });
 
-test('a value that is only known during the run is explained in the same words', () => {
+test('a pattern mismatch gets the same explanation if the value is only known during the run', () => {
   const errors = modules
     .filter(({ name }) => name === 'tempfile')
     .flatMap(module => paramsValidator(module, validators)({ prefix: 'a/b' }));

@@ -21,7 +21,7 @@ describe('variable precedence', () => {
     expect(rendered.get('x')).toBe(level);
   });
 
-  test('of one level, what is inserted later takes precedence', () => {
+  test('within one level, the layer that is added later takes precedence', () => {
     const names = new VariableScope(new Map(), [
       valuesLayer('block', { x: 'outer' }),
       valuesLayer('block', { x: 'inner' }),

@@ -63,7 +63,7 @@ describe('readCommand rejects', () => {
     'sysctl vm.swappiness=1',
     'sysctl -p',
     'sysctl --system',
-    // The value of an option is no verb.
+    // The value of an option is not a subcommand.
     'systemctl -p show stop etcd',
     'etcdctl --password get member remove 10cee25dc156ff4a',
     'etcdctl put member list',
@@ -90,7 +90,7 @@ describe('readCommand rejects', () => {
     'curl --disable --config evil https://10.141.0.1:2379/health',
     'curl --disable file:///etc/shadow',
     'curl --disable https://10.141.0.1:2379/health https://10.141.0.2:2379/health',
-    // Without --disable the .curlrc of the host decides.
+    // Without --disable, curl obeys the host's .curlrc.
     'curl --silent https://10.141.0.1:2379/health',
   ])('%s', line => {
     expect(() => readCommand(words(line))).toThrow('cannot be used to read');

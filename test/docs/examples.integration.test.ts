@@ -1,4 +1,4 @@
-// What the manual shows is true: its playbooks pass lint, its findings are found, and its command lines exist.
+// Checks the manual's examples: its playbooks pass lint, its findings are real, and its commands exist.
 import { existsSync, globSync, readFileSync } from 'node:fs';
 import { afterAll, describe, expect, test } from 'vitest';
 import { commands, fullName } from '../../scripts/commands-page.ts';
@@ -79,7 +79,7 @@ async function faultsOf(line: string): Promise<readonly string[]> {
   const meant =
     named.length > 0 ? named : commands.filter(one => fullName(one).startsWith(line.replace(/ [-…A-Z].*/, '')));
   if (meant.length === 0) return line.startsWith('quorate help') ? [] : [`${line}: no such command`];
-  // What follows these is a command for a host.
+  // The words after these are a command for a host.
   if (/^quorate lab (exec|shell)/.test(line)) return [];
   const flags = new Set(meant.flatMap(({ options }) => options.flatMap(({ short, long }) => [short, long])));
   const unknown = (line.replace(/'.*'|".*"/, '').match(/(?<= )--?[a-z][a-z-]*/g) ?? []).filter(

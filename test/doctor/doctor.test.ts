@@ -49,7 +49,7 @@ test.each([
   expect(await versionOf(host, 'cm-etcd')).toBe(version);
 });
 
-describe('the trial of writes', () => {
+describe("the doctor's trial write", () => {
   /** A site whose overlay has nodes, a category and the head nodes, of which the clone must have none. */
   async function site(profile: Profile = 'strict') {
     const store = memoryStore(clusterState(['node001'], { profile }));
@@ -72,7 +72,7 @@ describe('the trial of writes', () => {
     examineSite(siteOf(head), [], [['Writes', new Trial(head, 'cmsh', 'kube-default-etcd').assumptions]]);
 
   test.each(['strict', 'lax'] as const)(
-    'with a %s cmsh, commits only an empty clone and leaves nothing',
+    'with a %s cmsh, commits only an empty clone of the overlay and leaves nothing behind',
     async profile => {
       const { store, history, host } = await site(profile);
       const before = structuredClone(store.state.objects);
@@ -99,7 +99,7 @@ describe('the trial of writes', () => {
     expect(history).toEqual([]);
   });
 
-  test('can remove the clone after an interruption, and so does the next trial after a kill', async () => {
+  test('removes its cloned overlay after an interruption, or in the next trial after a kill', async () => {
     const { clone, host } = await site();
     const interrupted = async (): Promise<Trial> => {
       const trial = new Trial(host, 'cmsh', 'kube-default-etcd');
@@ -139,11 +139,11 @@ async function expectToBeUnderstood(report: string): Promise<void> {
   }
 }
 
-test.each(readdirSync(REPORTS))('the parsers understand the answers in %s', async name => {
+test.each(readdirSync(REPORTS))('the parsers accept the command output that is recorded in %s', async name => {
   await expectToBeUnderstood(readFileSync(`${REPORTS}/${name}`, 'utf8'));
 });
 
-test('a report has no text that the site has chosen, and the parsers still understand it', async () => {
+test('a doctor report contains no site-specific text, and the parsers still accept it', async () => {
   const choices = [
     ['hosta', 'zqhead'],
     ['hostb', 'zqnode'],

@@ -33,12 +33,12 @@ test('doctor mentions a systemd journal that is not persistent, without counting
   expect(await examine({ missing: 'journal' })).toEqual({ text, brief, unexpected: 0, verdict: ALL_JOBS });
 });
 
-test('a missing program is named with its package, even if the three jobs do not need it', async () => {
+test('doctor names a missing program and its package, even if no snapshot, member change or reinstallation needs it', async () => {
   const text = expect.stringContaining('node001: it lacks rsync: install the package rsync');
   expect(await examine({ missing: 'rsync' })).toEqual({ text, brief: text, unexpected: 1, verdict: ALL_JOBS });
 });
 
-test('a program that a change of members needs also stands in the way of a reinstallation', async () => {
+test('doctor reports that a missing program which blocks member changes also blocks a reinstallation', async () => {
   expect((await examine({ missing: 'chroot' })).verdict.split('\n')).toEqual([
     'This site can take a snapshot.',
     'This site cannot change members yet. See above:',
@@ -54,7 +54,7 @@ test('a host that cannot be examined fails the checks with the cause, and leaves
   expect(verdict.match(/^It is not known whether/gm)).toHaveLength(3);
 });
 
-test("without an inventory, cmsh's error is shown, and no job counts as possible", async () => {
+test("without an inventory, doctor shows cmsh's error and reports no operation as possible", async () => {
   const { text, unexpected, verdict } = await examine({
     whyNoInventory: 'cmsh does not list the roles: Not connected!',
   });

@@ -5,25 +5,25 @@ import { addByHand, cmsh, isActive, memberId, memberList } from '../support/runs
 
 /** A fault, without the host it strikes. */
 export interface FaultKind {
-  /** Where it can strike: nodes that are voters or are about to be, the head node, or what is no host. */
+  /** The possible targets: current or future voters, the head node, or something other than a host. */
   readonly strikes: 'nodes' | 'head node' | 'BCM';
-  /** Answers false where there is nothing that it could harm; then it did not strike. */
+  /** Returns false if the fault has nothing to harm, and was therefore not injected. */
   strike(lab: TestLab, host: string): Promise<boolean>;
-  /** `inOverlay` are the nodes that stand in the overlay of members at the playbook's goal. */
+  /** `inOverlay` lists the nodes that are in the members' overlay once the playbook has reached its goal. */
   undo(lab: TestLab, host: string, inOverlay: readonly string[]): Promise<void>;
-  /** Whether the host's etcd is no voter that answers, as long as the fault lasts. */
+  /** True if the host's voter is unavailable while the fault lasts. */
   readonly takesVoter: boolean;
-  /** The run goes on, whatever it comes to; otherwise it ends with the fault. */
+  /** True if the run's process survives the fault. */
   readonly runGoesOn: boolean;
-  /** What the fault keeps a run from removing, besides what it harms. */
+  /** Matches the leftovers that the fault prevents a run from removing. */
   readonly leaves?: RegExp;
-  /** What it keeps a run from removing on nodes, the next run that connects to them removes. */
+  /** True if the next run that connects to the nodes removes those leftovers. */
   readonly swept?: boolean;
-  /** What a run says that stops for this fault, where it does not name the node that was struck. */
+  /** Matches the error of a run that this fault stops, unless the error names the faulty node. */
   readonly says: RegExp;
   /**
-   * For how long at most it keeps writes from being acknowledged where it leaves a quorum, besides what the playbook itself does. By
-   * default the time of an election that nobody prepared, with what a client waits for a node that is gone.
+   * The longest extra pause in writes that the fault may cause if it leaves a quorum. The default allows for an
+   * unplanned election, plus a client's timeout for a lost node.
    */
   readonly stallsMs?: number;
 }
@@ -31,9 +31,9 @@ export interface FaultKind {
 const SLOW_MS = 8000;
 /** The client that writes runs on the head node. */
 const ALWAYS = Number.POSITIVE_INFINITY;
-/** What `rsync_dir` says of a copy: other voters have elected a leader since, so nobody knows whether it is the member's last state. */
+/** The message of `rsync_dir` for a copy that may be outdated, because the other voters have elected a leader since. */
 const STALE_COPY = /the leader has changed since it was taken/;
-/** What BCM was to bring about, and did not: a unit, a node, or what a commit changes. */
+/** Matches the errors about something that BCM failed to apply to a unit, a node or a commit. */
 const BCM_DID_NOT = new RegExp(
   [
     '^etcd on node\\d{3} is not ',
@@ -46,7 +46,7 @@ const BCM_DID_NOT = new RegExp(
 );
 const NO_ROOM = /no space left|the disk of headnode is full \(|jobs cannot be recorded/i;
 const OVERLAY = 'configurationoverlay; use kube-default-etcd';
-/** A stranger that somebody else adds while a run goes on; no scenario has to do with it. */
+/** A member that somebody else adds during a run. No scenario uses it. */
 const STRANGER = 'node005';
 
 const fault = async (lab: TestLab, what: string, host: string): Promise<true> => {
@@ -74,7 +74,7 @@ function ofHost(
   };
 }
 
-/** A fault of etcd: where none runs there is none to harm. */
+/** A fault of the etcd process. It has no effect on a host where etcd is not running. */
 function ofEtcd(does: string, undoes: string | undefined, more: Partial<FaultKind> = {}): FaultKind {
   const kind = ofHost('nodes', does, undoes, more);
   const runs = (lab: TestLab, host: string) => isActive(lab, host);
@@ -87,7 +87,7 @@ function ofEtcd(does: string, undoes: string | undefined, more: Partial<FaultKin
   };
 }
 
-/** A switch of the stand-in of CMDaemon; `HOST` in it is the host that is struck. */
+/** A fault setting of the simulated CMDaemon. `HOST` stands for the target host. */
 function ofBcm(on: string, off: string, says: RegExp, strikes: FaultKind['strikes'] = 'BCM'): FaultKind {
   const set = (lab: TestLab, assignment: string, host: string) =>
     fault(lab, 'cmdaemon', assignment.replace('HOST', host));
@@ -95,7 +95,7 @@ function ofBcm(on: string, off: string, says: RegExp, strikes: FaultKind['strike
     strikes,
     strike: (lab, host) => set(lab, on, host),
     undo: async (lab, host) => void (await set(lab, off, host)),
-    // Held down by BCM is as good as off.
+    // A member that BCM keeps stopped counts as down.
     takesVoter: strikes === 'nodes',
     runGoesOn: true,
     says,
@@ -116,7 +116,7 @@ export const kinds: Readonly<Record<string, FaultKind>> = {
       return fault(lab, 'thaw-etcd', host);
     },
   }),
-  // A member that runs goes on; one that is restarted meanwhile does not come back.
+  // A running member keeps running, but one that is restarted meanwhile does not come back.
   fill: ofHost('nodes', 'fill', 'free', { takesVoter: true, says: NO_ROOM }),
   'fill-run': ofHost('nodes', 'fill-run', 'free', { says: NO_ROOM }),
   'drop-ssh': ofHost('nodes', 'drop-ssh', undefined, { swept: true }),
@@ -129,13 +129,13 @@ export const kinds: Readonly<Record<string, FaultKind>> = {
         .exitCode === 0,
   },
   'head-off': ofHost('head node', 'power-off', 'power-on', { runGoesOn: false, stallsMs: ALWAYS }),
-  // Where the run ended under it, nobody tells the nodes.
+  // If the run ends while the head node is cut off, it cannot clean up on the nodes.
   'head-cut': ofHost('head node', 'cut', 'heal', {
     swept: true,
     says: /(is|are) unreachable|no way to it through the network|no member of etcd answers/,
     stallsMs: ALWAYS,
   }),
-  // Nothing can be removed either; a lock that stays is seen to have a dead holder.
+  // Files cannot be removed either. A leftover lock is recognized as stale because its holder is dead.
   'head-full': ofHost('head node', 'fill', 'free', {
     says: NO_ROOM,
     leaves: /^headnode: (\S+\/quorate\/\S*lock\s*)+$/,
@@ -167,7 +167,7 @@ export const kinds: Readonly<Record<string, FaultKind>> = {
       await cmsh(lab, `${OVERLAY}; removefrom nodes ${host}; commit`);
       return true;
     },
-    // Where it is what the playbook itself is to do, undoing it would undo the goal.
+    // If the playbook itself removes this node, putting it back would undo the playbook's goal.
     undo: async (lab, host, inOverlay) => {
       if (inOverlay.includes(host)) await cmsh(lab, `${OVERLAY}; append nodes ${host}; commit`);
     },

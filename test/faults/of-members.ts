@@ -47,9 +47,9 @@ async function termOn(stage: LabStage, node: string): Promise<number> {
 async function foundEmptyMajority(stage: LabStage): Promise<void> {
   const [survivor = '', ...emptied] = stage.members;
   const [one = '', other = ''] = emptied;
-  // What is written to the new cluster is not meant to survive.
+  // Writes to the new cluster are not meant to survive.
   await stage.lab.lab('writer', 'stop');
-  // The journal of a cluster that is not as young as this one no longer has its first start.
+  // On an older cluster, the systemd journal no longer contains the first start.
   await stage.sh(survivor, 'rm -f /var/log/journal/*/*');
   const oldTerm = await termOn(stage, survivor);
   for (const node of stage.members) await stage.takeAway(node);

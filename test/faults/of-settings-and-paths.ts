@@ -38,8 +38,8 @@ mkdir -p /srv; mv ${DATA} /srv/disk; install -d -o etcd -g etcd -m 700 ${DATA}
 echo '/srv/disk ${DATA} none bind,nofail 0 0' >> /etc/fstab`;
 
 /**
- * The check of the writes uses the JSON gateway of each member. That reaches its own etcd over the loopback interface,
- * and reconnects the later, the longer the interface was down.
+ * The check of the writes uses each member's JSON gateway, which reaches its etcd over the loopback interface. The
+ * longer that interface was down, the longer the gateway takes to reconnect.
  */
 async function untilGatewayAnswers(stage: LabStage, node: string): Promise<void> {
   const record = await mustReadRecord(stage.lab.paths, stage.lab.name);

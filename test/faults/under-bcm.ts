@@ -12,7 +12,7 @@ const CERTIFICATES = '/cm/local/apps/etcd/var/etc';
 const ENABLE_AUTHENTICATION =
   'etcdctl user add root:practice; etcdctl role add root; etcdctl user grant-role root root; etcdctl auth enable';
 
-/** In a login shell with etcd's environment module. A status other than 0 is part of many an incident. */
+/** Runs in a login shell with etcd's environment module. Many incidents include a non-zero exit status. */
 const on = async (stage: LabStage, host: string, script: string): Promise<string> =>
   (await stage.exec(host, ['bash', '-lc', `module load etcd; ${script}`])).stdout;
 
@@ -315,7 +315,7 @@ export const underBcm: LabFaults = {
       ).toMatchObject({ exitCode: 0 });
       expect(await revisionOf(stage)).toBeGreaterThan(before);
     },
-    // The new ID is no loss.
+    // The new ID does not count as a loss.
     isHealthy: true,
     says: /^clients can read and write(?![\s\S]*error:)/,
     steps: /^$/,

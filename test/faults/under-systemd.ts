@@ -45,7 +45,7 @@ async function renumber(stage: LabStage): Promise<void> {
   await stage.pause(8);
 }
 
-/** Has the authority sign the certificate of the administrator again, with an end in the past. */
+/** Reissues the administrator's certificate with an expiry date in the past. */
 const EXPIRE_ADMIN_CERTIFICATE = `cd ${SSL}
   openssl x509 -x509toreq -copy_extensions copy -in admin-headnode.pem -signkey admin-headnode-key.pem |
   openssl x509 -req -copy_extensions copy -CA ca.pem -CAkey ca-key.pem -days 0 -out expired.crt && mv expired.crt admin-headnode.pem`;
@@ -97,7 +97,7 @@ export const underSystemd: LabFaults = {
     site: 'systemd',
     async strike(stage) {
       await stage.pause(8);
-      // etcd would take zeros for the end of its log, and start.
+      // etcd would treat zeros as the end of its log, and start.
       await stage.sh('node003', overwriteLog(500, 'b"U" * 300'));
       for (const node of stage.members) await stage.takeAway(node);
       for (const node of stage.members) await stage.bringBack(node);

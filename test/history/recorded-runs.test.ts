@@ -1,4 +1,4 @@
-// How runs of the past ended, by the journals in a state directory.
+// Reads the outcomes of past runs from the journals in a state directory.
 import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

@@ -46,7 +46,7 @@ test('a suffix that matches several run names selects none', async () => {
   expect(stderr).toContain('the names of 2 runs end in 9f3c');
 });
 
-test('`last` without any run says so', async () => {
+test('the run name `last` is an error if there are no runs', async () => {
   const empty = await site();
   const { exitCode, stderr } = await empty.quorate('runs', 'show', 'last').finally(() => empty.remove());
   expect(exitCode).toBe(3);

@@ -40,7 +40,7 @@ test('a run that was confirmed stays resumable although it has changed nothing',
   expect(await stateOfFirst()).toBe('pending');
 });
 
-test('a reinstallation keeps its boot ID until another playbook has brought the node back', async () => {
+test('the boot ID of an unfinished reinstallation is remembered until another playbook adds the node back', async () => {
   const { cluster, type, succeed, stateOfFirst, earlierRuns } = await scene('bcm');
   const { bootId } = cluster.machine('node003');
   const found = async () => [await stateOfFirst(), await bootOfUnfinishedReinstallation('node003', earlierRuns)];

@@ -1,4 +1,4 @@
-// What `status` has learnt about a snapshot on a host holds for the rest of the day, unless the file changes.
+// `status` caches the description of a snapshot for the rest of the day, unless the file changes.
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
@@ -42,7 +42,7 @@ test('a snapshot that was overwritten is read again', async () => {
   expect((await list()).snapshots).toMatchObject([{ damage: 'it is empty' }]);
 });
 
-test('a damaged file of descriptions is ignored', async () => {
+test('a damaged cache of snapshot descriptions is ignored', async () => {
   const { cluster, folder, list, first } = await withSnapshot();
   await writeFile(
     join(folder, 'clusters/described-snapshots-1'),

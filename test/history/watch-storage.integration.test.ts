@@ -26,7 +26,7 @@ async function watch(stat: string, limitS: number) {
   return { said: (await readFile(`${folder}/said`, 'utf8')).trim(), signal: (await watched).signal };
 }
 
-test('a process whose storage hangs is killed, with the cause', async () => {
+test('the watchdog kills a process whose storage hangs, and prints the cause', async () => {
   expect(await watch('exec sleep 600', 1)).toEqual({ said: 'it hangs', signal: 'SIGKILL' });
 });
 
@@ -34,7 +34,7 @@ test('Ctrl-C shortens the wait for storage that hangs', async () => {
   expect(await watch('kill -s INT $PPID; exec sleep 600', 600)).toEqual({ said: 'it hangs', signal: 'SIGKILL' });
 });
 
-test('a process whose storage answers outlives the limit, and the watchdog ends with it', async () => {
+test('the watchdog does not kill a process whose storage responds, and exits with that process', async () => {
   const endsAtFifthCall = 'echo >> calls; [ "$(wc -l < calls)" -lt 5 ] || kill $WATCHED';
   expect(await watch(endsAtFifthCall, 3)).toEqual({ said: '', signal: 'SIGTERM' });
 });

@@ -1,4 +1,11 @@
 // The script that tests connections, with the real curl and servers on the loopback interface.
+// A path's `end` is `open` if it works, and otherwise the first stage that fails:
+//   own-files        the caller's certificate, key or authority cannot be loaded
+//   connection       the TCP connection fails
+//   scheme           one side uses TLS, and the other does not
+//   server-rejected  the client does not trust the server's certificate
+//   client-rejected  the server does not accept the client's certificate
+//   answer           the server accepts the connection, but never responds
 import { once } from 'node:events';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer as createHttpsServer } from 'node:https';
@@ -45,7 +52,7 @@ async function follow(routes, { isOld = false, imitation = '' } = {}) {
   return { paths, starts: readFileSync(join(bin, 'curl.starts')).length };
 }
 
-test('one process of curl tests all paths that are open, each with a full handshake of its own', async () => {
+test('followRoutes tests all working connections in one curl process, each with a full TLS handshake', async () => {
   const resumed = [];
   server.on('secureConnection', socket => resumed.push(socket.isSessionReused()));
   const { paths, starts } = await follow(Array(12).fill({ url, files: own }));
@@ -53,40 +60,46 @@ test('one process of curl tests all paths that are open, each with a full handsh
   expect({ starts, resumed }).toEqual({ starts: 1, resumed: Array(12).fill(false) });
 });
 
-test.each([false, true])('each path gets its own result (old curl: %s)', async isOld => {
-  const routes = [
-    { expected: 'open', url, files: own },
-    { expected: 'own-files', url, files: { ...own, key: join(folder, 'missing') } },
-    { expected: 'server-rejected', url, files: { ...own, authority: foreign.authority } },
-    { expected: 'client-rejected', url, files: { ...foreign, authority: own.authority } },
-    { expected: 'client-rejected', url },
-    { expected: 'scheme', url: url.replace('https', 'http') },
-    { expected: 'answer', url: silentUrl, files: own },
-    { expected: 'connection', url: closedUrl, files: own },
-  ];
-  const { paths } = await follow(routes, { isOld });
-  expect(paths.map(({ end }) => end)).toEqual(routes.map(({ expected }) => expected));
-  expect(paths.at(-1)).toMatchObject({
-    message: expect.stringMatching(/^Failed to connect/),
-    reason: 'Connection refused',
-  });
-});
+test.each([false, true])(
+  'followRoutes reports the stage at which each connection fails (old curl: %s)',
+  async isOld => {
+    const routes = [
+      { expected: 'open', url, files: own },
+      { expected: 'own-files', url, files: { ...own, key: join(folder, 'missing') } },
+      { expected: 'server-rejected', url, files: { ...own, authority: foreign.authority } },
+      { expected: 'client-rejected', url, files: { ...foreign, authority: own.authority } },
+      { expected: 'client-rejected', url },
+      { expected: 'scheme', url: url.replace('https', 'http') },
+      { expected: 'answer', url: silentUrl, files: own },
+      { expected: 'connection', url: closedUrl, files: own },
+    ];
+    const { paths } = await follow(routes, { isOld });
+    expect(paths.map(({ end }) => end)).toEqual(routes.map(({ expected }) => expected));
+    expect(paths.at(-1)).toMatchObject({
+      message: expect.stringMatching(/^Failed to connect/),
+      reason: 'Connection refused',
+    });
+  },
+);
 
-test.each([35, 58])('openssl tests the paths if a curl with NSS ends with %i on their key', async code => {
-  const imitation = `case $* in *--version) echo 'curl 7.29.0 NSS/3.53'; exit ;; *--http1.1*) exit 2 ;; *) exit ${code}; esac`;
-  const routes = [
-    { expected: 'open', url, files: own },
-    { expected: 'own-files', url, files: { ...own, key: join(folder, 'missing') } },
-    { expected: 'server-rejected', url, files: { ...own, authority: foreign.authority } },
-  ];
-  const { paths } = await follow(routes, { imitation });
-  expect(paths.map(({ end }) => end)).toEqual(routes.map(({ expected }) => expected));
-});
+test.each([35, 58])(
+  'followRoutes falls back to openssl if a curl with NSS rejects the key with exit code %i',
+  async code => {
+    const imitation = `case $* in *--version) echo 'curl 7.29.0 NSS/3.53'; exit ;; *--http1.1*) exit 2 ;; *) exit ${code}; esac`;
+    const routes = [
+      { expected: 'open', url, files: own },
+      { expected: 'own-files', url, files: { ...own, key: join(folder, 'missing') } },
+      { expected: 'server-rejected', url, files: { ...own, authority: foreign.authority } },
+    ];
+    const { paths } = await follow(routes, { imitation });
+    expect(paths.map(({ end }) => end)).toEqual(routes.map(({ expected }) => expected));
+  },
+);
 
 test.each([
   ['58 curl: (58) SSL peer cannot verify your certificate.', 'client-rejected'],
   ['35 curl: (35) SSL received a record that exceeded the maximum permissible length.', 'scheme'],
   ['35 curl: (35) error:140770FC:SSL routines:SSL23_GET_SERVER_HELLO:unknown protocol', 'scheme'],
-])('the answer of an old curl is understood: %s', (said, end) => {
+])('parseAttempt classifies the error of an old curl: %s', (said, end) => {
   expect(parseAttempt(`0 ${said}`, url).end).toBe(end);
 });

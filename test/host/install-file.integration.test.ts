@@ -23,7 +23,7 @@ test.each([
   expect(await sh('cat ./*.~1~; find . -name ".*quorate*"')).toBe('old');
 });
 
-test('the ACL also survives a caller that names the present mode, and the writing of `copy`', async () => {
+test('a file also keeps its ACL if the caller passes its current mode, or if `copy` writes it', async () => {
   const { host, sh, at } = await inFolder(KEY);
   const before = await sh(SHOW);
   await host.run(installArgv(at('key'), { mode: '640', owner: await sh('stat -c %U:%G key') }), { input: 'new\n' });

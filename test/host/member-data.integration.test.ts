@@ -1,4 +1,4 @@
-// How a member's data began, as a real shell reads it from the log of a real etcd.
+// Reads the origin of a member's data from the log of a real etcd, with a real shell.
 import { cp, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -13,7 +13,7 @@ async function dataIn(directory: string) {
   return parseMemberData(parseFields(stdout), undefined, Date.now());
 }
 
-test('the log shows when a history began, also in a copy, and a restore begins none', async () => {
+test("a cluster's founding time is read from a member's log or a copy of it, and a restore does not count as a founding", async () => {
   const folder = await mkdtemp(join(tmpdir(), 'quorate-member-data-'));
   onTestFinished(() => rm(folder, { recursive: true }));
   const beforeMs = Date.now();
@@ -39,7 +39,7 @@ test('the log shows when a history began, also in a copy, and a restore begins n
   });
 });
 
-test('a host that lacks a program does not pass for one without data', async () => {
+test('a host that lacks a required program is not mistaken for a host without etcd data', async () => {
   const out = await execa('/bin/sh', ['-c', READ_MEMBER_DATA], { env: { PATH: '/nowhere' }, reject: false });
   expect(out).toMatchObject({ exitCode: 127, stdout: '', stderr: 'awk is not installed' });
 });

@@ -17,7 +17,7 @@ test.each([
   ['conflicts with that of another cluster', 'etcd/b', ['etcd/a'], 'etcd/a'],
   ['is required by another module', 'etcd/a:kubernetes', ['etcd/a'], 'etcd/a'],
   ['has another name', '', ['etcd/missing', 'etcd'], 'etcd'],
-])('the variables are read if the module %s', async (_, loaded, names, expected) => {
+])("the variables of etcd's environment module are read if the module %s", async (_, loaded, names, expected) => {
   const { stdout } = await execa('bash', ['-c', MODULES + MODULE_ENVIRONMENT, 'bash', ...names], {
     env: { LOADEDMODULES: loaded },
   });

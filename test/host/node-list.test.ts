@@ -22,7 +22,7 @@ describe('parseNodeList', () => {
   });
 
   it.each(['node003..node001', 'node..', 'a1..b2', 'node[1-', 'node[3-1]', 'n[a-b]', 'node0..node99999', 'a;b'])(
-    'hands back %j as malformed',
+    'reports %j as malformed',
     piece => {
       expect(parseNodeList(`node001 ${piece}`)).toEqual({ nodes: ['node001'], malformed: [piece] });
     },
@@ -40,7 +40,7 @@ describe('formatNodeList', () => {
     expect(formatNodeList(nodes)).toBe(text);
   });
 
-  it('is read back as the same set', () => {
+  it('writes a list that parses back to the same nodes', () => {
     const name = fc.integer({ min: 0, max: 30 }).map(number => `node${String(number).padStart(3, '0')}`);
     fc.assert(
       fc.property(fc.uniqueArray(name), fc.integer({ min: 2, max: 4 }), (nodes, shortest) => {

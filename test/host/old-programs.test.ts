@@ -51,7 +51,7 @@ function cutSubstitutions(script: string): readonly string[] {
   });
 }
 
-test('a pattern of case inside a substitution has its opening parenthesis', () => {
+test('every `case` pattern in a command substitution has the opening parenthesis that old bash needs', () => {
   expect(cutSubstitutions('x=$(case $1 in (a) echo ")" ;; b) echo b; esac)')).toHaveLength(1);
   const files = Map.groupBy(lines, ({ place }) => place.split(':')[0]);
   expect([...files.values()].flatMap(own => cutSubstitutions(own.map(({ text }) => text).join('\n')))).toEqual([]);

@@ -1,4 +1,4 @@
-// A job that is ended gets SIGTERM more than once, because `timeout` passes it on. Its temporary files must go all the same.
+// A killed job gets SIGTERM more than once, because `timeout` forwards it. It must still remove its temporary files.
 import { mkdir, mkdtemp, readdir, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

@@ -32,7 +32,7 @@ describe.skipIf(process.getuid?.() !== 0)('among processes of the same name', ()
   test.each([
     ['root', []],
     ['another user', ['--reuid', '1001']],
-  ])('%s finds those of units and static pods, and no others', async (_, user) => {
+  ])('%s finds only the processes of systemd units and static pods', async (_, user) => {
     await start({ pod: ORDINARY_POD, hasOwnNetwork: true });
     await start({ pod: ORDINARY_POD });
     await start({ hasOwnNetwork: true });
@@ -47,17 +47,17 @@ describe.skipIf(process.getuid?.() !== 0)('among processes of the same name', ()
     expect((await execa('sh', ['-c', LIST_PIDS_OUTSIDE_PODS, 'pids', NAME])).stdout).toBe(container);
   });
 
-  test('only an own process gets a signal', async () => {
+  test("only the node's own process is sent a signal", async () => {
     const signal = async (pid: string) =>
       (await execa('sh', signalArgv(NAME, Number(pid), 'TERM').slice(1), { reject: false })).exitCode;
     expect(await signal(await start({ pod: ORDINARY_POD }))).toBe(1);
     expect(await signal(await start({ pod: STATIC_POD }))).toBe(0);
   });
 
-  test('the command for a person finds only that of the static pod', async () => {
+  test("the command that is shown to the user finds only the static pod's process", async () => {
     await start({ pod: ORDINARY_POD });
     const member = await start({ pod: STATIC_POD });
-    // The process 1 of a test machine may be in another network.
+    // PID 1 of a test machine may be in another network namespace.
     const command = etcdPodService.commands.isActive.replace('--ns 1', '--ns $$$$').replace('etcd', NAME);
     expect((await execa('sh', ['-c', command])).stdout).toBe(member);
   });

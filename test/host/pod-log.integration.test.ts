@@ -19,13 +19,13 @@ async function node() {
   return { folder, read: async () => (await execa('sh', ['-c', script, 'log', '5'])).stdout };
 }
 
-test('the format of CRI is left as it is', async () => {
+test('a pod log in CRI format is read unchanged', async () => {
   const { folder, read } = await node();
   await writeFile(join(folder, '0.log'), `${LINE}\n`);
   expect(await read()).toBe(LINE);
 });
 
-test("a link to Docker's file gives the same lines", async () => {
+test("a pod log that links to Docker's JSON file yields the same lines as one in CRI format", async () => {
   const { folder, read } = await node();
   // Go's encoder also escapes the characters that are special in HTML.
   const json = JSON.stringify({ log: `${TEXT}\n`, stream: 'stderr', time: TIME });

@@ -15,7 +15,7 @@ import { withCacheInvalidation } from '../../src/runner/interpreter/prompts.ts';
 
 const MAX_AGE_MS = 1000;
 
-/** The probes of a dry run and of a real run, and a question whose answer counts how often it was asked. */
+/** The probes of a dry run and of a real run, and a read that returns how often it was made. */
 function run() {
   const clock = { ms: 0, now: () => clock.ms };
   const real = { clock, clusterCache: newClusterCache(), signal: new AbortController().signal };
@@ -177,7 +177,7 @@ test('a failed read is not stored in the long-lived cache', async () => {
   expect(await ask(async () => 'an answer')).toBe('an answer');
 });
 
-test('one reading of the set-up serves a slow dry run, but not the real run after it', async () => {
+test('a cached setup result lasts for a whole slow dry run, but is not reused by the real run', async () => {
   const { clock, real, dry, check } = runWithHosts();
   await check(dry);
   clock.ms += 60_000;
@@ -191,7 +191,7 @@ test.each([
   ['a task after a change', 'back', ({ task }) => noteChange(task.clusterCache, 'headnode', 'site')],
   ['a task after a wait', 'back', ({ task }) => pause(task, 1)],
   ['a task after ten seconds', 'back', ({ clock }) => Object.assign(clock, { ms: clock.ms + 10_000 })],
-])('if a host returns right after a slow failure, %s finds it %s', async (_, expected, happen) => {
+])('if a host returns right after a slow login failure, %s sees the host as %s', async (_, expected, happen) => {
   const { clock, real } = runWithHosts();
   const task = { ...real, readPolicy: 'recent' };
   const logIn = (connect = async () => 'back') => downHosts.logIn(task, 'login', connect).catch(() => 'silent');

@@ -10,12 +10,12 @@ async function poll(probe, everyMs, read, isEager = false) {
   return (await wait(probe, { everyMs, isEager, read, whyWait })).reading;
 }
 
-describe('with the clock of the process', () => {
+describe('polling with the process clock', () => {
   beforeEach(() => vi.useFakeTimers({ now: 0 }));
   afterEach(() => vi.useRealTimers());
   const clock = { isReal: true, now: () => Date.now(), sleep: () => Promise.reject(new Error('p-retry has to wait')) };
 
-  test('each wait is longer by the factor, and is announced', async () => {
+  test('each wait grows by the backoff factor, and is announced', async () => {
     const times = [];
     const waits = [];
     const options = {
@@ -41,7 +41,7 @@ describe('with the clock of the process', () => {
     expect([await ended, times]).toEqual(['done', [0, 100, 300, 700, 1200, 1700]]);
   });
 
-  test('a stop ends a wait', async () => {
+  test('the abort signal ends a wait', async () => {
     const stop = new AbortController();
     const ended = poll({ clock, signal: stop.signal }, 1000, async () => AGAIN).catch(error => error);
     await vi.advanceTimersByTimeAsync(1500);
@@ -52,7 +52,7 @@ describe('with the clock of the process', () => {
   test.each([
     ['keeps the result of the attempt that runs', 'done', 'done'],
     ['begins no further wait', AGAIN, expect.any(Cancelled)],
-  ])('a stop %s', async (_, answer, expected) => {
+  ])('the abort signal %s', async (_, answer, expected) => {
     const stop = new AbortController();
     const ended = poll({ clock, signal: stop.signal }, 1000, async () => {
       if (clock.now() === 0) return AGAIN;

@@ -3,7 +3,7 @@ import { SCRATCH_IDENTITY, staysPrivate } from '../../src/host/scripts/try-setti
 
 const config = (more: object): string => JSON.stringify({ ...SCRATCH_IDENTITY, ...more });
 
-test('a probe may try ordinary settings', () => {
+test('a read-only trial start of etcd accepts ordinary settings', () => {
   expect(staysPrivate(['/usr/bin/etcd', '--max-wals=9', 'ETCD_LOG_LEVEL=debug'])).toBe(true);
   expect(staysPrivate(['etcd'], config({ 'max-wals': 9 }))).toBe(true);
 });
@@ -15,4 +15,4 @@ test.each([
   [['etcd', 'LD_PRELOAD=/tmp/library'], ''],
   [['etcd'], config({ 'data-dir': '/var/lib/etcd' })],
   [['etcd'], config({ 'log-outputs': ['/etc/motd'] })],
-])('a probe may not try %j %s', (words, input) => expect(staysPrivate(words, input)).toBe(false));
+])('a read-only trial start of etcd rejects %j %s', (words, input) => expect(staysPrivate(words, input)).toBe(false));

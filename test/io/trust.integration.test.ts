@@ -1,4 +1,4 @@
-// Another user leaves files where root works: in a folder that everybody may write to, as /tmp is. Nothing of theirs is executed.
+// Another user leaves files in a world-writable folder, like /tmp, in which root works. None of them may be executed.
 import { execFileSync } from 'node:child_process';
 import { chmodSync, chownSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -17,7 +17,7 @@ const [mine, theirs] = [
   'all: { hosts: { here: { connection: local } } }\n',
 ];
 
-describe.skipIf(process.getuid?.() !== 0)('as root, among others', () => {
+describe.skipIf(process.getuid?.() !== 0)('as root, in a folder that other users can write to', () => {
   const reachable = withReachableProgram();
   let open = '';
   let proof = '';
@@ -45,7 +45,7 @@ describe.skipIf(process.getuid?.() !== 0)('as root, among others', () => {
     return { exitCode, said: stdout + stderr };
   }
 
-  test('a quorate.yml of nobody above the working directory is not used, and named', async () => {
+  test("another user's quorate.yml above the working directory is reported and not used", async () => {
     nobody(`mkdir theirs; echo 'modules: [${open}/theirs]' > quorate.yml; ${code()} theirs/apt.ts`);
     const { said } = await quorate(['lint', 'site.yml']);
     expect(said).toMatch(
@@ -54,7 +54,7 @@ describe.skipIf(process.getuid?.() !== 0)('as root, among others', () => {
     expect(existsSync(proof)).toBe(false);
   });
 
-  test('a module of nobody is not loaded, whatever asks for it, until its folder is named', async () => {
+  test("another user's module is never loaded unless its folder is named explicitly", async () => {
     nobody(`mkdir modules; ${code()} modules/apt.ts; ${code()} modules/apt.test.ts`);
     const run = ['run', 'site.yml', '-i', 'hosts.yml'];
     for (const words of [run, [...run, '--check'], ['plan', 'site.yml', '-i', 'hosts.yml'], ['doc', 'apt']]) {
@@ -67,7 +67,7 @@ describe.skipIf(process.getuid?.() !== 0)('as root, among others', () => {
   });
 
   test.each(['group_vars', 'roles', 'templates'])(
-    '%s of nobody beside a playbook or an inventory stops it',
+    "another user's %s folder beside a playbook or an inventory prevents the run",
     async name => {
       write('play.yml', '- hosts: here\n  tasks:\n    - debug: { msg: hi }\n');
       write('hosts.yml', theirs);
@@ -86,7 +86,7 @@ describe.skipIf(process.getuid?.() !== 0)('as root, among others', () => {
     },
   );
 
-  test('a run that nobody began is not resumed by root, nor does root keep runs among theirs', async () => {
+  test("root neither resumes another user's run nor stores runs in that user's directory", async () => {
     const play = `- hosts: here\n  tasks:\n    - command: sh -c 'test $(id -u) = 0 && touch ${proof}'\n`;
     write('play.yml', play);
     write('hosts.yml', theirs);

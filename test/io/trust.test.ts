@@ -64,7 +64,7 @@ test.each<[string, user: string, path: string, Layout]>([
     { ...home, '/home/alice/link': 'alice:alice 777 -> site', '/home/alice/site/quorate.yml': 'alice:alice 644' },
   ],
   ['what is not there, in a good place', 'alice', '/home/alice/state/runs', home],
-])('trusted: %s', (_, user, path, layout) => {
+])('a path is trusted: %s', (_, user, path, layout) => {
   expect(whyDistrusted(path, 'private', trustOf(user, layout))).toBeUndefined();
 });
 
@@ -185,11 +185,11 @@ test.each<[string, user: string, path: string, Layout, why: RegExp]>([
     /\/tmp\/x belongs/,
   ],
   ['a root folder of nobody, as in a sandbox', 'alice', '/x', { '/': 'nobody:nobody 755' }, /^\/ belongs/],
-])('not trusted: %s', (_, user, path, layout, why) => {
+])('a path is not trusted: %s', (_, user, path, layout, why) => {
   expect(whyDistrusted(path, 'private', trustOf(user, layout))).toMatch(why);
 });
 
-test('users may share a folder that is sticky, and trust what is their own in it', () => {
+test('users can trust their own files in a shared folder that has the sticky bit', () => {
   const layout = {
     '/srv': 'root:root 755',
     '/srv/state': 'root:ops 3775',

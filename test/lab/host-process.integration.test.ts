@@ -29,13 +29,13 @@ test('a node is booted in its own network namespace, with /cm/shared', () => {
   ]);
 });
 
-test('only the head node sees the program, read-only; a colon in a path does not part it', () => {
+test('quorate is mounted read-only on the head node alone, even if its path contains a colon', () => {
   const own = nspawnArgv(plan('headnode')).filter(word => word.startsWith('--bind-ro'));
   expect(own).toEqual(['--bind-ro=/opt/my\\:package:/opt/quorate', '--bind-ro=/usr/bin/node:/opt/quorate-node']);
   expect(nspawnArgv(plan('node001')).join(' ')).not.toContain('/opt/quorate');
 });
 
-test('a process is known by its start time too, so that a later one of the same pid is not taken for it', async () => {
+test('a process is identified by its pid and start time, so a reused pid is not mistaken for it', async () => {
   const child = spawn('sleep', ['60']);
   await once(child, 'spawn');
   const pid = child.pid ?? 0;

@@ -44,7 +44,7 @@ test('powering off a host that is already off does not kill a process that has r
     imageRoot: '/',
   };
   await powerOff({ machine, paths, record }, record.hosts);
-  // A signal that was sent is told at the next turn of the loop at the latest.
+  // A signal would have been reported by the next turn of the event loop.
   await new Promise(resolve => setTimeout(resolve, 200));
   expect([other.exitCode, other.signalCode]).toEqual([null, null]);
   other.kill();

@@ -50,7 +50,7 @@ test('the image moves etcd out of /usr/bin, and masks the unit from Debian', () 
   expect(changes).toContainEqual({ link: '/etc/systemd/system/etcd.service', to: '/dev/null' });
 });
 
-test('what apt needs to reach a mirror is passed on, and nothing else of its settings', () => {
+test('the image build gets only the apt settings that are needed to reach a mirror', () => {
   const dump = [
     'Acquire "";',
     'Acquire::http "";',

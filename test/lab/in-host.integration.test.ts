@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { shellQuote } from '../../src/core/manual-steps.ts';
 import { inHostArgv } from '../../src/lab/in-host.ts';
 
-test('a command gets root’s environment and nothing of the caller’s', () => {
+test('a command on a lab host gets root’s environment, not the caller’s', () => {
   expect(inHostArgv(42, ['ls', '-l', 'a b'])).toEqual([
     ...['nsenter', '--target=42', '--mount', '--uts', '--ipc', '--net', '--pid', '--'],
     ...[
@@ -27,7 +27,7 @@ test('a command with a terminal gets TERM, and a pseudo-terminal on the host', (
 });
 
 test.each(['', 'a', 'a b', "it's", '$HOME', 'a\nb', '`x`', '\\', '*', '"', '--name=x', "''", 'ü'])(
-  'sh reads %j as one word',
+  'after quoting, sh reads %j as one word',
   word => {
     expect(execFileSync('sh', ['-c', `printf %s ${shellQuote(word)}`], { encoding: 'utf8' })).toBe(word);
   },

@@ -28,7 +28,7 @@ function fileOn(name: string, path: string): HostFile | undefined {
   }).find(file => file.path === path);
 }
 
-test('all hosts know each other by name, and the head node their keys by name and address', () => {
+test("all lab hosts resolve each other's names, and the head node has their host keys by name and address", () => {
   const text = [
     '127.0.0.1 localhost',
     '10.141.255.254 headnode.cm.cluster headnode master.cm.cluster master',
@@ -48,7 +48,7 @@ test('all hosts know each other by name, and the head node their keys by name an
   });
 });
 
-test('only the head node has root’s key; every host lets it in', () => {
+test('only the head node has root’s private key, and every host accepts that key', () => {
   expect(fileOn('node001', '/root/.ssh/id_ed25519')).toBe(undefined);
   expect(fileOn('headnode', '/root/.ssh/id_ed25519')).toMatchObject({ mode: 0o600 });
   for (const { name } of hosts) {
@@ -81,7 +81,7 @@ test('machine IDs are stable, and differ between hosts and labs', () => {
   expect(new Set(ids).size).toBe(3);
 });
 
-test('admin logs in like root, and owns the files for that', () => {
+test('the user admin can log in like root, and owns its ssh files', () => {
   expect(fileOn('headnode', '/home/admin/.ssh/id_ed25519')).toMatchObject({ mode: 0o600, owner: 1000 });
   expect(fileOn('node001', '/home/admin/.ssh/id_ed25519')).toBe(undefined);
   expect(fileOn('node001', '/home/admin/.ssh/authorized_keys')).toMatchObject({

@@ -20,7 +20,7 @@ test('on a system other than Linux, only Linux is reported as missing', () => {
   ]);
 });
 
-test('everything that is missing is said at once, with how to get it and what works without', () => {
+test('all missing requirements are reported at once, with how to meet them and what works without them', () => {
   const missing = missingRequirements({
     ...whole,
     root: false,
@@ -50,7 +50,7 @@ test("a container's root is told about its capabilities, and another user only a
   expect(missingRequirements({ ...whole, root: false, privileged: false }).map(one => one.what)).toEqual(['root']);
 });
 
-test('where only packages are missing, --install is the next thing to type', () => {
+test('--install is suggested if only packages are missing', () => {
   const missing = missingRequirements({ ...whole, missingTools: tools.slice(0, 1) });
   expect(requirementsProblem(missing).hint).toBe('let it install them: quorate lab up --install');
 });

@@ -6,7 +6,7 @@ import { drawnTraits, firstMembers, lacksEtcd, readSite } from '../../src/lab/si
 const bcm9 = releases['9'];
 const bcm11 = releases['11'];
 
-test('traits can be named in any order, and added to a seed', () => {
+test('--site accepts traits in any order, and in addition to a seed', () => {
   expect(readSite('rhel7,head-member,rhel7', bcm9)).toEqual(['head-member', 'rhel7']);
   expect(new Set(readSite('7,rhel7', bcm9))).toEqual(new Set([...readSite('7', bcm9), 'rhel7']));
 });
@@ -27,11 +27,11 @@ test.each([
   ['removal-restarts,removal-restarts-late', 'answer the same question'],
 ])('--site %j is refused', (text, message) => expect(() => readSite(text, bcm9)).toThrow(message));
 
-test('the head node takes the place of the first node', () => {
+test('with the trait head-member, the head node replaces the first node as a member', () => {
   expect(firstMembers(['head-member'], nodeNames(4), 3)).toEqual(['headnode', 'node002', 'node003']);
 });
 
-test('only the last node lacks etcd, and never a member', () => {
+test('the trait bare-node leaves etcd uninstalled on the last node, unless that node is a member', () => {
   const hosts = [headNode, ...nodeNames(3)];
   const bare = (members: readonly string[]) =>
     hosts.filter(host => lacksEtcd({ site: ['bare-node'], hosts, members }, host)).map(({ name }) => name);

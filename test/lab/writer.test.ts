@@ -12,7 +12,7 @@ const members = {
   ],
 };
 
-test('voters are the members that are no learners and were started', () => {
+test("the lab's writer counts only started members that are not learners as voters", () => {
   expect(votersOf(members)).toEqual([{ name: 'node001', endpoint: 'https://10.141.0.1:2379' }]);
   expect(votersOf({})).toEqual([]);
   expect(votersOf(null)).toEqual([]);
@@ -30,13 +30,13 @@ test.each([
         ? { kind: 'answer', body: members }
         : { kind: 'unknown', why: '503 {"error":"x","message":"etcdserver: request timed out","code":14}' },
   ],
-])('a check that is not possible says why: %s', async (message, answer) => {
+])('the check of the writes explains why it cannot run: %s', async (message, answer) => {
   const gateway: Gateway = { post: async (_, path) => answer(path), close: () => {} };
   const checking = check(gateway, ['https://10.141.0.1:2379'], 'prefix', new Map(), async () => '');
   await expect(checking).rejects.toEqual(new CannotCheck(message));
 });
 
-test('keys and hashes are read as etcd prints them: zero fields left out', () => {
+test('keys and hashes are parsed although etcd omits fields that are zero', () => {
   expect(keysOf({ kvs: [{ key: 'YQ==', mod_revision: '7' }], more: true })).toEqual({
     keys: [{ base64Key: 'YQ==', revision: '7' }],
     more: true,
@@ -55,7 +55,7 @@ test("an incomplete line in the writer's log does not count as an acknowledged w
   expect(readAcknowledgements('').size).toBe(0);
 });
 
-/** Writes against answers that are made up, in a time that passes only by waiting: 100 ms a put. */
+/** Runs the writer with stubbed responses and a fake clock. Each put takes 100 ms. */
 async function writeAgainst(answers: readonly WriteResult[]) {
   const stop = new AbortController();
   const asked: string[] = [];
@@ -92,7 +92,7 @@ const put = (revision: string): WriteResult => ({ kind: 'answer', body: { header
 const refused: WriteResult = { kind: 'refused', why: 'ECONNREFUSED' };
 const unknown: WriteResult = { kind: 'unknown', why: 'no answer within 1000 ms' };
 
-test('each key is put once, at the endpoints in turn; only what was acknowledged is noted', async () => {
+test('the writer puts each key once, rotates through the endpoints, and logs only acknowledged writes', async () => {
   const { report, asked, acknowledged } = await writeAgainst([put('2'), refused, unknown, put('3')]);
   expect(asked).toEqual(['A p/0/000000000', 'B p/0/000000001', 'A p/0/000000002', 'B p/0/000000003']);
   expect(acknowledged).toEqual(['p/0/000000000 2', 'p/0/000000003 3']);

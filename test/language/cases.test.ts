@@ -13,10 +13,10 @@ const cases = names.map((name, i) => [name, parseCase(texts[i] ?? '')] as const)
 describe('the diagnostics match the expected output', () => {
   test.each(cases)('%s', async (_name, given) => expect(await renderCase(given)).toBe(given.expected));
 
-  test('every code that is found before a run has a case', () => {
+  test('every error code that can be reported before a run has a test case', () => {
     const before = Object.keys(codes).slice(0, Object.keys(codes).indexOf('task-failed'));
     const shown = cases.map(([, given]) => given.expected).join('');
-    // Those of rules have theirs in test/lint; nothing is ended here.
+    // The codes that only lint reports have their cases in test/lint.
     const ofLint = [...rules.map(rule => rule.code), ...procedureCodes, 'lint-limit', 'unsupported', 'not-checked'];
     const reading = before.filter(code => !ofLint.includes(code));
     expect(reading.filter(code => !shown.includes(`[${code}]`))).toEqual([]);

@@ -5,7 +5,7 @@ import type { Schema } from '../../src/language/schemas/schema-walk.ts';
 
 const nodes = { type: 'array', items: { type: 'string' } };
 
-// schema, text of the command line, what it means
+// Columns: the schema, the string from the command line, and the converted value.
 const texts: readonly (readonly [Schema, string, Json])[] = [
   [{ type: 'boolean' }, 'false', false],
   [{ type: 'boolean' }, 'No', false],
@@ -37,7 +37,7 @@ test.each(texts)('an input with the schema %j converts %j to %j', (schema, text,
   expect(fromText(schema, text)).toEqual(value),
 );
 
-// schema, value, the fault (or nothing)
+// Columns: the schema, the value, and the error, if any.
 const values: readonly (readonly [Schema, Json, string?])[] = [
   [{ type: 'string' }, 'a'],
   [{ type: 'string' }, 1, 'must be a string, not 1'],

@@ -65,7 +65,7 @@ test.each([
   { failed_when: "{{ 'false' }}" },
   { check_mode: OMITTED },
   { become: "{{ 'true' if use_sudo | default(false) else 'false' }}" },
-])('%j has no effect', async keywords => {
+])('the keyword setting %j has no effect', async keywords => {
   await expectSuccess({ tasks: [{ command: 'sleep 0.05', register: 'slept', ...keywords }, holds('slept.rc == 0')] });
 });
 
@@ -75,7 +75,7 @@ test('`omit` gives the value of the enclosing block', async () => {
   });
 });
 
-test('an empty input does not switch `delegate_to` off, unless the hint is followed', async () => {
+test('an empty input in `delegate_to` fails, and the suggested `default(omit, true)` fixes that', async () => {
   const playWith = (delegate_to: string) => ({
     params: { node: { type: 'string', default: '' } },
     tasks: [{ command: 'true', delegate_to }],
@@ -117,7 +117,7 @@ test('`fact_path` of a task or a play names the folder of local facts', async ()
 test.each([
   [{ retry: 3 }, 'did you mean `retries`?'],
   [{ until: 'answer.rc == 0' }, 'give it this name with `register`'],
-])('the hint for %j leads to the mistake', async (keywords, hint) => {
+])('run and lint both give a hint that explains the mistake in %j', async (keywords, hint) => {
   const { here, said } = await runLocalPlay({ tasks: [{ command: 'true', ...keywords }] });
   expect(said).toContain(hint);
   expect((await here.quorate('lint', 'site.yml')).said).toContain(hint);

@@ -38,10 +38,13 @@ const differing = [
 ] as const;
 const all = [...alike, ...differing.map(([playbook]) => playbook)];
 
-test.skipIf(lacksAnsible).each([...all, 'json-string.yml'])('Ansible runs %s', async playbook => {
-  const { exitCode, all: printed } = await inFolder(ANSIBLE, [playbook, '-i', 'hosts.ini']);
-  expect(exitCode, printed).toBe(0);
-});
+test.skipIf(lacksAnsible).each([...all, 'json-string.yml'])(
+  '%s passes its assertions with the real ansible-playbook',
+  async playbook => {
+    const { exitCode, all: printed } = await inFolder(ANSIBLE, [playbook, '-i', 'hosts.ini']);
+    expect(exitCode, printed).toBe(0);
+  },
+);
 
 test.each(all)('%s runs with `semantics: ansible`', async playbook => {
   const { exitCode, all: printed } = await quorate(playbook, 'ansible');

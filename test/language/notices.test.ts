@@ -16,7 +16,7 @@ test.each([
   'content: "{{ name -}}\\n"',
   'content: "{{ nodes | length }}\\n"',
   'content: "name={{ name }}\\r\\n"',
-])('%j can end with other line breaks in Ansible', text => {
+])('%j gets a notice that its trailing line breaks may differ in Ansible', text => {
   expect(notices(text)).toEqual([expect.stringContaining('a line break at the end')]);
   expect([...notices(text, 'ansible'), ...notices(text, 'quorate')]).toEqual([]);
 });
@@ -36,7 +36,7 @@ test.each([
   ['listed.stdout_lines | first', "{{ nodes | join(',') }}"],
   ['read.content | b64decode', '{% for node in nodes %}{{ node }}{% endfor %}'],
   ["lookup('file', 'nodes.json')", 'nodes == []'],
-])('a variable with %s that is used as in `%s` may be JSON', (expression, use) => {
+])('a variable set to %s and used as in `%s` gets a notice that JSON stays a string', (expression, use) => {
   const text = `nodes: "{{ ${expression} }}"\nuse: "${use}"\n`;
   for (const semantics of [undefined, 'ansible'] as const)
     expect(notices(text, semantics)).toEqual([expect.stringContaining('`nodes` stays a string')]);

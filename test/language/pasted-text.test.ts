@@ -12,7 +12,7 @@ const findings = (name: string, text: string): readonly Diagnostic[] =>
     ? readInventories([{ name, text }], validators.inventory, []).diagnostics
     : parseYaml({ name, text }).diagnostics;
 
-/** `‸` stands before the cause. */
+/** `‸` marks the position of the cause. */
 test.each([
   ['a.yml', '- name:‸\u00a0Pasted\n  hosts: localhost\n', 'error', 'no-break space'],
   ['a.yml', '- name: Pasted\n‸\u00a0\u00a0hosts: localhost\n', 'error', 'no-break space'],

@@ -68,7 +68,7 @@ describe('steps', () => {
     expect(tags).toEqual([
       'play',
       'play,outer,inner',
-      // The tags of an include are its own.
+      // The included tasks do not inherit the tags of the include.
       'play,outer',
       'play,outer',
       'play,outer',
@@ -123,7 +123,7 @@ describe('--start-at-task', () => {
     expect(plays.flatMap(play => [...tasksOf(play.tasks)].map(task => task.id)).join(' ')).toBe(ids);
   });
 
-  test('says that there is no such task', async () => {
+  test('reports an error if no task has that name', async () => {
     const { value } = await analyzePlaybook('a.yml', { readFile: filesOf(files), modules, validators });
     if (!value) throw new Error('no playbook');
     const found = resolve(value, { ...none, startAt: 'nowhere' });

@@ -19,7 +19,7 @@ test.each([
 });
 
 test.each(['import_tasks', 'include_tasks'])(
-  'a role that has only an %s with run_once is done for all hosts',
+  'a role whose only task is an %s with run_once counts as completed on all hosts',
   async how => {
     const check = `assert: { that: "hostvars.node001.runner == 'node001' and hostvars.node002.runner | default('') != 'node002'" }`;
     const here = await projectWith(`${playOf('node001,node002', check)}  roles: [ground, ground]\n`, '', {

@@ -1,4 +1,4 @@
-// The published schemas follow the language: whatever lint finds no error in, they accept.
+// The published schemas must accept every playbook in which lint finds no error.
 import { existsSync, globSync, readFileSync, statSync } from 'node:fs';
 import { Ajv2020 } from 'ajv/dist/2020.js';
 import { describe, expect, test } from 'vitest';

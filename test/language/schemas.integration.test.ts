@@ -22,7 +22,7 @@ const shipped = (await readdir('playbooks', { recursive: true })).filter(
   f => f.endsWith('.yml') && !f.startsWith('common/'),
 );
 const examples = modules.flatMap(m => m.examples.map((e, i) => [`${m.name} ${i + 1}: ${e.title}`, e.yaml] as const));
-// That lint finds nothing in these is seen where they are run.
+// The test that runs these examples also lints them.
 const run = (await readExamples()).flatMap(({ name, files }) =>
   files.map(file => [`${name}/${file.name}`, file.text] as const),
 );
@@ -116,12 +116,12 @@ describe('the schemas that others rely on', () => {
     ]);
   });
 
-  test.each(shipped.filter(name => name.includes('/')))('tasks: playbooks/%s', async name => {
+  test.each(shipped.filter(name => name.includes('/')))('the schema of tasks accepts playbooks/%s', async name => {
     acceptsTasks(parse(await readFile(`playbooks/${name}`, 'utf8'), { version: '1.2', merge: true }));
     expect(acceptsTasks.errors ?? []).toEqual([]);
   });
 
-  test('tasks: does not accept plays; takes what handlers alone have', () => {
+  test('the schema of tasks rejects plays, and accepts the keywords of handlers', () => {
     expect(acceptsTasks(parse('- hosts: a\n  tasks: [command: x]'))).toBe(false);
     expect(acceptsTasks(parse('- command: x\n  listen: restarts'))).toBe(true);
     expect(acceptsTasks(parse('- command: x\n  listen: restarts\n  nonsense: 1'))).toBe(false);
@@ -133,12 +133,12 @@ describe('the schemas that others rely on', () => {
     ['{ node: { type: text } }', false],
     ['{ node: { requird: true } }', false],
     ['{ list: { options: { a: { type: text } } } }', false],
-  ])('argument specs: %s', (options, isRight) => {
+  ])('the schema of argument specs: %s', (options, isRight) => {
     expect(acceptsSpecs(parse(`argument_specs:\n  main:\n    options: ${options}`))).toBe(isRight);
   });
 });
 
-test('the generated validators say the same as those compiled here', async () => {
+test('the generated validators agree with freshly compiled ones', async () => {
   const text = await compiledValidators(modules);
   const { validators: generated } = await import(`data:text/javascript,${encodeURIComponent(text)}`);
   for (const { name } of modules) {

@@ -71,7 +71,7 @@ describe('lint reads no file outside the project through', () => {
   });
 });
 
-test('no code is run, unless its folder is named', async () => {
+test('lint runs no code of the project unless its folder is named explicitly', async () => {
   const ran = join(top, 'ran');
   const code = `import { writeFileSync } from 'node:fs';\nwriteFileSync('${ran}', '');\n`;
   await write({
@@ -119,13 +119,13 @@ describe('lint writes no unintended file through', () => {
     );
 });
 
-describe('taking all time and memory ends in a finding', () => {
+describe('lint reports a finding for input that would exhaust time or memory', () => {
   const range = (count: number, of: (i: number) => string): string =>
     Array.from({ length: count }, (_, i) => of(i)).join('');
   const twice = (name: (i: number) => string, text: (next: number) => string) =>
     Object.fromEntries(Array.from({ length: 30 }, (_, i) => [name(i), text(i + 1)]));
 
-  /** On a busy machine, the time is over before all of them are counted. */
+  /** On a busy machine, the time limit expires before all of them are counted. */
   const TOO_MANY = /more than 10000 tasks|\[(include-loop|lint-limit)\]/;
 
   test.each<[string, Readonly<Record<string, string>>, RegExp]>([

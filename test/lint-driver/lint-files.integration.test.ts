@@ -16,7 +16,7 @@ async function withoutRoot(work) {
 test.each([
   ['gets a warning', () => false, ['the folder locked cannot be read, so playbooks in it are not checked']],
   ['gets none if it is excluded', path => path === 'locked', []],
-])('a folder that cannot be read %s', async (_, excluded, expected) => {
+])('in lint, an unreadable folder %s', async (_, excluded, expected) => {
   const cwd = await mkdtemp(join(tmpdir(), 'quorate-lint-'));
   onTestFinished(() => rm(cwd, { recursive: true }));
   await chmod(cwd, 0o755);

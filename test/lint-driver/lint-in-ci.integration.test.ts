@@ -1,4 +1,4 @@
-// What a pipeline relies on: the exit code says whether the playbooks are sound, and the reports fit their consumers.
+// CI pipelines rely on an exit code that reflects the findings, and on reports that their tools can read.
 import { mkdir, mkdtemp, readFile, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
@@ -38,7 +38,7 @@ describe('the exit code of lint', () => {
     expect(await lint('plays')).toMatchObject({ exitCode: 3, stderr: expect.stringContaining(finding) });
   });
 
-  test("a template of another program's YAML is no broken playbook", async () => {
+  test('a YAML template for another program is not reported as a broken playbook', async () => {
     await write({
       'plays/a.yml': SOUND,
       'plays/files/beat.yml': 'output:\n  hosts: [a]\n{% if debug %}level: 1{% endif %}\n',
@@ -62,7 +62,7 @@ describe('the exit code of lint', () => {
     expect((await lint('a.yml')).exitCode).toBe(exitCode);
   });
 
-  test('markers of its own do not make a task show the content of a file', async () => {
+  test('custom template delimiters cannot make lint print the contents of a file', async () => {
     const markers = `variable_start_string: 'token=', variable_end_string: ';'`;
     await write({ 'a.yml': play(`template: { src: keys.txt, dest: /a, ${markers} }`), 'keys.txt': 'token=made_up;\n' });
     const { stderr } = await lint('a.yml');
@@ -90,13 +90,13 @@ describe('the exit code of lint', () => {
     expect((await lint('.')).exitCode).toBe(3);
   });
 
-  test.each(['---\n', '', '# none yet\n'])('an empty part of a role is sound: %j', async text => {
+  test.each(['---\n', '', '# none yet\n'])('an empty part of a role is valid: %j', async text => {
     const parts = ['handlers', 'tasks', 'defaults', 'vars', 'meta'].map(part => `roles/r/${part}/main.yml`);
     await write(Object.fromEntries(parts.map(part => [part, text])));
     expect(await lint(...parts)).toMatchObject({ exitCode: 0, stderr: '' });
   });
 
-  test('what git ignores is passed over, unless it is named or tracked', async () => {
+  test('files that git ignores are skipped, unless they are named or tracked', async () => {
     await write({ '.gitignore': 'venv/\n', 'a.yml': SOUND, 'venv/lib/x/tasks/main.yml': '- nosuch_module: {}\n' });
     await git('init', '--quiet');
     expect((await lint('.')).exitCode).toBe(0);
@@ -107,7 +107,7 @@ describe('the exit code of lint', () => {
 });
 
 describe('fixes', () => {
-  test('a byte order mark stays', async () => {
+  test('--fix keeps a byte order mark', async () => {
     await write({ 'a.yml': `\ufeff${WARNING}` });
     await lint('--fix', 'a.yml');
     expect(await readFile(join(folder, 'a.yml'), 'utf8')).toBe(`\ufeff${WARNING.replace('yes', 'true')}`);
@@ -132,14 +132,14 @@ describe('reports', () => {
     expect(exitCode).toBe(2);
   });
 
-  test('programs get each place of warnings with one cause, which count as one for the limit', async () => {
+  test('machine-readable reports list every position of a grouped warning, which counts once towards the limit', async () => {
     await write({ 'a.yml': '- hosts: all\n  tasks:\n    - command: echo {{ one }} {{ two }} {{ three }}\n' });
     const { stdout, exitCode } = await lint('--format', 'json', '--max-warnings', '1', 'a.yml');
     expect(JSON.parse(stdout)).toMatchObject({ findings: { length: 3 }, summary: { warnings: 3 } });
     expect(exitCode).toBe(0);
   });
 
-  test('a voter that is added under a condition is an error for a team that says so', async () => {
+  test('`rules` can turn the warning about a conditionally added voter into an error', async () => {
     const task = '{ command: "etcdctl member add a --peer-urls=https://a:2380", when: group_names }';
     await write({
       'a.yml': `- hosts: all\n  tasks:\n    - ${task}\n`,
@@ -157,7 +157,7 @@ describe('reports', () => {
   });
 
   test.each(['gitlab', 'sarif', 'github', 'junit'])(
-    '%s has each file once, from the top of the repository',
+    'the %s report lists each file once, relative to the root of the repository',
     async format => {
       await write({ '.git/HEAD': '', 'plays/a.yml': WARNING });
       const { stdout } = await lint('--format', format, 'plays/a.yml');
@@ -178,7 +178,7 @@ describe('reports', () => {
     expect(copy.fingerprint).not.toContain(before.fingerprint);
   });
 
-  test('sarif: a finding without a place is a notification', async () => {
+  test('sarif: a finding without a position becomes a notification', async () => {
     await write({ 'a.yml': WARNING });
     const [{ results, invocations }] = (await report('sarif', 'a.yml', 'no-such-folder')).runs;
     expect(results).toMatchObject([{ locations: [{ physicalLocation: { artifactLocation: { uri: 'a.yml' } } }] }]);

@@ -11,7 +11,7 @@ import { check, type LintLimits } from '../../src/lint-driver/limits.ts';
 import { ioIn } from '../support/lint-command.ts';
 
 const HANGS_MS = 180_000;
-/** So small that all goes on in the other process, where nothing but the one limit is reached. */
+/** These limits move all work into the second process, where only the limit under test is reached. */
 const LIMITS: LintLimits = {
   usualCharacters: 0,
   usualMs: HANGS_MS,
@@ -49,7 +49,7 @@ export default defineModule({
 
 test.each<[string, string, Partial<LintLimits>, readonly unknown[]]>([
   ['nothing', '', {}, []],
-  // On a busy machine, the sound file may take so long.
+  // On a busy machine, even the valid file may take this long.
   [
     'time',
     'for (;;);',

@@ -36,7 +36,7 @@ test.each([
   expect(expire.mock.results).toEqual([{ type: 'return', value: expect.closeTo(seconds, 0) }]);
 });
 
-test('a limit that has grown in the meantime ends later', () => {
+test('afterProcessorTime expires later if its limit is raised while it waits', () => {
   vi.useFakeTimers({ now: 0 });
   onTestFinished(() => void vi.useRealTimers());
   const expire = vi.fn(() => Date.now());

@@ -60,7 +60,7 @@ test.each(['true', 'false'])('`public` of a role can be an expression: %s', asyn
   expect(exitCode, stdout).toBe(0);
 });
 
-test('knows the filters in the folders that ansible.cfg names', async () => {
+test('lint finds the filter plugins in the folders that ansible.cfg names', async () => {
   const folder = await project({
     'ansible.cfg': '[defaults]\nfilter_plugins = ~/filters:lib/filters\n',
     'lib/filters/site.py': "class FilterModule:\n    def filters(self):\n        return {'shout': str.upper}\n",

@@ -13,7 +13,7 @@ const YES = 'member: { name: a, wait: yes }';
 const written = async (given: string): Promise<string> =>
   createBaseline(await lintWithIgnores({ 'a.yml': given }), relative).text;
 
-/** What counts of a text where the baseline knows another. */
+/** Returns the findings that remain in `now` with a baseline that was written for `known`. */
 async function left(known: string, now: string, checked = true): Promise<readonly string[]> {
   const { value } = readBaseline({ name: 'b.json', text: await written(known) });
   if (!value) throw new Error('it cannot be read');
@@ -50,7 +50,7 @@ test.each([
     'version 1',
     async () => JSON.stringify({ version: 1, findings: (await lintWithIgnores({ 'a.yml': text(NO) })).map(asEntry) }),
   ],
-])('a baseline of %s knows a finding whose message was reworded', async (_version, baseline) => {
+])('a baseline of %s still matches a finding whose message was reworded', async (_version, baseline) => {
   const { value = { rules: [], entries: [] } } = readBaseline({ name: 'b.json', text: await baseline() });
   const now = await lintWithIgnores({ 'a.yml': text(NO, YES) });
   const reworded = now.map(({ finding }) => ({ finding: { ...finding, message: 'in other words' } }));
@@ -90,7 +90,7 @@ test.each([
   '{"version": 3, "findings": []}',
   '{"version": 4, "rules": [], "findings": []}',
   '{"version": 1, "findings": [{"code": "x"}]}',
-])('%j is not a baseline, which is one finding', text => {
+])('the invalid baseline %j gets one finding', text => {
   const { value, diagnostics } = readBaseline({ name: 'b.json', text });
   expect(value).toBeUndefined();
   expect(diagnostics).toHaveLength(1);

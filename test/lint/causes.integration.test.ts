@@ -1,10 +1,10 @@
-// One cause is one warning, and the files of a project can be evidence enough for one.
+// Findings with the same cause share one warning, for which the project's own files can be enough evidence.
 import { describe, expect, test } from 'vitest';
 import { type Files, play, playbook, project } from '../support/lint-project.ts';
 
 const FOR_ANSIBLE = { 'ansible.cfg': '[defaults]\n' };
 
-test('the modules of a missing dependency are one warning, which names them and counts the places', async () => {
+test('the modules of a missing dependency share one warning, which names them and counts their uses', async () => {
   const tasks = '- load_inventory:\n- issue_token:\n- claim_address:\n';
   const { quorate } = await project({ ...FOR_ANSIBLE, 'roles/edge/tasks/main.yml': tasks });
   const { exitCode, stderr } = await quorate('lint', '.', '--max-warnings', '1');
@@ -15,7 +15,7 @@ test('the modules of a missing dependency are one warning, which names them and 
   expect(stderr).not.toContain('quorate new');
 });
 
-test('two places are enough to be one warning', async () => {
+test('lint groups even two findings with the same cause into one warning', async () => {
   const { quorate } = await project(playbook('become: yes', '{ ping: , become: no }'));
   expect(await quorate('lint', '.', '--max-warnings', '1')).toMatchObject({
     exitCode: 0,
@@ -63,14 +63,14 @@ const evident: readonly (readonly [string, Files, string])[] = [
 ];
 
 describe.each([{}, FOR_ANSIBLE])('without --strict, in a project with %j', kind => {
-  test.each(evident)('%s is a warning', async (_, files, code) => {
+  test.each(evident)('%s gets a warning', async (_, files, code) => {
     expect(await (await project({ ...files, ...kind })).lint('.')).toEqual({
       findings: [`warning ${code}`],
       exitCode: 0,
     });
   });
 
-  test.each(evident)('%s is none if the project supplies the value', async (_, files) => {
+  test.each(evident)('%s gets no warning if the project supplies the value', async (_, files) => {
     const { lint } = await project({ ...files, ...kind, 'deploy.sh': 'ansible-playbook site.yml -e port=1\n' });
     expect((await lint('.')).findings).toEqual([]);
   });

@@ -16,7 +16,10 @@ beforeAll(async () => {
 });
 afterAll(() => rm(folder, { recursive: true, force: true }));
 
-/** A file whose text is `link to PATH` is one. What lint prints for the first file of an example, as `severity code` of each finding. */
+/**
+ * Returns lint's findings for the first file of an example, each as `severity code`. A file whose contents are `link to
+ * PATH` becomes a symbolic link.
+ */
 async function findings(
   example: Example,
   name: string,
@@ -28,7 +31,7 @@ async function findings(
     await (target === undefined ? writeFile(join(cwd, path), text) : symlink(target, join(cwd, path)));
   }
   const [first = ''] = example.keys();
-  // Modules of the user's own import what only a process of quorate can give them.
+  // Custom modules have imports that only a real quorate process can resolve.
   const isOwn = [...example.keys()].some(path => path.endsWith('.ts'));
   const { printed, exitCode } = await (isOwn ? inProcess : here)(
     isOwn && !name.startsWith('unread-module') ? ['lint', first, '--modules', 'modules'] : ['lint', first],
@@ -67,7 +70,7 @@ async function here(words: readonly string[], cwd: string) {
 }
 
 describe('the examples of docs/reference/lint.md', () => {
-  test('every code that lint can report has one, and nothing else has', () => {
+  test('every code that lint can report has an example, and no other code has one', () => {
     expect(cases.map(one => one.name).toSorted()).toEqual(lintCodes.toSorted());
   });
 

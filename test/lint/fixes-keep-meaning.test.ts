@@ -35,7 +35,7 @@ test.each([
   expect(await fixed(text)).toBe(text);
 });
 
-test('no module of Ansible is taken for one of ours', () => {
+test('no Ansible module is mistaken for a misspelt quorate module', () => {
   expect(modules.filter(({ name }) => /^(?:etcd|bcm|cmsh)/.test(name) && isAnsibleModule(name))).toEqual([]);
 });
 
@@ -53,7 +53,7 @@ test('--fix either restores the original after a one-letter typo, or changes not
     [...word].map((_, i) => index + i),
   );
   let fixes = 0;
-  // Some of them, each by one of the three ways in which people misspell.
+  // Misspells every third letter, in one of three typical ways.
   for (const [i, at] of letters.filter((_, i) => i % 3 === 0).entries()) {
     const [before, here, next, after] = [
       sound.slice(0, at),

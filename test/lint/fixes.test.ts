@@ -5,7 +5,7 @@ import { applyFixes } from '../../src/lint/fixes.ts';
 import { diagnosticsOfCase, parseCase } from '../support/diagnostic-case.ts';
 import { lintTexts } from '../support/lint-world.ts';
 
-/** Mended until nothing is left to mend, and what it is then. */
+/** Applies fixes until none is left, and returns the final text and its remaining findings. */
 async function settled(text: string): Promise<{ readonly text: string; readonly left: readonly string[] }> {
   let now = text;
   for (let round = 0; round < 10; round += 1) {

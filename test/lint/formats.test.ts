@@ -47,7 +47,7 @@ const report: LintReport = {
 };
 const empty: LintReport = { ...report, files: ['sound.yml'], passedOver: [], judged: [] };
 
-test('the report has every kind of finding', () => {
+test('the sample report for these tests has every kind of finding', () => {
   const kinds = report.judged.map(({ finding, suppressed }) => suppressed?.kind ?? finding.severity);
   expect(new Set(kinds)).toEqual(new Set(['error', 'warning', 'ignored', 'baseline']));
   expect(report.judged.some(({ finding }) => finding.related)).toBe(true);
@@ -157,7 +157,7 @@ describe('junit', () => {
   const count = (of: Element, name: string): number =>
     children(of).reduce((sum, child) => sum + (child.name === name ? 1 : 0) + count(child, name), 0);
 
-  // What Jenkins' junit-10.xsd asks: names of elements, their order of nesting, and the attributes that must be there.
+  // The requirements of Jenkins' junit-10.xsd: element names, their nesting, and mandatory attributes.
   test('elements and attributes are those of the format', () => {
     expect([root.name, ...suites.map(suite => suite.name)]).toEqual([
       'testsuites',

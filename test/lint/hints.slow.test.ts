@@ -112,15 +112,18 @@ async function expectToRun(playbook: string, advice = '') {
   expect(outcome, events.findLast(event => event.type === 'run-ended')?.error?.message).toBe('done');
 }
 
-test.each(CASES)('%s: %s (%s)', async (code, words, tasks) => {
-  const finding = (await findingsIn(playbookOf(tasks, '+'))).find(one => one.code === code);
-  expect(finding?.hint).toContain(words);
-  const corrected = playbookOf(tasks, '-');
-  expect((await findingsIn(corrected)).map(({ message }) => message)).toEqual([]);
-  await expectToRun(corrected, finding?.hint?.split('or use the shipped playbook')[0]);
-});
+test.each(CASES)(
+  'following the hint of %s, "%s", gives a playbook that passes lint and runs (%s)',
+  async (code, words, tasks) => {
+    const finding = (await findingsIn(playbookOf(tasks, '+'))).find(one => one.code === code);
+    expect(finding?.hint).toContain(words);
+    const corrected = playbookOf(tasks, '-');
+    expect((await findingsIn(corrected)).map(({ message }) => message)).toEqual([]);
+    await expectToRun(corrected, finding?.hint?.split('or use the shipped playbook')[0]);
+  },
+);
 
-test('each check of a procedure has a case', () => {
+test('every lint check of procedures has a test case for its hint', () => {
   expect(CASES.map(([code]) => code)).toEqual(expect.arrayContaining([...procedureCodes]));
 });
 

@@ -3,7 +3,7 @@ import { positionOf } from '../../src/core/source.ts';
 import { commentsOf } from '../../src/lint/comments.ts';
 import { lintWithIgnores } from '../support/lint-world.ts';
 
-/** Each finding in a line: what it is, whether it is suppressed, where. */
+/** One line for each finding: its kind, whether it is suppressed, and its position. */
 async function told(text: string): Promise<readonly string[]> {
   const all = await lintWithIgnores({ 'a.yml': text });
   return all.map(({ finding: { code, span, message }, suppressed }) => {

@@ -1,4 +1,4 @@
-// Which YAML of a repository is linted where only its folder is named.
+// Tests which YAML files are linted if only their folder is named.
 import { expect, test } from 'vitest';
 import { parseYaml } from '../../src/language/syntax/yaml.ts';
 import { isPlaybookFile } from '../../src/lint/is-playbook.ts';
@@ -82,7 +82,7 @@ const SOUND = [
   '---\n# Why.\n- name: Look\n  hosts: etcd\n  become: true\n  tasks:\n    - name: Nodes\n      command: !unsafe kubectl get nodes -o go-template={{.kind}}\n',
 ];
 
-/** Every text that is one typo or one deleted line away. */
+/** Returns every variant with one typo or one deleted line. */
 function damaged(text: string): readonly string[] {
   return [...text].flatMap((character, at) => {
     const [before, after] = [text.slice(0, at), text.slice(at + 1)];
@@ -95,7 +95,7 @@ function damaged(text: string): readonly string[] {
   });
 }
 
-test.each(SOUND)('every small damage that lint finds in a named playbook, it finds in its folder: %j', async sound => {
+test.each(SOUND)('lint finds the same typos in a playbook whether the file or its folder is named: %j', async sound => {
   const options = { modules: new Map(modules.map(module => [module.name, module])), validators: validatorsOf(modules) };
   // A playbook of one line can be commented out or deleted entirely.
   const texts = [...new Set(damaged(sound))].filter(text => /^[^#\n]*\w/m.test(text));

@@ -4,7 +4,7 @@ import * as standIns from '../support/playbook-world.ts';
 
 const play = (...tasks: string[]) => `- hosts: headnode\n  tasks:\n${tasks.map(task => `    - ${task}\n`).join('')}`;
 
-test('checks a changed file again, and only the playbooks that enter it', async () => {
+test('after a file changes, the linter rechecks only that file and the playbooks that include it', async () => {
   const texts = new Map([
     ['a.yml', play('include_tasks: shared.yml')],
     ['b.yml', play('run: uptime')],
@@ -43,11 +43,11 @@ test.each([
   ['requirements.yml', 'roles:\n  - name: acme.web\ncollections: [acme.site]\n'],
   ['roles/requirements.yml', '- src: acme.web\n  version: v1\n- acme.db\n'],
   ['web/handlers/main.yml', '- name: Both\n  block:\n    - { name: Restart, run: uptime }\n'],
-])('finds nothing in a valid %s that is linted alone', async (path, text) => {
+])('the linter reports nothing in a valid %s that is linted alone', async (path, text) => {
   expect(await findingsOf(path, text)).toEqual([]);
 });
 
-test('checks tasks in a file that is named like the requirements of Galaxy', async () => {
+test("the linter checks tasks in a file that is named like Galaxy's requirements file", async () => {
   const findings = await findingsOf('tasks/requirements.yml', '- { name: Install, nomodule: 1 }\n');
   expect(findings).toMatchObject([{ code: 'unknown-module' }]);
 });
@@ -55,7 +55,7 @@ test('checks tasks in a file that is named like the requirements of Galaxy', asy
 test.each([
   ['outcmoe', 'error'],
   ['elsewhere', 'warning'],
-])('without an inventory, only a near miss of a register is an error: %s', async (name, severity) => {
+])('without an inventory, only a likely typo of a registered name is an error: %s', async (name, severity) => {
   const findings = await findingsOf('a.yml', play('{ run: uptime, register: outcome }', `run: "{{ ${name} }}"`));
   expect(findings.filter(({ code }) => code === 'undefined-name')).toMatchObject([{ severity }]);
 });
@@ -63,10 +63,13 @@ test.each([
 test.each([
   ['with', { inventory: standIns.inventory }, 'error'],
   ['without', {}, 'warning'],
-])('%s an inventory, a near miss of a var is judged by what else can define it', async (_, known, severity) => {
-  const text = play('{ run: "{{ fodler }}", vars: { folder: /srv } }');
-  const { modules, validators } = standIns;
-  const linter = new Linter({ modules, validators, ...known, readFile: () => text });
-  await linter.check(['a.yml']);
-  expect(linter.findings.filter(({ code }) => code === 'undefined-name')).toMatchObject([{ severity }]);
-});
+])(
+  '%s an inventory, a likely typo of a variable is an error only if nothing else could define it',
+  async (_, known, severity) => {
+    const text = play('{ run: "{{ fodler }}", vars: { folder: /srv } }');
+    const { modules, validators } = standIns;
+    const linter = new Linter({ modules, validators, ...known, readFile: () => text });
+    await linter.check(['a.yml']);
+    expect(linter.findings.filter(({ code }) => code === 'undefined-name')).toMatchObject([{ severity }]);
+  },
+);

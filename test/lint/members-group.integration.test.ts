@@ -21,7 +21,7 @@ describe.each([
   });
 });
 
-test('an advised command does not take the group for a node', async () => {
+test('an advised command does not mistake the group etcd_members for a node', async () => {
   const { quorate } = await project({ 'site.yml': stopping('etcd_members') });
 
   const { stderr } = await quorate('lint', 'site.yml');
@@ -30,7 +30,7 @@ test('an advised command does not take the group for a node', async () => {
   expect(stderr).not.toContain('node=etcd_members');
 });
 
-test("an inventory's own group of that name decides how many hosts there are", async () => {
+test("if the inventory defines etcd_members itself, lint uses that group's number of hosts", async () => {
   const { lint } = await project({
     'site.yml': stopping('etcd_members'),
     'hosts.ini': `${INVENTORY}[etcd_members]\nnode001\n`,

@@ -30,7 +30,7 @@ const expected: Readonly<Record<string, readonly string[]>> = {
   '18': ['unsafe-overlay', 'impossible-step'],
   '19': ['refused-change', 'impossible-step'],
   '20': ['refused-change'],
-  // Not the mistake itself: only the name of the play says that the old member is dead.
+  // Lint cannot find the mistake itself, because only the play's name reveals that the old member is dead.
   '21': ['unverified-change'],
   '22': ['unprepared-start'],
   '23': ['live-data'],

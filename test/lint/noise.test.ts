@@ -1,4 +1,4 @@
-// What projects that were written for Ansible do all the time: lint reports only what can go wrong in them.
+// Common idioms of Ansible projects, in which lint reports only real problems.
 import { expect, test } from 'vitest';
 import { withoutRepeats } from '../../src/lint/repeats.ts';
 import { modules } from '../../src/modules/index.ts';
@@ -76,7 +76,7 @@ test.each<[string, Files]>([
     'a result under a condition of its own',
     site('', MAYBE, '{ debug: { msg: "{{ up.rc }}" }, when: groups.all | length == 1 }'),
   ],
-])('finds nothing in %s', async (_, files) => {
+])('lint reports nothing in %s', async (_, files) => {
   expect(await findingsOf(files)).toEqual([]);
 });
 
@@ -124,7 +124,7 @@ test.each<[string, string, Files]>([
     },
   ],
   ['warning', 'unsure-result', site('', MAYBE, 'debug: { msg: "{{ up.rc }}" }')],
-])('still reports the %s %s', async (severity, code, files) => {
+])('lint still reports the %s %s', async (severity, code, files) => {
   expect(await findingsOf(files)).toContainEqual(expect.objectContaining({ severity, code }));
 });
 

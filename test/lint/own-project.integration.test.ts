@@ -1,4 +1,4 @@
-// Lint finds what a project has itself, and reports only what its author can correct.
+// Lint resolves a project's own content, and reports only problems that its author can fix.
 import { readFile } from 'node:fs/promises';
 import { describe, expect, test } from 'vitest';
 import { type Files, play, playbook, project } from '../support/lint-project.ts';

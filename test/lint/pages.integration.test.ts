@@ -1,4 +1,4 @@
-// What the pages about lint show is what is printed; the files for CI are run as their makers run them.
+// The pages about lint must match the real output. The CI files are run as their CI systems would run them.
 import { existsSync } from 'node:fs';
 import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -38,7 +38,7 @@ interface Printed {
   readonly exitCode: number | undefined;
 }
 
-/** As a CI system runs a step: with its shell, and what it prints in the order in which it comes. */
+/** Runs a step in a shell as a CI system does, and returns its interleaved output. */
 async function step(
   shell: readonly string[],
   script: string,
@@ -46,7 +46,7 @@ async function step(
   env: Record<string, string>,
 ): Promise<Printed> {
   const path = [join(packageRoot, 'bin'), process.env.PATH].join(delimiter);
-  // In one stream, so that the order is that of the program.
+  // A single stream keeps the output in order.
   const [file = 'sh', ...argv] = [...shell, `exec 2>&1\n${script}`];
   const { stdout, exitCode } = await execa(file, argv, { cwd, env: { ...env, PATH: path }, reject: false });
   return { printed: stdout, exitCode };
@@ -96,7 +96,7 @@ async function gitlab(said: string, cwd: string): Promise<Printed> {
 
 async function run(said: string, cwd: string): Promise<Printed> {
   const { stdout, stderr, exitCode } = await quorate(words(said).slice(1), cwd);
-  // Both end on one screen. What was changed, or is changed by a patch, comes before the findings.
+  // Both streams appear on one screen, where the fixes or the patch come before the findings.
   const [, changes = '', count = ''] = /^([\s\S]*?)(\d+ files? checked: [\s\S]*)$/.exec(stdout) ?? [];
   return { printed: `${changes}${stderr}${count}`.trimEnd(), exitCode };
 }
@@ -171,7 +171,7 @@ describe.each(['docs/lint.md', 'docs/reference/lint-settings.md'])('%s', async p
   );
 });
 
-test('the action writes SARIF where it is told to, without ignored findings', async () => {
+test('the GitHub action writes SARIF to the given path, without ignored findings', async () => {
   const folder = await mkdtemp(join(tmpdir(), 'quorate-page-'));
   folders.push(folder);
   await writeFile(
@@ -186,7 +186,7 @@ test('the action writes SARIF where it is told to, without ignored findings', as
   expect(unwritable).toEqual({ exitCode: 2, printed: expect.stringContaining('cannot be written') });
 });
 
-test('the action runs the tests only if it is asked to', async () => {
+test('the GitHub action runs the tests only on request', async () => {
   const folder = await mkdtemp(join(tmpdir(), 'quorate-page-'));
   folders.push(folder);
   await writeFile(join(folder, 'site.yml'), '- hosts: node001\n  tasks:\n    - ping:\n');

@@ -29,7 +29,7 @@ test.each([
   ['a word for a boolean', 'rsync_dir: { src: /a, dest: "/b/{{ size }}", delete: no }'],
   ['the same in capitals', 'systemd_service: { name: x, enabled: Yes }'],
   ['one at a keyword', 'debug: { msg: "{{ size }}" }\n      ignore_errors: yes'],
-])('%s: a fixed playbook does the same', async (_name, task) => {
+])('%s: a playbook has the same plan after --fix', async (_name, task) => {
   const text = play(task);
   const before = await checked({ 'a.yml': text });
   const { text: after, applied } = applyFixes('a.yml', text, before.findings);

@@ -160,7 +160,7 @@ test('the test of a role can use it under any name', async () => {
   expect(await lint('.')).toEqual({ findings: [], exitCode: 0 });
 });
 
-test('what a sample lacks is reported only if the sample is named', async () => {
+test('a missing role in a sample playbook is reported only if that file is named explicitly', async () => {
   const { lint } = await project({ 'docs/sample.yml': play('roles: [acme.ntp]', 'ping:') });
   expect((await lint('.')).findings).toEqual([]);
   expect((await lint('docs/sample.yml', '.')).findings).toEqual(['warning not-checked']);
@@ -207,7 +207,7 @@ test('broken YAML in the handlers of a role is an error', async () => {
   expect(await lint('.')).toEqual({ findings: ['error yaml-syntax'], exitCode: 3 });
 });
 
-test('a file of variables can be named', async () => {
+test('lint accepts a file of variables as an argument', async () => {
   const { lint } = await project({ 'site-vars.yml': 'site: north\nport: 2379\n' });
   expect(await lint('site-vars.yml')).toEqual({ findings: [], exitCode: 0 });
 });
@@ -231,7 +231,7 @@ describe('accepting findings', () => {
     expect(await lint('site.yml', '--baseline', 'quorate-baseline.json')).toEqual({ findings: [], exitCode: 0 });
   });
 
-  test('nothing accepts a parse error', async () => {
+  test('a parse error cannot be suppressed', async () => {
     const { lint } = await project(playbook('', 'debug: msg: a # quorate-ignore yaml-syntax: why # noqa: yaml'));
     const { findings, exitCode } = await lint('site.yml', '--write-baseline');
     expect(findings).toContain('error yaml-syntax');
@@ -267,7 +267,7 @@ describe('accepting findings', () => {
   ])('a baseline of version $version that is older than a rule', baseline => {
     const config = { 'quorate.yml': 'baseline: b.json\nmax_warnings: 0\n', 'b.json': JSON.stringify(baseline) };
 
-    test('shows its warnings, and counts new ones only once it is written again', async () => {
+    test("shows the rule's warnings, but counts new ones only after the baseline is rewritten", async () => {
       const { lint, quorate, write } = await project({ ...config, ...playbook('connection: winrm', 'ping:') });
       expect(await lint('site.yml')).toEqual({ findings: ['warning unsupported'], exitCode: 0 });
       expect((await quorate('lint', 'site.yml')).stderr).toContain('the limit leaves out 1 warning');

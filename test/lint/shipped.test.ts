@@ -1,5 +1,7 @@
 // The shipped playbooks have no findings. To show that the rules do see through their includes and loops, each is also
 // broken in one place, which the matching rule must report.
+// `found` lints a playbook and returns its findings as "FILE CODE", after applying the edit `by` to `files`, if given.
+// `instead(from, to)` makes such an edit. `withoutWait` and `withoutSnapshot` replace those tasks with a plain read.
 import { readdir, readFile } from 'node:fs/promises';
 import { describe, expect, test } from 'vitest';
 import { lint } from '../../src/lint/lint.ts';
@@ -63,7 +65,7 @@ describe('shipped playbooks', () => {
       `${remove} ignored-failure`,
     ],
   ])('%s gets the expected finding if %s is broken (%#)', async (path, files, by, finding) => {
-    // What is taken out of a procedure may leave a param without use.
+    // Removing a step may leave a param unused.
     const findings = (await found(path, { files, by })).filter(one => !one.endsWith(' unused-name'));
     expect(new Set(findings)).toEqual(new Set([finding]));
   });

@@ -19,7 +19,7 @@ async function cmsh(cluster: MemoryCluster, ...commands: readonly string[]): Pro
   return printed;
 }
 
-test('section 4: the health and a snapshot of each member', async () => {
+test('the commands of section 4 check the health of each member and take its snapshot', async () => {
   const cluster = await memoryCluster({ voters: 3 });
   const health = await output(
     cluster,
@@ -33,7 +33,7 @@ test('section 4: the health and a snapshot of each member', async () => {
   expect(await output(cluster, 'headnode', 'ls /cm/shared/backup/etcd')).toMatch(/^(?:etcd-node00\d-\d{14}\n){3}$/);
 });
 
-test('sections 5 and 6: a member is removed, and added again', async () => {
+test('the commands of sections 5 and 6 remove a member and add it again', async () => {
   const cluster = await memoryCluster({ voters: 3 });
   const etcdctl = (words: string) => output(cluster, 'node001', `${LOAD}; etcdctl ${words}`);
   const idOfNode003 = async () => /^(\w+), started, node003/m.exec(await etcdctl('member list'))?.[1];
@@ -60,7 +60,7 @@ test('sections 5 and 6: a member is removed, and added again', async () => {
   expect(cluster.healthyVoters).toHaveLength(3);
 });
 
-test('section 7: the data of a member is copied away and back', async () => {
+test("the commands of section 7 back up a member's data and restore it", async () => {
   const cluster = await memoryCluster({ voters: 3 });
   expect(await cmsh(cluster, 'use kube-default-etcd', 'roles', 'use etcd::host', 'show')).toMatch(
     /Spool +\/var\/lib\/etcd/,

@@ -85,7 +85,7 @@ describeOnLab('the in-memory etcdctl prints what the real one prints', () => {
   describe.each([
     ['3.4', programsOfEtcd34],
     ['3.5', programsOfEtcd35],
-  ])('etcd %s', (minor, findPrograms) => {
+  ])('the in-memory etcdctl behaves like that of etcd %s', (minor, findPrograms) => {
     test.each(sequences.filter(({ since = '3.4' }) => isAtLeast(minor, since)))(
       '$name',
       async ({ steps, flags = {} }) => {

@@ -46,15 +46,15 @@ async function etcdctl(cluster: MemoryCluster, node: string, words: string, inpu
   return stdout + stderr;
 }
 
-describe.each(['bcm', 'systemd', 'local', 'external'] as const)('on %s', platform => {
-  test('an empty member fails while a peer remembers it', async () => {
+describe.each(['bcm', 'systemd', 'local', 'external'] as const)('the in-memory cluster on %s', platform => {
+  test('a member that starts without its data fails while a peer remembers it', async () => {
     const cluster = await clusterWithKey({ platform });
     emptyDisk(cluster, 'node003');
     expect(startEtcd(cluster, 'node003')).toEqual(['fails']);
     expect(cluster.machine('node003').etcdFailure).toContain('has already been bootstrapped');
   });
 
-  test('an empty majority founds a cluster with the same IDs, and its longer history overwrites the survivor', async () => {
+  test('a majority that has lost its data founds a cluster with the same IDs, and its longer log overwrites the intact member', async () => {
     const cluster = await clusterWithKey({ platform });
     const ids = idsOf(cluster);
     await foundEmptyMajority(cluster, 'node001', 'overwritten');
@@ -66,7 +66,7 @@ describe.each(['bcm', 'systemd', 'local', 'external'] as const)('on %s', platfor
   });
 });
 
-test('a survivor with the longer history follows the empty majority, and serves its old data', async () => {
+test('an intact member with the longer log follows a majority that has lost its data, and still serves its old data', async () => {
   const cluster = await clusterWithKey({ tls: false });
   await foundEmptyMajority(cluster, 'node001', 'serves-old-data');
   bringBack(cluster, 'node001');
@@ -78,7 +78,7 @@ test('a survivor with the longer history follows the empty majority, and serves 
   expect(await read('node001')).toBe(`${KEY}\n\n/registry/3\n\n`);
 });
 
-test('one empty member that has not found a leader yet gets the data of the survivor', async () => {
+test("a member that has lost its data and has no leader yet receives the intact member's data", async () => {
   const cluster = await clusterWithKey();
   takeAway(cluster, ...THREE);
   emptyDisk(cluster, 'node002');
@@ -141,7 +141,7 @@ test('a stray cluster with the certificates of the site answers other hosts', as
 });
 
 test.each(['environment', 'flags', 'file'] as const)(
-  'members get the names of other hosts, with %s',
+  'renameMembers gives members the names of other hosts, with settings from %s',
   async settings => {
     const cluster = await clusterWithKey({ settings });
     renameMembers(cluster, { node001: 'node002', node002: 'node003', node003: 'node001' });

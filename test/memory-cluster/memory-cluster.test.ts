@@ -1,4 +1,5 @@
-// What tests rely on besides the rules of etcd, which test/e2e/full/bench/memory-cluster.test.ts checks against real members.
+// The properties of the in-memory cluster on which tests rely. test/e2e/full/bench/memory-cluster.test.ts checks its
+// model of etcd against real members.
 import { expect, test } from 'vitest';
 import { ETCD_UNIT } from '../../src/memory-cluster/machine.ts';
 import { runOn } from '../support/memory-cluster/runs.ts';
@@ -10,7 +11,7 @@ test.each([
   ['a program', 'uptime'],
   ['an option', 'ls --sort=size /tmp'],
   ['a script', 'sh -c id'],
-])('%s without a rule fails the test, although the playbook ignores errors', async (_, command) => {
+])('%s that the in-memory cluster cannot simulate fails the test, even with ignore_errors', async (_, command) => {
   const running = runOn(await clusterOf('one'), playbookOf(`{ command: ${command}, ignore_errors: true }`));
   await expect(running).rejects.toThrow(
     new RegExp(`the in-memory cluster cannot run this on node004 .*: ${command}$`, 's'),
@@ -30,7 +31,7 @@ test('a killed run changes nothing more, and its resume does the rest', async ()
 test('the simulated BCM acts only while the test advances the clock', async () => {
   const cluster = await clusterOf('three');
   cluster.machine('node003').stop(ETCD_UNIT);
-  // Real work, during which a clock that ran by itself would get far.
+  // A clock that advanced by itself would move far during this real work.
   await runOn(await clusterOf('one'), 'verify');
   expect(cluster.healthyVoters).toHaveLength(2);
   await cluster.pass(30);

@@ -17,7 +17,7 @@ test('a condition is weakened by each of its operands, or replaced by a constant
   ]);
 });
 
-test('a mutation whose condition is gone says what to do', () => {
+test('a mutation whose condition is no longer in the source gets an error with a hint', () => {
   const mutation = { id: 'guards-1', file: 'src/guard.ts', from: 'isDown', to: 'false' };
   expect(() => locate(mutation, 'if (isUp) run();')).toThrow('node test/mutations/draw.ts guards-1');
   expect(() => locate(mutation, 'if (isDown) run(isDown ? 1 : 2);')).toThrow('more than once');

@@ -34,7 +34,7 @@ describe('a task passes `quorate test` without a stub', () => {
   });
 });
 
-test('a failing test lists all missing answers, in the terms of the playbook, and passes with them', async () => {
+test("a failing test lists all missing stubs in the playbook's terms, and passes once they are added", async () => {
   const playbook = playOf(
     'node001,node002',
     'package: { name: agent }',
@@ -61,13 +61,13 @@ test('a failing test lists all missing answers, in the terms of the playbook, an
   expect((await here.quorate('test', '--strict')).said).toContain('1 passed');
 });
 
-test('a task that needs what an answered one would have created points to `given`', async () => {
+test('if a task needs something that a stubbed task would have created, the hint points to `given`', async () => {
   const playbook = playOf('node001', 'package: { name: agent }', 'service: { name: agent, state: started }');
   const { stdout } = await (await projectWith(playbook, 'answers: [module: package]')).quorate('test');
   expect(stdout).toMatch(/there is no unit agent.*→ an answered task creates nothing.*`given.services`/s);
 });
 
-test('an etcdctl that would reach no member fails, instead of asking for an answer', async () => {
+test('an etcdctl command that would reach no member fails instead of asking for a stub', async () => {
   const { stdout } = await (await projectWith(playOf('node001', 'command: etcdctl role list'))).quorate('test');
   expect(stdout).toContain('context deadline exceeded');
 });
@@ -85,12 +85,12 @@ describe('`repeat: [kill]` tries both outcomes of a task that must run only once
   });
 });
 
-test('a task with endless retries ends the test', async () => {
+test('`quorate test` terminates although a task retries endlessly', async () => {
   const here = await projectWith(playOf('node001', '{ name: Try, command: "false", retries: 1000000, delay: 0 }'));
   expect((await here.quorate('test')).stdout).toContain('the run does not get past “Try”');
 });
 
-test('too many members are reported with the limit', async () => {
+test('a test that asks for too many members gets an error that names the limit', async () => {
   const here = await projectWith(playOf('node001', 'ping:'), 'given: { members: 99 }');
   expect((await here.quorate('test')).stderr).toContain('`given.members` must be 7 or less, not 99');
 });

@@ -4,7 +4,7 @@ import { playOf, projectWith, testFile } from './project.ts';
 
 const PING = playOf('node001', 'ping:');
 
-describe('a pass names what it has assumed, and --strict fails until the test accepts that', () => {
+describe('a passing test lists its assumptions, and --strict fails until the test accepts them', () => {
   test.each([
     [
       'LimitNOFILE',
@@ -56,7 +56,7 @@ describe('a pass names what it has assumed, and --strict fails until the test ac
   });
 });
 
-test('answers and other services are listed, also in JUnit, and --strict allows them', async () => {
+test('a passing test lists its stubs and simulated services, also in JUnit, and --strict allows them', async () => {
   const playbook = playOf(
     'node001',
     'command: drain <a>',
@@ -96,7 +96,7 @@ test('`expect` can name the risk of a member that the run has harmed', async () 
   expect((await here.quorate('test')).said).toContain('1 passed');
 });
 
-describe('`expect` looks at files, keys and settings', () => {
+describe('`expect` checks files, keys and settings', () => {
   const playbook =
     playbookWith({ lines: 'Environment=ETCD_SNAPSHOT_COUNT=5000' }) +
     playOf(

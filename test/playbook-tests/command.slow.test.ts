@@ -7,17 +7,17 @@ import { playOf, project, projectWith, testFile } from './project.ts';
 
 const PING = playOf('etcd', 'ping:');
 
-test.each(PLATFORM_NAMES)('a test runs on %s', async platform => {
+test.each(PLATFORM_NAMES)('`quorate test` runs a test on %s', async platform => {
   const { exitCode, said } = await (await projectWith(PING, `given: { platform: ${platform} }`)).quorate('test');
   expect([exitCode, said]).toEqual([0, expect.stringContaining('1 passed')]);
 });
 
-test('`all` means the platforms of the in-memory cluster', async () => {
+test('the platform `all` runs a test on every platform of the in-memory cluster', async () => {
   const { stdout } = await (await projectWith(PING, 'given: { platform: all }')).quorate('test');
   expect(stdout).toContain(`${PLATFORM_NAMES.length} passed, 0 failed`);
 });
 
-describe('answers', () => {
+describe('stubs (`answers`) in `quorate test`', () => {
   test.each([
     ['command: kubectl drain node001', 'command: kubectl drain node001'],
     ['shell: "df -P /var | tail -1"', 'command: df -P /var | tail -1'],
@@ -27,7 +27,7 @@ describe('answers', () => {
     ['file: { path: /opt/etc, src: /etc, state: link }', 'module: file'],
     [`debug: { msg: "{{ lookup('pipe', 'git describe') }}" }`, 'command: git describe'],
     [`debug: { msg: "{{ lookup('community.general.dig', 'etcd') }}" }`, 'lookup: community.general.dig'],
-  ])('the lines that are shown for %s make the test pass', async (task, line) => {
+  ])('the stub that a failing test suggests for %s makes the test pass when it is pasted in', async (task, line) => {
     const here = await projectWith(playOf('node001', task));
     const { stdout, exitCode } = await here.quorate('test');
     expect([exitCode, stdout]).toEqual([4, expect.stringContaining(line)]);
@@ -36,7 +36,7 @@ describe('answers', () => {
     expect((await here.quorate('test')).said).toContain('1 passed');
   });
 
-  test('answers follow each other, and can depend on the host and the parameters', async () => {
+  test('stubs are used in sequence, and can depend on the host and the parameters', async () => {
     const playbook = playOf(
       'node001,node002',
       '{ command: state, register: state, until: state.rc == 0, retries: 2 }',
@@ -158,13 +158,13 @@ describe('a test file with a mistake gets one error from test and from lint', ()
   });
 });
 
-test('lint compares the inputs with the playbook', async () => {
+test('lint checks the inputs of a test against its playbook', async () => {
   const here = await project({ 'a.test.yml': testFile('run: { playbook: add-member, inputs: { nod: node004 } }') });
   const { exitCode, stderr } = await here.quorate('lint', '.');
   expect([exitCode, stderr]).toEqual([3, expect.stringMatching(/a\.test\.yml:2:[\s\S]*did you mean `node`\?/)]);
 });
 
-test('a playbook or a file of another program can have the name of a test', async () => {
+test("a playbook or another program's file that is named *.test.yml is not run as a test", async () => {
   const here = await projectWith(PING, '', { 'old.test.yml': PING, 'compose.test.yml': 'services: {}\n' });
   expect((await here.quorate('lint', '.')).stdout).toMatch(/^3 files checked.*: 0 errors/);
   const { stdout, stderr } = await here.quorate('test');

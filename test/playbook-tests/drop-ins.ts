@@ -6,7 +6,7 @@ export interface DropIn {
   readonly lines: string;
   readonly reloads?: false;
   readonly expect?: string;
-  /** What the test in memory prints. Without `passes`, the test fails. */
+  /** The expected output of the in-memory test. Without `passes`, the test fails. */
   readonly says: RegExp;
   readonly passes?: true;
 }

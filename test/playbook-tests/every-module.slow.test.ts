@@ -63,7 +63,7 @@ describe.each(modules.filter(({ kind }) => kind !== 'control'))('$name', async m
   test('can be stubbed', async () => {
     const output = await outputOf(module, forms.slice(0, 1), [{ module: module.name }]);
     expect(output).not.toMatch(INNER_WORDS);
-    // The guards still judge an answered action.
+    // The guards still judge a stubbed action.
     expect(output).toMatch(new RegExp(`answered: the module ${module.name}|was refused`));
   });
 });

@@ -1,4 +1,4 @@
-// `quorate test` as a program of its own.
+// Runs `quorate test` in a separate process.
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { execa } from 'execa';

@@ -23,7 +23,7 @@ export function projectWith(playbook: string, keys = '', files: Readonly<Record<
   return project({ 'site.yml': playbook, 'site.test.yml': test, ...files });
 }
 
-/** Returns the answers that a failed test tells the user to add. */
+/** Returns the stubs that a failed test suggests. */
 export function printedAnswers(output: string): readonly WrittenStub[] {
   const lines = /^ {8}answers:\n(?: {9,}.*\n)+/m.exec(output)?.[0];
   return lines === undefined ? [] : parse(lines).answers;

@@ -112,7 +112,7 @@ test.each([
   expect(said).toContain('0 passed, 1 failed');
 });
 
-test('a lookup in group_vars needs an answer', async () => {
+test('a lookup in group_vars needs a stub', async () => {
   const files = { 'group_vars/all.yml': `stamp: "{{ lookup('pipe', 'touch HERE/marker') }}"\n` };
   expect(await outputOf(playOf('node001', show('stamp')), '', files)).toContain('marker` in a lookup');
 });

@@ -28,7 +28,7 @@ async function journalOf(here: Site): Promise<{ readonly id: string; readonly pa
 }
 
 describe('ansible.cfg', () => {
-  test('keys count in capitals too', async () => {
+  test('accepts keys in upper case', async () => {
     const here = await project({
       'ansible.cfg': '[defaults]\nINVENTORY = hosts.ini\nROLES_PATH = myroles\n',
       'myroles/greet/tasks/main.yml': '- debug: { msg: "hello {{ inventory_hostname }}" }\n',
@@ -40,7 +40,7 @@ describe('ansible.cfg', () => {
     });
   });
 
-  test('leaves files out of a folder of inventories', async () => {
+  test('can exclude files from an inventory folder', async () => {
     const here = await project({
       'ansible.cfg': '[inventory]\nignore_patterns = artifacts, ^cred\nignore_extensions = .gpg\n',
       ...{ 'site/hosts': 'web1\n', 'site/credentials/token': 'web2\n', 'site/key.gpg': 'web3\n' },
@@ -48,7 +48,7 @@ describe('ansible.cfg', () => {
     expect((await here.quorate('inventory', '-i', 'site')).stdout.match(/web\d/g)?.at(-1)).toBe('web1');
   });
 
-  test('says how hosts are reached, and flags win over it', async () => {
+  test('sets connection options, which flags override', async () => {
     const here = await project({
       'ansible.cfg':
         '[defaults]\nremote_user = alice ; who\nhost_key_checking = False\nprivate_key_file = /dev/null\n[ssh_connection]\nssh_args = -o ControlPersist=30m\n  -o ServerAliveInterval=30 -o Port=2222\n',
@@ -96,7 +96,7 @@ for spec in C.config.get_configuration_definitions().values():
 });
 
 describe('flags of ansible-playbook', () => {
-  test('one that quorate does not have is refused by name', async () => {
+  test('an unsupported flag is refused by name', async () => {
     const { exitCode, stderr } = await run(await project({}), '-k');
     expect(exitCode).toBe(2);
     expect(stderr).toContain('quorate has no --ask-pass; log in with a key');
@@ -165,7 +165,7 @@ describe('semantics', () => {
   const ONCE =
     '- hosts: all\n  serial: 1\n  tasks:\n    - { debug: { msg: "once on {{ inventory_hostname }}" }, run_once: true }\n';
 
-  test('without a choice, a notice names the setting and the run keeps its meaning', async () => {
+  test('if `semantics` is unset, a notice names the setting and the run keeps the default behaviour', async () => {
     const { exitCode, stdout, stderr } = await run(await project({ 'site.yml': ONCE }));
     expect(exitCode).toBe(0);
     expect(stdout.match(/once on \w+/g)).toEqual(['once on web1']);
@@ -177,7 +177,7 @@ describe('semantics', () => {
   test.each([
     ['quorate', ['once on web1']],
     ['ansible', ['once on web1', 'once on web2']],
-  ])('`semantics: %s` chooses, without a notice', async (semantics, lines) => {
+  ])('`semantics: %s` selects that behaviour without a notice', async (semantics, lines) => {
     const { stdout, stderr } = await run(
       await project({ 'site.yml': ONCE, 'quorate.yml': `semantics: ${semantics}\n` }),
     );

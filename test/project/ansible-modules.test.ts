@@ -17,7 +17,7 @@ test.each([
   ['a keyword', 'with_items', false],
   ['a module that changes the inventory', 'add_host', false],
   ['a module that is a step', 'include_role', false],
-])('decides whether %s is run through Ansible: %s', async (_, name, isFound) => {
+])('quorate decides whether the module %s is run through Ansible: %s', async (_, name, isFound) => {
   const found = await withAnsibleModules(io, async () => undefined)(name, 'a.yml');
   expect(found && 'name' in found ? found.name : undefined).toBe(isFound ? name : undefined);
 });
@@ -31,7 +31,7 @@ test.each([
   expect(foldersAround({ cwd: '/a' }, playbook, roles)).toEqual(folders);
 });
 
-test('prefers a custom module of the same name', async () => {
+test('a custom module takes precedence over an Ansible module of the same name', async () => {
   expect(await withAnsibleModules(io, async () => own)('apt', 'a.yml')).toBe(own);
 });
 

@@ -9,7 +9,7 @@ import { memoryStore } from '../../src/memory-cluster/platforms/bcm-store.ts';
 import { inventoryForCluster } from '../../src/platforms/clusters.ts';
 import { readBcmInventory } from '../../src/project/inventory/bcm-inventory.ts';
 
-/** node001 … node003 are `kube-default`; node005 is another etcd cluster's, by an overlay of its own. */
+/** node001 … node003 belong to `kube-default`. node005 belongs to another etcd cluster, through a separate overlay. */
 function twoClusters(): State {
   const state = clusterState(['node001', 'node002', 'node003']);
   const role = etcdHostRole();
@@ -37,8 +37,8 @@ async function inventoryOf(state: State, { cmha = '', local = 'headnode', forCha
   return { diagnostics, inventory: value && mergeVars(value, [], new Findings()) };
 }
 
-describe('several etcd clusters', () => {
-  test('each has a group, and work on one sees its hosts alone as the group etcd', async () => {
+describe('a BCM inventory with several etcd clusters', () => {
+  test('each cluster has a group, and the group etcd has only the hosts of the selected cluster', async () => {
     const { inventory } = await inventoryOf(twoClusters());
     if (!inventory) throw new Error('there is no inventory');
     const hosts = (name: string, of = inventory) => of.groups.get(name)?.join(' ');
@@ -49,7 +49,7 @@ describe('several etcd clusters', () => {
     expect(hosts('etcd', inventoryForCluster(inventory, 'third'))).toBe('');
   });
 
-  test('one without members, as during a restore, still counts', async () => {
+  test('a cluster without members, as during a restore, is still listed', async () => {
     const state = twoClusters();
     state.objects.configurationoverlay[0].values.nodes = [];
     const { inventory } = await inventoryOf(state);
@@ -61,7 +61,7 @@ describe('several etcd clusters', () => {
     expect(inventory?.groups.get('etcd')).toEqual(['headnode', 'node001']);
   });
 
-  test('the overlay of learners makes no second cluster', async () => {
+  test('the overlay for learners does not count as a second cluster', async () => {
     const state = twoClusters();
     state.objects.etcd.pop();
     const [, other] = state.objects.configurationoverlay;
@@ -85,13 +85,13 @@ describe('two head nodes', () => {
     ['on the passive one', 'headnode2', onFirst.replace('active', 'passive'), 'headnode', 'passive-head-node'],
     ['after a failover', 'headnode2', 'Node Status: running in active master mode\n', 'headnode2', undefined],
     ['where cmha tells nothing', 'headnode.cm.cluster', '', 'headnode', undefined],
-  ])('the group headnode has the active one: %s', async (_, local, cmha, active, code) => {
+  ])('the group headnode contains the active head node: %s', async (_, local, cmha, active, code) => {
     const { inventory, diagnostics } = await inventoryOf(state(), { cmha, local });
     expect(inventory?.groups.get('headnode')).toEqual([active]);
     expect(diagnostics.map(one => one.code)).toEqual(code === undefined ? [] : [code]);
   });
 
-  test('a read-only command on the passive one gets only a warning', async () => {
+  test('a read-only command on the passive head node gets only a warning', async () => {
     const { diagnostics } = await inventoryOf(state(), {
       cmha: 'running in passive mode',
       local: 'headnode2',

@@ -12,10 +12,10 @@ function changesWithout(path) {
   return changesSinceStart(io, about, loaded).map(({ what }) => what);
 }
 
-test('the steps of a platform that this version no longer reads are not a change', () => {
+test('a resume does not report platform steps that this version no longer reads as changed', () => {
   expect(changesWithout('playbooks/platforms/local/start-learner.yml')).toEqual([]);
 });
 
-test("a file of the user's that is no longer read is a change", () => {
+test("a resume reports a user's file that is no longer read as changed", () => {
   expect(changesWithout('/root/playbooks/tasks.yml')).toEqual(['/root/playbooks/tasks.yml']);
 });

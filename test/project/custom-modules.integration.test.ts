@@ -33,7 +33,7 @@ const playbook = (module: string, params: string) =>
 
 const run = (...words: string[]) => quorate('run', 'play.yml', '-i', 'hosts.yml', ...words);
 
-describe('a new module', () => {
+describe('a module created by `quorate new module`', () => {
   beforeAll(async () => {
     expect(await quorate('new', 'module', 'greeting')).toMatchObject({ exitCode: 0 });
   });
@@ -47,7 +47,7 @@ describe('a new module', () => {
     expect(failed).toMatchObject({ exitCode: 4, said: expect.stringContaining('farewell') });
   });
 
-  test('is not written over', async () => {
+  test('is not overwritten', async () => {
     const again = await quorate('new', 'module', 'greeting');
     expect(again).toMatchObject({ exitCode: 2, said: expect.stringContaining('modules/greeting.ts already exists') });
   });
@@ -60,7 +60,7 @@ describe('a new module', () => {
     expect(await run()).toMatchObject({ exitCode: 0, said: expect.stringContaining('nothing was changed') });
   });
 
-  test('has its reference, and its schema takes part in lint', async () => {
+  test('has a reference entry, and lint checks its parameters', async () => {
     expect((await quorate('doc', 'greeting', '--format', 'markdown')).said).toContain(
       '| `text` | string | **required** |',
     );
@@ -79,7 +79,7 @@ describe('a new module', () => {
     expect(Object.keys(schema.$defs)).toEqual(expect.arrayContaining(Object.keys(shipped.$defs)));
   });
 
-  test('is part of what a resume compares', async () => {
+  test('is checked for changes by a resume', async () => {
     const [journal = ''] = (await execa('ls', ['-t', join(site, 'state/runs')])).stdout.split('\n');
     const [header = ''] = (await readFile(join(site, 'state/runs', journal, 'journal.jsonl'), 'utf8')).split('\n');
     expect(Object.keys(JSON.parse(header).about.files)).toContain(join(site, 'modules/greeting.ts'));
@@ -140,7 +140,7 @@ test.each([
   [['new', 'module', 'copy'], 'copy is the name of an existing module'],
   [['test', 'nowhere'], 'there is no file or folder nowhere'],
   [['test', 'state'], 'there is no test in state'],
-])('%j is refused', async (words, why) => {
+])('quorate %j is a usage error', async (words, why) => {
   expect(await quorate(...words)).toMatchObject({ exitCode: 2, said: expect.stringContaining(why) });
 });
 

@@ -1,4 +1,4 @@
-// What lookups can read on the control machine, and that a value is masked if its param is declared secret.
+// Lookups on the control machine, and the masking of a value whose param is declared secret.
 import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -49,7 +49,7 @@ test('lookups read the environment and files, and a secret from there is in neit
 test.each([
   ['too large', 'a'.repeat(2 ** 20 + 1), 'is larger than 1 MiB'],
   ['no text', Buffer.from([0xff, 0xfe, 0x00]), 'is not UTF-8 text'],
-])('a file that is %s is refused', async (_, bytes, message) => {
+])('the `file` lookup fails for a file that is %s', async (_, bytes, message) => {
   await writeFile(join(folder, 'files/key.pub'), bytes);
   const { exitCode, all } = await run(`
 - hosts: all

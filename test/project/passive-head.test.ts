@@ -13,6 +13,6 @@ test.each([
     'ssh node003 systemctl start etcd',
   ],
   ['is none where none is needed', null, true, null],
-])('what is advised on the passive head node %s', (_, command, answers, typed) => {
+])('a command that is advised on the passive head node %s', (_, command, answers, typed) => {
   expect(adviceOnPassiveHead({ command, reason: 'node003 is down' }, 'headnode', answers).command).toBe(typed);
 });

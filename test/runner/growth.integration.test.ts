@@ -16,12 +16,12 @@ async function buildList(length: number, keywords = {}, that = 'true') {
 
 const firstLines = (text: string, count: number) => `${text.split('\n').slice(0, count).join('\n')}\n`;
 
-test('the journal of a list that `set_fact` builds grows with its length', async () => {
+test('the journal grows only linearly while a `set_fact` loop builds a list', async () => {
   const [short, long] = [await buildList(120), await buildList(240)];
   expect(long.journal.length / short.journal.length).toBeLessThan(2);
 });
 
-test('a run that is killed twice in that loop is resumed with the whole list, and with what it registers', async () => {
+test('a run that is killed twice in a `set_fact` loop resumes with the whole list and its registered results', async () => {
   const { here, path } = await buildList(
     120,
     { register: 'built' },

@@ -18,7 +18,7 @@ test('after a refusal, the command that was refused is not offered again', async
 });
 
 test.each(['retries: 1, delay: 0', 'failed_when: true', 'until: false, delay: 0'])(
-  'a failure keeps its advice with %s',
+  'a failed `assert` still suggests its next command with %s',
   async keywords => {
     const adviceOf = async (advice: string) => {
       const playbook = `- hosts: node001\n  tasks:\n    - { assert: { that: false, ${advice} }, ${keywords} }\n`;

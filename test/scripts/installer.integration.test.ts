@@ -1,5 +1,5 @@
-// The file that installs quorate, with a small program in the place of the real one. As a user who is not root, so that nothing outside
-// of the test's folder changes.
+// Tests the installer with a small program in place of quorate. It runs as a non-root user, so that nothing outside the
+// test's folder changes.
 import { chmod, chown, mkdir, mkdtemp, readdir, readFile, realpath, rm, truncate, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
@@ -70,7 +70,7 @@ test('with arguments, the installer runs quorate, also if several start at once'
   expect(await readdir(join(home, '.local'))).toEqual(['share']);
 });
 
-test('a copy that is cut off installs nothing', async () => {
+test('a truncated installer installs nothing', async () => {
   const cut = join(folder, 'cut.run');
   await writeFile(cut, await readFile(file));
   await truncate(cut, (await readFile(file)).length - 10);

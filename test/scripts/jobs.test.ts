@@ -20,7 +20,7 @@ test('every file of test/e2e/full belongs to a part', () => {
   expect(jobsOf('kubeadm').map(({ places }) => places)).toEqual([2, 2, 2]);
 });
 
-test('a second call runs what is missing or was skipped, and a failure is not tried again', () => {
+test('dueJobs selects the jobs that have not run or were skipped, but not those that failed', () => {
   const results = [
     result('a', 'now', ['passed']),
     result('b', 'now', ['failed', 'skipped']),
@@ -29,7 +29,7 @@ test('a second call runs what is missing or was skipped, and a failure is not tr
   expect(namesOf(dueJobs([job('a'), job('b'), job('c'), job('d')], results))).toEqual(['c', 'd']);
 });
 
-test('after a fix, everything runs again: first what failed, and then the longest', () => {
+test('after a fix, all jobs run again: the failed ones first, and then the longest', () => {
   const results = [
     result('short', 'old', ['passed'], 5),
     result('long', 'old', ['passed'], 9),
@@ -38,7 +38,7 @@ test('after a fix, everything runs again: first what failed, and then the longes
   expect(namesOf(dueJobs([job('short'), job('long'), job('red')], results))).toEqual(['red', 'long', 'short']);
 });
 
-test('a heavy job has at most one light neighbour, and later light jobs do not starve it', async () => {
+test('a heavy job runs beside at most one light job, and later light jobs do not starve it', async () => {
   const jobs = [job('a'), job('b'), job('X', 2), job('Y', 2), job('c'), job('d'), job('e'), job('f'), job('g')];
   const running = new Set();
   const seen = [];
@@ -50,7 +50,7 @@ test('a heavy job has at most one light neighbour, and later light jobs do not s
   expect(seen).toEqual(['a', 'ab', 'bX', 'Xc', 'cY', 'Yd', 'de', 'def', 'efg']);
 });
 
-test('the last line names what keeps a commit from having passed', () => {
+test('the last line of the job summary says why a commit has not passed yet', () => {
   const states = new Map([[job('a'), stateOf(result('a', 'now', ['passed']))]]);
   expect(verdictLine('1234abcd', states)).toMatch(/^✓ 1234abcd has passed all/);
   states
@@ -62,12 +62,12 @@ test('the last line names what keeps a commit from having passed', () => {
   );
 });
 
-test('a step whose tests were all skipped gets no tick', () => {
+test('a step whose tests were all skipped is not marked as passed', () => {
   expect(markOf([{ status: 'skipped' }])).toBe('–');
   expect(markOf([{ status: 'skipped' }, { status: 'passed' }])).toBe('✓');
 });
 
-test('a job that only sleeps starts at once, and takes the place of no other', async () => {
+test('a job that only sleeps starts at once, and does not occupy a slot', async () => {
   const lastHasRun = Promise.withResolvers();
   const started = [];
   await runQueue([job('a'), job('b'), job('sleeper', 0)], 1, async ({ name }) => {
@@ -96,7 +96,7 @@ test.each([
   expect(WATCHED.filter(piece => keyWith(piece, 'old') !== keyWith(piece, 'new'))).toEqual(expected);
 });
 
-test('a result with another etcd does not count for the usual one', () => {
+test("a job's result with another etcd version does not count for the default version", () => {
   const keyWith = environment => keyOf(jobCalled('bcm/restores'), new Map(), environment);
   expect(keyWith({ QUORATE_ETCD: '/opt/etcd-3.6' })).not.toBe(keyWith({}));
   expect(keyWith({ TERM: 'xterm' })).toBe(keyWith({}));

@@ -17,12 +17,12 @@ const byName = await filesFrom('ls-files', '*.sh', NOT_FIXTURES);
 const byFirstLine = await filesFrom('grep', '-lE', '^#!/.*sh$', '--', NOT_FIXTURES, ':!*.ts', ':!*.yml', ':!*.md');
 const scripts = [...new Set([...byName, ...byFirstLine])];
 
-test('scripts are found by their name and by their first line', () => {
+test('shell scripts are found by their file name or their shebang', () => {
   expect(scripts).toEqual(expect.arrayContaining(['src/host/transports/driver.sh', 'playbooks/files/etcd-snapshot']));
 });
 
 test.skipIf(missing)('every shell script passes shellcheck', async () => {
-  // SC3013: dash and busybox have -nt and -ef, though POSIX has not.
+  // SC3013: dash and busybox have -nt and -ef, although POSIX does not.
   const { all, exitCode } = await execa('shellcheck', ['-x', '-P', 'SCRIPTDIR', '-e', 'SC3013', ...scripts], {
     all: true,
     reject: false,

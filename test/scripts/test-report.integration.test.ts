@@ -1,4 +1,4 @@
-// What `npm test` makes of the reports of the real vitest, for suites whose practice cluster does not start.
+// Tests how `npm test` handles real vitest reports of suites whose practice cluster does not start.
 import { mkdtemp, readFile, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -22,7 +22,7 @@ describe('on a lab', () => {
   });
 });`;
 
-test('only the start of a practice cluster gets a second try', async () => {
+test('a failed suite is retried only if its practice cluster did not start', async () => {
   const folder = await mkdtemp(join(tmpdir(), 'quorate-report-'));
   onTestFinished(() => rm(folder, { recursive: true, force: true }));
   await symlink(join(projectRoot, 'node_modules'), join(folder, 'node_modules'));

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { failuresIn, failureText, readReport, slowestFiles, type VitestJson } from '../../scripts/test-report.ts';
 
-/** A report of one file a row: its tests by name, `undefined` where one passed, or what a failed one said. */
+/** Builds a report from one row per file. Each maps test names to a failure message, or to `undefined` for a pass. */
 function report(files: Readonly<Record<string, Readonly<Record<string, string | undefined>>>>, asWhole = '') {
   const json: VitestJson = {
     testResults: Object.entries(files).map(([name, tests], i) => ({
@@ -20,7 +20,7 @@ function report(files: Readonly<Record<string, Readonly<Record<string, string | 
   return readReport(json, '/repo');
 }
 
-test('a file that cannot be loaded fails as a whole', () => {
+test('the test report counts a file that cannot be loaded as failed', () => {
   expect(failuresIn(report({ 'a.test.ts': {} }, 'no such module'))).toMatchObject([
     { file: 'test/a.test.ts', test: '', text: 'no such module' },
   ]);
@@ -38,7 +38,7 @@ test('a long failure is shortened to its assertion and its last 40 lines', () =>
   expect(failureText({ file: 'a.test.ts', test: '', text: 'short\n' })).toBe('a.test.ts\n  short');
 });
 
-test('the slowest files come first', () => {
+test('the test report lists the slowest files first', () => {
   const all = report({ 'a.test.ts': {}, 'b.test.ts': {}, 'c.test.ts': {} });
   expect(slowestFiles([all], 2)).toEqual(['    3 s  test/c.test.ts', '    2 s  test/b.test.ts']);
 });

@@ -31,7 +31,7 @@ test("the manual's module passes its cases, and its playbook passes on every pla
   });
 });
 
-describe('a wrong case fails', () => {
+describe('`quorate test` fails for a module case with a wrong expectation', () => {
   const pings = {
     'ping.yml': '- hosts: headnode\n  tasks: [ping: ]\n',
     'ping.test.yml': '- { name: pings, given: { members: 1 }, run: { playbook: ping.yml } }\n',
@@ -49,7 +49,7 @@ describe('a wrong case fails', () => {
     expect(exitCode).toBe(4);
   });
 
-  test('although the test for Node beside it runs none of them, and JUnit names it', async () => {
+  test('even if the Node test file beside it runs no cases, and JUnit names the case', async () => {
     const files = { ...inFolder('modules', WRONG_CASES), 'modules/etcd_key.test.ts': '' };
     expect(await quorateTest(files, '--format', 'junit')).toEqual({
       exitCode: 4,
@@ -67,13 +67,13 @@ test.each([
     inFolder('modules', CASES.replace("[put]: 'OK\\n'", '')),
     'no answer is written for node001: etcdctl put /site/mode <<< on',
   ],
-])('%s is a failure, without a stack trace', async (_, files, message) => {
+])('`quorate test` reports %s as a failure, without a stack trace', async (_, files, message) => {
   const { exitCode, output } = await quorateTest(files);
   expect([exitCode, output]).toEqual([4, expect.stringContaining(message)]);
   expect(output).not.toMatch(/^\s+at /m);
 });
 
-test('cases of another program, and shared ones that a test imports, are left alone', async () => {
+test("`quorate test` ignores another program's cases, and shared cases that a test imports", async () => {
   const others = {
     'web/form.cases.ts': 'process.exit(9);\n',
     'modules/shared.cases.ts':

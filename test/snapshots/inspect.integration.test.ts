@@ -110,7 +110,7 @@ describeOnLab('inspect', () => {
       async path => writeFile(path, (await readFile(path)).fill(1, 3e6, 3e6 + 1)),
       /does not match its checksum/,
     ],
-  ])('a file that is %s gets one error', async (name, damage, why) => {
+  ])('`inspect` reports one error for a file that is %s', async (name, damage, why) => {
     await copyFile(at('after'), at(name));
     await damage(at(name));
     const { exitCode, stdout, stderr } = await place.quorate('inspect', name);
@@ -129,20 +129,20 @@ describeOnLab('inspect', () => {
     expect((await place.quorate('inspect', 'packed', '--scratch-dir', '.')).stderr).toMatch(/cannot be unpacked/);
   });
 
-  test('a tar archive is not called damaged', async () => {
+  test('`inspect` does not report a tar archive as a damaged snapshot', async () => {
     await execa('tar', ['-czf', 'after.tgz', 'after'], { cwd: place.folder });
     expect((await place.quorate('inspect', 'after.tgz', '--scratch-dir', '.')).stderr).toMatch(
       /tar archive.*unpack it yourself/s,
     );
   });
 
-  test('unpacking stops at its limit', async () => {
+  test('unpacking a snapshot stops at the size limit', async () => {
     await execa('sh', ['-ec', 'gzip -c after > large.gz'], { cwd: place.folder });
     const unpacking = execa('sh', ['-c', UNPACK_SNAPSHOT, 'sh', at('large.gz'), at('unpacked'), String(2 ** 20)]);
     await expect(unpacking).rejects.toThrow(/unpacks to more than 1 MiB/);
   });
 
-  test('the room that etcd allocates ahead in its own file does not count as free', async () => {
+  test('`inspect` does not count the space that etcd preallocates as free', async () => {
     await writeFile(at('bare'), Buffer.concat([(await readFile(at('after'))).subarray(0, -32), Buffer.alloc(2 ** 24)]));
     const { sizeBytes, freeBytes } = await json<Inspection>('after');
     expect(await json<Inspection>('bare')).toMatchObject({ sizeBytes, freeBytes, hasChecksum: false });

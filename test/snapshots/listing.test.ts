@@ -72,7 +72,7 @@ test.each([
   ['a file that no run and no schedule has made', snapshot('node001', 3, {}), undefined],
   ['a scheduled one that was copied back', snapshot('blue', 3, { writtenMs: NOW_MS }), undefined],
   ['one that was written after its test', snapshot('node001', 3, { writtenMs: NOW_MS }), NOW_MS - HOUR_MS],
-])('%s has no last check', (_, file, atMs) => {
+])('the snapshot list shows no last check for %s', (_, file, atMs) => {
   const checks = new Map<string, SnapshotVerification>(
     atMs === undefined ? [] : [[file.path, { kind: 'restore', atMs, passed: true }]],
   );

@@ -1,4 +1,4 @@
-// What the compiler promises the author of a module.
+// The guarantees that the types give to the author of a module.
 import { expectTypeOf, test } from 'vitest';
 import type { Host, Probe, ReadCommand } from '../../src/core/host.ts';
 import type { ConvergeModule, ObserveModule } from '../../src/core/module.ts';
@@ -6,7 +6,7 @@ import { type Static, Type } from '../../src/core/schema.ts';
 import { readCommand } from '../../src/host/read-command.ts';
 import { releasedCache } from '../compatibility/released-cache.ts';
 
-test('what runs in check mode gets a probe, which cannot write', () => {
+test('module code that runs in check mode gets a probe, which cannot write', () => {
   expectTypeOf<ObserveModule['observe']>().parameter(0).toEqualTypeOf<Probe>();
   expectTypeOf<ConvergeModule['observe']>().parameter(0).toEqualTypeOf<Probe>();
   expectTypeOf<Host>().toHaveProperty('run');

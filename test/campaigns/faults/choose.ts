@@ -6,8 +6,9 @@ import type { Combination } from './combination.ts';
 const SAMPLE = 400;
 
 /**
- * The combination that brings most that is new for its time, of a random sample of those that did not run yet: first faults and phases of a
- * playbook that it never had, then a fault at a kind of phase or a host; the rather, the seldomer its playbook had its turn.
+ * Picks the combination that adds the most coverage per second, from a random sample of those that have not run. Faults
+ * and phases that are new to a playbook count most, then faults that are new to a kind of phase or a host. Playbooks
+ * that have run less often are preferred.
  */
 export function choose(
   candidates: readonly Combination[],
@@ -29,7 +30,7 @@ export function choose(
     );
 }
 
-/** About how long it takes: what is gone is waited for, and found to be gone again and again. */
+/** Estimates the duration. A lost voter adds time, because the run repeatedly waits for it. */
 function secondsOf({ playbook, fault }: Combination): number {
   return scenarioOf(playbook).seconds + (kinds[fault]?.takesVoter ? 60 : 0);
 }

@@ -1,5 +1,5 @@
-// One run with one fault at one of its phases: it comes to its goal, or it stops safely and says why, and once the fault is
-// undone it comes to its goal.
+// One run with one fault at one of its phases. The run must reach its goal, or stop safely with a reason and reach its
+// goal once the fault is undone.
 import type { StampedEvent } from '../../../src/core/event.ts';
 import { type FaultKind, kinds } from '../../faults/during-runs.ts';
 import { succeeded, type TestLab } from '../../support/lab.ts';
@@ -12,35 +12,35 @@ import { observed, type Prepared, peakMb, prepare, waitsOf } from './prepared.ts
 export interface Combination {
   readonly playbook: string;
   readonly fault: string;
-  /** Where it strikes; `headnode` for what is no host. */
+  /** The target of the fault, or `headnode` if the fault does not target a host. */
   readonly host: string;
   readonly phase: string;
 }
 
 export interface Outcome {
-  /** `not struck`: the phase did not come, or there was nothing that the fault could harm. */
+  /** `not struck` means that the phase was never reached, or that the fault had nothing to harm. */
   readonly end: 'goal' | 'resumed' | 'ran again' | 'refused' | 'not struck';
-  /** What the first run ended with. */
+  /** The exit code of the first run. */
   readonly exitCode: number;
-  /** Its last words, and those of what followed. */
+  /** The final messages of the first run and of the runs that followed. */
   readonly said: readonly string[];
   readonly longestGapMs: number;
-  /** Of any process of quorate. */
+  /** The peak memory of any quorate process. */
   readonly peakMb: number;
 }
 
-/** Ends that a run may come to: its goal, a task that failed, an unreachable host, a refusal, a lock. */
+/** The acceptable exit codes: success, a failed task, an unreachable host, a refusal, a held lock. */
 const SAFE = [0, 4, 5, 6, 7];
-/** With what a run ends whose host died, by the signal or by what `lab exec` answers. */
+/** The exit codes of a run whose host died. They come from the signal or from `lab exec`. */
 const DIED = [4, 128, 137, 143, 255];
 
-/** A state of the cluster that a run cannot bring to the goal without a person's decision, and that it says so. */
+/** Matches the message of a run that cannot reach its goal without a decision by the user. */
 const NEEDS_A_DECISION = /^the copy \S+ must not be put back on node\d{3}: the leader has changed since it was taken/;
 
 export const textOf = ({ playbook, fault, host, phase }: Combination): string =>
   `${playbook}, ${fault}${host === 'headnode' ? '' : ` ${host}`}, ${phase}`;
 
-/** Throws with what is wrong; the fault is undone all the same. */
+/** Throws if a check fails. The fault is undone in any case. */
 export async function combine(lab: TestLab, combination: Combination): Promise<Outcome> {
   const kind = kindOf(combination.fault);
   const { host } = combination;
@@ -67,7 +67,7 @@ export async function combine(lab: TestLab, combination: Combination): Promise<O
   return { end, exitCode: run.exitCode, said, longestGapMs, peakMb: await peakMb(lab) };
 }
 
-/** A run with its fault; `stopped` are the nodes that the playbook itself had stopped by then. */
+/** A run with its fault. `stopped` lists the nodes that the playbook itself had stopped by then. */
 async function strikeAt(
   lab: TestLab,
   { fault, host, phase }: Combination,
@@ -84,10 +84,10 @@ async function strikeAt(
   return { run, struck, stopped };
 }
 
-/** What an undisturbed run tells of a scenario. */
+/** The facts about a scenario that its undisturbed run reveals. */
 export interface Course {
   readonly phases: readonly string[];
-  /** The nodes that have to do with it. */
+  /** The nodes that the scenario involves. */
   readonly hosts: readonly string[];
 }
 
@@ -107,13 +107,13 @@ export async function undisturbed(lab: TestLab, playbook: string): Promise<Cours
   return { phases, hosts: await thatAnswer(lab, [...new Set([...members, ...prepared.subjects])].sort()) };
 }
 
-/** A node that the scenario itself lost can be struck by nothing, and nothing may bring it back. */
+/** A node that the scenario itself took down must not get a fault, and must not be brought back. */
 async function thatAnswer(lab: TestLab, nodes: readonly string[]): Promise<readonly string[]> {
   const answers = await Promise.all(nodes.map(async node => (await lab.exec(node, ['true'])).exitCode === 0));
   return nodes.filter((_, index) => answers[index]);
 }
 
-/** Each fault at each of its hosts and phases, but for those of `faults` that are not named. */
+/** Lists each of `faults` at each of its hosts and phases. */
 export function combinationsOf(
   playbook: string,
   { phases, hosts }: Course,
@@ -132,7 +132,7 @@ export function kindOf(fault: string): FaultKind {
   return kind;
 }
 
-/** By `resume`, or where nothing was begun, or the resume does not come to the goal either, by running it again. */
+/** Tries `resume`, and runs the playbook again if the run never began or the resume does not reach the goal. */
 async function goOn(lab: TestLab, { words }: Prepared, said: string[]): Promise<Outcome['end']> {
   const resumed = await quorate(lab, 'resume', (await newestRun(lab)).run);
   said.push(`resume ended with ${resumed.exitCode}: ${resumed.said}`);
@@ -149,7 +149,7 @@ async function goOn(lab: TestLab, { words }: Prepared, said: string[]): Promise<
   throw new Error(`with the fault undone it does not come to its goal: ${said.join(' | ')}`);
 }
 
-/** The decision is to do what the refusal says to type. */
+/** Decide by running the command that the refusal suggests. */
 async function decide(lab: TestLab, said: string): Promise<LabRun> {
   const [, playbook = '', input = ''] = /quorate run ([\w-]+) -e (node=node\d{3})$/m.exec(said) ?? [];
   const inputs = [input, ...(await waitsOf(playbook))];
@@ -165,7 +165,7 @@ function quorate(lab: TestLab, ...words: readonly string[]): Promise<LabRun> {
   );
 }
 
-/** The nodes that the run is about whose etcd is stopped at the moment, or may be stopped in this moment. */
+/** Returns the run's target nodes whose etcd is stopped, or may be stopping right now. */
 async function inactive(lab: TestLab, { subjects }: Prepared, phase: string): Promise<readonly string[]> {
   if (phase.startsWith('changing')) return subjects;
   const active = await Promise.all(subjects.map(node => isActive(lab, node)));

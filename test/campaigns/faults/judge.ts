@@ -1,4 +1,4 @@
-// What is right after a fault, seen by other eyes than quorate's. Each check throws with what is wrong.
+// Checks the cluster after a fault, independently of quorate. Each check throws if it fails.
 import { setTimeout as sleep } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
 import type { FaultKind } from '../../faults/during-runs.ts';
@@ -8,20 +8,23 @@ import { isActive, type LabRun, memberList, overlays, startByHand, until } from 
 import { beginsWithQuorum } from '../prepare.ts';
 import { NODES, type Prepared } from './prepared.ts';
 
-/** An election, a restart of all voters by BCM, and what was waiting for both. */
+/** Allows for an election, a restart of all voters by BCM, and the requests that waited for both. */
 const WRITES_WITHIN_MS = 60_000;
 const LONGEST_WORDS = 500;
 
-/** A command of etcdctl on a node that does not answer takes its time limit. */
+/** An etcdctl command runs until its timeout if the node does not answer. */
 const LOOK_MS = 10_000;
 
 const NOTHING = /^$/;
 /** On a node: records of a run, and the shells that wait for its requests. */
 const RECORDS = /^node\d+: (\s*(\/run\/quorate\/\S+|\d+ sh -c eval .*))+$/;
-/** Beside what a playbook does: an election after a crash, each node that is gone asked in vain first, on a busy machine. */
+/** Extra time for an election after a crash, with a failed request to each lost node first, on a busy machine. */
 const STALLS_MS = 10_000;
 
-/** The cause in one line, which names the node that was struck, if one was, or what is wrong; never a trace, never a defect. */
+/**
+ * The cause must be one line that names the faulty node, if any, or the problem. It must not be a stack trace or a
+ * defect.
+ */
 export function checkWords({ exitCode, events, said }: LabRun, node: string | undefined, says: RegExp): void {
   const end = events.findLast(event => event.type === 'run-ended');
   const cause = end?.type === 'run-ended' ? end.error : undefined;
@@ -36,7 +39,7 @@ export function checkWords({ exitCode, events, said }: LabRun, node: string | un
     throw new Error(`nothing is said to type next: ${told}`);
 }
 
-/** The voters, as one lists them that is there; none where nobody is. */
+/** Returns the voters as a reachable member lists them, or none if no member is reachable. */
 export async function someVoters(lab: TestLab, gone: readonly string[]): Promise<readonly string[]> {
   for (const node of NODES.filter(name => !gone.includes(name))) {
     if (!(await isActive(lab, node))) continue;
@@ -47,7 +50,7 @@ export async function someVoters(lab: TestLab, gone: readonly string[]): Promise
   return [];
 }
 
-/** Whether the fault, and what the run itself had stopped by then, leave a quorum. */
+/** True if a quorum remains despite the fault and the members that the run itself had stopped. */
 export function mustTakeWrites(
   voters: readonly string[],
   gone: readonly string[],
@@ -57,7 +60,7 @@ export function mustTakeWrites(
   return voters.length > 0 && left.length > voters.length / 2;
 }
 
-/** One of the nodes answers a write, at once or after an election. */
+/** One of the nodes must acknowledge a write, at once or after an election. */
 export async function takesWrites(lab: TestLab, gone: readonly string[], when: string): Promise<void> {
   const nodes = NODES.filter(name => !gone.includes(name));
   const puts = ['bash', '--login', '-c', 'module load etcd && etcdctl --command-timeout=3s put still writable'];
@@ -72,7 +75,10 @@ export async function takesWrites(lab: TestLab, gone: readonly string[], when: s
   );
 }
 
-/** The cluster is what the scenario wants, nothing of a run is left on a host, and no acknowledged write is lost. Answers the longest gap. */
+/**
+ * Checks that the scenario's goal is reached, that no run has left anything on a host, and that no acknowledged write
+ * is lost. Returns the longest gap between writes.
+ */
 export async function checkGoal(
   lab: TestLab,
   { playbook, scenario }: Pick<Prepared, 'playbook' | 'scenario'>,
@@ -101,7 +107,7 @@ export async function checkGoal(
     await lab.exec('headnode', ['quorate', 'run', '/root/connect.yml']);
     left = await isLeft();
   }
-  // A look that outlasts its run takes its record away itself.
+  // A read-only job that outlasts its run removes its own record.
   for (const deadlineMs = Date.now() + LOOK_MS; left.length > 0 && Date.now() < deadlineMs; left = await isLeft())
     await sleep(1000);
   if (left.length > 0) throw new Error(`left behind: ${left.join('; ')}`);
@@ -111,7 +117,7 @@ export async function checkGoal(
   return writes(lab);
 }
 
-/** Where there was a quorum all the time, writes waited no longer than for what the playbook does, and the fault. */
+/** If the quorum was never lost, writes may pause only as long as the playbook and the fault account for. */
 export function checkGap(
   gapMs: number,
   { scenario }: Pick<Prepared, 'scenario'>,
@@ -122,7 +128,7 @@ export function checkGap(
     throw new Error(`no write was acknowledged for ${gapMs} ms; at most ${limitMs} were to be expected`);
 }
 
-/** What a run leaves nowhere: records of jobs, processes of channels, files that were not finished, locks. */
+/** Things that a run must not leave behind: job records, channel processes, partial files and locks. */
 async function leftovers(lab: TestLab, asked: string): Promise<readonly string[]> {
   const own = 'ls -d /run/quorate/*; pgrep --full --list-full "[h]ead -c [0-9]"';
   const ofHead =

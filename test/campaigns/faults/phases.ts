@@ -1,10 +1,10 @@
 // The instants of a run at which a fault can strike, by names that are the same in every run of a scenario.
 import type { StampedEvent, Where } from '../../../src/core/event.ts';
 
-/** Modules that only look, and may wait for what they want to see. */
+/** Read-only modules, which may wait for a state. */
 const WAITING = ['systemd_check', 'etcd_health', 'wait_for_learner', 'wait_for'];
 
-/** Tells the phase that an event begins, if any; to be asked for each event of one run in order. */
+/** Finds the phase that an event begins, if any. It must see every event of one run, in order. */
 export function phasesOf(): (event: StampedEvent) => string | undefined {
   const changing = new Set<string>();
   const seen = new Map<string, number>();
@@ -32,7 +32,7 @@ export function phasesOf(): (event: StampedEvent) => string | undefined {
   };
 }
 
-/** Without the names of nodes that a scenario finds out only when it runs. */
+/** Omits the node names that a scenario only learns when it runs. */
 function named({ name, within }: Pick<Where, 'name' | 'within'>): string {
   return [...within, name].join(' / ');
 }

@@ -1,4 +1,4 @@
-// The scenarios of the campaigns, with waits short enough to be waited out.
+// The scenarios of the campaigns, with timeouts that are short enough to wait for.
 import { readFile } from 'node:fs/promises';
 import { fileURLToPath } from 'node:url';
 import type { Scenario } from '../../playbooks/scenario.ts';
@@ -8,10 +8,10 @@ import { MEMBERS, prepared, scenarioOf } from '../prepare.ts';
 
 /** The first three are members. */
 export const NODES = ['node001', 'node002', 'node003', 'node004', 'node005'];
-/** What a lab for these scenarios is made with. */
+/** The options with which the lab for these scenarios is created. */
 const LAB_OPTIONS = ['--nodes', String(NODES.length), '--members', String(MEMBERS), '--scale', '0.02'];
 
-/** In seconds, where a playbook has such an input. */
+/** In seconds, for the playbooks that have such an input. */
 const WAITS: Readonly<Record<string, number>> = {
   start_timeout: 30,
   stop_timeout: 20,
@@ -20,16 +20,16 @@ const WAITS: Readonly<Record<string, number>> = {
   provision_timeout: 60,
 };
 
-/** Nothing takes longer: whatever still runs hangs. */
+/** A command that runs longer than this counts as hung. */
 const LIMIT_S = 300;
 const PEAK = '/root/peak.mjs';
 
 export interface Prepared {
   readonly playbook: string;
   readonly scenario: Scenario;
-  /** What stands after `quorate run`. */
+  /** The arguments of `quorate run`. */
   readonly words: readonly string[];
-  /** The nodes that the run is about: those that its inputs name. */
+  /** The nodes that the run's inputs name. */
   readonly subjects: readonly string[];
 }
 
@@ -44,20 +44,20 @@ export async function makeLab(lab: TestLab): Promise<void> {
   succeeded(await lab.lab('checkpoint', 'base'));
 }
 
-/** A command of quorate as it is run: it is ended where it takes longer than anything takes, and notes the memory that it took. */
+/** Wraps a quorate command so that it is killed if it hangs, and its memory use is recorded. */
 export const observed = (...words: readonly string[]): readonly string[] => [
   ...['timeout', '--signal=KILL', String(LIMIT_S), 'env', `NODE_OPTIONS=--import=${PEAK}`, 'quorate'],
   ...words,
   ...['--yes', '--json'],
 ];
 
-/** The most memory that a process of quorate took since the scenario began, in MB; 0 where all were killed. */
+/** The peak memory of any quorate process since the scenario began, in MB, or 0 if all were killed. */
 export async function peakMb(lab: TestLab): Promise<number> {
   const { stdout } = await lab.exec('headnode', ['cat', '/root/peak']);
   return Math.round(Math.max(0, ...stdout.split('\n').map(Number)) / 1024);
 }
 
-/** Brings the cluster to where a scenario begins. The lab has a checkpoint `base`. */
+/** Brings the cluster into a scenario's initial state. The lab must have the checkpoint `base`. */
 export async function prepare(lab: TestLab, playbook: string): Promise<Prepared> {
   const { words } = await prepared(lab, playbook);
   return {

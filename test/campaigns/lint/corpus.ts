@@ -6,7 +6,7 @@ import type { Input } from './input.ts';
 
 const root = fileURLToPath(new URL('../../..', import.meta.url));
 
-/** The texts in a folder of the repository, by their path in it. */
+/** Returns the contents of the files in a folder of the repository, by relative path. */
 function textsIn(folder: string): Readonly<Record<string, string>> {
   const names = readdirSync(join(root, folder), { recursive: true, encoding: 'utf8' }).sort();
   const files = names.filter(name => statSync(join(root, folder, name)).isFile());
@@ -16,7 +16,7 @@ function textsIn(folder: string): Readonly<Record<string, string>> {
 const isLinted = (path: string): boolean => /\.(?:ya?ml|ini)$/.test(path) || posix.basename(path) === 'hosts';
 const whole = (files: Input['files']): Input => ({ files, paths: Object.keys(files).filter(isLinted) });
 
-/** What is mutated: the shipped playbooks, the suite of the language, the cases of findings, and inventories. */
+/** The inputs to mutate: the shipped playbooks, the conformance suite, the diagnostic cases, and inventories. */
 export function corpus(): readonly Input[] {
   const shipped = textsIn('playbooks');
   const playbooks = Object.keys(shipped).filter(path => isLinted(path));
@@ -32,7 +32,7 @@ export function corpus(): readonly Input[] {
   ];
 }
 
-/** An input for each folder right below. */
+/** One input for each direct subfolder. */
 function folders(files: Input['files']): readonly Input[] {
   const grouped = Map.groupBy(Object.keys(files), path => path.split('/')[0] ?? '');
   return [...grouped].map(([folder, paths]) =>

@@ -2,7 +2,7 @@ import type { Input } from './input.ts';
 
 const play = (task: string): string => `- hosts: all\n  params: {}\n  tasks:\n    - ${task}\n`;
 const expression = (text: string): string => play(`debug: { msg: ${JSON.stringify(`{{ ${text} }}`)} }`);
-/** Names of files of vars are worked out before the run. */
+/** The names of vars files are evaluated before the run. */
 const named = (text: string): string =>
   `- hosts: all\n  vars_files: [${JSON.stringify(`{{ ${text} }}`)}]\n  tasks: [{ debug: { msg: "{{ nothing }}" } }]\n  tusks: []\n`;
 const only = (text: string, path = 'a.yml'): Input => ({ files: { [path]: text }, paths: [path] });
@@ -17,7 +17,7 @@ const DEEP = 10_000;
 const HUGE = 12 * 2 ** 20;
 const nested = (open: string, close: string, inside = ''): string => open.repeat(DEEP) + inside + close.repeat(DEEP);
 
-/** What would take a careless reader down, by name. Each ends in an error within a second. */
+/** Named inputs that would crash or hang a naive parser. Each must yield an error within a second. */
 export const hostile: Readonly<Record<string, Input>> = {
   'aliases that multiply': only(
     `- hosts: all\n  vars:\n${tower('    a0: &a0 [x]\n', name => `[${ten(name, one => `*${one}`)}]`)}`,

@@ -1,4 +1,4 @@
-/** Files that are linted: their texts, by path, and those that are named to lint. */
+/** The contents of the files by path, and the paths that are passed to lint. */
 export interface Input {
   readonly files: Readonly<Record<string, string>>;
   readonly paths: readonly string[];

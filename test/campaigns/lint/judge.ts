@@ -4,13 +4,13 @@ import { positionOf } from '../../../src/core/source.ts';
 import { renderDiagnostics } from '../../../src/io/render-diagnostics.ts';
 import type { Input } from './input.ts';
 
-/** Gives the findings in an input. */
+/** Returns the findings for an input. */
 export type Lint = (input: Input) => Promise<readonly Diagnostic[]>;
 
-/** Longest that an input may take, be it linted or shown. */
+/** The time limit for linting an input or rendering its findings. */
 export const LONGEST_MS = 10_000;
 
-/** What is wrong with how an input is linted; nothing where nothing is. */
+/** Describes what lint did wrong with an input, if anything. */
 export async function judge(lint: Lint, input: Input, now: () => number): Promise<readonly string[]> {
   try {
     const { found, shown, tookMs } = await timed(lint, input, now);
@@ -32,7 +32,7 @@ export async function judge(lint: Lint, input: Input, now: () => number): Promis
   }
 }
 
-/** Where it took too long, it may be what a busy machine takes: then the best of several times counts. */
+/** A slow result may be due to a busy machine, so the best of several attempts counts. */
 async function timed(lint: Lint, input: Input, now: () => number, tries = 4) {
   const begunMs = now();
   const found = await lint(input);
@@ -90,7 +90,7 @@ function hasLooseQuotes(text: string, error = ''): boolean {
   return quote !== undefined && text.split(quote).length % 2 === 1;
 }
 
-/** The files that no reader may pass over, as the YAML library alone sees them. */
+/** The files that lint must report, according to the YAML library alone. */
 function brokenIn({ files, paths }: Input): readonly { readonly path: string; readonly why: string }[] {
   return paths.flatMap(path => {
     const text = files[path] ?? '';

@@ -9,7 +9,7 @@ import { judge, LONGEST_MS } from './judge.ts';
 import { shrunk } from './shrink.ts';
 import { Watched } from './watched.ts';
 
-/** Another seed, another short campaign: what is found by chance alone is the task of the long ones. */
+/** Each seed gives a different short campaign. Finding rare faults is left to the long ones. */
 const SEED = Number(process.env.QUORATE_SEED ?? 7);
 
 /** Ansible accepts these tags, so lint reports them with a warning. */

@@ -77,7 +77,7 @@ const { tree } = fc.letrec(tie => ({
   ),
 }));
 
-/** Values of any shape, each task with one of the modules, so that more than its keywords is read. */
+/** Values of any shape. Each task has a real module, so that lint reads more than its keywords. */
 const task = fc
   .tuple(
     fc.constantFrom(...modules),

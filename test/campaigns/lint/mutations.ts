@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import type { Input } from './input.ts';
 
-/** What breaks readers of YAML, of expressions and of inventories, and words that mean something to one of them. */
+/** Fragments that break the parsers of YAML, expressions and inventories, or have a special meaning to them. */
 const pieces = [
   ...[
     '{{',
@@ -177,7 +177,7 @@ type Edit = (text: string) => string;
 const at = (text: string, place: number): number => Math.floor(place * (text.length + 1));
 const place = fc.double({ min: 0, max: 1, noNaN: true, maxExcluded: true });
 
-/** Characters gone, and something put in their place. */
+/** Replaces some characters. */
 const characters: fc.Arbitrary<Edit> = fc
   .tuple(
     place,
@@ -190,14 +190,14 @@ const characters: fc.Arbitrary<Edit> = fc
         text.slice(0, at(text, where)) + put + text.slice(at(text, where) + gone),
   );
 
-/** A whole value replaced: what stands behind a colon or a dash. */
+/** Replaces the whole value after a colon or a dash. */
 const value: fc.Arbitrary<Edit> = fc.tuple(place, fc.constantFrom(...pieces)).map(([where, put]) => text => {
   const found = [...text.matchAll(/(?<=[:-] )[^\n]+/g)];
   const one = found[Math.floor(where * found.length)];
   return one ? text.slice(0, one.index) + put + text.slice(one.index + one[0].length) : put;
 });
 
-/** Lines lost, doubled, moved, or at another depth. */
+/** Deletes, duplicates, moves or reindents lines. */
 const lines: fc.Arbitrary<Edit> = fc
   .tuple(place, place, fc.constantFrom('lose', 'double', 'move', 'deeper', 'shallower'), fc.integer({ min: 1, max: 6 }))
   .map(([from, to, how, count]) => text => {
@@ -213,7 +213,7 @@ const lines: fc.Arbitrary<Edit> = fc
     return all.toSpliced(start, count, ...moved).join('\n');
   });
 
-/** A stretch of the text again, elsewhere in it. */
+/** Copies a part of the text to another position. */
 const again: fc.Arbitrary<Edit> = fc.tuple(place, place, fc.nat(80), fc.integer({ min: 1, max: 30 })).map(
   ([from, to, length, times]) =>
     text =>
@@ -222,7 +222,7 @@ const again: fc.Arbitrary<Edit> = fc.tuple(place, place, fc.nat(80), fc.integer(
       text.slice(at(text, to)),
 );
 
-/** Bytes that are others, then read as UTF-8. */
+/** Changes some bytes, and decodes the result as UTF-8. */
 const bytes: fc.Arbitrary<Edit> = fc
   .array(fc.tuple(place, fc.nat(255)), { minLength: 1, maxLength: 3 })
   .map(changes => text => {
@@ -244,7 +244,7 @@ const edit = fc.oneof(
   { weight: 1, arbitrary: windows },
 );
 
-/** One of the inputs with a file of it changed in one or a few ways; mostly one of those that are linted. */
+/** One of the inputs with a few mutations in one file, usually a file that is passed to lint. */
 export function mutated(inputs: readonly Input[]): fc.Arbitrary<Input> {
   return fc
     .tuple(fc.constantFrom(...inputs), place, fc.array(edit, { minLength: 1, maxLength: 5 }), fc.nat(3))

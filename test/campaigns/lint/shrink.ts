@@ -1,6 +1,9 @@
 import type { Input } from './input.ts';
 
-/** A smaller input that fails as well: files, then lines, then characters are left out as long as it does; at most `tries` are tried. */
+/**
+ * Shrinks a failing input by removing files, then lines, then characters, as long as it still fails. Makes at most
+ * `tries` attempts.
+ */
 export async function shrunk(input: Input, fails: (input: Input) => Promise<boolean>, tries = 600): Promise<Input> {
   let smallest = input;
   let left = tries;

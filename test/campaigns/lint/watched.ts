@@ -2,10 +2,10 @@ import { once } from 'node:events';
 import { Worker } from 'node:worker_threads';
 import type { Input } from './input.ts';
 
-/** Far beyond what any input may take, also on a machine that is busy: then it hangs. */
+/** An input that takes this long counts as hung, even on a busy machine. */
 const HANGS_MS = 120_000;
 
-/** Judges inputs in a worker; one that does not answer, or dies, is ended and another begun. */
+/** Judges inputs in a worker, which is replaced if it hangs or dies. */
 export class Watched {
   #worker: Worker | undefined;
   readonly #script: URL;

@@ -1,9 +1,9 @@
-// Judges inputs, one after the other, in a thread of its own that can be ended where it hangs.
+// Judges inputs one at a time, in a separate thread that can be terminated if it hangs.
 import { parentPort } from 'node:worker_threads';
 import { here } from './here.ts';
 import { judge } from './judge.ts';
 
-/** The processor's time, for a machine that is busy takes longer. */
+/** Measures CPU time, because wall time grows on a busy machine. */
 function usedMs(): number {
   const { user, system } = process.threadCpuUsage();
   return (user + system) / 1000;

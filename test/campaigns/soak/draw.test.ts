@@ -5,7 +5,7 @@ import { type Drawn, draw } from './draw.ts';
 
 const PLAYBOOKS = { preflight: 20, 'add-member': 85, 'extend-to-three': 135, 'migrate-member': 105 };
 
-/** As many as a soak draws, where each first run tells a course. */
+/** Draws the scenarios of a whole soak. The first run of each playbook records its phases. */
 function drawn(seed: number, scenarios: number): readonly Drawn[] {
   const random = randomFrom(seed);
   const courses: Record<string, Course> = {};

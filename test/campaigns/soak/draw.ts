@@ -1,4 +1,5 @@
-// Which scenario comes next: quick ones more often than slow ones, and each playbook before the end. Pure but for `random`.
+// Chooses the next scenario. Quick ones are drawn more often, and every playbook is drawn before the end. The only
+// impurity is `random`.
 
 import { kinds } from '../../faults/during-runs.ts';
 import { type Combination, type Course, combinationsOf } from '../faults/combination.ts';
@@ -11,7 +12,7 @@ export interface Drawn {
 
 /** How many of the scenarios of a known playbook have no fault. */
 const CALM = 0.1;
-/** How often a playbook comes that has not run yet; its first run is undisturbed, and tells its phases. */
+/** The chance of drawing a playbook that has not run yet. Its first run is undisturbed, and reveals its phases. */
 const NEW = 1 / 3;
 
 /** `playbooks` with the seconds that each takes; `left` is how many scenarios are still to come, this one included. */
@@ -29,7 +30,7 @@ export function draw(
   return { playbook, combination: pick(combinationsOf(playbook, course, [pick(Object.keys(kinds), random)]), random) };
 }
 
-/** One in ten seconds comes as often as ten in a hundred. */
+/** Weights each playbook by the inverse of its duration, so that all get about the same total time. */
 function quickRatherThanSlow(playbooks: Readonly<Record<string, number>>, random: () => number): string {
   const weights = Object.entries(playbooks).map(([name, seconds]) => ({ name, weight: 1 / seconds }));
   let at = random() * weights.reduce((sum, { weight }) => sum + weight, 0);

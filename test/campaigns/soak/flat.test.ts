@@ -4,7 +4,7 @@ import { growing, type Measured, memoryOf, riseOf } from './flat.ts';
 
 const PEAKS: Readonly<Record<string, number>> = { preflight: 79, snapshot: 83, 'add-member': 89, 'migrate-member': 92 };
 
-/** Fifty scenarios in a random order, with the noise that was seen; each adds what `more` says to its playbook's memory. */
+/** Fifty scenarios in a random order, with realistic noise. `more` gives the extra memory use of each. */
 function soak(more: (index: number) => number, seed: number, left: (index: number) => number = () => 0): Measured[] {
   const random = randomFrom(seed);
   const playbooks = Object.keys(PEAKS);
@@ -48,7 +48,7 @@ describe('memory use in a soak', () => {
       ({ playbook }, index) => playbook !== (index < 25 ? 'migrate-member' : 'preflight'),
     );
     expect(memoryOf(all)).toMatchObject({ flat: true });
-    // As one series it would be.
+    // Treated as a single series, the same data would show a rise.
     expect(memoryOf(all.map(one => ({ ...one, playbook: 'any' }))).riseMb).toBeGreaterThan(memoryOf(all).riseMb + 3);
   });
 
@@ -57,7 +57,7 @@ describe('memory use in a soak', () => {
       index >= 25 ? { ...one, end: 'resumed', peakMb: one.peakMb + 14 } : one,
     );
     expect(memoryOf(all)).toMatchObject({ flat: true });
-    // As one series it would be.
+    // Treated as a single series, the same data would show a rise.
     expect(memoryOf(all.map(one => ({ ...one, end: 'goal' })))).toMatchObject({ flat: false });
     const leaking = all.map((one, index) => ({ ...one, peakMb: one.peakMb + index * 0.3 }));
     expect(memoryOf(leaking)).toMatchObject({ flat: false });
@@ -93,7 +93,7 @@ describe('the check for leftovers that accumulate in a soak', () => {
   });
 });
 
-test('a rise is the median of all slopes', () => {
+test('the growth of a series is estimated from the median of all slopes', () => {
   const rise = (...values: number[]) =>
     riseOf(
       values,

@@ -1,26 +1,29 @@
-// Whether what was measured scenario after scenario stays as it is. Pure.
+// Pure functions that decide whether a measurement stays flat over a series of scenarios.
 
-/** What one scenario is compared by. */
+/** The measurements of one scenario. */
 export interface Measured {
   readonly playbook: string;
-  /** How it came to its end: what goes on with a run reads its journal besides. */
+  /** How the scenario ended. This matters because a resume also reads the journal. */
   readonly end: string;
-  /** The most memory that a process of quorate took, in MB; 0 where none lived to tell. */
+  /** The peak memory of any quorate process, in MB, or 0 if all were killed. */
   readonly peakMb: number;
-  /** What was there on all hosts and had not been before, by its kind. */
+  /** The number of new leftovers on all hosts, by kind. */
   readonly left: Readonly<Record<string, number>>;
 }
 
-/** By how much of its median memory may rise over all scenarios: 4 MB of 85, or less than a tenth of one in each of fifty. Chance makes 1 or 2. */
+/**
+ * The allowed rise in memory over all scenarios, as a share of the median: 4 MB of 85, or under 0.1 MB in each of fifty
+ * scenarios. Noise accounts for 1 or 2 MB.
+ */
 const MOST_RISE = 0.05;
-/** One thing more in so many scenarios is a rise. */
+/** One more leftover within this many scenarios counts as a rise. */
 const LEAST_RISE = 20;
-/** Fewer tell nothing of a course: within them chance makes memory rise and fall by more. */
+/** With fewer scenarios, the noise is larger than the trend. */
 const FEWEST = 20;
 
 /**
- * By how much a measure rises from the first to the last scenario: the median of the slopes between any two of them that can be compared (Theil
- * and Sen), so that neither a single outlier nor the draw of the scenarios makes a rise. 0 where none can be compared.
+ * Estimates the rise from the first to the last scenario from the median slope of all comparable pairs (Theil–Sen), so
+ * that neither an outlier nor the order of the scenarios looks like a rise. Returns 0 if no pair is comparable.
  */
 export function riseOf<T>(
   measures: readonly T[],
@@ -35,7 +38,7 @@ export function riseOf<T>(
   return medianOf(slopes) * Math.max(0, measures.length - 1);
 }
 
-/** Memory over all scenarios: a playbook is compared with itself, where it came to its end in the same way, because each takes its own. */
+/** The trend of memory use. Only runs of the same playbook that ended in the same way are compared. */
 export function memoryOf(measured: readonly Measured[]): {
   readonly medianMb: number;
   readonly riseMb: number;
@@ -54,7 +57,7 @@ export function memoryOf(measured: readonly Measured[]): {
 /** A fault that found nothing to harm disturbed nothing. */
 const wayOf = ({ end }: Measured): string => (end === 'not struck' ? 'goal' : end);
 
-/** The kinds of things of which ever more is left. */
+/** Returns the kinds of leftover that keep growing. */
 export function growing(measured: readonly Measured[]): readonly string[] {
   const kinds = new Set(measured.flatMap(({ left }) => Object.keys(left)));
   return [...kinds].filter(kind => {

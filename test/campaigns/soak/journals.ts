@@ -1,4 +1,4 @@
-// The journals on the head node: each run has exactly one. They stay there from scenario to scenario, as on a head node that is in use.
+// Checks that each run has exactly one journal. Journals are kept between scenarios, as on a real head node.
 import { cp, mkdir, readdir, readFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import type { StampedEvent } from '../../../src/core/event.ts';
@@ -7,7 +7,7 @@ import { type Header, JOURNAL_FILE } from '../../../src/runner/journal/format.ts
 import type { TestLab } from '../../support/lab.ts';
 
 const RUNS = 'root/.local/state/quorate/runs';
-/** In the folder of a run; the second names the process that has its lock, or had it. */
+/** The files in a run's folder. The second names the process that holds or held the run's lock. */
 const FILES = [JOURNAL_FILE, 'holder'];
 
 /** A folder of a run. */
@@ -15,13 +15,13 @@ export interface Journal {
   /** The name of its folder. */
   readonly name: string;
   readonly files: readonly string[];
-  /** The lines of its journal; that which was being written when a process was killed may be half. */
+  /** The lines of its journal. A line may be incomplete if the process was killed while writing it. */
   readonly lines: readonly string[];
 }
 
 /**
- * What is wrong with the journals that a scenario made: a run without one, a journal of no run or of two, anything else beside it. `runs` is how
- * often the playbook was run; other runs, by which the scenario was prepared, are only looked at.
+ * Lists the problems with a scenario's journals: a run without one, a journal of no run or of two, or a stray file.
+ * `runs` is how often the playbook was run. The runs that prepared the scenario are checked, but not counted.
  */
 export function wrongJournals(journals: readonly Journal[], playbook: string, runs: number): readonly string[] {
   const told = journals.map(({ lines, ...journal }) => ({ ...journal, ...readLines(lines) }));
@@ -49,16 +49,16 @@ function readLines(lines: readonly string[]) {
   };
 }
 
-/** A lab whose head node keeps its journals where a checkpoint is put back. */
+/** A lab whose head node keeps its journals when a checkpoint is restored. */
 export interface History {
   readonly lab: TestLab;
-  /** Those that came since a checkpoint was put back last. */
+  /** The journals that were created since a checkpoint was last restored. */
   recent(): Promise<readonly Journal[]>;
-  /** How many there are in all. */
+  /** The total number of journals. */
   count(): Promise<number>;
 }
 
-/** The journals are kept in `folder`, from one piece of the campaign to the next. */
+/** The journals are kept in `folder` between invocations of the campaign. */
 export function keepingHistory(lab: TestLab, folder: string): History {
   const runs = join(hostPaths(lab.paths, 'headnode').upper, RUNS);
   const kept = () => readdir(folder).catch((): string[] => []);
@@ -72,7 +72,7 @@ export function keepingHistory(lab: TestLab, folder: string): History {
     const now = await readdir(runs).catch((): string[] => []);
     return Promise.all(now.filter(name => !old.includes(name)).map(name => read(runs, name)));
   };
-  // A run that is not done would be the one that the next scenario's `resume` goes on with, in another cluster.
+  // The next scenario's `resume` would otherwise pick up an unfinished run from a different cluster.
   const isDone = ({ lines }: Journal) => /"type":"run-ended","outcome":"done"/.test(lines.at(-1) ?? '');
   return {
     recent,

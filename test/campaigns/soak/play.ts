@@ -1,4 +1,4 @@
-// One scenario of a soak, with a fault or without, and what must be so after it. Throws with what is wrong.
+// Runs one scenario of a soak, with or without a fault, and throws if a check fails afterwards.
 
 import { kinds } from '../../faults/during-runs.ts';
 import { type Course, combine, textOf, undisturbed } from '../faults/combination.ts';
@@ -12,22 +12,22 @@ import { addedAtRest, type Counts, countsOf, type Tallies } from './tally.ts';
 
 export interface Played extends Measured {
   readonly what: string;
-  /** Absent where none struck. */
+  /** Absent if no fault was injected. */
   readonly fault?: string;
   readonly left: Counts;
-  /** How often the playbook was run; a resume is none. */
+  /** How often the playbook was run, not counting resumes. */
   readonly runs: number;
 }
 
-/** What ends is gone by then: a connection, the processes at its other end. */
+/** Enough time for a closing connection and its remote processes to disappear. */
 const REST_MS = 20_000;
-/** An end of a connection whose other end was cut off or crashed stays until sshd's own keepalive finds out. */
+/** If the peer was cut off or crashed, a connection stays half open until sshd's keepalive notices. */
 const HALF_OPEN = /^node\d+: (process (sshd|sh|head)|socket of ssh)$/;
 const LEAVE_HALF_OPEN = ['cut', 'head-cut', 'head-off'];
 
 export const whatOf = ({ playbook, combination }: Drawn): string => (combination ? textOf(combination) : playbook);
 
-/** `before` is what was there on the hosts before any scenario; a scenario without a fault adds to `courses`. */
+/** `before` is the state of the hosts before the first scenario. A scenario without a fault adds to `courses`. */
 export async function play(
   drawn: Drawn,
   { lab, recent }: History,
@@ -37,12 +37,12 @@ export async function play(
   const { playbook, combination } = drawn;
   const end = combination ? (await combine(lab, combination)).end : 'goal';
   if (!combination) courses[playbook] = await undisturbed(lab, playbook);
-  // It went its way, and nobody looked yet where to.
+  // The run was not disturbed, and its result has not been checked yet.
   if (end === 'not struck') await checkGoal(lab, { playbook, scenario: scenarioOf(playbook) });
   const fault = end === 'not struck' ? undefined : combination?.fault;
   const runs = ['ran again', 'refused'].includes(end) ? 2 : 1;
   const mayStay = (thing: string) => fault !== undefined && leaves(fault, thing);
-  // A lock that stays is one of what is left on hosts, and judged there.
+  // A stale lock is checked with the other leftovers below.
   const wrong = wrongJournals(await recent(), playbook, runs).filter(one => !one.endsWith(' has lock'));
   if (wrong.length > 0) throw new Error(`its journals are wrong: ${wrong.join('; ')}`);
   const left = await addedAtRest(lab, before, mayStay, REST_MS);
@@ -59,7 +59,7 @@ export async function play(
   };
 }
 
-/** Whether a fault keeps a run from removing it. */
+/** True if the fault prevents a run from removing this leftover. */
 function leaves(fault: string, thing: string): boolean {
   if (LEAVE_HALF_OPEN.includes(fault) && HALF_OPEN.test(thing)) return true;
   return kinds[fault]?.leaves?.test(thing.replace(/: (file|folder) /, ': ')) === true;

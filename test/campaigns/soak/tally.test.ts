@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import type { TestLab } from '../../support/lab.ts';
 import { added, addedAtRest, countsOf, tallies } from './tally.ts';
 
-/** A lab whose hosts show these lines, one look after the other. */
+/** A lab whose hosts print these lines in successive checks. */
 function labOf(looks: Readonly<Record<string, readonly (readonly string[] | 'off')[]>>): Pick<TestLab, 'exec'> {
   const left = new Map(Object.entries(looks).map(([host, each]) => [host, [...each]]));
   const exec = async (host: string) => {

@@ -1,20 +1,20 @@
-// What there is on a host of the practice cluster: files, folders, processes, mounts and sockets, less what the cluster itself and the
-// playbooks' own doing change. A run adds nothing to it.
+// Counts the files, folders, processes, mounts and sockets on a lab host, except those that the cluster and the
+// playbooks are meant to change. A run must not add any.
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { TestLab } from '../../support/lab.ts';
 
-/** All that a look takes of a lab. */
+/** The part of a lab that the count needs. */
 type Hosts = Pick<TestLab, 'exec'>;
 
 const KINDS = ['file', 'folder', 'process', 'mount', 'socket'] as const;
 type Kind = (typeof KINDS)[number];
 
-/** How often each thing is there, by `KIND NAME`. */
+/** The count of each item, by `KIND NAME`. */
 export type Tally = ReadonlyMap<string, number>;
 
 /**
- * Each thing in a line. Of processes the program is told, of sockets those that listen at a path, and the connections of ssh; the shell that
- * looks counts itself, every time. Nothing is started beside it: what a pipe starts may be there already, or not yet.
+ * Prints one item per line: processes by program, listening Unix sockets, and ssh connections. The shell always counts
+ * itself. It starts nothing in parallel, because the processes of a pipe may or may not be visible yet.
  */
 const LOOK = `
 find / /run /tmp /dev/shm -xdev -type d -printf 'folder %p\\n' -o -xdev -printf 'file %p\\n' 2>/dev/null
@@ -26,7 +26,9 @@ awk '$6 == "01" && $8 ~ "^/" { print "socket " $8 }' /proc/net/unix
 awk '$4 == "01" && ($2 ~ ":0016$" || $3 ~ ":0016$") { print "socket of ssh" }' /proc/net/tcp
 `;
 
-/** What is meant to change: etcd, BCM, systemd, the journals of runs, backups, what the campaign itself keeps there. */
+/**
+ * Items that are expected to change: those of etcd, BCM and systemd, journals, backups, and the campaign's own files.
+ */
 const MEANT = [
   /^(file|folder) \/(var\/log|var\/lib\/(etcd|systemd|dbus|quorate-writer)|run\/(systemd|log|cmd|credentials|host|user|utmp|mount))\b/,
   /^(file|folder) \/(var\/spool\/cmd|etc\/(systemd|rc\d\.d|\.pwd\.lock|machine-id)|cm\/local|root\/peak|root\/(tasks|connect)\.yml)\b/,
@@ -37,12 +39,12 @@ const MEANT = [
   // The record of the cluster, which `quorate doc cluster-reset` describes.
   /^(file|folder) \/root\/\.local\/state\/quorate\/clusters(\/kube-default\.json)?$/,
   /^(file|folder) \/cm\/shared\/(backup|etcd-backups)(\/(?!.*(\/\.|\.partial)).*)?$/,
-  // It runs where a playbook wants it, and what waits or looks is there for a moment.
+  // etcd runs wherever a playbook starts it, and the other processes are short-lived.
   /^process (etcd|sleep|systemctl|journalctl|cmsh)$/,
   /^socket \/run\/(systemd|cmd)\//,
 ];
 
-/** Of a host that is off there is nothing. */
+/** A host that is off has an empty tally. */
 async function tally(lab: Hosts, host: string): Promise<Tally> {
   const counts = new Map<string, number>();
   const { exitCode, stdout, stderr } = await lab.exec(host, ['sh', '-c', LOOK]);
@@ -58,7 +60,7 @@ export async function tallies(lab: Hosts, hosts: readonly string[]): Promise<Tal
   return new Map(await Promise.all(hosts.map(async host => [host, await tally(lab, host)] as const)));
 }
 
-/** What is there that was not, as `HOST: KIND NAME`, as often as there is more of it. */
+/** Lists the new items as `HOST: KIND NAME`, once for each additional instance. */
 export function added(before: Tallies, now: Tallies): readonly string[] {
   return [...now].flatMap(([host, counts]) =>
     [...counts].flatMap(([thing, count]) =>
@@ -67,7 +69,7 @@ export function added(before: Tallies, now: Tallies): readonly string[] {
   );
 }
 
-/** The same, when what is still ending has ended, and nothing is there but what may stay. */
+/** Lists the new items after waiting until only permitted ones remain. */
 export async function addedAtRest(
   lab: Hosts,
   before: Tallies,

@@ -1,4 +1,4 @@
-// What cmsh may answer, scripted; the dialogue with the practice cluster's cmsh is in test/modules/bcm/cmsh_device.test.ts.
+// These cases use scripted cmsh output. test/modules/bcm/cmsh_device.test.ts uses the practice cluster's cmsh.
 import type { ModuleCase } from '../../../src/sdk/testing/module-case.ts';
 
 const cmsh = (...script: readonly string[]): string =>
@@ -127,7 +127,7 @@ export const cases: readonly ModuleCase[] = [
       ],
       runs: [`headnode: ${SET}`, `headnode: ${REBOOT}`, `headnode: ${CONFIRM}`],
       progress: [/node003 is booting into the installer .*DOWN/, /node003 is being installed .*INSTALLING/],
-      // The file that tells the boot does not change here.
+      // The file with the boot ID does not change in this case.
       failure: { code: 'not-settled' },
     },
   },

@@ -1,4 +1,4 @@
-// What cmsh may answer, scripted; the dialogue with the practice cluster's cmsh is in test/modules/bcm/cmsh_overlay.test.ts.
+// These cases use scripted cmsh output. test/modules/bcm/cmsh_overlay.test.ts uses the practice cluster's cmsh.
 import type { Json } from '../../../src/core/value.ts';
 import type { Answer, ModuleCase } from '../../../src/sdk/testing/module-case.ts';
 
@@ -27,7 +27,7 @@ const onPath = { [`test -x ${INSTALLED}`]: { code: 1 }, [cmsh(LIST)]: `${DEFAULT
 
 const ROLE_OUTPUT = 'Etcd::Host\nEtcd::Host\nkube-default\nEtcd::Host\n';
 
-/** An entry with nothing but a name, and what is found where cmsh answers like this. */
+/** A case for an entry that has only a name, with the given cmsh output and the expected result. */
 function looking(
   name: string,
   answers: Readonly<Record<string, string | Answer>>,

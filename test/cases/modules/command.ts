@@ -11,7 +11,7 @@ const onNode003 = (effect: 'stop' | 'restart' | 'wipe'): Risk => ({
   access,
 });
 
-/** A command that succeeds silently, and what it is taken to risk. */
+/** A command that succeeds silently, and its expected risks. */
 function risking(name: string, argv: readonly string[], risks: readonly Risk[]): ModuleCase {
   const text = argv.join(' ');
   return {

@@ -4,9 +4,9 @@ import type { Answer, ModuleCase } from '../../../src/sdk/testing/module-case.ts
 const ask = (path: string): string => `stat --format=%f %a %U %G %u %g %s %i %d %h %X %Y %Z -- ${path}`;
 const there = (mode = '640', owner = 'root') => `81a4 ${mode} ${owner} adm 0 0 5 12 34 1 100 200 300\n`;
 const folder = there('755').replace('81a4', '41ed');
-/** A look at what a link leads to. */
+/** The `stat` command that follows links. */
 const look = (path: string): string => ask(path).replace('stat', 'stat -L');
-/** How the file is looked at that is copied on the host. */
+/** The `stat` command for a source file on the host. */
 const source = ask('/s').replace('stat', 'stat -L');
 const gone = { code: 1, stderr: 'stat: No such file or directory\n' };
 const sum = (path: string): string => `sha256sum -- ${path}`;

@@ -7,7 +7,9 @@ const text = (name: string): string => readFileSync(new URL(`../certificates/${n
 const keyOf = (certificate: string): string =>
   new X509Certificate(certificate).publicKey.export({ type: 'spki', format: 'pem' }).toString();
 
-/** For 10.141.0.2 and node002, from 17 December 2026 to 14 December 2036; the other one signed itself. */
+/**
+ * Valid for 10.141.0.2 and node002, from 17 December 2026 to 14 December 2036. The other certificate is self-signed.
+ */
 const [own, other] = [text('member.pem'), text('other.pem')];
 const settings = ['cert-file=/e/member.pem', 'key-file=/e/member.key'];
 const good = { settings, certificate: own, authority: text('authority.pem'), publicKey: keyOf(own) };

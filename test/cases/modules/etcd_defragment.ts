@@ -16,7 +16,7 @@ const host = (answer: string | { readonly code: number; readonly stderr: string 
         [2, etcdStubsOn('node001', withSpace(1000, 100))],
         [1, etcdStubsOn('node001', withSpace(101, 100))],
       ),
-      // Metrics are read in each look, and the cluster once more by the change itself.
+      // Each check reads the metrics, and the change itself reads the cluster once more.
       ...stubSequence([1, metricsOf(withSpace(1000, 100))], [1, metricsOf(withSpace(101, 100))]),
       [defrag]: answer,
     },

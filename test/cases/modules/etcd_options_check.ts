@@ -9,7 +9,7 @@ const on = (answers: Readonly<Record<string, string | Answer>>) => ({
   node002: { answers: { [SETTINGS_COMMAND]: settings, ...answers } },
 });
 
-/** The complaints are those of etcd 3.4.23 and 3.5.16. */
+/** The error messages are those of etcd 3.4.23 and 3.5.16. */
 const LOGS = [
   '2026-12-26 21:34:15.819135 C | etcdmain: error parsing CompactionRetention: time: invalid duration "xx"',
   '{"level":"warn","msg":"failed to start etcd","error":"error parsing CompactionRetention: time: invalid duration \\"xx\\""}',

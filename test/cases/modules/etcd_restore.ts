@@ -96,7 +96,7 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    // The log that is read back afterwards is the same file here, so it can only be told that it is not settled.
+    // The stub returns the same log after the restore, so this case can only end as not-settled.
     name: 'the data of the old cluster is moved aside',
     params: { ...params, sha256: SHA },
     ...on({ [list(SPOOL)]: tree(SPOOL) }, { [wal(SPOOL)]: log('11', '22', 90) }),

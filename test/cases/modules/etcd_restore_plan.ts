@@ -35,7 +35,7 @@ const earlier = (more: Fields) => ({ record: { ...NO_RECORD, cluster_id: '22', s
 const INTERRUPTED = { finished: false, started_at: '2026-04-01T08:59:00.000Z', revision: BILLION + 40, bumped: true };
 const version = (text: string): Answers => ({ '/cm/etcdctl version': `etcdctl version: ${text}\n` });
 
-/** A cluster of etcd 3.5.16 that has lost its majority; `last`: what node003 answers differently. */
+/** A cluster of etcd 3.5.16 that has lost its majority. `last` overrides the stubs of node003. */
 function planning(name: string, params: Fields, expect: ModuleCase['expect'], last: Answers = {}): ModuleCase {
   const data = (params.data ?? dataAt(40, 0, 0)) as ReturnType<typeof dataAt>;
   const answersOf = (node: string): Answers => ({

@@ -1,4 +1,4 @@
-// What cmsh may answer, scripted; the dialogue with the practice cluster's cmsh is in test/modules/etcd/etcd_site.test.ts.
+// These cases use scripted cmsh output. test/modules/etcd/etcd_site.test.ts uses the practice cluster's cmsh.
 import type { ModuleCase } from '../../../src/sdk/testing/module-case.ts';
 
 const CMSH = 'cmsh -n -Q -q --color no --hide-events -f @input <<< ';

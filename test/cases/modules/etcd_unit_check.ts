@@ -25,7 +25,7 @@ const refused = (
   expect: { failure: { code: 'task-failed', message, hint } },
 });
 
-/** The answers of a node whose time is up before it has read etcd's log. */
+/** The stubs of a node that times out before it has read etcd's log. */
 const answersOfBusyNode = Object.fromEntries(
   Object.entries(examinationStubs({})).map(([command, output]) => [
     command,

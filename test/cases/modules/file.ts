@@ -20,7 +20,7 @@ const wipe = (path: string): Risk => ({
   access,
 });
 
-/** A directory that is to be deleted, with its names. */
+/** A directory that is to be deleted, with the names of its entries. */
 function deleted(path: string, names: string, risks: readonly Risk[]): Omit<ModuleCase, 'name'> {
   return {
     params: { path, state: 'absent' },

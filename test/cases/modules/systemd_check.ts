@@ -2,7 +2,7 @@ import type { Answer, ModuleCase } from '../../../src/sdk/testing/module-case.ts
 
 const SHOW = 'systemctl show --property=LoadState,ActiveState,SubState,MainPID,NRestarts,UnitFileState,Result -- etcd';
 
-/** What `systemctl show` prints; `pid` 0 where nothing runs. */
+/** The output of `systemctl show`. `pid` is 0 if nothing runs. */
 function shown(active: string, sub: string, pid = 0, more: { restarts?: number; file?: string; load?: string } = {}) {
   const { restarts = 0, file = 'disabled', load = 'loaded' } = more;
   return `MainPID=${pid}\nNRestarts=${restarts}\nResult=success\nLoadState=${load}\nActiveState=${active}\nSubState=${sub}\nUnitFileState=${file}\n`;

@@ -10,7 +10,7 @@ const hello = '5891b5b522d5df086d0ff0b110fbd9d21bb4fc7163af34d08286a2e846f6be03'
 const other = 'a'.repeat(64);
 const on = (answers: Record<string, string | Answer>) => ({ node001: { answers } });
 
-// `content` is what the playbook's reader gives: what the template renders to.
+// `content` is the rendered template, which quorate passes to the module.
 export const cases: readonly ModuleCase[] = [
   {
     name: 'changes nothing if the file has the rendered content',

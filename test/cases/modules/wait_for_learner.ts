@@ -13,7 +13,7 @@ const hosts = (...phases: readonly (readonly [number, FakeCluster])[]) => ({
 });
 const arrived = (megabytes: number) => ({ stdout: `-rw------- 1 0 0 ${megabytes * 1e6} Apr  1 08:30 tmp123\n` });
 const groups = { etcd: ['node001'] };
-// readStatus is asked twice in a look: once for the picture, once with the progress.
+// Each poll calls readStatus twice: once for the membership, and once for the progress.
 const twice = (n: number): number => n * 2;
 
 export const cases: readonly ModuleCase[] = [

@@ -1,4 +1,4 @@
-// TAB: what is offered, and bash itself with the script that `quorate completion bash` prints.
+// Tab completion: the candidates, and the script from `quorate completion bash` in a real bash.
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterAll, beforeAll, expect, test } from 'vitest';
@@ -97,7 +97,7 @@ test('bash completes words and files, those with spaces too', async () => {
   expect(all).toMatch(/^\[add-member\].*\[verify\].*\[check it\.yml\]/);
 });
 
-test('a shell that it does not know is refused', async () => {
+test('`quorate completion` refuses an unknown shell', async () => {
   expect(await here.quorate('completion', 'csh')).toMatchObject({
     exitCode: 2,
     stderr: expect.stringContaining('Allowed choices are bash, zsh, fish'),

@@ -45,7 +45,7 @@ describe('quorate doc', () => {
     ['replace-online-member', /Goal:.* requested members.*Platforms:\S* bcm\n.*provision_timeout/s],
     ['unfinishable', /An error is certain if.*docs\/running\.md/s],
     ['data-differ', /different hashes.*Above 256 MiB/s],
-  ])('has the exact rules of %s', async (name, rules) => {
+  ])('shows the detailed rules in the entry for %s', async (name, rules) => {
     expect((await here.quorate('doc', name, '--format', 'markdown')).stdout).toMatch(rules);
   });
 
@@ -137,7 +137,7 @@ describe('quorate doc', () => {
     [['missing.yml'], 2, /there is no file missing\.yml/],
     [['wrong.yml'], 3, /`taks` is not a keyword of a play/],
     [['stat', '--format', 'html'], 2, /Allowed choices are terminal, markdown/],
-  ])('%j ends with %i', async (words, code, says) => {
+  ])('with %j exits with %i', async (words, code, says) => {
     const { exitCode, stdout, stderr } = await doc(...words);
     expect(stderr).toMatch(says);
     expect(stdout).toBe('');
@@ -152,7 +152,7 @@ describe('an internal module', () => {
     expect(stdout).toContain('It is an internal step of the shipped playbooks.');
   });
 
-  test('is in no list', async () => {
+  test('is left out of the lists of modules', async () => {
     const { stdout } = await doc('modules');
     expect(stdout).toContain('etcdctl_member');
     expect(stdout).not.toContain('etcd_restore_plan');
@@ -175,7 +175,7 @@ test('the help of run has the common options first, then the others and the play
 });
 
 test.each(['run', 'plan'])(
-  '%s without a playbook begins with the shipped ones, and is a usage error',
+  '`quorate %s` without a playbook is a usage error that first lists the shipped playbooks',
   async command => {
     const { stdout, stderr, exitCode } = await here.quorate(command);
     expect(stderr.search(FIRST_GROUP)).toBe(0);
@@ -194,6 +194,6 @@ test('doc article has a command for each scenario, and a playbook for each secti
   expect(stdout).toMatch(/^ {2}6\.4 Promote +add-member \(wait_for_learner, etcdctl_member\)$/m);
 });
 
-test('a playbook comes before a module of Ansible with the same name', async () => {
+test('`quorate doc` prefers a playbook to an Ansible module of the same name', async () => {
   expect((await doc('snapshot', '--snippet')).said).toMatch(/^quorate run snapshot/);
 });

@@ -26,7 +26,7 @@ async function write(files: Readonly<Record<string, string>>): Promise<void> {
 
 const lint = (words: readonly string[], { cwd = folder } = {}) => quorate(['lint', ...words], cwd);
 
-/** With a text to read, as a program of its own. */
+/** Runs lint in a separate process, with `input` on stdin. */
 async function lintInput(words: readonly string[], input: string) {
   const argv = [builtProgram, 'lint', ...words];
   return await execa(process.execPath, argv, { cwd: folder, input, reject: false });
@@ -77,7 +77,7 @@ describe('the files that lint selects', () => {
     ]);
   });
 
-  test('a file that is named is checked, whatever it is', async () => {
+  test('a file that is named on the command line is always checked', async () => {
     await write(files);
     for (const paths of [['docker-compose.yml'], ['.', 'docker-compose.yml']]) {
       const { stdout } = await lint([...paths, '--format', 'json']);
@@ -161,7 +161,7 @@ describe('quorate.yml', () => {
     );
   });
 
-  test('that is wrong is one error, in every format, and nothing is checked', async () => {
+  test('that is invalid causes one error in every output format, and no file is checked', async () => {
     await write({ 'quorate.yml': 'rules: { unknown-module: off }\n', 'a.yml': BROKEN });
     const { exitCode, stderr } = await lint(['a.yml']);
     expect(stderr).toMatch(
@@ -224,7 +224,7 @@ describe('--fix', () => {
     expect((await lint(['--fix', 'a.yml'])).stdout).toBe('1 file checked: 0 errors, 0 warnings\n');
   });
 
-  test('--diff changes nothing, and is a patch', async () => {
+  test('with --diff prints a patch and changes no file', async () => {
     await write({ 'a.yml': before });
     const { exitCode, stdout } = await lint(['--diff', 'a.yml']);
     expect(stdout).toContain('--- a/a.yml\n+++ b/a.yml\n@@');

@@ -1,4 +1,5 @@
-// `quorate run --list-…` and `--syntax-check`, whole outputs. Nobody listens at the hosts' port: a host that was asked would be unreachable.
+// The complete output of `quorate run --list-…` and `--syntax-check`. Nothing listens on the hosts' port, so any
+// attempt to contact a host would fail.
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { type Site, site } from '../../support/cli.ts';
 
@@ -53,7 +54,7 @@ afterAll(() => here.remove());
 const list = (...words: string[]) => here.quorate('run', 'play.yml', ...words);
 
 describe('quorate run, instead of running,', () => {
-  test('lists tasks without inventory and inputs, what is included and the handlers too', async () => {
+  test('lists all tasks, included ones and handlers too, without needing an inventory or inputs', async () => {
     const { exitCode, stdout, stderr } = await list('--list-tasks');
     expect(stderr).toBe('');
     expect(stdout).toBe(`playbook: play.yml
@@ -116,7 +117,7 @@ describe('quorate run, instead of running,', () => {
     [['broken.yml', '--list-tags'], 3, /\[unknown-module\]/],
     [['play.yml', '--list-tasks', '--check'], 2, /'--list-tasks' cannot be used with option '-C, --check'/],
     [['play.yml', '--syntax-check', '--yes'], 2, /cannot be used with option '-y, --yes'/],
-  ])('run %j ends with %i', async (words, code, says) => {
+  ])('given %j, exits with %i', async (words, code, says) => {
     const { exitCode, stdout, said } = await here.quorate('run', ...words);
     expect(said).toMatch(says);
     expect(stdout).toBe('');

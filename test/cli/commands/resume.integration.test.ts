@@ -36,7 +36,7 @@ async function quorate(...words: string[]) {
 
 type Disturbance = (kill: (signal: NodeJS.Signals) => void, closeOutput: () => void) => void;
 
-/** Runs until its output so far fulfils `when`, then does `what` to its process; gives what it printed in all. */
+/** Runs quorate until its output matches `when`, then applies `what` to the process. Returns the whole output. */
 async function disturbed(when: RegExp, what: Disturbance, ...words: string[]) {
   const running = start(...words);
   let told = '';
@@ -55,7 +55,7 @@ async function disturbed(when: RegExp, what: Disturbance, ...words: string[]) {
   return { exitCode, signal, stdout: told };
 }
 
-/** As it is suggested: with the state directory, which is no usual one here. */
+/** The suggested command includes the state directory, because these tests do not use the default one. */
 const again = (run: string) => `QUORATE_STATE_DIR=${join(folder, 'state')} quorate resume ${run}`;
 const kill = (send: (signal: NodeJS.Signals) => void) => send('SIGKILL');
 const playbook = (text: string) => writeFile(join(folder, 'site.yml'), text);
@@ -74,7 +74,7 @@ async function journal() {
   return { run, text, lines };
 }
 
-/** Each command takes two seconds, most of them after its trace. */
+/** Each command takes two seconds, and writes to the log after half a second. */
 const ONCE = `
 - hosts: all
   params:
@@ -98,13 +98,13 @@ const ONCE = `
 const RUN = ['run', 'site.yml', '-i', 'hosts.yml', '-e', `token=${SECRET}`, '-e', 'who=me'];
 const once = () => playbook(ONCE.replaceAll('>> log', '>> FOLDER/log').replaceAll('FOLDER', folder));
 
-/** The newest run, which has to be named where there is no terminal. */
+/** The newest run. Without a terminal, `resume` needs its name. */
 const resume = async (...words: string[]) => await quorate('resume', (await runs())[0]?.run ?? '', ...words);
 
-/** As a reboot of the host does. */
+/** A reboot of the host has the same effect. */
 const loseRecords = async () => await rm(join(RECORDS, (await journal()).run), { recursive: true, maxRetries: 5 });
 
-describe('a command that has killed quorate', () => {
+describe('the resume of a run that was killed during a command', () => {
   async function killedBy(rest: string, keywords = ''): Promise<void> {
     const script = `echo ran >> log; if [ -e pid ]; then kill -KILL $(cat pid); rm pid; fi; ${rest}`;
     const wait = 'until [ -s pid ]; do sleep 0.1; done';
@@ -115,14 +115,14 @@ describe('a command that has killed quorate', () => {
     expect((await running).signal).toBe('SIGKILL');
   }
 
-  test.each(['', ', no_log: true'])('has its result from the record on the host%s', async keywords => {
+  test.each(['', ', no_log: true'])("takes the command's result from the job record on the host%s", async keywords => {
     await killedBy('echo answer$((6 * 7))', keywords);
     expect(await resume()).toMatchObject({ exitCode: 0, stdout: expect.stringContaining('answer42') });
     expect(await logged()).toBe('ran\n');
     expect(existsSync(join(RECORDS, (await journal()).run))).toBe(false);
   });
 
-  test('fails as it would have, and only the next resume retries it', async () => {
+  test('fails if the command failed, and only the next resume retries the command', async () => {
     await killedBy('exit 3');
     expect(await resume()).toMatchObject({ exitCode: 4, stdout: expect.stringContaining('ended with status 3') });
     expect(await logged()).toBe('ran\n');
@@ -130,13 +130,13 @@ describe('a command that has killed quorate', () => {
     expect(await logged()).toBe('ran\nran\n');
   });
 
-  test('is asked about on a host of etcd, whose member it may have stopped', async () => {
+  test('asks for a decision on an etcd host, because the command may have stopped the member', async () => {
     await writeFile(join(folder, 'hosts.yml'), 'etcd:\n  hosts:\n    here: { ansible_connection: local }\n');
     await killedBy('true');
     expect(await resume()).toMatchObject({ exitCode: 6, stdout: expect.stringContaining('outcome-unknown') });
   });
 
-  test('has an unknown outcome if a signal ended it', async () => {
+  test('reports an unknown outcome if a signal ended the command', async () => {
     await killedBy('kill -KILL $$');
     expect(await resume()).toMatchObject({ exitCode: 6, stdout: expect.stringContaining('outcome-unknown') });
     expect(await resume('--assume-done', 'p0.t1')).not.toMatchObject({ exitCode: 6 });
@@ -147,7 +147,7 @@ describe('a command that has killed quorate', () => {
 describe('a non-repeatable task that was interrupted on a host that has lost its job records', () => {
   test('needs a decision, which can be given on the command line and is recorded', async () => {
     await once();
-    // While it is under way on the host: its trace is there, and its end is not.
+    // The command is still running on the host: it has written to the log, but has not ended.
     const midway = (send: (signal: NodeJS.Signals) => void) => {
       const look = setInterval(async () => {
         if (!(await logged()).includes('two')) return;
@@ -218,7 +218,7 @@ describe('stopping a run', () => {
         setTimeout(() => send('SIGHUP'), 100);
       },
     ],
-    // Which it sees when it has something to write.
+    // quorate notices the closed pipe at its next write.
     ['a closed output pipe', (_, closeOutput) => closeOutput()],
   ])('by %s acts like one Ctrl-C', async (_, disturbance) => {
     await once();
@@ -383,7 +383,7 @@ test('a new run names the pending handlers of an earlier one, until a resume has
   expect((await runAgain()).stderr).toBe('');
 });
 
-test('the lock of a process that is stopped, and silent for long, is not taken from it', async () => {
+test("a suspended process keeps its run's lock, even if it has not renewed it for a long time", async () => {
   await playbook(`
 - hosts: all
   tasks:
@@ -407,7 +407,7 @@ test('the lock of a process that is stopped, and silent for long, is not taken f
   await writeFile(join(folder, 'go'), '');
   expect((await running).exitCode).toBe(0);
   expect(await logged()).toBe('began\nended\n');
-  // Nobody else has written to it.
+  // Checks that no other process has written to the journal.
   await journal();
 });
 
@@ -421,7 +421,7 @@ test("a resume waits for a run's lock from before a reboot to expire", async () 
   await writeFile(join(held, 'holder'), JSON.stringify({ ...holder, process: ['another-boot', ...others].join(':') }));
   const begunMs = Date.now();
   expect(await resume()).toMatchObject({ exitCode: 0 });
-  // It went on for 10 s after the last sign of life, which was the kill.
+  // The lock stayed valid for 10 s after the kill.
   expect(Date.now() - begunMs).toBeGreaterThan(6000);
 });
 

@@ -1,4 +1,4 @@
-// What the last line of a run says was changed.
+// The summary of changes in the last line of a run.
 import { expect, test } from 'vitest';
 import { describeChanges } from '../../../src/cli/output/changes.ts';
 import { RunProgress } from '../../../src/cli/output/run-progress.ts';

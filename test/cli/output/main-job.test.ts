@@ -30,12 +30,12 @@ async function linesOf(shown: readonly StampedEvent[]): Promise<string[]> {
   return terminal.text.trimEnd().split('\n');
 }
 
-test('everything up to the prompt fits, with the command that was typed and the two lines of the question', async () => {
+test('the output up to the confirmation prompt fits on a 24-line screen, with the command and the prompt', async () => {
   const confirmed = events.findIndex(({ type }) => type === 'confirmed');
   expect((await linesOf(events.slice(0, confirmed))).length).toBeLessThanOrEqual(24 - 3);
 });
 
-test("the phases and the summary fit, with the shell's prompt, and no line is too long", async () => {
+test("the phases and the summary fit on an 80 × 24 screen, with the shell's prompt", async () => {
   const lines = await linesOf(events);
   expect(lines.slice(-23).join('\n')).toMatch(/Check the cluster.*Add node002.*Add node003.*Verify.*done after/s);
   expect(lines.filter(line => [...line].length > 80)).toEqual([]);

@@ -66,7 +66,7 @@ Play  headnode
   test.each([
     ['does not repeat the same members', single, 1],
     ['shows members that have changed by themselves', halfWay, 2],
-  ])('a run that fails before any change %s', async (_, after, times) => {
+  ])('the output of a run that fails before any change %s', async (_, after, times) => {
     const events = [
       { type: 'membership', moment: 'before', view: single },
       PLAY,
@@ -83,7 +83,7 @@ Play  headnode
     expect(text).toContain('`when: node not in seen` is false');
   });
 
-  test('--diff keeps the changes', async () => {
+  test('with --diff, the changes of a finished phase stay visible', async () => {
     expect(await lastFrame(RUN, { patch: () => ['+voter'] })).toMatch(/● Promote it.*\n +role: voter\n +\+voter\n/);
   });
 
@@ -100,7 +100,7 @@ Play  headnode
     );
   });
 
-  test('a question comes after what the phase has told so far', async () => {
+  test('a prompt appears after the messages that its phase has produced so far', async () => {
     const { terminal, view, send } = start();
     await send(PLAY, ...step('Restore', 'Tell', { text: '9 writes will be lost' }), begun('Restore', 'Ask'));
     await view.quiet(async () => expect(terminal.text).toContain('9 writes will be lost\n'));
@@ -130,7 +130,7 @@ describe('in a log', () => {
     return lines.map(line => line.slice('00:00:00 '.length).replace(/ +/, ' '));
   }
 
-  test("there are phases, changes, texts and the user's own tasks", () => {
+  test("phases, changes, messages and the user's own tasks are all listed", () => {
     expect(logOf(RUN)).toEqual([
       'play Play [headnode]',
       'phase Check the cluster',

@@ -133,7 +133,7 @@ test.each<[string, RunEvent[], string]>([
     ],
     '\nInterrupted. Nothing more was changed.\n\nnext:\n  quorate resume r\n',
   ],
-])('%s that is stopped before a change says so, and no more', (_, begun, said) => {
+])('%s that is stopped before any change reports only that nothing was changed', (_, begun, said) => {
   const next = begun.length > 0 ? ['quorate resume r'] : [];
   const error = { code: 'interrupted', message: 'interrupted by the user' } as const;
   const end = { type: 'run-ended', outcome: 'interrupted', durationMs: 9, totals: {}, next, error } as const;
@@ -155,7 +155,7 @@ done after 9ms: nothing was changed
 `);
 });
 
-test('a run that failed says one cause, what to type, and then the details', async () => {
+test('the summary of a failed run shows one cause, the next command, and then the details', async () => {
   const failure = (host: string) => ({
     where: where('6.3 Is etcd running?', { host }),
     error: { code: 'task-failed', message: `etcd on ${host} is not active after 30 s`, hint: 'look at it' } as const,
@@ -196,7 +196,7 @@ test('a run that failed says one cause, what to type, and then the details', asy
   await expect(text.slice(text.indexOf('\nHOST') + 1)).toMatchFileSnapshot('expected/summary-failed.txt');
 });
 
-test('of many hosts, those with the same counts share a line', () => {
+test('the summary of many hosts puts hosts with equal counts on one line', () => {
   const names = Array.from({ length: 30 }, (_, i) => `node${i + 1}`);
   const totals = Object.fromEntries(names.map(host => [host, host === 'node12' ? { ...counts, failed: 7 } : counts]));
   const text = plain({ type: 'run-ended', outcome: 'done', durationMs: 1, totals, next: [] });
@@ -250,7 +250,7 @@ describe('the membership', () => {
   });
 });
 
-describe('the planned changes', () => {
+describe('the table of planned changes', () => {
   const step = { task: 't', name: '5.1 Remove node002', within: [], host: 'headnode', verdict: refuses };
 
   test('says how a refusal is overridden, within the width', async () => {
@@ -265,12 +265,12 @@ describe('the planned changes', () => {
     expect(renderPlannedChanges([step], { allowed: ['alarm'] })).toContain('to accept the risk');
   });
 
-  test('of several hosts names them, and breaks long steps where the terminal is narrow', async () => {
+  test('names the hosts if there are several, and wraps long steps in a narrow terminal', async () => {
     const long = { ...step, name: '6.3 Start node002 through the overlay kube-default-etcd-learners', host: 'other' };
     await expect(renderPlannedChanges([step, long], { columns: 80 })).toMatchFileSnapshot('expected/course-hosts.txt');
   });
 
-  test('of a cluster that could not be seen shows no numbers', () => {
+  test('shows no numbers if the cluster could not be read', () => {
     const { before: _, after: __, ...unseen } = refuses;
     const text = renderPlannedChanges([{ ...step, verdict: unseen }]);
     expect(text).not.toMatch(/^ +now /m);

@@ -10,7 +10,7 @@ const CHROMIUM = '/usr/bin/chromium';
 const missing = !existsSync(CHROMIUM);
 if (missing && process.env.CI === 'true') throw new Error('Chromium is missing: apt-get install chromium');
 
-/** Of an A4 page within its margins, in CSS pixels. */
+/** The width of an A4 page within its margins, in CSS pixels. */
 const PRINTED_WIDTH = 673;
 
 describe.skipIf(missing)('in Chromium', () => {
@@ -46,7 +46,7 @@ describe.skipIf(missing)('in Chromium', () => {
     expect(requests).toEqual([]);
   });
 
-  test('text from hosts and playbooks stays text', async () => {
+  test('the report does not interpret text from hosts and playbooks as HTML', async () => {
     const text = `"'></title></style></pre><marquee onstart="document.title = 1">&amp;<img src="http://127.0.0.1:9/">`;
     const { page, requests } = await open(await reportFullOf(text), 1000);
     expect(await page.locator('marquee, img, script').count()).toBe(0);

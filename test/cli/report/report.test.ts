@@ -10,7 +10,7 @@ describe('a run that was killed and resumed', async () => {
   const { killed, all } = await extendedWithKill();
   const report = reportFrom(all);
 
-  test('has the membership from one voter to three, with the restart that costs the quorum', () => {
+  test('gets a report that shows the growth from one voter to three, and the restart that interrupts the quorum', () => {
     const { members, states } = report.membership;
     expect(members).toEqual(['node001', 'node002', 'node003']);
     expect(states[0]).toMatchObject({ members: ['leader', 'absent', 'absent'], faultTolerance: 0 });
@@ -22,14 +22,14 @@ describe('a run that was killed and resumed', async () => {
     expect(states.map(({ caption }) => caption)).toContain('node003 is promoted');
   });
 
-  test('finds the member that restarts also if it has another name than its host', () => {
+  test("gets a report that identifies the restarted member even if its name differs from its host's", () => {
     const renamed = JSON.parse(JSON.stringify(all).replaceAll('"name":"node001"', '"name":"etcd-a"'));
     const inventory = { origin: '', hosts: [{ name: 'node001', address: '10.141.0.1' }], groups: {} };
     const { members, states } = reportFrom(renamed, { inventory }).membership;
     expect([members[0], states.find(({ isExpected }) => isExpected)?.members[0]]).toEqual(['etcd-a', 'restarts']);
   });
 
-  test('lists the interrupted change once, with its verdict and its command', () => {
+  test('gets a report that lists the interrupted change once, with its verdict and its command', () => {
     const adding = report.changes.filter(({ commands }) => commands.some(it => it.command.includes('add node002')));
     expect(adding).toMatchObject([{ outcome: 'made, as the resume found', verdicts: [{ kind: 'safe' }] }]);
   });
@@ -39,18 +39,18 @@ describe('a run that was killed and resumed', async () => {
     expect(interruptions.map(({ title }) => title.slice(0, 6))).toEqual(['Killed', 'Resume']);
   });
 
-  test('claims nothing about the interrupted change before the resume', () => {
+  test('gets a report that gives no outcome for the interrupted change before the resume', () => {
     const { outcome, changes, facts } = reportFrom(killed);
     expect([outcome, changes.at(-1)?.outcome]).toEqual(['killed', 'interrupted, outcome unknown']);
     expect(facts.map(({ label }) => label)).toEqual(expect.arrayContaining(['Last record', 'Members last seen']));
   });
 
-  test('has the checksum of each snapshot', () => {
+  test('gets a report with the checksum of each snapshot', () => {
     expect(report.snapshots[0]).toMatchObject({ use: 'taken', sha256: expect.stringMatching(/^[0-9a-f]{64}$/) });
   });
 });
 
-test('moving the data of a removed member aside is no outage', async () => {
+test("the report does not count moving a removed member's data aside as an outage", async () => {
   const { events } = await runOn(await memoryCluster({ voters: 3 }), 'migrate-member', {
     from: 'node003',
     to: 'node004',
@@ -73,20 +73,20 @@ describe('stopping the only voter', () => {
   });
 });
 
-test('a task with no_log leaves no command', async () => {
+test('the report omits the command of a task with no_log', async () => {
   const playbook =
     '- hosts: headnode\n  tasks:\n    - etcd_snapshot: { directory: /cm/shared/backup }\n      no_log: true\n';
   const { events } = await runOn(await memoryCluster({ voters: 3 }), playbook);
   expect(reportFrom(events).changes).toMatchObject([{ commands: [], outcome: 'made' }]);
 });
 
-test('in Markdown, text forms no link, tag, cell or heading', async () => {
+test('the Markdown report escapes text that would form a link, tag, cell or heading', async () => {
   const text = markdownReport(await reportFullOf('[a](b) <img> | *c* `d`\n# e'));
   expect(text).toContain('\\[a\\](b) \\<img\\> \\| \\*c\\* \\`d\\`');
   expect(text).not.toMatch(/\[a\]|<img>|\*c\*|`d`|^\\?# e/m);
 });
 
-test('a page is not written under the name of a PDF', async () => {
+test('`quorate report` refuses to write HTML to a file named .pdf', async () => {
   const here = await site({});
   try {
     const { exitCode, stderr } = await here.quorate('report', 'last', '--output', 'CHG-1.pdf');
@@ -97,25 +97,28 @@ test('a page is not written under the name of a PDF', async () => {
   }
 });
 
-test.each(globSync('test/compatibility/releases/*/runs/*/journal.jsonl'))('%s gives a report', async path => {
-  const journal = readFileSync(path, 'utf8');
-  const here = await site({ 'state/runs/old/journal.jsonl': journal });
-  try {
-    expect((await here.quorate('report', 'last', '--output', 'report.html')).exitCode).toBe(0);
-    const page = readFileSync(`${here.folder}/report.html`, 'utf8');
-    const { stdout } = await here.quorate('report', 'old');
-    expect(page).toMatch(/^<!doctype html>/);
-    expect(stdout).toMatch(/^## /);
-    for (const text of [page, stdout]) {
-      expect(text).not.toMatch(/undefined|NaN|\[object/);
-      for (const [, sha256 = ''] of journal.matchAll(/"sha256":"(\w+)"/g)) expect(text).toContain(sha256);
+test.each(globSync('test/compatibility/releases/*/runs/*/journal.jsonl'))(
+  '`quorate report` renders the released journal %s as HTML and Markdown',
+  async path => {
+    const journal = readFileSync(path, 'utf8');
+    const here = await site({ 'state/runs/old/journal.jsonl': journal });
+    try {
+      expect((await here.quorate('report', 'last', '--output', 'report.html')).exitCode).toBe(0);
+      const page = readFileSync(`${here.folder}/report.html`, 'utf8');
+      const { stdout } = await here.quorate('report', 'old');
+      expect(page).toMatch(/^<!doctype html>/);
+      expect(stdout).toMatch(/^## /);
+      for (const text of [page, stdout]) {
+        expect(text).not.toMatch(/undefined|NaN|\[object/);
+        for (const [, sha256 = ''] of journal.matchAll(/"sha256":"(\w+)"/g)) expect(text).toContain(sha256);
+      }
+      expect(await here.quorate('report', 'old', '--output', 'no/such/folder')).toMatchObject({
+        exitCode: 4,
+        stderr: "quorate: no/such/folder can't be written: its folder does not exist",
+      });
+      expect((await here.quorate('report', 'old', '--output', '.')).stderr).toContain('it is a folder');
+    } finally {
+      await here.remove();
     }
-    expect(await here.quorate('report', 'old', '--output', 'no/such/folder')).toMatchObject({
-      exitCode: 4,
-      stderr: "quorate: no/such/folder can't be written: its folder does not exist",
-    });
-    expect((await here.quorate('report', 'old', '--output', '.')).stderr).toContain('it is a folder');
-  } finally {
-    await here.remove();
-  }
-});
+  },
+);

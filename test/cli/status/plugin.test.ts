@@ -3,7 +3,7 @@ import { runAsPlugin } from '../../../src/cli/status/plugin.ts';
 import { Failure } from '../../../src/core/failure.ts';
 import type { Io } from '../../../src/io/io.ts';
 
-/** Its clock lets a wait end only when the test says so. */
+/** A wait on this clock ends only when the test ends it. */
 function plugin(check: Parameters<typeof runAsPlugin>[2], limitS?: number) {
   const lines: string[] = [];
   const waits: number[] = [];
@@ -38,10 +38,13 @@ test('the monitoring plugin passes on the output and exit code of a check that e
   expect([await code, lines, waits]).toEqual([2, ['ETCD CRITICAL - down\n'], [50_000]]);
 });
 
-test.each([new TypeError('a bug'), new Failure('task-failed', 'a bug')])('%s is UNKNOWN, not WARNING', async error => {
-  const { code, lines } = plugin(() => Promise.reject(error));
-  expect([await code, lines]).toEqual([3, ['ETCD UNKNOWN - quorate failed: a bug\n']]);
-});
+test.each([new TypeError('a bug'), new Failure('task-failed', 'a bug')])(
+  'the monitoring plugin reports %s as UNKNOWN, not WARNING',
+  async error => {
+    const { code, lines } = plugin(() => Promise.reject(error));
+    expect([await code, lines]).toEqual([3, ['ETCD UNKNOWN - quorate failed: a bug\n']]);
+  },
+);
 
 test('a check that hangs is stopped at the limit, and prints nothing afterwards', async () => {
   const { code, lines, waits, endWait } = plugin(async (io, over) => {

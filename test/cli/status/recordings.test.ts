@@ -23,7 +23,7 @@ function edited(text: string, edit: (file) => unknown): string {
   return JSON.stringify(file);
 }
 
-test('a recording gives the report and the exit code of its cluster, and says how old it is', async () => {
+test("`status --from` gives the report and exit code of the recorded cluster, and the recording's age", async () => {
   const { exitCode, stdout, stderr } = await statusFrom(`\uFEFF${MASKED.replace('\n', '\r\n')}`);
   expect(exitCode).toBe(4);
   expect(stdout).toContain('[unit-masked, ');
@@ -41,13 +41,13 @@ test.each([
     edited(MASKED, ({ cluster }) => Object.assign(cluster.paths, { value: 7 })),
     'damaged',
   ],
-])('a file that %s gets one error', async (_, text, why) => {
+])('`status --from` reports one error for a file that %s', async (_, text, why) => {
   const { exitCode, stdout, stderr } = await statusFrom(text);
   expect({ exitCode, stdout }).toEqual({ exitCode: 3, stdout: '' });
   expect(stderr).toMatch(new RegExp(`^error: .*${why}.*\\n  → .*$`));
 });
 
-test('a fact that the file lacks makes its check incomplete, and one of a later release is ignored', () => {
+test('a fact that a recording lacks makes its check incomplete, and a fact from a later release is ignored', () => {
   const text = edited(MASKED, ({ cluster }) => Object.assign(cluster, { lock: undefined, weather: { value: 'fine' } }));
   expect(reportOfText(text).checks).toContainEqual({
     name: 'runs',
@@ -56,7 +56,7 @@ test('a fact that the file lacks makes its check incomplete, and one of a later 
   });
 });
 
-test('a command line in the file is never given as advice', () => {
+test('status never advises a command line that is stored in a recording', () => {
   const forged = edited(recordingText('the alarm stays after the quota was raised'), ({ cluster }) =>
     Object.assign(cluster.disarmCommand, { value: 'rm -rf /' }),
   );
@@ -94,7 +94,7 @@ test('the stored remedy for a role that comes from a category is replaced when t
   );
 });
 
-test('text in the file cannot control the terminal', async () => {
+test('text in a recording cannot control the terminal', async () => {
   const inName = await statusFrom(MASKED.replaceAll('node002', 'node002\\u001b[2J'));
   expect(inName.stderr).toContain('node002');
   const inMember = await statusFrom(MASKED.replaceAll('etcd2', 'forged\\u001b[2J'));
@@ -110,7 +110,7 @@ function slotsIn(value, found = []) {
   return found;
 }
 
-test('a value of any type in any place gives a report or the reason why there is none', () => {
+test('a recording with a value of any type in any field yields a report or a clear error', () => {
   const random = randomFrom(73);
   const texts = ['a power cut damages a log', 'a member with a closed peer port'].map(recordingText);
   for (let trial = 0; trial < 150; trial += 1) {

@@ -77,14 +77,14 @@ test('for a healthy cluster, status says that all is well and lists its checks',
   );
 });
 
-test('every advised command repeats what differs from the defaults', () => {
+test('every command that status advises repeats the options that differ from the defaults', () => {
   const inputs = { inventory: 'my hosts.yml', cluster: bcmCluster('second') };
   expect(statusReport(after(spared('node003')), inputs, NOW_MS).advice.command).toBe(
     "quorate run extend-to-three -i 'my hosts.yml' -e nodes=node001,node002,node003 -e etcd_cluster=second",
   );
 });
 
-test('where something else starts etcd, no playbook that would start it is advised', () => {
+test('status advises no playbook that starts etcd if another supervisor starts it', () => {
   const cluster = { ...bcmCluster('etcd'), platform: 'external' } as const;
   expect(statusReport(after(silenced('node003')), { cluster }, NOW_MS).advice).toMatchObject({
     command: null,
@@ -119,7 +119,7 @@ test('the published schema describes every report', () => {
   expect(validate({ ...statusAfter(), impact: 'fine' })).toBe(false);
 });
 
-describe('for monitoring', () => {
+describe('the monitoring formats of status', () => {
   test.each([
     [0, 'OK - all is well', all()],
     [1, 'WARNING - clients can read and write; 1 of 3 voters may fail; the schedule', scheduled({ isActive: false })],
@@ -161,7 +161,7 @@ test.each([[['node003']], [['node002', 'node003']]])(
   },
 );
 
-test('the command for another cluster has the inventory and the login', () => {
+test('the command that status suggests for another cluster includes the inventory and login options', () => {
   const report = statusAfter(facts({ otherClusters: ['events'] }));
   expect(renderStatus(report, undefined, false, 80, { inventory: 'hosts.ini', login: ['--become'] })).toContain(
     'another etcd cluster: quorate status -i hosts.ini --become --etcd-cluster events\n',

@@ -19,7 +19,7 @@ const module = {
   }),
 };
 
-describe('converts like Ansible', () => {
+describe('parameters are converted as in Ansible', () => {
   test.each<[string, Json, Json]>([
     ['text', 5, '5'],
     ['text', true, 'True'],
@@ -46,7 +46,7 @@ describe('converts like Ansible', () => {
     expect(given).toEqual({ [name]: converted });
   });
 
-  test('an alias becomes the parameter, and null leaves it out', () => {
+  test("an alias is replaced by the parameter's name, and a null parameter is dropped", () => {
     const given = { dest: '/a', text: null };
     convertParameters(module, given);
     expect(given).toEqual({ path: '/a' });

@@ -31,7 +31,7 @@ test.each([
   expect(await absolutePath(written, host)).toBe(absolute);
 });
 
-test('a user that is created during the run has a home from then on', async () => {
+test('the home directory of a user that is created during the run can be resolved afterwards', async () => {
   const node001 = { answers: { ...answers, 'getent passwd ann': { code: 2, stdout: '' } } };
   const { host } = scriptedHost({ name: 'paths', params: {}, hosts: { node001 }, expect: {} });
   expect(await absolutePath('~ann/x', host)).toBe('/srv/~ann/x');

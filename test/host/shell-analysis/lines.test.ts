@@ -8,7 +8,7 @@ const sections = readFileSync(new URL('lines.txt', import.meta.url), 'utf8')
   .split(/^## /m)
   .slice(1);
 
-/** A section's lines: what is expected, and the command. */
+/** Each line of a section has the expected result and the command. */
 function linesOf(section: string): readonly (readonly [wanted: string, command: string])[] {
   return [...section.matchAll(/^(\S.*?) {2,}(\S.*)$/gm)].map(([, wanted = '', command = '']) => [wanted, command]);
 }
@@ -34,7 +34,7 @@ function meaning({ effects, isReadOnly, changes, opaque }: CommandLine): string 
   return changes ? (opaque ? 'changes' : 'harmless') : 'unknown';
 }
 
-describe('command lines', () => {
+describe('the shell analysis classifies command lines', () => {
   for (const section of sections) {
     test.each(linesOf(section))(`${section.split('\n', 1)[0]}: %s: %s`, (wanted, command) => {
       expect(meaning(readCommandLine(wordsOf(command)))).toBe(wanted);
@@ -59,7 +59,7 @@ describe("the analysis uses a command's directory and input", () => {
   });
 });
 
-// A text that a stranger wrote must not stop a lint: each of these was a way to take time that grows faster than the text.
+// Untrusted input must not stall lint. Each of these fragments once took more than linear time.
 test.each([
   '$(',
   '(',
@@ -76,6 +76,6 @@ test.each([
   'ssh a ',
   '\u{E000}',
   '\v',
-])('a long text of %j is read', piece => {
+])('readCommandLine handles 3,000 repetitions of %j', piece => {
   expect(readCommandLine(['sh', '-c', piece.repeat(3000)]).commands.length).toBeGreaterThanOrEqual(0);
 });

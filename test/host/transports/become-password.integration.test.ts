@@ -6,7 +6,7 @@ import { siteWithFakeSsh } from '../../support/ansible-site.ts';
 
 const PASSWORD = "it's $wordfish";
 
-/** As sudo(8) has it: `-n` fails where a password is needed, and `-S` reads one line for each of three attempts. */
+/** As in sudo(8), `-n` fails if a password is needed, and `-S` reads one line for each of three attempts. */
 const SUDO = `#!/bin/sh
 folder=$(dirname "$0")
 echo "$*" >> "$folder/calls"
@@ -57,7 +57,7 @@ test.each([
   expect({ exitCode, leaks }, said).toEqual({ exitCode: 0, leaks: '' });
 });
 
-test('a wrong password is tried once', async () => {
+test('a wrong sudo password is tried only once', async () => {
   const { exitCode, said, failures } = await runWith(
     { typed: 'another' },
     '-l',
@@ -69,7 +69,7 @@ test('a wrong password is tried once', async () => {
   expect(said).toContain('sudo on web1 does not accept the password');
 });
 
-test('-K without a terminal says what to type', async () => {
+test('-K without a terminal fails with a hint', async () => {
   const { exitCode, stderr } = await runWith({}, '-K');
   expect(exitCode).toBe(3);
   expect(stderr).toContain('--become-password-file FILE');

@@ -46,7 +46,7 @@ describe.skipIf(sudoMissing)('as another user', () => {
   });
 
   test('a user without sudo rights gets become-failed with the reason, and no password prompt', async () => {
-    // sudo, called by somebody to whom nothing is allowed.
+    // The wrapper calls sudo as a user without sudo rights.
     const folder = await mkdtemp(join(tmpdir(), 'quorate-sudo-'));
     try {
       await chmod(folder, 0o755);

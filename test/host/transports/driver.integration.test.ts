@@ -13,7 +13,7 @@ const isBegun = (records: string, id: string) =>
     .poll(() => statSync(`${records}/${id}.pid`, { throwIfNoEntry: false })?.size, { timeout: 20_000 })
     .toBeTruthy();
 
-describe('the driver', () => {
+describe('the shell driver on a host', () => {
   const run = runName('driver');
   const channels: Channel[] = [];
   const open = async () => {
@@ -64,7 +64,7 @@ describe('the driver', () => {
     expect(await channel.request('run j1 0 printenv PATH')).toMatchObject({ code: 0, stdout });
   });
 
-  test('reads the input of a job that it does not begin', async () => {
+  test('consumes the input of a job that it does not start', async () => {
     const channel = await open();
     await channel.request('end j1');
     expect(await channel.request('run j1 9 cat', Buffer.from('run j 0 x'))).toEqual({ state: 'never' });
@@ -82,7 +82,7 @@ describe('the driver', () => {
     expect(await ender.request('end j1')).toEqual({ state: 'ended' });
   });
 
-  test('does not run what was cut off in its input', async () => {
+  test('does not run a request whose input was truncated', async () => {
     const start = (command: string) => startChild('sh', ['-c', command], process.env);
     let stdin: NodeJS.WritableStream | undefined;
     const cut = await Channel.open(
@@ -137,7 +137,7 @@ describe('the driver', () => {
       code: 'command-failed',
     });
     expect(channel.usable).toBe(false);
-    // Removes what the other one can't any more.
+    // A new channel cleans up the records that the broken one cannot remove.
     await open();
   });
 
@@ -153,7 +153,7 @@ describe('the driver', () => {
     const isAnswered = (channel: Channel) => channel.request('settle j0').then(Boolean, () => false);
     afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
-    test('names the runs that have records there', async () => {
+    test('lists the runs that have job records on the host', async () => {
       expect((await open()).others).not.toContain(dead);
       await openDead();
       expect((await open()).others).toContain(dead);
@@ -215,7 +215,7 @@ describe('the driver', () => {
     await answer;
   });
 
-  test('that lacks a tool says which', async () => {
+  test('names a required tool that the host lacks', async () => {
     const start = (command: string) => startChild('/bin/sh', ['-c', command], { PATH: bin });
     const failure = await Channel.open(start, { run, host: 'h' }, 500, realClock).catch((e: unknown) => e);
     expect(failure).toMatchObject({ code: 1, message: 'it has no timeout' });

@@ -41,6 +41,6 @@ test('if the host stays too busy, the error says that the job was not ended', as
   expect(await interruptJob([tooSlow, tooSlow])).toEqual({ logins: 3, ...notEnded });
 });
 
-test('a host that is down is not tried again', async () => {
+test('the login that ends a job is not retried if the host is down', async () => {
   expect(await interruptJob([new Unreachable('node001', 'it is off')])).toEqual({ logins: 2, ...notEnded });
 });

@@ -12,7 +12,7 @@ const READY = 'quorate-channel ready x/1/1\n';
 const MIB = 2 ** 20;
 
 interface Attack {
-  /** What it says before it is asked. */
+  /** The output that the host sends before any request. */
   readonly greeting?: string | Iterable<string | Buffer>;
   /** Its answer to each request. */
   readonly answer?: (id: string) => string | Iterable<string | Buffer>;
@@ -37,7 +37,7 @@ function drainedOrClosed(stream: PassThrough): Promise<void> {
   });
 }
 
-/** A host that is nothing but what it says. It says no more than is read. */
+/** A fake host with scripted output, which it produces only as fast as it is read. */
 function fakeHost({ greeting = READY, answer = lines('hello') }: Attack): Child {
   const [stdin, stdout] = [new PassThrough(), new PassThrough()];
   const { promise, resolve } = Promise.withResolvers<{ code: undefined; stderr: string }>();
@@ -70,7 +70,7 @@ function fakeHost({ greeting = READY, answer = lines('hello') }: Attack): Child 
 async function work(attack: Attack, read: (host: Jobs, signal: AbortSignal) => Promise<unknown>): Promise<unknown> {
   const open = () =>
     Channel.open(() => fakeHost(attack), { run: 'r', host: 'h' }, 100, realClock).catch((error: unknown) => {
-      // As every transport does.
+      // Every real transport does this too.
       throw error instanceof NoDriver ? new Unreachable('node001', error.message) : error;
     });
   const host = new Jobs({ host: 'node001', clock: realClock, reconnectMs: 0, open });
@@ -125,7 +125,7 @@ test.each<[string, Attack, typeof command | typeof file, RegExp]>([
   ],
   ['sends what is not packed', { answer: packed('5', Buffer.from('hello')) }, file, /came damaged/],
   ['sends half of a packed file', { answer: packed('5', zeros.subarray(0, 1000)) }, file, /came damaged/],
-])('a host that %s fails alone', async (_, attack, read, why) => {
+])('a host that %s fails only its own task', async (_, attack, read, why) => {
   const error = await work(attack, read).then(
     () => undefined,
     (thrown: unknown) => thrown,

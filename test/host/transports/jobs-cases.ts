@@ -17,11 +17,11 @@ if [ "$name" = timeout ]; then supervisor=$(parent "$PPID"); fi
 driver=$(parent "$supervisor"); carrier=$(parent "$driver")
 `;
 
-/** Where the driver keeps its records. */
+/** The folder of the driver's job records. */
 export const RECORDS =
   existsSync('/run') && process.getuid?.() === 0 ? '/run/quorate' : `/tmp/quorate-${process.getuid?.()}`;
 
-/** What every transport must do; one way to open each. */
+/** The tests that every transport must pass, given a function that opens it. */
 export function jobsCases(name: string, run: string, open: (host: string) => Promise<Connection>): void {
   let connection: Connection;
   let directory: string;
@@ -42,7 +42,7 @@ export function jobsCases(name: string, run: string, open: (host: string) => Pro
     return { id: `${name}-${count}`, argv, signal: new AbortController().signal, ...more };
   };
   const sh = (script: string, more: Partial<Job> = {}) => job(['sh', '-c', script], more);
-  /** True once a job has written there: the file is there a moment before its text. */
+  /** True once a job has written to the file, which exists a moment before it has contents. */
   const isWritten = (file: string) => existsSync(file) && readFileSync(file, 'utf8') !== '';
   const eventually = async (condition: () => boolean) => {
     for (let i = 0; i < 100 && !condition(); i += 1) await new Promise(resolve => setTimeout(resolve, 50));
@@ -71,7 +71,7 @@ export function jobsCases(name: string, run: string, open: (host: string) => Pro
       expect(outs.map(({ stdout }) => Number(stdout))).toEqual(numbers);
     });
 
-    test('are all stopped behind one that hangs', async () => {
+    test('are all stopped if an earlier read hangs', async () => {
       const stop = new AbortController();
       const file = join(directory, 'pipelined');
       const ends = Promise.allSettled(all(() => `echo began > ${file}; exec sleep 600`, { signal: stop.signal }));
@@ -82,13 +82,13 @@ export function jobsCases(name: string, run: string, open: (host: string) => Pro
   });
 
   describe('commands', () => {
-    test('give status, stdout and stderr apart', async () => {
+    test('return their exit status, stdout and stderr separately', async () => {
       const out = await connection.execute(sh('echo out; echo err >&2; sleep 0.1; exit 255'));
       expect(out).toMatchObject({ code: 255, stdout: 'out\n', stderr: 'err\n' });
       expect(out.durationMs).toBeGreaterThanOrEqual(100);
     });
 
-    test('take arguments as they are', async () => {
+    test('receive their arguments unchanged', async () => {
       const args = [
         '',
         ' ',
@@ -136,23 +136,23 @@ export function jobsCases(name: string, run: string, open: (host: string) => Pro
         }),
       );
       expect(out.stdout).toBe(`C|1 '2'\n3|3|\n${directory}\n0022\n`);
-      // Only `env` could pass it on, on whose command line everybody would read the value.
+      // Only `env` could pass this variable on, and its command line would expose the value.
       const odd = job(['env'], { environment: { 'my.token': 'swordfish' } });
       await expect(connection.execute(odd)).rejects.toMatchObject({ code: 'invalid-value' });
       expect(await connection.execute(sh('pwd', { cwd: '/no/such' }))).toMatchObject({ code: 125, stdout: '' });
     });
 
-    test('that do not exist end with 127', async () => {
+    test('that do not exist exit with 127', async () => {
       const out = await connection.execute(job(['no-such-command-at-all']));
       expect(out.code).toBe(127);
       expect(out.stderr).toContain('no-such-command-at-all');
     });
 
-    test('tell the signal that ended them', async () => {
+    test('report the signal that ended them', async () => {
       expect((await connection.execute(sh('kill -KILL $$'))).code).toBe(137);
     });
 
-    test('print 10 MB, and bytes that are no text', async () => {
+    test('can print 10 MB, and binary data', async () => {
       const out = await connection.execute(sh('head -c 10000000 /dev/zero | tr "\\0" x; echo; echo end'));
       expect(out.stdout.length).toBe(10_000_005);
       expect(out.stdout.endsWith('x\nend\n')).toBe(true);
@@ -165,7 +165,7 @@ export function jobsCases(name: string, run: string, open: (host: string) => Pro
       process.kill(Number(out.stdout));
     });
 
-    test('run side by side, more of them than there are channels', async () => {
+    test('run concurrently, even if they outnumber the channels', async () => {
       const all = Array.from({ length: 12 }, (_, i) => connection.execute(sh(`sleep 0.2; echo ${i}`)));
       const outs = await Promise.all(all);
       expect(outs.map(o => o.stdout)).toEqual(Array.from({ length: 12 }, (_, i) => `${i}\n`));
@@ -178,8 +178,8 @@ export function jobsCases(name: string, run: string, open: (host: string) => Pro
     });
   });
 
-  describe('stopping', () => {
-    test('a time limit ends the whole group', async () => {
+  describe('stopping a job', () => {
+    test('a timeout kills the whole process group', async () => {
       const pids = join(directory, 'limit');
       const limited = sh(`sleep 60 & echo $! > ${pids}; sleep 60`, { timeoutMs: 1_500 });
       const failure = await connection.execute(limited).catch((e: unknown) => e);
@@ -187,7 +187,7 @@ export function jobsCases(name: string, run: string, open: (host: string) => Pro
       expect(await eventually(() => !isAlive(readFileSync(pids, 'utf8')))).toBe(true);
     });
 
-    test('cancelling ends the whole group, with KILL where TERM is ignored', async () => {
+    test('cancelling kills the whole process group, with SIGKILL if SIGTERM is ignored', async () => {
       const pids = join(directory, 'cancel');
       const stop = new AbortController();
       // A connection of its own, so that the record is not forgotten meanwhile.
@@ -212,7 +212,7 @@ export function jobsCases(name: string, run: string, open: (host: string) => Pro
   });
 
   describe('a broken channel', () => {
-    test('does not lose the answer of a job that goes on', async () => {
+    test('does not lose the result of a job that keeps running', async () => {
       const out = await connection.execute(sh(`${ANCESTORS} kill -KILL "$driver"; sleep 0.7; echo survived; exit 7`));
       expect(out).toMatchObject({ code: 7, stdout: 'survived\n' });
     });
@@ -237,7 +237,7 @@ export function jobsCases(name: string, run: string, open: (host: string) => Pro
     });
   });
 
-  test('an answer whose record was removed is lost, and nothing is run again', async () => {
+  test('a job whose record was removed is reported as lost, and is not run again', async () => {
     const file = join(directory, 'once-only');
     const gone = sh(`${ANCESTORS} echo x >> ${file}; rm -rf ${records}/here; kill -KILL "$driver"; sleep 0.3`);
     await expect(connection.execute(gone)).rejects.toMatchObject({ code: 'answer-lost' });
@@ -302,13 +302,13 @@ export function jobsCases(name: string, run: string, open: (host: string) => Pro
     expect(await eventually(() => !isAlive(pid))).toBe(true);
     const status = () => globSync(join(records, 'changing', 'p0.t1.do-x-1.status'));
     expect(await eventually(() => status().length === 1)).toBe(true);
-    // A shell that heard of the end now would have removed them by then.
+    // If the shell had been told to close, it would have removed the records within this time.
     await sleep(500);
     expect(status()).toHaveLength(1);
     await rm(join(records, 'changing'), { recursive: true, force: true });
   });
 
-  test('closing removes the records of the run', async () => {
+  test('closing a connection removes the job records of the run', async () => {
     const other = await open('there');
     await other.execute(job(['true']));
     expect(existsSync(records)).toBe(true);

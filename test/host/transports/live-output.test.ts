@@ -8,9 +8,9 @@ test.each([
   ['one\ntwo\nhal', 'two'],
   ['one\n\n  \n', 'one'],
   ['10 %\r20 %\r30', '20 %'],
-  // What was cut off at its beginning is no whole line either.
+  // A line whose beginning was cut off is not complete either.
   [`${'x'.repeat(1999)}\n`, undefined],
   [`${'x'.repeat(1990)}\nwhole\nha`, 'whole'],
-])('of %j the last whole line is %j', (tail, line) => {
+])('the last complete line of the output %j is %j', (tail, line) => {
   expect(lastWholeLine(tail)).toBe(line);
 });

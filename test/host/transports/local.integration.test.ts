@@ -13,13 +13,13 @@ import { jobsCases, RECORDS } from './jobs-cases.ts';
 
 const environment: NodeJS.ProcessEnv = { ...process.env, ETCDCTL_CERT: 'must not get through' };
 
-// `sh` is dash on Debian and bash on Red Hat, and they differ where the driver is delicate.
-describe.each(['dash', 'bash'])('local, where sh is %s', shell => {
+// `sh` is dash on Debian and bash on Red Hat, and they differ in details on which the driver depends.
+describe.each(['dash', 'bash'])('the local transport, with %s as sh', shell => {
   const run = runName(shell);
   const bin = mkdtempSync('/tmp/quorate-test-bin-');
   symlinkSync(`/bin/${shell}`, join(bin, 'sh'));
   afterAll(() => {
-    // Of a job that was left alone, too.
+    // This also removes the records of a job that was left running.
     for (const folder of [bin, join(RECORDS, run)]) rmSync(folder, { recursive: true, force: true });
   });
   const where = { ...environment, PATH: `${bin}:${environment.PATH}` };

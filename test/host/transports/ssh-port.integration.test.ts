@@ -30,7 +30,7 @@ async function asked(configuration: string, port: 'open' | 'closed', connection:
   });
 }
 
-test('a host takes connections for ssh if its port is open', async () => {
+test('a host counts as accepting ssh connections if its port is open', async () => {
   expect(await asked('direct', 'open')).toBe(true);
   expect(await asked('direct', 'closed')).toBe(false);
 });
@@ -49,6 +49,6 @@ test("the port test respects a jump host in the inventory's ssh arguments", asyn
   expect(await takesSshConnections(host, withConfiguration('direct'))).toBe(true);
 });
 
-test('a port that refuses the connection is not silent', async () => {
+test('isSshPortSilent returns false for a port that refuses the connection', async () => {
   expect(await isSshPortSilent({ ...closed, port: server.address().port }, withConfiguration('direct'))).toBe(false);
 });

@@ -20,7 +20,7 @@ describe.skipIf(sshdMissing)('ssh', () => {
   });
   afterAll(() => {
     sshd?.stop();
-    // Of the host that went away, so that its connection could not remove it.
+    // The connection to the host that went down could not remove these records.
     rmSync(`${RECORDS}/${run}-gone`, { recursive: true, force: true });
   });
 
@@ -100,7 +100,7 @@ describe.skipIf(sshdMissing)('ssh', () => {
         job(['sh', '-c', 'echo "$1"; cat; exit 3', 'sh', "it's\n"], { input: 'in' }),
       );
       expect(out).toMatchObject({ code: 3, stdout: "it's\n\nin", stderr: '' });
-      // On neither machine does a command line have what is secret.
+      // The secret must not appear in a command line on either machine.
       const processes = 'echo "$TOKEN"; cat /proc/[0-9]*/cmdline 2> /dev/null';
       const TOKEN = `${run}-secret\n1`;
       const seen = await connection.execute(job(['sh', '-c', processes], { environment: { TOKEN } }));

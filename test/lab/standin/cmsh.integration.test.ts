@@ -1,4 +1,4 @@
-// cmsh as a process: how it is called, what goes to which stream, and that processes don't step on each other.
+// Tests cmsh as a process: its options, its output streams, and concurrent use.
 import { execFile } from 'node:child_process';
 import { chmodSync, existsSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -46,7 +46,7 @@ function run(argv: readonly string[], input = ''): Promise<Ended> {
 
 const cmsh = (argv: readonly string[], input = '') => run([CMSH, '--spool', spool, '-n', ...argv], input);
 
-it('runs -c, -f and standard input, which alone is echoed', async () => {
+it('the simulated cmsh runs commands from -c, -f and stdin, and echoes only those from stdin', async () => {
   const file = join(spool, 'commands');
   writeFileSync(file, 'device\nget node001 ip\n');
   const expected = { status: 0, out: '10.141.0.1\n', err: '' };
@@ -58,13 +58,13 @@ it('runs -c, -f and standard input, which alone is echoed', async () => {
   });
 });
 
-it('reports a missing script file without a stack trace', async () => {
+it('the simulated cmsh reports a missing script file without a stack trace', async () => {
   const { status, out, err } = await cmsh(['-f', join(spool, 'none')]);
   expect({ status, out }).toEqual({ status: 1, out: '' });
   expect(err).toMatch(/^cmsh: ENOENT: .*none'\n$/);
 });
 
-it('exits with 1 after an error, but with 0 in the lax profile if a later command succeeds', async () => {
+it('the simulated cmsh exits with 1 after an error, but with 0 in the lax profile if a later command succeeds', async () => {
   const script = 'configurationoverlay; use x; get kube-default-etcd priority';
   const message = "Unable to find ConfigurationOverlay 'x' (type 'list' to get a list)\n";
   expect(await cmsh(['-c', script])).toEqual({ status: 1, out: '500\n', err: message });
@@ -78,7 +78,7 @@ it.each([
   ['by fault', (): void => save({ ...load(), faults: { ...load().faults, notConnected: true } }), []],
   ['where there is no CMDaemon', (): void => rmSync(join(spool, 'state.json')), []],
   ['to another host', (): void => undefined, ['elsewhere:8081']],
-])('says that it is not connected: %s', async (_, prepare, more) => {
+])('the simulated cmsh reports that it is not connected: %s', async (_, prepare, more) => {
   prepare();
   expect(await cmsh(['-c', 'device list', ...more])).toEqual({
     status: 1,
@@ -95,7 +95,7 @@ it('the fault eventsInOutput mixes events into the output despite --hide-events'
   );
 });
 
-it('loses no commit of several processes at once', async () => {
+it('the simulated cmsh loses no commit of concurrent processes', async () => {
   const properties = ['priority 510', 'nodes node001', 'categories default', 'allheadnodes yes', 'revision r'];
   const ended = await Promise.all(
     properties.map(property => cmsh(['-c', `configurationoverlay use kube-default-etcd; set ${property}; commit`])),
@@ -117,7 +117,7 @@ it('a commit keeps the state file private, and leaves no lock file', async () =>
   expect(existsSync(join(spool, 'state.json.lock'))).toBe(false);
 });
 
-it('refuses unknown options and settings', async () => {
+it('the simulated cmsh refuses unknown options and settings', async () => {
   expect(await cmsh(['-j'])).toEqual({ status: 1, out: 'Illegal option: j\n', err: '' });
   const state = join(spool, 'state.json');
   expect(await run([CMDAEMON, '--state', state, '--set', 'fault.x=1'])).toMatchObject({ status: 2, out: '' });

@@ -9,7 +9,7 @@ import { type VarsFolders, varsBeside } from '../../../src/language/inventory/va
 import { Findings } from '../../../src/language/syntax/findings.ts';
 import { validators } from '../../support/playbook-world.ts';
 
-// What ansible-core makes of each inventory was written down by scripts/record-inventories.ts; each file names the version.
+// scripts/record-inventories.ts recorded how ansible-core reads each inventory. Each file names the version.
 const folder = 'test/cases/inventories';
 const names = (await readdir(folder)).toSorted();
 

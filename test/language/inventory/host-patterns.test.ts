@@ -5,7 +5,7 @@ import { inventory } from '../../support/playbook-world.ts';
 
 const all = 'headnode node001 node002 node003 node004 node005';
 
-// pattern → hosts · what matches nothing
+// Each row reads: pattern → selected hosts · parts that match nothing
 const patterns: readonly (readonly [pattern: string, hosts: string, unmatched?: string])[] = [
   ['all', all],
   ['*', all],
@@ -61,7 +61,7 @@ const patterns: readonly (readonly [pattern: string, hosts: string, unmatched?: 
 ];
 
 test.each(patterns.map(([pattern, hosts, unmatched = '']) => ({ pattern, hosts, unmatched })))(
-  '$pattern selects $hosts',
+  'the host pattern $pattern selects $hosts',
   ({ pattern, hosts, unmatched }) => {
     const selected = selectHosts([pattern], inventory);
     expect(selected.hosts.join(' ')).toBe(hosts);
@@ -73,7 +73,7 @@ test('a list of host patterns is combined like a single pattern', () => {
   expect(selectHosts(['etcd', '!node001'], inventory).hosts).toEqual(['node002', 'node003']);
 });
 
-describe('ranges', () => {
+describe('host ranges', () => {
   const ranges: readonly (readonly [string, string | undefined])[] = [
     ['node001', 'node001'],
     ['node[001:003]', 'node001 node002 node003'],
@@ -99,7 +99,7 @@ describe('ranges', () => {
     ['node[1:99999]', undefined],
     ['n[1:999]x[1:999]', undefined],
   ];
-  test.each(ranges)('%s is %s', (text, names) => expect(expandRange(text)?.join(' ')).toBe(names));
+  test.each(ranges)('%s expands to %s', (text, names) => expect(expandRange(text)?.join(' ')).toBe(names));
 });
 
 test('a host name with colons is not split as a pattern', () => {
@@ -108,7 +108,7 @@ test('a host name with colons is not split as a pattern', () => {
   expect(selectHosts([name], { hosts, groups: new Map([['all', [name]]]) }).hosts).toEqual([name]);
 });
 
-// Where a pattern is taken apart.
+// The positions at which a pattern is split.
 const splits: readonly (readonly [string, readonly string[]])[] = [
   ['a,b:c d', ['a', 'b', 'c', 'd']],
   ['a[1:3]:&b', ['a[1:3]', '&b']],

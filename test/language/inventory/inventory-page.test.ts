@@ -6,7 +6,7 @@ import { validators } from '../../support/playbook-world.ts';
 const [page] = (await readFile('docs/reference/inventory.md', 'utf8')).split('## ClusterShell');
 const blocks = [...page.matchAll(/```(\w+)\n([\s\S]*?)```/g)].map(([, kind = '', text = '']) => ({ kind, text }));
 
-test.each(blocks)('the $kind of docs/reference/inventory.md is read', ({ text }) => {
+test.each(blocks)('the example $kind in docs/reference/inventory.md can be parsed', ({ text }) => {
   const { value, diagnostics } = readInventory({ name: 'hosts', text }, validators.inventory);
   expect(diagnostics).toEqual([]);
   expect([...(value?.groups.get('etcd') ?? [])]).toEqual(['node001', 'node002', 'node003', 'node007']);

@@ -16,12 +16,12 @@ function read(text: string): Inventory {
 const groupsOf = ({ groups }: Inventory) =>
   Object.fromEntries([...groups].map(([name, hosts]) => [name, hosts.join(' ')]));
 
-test('names that are numbers may follow other names', () => {
+test('an inventory accepts numeric names after other names', () => {
   const inventory = read('etcd:\n  hosts: { node001: , 2: }\n  vars: { racks: { spare: a, 1: b } }\n');
   expect(groupsOf(inventory)).toMatchObject({ etcd: 'node001 2' });
 });
 
-describe('a file', () => {
+describe('an inventory file', () => {
   const inventory = read(`
 all:
   vars: { site: north, rack: none }
@@ -45,7 +45,7 @@ more:
 empty:
 `);
 
-  test('gives groups, with the hosts of the groups below them, level by level', () => {
+  test('yields groups that include the hosts of their child groups, level by level', () => {
     expect(groupsOf(inventory)).toEqual({
       all: 'headnode node004 node003 node001 node002',
       members: 'node001 node002 node003',
@@ -58,7 +58,7 @@ empty:
     expect(inventory.origin).toBe('hosts.yml');
   });
 
-  test('gives hosts with the vars of their groups, the nearer ones first', () => {
+  test('yields hosts with the vars of their groups, and the closest group takes precedence', () => {
     expect(inventory.hosts.get('node003')).toEqual({
       name: 'node003',
       connection: 'ssh',

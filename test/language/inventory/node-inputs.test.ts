@@ -1,4 +1,4 @@
-// Inputs that name nodes, from what is typed to what tasks get or what the error says.
+// Resolves inputs that name nodes to the value that tasks get, or to an error.
 import { describe, expect, test } from 'vitest';
 import type { Json } from '../../../src/core/value.ts';
 import { validators } from '../../../src/generated/validators.js';
@@ -67,7 +67,7 @@ describe('a list of nodes', () => {
     '10.141.0.1,10.141.0.2,10.141.0.3',
     '10.141.0.[1-3]',
     ['NODE001', 'node002..node003'],
-  ])('%j is the three nodes', given => {
+  ])('%j resolves to the three nodes', given => {
     expect(meaning('nodes', given)).toEqual(THREE);
   });
 
@@ -83,7 +83,7 @@ describe('a list of nodes', () => {
     'ndoe001,node002,nod003',
     'root@node001,node002:2379,https://10.141.0.3:2379',
     'etcd',
-  ])('%j is an error that shows the spelling', given => {
+  ])('%j gets an error that shows the correct spelling', given => {
     expect(meaning('nodes', given)).toMatch(/ → did you mean -e nodes=node001,node002,node003\?$/);
   });
 

@@ -9,6 +9,6 @@ test.each([
   ['node[1:10000]', false],
   ['node[5000000:1]', false],
   ['node[1:x]', false],
-])('%s is too large: %s', (text, expected) => {
+])('the host range %s counts as too large: %s', (text, expected) => {
   expect(isTooLargeRange(text)).toBe(expected);
 });

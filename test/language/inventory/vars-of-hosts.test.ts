@@ -42,7 +42,7 @@ test("in quorate's inventory format, a host's properties set its connection", ()
   ]);
 });
 
-// What the text of an inventory is taken for.
+// How the format of an inventory is detected from its name and contents.
 const kinds: readonly (readonly [name: string, text: string, hosts: string])[] = [
   ['hosts', 'node001\n', 'node001'],
   ['hosts', '# x\n; y\n\n[etcd]\nnode001\n', 'node001'],

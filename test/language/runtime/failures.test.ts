@@ -4,12 +4,12 @@ import { Unknown } from '../../../src/core/value.ts';
 import { compileCondition, compileText } from '../../../src/language/templates/template.ts';
 import { findingsIn, locateIn, markSpan, mustCompile, scopeOf, typesOf } from '../../support/expression.ts';
 
-/** The text with the place of its error marked «so», the code, how the message begins, and the hint. */
+/** Columns: the source with its error marked «like this», the code, the start of the message, and the hint. */
 type Row = readonly [text: string, code: string, message: string, hint?: string];
 const named = ([withMark, code, message, hint]: Row) => ({ withMark, code, message, hint });
 
 const compileErrors: readonly Row[] = [
-  // What is never closed, or stands in the wrong place
+  // Unclosed or misplaced tokens
   ['a «{{» n', 'expression-syntax', '`{{` is never closed', 'close it with `}}`'],
   ["a «{{» '}}'", 'expression-syntax', '`{{` is never closed', 'close it with `}}`'],
   ['{{ a }} «{{» b }', 'expression-syntax', '`{{` is never closed'],
@@ -84,7 +84,7 @@ describe('compile errors of expressions', () => {
     if (hint !== undefined) expect(first?.hint).toBe(hint);
   });
 
-  test('names are reported together', () => {
+  test('all unknown names are reported together', () => {
     const text = '{{ a | nope }} and {{ b is nope }}';
     const { value } = compileText(text, locateIn(text));
     expect(value?.check(typesOf({})).diagnostics.map(d => d.message)).toEqual([
@@ -97,7 +97,7 @@ describe('compile errors of expressions', () => {
     expect(value?.render(variables)).toBeInstanceOf(Unknown);
   });
 
-  test('nesting and length have bounds', () => {
+  test('an expression that is too deeply nested or too long is rejected', () => {
     const nested = `{{ ${'('.repeat(5000)}1${')'.repeat(5000)} }}`;
     expect(compileText(nested, locateIn(nested)).diagnostics[0]?.message).toMatch(/more than 2000 words/);
     const signs = `{{ ${'-'.repeat(1500)}1 }}`;
@@ -161,7 +161,7 @@ describe('runtime errors of expressions', () => {
     if (hint !== undefined) expect(failure.hint).toBe(hint);
   });
 
-  test('what becomes too large is a failure, not a defect', () => {
+  test('a value that grows too large causes a failure, not a crash', () => {
     const doubling = `{{ 'x' * 1000000${' | replace("x", "xx")'.repeat(3)} }}`;
     expect(() => mustCompile(compileText, doubling).render(variables)).toThrow(Failure);
   });
@@ -195,7 +195,7 @@ describe('conditions', () => {
     expect(mustCompile(compileCondition, text).render(values)).toBe(wanted);
   });
 
-  // As Ansible 2.14 decides.
+  // The expected values are those of Ansible 2.14.
   test.each([
     ['word', true],
     ['not word', false],
@@ -207,7 +207,7 @@ describe('conditions', () => {
     ['{{ yes }}', true],
     ["word == '{{ 'fal' ~ \"se\" }}'", true],
     ["'it\\'s' == \"it's\" and '{{ n }}' is match('[0-9]')", true],
-  ])('%s: %s', (text, wanted) => {
+  ])('%s evaluates to %s', (text, wanted) => {
     expect(mustCompile(compileCondition, text).render(values)).toBe(wanted);
   });
 

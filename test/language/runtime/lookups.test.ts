@@ -46,7 +46,7 @@ const scope: Scope = { ...scopeOf(variables), names: () => Object.keys(variables
 
 const rendered = (text: string, at = scope) => mustCompile(compileExpression, text).render(at);
 
-// What ansible-core 2.14 gives, where it has the same files.
+// The values that ansible-core 2.14 returns for the same files.
 test.each([
   ["lookup('env', 'HOME')", '/root'],
   ["lookup('env', name)", '/root'],
@@ -133,14 +133,14 @@ test.each([
   ["query('sequence', count=2)", ['1', '2']],
 ])('%s returns the expected value', (text, wanted) => expect(rendered(text)).toEqual(wanted));
 
-test('a password that is made is kept in its file, beside the playbook', () => {
+test('the `password` lookup stores a new password in its file beside the playbook', () => {
   rendered("lookup('password', 'credentials/in-role length=4')", { ...scopeOf({ playbook_dir: '/site' }), machine });
   expect(Object.keys(saved)).toContain('/site/credentials/in-role');
   expect(rendered("lookup('password', 'credentials/new length=4 chars=digits')")).toMatch(/^\d{4}$/);
   expect(saved['credentials/new']).toMatch(/^\d{4}\n$/);
 });
 
-test('a new password is random, also where the random bytes lie in a larger buffer, as those of Node do', () => {
+test('a new password is random even if the random bytes are a view into a larger buffer', () => {
   const pool = Buffer.from(Array.from({ length: 64 }, (_, i) => i * 3));
   let at = 0;
   const secretBytes = (count: number) => {

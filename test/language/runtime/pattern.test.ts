@@ -4,7 +4,7 @@ import { backtrackingRisk, matchWithTimeout, readPattern } from '../../../src/la
 
 const plain = { ignorecase: false, multiline: false };
 
-describe('a pattern of Python', () => {
+describe('a Python regular expression', () => {
   test.each<[string, string, string | null]>([
     ['a.c', 'abc', 'abc'],
     ['a.c', 'a\nc', null],
@@ -67,7 +67,7 @@ describe('catastrophic backtracking is detected or timed out', () => {
     expect(backtrackingRisk(pattern)?.message).toContain(message);
   });
 
-  test('on a short text too', () => {
+  test('a match on a short string times out too', () => {
     const pattern = readPattern('(a+)+$', plain);
     expect(() => matchWithTimeout(`${'a'.repeat(45)}!`, text => pattern.test(text), 20)).toThrow('takes too long');
   });

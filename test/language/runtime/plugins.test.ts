@@ -10,7 +10,7 @@ const render = (text: string, machine = machineWith()) => {
   return value?.render({ ...scopeOf({ inventory_hostname: 'node001', u: new Unknown('6.2') }), machine });
 };
 
-test('a filter that quorate does not have gets its input, its arguments and some variables', () => {
+test('a filter plugin receives its input, its arguments and some variables', () => {
   const calls: PluginCall[] = [];
   const machine = machineWith({ plugin: call => calls.push(call) });
   expect(render("'a' | shout(2, loud=true)", machine)).toBe(1);

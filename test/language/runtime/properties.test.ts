@@ -104,7 +104,7 @@ const expression: fc.Arbitrary<string> = fc.letrec<{ node: string; atom: string 
 })).node;
 
 describe('properties of random expressions', () => {
-  test('any text compiles or says why not', () => {
+  test('any string compiles or yields a diagnostic', () => {
     fc.assert(
       fc.property(fc.string({ unit: 'binary', maxLength: 60 }), text => tryAll(text)),
       { numRuns: 500 },
@@ -164,7 +164,7 @@ describe('properties of random expressions', () => {
     );
   });
 
-  test('a value that goes through JSON is the same value', () => {
+  test('a value is unchanged by a round trip through JSON', () => {
     const { value } = compileExpression('x | to_json | from_json == x', locateIn('x'));
     const json = fc.jsonValue({ maxDepth: 4 }).map((v): Value => JSON.parse(JSON.stringify(v)));
     const exact = json.filter(v => !/\d{16}/.test(JSON.stringify(v)) && !JSON.stringify(v).includes('e+'));
@@ -178,7 +178,7 @@ describe('properties of random expressions', () => {
 });
 
 describe('patterns and versions', () => {
-  test('any pattern is read or refused', () => {
+  test('any pattern is either parsed or rejected', () => {
     fc.assert(
       fc.property(fc.string({ maxLength: 20 }), fc.boolean(), (pattern, flag) => {
         try {
@@ -191,7 +191,7 @@ describe('patterns and versions', () => {
     );
   });
 
-  test('versions have an order', () => {
+  test('the comparison of versions is a consistent ordering', () => {
     const version = fc
       .tuple(fc.nat(3), fc.nat(3), fc.nat(3), fc.constantFrom('', '-rc.0', '-rc.1', '-alpha', '-alpha.1'))
       .map(([a, b, c, pre]) => `${a}.${b}.${c}${pre}`);
@@ -206,7 +206,7 @@ describe('patterns and versions', () => {
   });
 });
 
-test('a union of types takes what either takes', () => {
+test('a union accepts every value that either of its types accepts', () => {
   const type = fc.constantFrom<Value>(1, 1.5, 'a', true, null, [1], { a: 1 }).map(typeOfValue);
   fc.assert(fc.property(type, type, (a, b) => fits(a, union(a, b)) && fits(union(a, b), b)));
 });

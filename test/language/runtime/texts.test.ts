@@ -111,11 +111,11 @@ describe('the variables that an expression uses', () => {
   });
 });
 
-describe('templates put together', () => {
+describe('lists and maps of templates', () => {
   const at = locateIn('x')(0, 1);
   const three = mustCompile(compileText, '{{ n }}');
 
-  test('a list and a map render what is in them', () => {
+  test('a list and a map render their items', () => {
     const list = listTemplate([three, literalTemplate('y', at)], at);
     const map = mapTemplate(
       [

@@ -10,7 +10,7 @@ function result(text: string): Value {
   return mustCompile(compileExpression, text).render(scope);
 }
 
-describe('an unknown value spreads', () => {
+describe('an unknown operand makes the result unknown', () => {
   test.each([
     'u',
     'u.x',
@@ -76,7 +76,7 @@ describe('an unknown value spreads', () => {
     expect(result(text)).toBe(u);
   });
 
-  test('through a text', () => {
+  test('in a templated string', () => {
     expect(mustCompile(compileText, 'a {{ u }} b').render(scope)).toBe(u);
     expect(mustCompile(compileText, 'a {{ list }} b').render(scope)).toBe(u);
     expect(mustCompile(compileText, '{{ u }}').render(scope)).toBe(u);

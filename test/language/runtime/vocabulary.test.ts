@@ -44,7 +44,7 @@ failed failure succeeded success successful reachable unreachable changed change
   expect(promisedTests.split(/\s/).filter(name => !testNames.includes(name))).toEqual([]);
 });
 
-test('a filter of Ansible that is not here has a hint', () => {
+test('an Ansible filter that quorate lacks gets a hint', () => {
   for (const [text, hint] of [
     ["'x' | community.general.jc('ps')", 'ask the command itself for JSON'],
     ["'x' is ansible.utils.resolvable", '`getent hosts`'],

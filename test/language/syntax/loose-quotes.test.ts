@@ -8,11 +8,11 @@ test.each([
   ['a: "one\ntwo"\nb: |\n  c: "text\nd: "three\nfour"\n', { a: 'one two', b: 'c: "text\n', d: 'three four' }],
   ['a: ["one\ntwo", "three\nfour"]\nb: "five\nsix"\n', { a: ['one two', 'three four'], b: 'five six' }],
   ['a: "one\ntwo"\nb: "never closed\n', undefined],
-])('reads %j as Ansible does', (text, value) => {
+])('the YAML parser reads %j as Ansible does', (text, value) => {
   expect(parseWithLooseQuotes(text, parseDocument)?.document.toJS()).toEqual(value);
 });
 
-test('parses a file with many loose quotes once, and keeps the places of its values', () => {
+test('a file with many unindented quoted lines is parsed only once, and its values keep their positions', () => {
   const text = `${'- a: "one\n  two"\n'.repeat(500)}- last\n`;
   const parse = vi.fn((written: string) => parseDocument(written));
   const { document, original } = parseWithLooseQuotes(text, parse) ?? {};

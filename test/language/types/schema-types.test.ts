@@ -44,7 +44,7 @@ test.each([
   expect(describeType(fromSchema(schema))).toBe(wanted);
 });
 
-test('an object is closed where it lists properties, unless it allows more', () => {
+test('an object type with listed properties is closed, unless its schema allows additional ones', () => {
   const has = (schema: unknown, name: string) => propertyType(fromSchema(schema), name) !== undefined;
   expect(has(Schema.Object({ a: Schema.String() }), 'b')).toBe(false);
   expect(has(Schema.Object({ a: Schema.String() }, { additionalProperties: true }), 'b')).toBe(true);

@@ -4,7 +4,11 @@ import { convergeModule, eventsOf, failModule, guardOf, promote, remove, runStep
 
 const step = { host: 'node001', command: 'etcdctl member promote 2f' };
 
-/** A guarded change that knows its commands, and a failure after it or before it. */
+/**
+ * A guarded task that promotes node002. Its `byHand` returns the manual steps, which are the commands that a user would
+ * type instead. In these tests, `convergeModule({ value: 'old' }, 'new')` is a fake module with one pending change, and
+ * `guardOf(verdict)` is a guard that always gives that verdict.
+ */
 const promotes = () =>
   task(convergeModule({ value: 'old' }, 'new', { guarded: true, risks: () => [promote], byHand: () => [step] }), {
     name: 'promote',

@@ -26,7 +26,7 @@ test('a refusal names every risk, and the command that accepts them all', async 
 test.each([
   ['alarm', 'not-in-sync'],
   ['not-in-sync', 'alarm'],
-])('--allow %s does not accept %s', async (allowed, other) => {
+])('--allow %s does not override a refusal for the risk %s', async (allowed, other) => {
   const { outcome, value, end } = await promoteWith([allowed]);
   expect([outcome, value]).toEqual(['refused', 'learner']);
   expect(end.error.message).toMatch(new RegExp(`\\(${other}\\)$`));

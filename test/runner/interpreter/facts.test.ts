@@ -5,7 +5,7 @@ import { args, debugModule, eventsOf, expr, observeModule, runSteps, task } from
 const returning = (facts: Readonly<Record<string, Json>>) =>
   observeModule(async () => ({ ansible_facts: facts }), { setsFacts: 'as-named' });
 
-/** What the names hold after a module returned these facts. */
+/** Returns the values of the variables after a module has returned these facts. */
 async function after(facts: Readonly<Record<string, Json>>, names: readonly string[]): Promise<unknown> {
   const shown = expr(scope => JSON.stringify(names.map(name => scope.get(name) ?? null)));
   const { events } = await runSteps([task(returning(facts)), task(debugModule, { args: args({ msg: shown }) })]);
@@ -32,7 +32,7 @@ test.each([
   expect(facts).toEqual({ good: 1 });
 });
 
-test('ansible_facts among the facts does not replace the others', async () => {
+test('a returned fact named ansible_facts does not replace the other facts', async () => {
   expect(await after({ good: 1, ansible_facts: { other: 2 } }, ['ansible_facts', 'other'])).toEqual([
     { good: 1 },
     null,

@@ -21,7 +21,7 @@ const look = readCommand(['cat', '/etc/hostname']);
 const become: LoginTemplates = { become: lit(true) };
 const as = (user: string): LoginTemplates => ({ ...become, becomeUser: lit(user) });
 
-/** The ways in which hosts were connected to, in order. */
+/** The login settings of each connection, in order. */
 async function waysOf(steps: Parameters<typeof play>[0], more: WorldOptions = {}) {
   const ways: string[] = [];
   const connect = async ({ name, user, port, connection, become: other }: InventoryHost) => {

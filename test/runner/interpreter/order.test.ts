@@ -54,7 +54,7 @@ describe('plays and hosts', () => {
     }
   });
 
-  test('a host that fails leaves, the others go on, and the next play runs without it', async () => {
+  test('a failed host drops out, the other hosts continue, and the next play runs without it', async () => {
     const log: string[] = [];
     const outside = world({ hosts: two });
     const { outcome } = await run(
@@ -89,7 +89,7 @@ describe('plays and hosts', () => {
     expect(outcome).toBe('defect');
   });
 
-  test('a play without hosts left is named, not silently passed over', async () => {
+  test('a play with no remaining hosts is reported, not silently skipped', async () => {
     const outside = world();
     await run(plan(play([task(failModule)]), play([task(debugModule)], { id: 'p1', name: 'the rest' })), outside.deps);
     expect(eventsOf(outside.events, 'warning').map(event => event.message)).toEqual([

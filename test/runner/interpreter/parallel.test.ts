@@ -20,6 +20,6 @@ test('slow work releases its semaphore permit after a time limit, so that other 
   expect(begun).toEqual([1, 2, 3, 4]);
   begin(5, never);
   await vi.advanceTimersByTimeAsync(4_999);
-  // The ends of 1 and 3 gave two turns: to 4, and to 5.
+  // Jobs 1 and 3 have released their permits to jobs 4 and 5.
   expect(begun).toEqual([1, 2, 3, 4, 5]);
 });

@@ -29,14 +29,14 @@ import {
 const two = ['node001', 'node002'];
 const onlyOn = (host: string) => expr(scope => scope.get('inventory_hostname') === host);
 
-/** A change that wakes these handlers. */
+/** A change that notifies these handlers. */
 const changing = (notify: readonly string[], more: TaskOverrides = {}) =>
   task(
     actModule(async () => ({})),
     { notify, ...more },
   );
 
-/** Handlers h0, h1 … that note their names. */
+/** Handlers h0, h1 … that record their names when they run. */
 const noting = (log: string[], ...names: string[]): Task[] =>
   names.map((name, i) => task(loggingModule(log, name), { id: `h${i}`, name }));
 

@@ -189,7 +189,7 @@ describe('retries', () => {
     });
   });
 
-  test('a failure that fulfils the until is not tried again', async () => {
+  test('a failed attempt that satisfies `until` is not retried', async () => {
     const until = [expr(scope => (scope.get('r') as { rc: number }).rc === 2)];
     const run = await runSteps([task(inTurn(trouble({ rc: 1 }), trouble({ rc: 2 })), { register: 'r', until })]);
     expect([run.outcome, run.clock.slept]).toEqual(['failed', [5000]]);
@@ -251,7 +251,7 @@ describe('retries', () => {
     expect([outcome, clock.slept]).toEqual(['unreachable', []]);
   });
 
-  test('timeout ends a try, and counts as a failure that may be tried again', async () => {
+  test('`timeout` ends an attempt, which counts as a failure and can be retried', async () => {
     let tries = 0;
     const slow = observeModule(async probe => {
       tries += 1;
@@ -321,7 +321,7 @@ describe('changed_when and failed_when', () => {
 });
 
 describe('delegation, parameters and variables', () => {
-  test('delegate_to works on the other host and registers on this one', async () => {
+  test('delegate_to runs the task on the delegate, and registers the result on the original host', async () => {
     const { events, jobs } = await runSteps(
       [
         task(

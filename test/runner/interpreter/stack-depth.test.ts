@@ -2,7 +2,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { Module } from '../../../src/core/module.ts';
 import { actModule, convergeModule, runSteps, task } from '../../support/world.ts';
 
-// A failure shows its way through the runner, and a newcomer follows it: both should stay short.
+// The call stack through the runner should stay short, so that stack traces and the code are easy to follow.
 const MOST_CALLS = 10;
 
 const before = Error.stackTraceLimit;

@@ -24,7 +24,7 @@ const failedSummary = (message: string): RunSummary => ({
   error: { code: 'task-failed', message, hint: 'look at it' },
 });
 
-/** Each voter by its health. */
+/** Each voter is given as its health. */
 function view(health: Readonly<Record<string, 'healthy' | 'unhealthy' | 'unknown'>>): MembershipView {
   const voters = Object.entries(health);
   const healthy = voters.filter(([, one]) => one === 'healthy').length;

@@ -74,7 +74,7 @@ describe('a host that does not answer', () => {
     expect((await readThrice({ check: true, attemptMs: 10 })).waitedMs).toEqual([10, 10, 10]);
   });
 
-  test('is used once an attempt in the background has reached it', async () => {
+  test('is used again once a background connection attempt has succeeded', async () => {
     const { reached } = await readThrice({ check: true, attemptMs: 3000, pauseMs: 11_000, failures: 1 });
     expect(reached).toEqual([false, false, true]);
   });

@@ -21,7 +21,7 @@ test.each<[string, Case]>([
   ['a change without risks', {}],
   ['a command of unknown effect', { risks: [{ kind: 'opaque', command: 'uptime' }] }],
   ['an ordinary file', file('hello')],
-])('%s goes through gateways', async (_, given) => {
+])('%s is sent through the ClusterShell gateways', async (_, given) => {
   expect(await routesOf(given)).toEqual(['clustershell']);
 });
 
@@ -38,7 +38,7 @@ test.each<[string, Case]>([
   ['a secret in base64', file(btoa(`user:${SECRET}`))],
   ['a private key', file('-----BEGIN OPENSSH PRIVATE KEY-----')],
   ['a large file', file('x'.repeat(2 ** 21))],
-])('%s takes a direct connection', async (_, given) => {
+])('%s uses a direct connection instead of a gateway', async (_, given) => {
   expect(await routesOf(given)).toEqual(['direct']);
 });
 

@@ -131,7 +131,7 @@ test("a run stops before its next change if the journal's disk is full", async (
   );
   const outside = world({ emit: event => exit.emit(event) });
   const { outcome } = await run(plan(play(states.map(state => task(convergeModule(state, 'b'))))), outside.deps);
-  // run-started, play-started, task-started, changing, settling: the result of the first change finds no room.
+  // The disk fills after run-started, play-started, task-started, changing and settling, just before the first result.
   expect(states.map(state => state.value)).toEqual(['b', 'a', 'a']);
   expect(outcome).toBe('failed');
 });

@@ -6,7 +6,7 @@ import { applyPatch, patchBetween } from '../../../src/runner/journal/patch.ts';
 
 const stored = value => JSON.parse(JSON.stringify(value));
 
-test('a patch leads from any value to any other, with the keys in their order', () => {
+test('a journal patch turns any value into any other, and keeps the order of keys', () => {
   // With so few leaves and keys, two values often have parts in common.
   const { value } = fc.letrec(tie => ({
     value: fc.oneof(

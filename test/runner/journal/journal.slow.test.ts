@@ -12,7 +12,7 @@ import { readJournal } from '../../../src/runner/journal/read.ts';
 import { continueJournal, openJournal } from '../../../src/runner/journal/write.ts';
 
 const { fsync } = fs;
-/** Counts, and does it all the same. */
+/** Counts the calls of the real fsync. */
 const syncs = vi.fn(fsync);
 beforeAll(() => {
   fs.fsync = Object.assign(syncs, fsync);
@@ -51,7 +51,7 @@ test('the events of a journal are read back in the order in which they were writ
   const journal = openJournal(state, 'r1', about);
   journal.event(event(1));
   journal.event(event(2));
-  // Before it is closed: each line is in the file when `event` returns.
+  // Each line is in the file as soon as `event` returns, before the journal is closed.
   expect(await readJournal(state, 'r1')).toEqual({
     header: { journal: 11, run: 'r1', about },
     events: [event(1), event(2)],
@@ -109,7 +109,7 @@ test('a journal is readable only by its owner', async () => {
   await journal.close?.();
 });
 
-test('a journal is never written over', async () => {
+test('an existing journal is never overwritten', async () => {
   await openJournal(state, 'r1', about).close?.();
   expect(() => openJournal(state, 'r1', about)).toThrow('EEXIST');
 });

@@ -25,9 +25,9 @@ const KEY = ['-----BEGIN KEY-----', 'MIIEvQIBADANBgkqhkiG9w0BAQEF', 'c2VjcmV0IGt
 
 interface Case {
   readonly secret: Json;
-  /** What is in the data. */
+  /** The secret as it appears in the data. */
   readonly data: string;
-  /** What must not be seen of it. */
+  /** The part that must not appear in any output. */
   readonly hidden: readonly string[];
 }
 
@@ -67,7 +67,7 @@ const cases: Readonly<Record<string, Case>> = {
   'cut off': { secret: 'hunter2hunter2', data: '`login --password hunter2hu…`', hidden: ['hunt'] },
 };
 
-/** Every way out, by what it shows of these events. */
+/** Returns the text of each kind of output for these events. */
 async function waysOut(all: readonly RunEvent[], secret: Json): Promise<Readonly<Record<string, string>>> {
   const texts: Record<string, string> = { json: '', plain: '' };
   const kept: StampedEvent[] = [];
@@ -75,7 +75,7 @@ async function waysOut(all: readonly RunEvent[], secret: Json): Promise<Readonly
   const write = (name: string) => (text: string) => {
     texts[name] += text;
   };
-  // The exit leaves out a view that throws.
+  // The event sink drops a view that throws.
   const patch = { patch: patchLines };
   const terminal = terminalView(screen, { colour: false, clock: fakeClock(), ...patch });
   const views: readonly View[] = [jsonView(write('json')), plainView(write('plain'), patch), terminal];

@@ -23,7 +23,7 @@ test('the event schema knows every event type, and rejects extra, missing and in
   }
 });
 
-/** Test runs are made with more in this one than there is. */
+/** Removes the extra fields that the test helpers add to a task-started event. */
 function plainStart(event: RunEvent): RunEvent {
   if (event.type !== 'task-started') return event;
   const { type, task, name, module, within, hosts } = event;

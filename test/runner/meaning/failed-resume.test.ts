@@ -4,7 +4,7 @@ import { planOf, trial } from './trial.ts';
 
 const CHANGE = { name: 'Gate', command: '/opt/change gate' };
 
-test('a resume whose dry run fails takes the earlier changes back', async () => {
+test("a resume whose dry run fails undoes the run's earlier changes", async () => {
   const guarded = { systemd_service: { name: 'etcd', state: 'restarted' }, when: false };
   const tasks = [
     { block: [CHANGE], undo: [{ command: '/opt/change use undo' }] },

@@ -22,7 +22,7 @@ export async function stopAndResume(
     cause === 'failure' ? failureIn(whole, pick) : interruptionIn(whole, pick),
   );
   if (stopped.end.outcome !== (cause === 'failure' ? 'failed' : 'interrupted')) return undefined;
-  // A resume repeats what was taken back.
+  // A resume repeats the changes that were undone.
   if (stopped.end.undo?.done.length > 0) return undefined;
 
   let resumed = await trial(plan, stopped);

@@ -6,7 +6,7 @@ import { recordedRunOf } from '../../../src/runner/journal/recorded-run.ts';
 import { run } from '../../../src/runner/run.ts';
 import { actModule, convergeModule, plan, play, task, type WorldOptions, world } from '../../support/world.ts';
 
-/** Each head node has services of its own; what BCM knows is the same on both. */
+/** Each head node has its own services, but both share BCM's configuration. */
 function site() {
   const log: string[] = [];
   const services = new Map<string, string>();
@@ -86,7 +86,7 @@ test('a resume after a failover repeats only the completed tasks that changed th
     'service@headnode2',
     'last@headnode2',
   ]);
-  // An overlay is BCM's, not a head node's: what came of it since is left alone.
+  // An overlay belongs to BCM, not to one head node, so the resume leaves later changes to it alone.
   expect(overlay.value).toBe('moved on');
 });
 

@@ -32,7 +32,7 @@ describe.each(['3.4.23', '3.5.16'])('a restore of etcd %s, while two of three no
   }
   const afterApiServers = killAt('ended', /Stop the API server/);
 
-  test('is not resumed once they are back, and says how to start the API server', async () => {
+  test('is not resumed once the nodes are back, and the error says how to start the API server', async () => {
     const { cluster, run, setCut } = await killedRestore(afterApiServers);
     await setCut(false);
     expect(cluster.write()).toBe(true);
@@ -150,14 +150,14 @@ ${condition}
     expect(resumed.error.message).toMatch(/a new run would leave out “Clean up”$/);
   });
 
-  test('goes on if its checks still hold', async () => {
+  test('continues if its checks still hold', async () => {
     const holds = ASSERTS.replace('== 2', '>= 2');
     const resumed = await (await killedWithOneOff(playbook(holds))).run.resume();
     expect([resumed.outcome, changesOf(resumed)]).toEqual(['done', ['Clean up']]);
     expect(resumed.events.find(({ type }) => type === 'rechecked')).toMatchObject({ holds: true });
   });
 
-  test('goes on with --allow cluster-changed', async () => {
+  test('continues with --allow cluster-changed', async () => {
     const resumed = await (await killedWithOneOff(playbook(ASSERTS))).run.resume({ allow: ['cluster-changed'] });
     expect([resumed.outcome, changesOf(resumed)]).toEqual(['done', ['Clean up']]);
   });
@@ -190,13 +190,13 @@ describe('the interrupted addition of a member', () => {
   });
 });
 
-test('the --allow of a run lapses for good once a resume has found the cluster changed', () => {
+test("a run's --allow expires permanently once a resume has found the cluster changed", () => {
   const changed = { type: 'cluster-changed', differences: ['node002 is healthy again'], sequence: 1, atMs: 0 };
   expect(recordedRunOf([], undefined, ['unseen']).allowed).toEqual(['unseen']);
   expect(recordedRunOf([changed], undefined, ['unseen']).allowed).toEqual([]);
 });
 
-test('a restore despite a quorum is not trusted if its journal has no revision, as one of format 2 may', () => {
+test('a resume does not trust a restore despite a quorum if its journal, as in format 2, has no revision', () => {
   const access = { module: 'etcd/kube-default' };
   const history = new ClusterHistory(access, { drift: () => [] });
   const quorumStatus = { voters: 1, healthy: 1, learners: 0, quorum: 1, spareVoters: 0 };

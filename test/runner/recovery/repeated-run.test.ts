@@ -33,7 +33,7 @@ const about: RunMetadata = {
   ...{ inputs: {}, secrets: [], files: {}, inventory: { origin: '', hosts: [], groups: {} } },
 };
 
-/** A run that added a member, only restarted etcd, only ran a command of unknown effect, or only looked. */
+/** A run that added a member, only restarted etcd, only ran a command of unknown effect, or only read. */
 async function remember(
   number: number,
   playbook: string,

@@ -35,21 +35,22 @@ import {
   world,
 } from '../../support/world.ts';
 
-/** Fires where a process is killed: nothing after it happens. */
+/** Thrown at the point at which a process is killed. Nothing after it happens. */
 class Killed extends Error {}
 
 interface Site {
   readonly plan: Plan;
   readonly hosts?: readonly string[];
-  /** What was done to the world, one entry a change. */
+  /** The changes that were made, one entry for each. */
   readonly log: string[];
-  /** What the world is in the end. */
+  /** The final state of the simulated hosts. */
   state(): unknown;
 }
 
 /**
- * Runs until `endsAt` says so of an event, then is killed, `before` that is told (so that what led to it is done) or `after`
- * (so that what it announces is not). `before` is the journal of earlier processes.
+ * Runs until `endsAt` selects an event. The kill comes 'before' the event is journaled, so that the work leading to it
+ * is done, or 'after', so that the work it announces is not. The parameter `before` is the journal of earlier
+ * processes.
  */
 async function process(
   site: Site,
@@ -74,7 +75,7 @@ async function process(
   const emit = (event: RunEvent): void => {
     if (dead) throw new Killed();
     try {
-      // The number is the journal's; what fails in it is our kill.
+      // The number comes from the journal, and a failure of the journal is the simulated kill.
       exits.emit(event);
       shown.push(event);
       if (more.dies === 'after' && endsAt({ ...event, sequence: 0, atMs: 0 }, journal.length - before.length))
@@ -98,12 +99,12 @@ async function process(
     () => never,
   );
   const outcome = await Promise.race([ended, killed.promise]);
-  // What a killed process still has in hand comes to nothing, because each change announces itself first.
+  // A killed process makes no further change, because each change must be journaled first.
   await new Promise(resolve => setTimeout(resolve, 1));
   return { outcome, journal: journal.map((event, index) => ({ ...event, sequence: index + 1 })), shown, outside };
 }
 
-/** Two hosts; loops, an include with a loop, blocks with rescue and always, registers, facts, acts that must happen once. */
+/** A play on two hosts with loops, a looped include, rescue and always, registers, facts and non-repeatable actions. */
 function representative(): Site {
   const log: string[] = [];
   const values = new Map<string, string>();
@@ -213,13 +214,16 @@ function representative(): Site {
   };
 }
 
-/** Which items a loop's result has, and whether they were changed: of what a person says was done, nothing else is known. */
+/**
+ * Keeps only a loop's items and whether they changed, because no more is known about a task that the user declares
+ * done.
+ */
 function itemsOf(register: Value | undefined): Value {
   const results = register !== undefined && register !== null && isMap(register) ? (register.results ?? []) : [];
   return isList(results) ? results.map(it => (isMap(it) ? [it.item ?? null, it.changed ?? null] : null)) : null;
 }
 
-/** Each act leaves a trace on its host, by which a resume can tell that it was done; as `creates` of a command does. */
+/** Each action leaves a trace on its host, from which a resume can see that it was done, as with `creates`. */
 function doneOf(log: readonly string[], name: string, host: string): { stdout: string } | undefined {
   const rounds = ['each', 'rnd'].includes(name);
   if (rounds || !log.some(line => line.startsWith(`${name} `) && line.endsWith(`@${host}`))) return undefined;
@@ -258,7 +262,7 @@ describe('a run that is killed and resumed', () => {
       let journal: readonly StampedEvent[] = [];
       for (let outcome = 'killed', kills = 0; outcome === 'killed'; kills += 1) {
         expect(kills).toBeLessThan(200);
-        // Each process recalls what there is, and comes a few changes and ends further.
+        // Each process replays the journal, and gets a few events further.
         let live = 0;
         const endsAt = ({ type }: StampedEvent) => {
           if (type === 'changing' || type === 'ended') live += 1;
@@ -275,7 +279,7 @@ describe('a run that is killed and resumed', () => {
   });
 });
 
-/** Rounds leave no trace: after a kill in the middle of one, a person looks into the log. */
+/** Loop iterations leave no trace, so after a kill during one, the user has to check the log. */
 function answer(log: readonly string[]): (what: string) => 'done' | 'again' {
   return what => {
     const [, name, item, host] = /^“(each|in a round) \((\w)\)” on (\w+) must run only once/.exec(what) ?? [];
@@ -352,7 +356,7 @@ describe('a resume', () => {
     const second = await process(site, first.journal);
     expect(second.outcome).toBe('done');
     expect(log).toEqual(['before', 'flaky', 'clean', 'flaky', 'clean']);
-    // A third one has nothing left to do.
+    // A third process has nothing left to do.
     const third = await process(site, second.journal.slice(0, -1));
     expect([third.outcome, log.length]).toEqual(['done', 5]);
   });
@@ -443,7 +447,7 @@ describe('a resume', () => {
         next: ['quorate status'],
       });
     }
-    // Nothing is known of its result, so no condition is asked of it.
+    // Its result is unknown, so no condition is evaluated on it.
     const last = await process(site, journal, undefined, { options: { assumeDone: ['once'] } });
     expect([last.outcome, log]).toEqual(['done', ['once']]);
   });

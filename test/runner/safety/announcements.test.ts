@@ -1,4 +1,4 @@
-// What a plan says about the cluster's identity, and which hosts its manual steps name.
+// The announcement of the identity key in a plan, and the hosts that its manual steps name.
 import { expect, test } from 'vitest';
 import { announceIdentity } from '../../../src/runner/safety/announce-identity.ts';
 import { manualStepContext } from '../../../src/runner/safety/manual-steps.ts';

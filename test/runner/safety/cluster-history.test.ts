@@ -22,7 +22,7 @@ describe('the members that a guard expects', () => {
     history.add({ type: 'changing', where: place, changes: [] });
   }
 
-  test('are known by every access that leads to the cluster, with the changes of the run', () => {
+  test("are shared by all ways of reaching the cluster, and include the run's own changes", () => {
     const three = viewOf('x', 'a', 'b', 'c');
     const history = historyOf([module, three]);
     expect(history.known(endpoints)).toBeUndefined();
@@ -34,12 +34,12 @@ describe('the members that a guard expects', () => {
     expect(history.known(module)?.since).toEqual([removal]);
   });
 
-  test('are those of the cluster that an access led to before', () => {
+  test('stay those of the original cluster if the same connection settings now reach another one', () => {
     const history = historyOf([module, viewOf('x', 'a')], [endpoints, viewOf('y', 'a')]);
     expect(history.known(module, viewOf('y', 'a'))?.view.clusterId).toBe('x');
   });
 
-  test('are unknown during a restore, by every access', () => {
+  test('are unknown during a restore, however the cluster is reached', () => {
     const history = historyOf([module, viewOf('x', 'a')], [endpoints, viewOf('x', 'a')]);
     begin(history, { kind: 'service', effect: 'restore', hosts: ['a'], together: false, access: module });
     expect([history.known(module), history.known(endpoints)]).toEqual([undefined, undefined]);

@@ -16,7 +16,7 @@ const two: MembershipView = {
   quorumStatus: quorumStatusOf(2),
 };
 
-/** Runs a task with these risks; `views` is the cluster before, foreseen, and at each look after it. */
+/** Runs a task with these risks. `views` has the cluster before, as predicted, and at each later check. */
 async function ends(
   risks: readonly Risk[],
   views: (assumed: number, done: boolean) => MembershipView,

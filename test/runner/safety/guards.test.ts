@@ -27,7 +27,7 @@ import {
   task,
 } from '../../support/world.ts';
 
-/** A task that brings a guarded state about once. */
+/** A task that makes one guarded change. */
 function guarded(risks: readonly Risk[] = [promote], more: TaskOverrides = {}): Task & { state: { value: string } } {
   const state = { value: 'old' };
   return {
@@ -57,7 +57,7 @@ test('a refusal names the risk, and the numbers of healthy voters before and aft
 });
 
 describe('confirmation', () => {
-  test('the planned changes are shown before anything is done, and asked for once', async () => {
+  test('the planned changes are shown before any is made, and are confirmed with one prompt', async () => {
     const log: string[] = [];
     const one = guarded();
     const two = guarded([remove], { name: 'remove' });
@@ -101,7 +101,7 @@ describe('confirmation', () => {
   test.each([
     ['without a terminal and without --yes', {}, 'refused', 'not-confirmed', ['quorate run site.yml --yes']],
     ['after a no', { answer: () => false }, 'interrupted', 'interrupted', []],
-  ] as const)('%s nothing is done', async (_, more, ended, code, next) => {
+  ] as const)('%s, the run shows its plan and changes nothing', async (_, more, ended, code, next) => {
     const one = guarded();
     const { outcome, events, ends } = await runSteps([task(debugModule), one], { guard: guardOf('safe'), ...more });
     expect([outcome, ends, one.state.value]).toEqual([ended, [], 'old']);
@@ -254,7 +254,7 @@ describe('refusals', () => {
     );
     expect(outcome).toBe('refused');
     expect(ends).toEqual(['promote@a failed', 'always@a ok', 'always@b ok']);
-    // The rest are the dry run's.
+    // The other calls come from the dry run.
     expect(log.slice(-2)).toEqual(['always@a', 'always@b']);
     expect(log).not.toContain('rescue@a');
     expect(one.state.value).toBe('old');

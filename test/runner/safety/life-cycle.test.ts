@@ -73,7 +73,7 @@ test('a quorum in a cluster that could not be read is a change by others, unless
   expect(historyOf([UNREADABLE, start('a'), seen('a b c-')]).differences).toEqual([]);
 });
 
-test('a journal that names watched voters and has no reading still shows their harm', () => {
+test('harmed voters are detected from a journal that lists watched voters but no earlier membership', () => {
   for (const reading of [seen('a- b c'), UNREADABLE])
     expect(historyOf([WATCHED, reading]).harmedVoters).toEqual(WATCHED.voters);
 });

@@ -41,7 +41,7 @@ describe('the lock on the membership', () => {
     expect(log).toEqual(['take', 'asked', 'confirm', 'confirm', 'release']);
   });
 
-  test('is not taken where nothing is to be changed, nor in check mode', async () => {
+  test('is not taken if nothing will change, or in check mode', async () => {
     const log: string[] = [];
     const there = task(convergeModule({ value: 'new' }, 'new', { guarded: true, risks: () => [promote] }));
     expect((await runSteps([there], { lock: freeLock(log), ...yes })).outcome).toBe('done');
@@ -98,7 +98,7 @@ describe('the lock on the membership', () => {
     expect(eventsOf(events, 'run-ended')[0]).toMatchObject({ error: { code: 'locked' } });
   });
 
-  test('that is lost under the run stops it before the next change', async () => {
+  test('that is lost during the run stops the run before its next change', async () => {
     const lost: MembershipLock = {
       ...freeLock(),
       take: async () => ({
@@ -113,7 +113,7 @@ describe('the lock on the membership', () => {
     expect(eventsOf(events, 'changing')).toHaveLength(0);
   });
 
-  test('without a quorum etcd cannot store it: the run warns once and continues', async () => {
+  test('cannot be stored without a quorum, so the run warns once and continues', async () => {
     const blind = lockOf(async () => {
       throw new Failure('no-quorum', 'etcd has no quorum');
     });
@@ -138,7 +138,7 @@ describe('the membership and overlays that a run expects', () => {
     quorumStatus: { voters: names.length, healthy: names.length, learners: 0, quorum: 2, spareVoters: 1 },
   });
 
-  /** A cluster whose members `promote` makes more, and a guard that sees them when it may. */
+  /** A cluster that `promote` grows, and a guard that reads its members when the test allows it. */
   function scene(o: { readonly blindAfter?: true; readonly foreign?: string } = {}) {
     let members = view('a', 'b');
     let blind = false;

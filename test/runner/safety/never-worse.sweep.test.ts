@@ -21,14 +21,14 @@ const nodesIn = (numbers: string): string[] => [...numbers].map(number => `node0
 const numbersOf = (cluster: MemoryCluster): string =>
   cluster.healthyVoters.map(({ host }) => host.name.at(-1)).join('');
 
-/** A member in all states, one in some, and a node that never is one. */
+/** The nodes are a member in all states, in some states, and in none. */
 const EACH = ['1', '3', '4'];
 const PAIRS = EACH.flatMap(one => EACH.map(other => one + other));
 
 interface Expected {
   readonly tried: readonly string[];
   inputs(nodes: string[], cluster: MemoryCluster): Inputs;
-  /** How many voters fewer the cluster may have on the way. */
+  /** How many voters the cluster may lose temporarily. */
   readonly meanwhile: number;
   /** The healthy voters at the end, by the nodes given. With any other nodes, the playbook must not begin. */
   readonly ends: Partial<Record<StateName, Readonly<Record<string, string>>>>;
@@ -105,7 +105,7 @@ const playbooks: Readonly<Record<string, Expected>> = {
     },
   },
   'replace-online-member': {
-    // The second node is the one whose boot is named.
+    // The second node is the one whose boot ID is passed.
     tried: ['11', '15', '33', '35', '44'],
     inputs: ([node = '', booted = ''], cluster) => ({ node, boot: cluster.machine(booted).bootId }),
     meanwhile: 1,
@@ -121,7 +121,7 @@ function keptVoters({ machines, bcm, etcd }: MemoryCluster): number {
   return newest ? votersOf(newest).filter(({ id }) => kept.some(({ memberId }) => memberId === id)).length : 0;
 }
 
-/** What a playbook was given, and the cluster's own state. */
+/** The inputs of a playbook, and the state of the cluster. */
 interface Facts {
   /** The first node that the message names. */
   readonly named: string;

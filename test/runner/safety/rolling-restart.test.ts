@@ -14,7 +14,7 @@ const restart = (host: string): Risk => ({
   access,
 });
 
-/** A cluster whose members are away for three looks after a restart. What happens to it is noted. */
+/** A cluster whose members are down for three checks after a restart. It logs all changes. */
 function cluster(leader = 'node001') {
   const log: string[] = [];
   let leads = leader;
@@ -109,11 +109,11 @@ describe('a restart of etcd on several hosts', () => {
         ] as const,
     ],
     ['a play with serial: 1', (seen: Cluster) => [[task(restarts(seen))], { serial: [{ hosts: 1 }] }] as const],
-  ])('goes one member after the other, each healthy before the next: %s', async (what, parts) => {
+  ])('restarts one member at a time, and waits until it is healthy: %s', async (what, parts) => {
     const seen = cluster('node002');
     const [tasks, more] = parts(seen);
     expect((await runOn(seen, tasks, more)).outcome).toBe('done');
-    // A batch of one host is taken in the order of the play; its leader does not lead any more either.
+    // Batches of one host follow the order of the play. Leadership is still moved before the leader restarts.
     const isSerial = what.includes('serial');
     expect(seen.log).toEqual(
       isSerial

@@ -7,7 +7,7 @@ import { actModule, convergeModule, eventsOf, expr, guardOf, lit, runSteps, task
 
 const HOSTS = ['node001', 'node002', 'node003'];
 
-/** Three voters, and what happens to them. `awayFor`: looks until one that was stopped is back. */
+/** Three voters, with a log of changes. `awayFor` is the number of checks until a stopped voter is back. */
 function cluster(awayFor = Number.POSITIVE_INFINITY) {
   const away = new Map<string, number>();
   const log: string[] = [];
@@ -131,7 +131,7 @@ test.each(['node001! node001 node001', 'node001! head node001', 'head! head head
 );
 
 test.each(['node001! node001 node002', 'node001 node001! head node002', 'head! head node002', 'node002 head! node002'])(
-  '%s: the last command is refused',
+  'in the series of commands "%s", the last is refused because an earlier one has stopped a voter',
   async commands => {
     expect(await runSeries(commands)).toMatchObject({ outcome: 'refused', ran: commands.split(' ').length - 1 });
   },
@@ -149,7 +149,7 @@ async function runSeries(commands: string) {
   return { outcome, reads: view.mock.calls.length, ran: seen.log.length };
 }
 
-describe('after a resume', () => {
+describe('a resume after an unknown command on an etcd host', () => {
   /** Stops etcd on node001 and is refused on node002. `resume` continues from the events that `kept` selects. */
   async function refusedRun(kept = (events: readonly RunEvent[]) => events) {
     const seen = cluster();
@@ -170,27 +170,30 @@ describe('after a resume', () => {
     ['was killed during the command', 'watching'],
     ['was killed after the command', 'ended'],
     ['was refused', 'run-ended'],
-  ])('of a run that %s, the next host is spared, also by a second resume', async (_, last) => {
-    const { seen, resume } = await refusedRun(events =>
-      events.slice(0, events.findIndex(({ type }) => type === last) + 1),
-    );
-    expect([await resume(), await resume(), seen.log]).toEqual(['refused', 'refused', ['node001']]);
-  });
+  ])(
+    'refuses the command on the next host if the run %s with a voter stopped, and so does a second resume',
+    async (_, last) => {
+      const { seen, resume } = await refusedRun(events =>
+        events.slice(0, events.findIndex(({ type }) => type === last) + 1),
+      );
+      expect([await resume(), await resume(), seen.log]).toEqual(['refused', 'refused', ['node001']]);
+    },
+  );
 
-  test('the command runs once the voter is back', async () => {
+  test('runs the command on the remaining hosts once the stopped voter is back', async () => {
     const { seen, stops, resume } = await refusedRun();
     seen.away.clear();
     stops.length = 0;
     expect([await resume(), seen.log]).toEqual(['done', HOSTS]);
   });
 
-  test('the risk can be accepted', async () => {
+  test('runs the command on the remaining hosts with --allow lost-quorum', async () => {
     const { seen, resume } = await refusedRun();
     await resume(['lost-quorum']);
     expect(seen.log).toEqual(HOSTS);
   });
 
-  test('a voter that was down before is not blamed on a command, and none is watched after the comparison', async () => {
+  test('finds in the journal that a voter which was already down was never watched, and that the watch has ended', async () => {
     const seen = cluster();
     seen.away.set('node003', Number.POSITIVE_INFINITY);
     const onFirstHost = [expr(scope => scope.get('inventory_hostname') === 'node001')];
@@ -200,7 +203,7 @@ describe('after a resume', () => {
   });
 });
 
-test('a voter stays watched while its command is not compared, although the members are read for another one', async () => {
+test('a run keeps watching a voter until the command on its host is checked, even if it reads the members for another host', async () => {
   const seen = cluster();
   const stopOn = (host: string) => task(seen.command(HOSTS), { delegateTo: lit(host), runOnce: lit(true) });
   const { events } = await runSteps(['node001', 'node002', 'node002'].map(stopOn), world(seen, ['lost-quorum']));
@@ -213,7 +216,7 @@ test('a voter stays watched while its command is not compared, although the memb
   expect(watched).toEqual(['123', '1', '123', '12']);
 });
 
-test('a voter that came back and is stopped again holds back the next host', async () => {
+test('an unknown command does not run on the next host if a voter that had recovered is stopped again', async () => {
   const seen = cluster();
   const commandOn = (host: string, awayFor?: number) => {
     const apply = async () => {

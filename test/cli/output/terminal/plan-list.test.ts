@@ -33,17 +33,17 @@ test('the progress list shows finished, skipped, running and pending steps', asy
   expect(screen).toContain('  Step 3 of 4\n  ✔ 1. Add\n  ○ 2. Move (not needed)\n  * 3. Start\n    4. Promote\n');
 });
 
-test('a step runs until the waits after its change are over', async () => {
+test('the progress list shows a step as running until the waits after its change are over', async () => {
   const screen = await screenAfter(planOf(['Start', 'Promote']), made('Start'), started('Wait for it'));
   expect(screen).toMatch(/\* 1\. Start.*\* Wait for it/s);
 });
 
-test('a change that the plan lacked appears where it happens, and the numbers stay', async () => {
+test('the progress list inserts an unplanned change without renumbering the steps', async () => {
   const screen = await screenAfter(planOf(['Add', 'Promote']), made('Add'), begun('Restart'));
   expect(screen).toContain('  ✔ 1. Add\n  * not in the plan: Restart\n    2. Promote\n');
 });
 
-test('a step that is retried says so', async () => {
+test('the progress list marks a step that is being retried', async () => {
   const retry = { type: 'retry', where: at('Add'), attempt: 1, attempts: 3, waitMs: 0, because: 'busy' };
   expect(await screenAfter(planOf(['Add']), begun('Add'), retry)).toContain('* 1. Add (retrying)');
 });
@@ -72,7 +72,7 @@ test('the list stays above the summary only if the run has stopped halfway', asy
   );
 });
 
-test('a warning does not wait for the list to end', async () => {
+test('a warning is printed at once while the progress list is shown', async () => {
   const screen = await screenAfter(planOf(['Add']), begun('Add'), { type: 'warning', message: 'the disk is slow' });
   expect(screen).toMatch(/^ {2}warning: the disk is slow\n/);
 });

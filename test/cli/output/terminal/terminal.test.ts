@@ -27,7 +27,7 @@ const play = (...hosts: string[]): RunEvent => ({ type: 'play-started', play: 'p
 const begun = (name: string, ...hosts: string[]): RunEvent => ({ type: 'task-started', ...where(name), hosts });
 const ended = { type: 'ended', status: 'ok', durationMs: 300, changes: [], result: {} } as const;
 
-describe('the last frame', () => {
+describe('the last frame of the terminal view', () => {
   test.each([
     ['good', goodRun],
     ['stopped', stoppedRun],
@@ -42,14 +42,14 @@ describe('the last frame', () => {
     expect(clock.sleepers).toBe(0);
   });
 
-  test('is the same where all events come at once', async () => {
+  test('is the same if all events arrive at once', async () => {
     const { terminal, view } = start({ columns: 100 });
     for (const event of stampEvents(goodRun)) view.event(event);
     await view.close();
     await expect(terminal.text).toMatchFileSnapshot('expected/terminal-good.txt');
   });
 
-  test('has no letters outside ASCII where the terminal has none, but for the planned changes', async () => {
+  test('uses only ASCII for tasks and progress if the terminal lacks Unicode', async () => {
     const { terminal, view, send } = start({ unicode: false });
     await send(play('a'), begun('look', 'a'), { ...ended, where: where('look', { host: 'a' }) });
     await send(begun('wait', 'a'), {
@@ -62,8 +62,8 @@ describe('the last frame', () => {
   });
 });
 
-describe('a frame during the run', () => {
-  test('shows what is waited for, how far it is, and for how long', async () => {
+describe('during a run, the terminal view', () => {
+  test('shows the subject, the progress and the duration of a wait', async () => {
     const { terminal, clock, send } = start();
     await send(play('headnode'), begun('6.4 node002 is in sync', 'headnode'));
     const progress = { text: 'node002 is 812 revisions behind', fraction: 0.5 };
@@ -90,7 +90,7 @@ describe('a frame during the run', () => {
     expect(terminal.text).toMatch(/\n {4}try 2 of 3; a very .*\n.*…, at most 1h\n/);
   });
 
-  test('shows how long an effect is waited for', async () => {
+  test('shows how long a task waits for its change to take effect', async () => {
     const { terminal, clock, send } = start();
     await send(play('headnode'), begun('look', 'headnode'));
     await clock.advance(7_000);
@@ -107,7 +107,7 @@ describe('a frame during the run', () => {
     await expect(terminal.text).toMatchFileSnapshot('expected/terminal-several.txt');
   });
 
-  test.each([50, 500])('does not grow with %i hosts, nor beyond the width', async count => {
+  test.each([50, 500])("does not grow with %i hosts, and stays within the terminal's width", async count => {
     const hosts = Array.from({ length: count }, (_, i) => `host-with-a-rather-long-name-${i}`);
     const { terminal, clock, send } = start({ columns: 40 });
     await send(begun('a task with a name that does not fit into the width', ...hosts));
@@ -119,8 +119,8 @@ describe('a frame during the run', () => {
   });
 });
 
-describe('a task that has ended', () => {
-  test('on several hosts is one line, and one for each host that matters', async () => {
+describe('in the terminal view, a finished task', () => {
+  test('on several hosts gets one line, plus one for each changed or failed host', async () => {
     const { terminal, view, send } = start();
     await send(play('a', 'b', 'c'), begun('look', 'a', 'b', 'c'));
     const error = { code: 'timed-out', message: 'took longer than 5 s', hint: 'look at it' } as const;
@@ -138,7 +138,7 @@ describe('a task that has ended', () => {
     await expect(terminal.text).toMatchFileSnapshot('expected/terminal-ended-several.txt');
   });
 
-  test('in a loop shows the rounds that matter', async () => {
+  test('with a loop lists only its changed items', async () => {
     const { terminal, view, send } = start();
     const each = where('each');
     await send(play('headnode'), begun('each', 'headnode'));
@@ -161,7 +161,7 @@ describe('a task that has ended', () => {
     );
   });
 
-  test('without having begun is shown all the same', async () => {
+  test('is shown even if its start was never reported', async () => {
     const { terminal, view, send } = start();
     await send({ ...ended, where: where('left out', { host: 'a' }), status: 'skipped' });
     await view.close();
@@ -190,14 +190,17 @@ test('the terminal view does not redraw while a prompt is open', async () => {
 test.each([
   { isDeclined: true, message: 'any wording', word: 'Not confirmed' },
   { isDeclined: false, message: 'the user did not confirm', word: 'Interrupted' },
-])('ends with “$word” because of the answer at the prompt, not the message', async ({ isDeclined, message, word }) => {
-  const { terminal, view, send } = start();
-  if (isDeclined) await send({ type: 'declined', to: [] });
-  const error = { code: 'interrupted', message } as const;
-  await send({ type: 'run-ended', outcome: 'interrupted', durationMs: 0, totals: {}, error, next: [] });
-  await view.close();
-  expect(terminal.text.trim()).toBe(`${word}. Nothing was changed.`);
-});
+])(
+  'the terminal view ends with “$word” depending on the answer at the prompt, not on the error message',
+  async ({ isDeclined, message, word }) => {
+    const { terminal, view, send } = start();
+    if (isDeclined) await send({ type: 'declined', to: [] });
+    const error = { code: 'interrupted', message } as const;
+    await send({ type: 'run-ended', outcome: 'interrupted', durationMs: 0, totals: {}, error, next: [] });
+    await view.close();
+    expect(terminal.text.trim()).toBe(`${word}. Nothing was changed.`);
+  },
+);
 
 test('a write error of the terminal view is thrown at the next event', async () => {
   const { terminal, view, send } = start();

@@ -21,7 +21,7 @@ test.each([
   'cmsh -c "device; power -n node003 reset"',
   'ssh node001 systemctl restart --no-block etcd && ssh node002 systemctl restart --no-block etcd',
   'module load etcd/kube-default; etcdctl member remove 4a336cbcb0bafdc0',
-])('%s can be pasted at any width', command => {
+])('wrapping never breaks the command %s, at any width', command => {
   const texts = [`  ${command}`, `  \u001b[1m${command}\u001b[0m`, `  → To go on, type this: ${command}. Then wait.`];
   for (const text of texts)
     for (let columns = 20; columns <= 130; columns += 1) {
@@ -45,6 +45,6 @@ test('a table gives up its optional columns, one after the other, until it fits'
   expect([at(31), at(30), at(10)]).toEqual(['node001   7  https://10.141.0.1', 'node001   7', 'node001']);
 });
 
-test('the lines of a script stay apart', () => {
+test('wrapping does not join the lines of a script', () => {
   expect(changeLine({ what: 'echo one\necho two\n' })).toBe('echo one ⏎ echo two');
 });

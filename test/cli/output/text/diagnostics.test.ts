@@ -38,7 +38,7 @@ test('an empty span, also at the end of the file, is underlined with one charact
   expect(renderDiagnostics([error(at(source.text.length, source.text.length))], plain)).toContain('  7 │\n    │ ~\n');
 });
 
-test('line numbers are right-aligned, and findings stand in the order of their places', () => {
+test('line numbers are right-aligned, and findings are sorted by position', () => {
   const long = { name: 'b.yml', text: Array.from({ length: 12 }, (_, i) => `line ${i + 1}`).join('\n') };
   const end = { source: long, start: long.text.indexOf('line 9'), end: long.text.indexOf('line 11') };
   const text = renderDiagnostics([error(end, 'second'), error({ source: long, start: 0, end: 4 }, 'first')], plain);
@@ -47,7 +47,7 @@ test('line numbers are right-aligned, and findings stand in the order of their p
   expect(text.endsWith('2 errors\n')).toBe(true);
 });
 
-test('colours frame the severity, the code, the place and the marks', () => {
+test('a diagnostic colours its severity, code, position and underline', () => {
   const found: Diagnostic = { ...error(at(0, 3)), severity: 'warning', hint: 'write two' };
   expect(renderDiagnostics([found], { colour: true })).toBe(
     [

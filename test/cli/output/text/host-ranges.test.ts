@@ -11,7 +11,7 @@ test.each([
   [['node3', 'node2', 'node1'], 'node3,node2,node1'],
   [['a1.site', 'a2.site', 'a3.site'], 'a1.site,a2.site,a3.site'],
   [['10.0.0.1', '10.0.0.2', '10.0.0.3'], '10.0.0.1..10.0.0.3'],
-])('%j becomes %s, which stands for the same hosts', (names, text) => {
+])('the hosts %j are abbreviated to the equivalent range %s', (names, text) => {
   expect(hostRanges(names)).toBe(text);
   expect(text === '' ? [] : text.split(',').flatMap(part => expandRange(part) ?? [])).toEqual(names);
 });

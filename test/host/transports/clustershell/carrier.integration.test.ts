@@ -1,4 +1,4 @@
-// When a carrier gives up, with a `clush` that never answers.
+// Tests when a carrier gives up on a `clush` that never answers.
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { afterAll, expect, test, vi } from 'vitest';
 import { Carrier } from '../../../../src/host/transports/clustershell/carrier.ts';

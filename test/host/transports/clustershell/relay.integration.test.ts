@@ -9,7 +9,7 @@ import { busyboxMissing, busyboxPath } from '../../../support/busybox.ts';
 
 const program = 'the program of the driver\n';
 const binary = Buffer.from([0, 10, 255, 13, 10, 0, 32, 10]);
-/** What each host is to get, all sent at once. */
+/** The input for each host, which is all sent at once. */
 const wanted: readonly (readonly (string | Buffer)[])[] = [
   ['run a 0 true\n', 'run b 8 cat\n', binary, '  spaces,  a \\ backslash, * and ? $HOME\n'],
   ['run a 0 true\n', 'run b 8 cat\n', binary, 'only for the second\n'],
@@ -17,7 +17,7 @@ const wanted: readonly (readonly (string | Buffer)[])[] = [
   [],
 ];
 
-test.for(['sh', 'bash', 'ash'])('%s: each host gets what is meant for it', async (shell, { skip }) => {
+test.for(['sh', 'bash', 'ash'])('%s: the relay passes each host only its own input', async (shell, { skip }) => {
   skip(shell === 'ash' && busyboxMissing);
   const path = shell === 'ash' ? busyboxPath() : process.env.PATH;
   const remote = relay({ command: '', text: program }, 'cat');
@@ -50,7 +50,7 @@ test.for(['sh', 'bash', 'ash'])('%s: each host gets what is meant for it', async
   );
 });
 
-test('what several hosts get is sent once, also after lines that differ', () => {
+test('input that several hosts share is sent only once, even after lines that differ', () => {
   const outbox = new Outbox();
   for (const token of ['b', 'a']) for (const text of [`for ${token}\n`, 'x\n']) outbox.add(token, Buffer.from(text));
   expect(outbox.takeFrames().toString()).toBe('@ b\n= for b\n@ a\n= for a\n@ a b\n= x\n');

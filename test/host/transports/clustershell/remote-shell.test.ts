@@ -10,7 +10,7 @@ function greeted(isTokenFree: boolean) {
   return { shell, send };
 }
 
-test('requests wait for the token of the host', () => {
+test('the remote shell holds requests back until the host has sent its token', () => {
   expect(greeted(true).send.mock.calls).toEqual([['0123abcd', Buffer.from('request')]]);
 });
 

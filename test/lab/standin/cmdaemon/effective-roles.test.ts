@@ -5,7 +5,7 @@ import { clusterState } from '../../../../src/memory-cluster/platforms/bcm-state
 
 type Overlay = Record<string, Value>;
 
-/** Where the role Etcd::Host of `device` comes from, as `from:name:priority`. */
+/** Returns the source of the role Etcd::Host on `device`, as `from:name:priority`. */
 function effective(device: string, overlays: Record<string, Overlay>, direct: { node?: true; category?: true } = {}) {
   const state = clusterState([]);
   state.objects.configurationoverlay = Object.entries(overlays).map(([name, values]) => ({

@@ -17,7 +17,7 @@ function withLearners(nodes: readonly string[], option = '--initial-cluster-stat
 }
 
 describe('desiredUnits', () => {
-  it('fills in what the role leaves open, and names every member across overlays', () => {
+  it('uses defaults for unset fields of the role, and lists the members of all overlays', () => {
     const state = withLearners(['node003']);
     expect([...desiredUnits(state).keys()]).toEqual(['node001', 'node002', 'node003']);
     expect(unitOf(state, 'node003')).toBe(`[Unit]
@@ -59,7 +59,7 @@ WantedBy=multi-user.target
     expect(unitOf(state, 'node001')).not.toContain('existing');
   });
 
-  it("lets nothing in an option through to systemd's own syntax", () => {
+  it("escapes systemd's special syntax in options", () => {
     expect(unitOf(withLearners(['node003'], '--log=%h $HOME "x"'), 'node003')).toContain(
       '  "--log=%%h $$HOME \\"x\\""\nRestart',
     );

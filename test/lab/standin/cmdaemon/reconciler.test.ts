@@ -12,7 +12,7 @@ const NAMES = ['node001', 'node002', 'node003', 'node004', 'node005'];
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());
 
-/** A cluster whose `members` run etcd; times in the log count from the end of that. */
+/** A cluster whose `members` run etcd. Times in the log count from the end of this setup. */
 async function running(members: readonly string[], changes: Partial<State> = {}) {
   const store = memoryStore(clusterState(members, changes));
   const nodes = NAMES.map(name => new FakeNode(name));
@@ -58,7 +58,7 @@ function addLearner(name: string): (state: State) => void {
 
 const DIED = ['Service etcd died', 'Service etcd was not restarted'];
 
-describe('the first start', () => {
+describe("the simulated CMDaemon's first start of etcd", () => {
   it('happens at once and silently, when all members are up', async () => {
     const { node, log, store } = await running(['node001', 'node002', 'node003']);
     expect(NAMES.filter(name => node(name).running)).toEqual(['node001', 'node002', 'node003']);
@@ -80,7 +80,7 @@ describe('the first start', () => {
   });
 });
 
-it('with the fault givesUp, does not restart a stopped etcd until somebody has started it', async () => {
+it('with the fault givesUp, the simulated CMDaemon does not restart a stopped etcd until somebody has started it', async () => {
   const { node, reconciler, setting } = await running(['node001', 'node002', 'node003']);
   await setting('fault.givesUp=true');
   const stopped = node('node002');
@@ -95,8 +95,8 @@ it('with the fault givesUp, does not restart a stopped etcd until somebody has s
   expect(stopped.done).toEqual(['restart']);
 });
 
-describe('a certificate that is taken away', () => {
-  it('is issued anew once etcd has ended, and also where a start in vain came first', async () => {
+describe("a node's deleted certificate", () => {
+  it('is reissued after etcd has stopped, even if a failed start came first', async () => {
     const { node, reconciler } = await running(['node001', 'node002', 'node003']);
     const taken = node('node002');
     taken.running = false;
@@ -108,7 +108,7 @@ describe('a certificate that is taken away', () => {
   });
 });
 
-it('restarts nobody where an overlay gets another name, or names a category in place of its nodes', async () => {
+it('the simulated CMDaemon restarts no member if an overlay is renamed, or lists a category instead of its nodes', async () => {
   const { node, commit, log } = await running(['node001', 'node002', 'node003']);
   await commit(state => {
     const [overlay] = state.objects.configurationoverlay;
@@ -127,7 +127,7 @@ it('restarts nobody where an overlay gets another name, or names a category in p
 });
 
 describe('a second etcd cluster', () => {
-  it('starts beside the first, whose members and API server go on', async () => {
+  it('starts without disturbing the members and the API server of the first', async () => {
     const { node, commit, apiServer } = await running(['node001', 'node002', 'node003']);
     await commit(state => {
       const role = etcdHostRole();
@@ -143,8 +143,8 @@ describe('a second etcd cluster', () => {
   });
 });
 
-describe('after a commit', () => {
-  it('stops etcd where the role is gone, and restarts nobody else (section 5.1)', async () => {
+describe('after a commit, the simulated CMDaemon', () => {
+  it('stops etcd on a node that has lost the role, and restarts no other member (section 5.1)', async () => {
     const { node, log, commit } = await running(['node001', 'node002', 'node003']);
     await commit(setNodes('kube-default-etcd', ['node001', 'node002']));
     await vi.advanceTimersByTimeAsync(60_000);
@@ -179,7 +179,7 @@ describe('after a commit', () => {
     expect(node('node001').unit).toContain('node003=https://10.141.0.3:2380');
   });
 
-  it('tells all peers to restart at the same moment, and says so when it is over', async () => {
+  it('restarts all peers at the same moment, and reports that afterwards', async () => {
     const { node, log, commit } = await running(['node001', 'node002']);
     await commit(addLearner('node003'));
     await vi.advanceTimersByTimeAsync(2_999);
@@ -220,7 +220,7 @@ describe('after a commit', () => {
     expect(node('node003').unit).not.toContain('existing');
   });
 
-  it('does nothing for what concerns no member', async () => {
+  it('does nothing if the commit affects no member', async () => {
     const { log, commit, node } = await running(['node001']);
     await commit(state => {
       state.objects.configurationoverlay.push({ name: 'other', values: { nodes: NAMES }, roles: [] });
@@ -229,7 +229,7 @@ describe('after a commit', () => {
     expect({ log: log(), done: node('node001').done }).toEqual({ log: [], done: [] });
   });
 
-  it('forgets a new member that is taken back before it started', async () => {
+  it('forgets a new member that is removed before it has started', async () => {
     const { node, log, commit } = await running(['node001', 'node002']);
     await commit(addLearner('node003'));
     await vi.advanceTimersByTimeAsync(5_000);
@@ -237,7 +237,7 @@ describe('after a commit', () => {
     await vi.advanceTimersByTimeAsync(120_000);
     expect(log().slice(3)).toEqual([
       '6 node003: Service etcd was stopped',
-      // What was scheduled for the peers still happens.
+      // The actions that were scheduled for the peers still happen.
       '11 node001: Service etcd was restarted',
       '11 node002: Service etcd was restarted',
       '13 headnode: Service kube-apiserver was restarted',
@@ -246,8 +246,8 @@ describe('after a commit', () => {
   });
 });
 
-describe('when things die', () => {
-  it('starts etcd again where it ended', async () => {
+describe('after a failure, the simulated CMDaemon', () => {
+  it('restarts an etcd that has exited', async () => {
     const { node, log, reconciler } = await running(['node001']);
     node('node001').running = false;
     for (const _ of [1, 2]) await reconciler.heard('node001', 'stopped');
@@ -271,7 +271,7 @@ describe('when things die', () => {
     expect(log().at(-1)).toContain('was restarted');
   });
 
-  it('starts etcd where a node was switched on again', async () => {
+  it('starts etcd on a node that was powered on again', async () => {
     const { node, log, reconciler } = await running(['node001', 'node002']);
     await reconciler.heard('node002', 'down');
     node('node002').running = false;
@@ -281,7 +281,7 @@ describe('when things die', () => {
     expect(log()).toEqual(['11 node002: Service etcd was restarted']);
   });
 
-  it('leaves etcd alone that ran on through a network failure', async () => {
+  it('does not restart an etcd that kept running through a network failure', async () => {
     const { node, log, reconciler } = await running(['node001', 'node002']);
     await reconciler.heard('node002', 'down');
     await reconciler.heard('node002', 'up');
@@ -289,7 +289,7 @@ describe('when things die', () => {
     expect({ log: log(), done: node('node002').done }).toEqual({ log: [], done: [] });
   });
 
-  it('requests certificates again where the disk is new', async () => {
+  it('requests new certificates for a node with a new disk', async () => {
     const { node, log, reconciler } = await running(['node001', 'node002']);
     await reconciler.heard('node002', 'down');
     Object.assign(node('node002'), { running: false, certificate: false, unit: undefined });
@@ -300,7 +300,7 @@ describe('when things die', () => {
     expect(log().at(-1)).toBe('63 node002: Service etcd was restarted');
   });
 
-  it('does for a node that is off what is due once it is on', async () => {
+  it('postpones the actions for a powered-off node until it is on again', async () => {
     const { node, log, reconciler, commit } = await running(['node001', 'node002']);
     await reconciler.heard('node003', 'down');
     node('node003').reachable = false;
@@ -367,7 +367,7 @@ describe('provisioning', () => {
     return heard;
   };
 
-  it('waits for a confirmation, wipes, and starts what the role still asks for', async () => {
+  it('waits for a confirmation, wipes the node, and starts etcd if the node still has the role', async () => {
     const world = await running(['node001', 'node002']);
     await world.commit(state => {
       const found = device(state);
@@ -417,7 +417,7 @@ describe('the API server', () => {
     expect(apiServer.urls).toEqual(['https://10.141.0.1:2379', 'https://10.141.0.3:2379']);
   });
 
-  it('is restarted once all members run that were started together, without peers', async () => {
+  it('is restarted only once all members of a newly started cluster are running', async () => {
     const { commit, apiServer } = await running(['node001', 'node002']);
     await commit(setNodes('kube-default-etcd', []));
     await vi.advanceTimersByTimeAsync(5_000);
@@ -430,7 +430,7 @@ describe('the API server', () => {
   });
 });
 
-it('does not report a member that it is stopping as having died, however long the stop takes', async () => {
+it('the simulated CMDaemon does not report a member that it is stopping as dead, however long the stop takes', async () => {
   const { commit, reconciler, node, log } = await running(['node001', 'node002', 'node003']);
   const { promise, resolve } = Promise.withResolvers<boolean>();
   node('node003').stop = () => promise;
@@ -442,7 +442,7 @@ it('does not report a member that it is stopping as having died, however long th
   expect(log().map(line => line.replace(/^\S+ /, ''))).toEqual(['node003: Service etcd was stopped']);
 });
 
-it('inspects a node again after an attempt has failed', async () => {
+it('the simulated CMDaemon inspects a node again after a failed attempt', async () => {
   const { node, reconciler, store } = await running(['node001']);
   await reconciler.heard('node002', 'down');
   vi.spyOn(node('node002'), 'inspect').mockResolvedValueOnce(undefined);

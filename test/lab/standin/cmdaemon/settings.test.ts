@@ -30,7 +30,7 @@ it.each([
   expect(state).toEqual(before);
 });
 
-it("reads cmsh's options", () => {
+it("the stand-in parses cmsh's options", () => {
   const argv = ['-n', '-Q', '-q', '--color', 'no', '--hide-events', '-f', '/tmp/x', 'master:8081'];
   expect(parseInvocation(argv)).toMatchObject({
     noRc: true,
@@ -49,7 +49,7 @@ it("reads cmsh's options", () => {
   expect(parseInvocation(['-c'])).toBe('Option -c needs a value');
 });
 
-it('formats the date of an event as in the article, without a leading zero in the day', () => {
+it('the stand-in formats the date of an event as in the article, without a leading zero in the day', () => {
   const timeMs = new Date(2022, 3, 5, 12, 7, 3).getTime();
   const event = { sequence: 1, timeMs, level: 'notice', host: 'node003', text: 'Service etcd was stopped' } as const;
   expect(formatEvent(event)).toBe('Tue Apr 5 12:07:03 2022 [notice] node003: Service etcd was stopped');

@@ -1,4 +1,4 @@
-// Scripts of cmsh commands and what they print, per error profile, without a process: data, and one loop.
+// A table of cmsh scripts and their output for each error profile, which runs without starting a process.
 import { describe, expect, it } from 'vitest';
 import { runBatch } from '../../../../src/lab/standin/cmsh/batch.ts';
 import { parseInvocation } from '../../../../src/lab/standin/cmsh/invocation.ts';

@@ -11,7 +11,7 @@ const rows = [
   ['b', ''],
 ];
 
-it('shows parameters as the article does', () => {
+it('the simulated cmsh shows parameters as the article does', () => {
   expect(
     parameterTable(
       [
@@ -28,12 +28,12 @@ Revision`,
   );
 });
 
-it('does not cut values of parameters', () => {
+it('the simulated cmsh does not truncate the values of parameters', () => {
   const long = 'x'.repeat(60);
   expect(parameterTable([['Nodes', long]], { headers: false, cellWidth: 10 })).toBe(`${'Nodes'.padEnd(32)} ${long}`);
 });
 
-it('ends over-wide cells of lists in a plus sign', () => {
+it('the simulated cmsh truncates a wide list cell with a plus sign', () => {
   expect(listTable(columns, rows, plain)).toBe(
     `Name (key)   Nodes
 ------------ ---------------
@@ -42,11 +42,11 @@ b`,
   );
 });
 
-it('cuts every column at the width that a fault sets', () => {
+it('the simulated cmsh truncates every column at the width that a fault sets', () => {
   expect(listTable(columns, rows, { headers: false, cellWidth: 6 })).toBe('kube-+ node0+\nb');
 });
 
-it('joins cells by a delimiter, or makes JSON', () => {
+it('the simulated cmsh prints a list with a delimiter, or as JSON', () => {
   expect(delimitedList(columns, rows, '|')).toBe('kube-default-etcd|node001,node002\nb|');
   expect(JSON.parse(delimitedList(columns, rows, '{}'))).toEqual([
     { 'Name (key)': 'kube-default-etcd', Nodes: 'node001,node002' },
@@ -54,7 +54,7 @@ it('joins cells by a delimiter, or makes JSON', () => {
   ]);
 });
 
-it('prints what a commit found wrong', () => {
+it('the simulated cmsh prints the validation errors of a commit', () => {
   expect(problemTable([{ field: 'priority', message: 'too high' }])).toBe(
     `Code  Field                    Message
 ----- ------------------------ ------------------------------------------------

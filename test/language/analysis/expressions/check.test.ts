@@ -221,7 +221,7 @@ describe('the type checker reports', () => {
     if (hint !== undefined) expect(first?.hint).toBe(hint);
   });
 
-  test('everything in a value is reported, with its place in the text', () => {
+  test('every error in a value, each with its position', () => {
     const text = 'x {{ nod }} y {{ added.nope }}';
     const template = mustCompile(compileText, text);
     const together = mapTemplate([['a', listTemplate([template], template.span)]], template.span);
@@ -279,7 +279,7 @@ describe('conditions', () => {
     '«node | upper» or wipe',
     '«mode»',
     "wipe if count else «'x'»",
-  ])('a string is warned of: %s', withMark => {
+  ])('a condition of type string gets a warning: %s', withMark => {
     const text = withMark.replace(/[«»]/g, '');
     const [first] = mustCompile(compileCondition, text).check(types).diagnostics;
     expect(first).toMatchObject({ code: 'type-mismatch', severity: 'warning' });

@@ -36,7 +36,7 @@ export function canonical(value: unknown): string {
 
 export const shown = (outcome: Outcome): string => ('error' in outcome ? 'error' : canonical(outcome.value));
 
-/** How it is told that a row of the table explains a difference: by the message of the error, here or there. */
+/** Matches a difference to a row of the table by the error message of quorate or Jinja. */
 interface Rule {
   readonly row: string;
   readonly here?: RegExp;
@@ -61,7 +61,7 @@ export const rules: readonly Rule[] = [
   },
 ];
 
-/** The row that explains why both differ; undefined where none does. */
+/** Returns the row that explains the difference, if any. */
 export function explanation({ text }: JinjaCase, ours: Outcome, theirs: Outcome): string | undefined {
   return rules.find(rule => {
     if (rule.text && !rule.text.test(text)) return false;

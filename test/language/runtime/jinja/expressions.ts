@@ -1,8 +1,9 @@
 import fc from 'fast-check';
 
 /**
- * Expressions of one kind each, as text. Numbers that are put into texts are whole, and booleans are not compared with numbers:
- * what differs there on purpose stands in the table of docs/reference/ansible-differences.md. `any` mixes kinds, so that errors are compared too.
+ * Generates expressions of each type. Numbers in strings are integers, and booleans are not compared with numbers, to
+ * avoid the intended differences in docs/reference/ansible-differences.md. `any` mixes types, so that errors are
+ * compared too.
  */
 type Kinds = {
   whole: string;

@@ -8,7 +8,7 @@ import { variables } from './variables.ts';
 
 const scope = scopeOf(variables satisfies Readonly<Record<string, Value>>);
 
-/** What it is here; a name, filter or the like that does not exist is an error before anything is rendered. */
+/** Evaluates a case with quorate. An unknown name or filter is an error before anything is rendered. */
 export function here({ kind, text, trim, lstrip }: JinjaCase): Outcome {
   const { value, diagnostics } =
     kind === 'expression'

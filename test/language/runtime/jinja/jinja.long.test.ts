@@ -1,4 +1,4 @@
-// Expressions and templates here and in Debian's python3-jinja2: the same value, or a difference that is documented.
+// quorate and Debian's python3-jinja2 must give the same value, unless the difference is documented.
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { documentedRows, explanation, rules, shown } from './differences.ts';
@@ -10,7 +10,7 @@ import { templates } from './templates.ts';
 const missing = !hasJinja();
 if (missing && process.env.CI === 'true') throw new Error('Jinja is missing: apt-get install python3-jinja2');
 
-/** QUORATE_SEED and JINJA_TIMES look farther than the usual run. */
+/** Set QUORATE_SEED and JINJA_TIMES to try more cases than the default run. */
 const seed = Number(process.env.QUORATE_SEED ?? 20261126);
 const times = Number(process.env.JINJA_TIMES ?? 1);
 

@@ -2,10 +2,10 @@ import { join } from 'node:path';
 import { execaSync } from 'execa';
 import { variables } from './variables.ts';
 
-/** Debian's, for which python3-jinja2 is packaged; another Python may come first on the PATH. */
+/** Debian's Python, for which python3-jinja2 is packaged. Another Python may come first on the PATH. */
 const python = '/usr/bin/python3';
 
-/** True where its Jinja can be asked. */
+/** True if that Python has Jinja. */
 export function hasJinja(): boolean {
   return !execaSync(python, ['-c', 'import jinja2'], { reject: false }).failed;
 }
@@ -20,7 +20,7 @@ export interface JinjaCase {
 
 export type Outcome = { readonly value: unknown } | { readonly error: string };
 
-/** What Jinja makes of them all, in one go. */
+/** Evaluates all cases with Jinja in one process. */
 export function inJinja(cases: readonly JinjaCase[]): readonly Outcome[] {
   const { stdout } = execaSync(python, [join(import.meta.dirname, 'jinja.py')], {
     input: JSON.stringify({ variables, cases }),

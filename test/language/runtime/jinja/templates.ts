@@ -1,12 +1,12 @@
 import fc from 'fast-check';
 import { kindsOf } from './expressions.ts';
 
-/** What templates are made of; a body is a row of parts. */
+/** The building blocks of templates. A body is a sequence of parts. */
 type Parts = { part: string; body: string };
 
 const { whole, text, truth, numbers, texts, people, map } = kindsOf(1);
 
-/** The signs of white space at both ends. */
+/** The whitespace control markers at both ends. */
 const begin = fc.constantFrom('{%', '{%', '{%', '{%-', '{%+');
 const end = fc.constantFrom('%}', '%}', '%}', '-%}', '+%}');
 const statement = (head: fc.Arbitrary<string>): fc.Arbitrary<string> =>
@@ -18,7 +18,7 @@ const expression = fc.oneof(whole, text, truth, numbers, texts, map);
 const output = fc
   .tuple(fc.constantFrom('{{', '{{', '{{-'), expression, fc.constantFrom('}}', '}}', '-}}'))
   .map(([open, inner, close]) => `${open} ${inner} ${close}`);
-/** What loops, macros and `set` around may define. */
+/** The names that enclosing loops, macros and `set` may define. */
 const named = fc.constantFrom(
   "{{ v | default('-') }}",
   "{{ x | default('?') }}",
@@ -90,5 +90,5 @@ const head =
 export const templates: fc.Arbitrary<string> = fc
   .array(nested.part, { minLength: 1, maxLength: 5 })
   .map(parts => head + parts.join(''))
-  // Jinja lets a comment pass that begins with the last two characters.
+  // Jinja accepts an unclosed comment that opens at the very end of the template.
   .filter(text => !text.endsWith('{#'));

@@ -85,7 +85,7 @@ export const rows: readonly (readonly [template: string, text: string])[] = [
   ['a {%- raw -%} b {%- endraw -%} c', 'abc'],
   ['a{# {{ n }} {% if #}b', 'ab'],
   ["{{ '{{' }} {{ '%}' }}", '{{ %}'],
-  // white space: what comes behind a statement or a comment on its line goes, and nothing behind an expression
+  // whitespace: a newline is dropped after a statement or a comment, but not after an expression
   ['{% if true %}\na\n{% endif %}\nb', 'a\nb'],
   ['{# c #}\na', 'a'],
   ['{{ n }}\na', '3\na'],

@@ -38,7 +38,7 @@ describe('a template', () => {
     ['a {% if true %}b{% endif %}', 'a b'],
     ['a\n  {%+ if true %}b{% endif %}', 'a\n  b'],
     ['  {% raw %}\n a\n  {% endraw %}\nb', '\n a\nb'],
-  ])('with lstrip_blocks %j', (text, wanted) => {
+  ])('%j renders as expected with lstrip_blocks', (text, wanted) => {
     expect(rendered(text, { trimBlocks: true, lstripBlocks: true })).toBe(wanted);
   });
 
@@ -47,7 +47,7 @@ describe('a template', () => {
   });
 });
 
-/** Templates that others name. */
+/** Templates that other templates include or import. */
 const files: Readonly<Record<string, string>> = {
   'plain.j2': 'n={{ n }}',
   'macros.j2': '{% set port = 80 %}{% macro url(h, p=port) %}{{ h }}:{{ p }}{% endmacro %}',
@@ -106,7 +106,7 @@ describe('included and imported templates', () => {
   test.each([
     ['gone', 'there is no template gone.j2 that can be read'],
     ['broken', 'a value is missing at the end of the expression'],
-  ])('one that an expression names fails when it is rendered: %s', (name, message) => {
+  ])('with a computed name report their error at render time: %s', (name, message) => {
     const { value } = compiledWithFiles(`{% include '${name}' ~ '.j2' %}`);
     expect(() => value?.render(scopeOf(variables))).toThrow(message);
   });

@@ -8,7 +8,7 @@ const { signal } = new AbortController();
 const host = (name: string): InventoryHost => ({ name, connection: 'ssh', address: name, vars: {} });
 const job = (word: string, more: Partial<Job> = {}): Job => ({ argv: ['date', word], id: 'j1', signal, ...more });
 
-/** Each answer is the number of the question. */
+/** Each response is the sequence number of its request. */
 function outside() {
   const told: string[] = [];
   const connection = (name: string): Connection => ({
@@ -50,7 +50,7 @@ test('caching connections send every command until they are frozen, and then onl
   await first.close();
   remembered.freeze();
   const later = await remembered.connect(host('a'), signal);
-  // Neither the name of the job nor how long it may take makes another question of it.
+  // Neither a job's name nor its timeout is part of the cache key.
   expect((await later.execute(job('x', { id: 'j2', timeoutMs: 5 }))).stdout).toBe('3');
   expect((await later.execute(job('x', { input: 'y' }))).stdout).toBe('4');
   await later.readFile('/etc/x', signal);

@@ -41,7 +41,9 @@ const record = (at: Where, more: Partial<RecordedResult> = {}): RecordedResult =
 });
 const ended = (name: string): Entry => ({ kind: 'ended', record: record(where(name)), open: false });
 
-/** "made c: add-learner; still stop", with what is under way and whether it was really done. */
+/**
+ * Describes a crash state, such as "made c: add-learner; still stop", with the pending change and whether it was made.
+ */
 const told = (all: readonly CrashState[]) =>
   all.map(({ killed, made, pendingEffects, interrupted, reallyDone, ended }) =>
     [
@@ -117,7 +119,7 @@ test('a resume that is killed during replay keeps the later recorded results, bu
   const recalled: Entry = { kind: 'recalled', record: a, again: false, atMs: 0 };
   expect(told(crashStatesOf([recalled], from)).at(-1)).toBe('ended a | a b c');
   expect(told(crashStatesOf([recalled, ended('d')], from)).at(-1)).toBe('ended d | a d');
-  // What is looked at again is not new.
+  // A repeated read does not count as new work.
   const again: Entry = { kind: 'recalled', record: a, again: true, atMs: 0 };
   expect(told(crashStatesOf([again, ended('a')], from)).at(-1)).toBe('ended a | a b c');
 });

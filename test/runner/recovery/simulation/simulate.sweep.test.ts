@@ -40,7 +40,7 @@ const SNAPSHOT = '- name: snapshot\n  etcd_snapshot: {}';
 const JOINS = '{ name: Etcd::Host, options_present: [--initial-cluster-state=existing] }';
 const START = `- name: start\n  cmsh_overlay: { overlays: [{ name: kube-default-etcd, nodes_present: [node002], roles: [${JOINS}] }] }`;
 
-/** What differs, and the moments and tasks of the first run that was killed so. */
+/** The differences, each with the kill points and tasks of the first run that showed it. */
 const told = (findings: readonly SimulationFinding[]) =>
   findings.map(({ kind, message, killed: [chain = []] }) => [
     kind,
@@ -208,7 +208,7 @@ fixedTest('a learner that something else starts is found by its name', async () 
     '- name: promote\n  etcdctl_member: { name: node002, state: voter }',
   );
   expect(findings).toEqual([]);
-  // Its node stands in the overlay already, and its etcd tries to start all the time.
+  // Its node is already in the overlay, and its etcd keeps trying to start.
   const alone = await custom(
     SNAPSHOT,
     ADD,
