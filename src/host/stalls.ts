@@ -61,6 +61,7 @@ interface Request {
   readonly isRepeatable: boolean;
   /** A limit that the user has set, after which nothing is repeated. */
   readonly userLimitMs?: number | undefined;
+  readonly acceptsDownHosts: boolean;
   progress(progress: Progress): void;
 }
 
@@ -71,7 +72,7 @@ interface Request {
  */
 export function outlastStall<T>(
   { clusterCache, ...waiter }: Required<Waiter>,
-  { host, login, program, isRepeatable, userLimitMs = Infinity, progress }: Request,
+  { host, login, program, isRepeatable, userLimitMs = Infinity, acceptsDownHosts, progress }: Request,
   send: (attempt: number) => Promise<T>,
 ): Promise<T> {
   const state = storeIn(clusterCache, stalls);
@@ -85,7 +86,7 @@ export function outlastStall<T>(
     if (error instanceof Unreachable) {
       const isRebooting = state.reboots.has(host) && !isTimeout(error);
       if (isRebooting) state.reboots.set(host, 'down');
-      if (isRebooting || !state.logins.has(loginKey)) return false;
+      if (isRebooting || (acceptsDownHosts && !isTimeout(error)) || !state.logins.has(loginKey)) return false;
     } else if (!isTimeout(error) && !(error instanceof AnswerLost)) return false;
     const earlier = subjects.flatMap(subject => state.sinceMs.get(subject) ?? []);
     const sinceMs = Math.min(isPatient ? beganMs : -Infinity, ...earlier);

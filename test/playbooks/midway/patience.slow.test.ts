@@ -75,6 +75,14 @@ test.each([
   expect(JSON.stringify(events)).not.toContain('trying again');
 });
 
+test('a task with `ignore_unreachable` does not wait for a host that was switched off after it had answered', async () => {
+  const cluster = await memoryCluster({ voters: 3 });
+  const ping = '{ ping: {}, delegate_to: node005, ignore_unreachable: true, timeout: 20 }';
+  const at = after('First', () => void cluster.machine('node005').powerOff());
+  const { error, events } = await runOn(cluster, play(ping, CHANGE, ping), {}, { at });
+  expect([error, events.findLast(({ type }) => type === 'ended').status]).toEqual([undefined, 'ignored']);
+});
+
 test('a commit that has timed out is not sent again', async () => {
   let commits = 0;
   const commandMs = (_, { input }) => (/^commit/m.test(input ?? '') && ++commits ? Infinity : 0);

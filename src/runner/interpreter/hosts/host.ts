@@ -60,6 +60,8 @@ export interface ConnectionOptions {
   readonly isPipelined?: true;
   /** A time limit of the user's. A command that has stalled for this long is not repeated. */
   readonly userLimitMs?: number | undefined;
+  /** True if the task ignores unreachable hosts, so that it does not wait for one that seems to be off. */
+  readonly acceptsDownHosts?: boolean;
   readonly assumed: readonly Risk[];
   readonly evidence?: readonly SnapshotEvidence[];
   /** The user and connection settings. If absent, the inventory's are used. */
@@ -211,12 +213,20 @@ async function sendChange<T>(
 
 async function retryOnStall<T>(
   host: string,
-  { connections: { clusterCache }, clock, signal, login, userLimitMs, progress }: ConnectionOptions,
+  {
+    connections: { clusterCache },
+    clock,
+    signal,
+    login,
+    userLimitMs,
+    acceptsDownHosts = false,
+    progress,
+  }: ConnectionOptions,
   argv: readonly string[],
   isRepeatable: boolean,
   send: (attempt: number) => Promise<T>,
 ): Promise<T> {
-  const request = { host, login, program: programOf(argv), isRepeatable, userLimitMs, progress };
+  const request = { host, login, program: programOf(argv), isRepeatable, userLimitMs, acceptsDownHosts, progress };
   const result = await outlastStall({ clock, signal, clusterCache }, request, send);
   noteUp(clusterCache, host);
   return result;
@@ -310,6 +320,7 @@ export function withoutTaskOptions({
   environment: _environment,
   folder: _folder,
   userLimitMs: _userLimitMs,
+  acceptsDownHosts: _acceptsDownHosts,
   takesRecentReadings: _takesRecentReadings,
   login,
   ...connectionOptions

@@ -7,7 +7,7 @@ import { withAbsolutePaths } from '../../../host/host-path.ts';
 import { withReadCache } from '../../../host/read-cache.ts';
 import { type ConnectionOptions, type Environment, probeOf, withoutGateways } from '../hosts/host.ts';
 import type { Attempt } from '../parts.ts';
-import { jsonOf, taskDiffSetting } from '../variables/values.ts';
+import { isSurelyTrue, jsonOf, taskDiffSetting } from '../variables/values.ts';
 import { adoptStartLimit, isChosenByUser, userLimitMs } from './chosen-limits.ts';
 import { moduleVariables } from './environment.ts';
 import type { Execution } from './execution.ts';
@@ -68,6 +68,7 @@ export async function attemptContext(
     evidence: pass.evidence,
     storage: storageFolders(execution),
     userLimitMs: userLimitMs(execution, params.timeout),
+    acceptsDownHosts: isSurelyTrue(task.ignoreUnreachable, execution.names),
     ofTask: {
       host: taskHostOf(execution),
       localPath: path => deps.localPath(path, task.folders),
