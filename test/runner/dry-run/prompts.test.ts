@@ -43,3 +43,8 @@ test.each(['pause: { seconds: 60 }', 'etcd_health: { stable_for: 60, timeout: 10
     expect(Math.floor(events.at(-1).durationMs / 60_000)).toBe(1);
   },
 );
+
+test('a prompt without a terminal fails with a hint about `unattended`', async () => {
+  const { error } = await runOn(await memoryCluster({ voters: 1 }), play([QUESTION]));
+  expect(error?.hint).toContain('`unattended`');
+});

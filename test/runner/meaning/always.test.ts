@@ -2,6 +2,9 @@
 
 import { expect, test } from 'vitest';
 import type { Plan } from '../../../src/core/plan.ts';
+import { memoryCluster } from '../../../src/memory-cluster/cluster.ts';
+import { after } from '../../playbooks/midway/operator.ts';
+import { runOn } from '../../support/memory-cluster/runs.ts';
 import { planOf, type State, type Trial, type TrialOptions, trial } from './trial.ts';
 
 const change = (name: string, keywords = {}): object => ({
@@ -147,4 +150,24 @@ test('a forced handler that has failed is left to the resume, and so succeeds on
   const failed = await trial(plan, undefined, { fails: line => line.includes('patch') && attempts++ === 0 });
   expect(attempts).toBe(1);
   expect(since(failed, await trial(plan, failed))).toBe('patch undrain');
+});
+
+test('a resume needs no decision if the command of `always` never reached its host', async () => {
+  const cluster = await memoryCluster({ voters: 1 });
+  const playbook = `- hosts: node005
+  tasks:
+    - { name: First, directory: { path: /srv/new } }
+    - block: [{ ping: {} }]
+      always: [{ command: mkdir -p /srv/done }]
+`;
+  const failed = await runOn(
+    cluster,
+    playbook,
+    {},
+    { at: after('First', () => void cluster.machine('node005').powerOff()) },
+  );
+  expect(failed.error?.code).toBe('unreachable');
+  cluster.machine('node005').powerOn();
+  await cluster.pass(60);
+  expect((await failed.resume()).error).toBeUndefined();
 });

@@ -133,6 +133,16 @@ test.each([
   expect(changesMade(await trial(plan, { ...refused, changes: [] }))).toEqual(['item one value-y', 'item one value-z']);
 });
 
+test.each([
+  ['finishes', {}, 'done'],
+  ['stops if its result is registered', { register: 'taken' }, 'refused'],
+])('a resume after a no_log loop that has emptied its list %s', async (_, keywords, outcome) => {
+  const loop = { ...CONSUME_ITEM, ...keywords, loop: "{{ lookup('pipe', 'one').split() }}" };
+  const plan = await planOf({ 'site.yml': [{ hosts: 'one', tasks: [loop, { command: '/opt/change last' }] }] });
+  const failed = await trial(plan, undefined, { fails: line => line.endsWith('last') });
+  expect((await trial(plan, failed)).end.outcome).toBe(outcome);
+});
+
 test('a resume needs --repeat for the no_log output of an unknown command, despite `changed_when: false`', async () => {
   const { resumed } = await resumeBetween([{ ...NO_LOG_CHANGE, changed_when: false }], taskUsing('first.stdout'));
   expect(tasksToRepeat(resumed)).toEqual(['p0.t0']);

@@ -2,7 +2,7 @@
 
 import { executionKey, isInside, isShippedStep, type Where } from '../../../core/event.ts';
 import { Failure } from '../../../core/failure.ts';
-import { isFinal, type RecordedResult } from '../../../core/recorded-run.ts';
+import { isCompleted, isFinal, type RecordedResult } from '../../../core/recorded-run.ts';
 import { countOf } from '../../../core/units/count-of.ts';
 import { maskWhere } from '../../journal/masking/mask-event.ts';
 import type { InterpreterHooks } from '../parts.ts';
@@ -49,6 +49,13 @@ export class RecordedLoops {
     }
     if (isHidden || iterations.some(({ label }) => deps.mask(label) !== label))
       emit({ type: 'hidden-loop', where, length });
+  }
+
+  /** True if an earlier process has completed all items of this loop. */
+  wasCompleted(where: Where): boolean {
+    const key = this.#keyOf(where);
+    const { ended = [] } = this.#run.deps.recordedRun ?? {};
+    return ended.some(record => executionKey(record.where) === key && isCompleted(record) && !record.mustRunAgain);
   }
 
   #takeLength(where: Where): number | undefined {

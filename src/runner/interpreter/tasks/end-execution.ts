@@ -55,6 +55,8 @@ export function reportEnd(execution: Execution, result: ExecutionResult, startMs
 
 /** Unlike the status, this is false for a command that only reads, and for a loop, whose items make its changes. */
 function mayHaveChanged({ task, pass, where }: Execution, { status, fault }: ExecutionResult): boolean {
+  const isSentOnce = task.module.kind === 'act' && task.module.isOneJob && task.until.length === 0 && !task.retries;
+  if (isSentOnce && fault?.failure.code === 'unreachable' && !pass.resume.interruptedChange(where)) return false;
   if (pass.progress.isChanging(where))
     return fault ? !declaresNoChange(task) : status === 'changed' || declaresNoChange(task);
   return status === 'changed' && (task.poll !== undefined || pass.resume.interruptedChange(where) !== undefined);

@@ -25,7 +25,8 @@ export async function runLoopItems(execution: Execution, loop: Loop): Promise<Ex
   try {
     pass.loops.rethrowIfRescued(where);
     const iterations = iterationsOf(loop, names, execution.task.noLog);
-    if (!(iterations instanceof Unknown)) pass.loops.checkLength(where, iterations, execution.task.noLog);
+    if (!(iterations instanceof Unknown) && !hasUsedUpItems(execution, iterations))
+      pass.loops.checkLength(where, iterations, execution.task.noLog);
     result =
       iterations instanceof Unknown
         ? (skippedByCondition(execution) ?? unknownResult(execution, iterations))
@@ -38,6 +39,13 @@ export async function runLoopItems(execution: Execution, loop: Loop): Promise<Ex
   if (recalled) reportRecalledResult(recalled, where, pass);
   else reportEnd(execution, loopResultToReport(execution, result), startMs);
   return result;
+}
+
+/** True if a completed loop has emptied its own list, as by deleting files, and no later task needs its results. */
+function hasUsedUpItems({ task, pass, where }: Execution, iterations: readonly Iteration[]): boolean {
+  const setsVariables = task.register !== undefined || task.module.kind === 'control' || task.module.setsFacts;
+  const notifies = task.notify.length > 0 || (task.notifyLate ?? []).length > 0;
+  return iterations.length === 0 && !setsVariables && !notifies && pass.loops.wasCompleted(where);
 }
 
 /** The results of the items that were started, in their order, and the reason why the others were not. */
