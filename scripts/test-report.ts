@@ -80,12 +80,12 @@ export function retriedStarts(output: string): readonly string[] {
   return lines.map(line => line.slice(line.indexOf(SECOND_START) + SECOND_START.length));
 }
 
-const MOST_LINES = 40;
+const MAX_LINES = 40;
 
 /** Where it is, what was asserted, and the last lines of what was said. */
 export function failureText({ file, test, text }: Pick<TestResult, 'file' | 'test' | 'text'>): string {
   const lines = text.trimEnd().split('\n');
-  const shown = lines.length <= MOST_LINES + 1 ? lines : [lines[0], '…', ...lines.slice(-MOST_LINES)];
+  const shown = lines.length <= MAX_LINES + 1 ? lines : [lines[0], '…', ...lines.slice(-MAX_LINES)];
   return [`${file}${test === '' ? '' : `: ${test}`}`, ...shown.map(line => `  ${line}`)].join('\n');
 }
 

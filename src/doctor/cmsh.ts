@@ -10,7 +10,7 @@ import { type Assumption, type AssumptionResult, type ExaminedSite, formatCmshOu
 import { TRIAL_OVERLAY } from './trial.ts';
 
 const NO_OVERLAY = 'quorate-doctor';
-const MOST_NODES_ASKED = 50;
+const MAX_NODES_ASKED = 50;
 const INSTALLED = '/cm/local/apps/cmd/bin/cmsh';
 
 export const cmshAssumptions: readonly Assumption[] = [
@@ -87,7 +87,7 @@ export const cmshAssumptions: readonly Assumption[] = [
     text: 'The other nodes show their roles too; one that does not is taken to run no etcd',
     source: 'I',
     async check({ ask, bcm }) {
-      const sample = [...bcm.roles.keys()].slice(0, MOST_NODES_ASKED);
+      const sample = [...bcm.roles.keys()].slice(0, MAX_NODES_ASKED);
       if (sample.length === 0) return { said: 'BCM names no node' };
       const roles = await resultOfQuery(ask, effectiveRolesQuery(sample));
       return typeof roles === 'string'

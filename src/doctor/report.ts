@@ -22,7 +22,7 @@ export const CHAPTERS: readonly Chapter[] = [
 ];
 
 /** Responses are truncated to this many lines, which is enough to show their format. The transcript has all. */
-const MOST_LINES = 12;
+const MAX_LINES = 12;
 
 export interface Report {
   readonly text: string;
@@ -74,8 +74,8 @@ const SIGNS = { expected: '✔', unexpected: '✖', untold: '?' } as const;
 
 function quoted(said: string): readonly string[] {
   const lines = said.split('\n').filter(line => line.trim() !== '');
-  const more = lines.length - MOST_LINES;
-  return [...lines.slice(0, MOST_LINES), ...(more > 0 ? [`… ${countOf(more, 'more line')}`] : [])].map(
+  const more = lines.length - MAX_LINES;
+  return [...lines.slice(0, MAX_LINES), ...(more > 0 ? [`… ${countOf(more, 'more line')}`] : [])].map(
     line => `    ${line}`,
   );
 }

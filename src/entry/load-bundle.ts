@@ -32,7 +32,7 @@ const caches: ReadonlyMap<string | undefined, string> = new Map([
  * The number of invocations of a command that add the functions they ran to its code cache. Later invocations only read
  * the cache.
  */
-const MOST_ADDITIONS = 5;
+const MAX_ADDITIONS = 5;
 /**
  * A process that runs longer than this does not write the cache, because V8 has dropped the code that ran only at
  * startup.
@@ -58,7 +58,7 @@ export function loadBundle(folder: string, command: string | undefined): typeof 
   const found = own ?? readKept(pathFor('lint')) ?? readKept(pathFor('status'));
   const script = new Script(asFunction(file), { filename: file, ...(found && { cachedData: found.code }) });
   const additions = script.cachedDataRejected ? 0 : (own?.additions ?? 0);
-  if (additions < (use === 'other' ? 1 : MOST_ADDITIONS)) process.once('exit', () => keep(kept, script, additions + 1));
+  if (additions < (use === 'other' ? 1 : MAX_ADDITIONS)) process.once('exit', () => keep(kept, script, additions + 1));
   const require = createRequire(file);
   const module = new Module(file);
   // `api.js` finds the bundle in this cache, so custom modules and the runner share one `Failure` class.

@@ -3,7 +3,7 @@ import { safeTerminal } from '../cli/safe-terminal.ts';
 import type { Terminal } from '../io/io.ts';
 
 /** About one screen. */
-const MOST_QUEUED_CHARACTERS = 4096;
+const MAX_QUEUED_CHARACTERS = 4096;
 
 /** The text that the terminal has not taken yet. Both standard streams share the queue, so that they keep their order. */
 const queue: { readonly stream: NodeJS.WriteStream; readonly fd: number; text: string }[] = [];
@@ -38,7 +38,7 @@ export function terminalOf(stream: NodeJS.WriteStream & { readonly fd?: number }
     stopBlocking() {
       if (stream.isTTY) fd = stream.fd;
     },
-    isBehind: () => queue.reduce((sum, { text }) => sum + text.length, 0) > MOST_QUEUED_CHARACTERS,
+    isBehind: () => queue.reduce((sum, { text }) => sum + text.length, 0) > MAX_QUEUED_CHARACTERS,
   });
 }
 

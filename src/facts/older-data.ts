@@ -21,7 +21,7 @@ import { platformOf } from '../platforms/registry.ts';
 export const COPIES_DIRECTORY = '/cm/shared/etcd-backups';
 
 /** At most this many nodes, and as many copies, are read. */
-const MOST_PLACES = 32;
+const MAX_PLACES = 32;
 const SEARCH_MS = 5000;
 
 export interface OlderData {
@@ -70,7 +70,7 @@ export async function searchOlderData(probe: Probe, serving: ServingCluster): Pr
   const nested = [...serving.installations].flatMap(([node, { nested }]) =>
     nested === undefined ? [] : [[node, readNested(otherHost(probe, node), nested, founder)] as const],
   );
-  const around = asked.slice(0, MOST_PLACES).map(node => [node, readNode(otherHost(probe, node), founder)] as const);
+  const around = asked.slice(0, MAX_PLACES).map(node => [node, readNode(otherHost(probe, node), founder)] as const);
   const reads = new Map([...nested, ...around]);
   const [onNodes, inCopies] = await Promise.all([
     valuesWithin(probe, SEARCH_MS, reads),
@@ -150,7 +150,7 @@ async function readCopies(founder: Founder): Promise<readonly Reading[] | undefi
   const names = listed.stdout.split('\n').filter(name => name !== '' && !hostsOfOtherClusters(host).includes(name));
   return await Promise.all(
     names.map(async (name, at) => {
-      if (at >= MOST_PLACES) return { why: 'there are too many copies' };
+      if (at >= MAX_PLACES) return { why: 'there are too many copies' };
       return await readIfOlder(host, pathsIn(`${COPIES_DIRECTORY}/${name}/etcd`), founder);
     }),
   );

@@ -75,7 +75,7 @@ async function runNamed(state: string, name: string): Promise<string> {
 }
 
 /** If a journal is larger than this, long output is shown only in part. */
-const MOST_SHOWN_BYTES = 64 * 2 ** 20;
+const MAX_SHOWN_BYTES = 64 * 2 ** 20;
 
 /** Reads the journal of the run that a user names. If that fails, prints why and returns undefined. */
 export async function journalOf(
@@ -87,7 +87,7 @@ export async function journalOf(
   try {
     const run = await runNamed(state, name);
     const { size } = await stat(journalPath(state, run)).catch(() => ({ size: 0 }));
-    const forDisplay = size > MOST_SHOWN_BYTES ? withShortOutput : undefined;
+    const forDisplay = size > MAX_SHOWN_BYTES ? withShortOutput : undefined;
     return { ...(await readTrusted(state, run, abridge ?? forDisplay)), run };
   } catch (error) {
     if (!(error instanceof Failure)) throw error;

@@ -7,7 +7,7 @@ import type { Io } from './io.ts';
  * The maximum number of bytes to read, which is more than any accepted file has. A larger file is truncated, and later
  * reported as too long.
  */
-const MOST_BYTES = 8 * 2 ** 20;
+const MAX_BYTES = 8 * 2 ** 20;
 
 /**
  * Returns a function that reads text files, without a byte order mark. It returns undefined if the path is not a
@@ -23,8 +23,8 @@ export function readText(io: Pick<Io, 'cwd'>): ReadFile {
       const there = fstatSync(file);
       if (!there.isFile()) return undefined;
       // A file that reports a size of 0 can be endless, like files in /proc.
-      if (there.size > 0 && there.size <= MOST_BYTES) return readFileSync(file, 'utf8').replace(/^\uFEFF/, '');
-      const beginning = Buffer.alloc(MOST_BYTES);
+      if (there.size > 0 && there.size <= MAX_BYTES) return readFileSync(file, 'utf8').replace(/^\uFEFF/, '');
+      const beginning = Buffer.alloc(MAX_BYTES);
       return beginning.toString('utf8', 0, readSync(file, beginning));
     } catch {
       return undefined;

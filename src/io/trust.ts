@@ -27,7 +27,7 @@ export interface Trust {
 const GROUP = 0o020;
 const OTHERS = 0o002;
 const STICKY = 0o1000;
-const MOST_LINKS = 40;
+const MAX_LINKS = 40;
 
 /**
  * Returns the reason why quorate must not use an automatically discovered path, or undefined if it is safe. As in git
@@ -53,7 +53,7 @@ export function whyDistrusted(
     else {
       if (!isTrusted(found.uid, trust)) return `the link ${next} belongs to another user (uid ${found.uid})`;
       links += 1;
-      if (links > MOST_LINKS) return `${next} leads from link to link`;
+      if (links > MAX_LINKS) return `${next} leads from link to link`;
       names.unshift(...found.link.split('/').filter(part => part !== '' && part !== '.'));
       if (found.link.startsWith('/')) folder = '/';
     }

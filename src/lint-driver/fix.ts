@@ -13,7 +13,7 @@ import { check } from './limits.ts';
  * The maximum number of fix rounds, since a fix can reveal further findings. Only a fix that causes its own finding
  * would need more.
  */
-const MOST_ROUNDS = 10;
+const MAX_ROUNDS = 10;
 
 export interface FixResult {
   readonly checked: CheckResult;
@@ -33,7 +33,7 @@ export async function fixAll(io: Io, paths: readonly string[], given: Settings, 
   const lines: string[] = [];
   let checked = await check(io, paths, settings);
   const known = checked.judged.filter(isKnown);
-  for (let round = 0; round < MOST_ROUNDS; round += 1) {
+  for (let round = 0; round < MAX_ROUNDS; round += 1) {
     const changed = fixOnce(checked);
     if (changed.length === 0) break;
     for (const { file, after } of changed) settings.texts.set(resolve(io.cwd, file), after);

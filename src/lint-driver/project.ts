@@ -7,9 +7,9 @@ import { isIgnoredByGit } from './repository.ts';
 import type { LintTree } from './tree.ts';
 
 /** Limits for searching a project. If they are exceeded, lint merely has less evidence to work with. */
-const MOST_ENTRIES = 100_000;
-const MOST_CHARACTERS = 50_000_000;
-const MOST_QUESTIONS_TO_GIT = 100;
+const MAX_ENTRIES = 100_000;
+const MAX_CHARACTERS = 50_000_000;
+const MAX_QUESTIONS_TO_GIT = 100;
 
 const YAML = /\.ya?ml$/;
 const TEMPLATE = /\.j2$|\/templates\//;
@@ -35,7 +35,7 @@ const REGISTRATION = /\b(?:register|loop_var|index_var): {1,9}["']?(\w+)/g;
 export function projectIn(io: Io, tree: LintTree, readFile: (path: string) => string | undefined): Project {
   const paths = once(() => tree.roots.flatMap(root => [root, ...pathsBelow(root)]));
   const byName = once(() => Map.groupBy(paths(), path => basename(path)));
-  let budget = MOST_CHARACTERS;
+  let budget = MAX_CHARACTERS;
   function* textsOf(...kinds: readonly RegExp[]): Generator<string> {
     for (const path of paths()) {
       const text = budget > 0 && kinds.some(kind => kind.test(path)) ? readFile(path) : undefined;
@@ -60,7 +60,7 @@ export function projectIn(io: Io, tree: LintTree, readFile: (path: string) => st
   const isIgnored = (name: string, from: string): boolean => {
     const folder = dirname(resolve(io.cwd, from));
     const key = join(folder, name);
-    if (!ignored.has(key) && ignored.size < MOST_QUESTIONS_TO_GIT) ignored.set(key, isIgnoredByGit(io, folder, name));
+    if (!ignored.has(key) && ignored.size < MAX_QUESTIONS_TO_GIT) ignored.set(key, isIgnoredByGit(io, folder, name));
     return ignored.get(key) === true;
   };
   return {
@@ -108,7 +108,7 @@ function pathsBelow(root: string): readonly string[] {
   const paths: string[] = [];
   const folders = [root];
   for (const folder of folders) {
-    if (paths.length > MOST_ENTRIES) break;
+    if (paths.length > MAX_ENTRIES) break;
     for (const entry of entriesOf(folder)) {
       const path = join(folder, entry.name);
       if (!entry.isFIFO() && !entry.isSocket()) paths.push(path);

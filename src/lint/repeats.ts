@@ -51,7 +51,7 @@ function causeOfMissing(finding: Diagnostic): string {
 }
 
 /** The maximum number of names that a hint lists. */
-const MOST_NAMES = 10;
+const MAX_NAMES = 10;
 
 function causeOf(finding: Diagnostic): string | undefined {
   const cause = finding.severity === 'warning' ? causes[finding.code]?.(finding) : undefined;
@@ -87,7 +87,7 @@ function hintOf({ code, message, hint }: Diagnostic, others: readonly Diagnostic
     return missing ? `\`${missing.name}\`` : (/^`[\w -]+`/.exec(text) ?? []);
   };
   const names = [...new Set(others.filter(one => one.message !== message).flatMap(nameOf))];
-  const listed = [...names.slice(0, MOST_NAMES), ...(names.length > MOST_NAMES ? ['…'] : [])].join(', ');
+  const listed = [...names.slice(0, MAX_NAMES), ...(names.length > MAX_NAMES ? ['…'] : [])].join(', ');
   const repeated = names.length > 0 ? `the same in ${places}, also for ${listed}` : `the same in ${places}`;
   return hint === undefined ? repeated : `${hint}; ${repeated}`;
 }

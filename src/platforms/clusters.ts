@@ -19,7 +19,7 @@ type ClusterInventory = Pick<Inventory, 'groups' | 'clusters'>;
 export const BACKUP_DIRECTORY = '/var/backups/etcd';
 
 /** The largest plausible etcd cluster. A larger inventory group is assumed to have a similar name by chance. */
-const MOST_MEMBERS = 9;
+const MAX_MEMBERS = 9;
 
 /** The placeholder used if a site has several clusters and the command names none. Any attempt to reach it fails. */
 const UNDECIDED: EtcdCluster = { name: '', platform: 'bcm', group: ETCD_GROUP, access: {}, isDefault: true };
@@ -61,7 +61,7 @@ function unnamedCluster(hosts: readonly string[], known: readonly EtcdCluster[],
  */
 function clustersInGroups({ groups }: ClusterInventory): readonly EtcdCluster[] {
   const others = [...groups]
-    .filter(([group, hosts]) => group.startsWith(CLUSTER_GROUP_PREFIX) && hosts.length <= MOST_MEMBERS)
+    .filter(([group, hosts]) => group.startsWith(CLUSTER_GROUP_PREFIX) && hosts.length <= MAX_MEMBERS)
     .filter(([, hosts]) => !sharesHosts(hosts, groups.get(ETCD_GROUP)))
     .map(([group]) => bcmCluster(group.slice(CLUSTER_GROUP_PREFIX.length), group));
   return others.some(({ isDefault }) => isDefault) ? others : [assumedCluster(USUAL_NAME, ETCD_GROUP), ...others];

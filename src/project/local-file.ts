@@ -19,7 +19,7 @@ export function localPath(io: Io, name: string, folders: readonly string[]): str
 }
 
 /** The size limit for a file to send, because it is held in memory and sent through a pipe. */
-const MOST_BYTES = 64 * 2 ** 20;
+const MAX_BYTES = 64 * 2 ** 20;
 
 export function kindOfLocal(io: Io): KindOf {
   return path => {
@@ -64,7 +64,7 @@ async function readPath(
   const found = await stat(absolute).catch(() => undefined);
   if (!found?.isFile() && !found?.isDirectory()) return undefined;
   const isDirectory = found.isDirectory();
-  if (!isDirectory && found.size > MOST_BYTES) throw tooLarge(path);
+  if (!isDirectory && found.size > MAX_BYTES) throw tooLarge(path);
   const bytes = isDirectory ? new Uint8Array() : await readFile(absolute).catch(() => undefined);
   const mode = (found.mode & 0o7777).toString(8);
   const isPrivate = (found.mode & 0o004) === 0;
@@ -78,7 +78,7 @@ async function readEntries(directory: string): Promise<readonly LocalFile[]> {
     const entry = await readPath(join(directory, name), name);
     if (!entry) continue;
     size += entry.file.bytes.length;
-    if (size > MOST_BYTES) throw tooLarge(directory);
+    if (size > MAX_BYTES) throw tooLarge(directory);
     entries.push(entry.isDirectory ? { ...entry.file, entries: [] } : entry.file);
   }
   return entries;

@@ -7,7 +7,7 @@ import type { Io } from '../io/io.ts';
 import { runPlugin } from './ansible/plugins.ts';
 
 /** The size limit for a lookup's result, which must be small because the run keeps it as a value. */
-const MOST_BYTES = 2 ** 20;
+const MAX_BYTES = 2 ** 20;
 
 /** The time limit for a lookup's command or HTTP request, which blocks the whole process. */
 const TIMEOUT_MS = 60_000;
@@ -88,7 +88,7 @@ function outputOf(program: string, args: readonly string[], io: Io, what: string
     env: io.env,
     stdio: ['ignore', 'pipe', 'pipe'],
     timeout: TIMEOUT_MS,
-    maxBuffer: MOST_BYTES,
+    maxBuffer: MAX_BYTES,
   });
   if (status === 0) return decoded(stdout, what);
   const limit = error && 'code' in error ? LIMIT_ERRORS[String(error.code)] : undefined;
@@ -117,8 +117,7 @@ function look(path: string): FoundFile | undefined {
 function read(place: string, path: string): Uint8Array | undefined {
   const found = statSync(place, { throwIfNoEntry: false });
   if (!found?.isFile()) return undefined;
-  if (found.size > MOST_BYTES)
-    throw new Failure('invalid-value', `${path} is larger than 1 MiB, the limit for lookups`);
+  if (found.size > MAX_BYTES) throw new Failure('invalid-value', `${path} is larger than 1 MiB, the limit for lookups`);
   try {
     return readFileSync(place);
   } catch (error) {

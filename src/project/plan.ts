@@ -38,8 +38,9 @@ export async function planOf(io: Io, name: string, options: PlanOptions): Promis
     readInputsFor(io, name, options.extraVars ?? []),
   ]);
   const cluster = inputs.value?.values.etcd_cluster;
-  const seen = hosts.value && inventoryForCluster(hosts.value, typeof cluster === 'string' ? cluster : undefined);
-  return await planFrom(io, name, options, seen ? { ...hosts, value: seen } : hosts, inputs);
+  const clusterInventory =
+    hosts.value && inventoryForCluster(hosts.value, typeof cluster === 'string' ? cluster : undefined);
+  return await planFrom(io, name, options, clusterInventory ? { ...hosts, value: clusterInventory } : hosts, inputs);
 }
 
 /** Builds the plan like `planOf`, from hosts and inputs that were already read. */
@@ -50,8 +51,8 @@ export async function planFrom(
   loaded: LoadedInventory,
   inputs: Outcome<Inputs>,
 ): Promise<LoadedPlan | number> {
-  const named = loaded.value && isPath(name) ? withLocalhost(loaded.value) : loaded.value;
-  const inventory = named && withRunDefaults(io, named, options.via);
+  const withImplicitHosts = loaded.value && isPath(name) ? withLocalhost(loaded.value) : loaded.value;
+  const inventory = withImplicitHosts && withRunDefaults(io, withImplicitHosts, options.via);
   const hosts = inventory ? { ...loaded, value: inventory } : loaded;
   const { semantics, settings } = io.conventions ?? {};
   const files = new Map<string, string>();
@@ -74,17 +75,18 @@ export async function planFrom(
   const first = await read(inputs.value);
   const isReadable = !hasErrors([...first.diagnostics, ...others]);
   const mayAsk = isReadable && first.value && inputs.value && !options.json;
-  const typed = mayAsk ? await promptForInputs(io, first.value, inputs.value, hosts.value) : inputs.value;
-  let asked = typed && withNodeNames(first.value?.plays ?? [], typed, hosts.value);
-  if (mayAsk && asked && inventory) asked = await withBootId(io, asked, { playbook: first.value, inventory }, options);
+  const promptedInputs = mayAsk ? await promptForInputs(io, first.value, inputs.value, hosts.value) : inputs.value;
+  let finalInputs = promptedInputs && withNodeNames(first.value?.plays ?? [], promptedInputs, hosts.value);
+  if (mayAsk && finalInputs && inventory)
+    finalInputs = await withBootId(io, finalInputs, { playbook: first.value, inventory }, options);
   // An input that was typed at the prompt, or whose spelling was normalized, can change which variable files are read.
-  const playbook = isDeepStrictEqual(asked?.values, inputs.value?.values) ? first : await read(asked);
-  const diagnostics = [...playbook.diagnostics, ...others].map(mustBeOpen(io));
+  const playbook = isDeepStrictEqual(finalInputs?.values, inputs.value?.values) ? first : await read(finalInputs);
+  const diagnostics = [...playbook.diagnostics, ...others].map(requireDecrypted(io));
   const plan =
-    playbook.value && asked && hosts.value && !hasErrors(diagnostics)
+    playbook.value && finalInputs && hosts.value && !hasErrors(diagnostics)
       ? resolve(playbook.value, {
           inventory: hosts.value,
-          inputs: asked,
+          inputs: finalInputs,
           limit: limit.value ?? [],
           selection: { tags: options.tags ?? [], skip: options.skipTags ?? [] },
           startAt: options.startAtTask,
@@ -97,8 +99,8 @@ export async function planFrom(
   const findings = [...diagnostics, ...(plan?.diagnostics ?? [])];
   const unread = plan?.value ? otherVarsFolders(io, plan.value, loaded.folders) : [];
   await printDiagnostics(io, [...findings, ...unread, ...notices(io, plan?.value, files)]);
-  if (!plan?.value || !playbook.value || !hosts.value || !asked) return statusOf(findings);
-  return { plan: plan.value, playbook: playbook.value, inventory: hosts.value, inputs: asked, files };
+  if (!plan?.value || !playbook.value || !hosts.value || !finalInputs) return statusOf(findings);
+  return { plan: plan.value, playbook: playbook.value, inventory: hosts.value, inputs: finalInputs, files };
 }
 
 /**
@@ -116,9 +118,9 @@ function notices(io: Io, plan: Plan | undefined, files: ReadonlyMap<string, stri
   if (!conventions || !plan?.plays.some(play => play.extraVars)) return [];
   const sources = [...files].map(([name, text]) => ({ name, text }));
   const { semantics, settings } = conventions;
-  const settled: DifferenceName[] = settings.ansible_managed === undefined ? [] : ['managed'];
-  if (dirname(plan.source.name) === '.') settled.push('command-lookups');
-  return noticesOf(plan.plays, sources, semantics, settled, machineOf(io));
+  const irrelevant: DifferenceName[] = settings.ansible_managed === undefined ? [] : ['managed'];
+  if (dirname(plan.source.name) === '.') irrelevant.push('command-lookups');
+  return noticesOf(plan.plays, sources, semantics, irrelevant, machineOf(io));
 }
 
 /** True if the playbook is given as a path. Shipped playbooks have plain names, and need no implicit localhost. */
@@ -128,7 +130,7 @@ const isPath = (name: string): boolean => /[/.]/.test(name);
  * Turns a finding about an undecrypted value into an error, because a run, unlike lint, needs the value. If passwords
  * are given, a single value that none of them decrypts is tolerated: it may be for other playbooks.
  */
-const mustBeOpen =
+const requireDecrypted =
   ({ vault }: Io) =>
   (finding: Diagnostic): Diagnostic =>
     finding.code === 'encrypted-value' && (!vault || hidesNames(finding)) ? { ...finding, severity: 'error' } : finding;

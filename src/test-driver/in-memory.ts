@@ -26,11 +26,11 @@ import { type Sandboxed, sandboxed } from './sandbox.ts';
 /**
  * A run with more events and commands than this is assumed to be stuck. The longest shipped playbook has about 2,000.
  */
-const MOST_MOMENTS = 50_000;
+const MAX_MOMENTS = 50_000;
 /** The same goes for a task with more attempts than this. */
-const MOST_ATTEMPTS = 5000;
+const MAX_ATTEMPTS = 5000;
 /** Each missing answer costs another trial, so no more than these are searched. */
-const MOST_QUESTIONS = 30;
+const MAX_QUESTIONS = 30;
 const REBOOT_S = 30;
 
 export interface MemoryOptions {
@@ -113,7 +113,7 @@ export class MemoryTrials {
     repetition?: Repetition,
   ): Promise<readonly [UnstubbedCall, ...UnstubbedCall[]]> {
     const questions: [UnstubbedCall, ...UnstubbedCall[]] = [first];
-    while (questions.length < MOST_QUESTIONS) {
+    while (questions.length < MAX_QUESTIONS) {
       this.#assume(questions);
       const next = this.#questionOf(await this.#playOnce(repetition));
       if (!next || questions.some(({ text }) => text === next.text)) break;
@@ -186,7 +186,7 @@ export class MemoryTrials {
       const at: AtMoment = moment => {
         const event = 'event' in moment ? moment.event : undefined;
         moments += 1;
-        isStuck ||= moments > MOST_MOMENTS || (event?.type === 'retry' && event.attempt > MOST_ATTEMPTS);
+        isStuck ||= moments > MAX_MOMENTS || (event?.type === 'retry' && event.attempt > MAX_ATTEMPTS);
         if (event?.type === 'changing') hosts.announce(event.where);
         options.at(moment);
         return isOver() ? 'kill' : disturb(moment);

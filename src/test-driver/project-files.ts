@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import type { ProjectFile } from '../playbook-tests/memory/host-files.ts';
 
 /** Every trial copies the files, so their number and size are limited. The nearest ones are taken first. */
-const MOST_FILES = 2000;
-const MOST_BYTES = 2 ** 18;
+const MAX_FILES = 2000;
+const MAX_BYTES = 2 ** 18;
 const LEFT_OUT = new Set(['.git', 'node_modules']);
 
 export async function readProjectFiles(root: string): Promise<readonly ProjectFile[]> {
@@ -14,7 +14,7 @@ export async function readProjectFiles(root: string): Promise<readonly ProjectFi
   for (const folder of files) {
     if (folder.text !== undefined) continue;
     for (const entry of await readdir(folder.path, { withFileTypes: true }).catch(() => [])) {
-      if (files.length >= MOST_FILES) return files;
+      if (files.length >= MAX_FILES) return files;
       if (LEFT_OUT.has(entry.name) || !(entry.isFile() || entry.isDirectory())) continue;
       files.push(...(await readEntry(join(folder.path, entry.name)).catch(() => [])));
     }
@@ -26,5 +26,5 @@ async function readEntry(path: string): Promise<readonly ProjectFile[]> {
   const status = await stat(path);
   const mode = status.mode & 0o777;
   if (status.isDirectory()) return [{ path, mode }];
-  return status.size > MOST_BYTES ? [] : [{ path, mode, text: await readFile(path, 'utf8') }];
+  return status.size > MAX_BYTES ? [] : [{ path, mode, text: await readFile(path, 'utf8') }];
 }

@@ -31,9 +31,9 @@ export interface TestResult {
   readonly skipped?: string | undefined;
 }
 
-const MOST_ROWS = 40;
+const MAX_ROWS = 40;
 /** How many assumptions of one kind the text names. JUnit has them all. */
-const MOST_ASSUMPTIONS = 8;
+const MAX_ASSUMPTIONS = 8;
 
 const indented = (text: string, by: string): string => text.replace(/^(?=.)/gm, by);
 const counted = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? '' : 's'}`;
@@ -48,8 +48,7 @@ function timelineText(timeline: readonly TimelineRow[]): string {
     hasQuorum ? 'yes' : 'NO',
     step,
   ]);
-  const shown =
-    rows.length > MOST_ROWS ? [...rows.slice(0, MOST_ROWS / 2), ['…'], ...rows.slice(-MOST_ROWS / 2)] : rows;
+  const shown = rows.length > MAX_ROWS ? [...rows.slice(0, MAX_ROWS / 2), ['…'], ...rows.slice(-MAX_ROWS / 2)] : rows;
   const table = [['time', ...nodes, 'quorum', 'step'], ...shown];
   const widthOf = (column: number): number => Math.max(...table.map(row => row[column]?.length ?? 0));
   const lines = table.map(row => row.map((cell, column) => visibleLine(cell).padEnd(widthOf(column))).join('  '));
@@ -76,7 +75,7 @@ export function resultText({ title, trials, durationMs, failures, assumptions, s
   const head = `  ${failures.length > 0 ? '✘' : '✔'} ${visibleLine(title)}  ${effort}\n`;
   // An answer that was never asked for may be the reason why a test fails.
   const shown = assumptions.filter(({ kind }) => failures.length === 0 || kind === 'unused');
-  const assumed = assumptionLines(shown, MOST_ASSUMPTIONS).map(line => `    ${visibleLine(line)}\n`);
+  const assumed = assumptionLines(shown, MAX_ASSUMPTIONS).map(line => `    ${visibleLine(line)}\n`);
   return head + assumed.join('') + failures.map(failure => `${indented(failureText(failure), '    ')}\n\n`).join('');
 }
 

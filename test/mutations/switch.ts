@@ -21,7 +21,7 @@ declare module 'vitest' {
 }
 
 /** A mutation may cause a loop that never yields, which no time limit of vitest can end. */
-const MOST_DIFFERENCES = 100_000;
+const MAX_DIFFERENCES = 100_000;
 
 const { active, trace } = inject('mutations');
 const differences = new Map<string, number>();
@@ -38,7 +38,7 @@ function outcomeOf(condition: () => unknown): boolean | 'throws' {
 function countDifference(id: string): void {
   const count = (differences.get(id) ?? 0) + 1;
   differences.set(id, count);
-  if (count > MOST_DIFFERENCES) throw new Error(`the mutation ${id} seems to cause an endless loop`);
+  if (count > MAX_DIFFERENCES) throw new Error(`the mutation ${id} seems to cause an endless loop`);
   if (count > 1) return;
   const { testPath: path = '', currentTestName: test = '' } = expect.getState();
   appendFileSync(trace, `${JSON.stringify({ id, path, test } satisfies Difference)}\n`);

@@ -1,7 +1,7 @@
 import type { StampedEvent } from '../../core/event.ts';
 import { after } from '../../core/timer.ts';
 import { hostRanges } from '../../core/units/node-ranges.ts';
-import { MOST_LINES } from './text/host-ranges.ts';
+import { MAX_LINES } from './text/host-ranges.ts';
 
 const FOLDED = ['recalled', 'decided', 'changing', 'settling', 'retry', 'ended'] as const;
 type OfHost = Extract<StampedEvent, { readonly type: (typeof FOLDED)[number] }>;
@@ -28,7 +28,7 @@ export class HostFolding {
   }
 
   event(event: StampedEvent): void {
-    if (event.type === 'task-started') this.#isActive = event.hosts.length > MOST_LINES;
+    if (event.type === 'task-started') this.#isActive = event.hosts.length > MAX_LINES;
     if (this.#isActive && isOfHost(event) && event.where.on === event.where.host) {
       const key = this.#show({
         ...withoutValues(event),

@@ -2,7 +2,7 @@ import type { RunEvent, Where } from '../../core/event.ts';
 import { countOf } from '../../core/units/count-of.ts';
 import { hostRanges } from '../../core/units/node-ranges.ts';
 import { oneLine, titleOf, titleWithItem } from './text/format.ts';
-import { MOST_LINES } from './text/host-ranges.ts';
+import { MAX_LINES } from './text/host-ranges.ts';
 
 /** Summarizes the run that is resumed: completed, interrupted and failed tasks. */
 export function resumedLines({ done, underWay, failed, undoes }: RunEvent & { readonly type: 'resumed' }): string[] {
@@ -14,7 +14,7 @@ export function resumedLines({ done, underWay, failed, undoes }: RunEvent & { re
 
 /** Combines many executions that differ only in their host. */
 function foldHosts(executions: readonly Where[]): readonly Where[] {
-  if (executions.length <= MOST_LINES) return executions;
+  if (executions.length <= MAX_LINES) return executions;
   const alike = Map.groupBy(executions, ({ host, on, ...rest }) => JSON.stringify([rest, on === host || on]));
   return [...alike.values()].flatMap(group => {
     const host = hostRanges(group.map(where => where.host).sort());

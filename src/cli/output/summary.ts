@@ -9,7 +9,7 @@ import { memberRows } from './membership.ts';
 import type { RunEnded, RunProgress } from './run-progress.ts';
 import { fittedTable, labelledRows } from './text/columns.ts';
 import { formatDuration, statusWord } from './text/format.ts';
-import { MOST_LINES } from './text/host-ranges.ts';
+import { MAX_LINES } from './text/host-ranges.ts';
 import { type Paint, type Style, unpainted } from './text/paint.ts';
 import { renderUnfinished, undoLines } from './unfinished-run.ts';
 
@@ -52,7 +52,7 @@ const WIDEST_NAMES = 50;
 function hosts(totals: Readonly<Record<string, HostTotals>>, paint: Paint, columns: number): string[] {
   const each = Object.entries(totals);
   if (each.length === 0) return [];
-  const all = each.length > MOST_LINES ? withSameCounts(each) : each;
+  const all = each.length > MAX_LINES ? withSameCounts(each) : each;
   const names = columnNames.filter(name => name !== 'stopped' || all.some(([, counts]) => counts.stopped > 0));
   const rows = all.map(([host, counts]) => [
     host,

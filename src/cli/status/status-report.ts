@@ -14,7 +14,7 @@ export { type StatusReport, statusReport };
 const IMPACT_STYLES = { 'read-write': 'bold', 'read-only': 'red', down: 'red', unknown: 'yellow' } as const;
 
 /** Without `details`, a finding shows no more lines of evidence than this. */
-const MOST_EVIDENCE = 3;
+const MAX_EVIDENCE = 3;
 
 /** A line of the report. One with a command is never broken, so that it can be pasted. */
 type Line = string | { readonly command: string };
@@ -113,7 +113,7 @@ function causeLines(cause: StatusReport['causes'][number], paint: Paint, details
   const tag = `[${kind}, ${sinceMs === undefined ? 'new' : `since ${timeOf(sinceMs)}`}]`;
   return [
     `${paint(severity === 'error' ? 'red' : 'yellow', severity)}: ${oneLine(text)} ${paint('dim', tag)}`,
-    ...(details ? evidence : evidence.slice(0, MOST_EVIDENCE)).map(line => `    ${line}`),
+    ...(details ? evidence : evidence.slice(0, MAX_EVIDENCE)).map(line => `    ${line}`),
     ...parts.flatMap(({ text: sentence, commands }) => [
       `  → ${oneLine(sentence)}${commands.length > 0 ? ':' : ''}`,
       ...commands.map(command => ({ command: `      ${command}` })),

@@ -18,7 +18,7 @@ const LIMIT_MS = 3000;
 const LONGEST_MS = 3_600_000;
 
 /** Somebody may have tried to set up a member on a spare node. Those most like the members come first. */
-const MOST_SPARES = 2;
+const MAX_SPARES = 2;
 
 /** These programs kill processes, and their logs have a known form. */
 const QUOTED_PROGRAMS = new Set(['kernel', 'earlyoom', 'nohang', 'oomd', 'systemd-oomd']);
@@ -39,7 +39,7 @@ export async function readHostClues(probe: Probe, situation: Situation): Promise
   const written = nodes.flatMap(node => writtenSinceHealth(node, situation));
   const command = readCommand(['sh', '-c', LOOK_CLOSER, 'closer', String(Math.max(1, seconds)), ...new Set(written)]);
   const examined = nodes.filter(isExamined).map(({ name }) => name);
-  const hosts = new Set([...examined, ...apiServers.map(({ host }) => host), ...spares.slice(0, MOST_SPARES)]);
+  const hosts = new Set([...examined, ...apiServers.map(({ host }) => host), ...spares.slice(0, MAX_SPARES)]);
   const looks = [...hosts].map(async (host): Promise<[string, HostClues][]> => {
     const reading = orNothing(() => otherHost(probe, host).read(command));
     const output = await within(probe, LIMIT_MS, reading);

@@ -8,7 +8,7 @@ import type { ClusterDescription } from '../../platforms/description.ts';
 import type { Situation } from '../situation.ts';
 
 /** A plan adds at most two nodes, so this leaves two to fall back on. */
-const MOST_CHECKED = 4;
+const MAX_CHECKED = 4;
 
 /** Moves the unfit spares to the end. A healthy cluster of three has no description, so nothing is checked for it. */
 export async function checkSpares(
@@ -23,7 +23,7 @@ export async function checkSpares(
   const mayNeedSpare = voters === 1 || voters % 2 === 0 || nodes.some(({ report }) => !report);
   if (!mayNeedSpare) return { spares };
   const db_size = Math.max(0, ...cluster.members.map(({ status }) => status?.dbSizeBytes ?? 0));
-  const candidates = spares.slice(0, MOST_CHECKED);
+  const candidates = spares.slice(0, MAX_CHECKED);
   // On a large site, the platform may look up the addresses of only those nodes that it is asked for.
   const lacksUrls = candidates.some(node => description.peer_urls[node] === undefined);
   const { data_dirs, peer_urls } = (lacksUrls && (await describeWith(candidates))) || description;

@@ -34,14 +34,14 @@ const DECISIVE: readonly (ClusterFact | HostFact)[] = [
   ...(['isSlow', 'loginProblem', 'deviceStatus', 'silentHosts', 'stoppedForBackup', 'spares', 'cannotAsk'] as const),
 ];
 
-function byMissingFacts({ run, checkedAs }: Proposal, evidence: ClusterEvidence): string | undefined {
-  if (!GIVING_UP.includes((run ?? checkedAs)?.playbook ?? '')) return undefined;
+function byMissingFacts({ run, runToCheck }: Proposal, evidence: ClusterEvidence): string | undefined {
+  if (!GIVING_UP.includes((run ?? runToCheck)?.playbook ?? '')) return undefined;
   return describeUnread(DECISIVE, evidence);
 }
 
 /** Returns the reason why the playbook would refuse the step, using the playbook's own preconditions. */
 function byPlaybook(proposal: Proposal, state: PlanState, evidence: ClusterEvidence): string | undefined {
-  const run = proposal.run ?? proposal.checkedAs;
+  const run = proposal.run ?? proposal.runToCheck;
   if (!run || !isProcedure(run.playbook)) return undefined;
   const unsupported = whyUnsupported(run.playbook, evidence.site.cluster?.platform ?? USUAL_PLATFORM);
   if (unsupported !== undefined) return unsupported;

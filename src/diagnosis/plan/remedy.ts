@@ -14,7 +14,7 @@ export interface Proposal {
   /** The step's command, if it is a shell command or a playbook whose preconditions the planner cannot check. */
   readonly command?: NextRun | string | undefined;
   /** The playbook whose preconditions must hold, if `command` is absent or is not passed on as data. */
-  readonly checkedAs?: NextRun | undefined;
+  readonly runToCheck?: NextRun | undefined;
   /** The step's effect on running members, which the guard must accept. */
   readonly change?: MemberChange | undefined;
   /** True if the step may restart every voter, so all of them must be able to start again. */

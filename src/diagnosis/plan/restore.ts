@@ -22,7 +22,7 @@ import { blockersOf, type PlanState, withMembers, withoutAlarms, withVoters } fr
 
 /**
  * True if a node's data may be newer than the snapshot. Revisions and times decide only if the contents could not be
- * compared, or are of another history.
+ * compared, or are of another history. A revision of -1 means that the database could not be read.
  */
 function isNewer(node: ExaminedNode, snapshot: Snapshot | undefined): boolean {
   const { report, surplus, revision = node.database?.revision } = node;
@@ -85,7 +85,12 @@ const areOff = (nodes: readonly string[]): string =>
   `make sure that ${nodes.join(', ')} ${nodes.length > 1 ? 'are off, and stay' : 'is off, and stays'} off`;
 
 /** Words a restore for a hint: what it gives up, which nodes must be off, and only then its command. */
-export function restoreHint(snapshot: string, state: PlanState, evidence: ClusterEvidence, givenUp?: string): string {
+export function restoreHintSuffix(
+  snapshot: string,
+  state: PlanState,
+  evidence: ClusterEvidence,
+  givenUp?: string,
+): string {
   const { lost } = nodesFor(state, evidence);
   const cost = givenUp === undefined ? '' : `, which gives up ${givenUp}`;
   const first = lost.length > 0 ? `. First ${areOff(lost)}. Then` : '';
@@ -104,17 +109,17 @@ export function restore(
 ): Proposal {
   if (!canRestore(evidence)) return restoreByHand(evidence, snapshot?.path ?? 'that snapshot');
   const { nodes, lost } = nodesFor(state, evidence);
-  const checkedAs = restoreCommand(snapshot?.path ?? '', state, evidence, givenUp);
+  const runToCheck = restoreCommand(snapshot?.path ?? '', state, evidence, givenUp);
   const doubt = snapshot && whyNotRestore(snapshot, evidence);
   if (snapshot && doubt !== undefined) {
-    const hint = `${doubt}. Only if there is nothing better, restore ${snapshot.path}${restoreHint(snapshot.path, state, evidence, givenUp)}`;
-    return { action: 'decide what to restore', hint, checkedAs, cures: [], isLast: true };
+    const hint = `${doubt}. Only if there is nothing better, restore ${snapshot.path}${restoreHintSuffix(snapshot.path, state, evidence, givenUp)}`;
+    return { action: 'decide what to restore', hint, runToCheck, cures: [], isLast: true };
   }
   if (lost.length > 0 && !state.areLostNodesOff)
     return {
       action: areOff(lost),
       hint: `If ${lost.join(' or ')} is only cut off, it may still serve clients. Then type the command of the next step`,
-      checkedAs,
+      runToCheck,
       cures: [],
       effect: now => ({ ...now, areLostNodesOff: true }),
     };
@@ -124,8 +129,8 @@ export function restore(
     hint:
       snapshot &&
       `The newest usable data are in ${snapshot.path} (revision ${snapshot.revision}). The restore gives up ${givenUp ?? 'what was written since'}; a copy of the data that it replaces is kept`,
-    command: snapshot && checkedAs,
-    checkedAs,
+    command: snapshot && runToCheck,
+    runToCheck,
     cures: state.open.filter(
       ({ kind, node }) => !KINDS[kind].outlastsRestore || (node !== undefined && !nodes.includes(node)),
     ),
@@ -181,7 +186,7 @@ function noSnapshot(finding: Finding, state: PlanState, evidence: ClusterEvidenc
   if (nodes.length === 0) return deadEnd(finding, fromNothing(evidence));
   return deadEnd(
     finding,
-    `Find a snapshot, or else a copy of member/snap/db, to restore the cluster from${restoreHint('FILE', state, evidence)}`,
+    `Find a snapshot, or else a copy of member/snap/db, to restore the cluster from${restoreHintSuffix('FILE', state, evidence)}`,
   );
 }
 
@@ -204,10 +209,15 @@ const afterLossOfMajority: Remedy = {
     const damaged = `the newer data on ${newer.map(({ name }) => name).join(', ')}, which are too damaged to be saved`;
     if (newer.length > 0) return restore(snapshot, state, evidence, damaged);
     const isOfOtherMembers = snapshot !== evidence.backups?.newest;
-    const apart = evidence.nodes.filter(({ surplus }) =>
+    const ofOtherHistory = evidence.nodes.filter(({ surplus }) =>
       surplus ? surplus.kind === 'other-history' : isOfOtherMembers,
     );
-    return restore(snapshot, state, evidence, otherHistory(Math.max(0, ...apart.map(node => node.revision ?? 0))));
+    return restore(
+      snapshot,
+      state,
+      evidence,
+      otherHistory(Math.max(0, ...ofOtherHistory.map(node => node.revision ?? 0))),
+    );
   },
 };
 
@@ -220,7 +230,7 @@ const afterChangeOfAddresses: Remedy = {
       const commands = certificatesForOthers(node).map(file => shellCommand(['mv', file, `${file}.old`]));
       return commands.length > 0 ? onNode(node, commands.join(' && ')) : [];
     });
-    if (!restoring?.checkedAs || moves.length === 0 || state.areCertificatesAside) return restoring;
+    if (!restoring?.runToCheck || moves.length === 0 || state.areCertificatesAside) return restoring;
     return {
       action: 'move the certificates for the old addresses aside, so that the restore issues new ones',
       command: moves.join(' && '),
@@ -247,7 +257,7 @@ function overNewCluster(
   const [finding, state, evidence] = context;
   if (revision <= Math.max(snapshot.revision, EMPTY_REVISION) || !canRestore(evidence))
     return restore(snapshot, state, evidence, otherHistory(revision));
-  const how = restoreHint(snapshot.path, state, evidence, otherHistory(revision));
+  const how = restoreHintSuffix(snapshot.path, state, evidence, otherHistory(revision));
   return deadEnd(finding, `More was written to the new cluster than ${snapshot.path} holds. You can restore it${how}`);
 }
 
@@ -262,7 +272,12 @@ const afterEmptyStart: Remedy = {
     if (isSaved && refounding.foundedMs === undefined) {
       // The serving members may have been restored on purpose, which only the user knows.
       const replace = runCommand(evidence.site, 'replace-failed-member', { node, despite_data: true }, ['only-copy']);
-      const how = restoreHint(snapshot?.path ?? 'FILE', state, evidence, otherHistory(revisionOf(evidence.cluster)));
+      const how = restoreHintSuffix(
+        snapshot?.path ?? 'FILE',
+        state,
+        evidence,
+        otherHistory(revisionOf(evidence.cluster)),
+      );
       return deadEnd(
         finding,
         `If the cluster serves the data that you want: ${replace}. Otherwise restore the snapshot of ${node}${how}`,
@@ -295,7 +310,7 @@ const afterReset: Remedy = {
 };
 
 /** How many older snapshots are named beside the newest. */
-const MOST_OLDER = 3;
+const MAX_OLDER = 3;
 
 /**
  * Returns the newest snapshot that may still have the deleted keys, and says what is known of it. The deletion lies
@@ -313,8 +328,8 @@ function snapshotBeforeDeletion({ sinceMs }: Finding, evidence: ClusterEvidence)
   const source = `the snapshot of ${timeOf(newest.takenMs)}`;
   if (newest.takenMs <= (lastHealthy?.atMs ?? 0))
     return { path, words: `compare with ${source}, the newest from before the deletion: ${compare}` };
-  const named = older.slice(0, MOST_OLDER).map(one => one.path);
-  const more = older.length > MOST_OLDER ? ` and ${older.length - MOST_OLDER} more` : '';
+  const named = older.slice(0, MAX_OLDER).map(one => one.path);
+  const more = older.length > MAX_OLDER ? ` and ${older.length - MAX_OLDER} more` : '';
   const instead =
     older.length > 0 ? `. If it lacks them, try the older ones in its place, namely ${named.join(', ')}${more}` : '';
   return { path, words: `see whether ${source} still has the keys, which is not known: ${compare}${instead}` };
@@ -326,7 +341,7 @@ const afterDeletion: Remedy = {
   propose(finding, state, evidence) {
     const { site } = evidence;
     const { path: snapshot, words } = snapshotBeforeDeletion(finding, evidence);
-    const how = canRestore(evidence) ? restoreHint(snapshot, state, evidence, 'all later writes') : '';
+    const how = canRestore(evidence) ? restoreHintSuffix(snapshot, state, evidence, 'all later writes') : '';
     const ways = [
       `If that was meant: ${statusCommand(site, '--accept')}`,
       `Otherwise ${words}`,

@@ -4,7 +4,7 @@ import type { ClusterEvidence } from '../checks/check.ts';
 import { effectOf, type Finding } from '../finding.ts';
 import { addsMember, canResumeWithout, isBeingAdded, isRestore } from '../unfinished-run.ts';
 import type { Proposal } from './remedy.ts';
-import { restoreHint } from './restore.ts';
+import { restoreHintSuffix } from './restore.ts';
 import { memberOf, type PlanState } from './state.ts';
 
 /** Explains why the unfinished run could not be continued in this state. */
@@ -36,7 +36,7 @@ export function withRestoreAtStake(proposal: Proposal, state: PlanState, evidenc
   const { unfinishedRun: run, cluster } = evidence;
   const startsCluster = proposal.run?.playbook === 'start-member' && !cluster.linearizable;
   if (!run || !isRestore(run) || run.hasReplacedData || !startsCluster) return proposal;
-  const hint = `A start brings the old data back. You can finish the restore instead${restoreHint(run.inputs?.get('snapshot') ?? 'FILE', state, evidence)}`;
+  const hint = `A start brings the old data back. You can finish the restore instead${restoreHintSuffix(run.inputs?.get('snapshot') ?? 'FILE', state, evidence)}`;
   const cures = state.open.filter(({ kind }) => kind === 'run-unfinished');
   if (state.givesUp && cures.length > 0) return { action: 'decide whether to finish the restore', hint, cures };
   const action = `${proposal.action} with the old data, which gives up the restore`;

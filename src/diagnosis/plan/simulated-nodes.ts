@@ -48,7 +48,7 @@ const ROLE_AFTER: Partial<Record<FindingKind, NodeFacts['role']>> = {
 
 /** Notes what a step has done to the nodes. `after` already has its effect on the members and the findings. */
 export function withRepairedNodes(
-  { cures, checkedAs }: Proposal,
+  { cures, runToCheck }: Proposal,
   before: PlanState,
   after: PlanState,
   evidence: ClusterEvidence,
@@ -61,7 +61,7 @@ export function withRepairedNodes(
     if (node !== undefined && isAboutNode) repaired.set(node, ROLE_AFTER[kind] ?? repaired.get(node));
   }
   // A restore also stops etcd on the nodes that have no member.
-  const isRestore = checkedAs !== undefined && cures.length > 0;
+  const isRestore = runToCheck !== undefined && cures.length > 0;
   for (const node of [...nodesOf(before.cluster.members), ...(isRestore ? site.nodes : [])])
     if (!nodesOf(after.cluster.members).includes(node)) repaired.set(node, 'none');
   for (const { id, node, role, health } of after.cluster.members) {

@@ -17,7 +17,7 @@ const FORMAT = 1;
 
 /** A recording of five members under Kubernetes takes less than a twentieth of this. */
 export const LARGEST_RECORDING_BYTES = 8 * 1024 * 1024;
-const MOST_HOSTS = 100;
+const MAX_HOSTS = 100;
 
 /** Everything from which a report follows. */
 export interface Recording {
@@ -75,7 +75,7 @@ export function parseRecording(text: string): ValueOrReason<Recording> {
   if (format !== FORMAT) return { why: 'its format is that of a later release of quorate' };
   const site = siteIn(fieldsIn(file.site));
   if (!site || typeof atMs !== 'number' || !Array.isArray(hosts)) return { why: 'it lacks its site, time or hosts' };
-  if (hosts.length > MOST_HOSTS) return { why: `it has more than ${MOST_HOSTS} hosts` };
+  if (hosts.length > MAX_HOSTS) return { why: `it has more than ${MAX_HOSTS} hosts` };
   const { values, unread } = valuesIn<Situation>()(fieldsIn(file.cluster), keysOf(CLUSTER_FACTS));
   const situation = withoutAdvice({ ...values, spares: values.spares ?? [], nodes: hosts.map(nodeIn), unread });
   return {

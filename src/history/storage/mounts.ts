@@ -3,7 +3,7 @@ import { join, resolve } from 'node:path';
 
 /** The file systems that wait for a server or for another process. */
 const REMOTE_TYPE = /^(nfs4?|autofs|fuse(\..*)?|cifs|smb3|lustre|gpfs|beegfs|ceph|gfs2|ocfs2|panfs|wekafs)$/;
-const MOST_LINKS = 40;
+const MAX_LINKS = 40;
 
 /** Returns the mount points of remote file systems in a table like /proc/self/mounts. */
 function remoteMountsIn(table: string): ReadonlySet<string> {
@@ -18,7 +18,7 @@ export function remoteMountOf(path: string): string | undefined {
   const mounts = remoteMountsIn(unlessMissing(() => readFileSync('/proc/self/mounts', 'utf8')) ?? '');
   const names = path.split('/');
   let [folder, links] = ['/', 0];
-  for (let name = names.shift(); name !== undefined && links < MOST_LINKS; name = names.shift()) {
+  for (let name = names.shift(); name !== undefined && links < MAX_LINKS; name = names.shift()) {
     const next = join(folder, name);
     if (next !== '/' && mounts.has(next)) return next;
     const target = unlessMissing(() => readlinkSync(next));

@@ -11,7 +11,7 @@ import { bindMachine, mayLookUp } from '../syntax/parse-values.ts';
 import { createTemplate, type TypedTemplate } from '../templates/typed-template.ts';
 import { alternatives, stringType, type Type } from '../types/types.ts';
 import type { Analysis } from './analysis.ts';
-import { anyNames, checkedAs } from './expressions/checked.ts';
+import { anyNames, runToCheck } from './expressions/checked.ts';
 import { foldersBeside, pathsOf } from './local-files.ts';
 import type { Names } from './names/names.ts';
 import { chosenTemplate, compileTemplateFile } from './template-file.ts';
@@ -125,7 +125,7 @@ function lateTemplate(name: TypedTemplate, compile: (file: string) => TypedTempl
       if (!compiled.has(path)) compiled.set(path, compile(path));
       return compiled.get(path)?.render(scope) ?? '';
     },
-    check: () => checkedAs(stringType),
+    check: () => runToCheck(stringType),
   });
 }
 

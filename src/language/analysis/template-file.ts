@@ -9,7 +9,7 @@ import type { FindTemplate, TemplateOptions } from '../syntax/expressions/statem
 import { compileTemplate, withBreaksOf } from '../templates/template-text.ts';
 import { createTemplate, type TypedTemplate } from '../templates/typed-template.ts';
 import { stringType } from '../types/types.ts';
-import { checkedAs } from './expressions/checked.ts';
+import { runToCheck } from './expressions/checked.ts';
 
 /** The template's name as given in the task, and the destination file that the task writes. */
 interface Given {
@@ -141,7 +141,7 @@ export function chosenTemplate(name: TypedTemplate, templates: ReadonlyMap<strin
       });
     },
     check: types =>
-      checkedAs(
+      runToCheck(
         stringType,
         all.map(template => template.check(types)),
       ),

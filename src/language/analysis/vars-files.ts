@@ -27,7 +27,7 @@ interface Naming {
 }
 
 /** The maximum number of file names that lint expands one template to. */
-const MOST_NAMES = 100;
+const MAX_NAMES = 100;
 
 /** The variables from a play's `vars_files`. */
 export interface FileVars {
@@ -185,7 +185,7 @@ function namesIn(template: TypedTemplate, { params, inputs }: Naming): Names {
   let scopes: ReadonlyMap<string, Json>[] = [new Map()];
   for (const name of new Set(template.uses().map(use => use.name))) {
     const values = params.find(param => param.name === name)?.schema.enum;
-    if (!Array.isArray(values) || scopes.length * values.length > MOST_NAMES) return open;
+    if (!Array.isArray(values) || scopes.length * values.length > MAX_NAMES) return open;
     scopes = scopes.flatMap(scope => values.map(value => new Map([...scope, [name, value]])));
   }
   return rendered(template, scopes) ?? open;

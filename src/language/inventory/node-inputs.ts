@@ -25,7 +25,7 @@ export interface NodeOptions {
 }
 
 /** Limits typo suggestions, because each word is compared with every host. */
-const MOST_GUESSES = 20;
+const MAX_GUESSES = 20;
 
 /** Resolves the input of a `node` or `nodes` param to inventory host names. */
 export function nodesOf(param: Param, texts: readonly string[], { inventory, isRecorded }: NodeOptions): TypedValue {
@@ -45,7 +45,7 @@ export function nodesOf(param: Param, texts: readonly string[], { inventory, isR
   }
   const unknown = meanings.filter(({ hosts }) => hosts.length === 0).map(({ word }) => word);
   if (unknown.length > 0) {
-    const meant = finder && unknown.length <= MOST_GUESSES ? guessed(meanings, finder) : [];
+    const meant = finder && unknown.length <= MAX_GUESSES ? guessed(meanings, finder) : [];
     const fits = meant.length === 1 || (meant.length > 1 && isList(param));
     return {
       fault: unknownFault(unknown, inventory),

@@ -5,10 +5,10 @@ import type { Findings } from '../syntax/findings.ts';
 import { hostNames, type NamedHosts } from './host-names.ts';
 
 /** The maximum number of host mentions in an inventory. A few lines of ranges can expand to millions. */
-const MOST_HOSTS = 50_000;
+const MAX_HOSTS = 50_000;
 
 /** The maximum number of child groups, because resolving membership walks all of them. */
-const MOST_CHILDREN = 5_000;
+const MAX_CHILDREN = 5_000;
 
 /** Vars by name, as they are written; values may hold expressions. */
 export type Vars = ReadonlyMap<string, Entry>;
@@ -86,11 +86,11 @@ export class InventoryBuilder implements ParsedInventory {
    * hosts.
    */
   hostNames(text: string, span: Span): NamedHosts {
-    if (this.#named > MOST_HOSTS) return { names: [] };
+    if (this.#named > MAX_HOSTS) return { names: [] };
     const named = hostNames(text, span, this.#found);
     this.#named += named.names.length;
-    if (this.#named <= MOST_HOSTS) return named;
-    this.#found.error('invalid-inventory', span, `the inventory names more than ${MOST_HOSTS} hosts`);
+    if (this.#named <= MAX_HOSTS) return named;
+    this.#found.error('invalid-inventory', span, `the inventory names more than ${MAX_HOSTS} hosts`);
     this.hosts.clear();
     for (const { hosts } of this.groups.values()) hosts.clear();
     return { names: [] };
@@ -114,9 +114,9 @@ export class InventoryBuilder implements ParsedInventory {
   /** Adds a child group. Reports an error and returns false if that would create a cycle. */
   child(parent: string, child: string, span: Span): boolean {
     this.#children += 1;
-    if (this.#children > MOST_CHILDREN) {
-      const message = `the inventory has more than ${MOST_CHILDREN} groups below others`;
-      if (this.#children === MOST_CHILDREN + 1) this.#found.error('invalid-inventory', span, message);
+    if (this.#children > MAX_CHILDREN) {
+      const message = `the inventory has more than ${MAX_CHILDREN} groups below others`;
+      if (this.#children === MAX_CHILDREN + 1) this.#found.error('invalid-inventory', span, message);
       return false;
     }
     if (this.#reaches(child, parent)) {

@@ -2,7 +2,7 @@ import { CST, type Document, Lexer } from 'yaml';
 import { type Indent, parseIndented, type Reindented } from './loose-quotes.ts';
 
 /** Limits under-indented flow collections, because each one restarts the lexer. */
-const MOST_COLLECTIONS = 50;
+const MAX_COLLECTIONS = 50;
 
 /**
  * Parses a file in which lines between brackets are indented less than YAML 1.2 requires, which Ansible's parser
@@ -11,7 +11,7 @@ const MOST_COLLECTIONS = 50;
 export function parseWithLooseBrackets(text: string, parse: (text: string) => Document): Reindented | undefined {
   const indents: Indent[] = [];
   let from = 0;
-  for (let count = 0; count < MOST_COLLECTIONS; count += 1) {
+  for (let count = 0; count < MAX_COLLECTIONS; count += 1) {
     const cutShort = collectionsIn(text, from).find(({ end }) => end === undefined);
     if (!cutShort) break;
     const { start } = cutShort;

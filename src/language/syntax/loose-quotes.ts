@@ -24,8 +24,8 @@ interface Quoted {
  * Generous limits on added spaces, and on under-indented strings in brackets, each of which copies the rest of the
  * file.
  */
-const MOST_BLANKS = 1_000_000;
-const MOST_IN_BRACKETS = 50;
+const MAX_BLANKS = 1_000_000;
+const MAX_IN_BRACKETS = 50;
 
 const QUOTED = /"(?:[^"\\]|\\[\s\S])*"|'(?:[^']|'')*'/y;
 
@@ -43,7 +43,7 @@ export function parseIndented(
   indents: readonly Indent[],
   parse: (text: string) => Document,
 ): Reindented | undefined {
-  if (indents.length === 0 || indents.reduce((sum, { blanks }) => sum + blanks, 0) > MOST_BLANKS) return undefined;
+  if (indents.length === 0 || indents.reduce((sum, { blanks }) => sum + blanks, 0) > MAX_BLANKS) return undefined;
   const { written, original } = withBlanks(text, indents);
   const document = parse(written);
   return document.errors.length === 0 ? { document, original } : undefined;
@@ -57,7 +57,7 @@ function indentsOf(text: string): readonly Indent[] {
   const indents: Indent[] = [];
   let inBrackets = 0;
   let quoted = nextQuoted(text, 0, 0);
-  while (quoted && inBrackets < MOST_IN_BRACKETS) {
+  while (quoted && inBrackets < MAX_IN_BRACKETS) {
     const { start, brackets } = quoted;
     // Indenting to the column of the opening quote is enough for any enclosing collection.
     const blanks = start - text.lastIndexOf('\n', start);

@@ -23,7 +23,7 @@ import { encryptedFileDiagnostic, isEncrypted } from './vault.ts';
 import { duplicateKey, MAX_YAML_DEPTH, misreadSpace, syntaxError, tooDeep, unquoted } from './yaml-errors.ts';
 
 /** The maximum number of nodes after expanding aliases and merges. It guards against expansion bombs. */
-const MOST_NODES = 100_000;
+const MAX_NODES = 100_000;
 
 /**
  * Parses YAML 1.2 (core schema, with `<<` merges) into nodes with source locations. Unless `hasWords` is false, words
@@ -173,8 +173,8 @@ class Reading {
 
   private counted(from: unknown, more: number): void {
     this.count += more;
-    if (this.count < MOST_NODES || this.stopped) return;
-    this.fault(this.span(from), `the file stands for more than ${MOST_NODES} values`);
+    if (this.count < MAX_NODES || this.stopped) return;
+    this.fault(this.span(from), `the file stands for more than ${MAX_NODES} values`);
     this.stopped = true;
   }
 

@@ -4,7 +4,7 @@ import type { Locate, Span } from '../../core/source.ts';
 import type { Scope, Template } from '../../core/template.ts';
 import { mapFrom, OMIT, Unknown, unknownIn, type Value, type ValueMap } from '../../core/value.ts';
 import { check } from '../analysis/expressions/check.ts';
-import { checkedAs } from '../analysis/expressions/checked.ts';
+import { runToCheck } from '../analysis/expressions/checked.ts';
 import { testedResults } from '../analysis/expressions/maybe-undefined.ts';
 import { Evaluator } from '../runtime/evaluate.ts';
 import { type Evaluate, requireDefinedInText } from '../runtime/missing.ts';
@@ -133,7 +133,7 @@ function mixedTemplate(parts: readonly (string | TypedTemplate)[], span: Span): 
       // A list expression followed only by whitespace is parsed back into a list.
       const isPadded = parts.length === 2 && typeof parts[1] === 'string' && parts[1].trim() === '' && !texts[0];
       const isLiteral = mayBeLiteral || isPadded || (typeof parts[0] === 'string' && /^[[{]/.test(parts[0]));
-      const whole = checkedAs(isLiteral ? anything : type, [...checked.values()]);
+      const whole = runToCheck(isLiteral ? anything : type, [...checked.values()]);
       // `ansible_{{ interface }}` is the name of a fact.
       const namesFact = parts[0] === 'ansible_';
       return namesFact ? { ...whole, uses: [...whole.uses, { name: 'ansible_facts', span, tolerant: true }] } : whole;
@@ -281,7 +281,7 @@ export function listTemplate(items: readonly TypedTemplate[], span: Span): Typed
     outline: part => items.map(item => replaceExpressions(item, part)),
     check: types => {
       const checked = items.map(item => item.check(types));
-      return checkedAs(listOf(union(...checked.map(({ type }) => type))), checked);
+      return runToCheck(listOf(union(...checked.map(({ type }) => type))), checked);
     },
   });
 }
@@ -303,7 +303,7 @@ export function mapTemplate(
     check: types => {
       const checked = entries.map(([key, value]) => [key, value.check(types)] as const);
       const properties = new Map(checked.map(([key, { type }]) => [key, { type, optional: false }]));
-      return checkedAs(
+      return runToCheck(
         { kind: 'map', properties },
         checked.map(([, one]) => one),
       );

@@ -3,7 +3,7 @@ import { Failure } from '../../core/failure.ts';
 import type { Locate, Span } from '../../core/source.ts';
 import type { Scope, Template } from '../../core/template.ts';
 import type { Value } from '../../core/value.ts';
-import { anyNames, type CheckedExpression, checkedAs, type TypeScope } from '../analysis/expressions/checked.ts';
+import { anyNames, type CheckedExpression, runToCheck, type TypeScope } from '../analysis/expressions/checked.ts';
 import { type Evaluate, requireDefined } from '../runtime/missing.ts';
 import { ExpressionSyntaxError } from '../syntax/expressions/syntax-error.ts';
 import { anything, type Conjunct, typeOfValue } from '../types/types.ts';
@@ -36,7 +36,7 @@ export function createTemplate(parts: Parts): TypedTemplate {
 
 /** Creates a template for a constant value. */
 export function literalTemplate(value: Value, span: Span): TypedTemplate {
-  const check = () => checkedAs(typeOfValue(value));
+  const check = () => runToCheck(typeOfValue(value));
   return createTemplate({ span, literal: true, render: () => value, outline: () => value, check });
 }
 
@@ -45,7 +45,7 @@ export function invalidTemplate(span: Span): TypedTemplate {
   const render = (): never => {
     throw new Failure('invalid-value', 'there is an error in it, which was reported before the run', { span });
   };
-  return createTemplate({ span, render, check: () => checkedAs(anything) });
+  return createTemplate({ span, render, check: () => runToCheck(anything) });
 }
 
 export const syntaxErrors = (error: unknown, locate: Locate): Outcome<never> => {

@@ -20,14 +20,14 @@ export interface Options {
 
 /** A run repeats the same few commands, and parsing one takes longer than simulating it. */
 const parsed = new Map<string, Options>();
-const MOST_PARSED = 1_000;
+const MAX_PARSED = 1_000;
 
 /**
  * Parses command-line options according to a list such as `p m= format=`, in which `=` marks an option with a value.
  * Throws on any other option.
  */
 export function optionsOf(words: readonly string[], known: string): Options {
-  if (parsed.size >= MOST_PARSED) parsed.clear();
+  if (parsed.size >= MAX_PARSED) parsed.clear();
   const key = [known, ...words].join('\0');
   const options = parsed.get(key) ?? parseOptions(words, known);
   parsed.set(key, options);

@@ -23,7 +23,7 @@ import { CONFIGURATION, KubernetesApi, UPLOAD } from './objects.ts';
 const KUBEADM_PROCESS = 'kubeadm';
 
 const STEP_MS = 2000;
-const MOST_TRIES = 60;
+const MAX_TRIES = 60;
 
 /** Throws `EtcdError` if the node cannot join with this `JoinConfiguration`. */
 export function checkPreflight(cluster: MemoryCluster, { disk }: Machine, configuration: string): void {
@@ -65,7 +65,7 @@ function* retried<T>(request: () => T): Generator<undefined, T> {
     try {
       return request();
     } catch (error) {
-      if (!(error instanceof EtcdError) || tries === MOST_TRIES) throw error;
+      if (!(error instanceof EtcdError) || tries === MAX_TRIES) throw error;
     }
   }
 }

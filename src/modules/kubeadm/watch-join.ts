@@ -17,7 +17,7 @@ const WATCH_MS = 3000;
 /** An obstacle counts once it has been seen at this many checks in a row. */
 const CONFIRMATIONS = 3;
 /** A new member may fail once or twice while the others learn of it. */
-const MOST_RESTARTS = 2;
+const MAX_RESTARTS = 2;
 const REFUSED_FLAG = /flag provided but not defined|error verifying flags|invalid value .* for flag/;
 /** The errors of an API server that waiting for etcd does not cure. */
 const LASTING_ERROR = new RegExp(`unknown flag|invalid argument|no such file|error while parsing|${UNDECODABLE}`);
@@ -62,7 +62,7 @@ async function findObstacle(host: Probe): Promise<string | undefined> {
     readApiServerError(host),
   ]);
   if (kubelet.code === 0) return `the kubelet keeps exiting: ${kubelet.stdout.trim()}`;
-  if (!pod.running && pod.restarts > MOST_RESTARTS) return 'etcd keeps exiting';
+  if (!pod.running && pod.restarts > MAX_RESTARTS) return 'etcd keeps exiting';
   // etcd prints its usage after the error.
   const log = !pod.running && pod.logs.length > 0 ? await etcdPodService.readLog(host, { lines: 400 }) : undefined;
   const refusal = log?.split('\n').find(line => REFUSED_FLAG.test(line));

@@ -7,7 +7,7 @@ import { readBootIds } from './hosts-to-read.ts';
 import type { SiteParameter } from './situation.ts';
 
 /** Each node that is off costs a timeout, so the search for a spare one that answers is limited. */
-const MOST_ROUNDS = 3;
+const MAX_ROUNDS = 3;
 
 /** Returns the first unmet precondition, with remedies that can begin on the cluster as it is. */
 export async function findRefusal(
@@ -26,7 +26,7 @@ export async function findRefusal(
     const unasked = newNodesIn(refusal, situation).filter(
       node => probe.hostAt(node) === node && bootIds[node] === undefined,
     );
-    if (unasked.length === 0 || round === MOST_ROUNDS) return refusal;
+    if (unasked.length === 0 || round === MAX_ROUNDS) return refusal;
     situation = { ...situation, bootIds: { ...bootIds, ...(await readBootIds(probe, unasked)) } };
   }
 }

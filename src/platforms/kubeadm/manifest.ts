@@ -35,13 +35,13 @@ export interface Pod {
 
 /** A procedure reads the same few manifests hundreds of times, and parsing YAML takes much time and memory. */
 const parsedPods = new Map<string, Pod | undefined>();
-const MOST_PARSED_PODS = 64;
+const MAX_PARSED_PODS = 64;
 
 /** Parses a pod manifest. Returns undefined if it does not describe a pod with a command. */
 export function parsePod(manifest: Manifest): Pod | undefined {
   const key = `${manifest.path}\0${manifest.text}`;
   if (parsedPods.has(key)) return parsedPods.get(key);
-  if (parsedPods.size >= MOST_PARSED_PODS) parsedPods.clear();
+  if (parsedPods.size >= MAX_PARSED_PODS) parsedPods.clear();
   const pod = podIn(manifest);
   parsedPods.set(key, pod);
   return pod;

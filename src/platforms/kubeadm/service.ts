@@ -45,10 +45,10 @@ export const etcdPodService: Service = {
 };
 
 /** The number of log lines to read when looking for the entries of the last few minutes. */
-const MOST_LINES = 5000;
+const MAX_LINES = 5000;
 
 async function readLog(host: Probe, range: LogRange): Promise<string | undefined> {
-  const count = 'lines' in range ? range.lines : MOST_LINES;
+  const count = 'lines' in range ? range.lines : MAX_LINES;
   const out = await host.read(
     readCommand(['sh', '-c', READ_POD_LOG, 'log', String(count)], { timeoutMs: LIMITS.read.ms }),
   );

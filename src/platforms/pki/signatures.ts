@@ -2,7 +2,7 @@
 import type { X509Certificate } from 'node:crypto';
 
 /** Bounds the memory of a process that meets many clusters. */
-const MOST_CERTIFICATES = 1000;
+const MAX_CERTIFICATES = 1000;
 
 const parsed = new Map<string, X509Certificate>();
 const verdicts = new WeakMap<X509Certificate, WeakMap<X509Certificate, boolean>>();
@@ -11,7 +11,7 @@ const verdicts = new WeakMap<X509Certificate, WeakMap<X509Certificate, boolean>>
 export function parseCertificate(pem: string): X509Certificate {
   const known = parsed.get(pem);
   if (known) return known;
-  if (parsed.size >= MOST_CERTIFICATES) parsed.clear();
+  if (parsed.size >= MAX_CERTIFICATES) parsed.clear();
   const certificate = new (process.getBuiltinModule('node:crypto').X509Certificate)(pem);
   parsed.set(pem, certificate);
   return certificate;

@@ -16,7 +16,7 @@ export function prepareCacheHandOver(safety: SafetyState, before: MembershipView
   const { clusterCache } = safety.connections;
   if (!options.yes || recordedRun) return async () => invalidateReads(clusterCache);
   // Another run may end during the dry run, and leave the same members with other settings.
-  const wasLocked = before !== undefined && before.quorumStatus.spareVoters >= 0 && safety.locks.mayBeTaken();
+  const wasLocked = before !== undefined && before.quorumStatus.spareVoters >= 0 && safety.locks.mayBeHeld();
   return async () => {
     const isUnchanged = !(await wasLocked) && isSameCluster(before, await readMembership(safety));
     if (!isUnchanged) invalidateReads(clusterCache);

@@ -54,7 +54,7 @@ export class Locks {
   }
 
   /** True unless the run's own cluster is known to be unlocked. Never throws. */
-  async mayBeTaken(): Promise<boolean> {
+  async mayBeHeld(): Promise<boolean> {
     const { access, hosts } = targetCluster({ deps: this.#deps, inventory: this.#deps.inventory });
     const [host] = hosts;
     if (host === undefined) return true;

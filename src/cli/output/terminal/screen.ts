@@ -13,7 +13,7 @@ export interface Output {
 /** Twelve frames per second: drawing at every event would take seconds of CPU time with many hosts. */
 const FRAME_MS = 80;
 /** The most lines that the running tasks get, so that some of the earlier output stays in sight. */
-const MOST_TASK_LINES = 16;
+const MAX_TASK_LINES = 16;
 
 /**
  * Later text waits for a drawing that is `in order`, and is written above the others. A `pinned` drawing outlasts the
@@ -50,7 +50,7 @@ export class Screen {
   #busy = { text: '', footer: '' };
   #alert: (() => readonly string[]) | undefined;
   #frame = '';
-  #still = false;
+  #isPaused = false;
   #ticking: AbortController | undefined;
 
   constructor(out: Output, clock: Clock, look: Omit<TaskStyle, 'columns'>, footer: string) {
@@ -100,11 +100,11 @@ export class Screen {
   pause(): void {
     this.#settle();
     this.#redraw([]);
-    this.#still = true;
+    this.#isPaused = true;
   }
 
   resume(): void {
-    this.#still = false;
+    this.#isPaused = false;
     this.#settle();
   }
 
@@ -126,7 +126,7 @@ export class Screen {
       this.#out.write(this.#erasing() + text);
       this.#frame = '';
     }
-    if (this.#still) return;
+    if (this.#isPaused) return;
     if (this.#queue.length === 0 && this.#busy.text === '' && !this.#alert) {
       this.#stopTicking();
       this.#redraw([]);
@@ -139,7 +139,7 @@ export class Screen {
   async #tick(stop: AbortSignal): Promise<void> {
     try {
       while (!stop.aborted) {
-        if (!this.#still && !this.#out.isBehind?.()) this.#redraw(this.#live());
+        if (!this.#isPaused && !this.#out.isBehind?.()) this.#redraw(this.#live());
         await this.#clock.sleep(FRAME_MS, stop);
       }
     } catch {
@@ -164,7 +164,7 @@ export class Screen {
     const pinned = drawings.find(({ place }) => place === 'pinned');
     const lines = drawings.filter(one => one !== pinned).flatMap(one => one.liveLines({ nowMs, look, room }));
     if (this.#busy.text !== '') lines.push(`  ${spinner(nowMs, look)} ${cut(this.#busy.text, look.columns - 5)}`);
-    const hidden = lines.splice(MOST_TASK_LINES);
+    const hidden = lines.splice(MAX_TASK_LINES);
     if (hidden.length > 0) lines.push(look.paint('dim', `    and ${hidden.length} more lines`));
     if (pinned) lines.unshift(...pinned.liveLines({ nowMs, look, room: room - lines.length - 1 }), '');
     return lines.length === 0 && !this.#alert ? [] : [...lines.slice(0, room), ...footer];

@@ -15,7 +15,7 @@ import {
   verdictStyle,
   visible,
 } from '../text/format.ts';
-import { MOST_LINES } from '../text/host-ranges.ts';
+import { MAX_LINES } from '../text/host-ranges.ts';
 import type { Paint, Style } from '../text/paint.ts';
 import type { Ended, RowState, TaskState } from './task-state.ts';
 
@@ -108,7 +108,7 @@ export function endedLines(task: TaskState, look: TaskStyle): string[] {
   const slowestMs = Math.max(...ends.map(end => end.durationMs));
   const right = `${counted(ends)}  ${look.paint('dim', pad(durationColumn(slowestMs), 6, 'right'))}`;
   const notable = task.rows.filter(r => r.ended && isNotable(r.ended));
-  const remarkable = notable.length > MOST_LINES ? combined(notable, task, look) : notable;
+  const remarkable = notable.length > MAX_LINES ? combined(notable, task, look) : notable;
   return [
     line(task, mark, task.title, right, look),
     ...conditions(task.rows).map(text => indent(task, 4) + look.paint('dim', text)),
@@ -156,7 +156,7 @@ export function liveLines(task: TaskState, nowMs: number, look: TaskStyle): stri
   if (task.rows.length === 1)
     return [line(task, mark, titleOn(task, first, look), since(first), look), ...waits(first)];
   const done = task.rows.length - open.length;
-  const shown = open.length > MOST_LINES ? open.slice(0, LIVE_HOSTS) : open;
+  const shown = open.length > MAX_LINES ? open.slice(0, LIVE_HOSTS) : open;
   return [
     line(task, mark, task.title, `${done} of ${task.rows.length}`, look),
     ...shown.flatMap(row => [hostLine(task, row, since(row), look), ...waits(row, deeper(task, 2))]),

@@ -3,7 +3,7 @@ import type { Change } from '../../../core/module.ts';
 import { visible } from './format.ts';
 
 /** The maximum number of lines shown of a diff. */
-const MOST_LINES = 200;
+const MAX_LINES = 200;
 const CONTEXT = 3;
 /** The time limit for comparing two texts, in ms. */
 const PATIENCE_MS = 1000;
@@ -19,8 +19,8 @@ export function patchLines({ texts }: Change): readonly string[] {
   if (patch === undefined)
     return [`@@ too different to show: ${linesIn(before)} lines before, ${linesIn(after)} after @@`];
   const lines = patch.slice(patch.indexOf('@@')).trimEnd().split('\n').map(visible);
-  const left = lines.length - MOST_LINES;
-  return left > 0 ? [...lines.slice(0, MOST_LINES), `@@ ${left} more lines @@`] : lines;
+  const left = lines.length - MAX_LINES;
+  return left > 0 ? [...lines.slice(0, MAX_LINES), `@@ ${left} more lines @@`] : lines;
 }
 
 const linesIn = (text: string): number => text.split('\n').length;

@@ -12,7 +12,7 @@ import { ALL_CERTIFICATE_PARTS, certificateTraits, isHiddenByScript, mayBeUnknow
 import { changedSurroundings } from './surroundings.ts';
 
 /** A longer list of one node's changed properties would bury the errors. */
-const MOST_CHANGES = 2;
+const MAX_CHANGES = 2;
 
 const isOfApiServer = (trait: string): boolean => sourceOf(trait) === 'api-server';
 
@@ -122,6 +122,6 @@ export function changesSinceHealth(evidence: ClusterEvidence, hasMalfunction: bo
 
 function firstFew(changes: readonly { readonly text: string }[]): readonly string[] {
   const lines = changes.map(({ text }) => text);
-  const more = lines.length - MOST_CHANGES;
-  return more > 1 ? [...lines.slice(0, MOST_CHANGES), `${more} more changes`] : lines;
+  const more = lines.length - MAX_CHANGES;
+  return more > 1 ? [...lines.slice(0, MAX_CHANGES), `${more} more changes`] : lines;
 }

@@ -8,7 +8,7 @@ import { type ClusterEvidence, type ExaminedNode, examinedMembers } from '../che
 import { errorsOf, type Mention, mentionIn } from './mentions.ts';
 
 /** The limit on the differences shown. A longer list would bury the one that matters. */
-const MOST_DIFFERENCES = 6;
+const MAX_DIFFERENCES = 6;
 
 /** True for the properties that may be unknown for a member that is not serving. */
 const isOfProcess = (trait: string): boolean =>
@@ -50,8 +50,8 @@ export function summarizeDifferences(found: readonly Difference[]): readonly str
   const lines = found.filter(({ trait }) => !isFile(trait)).map(({ text }) => text);
   const [file, ...moreFiles] = found.filter(({ trait }) => isFile(trait));
   if (file) lines.push(moreFiles.length > 0 ? `${file.text} (${moreFiles.length + 1} files differ)` : file.text);
-  const more = lines.length - MOST_DIFFERENCES;
-  return more > 1 ? [...lines.slice(0, MOST_DIFFERENCES), `${more} more differences`] : lines;
+  const more = lines.length - MAX_DIFFERENCES;
+  return more > 1 ? [...lines.slice(0, MAX_DIFFERENCES), `${more} more differences`] : lines;
 }
 
 /**

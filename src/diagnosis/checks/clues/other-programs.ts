@@ -5,7 +5,7 @@ import { ETCD_UNIT } from '../../evidence/host-clues.ts';
 import type { Situation } from '../../situation.ts';
 import type { HostNote } from '../check.ts';
 
-const MOST_NOTES = 4;
+const MAX_NOTES = 4;
 
 export function otherPrograms({ closerLooks, nodes }: Situation): readonly HostNote[] {
   const notes = [...(closerLooks ?? [])].flatMap(([host, { failedUnits, mentions }]) => {
@@ -18,12 +18,10 @@ export function otherPrograms({ closerLooks, nodes }: Situation): readonly HostN
     ];
   });
   const failuresFirst = notes.toSorted((a, b) => Number(b.hasFailed) - Number(a.hasFailed));
-  return [...Map.groupBy(failuresFirst, ({ text }) => withoutNumbers(text)).values()]
-    .slice(0, MOST_NOTES)
-    .map(group => {
-      const hosts = [...new Set(group.map(({ host }) => host))].toSorted();
-      return { hosts, text: `on ${hosts.join(', ')}, ${group[0]?.text}` };
-    });
+  return [...Map.groupBy(failuresFirst, ({ text }) => withoutNumbers(text)).values()].slice(0, MAX_NOTES).map(group => {
+    const hosts = [...new Set(group.map(({ host }) => host))].toSorted();
+    return { hosts, text: `on ${hosts.join(', ')}, ${group[0]?.text}` };
+  });
 }
 
 const describeFailure = (unit: string, error: string): string =>

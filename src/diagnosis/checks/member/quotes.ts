@@ -8,7 +8,7 @@ import { type ClusterEvidence, type ExaminedNode, examinedMembers } from '../che
 import { differencesOf } from '../clues/differences.ts';
 import { isRepairedSince } from '../obstacles.ts';
 
-const MOST_QUOTES = 3;
+const MAX_QUOTES = 3;
 
 /** Quotes the recent problems in a member's log, with one line for each distinct message. */
 export function quotesFrom(
@@ -16,7 +16,7 @@ export function quotesFrom(
   isWanted: (line: string) => boolean = () => true,
 ): readonly string[] {
   const byMessage = Map.groupBy(report.complaints.filter(isWanted), withoutNumbers);
-  return [...byMessage.values()].slice(0, MOST_QUOTES).map(([line]) => `${name} logs: ${line}`);
+  return [...byMessage.values()].slice(0, MAX_QUOTES).map(([line]) => `${name} logs: ${line}`);
 }
 
 function isAbout(line: string, { id }: PlacedMember, { report }: ExaminedNode): boolean {

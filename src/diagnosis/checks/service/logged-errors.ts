@@ -13,7 +13,7 @@ export interface SharedError extends RepeatedError {
   readonly nodes: readonly ExaminedNode[];
 }
 
-const MOST_ERRORS = 3;
+const MAX_ERRORS = 3;
 /** Clients that leave and leases that expire cause these lines, and so do load balancers that test a port with the greeting of SSL 3. */
 const HARMLESS =
   /transport is closing|connection reset|broken pipe|context canceled|lease not found|versions: \[(300)?\]|SSLv2/;
@@ -28,7 +28,7 @@ export function repeatedErrors(evidence: ClusterEvidence): readonly SharedError[
     .flatMap(({ node }) => (node.report.repeated ?? []).map(error => ({ ...error, node })))
     .filter(({ text }) => !HARMLESS.test(text) && !marks.some(mark => text.includes(mark)));
   const byMessage = Map.groupBy(errors, ({ text }) => withoutNumbers(text));
-  return [...byMessage.values()].slice(0, MOST_ERRORS).map(group => ({
+  return [...byMessage.values()].slice(0, MAX_ERRORS).map(group => ({
     text: group[0]?.text ?? '',
     isLasting: group.some(({ isLasting }) => isLasting),
     nodes: group.map(({ node }) => node),

@@ -35,7 +35,7 @@ import { FIRST_START_S, MemberStart } from './start-member.ts';
 
 const RETRY_S = 8;
 const SHORTEST_RETRY_MS = 200;
-const MOST_ATTEMPTS = 10;
+const MAX_ATTEMPTS = 10;
 
 export class Reconciler {
   readonly #records: ReadonlyMap<string, NodeRecord>;
@@ -302,7 +302,7 @@ export class Reconciler {
   }
 
   #retryLater(record: NodeRecord): void {
-    if (record.attempts >= MOST_ATTEMPTS) {
+    if (record.attempts >= MAX_ATTEMPTS) {
       record.pending = 'given up';
       return;
     }

@@ -26,7 +26,7 @@ import {
   type Type,
 } from '../../types/types.ts';
 import { check } from './check.ts';
-import { anyNames, type CheckedExpression, checkedAs, type TypeScope } from './checked.ts';
+import { anyNames, type CheckedExpression, runToCheck, type TypeScope } from './checked.ts';
 import { StatementScope } from './statement-scope.ts';
 import { type Enclosing, withDefined } from './walk.ts';
 
@@ -46,7 +46,7 @@ export function checkStatements(template: ParsedTemplate, types: TypeScope): Che
     }
     checker.branch(lines, inner, new Set());
   }
-  return checkedAs(stringType, checker.found);
+  return runToCheck(stringType, checker.found);
 }
 
 class StatementChecker {
@@ -134,7 +134,7 @@ class StatementChecker {
         // An include with a computed name may use any variable, like a template lookup.
         const span = this.#locate(statement.name.start, statement.name.end);
         const uses = [{ name: EVERY_NAME, span, tolerant: true }];
-        this.found.push({ ...checkedAs(stringType), uses, lookups: [{ plugin: 'template', span, tolerant: true }] });
+        this.found.push({ ...runToCheck(stringType), uses, lookups: [{ plugin: 'template', span, tolerant: true }] });
         break;
       }
       case 'import':

@@ -58,7 +58,7 @@ export interface CheckedExpression {
 }
 
 /** Merges the check results of several parts into one result with the given type. */
-export function checkedAs(type: Type, parts: readonly CheckedExpression[] = []): CheckedExpression {
+export function runToCheck(type: Type, parts: readonly CheckedExpression[] = []): CheckedExpression {
   const diagnostics: Diagnostic[] = [];
   const uses: NameUse[] = [];
   const lookups: LookupUse[] = [];

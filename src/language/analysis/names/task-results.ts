@@ -27,13 +27,13 @@ interface Replaced {
  * The maximum number of conditions that are remembered for a result that many includes set. Dropping conditions only
  * leads to fewer warnings.
  */
-const MOST_CONDITIONS = 20;
+const MAX_CONDITIONS = 20;
 
 /**
  * A variable that is assigned more than this many types is treated as having any type, because merging types takes
  * quadratic time.
  */
-const MOST_TYPES = 20;
+const MAX_TYPES = 20;
 
 /** The names that the tasks of a play have set so far: registers, facts and the variables of `include_vars`. */
 export class TaskResults {
@@ -64,7 +64,7 @@ export class TaskResults {
         replaced.set(name, { existed: before !== undefined, doubt: this.doubts.known.get(name) });
     }
     const merged = before ? union(before, type) : type;
-    this.types.set(name, alternatives(merged).length > MOST_TYPES ? anything : merged);
+    this.types.set(name, alternatives(merged).length > MAX_TYPES ? anything : merged);
     this.doubts.set(name, how && { ...how, mayBeUnset: false, at: span });
     this.variables.changed();
   }
@@ -81,7 +81,7 @@ export class TaskResults {
       if (!existed || !registered) continue;
       const own = registered.conditions.filter(({ identity }) => !entry.has(identity));
       const conditions = new Map([...(doubt?.conditions ?? []), ...own].map(one => [one.identity, one]));
-      this.doubts.set(name, { ...registered, conditions: [...conditions.values()].slice(-MOST_CONDITIONS) });
+      this.doubts.set(name, { ...registered, conditions: [...conditions.values()].slice(-MAX_CONDITIONS) });
     }
     this.variables.changed();
     return result;

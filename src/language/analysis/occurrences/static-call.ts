@@ -21,7 +21,7 @@ export interface StaticCall {
 }
 
 /** The maximum number of results cached per task, which bounds the time of a cache lookup. */
-const MOST_KEPT = 8;
+const MAX_KEPT = 8;
 
 const keptFor = memoizeByObject((_args: Template): StaticCall[] => []);
 
@@ -44,7 +44,7 @@ export function staticCallOf(task: Task, names: StaticNames): StaticCall {
     commands: commandsOf(task.module, params),
     inputs: [...inputs],
   };
-  if (kept.length === MOST_KEPT) kept.shift();
+  if (kept.length === MAX_KEPT) kept.shift();
   kept.push(call);
   return call;
 }

@@ -23,7 +23,7 @@ import { kindOf, pythonText } from '../text.ts';
 import { caseSensitive } from './keys.ts';
 
 /** The maximum number of results of `combinations` and `permutations`. */
-const MOST_CHOICES = 100_000;
+const MAX_CHOICES = 100_000;
 
 const iterable = union(anyList, anyMap);
 const fill: ParameterSpec = { name: 'fill_with', type: anything, default: null };
@@ -116,7 +116,7 @@ function chosen(items: readonly Value[], size: number, ordered: boolean): readon
   if (size < 0) throw new OperandError('the number of items cannot be negative');
   let count = 1;
   for (let i = 0; i < size; i += 1) count *= ordered ? items.length - i : (items.length - i) / (i + 1);
-  if (count > MOST_CHOICES) throw listTooLong(MOST_CHOICES);
+  if (count > MAX_CHOICES) throw listTooLong(MAX_CHOICES);
   if (size > items.length) return [];
   const indices = (taken: readonly number[]): readonly (readonly number[])[] => {
     if (taken.length === size) return [taken];

@@ -7,7 +7,7 @@ import type { FilterSpec, ParameterSpec } from '../signature.ts';
 
 const fallback: ParameterSpec = { name: 'default', type: anything, default: 0 };
 
-const MOST_DIGITS = 150;
+const MAX_DIGITS = 150;
 
 /** Parses an integer. The prefixes 0x, 0o and 0b are accepted if `base` matches the prefix or is 0. */
 function readInteger(text: string, base: number): Value | undefined {
@@ -17,7 +17,7 @@ function readInteger(text: string, base: number): Value | undefined {
   const own = prefix ? { x: 16, o: 8, b: 2 }[prefix[1]?.toLowerCase() ?? ''] : undefined;
   if (prefix && own !== base && base !== 0) return undefined;
   const radix = own ?? (base === 0 ? 10 : base);
-  if (digits.length > MOST_DIGITS) throw new OperandError(`the number has more than ${MOST_DIGITS} digits`);
+  if (digits.length > MAX_DIGITS) throw new OperandError(`the number has more than ${MAX_DIGITS} digits`);
   let value = 0n;
   for (const digit of digits.replaceAll('_', '').toLowerCase()) {
     const worth = Number.parseInt(digit, 36);

@@ -8,7 +8,7 @@ import { putUnlessChanged } from '../../../etcd/client/keys/put.ts';
 import { readRange } from '../../../etcd/client/keys/range.ts';
 import { readCluster } from '../../../etcd/client/read-cluster.ts';
 import { keyOfText, keyText } from '../../../etcd/model/contents/key-names.ts';
-import { checkQuota, keyParams, MOST_LISTED, planKeys, readStoredKeys, withSize } from './planned-keys.ts';
+import { checkQuota, keyParams, MAX_LISTED, planKeys, readStoredKeys, withSize } from './planned-keys.ts';
 
 const params = Type.Object(
   {
@@ -23,7 +23,7 @@ const returns = Type.Object({
   changed: Type.Boolean(),
   restored_count: Type.Integer({ description: 'The planned keys that now have the value of the snapshot.' }),
   kept_count: Type.Integer({ description: 'The planned keys that a client has changed since the plan.' }),
-  kept: Type.Array(Type.String(), { description: `The first ${MOST_LISTED} of those.` }),
+  kept: Type.Array(Type.String(), { description: `The first ${MAX_LISTED} of those.` }),
 });
 
 export const etcdRestoreKeys = act<typeof params, typeof returns>({
@@ -74,7 +74,7 @@ export const etcdRestoreKeys = act<typeof params, typeof returns>({
       changed: kept.length < accepted.length,
       restored_count: accepted.length - kept.length,
       kept_count: kept.length,
-      kept: kept.slice(0, MOST_LISTED).map(({ key }) => keyText(key)),
+      kept: kept.slice(0, MAX_LISTED).map(({ key }) => keyText(key)),
     };
     const missing = [...tooLarge, ...rejected];
     if (missing.length === 0) return result;

@@ -6,15 +6,7 @@ import { accessOf } from '../../../etcd/client/access.ts';
 import { readCluster } from '../../../etcd/client/read-cluster.ts';
 import { keyText } from '../../../etcd/model/contents/key-names.ts';
 import { linesAbout } from '../snapshots/snapshot-source.ts';
-import {
-  checkQuota,
-  type KeyPlan,
-  keyParams,
-  MOST_LISTED,
-  planKeys,
-  readStoredKeys,
-  withSize,
-} from './planned-keys.ts';
+import { checkQuota, type KeyPlan, keyParams, MAX_LISTED, planKeys, readStoredKeys, withSize } from './planned-keys.ts';
 
 const params = Type.Object(keyParams, { additionalProperties: false });
 
@@ -76,9 +68,9 @@ export const etcdRestoreKeysPlan = act<typeof params, typeof returns>({
 function summaryOf({ puts, tooLarge, leftOut }: KeyPlan, overwrite: boolean, listAll: string): string[] {
   const lines = puts
     .toSorted((a, b) => Math.sign(b.revision) - Math.sign(a.revision))
-    .slice(0, MOST_LISTED)
+    .slice(0, MAX_LISTED)
     .map(({ key, revision }) => `${revision === 0 ? 'create' : 'overwrite'} ${keyText(key)}`);
-  if (puts.length > MOST_LISTED) lines.push(`… and ${puts.length - MOST_LISTED} more. To list all: ${listAll}`);
+  if (puts.length > MAX_LISTED) lines.push(`… and ${puts.length - MAX_LISTED} more. To list all: ${listAll}`);
   lines.push(...tooLarge.map(put => `cannot write ${withSize(put)}: it is larger than a request to etcd may be`));
   const reasons: readonly (readonly [number, string])[] = [
     [leftOut.present, overwrite ? 'that have the same value' : 'that exist; -e overwrite=true replaces their values'],

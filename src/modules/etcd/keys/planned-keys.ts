@@ -23,7 +23,7 @@ import { longCachedRead } from '../../../host/read-cache.ts';
 import { type OpenSnapshot, type Source, sourceParams, withSnapshot } from '../snapshots/snapshot-source.ts';
 
 /** The most keys that a result names. */
-export const MOST_LISTED = 100;
+export const MAX_LISTED = 100;
 
 export const keyParams = {
   ...sourceParams.properties,

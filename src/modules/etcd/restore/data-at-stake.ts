@@ -59,11 +59,11 @@ async function compareHost(
   }
 }
 
-const MOST_NAMED = 8;
+const MAX_NAMED = 8;
 
 function firstFew(labels: readonly string[]): string {
-  const named = labels.slice(0, MOST_NAMED).join(', ');
-  return labels.length > MOST_NAMED ? `${named} and ${labels.length - MOST_NAMED} more` : named;
+  const named = labels.slice(0, MAX_NAMED).join(', ');
+  return labels.length > MAX_NAMED ? `${named} and ${labels.length - MAX_NAMED} more` : named;
 }
 
 function membersIn(database: ValueOrReason<Database>): string {

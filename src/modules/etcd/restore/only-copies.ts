@@ -34,7 +34,7 @@ export interface Search {
 }
 
 /** Only the latest copies are compared, because older ones belong to earlier restores. */
-const MOST_COPIES = 6;
+const MAX_COPIES = 6;
 
 /** Returns as few hosts as possible whose data, together with the existing copies, include those of all hosts. */
 export async function findOnlyCopies(probe: Probe, search: Search): Promise<readonly OnlyCopy[]> {
@@ -91,7 +91,7 @@ async function hasCopy(
   for (const other of others) if (database && other && (await covers(other, database))) return true;
   const names = (await host.read(readCommand(['ls', '-t', '-1', '--', directory]))).stdout.split('\n');
   if (!database) return names.includes(copy.damagedName ?? '');
-  for (const name of names.filter(one => one.startsWith('etcd-')).slice(0, MOST_COPIES)) {
+  for (const name of names.filter(one => one.startsWith('etcd-')).slice(0, MAX_COPIES)) {
     const saved = valueIfRead(await readDatabaseOn(host, posix.join(directory, name)));
     if (saved && (await covers(saved, database))) return true;
   }

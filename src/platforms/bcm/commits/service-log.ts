@@ -9,7 +9,7 @@ import { pathOf } from '../client/cmsh.ts';
 import { problemIn } from '../output.ts';
 import { invocation, scriptText } from '../script.ts';
 
-const MOST_EVENTS = 2000;
+const MAX_EVENTS = 2000;
 
 /** Events have the head node's local time without a zone, so they are compared with its clock in the same form. */
 export const LOCAL_TIME: readonly string[] = ['date', '+%a %b %e %T %Y'];
@@ -21,7 +21,7 @@ const OF_SERVICE = /^Service ((?:etcd|kube)[\w@.-]*) (?:was (started|restarted|s
 export async function readServiceLog(head: Probe, sinceMs: number): Promise<readonly ServiceEvent[]> {
   const argv = invocation(INPUT_FILE, await pathOf(head, 'cmsh')).filter(word => word !== '--hide-events');
   const out = await head.read(
-    readCommand(argv, { input: scriptText([`events ${MOST_EVENTS}`]), timeoutMs: LIMITS.cmsh.ms }),
+    readCommand(argv, { input: scriptText([`events ${MAX_EVENTS}`]), timeoutMs: LIMITS.cmsh.ms }),
   );
   const problem = problemIn(out);
   if (problem) throw new Failure('unknown-state', `cmsh on ${head.name}: ${problem.message}`);
@@ -47,8 +47,8 @@ export function parseServiceLog(text: string, { localTime, nowMs, sinceMs }: Tim
   if (events.length === 0 || events.some(({ atMs }) => Number.isNaN(atMs)))
     throw new Failure('unknown-state', 'cmsh shows no past events in a known form');
   const recent = events.filter(({ atMs }) => atMs >= sinceMs).toSorted((a, b) => a.atMs - b.atMs);
-  if (recent.length >= MOST_EVENTS)
-    throw new Failure('unknown-state', `there were more than ${MOST_EVENTS} events during the run`);
+  if (recent.length >= MAX_EVENTS)
+    throw new Failure('unknown-state', `there were more than ${MAX_EVENTS} events during the run`);
   return recent.flatMap(({ atMs, host, message }) => {
     const [, service, done, died] = OF_SERVICE.exec(message) ?? [];
     return service === undefined ? [] : [{ atMs, host, service, action: done ?? died ?? '' }];

@@ -127,11 +127,10 @@ function byReason(
   });
 }
 
-const MOST_NAMED = 10;
+const MAX_NAMED = 10;
 
 const shortList = (labels: readonly string[]): string =>
-  labels.slice(0, MOST_NAMED).join(', ') +
-  (labels.length > MOST_NAMED ? ` and ${labels.length - MOST_NAMED} more` : '');
+  labels.slice(0, MAX_NAMED).join(', ') + (labels.length > MAX_NAMED ? ` and ${labels.length - MAX_NAMED} more` : '');
 
 /** The snapshot may be forged, so its names decide no more than a part of a file's name. */
 const safe = (name: string): string =>
