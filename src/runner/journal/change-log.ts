@@ -13,7 +13,7 @@ import {
 import { type CompletedChange, isFinal } from '../../core/recorded-run.ts';
 
 /** Matches a position such as `p0.t3.a0`, but not `p0.a0`, which is one of the `post_tasks`. */
-const IN_ALWAYS = /\..+\.a\d/;
+const IN_ALWAYS = /^[^.]*\..+\.a\d/;
 const IN_UNDO = /\.u\d/;
 
 const playNumber = ({ task }: Where): number => Number.parseInt(task.slice(1), 10);
