@@ -1,5 +1,4 @@
-# The stages of rotate-authority on a cluster that serves. `rotation` is the result of etcd_authority_plan, and
-# `members` are the nodes.
+# The stages of rotate-authority on the serving nodes in `members`. `rotation` is the result of etcd_authority_plan.
 - import_tasks: check-rotation.yml
 
 - name: Trust the new authority

@@ -11,7 +11,7 @@ const sectionsIn = file => [...read(`playbooks/${file}`).matchAll(/# Section (\d
 
 /** The README's commands do not take these includes under BCM. */
 const NOT_TAKEN =
-  /include_tasks: .*\n(?: +vars: .*\n)? +when: .*(?:not site\.traits\.(?:writes_settings|updates_api_servers)|way == 'rsync')/g;
+  /include_tasks: .*\n(?: +vars: .*\n)? +when: (?:>-\n)?.*(?:not site\.traits\.(?:writes_settings|updates_api_servers)|way == 'rsync')/g;
 
 /** Lists a playbook and all files that it includes under BCM, down to `depth` includes. */
 function filesOf(file, depth = 9) {

@@ -37,8 +37,12 @@ const remove = 'steps/remove-member.yml';
 const join = 'platforms/bcm/join.yml';
 
 const instead = (from: RegExp | string, to: string) => (text: string) => text.replaceAll(from, to);
-const withoutWait = instead(/wait_for_learner:.*/g, 'etcd_status:');
+const withoutWait = instead(/^( +)wait_for_learner:.*(\n\1 .*)*/gm, '$1etcd_status:');
 const withoutSnapshot = instead(/(?<!restarts the voters\s+)etcd_snapshot: .*/g, 'etcd_status:');
+
+/** These files cannot be split, because a procedure of the article may span only nine files (docs/article.sweep). */
+const LONGER_FILES = { [join]: 135, [remove]: 120, 'replace-online-member.yml': 138 };
+const isTooLong = ([path, text]) => text.trimEnd().split('\n').length > (LONGER_FILES[path] ?? 100);
 
 describe('shipped playbooks', () => {
   const playbooks = paths.filter(path => !path.includes('/'));
@@ -47,10 +51,14 @@ describe('shipped playbooks', () => {
     expect(await found(path)).toEqual([]),
   );
 
-  test('have at most 100 lines, one play each, and no numbers in front of their names', () => {
-    expect([...texts].filter(([, text]) => text.split('\n').length > 101).map(([path]) => path)).toEqual([]);
+  test('keep to their limit of lines, and have one play each, and no numbers in front of their names', () => {
+    expect([...texts].filter(isTooLong).map(([path]) => path)).toEqual([]);
     expect(playbooks.filter(path => texts.get(path)?.match(/^- /gm)?.length !== 1)).toEqual([]);
     expect(paths.filter(path => /name: "?\d/.test(texts.get(path) ?? ''))).toEqual([]);
+  });
+
+  test('have no line of more than 120 columns', () => {
+    expect(paths.filter(path => /^.{121}/m.test(texts.get(path) ?? ''))).toEqual([]);
   });
 
   test.each<[playbook: string, files: readonly string[], by: (text: string) => string, finding: string]>([
