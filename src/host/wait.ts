@@ -96,6 +96,8 @@ class Polls<Reading, Suspect> {
   #number = 0;
   #held: { readonly state: unknown; readonly sinceMs: number; readonly number: number } | undefined;
   #gapSinceMs: number | undefined;
+  /** The length of the earlier gaps, while the state is reached and only has to last. */
+  #earlierGapsMs = 0;
   #cause: string | undefined;
 
   constructor(probe: Probe, options: Wait<Reading, Suspect>) {
@@ -133,12 +135,15 @@ class Polls<Reading, Suspect> {
       const poll = { number: this.#number, waitedMs: starts.waitedMs, starts, heldMs: this.#heldMs };
       const pending = await whyWait(reading, poll);
       // Each gap begins the time for which a state must last anew. Without a limit, that could go on for ever.
-      if (pending?.limits?.length !== 0) this.#gapSinceMs = undefined;
+      const gapMs = polledMs - (this.#gapSinceMs ?? polledMs);
+      this.#earlierGapsMs = pending?.limits?.length === 0 ? this.#earlierGapsMs + gapMs : 0;
+      this.#gapSinceMs = undefined;
       return { reading, pending };
     } catch (error) {
       this.#gapSinceMs ??= polledMs;
       const limitMs = limit ? starts.dueAfterMs(limit) : 0;
-      if (!(error instanceof NotMeasured) || starts.waitedMs - this.#gapSinceMs >= limitMs) throw error;
+      const gapsMs = this.#earlierGapsMs + starts.waitedMs - this.#gapSinceMs;
+      if (!(error instanceof NotMeasured) || gapsMs >= limitMs) throw error;
       await this.#report({ progress: { text: error.message } }, limitMs);
       return undefined;
     }

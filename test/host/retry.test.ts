@@ -1,6 +1,7 @@
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { Cancelled } from '../../src/core/failure.ts';
 import { retry } from '../../src/host/retry.ts';
+import { NotMeasured } from '../../src/host/timeouts.ts';
 import { wait } from '../../src/host/wait.ts';
 
 const AGAIN = 'again';
@@ -61,6 +62,36 @@ describe('polling with the process clock', () => {
     }).catch(error => error);
     await vi.advanceTimersByTimeAsync(1000);
     expect(await ended).toEqual(expected);
+  });
+
+  test.each([
+    ['ends at its limit if every other reading times out', number => number % 2 === 0, 'unknown-state'],
+    ['begins anew and succeeds if one reading times out', number => number === 2, 'stable'],
+    ['succeeds if two readings time out, further apart than its limit', number => [2, 45].includes(number), 'stable'],
+  ])('the wait for a state that must last %s', async (_, timesOut, expected) => {
+    let readings = 0;
+    let outcome = 'still waiting';
+    const sleep = ms => new Promise(resolve => setTimeout(resolve, ms));
+    const probe = { clock: { ...clock, sleep }, signal: new AbortController().signal, progress: () => {} };
+    void wait(probe, {
+      everyMs: 1000,
+      limit: { ms: 30_000, isFixed: true },
+      async read() {
+        readings += 1;
+        if (timesOut(readings)) throw new NotMeasured([{ host: 'node001', why: 'etcdctl did not end in time' }]);
+        return 'stable';
+      },
+      async whyWait(state, { heldMs }) {
+        const holdForMs = 60_000 - (await heldMs(state));
+        return holdForMs > 0 ? { holdForMs, limits: [] } : undefined;
+      },
+    })
+      .catch(error => ({ reading: error.code }))
+      .then(({ reading }) => {
+        outcome = reading;
+      });
+    await vi.advanceTimersByTimeAsync(120_000);
+    expect(outcome).toBe(expected);
   });
 
   test('an error in a check ends the polling', async () => {
