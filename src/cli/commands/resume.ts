@@ -33,6 +33,7 @@ import type { JournalContents } from '../../runner/journal/read.ts';
 import { type HeadNodes, recordedRunOf } from '../../runner/journal/recorded-run.ts';
 import { wasUndoneOnRequest } from '../../runner/journal/undo-state.ts';
 import { continueJournal } from '../../runner/journal/write.ts';
+import { withReadsMarked } from '../../runner/recovery/resume/unmarked-reads.ts';
 import { run } from '../../runner/run.ts';
 import { withUnlockedKey } from '../../snapshots/unlock-key.ts';
 import { chooseRun, refuse } from '../choose-run.ts';
@@ -113,7 +114,7 @@ export async function continueRun(
     // Read the journal again, now that the lock keeps other processes from writing to it.
     const recorded = await journalOf(io, state, id, withoutUnregisteredOutput(plan));
     if (!recorded) return exit.invalid;
-    const { events } = recorded;
+    const events = withReadsMarked(recorded);
     const refused = await refusal(io, recorded);
     if (refused !== undefined) return refused;
     const shown = await viewsOfRun(io, options, loaded, interrupts);
