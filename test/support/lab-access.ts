@@ -6,7 +6,7 @@ import { execa } from 'execa';
 export interface LabAccess {
   /** The prefix that runs a command in the lab's network namespace. */
   readonly inNetwork: readonly string[];
-  /** With an `ssh` that has the key and the known hosts of the lab's head node. */
+  /** With an `ssh` that has the key, the known hosts and the key exchange of the lab's head node. */
   readonly PATH: string;
 }
 
@@ -20,7 +20,8 @@ export async function accessLab(lab: string, folder: string): Promise<LabAccess>
       return join(folder, name);
     }),
   );
-  await writeFile(join(folder, 'ssh'), `#!/bin/sh\nexec /usr/bin/ssh -i ${key} -o UserKnownHostsFile=${known} "$@"\n`);
+  const options = `-i ${key} -o UserKnownHostsFile=${known} -o KexAlgorithms=curve25519-sha256`;
+  await writeFile(join(folder, 'ssh'), `#!/bin/sh\nexec /usr/bin/ssh ${options} "$@"\n`);
   await chmod(join(folder, 'ssh'), 0o755);
   return { inNetwork: ['ip', 'netns', 'exec', `quorate.${lab}.headnode`], PATH: `${folder}:${process.env.PATH}` };
 }
