@@ -5,6 +5,7 @@ import { describeOnLab, succeeded } from '../../../support/lab.ts';
 import { disturb, runPlaybook } from '../../../support/runs.ts';
 
 const MIGRATE = ['migrate-member', '-e', 'from=node001', '-e', 'to=node002'];
+const ROLE = 'configurationoverlay; use kube-default-etcd; roles; use etcd::host';
 const CLOSED_PORT = `table inet site {
   chain input {
     type filter hook input priority 0
@@ -50,6 +51,24 @@ describeOnLab('a fault during the first addition', () => {
     await lab.must('node002', ['nft', 'delete', 'table', 'inet', 'site']);
     await type('quorate resume last');
     expect((await status()).members).toMatchObject([{ name: 'node002', role: 'voter', health: 'healthy' }]);
+  });
+
+  test('if the learner needs a snapshot and its peer port is closed, the run ends early and is resumed later', async () => {
+    // Once the leader has compacted its log, a new member gets a snapshot instead of the entries.
+    await lab.must('headnode', ['cmsh', '-c', `${ROLE}; set snapshotcount 2; commit`]);
+    const snapshots = async () => {
+      await lab.etcdctl('node001', 'put early kept');
+      return await lab.must('node001', ['ls', '/var/lib/etcd/member/snap']);
+    };
+    await expect.poll(snapshots, { timeout: 120_000, interval: 1000 }).toContain('.snap');
+    await lab.must('node002', ['nft', '-f', '-'], CLOSED_PORT);
+    expect((await runPlaybook(lab, MIGRATE)).said).toContain(
+      'node002 cannot become healthy: node001 cannot connect to the peer port',
+    );
+
+    await lab.must('node002', ['nft', 'delete', 'table', 'inet', 'site']);
+    await type('quorate resume last');
+    expect(await lab.etcdctl('node002', 'get early')).toContain('kept');
   });
 
   test('if the only voter dies, the plan restores the cluster from its learner', async () => {
