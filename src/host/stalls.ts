@@ -22,8 +22,8 @@ interface Stalls {
   count: number;
   /** The logins that have worked in this run. */
   readonly logins: Set<string>;
-  /** The hosts that the run reboots, and whether each has gone down yet. */
-  readonly reboots: Map<string, 'expected' | 'down'>;
+  /** The hosts that the run reboots or switches off, and whether each has gone down yet. */
+  readonly outages: Map<string, 'expected' | 'down'>;
 }
 
 const stalls: Store<Stalls> = () => ({
@@ -31,7 +31,7 @@ const stalls: Store<Stalls> = () => ({
   lastMs: -Infinity,
   count: 0,
   logins: new Set(),
-  reboots: new Map(),
+  outages: new Map(),
 });
 
 /** Makes the run outlast stalls from now on. */
@@ -49,8 +49,8 @@ export const hasStalledSince = (cache: ClusterCache, sinceMs: number): boolean =
 export const countStalls = (cache: ClusterCache): number => storeIn(cache, stalls).count;
 
 /** Notes that these hosts are about to go down on purpose, which is not a stall. */
-export function expectReboot(cache: ClusterCache, hosts: readonly string[]): void {
-  for (const host of hosts) storeIn(cache, stalls).reboots.set(host, 'expected');
+export function expectOutage(cache: ClusterCache, hosts: readonly string[]): void {
+  for (const host of hosts) storeIn(cache, stalls).outages.set(host, 'expected');
 }
 
 interface Request {
@@ -84,9 +84,9 @@ export function outlastStall<T>(
   let sentMs = beganMs;
   const shouldRetry = (error: Error): boolean => {
     if (error instanceof Unreachable) {
-      const isRebooting = state.reboots.has(host) && !isTimeout(error);
-      if (isRebooting) state.reboots.set(host, 'down');
-      if (isRebooting || (acceptsDownHosts && !isTimeout(error)) || !state.logins.has(loginKey)) return false;
+      const isMeantToBeDown = state.outages.has(host) && !isTimeout(error);
+      if (isMeantToBeDown) state.outages.set(host, 'down');
+      if (isMeantToBeDown || (acceptsDownHosts && !isTimeout(error)) || !state.logins.has(loginKey)) return false;
     } else if (!isTimeout(error) && !(error instanceof AnswerLost)) return false;
     const earlier = subjects.flatMap(subject => state.sinceMs.get(subject) ?? []);
     const sinceMs = Math.min(isPatient ? beganMs : -Infinity, ...earlier);
@@ -102,7 +102,7 @@ export function outlastStall<T>(
     const result = await send(attempt);
     for (const subject of subjects) state.sinceMs.delete(subject);
     state.logins.add(loginKey);
-    if (state.reboots.get(host) === 'down') state.reboots.delete(host);
+    if (state.outages.get(host) === 'down') state.outages.delete(host);
     return result;
   });
 }

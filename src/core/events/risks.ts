@@ -74,6 +74,7 @@ const risks = {
     movesAside: optionalTrue('For a wipe: the data are kept in another place on that host.'),
     keepsProcess: optionalTrue('For a restart: the process only stops answering for a while, as in a defragmentation.'),
     reboots: optionalTrue('For a restart: the whole host boots again.'),
+    disconnects: optionalTrue('The host stops answering without a full reboot, as when it is switched off.'),
     changesSettings: optionalTrue('For a restart: the same change gives etcd other settings.'),
     roleOptions,
     mayRestart: optional(

@@ -26,6 +26,8 @@ export interface ServiceEffect {
   readonly together?: true;
   /** True for a restart of the whole host. */
   readonly reboots?: true;
+  /** True if the host stops answering without a full reboot, as when it is switched off. */
+  readonly disconnects?: true;
   /** For a stop: the manifest that the command writes. If there is none yet, that starts etcd instead. */
   readonly path?: string;
 }
@@ -69,4 +71,6 @@ export const stops: readonly Effect[] = [{ kind: 'service', effect: 'stop' }];
 export const starts: readonly Effect[] = [{ kind: 'start' }];
 export const restarts: readonly Effect[] = [{ kind: 'service', effect: 'restart' }];
 export const reboots: readonly Effect[] = [{ kind: 'service', effect: 'restart', reboots: true }];
+export const restartsHost: readonly Effect[] = [{ kind: 'service', effect: 'restart', disconnects: true }];
+export const stopsHost: readonly Effect[] = [{ kind: 'service', effect: 'stop', disconnects: true }];
 export const wipes: readonly Effect[] = [{ kind: 'service', effect: 'wipe' }];

@@ -66,9 +66,9 @@ export const systemctl: Program = async (words, { cluster, machine, wait, run })
     machine.reloadUnits();
     return '';
   }
-  if (verb === 'reboot') {
+  if (verb === 'reboot' || verb === 'poweroff') {
     machine.powerOff();
-    cluster.clock.after(REBOOT_MS, () => machine.powerOn());
+    if (verb === 'reboot') cluster.clock.after(REBOOT_MS, () => machine.powerOn());
     return '';
   }
   // systemctl reloads the units after it has changed their links.

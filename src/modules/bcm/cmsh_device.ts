@@ -7,7 +7,7 @@ import { converge } from '../../core/module.ts';
 import { givenAccess } from '../../etcd/client/access.ts';
 import { longCachedRead } from '../../host/read-cache.ts';
 import { readCommand } from '../../host/read-command.ts';
-import { expectReboot } from '../../host/stalls.ts';
+import { expectOutage } from '../../host/stalls.ts';
 import { wait, waitUntil } from '../../host/wait.ts';
 import { CmshReading, change, Unreadable } from '../../platforms/bcm/client/cmsh.ts';
 import type { Provisioning } from '../../platforms/bcm/devices.ts';
@@ -114,7 +114,7 @@ export const cmshDevice = converge<typeof params, typeof returns, State>({
     const enter = ['device', command(['use', given.node])];
     if (sets.length > 0) await change(host, given.cmsh, [...enter, ...sets, 'commit']);
     if (provision === undefined) return undefined;
-    expectReboot(host.clusterCache, [given.node]);
+    expectOutage(host.clusterCache, [given.node]);
     if (provision !== 'wait') {
       await verifyInstallMode(host, given);
       await change(host, given.cmsh, [...enter, 'reboot']);

@@ -31,13 +31,14 @@ function startRisk({ hosts }: StartEffect, host: string): Risk {
   return hosts?.known === false ? { ...risk, anyHost: true } : risk;
 }
 
-function serviceRisk({ effect, hosts, together, reboots, path }: ServiceEffect, host: string): Risk {
+function serviceRisk({ effect, hosts, together, reboots, disconnects, path }: ServiceEffect, host: string): Risk {
   return {
     kind: 'service',
     effect,
     hosts: hosts?.names ?? [host],
     ...(hosts?.known === false ? { anyHost: true } : {}),
     ...(reboots && { reboots }),
+    ...(disconnects && { disconnects }),
     ...(path && { path }),
     together: together === true,
     access: OF_THE_HOST,

@@ -75,6 +75,17 @@ test.each([
   expect(JSON.stringify(events)).not.toContain('trying again');
 });
 
+test('the removal of a member does not wait for its host if the run has switched that off', async () => {
+  const playbook = `- hosts: node003
+  lowers_fault_tolerance: true
+  tasks: [{ command: systemctl poweroff }]
+${play('etcdctl_member: { name: node003, state: absent }')}  lowers_fault_tolerance: true
+`;
+  const { error, events } = await runOn(await memoryCluster({ voters: 3, platform: 'systemd' }), playbook);
+  expect(error).toBeUndefined();
+  expect(events.at(-1).durationMs).toBeLessThan(15_000);
+});
+
 test('a task with `ignore_unreachable` does not wait for a host that was switched off after it had answered', async () => {
   const cluster = await memoryCluster({ voters: 3 });
   const ping = '{ ping: {}, delegate_to: node005, ignore_unreachable: true, timeout: 20 }';

@@ -1,4 +1,4 @@
-import { type Classification, type Classifier, type Effect, reboots, restarts, stops } from '../effects.ts';
+import { type Classification, type Classifier, type Effect, reboots, restarts, stops, stopsHost } from '../effects.ts';
 import { readHosts } from '../hosts.ts';
 import { readOptions } from '../options.ts';
 import { type CmshPlace, effectOfEdit } from './cmsh-edits.ts';
@@ -55,9 +55,9 @@ function effectOf(verb: string, words: readonly string[], at: readonly string[])
     effects.map(effect => ({ ...effect, hosts: readHosts(named), together: true }));
   const nodes = flag < 0 ? at : words.slice(flag + 1, flag + 2);
   if (verb === 'power' && /^(off|reset|cycle)$/.test(words[0] ?? ''))
-    return on(words[0] === 'off' ? stops : reboots, nodes);
+    return on(words[0] === 'off' ? stopsHost : reboots, nodes);
   if (verb === 'reboot') return on(reboots, nodes);
-  if (verb === 'shutdown') return on(stops, nodes);
+  if (verb === 'shutdown') return on(stopsHost, nodes);
   if (words[0] !== 'etcd') return undefined;
   if (verb === 'stop') return on(stops, nodes);
   if (verb === 'start') return [{ kind: 'start', hosts: readHosts(nodes) }];

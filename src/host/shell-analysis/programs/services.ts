@@ -1,4 +1,14 @@
-import { type Classification, type Classifier, type Effect, reboots, restarts, starts, stops } from '../effects.ts';
+import {
+  type Classification,
+  type Classifier,
+  type Effect,
+  reboots,
+  restarts,
+  restartsHost,
+  starts,
+  stops,
+  stopsHost,
+} from '../effects.ts';
 import { readHosts } from '../hosts.ts';
 import { readOptions } from '../options.ts';
 import { contentUnder } from '../paths.ts';
@@ -22,12 +32,12 @@ const HARMLESS = new Set(
 
 /** The effects of the systemctl verbs that act on the whole host, regardless of the units named. */
 const HOST_VERBS: Readonly<Record<string, readonly Effect[]>> = {
-  ...Object.fromEntries('kexec soft-reboot'.split(' ').map(verb => [verb, restarts])),
+  ...Object.fromEntries('kexec soft-reboot'.split(' ').map(verb => [verb, restartsHost])),
   reboot: reboots,
   ...Object.fromEntries(
     'poweroff halt rescue emergency isolate exit suspend hibernate hybrid-sleep suspend-then-hibernate sleep'
       .split(' ')
-      .map(verb => [verb, stops]),
+      .map(verb => [verb, stopsHost]),
   ),
 };
 
@@ -62,7 +72,7 @@ export const systemctl: Classifier = ({ args }) => {
   if (verb === 'enable' && given.has('--now') && units.some(isEtcd)) return on(starts);
   if (given.has('--help') || given.has('--version')) return understood ? 'read-only' : undefined;
   const target = /^(start|restart|isolate|enable)$/.test(verb) ? units.find(unit => TARGETS.test(unit)) : undefined;
-  if (target !== undefined && verb !== 'enable') return on(HOST_VERBS[target.replace('.target', '')] ?? stops);
+  if (target !== undefined && verb !== 'enable') return on(HOST_VERBS[target.replace('.target', '')] ?? stopsHost);
   if (HARMLESS.has(verb)) return understood ? 'harmless' : 'changes';
   if (READ_ONLY_VERBS.has(verb)) return understood ? 'read-only' : undefined;
   return UNIT_VERBS[verb] ? 'changes' : undefined;
@@ -122,16 +132,16 @@ function matchesEtcd(pattern: string): boolean {
 /** Classifies reboot, poweroff, halt, shutdown, init and telinit. */
 export const power: Classifier = ({ program, args }) => {
   if (args.some(word => /^(--help|--version)$/.test(word))) return 'read-only';
-  if (program === 'kexec') return args.some(word => /^(-e|--exec)$/.test(word)) ? restarts : 'changes';
+  if (program === 'kexec') return args.some(word => /^(-e|--exec)$/.test(word)) ? restartsHost : 'changes';
   if (program === 'reboot') return reboots;
   if (program === 'shutdown') {
     if (args.some(word => /^-[hPHr]*[ck]$/.test(word))) return 'harmless';
-    return args.some(word => /^(-[a-zA-Z]*r[a-zA-Z]*|--reboot)$/.test(word)) ? reboots : stops;
+    return args.some(word => /^(-[a-zA-Z]*r[a-zA-Z]*|--reboot)$/.test(word)) ? reboots : stopsHost;
   }
-  if (program !== 'init' && program !== 'telinit') return stops;
+  if (program !== 'init' && program !== 'telinit') return stopsHost;
   const level = args.find(word => !word.startsWith('-')) ?? '';
   if (/^[qQuU]?$/.test(level)) return 'harmless';
-  return level === '6' ? reboots : stops;
+  return level === '6' ? reboots : stopsHost;
 };
 
 /** Classifies docker, podman, nerdctl and crictl. A container is assumed to run etcd if its name contains "etcd". */
@@ -170,5 +180,5 @@ export const ipmitool: Classifier = ({ args }) => {
   if (action === 'status') return 'read-only';
   if (!/^(off|soft|cycle|reset)$/.test(action)) return undefined;
   const controller = args.includes('-H') ? { hosts: { names: ['hosts that are not named'], known: false } } : {};
-  return (/^(off|soft)$/.test(action) ? stops : restarts).map(effect => ({ ...effect, ...controller }));
+  return (/^(off|soft)$/.test(action) ? stopsHost : restartsHost).map(effect => ({ ...effect, ...controller }));
 };

@@ -8,7 +8,7 @@ import type { Host } from '../../../../core/host.ts';
 import type { Change } from '../../../../core/module.ts';
 import { invalidateReads } from '../../../../host/read-cache.ts';
 import { pause, WHILE_NOT_MADE } from '../../../../host/retry.ts';
-import { countStalls, expectReboot } from '../../../../host/stalls.ts';
+import { countStalls, expectOutage } from '../../../../host/stalls.ts';
 import { type ConnectionOptions, hostOf } from '../../hosts/host.ts';
 import type { GuardedChange } from '../../parts.ts';
 import type { AttemptContext } from '../attempt-context.ts';
@@ -83,7 +83,7 @@ async function send<T>(
   const { beforeWrite, end } = await guarded.watch();
   // A first snapshot leaves the cluster as it is, so it is better to fail soon and say what hangs.
   if (guarded.risks.length > 0) beginPatience(attempt);
-  expectReboot(attempt.probe.clusterCache, guarded.risks.flatMap(rebootedHosts));
+  expectOutage(attempt.probe.clusterCache, guarded.risks.flatMap(hostsGoingDown));
   try {
     const result = await apply(writingHost(guarded.risks, attempt, { beforeChange: beforeWrite, beforeSending }));
     beginPatience(attempt);
@@ -101,8 +101,8 @@ function beginPatience({ task, params, pass }: AttemptContext): void {
   if (!isReadOnly(task, params)) pass.connections.beginPatience(pass.deps.abort);
 }
 
-const rebootedHosts = (risk: Risk): readonly string[] =>
-  risk.kind === 'service' && (risk.reboots || risk.wipesDisks) ? risk.hosts : [];
+const hostsGoingDown = (risk: Risk): readonly string[] =>
+  risk.kind === 'service' && (risk.reboots || risk.disconnects || risk.wipesDisks) ? risk.hosts : [];
 
 function writingHost(
   risks: readonly Risk[],
