@@ -25,9 +25,9 @@ export const waitForLearner = observe<typeof params, typeof returns>({
     'promotion requires only 90 % of the log, and does not require that the learner is alive.',
     '',
     'The wait fails with `stalled` when the learner has made no progress for `stall` seconds. It makes progress while it receives a snapshot or',
-    'the entries that it lacked at first, and while its lag shrinks. The wait fails sooner if a connection that it needs keeps failing for 30',
-    'seconds, although etcd listens at its end. A stuck learner blocks every other membership change, so repair or remove it. If the member is',
-    'already a voter, there is nothing to wait for.',
+    'the entries that it lacked at first, and while its lag shrinks. After three bursts of writes, a lag that only returns to an earlier level',
+    'no longer counts. The wait fails sooner if a connection that it needs keeps failing for 30 seconds, although etcd listens at its end. A stuck',
+    'learner blocks every other membership change, so repair or remove it. If the member is already a voter, there is nothing to wait for.',
   ].join('\n'),
   params,
   returns,
@@ -57,7 +57,7 @@ export const waitForLearner = observe<typeof params, typeof returns>({
 async function waitUntilInSync(probe: Probe, given: Params): Promise<Result> {
   const timeout = { ms: (given.timeout || Infinity) * 1000, parameter: 'timeout' };
   const arrival = new DatabaseTransfer();
-  const catchUp = new CatchUp(given.max_lag, probe.clock.now());
+  const catchUp = new CatchUp(given, probe.clock.now());
   let last: Reading | undefined;
   const limits = () => [
     { ms: given.stall * 1000, parameter: 'stall', sinceMs: Math.max(catchUp.movedMs, arrival.movedMs ?? 0) },
