@@ -20,8 +20,8 @@ interface Stalls {
   lastMs: number;
   /** The number of such failures. */
   count: number;
-  /** The logins that have worked in this run. */
-  readonly logins: Set<string>;
+  /** The hosts that have answered in this run, and the logins that have worked there. */
+  readonly answered: Set<string>;
   /** The hosts that the run reboots or switches off, and whether each has gone down yet. */
   readonly outages: Map<string, 'expected' | 'down'>;
 }
@@ -30,7 +30,7 @@ const stalls: Store<Stalls> = () => ({
   sinceMs: new Map(),
   lastMs: -Infinity,
   count: 0,
-  logins: new Set(),
+  answered: new Set(),
   outages: new Map(),
 });
 
@@ -61,7 +61,8 @@ interface Request {
   readonly isRepeatable: boolean;
   /** A limit that the user has set, after which nothing is repeated. */
   readonly userLimitMs?: number | undefined;
-  readonly acceptsDownHosts: boolean;
+  /** True if the caller does not want to wait for a host that seems to be off. */
+  readonly mayBeDown: boolean;
   progress(progress: Progress): void;
 }
 
@@ -72,7 +73,7 @@ interface Request {
  */
 export function outlastStall<T>(
   { clusterCache, ...waiter }: Required<Waiter>,
-  { host, login, program, isRepeatable, userLimitMs = Infinity, acceptsDownHosts, progress }: Request,
+  { host, login, program, isRepeatable, userLimitMs = Infinity, mayBeDown, progress }: Request,
   send: (attempt: number) => Promise<T>,
 ): Promise<T> {
   const state = storeIn(clusterCache, stalls);
@@ -82,12 +83,15 @@ export function outlastStall<T>(
   const isPatient = patienceMs(clusterCache) > 0;
   const beganMs = clock.now();
   let sentMs = beganMs;
+  const mayBeStall = (error: Error): boolean => {
+    if (!(error instanceof Unreachable)) return isTimeout(error) || error instanceof AnswerLost;
+    if (isTimeout(error)) return state.answered.has(host);
+    if (!state.outages.has(host)) return !mayBeDown && state.answered.has(loginKey);
+    state.outages.set(host, 'down');
+    return false;
+  };
   const shouldRetry = (error: Error): boolean => {
-    if (error instanceof Unreachable) {
-      const isMeantToBeDown = state.outages.has(host) && !isTimeout(error);
-      if (isMeantToBeDown) state.outages.set(host, 'down');
-      if (isMeantToBeDown || (acceptsDownHosts && !isTimeout(error)) || !state.logins.has(loginKey)) return false;
-    } else if (!isTimeout(error) && !(error instanceof AnswerLost)) return false;
+    if (!mayBeStall(error)) return false;
     const earlier = subjects.flatMap(subject => state.sinceMs.get(subject) ?? []);
     const sinceMs = Math.min(isPatient ? beganMs : -Infinity, ...earlier);
     for (const subject of subjects) state.sinceMs.set(subject, sinceMs);
@@ -101,7 +105,7 @@ export function outlastStall<T>(
     sentMs = clock.now();
     const result = await send(attempt);
     for (const subject of subjects) state.sinceMs.delete(subject);
-    state.logins.add(loginKey);
+    state.answered.add(host).add(loginKey);
     if (state.outages.get(host) === 'down') state.outages.delete(host);
     return result;
   });

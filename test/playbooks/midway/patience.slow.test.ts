@@ -94,6 +94,24 @@ test('a task with `ignore_unreachable` does not wait for a host that was switche
   expect([error, events.findLast(({ type }) => type === 'ended').status]).toEqual([undefined, 'ignored']);
 });
 
+test('a task does not spend its `timeout` on waiting for a spare host that has gone off', async () => {
+  const cluster = await memoryCluster({ voters: 3, platform: 'systemd' });
+  const playbook = play('{ ping: {}, delegate_to: node005 }', CHANGE, '{ etcd_site: {}, timeout: 45 }');
+  const at = after('First', () => void cluster.machine('node005').powerOff());
+  expect((await runOn(cluster, playbook, {}, { at })).error).toBeUndefined();
+});
+
+test.each([
+  ['of another user on a host that has answered', 'node002', '{ ping: {}, remote_user: backup }'],
+  ['that `wait_for_connection` waits for', 'node005', '{ wait_for_connection: {}, delegate_to: node005 }'],
+])('a run outlasts a slow first login %s', async (_, node, task) => {
+  const cluster = await memoryCluster({ voters: 3 });
+  const { connect, set } = stallOf('loginMs', host => host === node, 50);
+  const playbook = play(CHANGE, task);
+  const { error } = await runOn(cluster, playbook, {}, { connect, at: after('First', () => set(cluster)) });
+  expect(error).toBeUndefined();
+});
+
 test('a commit that has timed out is not sent again', async () => {
   let commits = 0;
   const commandMs = (_, { input }) => (/^commit/m.test(input ?? '') && ++commits ? Infinity : 0);

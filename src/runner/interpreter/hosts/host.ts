@@ -60,8 +60,8 @@ export interface ConnectionOptions {
   readonly isPipelined?: true;
   /** A time limit of the user's. A command that has stalled for this long is not repeated. */
   readonly userLimitMs?: number | undefined;
-  /** True if the task ignores unreachable hosts, so that it does not wait for one that seems to be off. */
-  readonly acceptsDownHosts?: boolean;
+  /** True if the task does not wait for this host when it seems to be off. */
+  mayBeDown?(host: string): boolean;
   readonly assumed: readonly Risk[];
   readonly evidence?: readonly SnapshotEvidence[];
   /** The user and connection settings. If absent, the inventory's are used. */
@@ -213,20 +213,15 @@ async function sendChange<T>(
 
 async function retryOnStall<T>(
   host: string,
-  {
-    connections: { clusterCache },
-    clock,
-    signal,
-    login,
-    userLimitMs,
-    acceptsDownHosts = false,
-    progress,
-  }: ConnectionOptions,
+  options: ConnectionOptions,
   argv: readonly string[],
   isRepeatable: boolean,
   send: (attempt: number) => Promise<T>,
 ): Promise<T> {
-  const request = { host, login, program: programOf(argv), isRepeatable, userLimitMs, acceptsDownHosts, progress };
+  const { clock, signal, login, userLimitMs, progress } = options;
+  const { clusterCache } = options.connections;
+  const mayBeDown = options.mayBeDown?.(host) ?? false;
+  const request = { host, login, program: programOf(argv), isRepeatable, userLimitMs, mayBeDown, progress };
   const result = await outlastStall({ clock, signal, clusterCache }, request, send);
   noteUp(clusterCache, host);
   return result;
@@ -320,7 +315,7 @@ export function withoutTaskOptions({
   environment: _environment,
   folder: _folder,
   userLimitMs: _userLimitMs,
-  acceptsDownHosts: _acceptsDownHosts,
+  mayBeDown: _mayBeDown,
   takesRecentReadings: _takesRecentReadings,
   login,
   ...connectionOptions

@@ -56,6 +56,7 @@ export async function attemptContext(
   adoptStartLimit(execution);
   const environment = moduleVariables(task, variables);
   const showsDiff = taskDiffSetting(task, execution.names) ?? deps.options.diff;
+  const ignoresUnreachable = isSurelyTrue(task.ignoreUnreachable, execution.names);
   const options: ConnectionOptions = {
     connections,
     task: where.task,
@@ -68,7 +69,8 @@ export async function attemptContext(
     evidence: pass.evidence,
     storage: storageFolders(execution),
     userLimitMs: userLimitMs(execution, params.timeout),
-    acceptsDownHosts: isSurelyTrue(task.ignoreUnreachable, execution.names),
+    // A task can often do without other hosts, so the wait for one must not use up its `timeout`.
+    mayBeDown: host => ignoresUnreachable || (task.timeout !== undefined && host !== where.on),
     ofTask: {
       host: taskHostOf(execution),
       localPath: path => deps.localPath(path, task.folders),
