@@ -1,8 +1,10 @@
 // Where playbooks are. Commands that read no playbook need this too, so it imports neither the analysis nor the modules.
 
+import { hash } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { readdir } from 'node:fs/promises';
 import { basename, isAbsolute, join, relative, resolve } from 'node:path';
+import { formerPlaybookDigests } from '../compatibility/former-playbooks.ts';
 import type { Source } from '../core/source.ts';
 import type { Io } from './io.ts';
 
@@ -17,6 +19,7 @@ export function shippedOrCopied(io: Io): (source: Source) => boolean {
   const folder = join(io.packageRoot, 'playbooks');
   let files: readonly string[] | undefined;
   const isCopy = ({ name, text }: Source): boolean => {
+    if (formerPlaybookDigests.has(digestOf(text))) return true;
     files ??= existsSync(folder) ? readdirSync(folder, { recursive: true, encoding: 'utf8' }) : [];
     // Steps are included by their names, so only a whole playbook can have been renamed.
     const isPlaybook = /^ {2}hosts: /m.test(text);
@@ -32,6 +35,9 @@ export function shippedOrCopied(io: Io): (source: Source) => boolean {
     return answer;
   };
 }
+
+/** Identifies the text of a playbook file, apart from its comments. */
+export const digestOf = (text: string): string => hash('sha256', withoutComments(text)).slice(0, 12);
 
 const withoutComments = (text: string): string =>
   text
