@@ -226,3 +226,8 @@ test('a lookup searches for a relative path beside the calling file, and then be
   expect(paths('a', 'x/templates/t.j2')).toEqual(['x/files/a', 'x/a', 'x/templates/files/a', 'x/templates/a']);
   expect(paths('a', 'x/t.yml', '/site')).toEqual(['x/files/a', 'x/a', '/site/files/a', '/site/a']);
 });
+
+test.each(['lines', 'url'])('if %s finds no text, `query` returns no item, and `lookup` an empty string', name => {
+  const silent = { ...scope, machine: machineWith({ run: () => '', fetch: () => '' }) };
+  expect(rendered(`[query('${name}', 'x'), lookup('${name}', 'x')]`, silent)).toEqual([[], '']);
+});

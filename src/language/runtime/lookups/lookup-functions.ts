@@ -121,7 +121,8 @@ export const lookupFunctions: readonly FunctionSpec[] = [
       if (slots instanceof Unknown) return slots;
       // Ansible treats a map as a list here, and so joins its keys.
       if (!isSlots(slots)) return isList ? slots : Object.keys(slots).join(',');
-      return isList ? slots.map(requireDefined) : asOne(slots);
+      if (isList) return slots.map(requireDefined);
+      return slots.length === 0 && lookupNamed(call.textArgument('plugin'))?.returnsLines ? '' : asOne(slots);
     },
   },
   {

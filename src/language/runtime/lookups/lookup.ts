@@ -17,6 +17,8 @@ export interface LookupSpec {
   readonly takesAnyOption?: true;
   /** True if the lookup reads from the local machine. Without access to it, the result is unknown. */
   readonly usesMachine?: boolean;
+  /** True if the values are the lines of a text, so that `lookup` returns an empty string if there are none. */
+  readonly returnsLines?: true;
   /**
    * Runs the lookup and returns the values, with `Missing` for any that is not found. Some plugins return a map
    * instead. Throws `Fault` or `Failure`.

@@ -102,6 +102,7 @@ export const machineLookups: readonly LookupSpec[] = [
     summary: 'The output lines of a shell command that runs on this machine.',
     example: "query('lines', 'ls /etc/etcd')",
     usesMachine: true,
+    returnsLines: true,
     find: call => textTerms(call).flatMap(command => linesOf(outputOf(command, call))),
   },
   {
@@ -110,6 +111,7 @@ export const machineLookups: readonly LookupSpec[] = [
       'The content at a URL, by line unless `split_lines` is false. Options besides that and `headers` need ansible-core.',
     example: "lookup('url', 'https://discovery.etcd.io/new?size=3', split_lines=false)",
     usesMachine: true,
+    returnsLines: true,
     options: [
       option('split_lines', booleanType, true),
       option('headers', anyMap, {}),
