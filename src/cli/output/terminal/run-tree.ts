@@ -12,7 +12,7 @@ import { TaskBoard } from './task-board.ts';
 import type { TaskList } from './task-list.ts';
 import type { Ended, Wait } from './task-state.ts';
 
-type TaskLabel = Pick<Where, 'task' | 'name' | 'within' | 'phase'>;
+type TaskLabel = Pick<Where, 'task' | 'name' | 'within' | 'phase'> & { readonly once?: boolean };
 
 /** The phases and tasks of a run that are on the screen. It finds the board that an event is about. */
 export class RunTree {
@@ -26,6 +26,8 @@ export class RunTree {
   readonly #running = new Set<TaskList>();
   readonly #tasks = new Map<string, TaskBoard>();
   #phase: PhaseBoard | undefined;
+  /** The last task, if it has `run_once`. No event says that its other hosts have nothing to do. */
+  #runOnce: TaskBoard | undefined;
   /** With `-v`: the phase whose heading was written last. */
   #heading: string | undefined;
   #hosts: readonly string[] = [];
@@ -50,6 +52,7 @@ export class RunTree {
   }
 
   beginTask(step: TaskLabel, hosts: readonly string[], nowMs: number): Board {
+    this.#closeRunOnce();
     const phase = foldedInto(step, this.#detail);
     if (phase === undefined) return this.#beginTaskBoard(step, hosts, nowMs);
     const board = this.#phaseBoard(phase, hosts, nowMs);
@@ -70,7 +73,9 @@ export class RunTree {
   }
 
   end(where: Where, ended: Ended): void {
-    this.#boardOf(where).end(where.host, where.on, ended);
+    const board = this.#boardOf(where);
+    board.end(where.host, where.on, ended);
+    if (board === this.#runOnce && ended.item === undefined && ended.status !== 'skipped') this.#closeRunOnce();
   }
 
   closePhase(): void {
@@ -85,7 +90,8 @@ export class RunTree {
   stop(outcome: RunResult, nowMs: number): void {
     if (outcome !== 'done') this.#phase?.cutShort(outcome === 'interrupted' ? 'stopped' : 'failed');
     this.closePhase();
-    for (const board of this.#running) if (board instanceof TaskBoard) board.stop(nowMs);
+    this.#closeRunOnce();
+    for (const board of this.#running) if (board instanceof TaskBoard && board.isOpen) board.stop(nowMs);
     if (this.plan?.isOpen) this.plan.finish(outcome === 'done');
   }
 
@@ -128,12 +134,18 @@ export class RunTree {
     const depth = Math.max(within.length, phase === undefined || phase === name ? 0 : 1);
     const position = { depth, alone: this.#hosts.length === 1 };
     const board = this.#start(new TaskBoard({ screen: this.#screen, title: oneLine(name), hosts, nowMs }, position));
+    if (step.once) this.#runOnce = board;
     const key = keyOf(step);
     this.#tasks.set(key, board);
     // Forget finished boards, or each task would keep the rows of all its hosts until the end of the run.
     const forget = () => this.#tasks.get(key) === board && this.#tasks.delete(key);
     board.run.then(forget, forget);
     return board;
+  }
+
+  #closeRunOnce(): void {
+    if (this.#runOnce?.isOpen) this.#runOnce.close();
+    this.#runOnce = undefined;
   }
 
   #start<B extends TaskList>(board: B): B {

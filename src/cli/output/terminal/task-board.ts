@@ -34,7 +34,9 @@ export class TaskBoard extends Board {
   }
 
   endedLines(look: TaskStyle): readonly string[] {
-    return endedLines(this.#stateOf(this.hostTasks.map(({ row }) => row)), look);
+    // A task with `run_once` ends on only some of its hosts.
+    const rows = this.hostTasks.map(({ row }) => row).filter(row => !row.isRunning);
+    return rows.length === 0 ? [] : endedLines(this.#stateOf(rows), look);
   }
 
   #stateOf(rows: readonly RowState[]): TaskState {

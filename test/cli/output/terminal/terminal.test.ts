@@ -49,6 +49,17 @@ describe('the last frame of the terminal view', () => {
     await expect(terminal.text).toMatchFileSnapshot('expected/terminal-good.txt');
   });
 
+  test.each([
+    ['has run on its first host', [{ ...ended, where: where('once', { host: 'a' }) }]],
+    ['takes the result of an earlier batch', []],
+  ])('calls no host interrupted if a task with `run_once` %s', async (_, ends) => {
+    const { terminal, view, send } = start();
+    await send(play('a', 'b'), { ...begun('once', 'a', 'b'), once: true }, ...ends, goodRun.at(-1));
+    await view.close();
+    expect(terminal.text).not.toContain('interrupted');
+    expect(terminal.text.includes('once')).toBe(ends.length > 0);
+  });
+
   test('uses only ASCII for tasks and progress if the terminal lacks Unicode', async () => {
     const { terminal, view, send } = start({ unicode: false });
     await send(play('a'), begun('look', 'a'), { ...ended, where: where('look', { host: 'a' }) });
