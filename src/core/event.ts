@@ -48,6 +48,12 @@ export function executionKey({ task, host, within, item }: Where): string {
 /** True if a position, such as `p0.t3.b1`, is that of this step or play, or lies inside it. */
 export const isPartOf = (position: string, step: string): boolean => `${position}.`.startsWith(`${step}.`);
 
+/** True if the values of an option such as `--repeat` include the position or the name of this task. */
+export const isNamedIn = (
+  names: readonly string[] | undefined,
+  { task, name }: Pick<Where, 'task' | 'name'>,
+): boolean => names !== undefined && (names.includes(task) || names.includes(name));
+
 /** True if a task was executed as a part of this execution of a step. */
 export function isInside(where: Where, { step, host, within }: Omit<UndoableBlock, 'name'>): boolean {
   return where.host === host && isPartOf(where.task, step) && within.every((item, i) => where.within[i] === item);

@@ -332,7 +332,7 @@ export const resumeOptions = {
   },
   assumeDone: {
     flags: '--assume-done <task>',
-    help: 'treat this task as completed: an interrupted one, or one that `always` may have reversed',
+    help: 'treat this task as completed: an interrupted one, one that `always` may have reversed, or a hidden loop whose list has changed',
     type: 'texts',
     recorded: false,
     // This option and the next answer the questions of only one resume.

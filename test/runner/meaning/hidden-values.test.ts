@@ -143,6 +143,39 @@ test.each([
   expect((await trial(plan, failed)).end.outcome).toBe(outcome);
 });
 
+test.each([
+  ['a task', CONSUME_ITEM],
+  ['an include', { include_tasks: 'take.yml' }],
+])('--assume-done skips the changed no_log loop of %s, and a further resume repeats nothing', async (_, step) => {
+  const loop = { ...step, loop: "{{ lookup('pipe', 'one').split() }}" };
+  const tasks = [loop, OTHER_CHANGE, { command: '/opt/change last' }];
+  const plan = await planOf({ 'site.yml': [{ hosts: 'one', tasks }], 'take.yml': [CONSUME_ITEM] });
+  const refused = await trial(plan, await trial(plan, undefined, { fails: line => line.endsWith('z') }));
+  expect(refused.end.error.hint).toContain('--assume-done p0.t0');
+
+  const assumeDone = ['p0.t0'];
+  const failedLater = await trial(plan, refused, { assumeDone, fails: line => line.endsWith('last') });
+  expect((await trial(plan, failedLater)).changes).toEqual(failedLater.changes);
+  const finished = await trial(plan, failedLater, { assumeDone });
+  expect(changesMade(finished)).toEqual(['item one value-x', 'item one value-y', 'gate', 'last']);
+});
+
+test('the tasks after a completed no_log include stay completed if --assume-done skips its loop', async () => {
+  const loop = { include_tasks: 'take.yml', loop: "{{ lookup('pipe', 'one').split() }}" };
+  const tasks = [loop, OTHER_CHANGE, { command: '/opt/change last' }];
+  const plan = await planOf({ 'site.yml': [{ hosts: 'one', tasks }], 'take.yml': [CONSUME_ITEM] });
+  const fails = line => line.endsWith('last');
+  const failedTwice = await trial(plan, await trial(plan, undefined, { fails }), { fails, assumeDone: ['p0.t0'] });
+  expect(changesMade(await trial(plan, failedTwice)).slice(3)).toEqual(['gate', 'last']);
+});
+
+test('an --assume-done that answers a doubt after `always` does not skip the rest of a changed loop', async () => {
+  const block = [{ ...CONSUME_ITEM, loop: "{{ lookup('pipe', 'one').split() }}" }];
+  const plan = await planOf({ 'site.yml': [{ hosts: 'one', tasks: [{ block, always: [OTHER_CHANGE] }] }] });
+  const failed = await trial(plan, undefined, { fails: line => line.endsWith('z') });
+  expect((await trial(plan, failed, { assumeDone: ['p0.t0.b0'] })).end.outcome).toBe('refused');
+});
+
 test('a resume needs --repeat for the no_log output of an unknown command, despite `changed_when: false`', async () => {
   const { resumed } = await resumeBetween([{ ...NO_LOG_CHANGE, changed_when: false }], taskUsing('first.stdout'));
   expect(tasksToRepeat(resumed)).toEqual(['p0.t0']);

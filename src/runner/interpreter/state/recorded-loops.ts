@@ -1,6 +1,6 @@
 // A resume evaluates the lists of loops and the files of includes again, so they may no longer fit the recorded results.
 
-import { executionKey, isInside, isShippedStep, type Where } from '../../../core/event.ts';
+import { executionKey, isInside, isNamedIn, isShippedStep, type Where } from '../../../core/event.ts';
 import { Failure } from '../../../core/failure.ts';
 import { isCompleted, isFinal, type RecordedResult } from '../../../core/recorded-run.ts';
 import { countOf } from '../../../core/units/count-of.ts';
@@ -15,6 +15,7 @@ export class LoopChanged extends Failure {}
 export class RecordedLoops {
   readonly #run: RunContext & Pick<InterpreterHooks, 'resume'>;
   readonly #rescued: ReadonlyMap<string, RecordedResult>;
+  #completed: ReadonlySet<string> | undefined;
   /** How often each loop has begun in this pass. */
   readonly #counts = new Map<string, number>();
 
@@ -34,28 +35,45 @@ export class RecordedLoops {
     if (error && !this.#hasResultsIn(where)) throw new Failure(error.code, error.message, { hint: error.hint });
   }
 
-  /** Records the length of a loop with hidden or secret items. Throws `LoopChanged` if it had another one before. */
-  checkLength(where: Where, iterations: readonly Iteration[], isHidden: boolean): void {
-    if (isShippedStep(where)) return;
+  /**
+   * Returns the items to run, and records their number if they are hidden or secret. If that number was another one
+   * before, it throws `LoopChanged`, unless the user has declared the loop done.
+   */
+  itemsToRun(where: Where, iterations: readonly Iteration[], isHidden: boolean): readonly Iteration[] {
+    if (isShippedStep(where)) return iterations;
     const { deps, emit } = this.#run;
     const { length } = iterations;
     const recorded = this.#takeLength(where) ?? length;
     if (recorded !== length && (recorded === 0 || this.#hasResultsIn(where))) {
-      const message = `the hidden loop of “${where.name}” on ${where.host} had ${countOf(recorded, 'item')} and now has ${length}, so the resume cannot tell which are done`;
-      throw new LoopChanged('outcome-unknown', message, {
-        hint: 'make the list what it was, and resume. A new run would use the present list, and also repeat the other tasks',
-        next: [],
-      });
+      this.#requireAssumedDone(where, `had ${countOf(recorded, 'item')} and now has ${length}`);
+      emit({ type: 'hidden-loop', where, length: 0 });
+      return [];
     }
     if (isHidden || iterations.some(({ label }) => deps.mask(label) !== label))
       emit({ type: 'hidden-loop', where, length });
+    return iterations;
   }
 
   /** True if an earlier process has completed all items of this loop. */
   wasCompleted(where: Where): boolean {
-    const key = this.#keyOf(where);
     const { ended = [] } = this.#run.deps.recordedRun ?? {};
-    return ended.some(record => executionKey(record.where) === key && isCompleted(record) && !record.mustRunAgain);
+    this.#completed ??= new Set(
+      ended.filter(record => isCompleted(record) && !record.mustRunAgain).map(record => executionKey(record.where)),
+    );
+    return this.#completed.has(this.#keyOf(where));
+  }
+
+  #requireAssumedDone(where: Where, difference: string): void {
+    const { recordedRun, options } = this.#run.deps;
+    // After `always`, that option only says that the completed items still hold.
+    const isInDoubt = recordedRun?.changes?.some(change => change.cleanup && change.where.task === where.task);
+    if (!isInDoubt && isNamedIn(options.assumeDone, where)) return;
+    const skip = `If the loop has no work left on any host, add --assume-done ${where.task} instead; it then has no results, and notifies no handler. `;
+    const message = `the hidden loop of “${where.name}” on ${where.host} ${difference}, so the resume cannot tell which are done`;
+    throw new LoopChanged('outcome-unknown', message, {
+      hint: `make the list what it was, and resume. ${isInDoubt ? '' : skip}A new run would use the present list, and also repeat the other tasks`,
+      next: [],
+    });
   }
 
   #takeLength(where: Where): number | undefined {

@@ -89,8 +89,9 @@ export async function runInclude(
         : [{ names: context.names }];
       if (iterations instanceof Unknown) reportSkipped(include, context, stepContext, iterations);
       else {
-        if (include.loop) stepContext.pass.loops.checkLength(where, iterations, hidesItems(include));
-        iterationsByHost.set(context.host, iterations);
+        const { loops } = stepContext.pass;
+        const items = include.loop ? loops.itemsToRun(where, iterations, hidesItems(include)) : iterations;
+        iterationsByHost.set(context.host, items);
         registers.set(context.host, []);
       }
     } catch (error) {

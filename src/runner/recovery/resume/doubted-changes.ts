@@ -1,6 +1,6 @@
 // Requires the user's decision on the changes that the `always` section of an unfinished block may have reversed.
 
-import { isPartOf, type RunEvent, type Where } from '../../../core/event.ts';
+import { isNamedIn, isPartOf, type RunEvent, type Where } from '../../../core/event.ts';
 import { Failure } from '../../../core/failure.ts';
 import { shellCommand } from '../../../core/manual-steps.ts';
 import type { CompletedChange } from '../../../core/recorded-run.ts';
@@ -15,11 +15,6 @@ export type Choices = NonNullable<Extract<RunEvent, { type: 'run-ended' }>['choi
 const MAX_CHOICES = 4;
 
 export class ChangesInDoubt extends Failure {}
-
-export const isNamedIn = (
-  names: readonly string[] | undefined,
-  { task, name }: Pick<Where, 'task' | 'name'>,
-): boolean => names !== undefined && (names.includes(task) || names.includes(name));
 
 /** Appends answers to the command of a resume. */
 export function withAnswers(resume: string, ...answers: readonly Answers[]): string {

@@ -1,10 +1,10 @@
-import { executionKey, type Where } from '../../../core/event.ts';
+import { executionKey, isNamedIn, type Where } from '../../../core/event.ts';
 import { Failure } from '../../../core/failure.ts';
 import type { InterruptedChange } from '../../../core/recorded-run.ts';
 import { Semaphore } from '../../interpreter/parallel.ts';
 import type { RunContext } from '../../interpreter/run-context.ts';
 import type { RunDeps } from '../../run-deps.ts';
-import { isNamedIn, withAnswers } from './doubted-changes.ts';
+import { withAnswers } from './doubted-changes.ts';
 
 /** The user's answer about an interrupted task that must run only once. */
 interface Decision {

@@ -1,6 +1,7 @@
 // Finds out, before a resume changes anything, whether its remaining tasks need a hidden value that is lost. A blind
 // pass restores the recorded results, and then evaluates the expressions of each step that may still run.
 
+import { isNamedIn } from '../../../core/event.ts';
 import { Failure, ValueLost } from '../../../core/failure.ts';
 import { hostsOf, inheritedSettings, type Plan, type Step, sectionsOf, taskOnlySettings } from '../../../core/plan.ts';
 import type { Template } from '../../../core/template.ts';
@@ -11,7 +12,7 @@ import { runPlays } from '../../interpreter/steps/run-plays.ts';
 import { type VariableScope, varsLayer } from '../../interpreter/variables/scope.ts';
 import { throwIfLost, withRegister } from '../../interpreter/variables/values.ts';
 import type { Assemble, PassParts } from '../pass-parts.ts';
-import { isNamedIn, openDoubts, withAnswers } from './doubted-changes.ts';
+import { openDoubts, withAnswers } from './doubted-changes.ts';
 
 /**
  * Marks tasks for repetition if their lost values are still needed. Throws Failure `outcome-unknown` if the user must

@@ -1,4 +1,4 @@
-import { executionKey, isPartOf, isShippedStep, type Where } from '../../../core/event.ts';
+import { executionKey, isNamedIn, isPartOf, isShippedStep, type Where } from '../../../core/event.ts';
 import type { Out } from '../../../core/host.ts';
 import { LIMITS } from '../../../core/limits/site-limits.ts';
 import { declaresNoChange, type Task } from '../../../core/plan.ts';
@@ -11,7 +11,7 @@ import { ChangeLog } from '../../journal/change-log.ts';
 import { maskWhere } from '../../journal/masking/mask-event.ts';
 import type { UndoLog } from '../undo/undo-log.ts';
 import { findCompletedAction } from './completed-action.ts';
-import { isNamedIn, openDoubts } from './doubted-changes.ts';
+import { openDoubts } from './doubted-changes.ts';
 import { Decisions } from './interrupted-task.ts';
 import { recoverJob } from './recorded-job.ts';
 import { ResumeState } from './resume-state.ts';

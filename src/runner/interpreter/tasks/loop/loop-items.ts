@@ -24,9 +24,9 @@ export async function runLoopItems(execution: Execution, loop: Loop): Promise<Ex
   let result: ExecutionResult;
   try {
     pass.loops.rethrowIfRescued(where);
-    const iterations = iterationsOf(loop, names, execution.task.noLog);
+    let iterations = iterationsOf(loop, names, execution.task.noLog);
     if (!(iterations instanceof Unknown) && !hasUsedUpItems(execution, iterations))
-      pass.loops.checkLength(where, iterations, execution.task.noLog);
+      iterations = pass.loops.itemsToRun(where, iterations, execution.task.noLog);
     result =
       iterations instanceof Unknown
         ? (skippedByCondition(execution) ?? unknownResult(execution, iterations))
