@@ -4,7 +4,7 @@ import type { Probe } from '../../core/host.ts';
 import { otherHost } from '../../etcd/client/client.ts';
 import { nodeOf } from '../../etcd/client/find-member.ts';
 import { isBroken, type Path } from '../../etcd/client/paths/follow.ts';
-import { isStarted, type ObservedMember } from '../../etcd/model/cluster.ts';
+import type { ObservedMember } from '../../etcd/model/cluster.ts';
 import { examineNode } from '../../facts/host/examine.ts';
 import { listensAt } from '../../facts/host/listeners.ts';
 import { type ClusterEvidence, type ExaminedNode, nodeOfMember } from '../checks/check.ts';
@@ -86,8 +86,8 @@ function isNeeded(path: Path, member: PlacedMember, needs: NeededPaths, evidence
   const leader = evidence.cluster.members.find(({ id, status }) => id === status?.leaderId);
   if (leader?.node !== path.from) return false;
   const complaints = nodeOfMember(evidence, leader)?.report?.complaints ?? [];
-  const lacksSnapshot =
-    !isStarted(member) && complaints.some(line => line.includes(member.id) && /snapshot/.test(line));
+  // The member list is no evidence, because a member publishes its name before it has received anything.
+  const lacksSnapshot = complaints.some(line => line.includes(member.id) && /snapshot/.test(line));
   return needs.fromLeader === true || lacksSnapshot;
 }
 
