@@ -7,6 +7,7 @@ import { isMap, type Json } from '../../../core/value.ts';
 import { normalizePath, overlapsDirectory } from '../../../host/shell-analysis/data-directory.ts';
 import type { TaskFault } from '../fault.ts';
 import type { Attempt } from '../parts.ts';
+import { UNKNOWN_TEXT } from '../variables/values.ts';
 
 const HIDDEN = '(hidden by no_log)';
 
@@ -108,10 +109,12 @@ function flagsOf({ status, result, error }: Extract<RunEvent, { type: 'ended' }>
     unreachable: false,
   };
   const flags = Object.entries(implied).flatMap(([name, value]) =>
-    isMap(result) && name in result && result[name] !== value ? [[name, result[name] === true]] : [],
+    isMap(result) && name in result && result[name] !== value ? [[name, flagOf(result[name])]] : [],
   );
   return Object.fromEntries(flags);
 }
+
+const flagOf = (value: Json | undefined): Json => (value === UNKNOWN_TEXT ? value : value === true);
 
 /** Keeps the descriptions of changes, without the values before and after. */
 function withoutDiff(event: RunEvent): RunEvent {

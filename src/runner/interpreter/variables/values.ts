@@ -28,9 +28,11 @@ export function withoutOmitted(value: Value): Value {
   );
 }
 
-/** Converts a value to JSON; unknown values become the string `(unknown)`. */
+/** Stands for an unknown value in events and in the journal. */
+export const UNKNOWN_TEXT = '(unknown)';
+
 export function jsonOf(value: Value): Json {
-  if (value instanceof Unknown) return '(unknown)';
+  if (value instanceof Unknown) return UNKNOWN_TEXT;
   if (isList(value)) return value.map(jsonOf);
   if (value instanceof ExactNumber) return value.toJSON();
   if (isMap(value)) return mapFrom(entriesOf(value).map(([key, inner]) => [key, jsonOf(inner)]));
