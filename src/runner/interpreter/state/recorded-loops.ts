@@ -68,7 +68,7 @@ export class RecordedLoops {
     // After `always`, that option only says that the completed items still hold.
     const isInDoubt = recordedRun?.changes?.some(change => change.cleanup && change.where.task === where.task);
     if (!isInDoubt && isNamedIn(options.assumeDone, where)) return;
-    const skip = `If the loop has no work left on any host, add --assume-done ${where.task} instead; it then has no results, and notifies no handler. `;
+    const skip = `If the loop has no work left on any host, add --assume-done ${where.task} instead; it then has no results, and may notify no handler. `;
     const message = `the hidden loop of “${where.name}” on ${where.host} ${difference}, so the resume cannot tell which are done`;
     throw new LoopChanged('outcome-unknown', message, {
       hint: `make the list what it was, and resume. ${isInDoubt ? '' : skip}A new run would use the present list, and also repeat the other tasks`,

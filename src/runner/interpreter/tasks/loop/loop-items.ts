@@ -1,4 +1,5 @@
 import type { Loop } from '../../../../core/plan.ts';
+import { isCompleted, type RecordedResult } from '../../../../core/recorded-run.ts';
 import { isMap, Unknown } from '../../../../core/value.ts';
 import { pause } from '../../../../host/retry.ts';
 import { isCatchable, type TaskFault, worstOf } from '../../fault.ts';
@@ -38,7 +39,16 @@ export async function runLoopItems(execution: Execution, loop: Loop): Promise<Ex
   const recalled = pass.resume.recall(where);
   if (recalled) reportRecalledResult(recalled, where, pass);
   else reportEnd(execution, loopResultToReport(execution, result), startMs);
-  return result;
+  return recalled ? withRecordedStatus(result, recalled.record) : result;
+}
+
+/** The work of a completed loop still counts, even if its items are no longer in the list. */
+function withRecordedStatus(result: ExecutionResult, record: RecordedResult): ExecutionResult {
+  const { status, changes, withheld } = record;
+  if (!isCompleted(record) || loopStatus([result.status, status]) === result.status) return result;
+  const flags = { changed: status === 'changed', skipped: false };
+  const register = withheld && isMap(result.register) ? { ...result.register, ...flags } : record.result;
+  return { status, changes, register };
 }
 
 /** True if a completed loop has emptied its own list, as by deleting files, and no later task needs its results. */

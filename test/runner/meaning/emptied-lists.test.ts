@@ -1,0 +1,24 @@
+// A loop has emptied the list that its lookup returns, so a resume finds no items.
+import { expect, test } from 'vitest';
+import { planOf, trial } from './trial.ts';
+
+const TAKE = {
+  command: '/opt/take item {{ inventory_hostname }} {{ item }}',
+  loop: "{{ query('lines', inventory_hostname) }}",
+};
+const USE = { command: '/opt/change count {{ taken.results | length }}' };
+
+test.each([
+  ['still notifies its handler', { notify: 'reload' }],
+  ['keeps its registered result', { register: 'taken' }],
+  ['does not run on a second host if it has `run_once`', { run_once: true }],
+])('in a resume, a completed loop that has emptied its list %s', async (_, keywords) => {
+  const tasks = [{ ...TAKE, ...keywords }, USE];
+  const handlers = [{ name: 'reload', command: '/opt/change reload' }];
+  const plan = await planOf({
+    'site.yml': [{ hosts: 'one,two', gather_facts: false, vars: { taken: { results: [] } }, tasks, handlers }],
+  });
+  const whole = await trial(plan);
+  const resumed = await trial(plan, whole.kills[1]);
+  expect(resumed.changes.toSorted()).toEqual(whole.changes.toSorted());
+});
