@@ -30,6 +30,6 @@ export const AREAS = {
   freshness: {
     count: 4,
     files: ['src/host/cache-rules.ts'],
-    nearby: ['test/host/shared-reads', 'test/runner/safety/hand-over'],
+    nearby: ['test/host/read-cache', 'test/runner/safety/hand-over'],
   },
 };
