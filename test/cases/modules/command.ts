@@ -313,7 +313,7 @@ export const cases: readonly ModuleCase[] = [
   risking('the time is set', ['date', '-s', '12:00'], [opaque('date -s 12:00')]),
   risking('etcd is killed', ['pkill', '-9', 'etcd'], [onNode003('stop')]),
   risking('the host is restarted', ['systemctl', 'reboot'], [{ ...onNode003('restart'), reboots: true }]),
-  risking('the host is switched off', ['shutdown', '-h', 'now'], [onNode003('stop')]),
+  risking('the host is switched off', ['shutdown', '-h', 'now'], [{ ...onNode003('stop'), disconnects: true }]),
   risking(
     'the host is shut down and comes back',
     ['shutdown', '-r', 'now'],
