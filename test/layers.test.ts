@@ -79,7 +79,7 @@ const layers: Readonly<Record<string, readonly string[]>> = {
     ...['lab', 'memory-cluster', 'stage'],
   ],
   doctor: ['core', 'host', 'etcd', 'platforms', 'facts', 'diagnosis'],
-  io: ['core', 'compatibility', 'language', 'lint'],
+  io: ['core', 'language', 'lint'],
   history: ['core', 'host', 'etcd', 'platforms', 'facts', 'diagnosis', 'modules', 'runner', 'io'],
   project: [
     ...['core', 'compatibility', 'generated', 'host', 'language', 'etcd', 'platforms', 'diagnosis'],

@@ -1,7 +1,7 @@
 // A copy of a shipped playbook has the same limits, questions and view as the original, and keeps them after an update.
 import { globSync, readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { digestOf, shippedOrCopied } from '../../src/io/playbook-paths.ts';
+import { digestOf, shippedOrCopied } from '../../src/project/shipped-copies.ts';
 import { NEWEST_RELEASE } from './releases.ts';
 
 const isShipped = shippedOrCopied({ cwd: process.cwd(), packageRoot: process.cwd() });

@@ -8,11 +8,11 @@ import { bootOfUnfinishedReinstallation } from '../../history/reinstallations.ts
 import { stateDirectory } from '../../history/state.ts';
 import { canAsk, forConfirmation } from '../../io/ask.ts';
 import type { Io } from '../../io/io.ts';
-import { shippedOrCopied } from '../../io/playbook-paths.ts';
 import type { Playbook } from '../../language/analysis/analyze-playbook.ts';
 import type { Inputs } from '../../language/analysis/inputs.ts';
 import type { EarlierRuns } from '../../runner/recovery/earlier-runs/earlier-run.ts';
 import { connector } from '../run/connector.ts';
+import { shippedOrCopied } from '../shipped-copies.ts';
 
 /**
  * Adds the input `boot` to a call of `replace-online-member` that a person will confirm. An unfinished reinstallation
