@@ -7,8 +7,11 @@ import type { Source } from '../source.ts';
  */
 const MAX_CHARACTERS = 2 * 2 ** 20;
 
-/** Characters that YAML forbids, plus U+FFFD, which replaces invalid UTF-8. */
-const FORBIDDEN_CHARACTER = /[\0-\x08\x0b\x0c\x0e-\x1f\x7f\ufffd-\uffff]/;
+/** Characters that YAML forbids. */
+export const INVALID_IN_YAML = /[\0-\x08\x0b\x0c\x0e-\x1f\x7f\ufffe\uffff]/;
+
+/** The same, plus U+FFFD, which replaces invalid UTF-8. */
+const FORBIDDEN_CHARACTER = new RegExp(`${INVALID_IN_YAML.source}|\ufffd`);
 
 /** The limit on nested brackets. Without it, the parser would take seconds to reach its own limit. */
 const MAX_BRACKETS = 10_000;

@@ -133,7 +133,7 @@ function varsInFolder(
 }
 
 function varsIn(analysis: Analysis, file: string, folders: readonly string[], span: Span): Vars | undefined {
-  const source = findText(analysis, file, foldersBeside(folders, 'vars'), { span, what: 'file of vars' });
+  const source = findText(analysis, file, foldersBeside(folders, 'vars'), { span, what: 'file of vars', isYaml: true });
   if (!source) return undefined;
   const { value, diagnostics } = parseYaml(source);
   analysis.report(...diagnostics);

@@ -1,7 +1,7 @@
 import { posix } from 'node:path';
 import { withDoubt } from '../../core/diagnostic.ts';
 import { Failure } from '../../core/failure.ts';
-import { whyUnreadable } from '../../core/limits/unreadable.ts';
+import { INVALID_IN_YAML, whyUnreadable } from '../../core/limits/unreadable.ts';
 import type { Module } from '../../core/module.ts';
 import type { Span } from '../../core/source.ts';
 import { Unknown } from '../../core/value.ts';
@@ -167,7 +167,7 @@ export function findText(
   analysis: Analysis,
   file: string,
   folders: readonly string[],
-  { span, what }: { readonly span: Span; readonly what: string },
+  { span, what, isYaml = false }: { readonly span: Span; readonly what: string; readonly isYaml?: boolean },
 ) {
   const paths = pathsOf(file, folders);
   for (const path of paths) {
@@ -176,7 +176,8 @@ export function findText(
     const source = { name: path, text, namedAt: span };
     const fault = whyUnreadable(source);
     if (!fault) return source;
-    analysis.report(withDoubt(fault, 'unsupported'));
+    // Ansible reads files of any size, and templates with any character.
+    analysis.report(isYaml && INVALID_IN_YAML.test(text) ? fault : withDoubt(fault, 'unsupported'));
     return undefined;
   }
   const hint = `quorate looked for ${paths.join(', ')}`;
