@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import type { StampedEvent } from '../../src/core/event.ts';
 import { withChain } from '../support/chain.ts';
 import { faultsIn } from '../support/journal-lines.ts';
-import { killAtOutput } from '../support/kill-at-output.ts';
+import { mustKillAtOutput } from '../support/kill-at-output.ts';
 import { describeOnLab, type Finished, succeeded, type TestLab } from '../support/lab.ts';
 import { isActive, memberList, newestRun, overlays, resumeNewest, runPlaybook, runTasks } from '../support/runs.ts';
 import { whileWriting } from '../support/systemd-lab.ts';
@@ -76,9 +76,9 @@ describeOnLab('etcd under BCM', () => {
     await whileWriting(lab, async () => {
       const replace = 'quorate run replace-failed-member -e node=node003 -e stable_for=1 --yes --json';
       // The first change is made, but its effect has not been seen. The second is under way.
-      expect(await killAtOutput(lab, replace, '"type":"settling".*"name":"Start node003')).toMatch(/^status 137$/m);
+      await mustKillAtOutput(lab, replace, '"type":"settling".*"name":"Start node003');
       const resume = `quorate resume ${(await newestRun(lab)).run} --yes --json`;
-      expect(await killAtOutput(lab, resume, '"type":"changing".*"name":"Move node003')).toMatch(/^status 137$/m);
+      await mustKillAtOutput(lab, resume, '"type":"changing".*"name":"Move node003');
       expect(await resumeNewest(lab)).toContain('3 voters, 0 learners; quorum 2; fault tolerance 1');
     });
     expect(await memberList(lab, 'node003')).toEqual(VOTERS);

@@ -1,3 +1,4 @@
+import { expect } from 'vitest';
 import type { TestLab } from './lab.ts';
 
 /**
@@ -14,4 +15,10 @@ export function killAtOutput(lab: TestLab, command: string, at: string, afterS =
     'wait $pid; echo "status $?"; cat /tmp/out',
   ].join('\n');
   return lab.must('headnode', ['bash', '-c', script]);
+}
+
+/** Like `killAtOutput`, but fails with the last line of the output if the command has ended by itself. */
+export async function mustKillAtOutput(lab, command, at) {
+  const output = await killAtOutput(lab, command, at);
+  expect(output, output.trimEnd().split('\n').at(-1)).toMatch(/^status 137$/m);
 }

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import { beforeAll, expect, test } from 'vitest';
 import { missingFields, NEWEST_RELEASE, releases } from '../../../compatibility/releases.ts';
-import { killAtOutput } from '../../../support/kill-at-output.ts';
+import { mustKillAtOutput } from '../../../support/kill-at-output.ts';
 import { describeOnLab, projectRoot, succeeded, withLab } from '../../../support/lab.ts';
 import { memberList, newestRun, overlays, serve } from '../../../support/runs.ts';
 
@@ -51,7 +51,7 @@ describeOnLab(`a run that ${NEWEST_RELEASE} began`, () => {
     await lab.exec('headnode', ['/opt/old/bin/quorate', 'status']);
     succeeded(await lab.lab('writer', 'start'));
     const extend = `/opt/old/bin/quorate run extend-to-three -e nodes=${NODES.join()} --yes --json`;
-    expect(await killAtOutput(lab, extend, '"type":"changing".*"name":"[^"]*Move node002')).toMatch(/^status 137$/m);
+    await mustKillAtOutput(lab, extend, '"type":"changing".*"name":"[^"]*Move node002');
     await lab.must('headnode', ['rm', '-r', '/opt/old']);
 
     const { stdout, stderr } = succeeded(await lab.exec('headnode', ['quorate', 'resume', '--yes']));
@@ -110,7 +110,7 @@ describeOnLab(`a playbook that calls a shipped procedure of ${WITH_PROCEDURES}`,
       '/opt/old/playbooks/steps/add-member.yml',
     ]);
     const run = '/opt/old/bin/quorate run /root/caller.yml --yes --json';
-    expect(await killAtOutput(lab, run, '"type":"changing".*"name":"Move node003')).toMatch(/^status 137$/m);
+    await mustKillAtOutput(lab, run, '"type":"changing".*"name":"Move node003');
     await lab.must('headnode', ['rm', '-r', '/opt/old']);
 
     const { stdout, stderr } = succeeded(await lab.exec('headnode', ['quorate', 'resume', '--yes']));
