@@ -24,6 +24,7 @@ import {
   type KnownOverlays,
   type NodeRoles,
   possibleRestartOf,
+  roleOptionsOn,
 } from './effects.ts';
 import { findFailedUnits } from './failed-units.ts';
 import type { Params, Result } from './schema.ts';
@@ -76,8 +77,10 @@ export async function compareOverlays(probe: Probe, given: Params) {
     );
   }
   if (currentRoles) refuseUnknownNodes(steps, started, currentRoles);
-  if (changes.length === 0 || currentRoles === undefined || effects === undefined)
-    return withoutCommit(result, await findFailedUnits(probe, started));
+  if (changes.length === 0 || currentRoles === undefined || effects === undefined) {
+    const optionsOf = (node: string) => (currentRoles ? roleOptionsOn(node, after, currentRoles, role) : []);
+    return withoutCommit(result, await findFailedUnits(probe, started, optionsOf));
+  }
   const commands = [
     ...changeCommands(steps, existingOverlays(found)),
     ...assigned.flatMap(node => unassignCommands(node, role)),

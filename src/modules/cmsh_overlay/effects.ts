@@ -61,6 +61,14 @@ function assignmentOn(
   );
 }
 
+/** Returns the options of the role on a node, or none if the role does not come from an overlay in `known`. */
+export function roleOptionsOn(node: string, known: KnownOverlays, current: NodeRoles, role: string): readonly string[] {
+  const device = current.devices.find(({ name }) => name === node);
+  return optionsOf(device && assignmentOn(device, known, current, role));
+}
+
+const optionsOf = (assignment: RoleAssignment | undefined): readonly string[] => assignment?.options.match(/.+/g) ?? [];
+
 function appliesTo(overlay: Overlay, device: Device): boolean {
   if (overlay.nodes.includes(device.name)) return true;
   return device.kind === 'head' ? overlay.allHeadNodes : overlay.categories.includes(device.category);
@@ -121,9 +129,7 @@ export function effectsOf(
   }
   const restart = start.length > 0 ? [...new Set([...remaining, ...changed])] : changed;
   const rewritten = assignments.filter(({ device }) => start.includes(device.name) || changed.includes(device.name));
-  const roleOptions = Object.fromEntries(
-    rewritten.map(({ device, is }) => [device.name, is?.options.match(/.+/g) ?? []]),
-  );
+  const roleOptions = Object.fromEntries(rewritten.map(({ device, is }) => [device.name, optionsOf(is)]));
   const mayRestart = stop.length > 0 ? remaining.filter(name => !restart.includes(name)) : [];
   return { start, stop, restart, mayRestart, shadowed, roleOptions };
 }

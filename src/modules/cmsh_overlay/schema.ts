@@ -16,7 +16,7 @@ export const params = Type.Object(
     started: Type.Optional(
       Type.Array(Type.String(), {
         description:
-          'Nodes on which etcd is to run. If there is nothing to commit, BCM makes no new attempt, so a failed unit on one of them is started directly.',
+          'Nodes on which etcd is to run. If there is nothing to commit, BCM makes no new attempt, so a failed unit on one of them is started directly. The exception is a joining node whose unit BCM has not rewritten yet.',
       }),
     ),
     etcd_role: Type.String({
