@@ -11,6 +11,7 @@ import { CHANGE_NOTHING, expectGoalChecked } from './goals.ts';
 import { play, type Scenario, titleOf } from './scenario.ts';
 import { NEED_KUBERNETES } from './scenarios.ts';
 import { clusterFor, onceEach } from './staged.ts';
+import { recordParameters, type TaskParameters } from './task-parameters.ts';
 import { traceOf } from './trace.ts';
 
 test('every shipped playbook has a scenario', () => {
@@ -20,12 +21,17 @@ test('every shipped playbook has a scenario', () => {
   );
 });
 
+interface TracedRun extends MemoryRun {
+  readonly parameters: TaskParameters;
+}
+
 /** Plays a scenario, and returns the run that did the work. Those before it prepare the cluster, and the last repeats it. */
-async function playOn(platform: PlatformName, scenario: Scenario): Promise<MemoryRun> {
-  const runs: MemoryRun[] = [];
+async function playOn(platform: PlatformName, scenario: Scenario): Promise<TracedRun> {
+  const runs: TracedRun[] = [];
   const stage = memoryStage(await clusterFor(scenario, { platform }), async (cluster, playbook, inputs, options) => {
-    const run = await runAsAnnounced(cluster, playbook, inputs, options);
-    if (playbook === scenario.playbook) runs.push(run);
+    const recorder = recordParameters();
+    const run = await runAsAnnounced(cluster, playbook, inputs, { ...options, ...recorder.options });
+    if (playbook === scenario.playbook) runs.push({ ...run, parameters: recorder.parameters });
     return run;
   });
   await play(stage, scenario);
@@ -35,11 +41,12 @@ async function playOn(platform: PlatformName, scenario: Scenario): Promise<Memor
 for (const [scenario, platform] of onceEach)
   test(`on ${platform}, ${titleOf(scenario)}`, async () => {
     const { playbook } = scenario;
-    const { outcome, commands, events } = await playOn(platform, scenario);
+    const { outcome, commands, events, parameters } = await playOn(platform, scenario);
     expect(outcome).toBe('done');
     expectWithinBudget(playbook, commands);
     const titles = events.flatMap(event => (event.type === 'task-started' ? [`${event.phase}: ${event.name}`] : []));
     expect(titles.filter(title => title.includes('…'))).toEqual([]);
     if (!CHANGE_NOTHING.includes(playbook)) expectGoalChecked(playbook, events);
-    await expect(traceOf(`${titleOf(scenario)}, on ${platform}`, events)).toMatchFileSnapshot(`traces/${playbook}.txt`);
+    const trace = traceOf(`${titleOf(scenario)}, on ${platform}`, events, parameters);
+    await expect(trace).toMatchFileSnapshot(`traces/${playbook}.txt`);
   });

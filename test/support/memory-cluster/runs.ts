@@ -31,6 +31,8 @@ export type Inputs = Readonly<Record<string, Json>>;
 
 interface RunOptions extends ProcessOptions {
   readonly connect?: Connect | undefined;
+  /** Replaces the plan before it runs. */
+  readonly editPlan?: (plan: Plan) => Plan;
 }
 
 /** `playbook` is a shipped one's name, a path or a text. Throws if a host gets a command that the model does not know. */
@@ -60,11 +62,11 @@ async function begin(
   cluster: MemoryCluster,
   playbook: string,
   inputs: Inputs,
-  { allow = [], connect }: RunOptions,
+  { allow = [], connect, editPlan = plan => plan }: RunOptions,
 ): Promise<BegunRun> {
   const inventory = cluster.platform.inventory(cluster);
   const io = ioOf(cluster.clock);
-  const plan = await planOf(io, playbook, inputs, inventory);
+  const plan = editPlan(await planOf(io, playbook, inputs, inventory));
   return await beginRun(
     cluster,
     {
