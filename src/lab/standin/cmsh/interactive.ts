@@ -47,7 +47,7 @@ export async function runInteractive(
   for await (const line of lines) {
     busy = true;
     await runLine(session, line, output);
-    if (session.ended && (await canStore(session, invocation, lines))) break;
+    if (session.ended && (await confirmQuit(session, invocation, lines))) break;
     session.ended = false;
     prompt();
   }
@@ -63,7 +63,7 @@ async function runLine(session: Session, line: string, output: Writable): Promis
   }
 }
 
-async function canStore(session: Session, invocation: Invocation, lines: Interface): Promise<boolean> {
+async function confirmQuit(session: Session, invocation: Invocation, lines: Interface): Promise<boolean> {
   if (invocation.noQuitConfirmation || session.drafts.dirty().length === 0) return true;
   const { promise, resolve } = Promise.withResolvers<string>();
   lines.question('There are uncommitted changes. Quit anyway? [yes/no] ', resolve);
