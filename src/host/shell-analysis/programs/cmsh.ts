@@ -13,6 +13,9 @@ const READ_ONLY_VERBS =
 /** Matches a line that prints a property of each device with a role, or in an overlay. */
 const READING_GROUP = /^foreach -[le] [\w.:-]+ \(get \w+\)$/gm;
 
+/** Matches what separates the commands of a script. A command after `&&` or `||` is assumed to run. */
+const SEPARATOR = /[;\n()&]|\|\|/;
+
 /** Analyses a cmsh script, given either after `-c` or on stdin. */
 export const cmsh: Classifier = ({ args, input }) => {
   const { given, operands, understood } = readOptions(args, OPTIONS, 'anywhere');
@@ -36,7 +39,7 @@ function readLines(script: string): Lines {
   // Shell escapes, redirections and command groups are not analysed.
   let isReadOnly = !/[!|><`()]/.test(script);
   let place: CmshPlace = { mode: '' };
-  for (const line of script.split(/[;\n()]/)) {
+  for (const line of script.split(SEPARATOR)) {
     const { verb, words, here, next } = readLine(line, place);
     place = next;
     const effect = effectOf(verb, words, here.object?.split(' ') ?? []);
@@ -44,7 +47,8 @@ function readLines(script: string): Lines {
     else edits.push(...(effectOfEdit(verb, words, here) ?? []));
     // Edits that are never committed are dropped.
     if (verb === 'commit') effects.push(...edits.splice(0));
-    isReadOnly &&= READ_ONLY_VERBS.test(verb);
+    // A submode such as `interfaces` may be followed by any command of its own, but none has an effect without a commit.
+    isReadOnly &&= READ_ONLY_VERBS.test(verb) && !words.includes('commit');
   }
   return { effects, isReadOnly };
 }
