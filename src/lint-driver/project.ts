@@ -2,6 +2,7 @@ import { type Dirent, readdirSync } from 'node:fs';
 import { basename, dirname, join, parse, relative, resolve } from 'node:path';
 import type { Io } from '../io/io.ts';
 import { certainCorrection } from '../language/hints/did-you-mean.ts';
+import { commentsOf } from '../lint/comments.ts';
 import type { Project } from '../lint/severity/project.ts';
 import { isIgnoredByGit } from './repository.ts';
 import type { LintTree } from './tree.ts';
@@ -50,12 +51,14 @@ export function projectIn(io: Io, tree: LintTree, readFile: (path: string) => st
   const pluginWords = once(() => matchesIn(textsOf(PLUGIN), /["'](\w+)["']|\bdef (\w+)/g));
   const defined = once(() => matchesIn(textsOf(YAML, INVENTORY, SCRIPT_OR_DOCUMENT), DEFINITION));
   const definedByLength = once(() => Map.groupBy(defined(), name => name.length));
-  const repeated = once(() => repeatedWordsIn(textsOf(YAML, TEMPLATE, SCRIPT_OR_DOCUMENT)));
+  const repeated = once(() =>
+    repeatedWordsIn(textsOf(YAML, TEMPLATE, SCRIPT_OR_DOCUMENT).map(withoutDisabledRegisters)),
+  );
   const ofHosts = once(() => matchesIn(textsOf(INVENTORY), /(?<!\w)(\w{1,99}):/g));
   const assigned = once(() =>
     matchesIn(textsOf(INVENTORY, SCRIPT_OR_DOCUMENT, /\/\.?[\w-]*ci\.ya?ml$/), /(?<![\w.])(\w{1,99}) ?=(?!=)/g),
   );
-  const registered = once(() => matchesIn(textsOf(YAML), REGISTRATION));
+  const registered = once(() => matchesIn(textsOf(YAML).map(withoutDisabledRegisters), REGISTRATION));
   const ignored = new Map<string, boolean>();
   const isIgnored = (name: string, from: string): boolean => {
     const folder = dirname(resolve(io.cwd, from));
@@ -124,6 +127,16 @@ function entriesOf(folder: string): readonly Dirent[] {
   } catch {
     return [];
   }
+}
+
+/** Removes the comments that contain a `register` or the like, because they neither set nor use a variable. */
+function withoutDisabledRegisters(text: string): string {
+  const hasRegister = (line: string): boolean => line.includes('#') && line.search(REGISTRATION) >= 0;
+  // Most files need no lexer.
+  if (!text.split('\n').some(hasRegister)) return text;
+  const disabled = commentsOf({ name: '', text }).filter(comment => hasRegister(comment.text));
+  const ends = [0, ...disabled.map(comment => comment.start + comment.text.length)];
+  return ends.map((end, index) => text.slice(end, disabled[index]?.start)).join('');
 }
 
 /** Collects the strings that the pattern's groups capture in the given texts. */

@@ -75,3 +75,24 @@ test("the manual's playbook for adding a member is reported without the option f
   const { lint } = await project({ 'site.yml': text.replace(/^.*site\.learner_options.*\n/m, '') });
   expect((await lint()).findings).toEqual(['warning unprepared-start']);
 });
+
+describe.each([
+  ['quorate', {}],
+  ['Ansible', { 'ansible.cfg': '[defaults]\n' }],
+])('in a project for %s, a result that is used', (_tool, settings) => {
+  const use = 'debug: { msg: "{{ outcome.rc }}" }';
+
+  test.each(['command: uptime\n      # register: outcome', 'command: uptime # register: outcome'])(
+    'is undefined if its `register` is commented out: %j',
+    async task => {
+      const { lint } = await project({ ...settings, ...playbook('', task, use) });
+      expect((await lint()).findings).toEqual(['warning undefined-name']);
+    },
+  );
+
+  test('may come from another file that has a # in a string before its `register`', async () => {
+    const other = play('', '{ shell: "uptime # load", register: outcome }');
+    const { lint } = await project({ ...settings, ...playbook('', use), 'other.yml': other });
+    expect((await lint('site.yml')).findings).toEqual([]);
+  });
+});
