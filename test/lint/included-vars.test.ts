@@ -25,3 +25,15 @@ test.each([
 ])('%s only gets a warning, because Ansible reads it', async (_file, task, text) => {
   expect(await severitiesFor(task, text)).toEqual(['warning']);
 });
+
+test.each([
+  ['accepts keys that are not names if `name` makes them a map', 'include_vars: { file: data.yml, name: sysctl }', []],
+  ['reports keys that are not names if they become variables', INCLUDE_VARS, ['invalid-value', 'invalid-value']],
+])('include_vars %s', async (_behaviour, task, codes) => {
+  const files = {
+    'site.yml': `- hosts: all\n  tasks:\n    - ${task}\n`,
+    'data.yml': 'vm.swappiness: 1\ngroups: [adm]\n',
+  };
+  const findings = await here({ files, paths: ['site.yml'] });
+  expect(findings.map(({ code }) => code)).toEqual(codes);
+});

@@ -4,7 +4,7 @@ import type { Span } from '../../core/source.ts';
 import type { Scope } from '../../core/template.ts';
 import { OMIT } from '../../core/value.ts';
 import { warnOfBooleanWords } from '../inventory/vars-file.ts';
-import { parseVars, type Vars } from '../syntax/parse-values.ts';
+import { parseVars, type Vars, type VarsPlace } from '../syntax/parse-values.ts';
 import { parseYaml } from '../syntax/yaml.ts';
 import { mapTemplate, type TypedTemplate } from '../templates/template.ts';
 import { anything } from '../types/types.ts';
@@ -25,6 +25,13 @@ export interface IncludeVarsTask {
   readonly folders: readonly string[];
   /** The task parameters that select which files to load. They are set only if the task names a folder. */
   readonly choosing: ReadonlyMap<string, TypedTemplate> | undefined;
+}
+
+/** How the files of a task are found and parsed. */
+interface Reading {
+  readonly folders: readonly string[];
+  readonly span: Span;
+  readonly place: VarsPlace;
 }
 
 const NO_NAMES: Scope = { get: () => undefined };
@@ -64,10 +71,11 @@ export function analyzeIncludedVars(analysis: Analysis, including: IncludeVarsTa
 function read(analysis: Analysis, including: IncludeVarsTask, file: string, scope: Scope): Vars | undefined {
   const { name, under, folders, choosing } = including;
   const { span } = name;
-  const vars = choosing
-    ? varsInFolder(analysis, file, { folders, choice: choiceOfFiles(analysis, choosing, scope), span })
-    : varsIn(analysis, file, folders, span);
   const single = under?.render(scope) ?? OMIT;
+  const reading: Reading = { folders, span, place: single === OMIT ? 'file' : 'named-file' };
+  const vars = choosing
+    ? varsInFolder(analysis, file, choiceOfFiles(analysis, choosing, scope), reading)
+    : varsIn(analysis, file, reading);
   return vars && single !== OMIT ? new Map([[String(single), mapTemplate([...vars], span)]]) : vars;
 }
 
@@ -114,11 +122,8 @@ function writtenName(name: TypedTemplate): readonly string[] {
 }
 
 /** Reads the variables from the files in a folder. If several files define a variable, the last one wins. */
-function varsInFolder(
-  analysis: Analysis,
-  folder: string,
-  { folders, choice, span }: { readonly folders: readonly string[]; readonly choice: FileChoice; readonly span: Span },
-): Vars | undefined {
+function varsInFolder(analysis: Analysis, folder: string, choice: FileChoice, reading: Reading): Vars | undefined {
+  const { folders, span } = reading;
   const paths = pathsOf(folder, foldersBeside(folders, 'vars'));
   const found = paths.find(path => (analysis.files.namesIn?.(path) ?? []).length > 0);
   if (found === undefined) {
@@ -129,17 +134,17 @@ function varsInFolder(
     return undefined;
   }
   const files = filesInFolder(analysis.files, found, choice);
-  return new Map(files.flatMap(file => [...(varsIn(analysis, file, [''], span) ?? [])]));
+  return new Map(files.flatMap(file => [...(varsIn(analysis, file, { ...reading, folders: [''] }) ?? [])]));
 }
 
-function varsIn(analysis: Analysis, file: string, folders: readonly string[], span: Span): Vars | undefined {
+function varsIn(analysis: Analysis, file: string, { folders, span, place }: Reading): Vars | undefined {
   const source = findText(analysis, file, foldersBeside(folders, 'vars'), { span, what: 'file of vars', isYaml: true });
   if (!source) return undefined;
   const { value, diagnostics } = parseYaml(source);
   analysis.report(...diagnostics);
   if (!value) return hasErrors(diagnostics) ? undefined : new Map();
   warnOfBooleanWords(value, analysis);
-  return parseVars(analysis, value, 'a file of vars', true);
+  return parseVars(analysis, value, 'a file of vars', place);
 }
 
 /** Builds a layer from the candidate files. With several candidates, the variables' types are unknown. */

@@ -140,18 +140,23 @@ export function parseTemplate(parser: Parser, node: Node): TypedTemplate {
 }
 
 /**
- * Parses a map of variables. Set `isFile` for a vars file, because Ansible validates the names under the `vars` keyword
- * but not those in a file.
+ * Where a map of variables is written, which decides how its keys are checked:
+ * - `keyword`: under `vars`. Ansible validates these names too.
+ * - `file`: in a file of variables. Ansible accepts any name there.
+ * - `named-file`: in a file that becomes the value of one variable. Its keys are not names, so any key is valid.
  */
-export function parseVars(parser: Parser, node: Node, what: string, isFile = false): Vars {
+export type VarsPlace = 'keyword' | 'file' | 'named-file';
+
+export function parseVars(parser: Parser, node: Node, what: string, place: VarsPlace = 'keyword'): Vars {
   const vars = new Map<string, TypedTemplate>();
   if (node.kind === 'list' && node.items.every(({ kind }) => kind === 'map')) {
     const message = `${what} is a list of maps, which new versions of Ansible refuse`;
     if (node.items.length > 0) parser.warning('invalid-value', node.span, message, { hint: 'write one map' });
-    return new Map(node.items.flatMap(item => [...parseVars(parser, item, what)]));
+    return new Map(node.items.flatMap(item => [...parseVars(parser, item, what, place)]));
   }
   for (const { key, keySpan, value } of parseMap(parser, node, what, 'a map of names and values')?.entries ?? []) {
-    if (checkIdentifier(parser, key, keySpan, isFile)) vars.set(key, parseTemplate(parser, value));
+    const isValid = place === 'named-file' || checkIdentifier(parser, key, keySpan, place === 'file');
+    if (isValid) vars.set(key, parseTemplate(parser, value));
   }
   return vars;
 }

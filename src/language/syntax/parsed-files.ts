@@ -51,5 +51,5 @@ function treeOf<T>(parse: (parser: Parser, node: Node, path: string) => T) {
 
 export const playbookIn = treeOf(parsePlaybook);
 export const stepsIn = treeOf((parser, node, path) => parseSteps(parser, node, `\`${path}\``));
-export const varsIn = treeOf((parser, node, path) => parseVars(parser, node, path, true));
+export const varsIn = treeOf((parser, node, path) => parseVars(parser, node, path, 'file'));
 export const roleMetaIn = treeOf(parseRoleMeta);

@@ -46,3 +46,9 @@
     - assert: { that: ["of_one == of_two == chosen == {'kernel_family': 'penguin'}", kernel_family is not defined] }
     - include_vars: { file: Linux.yml, name: "{{ absent | default(omit) }}" }
     - assert: { that: kernel_family is defined }
+
+- name: With `name`, the keys of include_vars need not be names of variables
+  hosts: alpha
+  tasks:
+    - include_vars: { file: sysctl.yml, name: sysctl }
+    - assert: { that: ["sysctl['net.ipv4.ip_forward'] == 1", "sysctl['max-size'] | int == 2", "sysctl.groups == ['adm']"] }

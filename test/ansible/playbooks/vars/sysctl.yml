@@ -1,0 +1,3 @@
+net.ipv4.ip_forward: 1
+max-size: "{{ 1 + 1 }}"
+groups: [adm]
