@@ -136,6 +136,21 @@ test('without `semantics`, each difference from Ansible gets a notice and keeps 
     expect(stderr).toContain(`here ${semanticDifferences[name].subject}`);
 });
 
+test.each([
+  [
+    'warns if the playbook tests whether it is defined',
+    'got.dest is defined',
+    [expect.stringContaining('finds no file is empty')],
+  ],
+  ['does not warn if the playbook compares it', "got.dest == ''", []],
+])('without `semantics`, `fetch` of a missing file has an empty `dest`, and %s', async (_how, condition, warnings) => {
+  const fetch = '{ fetch: { src: /absent, dest: out, fail_on_missing: false }, register: got }';
+  const here = await project({ 'quorate.yml': '{}\n', ...play(`${fetch}\n    - assert: { that: "${condition}" }`) });
+  const { exitCode, stderr } = await here.quorate('run', 'site.yml');
+  expect(exitCode).toBe(0);
+  expect(stderr.match(/(?<=^warning: ).*/gm) ?? []).toEqual(warnings);
+});
+
 describe('a reference to something missing in a conditional task', () => {
   test.each([
     ['include_role: { name: absent }', 'there is no role absent'],

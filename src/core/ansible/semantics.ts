@@ -103,6 +103,11 @@ export const semanticDifferences = {
     quorate: 'gets `directory_mode`',
     ansible: "keeps its source's mode, except that the outermost one gets `mode`",
   },
+  'missing-fetch': {
+    subject: '`dest` in the result of a `fetch` that finds no file',
+    quorate: 'is empty',
+    ansible: 'is undefined',
+  },
   attempts: {
     subject: '`attempts` of a task whose retries have run out',
     quorate: 'counts all attempts',

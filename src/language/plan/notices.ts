@@ -65,6 +65,7 @@ function usesInPlay(play: Play, sources: readonly Source[]): DifferenceUses {
     ...steps.flatMap(({ step }) => (recurses(step) ? [['modes', step.span] as const] : [])),
     ...(/\{[{%]/.test(JSON.stringify(play.extraVars ?? {})) ? [['extra-vars', play.span] as const] : []),
     ...steps.flatMap(({ step }) => (copiesFolderOnHost(step) ? [['copied-folders', step.span] as const] : [])),
+    ...steps.flatMap(({ step }) => (testsMissingFetch(step, sources) ? [['missing-fetch', step.span] as const] : [])),
     ...rolesWithOtherKeywords(steps.map(({ step }) => step)).map(({ span }) => ['roles', span] as const),
     ...failureUses(play),
     ...flushes.map(({ step }) => ['handlers', step.span] as const),
@@ -92,6 +93,17 @@ function copiesFolderOnHost(step: Step): boolean {
   if (step.kind !== 'task' || step.module.name !== 'copy') return false;
   const given = new Set(step.args.entries?.map(([name]) => name));
   return given.has('remote_src') && given.has('directory_mode');
+}
+
+/** Matches `.dest is defined`, `.dest | default(…)`, `selectattr('dest', 'defined')` and `'dest' in`. */
+const TESTS_FOR_DEST =
+  /\bdest(?:["']\])? ?(?:is (?:not )?(?:un)?defined\b|\| ?d(?:efault)?\b)|["']dest["'](?:, ?["'](?:un)?defined| (?:not )?in\b)/;
+
+/** True for a `fetch` that may find no file, in a playbook that tests whether a result has `dest`. */
+function testsMissingFetch(step: Step, sources: readonly Source[]): boolean {
+  if (step.kind !== 'task' || step.module.name !== 'fetch' || step.register === undefined) return false;
+  const given = new Set(step.args.entries?.map(([name]) => name));
+  return given.has('fail_on_missing') && sources.some(({ text }) => TESTS_FOR_DEST.test(text));
 }
 
 /** Returns the uses of roles that differ from an earlier use only in keywords that Ansible does not compare. */

@@ -119,9 +119,9 @@ export async function observeDirectory(
     if (one.isDirectory || one.target !== undefined) return [];
     const ownMode = wanted.mode === 'preserve' ? one.mode : wanted.mode;
     const part = { ...wanted, name: undefined, dest: `${top}/${one.path}` };
-    const content: Pick<FileToWrite, 'bytes' | 'hostFile' | 'newMode'> = one.bytes
+    const content: Pick<FileToWrite, 'bytes' | 'hostFile' | 'sourceMode'> = one.bytes
       ? { bytes: one.bytes }
-      : { hostFile: one.hostFile ?? '', newMode: one.mode ?? '644' };
+      : { hostFile: one.hostFile ?? '', sourceMode: one.mode ?? '644' };
     return [{ ...part, ...content, isPrivate: one.isPrivate, mode: ownMode }];
   });
   const observation = await observeCopy(probe, files);

@@ -75,7 +75,8 @@ export const copy = converge<typeof params, typeof writeResult, CopyState>({
   summary: 'Writes a file with given content, or copies a file from this machine or on the host.',
   description: [
     'The content is compared by its SHA-256, and a file is replaced atomically. Files from this machine can have up to 64 MiB in all. A directory',
-    'is copied with everything in it; with a slash at the end of `src`, only its contents are. What is new in a copy on the host keeps its mode. For a large one, use `rsync_dir`.',
+    'is copied with everything in it; with a slash at the end of `src`, only its contents are. If the directory is on the host,',
+    'whatever the task creates or overwrites gets the mode of its source. For a large directory, use `rsync_dir`.',
     '',
     'The guards treat writing into `/var/lib/etcd`, or into the data directory of a member elsewhere, as wiping that member.',
   ].join('\n'),

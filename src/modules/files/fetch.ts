@@ -1,8 +1,9 @@
 import { posix } from 'node:path';
+import { hasAnsibleSemantics } from '../../core/ansible/task-semantics.ts';
 import { Failure } from '../../core/failure.ts';
 import { noRisks } from '../../core/guard.ts';
 import type { Probe } from '../../core/host.ts';
-import { converge } from '../../core/module.ts';
+import { converge, type Same } from '../../core/module.ts';
 import { type Static, Type } from '../../core/schema.ts';
 import { absolutePath } from '../../host/host-path.ts';
 import { readCommand } from '../../host/read-command.ts';
@@ -46,10 +47,16 @@ const params = Type.Object(
 type Params = Static<typeof params>;
 
 const returns = Type.Object({
-  dest: Type.String({ description: 'The path on this machine; empty if the host has no such file.' }),
+  dest: Type.Optional(
+    Type.String({
+      description:
+        'The path on this machine. If the host has no such file, it is empty, or undefined with `semantics: ansible`.',
+    }),
+  ),
   file: Type.String({ description: 'The path on the host.' }),
-  checksum: Type.String({ description: 'The SHA-1, in hex.' }),
-  remote_checksum: Type.String({ description: 'The same.' }),
+  checksum: Type.Optional(Type.String({ description: 'The SHA-1, in hex. Empty or undefined like `dest`.' })),
+  remote_checksum: Type.Optional(Type.String({ description: 'The same.' })),
+  msg: Type.Optional(Type.String({ description: 'Why nothing was fetched.' })),
 });
 
 interface State {
@@ -79,8 +86,13 @@ export const fetch = converge<typeof params, typeof returns, State>({
   guarded: false,
   async observe(probe, given) {
     const found = await fileStatus(probe, given.src, true);
-    if (found === undefined) return { kind: 'same', state: { dest: '', mode: 0 }, result: missing(probe, given) };
+    if (found === undefined) {
+      if (given.fail_on_missing) throw new Failure('task-failed', `${probe.name} has no file ${given.src}`);
+      return nothingFetched(probe, given, 'the remote file does not exist');
+    }
     if ('why' in found) return { kind: 'unknown', why: found.why };
+    if (found.type === 'directory' && !given.fail_on_missing)
+      return nothingFetched(probe, given, 'remote file is a directory, fetch cannot work on directories');
     if (found.type !== 'file') {
       const hint = 'pack a directory first: community.general.archive';
       throw new Failure('task-failed', `${given.src} on ${probe.name} is not a file`, { hint });
@@ -112,9 +124,11 @@ function copyOf({ src, dest, flat }: Params, host: string): string {
   return dest.endsWith('/') ? `${dest}${posix.basename(src)}` : dest;
 }
 
-function missing({ name }: Probe, { src, fail_on_missing }: Params): Static<typeof returns> {
-  if (fail_on_missing) throw new Failure('task-failed', `${name} has no file ${src}`);
-  return { dest: '', file: src, checksum: '', remote_checksum: '' };
+/** The outcome with `fail_on_missing: false` if there is no file to fetch. The message is Ansible's. */
+function nothingFetched(probe: Probe, { src }: Params, reason: string): Same<State, Static<typeof returns>> {
+  const emptyFields = hasAnsibleSemantics(probe) ? {} : { dest: '', checksum: '', remote_checksum: '' };
+  const result = { ...emptyFields, file: src, msg: `${reason}, not transferring, ignored` };
+  return { kind: 'same', state: { dest: '', mode: 0 }, result };
 }
 
 async function checksumOf(probe: Probe, path: string): Promise<string | undefined> {

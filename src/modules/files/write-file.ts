@@ -85,8 +85,8 @@ export interface FileToWrite extends WantedPermissions {
   readonly isTyped: boolean;
   /** True if not every user may read the source. */
   readonly isPrivate: boolean;
-  /** The mode for a new file if the task does not specify one. */
-  readonly newMode?: string;
+  /** The mode that comes with the content if the task does not specify one, whether the file is new or replaced. */
+  readonly sourceMode?: string;
   readonly directory_mode?: string;
   readonly force: boolean;
   readonly follow: boolean;
@@ -134,10 +134,12 @@ export async function observeFile(
   const replaced = isFile ? status : undefined;
   const lines =
     same || !bytes || !replaced || replaced.size > MAX_TEXT_BYTES ? '' : await lineChange(probe, path, bytes);
+  const takesSourceMode = replaced !== undefined && !same && given.mode === undefined;
+  const wantedMode = takesSourceMode ? given.sourceMode : given.mode;
   const mode =
-    given.mode === undefined
+    wantedMode === undefined
       ? (replaced?.mode ?? (await defaultMode(probe, given)))
-      : modeArgument(given.mode, replaced, 'file');
+      : modeArgument(wantedMode, replaced, 'file');
   const found: FileState = {
     host: probe.name,
     path,
@@ -148,7 +150,7 @@ export async function observeFile(
     mode,
     newDirectories: missing?.map(directory => ({ path: directory, mode: directoryModeOf(given) })),
   };
-  const [content, ...others] = isKept ? [] : changesFrom(found, given);
+  const [content, ...others] = isKept ? [] : changesFrom(found, { ...given, mode: wantedMode });
   const changes =
     probe.diff && !same && content
       ? [await withContent(probe, given, content, found), ...others]
@@ -272,8 +274,11 @@ async function checkContent(host: Host, validate: string, { bytes, hostFile = ''
 const PRIVATE_MODE = '0600';
 
 /** The mode of a new file if `mode` is not given. */
-async function defaultMode(probe: Probe, { bytes, hostFile = '', isPrivate, newMode }: FileToWrite): Promise<string> {
-  if (newMode !== undefined) return newMode.padStart(4, '0');
+async function defaultMode(
+  probe: Probe,
+  { bytes, hostFile = '', isPrivate, sourceMode }: FileToWrite,
+): Promise<string> {
+  if (sourceMode !== undefined) return sourceMode.padStart(4, '0');
   if (hasAnsibleSemantics(probe)) return '0644';
   if (bytes) {
     return isPrivate || (bytes.length <= MAX_TEXT_BYTES && holdsSecret(probe, bytes)) ? PRIVATE_MODE : '0644';
@@ -329,7 +334,7 @@ async function withContent(
 }
 
 function changesFrom({ path, status, same, wanted, lines, mode }: FileState, given: FileToWrite): readonly Change[] {
-  const isPrivate = status === undefined && (given.mode ?? given.newMode) === undefined && mode === PRIVATE_MODE;
+  const isPrivate = status === undefined && (given.mode ?? given.sourceMode) === undefined && mode === PRIVATE_MODE;
   const summary = lines === '' ? '' : ` (${lines})`;
   const more = isPrivate ? ' (readable only to its owner, because it is secret)' : summary;
   const after = `SHA-256 ${wanted.slice(0, 12)}…${more}`;

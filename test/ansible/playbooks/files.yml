@@ -35,3 +35,26 @@
         that:
           - replaced.backup_file is search('/header[.][0-9]+[.][0-9-]{10}@[0-9:]{8}~$')
           - unfollowed.stdout_lines == ['644', '755'] and followed.stdout_lines == ['600', '700', '777']
+
+- name: A folder that is copied over an older one
+  hosts: alpha
+  vars: { out: "{{ playbook_dir }}/out" }
+  tasks:
+    - shell: |
+        cd out; mkdir saved live
+        echo saved > saved/key; echo old > live/key; echo same | tee saved/equal > live/equal
+        chmod 600 saved/*; chmod 644 live/*
+    - copy: { src: "{{ out }}/saved/", dest: "{{ out }}/live", remote_src: true }
+    - { shell: cd out/live; stat -c %a key equal, register: restored }
+    - assert: { that: "restored.stdout_lines == ['600', '644']" }
+
+- name: A file that `fetch` does not find
+  hosts: alpha
+  tasks:
+    - fetch: { src: "{{ playbook_dir }}/absent", dest: "{{ playbook_dir }}/out", fail_on_missing: false }
+      register: fetched
+    - assert:
+        that:
+          - fetched.dest is not defined and fetched.checksum is not defined
+          - fetched.file == playbook_dir ~ '/absent' and fetched is not changed
+          - "'not transferring' in fetched.msg"

@@ -370,4 +370,37 @@ export const cases: readonly ModuleCase[] = [
       result: { dest: '/srv', state: 'directory' },
     },
   },
+  {
+    name: 'a file that the copy of a remote directory overwrites gets the mode of its source, and an equal one keeps its own',
+    params: { dest: '/srv', src: '/d/', remote_src: true },
+    hosts: on({
+      [look('/d/')]: folder,
+      'find /d/ -mindepth 1 -printf %y %m\\0%P\\0%l\\0': 'f 600\0key\0\0f 600\0equal\0\0',
+      [look('/srv')]: folder,
+      [ask('/srv/key')]: { stdout: there('644'), later: [{ stdout: there('600') }] },
+      [sum('/d/key')]: `${hello}  key\n`,
+      [sum('/srv/key')]: { stdout: `${other}  key\n`, later: [{ stdout: `${hello}  key\n` }] },
+      [sha1('/srv/key')]: 'f572  key\n',
+      [ask('/srv/equal')]: there('644'),
+      [sum('/d/equal')]: `${hello}  equal\n`,
+      [sum('/srv/equal')]: `${hello}  equal\n`,
+      [sha1('/srv/equal')]: 'f572  equal\n',
+      'install -m 0600 -T -- /d/key /srv/key.new': '',
+      'mv -T -- /srv/key.new /srv/key': '',
+      'chown root:adm -- /srv/key': '',
+      'chmod 0600 -- /srv/key': '',
+    }),
+    expect: {
+      changes: [
+        { what: '/srv/key: content', before: '5 bytes', after: 'SHA-256 5891b5b522d5…' },
+        { what: '/srv/key: mode', before: '644', after: '600' },
+      ],
+      runs: [
+        'node001: install -m 0600 -T -- /d/key /srv/key.new',
+        'node001: mv -T -- /srv/key.new /srv/key',
+        'node001: chown root:adm -- /srv/key',
+        'node001: chmod 0600 -- /srv/key',
+      ],
+    },
+  },
 ];

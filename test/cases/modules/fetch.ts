@@ -50,4 +50,10 @@ export const cases: readonly ModuleCase[] = [
     hosts: { node001: { answers: { [ask]: gone } } },
     expect: { changes: 'same', result: { dest: '', file: '/etc/a' } },
   },
+  {
+    name: 'accepts a directory with `fail_on_missing: false`, and fetches nothing',
+    params: { src: '/etc/a', dest: '/play', fail_on_missing: false },
+    hosts: { node001: { answers: { [ask]: status('755').replace('81a4', '41ed') } } },
+    expect: { changes: 'same', result: { dest: '', file: '/etc/a' } },
+  },
 ];
