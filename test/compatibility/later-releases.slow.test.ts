@@ -25,6 +25,7 @@ const RELEASES = [
   { commit: 'acffd98d', killedIn: 'Start node002' },
   { commit: '93da7241', killedIn: 'Start node002' },
   { commit: '186ec79a', killedIn: 'Start node002' },
+  { commit: '7b3a61ae', killedIn: 'Start node002' },
 ];
 
 const nodes = ['node001', 'node002', 'node003'];

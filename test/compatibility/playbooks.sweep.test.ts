@@ -70,6 +70,8 @@ const COPIES: readonly (readonly [commit: string, PlatformName])[] = [
   ['93da7241', 'systemd'],
   ['186ec79a', 'bcm'],
   ['186ec79a', 'systemd'],
+  ['7b3a61ae', 'bcm'],
+  ['7b3a61ae', 'systemd'],
 ];
 
 describe.each(COPIES.map((copy, turn) => [...copy, turn] as const))(

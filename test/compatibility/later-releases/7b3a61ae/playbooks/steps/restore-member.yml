@@ -1,0 +1,53 @@
+# Puts the data of the stopped voter `node` back from its copy, and starts it. With `on_stale: leave`, a stale copy is
+# not used, and `put_back.stale` says why.
+# Section 7.2 of the vendor's article, which does not check whether the copy is stale.
+- name: Restore {{ node }}
+  block:
+    - name: Check that etcd is stopped on {{ node }}
+      wait_for_etcd: { state: inactive, timeout: 0 }
+      delegate_to: "{{ node }}"
+    - name: Restore the data of {{ node }}
+      rsync_dir:
+        src: "{{ copies_dir }}/{{ node }}/etcd"
+        dest: "{{ site.data_dirs[node] }}"
+        wal_dir: "{{ site.wal_dirs[node] }}"
+        marker: check
+        on_stale: "{{ on_stale }}"
+      delegate_to: "{{ node }}"
+      register: put_back
+    - name: Report that the copy is stale
+      debug: { msg: "the copy of {{ node }} must not be put back: {{ put_back.stale }}" }
+      when: put_back.stale != ''
+
+# Only after the node has stopped is it known whether its copy is stale. A dry run assumes that it is not.
+- name: Start {{ node }}
+  when: check_mode or put_back.stale == ''
+  block:
+    - name: Take a snapshot before the start
+      etcd_snapshot: { directory: "{{ backup_dir }}", keep: "{{ keep }}" }
+    - include_tasks: platforms/{{ site.steps }}/start-members.yml
+      vars: { nodes: ["{{ node }}"] }
+    - name: Wait until etcd runs steadily on {{ node }}
+      wait_for_etcd:
+        stable_for: "{{ stable_for }}"
+        timeout: "{{ start_timeout }}"
+        data_dir: "{{ site.data_dirs[node] }}"
+      delegate_to: "{{ node }}"
+    # Until the voters are back, any task that reads the cluster would fail.
+    - name: Wait until all voters are healthy
+      etcd_health: { known_alarms: "{{ plan.alarms }}", stable_for: 0, timeout: "{{ start_timeout }}" }
+      when: not check_mode
+    - name: Wait until the restarted API servers are ready
+      api_server_status:
+        hosts: "{{ api_before.units | default([]) }}"
+        restarted: true
+        timeout: "{{ start_timeout }}"
+      when: api_before.units | default([]) != [] and plan.alarms == [] and not check_mode
+      register: api_after
+    - name: Report the API servers that cannot be checked
+      debug:
+        msg: >-
+          no answer from {{ api_after.unreachable | join(', ') }}, so the API server there was not checked. Check it
+          when the host is back
+        next: status
+      when: api_after is not skipped and api_after.unreachable != []
