@@ -14,7 +14,7 @@ import { etcdctl } from './commands/etcdctl.ts';
 import { filePrograms } from './commands/files.ts';
 import { curl, getent, ssh } from './commands/network.ts';
 import { openssl } from './commands/openssl.ts';
-import { type Exit, failed, type Program, type Shell, succeedsIf, unknown } from './commands/program.ts';
+import { type Exit, failed, type Program, type Shell, succeedsIf, UnknownOption, unknown } from './commands/program.ts';
 import { scheduledSnapshot } from './commands/schedule.ts';
 import { sh } from './commands/scripts.ts';
 import { etcdutl } from './commands/snapshots.ts';
@@ -109,6 +109,7 @@ export async function execute(
       return typeof result === 'string' ? { code: 0, stdout: result, stderr: '' } : result;
     } catch (error) {
       if (error instanceof NoSuchFile) return failed(1, `${name}: ${error.message}`);
+      if (error instanceof UnknownOption && error.program === undefined) throw new UnknownOption(error.option, name);
       throw error;
     }
   };
@@ -117,10 +118,10 @@ export async function execute(
   return await run(argv).catch((cause: unknown) => {
     if (cause instanceof Failure) throw cause;
     const advice = 'teach it in src/memory-cluster/commands';
-    throw new Error(
-      `the in-memory cluster cannot run this on ${machine.name} (${cause}); ${advice}: ${argv.join(' ')}`,
-      { cause },
-    );
+    const why = cause instanceof Error ? cause.message : cause;
+    throw new Error(`the in-memory cluster cannot run this on ${machine.name} (${why}); ${advice}: ${argv.join(' ')}`, {
+      cause,
+    });
   });
 }
 

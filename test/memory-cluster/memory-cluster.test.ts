@@ -18,6 +18,14 @@ test.each([
   );
 });
 
+test.each([
+  ['ls --sort=size /tmp', 'ls lacks the option --sort'],
+  ['ls -AZ /tmp', 'ls lacks the option -Z'],
+  ['rsync --delete=all /tmp/ /etc/', 'rsync lacks the option --delete with a value'],
+])('the error for `%s` names the program and the option that the in-memory cluster lacks', async (command, lack) => {
+  await expect(runOn(await clusterOf('one'), playbookOf(`{ command: ${command} }`))).rejects.toThrow(lack);
+});
+
 test('a killed run changes nothing more, and its resume does the rest', async () => {
   const cluster = await clusterOf('one');
   const { disk } = cluster.machine('node004');

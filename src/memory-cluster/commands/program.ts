@@ -12,6 +12,18 @@ export function unknown(what: string): never {
   throw new Error(`unknown ${what}`);
 }
 
+/** Thrown for an option that the imitation of a program lacks. */
+export class UnknownOption extends Error {
+  readonly option: string;
+  readonly program: string | undefined;
+
+  constructor(option: string, program?: string) {
+    super(`the imitation of ${program ?? 'a program'} lacks the option ${option}`);
+    this.option = option;
+    this.program = program;
+  }
+}
+
 export interface Options {
   /** Option values by long name or letter. An option without a value maps to ''. */
   readonly flags: ReadonlyMap<string, string>;
@@ -24,7 +36,7 @@ const MAX_PARSED = 1_000;
 
 /**
  * Parses command-line options according to a list such as `p m= format=`, in which `=` marks an option with a value.
- * Throws on any other option.
+ * Throws `UnknownOption` for any other option.
  */
 export function optionsOf(words: readonly string[], known: string): Options {
   if (parsed.size >= MAX_PARSED) parsed.clear();
@@ -38,7 +50,15 @@ function parseOptions(words: readonly string[], known: string): Options {
   const options: ParseArgsOptionsConfig = {};
   for (const option of known.split(' ').filter(Boolean))
     options[option.replace('=', '')] = { type: option.endsWith('=') ? 'string' : 'boolean' };
-  const { values, positionals } = parseArgs({ args: [...words], options, allowPositionals: true });
+  const { values, positionals, tokens } = parseArgs({ args: [...words], options, strict: false, tokens: true });
+  for (const token of tokens) {
+    if (token.kind !== 'option') continue;
+    const type = options[token.name]?.type;
+    if (type === undefined) throw new UnknownOption(token.rawName);
+    const hasValue = token.value !== undefined;
+    if (hasValue !== (type === 'string'))
+      throw new UnknownOption(`${token.rawName} ${hasValue ? 'with' : 'without'} a value`);
+  }
   const flags = new Map(Object.entries(values).map(([name, value]) => [name, value === true ? '' : String(value)]));
   return { flags, operands: positionals };
 }

@@ -8,7 +8,7 @@ import { shellCommand } from '../../core/manual-steps.ts';
 import type { Connection, Job } from '../../core/transport.ts';
 import { GATHER_FACTS } from '../../host/scripts/gather-facts.ts';
 import type { MemoryCluster } from '../../memory-cluster/cluster.ts';
-import { type Exit, succeedsIf } from '../../memory-cluster/commands/program.ts';
+import { type Exit, succeedsIf, UnknownOption } from '../../memory-cluster/commands/program.ts';
 import { connect } from '../../memory-cluster/connection.ts';
 import type { Machine } from '../../memory-cluster/machine.ts';
 import { factsOf } from '../../memory-cluster/typed/facts.ts';
@@ -78,7 +78,8 @@ export class TestHosts {
     const terminal = this.#terminalOn(machine, job);
     if (![TYPED, ANSWERED, IS_ANSWERED].includes(mark) && !job.argv.includes(GATHER_FACTS)) {
       const out = await inModel(connection, job);
-      return out ?? { ...(await runTyped(terminal, job.argv).catch(error => this.#lacks(error, job))), durationMs: 0 };
+      if ('code' in out) return out;
+      return { ...(await runTyped(terminal, job.argv).catch(error => this.#lacks(error, job, out))), durationMs: 0 };
     }
     const startMs = this.#cluster.clock.now();
     // Run a no-op first, so that an unreachable or hung host does not answer.
@@ -115,19 +116,21 @@ export class TestHosts {
       return await runTyped(terminal, argv);
     } catch (error) {
       if (!(error instanceof UnknownCommand)) throw error;
-      if (job.environment?.[MADE_UP] !== undefined)
-        return (await inModel(connection, { ...job, argv })) ?? this.#lacks(error, job);
+      if (job.environment?.[MADE_UP] !== undefined) {
+        const out = await inModel(connection, { ...job, argv });
+        return 'code' in out ? out : this.#lacks(error, job, out);
+      }
       const [command = ''] = formsOf(error.argv);
       return this.#answers.fail(`\`${command}\` on ${error.host}`, { command, stdout: '' });
     }
   }
 
   /** Fails the trial for a command of quorate's own that the model lacks, and asks for an answer for its module. */
-  #lacks(error: unknown, { environment }: Job): never {
+  #lacks(error: unknown, { environment }: Job, { lacks }: NotSimulated): never {
     if (!(error instanceof UnknownCommand)) throw error;
     const suggestion = environment?.[MADE_UP];
     if (suggestion === undefined) {
-      const message = `the in-memory cluster lacks something that quorate needs on ${error.host}`;
+      const message = `the in-memory cluster lacks ${lacks}, which quorate needs on ${error.host}`;
       throw new TestFailure({ message, hint: 'run this test with --lab' });
     }
     const example: WrittenStub = JSON.parse(suggestion);
@@ -147,13 +150,20 @@ export class TestHosts {
   }
 }
 
-/** Runs a command as quorate sends it. Returns undefined if the model does not know it. */
-async function inModel(connection: Connection, job: Job): Promise<Out | undefined> {
+interface NotSimulated {
+  /** What the model would need for the command, such as "the option --exclude of rsync". */
+  readonly lacks: string;
+}
+
+/** Runs a command as quorate sends it. */
+async function inModel(connection: Connection, job: Job): Promise<Out | NotSimulated> {
   try {
     return await connection.execute(job);
   } catch (error) {
     if (error instanceof Failure) throw error;
-    return undefined;
+    const cause = error instanceof Error ? error.cause : undefined;
+    if (cause instanceof UnknownOption) return { lacks: `the option ${cause.option} of ${cause.program}` };
+    return { lacks: `this use of ${job.argv[0]}` };
   }
 }
 
