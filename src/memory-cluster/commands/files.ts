@@ -197,23 +197,32 @@ const find: Program = (words, shell) => {
 };
 
 const RSYNC_OPTIONS =
-  'archive hard-links acls xattrs delete sparse checksum dry-run itemize-changes info= no-inc-recursive';
+  'archive hard-links acls xattrs delete sparse checksum dry-run itemize-changes info= no-inc-recursive exclude=';
 
 const isCopyOf = (source: Entry, copy: Entry | undefined): boolean =>
   isDeepStrictEqual(source, { ...copy, createdAtMs: source.createdAtMs });
 
+/** Returns the entries of a directory that rsync looks at. `--exclude` can name one subdirectory, as `/member/wal/`. */
+function entriesToSync(disk: Disk, directory: string, excluded: string | undefined): ReadonlyMap<string, Entry> {
+  const entries = disk.below(directory);
+  if (excluded === undefined) return entries;
+  if (!/^\/[^*?[]+\/$/.test(excluded)) unknown(`pattern ${excluded}`);
+  return new Map([...entries].filter(([name]) => !`/${name}/`.startsWith(excluded)));
+}
+
 const rsync: Program = (words, { machine: { disk } }) => {
   const { flags, operands } = optionsOf(words, RSYNC_OPTIONS);
   const [from = '', to = ''] = operands;
-  const source = disk.below(from);
-  const target = disk.find(to) ? disk.below(to) : new Map<string, Entry>();
+  const source = entriesToSync(disk, from, flags.get('exclude'));
+  const target = disk.find(to) ? entriesToSync(disk, to, flags.get('exclude')) : new Map<string, Entry>();
   const surplus = flags.has('delete') ? [...target.keys()].filter(name => !source.has(name)) : [];
   if (flags.has('dry-run')) {
     const differing = [...source].filter(([name, entry]) => !isCopyOf(entry, target.get(name)));
     return lines([...surplus.map(name => `*deleting   ${name}`), ...differing.map(([name]) => `>fcst...... ${name}`)]);
   }
   for (const name of surplus) disk.remove(`${to}/${name}`);
-  disk.copy(from, to);
+  disk.set(to, disk.get(from));
+  for (const [name, entry] of source) disk.set(`${to}/${name}`, entry);
   return '';
 };
 
