@@ -76,6 +76,7 @@ async function carryOut(
       return undefined;
     }
     case 'observe':
+      if (wanted.byHand) same(module.byHand?.(params, placeIn(scene, host)), wanted.byHand, 'commands by hand');
       return asResult(await module.observe(host, params));
     case 'act': {
       if (wanted.repeat) assert.equal(module.repeat(params), wanted.repeat);
