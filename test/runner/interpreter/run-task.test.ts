@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { AnswerLost, Failure, Unreachable } from '../../../src/core/failure.ts';
+import { Failure, Unreachable } from '../../../src/core/failure.ts';
 import type { Json } from '../../../src/core/value.ts';
 import { OMIT } from '../../../src/core/value.ts';
 import {
@@ -20,18 +20,7 @@ import {
   setFactModule,
   task,
 } from '../../support/world.ts';
-
-/** An observe module that gives each of `results` in turn; a Failure is thrown. */
-function inTurn(...results: (Failure | Readonly<Record<string, Json>>)[]) {
-  const left = [...results];
-  return observeModule(async () => {
-    const next = left.shift();
-    if (next === undefined) throw new Error('asked too often');
-    if (next instanceof Failure) throw next;
-    return next;
-  });
-}
-const trouble = (result: Readonly<Record<string, Json>> = {}) => new Failure('command-failed', 'rc 1', { result });
+import { inTurn, trouble } from './scripted-results.ts';
 
 describe('registered results', () => {
   test("have `changed`, `failed`, `message` and the module's fields, plus `skipped` for a skipped task", async () => {
@@ -145,127 +134,6 @@ describe('loops', () => {
   test('pause waits between items, not after the last', async () => {
     const { clock } = await runSteps([task(debugModule, { loop: loopOver([1, 2, 3], { pause: lit(2) }) })]);
     expect(clock.slept).toEqual([2000, 2000]);
-  });
-});
-
-describe('retries', () => {
-  test('retries: 2 means three tries, 5 s apart', async () => {
-    const { outcome, clock, events } = await runSteps([
-      task(inTurn(trouble(), trouble(), { rc: 0 }), { retries: lit(2) }),
-    ]);
-    expect([outcome, clock.slept]).toEqual(['done', [5000, 5000]]);
-    expect(
-      eventsOf(events, 'retry').map(({ attempt, attempts, waitMs, because }) => [attempt, attempts, waitMs, because]),
-    ).toEqual([
-      [1, 3, 5000, 'rc 1'],
-      [2, 3, 5000, 'rc 1'],
-    ]);
-  });
-
-  test('`delay` and `backoff` space the attempts, and the task fails with the last error', async () => {
-    const { outcome, clock, events } = await runSteps([
-      task(inTurn(trouble(), trouble(), new Failure('timed-out', 'too slow')), {
-        retries: lit(2),
-        delay: lit(3),
-        backoff: lit(2),
-      }),
-    ]);
-    expect([outcome, clock.slept]).toEqual(['failed', [3000, 6000]]);
-    expect(eventsOf(events, 'ended')[0]?.error?.code).toBe('timed-out');
-  });
-
-  test('`until` sees the registered result, and gives up after three retries by default', async () => {
-    const until = [expr(scope => (scope.get('r') as { n: number }).n === 2)];
-    expect(await runSteps([task(inTurn({ n: 1 }, { n: 2 }), { register: 'r', until })])).toMatchObject({
-      outcome: 'done',
-    });
-    const never = await runSteps([
-      task(inTurn({ n: 0 }, { n: 0 }, { n: 0 }, { n: 0 }), { register: 'r', until, delay: lit(1) }),
-    ]);
-    expect(never.outcome).toBe('failed');
-    expect(eventsOf(never.events, 'ended')[0]).toMatchObject({
-      error: { code: 'condition-not-met' },
-      result: { n: 0, failed: true },
-    });
-  });
-
-  test('a failed attempt that satisfies `until` is not retried', async () => {
-    const until = [expr(scope => (scope.get('r') as { rc: number }).rc === 2)];
-    const run = await runSteps([task(inTurn(trouble({ rc: 1 }), trouble({ rc: 2 })), { register: 'r', until })]);
-    expect([run.outcome, run.clock.slept]).toEqual(['failed', [5000]]);
-  });
-
-  test('a non-repeatable action is not retried once it has started, neither after a failure nor for `until`', async () => {
-    for (const more of [{}, { until: [lit(false)] }]) {
-      let applied = 0;
-      const once = actModule(
-        async () => {
-          applied += 1;
-          if (!('until' in more)) throw trouble();
-          return {};
-        },
-        { repeat: () => 'never' },
-      );
-      const { outcome } = await runSteps([task(once, { retries: lit(5), ...more })]);
-      expect([outcome, applied]).toEqual(['failed', 1]);
-    }
-  });
-
-  test('a non-repeatable action is retried if it failed before it started', async () => {
-    let asked = 0;
-    let applied = 0;
-    const once = actModule(
-      async () => {
-        applied += 1;
-        return {};
-      },
-      {
-        repeat: () => 'never',
-        done: async () => {
-          asked += 1;
-          if (asked === 1) throw trouble();
-          return undefined;
-        },
-      },
-    );
-    expect((await runSteps([task(once, { retries: lit(5) })])).outcome).toBe('done');
-    expect(applied).toBe(1);
-  });
-
-  test('after a lost response, a converge module reads the state again before it repeats its change', async () => {
-    const state = { value: 'old' };
-    let applied = 0;
-    const module = convergeModule(state, 'new', {
-      apply: async () => {
-        applied += 1;
-        if (applied === 2) state.value = 'new';
-        throw new AnswerLost('node001', 'cmsh', 'the channel closed');
-      },
-    });
-    const { outcome, ends } = await runSteps([task(module, { name: 't', retries: lit(3) })]);
-    expect([outcome, applied, ends]).toEqual(['done', 2, ['t@node001 changed']]);
-  });
-
-  test('a task on an unreachable host is not retried', async () => {
-    const { outcome, clock } = await runSteps([task(inTurn(new Unreachable('node001', 'x')), { retries: lit(3) })]);
-    expect([outcome, clock.slept]).toEqual(['unreachable', []]);
-  });
-
-  test('`timeout` ends an attempt, which counts as a failure and can be retried', async () => {
-    let tries = 0;
-    const slow = observeModule(async probe => {
-      tries += 1;
-      await new Promise((_, reject) => {
-        probe.signal.addEventListener('abort', () => reject(probe.signal.reason));
-      }).catch(() => probe.clock.sleep(1, probe.signal));
-      return {};
-    });
-    const { events } = await runSteps([task(slow, { timeout: lit(7), retries: lit(1) })]);
-    expect(tries).toBe(2);
-    expect(eventsOf(events, 'ended')[0]?.error).toMatchObject({
-      code: 'timed-out',
-      message: "it did not finish within the task's timeout of 7 s",
-    });
   });
 });
 
