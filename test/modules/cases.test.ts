@@ -12,7 +12,10 @@ test('every file in test/cases/modules belongs to a module', () => {
   expect(files.map(file => file.slice(0, -3)).filter(name => !modules.some(m => m.name === name))).toEqual([]);
 });
 
-for (const module of modules) {
+// `npm run mutations` loads this file once for each mutant, and names the module whose cases it needs.
+const chosen = modules.filter(({ name }) => name === (process.env.MUTATED_MODULE || name));
+
+for (const module of chosen) {
   const found = files.includes(`${module.name}.ts`);
   const cases: readonly ModuleCase[] = found ? (await import(new URL(`${module.name}.ts`, directory).href)).cases : [];
   describe(module.name, () => {

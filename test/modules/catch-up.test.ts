@@ -43,6 +43,10 @@ test.each([
   ['works through its first backlog, more slowly than clients write', second => 900_000 + 50 * second],
   ['recovers slowly from a burst of writes', second => (second < 100 ? 50 + 80 * second : 8000 - second)],
   ['starts empty, and then recovers from a burst', second => (second === 0 ? 1_000_000 : 2000 + burst(second, 24_000))],
+  [
+    'starts empty, gains one entry a minute, and then recovers from a burst',
+    second => (second === 0 ? 1_000_000 : 2000 - Math.floor(second / 60) + burst(second - 600, 24_000)),
+  ],
   ['meets a second, smaller burst', second => burst(second, 24_000) + burst(second - 2000, 6000)],
 ])('CatchUp does not count a learner that %s as stalled', (_, lagAt) => {
   expect(stalls(lagAt)).toBe(false);

@@ -12,6 +12,7 @@ export interface FakeMember {
   readonly on?: string;
   /** The peer URL in the member list, if it differs from `peerUrlOf` the node. */
   readonly peerUrl?: string;
+  readonly otherPeerUrls?: readonly string[];
   readonly learner?: boolean;
   readonly down?: boolean;
   readonly version?: string;
@@ -48,6 +49,17 @@ export const peerUrlOf = (name: string): string => `https://10.141.0.${Number(na
 export const clientUrlOf = (name: string): string => `https://10.141.0.${Number(name.slice(-3))}:2379`;
 
 const TLS = '--cacert=/etc/ca.pem --cert=/etc/client.pem --key=/etc/client.key';
+
+/** The parameters with which a task reaches the stubs on node001 without the environment module. */
+export const STUBBED_ACCESS = {
+  endpoints: [clientUrlOf('node001')],
+  cacert: '/etc/ca.pem',
+  cert: '/etc/client.pem',
+  key: '/etc/client.key',
+  etcdctl: '/cm/etcdctl',
+  via: ['node001'],
+};
+
 const decimal = (id: string): string => BigInt(`0x${id}`).toString();
 
 /** `etcdctl …` as it is called for these nodes. */
@@ -57,7 +69,7 @@ export function etcdctl(nodes: readonly string[], words: string, timeoutS?: numb
 }
 
 /** The environment module on a node. */
-export function environmentStubs(node: string): Stubs {
+export function environmentStubs(node: string, module = 'etcd/kube-default'): Stubs {
   const variables = {
     PATH: '/cm:/usr/bin',
     ETCDCTL_ENDPOINTS: clientUrlOf(node),
@@ -68,7 +80,7 @@ export function environmentStubs(node: string): Stubs {
   };
   const text = Object.entries(variables).map(([name, value]) => `${name}=${value}\0`);
   return {
-    [`bash -lc ${MODULE_ENVIRONMENT} bash etcd/kube-default`]: text.join(''),
+    [`bash -lc ${MODULE_ENVIRONMENT} bash ${module}`]: text.join(''),
     '/cm/etcdctl version': 'etcdctl version: 3.5.16\nAPI version: 3.5\n',
   };
 }
@@ -137,7 +149,8 @@ function memberJson(m: FakeMember): string {
   const node = `node00${index}`;
   const named = m.name === '' ? '' : `"name":"${m.name}",`;
   const urls = m.name === '' ? '' : `,"clientURLs":["${clientUrlOf(node)}"]`;
-  return `{"ID":${decimal(m.id)},${named}"peerURLs":["${m.peerUrl ?? peerUrlOf(node)}"]${urls}${m.learner ? ',"isLearner":true' : ''}}`;
+  const peerUrls = [m.peerUrl ?? peerUrlOf(node), ...(m.otherPeerUrls ?? [])];
+  return `{"ID":${decimal(m.id)},${named}"peerURLs":${JSON.stringify(peerUrls)}${urls}${m.learner ? ',"isLearner":true' : ''}}`;
 }
 
 export const curl = (leader: string, page = 'debug/vars'): string =>

@@ -1,4 +1,4 @@
-// These cases use scripted cmsh output. test/modules/bcm/cmsh_overlay.test.ts uses the practice cluster's cmsh.
+// These cases use scripted cmsh output. Those that make changes are in test/modules/article/overlay-cases.ts.
 import type { Json } from '../../../src/core/value.ts';
 import type { Answer, ModuleCase } from '../../../src/sdk/testing/module-case.ts';
 
@@ -49,7 +49,7 @@ const found = (nodes: readonly string[]): ModuleCase['expect'] => ({
 const wrong = (name: string, overlays: Json, at: readonly (string | number)[]): ModuleCase => ({
   name,
   params: { overlays },
-  expect: { lint: [{ at, severity: 'error' }], failure: { code: 'invalid-value' } },
+  expect: { lint: [{ at, severity: 'error' }], failure: { code: 'invalid-value', hint: /./ } },
 });
 
 export const cases: readonly ModuleCase[] = [
@@ -158,6 +158,33 @@ export const cases: readonly ModuleCase[] = [
     'rejects a priority for an absent overlay',
     [{ name: 'a', state: 'absent', priority: 1 }],
     ['overlays', 0, 'priority'],
+  ),
+  wrong(
+    'rejects `nodes` together with `nodes_absent`',
+    [{ name: 'a', nodes: [], nodes_absent: ['b'] }],
+    ['overlays', 0, 'nodes_absent'],
+  ),
+  ...(
+    [
+      ['an overlay that is only removed', [{ name: 'a', state: 'absent' }]],
+      ['different nodes that are present and absent', [{ name: 'a', nodes_present: ['b'], nodes_absent: ['c'] }]],
+      ['entries whose names are expressions', [{ priority: 1 }, { priority: 2 }]],
+      [
+        'a list of nodes that is an expression',
+        [
+          { name: 'a', nodes_present: ['b'] },
+          { name: 'b', nodes_absent: ['b'] },
+        ],
+      ],
+      ['entries that are not maps, which the schema reports', [null, 'a', ['a']]],
+      ['overlays that are not a list, which the schema reports', 'a'],
+    ] as const
+  ).map(
+    ([what, overlays]): ModuleCase => ({
+      name: `lint finds no contradiction in ${what}`,
+      params: { overlays },
+      expect: { lint: [] },
+    }),
   ),
 ];
 

@@ -3,12 +3,14 @@ import type { FakeCluster } from '../../support/etcd-stubs.ts';
 import {
   CLUSTER_ID,
   clientUrlOf,
+  environmentStubs,
   etcdctl,
   etcdStubsOn,
   NODE1,
   NODE2,
   NODE3,
   peerUrlOf,
+  STUBBED_ACCESS,
   stubSequence,
 } from '../../support/etcd-stubs.ts';
 
@@ -62,6 +64,36 @@ const addRisk = [
 ] as const;
 const toLearner = [{ what: `node003 at ${peerUrlOf('node003')}`, before: 'absent', after: 'learner' }];
 
+const SECOND_URL = 'https://10.149.0.3:2380';
+const addWithTwoUrls = add.replace(peerUrlOf('node003'), `${peerUrlOf('node003')},${SECOND_URL}`);
+const remove = etcdctl(['node001', 'node002'], `member remove ${NODE3.id}`, 10);
+const toVoter = [{ what: 'node003', before: 'learner', after: 'voter' }];
+const toAbsent = [{ what: 'node003', before: 'voter', after: 'absent' }];
+const withUnstartedVoter: FakeCluster = { members: [...two.members, { ...NODE3, name: '' }] };
+const withoutQuorum: FakeCluster = { members: [NODE1, { ...NODE2, down: true }] };
+const withVersion = (version: string, { members }: FakeCluster): FakeCluster => ({
+  members: members.map(member => (member.id === NODE2.id ? { ...member, version } : member)),
+});
+
+const typed = (words: string): string => `module load etcd/kube-default; etcdctl ${words}`;
+const UNTIL_ADDED = 'it is added; etcd reports “unhealthy cluster” until every voter has been connected for 5 s';
+const UNTIL_PROMOTED = 'it is promoted; etcd refuses a learner that is not in sync, but not one that is dead';
+/** The lines of `--diff` for the voters node001 and node002. */
+const TWO_LINES = `${peerUrlOf('node001')} node001 voter\n${peerUrlOf('node002')} node002 voter\n`;
+
+/** A site whose inventory has the nodes, so that a task can name a member by its node. */
+function withInventory(scripted: ModuleCase['hosts']): Pick<ModuleCase, 'groups' | 'hosts'> {
+  return {
+    groups: { ...groups, all: ['node001', 'node002', 'node003', 'node005'] },
+    hosts: { ...scripted, node002: {}, node003: {}, node005: {} },
+  };
+}
+
+/** node001, and members with these names on node002 and node003. */
+const namedMembers = (second: string, third: string, learner = false): FakeCluster => ({
+  members: [NODE1, { ...NODE2, name: second, on: 'node002' }, { ...NODE3, name: third, on: 'node003', learner }],
+});
+
 export const cases: readonly ModuleCase[] = [
   {
     name: 'adds a learner',
@@ -71,6 +103,13 @@ export const cases: readonly ModuleCase[] = [
     expect: {
       changes: toLearner,
       risks: addRisk,
+      byHand: [
+        {
+          host: 'node001',
+          command: typed(`member add node003 --learner --peer-urls=${peerUrlOf('node003')}`),
+          until: UNTIL_ADDED,
+        },
+      ],
       runs: [`node001: ${add}`],
       result: { member_id: NODE3.id, name: 'node003', role: 'learner', started: false, cluster_id: CLUSTER_ID },
     },
@@ -233,14 +272,16 @@ export const cases: readonly ModuleCase[] = [
     params: { ...node003, state: 'learner' },
     groups,
     hosts: hosts([1, { members: [{ ...NODE1, version: '3.4.3' }] }]),
-    expect: { failure: { code: 'version-refused', message: /etcd 3\.4\.3 is running/ } },
+    expect: { failure: { code: 'version-refused', message: /etcd 3\.4\.3 is running/, hint: /3\.4\.4 or later/ } },
   },
   {
     name: 'needs both a name and a peer URL to add a member',
     params: { name: 'node003', state: 'learner' },
     groups,
     hosts: hosts([1, two]),
-    expect: { failure: { code: 'task-failed', message: /needs both/ } },
+    expect: {
+      failure: { code: 'task-failed', message: /^node003 is not a member, and adding it needs both/, hint: /peer_url/ },
+    },
   },
   {
     name: 'promotes a learner that is in sync, through the leader',
@@ -257,6 +298,7 @@ export const cases: readonly ModuleCase[] = [
           access: module,
         },
       ],
+      byHand: [{ host: 'node001', command: typed(`member promote ${NODE3.id}`), until: UNTIL_PROMOTED }],
       runs: PROMOTED,
       result: { role: 'voter', member_id: NODE3.id },
     },
@@ -339,7 +381,7 @@ export const cases: readonly ModuleCase[] = [
   },
   {
     name: 'removes the leader: moves leadership first, then goes through another member',
-    params: { name: 'node001', state: 'absent' },
+    params: { name: 'node001', state: 'absent', environment_module: 'etcd/other' },
     groups: { etcd: ['node002'] },
     hosts: (() => {
       const moveLeader = etcdctl(['node001'], `move-leader ${NODE2.id}`, 10);
@@ -350,11 +392,19 @@ export const cases: readonly ModuleCase[] = [
       );
       return {
         headnode: {},
-        node002: { answers: { ...answers, [moveLeader]: 'moved', [remove]: 'Member removed' } },
+        node002: {
+          answers: {
+            ...answers,
+            ...environmentStubs('node002', 'etcd/other'),
+            [moveLeader]: 'moved',
+            [remove]: 'Member removed',
+          },
+        },
       };
     })(),
     expect: {
       changes: [{ what: 'node001', before: 'voter', after: 'absent' }],
+      byHand: [{ host: 'node002', command: `module load etcd/other; etcdctl member remove ${NODE1.id}` }],
       runs: [
         `node002: ${etcdctl(['node001'], `move-leader ${NODE2.id}`, 10)}`,
         `node002: ${etcdctl(['node002', 'node003'], `member remove ${NODE1.id}`, 10)}`,
@@ -375,8 +425,16 @@ export const cases: readonly ModuleCase[] = [
     ),
     expect: {
       changes: [{ what: peerUrlOf('node003'), before: 'learner', after: 'absent' }],
+      risks: [
+        {
+          kind: 'membership',
+          change: 'remove',
+          member: { id: NODE3.id, peerUrl: peerUrlOf('node003') },
+          access: module,
+        },
+      ],
       runs: [`node001: ${etcdctl(['node001', 'node002'], `member remove ${NODE3.id}`, 10)}`],
-      result: { role: 'absent', started: false },
+      result: { role: 'absent', started: false, name: '', peer_url: peerUrlOf('node003') },
     },
   },
   {
@@ -384,7 +442,7 @@ export const cases: readonly ModuleCase[] = [
     params: { name: 'node003', state: 'absent' },
     groups,
     hosts: hosts([1, two]),
-    expect: { changes: 'same', result: { role: 'absent', member_id: '' } },
+    expect: { changes: 'same', result: { role: 'absent', member_id: '', name: 'node003', peer_url: '' } },
   },
   {
     name: 'fails with no-quorum if the member list times out',
@@ -413,6 +471,7 @@ export const cases: readonly ModuleCase[] = [
       failure: {
         code: 'no-quorum',
         message: /1 of 2 voters answers, but the quorum is 2; no answer from \S+; without a quorum/,
+        hint: /quorate status/,
       },
     },
   },
@@ -455,6 +514,245 @@ export const cases: readonly ModuleCase[] = [
   {
     name: 'lint requires `name` or `peer_url`',
     params: { state: 'absent' },
-    expect: { lint: [{ severity: 'error', message: 'etcdctl_member needs `name` or `peer_url`' }] },
+    groups,
+    hosts: hosts([1, two]),
+    expect: {
+      lint: [{ at: [], severity: 'error', message: 'etcdctl_member needs `name` or `peer_url`' }],
+      failure: { code: 'task-failed', message: /needs name or peer_url/, hint: /add one/ },
+    },
+  },
+  ...[{ name: 'node003' }, { peer_url: peerUrlOf('node003') }].flatMap((identity): ModuleCase[] => [
+    {
+      name: `lint warns that a learner cannot be added with only its ${Object.keys(identity)}`,
+      params: { ...identity, state: 'learner' },
+      expect: { lint: [{ at: [], severity: 'warning' }] },
+    },
+    {
+      name: `lint accepts a removal with only the ${Object.keys(identity)}`,
+      params: { ...identity, state: 'absent' },
+      expect: { lint: [] },
+    },
+  ]),
+  {
+    name: 'lint accepts a learner with a name and a peer URL',
+    params: { ...node003, state: 'learner' },
+    expect: { lint: [] },
+  },
+  {
+    name: 'does not add a member of which only the peer URL is known',
+    params: { peer_url: peerUrlOf('node003'), state: 'learner' },
+    groups,
+    hosts: hosts([1, two]),
+    expect: { failure: { code: 'task-failed', message: /^https:\S+ is not a member, and adding it needs both/ } },
+  },
+  {
+    name: 'adds a learner with all of its peer URLs, and shows them with --diff',
+    params: { ...node003, state: 'learner', other_peer_urls: [SECOND_URL] },
+    groups,
+    diff: true,
+    hosts: changing(addWithTwoUrls, { stdout: 'Member added' }, [2, two], [1, withUnstarted]),
+    expect: {
+      changes: toLearner.map(change => ({
+        ...change,
+        texts: {
+          before: TWO_LINES,
+          after: `${TWO_LINES}${peerUrlOf('node003')},${SECOND_URL} (not started) learner\n`,
+        },
+      })),
+      byHand: [
+        {
+          host: 'node001',
+          command: typed(`member add node003 --learner --peer-urls=${peerUrlOf('node003')},${SECOND_URL}`),
+          until: UNTIL_ADDED,
+        },
+      ],
+      runs: [`node001: ${addWithTwoUrls}`],
+    },
+  },
+  {
+    name: 'finds a member by its second peer URL, and returns its first one',
+    params: { peer_url: SECOND_URL, state: 'voter' },
+    groups,
+    hosts: hosts([1, { members: [NODE1, { ...NODE3, otherPeerUrls: [SECOND_URL] }] }]),
+    expect: {
+      changes: 'same',
+      result: {
+        ...node003,
+        members: [{ name: 'node001' }, { id: NODE3.id, peer_urls: [peerUrlOf('node003'), SECOND_URL] }],
+      },
+    },
+  },
+  {
+    name: 'with --diff, shows a promotion among the members in the order of their peer URLs',
+    params: { ...node003, state: 'voter' },
+    groups,
+    diff: true,
+    hosts: changing(promote, {}, [2, { members: withLearner.members.toReversed(), leader: 'node001' }], [2, three]),
+    expect: {
+      changes: toVoter.map(change => ({
+        ...change,
+        texts: {
+          before: `${TWO_LINES}${peerUrlOf('node003')} node003 learner\n`,
+          after: `${TWO_LINES}${peerUrlOf('node003')} node003 voter\n`,
+        },
+      })),
+      runs: PROMOTED,
+    },
+  },
+  {
+    name: 'with --diff, shows the members that a removal leaves',
+    params: { name: 'node003', state: 'absent' },
+    groups,
+    diff: true,
+    hosts: changing(remove, {}, [2, three], [1, two]),
+    expect: {
+      changes: toAbsent.map(change => ({
+        ...change,
+        texts: { before: `${TWO_LINES}${peerUrlOf('node003')} node003 voter\n`, after: TWO_LINES },
+      })),
+      risks: [{ kind: 'membership', change: 'remove', member: { id: NODE3.id, ...named }, access: module }],
+      runs: [`node001: ${remove}`],
+      result: { role: 'absent', members: [{ name: 'node001' }, { name: 'node002' }] },
+    },
+  },
+  {
+    name: 'uses the endpoints, the certificates and the etcdctl that the task names, also in the command by hand',
+    params: { ...node003, state: 'learner', ...STUBBED_ACCESS },
+    groups: { etcd: ['node002'] },
+    hosts: changing(add, {}, [2, two], [1, withUnstarted]),
+    expect: {
+      changes: toLearner,
+      risks: [{ ...addRisk[0], access: STUBBED_ACCESS }],
+      byHand: [{ host: 'node001', command: add.replace(' --command-timeout=10s', ''), until: UNTIL_ADDED }],
+      runs: [`node001: ${add}`],
+    },
+  },
+  ...(['learner', 'voter'] as const).map(
+    (state): ModuleCase => ({
+      name: `fails for a voter that has never started, if the state ${state} is requested`,
+      params: { ...node003, state },
+      groups,
+      hosts: hosts([1, withUnstartedVoter]),
+      expect: {
+        failure: {
+          code: 'task-failed',
+          message: /was added as a voter and has never started/,
+          hint: /member remove bd786940e5446229/,
+        },
+      },
+    }),
+  ),
+  {
+    name: 'removes a voter that has never started',
+    params: { ...node003, state: 'absent' },
+    groups,
+    hosts: changing(remove, {}, [2, withUnstartedVoter], [1, two]),
+    expect: {
+      changes: [{ what: peerUrlOf('node003'), before: 'voter', after: 'absent' }],
+      runs: [`node001: ${remove}`],
+    },
+  },
+  {
+    name: "adds a learner to etcd 3.4.4, which is the article's minimum",
+    params: { ...node003, state: 'learner' },
+    groups,
+    hosts: changing(add, {}, [2, withVersion('3.4.4', two)], [1, withUnstarted]),
+    expect: { changes: toLearner, runs: [`node001: ${add}`] },
+  },
+  {
+    name: 'does not promote a learner while one of the members is too old',
+    params: { ...node003, state: 'voter' },
+    groups,
+    hosts: hosts([1, withVersion('3.4.3', withLearner)]),
+    expect: { failure: { code: 'version-refused' } },
+  },
+  {
+    name: 'removes a member from an etcd that is too old for an addition',
+    params: { name: 'node003', state: 'absent' },
+    groups,
+    hosts: changing(remove, {}, [2, withVersion('3.4.3', three)], [1, two]),
+    expect: { changes: toAbsent, runs: [`node001: ${remove}`] },
+  },
+  ...[
+    { name: 'node001', state: 'voter' },
+    { name: 'node003', state: 'absent' },
+  ].map(
+    (params): ModuleCase => ({
+      name: `needs no quorum for a member that has the state ${params.state} already`,
+      params,
+      groups,
+      hosts: hosts([1, withoutQuorum]),
+      expect: { changes: 'same', result: { role: params.state } },
+    }),
+  ),
+  {
+    name: 'removes a dead voter while the others have a quorum',
+    params: { name: 'node003', state: 'absent' },
+    groups,
+    hosts: changing(remove, {}, [2, { members: [...two.members, { ...NODE3, down: true }] }], [1, two]),
+    expect: { changes: toAbsent, runs: [`node001: ${remove}`] },
+  },
+  {
+    name: 'fails if the learner is still not listed ten seconds after etcd has accepted it',
+    params: { ...node003, state: 'learner' },
+    groups,
+    hosts: changing(add, { stdout: 'Member added' }, [1, two]),
+    expect: { changes: toLearner, runs: [`node001: ${add}`], failure: { code: 'not-settled' }, sleptMs: 10_000 },
+  },
+  {
+    name: 'finds a member by the name of its node',
+    params: { name: 'node003', state: 'voter' },
+    ...withInventory(hosts([1, namedMembers('etcd2', 'etcd3')])),
+    expect: { changes: 'same', result: { member_id: NODE3.id, name: 'etcd3' } },
+  },
+  {
+    name: 'finds a learner by the name of its node',
+    params: { name: 'node003', state: 'learner' },
+    ...withInventory(hosts([1, namedMembers('node002', 'etcd3', true)])),
+    expect: { changes: 'same', result: { member_id: NODE3.id, name: 'etcd3' } },
+  },
+  {
+    name: "prefers a member's own name to that of a node",
+    params: { name: 'node003', state: 'voter' },
+    ...withInventory(hosts([1, namedMembers('node003', 'node002')])),
+    expect: { changes: 'same', result: { member_id: NODE2.id } },
+  },
+  {
+    name: 'takes the name for that of the node if the peer URL is on that node',
+    params: { ...node003, state: 'voter' },
+    ...withInventory(hosts([1, namedMembers('node003', 'node002')])),
+    expect: { changes: 'same', result: { member_id: NODE3.id, name: 'node002' } },
+  },
+  {
+    name: "accepts a learner with another host's name on a site that does not name members after their hosts",
+    params: { ...node003, state: 'learner' },
+    ...withInventory(hosts([1, namedMembers('etcd2', 'node002', true)])),
+    expect: { changes: 'same', result: { member_id: NODE3.id, name: 'node002' } },
+  },
+  {
+    name: 'does not accept a learner that was started with the name of the member on another host',
+    params: { ...node003, state: 'learner' },
+    ...withInventory(hosts([1, namedMembers('node002', 'node002', true)])),
+    expect: { failure: { code: 'wrong-cluster', message: /belongs to the member node002/ } },
+  },
+  {
+    name: "accepts a voter with another host's name",
+    params: { ...node003, state: 'voter' },
+    ...withInventory(hosts([1, namedMembers('node002', 'node005')])),
+    expect: { changes: 'same', result: { member_id: NODE3.id, name: 'node005' } },
+  },
+  {
+    name: "removes a learner that was started with another host's name",
+    params: { ...node003, state: 'absent' },
+    ...withInventory(changing(remove, {}, [2, namedMembers('node002', 'node005', true)], [1, two])),
+    expect: { changes: [{ what: 'node005', before: 'learner', after: 'absent' }], runs: [`node001: ${remove}`] },
+  },
+  {
+    name: "adds a learner on a node although a member elsewhere has that node's name",
+    params: { ...node003, state: 'learner' },
+    ...withInventory(
+      changing(add, {}, [2, { members: [NODE1, { ...NODE2, name: 'node003', on: 'node002' }] }], [1, withUnstarted]),
+    ),
+    expect: { changes: toLearner, runs: [`node001: ${add}`] },
   },
 ];

@@ -1,7 +1,16 @@
 import { dirname } from 'node:path';
+import type { Change } from '../../../src/core/module.ts';
 import type { Answer, ModuleCase } from '../../../src/sdk/testing/module-case.ts';
-import { etcdStubsOn, type FakeCluster, NODE1, NODE2 } from '../../support/etcd-stubs.ts';
+import {
+  environmentStubs,
+  etcdStubsOn,
+  type FakeCluster,
+  NODE1,
+  NODE2,
+  STUBBED_ACCESS,
+} from '../../support/etcd-stubs.ts';
 import { COPY, list, marker, SEGMENT, SPOOL, stoppedMember, tree } from '../../support/member-copy.ts';
+import { SETTINGS_COMMAND, settingsPrinted } from '../../support/settings-printed.ts';
 
 const CONFIG = '/cm/local/apps/etcd/var/etc';
 const MKTEMP = 'mktemp --tmpdir quorate-rsync.XXXXXXXX';
@@ -60,7 +69,7 @@ function on(answers: Answers, more: Record<string, string> = {}, seen = cluster)
     groups: { etcd: ['node001'] },
     hosts: {
       node003: { answers: { ...quiet, ...answers }, files: more },
-      node001: { answers: etcdStubsOn('node001', seen) },
+      node001: { answers: { ...etcdStubsOn('node001', seen), ...environmentStubs('node001', 'etcd/other') } },
     },
   };
 }
@@ -92,11 +101,17 @@ const stale = (
   expect: { failure: { code: 'task-failed', message, hint: /replace-failed-member -e node=node003/ } },
 });
 
-const refused = (name: string, params: ModuleCase['params'], answers: Answers, message: RegExp): ModuleCase => ({
+const refused = (
+  name: string,
+  params: ModuleCase['params'],
+  answers: Answers,
+  message: RegExp,
+  hint = /./,
+): ModuleCase => ({
   name: `refused: ${name}`,
   params,
   ...on(answers),
-  expect: { failure: { code: 'task-failed', message } },
+  expect: { failure: { code: 'task-failed', message, hint } },
 });
 
 const VANISHED = [
@@ -140,6 +155,124 @@ const sourceInUse = (lines: readonly string[], expected: ModuleCase['expect']) =
 
 const PLAIN_COPY = copying(CONFIG, '/backup/etc').replace(' --acls --xattrs', '');
 
+const WAL = '/wal/etcd';
+const EXCLUDE = '--exclude=/member/wal/ ';
+const withMarker = { [`${COPY}.marker.json`]: text(marker) };
+const withLog = { [`${COPY}/member/wal/${SEGMENT}`]: log };
+const copyConfig = { src: CONFIG, dest: '/backup/etc' };
+const filesIn = (at: string, ...names: readonly string[]): string =>
+  `${at}/:\n${names.map(name => `${name}\n`).join('')}`;
+const treeWithoutLog = (at: string): string => `${at}/:\nmember/\n\n${at}/member:\nsnap/\n\n${at}/member/snap:\ndb\n`;
+const compareExceptLog = (from: string, to: string): string =>
+  compare(from, to).replace('--checksum', `${EXCLUDE}--checksum`);
+/** The first answer, and the one after the copy. */
+const thenCopied = (before: string | Answer, after: string): Answer => ({
+  ...(typeof before === 'string' ? { stdout: before } : before),
+  later: [{ stdout: after }],
+});
+
+/** The commands with which a person copies a directory and verifies the copy. */
+function typedCopy(from: string, to: string, flags = '--delete ', mkdir = 'mkdir -p') {
+  const words = `${flags}${from}/ ${to}/`;
+  return [
+    { host: 'node003', command: `${mkdir} ${to}` },
+    { host: 'node003', command: `rsync -aHAXPc ${words}` },
+    {
+      host: 'node003',
+      command: `rsync -aHAXnci ${words}`,
+      until: 'it prints nothing, which means that both are equal',
+    },
+  ];
+}
+
+const NEW_COPY = [
+  { what: COPY, before: 'absent', after: `as ${SPOOL}` },
+  { what: `${COPY}.marker.json`, after: 'written' },
+];
+const MAKE_PARTIAL = `mkdir -p -m 0700 -- ${dirname(COPY)} ${COPY}.partial`;
+const COPY_TO_PARTIAL = copying(SPOOL, `${COPY}.partial`, '--sparse ');
+const onNode003 = (...commands: readonly string[]): readonly string[] => commands.map(command => `node003: ${command}`);
+
+/** A backup that succeeds, whatever `answers` and `files` say about the destination before it. */
+function backsUp(name: string, answers: Answers, files = {}, changes: readonly Change[] = NEW_COPY): ModuleCase {
+  const usual = {
+    [list(SPOOL)]: tree(SPOOL),
+    [list(COPY)]: thenCopied(absent, tree(COPY)),
+    [MAKE_PARTIAL]: '',
+    [COPY_TO_PARTIAL]: '',
+    [compare(SPOOL, `${COPY}.partial`)]: '',
+    [replace]: '',
+    [compare(SPOOL, COPY)]: '',
+  };
+  return {
+    name,
+    params: backUp,
+    ...on({ ...usual, ...answers }, { ...withLog, ...files }),
+    expect: {
+      changes,
+      runs: onNode003(MAKE_PARTIAL, MKTEMP, COPY_TO_PARTIAL, replace),
+      writes: { [`node003: ${COPY}.marker.json`]: text(marker) },
+      result: { copies: [COPY, `${COPY}.previous`] },
+    },
+  };
+}
+
+/** A backup of a member's data whose rsync ends with this answer. */
+function failingBackup(name: string, answer: Answer, message: RegExp): ModuleCase {
+  const failure = { code: 'command-failed', message, hint: /df -h/ };
+  return {
+    ...backsUp(name, { [COPY_TO_PARTIAL]: answer }),
+    expect: { changes: NEW_COPY, runs: onNode003(MAKE_PARTIAL, MKTEMP, COPY_TO_PARTIAL), failure },
+  };
+}
+
+const PLAIN_CHANGE = [{ what: '/backup/etc', before: '1 entries differ, 0 to delete', after: `as ${CONFIG}` }];
+
+/** A copy of ordinary files of which one differs, and keeps differing because the source is in use. */
+function plainCopy(name: string, answers: Answers, expected: ModuleCase['expect'], params = {}): ModuleCase {
+  return {
+    name,
+    params: { ...copyConfig, ...params },
+    ...on({
+      [list(CONFIG)]: filesIn(CONFIG, 'a', 'b'),
+      [list('/backup/etc')]: filesIn('/backup/etc', 'a'),
+      [compare(CONFIG, '/backup/etc')]: '>f+++++++++ b\n',
+      'mkdir -p -- /backup/etc': '',
+      [copying(CONFIG, '/backup/etc')]: '',
+      ...answers,
+    }),
+    expect: { changes: PLAIN_CHANGE, runs: COPY_COMMANDS, ...expected },
+  };
+}
+
+const withoutDelete = (command: string): string => command.replace('--delete ', '');
+const NO_LABEL = 'rsync: rsync_xal_set: lsetxattr("/backup/etc/a","security.selinux") failed: Permission denied (13)';
+
+/** A restore that succeeds, whatever the data directory has before it. */
+function restores(name: string, before: string | Answer, change: string, params = {}): ModuleCase {
+  const answers = {
+    [list(COPY)]: tree(COPY),
+    [list(SPOOL)]: thenCopied(before, tree(SPOOL)),
+    [compare(COPY, SPOOL)]: before === absent ? '' : thenCopied('>f+++++++++ member/snap/db\n', ''),
+    [`mkdir -p -- ${SPOOL}`]: '',
+    [copying(COPY, SPOOL)]: '',
+  };
+  return {
+    name,
+    params: { ...putBack, ...params },
+    ...on(answers, withMarker),
+    expect: {
+      changes: [{ what: SPOOL, before: change, after: `as ${COPY}` }],
+      runs: onNode003(`mkdir -p -- ${SPOOL}`, MKTEMP, copying(COPY, SPOOL)),
+    },
+  };
+}
+
+const expecting = (scene: ModuleCase, more: ModuleCase['expect']): ModuleCase => ({
+  ...scene,
+  expect: { ...scene.expect, ...more },
+});
+
 export const cases: readonly ModuleCase[] = [
   {
     name: 'a target that takes no labels of SELinux gets a copy without them',
@@ -182,6 +315,7 @@ export const cases: readonly ModuleCase[] = [
         { what: `${COPY}.marker.json`, after: 'written' },
       ],
       risks: [{ kind: 'file', host: 'node003', paths: [COPY] }],
+      byHand: typedCopy(SPOOL, COPY, '--delete ', 'mkdir -p -m 0700'),
       runs: [
         `node003: mkdir -p -m 0700 -- ${dirname(COPY)} ${COPY}.partial`,
         `node003: ${MKTEMP}`,
@@ -234,7 +368,11 @@ export const cases: readonly ModuleCase[] = [
         `node003: ${MKTEMP}`,
         `node003: ${copying(SPOOL, `${COPY}.partial`, '--sparse ')}`,
       ],
-      failure: { code: 'task-failed', message: /changed while it was copied: >fc\.+ member\/snap\/db/ },
+      failure: {
+        code: 'task-failed',
+        message: /changed while it was copied: >fc\.+ member\/snap\/db/,
+        hint: /systemctl status etcd/,
+      },
     },
   },
   {
@@ -256,6 +394,7 @@ export const cases: readonly ModuleCase[] = [
     expect: {
       changes: [{ what: SPOOL, before: '2 entries differ, 1 to delete', after: `as ${COPY}` }],
       risks: [wipe],
+      byHand: typedCopy(COPY, SPOOL),
       runs: [`node003: mkdir -p -- ${SPOOL}`, `node003: ${MKTEMP}`, `node003: ${copying(COPY, SPOOL)}`],
       result: { stale: '', member_id: '11', last_index: 100 },
     },
@@ -382,6 +521,7 @@ export const cases: readonly ModuleCase[] = [
         `node003: ${MKTEMP}`,
         `node003: ${copying(CONFIG, '/backup/etc').replace('--delete ', '')}`,
       ],
+      byHand: typedCopy(CONFIG, '/backup/etc', ''),
       result: { member_id: '', last_index: 0 },
     },
   },
@@ -419,6 +559,7 @@ export const cases: readonly ModuleCase[] = [
     [
       ['onto itself', SPOOL, `${SPOOL}/`, `${SPOOL} would be copied onto itself`],
       ['a system directory', SPOOL, '/var/lib', '/var/lib is a system directory'],
+      ['from a system directory', '/etc', '/backup/etc', '/etc is a system directory'],
       ['around', `${SPOOL}/member`, SPOOL, `${SPOOL}/member is inside ${SPOOL}`],
     ] as const
   ).map(
@@ -428,4 +569,390 @@ export const cases: readonly ModuleCase[] = [
       expect: { lint: [{ at: ['dest'], severity: 'error', message }] },
     }),
   ),
+  ...[copyConfig, { src: '/data/etcd', dest: '/data/etcd-copy' }, { src: CONFIG }, { dest: CONFIG }].map(
+    (params): ModuleCase => ({ name: `lint accepts ${JSON.stringify(params)}`, params, expect: { lint: [] } }),
+  ),
+  {
+    name: 'refuses a `dest` that is inside `src` before it asks the host',
+    params: { src: '/data', dest: '/data/copy' },
+    expect: { failure: { code: 'invalid-value', message: /^\/data\/copy is inside \/data$/ } },
+  },
+
+  // What the destination may contain.
+  backsUp(
+    'backs up to a new file system, which has only lost+found',
+    {
+      [list(COPY)]: thenCopied(filesIn(COPY, 'lost+found/'), tree(COPY)),
+      [compare(SPOOL, COPY)]: thenCopied('created directory /x\ncd+++++++++ member/\n.d........x ./\n', ''),
+      [list(`${COPY}.partial`)]: filesIn(`${COPY}.partial`, 'lost+found/'),
+    },
+    {},
+    [{ ...NEW_COPY[0], before: '1 entries differ, 0 to delete' }, NEW_COPY[1]],
+  ),
+  backsUp(
+    'replaces a damaged copy that has a marker',
+    {
+      [list(COPY)]: thenCopied(filesIn(COPY, 'member/'), tree(COPY)),
+      [compare(SPOOL, COPY)]: thenCopied('cd+++++++++ member/snap/\n', ''),
+    },
+    withMarker,
+    [{ ...NEW_COPY[0], before: '1 entries differ, 0 to delete' }, NEW_COPY[1]],
+  ),
+  backsUp(
+    'replaces an older copy and its marker',
+    {
+      [list(COPY)]: tree(COPY),
+      [compare(SPOOL, COPY)]: thenCopied('>fc........ member/snap/db\n', ''),
+    },
+    withMarker,
+    [{ ...NEW_COPY[0], before: '1 entries differ, 0 to delete' }, NEW_COPY[1]],
+  ),
+  backsUp('replaces what an earlier copy has left beside the destination', {
+    [list(`${COPY}.partial`)]: filesIn(`${COPY}.partial`, '.db.XYZ', 'member/'),
+    [list(`${COPY}.previous`)]: tree(`${COPY}.previous`),
+  }),
+  refused(
+    'unrelated files in the place of the partial copy, of which it names the first three',
+    backUp,
+    {
+      [list(SPOOL)]: tree(SPOOL),
+      [list(COPY)]: absent,
+      [list(`${COPY}.partial`)]: filesIn(`${COPY}.partial`, 'a', 'b', 'c', 'd'),
+    },
+    /etcd.partial on node003 contains something else: a, b, c$/,
+    /choose another dest/,
+  ),
+  refused(
+    'a backup that would move unrelated files away, even with `delete: false`',
+    { ...backUp, delete: false },
+    { [list(SPOOL)]: tree(SPOOL), [list(COPY)]: filesIn(COPY, 'thesis.tex') },
+    /contains something else: thesis\.tex/,
+  ),
+  refused(
+    'a restore over unrelated files',
+    putBack,
+    { [list(COPY)]: tree(COPY), [list(SPOOL)]: filesIn(SPOOL, 'thesis.tex') },
+    /contains something else: thesis\.tex/,
+  ),
+  refused(
+    'a restore over a database that something has open',
+    putBack,
+    { [list(COPY)]: tree(COPY), [list(SPOOL)]: tree(SPOOL), [`stat --format=%i -- ${SPOOL}/member/snap/db`]: '4711\n' },
+    /has \/var\/lib\/etcd\/member\/snap\/db open/,
+    /backup-member/,
+  ),
+  refused(
+    "a restore from a directory that is not a member's data",
+    putBack,
+    { [list(COPY)]: treeWithoutLog(COPY), [list(SPOOL)]: absent },
+    /is not a member's data/,
+  ),
+  refused(
+    'a member that runs in the unit that `unless_active` names',
+    { ...backUp, unless_active: 'etcd-events' },
+    {
+      [list(SPOOL)]: tree(SPOOL),
+      [list(COPY)]: absent,
+      [`${SETTINGS_COMMAND}-events`]: settingsPrinted({ state: 'activating', flags: [] }),
+      'systemctl show --property=ActiveState -- etcd-events': 'ActiveState=activating\n',
+    },
+    /^etcd-events on node003 is activating/,
+  ),
+  restores('restores over the damaged data of the member', filesIn(SPOOL, 'member/'), '1 entries differ, 0 to delete'),
+  expecting(restores('verifies a copy through the endpoints that the task names', absent, 'absent', STUBBED_ACCESS), {
+    risks: [{ ...wipe, access: STUBBED_ACCESS }],
+  }),
+  expecting(
+    restores('verifies a copy through the environment module that the task names', absent, 'absent', {
+      environment_module: 'etcd/other',
+    }),
+    { risks: [{ ...wipe, access: { module: 'etcd/other' } }] },
+  ),
+  {
+    name: 'leaves the data of a member as they are if the copy is stale, and says why in the result of its failure',
+    params: putBack,
+    ...on({ [list(COPY)]: tree(COPY), [list(SPOOL)]: tree(SPOOL) }),
+    expect: { failure: { code: 'task-failed' }, result: { stale: `it has no valid marker ${COPY}.marker.json` } },
+  },
+  {
+    name: 'does not compare a stale copy with the data of the member',
+    params: { ...putBack, on_stale: 'leave' },
+    ...on({ [list(COPY)]: tree(COPY), [list(SPOOL)]: tree(SPOOL) }),
+    expect: { changes: 'same', result: { member_id: '' } },
+  },
+
+  // The marker.
+  {
+    name: 'writes the marker again if it does not match the files of the copy',
+    params: backUp,
+    ...on(
+      {
+        [list(SPOOL)]: tree(SPOOL),
+        [list(COPY)]: tree(COPY),
+        [compare(SPOOL, COPY)]: '',
+        // Nothing is copied, so it does not matter what lies beside the copy.
+        [list(`${COPY}.previous`)]: filesIn(`${COPY}.previous`, 'notes'),
+      },
+      { ...withLog, [`${COPY}.marker.json`]: text({ ...marker, files_sha256: '00' }) },
+    ),
+    expect: {
+      changes: [{ what: `${COPY}.marker.json`, after: 'written' }],
+      writes: { [`node003: ${COPY}.marker.json`]: text(marker) },
+    },
+  },
+  {
+    name: 'accepts a marker in whatever order the host lists the files',
+    params: backUp,
+    ...on(
+      {
+        [list(SPOOL)]: tree(SPOOL),
+        [list(COPY)]: `${COPY}/member/wal:\n${SEGMENT}\n\n${COPY}/member/snap:\ndb\n`,
+        [compare(SPOOL, COPY)]: '',
+      },
+      withMarker,
+    ),
+    expect: { changes: 'same' },
+  },
+  {
+    name: 'writes no marker for a copy whose log cannot be read',
+    params: backUp,
+    ...on({ [list(SPOOL)]: tree(SPOOL), [list(COPY)]: tree(COPY), [compare(SPOOL, COPY)]: '' }),
+    expect: {
+      changes: [{ what: `${COPY}.marker.json`, after: 'written' }],
+      failure: { code: 'task-failed', message: /is not a complete copy/ },
+    },
+  },
+  {
+    name: 'does not restore a copy whose files cannot be read',
+    params: putBack,
+    ...on(
+      {
+        [list(COPY)]: tree(COPY),
+        [list(SPOOL)]: absent,
+        [`sha256sum -- ${COPY}/member/snap/db ${COPY}/member/wal/${SEGMENT}`]: {
+          code: 1,
+          stderr: 'Input/output error\n',
+        },
+      },
+      withMarker,
+    ),
+    expect: { failure: { code: 'unknown-state', message: /cannot be read: Input\/output error$/ } },
+  },
+
+  // The errors of rsync.
+  {
+    ...plainCopy(
+      'fails if rsync cannot compare the directories',
+      {
+        [compare(CONFIG, '/backup/etc')]: { code: 127, stderr: 'rsync: command not found\n' },
+      },
+      {},
+    ),
+    expect: {
+      failure: {
+        code: 'unknown-state',
+        message: /cannot compare .*: rsync: command not found$/,
+        hint: /rsync --version/,
+      },
+    },
+  },
+  plainCopy('does not compare a source in use again after it has been copied', {}, {}),
+  plainCopy(
+    'counts a file whose name looks like a line of rsync about attributes',
+    { [compare(CONFIG, '/backup/etc')]: '>f+++++++++ .f........x b\n' },
+    {},
+  ),
+  plainCopy(
+    'copies without a display of the progress if no temporary file can be made',
+    { [MKTEMP]: { code: 1 }, [copying(CONFIG, '/backup/etc').replace(/^.*? --archive/, 'rsync --archive')]: '' },
+    {
+      runs: [
+        ...COPY_COMMANDS.slice(0, 2),
+        ...onNode003(copying(CONFIG, '/backup/etc').replace(/^.*? --archive/, 'rsync --archive')),
+      ],
+    },
+  ),
+  plainCopy(
+    'accepts that ordinary files vanish during the copy',
+    { [copying(CONFIG, '/backup/etc')]: { code: 24, stderr: `file has vanished: "${CONFIG}/c"\n` } },
+    {},
+  ),
+  plainCopy(
+    'deletes nothing after files have vanished, with `delete: false`',
+    {
+      [withoutDelete(compare(CONFIG, '/backup/etc'))]: '>f+++++++++ b\n',
+      [withoutDelete(copying(CONFIG, '/backup/etc'))]: partialTransfer(VANISHED),
+    },
+    { runs: COPY_COMMANDS.map(withoutDelete) },
+    { delete: false },
+  ),
+  plainCopy(
+    'accepts that files vanish while it makes up for the deletions',
+    { [copying(CONFIG, '/backup/etc')]: partialTransfer(VANISHED), [DELETING]: { code: 24 } },
+    { runs: [...COPY_COMMANDS, ...onNode003(DELETING)] },
+  ),
+  plainCopy(
+    'fails if it cannot make up for the deletions',
+    { [copying(CONFIG, '/backup/etc')]: partialTransfer(VANISHED), [DELETING]: { code: 12 } },
+    { runs: [...COPY_COMMANDS, ...onNode003(DELETING)], failure: { code: 'command-failed', message: /: status 12$/ } },
+  ),
+  plainCopy(
+    'fails for a partial transfer of which rsync names no cause',
+    { [copying(CONFIG, '/backup/etc')]: partialTransfer([]) },
+    { failure: { code: 'command-failed', message: /some files\/attrs were not transferred/ } },
+  ),
+  plainCopy(
+    'tries only once without attributes',
+    { [copying(CONFIG, '/backup/etc')]: partialTransfer([NO_LABEL]), [PLAIN_COPY]: partialTransfer([NO_LABEL]) },
+    {
+      runs: [...COPY_COMMANDS, ...onNode003(MKTEMP, PLAIN_COPY)],
+      failure: { code: 'command-failed', message: /lsetxattr/ },
+    },
+  ),
+  plainCopy(
+    'does not try without attributes if rsync has failed altogether',
+    { [copying(CONFIG, '/backup/etc')]: { code: 11, stderr: `${NO_LABEL}\n` } },
+    { failure: { code: 'command-failed' } },
+  ),
+  failingBackup(
+    'fails, and keeps the previous copy, if the disk is full',
+    {
+      code: 11,
+      stderr: 'rsync: write failed: No space left on device (28)\nrsync error: error in file IO (code 11)\n',
+    },
+    /No space left on device \(28\)$/,
+  ),
+  failingBackup(
+    "fails if a file of a member's data vanishes during the backup",
+    { code: 24, stderr: `file has vanished: "${SPOOL}/member/snap/db"\n` },
+    /file has vanished/,
+  ),
+  {
+    name: 'fails if a file of the copy vanishes during the restore',
+    params: putBack,
+    ...on(
+      {
+        [list(COPY)]: tree(COPY),
+        [list(SPOOL)]: absent,
+        [`mkdir -p -- ${SPOOL}`]: '',
+        [copying(COPY, SPOOL)]: { code: 24 },
+      },
+      withMarker,
+    ),
+    expect: { ...restores('', absent, 'absent').expect, failure: { code: 'command-failed' } },
+  },
+  {
+    name: 'fails if the data of the member still differ from the copy after the restore',
+    params: putBack,
+    ...on(
+      {
+        [list(COPY)]: tree(COPY),
+        [list(SPOOL)]: thenCopied(absent, tree(SPOOL)),
+        [`mkdir -p -- ${SPOOL}`]: '',
+        [copying(COPY, SPOOL)]: '',
+        [compare(COPY, SPOOL)]: '>fc........ member/snap/db\n',
+      },
+      withMarker,
+    ),
+    expect: { ...restores('', absent, 'absent').expect, failure: { code: 'not-settled' }, sleptMs: 0 },
+  },
+
+  // A write-ahead log in a directory of its own.
+  ...[
+    { source: '`wal_dir`', params: { wal_dir: `${WAL}/` }, flags: [] },
+    { source: "etcd's settings", params: {}, flags: [`--wal-dir=${WAL}`] },
+  ].map(({ source, params, flags }): ModuleCase => {
+    const commands = [
+      MAKE_PARTIAL,
+      `mkdir -p -- ${COPY}.partial/member/wal`,
+      MKTEMP,
+      copying(WAL, `${COPY}.partial/member/wal`, '--sparse '),
+      MKTEMP,
+      copying(SPOOL, `${COPY}.partial`, `--sparse ${EXCLUDE}`),
+      replace,
+    ];
+    const comparisons = [COPY, `${COPY}.partial`].flatMap(to => [
+      compare(WAL, `${to}/member/wal`),
+      compareExceptLog(SPOOL, to),
+    ]);
+    const answers = {
+      ...Object.fromEntries([...commands, ...comparisons].filter(one => one !== MKTEMP).map(command => [command, ''])),
+      [SETTINGS_COMMAND]: settingsPrinted({ state: 'inactive', flags: [`--data-dir=${SPOOL}`, ...flags] }),
+      [list(SPOOL)]: treeWithoutLog(SPOOL),
+      [list(WAL)]: filesIn(WAL, SEGMENT, 'notes'),
+      [list(COPY)]: thenCopied(`${COPY}/:\n`, tree(COPY)),
+    };
+    return {
+      name: `backs up the write-ahead log from the directory in ${source}`,
+      params: { ...backUp, ...params },
+      ...on(answers, withLog),
+      expect: {
+        changes: NEW_COPY,
+        byHand: [
+          ...typedCopy(WAL, `${COPY}/member/wal`, '--delete ', 'mkdir -p -m 0700'),
+          ...typedCopy(SPOOL, COPY, `--delete ${EXCLUDE}`, 'mkdir -p -m 0700'),
+        ],
+        runs: onNode003(...commands),
+        writes: { [`node003: ${COPY}.marker.json`]: text(marker) },
+      },
+    };
+  }),
+  {
+    name: 'puts the write-ahead log back into `wal_dir`',
+    params: { ...putBack, wal_dir: WAL },
+    ...on(
+      {
+        [list(COPY)]: tree(COPY),
+        [list(SPOOL)]: treeWithoutLog(SPOOL),
+        [list(WAL)]: thenCopied(absent, filesIn(WAL, SEGMENT, '0.tmp', 'old.wal.broken', 'lost+found/')),
+        [`mkdir -p -- ${WAL} ${SPOOL}`]: '',
+        [copying(`${COPY}/member/wal`, WAL)]: '',
+        [copying(COPY, SPOOL, EXCLUDE)]: '',
+        [compare(`${COPY}/member/wal`, WAL)]: '',
+        [compareExceptLog(COPY, SPOOL)]: '',
+      },
+      withMarker,
+    ),
+    expect: {
+      changes: [{ what: SPOOL, before: 'absent', after: `as ${COPY}` }],
+      risks: [wipe],
+      runs: onNode003(
+        `mkdir -p -- ${WAL} ${SPOOL}`,
+        MKTEMP,
+        copying(`${COPY}/member/wal`, WAL),
+        MKTEMP,
+        copying(COPY, SPOOL, EXCLUDE),
+      ),
+    },
+  },
+  refused(
+    'a restore that would delete unrelated files in `wal_dir`',
+    { ...putBack, wal_dir: WAL },
+    {
+      [list(COPY)]: tree(COPY),
+      [list(SPOOL)]: absent,
+      [list(WAL)]: filesIn(WAL, SEGMENT, 'a.wal.txt', 'old-lost+found/'),
+    },
+    /^\/wal\/etcd on node003 contains something else: a\.wal\.txt, old-lost\+found\/$/,
+    /choose another wal_dir/,
+  ),
+  refused(
+    'a backup from an empty `wal_dir`, although an old log lies in the data directory',
+    { ...backUp, wal_dir: WAL },
+    { [list(SPOOL)]: tree(SPOOL), [list(COPY)]: absent, [list(WAL)]: filesIn(WAL) },
+    /is not a member's data/,
+  ),
+  refused(
+    'a restore of a copy without a log, although `wal_dir` has one',
+    { ...putBack, wal_dir: WAL },
+    { [list(COPY)]: treeWithoutLog(COPY), [list(SPOOL)]: absent, [list(WAL)]: filesIn(WAL, SEGMENT) },
+    /is not a member's data/,
+  ),
+  {
+    name: 'refuses a system directory as `wal_dir`',
+    params: { ...putBack, wal_dir: '/var/log' },
+    ...on({ [list(COPY)]: tree(COPY), [list(SPOOL)]: absent }),
+    expect: { failure: { code: 'invalid-value', message: /^\/var\/log is a system directory$/ } },
+  },
+  plainCopy('ignores `wal_dir` for ordinary files', {}, {}, { wal_dir: WAL }),
 ];

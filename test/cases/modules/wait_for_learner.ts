@@ -1,6 +1,17 @@
 import type { ModuleCase } from '../../../src/sdk/testing/module-case.ts';
 import type { FakeCluster } from '../../support/etcd-stubs.ts';
-import { curl, etcdStubsOn, NODE1, NODE2, stubSequence } from '../../support/etcd-stubs.ts';
+import {
+  curl,
+  environmentStubs,
+  etcdctl,
+  etcdStubsOn,
+  NODE1,
+  NODE2,
+  NODE3,
+  peerUrlOf,
+  STUBBED_ACCESS,
+  stubSequence,
+} from '../../support/etcd-stubs.ts';
 
 const learner = { ...NODE2, learner: true };
 const at = (match: number, state = 'StateReplicate'): FakeCluster => ({
@@ -15,6 +26,12 @@ const arrived = (megabytes: number) => ({ stdout: `-rw------- 1 0 0 ${megabytes 
 const groups = { etcd: ['node001'] };
 // Each poll calls readStatus twice: once for the membership, and once for the progress.
 const twice = (n: number): number => n * 2;
+
+const unstarted = { ...NODE3, name: '', learner: true };
+const withDeadVoter: FakeCluster = { members: [NODE1, { ...NODE2, down: true }, NODE3] };
+const STATUS_TABLE = 'endpoint status --cluster -w table';
+/** A skipped change that has nothing to do with the members. */
+const SKIPPED = [{ kind: 'file', host: 'node001', paths: ['/etc/motd'] }] as const;
 
 export const cases: readonly ModuleCase[] = [
   {
@@ -47,7 +64,7 @@ export const cases: readonly ModuleCase[] = [
       failure: {
         code: 'stalled',
         message: /has made no progress for 5 s/,
-        hint: /etcdctl member remove 10cee25dc156ff4a/,
+        hint: /ssh node002 journalctl .*etcdctl member remove 10cee25dc156ff4a/,
       },
     },
   },
@@ -82,7 +99,7 @@ export const cases: readonly ModuleCase[] = [
     params: { name: 'node002', stall: 3, timeout: 8 },
     groups,
     hosts: hosts(...[10, 20, 30, 40, 50, 60, 70, 80, 90, 100, 110, 120].map(match => [1, at(match)] as const)),
-    expect: { failure: { code: 'timed-out', message: /not in sync within 8 s/ } },
+    expect: { failure: { code: 'timed-out', message: /^node002 was not in sync within 8 s/, hint: /again/ } },
   },
   {
     name: "compares the indexes from `endpoint status` if the leader's progress cannot be read",
@@ -106,7 +123,7 @@ export const cases: readonly ModuleCase[] = [
     hosts: hosts([1, { members: [NODE1, { id: 'abc', name: '', learner: true }] }]),
     expect: {
       progress: [/^https:\/\/10\.141\.0\.3:2380 has not started yet$/],
-      failure: { code: 'stalled', hint: /member remove abc/ },
+      failure: { code: 'stalled', hint: /on its host, journalctl .*member remove abc/ },
     },
   },
   {
@@ -178,7 +195,194 @@ export const cases: readonly ModuleCase[] = [
   {
     name: 'lint requires a name or a peer URL',
     params: {},
-    expect: { lint: [{ severity: 'error' }] },
+    groups,
+    hosts: hosts([1, at(1000)]),
+    expect: {
+      lint: [{ at: [], severity: 'error' }],
+      failure: { code: 'task-failed', message: /needs `name` or `peer_url`/ },
+    },
+  },
+  ...[{ name: 'node002' }, { peer_url: peerUrlOf('node002') }].map(
+    (params): ModuleCase => ({ name: `lint accepts only a ${Object.keys(params)}`, params, expect: { lint: [] } }),
+  ),
+  {
+    name: 'fails for a voter that is down, and does not advise its removal',
+    params: { name: 'node002', stall: 5 },
+    groups,
+    hosts: hosts([1, withDeadVoter]),
+    expect: {
+      failure: { code: 'stalled', message: /node002 is a voter and is not healthy/, hint: /journalctl -u etcd -n 50$/ },
+      sleptMs: 5000,
+    },
+  },
+  {
+    name: 'waits until a voter that is down is healthy again',
+    params: { name: 'node002' },
+    groups,
+    hosts: hosts([2, withDeadVoter], [1, { members: [NODE1, NODE2, NODE3] }]),
+    expect: { progress: [/^node002 is a voter and is not healthy$/], result: { role: 'voter', source: 'none' } },
+  },
+  {
+    name: 'fails for a voter that has never started',
+    params: { peer_url: peerUrlOf('node003'), stall: 2 },
+    groups,
+    hosts: hosts([1, { members: [NODE1, NODE2, { ...NODE3, name: '' }] }]),
+    expect: { failure: { code: 'stalled', message: /has not started yet$/ } },
+  },
+  {
+    name: 'accepts a learner that is exactly `max_lag` entries behind',
+    params: { name: 'node002', max_lag: 1, polls: 2, environment_module: 'etcd/other' },
+    groups: { etcd: ['node002', 'node001'] },
+    hosts: {
+      headnode: {},
+      node001: { answers: { ...etcdStubsOn('node001', at(999)), ...environmentStubs('node001', 'etcd/other') } },
+      node002: {},
+    },
+    expect: {
+      byHand: [
+        {
+          host: 'node001',
+          command: `module load etcd/other; etcdctl ${STATUS_TABLE}`,
+          until: "node002 is in the table, its RAFT INDEX at most 1 behind the leader's",
+        },
+      ],
+      progress: [/^node002 is 1 entry behind \(seen 1 of 2 times\)$/],
+      result: { lag: 1, waited_ms: 1000 },
+    },
+  },
+  {
+    name: 'fails for a learner that stays one entry more than `max_lag` behind',
+    params: { name: 'node002', max_lag: 1, stall: 3 },
+    groups,
+    hosts: hosts([1, at(998)]),
+    expect: { failure: { code: 'stalled', message: /for 3 s: node002 is 2 entries behind$/ }, sleptMs: 3000 },
+  },
+  {
+    name: 'fails for a learner that answers, but to which the leader has no connection',
+    params: { name: 'node002', stall: 2 },
+    groups,
+    hosts: hosts([1, { members: [NODE1, learner], progress: { node002: { match: 1000, peers: 0 } } }]),
+    expect: { failure: { code: 'stalled', message: /node002 has no connection to the leader/ } },
+  },
+  {
+    name: 'fails for a learner at whose address another member answers',
+    params: { name: 'node002', stall: 2 },
+    groups,
+    hosts: hosts([1, { members: [NODE1, { ...learner, answersAs: 'ff' }] }]),
+    expect: { failure: { code: 'stalled', message: /node002 does not answer/ } },
+  },
+  {
+    name: 'accepts a learner of a leader that has committed nothing',
+    params: { name: 'node002', polls: 2 },
+    groups,
+    hosts: hosts([1, { ...at(0), commit: 0 }]),
+    expect: { result: { lag: 0 } },
+  },
+  {
+    name: 'uses the endpoints, the certificates and the etcdctl that the task names, also in the command by hand',
+    params: { peer_url: peerUrlOf('node002'), polls: 1, ...STUBBED_ACCESS },
+    groups: { etcd: ['node003'] },
+    hosts: hosts([1, at(1000)]),
+    expect: {
+      byHand: [
+        {
+          host: 'node001',
+          command: etcdctl(['node001'], STATUS_TABLE),
+          until: `the learner of the peer URL ${peerUrlOf('node002')} is in the table, its RAFT INDEX at most 10 behind the leader's`,
+        },
+      ],
+      result: { name: 'node002' },
+    },
+  },
+  {
+    name: 'finds a learner by the name of its node',
+    params: { name: 'node002', polls: 1 },
+    groups,
+    hosts: { ...hosts([1, { members: [NODE1, { ...learner, name: 'etcd2', on: 'node002' }] }]), node002: {} },
+    expect: { result: { member_id: NODE2.id, name: 'etcd2' } },
+  },
+  {
+    name: 'waits until a learner has started and has the name',
+    params: { name: 'node003', polls: 1 },
+    groups,
+    hosts: hosts([2, { members: [NODE1, unstarted] }], [1, { members: [NODE1, { ...NODE3, learner: true }] }]),
+    expect: { progress: [/^node003 has not started yet$/], result: { member_id: NODE3.id, name: 'node003' } },
+  },
+  {
+    name: 'fails if no learner starts with the name',
+    params: { name: 'node003', stall: 2 },
+    groups,
+    hosts: hosts([1, { members: [NODE1, unstarted] }]),
+    expect: { failure: { code: 'stalled', message: /^node003 has made no progress for 2 s/ }, sleptMs: 2000 },
+  },
+  {
+    name: 'fails at once for an unknown peer URL, although another learner has yet to start',
+    params: { peer_url: peerUrlOf('node002') },
+    groups,
+    hosts: hosts([1, { members: [NODE1, unstarted] }]),
+    expect: { sleptMs: 0, failure: { code: 'task-failed', message: /^https:\/\/10\.141\.0\.2:2380 is not a member$/ } },
+  },
+  {
+    name: 'fails at once for an unknown name, although a voter has yet to start',
+    params: { name: 'node009' },
+    groups,
+    hosts: hosts([1, { members: [NODE1, NODE2, { ...NODE3, name: '' }] }]),
+    expect: { sleptMs: 0, failure: { code: 'task-failed', message: /^node009 is not a member$/ } },
+  },
+  {
+    name: 'does not trust the members of a cluster without a quorum',
+    params: { name: 'node003', stall: 2 },
+    groups,
+    hosts: hosts([1, { members: [NODE1, { ...NODE2, down: true }, { ...NODE3, learner: true }] }]),
+    expect: { failure: { code: 'stalled', message: /^node003 has made no progress for 2 s: no voter serves$/ } },
+  },
+  {
+    name: 'in check mode, does not wait for a quorum that a skipped change may bring back',
+    params: { name: 'node003' },
+    groups,
+    assumed: SKIPPED,
+    hosts: hosts([1, { members: [NODE1, { ...NODE2, down: true }, { ...NODE3, learner: true }] }]),
+    expect: { sleptMs: 0, result: { member_id: NODE3.id, source: 'none' } },
+  },
+  {
+    name: "keeps waiting while the learner's progress cannot be read for want of a leader",
+    params: { name: 'node002', polls: 1 },
+    groups,
+    hosts: hosts([1, { ...at(1000), leader: 'nobody' }], [1, at(1000)]),
+    expect: { progress: [/^node002: there is no leader$/], result: { lag: 0 } },
+  },
+  {
+    name: 'notices that the learner was removed while it did not answer',
+    params: { name: 'node002' },
+    groups,
+    hosts: hosts([2, { members: [NODE1, { ...learner, down: true }] }], [1, { members: [NODE1] }]),
+    expect: { failure: { code: 'task-failed', message: /node002 is not a member/ } },
+  },
+  {
+    name: 'fails at once if etcd cannot be asked for another reason than its quorum',
+    params: { name: 'node002', environment_module: 'etcd/nonesuch' },
+    groups,
+    hosts: hosts([1, at(1000)]),
+    expect: { sleptMs: 0, failure: { code: 'task-failed', message: /etcd\/nonesuch/ } },
+  },
+  {
+    name: 'does not look for a snapshot while the leader replicates to the learner',
+    params: { name: 'node002', stall: 2 },
+    groups,
+    hosts: {
+      ...hosts([1, at(500)]),
+      node002: {
+        answers: { 'ls -A -n -- /var/lib/etcd/member/snap': { ...arrived(1), later: [2, 3, 4].map(arrived) } },
+      },
+    },
+    expect: { failure: { code: 'stalled' }, sleptMs: 2000 },
+  },
+  {
+    name: 'each further poll in sync is progress, so `polls` may take longer than `stall`',
+    params: { name: 'node002', polls: 6, stall: 2 },
+    groups,
+    hosts: hosts([1, at(1000)]),
+    expect: { result: { waited_ms: 5000 } },
   },
 ];
 

@@ -71,10 +71,16 @@ const settings = [
 ];
 
 describe.each(settings)('cmsh_overlay under %s', setting => {
-  const store = memoryStore(clusterState(['node001', 'node002']));
-  applySetting(store.state, setting);
+  /** A site whose default overlay has these members, after these tasks. */
+  async function siteWith(members: readonly string[], ...earlier: readonly { [key: string]: unknown }[]) {
+    const store = memoryStore(clusterState(members));
+    for (const params of earlier) await converged(store, params);
+    applySetting(store.state, setting);
+    return store;
+  }
 
   it("clones the overlay in one commit, as in section 6.3 of the vendor's article", async () => {
+    const store = await siteWith(['node001', 'node002']);
     const { first, commit, risks, again } = await converged(store, asLearner('node003'));
     expect(first).toMatchObject({
       kind: 'differs',
@@ -112,10 +118,12 @@ describe.each(settings)('cmsh_overlay under %s', setting => {
   });
 
   it('finds nothing to do the second time', async () => {
+    const store = await siteWith(['node001', 'node002'], asLearner('node003'));
     expect((await observed(store, asLearner('node003'))).kind).toBe('same');
   });
 
   it("moves a node between overlays in one commit (section 6.5), which restarts only that node's etcd", async () => {
+    const store = await siteWith(['node001', 'node002'], asLearner('node003'));
     const { first, commit, risks, again } = await converged(store, moved('node003'));
     expect(first).toMatchObject({
       changes: [
@@ -137,17 +145,20 @@ describe.each(settings)('cmsh_overlay under %s', setting => {
   });
 
   it('takes a node out of the overlay (section 5.1), which stops its etcd', async () => {
+    const store = await siteWith(['node001', 'node002', 'node003']);
     const { risks, again } = await converged(store, overlays({ name: 'kube-default-etcd', nodes_absent: ['node002'] }));
     expect(risks[0]).toMatchObject({ effect: 'stop', hosts: ['node002'] });
     expect(again.kind).toBe('same');
   });
 
   it("only appends the node if the learners' overlay still exists", async () => {
+    const store = await siteWith(['node001', 'node002'], asLearner('node003'), moved('node003'));
     const { commit } = await converged(store, asLearner('node004'));
     expect(commit).toBe(`configurationoverlay\nuse ${LEARNERS}\nappend nodes node004\n..\ncommit\n`);
   });
 
   it('only reports the overlays if no change is requested', async () => {
+    const store = await siteWith(['node001', 'node003']);
     const seen = await observed(store, overlays({ name: 'kube-default-etcd' }, { name: 'missing' }));
     expect(seen).toMatchObject({
       kind: 'same',
@@ -166,6 +177,7 @@ describe.each(settings)('cmsh_overlay under %s', setting => {
   });
 
   it('removes an overlay', async () => {
+    const store = await siteWith(['node001', 'node002'], asLearner('node004'));
     const { risks, again } = await converged(store, overlays({ name: LEARNERS, state: 'absent' }));
     expect(risks).toMatchObject([
       { effect: 'stop', hosts: ['node004'] },
