@@ -29,7 +29,7 @@ class LongestFirst extends BaseSequencer {
 }
 
 /** All tests that start no process, the quick and the slow ones. */
-export const inMemory = {
+const inMemory = {
   include: ['test/**/*.test.ts'],
   exclude: [smoke, integration, long, e2e, fixtures, onlyInSweeps],
   setupFiles: [compileCache, 'test/support/no-processes.ts', 'test/support/fixed-seed.ts'],
@@ -41,6 +41,9 @@ export const inMemory = {
 /** Node loads the sources itself. Vite would transform each file, and turn each use of an import into a call. */
 const experimental = { viteModuleRunner: false, nodeLoader: false };
 const withoutVite = { ...inMemory, experimental };
+
+/** The quick tests that start no process. `npm run mutations` runs them too. */
+export const unit = { ...withoutVite, name: 'unit', exclude: [...inMemory.exclude, slow, sweep] };
 
 const withPrograms = {
   globalSetup: ['test/support/declared-path.ts'],
@@ -61,7 +64,7 @@ export default defineConfig({
     hookTimeout: 180_000,
     coverage: { include: ['src/**/*.ts'], exclude: ['src/generated/**'], reporter: ['text-summary', 'html', 'json'] },
     projects: [
-      { extends: true, test: { ...withoutVite, name: 'unit', exclude: [...inMemory.exclude, slow, sweep] } },
+      { extends: true, test: unit },
       { extends: true, test: { ...withoutVite, name: 'slow', include: [slow, sweep] } },
       {
         test: {

@@ -1,0 +1,56 @@
+/** A part of the source, and the tests that are expected to catch its mutants. */
+export interface Part {
+  /** The name of its reports. */
+  readonly name: string;
+  /** Folders, files, or lines of a file. */
+  readonly sources: readonly string[];
+  /** Patterns of unit test files. They run in this order until one fails, so the quickest come first. */
+  readonly tests: readonly string[];
+  /** Set if the part is a module, so that the cases of the others need not be loaded. */
+  readonly module?: string;
+  /** The command fails if the tests catch a smaller share of the mutants. */
+  readonly minimumPercent?: number | undefined;
+}
+
+function articleModule(name: string, ...moreTests: readonly string[]): Part {
+  return {
+    name,
+    module: name,
+    sources: [`src/modules/${name}`],
+    tests: ['test/modules/cases.test.ts', ...moreTests, `test/modules/article/${name}.test.ts`],
+  };
+}
+
+/** The parts that `npm run mutations` tries if it is given no paths. */
+export const PARTS: readonly Part[] = [
+  articleModule('etcdctl_member'),
+  articleModule('cmsh_overlay', 'test/modules/bcm/cmsh_overlay.test.ts'),
+  articleModule('systemd_check'),
+  articleModule('wait_for_learner', 'test/modules/catch-up.test.ts'),
+  articleModule('rsync_dir'),
+  {
+    name: 'retries',
+    sources: ['src/runner/interpreter/tasks/run-with-retries.ts'],
+    tests: ['test/runner/interpreter/retries.test.ts'],
+  },
+  { name: 'guards', sources: ['src/etcd/guards'], tests: ['test/etcd/guards/*.test.ts'] },
+];
+
+/** Groups paths by the tests that they need. A minimum applies only to a part as a whole. */
+export function partsFor(paths: readonly string[]): readonly Part[] {
+  const groups = Map.groupBy(paths, path => PARTS.find(part => contains(part, path)) ?? topFolderOf(path));
+  return [...groups].map(([owner, sources]) => {
+    if (typeof owner === 'string') return { name: owner, sources, tests: [`test/${owner}/**/*.test.ts`] };
+    const isWhole = owner.sources.every(source => sources.includes(source));
+    return isWhole ? owner : { ...owner, sources, minimumPercent: undefined };
+  });
+}
+
+function contains({ sources }: Part, path: string): boolean {
+  return sources.some(source => path === source || path.startsWith(`${source}/`) || path.startsWith(`${source}:`));
+}
+
+/** Most folders of `src` have their tests in the folder of `test` with the same name. */
+function topFolderOf(path: string): string {
+  return path.split('/')[1] ?? '';
+}
