@@ -3,8 +3,9 @@
 import { readdirSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import type { PlatformName } from '../../src/core/cluster.ts';
+import { memoryCluster } from '../../src/memory-cluster/cluster.ts';
 import { memoryStage } from '../../src/stage/memory-stage.ts';
-import type { MemoryRun } from '../support/memory-cluster/runs.ts';
+import { type MemoryRun, runOn } from '../support/memory-cluster/runs.ts';
 import { runAsAnnounced } from './announcements.ts';
 import { expectWithinBudget } from './budgets.ts';
 import { CHANGE_NOTHING, expectGoalChecked } from './goals.ts';
@@ -50,3 +51,13 @@ for (const [scenario, platform] of onceEach)
     const trace = traceOf(`${titleOf(scenario)}, on ${platform}`, events, parameters);
     await expect(trace).toMatchFileSnapshot(`traces/${playbook}.txt`);
   });
+
+// A migration both adds and removes a member, so it shows the steps in which these platforms differ from BCM.
+test.each(['systemd', 'kubeadm'] as const)('on %s, migrate-member has its trace', async platform => {
+  const cluster = await memoryCluster({ platform, voters: 3 });
+  const { parameters, options } = recordParameters();
+  const { outcome, events } = await runOn(cluster, 'migrate-member', { from: 'node001', to: 'node004' }, options);
+  expect(outcome).toBe('done');
+  const trace = traceOf(`migrate-member, on ${platform}`, events, parameters);
+  await expect(trace).toMatchFileSnapshot(`traces/${platform}/migrate-member.txt`);
+});
