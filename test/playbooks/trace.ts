@@ -15,10 +15,12 @@ const UNTRACED_PARAMETERS = ['that', 'fail_msg', 'success_msg', 'again_with', 'n
 /** A longer value, such as the description of the whole site or the content of a file, is left out. */
 const MAX_VALUE_LENGTH = 200;
 
-/** Values that depend on how long the run has taken. */
+/** Values that depend on how long the run has taken, or on the process that runs the test. */
 const VARYING = [
   [/\b\d{14}\b|\b\d{8}[-T]\d{6}Z?|\b\d{4}-\d\d-\d\d(T[\d:.]+Z)?/g, 'TIME'],
   [/\b[0-9a-f]{12,}\b/g, 'ID'],
+  // The lock in the database has the ID of the process.
+  [/(?<=_size=)[1-9]\d*/g, 'BYTES'],
 ] as const;
 
 function commandsOf({ where, commands = [], changes }: Extract<StampedEvent, { type: 'changing' }>): readonly string[] {
