@@ -22,10 +22,15 @@ const PASSWORD = "kubectl get secret database -n shop -o jsonpath='{.data.passwo
 const LEFTOVERS =
   'ls -d /var/tmp/quorate-* /dev/shm/tmp.* 2> /dev/null; grep -lsx "scratch-.*" /proc/[0-9]*/comm; true';
 
-/** kubespray keeps the certificates in `ssl`, names that folder in the manifests, and makes `pki` a link to it. */
+/**
+ * kubespray keeps the certificates in `ssl`, names that folder in the manifests, and makes `pki` a link to it. A kubelet
+ * that `kubeadm init` has just restarted can take minutes to follow an edit, so it is stopped meanwhile.
+ */
 const AS_KUBESPRAY = `cd /etc/kubernetes
+systemctl stop kubelet
 mv pki ssl && ln -s /etc/kubernetes/ssl pki
-for manifest in manifests/*.yaml; do sed s,/etc/kubernetes/pki,/etc/kubernetes/ssl,g "$manifest" > /root/edited; mv /root/edited "$manifest"; done`;
+for manifest in manifests/*.yaml; do sed s,/etc/kubernetes/pki,/etc/kubernetes/ssl,g "$manifest" > /root/edited; mv /root/edited "$manifest"; done
+systemctl start kubelet`;
 
 const SECRET_COUNT = 72;
 const SECRET_BYTES = 700_000;
@@ -75,9 +80,19 @@ describeWithKubernetes('parts of a snapshot, and copies off the site, under kube
     );
   }
 
+  /** The old API server can be ready on the old etcd, so this first waits for the processes with the new paths. */
+  async function adoptKubesprayLayout(): Promise<void> {
+    await lab.must('node001', ['sh', '-ec', AS_KUBESPRAY]);
+    for (const program of ['etcd', 'kube-apiserver']) {
+      const runs = async () => (await lab.exec('node001', ['pgrep', '-f', `^${program} .*/ssl/`])).exitCode === 0;
+      await until(`${program} runs with the edited manifest`, runs, 300_000);
+    }
+    await untilApiServerIsReady(lab, 'node001');
+  }
+
   beforeAll(async () => {
     await installAgeAndRclone(lab, ['headnode', 'node001']);
-    await lab.must('node001', ['sh', '-ec', AS_KUBESPRAY]);
+    await adoptKubesprayLayout();
     await Promise.all([encryptAtRest(lab, 'node001'), useS3AsRemote(lab)]);
     await type('kubectl create -f -', await readFile(new URL('objects.yaml', import.meta.url), 'utf8'));
     await type('kubectl wait --for=condition=Established crd/widgets.example.com');
