@@ -34,13 +34,18 @@ async function quorate(...words: string[]) {
   return { exitCode, stdout, stderr };
 }
 
-type Disturbance = (kill: (signal: NodeJS.Signals) => void, closeOutput: () => void) => void;
+type Send = (signal: NodeJS.Signals) => void;
+
+/** `noticed` resolves when quorate has said that it is stopping. Two signals that arrive before that may count as one. */
+type Disturbance = (send: Send, closeOutput: () => void, noticed: Promise<void>) => void;
 
 /** Runs quorate until its output matches `when`, then applies `what` to the process. Returns the whole output. */
 async function disturbed(when: RegExp, what: Disturbance, ...words: string[]) {
   const running = start(...words);
   let told = '';
   let done = false;
+  const noticed = Promise.withResolvers<void>();
+  running.stderr.on('data', (chunk: Buffer) => chunk.includes('Stopping') && noticed.resolve());
   running.stdout.on('data', (chunk: Buffer) => {
     told += chunk.toString();
     if (done || !when.test(told)) return;
@@ -48,6 +53,7 @@ async function disturbed(when: RegExp, what: Disturbance, ...words: string[]) {
     what(
       signal => running.kill(signal),
       () => running.stdout.destroy(),
+      noticed.promise,
     );
   });
   const { exitCode, signal } = await running;
@@ -133,7 +139,11 @@ describe('the resume of a run that was killed during a command', () => {
   test('asks for a decision on an etcd host, because the command may have stopped the member', async () => {
     await writeFile(join(folder, 'hosts.yml'), 'etcd:\n  hosts:\n    here: { ansible_connection: local }\n');
     await killedBy('true');
-    expect(await resume()).toMatchObject({ exitCode: 6, stdout: expect.stringContaining('outcome-unknown') });
+    const { exitCode, stdout, stderr } = await resume();
+    expect({ exitCode, stdout }, stdout + stderr).toEqual({
+      exitCode: 6,
+      stdout: expect.stringContaining('outcome-unknown'),
+    });
   });
 
   test('reports an unknown outcome if a signal ended the command', async () => {
@@ -213,9 +223,10 @@ describe('stopping a run', () => {
   test.each<[string, Disturbance]>([
     [
       'one or more hang-ups of its terminal',
-      send => {
+      async (send, _, noticed) => {
         send('SIGHUP');
-        setTimeout(() => send('SIGHUP'), 100);
+        await noticed;
+        send('SIGHUP');
       },
     ],
     // quorate notices the closed pipe at its next write.
@@ -230,15 +241,17 @@ describe('stopping a run', () => {
   });
 
   test('with two Ctrl-C kills the job, and the resume asks about its unknown outcome', async () => {
-    await once();
-    const twice = (send: (signal: NodeJS.Signals) => void) => {
+    await playbook('- hosts: all\n  tasks:\n    - { name: endless, shell: echo began >> log; sleep 600 }\n');
+    const twice: Disturbance = async (send, _, noticed) => {
+      await expect.poll(logged, { timeout: 120_000 }).toBe('began\n');
       send('SIGINT');
-      setTimeout(() => send('SIGINT'), 100);
+      await noticed;
+      send('SIGINT');
     };
-    const stopped = await disturbed(/echo one/, twice, ...RUN);
+    const stopped = await disturbed(/echo began/, twice, 'run', 'site.yml', '-i', 'hosts.yml');
     expect(stopped.exitCode).toBe(130);
-    expect(stopped.stdout).toContain('outcome unknown  count (one), here');
-    const asked = await resume('-e', `token=${SECRET}`);
+    expect(stopped.stdout).toContain('outcome unknown  endless, here');
+    const asked = await resume();
     expect(asked).toMatchObject({ exitCode: 6, stdout: expect.stringContaining('outcome-unknown') });
   });
 });
@@ -419,10 +432,12 @@ test("a resume waits for a run's lock from before a reboot to expire", async () 
   const holder = JSON.parse(await readFile(join(held, 'holder'), 'utf8'));
   const [, ...others] = holder.process.split(':');
   await writeFile(join(held, 'holder'), JSON.stringify({ ...holder, process: ['another-boot', ...others].join(':') }));
-  const begunMs = Date.now();
-  expect(await resume()).toMatchObject({ exitCode: 0 });
-  // The lock stayed valid for 10 s after the kill.
-  expect(Date.now() - begunMs).toBeGreaterThan(6000);
+  const renewedAtMs = Date.now();
+  await utimes(join(held, 'lock'), new Date(renewedAtMs), new Date(renewedAtMs));
+  expect(await quorate('resume', run)).toMatchObject({ exitCode: 0 });
+  const resumedPlay = (await journal()).lines.findLast(({ type }) => type === 'play-started');
+  // A lock stays valid for 10 s. A busy machine can only make the resume later.
+  expect(resumedPlay.atMs).toBeGreaterThanOrEqual(renewedAtMs + 10_000);
 });
 
 test('the next run removes the job records of a killed run once its lock is stale', async () => {
