@@ -49,7 +49,7 @@ test('without ansible-core, a run says what to install, and what to write instea
   );
 });
 
-describe.skipIf(!bridge)('the bridge to an installed ansible-core', () => {
+describe.skipIf(!bridge && process.env.CI !== 'true')('the bridge to an installed ansible-core', () => {
   test.each([
     ['lineinfile', { name: 'ansible.builtin.lineinfile', check_mode: 'full', action: false }],
     ['ansible.builtin.user', { name: 'ansible.builtin.user', no_log: ['password', 'ssh_key_passphrase'] }],

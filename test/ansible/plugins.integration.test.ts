@@ -47,7 +47,7 @@ class FilterModule(object):
 `,
 };
 const script = fileURLToPath(new URL('../../ansible-bridge/bridge.py', import.meta.url));
-const hasAnsible = (await startBridge(env, script, [])) !== undefined;
+const lacksAnsible = (await startBridge(env, script, [])) === undefined && process.env.CI !== 'true';
 let folder = '';
 
 beforeAll(async () => {
@@ -76,7 +76,7 @@ async function runTasks(tasks: string, variables = {}) {
   return { all, values: [...all.matchAll(/= (.*)\.$/gm)].map(([, value]) => value) };
 }
 
-test.skipIf(!hasAnsible)("Ansible's plugins can be used in expressions, also inside other filters", async () => {
+test.skipIf(lacksAnsible)("Ansible's plugins can be used in expressions, also inside other filters", async () => {
   const expected = {
     "'a' | shout(times=2)": 'A!!',
     "['a', 'b'] | map('shout') | join": 'A!B!',
@@ -92,7 +92,7 @@ test.skipIf(!hasAnsible)("Ansible's plugins can be used in expressions, also ins
   expect(values, all).toEqual(Object.values(expected));
 });
 
-test.skipIf(!hasAnsible)('a lookup plugin can be used as a `with_` loop', async () => {
+test.skipIf(lacksAnsible)('a lookup plugin can be used as a `with_` loop', async () => {
   const loops = ['with_greeting: [ada, bob]', 'with_acme.tools.names: x'];
   const tasks = loops.map(loop => `    - debug: { msg: "= {{ item }}." }\n      ${loop}\n`);
   const { values, all } = await runTasks(tasks.join(''));
@@ -100,7 +100,7 @@ test.skipIf(!hasAnsible)('a lookup plugin can be used as a `with_` loop', async 
   expect((await runTasks(`    - debug:\n      with_itmes: [a]\n`)).all).toContain('there is no lookup `itmes`');
 });
 
-test.skipIf(!hasAnsible)('a plugin that fails says why, and where it is used', async () => {
+test.skipIf(lacksAnsible)('a plugin that fails says why, and where it is used', async () => {
   const { all } = await show(["'a' | fail"]);
   expect(all).toContain("Ansible's filter `fail` failed: not today");
   expect(all).toContain('site.yml:4:');

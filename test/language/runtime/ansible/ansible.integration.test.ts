@@ -1,4 +1,4 @@
-// Checks the table's expected values against the real ansible-core, if it is installed.
+// Checks the table's expected values against the real ansible-core. Without it, the test is skipped, but fails in CI.
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execaSync } from 'execa';
@@ -8,7 +8,7 @@ import { expect, test } from 'vitest';
 const python = '/usr/bin/python3';
 const isMissing = execaSync(python, ['-c', 'import ansible'], { reject: false }).failed;
 
-test.skipIf(isMissing)(
+test.skipIf(isMissing && process.env.CI !== 'true')(
   'the real ansible-core returns the values in the table of expected results',
   { timeout: 120_000 },
   () => {
