@@ -10,12 +10,16 @@ test.each([
   [
     'warnings of ansible-core 2.19',
     '{"warnings": [{"event": {"msg": "careful"}, "__ansible_type": "WarningSummary"}, "a"]}',
-    { warnings: ['careful', 'a'] },
+    { changed: false, warnings: ['careful', 'a'] },
   ],
-  ['output', '{"stdout": "a\\nb", "stderr": ""}', { stdout_lines: ['a', 'b'], stderr_lines: [] }],
-  ['lines of its own', '{"stdout": "a", "stdout_lines": ["x"]}', { stdout_lines: ['x'] }],
+  [
+    'output',
+    '{"stdout": "a\\nb", "stderr": ""}',
+    { changed: false, stdout: 'a\nb', stdout_lines: ['a', 'b'], stderr: '', stderr_lines: [] },
+  ],
+  ['lines of its own', '{"stdout": "a", "stdout_lines": ["x"]}', { changed: false, stdout: 'a', stdout_lines: ['x'] }],
 ])('the result of an Ansible module is parsed: %s', (_, stdout, result) => {
-  expect(parseResult({ stdout })).toMatchObject(result);
+  expect(parseResult({ stdout })).toEqual(result);
 });
 
 test.each([

@@ -190,11 +190,11 @@ test('`throttle` limits how many hosts run a task at once, up to `forks`', async
   });
   for (const [throttle, most] of [
     [2, 2],
-    [9, 4],
-    [0, 4],
+    [9, 3],
+    [0, 3],
   ] as const) {
     peak = 0;
-    await runPlays(playOf([task(module, { throttle: lit(throttle) })], { forks: 4 }));
+    await runPlays(playOf([task(module, { throttle: lit(throttle) })], { forks: 3 }));
     expect(peak).toBe(most);
   }
 });

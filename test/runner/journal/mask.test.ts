@@ -75,7 +75,6 @@ async function waysOut(all: readonly RunEvent[], secret: Json): Promise<Readonly
   const write = (name: string) => (text: string) => {
     texts[name] += text;
   };
-  // The event sink drops a view that throws.
   const patch = { patch: patchLines };
   const terminal = terminalView(screen, { colour: false, clock: fakeClock(), ...patch });
   const views: readonly View[] = [jsonView(write('json')), plainView(write('plain'), patch), terminal];
@@ -83,6 +82,8 @@ async function waysOut(all: readonly RunEvent[], secret: Json): Promise<Readonly
   exit.hide(secret);
   for (const event of all) exit.emit(event);
   await exit.close();
+  // The sink adds a warning for a view that it has dropped, whose output would then lack the later events.
+  expect(kept.map(({ type }) => type)).toEqual(all.map(({ type }) => type));
   const about = {
     run: 'r',
     playbook: 'p',
@@ -104,7 +105,6 @@ async function waysOut(all: readonly RunEvent[], secret: Json): Promise<Readonly
 describe('a secret is masked in every field of every event, in every output', () => {
   test.each(Object.entries(cases))('%s', async (_name, { secret, data, hidden }) => {
     const out = await waysOut(sampleEvents(data), secret);
-    expect(out.json).not.toContain('a view of the run failed');
     const shown = Object.entries(out).flatMap(([way, text]) =>
       hidden.filter(one => text.toLowerCase().includes(one.toLowerCase())).map(one => `${way}: ${one}`),
     );
