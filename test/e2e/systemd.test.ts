@@ -2,6 +2,7 @@
 // restore are run by a user who logs in under that name, and uses sudo with a password.
 
 import { expect, onTestFinished, test } from 'vitest';
+import type { ListedSnapshot } from '../../src/snapshots/listing.ts';
 import { withChain } from '../support/chain.ts';
 import { describeOnLab, succeeded } from '../support/lab.ts';
 import { disturb, inputs, quickly, runPlaybook } from '../support/runs.ts';
@@ -80,8 +81,44 @@ describeOnLab('etcd under systemd', () => {
     expect(await lab.must('headnode', ['quorate', 'status'])).toMatch(/all is well/i);
   });
 
-  test('a dead member is replaced, and the guards keep the quorum meanwhile', async () => {
+  test('the newest snapshot on the disks of the members is listed, and restores', async () => {
+    await etcdctlAt(lab, 'node001', 'put', '/registry/pods/default/a', 'b');
+    await mustRun(lab, 'snapshot');
+    expect(await lab.must('headnode', ['quorate', 'run', 'test-restore'])).toMatch(/can be restored.*pods 1/s);
+    const listed: ListedSnapshot[] = JSON.parse(await lab.must('headnode', ['quorate', 'snapshots', '--json']));
+    // The snapshots of the three members have the same revision.
+    expect(listed.filter(({ lastCheck }) => lastCheck?.kind === 'restore')).toMatchObject([
+      { cluster: 'etcd', hosts: [expect.any(String)], revision: listed[0]?.revision },
+    ]);
+  });
+
+  test('the timer prunes, and fails on a stopped member, which the advice of status starts again', async () => {
+    const sh = (host: string, line: string) => lab.must(host, ['sh', '-c', line]);
+    const status = async () => JSON.parse((await lab.exec('headnode', ['quorate', 'status', '--json'])).stdout);
     await mustRun(lab, 'schedule-snapshots', '-e', 'keep=1');
+    const { unit, directory, ...found } = (await status()).snapshotSchedule;
+    expect(found).toMatchObject({ keep: 1, isActive: true, missingOn: [], last: { path: expect.any(String) } });
+    const taken = async () => (await sh('node001', `ls ${directory} | grep -x 'etcd-etcd-[0-9]*'`)).split('\n');
+    const before = await taken();
+
+    await sh('node003', `systemctl stop etcd; ! systemctl start ${unit}`);
+    const { snapshotSchedule, advice } = await status();
+    expect(snapshotSchedule).toMatchObject({
+      host: 'node003',
+      failure: { why: expect.stringContaining('the member on this host does not answer') },
+    });
+    expect(advice.command).toBe('quorate run start-member -e node=node003');
+    await mustRun(lab, ...advice.command.split(' ').slice(2));
+    await sh('node003', `systemctl start ${unit}`);
+
+    // The script finds another etcdctl if the recorded one is gone.
+    await sh('node001', `sed -i 's|^etcdctl=.*|etcdctl=/gone/etcdctl|' /usr/local/sbin/${unit}.env`);
+    await sh('node001', `systemctl start ${unit}`);
+    expect(await taken()).toHaveLength(1);
+    expect(await taken()).not.toEqual(before);
+  });
+
+  test('a dead member is replaced, and the guards keep the quorum meanwhile', async () => {
     succeeded(await lab.lab('fault', 'power-off', 'node001'));
     await lab.must(
       'headnode',

@@ -2,10 +2,10 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { project } from '../../../playbook-tests/project.ts';
-import { inFolder } from '../../../support/checkout.ts';
-import { filesOfPage } from '../../../support/files-of-page.ts';
-import { projectRoot } from '../../../support/lab.ts';
+import { project } from '../playbook-tests/project.ts';
+import { inFolder } from '../support/checkout.ts';
+import { filesOfPage } from '../support/files-of-page.ts';
+import { projectRoot } from '../support/lab.ts';
 
 test('the commands and files of docs/writing-a-module.md work, and `quorate test` fails for a wrong case', async () => {
   const { folder, write } = await project({});
