@@ -61,24 +61,39 @@ function patchOf(what: string, before: string, after: string): string {
   return lines.join('\n');
 }
 
+interface Confirmation {
+  /** True if the user has answered yes in advance. */
+  readonly isAccepted: boolean;
+  /** The command for a new run, unless the user wants to take the run back. */
+  readonly newRun: string | undefined;
+  readonly stop: AbortSignal;
+}
+
 /**
- * Shows the changes and asks whether to resume with the current files; `accepted` answers yes in advance. Returns false
- * if there is no terminal. Throws `Cancelled` if the answer is no.
+ * Shows the changes and asks whether to continue with the current files. Returns false if there is no terminal. Throws
+ * `Cancelled` if the answer is no.
  */
 export async function confirmChangedFiles(
   io: Io,
   about: RunMetadata,
   planned: LoadedPlan,
-  accepted: boolean,
-  stop: AbortSignal,
+  { isAccepted, newRun, stop }: Confirmation,
 ): Promise<boolean> {
   const found = changesSinceStart(io, about, planned);
   if (found.length === 0) return true;
   const names = found.map(({ what }) => what).join(', ');
   io.err.write(`quorate: changed since the run began: ${visibleLine(names)} [plan-changed]\n`);
   for (const { patch } of found) io.err.write(`${visibleText(patch).trimEnd()}\n`);
-  if (accepted) return true;
-  const answer = await askYesNo(io, 'Resume with the current version?', stop);
+  if (isAccepted) return true;
+  if (newRun !== undefined) {
+    io.err.write(
+      'In a resume, completed tasks keep what they wrote, even if that came from a value that has changed.\n',
+    );
+    io.err.write(`  → to correct that too, run the playbook again: ${visibleLine(newRun)}\n`);
+  }
+  const question =
+    newRun === undefined ? 'Undo with the current version?' : 'Resume, and leave the completed tasks as they are?';
+  const answer = await askYesNo(io, question, stop);
   if (answer === false) throw new Cancelled('interrupted by the user');
   return answer === true;
 }

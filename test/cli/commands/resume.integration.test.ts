@@ -277,6 +277,9 @@ test('a resume retries only the failed task, and needs --accept-changes if the p
     `-      command: test -e /nowhere\n+      command: sh -c 'echo then >> ${folder}/log'`,
   );
   expect(changed.stderr).toMatch(
+    /completed tasks keep what they wrote.*\n.*quorate run .*site\.yml.*\n.*quorate resume/,
+  );
+  expect(changed.stderr).toMatch(
     /→ to resume with the current version: .*quorate resume \S+-site-\w+ --accept-changes$/m,
   );
   expect(await logged()).toBe('first\n');
