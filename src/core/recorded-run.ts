@@ -24,8 +24,12 @@ export interface RecordedResult {
   readonly withheld: boolean;
   /** For a hidden read: the first later task that may have changed its subject. */
   readonly outdatedBy?: Where;
-  /** True if the task has cleaned up after an unfinished block, or if its repetition was cut short. */
+  /** True if the task has cleaned up after an unfinished block, or if its repetition is still due. */
   readonly mustRunAgain?: true;
+  /** True if a host had failed in an earlier play. */
+  readonly isInLaterPlay?: true;
+  /** For a handler with `run_once`: the hosts that had notified it. */
+  readonly notifiers?: readonly string[];
   /** `check_mode` prevented the change: only the difference was determined. */
   readonly notMade?: true;
   readonly error?: ErrorReport | undefined;
@@ -53,8 +57,20 @@ export interface InterruptedChange {
 /** A completed change of a user's task. */
 export interface CompletedChange {
   readonly where: Where;
-  /** Set if the change is in doubt: the task in the `always` section of an unfinished block that may have reversed it. */
-  readonly cleanup?: Where;
+  /** The names of the handlers that it has notified. */
+  readonly notified?: readonly string[];
+  /** Set if the change may no longer hold. */
+  readonly doubts?: readonly Doubt[];
+}
+
+/**
+ * A reason to doubt a change. `by` is a task that ran after a failure and may have reversed the change: in an `always`
+ * section, in a later play, or with `run_once`. For `missed-host`, the change itself has `run_once`, and `by` is the
+ * task at which the missing host has failed.
+ */
+export interface Doubt {
+  readonly kind: 'always' | 'later-play' | 'run-once' | 'missed-host';
+  readonly by: Where;
 }
 
 /**

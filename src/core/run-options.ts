@@ -332,7 +332,7 @@ export const resumeOptions = {
   },
   assumeDone: {
     flags: '--assume-done <task>',
-    help: 'treat this task as completed: an interrupted one, one that `always` may have reversed, or a hidden loop whose list has changed',
+    help: 'treat this task as completed: an interrupted one, one that may have been reversed, or a hidden loop whose list has changed',
     type: 'texts',
     recorded: false,
     // This option and the next answer the questions of only one resume.
@@ -340,7 +340,7 @@ export const resumeOptions = {
   },
   repeat: {
     flags: '--repeat <task>',
-    help: 'run this task again: an interrupted one, one that `always` may have reversed, or one whose hidden result is lost',
+    help: 'run this task again: an interrupted one, one that may have been reversed, one that only reads, or one whose hidden result is lost',
     type: 'texts',
     recorded: false,
     suggested: 'never',

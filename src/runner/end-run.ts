@@ -1,19 +1,14 @@
-import type { ManualTask, RunResult } from '../core/event.ts';
+import type { ManualTask, RunResult, Where } from '../core/event.ts';
 import { describeHalfDone, findWayBack, type HalfDone } from '../core/survey/half-done.ts';
 import { withoutUndefined } from '../core/without-undefined.ts';
 import type { TaskFault } from './interpreter/fault.ts';
+import type { Pass } from './interpreter/state/pass.ts';
 import { canBeCausedByMachine, type RunSummary, withLocalProblem } from './interpreter/summarize-result.ts';
 import { measureLeftFiles } from './interpreter/tasks/left-files.ts';
-import { nextCommands } from './recovery/next-commands.ts';
+import { type Advice, nextCommands } from './recovery/next-commands.ts';
 import type { PassParts } from './recovery/pass-parts.ts';
-import {
-  answersOf,
-  ChangesInDoubt,
-  type Choices,
-  choicesFor,
-  describeDoubts,
-  openDoubts,
-} from './recovery/resume/doubted-changes.ts';
+import { type Choices, choicesFor } from './recovery/resume/choices.ts';
+import { answersOf, ChangesInDoubt, describeDoubts, openDoubts } from './recovery/resume/doubted-changes.ts';
 import { summarizeUndo } from './recovery/undo/take-back.ts';
 import type { RunOutcome } from './run-deps.ts';
 import { withQuorumLossCause } from './safety/quorum-loss-cause.ts';
@@ -36,8 +31,9 @@ export async function endRun(
   const undo = summarizeUndo(summary.outcome, parts);
   const { outcome, fault, error: cause } = await addLikelyCause(summary, parts.safety);
   const halfDone = fault && !undo ? halfDoneBy(parts.safety) : [];
-  const { next: onward, back } = fault ? nextCommands(fault, pass, { undo, halfDone }) : { next: [], back: [] };
-  const { next, choices, hint } = withChoices(onward, fault, parts);
+  const advice: Advice = fault ? nextCommands(fault, pass, { undo, halfDone }) : { next: [], back: [] };
+  const { back } = advice;
+  const { next, choices, hint = advice.hint } = withChoices(advice.next, fault, parts);
   const hints = [cause?.hint, back.length > 0 && !undo && describeHalfDone(halfDone), hint].filter(Boolean);
   const error = cause && hints.length > 0 ? { ...cause, hint: hints.join('; ') } : cause;
   const durationMs = deps.clock.now() - startMs;
@@ -77,23 +73,31 @@ function halfDoneBy({ deps, history, connections }: SafetyState): readonly HalfD
 function withChoices(
   next: readonly string[],
   fault: TaskFault | undefined,
-  { pass: { deps }, resumption: { changeLog } }: PassParts,
+  { pass, resumption: { changeLog } }: PassParts,
 ): { readonly next: readonly string[]; readonly choices?: Choices; readonly hint?: string } {
+  const { deps } = pass;
   const { resume } = deps;
   if (!fault || resume === undefined) return { next };
-  if (fault.failure instanceof ChangesInDoubt) {
-    const answers = answersOf(deps);
-    return { next, choices: choicesFor(openDoubts(changeLog.changes, answers), resume, answers) };
-  }
-  const doubts = openDoubts(changeLog.changes);
+  const { changes } = changeLog;
+  const run = { changes, unsettled: unsettledChanges(pass), resume, again: deps.suggestions.again };
+  if (fault.failure instanceof ChangesInDoubt) return { next, choices: choicesFor(run, answersOf(deps)) };
+  const doubts = openDoubts(changes);
   const command = next.find(line => line.includes(resume));
   // The command that repeats a hidden task has the answers already.
   if (doubts.length === 0 || command === undefined || fault.failure.code === 'outcome-unknown') return { next };
   return {
     next: next.filter(line => line !== command),
-    choices: choicesFor(doubts, command, {}),
+    choices: choicesFor({ ...run, resume: command }, {}),
     hint: describeDoubts(doubts),
   };
+}
+
+/** Returns the changes that were cut off, so that a resume may have to ask for their outcome. */
+function unsettledChanges({ deps, progress, failedHosts }: Pass): readonly Where[] {
+  const wasCutOff = ({ host }: Where): boolean =>
+    deps.abort.aborted || ['answer-lost', 'timed-out'].includes(failedHosts.get(host)?.failure.code ?? '');
+  const earlier = deps.recordedRun?.interrupted.map(({ where }) => where) ?? [];
+  return [...earlier, ...[...progress.unfinishedChanges, ...progress.partialChanges].filter(wasCutOff)];
 }
 
 async function addLikelyCause(summary: RunSummary, { deps, history }: SafetyState): Promise<RunSummary> {

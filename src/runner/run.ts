@@ -18,7 +18,12 @@ import { summarizeResult } from './interpreter/summarize-result.ts';
 import { secretsOfPlan } from './interpreter/variables/role-secrets.ts';
 import { planChanges } from './plan-changes.ts';
 import type { PassParts } from './recovery/pass-parts.ts';
-import { recordAnswers, refuseOpenDoubts } from './recovery/resume/doubted-changes.ts';
+import {
+  recordAnswers,
+  refuseOpenDoubts,
+  warnOfIdleRepeats,
+  warnOfLaterPlays,
+} from './recovery/resume/doubted-changes.ts';
 import { planRepeatsForLostValues } from './recovery/resume/lost-values.ts';
 import { findDifferences } from './recovery/resume/recheck.ts';
 import { resumedEvent, settleInterruptedChanges } from './recovery/resume/resume.ts';
@@ -63,6 +68,7 @@ export async function run(plan: Plan, deps: RunDeps): Promise<RunOutcome> {
     const summary = summarizeResult(resultParts.pass, fault ?? pass.halted(false));
     if (!isUndo) await windDown(plan, summary.outcome, parts);
     safety.possibleRestarts.warnIfPending();
+    if (!isUndo && summary.outcome === 'done') warnOfLaterPlays(pass);
     await recordServiceLog(safety, startMs);
     return await endRun(parts, { resultParts, summary, startMs });
   } finally {
@@ -78,6 +84,7 @@ async function runPhases(plan: Plan, parts: PassParts): Promise<PassParts> {
   safety.writeWatch.follow(plan);
   await settleInterruptedChanges(pass);
   refuseOpenDoubts(pass.deps);
+  warnOfIdleRepeats(pass);
   await planRepeatsForLostValues(plan, parts, assemble);
   const wasSeen = safety.history.clusters.length > 0;
   const before = await showMembership(plan, safety, 'before');

@@ -99,7 +99,12 @@ export const events = {
   confirmed: { how: enumOf(['--yes', 'typed', '--allow']), to: texts() },
   /** The user has answered no. The run then ends as `interrupted`, and is resumed only by its name. */
   declined: { to: texts() },
-  'play-started': { play: generatedText(), name: text(), hosts },
+  'play-started': {
+    play: generatedText(),
+    name: text(),
+    hosts,
+    absent: optional(texts('The hosts that are left out of the play because they have failed before it.')),
+  },
   /** A task begins on hosts. The events about each host that follow carry the same `task`. */
   'task-started': {
     task: generatedText(),
@@ -109,6 +114,7 @@ export const events = {
     hosts,
     handler: optionalTrue('The task is a handler.'),
     once: optionalTrue('The task runs on one of the hosts for all of them.'),
+    onceFor: optional(texts('Inside an include with `run_once`: the hosts for which one has entered it.')),
     callers: optional(texts('Inside `play_on`: the hosts that have included the play.')),
     phase,
   },
@@ -233,7 +239,7 @@ export const events = {
       'The recorded result is secret, too old or in doubt, so the task runs again and ends a second time.',
     ),
   },
-  /** Settles whether a task runs again: one that was interrupted, or one that an `always` section may have reversed. */
+  /** Settles whether a task runs again: one that was interrupted or is in doubt, or one that `--repeat` covers. */
   decided: {
     where,
     decision: enumOf(['done', 'again']),

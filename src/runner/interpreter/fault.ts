@@ -14,6 +14,8 @@ export interface TaskFault {
   readonly module?: string;
   /** The registered result of that task. */
   readonly register?: ValueMap;
+  /** True if the failure follows from results that a resume would restore. */
+  readonly isReplayed?: boolean;
   /** With `no_log`, the real message and result of the failure. Only a `rescue` section may see them. */
   readonly hidden?: { readonly message: Value; readonly result: ValueMap };
 }

@@ -1,52 +1,51 @@
-// The `always` section of an unfinished block may reverse what the run has done before, as when it puts a drained node
-// back into service. A run and its resume both derive the changes that are in doubt from the events.
+// What ran after a failure can have reversed what ran before it. An `always` section puts a drained node back into
+// service, and a later play releases a scheduler that an earlier one has paused. A run and its resume both derive the
+// changes that are in doubt from the events.
 
 import {
   executionKey,
   isInside,
-  isPartOf,
   isShippedStep,
   type RunEvent,
   type UndoableBlock,
   type Where,
 } from '../../core/event.ts';
-import { type CompletedChange, isFinal } from '../../core/recorded-run.ts';
+import { type CompletedChange, type Doubt, isFinal } from '../../core/recorded-run.ts';
+import { LateHosts } from './late-hosts.ts';
+import { isInAlways, isInUndo, playNumber } from './positions.ts';
+import { TaskScopes } from './task-scopes.ts';
 
-/** Matches a position such as `p0.t3.a0`, but not `p0.a0`, which is one of the `post_tasks`. */
-const IN_ALWAYS = /^[^.]*\..+\.a\d/;
-const IN_UNDO = /\.u\d/;
+/** `fetch` reports a change when it has made a copy, but it only reads its host. */
+const canChangeHost = ({ module }: Where): boolean => module !== 'fetch';
 
-const playNumber = ({ task }: Where): number => Number.parseInt(task.slice(1), 10);
+/** A change that was made or begun after a failure. */
+interface LaterChange {
+  readonly where: Where;
+  readonly isCleanup: boolean;
+  /** For a task with `run_once`: the failure of a host that it has missed. */
+  readonly missedFailure: Where | undefined;
+}
 
 /** Follows the events of one process, beginning with the changes of the earlier ones. */
 export class ChangeLog {
   readonly #changes: Map<string, CompletedChange>;
-  /** The changes that the `always` sections of unfinished blocks have made or begun. */
-  readonly #cleanups = new Map<string, Where>();
+  readonly #laterChanges = new Map<string, LaterChange>();
   /** The hosts that have failed or were interrupted, and only clean up from then on. */
   readonly #stoppedHosts = new Set<string>();
-  /** The hosts for which a task works: by its ID for `run_once`, and by its ID and host for `play_on`. */
-  readonly #servedHosts = new Map<string, ReadonlySet<string>>();
-  /** The number of loops that enclose the steps of each include. */
-  readonly #loopDepths = new Map<string, number>();
+  readonly #scopes = new TaskScopes();
+  readonly #lateHosts = new LateHosts(this.#scopes);
 
   constructor(earlier: readonly CompletedChange[] = []) {
     this.#changes = new Map(earlier.map(change => [executionKey(change.where), change]));
   }
 
   get changes(): readonly CompletedChange[] {
-    const cleanups = [...this.#cleanups.values()];
-    const byHost = new Map<string, Where>();
-    for (const cleanup of cleanups.toReversed())
-      for (const host of this.#hostsOf(cleanup)) if (this.#stoppedHosts.has(host)) byHost.set(host, cleanup);
-    const last = cleanups.at(-1);
-    if (!last) return [...this.#changes.values()];
-    return [...this.#changes.values()].map(change => {
-      const { where } = change;
-      const candidates = this.#hostsOf(where).flatMap(host => byHost.get(host) ?? []);
-      const cleanup =
-        playNumber(where) < playNumber(last) ? last : candidates.find(one => this.#isSameIteration(where, one));
-      return cleanup ? { where, cleanup } : change;
+    const changes = [...this.#changes.values()];
+    if (this.#laterChanges.size === 0) return changes;
+    const finders = [this.#cleanupDoubts(), this.#laterPlayDoubts(), this.#runOnceDoubts()];
+    return changes.map(change => {
+      const found = finders.flatMap(find => find(change.where));
+      return found.length === 0 ? change : { ...change, doubts: [...(change.doubts ?? []), ...found] };
     });
   }
 
@@ -54,26 +53,32 @@ export class ChangeLog {
     return this.#changes.has(executionKey(where));
   }
 
+  isInDoubt(where: Where): boolean {
+    return this.#changes.get(executionKey(where))?.doubts !== undefined;
+  }
+
   /** True for a task in the `always` section of an unfinished block. */
   isCleanup(where: Where): boolean {
-    return IN_ALWAYS.test(where.task) && this.#hostsOf(where).some(host => this.#stoppedHosts.has(host));
+    return isInAlways(where) && this.#scopes.hostsOf(where).some(host => this.#stoppedHosts.has(host));
+  }
+
+  /** True for a task of a play that has begun after a failure. */
+  isInLaterPlay(where: Where): boolean {
+    return this.#lateHosts.isInLaterPlay(where);
   }
 
   add(event: RunEvent): void {
-    if ('where' in event && IN_UNDO.test(event.where.task)) return;
+    if ('where' in event && isInUndo(event.where)) return;
+    this.#scopes.add(event);
     switch (event.type) {
-      case 'task-started':
-        if (event.once) this.#serve(event.task, event.hosts);
-        if (event.callers) for (const host of event.hosts) this.#serve(`${event.task} ${host}`, event.callers);
-        break;
-      case 'include-entered':
-        if (event.within.length > 0) this.#loopDepths.set(event.step, event.within.length);
+      case 'play-started':
+        this.#lateHosts.beginBatch(event);
         break;
       case 'block-unfinished':
         for (const host of event.hosts) this.#stoppedHosts.add(host);
         break;
       case 'changing':
-        if (this.isCleanup(event.where)) this.#cleanups.set(executionKey(event.where), event.where);
+        if (canChangeHost(event.where)) this.#addIfLater(event.where);
         break;
       case 'ended':
         this.#addEnd(event);
@@ -89,45 +94,77 @@ export class ChangeLog {
     }
   }
 
-  #addEnd({
-    where,
-    status,
-    notMade,
-    madeChange = status === 'changed' && !notMade,
-  }: RunEvent & { type: 'ended' }): void {
+  #addIfLater(where: Where): void {
+    const isCleanup = this.isCleanup(where);
+    if (isShippedStep(where) && !isCleanup) return;
+    const missedFailure = isCleanup ? undefined : this.#lateHosts.missedFailure(where);
+    if (isCleanup || missedFailure || this.isInLaterPlay(where))
+      this.#laterChanges.set(executionKey(where), { where, isCleanup, missedFailure });
+  }
+
+  #addEnd(event: RunEvent & { readonly type: 'ended' }): void {
+    const { where, status, notMade, notified, madeChange = status === 'changed' && !notMade } = event;
     const key = executionKey(where);
-    if (this.isCleanup(where)) {
-      if (!madeChange) this.#cleanups.delete(key);
-      return;
-    }
+    if (!madeChange) this.#laterChanges.delete(key);
+    if (this.isCleanup(where)) return;
     if (!isFinal(status) && status !== 'unknown') {
       // A loop goes on after an item that has failed.
-      if (where.item === undefined) this.#stoppedHosts.add(where.host);
+      if (where.item !== undefined) return;
+      this.#stoppedHosts.add(where.host);
+      this.#lateHosts.addFailure(where);
       return;
     }
     // Nothing builds on a task that was rescued, and a resume checks shipped steps against the cluster.
     if (status === 'rescued' || isShippedStep(where)) this.#changes.delete(key);
-    else if (madeChange || this.has(where)) this.#complete(where);
+    else if ((madeChange && canChangeHost(where)) || this.has(where)) this.#complete(where, notified);
   }
 
-  #complete(where: Where): void {
-    this.#changes.set(executionKey(where), { where });
+  #complete(where: Where, notified = this.#changes.get(executionKey(where))?.notified): void {
+    this.#changes.set(executionKey(where), notified ? { where, notified } : { where });
   }
 
-  #serve(key: string, hosts: readonly string[]): void {
-    this.#servedHosts.set(key, new Set([...(this.#servedHosts.get(key) ?? []), ...hosts]));
+  /** An `always` section may reverse the changes of its own host, and those of earlier plays. */
+  #cleanupDoubts(): (change: Where) => readonly Doubt[] {
+    const cleanups = [...this.#laterChanges.values()].filter(({ isCleanup }) => isCleanup).map(({ where }) => where);
+    const byHost = new Map<string, Where>();
+    for (const cleanup of cleanups.toReversed())
+      for (const host of this.#scopes.hostsOf(cleanup)) if (this.#stoppedHosts.has(host)) byHost.set(host, cleanup);
+    const last = cleanups.at(-1);
+    return change => {
+      if (last && playNumber(change) < playNumber(last)) return [{ kind: 'always', by: last }];
+      const candidates = this.#scopes.hostsOf(change).flatMap(host => byHost.get(host) ?? []);
+      const by = candidates.find(cleanup => this.#scopes.isSameIteration(change, cleanup));
+      return by ? [{ kind: 'always', by }] : [];
+    };
   }
 
-  #hostsOf({ task, host }: Where): readonly string[] {
-    return [host, ...(this.#servedHosts.get(task) ?? []), ...(this.#servedHosts.get(`${task} ${host}`) ?? [])];
+  /** A later play may reverse the changes of a host that it has changed too. Its first change there stands for it. */
+  #laterPlayDoubts(): (change: Where) => readonly Doubt[] {
+    const byHost = new Map<string, Doubt[]>();
+    for (const { where } of this.#laterChanges.values()) {
+      const doubts = byHost.get(where.on) ?? [];
+      if (!doubts.some(({ by }) => playNumber(by) === playNumber(where)))
+        doubts.push({ kind: 'later-play', by: where });
+      byHost.set(where.on, doubts);
+    }
+    return change => byHost.get(change.on)?.filter(doubt => this.#lateHosts.isAtRisk(change, doubt)) ?? [];
   }
 
-  /** False if one include has run the two for different items. To repeat a finished item would leave it half done. */
-  #isSameIteration(one: Where, other: Where): boolean {
-    return this.#loopDepths
-      .entries()
-      .filter(([step]) => isPartOf(one.task, step) && isPartOf(other.task, step))
-      .every(([, depth]) => one.within[depth - 1] === other.within[depth - 1]);
+  /** A change with `run_once` that has missed a host is in doubt itself, and may reverse the changes before it. */
+  #runOnceDoubts(): (change: Where) => readonly Doubt[] {
+    const order = new Map(this.#changes.keys().map((key, index) => [key, index]));
+    const indexOf = (where: Where): number => order.get(executionKey(where)) ?? order.size;
+    const early = [...this.#laterChanges.values()].flatMap(({ where, missedFailure }) =>
+      missedFailure ? [{ by: where, index: indexOf(where), missedFailure }] : [],
+    );
+    return change => {
+      const changeIndex = indexOf(change);
+      return early.flatMap(({ by, index, missedFailure }): readonly Doubt[] => {
+        if (index === changeIndex) return [{ kind: 'missed-host', by: missedFailure }];
+        const doubt: Doubt = { kind: 'run-once', by };
+        return changeIndex < index && this.#lateHosts.isAtRisk(change, doubt) ? [doubt] : [];
+      });
+    };
   }
 
   /** A resume repeats a block that was taken back, and all later tasks of its host. */

@@ -17,10 +17,13 @@ import {
 } from '../../core/recorded-run.ts';
 import { withoutUndefined } from '../../core/without-undefined.ts';
 import { ChangeLog } from './change-log.ts';
+import { isInHandler } from './positions.ts';
 import { undoableBlocks } from './undo-state.ts';
 
 /** After these errors, it is unknown whether the change was made. */
 const inconclusive: ReadonlySet<string> = new Set(['interrupted', 'answer-lost', 'timed-out', 'not-settled']);
+
+const COMMAND_MODULES: ReadonlySet<string> = new Set(['command', 'shell', 'script', 'raw']);
 
 /** The two head nodes of a site. */
 export interface HeadNodes {
@@ -45,7 +48,7 @@ export function recordedRunOf(
   const startEvent = events.find(({ type }) => type === 'run-started');
   return {
     begunAtMs: startEvent?.atMs ?? 0,
-    ended: results.ended,
+    ended: results.markedResults,
     interrupted: results.interrupted,
     changes: results.changeLog.changes,
     loopLengths: results.loopLengths,
@@ -88,6 +91,10 @@ class RecordedResults {
   readonly #started = new Set<string>();
   /** Executions whose recorded result was not sufficient, so that they end a second time. */
   readonly #repeated = new Set<string>();
+  /** For each handler with `run_once`, the hosts that had notified it when it last began. */
+  readonly #notifiers = new Map<string, readonly string[] | undefined>();
+  /** Executions that the user wants repeated, and that have not been completed since. */
+  readonly #dueRepetitions = new Set<string>();
   readonly #purpose: 'resume' | 'undo';
   /** True among the events of an `undo` section, whose tasks always run anew. */
   #isInUndo = false;
@@ -98,6 +105,14 @@ class RecordedResults {
 
   get ended(): readonly RecordedResult[] {
     return [...this.#current, ...this.#earlier];
+  }
+
+  /** Returns the results, with a mark on those whose repetition is due. */
+  get markedResults(): readonly RecordedResult[] {
+    if (this.#dueRepetitions.size === 0) return this.ended;
+    return this.ended.map(it =>
+      this.#dueRepetitions.has(executionKey(it.where)) ? { ...it, mustRunAgain: true } : it,
+    );
   }
 
   get interrupted(): readonly InterruptedChange[] {
@@ -122,6 +137,9 @@ class RecordedResults {
         this.#started.clear();
         this.#loopCounts.clear();
         this.changeLog = new ChangeLog(this.changeLog.changes);
+        break;
+      case 'task-started':
+        if (isInHandler(event)) this.#notifiers.set(event.task, event.onceFor ?? (event.once && event.hosts));
         break;
       case 'hidden-loop': {
         const key = executionKey(event.where);
@@ -150,9 +168,14 @@ class RecordedResults {
         this.#interrupted.set(executionKey(where), { where, changes, begunAtMs: atMs, ...before, ...cleanup, job });
         break;
       }
+      case 'retry':
+        // The command has ended, and was about to run again in any case.
+        if (COMMAND_MODULES.has(event.where.module)) this.#interrupted.delete(executionKey(event.where));
+        break;
       case 'decided':
         // The outcome was recovered from the host's job record, so a subsequent failure is the command's own.
         if (event.how === 'record') this.#started.add(executionKey(event.where));
+        if (event.how === '--repeat') this.#requireRepetition(event.where);
         break;
       case 'ended':
         this.#addEnd(event);
@@ -171,6 +194,7 @@ class RecordedResults {
     this.#invalidateLaterResults(where);
     // If the task failed before it retried the change, the outcome of the earlier process's attempt is still unknown.
     const isConclusive = isFinal(status) || (this.#started.has(key) && !(error && inconclusive.has(error.code)));
+    if (isFinal(status)) this.#dueRepetitions.delete(key);
     if (isConclusive) this.#interrupted.delete(key);
     else if (this.#started.has(key) && error?.code !== 'answer-lost') this.#distrustRecord(key);
     if (this.#repeated.delete(key)) {
@@ -179,8 +203,21 @@ class RecordedResults {
       if ((this.#current[at]?.withheld || !isShippedStep(where)) && !isFinal(status) && status !== 'unknown') return;
       if (at >= 0) this.#current.splice(at, 1);
     }
-    const why = withoutUndefined({ error, notMade, mustRunAgain: this.changeLog.isCleanup(where) || undefined });
+    const why = withoutUndefined({
+      error,
+      notMade,
+      mustRunAgain: this.changeLog.isCleanup(where) || undefined,
+      isInLaterPlay: (isFinal(status) && status !== 'skipped' && this.changeLog.isInLaterPlay(where)) || undefined,
+      notifiers: this.#notifiers.get(where.task),
+    });
     this.#current.push({ where, status, changes, result, facts, withheld: withheld === true, endedAtMs: atMs, ...why });
+  }
+
+  /** A change in doubt is left as it is, so that the user is asked again if its repetition does not come about. */
+  #requireRepetition(where: Where): void {
+    if (this.changeLog.isInDoubt(where)) return;
+    this.#dueRepetitions.add(executionKey(where));
+    this.#interrupted.delete(executionKey(where));
   }
 
   #outdate(keys: ReadonlySet<string>, outdatedBy: Where): void {

@@ -20,25 +20,41 @@ interface Leftovers {
 /** Failures that depend on the inputs or the cluster, not on chance. */
 const INPUT_CODES: ReadonlySet<string> = new Set(['condition-not-met', 'invalid-value']);
 
-/** Returns the commands to type next, and the rollback commands unless they are already among them. */
-export function nextCommands(
-  fault: TaskFault,
-  pass: Pass,
-  { undo, halfDone }: Leftovers,
-): Record<'next' | 'back', readonly string[]> {
+export interface Advice {
+  /** The commands to type next. */
+  readonly next: readonly string[];
+  /** The rollback commands, unless they are already among the next ones. */
+  readonly back: readonly string[];
+  readonly hint?: string | undefined;
+}
+
+const WHY_NO_RESUME =
+  'a resume would fail again, because it keeps the earlier results unless --repeat TASK reads one anew; a new run also repeats the commands that have run';
+
+export function nextCommands(fault: TaskFault, pass: Pass, { undo, halfDone }: Leftovers): Advice {
   const { deps } = pass;
+  const canResume = hasChanged(pass) || deps.recordedRun !== undefined;
   const recovery = recoveryCommands({
-    resume: hasChanged(pass) || deps.recordedRun ? deps.resume : undefined,
+    resume: canResume ? deps.resume : undefined,
     again: deps.suggestions.again,
     undo: undo?.command,
     // A resume keeps the results on which the failed check rests.
-    wouldResumeFail: fault.failure.againWith !== undefined,
+    wouldResumeFail: fault.failure.againWith !== undefined || needsNewRun(fault, pass),
     halfDone,
   });
   const onward = commandsToContinue(fault, recovery.on ?? deps.suggestions.again, pass);
   const next = (undo ? afterUndo(undo, fault, onward, deps) : onward).map(command => format(command, deps));
   const back = recovery.back.map(command => format(command, deps));
-  return { next, back: back.some(command => next.some(line => line.startsWith(command))) ? [] : back };
+  return {
+    next,
+    back: back.some(command => next.some(line => line.startsWith(command))) ? [] : back,
+    hint: canResume && !undo && needsNewRun(fault, pass) ? WHY_NO_RESUME : undefined,
+  };
+}
+
+/** True if a resume would only replay the failure of one of the hosts. */
+function needsNewRun({ kind }: TaskFault, { failedHosts, deps }: Pass): boolean {
+  return kind === 'failed' && !deps.options.check && failedHosts.values().some(({ isReplayed }) => isReplayed);
 }
 
 function hasChanged({ deps, progress }: Pass): boolean {
@@ -51,7 +67,8 @@ function hasChanged({ deps, progress }: Pass): boolean {
  * Adds the options that `continueCommand` needs to get past the failure, or omits the command if it would only fail
  * again.
  */
-function commandsToContinue({ kind, failure }: TaskFault, continueCommand: string, pass: Pass): readonly Command[] {
+function commandsToContinue(fault: TaskFault, continueCommand: string, pass: Pass): readonly Command[] {
+  const { kind, failure } = fault;
   const { suggestions, recordedRun, options } = pass.deps;
   const { status } = suggestions;
   const isUnchanged = !hasChanged(pass);
@@ -67,6 +84,7 @@ function commandsToContinue({ kind, failure }: TaskFault, continueCommand: strin
   if (failure instanceof Refused && failure.acceptedBy.length > 0)
     return [status, [continueCommand, ...failure.acceptedBy.map(name => `--allow ${name}`)].join(' ')];
   if (kind === 'refused' && isSameCommand) return [status];
+  if (needsNewRun(fault, pass)) return [status, continueCommand];
   // An initial check that failed will fail again, unless the user sets other inputs or follows the advice of `status`.
   return isUnchanged && INPUT_CODES.has(failure.code) ? [status] : [status, continueCommand];
 }

@@ -5,24 +5,12 @@ import type { Plan } from '../../../src/core/plan.ts';
 import { memoryCluster } from '../../../src/memory-cluster/cluster.ts';
 import { after } from '../../playbooks/midway/operator.ts';
 import { runOn } from '../../support/memory-cluster/runs.ts';
-import { planOf, type State, type Trial, type TrialOptions, trial } from './trial.ts';
+import { adviceOf, NEW_RUN, typeCommand } from './advice.ts';
+import { change, commandsOf, failing, playOf, since } from './scenes.ts';
+import { planOf, type Trial, type TrialOptions, trial } from './trial.ts';
 
-const change = (name: string, keywords = {}): object => ({
-  name,
-  command: `/opt/change ${name}{{ item | default('') }}`,
-  ...keywords,
-});
 const [DRAIN, PREPARE, PATCH, UNDRAIN] = ['drain', 'prepare', 'patch', 'undrain'].map(name => change(name));
 const BLOCK = { block: [DRAIN, PATCH], always: [UNDRAIN] };
-const failing = (pattern: RegExp): TrialOptions => ({ fails: line => pattern.test(line) });
-const playOf = (tasks: readonly object[], play = {}, files = {}): Promise<Plan> =>
-  planOf({ 'site.yml': [{ hosts: 'one', gather_facts: false, tasks, ...play }], ...files });
-const since = (before: State, { changes }: State): string =>
-  changes
-    .slice(before.changes.length)
-    .map(words => words[2])
-    .join(' ');
-const commandsOf = ({ end }: Trial) => end.choices?.map(({ command }) => command.replace('quorate resume r1 ', ''));
 const failAtPatch = (plan: Plan): Promise<Trial> => trial(plan, undefined, failing(/patch/));
 
 test.each<[string, TrialOptions]>([
@@ -35,7 +23,7 @@ test.each<[string, TrialOptions]>([
     const stopped = await trial(plan, undefined, options);
     expect(stopped.end.next.join()).not.toContain('resume');
     expect(stopped.end.error.hint).toContain('has run “undrain”, and may have reversed “drain” (p0.t0.b0) on one');
-    expect(commandsOf(stopped)).toEqual(['--repeat p0.t0.b0', '--assume-done p0.t0.b0']);
+    expect(commandsOf(stopped)).toEqual(['--repeat p0.t0.b0', '--assume-done p0.t0.b0', NEW_RUN]);
 
     const refused = await trial(plan, stopped);
     expect(refused.end).toMatchObject({ outcome: 'refused', next: [], choices: stopped.end.choices });
@@ -66,7 +54,7 @@ test('changes before the unfinished block and in earlier plays each need --repea
   ];
   const plan = await planOf({ 'site.yml': plays });
   const refused = await trial(plan, await failAtPatch(plan), { repeat: ['drain'] });
-  expect(commandsOf(refused)).toEqual(['--repeat drain --repeat p1.t0', '--repeat drain --assume-done p1.t0']);
+  expect(commandsOf(refused)).toEqual(['--repeat drain --repeat p1.t0', '--repeat drain --assume-done p1.t0', NEW_RUN]);
   expect(since(refused, await trial(plan, refused, { repeat: ['drain'], assumeDone: ['p1'] }))).toBe(
     'drain patch undrain',
   );
@@ -76,7 +64,7 @@ test('a mistyped --repeat stops the resume, although --assume-done covers the pl
   const plan = await playOf([PREPARE, PREPARE, PREPARE, PREPARE, BLOCK]);
   const refused = await trial(plan, await failAtPatch(plan), { repeat: ['drian'], assumeDone: ['p0'] });
   expect(refused.end.error.hint).toContain('--repeat drian names no task');
-  expect(commandsOf(refused)).toEqual(['--repeat TASK --assume-done p0', '--assume-done p0']);
+  expect(commandsOf(refused)).toEqual(['--repeat p0', '--repeat TASK --assume-done p0', '--assume-done p0', NEW_RUN]);
 });
 
 const ONCE = { block: [change('drain', { run_once: true }), PATCH], always: [change('undrain', { run_once: true })] };
@@ -170,4 +158,35 @@ test('a resume needs no decision if the command of `always` never reached its ho
   cluster.machine('node005').powerOn();
   await cluster.pass(60);
   expect((await failed.resume()).error).toBeUndefined();
+});
+
+test.each([2, 5])('one printed command repeats all of %i changes in doubt', async count => {
+  const names = Array.from({ length: count }, (_, index) => `drain${index}`);
+  const plan = await playOf([{ ...BLOCK, block: [...names.map(name => change(name)), PATCH] }]);
+  const failed = await failAtPatch(plan);
+  expect(since(failed, await typeCommand(plan, failed, adviceOf(failed)))).toBe(`${names.join(' ')} patch undrain`);
+});
+
+test('the printed --assume-done does not also answer for a host on which that task was interrupted', async () => {
+  const plan = await playOf([{ ...BLOCK, block: [DRAIN, PATCH] }], { hosts: 'one,two', strategy: 'free', forks: 1 });
+  const failed = await failAtPatch(plan);
+  const drainOfTwo = failed.journal.findIndex(({ type, where }) => type === 'changing' && where.host === 'two');
+  const refused = await trial(plan, { ...failed, journal: failed.journal.slice(0, drainOfTwo + 1) });
+  const resumed = await typeCommand(plan, refused, refused.end.choices[1].command);
+  expect(resumed.end.error.message).toContain('“drain” on two must run only once');
+});
+
+test('after Ctrl-C between two attempts of a command, the resume tries it again without a question', async () => {
+  const plan = await playOf([{ command: '/opt/flaky start', register: 'start', until: 'start is succeeded' }]);
+  const stopped = await trial(plan, undefined, { interrupts: ({ type }) => type === 'retry' });
+  expect(since(stopped, await trial(plan, stopped))).toBe('start');
+});
+
+test('`fetch` in `always` is not a change of its host, even if it has made a copy', async () => {
+  const plan = await playOf([BLOCK]);
+  const failed = await failAtPatch(plan);
+  const journal = failed.journal.map(event =>
+    event.where?.name === 'undrain' ? { ...event, where: { ...event.where, module: 'fetch' } } : event,
+  );
+  expect((await trial(plan, { ...failed, journal })).end.outcome).toBe('done');
 });

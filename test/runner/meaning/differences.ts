@@ -75,6 +75,7 @@ export async function compareVariants(playbook: DrawnPlaybook, pick: number): Pr
       const resumed = await stopAndResume(plan, run, cause, pick);
       if (resumed) findings.resumes.set(`${name}, ${cause}`, resumed.hasStopped ? 'stops' : 'goes on');
       if (resumed?.difference) note(`${name}, ${cause}`, resumed.difference);
+      if (resumed?.deadEnd) note(`${name}, advice`, resumed.deadEnd);
     }
     for (const [index, turn] of [pick, pick >> 4].entries()) {
       const from = run.kills[turn % run.kills.length];

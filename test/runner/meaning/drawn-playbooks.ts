@@ -32,6 +32,16 @@ const path = ({ oneOf }: Parts): string => `/srv/{{ inventory_hostname }}/${oneO
 
 const take = (id: string, item: string): Yaml => ({ command: `/opt/take ${id} {{ inventory_hostname }} ${item}` });
 
+/** A step whose order matters. `order.ts` says what each verb needs. */
+const ordered = (verb: string, id: string, keywords: Yaml = {}): Yaml => ({
+  name: verb,
+  command: `/opt/${verb} ${id} {{ inventory_hostname }}`,
+  ...keywords,
+});
+
+const ONCE = { run_once: true };
+const ONCE_ELSEWHERE = { run_once: true, delegate_to: 'three' };
+
 const TASKS = {
   change: ({ text }) => ({ command: `/opt/change ${text}` }),
   brokenChange: ({ text, oneOf }) => ({ command: `/opt/broken ${text}`, ignore_errors: oneOf(true, true, false) }),
@@ -63,13 +73,36 @@ const GROUPS = {
   }),
   always: ({ steps }) => ({ block: steps(), always: steps() }),
   drain: ({ id, steps, oneOf }) => {
-    const [drain, patch, undrain] = ['drain', 'patch', 'undrain'].map(verb => ({
-      name: verb,
-      command: `/opt/${verb} ${id} {{ inventory_hostname }}`,
-    }));
+    const [drain, patch, undrain] = ['drain', 'patch', 'undrain'].map(verb => ordered(verb, id));
     const [body, always] = [[...steps(), patch], [undrain]];
     return oneOf<Yaml>({ block: [drain, ...body], always }, { block: [drain, { block: body, always }] });
   },
+  window: ({ id, steps, oneOf }) => {
+    const once = oneOf(ONCE, ONCE_ELSEWHERE);
+    return { block: [ordered('pause', id, once), ...steps(), ordered('work', id), ordered('release', id, once)] };
+  },
+  roster: ({ id, steps, file, oneOf }) => {
+    const publish = oneOf(
+      () => ordered('publish', id, ONCE),
+      () => ordered('publish', id, ONCE_ELSEWHERE),
+      () => ({ include_tasks: file([ordered('publish', id)]), ...ONCE }),
+    );
+    return { block: [...steps(), ordered('enrol', id), publish()] };
+  },
+  notifiedRoster: ({ steps }) => ({ block: [...steps(), ordered('enrol', 'handler', { notify: 'publish' })] }),
+  gate: ({ id, oneOf }) => {
+    const isOpen = `${id}.rc | default(0) == 0`;
+    const check = oneOf<Yaml>(
+      { assert: { that: isOpen } },
+      { assert: { that: 'is_open' }, vars: { is_open: `{{ ${isOpen} }}` } },
+      { fail: { msg: 'closed' }, when: `not (${isOpen})` },
+    );
+    return { block: [ordered('probe', id, { changed_when: false, failed_when: false, register: id }), check] };
+  },
+  rollback: ({ id, text, steps }) => ({
+    block: [...steps(), { command: `/opt/change ${text}` }],
+    rescue: [{ command: `/opt/change ${id}-rollback` }, { fail: { msg: 'rolled back' } }],
+  }),
   rotation: ({ id, steps }) => ({
     block: [
       { command: '/opt/list', changed_when: false, register: id },
@@ -124,6 +157,22 @@ const PLAY_KEYWORDS: readonly Yaml[] = [
   { max_fail_percentage: 40 },
 ];
 
+const playOn = (hosts: string, task: Yaml): Yaml => ({ hosts, gather_facts: false, tasks: [task] });
+const [PAUSE, WORK, RELEASE] = ['pause', 'work', 'release'].map(verb => ordered(verb, 'plays'));
+
+/** The plays before and after the drawn ones. They pause a scheduler on a third host while the others work. */
+const FRAMES: Record<string, (plays: Yaml[]) => Yaml[]> = {
+  none: plays => plays,
+  around: plays => [playOn('three', PAUSE), ...plays, playOn('one,two', WORK), playOn('three', RELEASE)],
+  after: plays => [...plays, playOn('three', PAUSE), playOn('one,two', WORK), playOn('three', RELEASE)],
+  delegated: plays => [
+    playOn('one,two', { ...PAUSE, ...ONCE_ELSEWHERE }),
+    ...plays,
+    playOn('one,two', WORK),
+    playOn('one,two', { ...RELEASE, ...ONCE_ELSEWHERE }),
+  ],
+};
+
 interface DrawnStep {
   readonly kind: string;
   readonly keywords: readonly string[];
@@ -138,6 +187,7 @@ export interface DrawnPlaybook {
   readonly keywords: readonly Yaml[];
   readonly isHidden: boolean;
   readonly section: string;
+  readonly frame: string;
   readonly steps: readonly DrawnStep[];
   readonly moreSteps: readonly DrawnStep[];
   readonly handlers: readonly DrawnStep[];
@@ -172,6 +222,7 @@ export const playbooks: fc.Arbitrary<DrawnPlaybook> = fc.noBias(
     keywords: fc.subarray([...PLAY_KEYWORDS], { maxLength: 2 }),
     isHidden: fc.constantFrom(false, false, false, false, true),
     section: fc.constantFrom('post_tasks', 'pre_tasks', 'roles', 'play'),
+    frame: fc.constantFrom('none', 'none', 'none', ...Object.keys(FRAMES)),
     steps: stepsOf(2, 1, 5),
     moreSteps: stepsOf(0, 1, 2),
     handlers: fc.tuple(task, task),
@@ -190,7 +241,7 @@ export class Project {
   readonly #variant: Variant;
   #count = 0;
 
-  constructor({ keywords, isHidden, section, steps, moreSteps, handlers }: DrawnPlaybook, variant: Variant) {
+  constructor({ keywords, isHidden, section, frame, steps, moreSteps, handlers }: DrawnPlaybook, variant: Variant) {
     this.#variant = variant;
     const common = { gather_facts: false, vars: { fact: 'none', setting: 'none' }, ...this.#noLog(isHidden) };
     const play = Object.assign({ hosts: 'one,two' }, common, ...keywords);
@@ -204,9 +255,10 @@ export class Project {
       ...handler,
       listen: ['first', 'second'][index],
     }));
+    play.handlers.push(ordered('publish', 'handler', ONCE));
     if (section === 'play') plays.push({ ...common, hosts: 'all', tasks: more(), handlers: play.handlers });
     if (variant.dryRun) play.tasks.push({ systemd_service: { name: 'etcd', state: 'restarted' }, when: false });
-    this.files['site.yml'] = plays;
+    this.files['site.yml'] = FRAMES[frame](plays).map(one => ({ ...one, ...this.#noLog(isHidden) }));
   }
 
   #noLog(isHidden: boolean): Yaml {

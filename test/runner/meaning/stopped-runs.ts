@@ -1,11 +1,15 @@
 // Lets a drawn playbook fail or interrupts it, and judges its resume. Unlike a kill, both run `always` sections.
 import { isDeepStrictEqual } from 'node:util';
 import type { Plan } from '../../../src/core/plan.ts';
+import { advisesNewRun, followAdvice } from './advice.ts';
+import { breachesOfOrder, REPEATABLE_VERBS } from './order.ts';
 import { isUndecided, type State, type Trial, type TrialOptions, trial } from './trial.ts';
 
 interface Resumed {
   readonly hasStopped: boolean;
   readonly difference?: object;
+  /** Set if the printed commands do not finish the playbook. */
+  readonly deadEnd?: object;
 }
 
 /** Returns undefined if the run cannot be stopped in a way after which it should end like the undisturbed one. */
@@ -25,6 +29,12 @@ export async function stopAndResume(
   // A resume repeats the changes that were undone.
   if (stopped.end.undo?.done.length > 0) return undefined;
 
+  const deadEnd = cause === 'failure' ? await followAdvice(plan, stopped) : undefined;
+  const resumed = advisesNewRun(stopped) ? { hasStopped: false } : await judgeResume(plan, stopped, whole);
+  return { ...resumed, deadEnd };
+}
+
+async function judgeResume(plan: Plan, stopped: Trial, whole: Trial): Promise<Resumed> {
   let resumed = await trial(plan, stopped);
   const hasStopped = isUndecided(resumed);
   const differs = (why: string): Resumed => ({
@@ -41,20 +51,25 @@ export async function stopAndResume(
     return differs('the run and its resume give different advice');
   if (resumed.end.choices) {
     if (resumed.changes.length > stopped.changes.length) return differs('it stops after a change');
-    resumed = await trial(plan, resumed, { repeat: openDrains(stopped), assumeDone: ['p0', 'p1'] });
+    resumed = await trial(plan, resumed, answersTo(resumed, stopped));
   }
   if (isUndecided(resumed))
     return resumed.changes.length === stopped.changes.length ? { hasStopped } : differs('it stops after a change');
-  if (patchesInService(resumed) && !patchesInService(whole)) return differs('it patches a node in service');
+  // The order must be right even if a host has gone on alone.
+  const [breach] = breachesOfOrder(resumed).difference(breachesOfOrder(whole));
+  if (breach) return differs(breach);
   if (!isComparable(stopped, whole)) return { hasStopped };
-  const isSame = resumed.end.outcome === 'done' && isDeepStrictEqual(workOf(resumed), workOf(whole));
+  const isSame =
+    resumed.end.outcome === 'done' && isDeepStrictEqual(singleWorkOf(resumed), singleWorkOf(whole, resumed));
   return isSame ? { hasStopped } : differs('it does other work');
 }
 
 /** One command fails without an effect. */
-function failureIn({ changes }: State, pick: number): TrialOptions {
+function failureIn({ changes, journal }: State, pick: number): TrialOptions {
+  const probes = journal.filter(({ type, where }) => type === 'changing' && where.name === 'probe');
+  const failing = pick % (changes.length + probes.length);
   let count = 0;
-  return { fails: line => /^\w+ \/opt\/(?!list)/.test(line) && count++ === pick % changes.length };
+  return { fails: line => /^\w+ \/opt\/(?!list)/.test(line) && count++ === failing };
 }
 
 function interruptionIn({ journal }: State, pick: number): TrialOptions {
@@ -70,6 +85,25 @@ const workOf = (state: State): readonly string[] =>
     .filter(line => !line.includes('drain '))
     .toSorted();
 
+/** Leaves out the work that the resume has repeated on purpose. */
+function singleWorkOf(state: State, { journal }: State = state): readonly string[] {
+  const handlers = journal.filter(({ handler, once }) => handler && once).map(({ name }) => name.split(' ').at(-1));
+  const hasRepeatedPause = journal.some(({ how, where }) => how === '--repeat' && where.name === 'pause');
+  return workOf(state).filter(line => {
+    const [host, program, id] = line.split(' ');
+    const isOfLaterPlay = hasRepeatedPause && host === 'three';
+    return !isOfLaterPlay && !handlers.includes(id) && !REPEATABLE_VERBS.includes(program.replace('/opt/', ''));
+  });
+}
+
+/** Answers as a user who knows the playbook: the tasks whose order matters are repeated, and the others still hold. */
+function answersTo({ end }: Trial, stopped: State): TrialOptions {
+  const doubts = [...end.error.message.matchAll(/“([^”]+)” \((p[\w.]+)\)/g)].map(([, name, task]) => ({ name, task }));
+  const repeatable = doubts.filter(({ name }) => REPEATABLE_VERBS.includes(name)).map(({ task }) => task);
+  const repeat = [...openDrains(stopped), ...repeatable];
+  return { repeat, assumeDone: doubts.map(({ task }) => task).filter(task => !repeat.includes(task)) };
+}
+
 /** Returns the drains that a user would repeat: those of the blocks that were left before their patch. */
 function openDrains({ journal }: State): readonly string[] {
   const blocks = journal.filter(({ type }) => type === 'block-unfinished').map(({ step }) => step);
@@ -77,15 +111,6 @@ function openDrains({ journal }: State): readonly string[] {
     .filter(({ type, where }) => type === 'changing' && where.name === 'drain')
     .map(({ where }) => where.task);
   return drains.filter(task => blocks.some(block => [`${block}.b0`, block.replace(/1$/, '0')].includes(task)));
-}
-
-function patchesInService({ changes }: State): boolean {
-  const drained = new Set<string>();
-  return changes.some(([, program, ...node]) => {
-    if (program === '/opt/drain') drained.add(node.join());
-    if (program === '/opt/undrain') drained.delete(node.join());
-    return program === '/opt/patch' && !drained.has(node.join());
-  });
 }
 
 /**

@@ -139,6 +139,7 @@ function execute(host: string, argv: readonly string[], { changes }: State): Pic
   if (program === 'cat')
     return { code: 0, stdout: changes.findLast(change => change[0] === host && change[3] === first)?.[2] ?? '' };
   if (program === '/opt/list') return { code: 0, stdout: listOn(host, changes) };
+  if (program === '/opt/probe') return { code: 0, stdout: '' };
   if (argv[2]?.startsWith('# quorate: gather-facts')) return { code: 0, stdout: `\n== uname\nLinux\n${host}\n` };
   if (!program.startsWith('/opt/')) throw new Error(`unknown command: ${argv.join(' ')}`);
   const change = [host, ...argv];
@@ -157,7 +158,7 @@ export interface TrialOptions {
   readonly interrupts?: (event: StampedEvent) => boolean;
 }
 
-/** Runs a plan, or resumes it from a state. */
+/** Runs a plan, or resumes it from a state that has a journal. */
 export async function trial(
   plan: Plan,
   from?: State,
@@ -169,7 +170,7 @@ export async function trial(
   const { deps, clock, stop } = world({
     hosts,
     options,
-    recordedRun: from && recordedRunOf(JSON.parse(JSON.stringify(from.journal))),
+    recordedRun: state.journal.length > 0 ? recordedRunOf(JSON.parse(JSON.stringify(state.journal))) : undefined,
     validate,
     async execute(host, { argv }) {
       const out = fails?.([host, ...argv].join(' '), state) ? { code: 9, stdout: '' } : execute(host, argv, state);

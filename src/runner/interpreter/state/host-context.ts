@@ -40,6 +40,8 @@ export interface StepContext {
   readonly phase?: string;
   /** Inside `play_on`: the hosts that have included the play, outermost first. */
   readonly callers?: readonly string[];
+  /** Inside a task or an include with `run_once`: the hosts for which it runs. */
+  readonly onceFor?: readonly string[] | undefined;
   /** The list of steps that is being run. */
   readonly siblings?: readonly Step[];
   readonly play: Play;

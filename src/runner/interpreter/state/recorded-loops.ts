@@ -65,8 +65,8 @@ export class RecordedLoops {
 
   #requireAssumedDone(where: Where, difference: string): void {
     const { recordedRun, options } = this.#run.deps;
-    // After `always`, that option only says that the completed items still hold.
-    const isInDoubt = recordedRun?.changes?.some(change => change.cleanup && change.where.task === where.task);
+    // For a change in doubt, that option only says that the completed items still hold.
+    const isInDoubt = recordedRun?.changes?.some(change => change.doubts && change.where.task === where.task);
     if (!isInDoubt && isNamedIn(options.assumeDone, where)) return;
     const skip = `If the loop has no work left on any host, add --assume-done ${where.task} instead; it then has no results, and may notify no handler. `;
     const message = `the hidden loop of “${where.name}” on ${where.host} ${difference}, so the resume cannot tell which are done`;

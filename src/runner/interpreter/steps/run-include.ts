@@ -9,7 +9,7 @@ import { waiterOf } from '../run-context.ts';
 import type { HostContext, RunSteps, StepContext } from '../state/host-context.ts';
 import { hidesItems } from '../state/no-log.ts';
 import type { Pass } from '../state/pass.ts';
-import { enteringHosts } from '../tasks/once.ts';
+import { enteringHosts, isOnce } from '../tasks/once.ts';
 import { phaseOf } from '../tasks/phase.ts';
 import { type Iteration, iterationsOf } from '../variables/loop.ts';
 import { enterRole } from '../variables/role-secrets.ts';
@@ -66,11 +66,13 @@ function withRoleTracking({ identity }: Include, item: Value, enter: RunSteps): 
 export async function runInclude(
   include: Include,
   hosts: readonly HostContext[],
-  stepContext: StepContext,
+  outer: StepContext,
   enter: RunSteps,
 ): Promise<Faults> {
   const faults: Faults = new Map();
-  const contexts = enteringHosts(include, hosts, stepContext);
+  const once = isOnce(include.runOnce, hosts, outer);
+  const contexts = once ? enteringHosts(include, hosts, outer) : hosts;
+  const stepContext = once ? { ...outer, onceFor: outer.onceFor ?? hosts.map(({ host }) => host) } : outer;
   // With `run_once`, one host enters for all, so the role around the include has then run for the others too.
   const entersForAllHosts = contexts.length < hosts.length && stepContext.play.semantics !== 'ansible';
   const iterationsByHost = new Map<string, readonly Iteration[]>();

@@ -19,10 +19,18 @@ export async function runPlays(plan: Plan, pass: Pass): Promise<void> {
     const batches = batchesOf(play, play.hosts)
       .map(batch => batch.filter(host => !pass.failedHosts.has(host)))
       .filter(batch => batch.length > 0);
+    const absent = play.hosts.filter(host => pass.failedHosts.has(host));
     if (batches.length === 0 && !pass.halted(false))
       pass.emit({ type: 'warning', message: `the play ${play.name} is skipped: none of its hosts is left` });
     for (const [i, batch] of batches.entries()) {
       if (pass.halted(false)) return;
+      pass.emit({
+        type: 'play-started',
+        play: play.id,
+        name: play.name,
+        hosts: batch,
+        ...(absent.length > 0 && { absent }),
+      });
       const isPlayOver = await runBatch(play, batch, i === batches.length - 1, pass);
       if (isPlayOver) break;
     }
@@ -47,7 +55,6 @@ async function resolvePlay(play: Play, pass: Pass): Promise<Play | undefined> {
 
 /** Runs a play on one batch of hosts. Returns true if the whole play has ended. */
 async function runBatch(play: Play, hosts: readonly string[], isLast: boolean, pass: Pass): Promise<boolean> {
-  pass.emit({ type: 'play-started', play: play.id, name: play.name, hosts });
   const stepContext: StepContext = {
     pass,
     batch: new Batch(play, hosts, isLast),

@@ -17,6 +17,7 @@ import { describeCondition } from './condition.ts';
 import type { Execution } from './execution.ts';
 import { assumeFacts } from './facts.ts';
 import { countsAsChange, hasActed } from './failures/failed-attempt.ts';
+import { wouldBeReplayed } from './failures/replayed-failure.ts';
 import { forgetIncludedVars } from './included-vars.ts';
 import { recordLeftFiles } from './left-files.ts';
 import { handlerName, notifiedBy } from './notify.ts';
@@ -125,7 +126,12 @@ export function failedResult(execution: Execution, error: unknown): ExecutionRes
   // The search for lost values runs no task, so an expression may fail merely because a result is missing.
   if (pass.resume.lookAhead && isCatchable(thrown))
     return { status: 'unknown', changes: [], register: new Unknown(describeResult(where)) };
-  const fault = { ...(task.noLog ? hiddenFault(thrown) : thrown), task: where.name, module: where.module };
+  const fault = {
+    ...(task.noLog ? hiddenFault(thrown) : thrown),
+    task: where.name,
+    module: where.module,
+    isReplayed: isCatchable(thrown) && wouldBeReplayed(execution, thrown.failure),
+  };
   pass.halt(fault);
   const ignoresError = isCatchable(fault) ? task.ignoreErrors : undefined;
   const ignoring = fault.kind === 'unreachable' ? task.ignoreUnreachable : ignoresError;

@@ -1,4 +1,5 @@
-import type { Include } from '../../../core/plan.ts';
+import type { Include, Step } from '../../../core/plan.ts';
+import type { RecordedResult } from '../../../core/recorded-run.ts';
 import type { Template } from '../../../core/template.ts';
 import type { HostContext, StepContext } from '../state/host-context.ts';
 import { varsLayer } from '../variables/scope.ts';
@@ -16,13 +17,31 @@ export function isOnce(
   return runOnce !== undefined && first !== undefined && !play.free && allHold([runOnce], first.names) === true;
 }
 
-/** The hosts that enter an include: with `run_once`, only one. */
+/** A resume leaves a step with `run_once` to the host that has its results, even if that is not the first one. */
+export function withRecordedHostFirst(
+  { id }: Step,
+  contexts: readonly HostContext[],
+  { pass, within }: StepContext,
+): readonly HostContext[] {
+  const recordedHost = pass.resume.hostOf(id, within);
+  const isRecorded = ({ host }: HostContext): boolean => host === recordedHost;
+  return contexts.toSorted((a, b) => Number(isRecorded(b)) - Number(isRecorded(a)));
+}
+
+/** True if a host has notified a handler with `run_once` since the handler's recorded run. */
+export function hasNewNotifier({ notifiers }: RecordedResult, { onceFor = [], pass, done }: StepContext): boolean {
+  if (!notifiers || pass.undo.isReplaying) return false;
+  const served = new Set(notifiers);
+  return onceFor.some(host => !served.has(host) || (pass.resume.isLive(host) && !done?.has(host)));
+}
+
+/** Returns the one host that enters an include with `run_once`. */
 export function enteringHosts(
   include: Include,
-  hosts: readonly HostContext[],
+  contexts: readonly HostContext[],
   stepContext: StepContext,
 ): readonly HostContext[] {
-  if (!isOnce(include.runOnce, hosts, stepContext)) return hosts;
+  const hosts = withRecordedHostFirst(include, contexts, stepContext);
   const enters = ({ names }: HostContext) => {
     try {
       return (

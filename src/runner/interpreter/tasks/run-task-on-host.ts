@@ -15,6 +15,7 @@ import { firstFailing } from '../variables/values.ts';
 import { failedResult, reportEnd, skippedResult, unknownResult } from './end-execution.ts';
 import { conditionsOf, type Execution, isLive } from './execution.ts';
 import { recordLeftFiles } from './left-files.ts';
+import { hasNewNotifier } from './once.ts';
 import { restoreResult } from './restore-result.ts';
 import { isDetached, startDetached } from './run-detached.ts';
 import { runWithRetries } from './run-with-retries.ts';
@@ -26,7 +27,8 @@ import { delegateOf, type Target, targetOn } from './target.ts';
  */
 export async function runTaskOnHost(execution: Execution, live = isLive(execution)): Promise<ExecutionResult> {
   const recalled = execution.pass.resume.recall(execution.where, execution.task, live);
-  const restored = recalled && (await restoreResult(execution, recalled));
+  const runsAgain = recalled !== undefined && (recalled.runsAgain || hasNewNotifier(recalled.record, execution));
+  const restored = recalled && (await restoreResult(execution, { ...recalled, runsAgain }));
   if (restored) {
     recordLeftFiles(execution, restored);
     passOnResult(execution, restored);

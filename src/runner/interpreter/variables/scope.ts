@@ -75,6 +75,18 @@ export class VariableScope implements Scope {
     return yieldsToExtraVar ? undefined : this.#render(template);
   }
 
+  /** True if a template uses registered results or facts, directly or through other variables. It renders nothing. */
+  usesResults(template: Template, visited = new Set<string>()): boolean {
+    return template.uses().some(({ name }) => {
+      if (name === 'hostvars') return true;
+      if (visited.has(name)) return false;
+      visited.add(name);
+      const layer = this.#layers.find(one => (one.kind === 'values' ? one.values : one.vars).has(name));
+      const definition = layer?.kind === 'vars' ? layer.vars.get(name) : undefined;
+      return definition ? this.usesResults(definition, visited) : layer?.level === 'found' || layer?.level === 'facts';
+    });
+  }
+
   isEvaluating(name: string): boolean {
     const templates = this.#layers.flatMap(layer => (layer.kind === 'vars' && layer.vars.get(name)) || []);
     return templates.some(template => this.#rendering.has(template));

@@ -1,46 +1,28 @@
-// Requires the user's decision on the changes that the `always` section of an unfinished block may have reversed.
+// Requires the user's decision on the changes that the work after a failure may have reversed.
 
-import { isNamedIn, isPartOf, type RunEvent, type Where } from '../../../core/event.ts';
+import { executionKey, isNamedIn, type Where } from '../../../core/event.ts';
 import { Failure } from '../../../core/failure.ts';
-import { shellCommand } from '../../../core/manual-steps.ts';
-import type { CompletedChange } from '../../../core/recorded-run.ts';
+import { type CompletedChange, type Doubt, isFinal } from '../../../core/recorded-run.ts';
 import { hostRanges } from '../../../core/units/node-ranges.ts';
 import type { RunContext } from '../../interpreter/run-context.ts';
-import type { RunDeps, RunOptions } from '../../run-deps.ts';
-
-type Answers = Pick<RunOptions, 'repeat' | 'assumeDone'>;
-export type Choices = NonNullable<Extract<RunEvent, { type: 'run-ended' }>['choices']>;
-
-/** Up to this number of tasks, each gets a command of its own. */
-const MAX_CHOICES = 4;
+import type { RunDeps } from '../../run-deps.ts';
+import { type Answers, covers, RepeatedChanges, repetitionsOf } from './repetitions.ts';
 
 export class ChangesInDoubt extends Failure {}
-
-/** Appends answers to the command of a resume. */
-export function withAnswers(resume: string, ...answers: readonly Answers[]): string {
-  const words = answers.flatMap(({ repeat = [], assumeDone = [] }) => [
-    ...repeat.flatMap(task => ['--repeat', task]),
-    ...assumeDone.flatMap(task => ['--assume-done', task]),
-  ]);
-  return `${resume} ${shellCommand(words)}`;
-}
 
 /** Returns the changes in doubt that these answers leave open. */
 export function openDoubts(
   changes: readonly CompletedChange[] = [],
-  { repeat, assumeDone }: Answers = {},
+  answers: Answers = {},
 ): readonly CompletedChange[] {
-  const isAnswered = (where: Where): boolean =>
-    isNamedIn(repeat, where) ||
-    isNamedIn(assumeDone, where) ||
-    assumeDone?.some(step => isPartOf(where.task, step)) === true;
-  return changes.filter(({ where, cleanup }) => cleanup && !isAnswered(where));
+  const repeated = new RepeatedChanges(changes, answers);
+  return changes.filter(({ where, doubts }) => doubts && !repeated.has(where) && !covers(answers.assumeDone, where));
 }
 
 /** Returns the options as answers. A mistyped `--repeat` voids them, or `--assume-done p0` would cover its task. */
 export function answersOf({ recordedRun, options }: RunDeps): Answers & { readonly mistyped?: string } {
   const records = [...(recordedRun?.ended ?? []), ...(recordedRun?.interrupted ?? [])];
-  const mistyped = options.repeat?.find(name => !records.some(({ where }) => isNamedIn([name], where)));
+  const mistyped = options.repeat?.find(name => !records.some(({ where }) => covers([name], where)));
   return mistyped === undefined ? options : { mistyped };
 }
 
@@ -57,40 +39,69 @@ export function refuseOpenDoubts(deps: RunDeps): void {
   });
 }
 
+/** Writes the answers to the journal, so that they still count if this process is killed. */
 export function recordAnswers({ deps: { recordedRun, options }, emit }: RunContext): void {
-  for (const { where } of openDoubts(recordedRun?.changes)) {
-    if (isNamedIn(options.repeat, where)) emit({ type: 'decided', where, decision: 'again', how: '--repeat' });
-    else emit({ type: 'decided', where, decision: 'done', how: '--assume-done' });
+  const repetitions = repetitionsOf(recordedRun, options);
+  for (const where of repetitions.values()) emit({ type: 'decided', where, decision: 'again', how: '--repeat' });
+  for (const { where } of openDoubts(recordedRun?.changes))
+    if (!repetitions.has(executionKey(where))) emit({ type: 'decided', where, decision: 'done', how: '--assume-done' });
+}
+
+/** Warns of each `--repeat` that has no effect. It is not an error, because an earlier resume may have needed it. */
+export function warnOfIdleRepeats({ deps: { recordedRun, options }, emit }: RunContext): void {
+  if (!recordedRun || !options.repeat?.length) return;
+  const { ended, interrupted } = recordedRun;
+  const repetitions = [...repetitionsOf(recordedRun, options).values()];
+  const unsettled = ended.filter(({ status, withheld, mustRunAgain }) => !isFinal(status) || withheld || mustRunAgain);
+  for (const name of options.repeat) {
+    const isNamed = ({ where }: { readonly where: Where }): boolean => isNamedIn([name], where);
+    if (repetitions.some(where => covers([name], where)) || unsettled.some(isNamed) || interrupted.some(isNamed))
+      continue;
+    const reason = ended.some(({ where }) => covers([name], where))
+      ? 'that work is completed and not in doubt, so only a new run repeats it'
+      : 'it names no task that has run';
+    emit({ type: 'warning', message: `--repeat ${name} has no effect: ${reason}` });
   }
 }
 
-export function describeDoubts(doubts: readonly CompletedChange[]): string {
-  const cleanups = new Set(doubts.map(({ cleanup }) => `“${cleanup?.name}”`));
-  const tasks = [...Map.groupBy(doubts, ({ where }) => where.task)].map(([task, changes]) => {
-    const hosts = new Set(changes.map(({ where }) => where.on));
-    return `“${changes[0]?.where.name}” (${task}) on ${hostRanges([...hosts].sort())}`;
-  });
-  return `the \`always\` section of an unfinished block has run ${[...cleanups].join(', ')}, and may have reversed ${tasks.join('; ')}`;
-}
-
-/** Returns the commands that repeat one of the tasks, and the one that repeats none. */
-export function choicesFor(doubts: readonly CompletedChange[], resume: string, given: Answers): Choices {
-  const names = new Map(doubts.map(({ where }) => [where.task, where.name]));
-  const tasks = [...names.keys()];
-  const choice = (condition: string, answers: Answers): Choices[number] => ({
-    condition,
-    command: withAnswers(resume, given, answers),
-  });
-  const withoutRepetition = `or, if ${tasks.length === 1 ? 'that change still holds' : 'all these changes still hold'}`;
-  if (tasks.length > MAX_CHOICES) {
-    const assumeDone = [...new Set(tasks.map(task => task.replace(/\..*/, '')))];
-    return [
-      choice('to repeat a task, put its name or position in the place of TASK', { repeat: ['TASK'], assumeDone }),
-      choice(withoutRepetition, { assumeDone }),
-    ];
-  }
-  const repetitions = [...names].map(([task, name]) =>
-    choice(`to repeat “${name}” and go on`, { repeat: [task], assumeDone: tasks.filter(other => other !== task) }),
+/** Warns that the plays after a failure may have left out the failed hosts in ways that no event shows. */
+export function warnOfLaterPlays({ deps: { recordedRun, options }, emit }: RunContext): void {
+  const repetitions = repetitionsOf(recordedRun, options);
+  const kept = (recordedRun?.ended ?? []).filter(
+    ({ where, isInLaterPlay, mustRunAgain }) => isInLaterPlay && !mustRunAgain && !repetitions.has(executionKey(where)),
   );
-  return [...repetitions, choice(withoutRepetition, { assumeDone: tasks })];
+  if (kept.length === 0) return;
+  const hosts = listHosts(kept.map(({ where }) => where.host));
+  emit({
+    type: 'warning',
+    message: `the later plays did not run again on the other hosts (${hosts}), so check whether their work has left out a host that had failed`,
+  });
+}
+
+export function describeDoubts(changes: readonly CompletedChange[]): string {
+  const reasons = changes.flatMap(({ where, doubts = [] }) => doubts.map(doubt => ({ where, ...doubt })));
+  const sentences = [...Map.groupBy(reasons, ({ kind }) => kind)].map(([kind, ofKind]) => {
+    const causes = ofKind.map(({ by }) => by);
+    return DESCRIPTIONS[kind](listTasks(ofKind.map(({ where }) => where)), causes);
+  });
+  return sentences.join('; ');
+}
+
+const DESCRIPTIONS: Readonly<Record<Doubt['kind'], (tasks: string, causes: readonly Where[]) => string>> = {
+  always: (tasks, causes) =>
+    `the \`always\` section of an unfinished block has run ${listNames(causes)}, and may have reversed ${tasks}`,
+  'later-play': (tasks, causes) =>
+    `after the failure, a later play has run ${listNames(causes)}, and may have reversed ${tasks}`,
+  'run-once': (tasks, causes) => `after the failure, ${listNames(causes)} may have reversed ${tasks}`,
+  'missed-host': (tasks, failures) =>
+    `\`run_once\` has run ${tasks} without ${listHosts(failures.map(({ host }) => host))}`,
+};
+
+const listNames = (tasks: readonly Where[]): string => [...new Set(tasks.map(({ name }) => `“${name}”`))].join(', ');
+
+const listHosts = (hosts: readonly string[]): string => hostRanges([...new Set(hosts)].sort());
+
+function listTasks(executions: readonly Where[]): string {
+  const byTask = [...Map.groupBy(executions, ({ task }) => task)];
+  return byTask.map(([task, all]) => `“${all[0]?.name}” (${task}) on ${listHosts(all.map(({ on }) => on))}`).join('; ');
 }

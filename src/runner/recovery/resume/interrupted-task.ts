@@ -4,7 +4,7 @@ import type { InterruptedChange } from '../../../core/recorded-run.ts';
 import { Semaphore } from '../../interpreter/parallel.ts';
 import type { RunContext } from '../../interpreter/run-context.ts';
 import type { RunDeps } from '../../run-deps.ts';
-import { withAnswers } from './doubted-changes.ts';
+import { withAnswers } from './choices.ts';
 
 /** The user's answer about an interrupted task that must run only once. */
 interface Decision {

@@ -12,7 +12,8 @@ import { runPlays } from '../../interpreter/steps/run-plays.ts';
 import { type VariableScope, varsLayer } from '../../interpreter/variables/scope.ts';
 import { throwIfLost, withRegister } from '../../interpreter/variables/values.ts';
 import type { Assemble, PassParts } from '../pass-parts.ts';
-import { openDoubts, withAnswers } from './doubted-changes.ts';
+import { withAnswers } from './choices.ts';
+import { openDoubts } from './doubted-changes.ts';
 
 /**
  * Marks tasks for repetition if their lost values are still needed. Throws Failure `outcome-unknown` if the user must

@@ -1,4 +1,4 @@
-import { executionKey, type Where } from '../../../core/event.ts';
+import { executionKey, isPartOf, type Where } from '../../../core/event.ts';
 import {
   gathersFacts,
   type InterruptedChange,
@@ -48,11 +48,11 @@ export class ResumeState {
     return undefined;
   }
 
-  /** The host on which an earlier process completed or started this task. */
-  hostOf(task: string, within: readonly string[]): string | undefined {
+  /** The host on which an earlier process completed or started this task, or a task of this include. */
+  hostOf(step: string, within: readonly string[]): string | undefined {
     const records = [...[...this.#ended.values()].flat(), ...this.#underWay.values()];
     const isSameTask = ({ where }: { readonly where: Where }) =>
-      where.task === task && JSON.stringify(where.within) === JSON.stringify(within);
+      isPartOf(where.task, step) && within.every((item, depth) => where.within[depth] === item);
     const done = records.filter(record => isSameTask(record) && !('status' in record && record.status === 'skipped'));
     return done[0]?.where.host;
   }

@@ -1,4 +1,4 @@
-import { executionKey, isNamedIn, isPartOf, isShippedStep, type Where } from '../../../core/event.ts';
+import { executionKey, isPartOf, isShippedStep, type Where } from '../../../core/event.ts';
 import type { Out } from '../../../core/host.ts';
 import { LIMITS } from '../../../core/limits/site-limits.ts';
 import { declaresNoChange, type Task } from '../../../core/plan.ts';
@@ -11,9 +11,9 @@ import { ChangeLog } from '../../journal/change-log.ts';
 import { maskWhere } from '../../journal/masking/mask-event.ts';
 import type { UndoLog } from '../undo/undo-log.ts';
 import { findCompletedAction } from './completed-action.ts';
-import { openDoubts } from './doubted-changes.ts';
 import { Decisions } from './interrupted-task.ts';
 import { recoverJob } from './recorded-job.ts';
+import { repetitionsOf } from './repetitions.ts';
 import { ResumeState } from './resume-state.ts';
 import { isUnverifiedStart } from './unverified-start.ts';
 
@@ -32,19 +32,20 @@ export class Resumption implements Resume {
   readonly #run: RunContext;
   readonly #undo: Pick<UndoLog, 'isReplaying'>;
   readonly #completed: ReadonlyMap<string, RecordedResult> | undefined;
-  /** The executions that were in doubt, and that the user wants repeated. */
-  readonly #repeatedChanges: ReadonlySet<string>;
+  /** The executions that `--repeat` runs again. */
+  readonly #repetitions: ReadonlyMap<string, Where>;
   /** The hosts whose latest change is such a repetition. */
   readonly #repeatingHosts = new Set<string>();
 
   /** `completed` is given only for the pass in which a resumed run repeats its checks. */
   constructor(run: RunContext, undo: Pick<UndoLog, 'isReplaying'>, completed?: readonly RecordedResult[]) {
-    this.results = new ResumeState(run.deps.recordedRun, where => maskWhere(where, run.deps.mask));
+    const { recordedRun, options, mask } = run.deps;
+    this.#repetitions = repetitionsOf(recordedRun, options);
+    this.results = new ResumeState(recordedRun, where => maskWhere(where, mask));
+    // However their interrupted attempts have ended, these run again.
+    for (const where of this.#repetitions.values()) this.results.settled(where);
     this.decisions = new Decisions(run);
-    const { recordedRun, options } = run.deps;
     this.changeLog = new ChangeLog(recordedRun?.changes);
-    const repeated = openDoubts(recordedRun?.changes).filter(({ where }) => isNamedIn(options.repeat, where));
-    this.#repeatedChanges = new Set(repeated.map(({ where }) => executionKey(where)));
     this.#run = run;
     this.#undo = undo;
     this.#completed = completed && new Map(completed.map(record => [executionKey(record.where), record]));
@@ -118,11 +119,11 @@ export class Resumption implements Resume {
     this.results.settled(where);
   }
 
-  /** True for a change that the user wants repeated, and for the waits and checks between it and the next change. */
+  /** True for a task that the user wants repeated, and for the waits and checks between it and the next change. */
   #isRepeated(record: RecordedResult, task: Task): boolean {
     const { where } = record;
-    if (this.#repeatedChanges.size === 0) return false;
-    if (this.#repeatedChanges.has(executionKey(where))) {
+    if (this.#repetitions.size === 0) return false;
+    if (this.#repetitions.has(executionKey(where))) {
       this.#repeatingHosts.add(where.host);
       return true;
     }
