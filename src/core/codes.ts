@@ -109,7 +109,7 @@ export const codes = {
   'not-settled': 'A change was made but did not take effect within the expected time.',
   'unknown-state': 'The current state could not be read, so nothing was changed.',
   'outcome-unknown':
-    'A task that must run only once was interrupted, or a hidden result is lost. The resume needs your decision.',
+    'A task that must run only once was interrupted, a change may have been reversed, or a hidden result is lost. The resume needs your decision.',
   'invalid-journal': 'The journal of a run cannot be read, or contains a damaged line.',
   'not-resumable': 'The run cannot be resumed.',
   'plan-changed': 'The playbook, a file that it includes, or the hosts have changed since the run began.',

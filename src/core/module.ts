@@ -28,6 +28,8 @@ export interface Differs<S> {
    * The part of the result that is known in advance (a new member has not started); the rest is unknown in check mode.
    */
   readonly foreseen?: { readonly [key: string]: Json };
+  /** The fields of the result as they are before the change. A task with `check_mode: true` returns these too. */
+  readonly current?: { readonly [key: string]: Json } | undefined;
 }
 
 /** The current state cannot be determined. Nothing is changed; the task fails with `unknown-state`. */

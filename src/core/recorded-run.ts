@@ -1,6 +1,7 @@
 import {
   type ErrorReport,
   executionKey,
+  isInside,
   type StampedEvent,
   type Status,
   type UndoableBlock,
@@ -124,6 +125,14 @@ export function stillValid(old: readonly RecordedResult[], where: Where): Record
  * it, so its absence from the journal does not invalidate later tasks.
  */
 export const gathersFacts = ({ task }: Where): boolean => task.endsWith('.g');
+
+/** True if the execution belongs to a loop or an include that a journal of format 11 or older has as `unknown`. */
+export function wasPassedOver(records: readonly RecordedResult[], where: Where): boolean {
+  return records.some(
+    ({ status, mustRunAgain, where: outer }) =>
+      status === 'unknown' && mustRunAgain && isInside(where, { ...outer, step: outer.task }),
+  );
+}
 
 function isOfSameLoop(a: Where, b: Where): boolean {
   const withoutItem = ({ item: _item, ...rest }: Where) => executionKey(rest);

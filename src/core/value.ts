@@ -154,3 +154,6 @@ export function mergedMaps(lower: Value | undefined, higher: Value): Value {
 export function compareTexts(a: string, b: string): number {
   return Number(a > b) - Number(a < b);
 }
+
+/** Stands for an unknown value in events. */
+export const UNKNOWN_TEXT = '(unknown)';

@@ -68,7 +68,7 @@ function halfDoneBy({ deps, history, connections }: SafetyState): readonly HalfD
 
 /**
  * If a plain resume would stop at changes that may have been reversed, suggests commands with `--repeat` or
- * `--assume-done` instead.
+ * `--assume-done` instead. A resume that has lost a hidden value or list may leave only a new run.
  */
 function withChoices(
   next: readonly string[],
@@ -81,6 +81,10 @@ function withChoices(
   const { changes } = changeLog;
   const run = { changes, unsettled: unsettledChanges(pass), resume, again: deps.suggestions.again };
   if (fault.failure instanceof ChangesInDoubt) return { next, choices: choicesFor(run, answersOf(deps)) };
+  if (fault.failure.code === 'outcome-unknown' && next.length === 0) {
+    const condition = 'only if the present values are right for all tasks, run the whole playbook again';
+    return { next, choices: [{ condition, command: run.again }] };
+  }
   const doubts = openDoubts(changes);
   const command = next.find(line => line.includes(resume));
   // The command that repeats a hidden task has the answers already.

@@ -208,7 +208,7 @@ async function look(probe: Probe, given: Params, applied: State | undefined) {
   const state: State = { device, bootId, sets: settings.map(one => one.command), provision };
   return changes.length === 0
     ? ({ kind: 'same', state, result: resultOf(given.node, state) } as const)
-    : ({ kind: 'differs', state, changes } as const);
+    : ({ kind: 'differs', state, changes, current: resultOf(given.node, state) } as const);
 }
 
 async function read(probe: Probe, given: Params): Promise<Provisioning> {

@@ -153,6 +153,11 @@ export const command = act({
     }
     return undefined;
   },
+  heldBack: given => ({
+    ...resultOf(wordsOf(given), { code: 0, stdout: '', stderr: '', durationMs: 0 }, given),
+    msg: 'Command would have run if not in check mode',
+    changed: (given.creates ?? given.removes) !== undefined,
+  }),
   byHand(given, { host }) {
     const set = Object.entries(given.environment ?? {}).map(([name, value]) => `${name}=${shellCommand([value])} `);
     const run = `${set.join('')}${shellCommand(wordsOf(given))}`;

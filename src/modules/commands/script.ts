@@ -86,6 +86,7 @@ export const script = act<typeof params, typeof command.returns>({
     const result = await command.done?.(probe, asCommand(given, probe.files));
     return result && { ...result, cmd: [...wordsOf(given)], skipped: true };
   },
+  heldBack: given => ('creates' in given || 'removes' in given ? { changed: true, msg: '' } : {}),
   risks(given, host, files): readonly Risk[] {
     const line = readCommandLine(['sh', '-c', textOf(fileOf(given, files))]);
     return commandRisks({ ...line, opaque: true }, `script ${given.cmd}`, host);

@@ -57,6 +57,7 @@ export const shell = act<typeof params, typeof command.returns>({
     const result = await command.done?.(probe, asCommand(given));
     return result && { ...result, cmd: given.cmd };
   },
+  heldBack: given => ({ ...command.heldBack?.(asCommand(given)), cmd: given.cmd }),
   risks: (given, host, files) => command.risks(asCommand(given), host, files),
   commands: given => command.commands?.(asCommand(given)) ?? [],
   byHand: (given, place) => command.byHand?.(asCommand(given), place) ?? [],

@@ -4,7 +4,7 @@ import type { Risk } from '../../core/guard.ts';
 import { fileRisk } from '../../core/guard.ts';
 import type { Host, LocalFile, Probe } from '../../core/host.ts';
 import { type ManualStep, shellCommand } from '../../core/manual-steps.ts';
-import type { Change, Observation } from '../../core/module.ts';
+import type { Change, Differs, Observation } from '../../core/module.ts';
 import type { Static } from '../../core/schema.ts';
 import { readCommand } from '../../host/read-command.ts';
 import { plainPath } from '../common/paths.ts';
@@ -41,16 +41,18 @@ export async function observeCopy(
   const parts: CopyState['parts'][number][] = [];
   const changes: Change[] = [];
   let result: Result | undefined;
+  let current: Differs<unknown>['current'];
   for (const file of files) {
     const observation = await observeFile(probe, file);
     if (observation.kind === 'unknown') return observation;
     parts.push({ file, found: observation.state, differs: observation.kind === 'differs' });
     if (observation.kind === 'differs') changes.push(...observation.changes);
     else result = observation.result;
+    if (observation.kind === 'differs') current = observation.current;
   }
   const state = { newDirectories: [], newLinks: [], parts };
   return changes.length > 0 || result === undefined
-    ? { kind: 'differs', state, changes }
+    ? { kind: 'differs', state, changes, current }
     : { kind: 'same', state, result };
 }
 

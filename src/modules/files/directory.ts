@@ -109,7 +109,7 @@ export const directory = converge<typeof params, typeof returns, DirectoryState>
     if (changes.length === 0)
       return { kind: 'same', state: found, result: { path: given.path, moved_to: '', ...NOTHING_DELETED } };
     if (movesContents(found, given)) await refuseWhileActive(probe, given);
-    return { kind: 'differs', state: found, changes };
+    return { kind: 'differs', state: found, changes, current: { path: given.path } };
   },
   risks(given, found): readonly Risk[] {
     if (found.contents.length === 0) return [];

@@ -108,7 +108,7 @@ export const file = converge<typeof params, typeof returns, PathState>({
     if (given.state !== written.state && found.status?.type !== 'link')
       throw new Failure('invalid-value', `${given.path} on ${probe.name} is no link, so \`src\` needs \`state: link\``);
     const changes = changesFrom(found, given, applied);
-    if (changes.length > 0) return { kind: 'differs', state: found, changes };
+    if (changes.length > 0) return { kind: 'differs', state: found, changes, current: resultOf(given, found) };
     return { kind: 'same', state: found, result: resultOf(given, found) };
   },
   risks(given, found): readonly Risk[] {

@@ -155,7 +155,13 @@ export async function observeFile(
     probe.diff && !same && content
       ? [await withContent(probe, given, content, found), ...others]
       : [...(content ? [content] : []), ...others];
-  if (changes.length > 0 || status === undefined) return { kind: 'differs', state: found, changes };
+  if (changes.length > 0 || status === undefined)
+    return {
+      kind: 'differs',
+      state: found,
+      changes,
+      current: { dest: path, path, ...(status && attributesOf(status)) },
+    };
   return { kind: 'same', state: found, result: await resultOf(probe, given, found, status) };
 }
 
@@ -350,7 +356,7 @@ async function resultOf(
   probe: Probe,
   { bytes, force }: FileToWrite,
   { path }: FileState,
-  { mode, owner, group, uid, gid, size }: FileStatus,
+  status: FileStatus,
 ): Promise<Static<typeof writeResult>> {
   const checksum = bytes && force ? digest('sha1', bytes).toString('hex') : await checksumOf(probe, path, 'sha1');
   return {
@@ -359,11 +365,12 @@ async function resultOf(
     checksum,
     state: 'file',
     ...(bytes && force ? { md5sum: digest('md5', bytes).toString('hex') } : {}),
-    mode: mode.padStart(4, '0'),
-    owner,
-    group,
-    uid,
-    gid,
-    size,
+    ...attributesOf(status),
   };
+}
+
+type Attributes = Pick<FileStatus, 'mode' | 'owner' | 'group' | 'uid' | 'gid' | 'size'>;
+
+function attributesOf({ mode, owner, group, uid, gid, size }: FileStatus): Attributes {
+  return { mode: mode.padStart(4, '0'), owner, group, uid, gid, size };
 }

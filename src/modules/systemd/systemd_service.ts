@@ -74,7 +74,13 @@ export const systemdService = converge<typeof params, typeof returns, Unit>({
     const unit = isStartedAgain ? { ...found, active: 'inactive' } : found;
     const changes = changesFrom(unit, given, applied);
     if (changes.length === 0) return { kind: 'same', state: unit, result: resultOf(unit, given) };
-    return { kind: 'differs', state: unit, changes, foreseen: { name: given.name ?? '' } };
+    return {
+      kind: 'differs',
+      state: unit,
+      changes,
+      foreseen: { name: given.name ?? '' },
+      current: resultOf(unit, given),
+    };
   },
   risks(given, unit): readonly Risk[] {
     const effect = effectOf(given, unit);

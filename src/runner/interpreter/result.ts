@@ -28,6 +28,8 @@ export interface CompletedOutcome {
   readonly assumed?: true;
   /** The task's own `check_mode` prevented the change: only the difference was determined. */
   readonly notMade?: true;
+  /** True if that `check_mode` has skipped an action whose effect cannot be predicted. */
+  readonly isSkipped?: true;
   /** True if `until` never held but `failed_when` accepts that. As in Ansible, the result's `failed` is still true. */
   readonly isExhausted?: true;
   /** Check mode: conditions on the result that could not be evaluated. */

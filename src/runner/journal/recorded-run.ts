@@ -14,9 +14,11 @@ import {
   type RecordedResult,
   type RecordedRun,
   stillValid,
+  wasPassedOver,
 } from '../../core/recorded-run.ts';
 import { withoutUndefined } from '../../core/without-undefined.ts';
 import { ChangeLog } from './change-log.ts';
+import { withoutUnknowns } from './former-unknowns.ts';
 import { isInHandler } from './positions.ts';
 import { undoableBlocks } from './undo-state.ts';
 
@@ -67,7 +69,7 @@ export function recordedRunOf(
 function onActiveHead(event: StampedEvent, { active, others }: HeadNodes): StampedEvent {
   if (event.type === 'undo' && others.includes(event.block.host))
     return { ...event, block: { ...event.block, host: active } };
-  if (event.type === 'block-unfinished')
+  if (event.type === 'block-unfinished' || event.type === 'play-started')
     return { ...event, hosts: event.hosts.map(host => (others.includes(host) ? active : host)) };
   if (!('where' in event) || !others.includes(event.where.host)) return event;
   return { ...event, where: { ...event.where, host: active } };
@@ -210,7 +212,8 @@ class RecordedResults {
       isInLaterPlay: (isFinal(status) && status !== 'skipped' && this.changeLog.isInLaterPlay(where)) || undefined,
       notifiers: this.#notifiers.get(where.task),
     });
-    this.#current.push({ where, status, changes, result, facts, withheld: withheld === true, endedAtMs: atMs, ...why });
+    const record = { where, status, changes, result, facts, withheld: withheld === true, endedAtMs: atMs, ...why };
+    this.#current.push(withoutUnknowns(record));
   }
 
   /** A change in doubt is left as it is, so that the user is asked again if its repetition does not come about. */
@@ -248,6 +251,7 @@ class RecordedResults {
   #invalidateLaterResults(where: Where): void {
     const key = executionKey(where);
     if (this.#repeated.has(key) || this.changeLog.isCleanup(where)) return;
+    if (wasPassedOver(this.#earlier, where)) return;
     if (gathersFacts(where) && !this.#earlier.some(it => executionKey(it.where) === key)) return;
     this.#earlier = stillValid(this.#earlier, where);
   }

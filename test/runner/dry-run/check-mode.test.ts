@@ -1,5 +1,4 @@
 import { describe, expect, test } from 'vitest';
-import type { RecordedResult } from '../../../src/core/recorded-run.ts';
 import { run } from '../../../src/runner/run.ts';
 import {
   actModule,
@@ -55,7 +54,7 @@ describe('check_mode: true', () => {
     expect(texts).toEqual(['not changed: the task is in check mode', undefined]);
   });
 
-  test('an action module does not run, and tasks that use its result end as unknown', async () => {
+  test('an action module is skipped, and tasks that use its result run', async () => {
     let begun = 0;
     const act = actModule(async () => {
       begun += 1;
@@ -67,30 +66,7 @@ describe('check_mode: true', () => {
       outside.deps,
     );
     expect(begun).toBe(0);
-    expect(ends(outside.events)).toEqual(['acts@node001 unknown', 'debug@node001 unknown']);
-  });
-
-  test('a resume runs the task again instead of reusing its predicted result', async () => {
-    const state = { value: 'old' };
-    const steps = [
-      task(convergeModule(state, 'new'), { ...alone, id: 't0', register: 'would' }),
-      task(debugModule, { id: 't1', args: args({ msg: ref('would.value') }) }),
-    ];
-    const where = { task: 't0', name: 'brings', module: 'brings', host: 'node001', on: 'node001', within: [] };
-    const ended: RecordedResult = {
-      where,
-      status: 'changed',
-      changes: [],
-      result: { value: '(unknown)', changed: true },
-      facts: {},
-      withheld: false,
-      notMade: true,
-      endedAtMs: 0,
-    };
-    const outside = world();
-    await run(plan(play(steps)), { ...outside.deps, recordedRun: { begunAtMs: 0, ended: [ended], interrupted: [] } });
-    expect(state.value).toBe('old');
-    expect(ends(outside.events)).toEqual(['brings@node001 changed', 'debug@node001 unknown']);
+    expect(ends(outside.events)).toEqual(['acts@node001 skipped', 'debug@node001 ok']);
   });
 });
 

@@ -63,6 +63,8 @@ export async function compareVariants(playbook: DrawnPlaybook, pick: number): Pr
       const killedAfter = from?.journal.findLast(event => event.type === 'ended')?.where;
       if (actual.outcome === 'defect' || !(isRefusedInTime || isDeepStrictEqual(actual, expected)))
         note(way, { killedAfter, expected, actual, error: run.end.error });
+      const unknown = run.journal.find(event => JSON.stringify(event).match(/"status":"unknown"|\(unknown\)/));
+      if (unknown) note('unknown value', { unknown });
       const leak = variant.noLog ? findLeak(run, playbook.isHidden) : undefined;
       if (leak) note('leak', { leak });
     };

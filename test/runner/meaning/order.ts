@@ -8,13 +8,13 @@ import type { Trial } from './trial.ts';
 /** These steps do no harm if they run twice. */
 export const REPEATABLE_VERBS: readonly string[] = ['pause', 'release', 'publish'];
 
-/** Describes each rule that the changes of a run have broken. */
-export function breachesOfOrder({ changes, end }: Trial): ReadonlySet<string> {
+/** Describes each rule that a run has broken. A resume does not answer for the first `earlier` changes. */
+export function breachesOfOrder({ changes, end }: Trial, earlier = 0): ReadonlySet<string> {
   const breaches = new Set<string>();
   const drained = new Set<string>();
   const paused = new Set<string>();
   const unpublished = new Set<string>();
-  for (const [, program, id, host] of changes) {
+  for (const [index, [, program, id, host]] of changes.entries()) {
     const node = `${id} ${host}`;
     if (program === '/opt/drain') drained.add(node);
     if (program === '/opt/undrain') drained.delete(node);
@@ -24,6 +24,7 @@ export function breachesOfOrder({ changes, end }: Trial): ReadonlySet<string> {
     if (program === '/opt/work' && !paused.has(id)) breaches.add(`${id} works without a pause`);
     if (program === '/opt/enrol') unpublished.add(id);
     if (program === '/opt/publish') unpublished.delete(id);
+    if (index < earlier) breaches.clear();
   }
   if (end.outcome !== 'done') return breaches;
   for (const id of paused) breaches.add(`${id} stays paused`);

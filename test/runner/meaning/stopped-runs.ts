@@ -2,6 +2,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Plan } from '../../../src/core/plan.ts';
 import { advisesNewRun, followAdvice } from './advice.ts';
+import { HIDDEN } from './drawn-playbooks.ts';
 import { breachesOfOrder, REPEATABLE_VERBS } from './order.ts';
 import { isUndecided, type State, type Trial, type TrialOptions, trial } from './trial.ts';
 
@@ -47,22 +48,25 @@ async function judgeResume(plan: Plan, stopped: Trial, whole: Trial): Promise<Re
       error: resumed.end.error,
     },
   });
-  if (!isDeepStrictEqual(stopped.end.choices, resumed.end.choices))
+  if (!isDeepStrictEqual(choicesOnDoubts(stopped), choicesOnDoubts(resumed)))
     return differs('the run and its resume give different advice');
-  if (resumed.end.choices) {
+  if (choicesOnDoubts(resumed)) {
     if (resumed.changes.length > stopped.changes.length) return differs('it stops after a change');
     resumed = await trial(plan, resumed, answersTo(resumed, stopped));
   }
   if (isUndecided(resumed))
     return resumed.changes.length === stopped.changes.length ? { hasStopped } : differs('it stops after a change');
   // The order must be right even if a host has gone on alone.
-  const [breach] = breachesOfOrder(resumed).difference(breachesOfOrder(whole));
+  const [breach] = breachesOfOrder(resumed, stopped.changes.length).difference(breachesOfOrder(whole));
   if (breach) return differs(breach);
   if (!isComparable(stopped, whole)) return { hasStopped };
   const isSame =
     resumed.end.outcome === 'done' && isDeepStrictEqual(singleWorkOf(resumed), singleWorkOf(whole, resumed));
   return isSame ? { hasStopped } : differs('it does other work');
 }
+
+/** A resume that has lost a hidden value offers only a new run, which the run before it could not foresee. */
+const choicesOnDoubts = ({ end: { choices } }: Trial) => (choices?.length > 1 ? choices : undefined);
 
 /** One command fails without an effect. */
 function failureIn({ changes, journal }: State, pick: number): TrialOptions {
@@ -85,14 +89,23 @@ const workOf = (state: State): readonly string[] =>
     .filter(line => !line.includes('drain '))
     .toSorted();
 
-/** Leaves out the work that the resume has repeated on purpose. */
-function singleWorkOf(state: State, { journal }: State = state): readonly string[] {
-  const handlers = journal.filter(({ handler, once }) => handler && once).map(({ name }) => name.split(' ').at(-1));
-  const hasRepeatedPause = journal.some(({ how, where }) => how === '--repeat' && where.name === 'pause');
+/** Leaves out the work of the tasks that the resume has repeated on purpose. */
+function singleWorkOf(state: State, resumed: State = state): readonly string[] {
+  const repeated = repeatedTasks(resumed).map(name => name.replace(`${HIDDEN} `, ''));
   return workOf(state).filter(line => {
-    const [host, program, id] = line.split(' ');
-    const isOfLaterPlay = hasRepeatedPause && host === 'three';
-    return !isOfLaterPlay && !handlers.includes(id) && !REPEATABLE_VERBS.includes(program.replace('/opt/', ''));
+    const [, program, id] = line.split(' ');
+    return !repeated.includes(id) && !repeated.includes(program.replace('/opt/', ''));
+  });
+}
+
+/** Returns the names of the tasks that a resume runs again by design. */
+function repeatedTasks({ journal }: State): readonly string[] {
+  const retried = journal.filter(({ type }) => type === 'retry').map(({ where }) => where.task);
+  return journal.flatMap(({ name, handler, once, how, again, status, where }) => {
+    if (handler && once) return name;
+    const isInAlways = again && /\..+\.a\d/.test(where.task);
+    const restartsAttempts = status === 'stopped' && retried.includes(where.task);
+    return how === '--repeat' || isInAlways || restartsAttempts ? where.name : [];
   });
 }
 

@@ -44,7 +44,12 @@ const write = converge({
   async observe(probe, { path, text }) {
     const { stdout } = await probe.read(readCommand(['cat', path]));
     if (stdout === text) return { kind: 'same', state: null, result: { stdout } };
-    return { kind: 'differs', state: null, changes: [{ what: path, before: stdout, after: text }] };
+    return {
+      kind: 'differs',
+      state: null,
+      changes: [{ what: path, before: stdout, after: text }],
+      current: { stdout },
+    };
   },
   risks: () => [],
   writes: ({ path }) => [path],

@@ -7,7 +7,6 @@ import { isMap, type Json } from '../../../core/value.ts';
 import { normalizePath, overlapsDirectory } from '../../../host/shell-analysis/data-directory.ts';
 import type { TaskFault } from '../fault.ts';
 import type { Attempt } from '../parts.ts';
-import { UNKNOWN_TEXT } from '../variables/values.ts';
 
 const HIDDEN = '(hidden by no_log)';
 
@@ -104,17 +103,15 @@ function withoutDetails(event: RunEvent): RunEvent | undefined {
 /** Returns the flags of a result that a resume cannot derive from the status. */
 function flagsOf({ status, result, error }: Extract<RunEvent, { type: 'ended' }>): Json {
   const implied = {
-    changed: status === 'unknown' ? undefined : status === 'changed',
+    changed: status === 'changed',
     failed: error !== undefined,
     unreachable: false,
   };
   const flags = Object.entries(implied).flatMap(([name, value]) =>
-    isMap(result) && name in result && result[name] !== value ? [[name, flagOf(result[name])]] : [],
+    isMap(result) && name in result && result[name] !== value ? [[name, result[name] === true]] : [],
   );
   return Object.fromEntries(flags);
 }
-
-const flagOf = (value: Json | undefined): Json => (value === UNKNOWN_TEXT ? value : value === true);
 
 /** Keeps the descriptions of changes, without the values before and after. */
 function withoutDiff(event: RunEvent): RunEvent {

@@ -1,14 +1,13 @@
 import type { Where } from '../../../core/event.ts';
 import { Failure } from '../../../core/failure.ts';
 import { isCompleted, type RecordedResult } from '../../../core/recorded-run.ts';
-import { isMap, OTHER_FIELDS, Unknown, type Value } from '../../../core/value.ts';
+import { isMap, OTHER_FIELDS, type Value } from '../../../core/value.ts';
 import type { TaskFault } from '../fault.ts';
 import type { RecalledResult } from '../parts.ts';
 import { type ExecutionResult, skippedRegister, withReachability } from '../result.ts';
 import type { Pass } from '../state/pass.ts';
 import { reportRecalledResult } from '../state/report.ts';
-import { jsonOf, UNKNOWN_TEXT } from '../variables/values.ts';
-import { describeResult } from './attempt-context.ts';
+import { jsonOf } from '../variables/values.ts';
 import type { Execution } from './execution.ts';
 import { factsHost } from './facts.ts';
 import { restoreInventoryAddition } from './grow-inventory.ts';
@@ -37,22 +36,15 @@ export async function restoreResult(
   }
   if (record.status !== 'skipped') restoreAnswer(execution, record.result);
   const fault = recordedFault(record);
+  const isSkippedByCondition = record.status === 'skipped' && !record.notMade;
   return {
     status: record.status,
     on: record.where.on,
     changes: record.changes,
     ...(record.error ? {} : { facts: record.facts }),
-    register: record.status === 'skipped' ? withReachability(task, skippedRegister(), false) : withUnknownFlags(record),
+    register: isSkippedByCondition ? withReachability(task, skippedRegister(), false) : record.result,
     ...(fault === undefined ? {} : { fault }),
   };
-}
-
-/** `changed_when` and `failed_when` are unknown if they depend on a task that its `check_mode` has kept from running. */
-function withUnknownFlags({ result, where }: RecordedResult): Value {
-  if (!isMap(result)) return result;
-  const names = ['changed', 'failed'].filter(name => result[name] === UNKNOWN_TEXT);
-  if (names.length === 0) return result;
-  return { ...result, ...Object.fromEntries(names.map(name => [name, new Unknown(describeResult(where))])) };
 }
 
 async function fillInHiddenValues(recalled: RecalledResult, execution: Execution): Promise<RecalledResult> {

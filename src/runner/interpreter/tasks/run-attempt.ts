@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { formOf } from '../../../core/ansible/forms.ts';
 import { Failure } from '../../../core/failure.ts';
+import type { Task } from '../../../core/plan.ts';
 import type { Template } from '../../../core/template.ts';
 import { type Json, Unknown, unknownIn, type Value } from '../../../core/value.ts';
 import { faultOf, isCatchable } from '../fault.ts';
@@ -122,15 +123,16 @@ function evaluateConditions(
   isAccepted: boolean,
 ): CompletedOutcome {
   const { task } = execution;
-  const changes = task.changedWhen && evaluateFor('changed_when_result', task.changedWhen, execution, outcome);
+  // As in Ansible, only `until` applies to a skipped action.
+  const { changedWhen, failedWhen }: Partial<Task> = outcome.isSkipped ? {} : task;
+  const changes = changedWhen && evaluateFor('changed_when_result', changedWhen, execution, outcome);
   const done = { ...outcome, changed: valueIfKnown(changes ?? outcome.changed) ?? outcome.changed };
-  const hasFailed =
-    task.failedWhen && !isAccepted && evaluateFor('failed_when_result', task.failedWhen, execution, done);
+  const hasFailed = failedWhen && !isAccepted && evaluateFor('failed_when_result', failedWhen, execution, done);
   const judged = typeof hasFailed === 'boolean' ? withVerdict(done, hasFailed) : done;
-  if (task.failedWhen && hasFailed === true) throw conditionFailure('its failed_when is true', task.failedWhen, judged);
+  if (failedWhen && hasFailed === true) throw conditionFailure('its failed_when is true', failedWhen, judged);
   const stops = ignoresUntil(execution) || evaluate(task.until, execution, judged);
   // As in Ansible, `failed_when` alone decides after the last attempt.
-  if (stops === false && task.failedWhen && once.isLast()) return { ...judged, isExhausted: true };
+  if (stops === false && failedWhen && once.isLast()) return { ...judged, isExhausted: true };
   if (stops === false) {
     const why = once.isFinal() ? ', and the task is not repeated, because it must run only once' : '';
     throw conditionFailure(`its \`until\` is false${why}`, task.until, judged);
@@ -198,7 +200,7 @@ function evaluate(
   { task, names }: Execution,
   done: CompletedOutcome,
 ): boolean | Unknown {
-  const register = commonFields({ changed: done.changed }, done.result);
+  const register = commonFields({ changed: done.changed, skipped: done.isSkipped === true }, done.result);
   return allHold(conditions, withRegister(task, names, register));
 }
 

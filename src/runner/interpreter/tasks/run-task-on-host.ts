@@ -1,3 +1,4 @@
+import { isNamedIn } from '../../../core/event.ts';
 import type { Module } from '../../../core/module.ts';
 import type { Task } from '../../../core/plan.ts';
 import { isMap, Unknown } from '../../../core/value.ts';
@@ -62,8 +63,9 @@ export async function runTaskOnHost(execution: Execution, live = isLive(executio
   } catch (error) {
     result = { ...failedResult(execution, error), on };
   }
-  // A task that runs again has still made its change.
-  if (recalled?.record.status === 'changed' && result.status === 'ok' && isMap(result.register)) {
+  // A task that runs again has still made its change. A check that the user repeats reports what it finds now.
+  const isNewCheck = recalled?.record.notMade && isNamedIn(execution.pass.deps.options.repeat, execution.where);
+  if (recalled?.record.status === 'changed' && !isNewCheck && result.status === 'ok' && isMap(result.register)) {
     const { changes, notMade } = recalled.record;
     const register = { ...result.register, changed: true };
     result = { ...result, status: 'changed', changes, register, ...withoutUndefined({ notMade }) };
@@ -111,9 +113,15 @@ function resultOf(task: Task, outcome: ModuleOutcome): ExecutionResult {
   if (outcome.kind === 'unknown') {
     return { status: 'unknown', changes, register: outcome.because, text: text ?? 'not run in check mode' };
   }
-  const { changed, result, facts, notMade, open, isExhausted: failed = false } = outcome;
-  const register = withReachability(task, { ...commonFields({ changed, failed }, result), ...open?.fields }, false);
-  const isWithheld = notMade && changed && task.module.kind === 'converge';
+  const { changed, result, facts, notMade, open, isExhausted: failed = false, isSkipped: skipped = false } = outcome;
+  const register = withReachability(
+    task,
+    { ...commonFields({ changed, failed, skipped }, result), ...open?.fields },
+    false,
+  );
+  if (skipped && !open)
+    return { status: 'skipped', changes, register, text: 'not run: the task is in check mode', notMade: true };
+  const isWithheld = notMade && changed;
   const texts = [isWithheld ? 'not changed: the task is in check mode' : text, open?.text].filter(
     line => line !== undefined,
   );

@@ -11,6 +11,7 @@ import {
   LostValue,
   mapFrom,
   OMIT,
+  UNKNOWN_TEXT,
   Unknown,
   type Value,
   type ValueMap,
@@ -27,9 +28,6 @@ export function withoutOmitted(value: Value): Value {
       .map(([key, inner]) => [key, withoutOmitted(inner)]),
   );
 }
-
-/** Stands for an unknown value in events and in the journal. */
-export const UNKNOWN_TEXT = '(unknown)';
 
 export function jsonOf(value: Value): Json {
   if (value instanceof Unknown) return UNKNOWN_TEXT;

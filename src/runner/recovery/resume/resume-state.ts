@@ -5,6 +5,7 @@ import {
   isFinal,
   type RecordedResult,
   type RecordedRun,
+  wasPassedOver,
 } from '../../../core/recorded-run.ts';
 
 /**
@@ -15,6 +16,7 @@ import {
 export class ResumeState {
   readonly #ended: Map<string, RecordedResult[]>;
   readonly #underWay: Map<string, InterruptedChange>;
+  readonly #unknown: readonly RecordedResult[];
   readonly #last = new Map<string, RecordedResult>();
   readonly #live = new Set<string>();
   readonly #maskSecrets: (where: Where) => Where;
@@ -25,6 +27,7 @@ export class ResumeState {
     this.#maskSecrets = maskSecrets;
     this.#empty = recordedRun === undefined;
     this.#ended = Map.groupBy(recordedRun?.ended ?? [], ({ where }) => executionKey(where));
+    this.#unknown = recordedRun?.ended.filter(({ status }) => status === 'unknown') ?? [];
     const interrupted = recordedRun?.interrupted.filter(({ isCleanup }) => !isCleanup);
     this.#underWay = new Map(interrupted?.map(record => [executionKey(record.where), record]));
     for (const record of recordedRun?.ended ?? []) this.#last.set(record.where.module, record);
@@ -42,9 +45,10 @@ export class ResumeState {
   takeResult(where: Where, live = this.isLive(where.host)): RecordedResult | undefined {
     if (this.#empty) return undefined;
     const next = live ? undefined : this.#ended.get(this.#keyOf(where))?.shift();
-    // In a real run, `unknown` follows from a task's own `check_mode`, and the run has gone on.
+    // Only an older journal has the status `unknown`, after which the run has gone on.
     if (next && (isFinal(next.status) || next.status === 'unknown')) return next;
-    if (next || !gathersFacts(where)) this.#live.add(where.host);
+    const isExpected = gathersFacts(where) || wasPassedOver(this.#unknown, where);
+    if (next || !isExpected) this.#live.add(where.host);
     return undefined;
   }
 
@@ -53,8 +57,9 @@ export class ResumeState {
     const records = [...[...this.#ended.values()].flat(), ...this.#underWay.values()];
     const isSameTask = ({ where }: { readonly where: Where }) =>
       isPartOf(where.task, step) && within.every((item, depth) => where.within[depth] === item);
-    const done = records.filter(record => isSameTask(record) && !('status' in record && record.status === 'skipped'));
-    return done[0]?.where.host;
+    const counts = (record: RecordedResult | InterruptedChange): boolean =>
+      !('status' in record) || (isFinal(record.status) && record.status !== 'skipped');
+    return records.find(record => isSameTask(record) && counts(record))?.where.host;
   }
 
   /** True for the last recorded result of its module. */

@@ -4,7 +4,7 @@ import { LIMITS } from '../../../core/limits/site-limits.ts';
 import { declaresNoChange, type Task } from '../../../core/plan.ts';
 import { type InterruptedChange, isCompleted, type RecordedResult } from '../../../core/recorded-run.ts';
 import { storeIn } from '../../../core/survey/cluster-cache.ts';
-import { isMap, type ValueMap } from '../../../core/value.ts';
+import type { ValueMap } from '../../../core/value.ts';
 import type { Attempt, RecalledResult, Resume } from '../../interpreter/parts.ts';
 import type { RunContext } from '../../interpreter/run-context.ts';
 import { ChangeLog } from '../../journal/change-log.ts';
@@ -132,13 +132,12 @@ export class Resumption implements Resume {
   }
 
   /**
-   * True if the task must run again: `check_mode` has kept it from running, its evidence or its effect on the run is
+   * True if the task must run again: it is a check with `check_mode` that is shipped or hidden, its evidence or its effect on the run is
    * hidden, its evidence is too old, or it was done on a head node that is no longer the active one.
    */
   #isInsufficient(record: RecordedResult, { module }: Task): boolean {
-    if (record.status === 'unknown') return !(isMap(record.result) && 'changed' in record.result);
+    if (record.notMade && (record.withheld || isShippedStep(record.where))) return true;
     if (!isCompleted(record)) return false;
-    if (record.notMade) return true;
     const { recordedRun, clock } = this.#run.deps;
     if (module.kind === 'converge' && module.ofHost && recordedRun?.otherHeads?.includes(record.where.on)) return true;
     const proves = module.kind === 'act' && module.proves !== undefined;

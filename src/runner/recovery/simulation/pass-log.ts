@@ -61,7 +61,8 @@ export class PassLog implements DryRunRecorder, TaskRecorder {
   }
 
   /** A task with an unknown result counts as completed. */
-  taskEnded({ where, status, changes = [], facts, error, text }: EndedTask, register: Value, hidden: boolean): void {
+  taskEnded(ended: EndedTask, register: Value, hidden: boolean): void {
+    const { where, status, changes = [], facts, error, text, notMade } = ended;
     const { clock, mask } = this.#deps;
     const key = executionKey(where);
     const proved = this.#proved.get(key);
@@ -77,6 +78,7 @@ export class PassLog implements DryRunRecorder, TaskRecorder {
       endedAtMs: clock.now(),
       error,
       proved,
+      ...(status === 'skipped' && notMade && { notMade }),
     };
     const open = status === 'unknown' && changes.length === 0;
     this.entries.push({ kind: 'ended', record, open, text });

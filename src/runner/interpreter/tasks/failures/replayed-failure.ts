@@ -20,12 +20,12 @@ export function wouldBeReplayed(execution: Execution, { code }: Failure): boolea
   return (isCheck || isInRescue || EXPRESSION_CODES.has(code)) && hasFailedBefore(execution, code);
 }
 
-/** A check without any condition counts too, because earlier results have decided that it is reached. */
 function restsOnResults(execution: Execution): boolean {
-  const { task, names } = execution;
+  const { task, names, where, pass } = execution;
   const assertions = task.args.entries?.filter(([name]) => name === 'that').map(([, template]) => template) ?? [];
   const conditions = [...conditionsOf(execution), ...assertions, ...(task.failedWhen ?? [])];
-  if (conditions.length === 0) return task.module.name === 'fail';
+  // Results may have decided that an unconditional `fail` is reached, as in an include with `when`.
+  if (conditions.length === 0) return task.module.name === 'fail' && pass.variables.hostVarsOf(where.host).size > 0;
   return [...conditions, ...(task.loop ? [task.loop.list] : [])].some(template => names.usesResults(template));
 }
 

@@ -100,8 +100,13 @@ async function predictConverge(module: ConvergeModule, attempt: AttemptContext):
   }
   if (observation.kind === 'same') return unchangedOutcome(observation, attempt);
   const result = { ...unknownRegister(module, describeResult(where)), ...observation.foreseen };
-  if (attempt.mode === 'alone')
-    return { kind: 'done', changed: true, changes: observation.changes, result, notMade: true };
+  if (attempt.mode === 'alone') {
+    // After a skipped change, the real run may read something else.
+    const known = pass.dryRun.hasSkippedChanges
+      ? result
+      : resultMap({ ...observation.foreseen, ...observation.current });
+    return { kind: 'done', changed: true, changes: observation.changes, result: known, notMade: true };
+  }
   const { state } = observation;
   const declared = module.risks(attempt.params, state);
   const { risks, predict } = await guardChange(declared, attempt);
