@@ -1,4 +1,4 @@
-# Raises the database quota of an etcd cluster (--quota-backend-bytes) when the data itself fills it, and clears the
+# Raises the database quota of an etcd cluster (--quota-backend-bytes) when the data alone fill it, and clears the
 # NOSPACE alarm. The members restart as in set-options. If old history fills the database, run defragment instead.
 #
 #   quorate run raise-quota

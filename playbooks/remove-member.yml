@@ -1,4 +1,4 @@
-# Removes a member: dead or alive, voter or learner, started or not. Its data is moved aside, not deleted.
+# Removes a member: dead or alive, voter or learner, started or not. Its data are moved aside, not deleted.
 # The last voter cannot be removed, nor can a healthy voter while another is down.
 #
 #   quorate run remove-member -e node=node003

@@ -2,8 +2,8 @@
 # provisions it with FULL, which wipes its disk, and the member comes back in one of two ways:
 #
 # - `way=learner`, the default: the member is removed before, and added again. It gets its data from the other members,
-#   so it cannot be stale, and the others are restarted only while all voters are healthy.
-# - `way=rsync`: the member is stopped, its data is copied to shared storage, and put back afterwards. It keeps its
+#   so they cannot be stale, and the others are restarted only while all voters are healthy.
+# - `way=rsync`: the member is stopped, its data are copied to shared storage, and put back afterwards. It keeps its
 #   identity, and little is sent over the network. But BCM restarts all other voters while this one is still down:
 #   nothing can be written during that time, and a voter that does not come back costs the quorum. So it needs --allow
 #   voters-down. If the leader has changed since, the copy is stale, and the member is added again as with

@@ -3,7 +3,7 @@
 #
 # Every member of `nodes` is restored from the same file, with a new cluster token. etcd derives its IDs from URLs and
 # token, so members with data of the old cluster cannot join the new one. The old members are fenced: they are no longer
-# set up to run etcd, etcd is confirmed to be stopped on every node that answers, and old data is moved aside. BCM may
+# set up to run etcd, etcd is confirmed to be stopped on every node that answers, and old data are moved aside. BCM may
 # delete it there at the next boot, so data that the snapshot lacks are also saved in `backup_dir`/replaced. Members
 # that do not answer must be named in `lost`: if they were only cut off, they could still have a quorum and serve
 # clients.
@@ -17,7 +17,7 @@
 #
 # If the run is interrupted, run it again. While there is no quorum, it starts over with another token. Once the cluster
 # restored from this snapshot has a quorum, it completes the remaining steps. Otherwise it refuses to replace a cluster
-# that has a quorum, unless `despite_quorum` is set. To give up an interrupted restore before any data was replaced:
+# that has a quorum, unless `despite_quorum` is set. To give up an interrupted restore before any data were replaced:
 # quorate run start-cluster.
 #
 # Stopping what is left of the old cluster needs `--allow`; the plan names the risk to allow.
@@ -48,7 +48,7 @@
       unlisted: true
       default: []
     despite_quorum:
-      description: Restore the snapshot even if the cluster has a quorum, for example after data was deleted by mistake
+      description: Restore the snapshot even if the cluster has a quorum, for example after data were deleted by mistake
       type: boolean
       default: false
     without_checksum:

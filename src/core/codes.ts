@@ -59,7 +59,7 @@ export const codes = {
   'missing-snapshot': 'A change needs a fresh snapshot, and no task takes one.',
   'unprepared-start': 'etcd is started on a node that cannot join the cluster in that state.',
   'unsafe-overlay': 'A change of an overlay stops, restarts or starts more members than it is meant to.',
-  'live-data': 'The data of a member is copied, replaced or removed while etcd runs.',
+  'live-data': 'The data of a member are copied, replaced or removed while etcd runs.',
   'unusable-copy': 'A snapshot or a copy of the data cannot be used for what it is made for.',
   'wrong-peer-url': 'A member is given a peer URL at which the others cannot reach it.',
   'wrong-node': 'A task is aimed at another node than the one that the playbook changes.',

@@ -28,7 +28,7 @@ export const etcdDataCheck = observe<typeof params, typeof returns>({
   name: 'etcd_data_check',
   foresees: true, // Also runs in check mode after skipped changes.
   readsData: true, // A resume compares the result's revision before a restore.
-  summary: "Finds out how recent etcd's data on a host is, whether etcd runs there or not.",
+  summary: "Finds out how recent etcd's data on a host are, whether etcd runs there or not.",
   description:
     'A running member is asked for its revision, which needs no quorum. Otherwise a few pages of its database are read, which also works while a member that waits for a quorum has locked it.',
   params,

@@ -19,8 +19,8 @@ export const etcdDisarm = converge<typeof params, typeof returns, undefined>({
   description: [
     'etcd never clears this alarm itself. Free space first (`etcd_compact`, `etcd_defragment`), otherwise the next write raises it again.',
     '',
-    'Refused if a member has raised the CORRUPT alarm: the command clears all alarms, and CORRUPT means that the data of a member differs from',
-    'that of the others.',
+    'Refused if a member has raised the CORRUPT alarm: the command clears all alarms, and CORRUPT means that the data of a member differ from',
+    'those of the others.',
   ].join('\n'),
   params,
   returns,

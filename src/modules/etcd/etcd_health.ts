@@ -104,7 +104,7 @@ export const etcdHealth = observe<typeof params, typeof returns>({
     'ignored.',
     '',
     'The task fails at once if waiting cannot help: for an alarm that is not in `known_alarms`, if another cluster answers at the URL of a member, for an',
-    'etcd older than `min_version`, and if `equal_hashes` finds that the data of the voters differs. `warnings` lists known defects of the etcd versions in',
+    'etcd older than `min_version`, and if `equal_hashes` finds that the data of the voters differ. `warnings` lists known defects of the etcd versions in',
     'use, `etcdctl_warnings` those of the etcdctl version.',
   ].join('\n'),
   params,

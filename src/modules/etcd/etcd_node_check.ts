@@ -47,7 +47,7 @@ const returns = Type.Object({
   ),
   startable: Type.Boolean({
     description:
-      'Whether the member may only need to be started: its data exists, and etcd was stopped or failed for another reason.',
+      'Whether the member may only need to be started: its data exist, and etcd was stopped or failed for another reason.',
   }),
 });
 
@@ -62,7 +62,7 @@ export const etcdNodeCheck = observe<typeof params, typeof returns>({
     'Fails if there is not enough disk space, or if other members would not accept the certificate of etcd on the node: because it is from another CA,',
     'has expired, or is for another address. A missing certificate is no fault, because one is issued when the member is added. On BCM it also fails if the package cm-etcd is not installed.',
     '',
-    '`startable` tells whether the member is only stopped, or whether its data is lost or damaged, according to the last lines of its journal.',
+    '`startable` tells whether the member is only stopped, or whether its data are lost or damaged, according to the last lines of its journal.',
   ].join('\n'),
   params,
   returns,

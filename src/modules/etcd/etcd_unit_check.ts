@@ -36,7 +36,7 @@ export const etcdUnitCheck = observe<typeof params, typeof returns>({
   summary: 'Checks whether etcd on a host would find the data of its member, before it is started.',
   description: [
     'A mask can hide a unit that BCM did not write, such as that of the Linux distribution. Unmasked and started, such an etcd would create a new, separate cluster. So',
-    'this task fails if the unit is masked and its data directory has no data of a member. It also fails if the data exists, but etcd is configured',
+    'this task fails if the unit is masked and its data directory has no data of a member. It also fails if the data exist, but etcd is configured',
     'with another directory or the file system is not mounted.',
   ].join('\n'),
   params,

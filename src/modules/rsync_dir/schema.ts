@@ -23,7 +23,7 @@ export const params = Type.Object(
     unless_active: Type.String({
       default: 'etcd',
       pattern: '^[A-Za-z0-9@:._\\\\-]+$',
-      description: "The systemd unit that must not run while a member's data is copied.",
+      description: "The systemd unit that must not run while a member's data are copied.",
     }),
     ...accessParams,
   },
