@@ -4,7 +4,7 @@ import type { Where } from '../../core/event.ts';
 
 type Task = Pick<Where, 'task'>;
 
-export const playNumber = ({ task }: Task): number => Number.parseInt(task.slice(1), 10);
+export const playNumber = ({ task }: Task): number => Number(/^p(\d+)/.exec(task)?.[1] ?? 0);
 
 /** True for a position such as `p0.t3.a0`, but not for `p0.a0`, which is one of the `post_tasks`. */
 export const isInAlways = ({ task }: Task): boolean => /^[^.]*\..+\.a\d/.test(task);

@@ -430,7 +430,8 @@ describe('a resume', () => {
     const site: Site = { plan: plan(play(steps, { hosts })), hosts, log, state: () => log };
     const first = await process(site, []);
     broken = false;
-    expect((await process(site, first.journal)).outcome).toBe('done');
+    expect((await process(site, first.journal)).outcome).toBe('refused');
+    expect((await process(site, first.journal, undefined, { options: { assumeDone: ['t1'] } })).outcome).toBe('done');
     expect(log).toEqual(['node002']);
   });
 
