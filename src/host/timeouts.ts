@@ -4,7 +4,7 @@ import { posix } from 'node:path';
 import { Failure, Unreachable } from '../core/failure.ts';
 import type { Out, Probe, ReadCommand } from '../core/host.ts';
 import { LIMITS } from '../core/limits/site-limits.ts';
-import { nameOfScript } from './scripts/named-script.ts';
+import { activityOfScript, nameOfScript } from './scripts/named-script.ts';
 
 /** etcd could not be asked in time, so nothing is known of the cluster. */
 export class NotMeasured extends Failure {
@@ -39,13 +39,24 @@ export const readWithRetry = (probe: Probe, command: ReadCommand): Promise<Out> 
 export const programOf = (argv: readonly string[]): string =>
   nameOfScript(argv[2] ?? '') ?? posix.basename(argv[0] ?? '');
 
+/** The programs that quorate runs only for one purpose, which their names do not show. */
+const PURPOSES: ReadonlyMap<string, string> = new Map([
+  ['timeout', 'testing a port'],
+  ['true', 'testing the login'],
+]);
+
+/** Says what quorate does with a program or a script, as in "reading the members" or "running cmsh". */
+export const activityOf = (program: string): string =>
+  activityOfScript(program) ?? PURPOSES.get(program) ?? `running ${program}`;
+
 /** A read that did not end in time. */
 export interface LateRead {
   readonly node: string;
   readonly program: string;
 }
 
-export const describeLateRead = ({ node, program }: LateRead): string => `${program} on ${node} did not end in time`;
+export const describeLateRead = ({ node, program }: LateRead): string =>
+  `${activityOf(program)} on ${node} did not end in time`;
 
 /** Collects the reads that time out on any host, even if their callers go on without them. */
 export class LateReads {

@@ -4,7 +4,8 @@ import { LIMITS } from '../../core/limits/site-limits.ts';
 import { within } from '../../core/limits/within.ts';
 import { NOT_NEEDED } from '../../core/timer.ts';
 import type { Connection, Job, JobRecord } from '../../core/transport.ts';
-import { isTimeout } from '../timeouts.ts';
+import { activityOfScript } from '../scripts/named-script.ts';
+import { isTimeout, programOf } from '../timeouts.ts';
 import type { ByteJob, ByteOut } from './byte-job.ts';
 import { type Channel, ChannelLost, MAX_OUTPUT_MIB, type Reply, tooMuchOutput } from './channel.ts';
 import { commandText, keptScriptOf } from './driver.ts';
@@ -301,8 +302,10 @@ export function textOf({ stdout, stderr, ...out }: ByteOut): Out {
   return { ...out, stdout: stdout.toString(), stderr: stderr.toString() };
 }
 
-/** Formats a command for messages, truncated to fit on a line. */
+/** Names a job in a message: a script of quorate's by what it does, and a command by as much of it as fits on a line. */
 function describeJob(job: Pick<Job, 'argv'>): string {
+  const activity = activityOfScript(programOf(job.argv));
+  if (activity !== undefined) return activity;
   const text = job.argv.join(' ').replaceAll(/\s+/g, ' ');
   return '`' + (text.length > 60 ? text.slice(0, 59) + '…' : text) + '`';
 }
