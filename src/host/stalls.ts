@@ -6,7 +6,7 @@ import type { Login } from '../core/inventory.ts';
 import { LIMITS } from '../core/limits/site-limits.ts';
 import { type ClusterCache, type Store, storeIn } from '../core/survey/cluster-cache.ts';
 import { retry, type Waiter } from './retry.ts';
-import { isTimeout } from './timeouts.ts';
+import { activityOf, isTimeout } from './timeouts.ts';
 
 /** The delay grows, because sshd may lock out a client whose logins fail in quick succession. */
 const RETRIES = { retries: Infinity, delayMs: 1000, factor: 1.5, maxDelayMs: 5000 };
@@ -24,6 +24,10 @@ interface Stalls {
   readonly answered: Set<string>;
   /** The hosts that the run reboots or switches off, and whether each has gone down yet. */
   readonly outages: Map<string, 'expected' | 'down'>;
+  /** The urgent work that is under way. */
+  readonly urgencies: Set<{ readonly neededHosts: readonly string[] }>;
+  /** The hosts for which urgent work has not waited. */
+  readonly passedOver: Set<string>;
 }
 
 const stalls: Store<Stalls> = () => ({
@@ -32,6 +36,8 @@ const stalls: Store<Stalls> = () => ({
   count: 0,
   answered: new Set(),
   outages: new Map(),
+  urgencies: new Set(),
+  passedOver: new Set(),
 });
 
 /** Makes the run outlast stalls from now on. */
@@ -53,6 +59,30 @@ export function expectOutage(cache: ClusterCache, hosts: readonly string[]): voi
   for (const host of hosts) storeIn(cache, stalls).outages.set(host, 'expected');
 }
 
+/** Makes guards and proofs wait only for these hosts, until the returned function is called. */
+export function beginUrgency(cache: ClusterCache, neededHosts: readonly string[]): () => void {
+  const { urgencies } = storeIn(cache, stalls);
+  const urgency = { neededHosts };
+  urgencies.add(urgency);
+  return () => void urgencies.delete(urgency);
+}
+
+/** Returns true if urgent work must do without this host, and notes that it has. */
+export function passOverIfUrgent(cache: ClusterCache, host: string): boolean {
+  const { urgencies, passedOver } = storeIn(cache, stalls);
+  if (urgencies.size === 0 || urgencies.values().some(({ neededHosts }) => neededHosts.includes(host))) return false;
+  passedOver.add(host);
+  return true;
+}
+
+/** Returns the hosts that urgent work has passed over since the last call. */
+export function takePassedOverHosts(cache: ClusterCache): readonly string[] {
+  const { passedOver } = storeIn(cache, stalls);
+  const hosts = [...passedOver];
+  passedOver.clear();
+  return hosts;
+}
+
 interface Request {
   readonly host: string;
   readonly login: Login | undefined;
@@ -61,8 +91,8 @@ interface Request {
   readonly isRepeatable: boolean;
   /** A limit that the user has set, after which nothing is repeated. */
   readonly userLimitMs?: number | undefined;
-  /** True if the caller does not want to wait for a host that seems to be off. */
-  readonly mayBeDown: boolean;
+  /** Returns true if the caller does not want to wait for a host that seems to be off. */
+  mayBeDown(): boolean;
   progress(progress: Progress): void;
 }
 
@@ -86,7 +116,7 @@ export function outlastStall<T>(
   const mayBeStall = (error: Error): boolean => {
     if (!(error instanceof Unreachable)) return isTimeout(error) || error instanceof AnswerLost;
     if (isTimeout(error)) return state.answered.has(host);
-    if (!state.outages.has(host)) return !mayBeDown && state.answered.has(loginKey);
+    if (!state.outages.has(host)) return state.answered.has(loginKey) && !mayBeDown();
     state.outages.set(host, 'down');
     return false;
   };
@@ -100,7 +130,8 @@ export function outlastStall<T>(
     state.count += 1;
     return (isRepeatable || error instanceof Unreachable) && clock.now() - sinceMs < userLimitMs;
   };
-  const onWait = (): void => progress({ text: `${program} on ${host} has not answered in time; trying again` });
+  const onWait = (): void =>
+    progress({ text: `${host} has not answered in time while quorate was ${activityOf(program)}; trying again` });
   return retry(waiter, { ...RETRIES, shouldRetry, onWait }, async attempt => {
     sentMs = clock.now();
     const result = await send(attempt);

@@ -19,15 +19,18 @@ export interface StorageFolder {
   readonly path: string;
   /** The input of the playbook that chooses it. */
   readonly input?: string;
+  /** Set if a directory on the nodes' own disks would not do. These options make the run do without the directory. */
+  readonly avoidedBy?: string;
 }
 
 export class StorageHangs extends Failure {
-  constructor(host: string, { path, input }: StorageFolder) {
+  constructor(host: string, { path, input, avoidedBy }: StorageFolder) {
     const check = `check its server and its mount: ${shellCommand(['ssh', host, 'findmnt'])}`;
-    const local = `To go on without it, give ${input} a directory on the nodes' own disks, and copy its files elsewhere afterwards`;
+    const local = `give ${input} a directory on the nodes' own disks, and copy its files elsewhere afterwards`;
+    const remedy = avoidedBy === undefined ? local : `use ${avoidedBy}`;
     super('stalled', `the storage of ${path} does not answer on ${host}`, {
-      hint: input === undefined ? check : `${check}. ${local}`,
-      againWith: input && `-e ${input}=${LOCAL_PARENT}/${input.replace(/_dir$/, '')}`,
+      hint: input === undefined ? check : `${check}. To go on without it, ${remedy}`,
+      againWith: input && (avoidedBy ?? `-e ${input}=${LOCAL_PARENT}/${input.replace(/_dir$/, '')}`),
     });
   }
 }
@@ -54,24 +57,30 @@ export async function doesStorageHang(host: Probe, path: string, usualLimitMs: n
   return host.clock.now() - askedMs >= limitMs && (await isAnswered(['true']));
 }
 
-/** Runs `work`, which must stop when its signal fires. Throws `StorageHangs` if the folder stops answering meanwhile. */
+/** Runs `work`, which must stop when its signal fires. Throws `StorageHangs` if a folder stops answering meanwhile. */
 export async function whileStorageAnswers<T>(
   host: Probe,
-  folder: StorageFolder,
+  folders: readonly StorageFolder[],
   work: (stop: AbortSignal) => Promise<T>,
 ): Promise<T> {
   const [ended, givenUp] = [new AbortController(), new AbortController()];
+  let hanging: StorageFolder | undefined;
   const watch = async (): Promise<void> => {
-    do await host.clock.sleep(CHECK_EVERY_MS, ended.signal);
-    while (!(await doesStorageHang(host, folder.path, LIMITS.storageInTask.ms)));
-    givenUp.abort();
+    for (;;) {
+      await host.clock.sleep(CHECK_EVERY_MS, ended.signal);
+      for (const folder of folders)
+        if (await doesStorageHang(host, folder.path, LIMITS.storageInTask.ms)) {
+          hanging = folder;
+          return givenUp.abort();
+        }
+    }
   };
   // The watch is cancelled when the work ends, and the work reports an interruption itself.
   watch().catch(() => undefined);
   try {
     return await work(givenUp.signal);
   } catch (error) {
-    throw givenUp.signal.aborted && error instanceof Failure ? new StorageHangs(host.name, folder) : error;
+    throw hanging && error instanceof Failure ? new StorageHangs(host.name, hanging) : error;
   } finally {
     ended.abort(NOT_NEEDED);
   }

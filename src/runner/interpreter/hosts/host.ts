@@ -22,7 +22,7 @@ import type { Reach } from '../../../host/cache-rules.ts';
 import { logIn, noteUp } from '../../../host/down-hosts.ts';
 import { noteChange } from '../../../host/read-cache.ts';
 import { readCommand } from '../../../host/read-command.ts';
-import { outlastStall } from '../../../host/stalls.ts';
+import { outlastStall, passOverIfUrgent } from '../../../host/stalls.ts';
 import { type StorageFolder, whileStorageAnswers } from '../../../host/storage.ts';
 import { programOf } from '../../../host/timeouts.ts';
 import type { Connections } from './connections.ts';
@@ -60,7 +60,7 @@ export interface ConnectionOptions {
   readonly isPipelined?: true;
   /** A time limit of the user's. A command that has stalled for this long is not repeated. */
   readonly userLimitMs?: number | undefined;
-  /** True if the task does not wait for this host when it seems to be off. */
+  /** True if the task does not wait for this host when it seems to be off. Guards and proofs have no such function. */
   mayBeDown?(host: string): boolean;
   readonly assumed: readonly Risk[];
   readonly evidence?: readonly SnapshotEvidence[];
@@ -220,7 +220,7 @@ async function retryOnStall<T>(
 ): Promise<T> {
   const { clock, signal, login, userLimitMs, progress } = options;
   const { clusterCache } = options.connections;
-  const mayBeDown = options.mayBeDown?.(host) ?? false;
+  const mayBeDown = (): boolean => options.mayBeDown?.(host) ?? passOverIfUrgent(clusterCache, host);
   const request = { host, login, program: programOf(argv), isRepeatable, userLimitMs, mayBeDown, progress };
   const result = await outlastStall({ clock, signal, clusterCache }, request, send);
   noteUp(clusterCache, host);
@@ -247,13 +247,13 @@ function withStorageWatch<T>(
   const { signal, connections } = options;
   const { sharedStorage } = connections.platform;
   const folders = storage ?? (sharedStorage === undefined ? [] : [{ path: sharedStorage }]);
+  const used = new Map<string, StorageFolder>();
   for (const folder of connections.frozen ? [] : folders) {
-    const used = words.find(word => `${word}/`.startsWith(folder.path.replace(/\/?$/, '/')));
-    if (used === undefined) continue;
-    const watched = { ...folder, path: used };
-    return whileStorageAnswers(probeOf(name, options), watched, stop => work(AbortSignal.any([signal, stop])));
+    const path = words.find(word => `${word}/`.startsWith(folder.path.replace(/\/?$/, '/')));
+    if (path !== undefined && !used.has(path)) used.set(path, { ...folder, path });
   }
-  return work(signal);
+  if (used.size === 0) return work(signal);
+  return whileStorageAnswers(probeOf(name, options), [...used.values()], stop => work(AbortSignal.any([signal, stop])));
 }
 
 /**
