@@ -3,14 +3,15 @@
   etcd_pod: { state: stopped, timeout: "{{ stop_timeout | default(120) }}" }
   delegate_to: "{{ node }}"
   when: node in site.configured_nodes
-  ignore_unreachable: true
+  ignore_unreachable: "{{ may_fail | default(false) }}"
+  register: stopping
 
 # The join record permits resetting the node, so it must be removed from a node whose member has been a voter.
 - name: Remove the record of an interrupted join from {{ node }}
   file: { path: /etc/kubernetes/quorate-join, state: absent }
   delegate_to: "{{ node }}"
   when: node in present.voter_nodes | default([])
-  ignore_unreachable: true
+  ignore_unreachable: "{{ may_fail | default(false) }}"
 
 - name: Report what is left to do for {{ node }}
   debug:

@@ -3,4 +3,5 @@
   systemd_service: { name: etcd, state: stopped, enabled: false }
   delegate_to: "{{ node }}"
   when: node in site.configured_nodes + plan.running_nodes | default([])
-  ignore_unreachable: true
+  ignore_unreachable: "{{ may_fail | default(false) }}"
+  register: stopping

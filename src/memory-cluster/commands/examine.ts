@@ -41,7 +41,7 @@ export const readSettings: Program = ([name = ''], { machine }) => {
   const units = [machine.unit(unit), written].filter(one => one !== undefined);
   const launches = [...units.map(one => launchOf(one, disk)), ...(machine.server ? [etcdLaunch] : [])];
   const configFiles = launches.flatMap(({ argv }) => /-config-file[= ](\S+)/.exec(argv.join(' '))?.[1] ?? []);
-  const properties = 'LoadState,ActiveState,MainPID,FragmentPath,ExecStart,Environment,EnvironmentFiles';
+  const properties = 'LoadState,ActiveState,MainPID,FragmentPath,ExecStart,User,Environment,EnvironmentFiles';
   return [
     section('loaded ', showUnit(machine, unit, properties)),
     section('hostname', machine.hostname),

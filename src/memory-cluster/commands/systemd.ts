@@ -41,6 +41,7 @@ function propertiesOf(machine: Machine, name: string): Readonly<Record<string, s
     ...process,
     LoadState: whyBadSetting(unit) === undefined ? 'loaded' : 'bad-setting',
     Type: unit.type,
+    User: unit.user === 'root' ? '' : unit.user,
     FragmentPath: unit.path,
     DropInPaths: unit.dropIns.join(' '),
     UnitFileState: machine.enabledUnits.has(name) ? 'enabled' : 'disabled',

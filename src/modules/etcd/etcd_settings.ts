@@ -23,6 +23,7 @@ const returns = Type.Object({
   name: Type.String({ description: 'The name of the member. Like the directories, empty if the host has no etcd.' }),
   data_dir: Type.String(),
   wal_dir: Type.String({ description: 'Empty unless the write-ahead log has a directory of its own.' }),
+  user: Type.String({ description: 'The user that the unit names; empty if it names none.' }),
   certificate_files: Type.Array(Type.String(), { description: 'Its certificates, keys and authorities.' }),
   missing: Type.Array(Type.String(), { description: 'Those of `options` that etcd lacks, or has with another value.' }),
   unexpected: Type.Array(Type.String(), {
@@ -59,6 +60,7 @@ export const etcdSettings = observe<typeof params, typeof returns>({
       name: settings?.name ?? '',
       data_dir: settings?.dataDir ?? '',
       wal_dir: settings ? separateWalDir(settings, settings.dataDir) : '',
+      user: host.conditions?.user ?? '',
       certificate_files: certificateFilesOf(settings),
       missing: missing.map(([name, value]) => `--${name}=${value}`),
       unexpected,

@@ -1,7 +1,7 @@
 // How long a run waits for stalled hosts and programs, and what it does after a slow journal write.
 import { describe, expect, test } from 'vitest';
 import { memoryCluster } from '../../../src/memory-cluster/cluster.ts';
-import { connectWithDelays } from '../../support/memory-cluster/delays.ts';
+import { connectWithDelays, lossOfRoute } from '../../support/memory-cluster/delays.ts';
 import { runOn } from '../../support/memory-cluster/runs.ts';
 import { after } from './operator.ts';
 import { stallOf } from './stalls.ts';
@@ -110,6 +110,99 @@ test.each([
   const playbook = play(CHANGE, task);
   const { error } = await runOn(cluster, playbook, {}, { connect, at: after('First', () => set(cluster)) });
   expect(error).toBeUndefined();
+});
+
+describe('while a run has stopped the member on node002', () => {
+  const service = state => `{ systemd_service: { name: etcd, state: ${state} } }`;
+  const PATCH = '{ name: Patch, command: touch /root/patched }';
+  const WAYS = [
+    ['a start', [service('stopped'), PATCH, service('started')]],
+    ['a restart', [service('stopped'), PATCH, service('restarted')]],
+    ['a command', ['{ command: systemctl stop etcd }', PATCH, '{ command: systemctl start etcd }']],
+    ['a start after further changes', [service('stopped'), PATCH, CHANGE, service('started')]],
+  ];
+
+  test.each(WAYS)('%s does not wait for another voter whose host has died', async (_, tasks) => {
+    const cluster = await memoryCluster({ voters: 3, platform: 'systemd' });
+    let diedMs = Infinity;
+    let startedMs = Infinity;
+    const die = after('Patch', () => {
+      diedMs = cluster.clock.now();
+      cluster.machine('node003').powerOff();
+    });
+    const at = moment => {
+      if (diedMs < Infinity && cluster.machine('node002').server) startedMs = Math.min(startedMs, cluster.clock.now());
+      return die(moment);
+    };
+    await runOn(cluster, play(...tasks), {}, { at });
+    expect(startedMs - diedMs).toBeLessThan(20_000);
+  });
+
+  const NEXT_HOST = `- hosts: node001\n  order: leader_last\n  tasks: [${service('restarted')}]\n`;
+
+  describe.each([
+    ['the end of the run', ''],
+    ['the restart of the next member', NEXT_HOST],
+  ])('if another voter is cut off for 40 s, %s succeeds', (_, rest) => {
+    test.each(WAYS)('after %s', async (_, tasks) => {
+      const cluster = await memoryCluster({ voters: 3, platform: 'systemd' });
+      const at = after('Patch', () => {
+        cluster.machine('node003').setCut(true);
+        cluster.clock.after(40_000, () => cluster.machine('node003').setCut(false));
+      });
+      expect((await runOn(cluster, play(...tasks) + rest, {}, { at })).error).toBeUndefined();
+      expect(cluster.healthyVoters).toHaveLength(3);
+    });
+  });
+});
+
+describe.each(['systemd', 'kubeadm'])('under %s, if the route to a node is lost just before its stop', platform => {
+  const stopsIn = ({ events }) => events.filter(({ type, where }) => type === 'ended' && where.name.startsWith('Stop'));
+
+  async function removeWithLoss(seconds) {
+    const cluster = await memoryCluster({ voters: 3, platform });
+    const { connect, lose } = lossOfRoute('node003', seconds);
+    const at = ({ event }) => {
+      if (event?.type === 'changing' && event.where.name.startsWith('Stop')) lose(cluster);
+    };
+    return { cluster, ...(await runOn(cluster, 'remove-member', { node: 'node003' }, { connect, at })) };
+  }
+
+  test('remove-member sends the stop when the node is back', async () => {
+    const run = await removeWithLoss(20);
+    expect(run.error).toBeUndefined();
+    expect(stopsIn(run).map(({ status }) => status)).toEqual(['changed']);
+  });
+
+  test('a resume sends the stop if the node was away for longer than a minute', async () => {
+    const { cluster, error, resume } = await removeWithLoss(200);
+    expect(error?.code).toBe('not-confirmed');
+    await cluster.pass(200);
+    const resumed = await resume();
+    expect(resumed.error).toBeUndefined();
+    expect(stopsIn(resumed).map(({ status }) => status)).toContain('changed');
+  });
+
+  test('a resume goes on without a node that stays away, and says what is left to do', async () => {
+    const { cluster, resume } = await removeWithLoss(Infinity);
+    const { error, events } = await resume();
+    expect(error).toBeUndefined();
+    expect(cluster.healthyVoters).toHaveLength(2);
+    expect(JSON.stringify(events)).toContain('When it is back: quorate run remove-member -e node=node003');
+  });
+});
+
+test('the progress of a stall says what was being read, and not the name of a script', async () => {
+  const cluster = await memoryCluster({ voters: 3 });
+  const { connect, set } = stallOf('commandMs', isEtcdctl, 30);
+  const texts = new Set();
+  const stall = after('First', () => set(cluster));
+  const at = moment => {
+    if (moment.event?.type === 'progress') texts.add(moment.event.progress.text);
+    return stall(moment);
+  };
+  await runOn(cluster, play(CHANGE, REMOVAL), {}, { connect, at });
+  expect([...texts].join()).toMatch(/node00\d has not answered in time while quorate was reading the members/);
 });
 
 test('a commit that has timed out is not sent again', async () => {

@@ -2,6 +2,7 @@
 import { Failure, Unreachable } from '../../../src/core/failure.ts';
 import { LIMITS } from '../../../src/core/limits/site-limits.ts';
 import type { Job } from '../../../src/core/transport.ts';
+import type { MemoryCluster } from '../../../src/memory-cluster/cluster.ts';
 import { connect } from '../../../src/memory-cluster/connection.ts';
 import type { Connect } from '../../../src/memory-cluster/process.ts';
 
@@ -35,3 +36,27 @@ export const connectWithDelays =
         begin({ argv: [path], signal }).then(() => direct.writeFile(path, bytes, mode, signal)),
     };
   };
+
+/** After `lose`, nothing of a run reaches the host for this long. Its etcd goes on. */
+export function lossOfRoute(lostHost: string, seconds: number) {
+  let untilMs: number | undefined;
+  const lose = ({ clock }: MemoryCluster): void => {
+    untilMs ??= clock.now() + seconds * 1000;
+  };
+  const connectUnlessLost: Connect = async (cluster, host) => {
+    async function reach(): Promise<void> {
+      if (host !== lostHost || cluster.clock.now() >= (untilMs ?? 0)) return;
+      await cluster.clock.sleep(3000);
+      throw new Unreachable(host, 'there is no way to it through the network');
+    }
+    await reach();
+    const direct = await connect(cluster, host);
+    return {
+      ...direct,
+      execute: job => reach().then(() => direct.execute(job)),
+      readFile: (...words) => reach().then(() => direct.readFile(...words)),
+      writeFile: (...words) => reach().then(() => direct.writeFile(...words)),
+    };
+  };
+  return { connect: connectUnlessLost, lose };
+}
