@@ -14,3 +14,11 @@ test.each([
   expect(hosts.filter(host => listensAt(listeners, 2379, host))).toEqual(reached);
   expect(listensAt(listeners, 2379, 'node003')).toBe(true);
 });
+
+test.each([
+  ['00000000', undefined],
+  ['00000002', undefined],
+  ['00000081', true],
+])('a socket with a queue of length %s is backlogged: %s', (queue, isBacklogged) => {
+  expect(parseListeners(`0100007F:094B ${queue}`)).toEqual([{ port: 2379, address: '127.0.0.1', isBacklogged }]);
+});

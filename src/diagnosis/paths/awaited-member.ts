@@ -11,7 +11,7 @@ import { type ClusterEvidence, type ExaminedNode, nodeOfMember } from '../checks
 import { withSurroundings } from '../evidence/survey-surroundings.ts';
 import type { NodeState, PlacedMember } from '../situation.ts';
 import { explainPath } from './explain.ts';
-import { targetOfPath } from './faults.ts';
+import { meetsFullQueue, targetOfPath } from './faults.ts';
 import { readMemberPaths } from './read-paths.ts';
 
 /** The connections that a wait needs, besides those without which etcd itself cannot work. */
@@ -64,10 +64,11 @@ async function examinePeer(peer: Probe): Promise<NodeState> {
 
 /** A starting member has closed ports at first, and then accepts connections without answering. Neither is a fault. */
 function failsAtListener(path: Path, evidence: ClusterEvidence): boolean {
-  const report = targetOfPath(path, evidence)?.node.report;
-  if (!report?.unit.hasProcess || path.hasEnded || !isBroken(path) || path.end === 'answer') return false;
+  const node = targetOfPath(path, evidence)?.node;
+  if (!node?.report.unit.hasProcess || path.hasEnded || !isBroken(path)) return false;
+  if (path.end === 'answer' || meetsFullQueue(path, node)) return false;
   if (path.end === 'client-rejected' && path.files?.cert === undefined) return false;
-  return listensAt(report.listeners, Number(new URL(path.url).port));
+  return listensAt(node.report.listeners, Number(new URL(path.url).port));
 }
 
 /**

@@ -52,6 +52,17 @@ const CONSEQUENCES: Partial<Record<PathFault['layer'], PathFault['layer']>> = {
   name: 'client-rejected',
 };
 
+/**
+ * True if a connection may have been dropped only because the member's queue is full. etcd listens on its client port
+ * at once, but accepts nothing until it is ready, which takes long if it has to receive its database.
+ */
+export function meetsFullQueue(path: Path, { report }: ExaminedNode): boolean {
+  const port = Number(new URL(path.url).port);
+  const isBacklogged = report.listeners.some(listener => listener.port === port && listener.isBacklogged);
+  // A firewall that rejects a connection gives a reason, and a full queue does not.
+  return isBacklogged && path.end === 'connection' && /timed? ?out/i.test(`${path.message} ${path.reason}`);
+}
+
 function isExplained(path: Path, evidence: ClusterEvidence): boolean {
   const target = targetOfPath(path, evidence);
   if (!target) return path.memberId !== undefined;
@@ -64,6 +75,7 @@ function isExplained(path: Path, evidence: ClusterEvidence): boolean {
   if (!isStarted(member) && wrongInitialCluster(member, node, evidence).length > 0) return true;
   // A member that waits for a quorum, or hangs, accepts connections and does not answer.
   if (path.end === 'answer') return !losesPackets(path, evidence);
+  if (meetsFullQueue(path, node)) return true;
   if (path.user === 'peer' && wrongPeerUrl(member, node)) return true;
   if (pendingRestart(member, node, evidence) || lostSettings(member, node, evidence)) return true;
   // If the member's host runs another cluster or holds another member's data, that already explains the failed

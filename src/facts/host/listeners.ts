@@ -1,19 +1,27 @@
+import { withoutUndefined } from '../../core/without-undefined.ts';
+
 /** A TCP socket that listens. */
 export interface Listener {
   readonly port: number;
   /** The socket's address, in brackets if it uses IPv6. Absent if it listens on all addresses. */
   readonly address?: string;
+  /** True if connections pile up because its process does not accept them. The kernel drops those that exceed the queue. */
+  readonly isBacklogged?: true;
 }
 
-/** Parses local addresses in the format of /proc/net/tcp, one per line. */
+/** A process that accepts its connections never has this many waiting. The usual limits are 128 and 4096. */
+const LONG_QUEUE = 16;
+
+/** Parses lines with a local address in the format of /proc/net/tcp, and the length of its queue. */
 export function parseListeners(text: string): readonly Listener[] {
   return text
     .split('\n')
     .filter(Boolean)
     .map(line => {
-      const port = Number.parseInt(line.slice(-4), 16);
-      const address = addressOf(line.slice(0, -5));
-      return address === undefined ? { port } : { port, address };
+      const [socket = '', queue = '0'] = line.split(' ');
+      const isBacklogged = Number.parseInt(queue, 16) >= LONG_QUEUE ? (true as const) : undefined;
+      const port = Number.parseInt(socket.slice(-4), 16);
+      return { port, ...withoutUndefined({ address: addressOf(socket.slice(0, -5)), isBacklogged }) };
     });
 }
 

@@ -43,5 +43,6 @@ links=$(ip link 2>/dev/null) before=''
 section hardware-addresses
 for word in $links; do [ "$before" != link/ether ] || echo "$word"; before=$word; done
 case $links in *' lo: <LOOPBACK>'*) section loopback-down; esac
-# TCP sockets that listen (state 0A), in hexadecimal.
-section ports; awk '$4 == "0A" && !seen[$2]++ && n++ < 2000 { print $2 }' /proc/net/tcp /proc/net/tcp6 2>/dev/null
+# TCP sockets that listen (state 0A), and the number of connections that each has yet to accept, in hexadecimal.
+section ports
+awk '$4 == "0A" && !seen[$2]++ && n++ < 2000 { print $2, substr($5, 10) }' /proc/net/tcp /proc/net/tcp6 2>/dev/null

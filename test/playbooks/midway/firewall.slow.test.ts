@@ -2,6 +2,8 @@
 import { describe, expect, test } from 'vitest';
 import { renderStatus } from '../../../src/cli/status/status-report.ts';
 import { memoryCluster } from '../../../src/memory-cluster/cluster.ts';
+import { connect } from '../../../src/memory-cluster/connection.ts';
+import { runOn } from '../../support/memory-cluster/runs.ts';
 import { nextOf, operatorAt } from './operator.ts';
 
 const EXTEND = 'quorate run extend-to-three -e nodes=node001,node002,node003';
@@ -73,4 +75,33 @@ test('under kubeadm, which promotes the learner itself, the run finishes althoug
   const { cluster, extend } = await behindFirewall({ platform: 'kubeadm' }, 'node002', [2380]);
   expect((await extend()).error).toBeUndefined();
   expect(cluster.healthyVoters).toHaveLength(3);
+});
+
+describe("if the connections to a starting learner's client port time out", () => {
+  /** The model has no queue of connections, so the port is closed for a while, and the scripts' output is edited. */
+  async function addWithQueue(length: string) {
+    const cluster = await memoryCluster({ voters: 2, platform: 'systemd' });
+    const machine = cluster.machine('node003');
+    machine.isClientPortClosed = true;
+    cluster.clock.after(200_000, () => {
+      machine.isClientPortClosed = false;
+    });
+    const edit = out =>
+      out
+        .replaceAll(/ 7 Failed to connect to \S+ port 2379/g, ' 28 Connection timed out')
+        .replace('094B', `094B ${length}`);
+    const editing = async (to, host) => {
+      const direct = await connect(to, host);
+      return { ...direct, execute: job => direct.execute(job).then(out => ({ ...out, stdout: edit(out.stdout) })) };
+    };
+    return await runOn(cluster, 'add-member', { node: 'node003' }, { connect: editing });
+  }
+
+  test('because its queue is full, the run waits until it is ready', async () => {
+    expect((await addWithQueue('00000081')).error).toBeUndefined();
+  });
+
+  test('although its queue is empty, the run names the port', async () => {
+    expect((await addWithQueue('00000000')).error.message).toContain('cannot connect to the client port');
+  });
 });
