@@ -4,6 +4,7 @@ import type { Code } from '../core/codes.ts';
 import { Failure } from '../core/failure.ts';
 import type { Probe } from '../core/host.ts';
 import { orNothing } from '../core/limits/or-nothing.ts';
+import { onNode } from '../core/manual-steps.ts';
 import type { HostSettings } from '../core/platform/settings.ts';
 import { readCluster } from '../etcd/client/read-cluster.ts';
 import { attempt } from '../etcd/client/reads.ts';
@@ -13,7 +14,7 @@ import { valueIfRead } from '../etcd/model/value-or-reason.ts';
 import { examineNode } from '../facts/host/examine.ts';
 import { REFUSES_POD } from '../host/scripts/kubelet-refusal.ts';
 import { memberHosts } from '../host/start-watch.ts';
-import type { FindCause } from '../host/wait.ts';
+import type { Cause, FindCause } from '../host/wait.ts';
 import { platformOf } from '../platforms/registry.ts';
 import type { ExaminedNode } from './checks/check.ts';
 import { hasFoundNoPeer } from './checks/member/joining.ts';
@@ -53,7 +54,7 @@ export function watchForObstacles(probe: Probe, code: Code = 'stalled'): FindCau
   let examinedMs = clock.now();
   /** When each grace period began, by its length. One kind of problem must not use up the time of another. */
   const graceBeganMs = new Map<number, number>();
-  let cause: string | undefined;
+  let cause: Cause | undefined;
   return async (suspect, starts, hasExpired) => {
     const { host, result } = suspect;
     // The limit for a failed unit can pass before the first examination.
@@ -62,7 +63,8 @@ export function watchForObstacles(probe: Probe, code: Code = 'stalled'): FindCau
     if (clock.now() - examinedMs < EXAMINE_EVERY_MS) return cause;
     examinedMs = clock.now();
     if (suspect.awaitsPlatform) {
-      cause = await orNothing(async () => await platformOf(host.cluster).whyOutOfContact?.(host));
+      const text = await orNothing(async () => await platformOf(host.cluster).whyOutOfContact?.(host));
+      cause = text === undefined ? undefined : { text };
       return cause;
     }
     // A new member fails for as long as the voters that it asks are starting.
@@ -74,7 +76,7 @@ export function watchForObstacles(probe: Probe, code: Code = 'stalled'): FindCau
     else graceBeganMs.set(graceMs, beganMs);
     if (problem && examinedMs - beganMs >= graceMs)
       throw new Failure(code, `${host.name} cannot become healthy: ${problem.why}`, {
-        hint: 'to see the cause and what to do: quorate status',
+        hint: problem.repair ?? 'to see the cause and what to do: quorate status',
         ...(result && { result }),
       });
     cause = causeOn(host, problem) ?? (starts.starting.length > 0 ? await findFailedPeer(host) : undefined);
@@ -83,7 +85,7 @@ export function watchForObstacles(probe: Probe, code: Code = 'stalled'): FindCau
 }
 
 /** A start does not end without a quorum, so the cause may be on another member's host. */
-async function findFailedPeer(host: Probe): Promise<string | undefined> {
+async function findFailedPeer(host: Probe): Promise<Cause | undefined> {
   for (const name of memberHosts(host)) {
     const cause = await orNothing(async () => {
       const peer = host.peer(name);
@@ -95,12 +97,13 @@ async function findFailedPeer(host: Probe): Promise<string | undefined> {
   return undefined;
 }
 
-function causeOn({ name }: Probe, problem: Problem | undefined, isFinal = false): string | undefined {
+function causeOn({ name }: Probe, problem: Problem | undefined, isFinal = false): Cause | undefined {
   if (!problem || (problem.mayBeUsual && !isFinal)) return undefined;
-  return problem.namesHost ? problem.why : `etcd on ${name} does not come up: ${problem.why}`;
+  const text = problem.namesHost ? problem.why : `etcd on ${name} does not come up: ${problem.why}`;
+  return { text, repair: problem.repair };
 }
 
-interface Problem {
+interface Problem extends Pick<Cause, 'repair'> {
   readonly why: string;
   /** How long the problem must last before it ends the wait. With `Infinity`, it is only named. */
   readonly graceMs?: number;
@@ -140,10 +143,11 @@ async function whyNotRunning(
   const obstacle = obstacles.find(({ path }) => !writes_settings || !path || path.startsWith(report.data.directory));
   const why = obstacle?.why ?? (portTaken(node)[0] ?? storageFault(node))?.text;
   const keepsFailing = lastFailure !== undefined && report.recentFailures >= MANY_FAILURES && !isRepairedSince(report);
-  if (!toleratesFailures && !writes_settings && obstacle) return obstacle;
+  const repair = obstacle?.command && `${obstacle.fix}: ${onNode(host, obstacle.command)}`;
+  if (!toleratesFailures && !writes_settings && obstacle) return { why: obstacle.why, repair };
   const text = why ?? (keepsFailing || unit.state === 'failed' ? lastFailure : undefined);
   if (text === undefined) return undefined;
-  const problem = { why: text, namesHost: !obstacle && why !== undefined, mayBeUsual: why === undefined };
+  const problem = { why: text, repair, namesHost: !obstacle && why !== undefined, mayBeUsual: why === undefined };
   if (toleratesFailures || !keepsFailing) return { ...problem, graceMs: Infinity };
   return writes_settings ? { ...problem, graceMs: WRITING_MS } : { ...problem, mayBeUsual: false };
 }

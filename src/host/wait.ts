@@ -13,6 +13,12 @@ const DRY_RUN_LIMIT: Limit = { ms: 10_000 };
 const FIRST_EAGER_MS = 100;
 const NOT_YET = new Error('the awaited state is not reached yet');
 
+export interface Cause {
+  readonly text: string;
+  /** Says how to remove the cause, if one command does. */
+  readonly repair?: string | undefined;
+}
+
 /**
  * Returns what holds a member up, if that is known. Throws Failure if the cause cannot go away by itself, unless the wait
  * has expired anyway.
@@ -21,7 +27,7 @@ export type FindCause<Suspect> = (
   suspect: Suspect,
   starts: StartWatch,
   hasExpired?: boolean,
-) => Promise<string | undefined>;
+) => Promise<Cause | undefined>;
 
 /** The reason why a wait goes on. */
 export interface Pending<Suspect = never> {
@@ -68,6 +74,8 @@ export interface WaitResult<Reading> {
   readonly waitedMs: number;
   /** Completes a message with the cause of the wait, and with the starts that have not ended. */
   explain(message: string): string;
+  /** Says how to remove that cause, for the hint. */
+  readonly repair: string | undefined;
 }
 
 /** Repeats a reading until it is the awaited one, or a limit has passed. */
@@ -98,7 +106,7 @@ class Polls<Reading, Suspect> {
   #gapSinceMs: number | undefined;
   /** The length of the earlier gaps, while the state is reached and only has to last. */
   #earlierGapsMs = 0;
-  #cause: string | undefined;
+  #cause: Cause | undefined;
 
   constructor(probe: Probe, options: Wait<Reading, Suspect>) {
     this.#probe = probe;
@@ -160,7 +168,7 @@ class Polls<Reading, Suspect> {
   /** Shows why the wait goes on, and looks for the cause. */
   async #report({ progress, suspect }: Pending<Suspect>, limitMs: number): Promise<void> {
     const { limit, findCause } = this.#wait;
-    const shown = suspect && this.#cause ? { ...progress, text: this.#cause } : progress;
+    const shown = suspect && this.#cause ? { ...progress, text: this.#cause.text } : progress;
     if (shown) this.#probe.progress(Number.isFinite(limitMs) ? { limitMs, ...shown } : shown);
     if (limit && this.#probe.leavesWaitsToRun && (await this.#starts.hasPassed(DRY_RUN_LIMIT)))
       throw new Failure('timed-out', `the dry run leaves this wait to the run: ${shown?.text}`);
@@ -176,8 +184,9 @@ class Polls<Reading, Suspect> {
   }
 
   #end(reading: Reading, expired?: Limit): WaitResult<Reading> {
-    const explain = (message: string) => this.#starts.explain(this.#cause ? `${message}; ${this.#cause}` : message);
-    return { reading, expired, waitedMs: this.#starts.waitedMs, explain };
+    const cause = this.#cause;
+    const explain = (message: string) => this.#starts.explain(cause ? `${message}; ${cause.text}` : message);
+    return { reading, expired, waitedMs: this.#starts.waitedMs, explain, repair: cause?.repair };
   }
 }
 

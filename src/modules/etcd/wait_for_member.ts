@@ -96,7 +96,7 @@ export const waitForMember = observe<typeof params, typeof returns>({
     const arrival = new DatabaseTransfer();
     let runsAtMs = probe.clock.now();
     let timeoutFromMs = runsAtMs;
-    const { reading, expired, explain } = await wait(probe, {
+    const { reading, expired, explain, repair } = await wait(probe, {
       everyMs: POLL_MS,
       limit,
       findCause: watchForObstacles(probe, 'task-failed'),
@@ -139,7 +139,7 @@ export const waitForMember = observe<typeof params, typeof returns>({
     const { member, runs, stopped } = reading;
     if (!expired) return { healthy: member !== undefined, role: member?.role ?? 'unknown', stopped: [...stopped] };
     throw new Failure('task-failed', explain(await describeUnhealthy(probe, p, runs)), {
-      hint: 'to see the cause and what to do: quorate status',
+      hint: repair ?? 'to see the cause and what to do: quorate status',
     });
   },
 });

@@ -42,6 +42,7 @@ function describeFailed({ cluster }: Probe, { unit, db_size }: Params): string {
 interface Expiry {
   readonly code: 'task-failed' | 'timed-out';
   readonly missing: string | undefined;
+  readonly repair: string | undefined;
   readonly result: Result;
 }
 
@@ -49,13 +50,13 @@ export function stateNotReachedFailure(
   host: string,
   { commands }: Service,
   given: Params,
-  { code, missing, result }: Expiry,
+  { code, missing, repair, result }: Expiry,
 ): Failure {
   const waited = Math.round(result.waited);
   const why = missing ?? `was not ${given.state} for ${given.stable_for} s without interruption`;
   const wanted = given.enabled === undefined ? given.state : `${given.state} and ${given.enabled ? '' : 'not '}enabled`;
   const text = `${given.unit} on ${host} is not ${wanted}${waited > 0 ? ` after ${waited} s` : ''}: the unit ${why}`;
-  return new Failure(code, text, { hint: `on ${host}: ${commands.status}; ${commands.log}`, result });
+  return new Failure(code, text, { hint: repair ?? `on ${host}: ${commands.status}; ${commands.log}`, result });
 }
 
 export function waitByHand(

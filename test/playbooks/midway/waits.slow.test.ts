@@ -1,9 +1,10 @@
 // A wait reports why it is stuck, tolerates a late reading, and is not repeated in full.
-import { expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { memoryCluster } from '../../../src/memory-cluster/cluster.ts';
 import { connect } from '../../../src/memory-cluster/connection.ts';
 import { statusOn } from '../../../src/memory-cluster/status.ts';
 import { runOn, stageOn } from '../../support/memory-cluster/runs.ts';
+import { after } from './operator.ts';
 
 const play = (...tasks) => `- hosts: node002\n  tasks:\n${tasks.map(task => `    - ${task}\n`).join('')}`;
 const RESTART = 'systemd_service: { name: etcd, state: restarted, no_block: true }';
@@ -65,7 +66,7 @@ const editing = edit => async (cluster, host) => {
   return { ...direct, execute };
 };
 
-test('a wait uses its full timeout, and then names the data directory that etcd may not write to', async () => {
+test('a wait uses its full timeout, and then names the data directory that etcd may not write to, with its repair', async () => {
   const cluster = await memoryCluster({ voters: 3, site: ['etcd-user'] });
   const machine = cluster.machine('node002');
   machine.stop();
@@ -74,6 +75,31 @@ test('a wait uses its full timeout, and then names the data directory that etcd 
   const denied = editing((out, argv) => (argv[3] === 'inspect' ? `denied-w=/var/lib/etcd\n${out}` : out));
   const { error } = await runOn(cluster, play('systemd_check: { unit: etcd }'), {}, { connect: denied });
   expect(error.message).toMatch(/after 90 s.* may not write to \/var\/lib\/etcd/);
+  expect(error.hint).toContain("give the data back to etcd: ssh node002 'chown -R etcd: /var/lib/etcd/ &&");
+});
+
+describe('if the data directory of a new member belongs to root', () => {
+  async function withFreeNode() {
+    const cluster = await memoryCluster({ voters: 3, site: ['etcd-user'] });
+    await runOn(cluster, 'remove-member', { node: 'node003' });
+    return { cluster, giveToRoot: () => cluster.machine('node003').disk.setOwner('/var/lib/etcd', 'root') };
+  }
+
+  test("it is given to etcd's user before the addition", async () => {
+    const { cluster, giveToRoot } = await withFreeNode();
+    giveToRoot();
+    expect((await runOn(cluster, 'add-member', { node: 'node003' })).error).toBeUndefined();
+    expect(cluster.healthyVoters).toHaveLength(3);
+  });
+
+  test('only after the addition, the failed wait has the command that repairs it', async () => {
+    const { cluster, giveToRoot } = await withFreeNode();
+    const denied = editing((out, argv) => (argv[3] === 'inspect' ? `denied-w=/var/lib/etcd\n${out}` : out));
+    const at = after('Add node003 as a learner', giveToRoot);
+    const connectTo = (to, host) => (host === 'node003' ? denied : connect)(to, host);
+    const { error } = await runOn(cluster, 'add-member', { node: 'node003' }, { at, connect: connectTo });
+    expect(error.hint).toContain("ssh node003 'chown -R etcd: /var/lib/etcd/ &&");
+  });
 });
 
 test.each([
