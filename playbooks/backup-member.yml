@@ -4,8 +4,9 @@
 #
 #   quorate run backup-member -e node=node003
 #
-# If the shared storage has `root_squash`, the run fails before it stops the member: set `copies_dir`. If BCM restarts
-# the other voters after the stop, the copy becomes stale, and the member has to be added anew.
+# The run fails before it stops the member if the storage of `copies_dir` is not mounted, is too small, or has
+# `root_squash`. If BCM restarts the other voters after the stop, the copy becomes stale, and the member has to be added
+# anew.
 - name: Stop a member and back it up with rsync
   hosts: headnode
   expect_hosts: 1
@@ -19,7 +20,12 @@
       block:
         - import_tasks: steps/read-site.yml
         - name: Check that {{ node }} can be stopped
-          etcd_preconditions: { of: backup-member, node: "{{ node }}", site: "{{ site }}" }
+          etcd_preconditions:
+            of: backup-member
+            node: "{{ node }}"
+            copies_dir: "{{ copies_dir }}"
+            backup_dir: "{{ backup_dir }}"
+            site: "{{ site }}"
         - import_tasks: steps/check-health.yml
           when: node in site.configured_nodes
 

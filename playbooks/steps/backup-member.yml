@@ -21,7 +21,7 @@
     - name: Move leadership away from {{ node }}
       etcd_move_leader: { away_from: "{{ node }}" }
     - name: Take a snapshot before {{ node }} is stopped
-      etcd_snapshot: { directory: "{{ backup_dir }}", keep: "{{ keep }}" }
+      etcd_snapshot: { directory: "{{ backup_dir }}", keep: "{{ keep }}", not_from: "{{ node }}" }
     - include_tasks: platforms/{{ site.steps }}/stop-member.yml
 
 # Section 7.1 of the vendor's article, without its copy of the certificates.

@@ -51,6 +51,8 @@ function plain(path: string): string {
 export class Disk {
   /** True if shared storage is exported to this host with root_squash. */
   squashesRoot = false;
+  /** False if the shared storage is not mounted, so that its paths lead to the host's own disk. */
+  hasSharedStorage = true;
   /** The free space that `df` reports. */
   freeMb = 40_000;
   /** Returns the file that a process has open under a path in /proc. */
@@ -70,6 +72,7 @@ export class Disk {
   wipe(): void {
     this.#own.clear();
     this.#mounts.clear();
+    this.hasSharedStorage = true;
     for (const path of ['/etc/systemd/system', '/usr/local/sbin', '/cm/shared', '/tmp']) this.makeDirectory(path);
     this.makeDirectory('/var/lib/etcd', 0o700);
   }
@@ -86,8 +89,12 @@ export class Disk {
     return entry;
   }
 
+  isShared(path: string): boolean {
+    return this.hasSharedStorage && path.startsWith(this.#shared.prefix);
+  }
+
   isSquashed(path: string): boolean {
-    return this.squashesRoot && path.startsWith(this.#shared.prefix);
+    return this.squashesRoot && this.isShared(path);
   }
 
   ownerOf(path: string): string {
@@ -171,6 +178,12 @@ export class Disk {
     return new Map([...this.#mounts].map(([path, { isMounted }]) => [path, isMounted]));
   }
 
+  /** Returns the mount point of a file system that should hold the path, but is not mounted. */
+  unmountedAbove(path: string): string | undefined {
+    const points = [...this.mountPoints, [plain(this.#shared.prefix), this.hasSharedStorage] as const];
+    return points.find(([point, isMounted]) => !isMounted && path.startsWith(`${point}/`))?.[0];
+  }
+
   /**
    * Mounts or unmounts a directory, which is a mount point from then on. Files written while it is unmounted are hidden
    * by the next mount.
@@ -198,6 +211,6 @@ export class Disk {
   }
 
   #entriesFor(path: string): Map<string, Entry> {
-    return path.startsWith(this.#shared.prefix) ? this.#shared.entries : this.#own;
+    return this.isShared(path) ? this.#shared.entries : this.#own;
   }
 }

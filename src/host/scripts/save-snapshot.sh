@@ -5,7 +5,7 @@
 # This is a single job, so it finishes even if quorate is killed, and leaves a complete snapshot or nothing. Partial
 # files of a crashed host are removed by its next snapshot, or by any snapshot after a day. If two snapshots in one
 # second have the same name, the next of `$2-2` to `$2-9` is used. Before coreutils 8.24, `sync` flushes everything
-# instead of one file. It needs `check_room`, `on_exit`, `sums` and `SHARED_STORAGE`.
+# instead of one file. It needs `check_room`, `list_unmounted`, `on_exit` and `sums`.
 directory=$1/; to=$1/$2; here=$(uname -n)
 partial=$1/.$2.$here.$$.partial
 shift 2
@@ -30,7 +30,4 @@ name=$to; n=1; mv -n -T -- "$partial" "$to"
 while [ -e "$partial" ]; do n=$((n + 1)); [ "$n" -lt 10 ] || exit 1; to=$name-$n; mv -n -T -- "$partial" "$to"; done
 sync -- "$directory" || exit
 printf %s "$to"
-# shellcheck disable=SC2013
-for point in "$SHARED_STORAGE" $(awk '$1 !~ /^#/ && $2 ~ /^\/./ { print $2 }' /etc/fstab 2> /dev/null); do
-  case $to in "${point%/}"/*) ! command -v mountpoint > /dev/null || mountpoint -q "$point" || printf "\n%s" "$point" ;; esac
-done
+list_unmounted "$to"

@@ -12,7 +12,7 @@ import { changedSinceStart, trySettings } from './etcd.ts';
 import { examineNode, findPlatform, inspectStart, readMemberData, readSettings } from './examine.ts';
 import { followPaths, listSurroundings } from './network.ts';
 import { certificateScripts } from './openssl.ts';
-import { failed, type Program, succeedsIf, unknown } from './program.ts';
+import { failed, lines, type Program, succeedsIf, unknown } from './program.ts';
 import { readSchedule } from './schedule.ts';
 import { showUnit } from './systemd.ts';
 
@@ -49,7 +49,18 @@ const saveSnapshot: Program = async ([directory = '', name, ...save], { cluster,
   let path = `${directory}/${name}`;
   for (let n = 2; disk.find(path); n += 1) path = `${directory}/${name}-${n}`;
   disk.move(partial, path);
-  return sumsOf(disk.get(path)) + path;
+  return sumsOf(disk.get(path)) + [path, disk.unmountedAbove(path) ?? []].flat().join('\n');
+};
+
+/** The size of a member's data directory, with the two files of its log. */
+const MEMBER_MB = 128;
+
+const inspectCopyPlace: Program = ([directory = ''], { machine: { disk } }) => {
+  const unmounted = disk.unmountedAbove(directory);
+  const fields = [`type=${disk.isShared(directory) ? 'nfs' : 'ext2/ext3'}`];
+  if (unmounted !== undefined) fields.push(`unmounted=${unmounted}`);
+  if (disk.freeMb < MEMBER_MB) fields.push(`lack=there is no room: ${directory} has ${disk.freeMb} MiB free`);
+  return lines(fields);
 };
 
 const copyDatabase: Program = ([from = '', to = ''], { machine: { disk } }) => {
@@ -125,6 +136,7 @@ const scripts: Readonly<Record<ScriptName, Program>> = {
   'copy-database': copyDatabase,
   'examine-node': examineNode,
   'follow-paths': followPaths,
+  'inspect-copy-place': inspectCopyPlace,
   'inspect-start': inspectStart,
   // The machines have no load, and run no other programs that could log something.
   'watch-load': () => '',

@@ -15,7 +15,7 @@ import {
   readsMembers,
   takesAnyData,
 } from '../../etcd/model/preconditions/procedures.ts';
-import { isHealthyVoter, NO_INPUTS, type StartingState } from '../../etcd/model/preconditions/situation.ts';
+import { isHealthyVoter, isVoter, NO_INPUTS, type StartingState } from '../../etcd/model/preconditions/situation.ts';
 import { atLeast } from '../../host/cache-rules.ts';
 import { describeCluster } from '../../platforms/describe.ts';
 import { clusterDescription } from '../../platforms/description.ts';
@@ -27,6 +27,7 @@ import { findRefusal } from './find-refusal.ts';
 import { answeringNodes, findHostsToRead } from './hosts-to-read.ts';
 import { requireNoOlderData } from './older-data.ts';
 import { withNodesRead } from './read-nodes.ts';
+import { requireCopyPlace } from './require-copy-place.ts';
 import {
   failureOf,
   findings,
@@ -62,6 +63,8 @@ const params = Type.Object(
     away_from: input('`move-leader`'),
     boot: input('`replace-online-member`'),
     way: input('`replace-online-member`'),
+    copies_dir: input('`backup-member` and `replace-online-member`, whose storage is then checked'),
+    backup_dir: input('the same two playbooks'),
     startable: flag('For `replace-failed-member`: `startable` of `etcd_node_check` on `node`.'),
     former_nodes: nodeList('For `restore-cluster`: more nodes that may hold data of the old cluster.'),
     cluster_ids: nodeList('For `start-cluster`: `cluster_id` of `etcd_unit_check` on each of `nodes`.'),
@@ -171,12 +174,18 @@ export const etcdPreconditions = observe<typeof params, typeof returns>({
     // A member that serves counts as restored, so its copy is not put back.
     if (given.of === 'restore-member' && probe.assumed.length === 0 && isHealthyVoter(given.node, situation))
       await requireFilesInPlace(otherHost(probe, given.node));
+    const db_size = Math.max(0, ...status.members.map(member => member.db_size));
+    if (copiesMember(given, situation)) {
+      const { node, copies_dir: copiesDir, backup_dir: backupDir } = given;
+      const wipedBoot = given.of === 'replace-online-member' ? given.boot : undefined;
+      await requireCopyPlace(probe, { node, copiesDir, backupDir, databaseBytes: db_size, wipedBoot }, site);
+    }
     return {
       ...status,
       ...findingsOf(probe, status, site),
       ...(await workResult(probe, given.of, { ...NO_INPUTS, ...given }, situation)),
       leader_last: leaderLast(given, status, site),
-      db_size: Math.max(0, ...status.members.map(({ db_size }) => db_size)),
+      db_size,
       revision: Math.max(0, ...status.members.map(({ revision }) => revision)),
       boot_id: bootIds[given.node] ?? '',
       answering: answeringNodes(bootIds),
@@ -197,6 +206,13 @@ export const etcdPreconditions = observe<typeof params, typeof returns>({
     };
   },
 });
+
+/** True if the procedure has yet to copy a member's data, and has named the place for them. */
+function copiesMember({ of, node, way, boot, copies_dir }: Params, situation: StartingState): boolean {
+  if (copies_dir === '') return false;
+  if (of !== 'replace-online-member') return of === 'backup-member';
+  return way === 'rsync' && situation.bootIds?.[node] === boot && isVoter(node, situation);
+}
 
 async function compareVoters(probe: Probe, { of }: Params): Promise<readonly MemberHash[] | undefined> {
   const compares = comparesData(of);

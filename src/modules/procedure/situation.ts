@@ -35,6 +35,7 @@ export const siteSchema = Type.Object(
     traits: Type.Optional(others.traits),
     data_dir: Type.Optional(others.data_dir),
     data_dirs: Type.Optional(others.data_dirs),
+    wal_dirs: Type.Optional(others.wal_dirs),
   },
   { additionalProperties: true, description: 'The result of `etcd_site`.' },
 );

@@ -13,10 +13,13 @@ export function storageFolders({ task, where, names, play, pass }: Execution): r
   const { sharedStorage } = pass.connections.platform;
   const shared = sharedStorage === undefined ? [] : [{ path: sharedStorage }];
   if (!isShippedStep(where)) return /^(etcd_|rsync_dir$)/.test(task.module.name) ? shared : [];
-  const chosen = INPUTS.flatMap(input => {
+  const chosen = INPUTS.flatMap((input): StorageFolder[] => {
     const path = names.get(input);
     if (typeof path !== 'string' || !path.startsWith('/')) return [];
-    return [play.params[input] === path ? { path, input } : { path }];
+    if (play.params[input] !== path) return [{ path }];
+    // A reinstallation would wipe a copy on the node's own disks.
+    const isForReinstallation = input === 'copies_dir' && play.params.way === 'rsync';
+    return [isForReinstallation ? { path, input, avoidedBy: '-e way=learner' } : { path, input }];
   });
   return [...chosen, ...shared];
 }
