@@ -141,6 +141,7 @@ export async function connect(cluster: MemoryCluster, host: string): Promise<Con
       await cluster.clock.sleep(CONNECT_MS);
       throw unreachable(`ssh: connect to host ${machine.address} port 22: No route to host`);
     }
+    if (machine.isSshdDown) throw unreachable(`ssh: connect to host ${machine.address} port 22: Connection refused`);
     if (machine.login === 'refused') throw unreachable(`root@${machine.address}: Permission denied (publickey).`);
   };
   const open = async (path: string, signal: AbortSignal): Promise<void> => {

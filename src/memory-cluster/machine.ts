@@ -74,6 +74,8 @@ export class Machine implements EtcdHost {
   isOn = true;
   isCut = false;
   login: Login = 'root';
+  /** True while the machine refuses connections to sshd, which lasts at most until its next boot. */
+  isSshdDown = false;
   /** True if the disk has no space left for etcd. */
   isFull = false;
   /** True if the firewall rejects connections to etcd's client port. The peer port is in `Etcd.closedPeerPorts`. */
@@ -239,6 +241,7 @@ export class Machine implements EtcdHost {
   powerOn(): void {
     if (this.isOn) return;
     this.isOn = true;
+    this.isSshdDown = false;
     this.#boots += 1;
     if (this.lacks.has('lasting-journal')) this.journal = [];
     this.reloadUnits();

@@ -74,7 +74,7 @@ export async function checkStatusOn(
     ...options,
     cmsh: cluster.platform.name === 'bcm' ? 'cmsh' : undefined,
     records: Promise.resolve({ ...recordsOf(cluster), ...records }),
-    takesConnections: async (host: string) => cluster.machine(host).isReachable,
+    takesConnections: async (host: string) => cluster.machine(host).isReachable && !cluster.machine(host).isSshdDown,
   };
   const looking = checkStatus(probe, surroundings, { cluster: clusters[0] }, isThorough);
   await running.until(looking);

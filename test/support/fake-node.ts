@@ -11,6 +11,7 @@ export class FakeNode implements ManagedNode {
   readonly name: string;
   readonly done: string[] = [];
   reachable = true;
+  isSilent = false;
   running = false;
   broken = false;
   unit: string | undefined;
@@ -59,6 +60,11 @@ export class FakeNode implements ManagedNode {
     this.done.push(how);
     this.reachable = false;
     this.running = false;
+  }
+
+  async setSilent(isSilent: boolean): Promise<boolean> {
+    this.isSilent = isSilent;
+    return this.reachable;
   }
 
   async synchronize(excludes: readonly string[]): Promise<boolean> {

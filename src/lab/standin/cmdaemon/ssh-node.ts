@@ -38,6 +38,7 @@ export function sshNode(name: string): ManagedNode {
       // The result is ignored, because a reset breaks the connection.
       await runScript(name, how === 'reset' ? 'systemctl reboot --force --force' : 'systemctl reboot', QUICK_MS);
     },
+    setSilent: isSilent => succeeds(isSilent ? FALL_SILENT : 'systemctl start ssh'),
     synchronize: async excludes => (await runScript(name, syncScript(excludes), SYNC_MS)).status === 0,
     wipe: spool => succeeds(wipeScript(spool ?? SPOOL)),
   };
@@ -54,6 +55,9 @@ echo $found
 cat /proc/sys/kernel/random/boot_id
 if [ -f $unit ]; then cat $unit; fi
 `;
+
+// Open sessions outlive sshd. The timer lets CMDaemon back in if it loses its connection meanwhile.
+const FALL_SILENT = 'systemd-run --quiet --on-active=5min systemctl start ssh && systemctl stop ssh';
 
 // If etcd is waiting for a quorum, its start continues after `timeout` has killed systemctl.
 const RESTART = `

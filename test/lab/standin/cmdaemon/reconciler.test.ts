@@ -380,6 +380,7 @@ describe('provisioning', () => {
     await vi.advanceTimersByTimeAsync(600_000);
     expect(device(world.store.state)?.values.status).toBe('INSTALLING');
     expect(world.store.state.boots.node002?.installer).toBe('waiting');
+    expect(world.node('node002').isSilent).toBe(true);
     expect(world.node('node002').done).toEqual(['reboot']);
     await world.commit(state => {
       bootOf(state, 'node002').installer = 'confirmed';
@@ -387,6 +388,7 @@ describe('provisioning', () => {
     await vi.advanceTimersByTimeAsync(21_000);
     expect(world.node('node002').done).toEqual(['reboot', 'wipe']);
     expect(device(world.store.state)?.values.status).toBe('INSTALLER_CALLINGINIT');
+    expect(world.node('node002').isSilent).toBe(false);
     await vi.advanceTimersByTimeAsync(120_000);
     expect(device(world.store.state)?.values).toMatchObject({ status: 'UP', nextinstallmode: '' });
     expect(world.node('node002').done).toContain('restart');
