@@ -87,7 +87,8 @@ export function diagnose(situation: Situation, site: SiteInputs, nowMs: number):
 function planWithout(away: readonly Finding[], start: PlanState, evidence: ClusterEvidence): readonly RepairStep[] {
   const { unfinishedRun: run } = evidence;
   if (!run || away.every(({ node }) => canResumeWithout(run, node))) return plan({ ...start, givesUp: true }, evidence);
-  const afterFailure: ClusterEvidence = { ...evidence, unfinishedRun: { ...run, setback: 'failed' } };
+  const unfinishedRun = { ...run, setback: 'failed', absentNodes: [] } as const;
+  const afterFailure: ClusterEvidence = { ...evidence, unfinishedRun };
   const { kept } = applyRules(RULES, votersOf(evidence.cluster.members), afterFailure);
   return plan({ ...startOf(kept, afterFailure), givesUp: true }, afterFailure);
 }

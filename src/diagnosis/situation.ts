@@ -277,7 +277,8 @@ export interface Situation {
    * quorate's certificate may not read keys.
    */
   readonly authentication?: 'on' | 'denied' | undefined;
-  readonly unfinishedRun?: UnfinishedRun | undefined;
+  /** `absentNodes` are the nodes that the run is to make members, if they are none now and are not up. */
+  readonly unfinishedRun?: (UnfinishedRun & { readonly absentNodes?: readonly NodeState[] }) | undefined;
   readonly stoppedForBackup?: readonly StoppedForBackup[] | undefined;
   /** The copies of members whose nodes are empty or, if there is a quorum, stopped without a role. */
   readonly memberCopies?: readonly MemberCopy[] | undefined;

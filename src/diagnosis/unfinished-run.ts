@@ -36,15 +36,24 @@ export function canResumeWithout(run: UnfinishedRun, node = ''): boolean {
   return !isSetUpAgain && namedBy(run, DISPENSABLE.get(run.playbook)).includes(node);
 }
 
-/** True if an addition makes a member of this one of its nodes. A node that it reinstalls is not checked before that. */
-export const isBeingAdded = (run: UnfinishedRun, node: string): boolean =>
-  run.playbook !== 'replace-online-member' && !canResumeWithout(run, node) && !namedBy(run, 'from').includes(node);
+/** Returns the nodes that an addition names, and that are voters at its end. */
+export function futureMembers(run: UnfinishedRun): readonly string[] {
+  const stays = (node: string): boolean => !canResumeWithout(run, node) && !namedBy(run, 'from').includes(node);
+  return addsMember(run) ? [...new Set(namedNodes(run))].filter(stays) : [];
+}
+
+/** Returns the nodes whose members an addition removes for good. */
+export const leavingMembers = (run: UnfinishedRun): readonly string[] =>
+  namedNodes(run).filter(node => !futureMembers(run).includes(node));
+
+export const isReinstalling = (run: UnfinishedRun | undefined, node = ''): boolean =>
+  run?.playbook === 'replace-online-member' && futureMembers(run).includes(node);
 
 /** True if the plan counts on an unfinished run to complete what it has left half done. */
 export function awaitsResume({ unfinishedRun: run, nodes, spares, silentHosts = [] }: Situation): boolean {
   if (run?.setback !== 'unreachable') return run !== undefined && run.setback === undefined;
   // The plan brings a member's node back before the resume, but it has no such step for any other host.
-  const known = [...nodes.map(({ name }) => name), ...spares];
+  const known = [...nodes, ...(run.absentNodes ?? [])].map(({ name }) => name).concat(spares);
   const needed = namedNodes(run);
   return (
     needed.length > 0 && [...needed, ...silentHosts].every(node => known.includes(node) || canResumeWithout(run, node))

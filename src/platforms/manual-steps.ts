@@ -38,6 +38,8 @@ export interface ManualSteps {
   unmask?(node: ManualNode): string;
   /** Returns the command that makes the next boot leave the disk alone, on platforms that provision their nodes. */
   spareDiskAtBoot?(node: ManualNode): string;
+  /** Explains how to find out why an installation has failed, and how to begin it again. */
+  repairInstallation?(node: ManualNode): string;
   restoreUnit(node: ManualNode): ManualRepair;
   correctOptions(node: ManualNode): ManualRepair;
   correctDataDirectory(directory: string): ManualRepair;

@@ -102,7 +102,9 @@ test.each([
 test('the node whose member was just removed is the first spare, as the plan announced', () => {
   const inventory = { groups: new Map([['masters', ['node001', 'node003']]]) };
   const known = { members: ['node001'], former: ['node001', 'node004'], inventory, site: { statuses: new Map() } };
-  expect(sparesAmong(['node005', 'node003', 'node004'], known)).toEqual(['node004', 'node003', 'node005']);
+  const spares = chosen => sparesAmong(['node005', 'node003', 'node004'], { ...known, chosen });
+  expect(spares([])).toEqual(['node004', 'node003', 'node005']);
+  expect(spares(['node005']), 'unless an unfinished run has chosen one').toEqual(['node005', 'node004', 'node003']);
 });
 
 test.each([

@@ -1,4 +1,4 @@
-// Reports members that cannot be examined, because their host is unknown or unreachable.
+// Reports the members and future members that cannot be examined, because their host is unknown or not up.
 
 import { isStarted } from '../../etcd/model/cluster.ts';
 import type { LoginProblem } from '../../facts/host/examine.ts';
@@ -7,6 +7,7 @@ import { manualSteps, onNode } from '../commands.ts';
 import { HOST_FACTS, lateFacts } from '../facts.ts';
 import type { Finding } from '../finding.ts';
 import type { HostFact, NodeState, PlacedMember } from '../situation.ts';
+import { isReinstalling } from '../unfinished-run.ts';
 import { sentence } from '../words.ts';
 import { type ClusterEvidence, isExamined, labelOf, memberReference, nodeOfMember, possibleHosts } from './check.ts';
 
@@ -28,9 +29,27 @@ export function hostUnknown({ name, peerUrls }: PlacedMember, evidence: ClusterE
 
 const isInstalling = (deviceStatus = ''): boolean => /^(INSTALL|BOOT|GOING|BURNING)/.test(deviceStatus);
 
-export function whyUnexamined(node: NodeState, { site, cluster }: ClusterEvidence): Finding {
+/** True if the node runs BCM's installer. It may answer ssh there, but what it shows says nothing about its member. */
+export const isInInstaller = ({ deviceStatus = '' }: NodeState): boolean => deviceStatus.startsWith('INSTALL');
+
+/** Reports the nodes that an unfinished run is waiting for, although they are no members. */
+export function absentNodes(evidence: ClusterEvidence): readonly Finding[] {
+  const { absentNodes: nodes = [], setback } = evidence.unfinishedRun ?? {};
+  return setback === 'declined' ? [] : nodes.map(node => ({ ...whyUnexamined(node, evidence), node: node.name }));
+}
+
+export const isAbsentNode = ({ node }: Finding, { unfinishedRun: run }: ClusterEvidence): boolean =>
+  run?.absentNodes?.some(({ name }) => name === node) === true;
+
+export function whyUnexamined(node: NodeState, { site, cluster, unfinishedRun: run }: ClusterEvidence): Finding {
   const { name, deviceStatus, isSlow, loginProblem } = node;
-  const unread = partlyExamined(node);
+  if (deviceStatus === 'INSTALLER_FAILED')
+    return {
+      kind: 'installation-failed',
+      text: `the installation of ${name} has failed (its status is ${deviceStatus})`,
+      hint: manualSteps(site).repairInstallation?.(node),
+    };
+  const unread = isInInstaller(node) ? undefined : partlyExamined(node);
   if (unread) return unread;
   if (isInstalling(deviceStatus))
     return {
@@ -52,8 +71,9 @@ export function whyUnexamined(node: NodeState, { site, cluster }: ClusterEvidenc
     };
   const absence = whyAway(node);
   const neverStarted = cluster.members.some(member => member.node === name && !isStarted(member));
+  const needsNoData = neverStarted || isReinstalling(run, name) || run?.absentNodes?.includes(node);
   // The role is what keeps provisioning from deleting the data directory.
-  const spareDisk = node.role === null && !neverStarted ? manualSteps(site).spareDiskAtBoot?.(node) : undefined;
+  const spareDisk = node.role === null && !needsNoData ? manualSteps(site).spareDiskAtBoot?.(node) : undefined;
   if (spareDisk === undefined) return absence;
   return {
     kind: absence.kind,

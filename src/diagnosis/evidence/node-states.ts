@@ -45,19 +45,21 @@ async function withRevision(node: NodeState, probe: Probe): Promise<NodeState> {
 }
 
 /**
- * Returns the spare nodes that BCM reports as up, or all spare nodes if BCM was not asked. Nodes that have just lost
- * their member come first, as the plan that removed it has announced. Then come those in the category of a member.
+ * Returns the spare nodes that BCM reports as up, or all spare nodes if BCM was not asked. The nodes that an unfinished
+ * run has chosen come first. Then come those that have just lost their member, as the plan that removed it has
+ * announced, and those in the category of a member.
  */
 export function sparesAmong(
   nodes: readonly string[],
-  o: { members: readonly string[]; former: readonly string[]; inventory: Inventory; site: PlatformNodes },
+  o: Record<'members' | 'chosen' | 'former', readonly string[]> & { inventory: Inventory; site: PlatformNodes },
 ): readonly string[] {
-  const { members, former, inventory, site } = o;
+  const { members, chosen, former, inventory, site } = o;
   const groups = [...inventory.groups].filter(([name]) => name !== 'all' && name !== 'etcd').map(([, hosts]) => hosts);
   const isAlike = (node: string) => groups.some(hosts => hosts.includes(node) && hosts.some(h => members.includes(h)));
   const isUp = (node: string): boolean => site.statuses.size === 0 || site.statuses.get(node) === 'UP';
   const free = nodes.filter(node => !members.includes(node) && isUp(node));
-  const rank = (node: string): number => (former.includes(node) ? 2 : Number(isAlike(node)));
+  const rank = (node: string): number =>
+    4 * Number(chosen.includes(node)) + (former.includes(node) ? 2 : Number(isAlike(node)));
   return free.toSorted((a, b) => rank(b) - rank(a));
 }
 

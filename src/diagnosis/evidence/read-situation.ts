@@ -30,6 +30,7 @@ import { whoIsLockedOut } from '../checks/network/clients.ts';
 import { presumedCluster } from '../checks/presumed.ts';
 import { nodesOf } from '../finding.ts';
 import type { PlacedCluster, Situation } from '../situation.ts';
+import { futureMembers } from '../unfinished-run.ts';
 import {
   absentApiServers,
   etcdctlCertificate,
@@ -60,7 +61,7 @@ import {
   readMembers,
   withPlacedMembers,
 } from './read-members.ts';
-import { checkSpares } from './spares.ts';
+import { checkSpares, withAbsentNodes } from './spares.ts';
 import { findHangingStorage } from './storage.ts';
 import { formerMembersWithData, surveyNodes, withoutForeignNodes } from './survey-nodes.ts';
 import { readSurvivorSnapshots } from './survivor-snapshots.ts';
@@ -272,6 +273,7 @@ export async function readSituation(
     overlay: description?.overlay || overlayIn(site, names).overlay,
     spares: sparesAmong((description?.free_nodes ?? nodes.free).filter(isReachable), {
       members: [...names, ...strangers.flatMap(one => one.cluster.hosts)],
+      chosen: unfinishedRun ? futureMembers(unfinishedRun) : [],
       former: memory.hosts.map(host => host.name),
       inventory,
       site,
@@ -281,16 +283,25 @@ export async function readSituation(
     clientCertificates: certificates.filter(one => !isOfMember(one, states)),
   };
   const situation = await withStoppedCompared(probe, gathered, nodes.databases, quorate);
-  const [survivorSnapshots, withData, olderData, spares] = await Promise.all([
+  const [survivorSnapshots, withData, olderData, spares, awaitingRun] = await Promise.all([
     readSurvivorSnapshots(probe, situation),
     withSurplus(probe, situation),
     readOlderData(probe, situation, site),
     checkSpares(probe, situation, LIMITS.description.ms + extraMs, wanted =>
       askPlatform(LIMITS.description.ms, wanted),
     ),
+    quorate ? withAbsentNodes(unfinishedRun, { nodes, site, inventory, memberNodes }) : unfinishedRun,
   ]);
   return {
-    situation: { ...situation, ...spares, nodes: withData, survivorSnapshots, olderData, lateReads: lateReads.all },
+    situation: {
+      ...situation,
+      ...spares,
+      nodes: withData,
+      survivorSnapshots,
+      olderData,
+      unfinishedRun: awaitingRun,
+      lateReads: lateReads.all,
+    },
     readings,
     apiServers: allApiServers,
     failure,

@@ -12,7 +12,13 @@ import type { PlacedMember } from '../situation.ts';
 import type { Proposal, Remedy } from './remedy.ts';
 import { blockersOf, isLost, memberOf, type PlanState, settleState, withMembers, withVoters } from './state.ts';
 
-const AWAY: readonly FindingKind[] = ['node-off', 'node-unreachable', 'host-unknown', 'storage-fault'];
+const AWAY: readonly FindingKind[] = [
+  'installation-failed',
+  'node-off',
+  'node-unreachable',
+  'host-unknown',
+  'storage-fault',
+];
 
 const aboutMember = ({ open }: PlanState, { id }: PlacedMember): readonly Finding[] =>
   open.filter(({ memberId }) => memberId === id);

@@ -3,9 +3,19 @@
 
 import type { NextRun } from '../../core/commands/next-command.ts';
 import { platformOf } from '../../platforms/registry.ts';
+import { isAbsentNode } from '../checks/absent.ts';
 import type { ClusterEvidence } from '../checks/check.ts';
 import { commandText, hintFrom, hintWithCommands } from '../commands.ts';
-import { actionFor, canWaitForQuorum, effectOf, type Finding, inOrder, mergeFindings, subjectsOf } from '../finding.ts';
+import {
+  actionFor,
+  canWaitForQuorum,
+  effectOf,
+  type Finding,
+  inOrder,
+  mergeFindings,
+  nodesOf,
+  subjectsOf,
+} from '../finding.ts';
 import { sentence } from '../words.ts';
 import { isLastOpenCopy, MEMBERSHIP_CHANGES } from './membership.ts';
 import { whyRefused } from './needs.ts';
@@ -13,7 +23,7 @@ import { rescueOpenDatabase } from './open-database.ts';
 import type { Proposal, Remedy } from './remedy.ts';
 import { REPAIRS } from './repairs.ts';
 import { RESTORES } from './restore.ts';
-import { isRunSuperseded, withRestoreAtStake } from './resume.ts';
+import { afterResume, isAwaitedByResume, isRunSuperseded, withRestoreAtStake } from './resume.ts';
 import { withRepairedNodes } from './simulated-nodes.ts';
 import { blockersOf, isLost, memberOf, type PlanState, settleState, withoutFindings } from './state.ts';
 import { installationBefore } from './updater.ts';
@@ -83,11 +93,12 @@ function cheapest(state: PlanState, evidence: ClusterEvidence): { finding: Findi
 }
 
 function proposalsFor(finding: Finding, state: PlanState, evidence: ClusterEvidence): readonly Proposal[] {
-  if (finding.kind === 'run-unfinished') {
-    const isAdvised = finding.command !== undefined && !isRunSuperseded(state, evidence);
-    return isAdvised ? [{ ...byHand(finding, state), continuesRun: true }] : [];
-  }
+  if (finding.kind === 'run-unfinished') return proposeResume(finding, state, evidence);
+  const run = state.open.find(({ kind }) => kind === 'run-unfinished');
+  const resume = run && isAwaitedByResume(finding, evidence) ? proposeResume(run, state, evidence) : [];
+  if (resume.length > 0) return resume;
   const member = memberOf(state, finding);
+  if (!member && isAbsentNode(finding, evidence)) return [bringBack(finding, state)];
   const isUnwanted = blockersOf(state, member?.id).some(({ kind }) => kind === 'voter-never-started');
   // Its node is not needed for its removal.
   if (isUnwanted && effectOf(finding) === 'away') return [];
@@ -98,6 +109,19 @@ function proposalsFor(finding: Finding, state: PlanState, evidence: ClusterEvide
   if (isByHand && isUnwanted) return [{ ...byHand(finding, state), isLast: true }];
   if (isByHand && !isGivenUp) return [byHand(finding, state)];
   return remedies.flatMap(remedy => remedy.propose(finding, state, evidence) ?? []);
+}
+
+function proposeResume(run: Finding, state: PlanState, evidence: ClusterEvidence): readonly Proposal[] {
+  if (run.command === undefined || isRunSuperseded(state, evidence)) return [];
+  const step = byHand(run, state);
+  const cures = [...step.cures, ...state.open.filter(finding => isAwaitedByResume(finding, evidence))];
+  return [{ ...step, cures, continuesRun: true, effect: now => afterResume(now, evidence) }];
+}
+
+/** A node that an unfinished run has chosen is the first spare once it is back. */
+function bringBack(finding: Finding, state: PlanState): Proposal {
+  const step = byHand(finding, state);
+  return { ...step, effect: now => ({ ...now, spares: [...new Set([...nodesOf(step.cures), ...now.spares])] }) };
 }
 
 function byHand(finding: Finding, { open }: PlanState): Proposal {

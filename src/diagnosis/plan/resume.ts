@@ -1,11 +1,19 @@
 // Fits an unfinished run into a plan.
 
+import { votersOf } from '../../etcd/model/cluster.ts';
 import type { ClusterEvidence } from '../checks/check.ts';
 import { effectOf, type Finding } from '../finding.ts';
-import { addsMember, canResumeWithout, isBeingAdded, isRestore } from '../unfinished-run.ts';
+import {
+  addsMember,
+  canResumeWithout,
+  futureMembers,
+  isReinstalling,
+  isRestore,
+  leavingMembers,
+} from '../unfinished-run.ts';
 import type { Proposal } from './remedy.ts';
 import { restoreHintSuffix } from './restore.ts';
-import { memberOf, type PlanState } from './state.ts';
+import { memberOf, type PlanState, withVoters } from './state.ts';
 
 /** Explains why the unfinished run could not be continued in this state. */
 export function whyNotContinued(state: PlanState, evidence: ClusterEvidence): string | undefined {
@@ -16,12 +24,31 @@ export function whyNotContinued(state: PlanState, evidence: ClusterEvidence): st
     const effect = effectOf(finding);
     if (effect === undefined || memberOf(state, finding)?.health === 'healthy') return false;
     if (effect === 'away') return !canResumeWithout(run, finding.node);
+    // The member was started on the wiped disk, so the run has passed over its copy.
+    if (effect === 'lost' && isReinstalling(run, finding.node)) return true;
     // An addition puts its own nodes in order, but needs all other voters.
     return addsMember(run) && !run.nodes.includes(finding.node ?? '');
   };
-  const joining = addsMember(run) ? run.nodes.filter(node => isBeingAdded(run, node)) : [];
+  // A node that the run reinstalls is not checked before that.
+  const joining = futureMembers(run).filter(node => !isReinstalling(run, node));
   return state.open.find(isInTheWay)?.text ?? joining.map(node => unfitSpares?.get(node)).find(Boolean);
 }
+
+/** Simulates the end of an addition, so that the plan does not add other nodes in the place of those that it adds. */
+export function afterResume(state: PlanState, { unfinishedRun: run }: ClusterEvidence): PlanState {
+  if (!run || !addsMember(run)) return state;
+  const hasYetToRemove = state.cluster.members.some(({ node = '' }) => leavingMembers(run).includes(node));
+  const isVoter = (node: string): boolean => votersOf(state.cluster.members).some(voter => voter.node === node);
+  const joining = futureMembers(run).filter(node => !isVoter(node));
+  return hasYetToRemove ? state : withVoters(state, joining);
+}
+
+/**
+ * True if the finding is about an installation that the unfinished run has begun. Its resume waits for the node, and
+ * the installer may need its confirmation, so nobody must wait before that.
+ */
+export const isAwaitedByResume = ({ kind, node }: Finding, { unfinishedRun: run }: ClusterEvidence): boolean =>
+  kind === 'node-starting' && isReinstalling(run, node);
 
 /** True if the plan has changed the members, which ends an unfinished run. */
 export function isRunSuperseded({ cluster }: PlanState, evidence: ClusterEvidence): boolean {

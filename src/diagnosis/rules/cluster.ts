@@ -1,5 +1,6 @@
 // The rules about the cluster as a whole: which one it is, its data, its membership, its backups and the runs on it.
 
+import { absentNodes } from '../checks/absent.ts';
 import * as access from '../checks/access.ts';
 import { corruptionAlarm, growingHistory, largeV2Store, spaceFindings } from '../checks/alarms.ts';
 import * as backups from '../checks/backups.ts';
@@ -123,6 +124,20 @@ export const OVERRIDING_RULES: readonly ClusterRule[] = [
       ],
     },
     find: unfinishedRun,
+  },
+  {
+    id: 'runs/absent-nodes',
+    check: 'runs',
+    finds: {
+      'installation-failed': 'BCM lists a node that an unfinished run is to make a member as INSTALLER_FAILED.',
+      'node-starting': 'A node that an unfinished run is to make a member is booting or being installed.',
+      'node-slow': 'A node that an unfinished run is to make a member is up, but too slow to be examined.',
+      'login-fails': 'The login fails on a node that an unfinished run is to make a member.',
+      'node-unreachable': 'A node that an unfinished run is to make a member does not answer over ssh.',
+      'node-off': 'BCM lists a node that an unfinished run is to make a member as DOWN.',
+    },
+    needs: ['unfinishedRun'],
+    find: absentNodes,
   },
 ];
 

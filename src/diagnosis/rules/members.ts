@@ -2,7 +2,7 @@
 
 import { isStarted } from '../../etcd/model/cluster.ts';
 import { platformOf } from '../../platforms/registry.ts';
-import { hostUnknown, partlyExamined, whyUnexamined } from '../checks/absent.ts';
+import { hostUnknown, isInInstaller, partlyExamined, whyUnexamined } from '../checks/absent.ts';
 import { certificateObstacles, certificatesForOthers } from '../checks/certificates.ts';
 import { isExamined, silentLeader } from '../checks/check.ts';
 import { hiddenData, isMemberMasked, lostSettings } from '../checks/member/hidden-data.ts';
@@ -80,6 +80,7 @@ const WHEREABOUTS: readonly MemberRule[] = [
     id: 'member/unexamined',
     check: 'members',
     finds: {
+      'installation-failed': 'A voter does not answer, and BCM lists its node as INSTALLER_FAILED.',
       'node-starting': 'A voter does not answer, because its node is booting or being installed.',
       'node-slow': 'A voter does not answer, and its host is up but too slow to be examined.',
       'login-fails':
@@ -89,8 +90,10 @@ const WHEREABOUTS: readonly MemberRule[] = [
     },
     needs: ['isSlow', 'loginProblem', 'deviceStatus'],
     explains: ALL_OTHERS,
-    findFor: ({ node, ...subject }) =>
-      isDown({ node, ...subject }) && node && !isExamined(node) ? whyUnexamined(node, subject.evidence) : undefined,
+    findFor({ node, ...subject }) {
+      if (!node || !isDown({ node, ...subject })) return undefined;
+      return isInInstaller(node) || !isExamined(node) ? whyUnexamined(node, subject.evidence) : undefined;
+    },
   },
   onHost({
     id: 'member/wrong-machine',

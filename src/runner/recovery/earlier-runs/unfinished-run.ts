@@ -65,7 +65,10 @@ function setbackOf(events: readonly StampedEvent[], canUndo: boolean): Unfinishe
   // Such a resume has not tried anything.
   if (end.outcome === 'interrupted' || end.outcome === 'locked' || end.error?.code === 'not-confirmed')
     return undefined;
-  return end.outcome === 'unreachable' ? 'unreachable' : 'failed';
+  // A node that has not come up from its installation is as absent as one that is off.
+  const failed = events.findLast(event => event.type === 'ended' && event.status === 'failed');
+  const awaitsNode = failed?.type === 'ended' && failed.where.module === 'cmsh_device';
+  return end.outcome === 'unreachable' || awaitsNode ? 'unreachable' : 'failed';
 }
 
 function isOutdated(events: readonly StampedEvent[], now: MembershipView | undefined, drift: Guard['drift']): boolean {
