@@ -6,8 +6,9 @@
 # - `way=rsync`: the member is stopped, its data are copied to shared storage, and put back afterwards. It keeps its
 #   identity, and little is sent over the network. But BCM restarts all other voters while this one is still down:
 #   nothing can be written during that time, and a voter that does not come back costs the quorum. So it needs --allow
-#   voters-down. If the leader has changed since, the copy is stale, and the member is added again as with
-#   `way=learner`. The planned changes show both ways.
+#   voters-down. If the leader has changed since, the copy is stale. If it is stale or gone, the member is added again
+#   as with `way=learner`; the plan marks these steps. The storage of `copies_dir` must be mounted, have room for the
+#   copy, and not be on the node's own disks.
 #
 # `boot` is the ID of the node's current boot. After the reinstallation the ID differs, so the same command never wipes
 # the disk twice: run it again to continue, or to see that nothing is left to do. At a terminal, quorate reads the ID
@@ -39,6 +40,11 @@
   common_params:
     [copies_dir, overlay, learners_overlay, etcd_cluster, spool, config_dir, api_manifests, backup_dir, keep,
      stable_for, start_timeout, stall_timeout, stop_timeout, settle_timeout]
+  vars:
+    # `plan.boot_id` is the node's present boot. It is empty if the node does not answer.
+    has_old_boot: "{{ plan.boot_id == boot }}"
+    was_reinstalled: "{{ not has_old_boot and plan.boot_id != '' }}"
+    was_voter: "{{ node in plan.voter_nodes }}"
   tasks:
     - name: Check the cluster
       block:
@@ -49,19 +55,21 @@
             node: "{{ node }}"
             boot: "{{ boot }}"
             way: "{{ way }}"
+            copies_dir: "{{ copies_dir }}"
+            backup_dir: "{{ backup_dir }}"
             site: "{{ site }}"
             repeated: "{{ repeated_run }}"
           register: plan
         - name: Check that all voters are healthy
           etcd_health:
             stable_for: "{{ stable_for }}"
-            timeout: "{{ stable_for + 10 if plan.boot_id == boot else start_timeout }}"
+            timeout: "{{ stable_for + 10 if has_old_boot else start_timeout }}"
           when: not plan.has_stopped_voter
         - import_tasks: steps/check-nodes.yml
         - name: Report that {{ node }} is not reinstalled again
           debug:
             msg: "{{ node }} has rebooted since boot {{ boot }}, so it is not reinstalled; only the remaining steps run"
-          when: plan.boot_id not in [boot, '']
+          when: was_reinstalled
 
     # cmsh_overlay moves voters that an earlier run has left in the learners' overlay to that of the voters.
     - include_tasks: steps/add-member.yml
@@ -71,17 +79,17 @@
 
     # cmsh_overlay stops the member, and rsync_dir copies its data to shared storage.
     - include_tasks: steps/backup-member.yml
-      when: way == 'rsync' and plan.boot_id == boot and node in plan.voter_nodes
+      when: way == 'rsync' and has_old_boot and was_voter
 
     # cmsh_overlay stops the member, and etcdctl_member removes it.
     - include_tasks: steps/remove-member.yml
       vars: { steps: [hand-over, stop, remove-entry, set-data-aside] }
-      when: way == 'learner' and plan.boot_id in [boot, '']
+      when: way == 'learner' and not was_reinstalled
 
     # An earlier run has reinstalled the node, and its new member has failed before the promotion.
     - include_tasks: steps/remove-member.yml
       vars: { steps: "{{ plan.node_steps[node] }}" }
-      when: plan.boot_id not in [boot, ''] and node in plan.to_free and node not in plan.voter_nodes
+      when: was_reinstalled and not was_voter and node in plan.to_free
 
     # Section 5 of the vendor's article, which knows only `way=rsync`.
     - name: Reinstall {{ node }}
@@ -98,16 +106,23 @@
           etcd_status:
           register: installed
 
-    - when: node in installed.voter_nodes and node not in site.configured_nodes
+    - vars:
+        is_stopped_voter: "{{ node in installed.voter_nodes and node not in site.configured_nodes }}"
+        # Only the real run can tell whether the copy is good, so the dry run plans for both cases.
+        may_fall_back: "{{ way == 'rsync' and (check_mode or put_back.stale | default('gone') != '') }}"
+      when: is_stopped_voter
       block:
         # rsync_dir puts the copy back, and cmsh_overlay starts the member.
         - include_tasks: steps/restore-member.yml
           vars: { on_stale: leave }
           when: way == 'rsync'
-        # Either the copy is stale, or an earlier run used way=rsync and this one does not.
+        - name: Only if the copy is stale or gone
+          debug: { msg: the copy is stale or gone, in_plan: true, as_condition: true }
+          when: check_mode and may_fall_back
+        # With way=learner, the member was stopped by an earlier run that had way=rsync.
         - include_tasks: steps/remove-member.yml
           vars: { steps: [hand-over, stop, remove-entry, set-data-aside], is_wiped: "{{ installation is changed }}" }
-          when: check_mode or way == 'learner' or put_back.stale | default('') != ''
+          when: may_fall_back or way == 'learner'
 
     - name: Add {{ node }}
       block:

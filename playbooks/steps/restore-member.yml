@@ -1,30 +1,42 @@
-# Puts the data of the stopped voter `node` back from its copy, and starts it. With `on_stale: leave`, a stale copy is
-# not used, and `put_back.stale` says why.
+# Puts the data of the stopped voter `node` back from its copy, and starts it. With `on_stale: leave`, a copy that
+# is stale or gone is no failure. `put_back.stale` then says why it is stale, and is undefined if it is gone.
 # Section 7.2 of the vendor's article, which does not check whether the copy is stale.
 - name: Restore {{ node }}
+  vars:
+    copy: "{{ copies_dir }}/{{ node }}/etcd"
+    why_unusable: "{{ put_back.stale | default(node ~ ' does not have ' ~ copy) }}"
   block:
     - name: Check that etcd is stopped on {{ node }}
       wait_for_etcd: { state: inactive, timeout: 0 }
       delegate_to: "{{ node }}"
+    - name: Look for the copy of {{ node }}
+      stat: { path: "{{ copy }}" }
+      delegate_to: "{{ node }}"
+      when: on_stale == 'leave'
+      register: found_copy
     - name: Restore the data of {{ node }}
       rsync_dir:
-        src: "{{ copies_dir }}/{{ node }}/etcd"
+        src: "{{ copy }}"
         dest: "{{ site.data_dirs[node] }}"
         wal_dir: "{{ site.wal_dirs[node] }}"
         marker: check
         on_stale: "{{ on_stale }}"
       delegate_to: "{{ node }}"
+      when: check_mode or on_stale == 'fail' or found_copy.stat.exists
       register: put_back
-    - name: Report that the copy is stale
-      debug: { msg: "the copy of {{ node }} must not be put back: {{ put_back.stale }}" }
-      when: put_back.stale != ''
+    - name: Report that the copy cannot be used
+      debug: { msg: "the copy of {{ node }} is not put back: {{ why_unusable }}" }
+      when: why_unusable != ''
 
 # Only after the node has stopped is it known whether its copy is stale. A dry run assumes that it is not.
 - name: Start {{ node }}
-  when: check_mode or put_back.stale == ''
+  when: check_mode or put_back.stale | default('gone') == ''
   block:
     - name: Take a snapshot before the start
       etcd_snapshot: { directory: "{{ backup_dir }}", keep: "{{ keep }}" }
+    - name: Say that the start depends on the copy
+      debug: { msg: only if the copy was put back, in_plan: true, at_step: true }
+      when: on_stale == 'leave'
     - include_tasks: platforms/{{ site.steps }}/start-members.yml
       vars: { nodes: ["{{ node }}"] }
     - name: Wait until etcd runs steadily on {{ node }}

@@ -93,6 +93,7 @@ export interface ConvergeModule<P extends TObject = TObject, R extends TSchema =
   extends ModuleBase<P, R>,
     can.ShowsRisksToLint,
     can.ChangeKeepsFiles<P, S>,
+    can.IsStepOfPlan<P>,
     can.InterruptsServices<P, S>,
     can.ListsWrites<P, S>,
     can.ChangedByHand<P, S>,

@@ -51,7 +51,8 @@ export function expectedInterruption({ kind, risk, reason, before, after }: Verd
     case 'membership':
       return risk.change === 'remove' ? 'a moment; if the member is the leader, leadership moves first' : undefined;
     case 'service':
-      if (kind === 'refused' && after !== undefined && after.spareVoters < 0) return 'for good';
+      if (kind === 'refused' && after !== undefined && after.spareVoters < 0)
+        return risk.effect === 'restart' ? `until etcd has restarted on ${risk.hosts.join(', ')}` : 'for good';
       if (risk.mayRestart) return describePossibleRestart(risk);
       // The change affects a learner, or a host that is not a member.
       if (before === undefined || before.healthy === after?.healthy) return undefined;

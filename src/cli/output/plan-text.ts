@@ -3,7 +3,7 @@ import { countOf } from '../../core/units/count-of.ts';
 import { type Detail, foldedInto, isChange, type Layout, needsAttention, shownInputs } from './detail.ts';
 import { quorumLine, renderMembers } from './membership.ts';
 import type { PlanReport } from './plan.ts';
-import { renderPlannedChanges } from './planned-changes.ts';
+import { conditionSuffix, renderPlannedChanges } from './planned-changes.ts';
 import type { PlannedStep } from './planned-step.ts';
 import { runTimeText } from './run-time.ts';
 import { simulationLines } from './simulation.ts';
@@ -55,8 +55,8 @@ export function renderPlan(report: PlanReport, options: Detail & Partial<Omit<La
           renderPlannedChanges(plannedChanges, { ...layout, writesIdentity, notes: report.notes }).trimEnd(),
         ]
       : [],
-    costs(steps, 'noReturn', 'Cannot be undone', paint, columns),
-    costs(steps, 'interruption', 'Writes pause', paint, columns),
+    costs(report, 'noReturn', 'Cannot be undone', paint, columns),
+    costs(report, 'interruption', 'Writes pause', paint, columns),
     warnings.map(warning => paint('yellow', warningText(warning))),
     ending(report, paint),
     report.simulation ? simulationLines(report.simulation, paint, columns) : [],
@@ -125,18 +125,18 @@ function wordOf(step: PlannedStep): string {
 }
 
 function costs(
-  steps: readonly PlannedStep[],
+  { steps, plannedChanges }: PlanReport,
   what: 'noReturn' | 'interruption',
   title: string,
   paint: Paint,
   columns: number,
 ): string[] {
-  const lines = steps.flatMap(({ where, verdicts }) =>
-    verdicts.flatMap(verdict => {
-      const consequence = verdict[what];
-      return consequence === undefined ? [] : [`${titleOf(where)}: ${consequence}`];
-    }),
-  );
+  const lines = steps.flatMap(({ where, verdicts }) => {
+    const change = plannedChanges.find(({ task }) => task === where.task);
+    if (!change) return [];
+    const consequences = verdicts.flatMap(verdict => verdict[what] ?? []);
+    return consequences.map(consequence => `${titleOf(where)}${conditionSuffix(change)}: ${consequence}`);
+  });
   const wrapped = lines.flatMap(line =>
     wrap(line, Math.max(30, columns - 4)).map((l, i) => `${i === 0 ? '  ' : '    '}${l}`),
   );

@@ -29,6 +29,7 @@ export function renderPlannedChanges(steps: readonly PlannedChange[], options: O
   const head = ['', 'STEP', ...host('HOST'), 'VOTERS', 'LEARNERS', 'QUORUM', 'TOLERANCE', 'VERDICT'];
   const rows: string[][] = [head.map(title => paint('dim', title))];
   const below = new Map<number, string[]>();
+  const headings = new Map<number, string>();
   if (now) rows.push(['', 'now', ...host(''), ...numbers(now), '']);
   const states = now ? [now] : [];
   let lasting = now;
@@ -39,6 +40,8 @@ export function renderPlannedChanges(steps: readonly PlannedChange[], options: O
     const after = step.verdict.after ?? (kind === 'safe' ? lasting : undefined);
     lasting = risk.kind === 'service' && risk.effect === 'restart' ? before : after;
     if (after) states.push(after);
+    if (step.onlyIf !== undefined && step.onlyIf !== steps[i - 1]?.onlyIf)
+      headings.set(rows.length, `Only if ${oneLine(step.onlyIf)}:`);
     const [title = '', ...rest] = wrap(distinctTitle(steps, step), room);
     rows.push([`${i + 1}.`, title, ...host(step.host), ...numbers(after), paint(verdictStyle[kind], kind)]);
     for (const more of rest) rows.push(['', more]);
@@ -54,6 +57,7 @@ export function renderPlannedChanges(steps: readonly PlannedChange[], options: O
   const noteLines = (note: string) =>
     wrap(note, Math.max(30, columns - indent.length)).map(line => paint('dim', indent + line));
   const lines = fittedTable(rows, { columns, right, optional }).flatMap((line, i) => [
+    ...wrap(headings.get(i) ?? '', columns).filter(Boolean),
     line,
     ...(below.get(i) ?? []).flatMap(noteLines),
   ]);
@@ -87,6 +91,10 @@ export function distinctTitle(steps: readonly PlannedChange[], step: PlannedChan
   );
   return isShared && risk.kind === 'membership' ? `${titleOf(step)}: ${risk.change.replace('-', ' ')}` : titleOf(step);
 }
+
+/** Returns the words that follow the title of a step that may not be made, in a list without headings. */
+export const conditionSuffix = ({ onlyIf }: PlannedChange): string =>
+  onlyIf === undefined ? '' : ` (only if ${oneLine(onlyIf)})`;
 
 /** The width of the columns that are always there, except the step and the host, including separators. */
 const BESIDE_STEP = 36;

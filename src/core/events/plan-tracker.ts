@@ -78,7 +78,9 @@ export class PlanTracker {
 
   #addIfUnplanned(where: Where, verdict: Verdict): void {
     const known = this.#stepsOf(where);
-    if (known.some(step => step.verdict.risk.kind === verdict.risk.kind)) return;
+    // The plan lists a change as one of files if its risks could not be known yet.
+    const kinds = known.map(step => step.verdict.risk.kind);
+    if (kinds.includes(verdict.risk.kind) || (verdict.risk.kind === 'service' && kinds.includes('file'))) return;
     const { task, host, within, item } = where;
     const name = verdict.risk.kind === 'leadership' ? 'Move the leadership' : where.name;
     this.#byExecution.set(keyOf(where), [{ task, name, host, within: within.concat(item ?? []), verdict }, ...known]);

@@ -180,6 +180,7 @@ export const plannedChange = object({
   within: texts('The items of the includes around it, outermost first, and of its own loop.'),
   host: text(),
   verdict,
+  onlyIf: optional(text('The condition under which the change is made, such as "the copy is stale".')),
 });
 
 export const planNote = object({

@@ -17,12 +17,13 @@ export type RunEffect =
   | { readonly kind: 'set-facts'; readonly facts: Readonly<Record<string, Json>> }
   /**
    * Prints a message. `verbosity` is the number of `-v` flags needed to show it, and `next` is a command to suggest
-   * after it. With `inPlan`, it is a warning above the planned changes instead, or a note at the next of them.
+   * after it. With `inPlan`, it is a warning above the planned changes instead, a note at the next of them, or
+   * the condition of all later ones.
    */
   | {
       readonly kind: 'show';
       readonly text: string;
-      readonly inPlan?: 'warning' | 'note';
+      readonly inPlan?: 'warning' | 'note' | 'condition';
       readonly verbosity?: number;
       readonly next?: NextCommand | undefined;
     }

@@ -37,6 +37,12 @@ export const debug = control({
           description: 'With `in_plan`: show it as a note at the next planned change, and not as a warning.',
         }),
       ),
+      as_condition: Type.Optional(
+        Type.Boolean({
+          description:
+            'With `in_plan`: the message is a clause, and the plan and its question say that all later changes are made "only if" it holds. Their `when` must have `check_mode or`. If they begin by stopping the member that was just started, they are an alternative to that start, and the stop is not listed.',
+        }),
+      ),
       verbosity: Type.Integer({
         default: 0,
         minimum: 0,
@@ -65,16 +71,23 @@ export const debug = control({
     }
     const { msg = 'Hello world!', verbosity, expression = 'var' } = params;
     const value = 'var' in params ? params.var : msg;
-    const form = params.at_step ? ('note' as const) : ('warning' as const);
     const show = {
       kind: 'show' as const,
       text: formatValue(value),
       next: nextCommandOf(params.next),
-      ...withoutUndefined({ verbosity: verbosity || undefined, inPlan: params.in_plan ? form : undefined }),
+      ...withoutUndefined({
+        verbosity: verbosity || undefined,
+        inPlan: params.in_plan ? formInPlan(params) : undefined,
+      }),
     };
     return [show, { kind: 'result', fields: 'var' in params ? { [expression]: jsonOf(value) } : { msg: jsonOf(msg) } }];
   },
 });
+
+function formInPlan(params: { at_step?: boolean; as_condition?: boolean }): 'condition' | 'note' | 'warning' {
+  if (params.as_condition) return 'condition';
+  return params.at_step ? 'note' : 'warning';
+}
 
 function formatValue(value: unknown): string {
   if (typeof value === 'string') return value;

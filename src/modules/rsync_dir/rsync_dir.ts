@@ -69,6 +69,10 @@ export const rsyncDir = converge<typeof params, typeof returns, State>({
   // The plan warns if the platform may delete these files.
   keeps: ({ marker, dest }, host) =>
     marker === 'write' ? [{ host, path: `${dest}/`, what: "the copy of the member's data" }] : [],
+  asStep({ marker, src, dest }) {
+    if (marker === 'none') return undefined;
+    return { paths: [dest], text: marker === 'write' ? `to ${dest}` : `from ${src}, unless that copy is stale` };
+  },
   // The only paths that a dry run must assume to have changed.
   writes: ({ dest, wal_dir }) =>
     [dest, `${plainPath(dest)}.previous`, markerPath(plainPath(dest)), wal_dir].filter(Boolean),

@@ -46,6 +46,15 @@ export function affectsCluster(risk: Risk): risk is MembershipRisk | ServiceRisk
  * Describes what the changes remove or destroy, as in "remove node003 and wipe its disks". Empty if nothing is lost.
  */
 export function describeLosses(changes: readonly PlannedChange[]): string {
+  const clauses = [...Map.groupBy(changes, ({ onlyIf }) => onlyIf)].flatMap(([onlyIf, group]) => {
+    const losses = listLosses(group);
+    if (losses === '') return [];
+    return onlyIf === undefined ? losses : `${losses} only if ${onlyIf}`;
+  });
+  return clauses.join(', and to ');
+}
+
+function listLosses(changes: readonly PlannedChange[]): string {
   const risks = changes.map(({ verdict }) => verdict.risk).filter(risk => lossOf(risk) !== undefined);
   const losses = risks.filter(affectsCluster);
   const nodes = new Set(losses.flatMap(risk => (risk.kind === 'membership' ? [risk.member.name ?? ''] : risk.hosts)));

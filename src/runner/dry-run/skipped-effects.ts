@@ -60,7 +60,7 @@ function mayStopEtcd(risk: Risk, host: string): boolean {
 }
 
 /** A start can create the data directory, and under BCM the certificates and the unit too. */
-function setsUpEtcd(risk: Risk, host: string): boolean {
+export function setsUpEtcd(risk: Risk, host: string): boolean {
   if (risk.kind === 'configuration') return risk.starts?.includes(host) === true;
   return risk.kind === 'start' && risk.hosts.includes(host);
 }

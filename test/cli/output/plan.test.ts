@@ -79,10 +79,10 @@ test('the printed plan shows the steps, the membership after each, irreversible 
 });
 
 test('the plan shows how long writes pause, and no pause for a restart that stops no voter', () => {
-  const at = (after: Verdict['after'], kind: Verdict['kind']) => {
+  const at = (after: Verdict['after'], kind: Verdict['kind'], effect = 'restart') => {
     const verdict = {
       kind,
-      risk: restart,
+      risk: { ...restart, effect },
       reason: 'its last start took 40 s',
       before: quorumStatusOf(3),
       ...(after ? { after } : {}),
@@ -95,7 +95,8 @@ test('the plan shows how long writes pause, and no pause for a restart that stop
   };
   expect(at(quorumStatusOf(3, 0), 'interrupts')).toBe('its last start took 40 s');
   expect(at(quorumStatusOf(3, 2), 'safe')).toMatch(/a moment/);
-  expect(at(quorumStatusOf(3, 1), 'refused')).toBe('for good');
+  expect(at(quorumStatusOf(3, 1), 'refused')).toBe('until etcd has restarted on node001, node002');
+  expect(at(quorumStatusOf(3, 1), 'refused', 'stop')).toBe('for good');
   expect(at(quorumStatusOf(3), 'safe')).toBeUndefined();
 });
 

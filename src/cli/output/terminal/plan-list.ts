@@ -1,6 +1,6 @@
 import type { PlanStep, StepState } from '../../../core/events/plan-tracker.ts';
 import { countOf } from '../../../core/units/count-of.ts';
-import { distinctTitle } from '../planned-changes.ts';
+import { conditionSuffix, distinctTitle } from '../planned-changes.ts';
 import { cut } from '../text/columns.ts';
 import type { Frame, Place, Screen } from './screen.ts';
 import { spinner, type TaskStyle } from './task-lines.ts';
@@ -83,7 +83,8 @@ export class PlanList extends TaskList {
   }
 
   #addStep(step: PlanStep, index: number): Row {
-    const name = distinctTitle(this.#planned, step) + (this.#hasSeveralHosts ? `, ${step.host}` : '');
+    const host = this.#hasSeveralHosts ? `, ${step.host}` : '';
+    const name = distinctTitle(this.#planned, step) + host + conditionSuffix(step);
     const number = String(step.number).padStart(String(this.#planned.length).length);
     const title = step.number === undefined ? `not in the plan: ${name}` : `${number}. ${name}`;
     const row: Row = { title, state: 'waiting' };

@@ -126,14 +126,14 @@ export async function predictVerdicts(risks: readonly Risk[], attempt: GuardedAt
   const transfer = await planLeadershipTransfer(risks, attempt);
   if (transfer) {
     safety.dryRun.assumed.push(transfer.risk);
-    safety.dryRun.plannedChanges.push({ ...plannedChange(where, transfer.verdict), name: transfer.name });
+    safety.dryRun.addPlannedChange({ ...plannedChange(where, transfer.verdict), name: transfer.name });
     safety.emit({ type: 'judged', where, verdict: transfer.verdict });
   }
   await assessRisks(risks, attempt);
   // These changes need no guard, but the user must see them among the planned changes.
   for (const risk of risks.filter(({ kind }) => kind === 'leadership' || kind === 'compaction' || kind === 'file')) {
     const context = { probe: attempt.probe, evidence: [], nowMs: safety.deps.clock.now() };
-    safety.dryRun.plannedChanges.push(plannedChange(where, (await safety.deps.guard.judge(risk, context)).verdict));
+    safety.dryRun.addPlannedChange(plannedChange(where, (await safety.deps.guard.judge(risk, context)).verdict));
   }
   safety.dryRun.expectedOverlays.record(executionKey(where), risks);
 }
@@ -179,7 +179,7 @@ export async function assessRisks(
     assessed.push(risk);
     verdicts.push(verdict);
     if (!isRecorded) continue;
-    safety.dryRun.plannedChanges.push(plannedChange(where, verdict));
+    safety.dryRun.addPlannedChange(plannedChange(where, verdict));
     safety.emit({ type: 'judged', where, verdict });
   }
   return verdicts;

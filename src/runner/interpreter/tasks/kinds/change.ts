@@ -47,3 +47,9 @@ export async function guardChange(risks: readonly Risk[], attempt: AttemptContex
 export function routeOfChange(risks: readonly Risk[], options: ConnectionOptions): ConnectionOptions {
   return risks.some(({ kind }) => kind !== 'opaque') ? withoutGateways(options) : options;
 }
+
+/** In check mode, lists a change that no guard has judged among the planned changes, if its module asks for that. */
+export function showAsStep({ task: { module }, pass, where, params }: AttemptContext): void {
+  const step = module.kind === 'converge' ? module.asStep?.(params) : undefined;
+  if (step) pass.dryRun.addUnjudgedStep(where, step);
+}

@@ -11,7 +11,7 @@ import { recordChange } from '../../state/report.ts';
 import { jsonOf, resultMap } from '../../variables/values.ts';
 import { type AttemptContext, describeResult, probeForObservation } from '../attempt-context.ts';
 import { noteManualSteps } from '../manual-steps.ts';
-import { guardChange } from './change.ts';
+import { guardChange, showAsStep } from './change.ts';
 import { isSureFailure, pathsIn } from './dry-failure.ts';
 import { makeChange, type NeededChange } from './make-change.ts';
 import { warnOfResult } from './result-warning.ts';
@@ -111,6 +111,7 @@ async function predictConverge(module: ConvergeModule, attempt: AttemptContext):
   const declared = module.risks(attempt.params, state);
   const { risks, predict } = await guardChange(declared, attempt);
   await predict();
+  showAsStep(attempt);
   await pass.dryRun.noteKeptFiles(attempt.probe, module.keeps?.(attempt.params, where.on, state) ?? [], risks);
   noteManualSteps(attempt, context => module.byHand?.(attempt.params, context, state));
   pass.dryRun.assumeChange({
@@ -141,6 +142,7 @@ async function predictFailure(
   const isSure = isShippedStep(where) && failure instanceof Mismatch && failure.subject.kind === 'members';
   const endsTask = !pass.dryRun.hasSkippedChanges || isSure;
   if ((await isSureFailure(failure, attempt, endsTask)) || endsTask) throw failure;
+  showAsStep(attempt);
   const paths = module.writes?.(params);
   if (paths) pass.dryRun.assumeWrites(where, paths);
   await pass.dryRun.noteKeptFiles(probe, module.keeps?.(params, where.on) ?? [], []);

@@ -1,7 +1,7 @@
 // Check mode: asks the dry run whether a module's failure would happen in the real run too.
 
 import { isShippedStep } from '../../../../core/event.ts';
-import type { Failure } from '../../../../core/failure.ts';
+import { type Failure, Unreachable } from '../../../../core/failure.ts';
 import { filesOn, Mismatch } from '../../../../core/modules/mismatch.ts';
 import type { AttemptContext } from '../attempt-context.ts';
 
@@ -24,6 +24,14 @@ export async function isSureFailure(failure: Failure, attempt: AttemptContext, e
       message: isQuiet ? undefined : message,
     },
     probe,
+  );
+}
+
+/** True if a host is silent because it is in its installer. The real run reaches this task only after waiting for it. */
+export function awaitsInstallation(error: unknown, { pass }: AttemptContext): boolean {
+  if (!pass.check || !(error instanceof Unreachable)) return false;
+  return pass.dryRun.assumed.some(
+    risk => risk.kind === 'service' && risk.wipesDisks && !risk.reinstalls && risk.hosts.includes(error.host),
   );
 }
 
