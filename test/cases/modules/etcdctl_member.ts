@@ -736,9 +736,11 @@ export const cases: readonly ModuleCase[] = [
     expect: { failure: { code: 'wrong-cluster', message: /belongs to the member node002/ } },
   },
   {
-    name: "accepts a voter with another host's name",
+    name: "accepts a voter with another host's name, even while another member is a learner",
     params: { ...node003, state: 'voter' },
-    ...withInventory(hosts([1, namedMembers('node002', 'node005')])),
+    ...withInventory(
+      hosts([1, { members: [NODE1, { ...NODE2, learner: true }, { ...NODE3, name: 'node005', on: 'node003' }] }]),
+    ),
     expect: { changes: 'same', result: { member_id: NODE3.id, name: 'node005' } },
   },
   {

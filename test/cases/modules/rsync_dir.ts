@@ -500,6 +500,7 @@ export const cases: readonly ModuleCase[] = [
     name: 'copies ordinary files whether or not etcd runs',
     params: { src: `${CONFIG}/`, dest: '/backup/etc', delete: false },
     ...on({
+      'systemctl show --property=ActiveState -- etcd': 'ActiveState=active\n',
       [`readlink -m -- ${CONFIG}/`]: `${CONFIG}\n`,
       [list(CONFIG)]: `${CONFIG}/:\nmember.pem\n`,
       [list('/backup/etc')]: {
@@ -898,10 +899,11 @@ export const cases: readonly ModuleCase[] = [
     };
   }),
   {
-    name: 'puts the write-ahead log back into `wal_dir`',
-    params: { ...putBack, wal_dir: WAL },
+    name: "puts the write-ahead log back into the directory in etcd's settings",
+    params: putBack,
     ...on(
       {
+        [SETTINGS_COMMAND]: settingsPrinted({ state: 'inactive', flags: [`--data-dir=${SPOOL}`, `--wal-dir=${WAL}`] }),
         [list(COPY)]: tree(COPY),
         [list(SPOOL)]: treeWithoutLog(SPOOL),
         [list(WAL)]: thenCopied(absent, filesIn(WAL, SEGMENT, '0.tmp', 'old.wal.broken', 'lost+found/')),

@@ -1,6 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import { Mismatch } from '../../../src/core/modules/mismatch.ts';
+import { leadingServer } from '../../../src/memory-cluster/by-hand.ts';
 import type { MemoryCluster } from '../../../src/memory-cluster/cluster.ts';
+import { updateMember } from '../../../src/memory-cluster/membership.ts';
 import { etcdctlMember } from '../../../src/modules/etcdctl_member/etcdctl_member.ts';
 import { cases } from '../../cases/modules/etcdctl_member.ts';
 import { etcdStubsOn, type FakeMember, NODE1, NODE2, NODE3, peerUrlOf } from '../../support/etcd-stubs.ts';
@@ -78,9 +80,27 @@ const runs: readonly ModuleRun[] = [
   refusedUrl('at its client URL under systemd', { name: 'etcd2', peer_url: 'https://10.141.0.2:2379' }, SYSTEMD),
   refusedUrl('without the TLS that BCM sets up', { name: 'node002', peer_url: 'http://10.141.0.2:2380' }),
   refusedUrl('at the address of another node', { name: 'node002', peer_url: peerUrlOf('node003') }),
+  refusedUrl('at the host name of another node', { name: 'node002', peer_url: 'https://node003:2380' }),
   refusedUrl('at an address that no host has', { name: 'node002', peer_url: 'https://10.141.0.22:2380' }),
   acceptedUrl('at the host name of its node', { name: 'node002', peer_url: 'https://node002:2380' }),
-  acceptedUrl('at a name that may be an alias of its node', { name: 'node002', peer_url: 'https://etcd2.site:2380' }),
+  acceptedUrl('at a name that may be an alias of its node', { name: 'node002', peer_url: 'https://2nd-etcd2:2380' }),
+  {
+    ...acceptedUrl('at any URL if cmsh cannot say which one its node would get', {
+      name: 'node002',
+      peer_url: 'https://10.141.0.2:2390',
+    }),
+    prepare: cluster => cluster.bcm.update(({ faults }) => Object.assign(faults, { notConnected: true }).notConnected),
+  },
+  {
+    ...acceptedUrl('at the host name of its node if the members still have the port of an earlier role', {
+      name: 'node002',
+      peer_url: 'https://node002:2380',
+    }),
+    prepare(cluster) {
+      const leader = leadingServer(cluster);
+      updateMember(cluster.etcd, leader, leader.data.log.memberId, ['https://10.141.0.1:7001']);
+    },
+  },
   acceptedUrl('on a host that the inventory lacks', { name: 'remote', peer_url: 'https://10.9.0.2:2379' }),
   acceptedUrl(
     'at any port under systemd, where a later task writes its settings',
@@ -136,11 +156,30 @@ describe('in check mode', () => {
     await expect(observe(scene)).rejects.toBeInstanceOf(Mismatch);
   });
 
+  test('the risk of a promotion has no peer URL if the learner was assumed without one', async () => {
+    const [host, params] = argumentsFor(etcdctlMember, {
+      ...withMembers(NODE1, NODE2),
+      assumed: [{ kind: 'membership', change: 'add-learner', member: { name: 'etcd3' }, access: {} }],
+      params: { name: 'etcd3', state: 'voter' },
+    });
+    const { state } = await etcdctlMember.observe(host, params);
+    expect(etcdctlMember.risks(params, state)[0]?.member).toEqual({ id: 'assumed', name: 'etcd3' });
+  });
+
+  test('the diff of a promotion leaves another learner as it is', async () => {
+    const members = withMembers(NODE1, { ...NODE2, learner: true }, { ...NODE3, learner: true });
+    const { changes } = await observe({ ...members, diff: true, params: { name: 'node003', state: 'voter' } });
+    expect(changes[0]?.texts?.after).toMatch(/node002 learner\n.* node003 voter\n$/);
+  });
+
   test('the command that promotes an assumed learner looks up its ID by its peer URLs', async () => {
     const member = { name: 'node003', peerUrl: peerUrlOf('node003') };
     const [host, params] = argumentsFor(etcdctlMember, {
       ...withMembers(NODE1, NODE2),
-      assumed: [{ kind: 'membership', change: 'add-learner', member, access: {} }],
+      assumed: [
+        { kind: 'membership', change: 'add-voter', member: { name: 'node004' }, access: {} },
+        { kind: 'membership', change: 'add-learner', member, access: {} },
+      ],
       params: { name: 'node003', state: 'voter', other_peer_urls: ['https://10.0.0.3:2380'] },
     });
     const { state } = await etcdctlMember.observe(host, params);

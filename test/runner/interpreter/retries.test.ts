@@ -3,7 +3,10 @@ import { describe, expect, test } from 'vitest';
 import type { RunEvent } from '../../../src/core/event.ts';
 import { AnswerLost, Failure, Unreachable } from '../../../src/core/failure.ts';
 import type { ActModule, Module } from '../../../src/core/module.ts';
+import { memoryCluster } from '../../../src/memory-cluster/cluster.ts';
+import type { AtMoment } from '../../../src/memory-cluster/process.ts';
 import { run } from '../../../src/runner/run.ts';
+import { runOn } from '../../support/memory-cluster/runs.ts';
 import {
   actModule,
   convergeModule,
@@ -255,6 +258,12 @@ describe('`until` after a failed attempt', () => {
     expect([run.outcome, run.clock.slept]).toEqual(['done', [5000]]);
   });
 
+  test('leaves the verdict on an action that must run only once to `failed_when`', async () => {
+    const action = actModule(async () => ({ rc: 1 }), { repeat: () => 'never' });
+    const run = await runSteps([task(action, { register: 'r', until: [hasSucceeded], failedWhen: [lit(false)] })]);
+    expect([run.outcome, run.clock.slept]).toEqual(['done', []]);
+  });
+
   test('leaves the verdict on the last attempt to `failed_when`', async () => {
     const keywords = { register: 'r', until: [hasSucceeded], failedWhen: [lit(false)], retries: lit(2) };
     const run = await runSteps([task(inTurn({ rc: 1 }, { rc: 1 }, { rc: 1 }), keywords)]);
@@ -318,4 +327,25 @@ test('with the semantics of Ansible, `timeout` fails a task at once, without a c
   const run = await runSteps([task(hanging, { timeout: lit(7), retries: lit(2) })], { play: { semantics: 'ansible' } });
   expect([run.outcome, eventsOf(run.events, 'retry')]).toEqual(['failed', []]);
   expect(resultOf(run)).not.toHaveProperty('attempts');
+});
+
+test.each([
+  ['is not run again', '', 1],
+  ['is run again if it only reads', ', changed_when: false', 2],
+])('a command that fails while BCM restarts etcd %s', async (_, keywords, expected) => {
+  const cluster = await memoryCluster({ voters: 3 });
+  const playbook = `
+- hosts: headnode
+  tasks:
+    - cmsh_overlay: { overlays: [{ name: kube-default-etcd, nodes_absent: [node003] }] }
+    - { command: mv /tmp/missing /tmp/new${keywords} }
+`;
+  const restartsEtcd: AtMoment = moment => {
+    if (!('job' in moment) || moment.job.argv[0] !== 'mv') return undefined;
+    cluster.machine('node002').stop();
+    cluster.machine('node002').start();
+    return undefined;
+  };
+  const { commands } = await runOn(cluster, playbook, {}, { at: restartsEtcd });
+  expect(commands.filter(command => command.startsWith('headnode: mv '))).toHaveLength(expected);
 });
