@@ -33,7 +33,15 @@ export const PARTS: readonly Part[] = [
     sources: ['src/runner/interpreter/tasks/run-with-retries.ts'],
     tests: ['test/runner/interpreter/retries.test.ts'],
   },
-  { name: 'guards', sources: ['src/etcd/guards'], tests: ['test/etcd/guards/*.test.ts'] },
+  {
+    name: 'guards',
+    sources: ['src/etcd/guards'],
+    tests: [
+      'test/etcd/guards/{locate,membership,start}.test.ts',
+      'test/etcd/guards/{data,measurements,quorum}.test.ts',
+      'test/etcd/guards/*.test.ts',
+    ],
+  },
 ];
 
 /** Groups paths by the tests that they need. A minimum applies only to a part as a whole. */
