@@ -12,21 +12,23 @@ export interface Part {
   readonly minimumPercent?: number | undefined;
 }
 
-function articleModule(name: string, ...moreTests: readonly string[]): Part {
+const CASES = 'test/modules/cases.test.ts';
+
+function articleModule(name: string, quickTests: readonly string[] = [CASES]): Part {
   return {
     name,
     module: name,
     sources: [`src/modules/${name}`],
-    tests: ['test/modules/cases.test.ts', ...moreTests, `test/modules/article/${name}.test.ts`],
+    tests: [...quickTests, `test/modules/article/${name}.test.ts`],
   };
 }
 
 /** The parts that `npm run mutations` tries if it is given no paths. */
 export const PARTS: readonly Part[] = [
   articleModule('etcdctl_member'),
-  articleModule('cmsh_overlay', 'test/modules/bcm/cmsh_overlay.test.ts'),
+  articleModule('cmsh_overlay', [CASES, 'test/modules/bcm/cmsh_overlay.test.ts']),
   articleModule('systemd_check'),
-  articleModule('wait_for_learner', 'test/modules/catch-up.test.ts'),
+  articleModule('wait_for_learner', ['test/modules/catch-up.test.ts', CASES]),
   articleModule('rsync_dir'),
   {
     name: 'retries',

@@ -1,7 +1,6 @@
 // Installs Stryker apart from the project's own packages, and runs it on a temporary copy of the checkout.
 import { spawnSync } from 'node:child_process';
-import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { cpSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import type { Part } from './parts.ts';
 
@@ -9,7 +8,7 @@ const PINNED = 'test/mutations/stryker';
 /** No other tool searches this folder, and from there Stryker finds the project's vitest. */
 const INSTALLED = resolve('node_modules/.cache/stryker');
 const PACKAGES = join(INSTALLED, 'node_modules/@stryker-mutator');
-const REPORTS = 'test-results/mutations';
+const RESULTS = 'test-results/mutations';
 
 /** Installs the pinned packages, unless they are there already. */
 export function installStryker(): void {
@@ -26,21 +25,17 @@ export function installStryker(): void {
 
 /** Tries all mutants of a part. Returns false if the tests catch less than its minimum, or if Stryker fails. */
 export function runStryker(part: Part, workers: number): boolean {
-  const folder = mkdtempSync(join(tmpdir(), 'quorate-mutations-'));
-  try {
-    const configFile = join(folder, 'stryker.json');
-    writeFileSync(configFile, JSON.stringify(optionsFor(part, workers, folder)));
-    const { status } = spawnSync(process.execPath, [join(PACKAGES, 'core/bin/stryker.js'), 'run', configFile], {
-      stdio: 'inherit',
-      env: { ...process.env, MUTATION_TESTS: JSON.stringify(part.tests), MUTATED_MODULE: part.module },
-    });
-    return status === 0;
-  } finally {
-    rmSync(folder, { recursive: true, force: true });
-  }
+  const configFile = join(RESULTS, 'stryker.config.json');
+  mkdirSync(RESULTS, { recursive: true });
+  writeFileSync(configFile, JSON.stringify(optionsFor(part, workers)));
+  const { status } = spawnSync(process.execPath, [join(PACKAGES, 'core/bin/stryker.js'), 'run', configFile], {
+    stdio: 'inherit',
+    env: { ...process.env, MUTATION_TESTS: JSON.stringify(part.tests), MUTATED_MODULE: part.module },
+  });
+  return status === 0;
 }
 
-function optionsFor({ name, sources, minimumPercent }: Part, workers: number, folder: string): object {
+function optionsFor({ name, sources, minimumPercent }: Part, workers: number): object {
   return {
     mutate: sources.map(source => (source.includes('.ts') ? source : `${source}/**/*.ts`)),
     // Most strings are messages, whose wording may change.
@@ -58,7 +53,8 @@ function optionsFor({ name, sources, minimumPercent }: Part, workers: number, fo
     timeoutFactor: 3,
     dryRunTimeoutMinutes: 30,
 
-    tempDirName: join(folder, 'copy'),
+    tempDirName: join(RESULTS, 'copies'),
+    cleanTempDir: 'always',
     ignorePatterns: ['/test-results', '/.e2e-results', '/.campaigns', '/coverage', '/release'],
     // Node runs the sources without checking their types, and Stryker cannot read tsconfig.json with TypeScript 7.
     disableTypeChecks: false,
@@ -66,8 +62,8 @@ function optionsFor({ name, sources, minimumPercent }: Part, workers: number, fo
 
     reporters: ['progress', 'clear-text', 'html', 'json'],
     clearTextReporter: { logTests: false, reportTests: false },
-    htmlReporter: { fileName: `${REPORTS}/${name}.html` },
-    jsonReporter: { fileName: `${REPORTS}/${name}.json` },
+    htmlReporter: { fileName: `${RESULTS}/${name}.html` },
+    jsonReporter: { fileName: `${RESULTS}/${name}.json` },
     thresholds: { break: minimumPercent ?? null },
   };
 }

@@ -57,7 +57,7 @@ export const cases: readonly ModuleCase[] = [
   },
   {
     name: 'a learner that the leader is probing is not in sync, however small its lag',
-    params: { name: 'node002', stall: 5 },
+    params: { name: 'node002', stall: 5, timeout: 30 },
     groups,
     hosts: hosts([1, at(1000, 'StateProbe')]),
     expect: {
@@ -82,7 +82,7 @@ export const cases: readonly ModuleCase[] = [
   },
   {
     name: 'fails for a dead learner that the leader still reports as in sync',
-    params: { name: 'node002', stall: 5 },
+    params: { name: 'node002', stall: 5, timeout: 30 },
     groups,
     hosts: hosts([1, { members: [NODE1, { ...learner, down: true }] }]),
     expect: { failure: { code: 'stalled', message: /node002 does not answer/ } },
@@ -118,7 +118,7 @@ export const cases: readonly ModuleCase[] = [
   },
   {
     name: 'waits for a learner that has not started, until it counts as stalled',
-    params: { peer_url: 'https://10.141.0.3:2380', stall: 4 },
+    params: { peer_url: 'https://10.141.0.3:2380', stall: 4, timeout: 30 },
     groups,
     hosts: hosts([1, { members: [NODE1, { id: 'abc', name: '', learner: true }] }]),
     expect: {
@@ -207,7 +207,7 @@ export const cases: readonly ModuleCase[] = [
   ),
   {
     name: 'fails for a voter that is down, and does not advise its removal',
-    params: { name: 'node002', stall: 5 },
+    params: { name: 'node002', stall: 5, timeout: 30 },
     groups,
     hosts: hosts([1, withDeadVoter]),
     expect: {
@@ -224,7 +224,7 @@ export const cases: readonly ModuleCase[] = [
   },
   {
     name: 'fails for a voter that has never started',
-    params: { peer_url: peerUrlOf('node003'), stall: 2 },
+    params: { peer_url: peerUrlOf('node003'), stall: 2, timeout: 30 },
     groups,
     hosts: hosts([1, { members: [NODE1, NODE2, { ...NODE3, name: '' }] }]),
     expect: { failure: { code: 'stalled', message: /has not started yet$/ } },
@@ -252,21 +252,21 @@ export const cases: readonly ModuleCase[] = [
   },
   {
     name: 'fails for a learner that stays one entry more than `max_lag` behind',
-    params: { name: 'node002', max_lag: 1, stall: 3 },
+    params: { name: 'node002', max_lag: 1, stall: 3, timeout: 30 },
     groups,
     hosts: hosts([1, at(998)]),
     expect: { failure: { code: 'stalled', message: /for 3 s: node002 is 2 entries behind$/ }, sleptMs: 3000 },
   },
   {
     name: 'fails for a learner that answers, but to which the leader has no connection',
-    params: { name: 'node002', stall: 2 },
+    params: { name: 'node002', stall: 2, timeout: 30 },
     groups,
     hosts: hosts([1, { members: [NODE1, learner], progress: { node002: { match: 1000, peers: 0 } } }]),
     expect: { failure: { code: 'stalled', message: /node002 has no connection to the leader/ } },
   },
   {
     name: 'fails for a learner at whose address another member answers',
-    params: { name: 'node002', stall: 2 },
+    params: { name: 'node002', stall: 2, timeout: 30 },
     groups,
     hosts: hosts([1, { members: [NODE1, { ...learner, answersAs: 'ff' }] }]),
     expect: { failure: { code: 'stalled', message: /node002 does not answer/ } },
@@ -310,7 +310,7 @@ export const cases: readonly ModuleCase[] = [
   },
   {
     name: 'fails if no learner starts with the name',
-    params: { name: 'node003', stall: 2 },
+    params: { name: 'node003', stall: 2, timeout: 30 },
     groups,
     hosts: hosts([1, { members: [NODE1, unstarted] }]),
     expect: { failure: { code: 'stalled', message: /^node003 has made no progress for 2 s/ }, sleptMs: 2000 },
@@ -331,7 +331,7 @@ export const cases: readonly ModuleCase[] = [
   },
   {
     name: 'does not trust the members of a cluster without a quorum',
-    params: { name: 'node003', stall: 2 },
+    params: { name: 'node003', stall: 2, timeout: 30 },
     groups,
     hosts: hosts([1, { members: [NODE1, { ...NODE2, down: true }, { ...NODE3, learner: true }] }]),
     expect: { failure: { code: 'stalled', message: /^node003 has made no progress for 2 s: no voter serves$/ } },
@@ -367,7 +367,7 @@ export const cases: readonly ModuleCase[] = [
   },
   {
     name: 'does not look for a snapshot while the leader replicates to the learner',
-    params: { name: 'node002', stall: 2 },
+    params: { name: 'node002', stall: 2, timeout: 30 },
     groups,
     hosts: {
       ...hosts([1, at(500)]),
@@ -379,7 +379,7 @@ export const cases: readonly ModuleCase[] = [
   },
   {
     name: 'each further poll in sync is progress, so `polls` may take longer than `stall`',
-    params: { name: 'node002', polls: 6, stall: 2 },
+    params: { name: 'node002', polls: 6, stall: 2, timeout: 30 },
     groups,
     hosts: hosts([1, at(1000)]),
     expect: { result: { waited_ms: 5000 } },

@@ -80,6 +80,31 @@ const runs: readonly ModuleRun[] = [
         result: { state: 'failed', waited: expect.closeTo(20, -1) },
       }),
   },
+  ...[{ unit: 'backup' }, { unit: 'etcd', state: 'inactive' }].map(
+    (params): ModuleRun => ({
+      name: `does not mention a member that is starting if it waits for ${JSON.stringify(params)}`,
+      cluster: SYSTEMD,
+      prepare(cluster) {
+        cluster.slowDownStarts(60);
+        restart(cluster, 'node002');
+      },
+      on: 'node003',
+      params: { ...params, timeout: 12 },
+      verify: ({ run }) =>
+        expect(run.error?.message).toMatch(/after 12 s: the unit (does not exist|is active \(running\))$/),
+    }),
+  ),
+  {
+    name: 'does not say that no voter serves if the only one that is starting is the one that it waits for',
+    cluster: { ...SYSTEMD, voters: 1 },
+    prepare(cluster) {
+      cluster.slowDownStarts(15);
+      restart(cluster, 'node001');
+    },
+    on: 'node001',
+    params: { unit: 'etcd' },
+    verify: ({ progress }) => expect(progress.at(-1)).toBe('etcd is still starting on node001'),
+  },
   {
     name: "shows how much of the leader's database has arrived in `data_dir`",
     cluster: SYSTEMD,
