@@ -70,7 +70,7 @@ export const cases: readonly ModuleCase[] = [
   },
   {
     name: 'a snapshot that arrives is progress, until it stops growing',
-    params: { name: 'node002', stall: 3, timeout: 0, data_dir: '/data' },
+    params: { name: 'node002', stall: 3, timeout: 30, data_dir: '/data' },
     groups,
     hosts: {
       ...hosts([1, at(0, 'StateSnapshot')]),
@@ -378,8 +378,8 @@ export const cases: readonly ModuleCase[] = [
     expect: { failure: { code: 'stalled' }, sleptMs: 2000 },
   },
   {
-    name: 'each further poll in sync is progress, so `polls` may take longer than `stall`',
-    params: { name: 'node002', polls: 6, stall: 2, timeout: 30 },
+    name: 'each further poll in sync is progress, so `polls` may take longer than `stall`, and `timeout: 0` is no limit',
+    params: { name: 'node002', polls: 6, stall: 2, timeout: 0 },
     groups,
     hosts: hosts([1, at(1000)]),
     expect: { result: { waited_ms: 5000 } },

@@ -53,7 +53,7 @@ const runs: readonly ModuleRun[] = [
       cluster.etcd.closedPeerPorts.add('node002');
       cluster.etcd.settle();
     },
-    params: { name: 'node002' },
+    params: { name: 'node002', timeout: 90 },
     verify: ({ run }) => expect(run.error?.message).toMatch(/^node002 cannot become healthy: .*2380/),
   },
   {
@@ -63,7 +63,7 @@ const runs: readonly ModuleRun[] = [
       await startLearner(cluster, 'node002');
       cluster.machine('node002').isClientPortClosed = true;
     },
-    params: { name: 'node002' },
+    params: { name: 'node002', timeout: 90 },
     verify: ({ run }) => expect(run.error?.message).toMatch(/^node002 cannot become healthy: .*2379/),
   },
 ];
