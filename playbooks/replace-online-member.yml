@@ -101,6 +101,10 @@
             other_than_boot: "{{ boot }}"
             timeout: "{{ provision_timeout }}"
           register: installation
+        - name: Find out whether {{ node }} is back
+          cmsh_device: { node: "{{ node }}" }
+          when: way == 'rsync'
+          register: device
         - import_tasks: steps/read-site.yml
         - name: Read the members
           etcd_status:
@@ -108,21 +112,23 @@
 
     - vars:
         is_stopped_voter: "{{ node in installed.voter_nodes and node not in site.configured_nodes }}"
-        # Only the real run can tell whether the copy is good, so the dry run plans for both cases.
-        may_fall_back: "{{ way == 'rsync' and (check_mode or put_back.stale | default('gone') != '') }}"
+        is_back: "{{ device is not skipped and device.status == 'UP' and device.boot_id not in [boot, ''] }}"
+        assumes_copy: "{{ check_mode and not is_back }}"
+        is_copy_good: "{{ way == 'rsync' and (assumes_copy or put_back.stale | default('gone') == '') }}"
       when: is_stopped_voter
       block:
         # rsync_dir puts the copy back, and cmsh_overlay starts the member.
         - include_tasks: steps/restore-member.yml
           vars: { on_stale: leave }
           when: way == 'rsync'
+        # A good copy can still become stale, so the dry run plans for both cases.
         - name: Only if the copy is stale or gone
           debug: { msg: the copy is stale or gone, in_plan: true, as_condition: true }
-          when: check_mode and may_fall_back
+          when: check_mode and is_copy_good
         # With way=learner, the member was stopped by an earlier run that had way=rsync.
         - include_tasks: steps/remove-member.yml
           vars: { steps: [hand-over, stop, remove-entry, set-data-aside], is_wiped: "{{ installation is changed }}" }
-          when: may_fall_back or way == 'learner'
+          when: check_mode or not is_copy_good
 
     - name: Add {{ node }}
       block:

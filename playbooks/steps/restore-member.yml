@@ -1,5 +1,5 @@
-# Puts the data of the stopped voter `node` back from its copy, and starts it. With `on_stale: leave`, a copy that
-# is stale or gone is no failure. `put_back.stale` then says why it is stale, and is undefined if it is gone.
+# Puts the data of the stopped voter `node` back from its copy, and starts it. With `on_stale: leave`, a copy that is
+# stale or gone is no failure. `assumes_copy` is true in a dry run that cannot examine the copy yet.
 # Section 7.2 of the vendor's article, which does not check whether the copy is stale.
 - name: Restore {{ node }}
   vars:
@@ -12,7 +12,7 @@
     - name: Look for the copy of {{ node }}
       stat: { path: "{{ copy }}" }
       delegate_to: "{{ node }}"
-      when: on_stale == 'leave'
+      when: on_stale == 'leave' and not assumes_copy
       register: found_copy
     - name: Restore the data of {{ node }}
       rsync_dir:
@@ -22,15 +22,14 @@
         marker: check
         on_stale: "{{ on_stale }}"
       delegate_to: "{{ node }}"
-      when: check_mode or on_stale == 'fail' or found_copy.stat.exists
+      when: found_copy is skipped or found_copy.stat.exists
       register: put_back
     - name: Report that the copy cannot be used
       debug: { msg: "the copy of {{ node }} is not put back: {{ why_unusable }}" }
-      when: why_unusable != ''
+      when: not assumes_copy and why_unusable != ''
 
-# Only after the node has stopped is it known whether its copy is stale. A dry run assumes that it is not.
 - name: Start {{ node }}
-  when: check_mode or put_back.stale | default('gone') == ''
+  when: assumes_copy or put_back.stale | default('gone') == ''
   block:
     - name: Take a snapshot before the start
       etcd_snapshot: { directory: "{{ backup_dir }}", keep: "{{ keep }}" }

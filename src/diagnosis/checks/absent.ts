@@ -18,6 +18,13 @@ import { type ClusterEvidence, isExamined, labelOf, memberReference, nodeOfMembe
 export function hostUnknown({ name, peerUrls }: PlacedMember, evidence: ClusterEvidence): Finding {
   const text = `the voter ${name} does not answer, and no host that answers has its address, ${peerUrls.join(', ')}`;
   const silent = possibleHosts(evidence).map(node => node.name);
+  const reinstalled = evidence.spares.find(node => node === name && isReinstalling(evidence.unfinishedRun, node));
+  if (reinstalled !== undefined)
+    return {
+      kind: 'host-unknown',
+      text: `${reinstalled} has come back from its installation without the address of its member, ${peerUrls.join(', ')}`,
+      hint: 'Give it that address again. If it is to keep its new one, follow the steps under "Only if"',
+    };
   if (silent.length === 0)
     return { kind: 'host-unknown', text, hint: 'Check etcd on that host, or add the host to the inventory' };
   return {

@@ -1,7 +1,7 @@
 // Fits an unfinished run into a plan.
 
 import { votersOf } from '../../etcd/model/cluster.ts';
-import type { ClusterEvidence } from '../checks/check.ts';
+import { type ClusterEvidence, labelOf } from '../checks/check.ts';
 import { effectOf, type Finding } from '../finding.ts';
 import {
   addsMember,
@@ -38,7 +38,7 @@ export function whyNotContinued(state: PlanState, evidence: ClusterEvidence): st
 export function afterResume(state: PlanState, { unfinishedRun: run }: ClusterEvidence): PlanState {
   if (!run || !addsMember(run)) return state;
   const hasYetToRemove = state.cluster.members.some(({ node = '' }) => leavingMembers(run).includes(node));
-  const isVoter = (node: string): boolean => votersOf(state.cluster.members).some(voter => voter.node === node);
+  const isVoter = (node: string): boolean => votersOf(state.cluster.members).some(voter => labelOf(voter) === node);
   const joining = futureMembers(run).filter(node => !isVoter(node));
   return hasYetToRemove ? state : withVoters(state, joining);
 }

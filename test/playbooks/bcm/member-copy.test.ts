@@ -155,3 +155,17 @@ test.each([
     'the copy of node002 is not put back: node002 does not have /cm/shared/etcd-backups/node002/etcd',
   );
 });
+
+test.each([
+  ['stale', cluster => runOn(cluster, 'move-leader', { to: 'node003' })],
+  ['gone', cluster => cluster.machine(node).disk.remove('/cm/shared/etcd-backups/node002')],
+])('a resume after the installation plans only the new member if the copy is %s', async (_, spoil) => {
+  const cluster = await memoryCluster({ voters: 3 });
+  const run = await reinstall(cluster, {}, { at: after('Reinstall node002', () => 'stop') });
+  await spoil(cluster);
+  const { error, events } = await run.resume();
+  expect([error, cluster.healthyVoters.length]).toEqual([undefined, 3]);
+  const { steps } = events.find(({ type }) => type === 'planned-changes');
+  expect(steps[0].name).toBe('Remove node002');
+  expect(steps.filter(({ onlyIf }) => onlyIf)).toEqual([]);
+});
