@@ -516,3 +516,19 @@ test('status does not report "all is well" if the members\' size limit would rej
     { kind: 'requests-fail', text: expect.stringContaining('node001, node002, node003 would refuse every write') },
   ]);
 });
+
+test('status says that a reinstalled node has come back with another address, and adds no voter after the resume', () => {
+  const inputs = new Map([['node', 'node003']]);
+  const unfinishedRun = { run: 'r1', playbook: 'replace-online-member', nodes: ['node003'], inputs };
+  const { nodes, ...situation } = after(
+    silent,
+    member(() => ({ node: undefined })),
+  );
+  const others = nodes.filter(({ name }) => name !== 'node003');
+  const { causes, plan } = statusOf({ ...situation, nodes: others, spares: ['node003', 'node004'], unfinishedRun });
+  expect(causes[0].text).toContain('node003 has come back from its installation without the address of its member');
+  expect(plan.map(({ action }) => action)).toEqual([
+    'find the host of the silent voter',
+    'resume the run, or take it back',
+  ]);
+});
