@@ -94,6 +94,11 @@ export const causeCases: readonly CauseCase[] = [
     edit: all(silenced(NODE), unexamined([NODE], { deviceStatus: 'INSTALLING' })),
     command: null,
   },
+  {
+    cause: 'installation-failed',
+    edit: all(silenced(NODE), unexamined([NODE], { deviceStatus: 'INSTALLER_FAILED' })),
+    command: null,
+  },
   { cause: 'contact-lost', edit: onNodes([NODE], () => ({ deviceStatus: 'DOWN' })), command: null },
   { cause: 'node-slow', edit: all(silenced(NODE), unexamined([NODE], { isSlow: true })), command: null },
   {

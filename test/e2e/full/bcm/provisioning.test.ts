@@ -8,7 +8,7 @@ import { warningsOf } from '../../../playbooks/bcm/site.ts';
 import { withChain } from '../../../support/chain.ts';
 import { replayedHeadNode } from '../../../support/doctor-report.ts';
 import { describeOnLab } from '../../../support/lab.ts';
-import { inputs, runPlaybook } from '../../../support/runs.ts';
+import { disturb, inputs, killRun, memberList, quickly, resumeNewest, runPlaybook } from '../../../support/runs.ts';
 import { whileWriting } from '../../../support/systemd-lab.ts';
 
 const NODES = ['node001', 'node002', 'node003'];
@@ -94,6 +94,31 @@ describeOnLab('BCM as it provisions its nodes', () => {
     expect(await sh('node002', 'ls -d /srv/* /var/lib/etcd*/member')).toBe('/srv/kept\n/var/lib/etcd/member');
   });
 
+  test('no member is stopped for a copy on storage that is unmounted, too small, or about to be wiped', async () => {
+    const refusalOf = async (playbook: string, ...given: readonly string[]): Promise<string> => {
+      const { exitCode, said, changes } = await runPlaybook(lab, [playbook, ...inputs('node=node003', ...given)]);
+      expect([exitCode, changes], said).toEqual([4, []]);
+      return said;
+    };
+    const reinstallation = [`boot=${await bootOf('node003')}`, 'way=rsync'];
+    await sh('node003', 'mkdir /run/shared && mount --bind /cm/shared /run/shared && umount /cm/shared');
+    expect(await refusalOf('replace-online-member', ...reinstallation)).toContain('/cm/shared is not mounted');
+    await sh('node003', 'mount --bind /run/shared /cm/shared && umount /run/shared');
+
+    expect(await refusalOf('replace-online-member', ...reinstallation, 'copies_dir=/var/copies')).toContain(
+      'the reinstallation would wipe the copy',
+    );
+    await sh('node003', 'mount -t tmpfs -o size=8m none /run/shared');
+    expect(await refusalOf('backup-member', 'copies_dir=/run/shared/copies')).toContain('there is no room');
+    await sh('node003', 'umount /run/shared');
+    await lab.must('headnode', [
+      'quorate',
+      'plan',
+      'backup-member',
+      ...inputs('node=node003', 'copies_dir=/var/copies'),
+    ]);
+  });
+
   test('replace-online-member installs a node anew, and puts a copy of its member back', async () => {
     await sh('node003', 'touch /root/of-the-old-disk');
     const [boot, members] = [await bootOf('node003'), await lab.etcdctl('node001', 'member list')];
@@ -108,6 +133,21 @@ describeOnLab('BCM as it provisions its nodes', () => {
     expect(await lab.etcdctl('node001', 'member list')).toBe(members);
     expect(await lab.etcdctl('node003', 'get --consistency=s --print-value-only newer')).toBe('yes');
     expect(await runPlaybook(lab, words)).toMatchObject({ exitCode: 0, changes: [] });
+  });
+
+  test('a reinstallation that was killed is resumed while its node refuses ssh and waits for the confirmation', async () => {
+    await cmsh('device; use node002; set datanode yes; commit');
+    const words = ['replace-online-member', ...inputs('node=node002', `boot=${await bootOf('node002')}`)];
+    const isWaiting = event => event.type === 'progress' && event.where.name === 'Reinstall node002';
+    await disturb(lab, ['quorate', 'run', ...quickly(words), '--yes', '--json'], isWaiting, () => killRun(lab));
+    await expect.poll(() => cmsh('device; status -n node002'), WAIT).toContain('INSTALLING');
+    expect((await lab.exec('headnode', ['ssh', 'node002', 'true'])).exitCode).toBe(255);
+
+    const status = async () => JSON.parse((await lab.exec('headnode', ['quorate', 'status', '--json'])).stdout);
+    await expect.poll(async () => (await status()).advice.command, WAIT).toMatch(/^quorate resume /);
+    expect((await status()).causes[0].text).toContain('node002 is booting or being installed');
+    await whileWriting(lab, () => resumeNewest(lab));
+    expect(await memberList(lab, 'node001')).toHaveLength(3);
   });
 
   test('a node is rebooted, but not while a FULL install is pending', async () => {
