@@ -22,3 +22,14 @@ test.each([
   const resumed = await trial(plan, whole.kills[1]);
   expect(resumed.changes.toSorted()).toEqual(whole.changes.toSorted());
 });
+
+test('in a resume, an include that has emptied its list still notifies the handlers of its tasks', async () => {
+  const tasks = [{ include_tasks: 'take.yml', loop: TAKE.loop }, USE];
+  const handlers = [{ name: 'reload', command: '/opt/change reload' }];
+  const plan = await planOf({
+    'site.yml': [{ hosts: 'one', gather_facts: false, vars: { taken: { results: [] } }, tasks, handlers }],
+    'take.yml': [{ command: TAKE.command, notify: 'reload' }],
+  });
+  const whole = await trial(plan);
+  expect((await trial(plan, whole.kills[3])).changes).toEqual(whole.changes);
+});

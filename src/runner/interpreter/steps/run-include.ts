@@ -19,6 +19,7 @@ import { allHold, jsonOf, numberIfKnown } from '../variables/values.ts';
 import { reportFailure, reportSkipped, whereOf } from './report-include.ts';
 import { runNestedPlay } from './run-nested-play.ts';
 import { runIsolated, scopeInProcedure } from './run-procedure.ts';
+import { notifyForVanishedItems } from './vanished-items.ts';
 
 /** The steps of an include whose file or role is resolved at run time. */
 interface ResolvedInclude {
@@ -93,6 +94,7 @@ export async function runInclude(
       else {
         const { loops } = stepContext.pass;
         const items = include.loop ? loops.itemsToRun(where, iterations, hidesItems(include)) : iterations;
+        if (include.loop) notifyForVanishedItems(include, items, context, stepContext);
         iterationsByHost.set(context.host, items);
         registers.set(context.host, []);
       }
