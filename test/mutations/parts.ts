@@ -40,7 +40,7 @@ export const PARTS: readonly Part[] = [
     sources: ['src/etcd/guards'],
     tests: [
       'test/etcd/guards/{locate,membership,start}.test.ts',
-      'test/etcd/guards/{data,measurements,quorum}.test.ts',
+      'test/etcd/guards/{data,measurements,quorum,targets}.test.ts',
       'test/etcd/guards/*.test.ts',
     ],
   },

@@ -140,3 +140,8 @@ export const joined =
     await cluster.platform.startLearner(cluster, cluster.machine(node));
     await cluster.pass(5);
   };
+
+export const outOfSpace: Event = cluster => {
+  const leader = leadingServer(cluster);
+  cluster.etcd.update(leader, database => ({ ...database, fullIds: [leader.data.log.memberId] }));
+};

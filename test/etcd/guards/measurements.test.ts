@@ -2,13 +2,12 @@
 import { describe, expect, test } from 'vitest';
 import type { Host } from '../../../src/core/host.ts';
 import { checkKey, type ExaminationScope, type Measurement } from '../../../src/core/survey/checks.ts';
-import { leadingServer } from '../../../src/memory-cluster/by-hand.ts';
 import type { MemoryCluster } from '../../../src/memory-cluster/cluster.ts';
 import { emptyDisk } from '../../../src/memory-cluster/events.ts';
 import { setFlags } from '../../../src/memory-cluster/platforms/installed.ts';
 import { statusOn } from '../../../src/memory-cluster/status.ts';
 import { startEtcd, startStrayCluster } from '../../support/cluster-events.ts';
-import { added, ask, type Event, fails, guard, joined, type Scene, stopped } from './in-memory.ts';
+import { added, ask, type Event, fails, guard, joined, outOfSpace, type Scene, stopped } from './in-memory.ts';
 
 const node003 = (cluster: MemoryCluster) => cluster.machine('node003');
 const keysOf = (checks: readonly Measurement[] | undefined, result: Measurement['result']) =>
@@ -17,10 +16,6 @@ const keysOf = (checks: readonly Measurement[] | undefined, result: Measurement[
     .map(checkKey)
     .toSorted();
 
-const outOfSpace: Event = cluster => {
-  const leader = leadingServer(cluster);
-  cluster.etcd.update(leader, database => ({ ...database, fullIds: [leader.data.log.memberId] }));
-};
 const closesPeerPort: Event = cluster => cluster.etcd.closedPeerPorts.add('node003');
 const failsWrites: Scene['failing'] = ({ text }) =>
   text.includes('10.141.0.3') && text.includes(' del ') ? 'error' : undefined;
