@@ -14,12 +14,12 @@ import { withDefaults } from './scripted.ts';
 function headNodeOf({ prepare, hidesDevices, assumed, ...scene }: Omit<OverlayCase, 'name' | 'params' | 'expect'>) {
   const site = clusterState(['node001', 'node002']);
   prepare?.(site);
-  const { host, recording } = cmshHost(memoryStore(site), assumed, scene);
+  const { host, recording, scripts } = cmshHost(memoryStore(site), assumed, scene);
   const read: Host['read'] = async command =>
     hidesDevices && command.input?.includes('device\n')
       ? { code: 1, stdout: '', stderr: 'Permission denied', durationMs: 1 }
       : await host.read(command);
-  return { host: { ...host, read }, recording };
+  return { host: { ...host, read }, recording, scripts };
 }
 
 /** Returns the fields of `actual` that `wanted` has, so that a comparison ignores the others. */
@@ -34,7 +34,7 @@ function fieldsLike(actual: unknown, wanted: unknown): unknown {
 
 async function playOverlayCase(scene: OverlayCase): Promise<void> {
   const { changes, effects, risks, byHand, isOnlyForEtcd, runs = [], result, failure } = scene.expect;
-  const { host, recording } = headNodeOf(scene);
+  const { host, recording, scripts } = headNodeOf(scene);
   const params = withDefaults(cmshOverlay, scene.params);
   if (failure) {
     const [message, hint] = [failure.message, failure.hint].map(pattern => expect.stringMatching(pattern));
@@ -57,7 +57,9 @@ async function playOverlayCase(scene: OverlayCase): Promise<void> {
   if (isOnlyForEtcd !== undefined) expect(cmshOverlay.writes(params, state)).toEqual(isOnlyForEtcd ? [] : undefined);
   if (scene.assumed || scene.isNotApplied) return;
 
+  scripts.length = 0;
   const returned = await cmshOverlay.apply(host, params, state);
+  expect(scripts).toEqual(runs.length > 0 ? [] : [`${returned.commands.join('\n')}\n`]);
   const after = await cmshOverlay.observe(host, params, state);
   expect(recording.runs).toEqual(runs);
   expect(after.kind).toBe('same');

@@ -206,6 +206,17 @@ export const overlayCases: readonly OverlayCase[] = [
     },
   },
   {
+    name: 'a restart of all nodes has the new options of the one that also moves',
+    prepare: site => addOverlay(site, 'other', { priority: 510 }, [etcdRole({ options: ['--a'] })]),
+    params: { overlays: [{ name: 'other', nodes: ['node002', 'node003'] }] },
+    expect: {
+      risks: [
+        { effect: 'restart', hosts: BOTH, roleOptions: { node002: ['--a'], node003: ['--a'] } },
+        { starts: ['node003'] },
+      ],
+    },
+  },
+  {
     name: 'the starts of a commit are reported once, and an overlay that stays the same is not reported',
     prepare(site) {
       addOverlay(site, 'other', {});
@@ -453,6 +464,12 @@ export const overlayCases: readonly OverlayCase[] = [
         hint: /device use node002/,
       },
     },
+  },
+  {
+    name: "accepts a node's own role that has the priority of the overlay",
+    prepare: site => assignOnDevice(site, 'node002'),
+    params: inDefault({ priority: 750 }),
+    expect: { effects: {} },
   },
   {
     name: 'only reads an overlay although the role of one of its nodes is overridden',
