@@ -44,8 +44,8 @@ test.each([
   ['recovers slowly from a burst of writes', second => (second < 100 ? 50 + 80 * second : 8000 - second)],
   ['starts empty, and then recovers from a burst', second => (second === 0 ? 1_000_000 : 2000 + burst(second, 24_000))],
   [
-    'starts empty, gains one entry a minute, and then recovers from a burst',
-    second => (second === 0 ? 1_000_000 : 2000 - Math.floor(second / 60) + burst(second - 600, 24_000)),
+    'gains one entry a minute before it meets two bursts',
+    second => 100 - Math.floor(second / 60) + burst(second - 600, 24_000) + burst(second - 2000, 6000),
   ],
   ['meets a second, smaller burst', second => burst(second, 24_000) + burst(second - 2000, 6000)],
 ])('CatchUp does not count a learner that %s as stalled', (_, lagAt) => {

@@ -12,12 +12,15 @@ export interface Part {
   readonly minimumPercent?: number | undefined;
 }
 
+/** The aim is 95 %. The margin leaves room for mutants that change nothing. */
+const MINIMUM_PERCENT = 90;
 const CASES = 'test/modules/cases.test.ts';
 
 function articleModule(name: string, quickTests: readonly string[] = [CASES]): Part {
   return {
     name,
     module: name,
+    minimumPercent: MINIMUM_PERCENT,
     sources: [`src/modules/${name}`],
     tests: [...quickTests, `test/modules/article/${name}.test.ts`],
   };
@@ -34,6 +37,7 @@ export const PARTS: readonly Part[] = [
     name: 'retries',
     sources: ['src/runner/interpreter/tasks/run-with-retries.ts'],
     tests: ['test/runner/interpreter/retries.test.ts'],
+    minimumPercent: MINIMUM_PERCENT,
   },
   {
     name: 'guards',

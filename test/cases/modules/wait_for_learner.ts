@@ -40,6 +40,13 @@ export const cases: readonly ModuleCase[] = [
     groups,
     hosts: hosts([1, at(1000)]),
     expect: {
+      byHand: [
+        {
+          host: 'node001',
+          command: `module load etcd/kube-default; etcdctl ${STATUS_TABLE}`,
+          until: "node002 is in the table, its RAFT INDEX at most 10 behind the leader's",
+        },
+      ],
       sleptMs: 2000,
       progress: [/^node002 is 0 entries behind \(seen 1 of 3 times\)$/],
       result: { member_id: NODE2.id, name: 'node002', role: 'learner', lag: 0, source: 'debug/vars', waited_ms: 2000 },
@@ -383,6 +390,32 @@ export const cases: readonly ModuleCase[] = [
     groups,
     hosts: hosts([1, at(1000)]),
     expect: { result: { waited_ms: 5000 } },
+  },
+  {
+    name: 'notices that the learner was promoted while only the indexes were compared',
+    params: { name: 'node002', stall: 5, timeout: 30 },
+    groups,
+    hosts: {
+      headnode: {},
+      node001: {
+        answers: {
+          ...hosts([2, { members: [NODE1, { ...learner, applied: 5 }] }], [1, { members: [NODE1, NODE2] }]).node001
+            .answers,
+          [curl('node001')]: { code: 127, stderr: 'curl: not found' },
+        },
+      },
+    },
+    expect: { result: { role: 'voter' } },
+  },
+  {
+    name: 'fails for a learner that answers while no member leads',
+    params: { name: 'node002', stall: 3, timeout: 30 },
+    groups,
+    hosts: {
+      ...hosts([1, { ...at(500), leader: 'nobody' }]),
+      node002: { answers: { 'ls -A -n -- /var/lib/etcd/member/snap': '' } },
+    },
+    expect: { failure: { code: 'stalled', message: /there is no leader$/ }, sleptMs: 3000 },
   },
 ];
 

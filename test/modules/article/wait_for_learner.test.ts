@@ -24,7 +24,10 @@ const runs: readonly ModuleRun[] = [
     prepare: cluster => startLearner(cluster, 'node002'),
     params: { peer_url: peerUrlOf('node002'), max_lag: 0, polls: 5, ...EXPLICIT_ACCESS },
     verify({ task, run }) {
-      expect(task).toMatchObject({ result: { name: 'node002', role: 'learner', lag: 0, waited_ms: 4000 } });
+      expect(task).toMatchObject({
+        answer: 'yes',
+        result: { name: 'node002', role: 'learner', lag: 0, waited_ms: 4000 },
+      });
       expect(run.commands).toContainEqual(expect.stringContaining(`node002: ${EXPLICIT_ETCDCTL}`));
     },
   },
@@ -66,6 +69,35 @@ const runs: readonly ModuleRun[] = [
     params: { name: 'node002', timeout: 90 },
     verify: ({ run }) => expect(run.error?.message).toMatch(/^node002 cannot become healthy: .*2379/),
   },
+  {
+    name: "fails before `stall` has passed if a firewall closes a voter's client port",
+    cluster: { ...SYSTEMD, voters: 3 },
+    prepare: cluster => Object.assign(cluster.machine('node002'), { isClientPortClosed: true }),
+    params: { name: 'node002', timeout: 90 },
+    verify: ({ run }) => expect(run.error?.message).toMatch(/^node002 cannot become healthy: .*2379/),
+  },
+  ...(
+    [
+      ['goes on after etcdctl has hung for a shorter time than its limits', { stall: 3000 }, undefined],
+      [
+        'says that nothing is known if etcdctl hangs for longer than `timeout`',
+        { stall: 3000, timeout: 60 },
+        'unknown-state',
+      ],
+    ] as const
+  ).map(
+    ([name, limits, code]): ModuleRun => ({
+      name,
+      cluster: SYSTEMD,
+      async prepare(cluster) {
+        await startLearner(cluster, 'node002');
+        const untilMs = cluster.clock.now() + 600_000;
+        cluster.hangs = (_, { argv }) => argv.includes('--write-out=json') && cluster.clock.now() < untilMs;
+      },
+      params: { name: 'node002', ...limits },
+      verify: ({ run }) => expect(run.error?.code).toBe(code),
+    }),
+  ),
 ];
 
 testRuns(waitForLearner, runs);
