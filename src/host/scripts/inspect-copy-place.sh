@@ -15,12 +15,12 @@ place=$(nearest_existing "$directory")
 type=$(stat --file-system --format=%T -- "$place") || exit
 echo "type=$type"
 list_unmounted "$directory/" | awk 'NF { print "unmounted=" $0 }'
-device=$(device_of "$place")
-if [ "$device" = "$(device_of "$SHARED_STORAGE")" ] && mountpoint -q "$SHARED_STORAGE"; then echo shared=yes; fi
+# No other directory may lead to an access to the shared storage, because it may have been chosen since that hangs.
+case $directory/ in "$SHARED_STORAGE"/*) ! mountpoint -q "$SHARED_STORAGE" || echo shared=yes ;; esac
 
 bytes=$(du -s -c -D --block-size=1 -- "$@" 2> /dev/null | awk 'END { print $1 }')
 # The room that is kept for an etcd on the same disk is enough for the snapshot too.
-if [ "$device" = "$(device_of "$snapshots")" ] && ! shares_disk_with_etcd "$place"; then
+if [ "$(device_of "$place")" = "$(device_of "$snapshots")" ] && ! shares_disk_with_etcd "$place"; then
   bytes=$((bytes + snapshot_bytes))
 fi
 lack=$(check_room "$place" "$bytes" 2>&1) || echo "lack=$lack"

@@ -1,0 +1,29 @@
+// Runs the script that inspects the storage for a member's copy, with real programs.
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { execa } from 'execa';
+import { afterAll, expect, test } from 'vitest';
+import { parseFields } from '../../src/etcd/client/survey/member-data.ts';
+import { INSPECT_COPY_PLACE } from '../../src/host/scripts/snapshots.ts';
+
+const folder = mkdtempSync(join(tmpdir(), 'copy-place-'));
+writeFileSync(join(folder, 'db'), 'data');
+afterAll(() => rmSync(folder, { recursive: true }));
+
+async function inspect(directory: string) {
+  const words = [directory, folder, '0', folder];
+  const { stdout, stderr } = await execa('sh', ['-xc', INSPECT_COPY_PLACE, 'sh', ...words]);
+  return { fields: parseFields(stdout), trace: stderr };
+}
+
+test('a local folder that does not exist yet is inspected without an access to the shared storage, which may hang', async () => {
+  const { fields, trace } = await inspect(join(folder, 'new copies', 'node003'));
+  expect([...fields.keys()]).toEqual(['type']);
+  expect(trace).toMatch(/^\++ stat /m);
+  expect(trace).not.toMatch(/^\++ (stat|mountpoint|df|\[) .*\/cm\/shared/m);
+});
+
+test('a folder of the shared storage is reported as unmounted on a host that lacks it', async () => {
+  expect((await inspect('/cm/shared/etcd-backups/node003')).fields.get('unmounted')).toBe('/cm/shared');
+});
