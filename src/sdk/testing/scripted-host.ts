@@ -11,7 +11,7 @@ import { START_PROPERTIES } from '../../host/systemd-unit.ts';
 import { bcmCluster, USUAL_NAME } from '../../platforms/bcm/cluster.ts';
 import { platformOf } from '../../platforms/registry.ts';
 import { comparable } from './former-commands.ts';
-import type { Answer, ModuleCase, ScriptedHost } from './module-case.ts';
+import type { Answer, ModuleCase } from './module-case.ts';
 
 /** A record of the commands, file writes, progress messages and sleeps during a test case. */
 export interface Recording {
@@ -25,7 +25,6 @@ export interface Recording {
 export function scriptedHost(scene: ModuleCase): { host: Host; recording: Recording } {
   const recording: Recording = { runs: [], writes: {}, progress: [], sleptMs: 0 };
   const hosts: NonNullable<ModuleCase['hosts']> = scene.hosts ?? { headnode: {} };
-  const answersByHost = new Map(Object.entries(hosts).map(([name, host]) => [name, answersOf(host)]));
   const asked = new Map<string, number>();
   const check = scene.check ?? scene.assumed !== undefined;
   const cluster = bcmCluster(USUAL_NAME);
@@ -42,8 +41,17 @@ export function scriptedHost(scene: ModuleCase): { host: Host; recording: Record
     },
   };
 
+  // A case that polls compares the same long commands again and again.
+  const forms = new Map<string, string>();
+  const formOf = (command: string): string => {
+    const form = forms.get(command) ?? comparable(command);
+    forms.set(command, form);
+    return form;
+  };
+
   const answer = (host: string, text: string): Out => {
-    const scripted = answersByHost.get(host)?.get(comparable(text)) ?? notOfEtcd(text);
+    const answers = Object.entries(hosts[host]?.answers ?? {});
+    const scripted = answers.find(([command]) => formOf(command) === formOf(text))?.[1] ?? notOfEtcd(text);
     if (scripted === undefined) throw new Error(`no answer is written for ${host}: ${text}`);
     // Commands that differ only in their timeout count as the same command.
     const key = `${host}\0${text.replace(/^timeout [\d.]+ /, '')}`;
@@ -108,12 +116,6 @@ export function scriptedHost(scene: ModuleCase): { host: Host; recording: Record
     memo: (key, compute) => computeOnce(clusterCache, `${name}\0${key}`, compute),
   });
   return { host: make(Object.keys(hosts)[0] ?? 'headnode'), recording };
-}
-
-/** Indexes a host's answers by the form in which commands are looked up. If two have the same form, the first counts. */
-function answersOf({ answers = {} }: ScriptedHost): ReadonlyMap<string, string | Answer> {
-  const entries = Object.entries(answers).map(([command, answer]) => [comparable(command), answer] as const);
-  return new Map(entries.toReversed());
 }
 
 function filesOf({ localFiles = {} }: ModuleCase): LocalFiles {
