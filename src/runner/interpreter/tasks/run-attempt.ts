@@ -28,6 +28,7 @@ import { assumeFacts, factsHost } from './facts.ts';
 import { acceptedFailure } from './failures/failed-attempt.ts';
 import { startTaskTimeout } from './failures/time-limit.ts';
 import { applyModule } from './kinds/apply-module.ts';
+import { outcomeBeforeInstallation } from './kinds/dry-failure.ts';
 import { checkKnownParameters } from './known-parameters.ts';
 import { isSameInCheckMode, isUnknownInBlindPass, modeOf, onlyReads } from './mode.ts';
 
@@ -80,7 +81,9 @@ export async function runAttempt(
     const attempt = { ...context, timeout };
     read = onlyReads(attempt) ? attempt : undefined;
     if (read && task.noLog) pass.hiddenTasks.noteRead(read);
-    outcome = await applyModule(attempt).catch(error => repeatIfDisturbed(error, attempt, once));
+    outcome = await applyModule(attempt).catch(
+      error => outcomeBeforeInstallation(error, attempt) ?? repeatIfDisturbed(error, attempt, once),
+    );
   } catch (error) {
     outcome = acceptedFailure(execution, timeout.explain(error), attemptCount);
     isAccepted = true;

@@ -1,27 +1,14 @@
 import { unreachable } from '../../../../core/event.ts';
-import { isMap, Unknown } from '../../../../core/value.ts';
+import { isMap } from '../../../../core/value.ts';
 import type { ModuleOutcome } from '../../result.ts';
-import { type AttemptContext, describeResult } from '../attempt-context.ts';
+import type { AttemptContext } from '../attempt-context.ts';
 import { applyAct } from './act.ts';
-import { showAsStep } from './change.ts';
 import { applyControl } from './control.ts';
 import { applyConverge } from './converge.ts';
-import { awaitsInstallation } from './dry-failure.ts';
 import { applyObserve } from './observe.ts';
 
 /** Runs a module once, according to its kind. Throws on failure. */
-export async function applyModule(attempt: AttemptContext): Promise<ModuleOutcome> {
-  try {
-    return await applyByKind(attempt);
-  } catch (error) {
-    if (!awaitsInstallation(error, attempt)) throw error;
-    showAsStep(attempt);
-    const text = 'not run: its host is being installed';
-    return { kind: 'unknown', because: new Unknown(describeResult(attempt.where)), changes: [], text };
-  }
-}
-
-function applyByKind(attempt: AttemptContext): Promise<ModuleOutcome> {
+export function applyModule(attempt: AttemptContext): Promise<ModuleOutcome> {
   const { module } = attempt.task;
   // Later checks need the real result of an action that an earlier process has completed.
   const earlier = attempt.mode === 'check' ? attempt.pass.resume.completedAction(attempt) : undefined;

@@ -3,7 +3,10 @@
 import { isShippedStep } from '../../../../core/event.ts';
 import { type Failure, Unreachable } from '../../../../core/failure.ts';
 import { filesOn, Mismatch } from '../../../../core/modules/mismatch.ts';
-import type { AttemptContext } from '../attempt-context.ts';
+import { Unknown } from '../../../../core/value.ts';
+import type { ModuleOutcome } from '../../result.ts';
+import { type AttemptContext, describeResult } from '../attempt-context.ts';
+import { showAsStep } from './change.ts';
 
 /** True if the failure is sure. Otherwise the plan shows it as a doubt, unless it ends the task and is reported anyway. */
 export async function isSureFailure(failure: Failure, attempt: AttemptContext, endsTask = false): Promise<boolean> {
@@ -27,12 +30,20 @@ export async function isSureFailure(failure: Failure, attempt: AttemptContext, e
   );
 }
 
-/** True if a host is silent because it is in its installer. The real run reaches this task only after waiting for it. */
-export function awaitsInstallation(error: unknown, { pass }: AttemptContext): boolean {
-  if (!pass.check || !(error instanceof Unreachable)) return false;
-  return pass.dryRun.assumed.some(
+/**
+ * Returns an unknown outcome if the task has failed because its host is silent in its installer. The real run reaches
+ * the task only after waiting for that host.
+ */
+export function outcomeBeforeInstallation(error: unknown, attempt: AttemptContext): ModuleOutcome | undefined {
+  const { pass, where } = attempt;
+  if (!pass.check || !(error instanceof Unreachable)) return undefined;
+  const isBeingInstalled = pass.dryRun.assumed.some(
     risk => risk.kind === 'service' && risk.wipesDisks && !risk.reinstalls && risk.hosts.includes(error.host),
   );
+  if (!isBeingInstalled) return undefined;
+  showAsStep(attempt);
+  const text = 'not run: its host is being installed';
+  return { kind: 'unknown', because: new Unknown(describeResult(where)), changes: [], text };
 }
 
 /** Returns the absolute paths among a task's parameters. */
