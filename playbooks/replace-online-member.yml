@@ -7,8 +7,7 @@
 #   identity, and little is sent over the network. But BCM restarts all other voters while this one is still down:
 #   nothing can be written during that time, and a voter that does not come back costs the quorum. So it needs --allow
 #   voters-down. If the leader has changed since, the copy is stale. If it is stale or gone, the member is added again
-#   as with `way=learner`; the plan marks these steps. The storage of `copies_dir` must be mounted, have room for the
-#   copy, and not be on the node's own disks.
+#   as with `way=learner`. The storage of `copies_dir` must be mounted, have room, and not be on the node's own disks.
 #
 # `boot` is the ID of the node's current boot. After the reinstallation the ID differs, so the same command never wipes
 # the disk twice: run it again to continue, or to see that nothing is left to do. At a terminal, quorate reads the ID
@@ -24,27 +23,21 @@
   expect_hosts: 1
   params:
     node: { type: node, description: The node to reinstall }
-    boot:
-      type: string
-      default: ""
-      description: "The ID of the node's current boot, from /proc/sys/kernel/random/boot_id"
+    boot: { type: string, default: "", description: "The ID of the node's boot, from /proc/sys/kernel/random/boot_id" }
     way:
       type: string
       enum: [learner, rsync]
       default: learner
       description: Whether the data come from the other members or from a copy
-    provision_timeout:
-      type: number
-      default: 3600
-      description: Timeout in seconds for the installation. INSTALLER_FAILED ends the wait at once
+    provision_timeout: { type: number, default: 3600, description: Timeout in seconds for the installation }
   common_params:
     [copies_dir, overlay, learners_overlay, etcd_cluster, spool, config_dir, api_manifests, backup_dir, keep,
      stable_for, start_timeout, stall_timeout, stop_timeout, settle_timeout]
   vars:
-    # `plan.boot_id` is the node's present boot. It is empty if the node does not answer.
     has_old_boot: "{{ plan.boot_id == boot }}"
     was_reinstalled: "{{ not has_old_boot and plan.boot_id != '' }}"
-    was_voter: "{{ node in plan.voter_nodes }}"
+    is_stopped_voter: "{{ node in installed.voter_nodes and node not in site.configured_nodes }}"
+    was_put_back: "{{ put_back.stale | default('gone') == '' }}"
   tasks:
     - name: Check the cluster
       block:
@@ -79,7 +72,7 @@
 
     # cmsh_overlay stops the member, and rsync_dir copies its data to shared storage.
     - include_tasks: steps/backup-member.yml
-      when: way == 'rsync' and has_old_boot and was_voter
+      when: way == 'rsync' and has_old_boot and node in plan.voter_nodes
 
     # cmsh_overlay stops the member, and etcdctl_member removes it.
     - include_tasks: steps/remove-member.yml
@@ -89,7 +82,7 @@
     # An earlier run has reinstalled the node, and its new member has failed before the promotion.
     - include_tasks: steps/remove-member.yml
       vars: { steps: "{{ plan.node_steps[node] }}" }
-      when: was_reinstalled and not was_voter and node in plan.to_free
+      when: was_reinstalled and node in plan.to_free | difference(plan.voter_nodes)
 
     # Section 5 of the vendor's article, which knows only `way=rsync`.
     - name: Reinstall {{ node }}
@@ -101,34 +94,20 @@
             other_than_boot: "{{ boot }}"
             timeout: "{{ provision_timeout }}"
           register: installation
-        - name: Find out whether {{ node }} is back
-          cmsh_device: { node: "{{ node }}" }
-          when: way == 'rsync'
-          register: device
         - import_tasks: steps/read-site.yml
         - name: Read the members
           etcd_status:
           register: installed
 
-    - vars:
-        is_stopped_voter: "{{ node in installed.voter_nodes and node not in site.configured_nodes }}"
-        is_back: "{{ device is not skipped and device.status == 'UP' and device.boot_id not in [boot, ''] }}"
-        assumes_copy: "{{ check_mode and not is_back }}"
-        is_copy_good: "{{ way == 'rsync' and (assumes_copy or put_back.stale | default('gone') == '') }}"
-      when: is_stopped_voter
+    - when: is_stopped_voter
       block:
         # rsync_dir puts the copy back, and cmsh_overlay starts the member.
-        - include_tasks: steps/restore-member.yml
-          vars: { on_stale: leave }
+        - include_tasks: platforms/bcm/put-copy-back.yml
           when: way == 'rsync'
-        # A good copy can still become stale, so the dry run plans for both cases.
-        - name: Only if the copy is stale or gone
-          debug: { msg: the copy is stale or gone, in_plan: true, as_condition: true }
-          when: check_mode and is_copy_good
-        # With way=learner, the member was stopped by an earlier run that had way=rsync.
+        # The copy is of no use, or an earlier run had way=rsync and this one has not. A dry run plans for both cases.
         - include_tasks: steps/remove-member.yml
           vars: { steps: [hand-over, stop, remove-entry, set-data-aside], is_wiped: "{{ installation is changed }}" }
-          when: check_mode or not is_copy_good
+          when: check_mode or not was_put_back
 
     - name: Add {{ node }}
       block:
