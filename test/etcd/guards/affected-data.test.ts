@@ -81,6 +81,15 @@ describe('a folder on a host that has no settings of etcd', () => {
     expect(await isGuarded(wipeOn('node004'), {})).toBe(true);
   });
 
+  test('is guarded if the inventory lists the host for only one of two clusters', async () => {
+    const withTwin: View = probe => ({
+      ...probe,
+      clusters: [probe.cluster, { ...probe.cluster, name: 'second', group: 'second' }],
+      group: name => (name === 'second' ? ['node005'] : probe.group(name)),
+    });
+    expect(await isGuarded(wipeOn('node004'), {}, withTwin)).toBe(true);
+  });
+
   test('is guarded if the host has a member that has lost its unit', async () => {
     const scene = { events: [stopped('node003'), withoutUnit] };
     expect(await isGuarded(wipeOn('node003'), scene, unlisted('node003'))).toBe(true);

@@ -7,7 +7,7 @@ import { leadingServer } from '../../../src/memory-cluster/by-hand.ts';
 import { addMember } from '../../../src/memory-cluster/membership.ts';
 import { ask, type Event, poweredOff } from './in-memory.ts';
 
-/** Returns the names of the members on `host`, while the inventory lacks the address of node003. */
+/** Returns the names of the members on `host`, while the inventory lacks an address, by default that of node003. */
 async function namesOn(host: string, events: readonly Event[], unknownAddress = '10.141.0.3') {
   const { value } = await ask({ events }, async direct => {
     const { access } = direct.cluster;
@@ -25,6 +25,10 @@ describe('if the inventory lacks the address of a member', () => {
 
   test('the member is found by its own name', async () => {
     expect(await namesOn('etcd3', [poweredOff('node003')])).toEqual(['etcd3']);
+  });
+
+  test('a name that is neither its own nor that of a host is not taken for the member', async () => {
+    await expect(namesOn('elsewhere', [poweredOff('node003')])).rejects.toMatchObject({ code: 'unknown-state' });
   });
 
   test('a host that does not answer is not taken to be without a member', async () => {

@@ -76,3 +76,12 @@ test('a static pod counts as able to start again while its kubelet is stopped', 
   const events: Event[] = [cluster => cluster.machine('node003').stop('kubelet.service')];
   expect(await resultsOf({ cluster: { platform: 'kubeadm' }, events })).toEqual({ data: 'passed', starts: 'passed' });
 });
+
+test('a member would not start again once systemd has forgotten its deleted unit', async () => {
+  const withoutUnit: Event = cluster => {
+    const machine = cluster.machine('node003');
+    machine.disk.remove(machine.unit('etcd.service')?.path ?? '');
+    machine.reloadUnits();
+  };
+  expect(await resultsOf({ events: [withoutUnit] })).toEqual({ data: 'passed', starts: 'failed' });
+});

@@ -4,6 +4,7 @@ import { Unreachable } from '../../../src/core/failure.ts';
 import type { Host } from '../../../src/core/host.ts';
 import type { Measurement } from '../../../src/core/survey/checks.ts';
 import { leadingServer } from '../../../src/memory-cluster/by-hand.ts';
+import { OTHER_AUTHORITY } from '../../../src/memory-cluster/certificates.ts';
 import type { MemoryCluster } from '../../../src/memory-cluster/cluster.ts';
 import { failed } from '../../../src/memory-cluster/commands/program.ts';
 import type { Exit } from '../../../src/memory-cluster/model.ts';
@@ -39,12 +40,12 @@ describe('a write through a member', () => {
   });
 });
 
-describe('the quick round on node003', () => {
-  async function isConfirmed(scene: Scene, command: Event = () => undefined): Promise<boolean> {
+describe('the quick round after a command on one host', () => {
+  async function isConfirmed(scene: Scene, command: Event = () => undefined, on = 'node003'): Promise<boolean> {
     const question = async (host: Host, cluster: MemoryCluster) => {
       await guard.examine(host, host.cluster.access, { connections: true });
       await command(cluster);
-      return await guard.quickRound?.(host, host.cluster.access, 'node003');
+      return await guard.quickRound?.(host, host.cluster.access, on);
     };
     return (await ask(scene, question)).value !== undefined;
   }
@@ -59,11 +60,23 @@ describe('the quick round on node003', () => {
     };
   const alarmEnds: Event = cluster => cluster.etcd.update(leadingServer(cluster), old => ({ ...old, fullIds: [] }));
 
-  test('confirms nothing if that member has no room for a write', async () => {
-    expect(await isConfirmed({ events: [withoutRoom('node003')] })).toBe(false);
+  test.each(['node002', 'node003'])('confirms nothing if its member on %s has no room for a write', async node => {
+    expect(await isConfirmed({ events: [withoutRoom(node)] }, undefined, node)).toBe(false);
   });
 
-  test('confirms that member although another one has no room', async () => {
+  test("confirms nothing if the command has replaced the member's authority by one that trusts no peer", async () => {
+    const replacesAuthority: Event = cluster => {
+      const { disk, etcdFlags } = cluster.machine('node003');
+      const path = etcdFlags.get('peer-trusted-ca-file') ?? '';
+      // The running etcd keeps the old authority, which the in-memory cluster takes from the backup.
+      disk.move(path, `${path}.~1~`);
+      disk.writeText(path, OTHER_AUTHORITY);
+    };
+    expect(await isConfirmed({ cluster: { platform: 'kubeadm' } })).toBe(true);
+    expect(await isConfirmed({ cluster: { platform: 'kubeadm' } }, replacesAuthority)).toBe(false);
+  });
+
+  test('confirms its member although another one has no room', async () => {
     expect(await isConfirmed({ events: [withoutRoom('node002')] })).toBe(true);
   });
 

@@ -7,6 +7,7 @@ import {
   OTHER_AUTHORITY,
 } from '../../../src/memory-cluster/certificates.ts';
 import { setFlags } from '../../../src/memory-cluster/platforms/installed.ts';
+import type { FailureInjector } from '../../support/memory-cluster/failing-reads.ts';
 import { type Event, type Row, service, verdictIs, verdictOn } from './in-memory.ts';
 
 const restart = service('restart', 'node003');
@@ -38,6 +39,12 @@ describe('a voter whose peer port is closed', () => {
   const newAuthority = rewritten('peer-trusted-ca-file', AUTHORITY + OTHER_AUTHORITY);
 
   test.each<Row>([
+    [
+      'is not stopped if quorate knows only its process, and no next start',
+      stop,
+      { events: [closedPeerPort], cluster: { platform: 'external' } },
+      'cannot-start',
+    ],
     ['is not stopped under BCM either', stop, { events: [closedPeerPort], cluster: BCM }, 'cannot-start'],
     [
       'may be restarted if that loads another value of a setting',
@@ -62,4 +69,19 @@ test('a voter that its peers accept may be restarted although clients no longer 
 test('a voter whose key does not fit its certificate may be stopped under BCM, which issues both anew', async () => {
   const events = [rewritten('peer-key-file', newPrivateKey())];
   expect(await verdictOn(stop, { cluster: BCM, events })).toBe('fragile');
+});
+
+test('a voter may be restarted if its connections fail only at the first test', async () => {
+  let closedPorts = new Set<string>();
+  const closedAtFirst: Event = ({ etcd }) => {
+    closedPorts = etcd.closedPeerPorts.add('node003');
+  };
+  const testedFrom = new Set<string>();
+  const opensBeforeSecondTest: FailureInjector = ({ host, program }) => {
+    if (program !== 'follow-paths') return undefined;
+    if (testedFrom.has(host)) closedPorts.clear();
+    testedFrom.add(host);
+    return undefined;
+  };
+  expect(await verdictOn(restart, { events: [closedAtFirst], failing: opensBeforeSecondTest })).toBe('fragile');
 });

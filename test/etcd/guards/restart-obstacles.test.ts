@@ -3,9 +3,9 @@ import { readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
 import { describe, expect, test } from 'vitest';
 import { FILE_BYTES } from '../../../src/host/read-command.ts';
+import { INSPECT_START } from '../../../src/host/scripts/inspect-start.ts';
 import { OLD_DATA } from '../../../src/host/scripts/read-member-data.ts';
 import { setFlags } from '../../../src/memory-cluster/platforms/installed.ts';
-import { setLogin } from '../../support/cluster-events.ts';
 import {
   type Event,
   fails,
@@ -32,6 +32,12 @@ const installed =
   (installedVersion: string): Event =>
   cluster =>
     Object.assign(cluster.machine('node003'), { installedVersion });
+const inspectionPrints =
+  (facts: string): Event =>
+  cluster => {
+    const findCommand = (argv: readonly string[]) => (argv[2] === INSPECT_START ? () => facts : undefined);
+    Object.assign(cluster, { platform: { ...cluster.platform, findCommand } });
+  };
 
 test('a restart of two voters together is refused if one of them would not start again', async () => {
   const both = service('restart', 'node002 node003');
@@ -131,9 +137,18 @@ describe('the start of a stopped member whose data are of etcd 3.5', () => {
   });
 });
 
-test('a login without root, which cannot inspect the next start, may stop a member', async () => {
-  const events: Event[] = [cluster => setLogin(cluster, 'node003', 'unprivileged')];
-  expect(await verdictOn(service('stop', 'node003'), { cluster: { tls: false }, events })).toBe('fragile');
+describe('a login without root, which cannot inspect the next start,', () => {
+  const uninspected = inspectionPrints('');
+
+  test.each<Row>([
+    ['may stop a member', service('stop', 'node003'), { events: [uninspected] }, 'fragile'],
+    ['may start a member', start('node003'), { events: [stopped('node003'), uninspected] }, 'safe'],
+  ])('%s', verdictIs);
+});
+
+test('a member whose new etcd crashes counts as unable to start, although its version cannot be read', async () => {
+  const events = [inspectionPrints('program=other\ncrashing=/usr/bin/etcd\nend=yes\n')];
+  expect(await verdictOn(restart, { events, failing: fails('node003', 'etcd') })).toBe('cannot-start');
 });
 
 test('the plan has no warning about a broken member that the platform would not restart', async () => {
