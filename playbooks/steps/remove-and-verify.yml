@@ -5,18 +5,6 @@
   loop_control: { loop_var: node }
   vars: { steps: "{{ plan.node_steps[node] }}" }
 
-# `answer` and `stopping` are results of the steps above. The node may be back by now.
-- when: stopping.unreachable | default(false) and answer is reachable
-  vars: { silent_node: "{{ plan.to_remove | last }}", may_fail: true }
-  block:
-    - include_tasks: platforms/{{ site.steps }}/stop-member.yml
-      loop: ["{{ silent_node }}"]
-      loop_control: { loop_var: node }
-    - name: Report that etcd could not be stopped on {{ silent_node }}
-      debug:
-        msg: "{{ silent_node }} has stopped answering, so its member was removed without a stop. When it is back"
-        next: { playbook: remove-member, inputs: { node: "{{ silent_node }}" } }
-
 - name: Remove the member {{ id }}
   when: plan.unplaced_url != ''
   block:

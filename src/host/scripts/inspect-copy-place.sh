@@ -15,12 +15,17 @@ place=$(nearest_existing "$directory")
 type=$(stat --file-system --format=%T -- "$place") || exit
 echo "type=$type"
 list_unmounted "$directory/" | awk 'NF { print "unmounted=" $0 }'
-# No other directory may lead to an access to the shared storage, because it may have been chosen since that hangs.
-case $directory/ in "$SHARED_STORAGE"/*) ! mountpoint -q "$SHARED_STORAGE" || echo shared=yes ;; esac
+device=$(device_of "$place")
+# A directory elsewhere may have been chosen because the shared storage hangs, so it is not compared with that.
+case $directory/ in
+  "$SHARED_STORAGE"/*)
+    if mountpoint -q "$SHARED_STORAGE" && [ "$device" = "$(device_of "$SHARED_STORAGE")" ]; then echo shared=yes; fi
+    ;;
+esac
 
 bytes=$(du -s -c -D --block-size=1 -- "$@" 2> /dev/null | awk 'END { print $1 }')
 # The room that is kept for an etcd on the same disk is enough for the snapshot too.
-if [ "$(device_of "$place")" = "$(device_of "$snapshots")" ] && ! shares_disk_with_etcd "$place"; then
+if [ "$device" = "$(device_of "$snapshots")" ] && ! shares_disk_with_etcd "$place"; then
   bytes=$((bytes + snapshot_bytes))
 fi
 lack=$(check_room "$place" "$bytes" 2>&1) || echo "lack=$lack"

@@ -159,13 +159,13 @@ describe('while a run has stopped the member on node002', () => {
 describe.each(['systemd', 'kubeadm'])('under %s, if the route to a node is lost just before its stop', platform => {
   const stopsIn = ({ events }) => events.filter(({ type, where }) => type === 'ended' && where.name.startsWith('Stop'));
 
-  async function removeWithLoss(seconds) {
-    const cluster = await memoryCluster({ voters: 3, platform });
+  async function removeWithLoss(seconds, playbook = 'remove-member', inputs = { node: 'node003' }) {
+    const cluster = await memoryCluster({ voters: 3, spares: 1, platform });
     const { connect, lose } = lossOfRoute('node003', seconds);
     const at = ({ event }) => {
       if (event?.type === 'changing' && event.where.name.startsWith('Stop')) lose(cluster);
     };
-    return { cluster, ...(await runOn(cluster, 'remove-member', { node: 'node003' }, { connect, at })) };
+    return { cluster, ...(await runOn(cluster, playbook, inputs, { connect, at })) };
   }
 
   test('remove-member sends the stop when the node is back', async () => {
@@ -174,13 +174,23 @@ describe.each(['systemd', 'kubeadm'])('under %s, if the route to a node is lost 
     expect(stopsIn(run).map(({ status }) => status)).toEqual(['changed']);
   });
 
-  test('a resume sends the stop if the node was away for longer than a minute', async () => {
+  test('a resume sends the stop and moves the data aside if the node was away for longer than a minute', async () => {
     const { cluster, error, resume } = await removeWithLoss(200);
     expect(error?.code).toBe('not-confirmed');
     await cluster.pass(200);
     const resumed = await resume();
     expect(resumed.error).toBeUndefined();
     expect(stopsIn(resumed).map(({ status }) => status)).toContain('changed');
+    const moves = resumed.events.filter(
+      ({ type, where }) => type === 'ended' && where.name.startsWith('Move the data'),
+    );
+    expect(moves.map(({ status }) => status)).toEqual(['changed']);
+  });
+
+  test('migrate-member says what is left to do on a node that stays away', async () => {
+    const { error, events } = await removeWithLoss(Infinity, 'migrate-member', { from: 'node003', to: 'node004' });
+    expect(error).toBeUndefined();
+    expect(JSON.stringify(events)).toContain('When it is back: quorate run remove-member -e node=node003');
   });
 
   test('a resume goes on without a node that stays away, and says what is left to do', async () => {
