@@ -12,7 +12,7 @@ writeFileSync(join(folder, 'db'), 'data');
 afterAll(() => rmSync(folder, { recursive: true }));
 
 async function inspect(directory: string) {
-  const words = [directory, folder, '0', folder];
+  const words = [directory, '/cm/shared/etcd-backups', '1000', folder];
   const { stdout, stderr } = await execa('sh', ['-xc', INSPECT_COPY_PLACE, 'sh', ...words]);
   return { fields: parseFields(stdout), trace: stderr };
 }

@@ -7,6 +7,7 @@ nearest_existing() {
   printf %s "$1"
 }
 device_of() { stat -L -c %d -- "$(nearest_existing "$1")"; }
+is_below_shared() { case $1/ in "$SHARED_STORAGE"/*) ;; *) return 1 ;; esac; }
 
 directory=$(readlink -m -- "$1") snapshots=$2 snapshot_bytes=$3
 shift 3
@@ -16,12 +17,12 @@ type=$(stat --file-system --format=%T -- "$place") || exit
 echo "type=$type"
 list_unmounted "$directory/" | awk 'NF { print "unmounted=" $0 }'
 device=$(device_of "$place")
-# A directory elsewhere may have been chosen because the shared storage hangs, so it is not compared with that.
-case $directory/ in
-  "$SHARED_STORAGE"/*)
-    if mountpoint -q "$SHARED_STORAGE" && [ "$device" = "$(device_of "$SHARED_STORAGE")" ]; then echo shared=yes; fi
-    ;;
-esac
+# A directory elsewhere may have been chosen because the shared storage hangs, so that is not accessed then.
+if is_below_shared "$directory"; then
+  if mountpoint -q "$SHARED_STORAGE" && [ "$device" = "$(device_of "$SHARED_STORAGE")" ]; then echo shared=yes; fi
+elif is_below_shared "$snapshots"; then
+  snapshots=$place snapshot_bytes=0
+fi
 
 bytes=$(du -s -c -D --block-size=1 -- "$@" 2> /dev/null | awk 'END { print $1 }')
 # The room that is kept for an etcd on the same disk is enough for the snapshot too.

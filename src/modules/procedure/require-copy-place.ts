@@ -24,12 +24,10 @@ export async function requireCopyPlace(probe: Probe, copy: Copy, site: SiteParam
   const { node, copiesDir, wipedBoot } = copy;
   const host = otherHost(probe, node);
   const directory = posix.join(copiesDir, node);
-  // A member that an earlier run has stopped gets no snapshot, and its copy may be complete already.
-  const isRunning = site.configured_nodes.includes(node);
   const { unmounted, isOnOwnDisk, lackOfRoom } = await readCopyPlace(host, {
     directory,
     sources: [site.data_dirs?.[node] ?? '', site.wal_dirs?.[node] ?? ''].filter(path => path !== ''),
-    snapshot: isRunning ? { directory: copy.backupDir, bytes: copy.databaseBytes } : { directory, bytes: 0 },
+    snapshot: { directory: copy.backupDir, bytes: copy.databaseBytes },
   });
   if (unmounted !== undefined) throw notMountedFailure(host, directory, unmounted);
   if (isOnOwnDisk && wipedBoot !== undefined) {
@@ -37,7 +35,8 @@ export async function requireCopyPlace(probe: Probe, copy: Copy, site: SiteParam
     const withoutCopy = run('To reinstall it without a copy', 'replace-online-member', { node, boot: wipedBoot });
     throw failureOf(probe, refusal(reason, withoutCopy), site);
   }
-  if (lackOfRoom !== undefined && isRunning) {
+  // The copy of a member that an earlier run has stopped may be complete already.
+  if (lackOfRoom !== undefined && site.configured_nodes.includes(node)) {
     const usage = onNode(host, shellCommand(['df', '-h']));
     throw new Failure('task-failed', `the data of ${node} cannot be copied, because ${lackOfRoom}`, {
       hint: `free some space there, or ${OTHER_STORAGE}. To see the file systems: ${usage}`,
