@@ -1,7 +1,7 @@
+import { isLoopbackHost } from '../../core/loopback.ts';
 import type { Member } from '../../etcd/model/cluster.ts';
 import { hasPeerUrl } from '../../etcd/model/cluster.ts';
 import { tcpUrlsIn } from '../../etcd/model/restart/listen-clash.ts';
-import { isLoopbackHost } from '../../facts/host/listeners.ts';
 import { manualSteps, runCommand } from '../commands.ts';
 import type { Finding } from '../finding.ts';
 import { type ClusterEvidence, type ExaminedNode, examinedMembers } from './check.ts';

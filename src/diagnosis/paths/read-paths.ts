@@ -2,6 +2,7 @@
 
 import type { Probe } from '../../core/host.ts';
 import { orNothing } from '../../core/limits/or-nothing.ts';
+import { isLoopbackHost } from '../../core/loopback.ts';
 import { openClient, otherHost } from '../../etcd/client/client.ts';
 import {
   followRoutes,
@@ -12,7 +13,6 @@ import {
   type Route,
 } from '../../etcd/client/paths/follow.ts';
 import { isStarted } from '../../etcd/model/cluster.ts';
-import { isLoopbackHost } from '../../facts/host/listeners.ts';
 import { readCommand } from '../../host/read-command.ts';
 import { type ApiServer, etcdFilesOf, etcdServersOf } from '../../platforms/kubernetes/api-server.ts';
 import { platformOf } from '../../platforms/registry.ts';

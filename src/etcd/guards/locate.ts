@@ -3,6 +3,7 @@ import { accessTo, isSameRoute, namesCluster } from '../../core/cluster.ts';
 import type { ClusterAccess, Risk, ServiceRisk } from '../../core/guard.ts';
 import type { Probe } from '../../core/host.ts';
 import { orNothing, rethrowUnlessFailure } from '../../core/limits/or-nothing.ts';
+import { isLoopbackHost } from '../../core/loopback.ts';
 import { readCommand } from '../../host/read-command.ts';
 import { overlapsDirectory, touchesDataDirectory } from '../../host/shell-analysis/data-directory.ts';
 import { etcdctlHosts, openClient, otherHost, seenHosts } from '../client/client.ts';
@@ -16,7 +17,8 @@ import type { EtcdSettings, HostSettings } from '../model/settings.ts';
  * Assigns a risk to the cluster of the affected host, regardless of which cluster the task targets. Returns one risk
  * per cluster, and none for data that belong to no member.
  */
-export async function locate(risk: Risk, probe: Probe): Promise<readonly Risk[]> {
+export async function locate(declared: Risk, probe: Probe): Promise<readonly Risk[]> {
+  const risk = withHostNames(declared, probe);
   if (risk.kind !== 'membership' && risk.kind !== 'service') return [risk];
   const given = accessTo(probe.cluster, risk.access);
   if (risk.kind === 'membership' || risk.anyHost || risk.hosts.length === 0) {
@@ -32,6 +34,13 @@ export async function locate(risk: Risk, probe: Probe): Promise<readonly Risk[]>
     hosts: group.map(({ host }) => host),
     access: group[0]?.access ?? given,
   }));
+}
+
+/** A command may give a host by its address, but the guards can read only the hosts that they know by name. */
+function withHostNames(risk: Risk, probe: Probe): Risk {
+  if (risk.kind !== 'service' && risk.kind !== 'start') return risk;
+  // Several hosts may share a loopback address, each with its own port.
+  return { ...risk, hosts: risk.hosts.map(host => (isLoopbackHost(host) ? host : (probe.hostAt(host) ?? host))) };
 }
 
 async function accessOn(host: string, given: ClusterAccess, probe: Probe): Promise<ClusterAccess> {

@@ -47,8 +47,6 @@ export function listensAt(listeners: readonly Listener[], port: number, host = '
   return listeners.some(one => one.port === port && (address === undefined || (one.address ?? address) === address));
 }
 
-export const isLoopbackHost = (host: string): boolean => /^(127\.[\d.]+|localhost|\[::1\])$/.test(host);
-
 /** Returns the process that listens on a port, or that has a connection from it. */
 export function holderOf(
   port: string | undefined,

@@ -150,3 +150,18 @@ describe('a directory on the spare host node004 with the member ID of node003', 
     ['may be wiped if it belongs to another cluster', wipe, { events: [leftOver('c1')] }, 'safe'],
   ])('%s', verdictIs);
 });
+
+describe('a host that is given by its address, as in `ssh 10.141.0.1 …`, is judged like its name', () => {
+  const restored: Event = cluster => restoreByHand(cluster);
+
+  test.each<Row>([
+    ['when its only copy is wiped', service('wipe', '10.141.0.1'), { events: [restored] }, 'only-copy'],
+    [
+      'when it starts without data',
+      start('10.141.0.3'),
+      { events: [stopped('node003'), emptied('node003')] },
+      'new-cluster',
+    ],
+    ['when it starts with its data', start('10.141.0.3'), { events: [stopped('node003')] }, 'safe'],
+  ])('%s', verdictIs);
+});

@@ -1,10 +1,10 @@
 // Checks whether clients on other hosts can reach the members.
 
+import { isLoopbackHost } from '../../../core/loopback.ts';
 import { onNode } from '../../../core/manual-steps.ts';
 import { isBroken, type Path } from '../../../etcd/client/paths/follow.ts';
 import { votersOf } from '../../../etcd/model/cluster.ts';
 import { certificateFault } from '../../../facts/certificate.ts';
-import { isLoopbackHost } from '../../../facts/host/listeners.ts';
 import { etcdCommands } from '../../commands.ts';
 import type { Finding } from '../../finding.ts';
 import { adviceOnPath, isInNetwork } from '../../paths/explain.ts';

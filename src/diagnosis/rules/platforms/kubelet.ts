@@ -1,10 +1,10 @@
 // The rules about members that the kubelet runs as static pods.
 
 import { posix } from 'node:path';
+import { isLoopbackHost } from '../../../core/loopback.ts';
 import { onNode, shellCommand } from '../../../core/manual-steps.ts';
 import { isStarted } from '../../../etcd/model/cluster.ts';
 import { tcpUrlsIn } from '../../../etcd/model/restart/listen-clash.ts';
-import { isLoopbackHost } from '../../../facts/host/listeners.ts';
 import { ETCD_MANIFEST, URL_ANNOTATION } from '../../../host/scripts/static-pod.ts';
 import type { ExaminedNode } from '../../checks/check.ts';
 import * as controlPlane from '../../checks/control-plane.ts';
