@@ -1,4 +1,4 @@
-import { isLoopbackHost } from '../../core/loopback.ts';
+import { isLoopbackHost } from '../../core/survey/loopback.ts';
 import type { Member } from '../../etcd/model/cluster.ts';
 import { hasPeerUrl } from '../../etcd/model/cluster.ts';
 import { tcpUrlsIn } from '../../etcd/model/restart/listen-clash.ts';

@@ -2,7 +2,7 @@
 
 import type { Probe } from '../../core/host.ts';
 import { orNothing } from '../../core/limits/or-nothing.ts';
-import { isLoopbackHost } from '../../core/loopback.ts';
+import { isLoopbackHost } from '../../core/survey/loopback.ts';
 import { openClient, otherHost } from '../../etcd/client/client.ts';
 import {
   followRoutes,

@@ -3,7 +3,7 @@ import { accessTo, isSameRoute, namesCluster } from '../../core/cluster.ts';
 import type { ClusterAccess, Risk, ServiceRisk } from '../../core/guard.ts';
 import type { Probe } from '../../core/host.ts';
 import { orNothing, rethrowUnlessFailure } from '../../core/limits/or-nothing.ts';
-import { isLoopbackHost } from '../../core/loopback.ts';
+import { isLoopbackHost } from '../../core/survey/loopback.ts';
 import { readCommand } from '../../host/read-command.ts';
 import { overlapsDirectory, touchesDataDirectory } from '../../host/shell-analysis/data-directory.ts';
 import { etcdctlHosts, openClient, otherHost, seenHosts } from '../client/client.ts';

@@ -1,7 +1,7 @@
 // Checks whether clients on other hosts can reach the members.
 
-import { isLoopbackHost } from '../../../core/loopback.ts';
 import { onNode } from '../../../core/manual-steps.ts';
+import { isLoopbackHost } from '../../../core/survey/loopback.ts';
 import { isBroken, type Path } from '../../../etcd/client/paths/follow.ts';
 import { votersOf } from '../../../etcd/model/cluster.ts';
 import { certificateFault } from '../../../facts/certificate.ts';

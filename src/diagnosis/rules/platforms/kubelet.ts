@@ -1,8 +1,8 @@
 // The rules about members that the kubelet runs as static pods.
 
 import { posix } from 'node:path';
-import { isLoopbackHost } from '../../../core/loopback.ts';
 import { onNode, shellCommand } from '../../../core/manual-steps.ts';
+import { isLoopbackHost } from '../../../core/survey/loopback.ts';
 import { isStarted } from '../../../etcd/model/cluster.ts';
 import { tcpUrlsIn } from '../../../etcd/model/restart/listen-clash.ts';
 import { ETCD_MANIFEST, URL_ANNOTATION } from '../../../host/scripts/static-pod.ts';
