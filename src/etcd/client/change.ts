@@ -23,7 +23,14 @@ const AFTER_REMOVE_MS = 2000;
 const lastRemoval: Store<{ atMs: number }> = () => ({ atMs: Number.NEGATIVE_INFINITY });
 
 /** The outcome of a change. After a timeout, a crash or a lost answer, it is unknown until the members are listed. */
-export type ChangeResult = { readonly kind: 'done' } | { readonly kind: 'refused' | 'unknown'; readonly why: string };
+export type ChangeResult =
+  | { readonly kind: 'done' }
+  | {
+      readonly kind: 'refused' | 'unknown';
+      readonly why: string;
+      /** Set if etcdctl itself gave no answer, which says nothing about the member. */
+      readonly isUnmeasured?: true;
+    };
 
 /**
  * Returns the failure of a change that a new reading shows not to have been made. It is `ChangeNotMade` if the cause
@@ -133,7 +140,7 @@ export async function runChange(
     return { kind: unknown ? 'unknown' : 'refused', why };
   } catch (error) {
     const lost = error instanceof AnswerLost || (error instanceof Failure && error.code === 'timed-out');
-    if (lost) return { kind: 'unknown', why: error.message };
+    if (lost) return { kind: 'unknown', why: error.message, isUnmeasured: true };
     throw error;
   }
 }

@@ -62,7 +62,9 @@ async function checkWrite(host: Host, client: Client, member: ObservedMember, on
     const sizes = `its database has ${formatBytes(space.value.size)}, and its quota is ${formatBytes(space.value.quota)}`;
     return checkOf('write', on, `the member on ${on} has no room for a write, because ${sizes}`);
   }
-  if ('why' in answer && answer.isUnmeasured)
+  const written = valueIfRead(answer);
+  if (written?.kind === 'done') return checkOf('write', on, undefined);
+  if ('why' in answer ? answer.isUnmeasured : written?.isUnmeasured)
     return {
       kind: 'write',
       subjects: [on],
@@ -70,8 +72,6 @@ async function checkWrite(host: Host, client: Client, member: ObservedMember, on
       isLate: true,
       why: `the test of a write through ${on} does not end in time`,
     };
-  const written = valueIfRead(answer);
-  if (written?.kind === 'done') return checkOf('write', on, undefined);
   if (written && !/permission denied|user name is empty/.test(written.why))
     return checkOf('write', on, `nothing can be written through the member on ${on} (${written.why})`);
   const why = `writes cannot be tested (${written?.why ?? `${client.probe.name} does not answer`})`;

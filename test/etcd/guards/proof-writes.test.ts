@@ -1,6 +1,6 @@
 // How the proof tells a member that takes no writes from one whose writes it cannot test.
 import { describe, expect, test } from 'vitest';
-import { Unreachable } from '../../../src/core/failure.ts';
+import { AnswerLost, Failure, Unreachable } from '../../../src/core/failure.ts';
 import type { Host } from '../../../src/core/host.ts';
 import type { Measurement } from '../../../src/core/survey/checks.ts';
 import { leadingServer } from '../../../src/memory-cluster/by-hand.ts';
@@ -20,9 +20,11 @@ const writesEnd =
 
 describe('a write through a member', () => {
   const rejected = (message: string) => () => failed(1, `Error: etcdserver: ${message}`);
-  const hostIs = (presence: Unreachable['presence']) => (): never => {
-    throw new Unreachable('node001', 'no answer', undefined, presence);
+  const throws = (error: Failure) => (): never => {
+    throw error;
   };
+  const hostIs = (presence: Unreachable['presence']) =>
+    throws(new Unreachable('node001', 'no answer', undefined, presence));
 
   test.each<[string, () => Exit, Measurement['result'], true | undefined]>([
     ['has failed if etcd rejects it', rejected('too many requests'), 'failed', undefined],
@@ -30,6 +32,9 @@ describe('a write through a member', () => {
     ['is untested if etcd requires a login', rejected('user name is empty'), 'untested', undefined],
     ['is untested if the host of etcdctl is lost', hostIs('unknown'), 'untested', undefined],
     ['is untested and late if the host of etcdctl is too busy', hostIs('busy'), 'untested', true],
+    ['is untested and late if etcdctl itself hangs', throws(new Failure('timed-out', 'it hangs')), 'untested', true],
+    ['is untested and late if its answer is lost', throws(new AnswerLost('node001', 'del', 'reset')), 'untested', true],
+    ['has failed if etcd does not commit it in time', rejected('request timed out'), 'failed', undefined],
   ])('%s', async (_, answer, result, isLate) => {
     const scope = { connections: false, writesThrough: ['node003'] };
     const { value } = await ask({ events: [writesEnd(answer)] }, host =>
