@@ -3,9 +3,9 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
-import { afterAll, expect, test } from 'vitest';
+import { afterAll, describe, expect, test } from 'vitest';
 import { parseFields } from '../../src/etcd/client/survey/member-data.ts';
-import { INSPECT_COPY_PLACE } from '../../src/host/scripts/snapshots.ts';
+import { INSPECT_COPY_PLACE, SHARED_STORAGE } from '../../src/host/scripts/snapshots.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'copy-place-'));
 writeFileSync(join(folder, 'db'), 'data');
@@ -26,4 +26,19 @@ test('a local folder that does not exist yet is inspected without an access to t
 
 test('a folder of the shared storage is reported as unmounted on a host that lacks it', async () => {
   expect((await inspect('/cm/shared/etcd-backups/node003')).fields.get('unmounted')).toBe('/cm/shared');
+});
+
+describe.skipIf(process.getuid?.() !== 0)('as root, with the shared storage mounted', () => {
+  const shared = join(folder, 'shared');
+  const mounts = [shared, `${shared}/scratch`].map(path => `mkdir -p ${path} && mount -t tmpfs none ${path} || exit 2`);
+  const script = [...mounts, INSPECT_COPY_PLACE.replaceAll(SHARED_STORAGE, shared)].join('\n');
+
+  test.each([
+    ['a folder on it counts as shared', 'copies', 'yes'],
+    ['a local disk that is mounted below it does not', 'scratch/copies', undefined],
+  ])('%s', async (_, path, isShared) => {
+    const words = [join(shared, path), shared, '1000', join(folder, 'db')];
+    const { stdout } = await execa('unshare', ['--mount', 'sh', '-c', script, 'sh', ...words]);
+    expect(parseFields(stdout).get('shared')).toBe(isShared);
+  });
 });
