@@ -25,7 +25,6 @@ export async function filesOfEtcd(probe: Probe): Promise<readonly string[] | und
     ...launches.flatMap(filesIn),
   ];
   const paths = [...new Set(named.filter(path => path !== undefined).filter(path => path.startsWith('/')))];
-  if (paths.length === 0) return [];
   const real = await orNothing(() => probe.read(readCommand(['readlink', '-m', '--', ...paths])));
   return real && [...new Set([...paths, ...real.stdout.split('\n').filter(Boolean)])];
 }

@@ -63,6 +63,5 @@ function awaits(host: SurveyedHost, founder: DataOwner): boolean {
   if ('why' in host.members) return (revisionOn(host) ?? 0) <= 1;
   // An initial member has its name from the beginning, but publishes its client URLs only when it has joined.
   const hasRun = (member: Member): boolean => isStarted(member) && member.clientUrls.length > 0;
-  if (!members.some(hasRun)) return (revisionOn(host) ?? 0) <= 1;
   return members.some(member => member.id === founder.memberId && !hasRun(member));
 }

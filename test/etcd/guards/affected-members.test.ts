@@ -31,6 +31,21 @@ describe('if the inventory lacks the address of a member', () => {
     await expect(namesOn('elsewhere', [poweredOff('node003')])).rejects.toMatchObject({ code: 'unknown-state' });
   });
 
+  test('the member is found by a name that resolves to another address of its host', async () => {
+    const { value } = await ask({}, async direct => {
+      const { access } = direct.cluster;
+      const { cluster } = await readCluster(direct, access);
+      const resolved = { code: 0, stdout: '10.9.0.1 STREAM\n10.9.0.3 STREAM\n', stderr: '', durationMs: 0 };
+      const probe: Probe = {
+        ...direct,
+        hostAt: name => (name === '10.9.0.3' ? 'node003' : direct.hostAt(name)),
+        read: async command => (command.argv[0] === 'getent' ? resolved : await direct.read(command)),
+      };
+      return await membersOn(probe, 'node003-ib', cluster, access);
+    });
+    expect(value.map(({ name }) => name)).toEqual(['etcd3']);
+  });
+
   test('a host that does not answer is not taken to be without a member', async () => {
     await expect(namesOn('node003', [poweredOff('node003')])).rejects.toMatchObject({ code: 'unknown-state' });
   });

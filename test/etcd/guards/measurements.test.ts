@@ -158,6 +158,11 @@ describe('the examination of the next start of node003', () => {
       { events: [withoutFile(cluster => node003(cluster).unit('etcd.service')?.path)] },
       { data: 'passed', starts: 'failed' },
     ],
+    [
+      'an intact static pod, which has no unit',
+      { cluster: { platform: 'kubeadm' } },
+      { data: 'passed', starts: 'passed' },
+    ],
     ['a stopped member', { events: [stopped('node003')] }, { starts: 'untested' }],
     ['a host that cannot be read', { failing: fails('node003', 'read-settings') }, { starts: 'untested' }],
   ])('measures %s', async (_, scene, results) => {
@@ -184,6 +189,15 @@ describe('the files of etcd', () => {
       ]),
     );
     expect(files?.filter(path => !path.startsWith('/') || path.includes('https'))).toEqual([]);
+  });
+
+  test('include each drop-in', async () => {
+    const path = '/etc/systemd/system/etcd.service.d/site.conf';
+    const dropIn: Event = cluster => {
+      node003(cluster).disk.writeText(path, '[Service]\nEnvironment=ETCD_SNAPSHOT_COUNT=5000\n');
+      node003(cluster).reloadUnits();
+    };
+    expect(await filesOn('node003', { events: [dropIn] })).toContain(path);
   });
 
   test('include those that only its next start reads', async () => {

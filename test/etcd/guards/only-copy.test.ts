@@ -165,3 +165,16 @@ describe('a host that is given by its address, as in `ssh 10.141.0.1 …`, is ju
     ['when it starts with its data', start('10.141.0.3'), { events: [stopped('node003')] }, 'safe'],
   ])('%s', verdictIs);
 });
+
+describe('a stopped member whose peers cannot be compared with it', () => {
+  const clusterUnreadable: FailureInjector = ({ text }) => (text.includes('member list') ? 'error' : undefined);
+
+  test.each<Row>([
+    [
+      'is not started, because they may have been restored without its data',
+      start('node001'),
+      { events: [cluster => restoreByHand(cluster)], failing: clusterUnreadable },
+      'unseen',
+    ],
+  ])('%s', verdictIs);
+});

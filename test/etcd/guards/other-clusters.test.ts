@@ -190,3 +190,16 @@ describe('members that serve with new data directories after a command', () => {
     expect(value).toHaveLength(count);
   });
 });
+
+test('half of the members that have started empty are not a new cluster, because they have no quorum', async () => {
+  const hosts = [...MEMBERS, 'node004'];
+  const { value } = await ask({ cluster: { voters: 4 } }, async (host, cluster) => {
+    const sinceMs = cluster.clock.now();
+    for (const node of hosts) emptyDisk(cluster, node);
+    startEtcd(cluster, ...MEMBERS);
+    await cluster.pass(5);
+    await stopped('node003')(cluster);
+    return await guard.clustersBootstrappedSince(host, host.cluster.access, { hosts, sinceMs, wasSeen: true });
+  });
+  expect(value).toEqual([]);
+});

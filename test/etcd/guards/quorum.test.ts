@@ -264,6 +264,7 @@ describe('a healthy voter whose peer port a firewall has closed since it connect
     expect(warnings).toEqual([
       expect.stringMatching(/^BCM may restart the remaining voters, and etcd on node003 would not start again/),
     ]);
+    expect((await judge(risk, { events: [withoutData] })).value.warnings).toBeUndefined();
   });
 });
 
@@ -337,6 +338,12 @@ describe('the stop of an etcd on the spare host node004', () => {
       'safe',
     ],
     [
+      'is permitted without a quorum under etcd 3.4 too, whose members are still listed',
+      stopStray,
+      { cluster: { version: '3.4.23' }, events: [stray, noQuorum] },
+      'safe',
+    ],
+    [
       'is refused if it runs and its settings cannot be read',
       stopStray,
       { events: [stray], failing: fails('node004', 'read-settings') },
@@ -374,6 +381,12 @@ describe('a restore', () => {
       'unseen',
     ],
     [
+      'is refused if they may only be cut off from a member of etcd 3.4, which lists them without a quorum',
+      restore,
+      { cluster: { version: '3.4.23' }, events: [cutOff, poweredOff('node004')] },
+      'unseen, quorum-lost',
+    ],
+    [
       'is permitted if those hosts are declared lost',
       { ...restore, lost: ['node002', 'node003'] },
       { events: [cutOff, poweredOff('node004'), stopped('node001')] },
@@ -385,6 +398,15 @@ describe('a restore', () => {
     const { verdict } = (await judge(restore, { events: [stopped('node001', 'node002', 'node003')], assumed: [] }))
       .value;
     expect(verdict).toMatchObject({ before: { voters: 3, healthy: 0 }, after: { voters: 3, healthy: 0 } });
+  });
+
+  test('shows in a plan that the restored members serve after their start', async () => {
+    const events = [stopped('node001', 'node002', 'node003')];
+    const assumed = [service('restore', 'node001 node002 node003')];
+    const { verdict } = (
+      await judge(service('restore', 'node001'), { events, assumed: [...assumed, start('node002 node003')] })
+    ).value;
+    expect(verdict).toMatchObject({ before: { healthy: 2 }, after: { healthy: 2 } });
   });
 
   test.each([

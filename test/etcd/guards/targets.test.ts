@@ -127,4 +127,28 @@ test('an interruption of the run is passed on, and does not count as a cluster t
     return guard.judge({ ...unnamed('remove'), access: host.cluster.access }, { probe, evidence: [], nowMs: 0 });
   });
   await expect(judging).rejects.toBeInstanceOf(Cancelled);
+  const reading = ask({}, host => guard.membership({ ...host, read: interrupt, peer: interrupt }, host.cluster.access));
+  await expect(reading).rejects.toBeInstanceOf(Cancelled);
+});
+
+test('the wait before an addition ends as soon as a voter fails', async () => {
+  const { value, waitedMs } = await ask({}, async (probe, cluster) => {
+    cluster.machine('node002').stop();
+    cluster.machine('node002').start();
+    const failure = probe.clock.sleep(1000, probe.signal).then(() => cluster.machine('node003').stop());
+    const addition = { ...membership('add-learner', 'node004'), access: probe.cluster.access };
+    const [judgement] = await Promise.all([guard.judge(addition, { probe, evidence: [], nowMs: 0 }), failure]);
+    return judgement.verdict.allowName;
+  });
+  expect([value, waitedMs < 5000]).toEqual(['voters-down', true]);
+});
+
+test('a learner that the same change adds and starts is not asked whether it is in sync', async () => {
+  const assumed = [membership('add-learner', 'node004'), start('node004')];
+  const { value } = await ask({}, async host => {
+    const probe = { ...host, assumed };
+    const promotion = { ...membership('promote', 'node004'), access: host.cluster.access };
+    return await guard.judge(promotion, { probe, evidence: [], nowMs: 0 });
+  });
+  expect(value.verdict.kind).toBe('safe');
 });
