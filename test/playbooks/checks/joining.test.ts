@@ -112,3 +112,11 @@ test('replace-failed-member adds no member while the remaining voters keep elect
   expect(said(await run({ at }))).toMatch(/keep electing/);
   expect(roleOf(cluster, 'node004')).toBe('none');
 });
+
+test('under BCM, a learner is started once more if BCM has given up on it while the voters were starting', async () => {
+  const { cluster, run } = await stage('add-member', { platform: 'bcm' });
+  // This outlasts the ten attempts of BCM.
+  cluster.slowDownStarts(200);
+  expect((await run()).error).toBeUndefined();
+  expect(healthyNodes(cluster)).toEqual(THREE);
+});
