@@ -62,6 +62,12 @@ describe('while the cluster has no quorum', () => {
       withoutQuorum(strayPair),
       'safe',
     ],
+    [
+      'so it may under etcd 3.4, whose members are listed without a quorum',
+      service('stop', 'node004 node005'),
+      { ...withoutQuorum(strayPair), cluster: { version: '3.4.23' } },
+      'safe',
+    ],
     ['a member is not stopped because an empty etcd runs elsewhere', service('stop', 'node001'), empty, 'unseen'],
     ['a member is not wiped together with an empty etcd', service('wipe', 'node001 node004'), empty, 'unseen'],
     [

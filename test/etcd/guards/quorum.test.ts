@@ -338,12 +338,6 @@ describe('the stop of an etcd on the spare host node004', () => {
       'safe',
     ],
     [
-      'is permitted without a quorum under etcd 3.4 too, whose members are still listed',
-      stopStray,
-      { cluster: { version: '3.4.23' }, events: [stray, noQuorum] },
-      'safe',
-    ],
-    [
       'is refused if it runs and its settings cannot be read',
       stopStray,
       { events: [stray], failing: fails('node004', 'read-settings') },

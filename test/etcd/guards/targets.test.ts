@@ -118,6 +118,11 @@ test('a healthy voter is not removed during an alarm', async () => {
   expect(await verdictOn(membership('remove', 'node003'), { events: [outOfSpace] })).toBe('alarm');
 });
 
+test('the members of a cluster that does not answer are unknown, which is not an error', async () => {
+  const events = [stopped('node001', 'node002', 'node003')];
+  expect((await ask({ events }, host => guard.membership(host, host.cluster.access))).value).toBeUndefined();
+});
+
 test('an interruption of the run is passed on, and does not count as a cluster that cannot be read', async () => {
   const interrupt = (): never => {
     throw new Cancelled('stopped');
