@@ -42,3 +42,21 @@ describe.skipIf(process.getuid?.() !== 0)('as root, with the shared storage moun
     expect(parseFields(stdout).get('shared')).toBe(isShared);
   });
 });
+
+describe.skipIf(process.getuid?.() !== 0)('as root, on network storage, whose server may run an etcd', () => {
+  const [storage, logs] = [join(folder, 'nfs'), join(folder, 'logs')];
+
+  test.each([
+    ['a member with a small database and 120 MiB of logs fits into 300 MiB', 1, false],
+    ['a member whose database has 60 of these 120 MiB does not, because that etcd needs room too', 60, true],
+  ])('%s', async (_, databaseMb, isLacking) => {
+    const setup = [
+      `mkdir -p ${storage} ${logs} && mount -t tmpfs -o size=300m server:/backups ${storage} || exit 2`,
+      `mount -t tmpfs none ${logs} && fallocate -l 120M ${logs}/0.wal || exit 2`,
+    ];
+    const words = [storage, `${SHARED_STORAGE}/etcd-backups`, String(databaseMb * 2 ** 20), logs];
+    const script = [...setup, INSPECT_COPY_PLACE].join('\n');
+    const { stdout } = await execa('unshare', ['--mount', 'sh', '-c', script, 'sh', ...words]);
+    expect(parseFields(stdout).has('lack')).toBe(isLacking);
+  });
+});

@@ -1,5 +1,6 @@
 # shellcheck shell=sh
-# Defines `check_room DIRECTORY BYTES`, which fails with a reason unless a snapshot of that size fits into the directory.
+# Defines `check_room DIRECTORY BYTES [DATABASE_BYTES]`, which fails with a reason unless that many bytes fit into the
+# directory. By default they are a snapshot, so the database has the same size.
 #
 # If an etcd has its data on the same disk, it keeps room for a second database and for two files of its log. That is
 # assumed for a network file system, because its server may run an etcd that cannot be seen from here.
@@ -10,7 +11,7 @@ shares_disk_with_etcd() {
 }
 check_room() {
   needed_mb=$(($2 / 1048576 + 1))
-  if shares_disk_with_etcd "$1"; then needed_mb=$((2 * needed_mb + 128)); fi
+  if shares_disk_with_etcd "$1"; then needed_mb=$((needed_mb + ${3:-$2} / 1048576 + 1 + 128)); fi
   free_mb=$(df -P -m -- "$1" | awk 'NR == 2 { print $4 }')
   [ -n "$free_mb" ] || { echo "df could not read the free space of $1" >&2; return 1; }
   [ "$free_mb" -lt "$needed_mb" ] || return 0

@@ -9,7 +9,7 @@ nearest_existing() {
 device_of() { stat -L -c %d -- "$(nearest_existing "$1")"; }
 is_below_shared() { case $1/ in "$SHARED_STORAGE"/*) ;; *) return 1 ;; esac; }
 
-directory=$(readlink -m -- "$1") snapshots=$2 snapshot_bytes=$3
+directory=$(readlink -m -- "$1") snapshots=$2 database_bytes=$3 snapshot_bytes=$3
 shift 3
 # This access comes first, because it makes an automounter mount the storage.
 place=$(nearest_existing "$directory")
@@ -29,4 +29,4 @@ bytes=$(du -s -c -D --block-size=1 -- "$@" 2> /dev/null | awk 'END { print $1 }'
 if [ "$device" = "$(device_of "$snapshots")" ] && ! shares_disk_with_etcd "$place"; then
   bytes=$((bytes + snapshot_bytes))
 fi
-lack=$(check_room "$place" "$bytes" 2>&1) || echo "lack=$lack"
+lack=$(check_room "$place" "$bytes" "$database_bytes" 2>&1) || echo "lack=$lack"
