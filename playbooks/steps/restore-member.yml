@@ -4,7 +4,7 @@
 - name: Restore {{ node }}
   vars:
     copy: "{{ copies_dir }}/{{ node }}/etcd"
-    why_unusable: "{{ put_back.stale | default(node ~ ' does not have ' ~ copy) }}"
+    why_unusable: "{{ put_back.stale | default(copy ~ ' is missing there, or its storage is not mounted') }}"
   block:
     - name: Check that etcd is stopped on {{ node }}
       wait_for_etcd: { state: inactive, timeout: 0 }
