@@ -4,7 +4,7 @@
 - name: Restore {{ node }}
   vars:
     copy: "{{ copies_dir }}/{{ node }}/etcd"
-    why_unusable: "{{ put_back.stale | default(copy ~ ' is missing there, or its storage is not mounted') }}"
+    why_unusable: "{{ put_back.stale | default(copy ~ ' is missing, or the node has not mounted it') }}"
   block:
     - name: Check that etcd is stopped on {{ node }}
       wait_for_etcd: { state: inactive, timeout: 0 }

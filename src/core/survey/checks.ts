@@ -14,7 +14,7 @@ export interface Measurement {
   /** The member's host; for a connection, its source and then its target; for an alarm, its name. */
   readonly subjects: readonly string[];
   readonly result: 'passed' | 'failed' | 'untested';
-  /** Set if it is `untested` because a read has timed out. If it has passed before, the run must not go on without it. */
+  /** Set if it is `untested` because its answer is late or lost. If it has passed before, the run must not go on without it. */
   readonly isLate?: true;
   /** A clause that says why the check has failed or could not be made. Empty if it has passed. */
   readonly why: string;

@@ -64,14 +64,11 @@ async function checkWrite(host: Host, client: Client, member: ObservedMember, on
   }
   const written = valueIfRead(answer);
   if (written?.kind === 'done') return checkOf('write', on, undefined);
-  if ('why' in answer ? answer.isUnmeasured : written?.isUnmeasured)
-    return {
-      kind: 'write',
-      subjects: [on],
-      result: 'untested',
-      isLate: true,
-      why: `the test of a write through ${on} does not end in time`,
-    };
+  const failure = 'why' in answer ? answer : written;
+  if (failure?.isUnmeasured) {
+    const why = `the test of a write through ${on} gets no answer (${failure.why})`;
+    return { kind: 'write', subjects: [on], result: 'untested', isLate: true, why };
+  }
   if (written && !/permission denied|user name is empty/.test(written.why))
     return checkOf('write', on, `nothing can be written through the member on ${on} (${written.why})`);
   const why = `writes cannot be tested (${written?.why ?? `${client.probe.name} does not answer`})`;

@@ -25,7 +25,7 @@ elif is_below_shared "$snapshots"; then
 fi
 
 bytes=$(du -s -c -D --block-size=1 -- "$@" 2> /dev/null | awk 'END { print $1 }')
-# The room that is kept for an etcd on the same disk is enough for the snapshot too.
+# Beside an etcd, the snapshot may use the reserve that `check_room` adds, which has room for a database.
 if [ "$device" = "$(device_of "$snapshots")" ] && ! shares_disk_with_etcd "$place"; then
   bytes=$((bytes + snapshot_bytes))
 fi

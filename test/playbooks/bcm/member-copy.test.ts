@@ -152,7 +152,7 @@ test.each([
   const { error, events } = await reinstall(cluster, {}, { at });
   expect([error, cluster.healthyVoters.length]).toEqual([undefined, 3]);
   expect(events.map(({ text }) => text)).toContain(
-    'the copy of node002 is not put back: /cm/shared/etcd-backups/node002/etcd is missing there, or its storage is not mounted',
+    'the copy of node002 is not put back: /cm/shared/etcd-backups/node002/etcd is missing, or the node has not mounted it',
   );
 });
 
