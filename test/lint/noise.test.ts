@@ -135,3 +135,14 @@ test('undefined names share one finding that suggests -i, but a likely typo gets
     { message: '`fodler` is not defined' },
   ]);
 });
+
+test.each([
+  ['a single value', 'not', ['invalid-value']],
+  ['a list', '- main', ['invalid-value']],
+  ['a map without `argument_specs`', 'main: { options: { port: { required: true } } }', ['invalid-value']],
+  ['only a comment', '---\n# To be written.\n', []],
+  ['no entry points yet', 'argument_specs:', []],
+])('%s in a file of argument specs gets a warning only if Ansible would ignore its content', async (_, text, codes) => {
+  const findings = await findingsOf({ ...site('roles: [web]', 'ping:'), 'roles/web/meta/argument_specs.yml': text });
+  expect(findings.map(({ severity, code }) => `${severity} ${code}`)).toEqual(codes.map(code => `warning ${code}`));
+});

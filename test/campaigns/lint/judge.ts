@@ -21,8 +21,8 @@ export async function judge(lint: Lint, input: Input, now: () => number): Promis
       ...(written(found) === written(again) ? [] : ['it found something else when asked again']),
       ...found.flatMap(one => faultsOf(one, input)),
       ...(input.isBroken && !hasErrors(found) ? ['there is no error'] : []),
-      ...brokenIn(input).flatMap(({ path, why }) =>
-        found.some(one => one.severity === 'error' && one.span?.source.name === path)
+      ...brokenIn(input).flatMap(({ path, why, isAccepted }) =>
+        found.some(one => (one.severity === 'error' || isAccepted) && one.span?.source.name === path)
           ? []
           : [`${path}: ${why}, and there is no error`],
       ),
@@ -90,9 +90,16 @@ function hasLooseQuotes(text: string, error = ''): boolean {
   return quote !== undefined && text.split(quote).length % 2 === 1;
 }
 
+interface BrokenFile {
+  readonly path: string;
+  readonly why: string;
+  /** True if Ansible runs the playbook nevertheless, so that a warning is the right finding. */
+  readonly isAccepted?: boolean;
+}
+
 /** The files that lint must report, according to the YAML library alone. */
-function brokenIn({ files, paths }: Input): readonly { readonly path: string; readonly why: string }[] {
-  return paths.flatMap(path => {
+function brokenIn({ files, paths }: Input): readonly BrokenFile[] {
+  return paths.flatMap((path): readonly BrokenFile[] => {
     const text = files[path] ?? '';
     if (!/\.ya?ml$/.test(path) || text.trim() === '' || text.length > 100_000) return [];
     if (text.startsWith('$ANSIBLE_VAULT;')) return [];
@@ -103,6 +110,7 @@ function brokenIn({ files, paths }: Input): readonly { readonly path: string; re
     if (documents.some(({ errors }) => errors.length > 0)) return [{ path, why: 'it is not YAML' }];
     if (documents.length > 1) return [{ path, why: 'it has several documents' }];
     const content = documents[0]?.contents;
-    return isScalar(content) && content.value !== null ? [{ path, why: 'it is a single value' }] : [];
+    if (!isScalar(content) || content.value === null) return [];
+    return [{ path, why: 'it is a single value', isAccepted: /\/meta\/argument_specs\.ya?ml$/.test(path) }];
   });
 }

@@ -6,7 +6,7 @@ import type { Value } from '../../../core/value.ts';
 import { didYouMean } from '../../hints/did-you-mean.ts';
 import { optionKeys } from '../../schemas/argument-specs-schema.ts';
 import { optionTypes, schemaOfOption } from '../../schemas/role-option.ts';
-import { entry, type Node } from '../../syntax/document.ts';
+import { entry, isEmpty, type Node } from '../../syntax/document.ts';
 import { parseMap } from '../../syntax/parse-values.ts';
 import { type Role, specPaths } from '../../syntax/role.ts';
 import type { RoleUse } from '../../syntax/role-use.ts';
@@ -28,7 +28,7 @@ export function argumentsTask(context: Context, role: Role, entrance: RoleInvoca
   const { analysis, names } = context;
   const { use } = role;
   const { id, node, passedVars, params = new Map(), blockVars, vars } = entrance;
-  for (const path of specPaths(role.dir)) analysis.report(...(analysis.files.get(path)?.diagnostics ?? []));
+  for (const path of specPaths(role.dir)) checkSpecFile(analysis, path);
   const specNode = findSpec(analysis, role);
   const spec = specNode && parseMap(analysis, specNode, `\`${entryPointOf(use)}\``, 'a map');
   const options = spec && entry(spec, 'options')?.value;
@@ -117,6 +117,16 @@ export function secretSpecsOf(analysis: Analysis, role: Role): ArgumentSpecs | u
   const options = spec?.kind === 'map' ? entry(spec, 'options')?.value : undefined;
   const specs = options?.kind === 'map' ? mapToJson(options) : {};
   return hasSecretArguments(specs) ? specs : undefined;
+}
+
+/** Ansible silently ignores a file of specs that has another shape, so that is only a warning. */
+function checkSpecFile(analysis: Analysis, path: string): void {
+  const { node, diagnostics = [] } = analysis.files.get(path) ?? {};
+  analysis.report(...diagnostics);
+  if (!node || isEmpty(node) || (node.kind === 'map' && entry(node, 'argument_specs'))) return;
+  analysis.warning('invalid-value', headOf(node), 'this file lacks the key `argument_specs`, so it has no effect', {
+    hint: 'begin the file with `argument_specs:`, and put `main:` below it',
+  });
 }
 
 /** Finds a role's argument spec for the entry point in use, which is `main` or the file that `tasks_from` names. */
