@@ -146,3 +146,14 @@ test.each([
   const findings = await findingsOf({ ...site('roles: [web]', 'ping:'), 'roles/web/meta/argument_specs.yml': text });
   expect(findings.map(({ severity, code }) => `${severity} ${code}`)).toEqual(codes.map(code => `warning ${code}`));
 });
+
+test.each(['argument_specs.yml', 'main.yml'])('`argument_specs` in meta/%s must be a map or be empty', async file => {
+  const findingsWith = (value: string) =>
+    findingsOf({ ...site('roles: [web]', 'ping:'), [`roles/web/meta/${file}`]: `argument_specs: ${value}` });
+  for (const value of ['main', '[{ main: { options: { port: { required: true } } } }]']) {
+    expect(await findingsWith(value)).toMatchObject([
+      { severity: 'warning', message: '`argument_specs` is not a map, so no argument of the role is checked' },
+    ]);
+  }
+  for (const value of ['', '[]', '{}', '{ main: {} }']) expect(await findingsWith(value)).toEqual([]);
+});

@@ -28,7 +28,7 @@ export function argumentsTask(context: Context, role: Role, entrance: RoleInvoca
   const { analysis, names } = context;
   const { use } = role;
   const { id, node, passedVars, params = new Map(), blockVars, vars } = entrance;
-  for (const path of specPaths(role.dir)) checkSpecFile(analysis, path);
+  checkShapeOfSpecs(analysis, role);
   const specNode = findSpec(analysis, role);
   const spec = specNode && parseMap(analysis, specNode, `\`${entryPointOf(use)}\``, 'a map');
   const options = spec && entry(spec, 'options')?.value;
@@ -119,24 +119,38 @@ export function secretSpecsOf(analysis: Analysis, role: Role): ArgumentSpecs | u
   return hasSecretArguments(specs) ? specs : undefined;
 }
 
-/** Ansible silently ignores a file of specs that has another shape, so that is only a warning. */
-function checkSpecFile(analysis: Analysis, path: string): void {
-  const { node, diagnostics = [] } = analysis.files.get(path) ?? {};
-  analysis.report(...diagnostics);
-  if (!node || isEmpty(node) || (node.kind === 'map' && entry(node, 'argument_specs'))) return;
-  analysis.warning('invalid-value', headOf(node), 'this file lacks the key `argument_specs`, so it has no effect', {
-    hint: 'begin the file with `argument_specs:`, and put `main:` below it',
+/** Reports specs whose shape gives them no effect. These are only warnings, because the role runs without its specs. */
+function checkShapeOfSpecs(analysis: Analysis, role: Role): void {
+  for (const path of specPaths(role.dir)) {
+    const { node, diagnostics = [] } = analysis.files.get(path) ?? {};
+    analysis.report(...diagnostics);
+    if (!node || isEmpty(node) || specsIn(node)) continue;
+    analysis.warning('invalid-value', headOf(node), 'this file lacks the key `argument_specs`, so it has no effect', {
+      hint: 'begin the file with `argument_specs:`, and put `main:` below it',
+    });
+  }
+  const specs = findSpecs(analysis, role);
+  if (!specs || isEmpty(specs) || specs.kind === 'map') return;
+  const message = '`argument_specs` is not a map, so no argument of the role is checked';
+  analysis.warning('invalid-value', specs.span, message, {
+    hint: 'put `main:` below it without a dash, and `options:` below that',
   });
 }
 
 /** Finds a role's argument spec for the entry point in use, which is `main` or the file that `tasks_from` names. */
-function findSpec({ files }: Analysis, { dir, use, meta }: Role): Node | undefined {
-  const inOwnFile = specPaths(dir).flatMap(path => {
-    const node = files.get(path)?.node;
-    return (node?.kind === 'map' && entry(node, 'argument_specs')?.value) || [];
-  });
-  const specs = inOwnFile[0] ?? meta?.tree?.argumentSpecs;
-  return specs?.kind === 'map' ? entry(specs, entryPointOf(use))?.value : undefined;
+function findSpec(analysis: Analysis, role: Role): Node | undefined {
+  const specs = findSpecs(analysis, role);
+  return specs?.kind === 'map' ? entry(specs, entryPointOf(role.use))?.value : undefined;
+}
+
+/** Finds the value of a role's `argument_specs`, in a file of its own or else in `meta/main.yml`. */
+function findSpecs({ files }: Analysis, { dir, meta }: Role): Node | undefined {
+  const inOwnFile = specPaths(dir).flatMap(path => specsIn(files.get(path)?.node) ?? []);
+  return inOwnFile[0] ?? meta?.tree?.argumentSpecs;
+}
+
+function specsIn(file: Node | undefined): Node | undefined {
+  return file?.kind === 'map' ? entry(file, 'argument_specs')?.value : undefined;
 }
 
 function entryPointOf({ from }: RoleUse): string {
