@@ -21,10 +21,8 @@ export async function judge(lint: Lint, input: Input, now: () => number): Promis
       ...(written(found) === written(again) ? [] : ['it found something else when asked again']),
       ...found.flatMap(one => faultsOf(one, input)),
       ...(input.isBroken && !hasErrors(found) ? ['there is no error'] : []),
-      ...brokenIn(input).flatMap(({ path, why, isAccepted }) =>
-        found.some(one => (one.severity === 'error' || isAccepted) && one.span?.source.name === path)
-          ? []
-          : [`${path}: ${why}, and there is no error`],
+      ...brokenIn(input).flatMap(file =>
+        found.some(one => reports(one, file)) ? [] : [`${file.path}: ${file.why}, and there is no error`],
       ),
     ];
   } catch (error) {
@@ -93,8 +91,12 @@ function hasLooseQuotes(text: string, error = ''): boolean {
 interface BrokenFile {
   readonly path: string;
   readonly why: string;
-  /** True if Ansible runs the playbook nevertheless, so that a warning is the right finding. */
-  readonly isAccepted?: boolean;
+  /** The warning that is the right finding if Ansible runs the playbook nevertheless. */
+  readonly warning?: RegExp;
+}
+
+function reports({ severity, message, span }: Diagnostic, { path, warning }: BrokenFile): boolean {
+  return span?.source.name === path && (severity === 'error' || warning?.test(message) === true);
 }
 
 /** The files that lint must report, according to the YAML library alone. */
@@ -111,6 +113,7 @@ function brokenIn({ files, paths }: Input): readonly BrokenFile[] {
     if (documents.length > 1) return [{ path, why: 'it has several documents' }];
     const content = documents[0]?.contents;
     if (!isScalar(content) || content.value === null) return [];
-    return [{ path, why: 'it is a single value', isAccepted: /\/meta\/argument_specs\.ya?ml$/.test(path) }];
+    const file = { path, why: 'it is a single value' };
+    return [/\/meta\/argument_specs\.ya?ml$/.test(path) ? { ...file, warning: /it has no effect/ } : file];
   });
 }
