@@ -26,6 +26,7 @@ const RELEASES = [
   { commit: '93da7241', killedIn: 'Start node002' },
   { commit: '186ec79a', killedIn: 'Start node002' },
   { commit: '7b3a61ae', killedIn: 'Start node002' },
+  { commit: '6293ac46', killedIn: 'Start node002' },
 ];
 
 const nodes = ['node001', 'node002', 'node003'];

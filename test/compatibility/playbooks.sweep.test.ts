@@ -72,6 +72,8 @@ const COPIES: readonly (readonly [commit: string, PlatformName])[] = [
   ['186ec79a', 'systemd'],
   ['7b3a61ae', 'bcm'],
   ['7b3a61ae', 'systemd'],
+  ['6293ac46', 'bcm'],
+  ['6293ac46', 'systemd'],
 ];
 
 describe.each(COPIES.map((copy, turn) => [...copy, turn] as const))(

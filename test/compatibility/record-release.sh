@@ -143,6 +143,8 @@ quorate lint --write-baseline plays
 quorate lint plays
 quorate test
 cp -r /root/site $made/site
+# The copy of the schemas for editors is long, and no test reads it.
+rm -r $made/site/.schemas
 cp -r /opt/quorate/playbooks $made/playbooks
 
 own=(site.yml -i hosts.yml -e folder=/root/site)

@@ -13,7 +13,7 @@ export const laterReleases: readonly string[] = readdirSync(`${folder}/../later-
   .map(commit => `../later-releases/${commit}`);
 
 /** The release from which the test of an upgrade with real programs starts. */
-export const NEWEST_RELEASE = '7b3a61ae';
+export const NEWEST_RELEASE = '6293ac46';
 
 export const fixturePath = (release: string, path: string): string => `${folder}/${release}/${path}`;
 

@@ -1,0 +1,3 @@
+- name: Restart etcd and the API server on {{ node }}
+  etcd_pod: { state: restarted }
+  delegate_to: "{{ node }}"

@@ -1,0 +1,27 @@
+# Takes and verifies a snapshot of each healthy voter, all at the same time, on storage that is not tied to a node.
+# Reports the voters that are left out because they are not healthy. Fails without quorum, because a snapshot may then
+# miss the last writes.
+#
+#   quorate run snapshot -e keep=7
+#
+# A snapshot must not fill the disk that etcd needs. On a member's disk and on any network file system, it fails unless
+# the size of the database and 128 MiB stay free. The run warns if the shared storage is not mounted on a node.
+#
+# docs/backups.md says which snapshots `keep` deletes.
+- name: Take a snapshot of each healthy voter
+  hosts: headnode
+  expect_hosts: 1
+  common_params: [keep, etcd_cluster, backup_dir]
+  tasks:
+    - name: Check the cluster
+      etcd_preconditions: { of: snapshot }
+
+    - name: Take the snapshots
+      block:
+        # Section 4 of the vendor's article, which does not verify the files.
+        - name: Take and verify a snapshot of each healthy voter
+          etcd_snapshots: { directory: "{{ backup_dir }}", keep: "{{ keep }}" }
+          register: saved
+        - name: Report the voters that are not healthy
+          debug: { msg: "no snapshot of {{ saved.left_out | join(', ') }}: not healthy" }
+          when: saved.left_out != []

@@ -1,0 +1,87 @@
+# Runs the final steps of restore-cluster, once the new cluster is up.
+- name: Check the restored cluster
+  block:
+    - import_tasks: read-site.yml
+    - name: Wait until all voters are healthy and hold the same data
+      etcd_health:
+        via: "{{ restore.voters }}"
+        learners: 0
+        equal_hashes: true
+        stable_for: "{{ stable_for }}"
+        count_proven: true
+        timeout: "{{ start_timeout }}"
+      register: seen
+    - name: Check that this is the restored cluster
+      assert:
+        that: seen.cluster_id == restore.record.cluster_id and seen.voters == restore.voters | length
+        fail_msg: >-
+          the cluster {{ seen.cluster_id }} of {{ seen.voter_names | sort | join(', ') }} is not the one restored on
+          {{ restore.voters | sort | join(', ') }}. To see the current members
+        next: status
+    - name: Check that exactly these nodes are voters
+      etcd_postconditions:
+        voters: "{{ restore.voters }}"
+        settled: true
+        via: "{{ restore.voters }}"
+        site: "{{ site }}"
+
+# Old members must never run with their old data again. For nodes that do not answer now, run this playbook again later.
+- name: Move old data aside
+  block:
+    - name: Find out whether {{ item }} answers
+      ping:
+      delegate_to: "{{ item }}"
+      loop: "{{ restore.record.fenced }}"
+      loop_control: { parallel: true }
+      ignore_unreachable: true
+      register: fenced
+    - vars: { answering: "{{ fenced.results | select('reachable') | map(attribute='item') | list }}" }
+      block:
+        - import_tasks: save-old-data.yml
+          vars: { holders: "{{ answering }}" }
+        - include_tasks: remove-member.yml
+          vars: { steps: [set-data-aside], keep: 0 }
+          loop: "{{ answering }}"
+          loop_control: { loop_var: node }
+
+- name: Start the API servers
+  block:
+    # BCM 9 may have restarted an API server in the meantime. That server must drop its cache of the old cluster.
+    - import_tasks: start-api-servers.yml
+      vars: { serving_nodes: "{{ restore.voters }}", forget_cache: "{{ not restore.record.finished }}" }
+    # This takes as long as the database is large, so Kubernetes does not wait for it.
+    - name: Take a first snapshot of the new cluster
+      etcd_snapshot: { directory: "{{ backup_dir }}", via: "{{ restore.voters }}" }
+      when: (restore.starts or not restore.record.finished) and not check_mode
+    # With several etcd clusters, the other hosts have the API servers of those.
+    - name: Report API servers that have lost their manifest
+      vars: { lacking: "{{ site.api_hosts | difference(api.hosts + api.unreachable + [inventory_hostname]) }}" }
+      debug:
+        msg: >-
+          no API server was found on {{ lacking | join(', ') }}. If a reboot has deleted its manifest, write it again:
+          /cm/local/apps/cmd/scripts/cm-kubeadm-manage --kube-cluster {{ site.etcd_cluster | replace('kube-', '') }}
+          update_apiserver NODE
+      when: >-
+        site.traits.has_head_node and site.taken_nodes == [] and 'static pod' in api.servers | map(attribute='runs_as')
+        and lacking != []
+    # The snapshot may hold an older list of members.
+    - include_tasks: platforms/{{ site.steps }}/update-member-lists.yml
+    - name: Record that the restore is finished
+      copy:
+        dest: "{{ record }}"
+        content: >
+          {{ restore.record | combine({'finished': true, 'revision': seen.members | map(attribute='revision') | max})
+          | to_json }}
+      delegate_to: "{{ item }}"
+      loop: "{{ record_hosts }}"
+      when: not restore.record.finished
+    - import_tasks: check-api-servers.yml
+      when: not check_mode
+
+- import_tasks: inherit-schedule.yml
+  vars: { heirs: "{{ restore.voters }}", holders: "{{ plan.answering }}" }
+
+- name: Verify
+  block:
+    - name: Check that the restored members are still healthy
+      etcd_postconditions: { healthy: "{{ restore.voters }}", via: "{{ restore.voters }}" }

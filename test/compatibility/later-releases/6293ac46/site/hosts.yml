@@ -1,0 +1,3 @@
+all:
+  hosts:
+    here: { connection: local }
