@@ -1,5 +1,6 @@
 // Builds the commands that `quorate status` suggests, with all the options that the examined site needs.
 import type { EtcdCluster } from '../core/cluster.ts';
+import { type Choice, introduce, writeChoice } from '../core/commands/choice.ts';
 import { type Caller, formatCommand, type NextInputs, STATUS } from '../core/commands/next-command.ts';
 import { onNode } from '../core/manual-steps.ts';
 import type { ServiceCommands } from '../core/platform/service.ts';
@@ -30,14 +31,10 @@ export function hintFrom(hintParts: readonly HintPart[]): Pick<Finding, 'hint' |
   return hintParts.length === 0 ? {} : { hint: sentences.join('. '), hintParts };
 }
 
-/** Returns the part of a hint that offers these commands, or none if there is no command. */
-export function hintWithCommands(
-  text: string,
-  offered: readonly Finding['command'][],
-  site: SiteInputs,
-): readonly HintPart[] {
-  const commands = offered.flatMap(command => commandText(command, site) ?? []);
-  return commands.length === 0 ? [] : [{ text, commands }];
+/** Returns the parts of a hint that offer these choices. Each has its cost, and its command on a line of its own. */
+export function choiceParts(choices: readonly Choice[], site: SiteInputs): readonly HintPart[] {
+  const written = choices.map(choice => writeChoice(choice, site));
+  return written.map(choice => ({ text: introduce(choice), commands: [choice.command] }));
 }
 
 export const statusCommand = (site: SiteInputs, ...options: readonly string[]): string =>

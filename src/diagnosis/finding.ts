@@ -190,6 +190,8 @@ export interface HintPart {
 /** A problem found by a check. If no remedy exists for its kind, `command` and `hint` tell the user what to do. */
 export interface Finding {
   readonly kind: FindingKind;
+  /** Set if the severity depends on more than the kind. Read it through `severityOf`. */
+  readonly severity?: Severity;
   readonly text: string;
   /** The ID of the affected member. */
   readonly memberId?: string | undefined;
@@ -231,6 +233,8 @@ export interface Finding {
 }
 
 export const effectOf = ({ kind }: Finding): Effect | undefined => KINDS[kind].effect;
+
+export const severityOf = ({ kind, severity }: Finding): Severity => severity ?? KINDS[kind].severity;
 
 const isError = ({ kind }: Finding): boolean => KINDS[kind].severity === 'error';
 

@@ -8,7 +8,7 @@ import { storedMembers } from './checks/presumed.ts';
 import { commandText, type SiteInputs } from './commands.ts';
 import { type Diagnosis, diagnose } from './diagnose.ts';
 import { withoutRepeatedAdvice } from './failed-advice.ts';
-import { canWaitForQuorum, effectOf, type Finding, inOrder, KINDS, mergeFindings } from './finding.ts';
+import { canWaitForQuorum, effectOf, type Finding, inOrder, mergeFindings, severityOf } from './finding.ts';
 import { impactWithQuorum, NO_QUORUM } from './impact.ts';
 import type { RepairStep } from './plan/planner.ts';
 import type { StatusReport } from './report-schema.ts';
@@ -99,7 +99,7 @@ function causesOf(diagnosis: Diagnosis, site: SiteInputs): StatusReport['causes'
     .toSorted((a, b) => a.at - b.at || Number(b.finding === b.step?.finding) - Number(a.finding === a.step?.finding))
     .map(({ finding, step, hintParts }) => ({
       kind: finding.kind,
-      severity: KINDS[finding.kind].severity,
+      severity: severityOf(finding),
       text: finding.text,
       ...withoutUndefined({ sinceMs: finding.sinceMs, hintParts: hintParts?.slice() }),
       ...(finding.evidence && { evidence: [...finding.evidence] }),

@@ -1,5 +1,6 @@
 // Reports a run that has stopped halfway, with the command that finishes it and the one that takes it back.
 
+import type { Choice } from '../core/commands/choice.ts';
 import type { NextRun } from '../core/commands/next-command.ts';
 import { shellCommand } from '../core/manual-steps.ts';
 import type { HalfDone } from '../core/survey/half-done.ts';
@@ -8,7 +9,7 @@ import type { UnfinishedRun } from '../core/survey/unfinished-run.ts';
 import { learnersOf, votersOf } from '../etcd/model/cluster.ts';
 import { type ClusterEvidence, nodeOfMember } from './checks/check.ts';
 import { MANY_FAILURES } from './checks/threats.ts';
-import { hintFrom, hintWithCommands } from './commands.ts';
+import { choiceParts, hintFrom } from './commands.ts';
 import { type Finding, nodesOf } from './finding.ts';
 import type { PlacedMember, Situation } from './situation.ts';
 
@@ -63,22 +64,27 @@ export function awaitsResume({ unfinishedRun: run, nodes, spares, silentHosts = 
 export function unfinishedRun(evidence: ClusterEvidence): Finding | undefined {
   const { unfinishedRun: run, site } = evidence;
   if (!run) return undefined;
-  const finding = { kind: 'run-unfinished', text: describeRun(run), evidence: describeInputs(run) } as const;
+  // Nobody is at work on this run any more, so a voter that it has left stopped is as bad as any other.
+  const hasVoterDown = votersOf(evidence.cluster.members).some(({ health }) => health === 'unhealthy');
+  const finding: Finding = {
+    kind: 'run-unfinished',
+    severity: hasVoterDown ? 'error' : 'warning',
+    text: describeRun(run),
+    evidence: describeInputs(run),
+  };
   const { on, back } = waysOf(run, evidence);
+  const onward = (purpose: string): readonly Choice[] => (on === undefined ? [] : [{ purpose, command: on }]);
+  const offering = (choices: readonly Choice[]) => hintFrom(choiceParts(choices, site));
   // If a voter is down, the run's own change is the likely cause, so taking it back comes first.
-  if (run.canUndo && !isWhole(evidence) && awaitsResume(evidence))
-    return {
-      ...finding,
-      concerns: run.nodes,
-      command: back[0],
-      ...hintFrom(hintWithCommands('To continue it instead', [on], site)),
-    };
-  const instead = hintWithCommands('To take its changes back instead', back, site);
+  if (run.canUndo && !isWhole(evidence) && awaitsResume(evidence)) {
+    const command = shellCommand(['quorate', 'undo', run.run]);
+    return { ...finding, concerns: run.nodes, command, ...offering(onward('To continue it instead')) };
+  }
   if (awaitsResume(evidence))
-    return { ...finding, concerns: nodesInHand(run, evidence), command: on, ...hintFrom(instead) };
+    return { ...finding, concerns: nodesInHand(run, evidence), command: on, ...offering(back) };
   if (run.setback !== 'declined' && !isHalfway(run, evidence)) return undefined;
   const when = run.setback === 'declined' ? 'after all' : 'once the cause is gone';
-  return { ...finding, ...hintFrom([...hintWithCommands(`To finish it ${when}`, [on], site), ...instead]) };
+  return { ...finding, ...offering([...onward(`To finish it ${when}`), ...back]) };
 }
 
 /** Leaves out the voters whose etcd has failed, because only the resume of a restore would start those. */
@@ -151,5 +157,7 @@ function halfDoneNow(run: UnfinishedRun, evidence: ClusterEvidence): readonly Ha
   });
   const node = addsMember(run) ? learnerOf(run, evidence)?.node : undefined;
   if (node === undefined || steps.some(({ playbook }) => playbook === 'cancel-add')) return steps;
-  return [{ what: `an earlier attempt has added ${node}`, playbook: 'cancel-add', inputs: { node } }, ...steps];
+  const removed = leavingMembers(run).filter(leaving => !nodesOf(members).includes(leaving));
+  const stays = removed.length === 0 ? undefined : `${removed.join(', ')} stays removed`;
+  return [{ what: `an earlier attempt has added ${node}`, playbook: 'cancel-add', inputs: { node }, stays }, ...steps];
 }

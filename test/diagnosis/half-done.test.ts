@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { findHalfDone } from '../../src/core/survey/half-done.ts';
+import { choicesToUndo, findHalfDone } from '../../src/core/survey/half-done.ts';
 
 const locator = { hostAt: address => ({ '10.141.0.3': 'node003' })[address], clusterCache: { memberHosts: new Map() } };
 const member = { id: 'c3', name: 'etcd3', peerUrl: 'https://10.141.0.3:2380', role: 'voter' };
@@ -18,3 +18,16 @@ test.each([
     expect(findHalfDone(changes, now, locator).map(({ playbook }) => playbook)).toEqual(playbooks);
   },
 );
+
+const learner = { id: 'd4', name: 'node004', peerUrl: 'https://10.141.0.4:2380', role: 'learner' };
+const addition = change({ kind: 'membership', change: 'add-learner', member: { ...learner, id: undefined } });
+
+test.each([
+  ['has only added a learner', [addition], [learner], 'To take its changes back instead', undefined],
+  ['has removed a member', [removal, addition], [learner], 'To give up on node004 instead', 'etcd3 stays removed'],
+  ['has failed to remove it', [removal, addition], [member, learner], 'To take its changes back instead', undefined],
+  ['cannot read the member that it added', [addition, stop], undefined, 'To give up instead', 'node004 stays a member'],
+])('a command is called a way back only if it restores the members: the run %s', (_, changes, members, ...expected) => {
+  const [{ purpose, consequence }] = choicesToUndo(findHalfDone(changes, members && { members }, locator));
+  expect([purpose, consequence]).toEqual(expected);
+});

@@ -1,8 +1,7 @@
-import { formatCommand } from '../../core/commands/next-command.ts';
+import { introduce, writeChoice } from '../../core/commands/choice.ts';
 import { Cancelled } from '../../core/failure.ts';
 import { type ResumeCommandOptions, undoOptions } from '../../core/run-options.ts';
-import { describeHalfDone } from '../../core/survey/half-done.ts';
-import { recoveryCommands } from '../../core/survey/recovery-commands.ts';
+import { choicesToUndo, describeHalfDone } from '../../core/survey/half-done.ts';
 import { earlierRuns } from '../../history/recorded-runs.ts';
 import { trustedStateDirectory } from '../../history/state.ts';
 import { forConfirmation } from '../../io/ask.ts';
@@ -28,12 +27,14 @@ export async function undoCommand(process: Io, name: string, options: ResumeComm
 /** A change of members has no `undo` section, because other playbooks take it back. */
 function otherWayBack(io: Io, { header, events }: JournalContents): string | undefined {
   const halfDone = recordedWayBack(events, events.findLast(event => event.type === 'membership')?.view);
-  const { back } = recoveryCommands({ halfDone });
-  if (back.length === 0) return undefined;
+  if (halfDone.length === 0) return undefined;
   const { inputs, options } = header.about;
-  const site = { etcd_cluster: typeof inputs.etcd_cluster === 'string' ? inputs.etcd_cluster : '' };
-  const commands = back.map(step => withStateDirectory(io, formatCommand({ ...step, site }, callerOf(options))));
-  return [`${describeHalfDone(halfDone)}; to undo that:`, ...commands].map(oneLine).join('\n      ');
+  const name = typeof inputs.etcd_cluster === 'string' ? inputs.etcd_cluster : '';
+  const caller = { ...callerOf(options), cluster: { name, isDefault: name === '' } };
+  const lines = choicesToUndo(halfDone)
+    .map(choice => writeChoice(choice, caller))
+    .flatMap(choice => [`${oneLine(introduce(choice))}:`, `  ${oneLine(withStateDirectory(io, choice.command))}`]);
+  return [oneLine(describeHalfDone(halfDone)), ...lines].join('\n    ');
 }
 
 async function refuseUnlessConfirmed(

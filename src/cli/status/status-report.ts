@@ -1,5 +1,7 @@
 // Renders the report of `quorate status` as human-readable text.
 
+import { introduce, writeChoice } from '../../core/commands/choice.ts';
+import { costOf } from '../../core/commands/costs.ts';
 import { type Caller, formatCommand, STATUS } from '../../core/commands/next-command.ts';
 import { NO_QUORUM } from '../../diagnosis/impact.ts';
 import { ifNeverBack, type Overview, type StatusReport, statusReport } from '../../diagnosis/report.ts';
@@ -48,6 +50,7 @@ export function renderStatus(
     ...(fallback
       ? [paint('bold', `${ifNeverBack(fallback.nodes)}:`), ...stepLines(fallback.plan.filter(isShown), true)]
       : []),
+    ...costLine(report, paint),
     lastLine(report, paint),
   ];
   return renderVerdict(report, paint, details, columns) + layOut(lines, columns);
@@ -64,6 +67,13 @@ export function renderVerdict(
   const lines =
     causes.length === 0 ? [report.advice.reason] : causes.flatMap(cause => causeLines(cause, paint, details));
   return renderOverview(report, paint, columns) + layOut(lines, columns);
+}
+
+/** Names the cost of the next command, unless the steps of the plan already have. */
+function costLine({ advice: { command }, plan }: StatusReport, paint: Paint): readonly Line[] {
+  const isListed = plan.filter(({ canWait }) => !canWait).length > 1;
+  const cost = command === null || isListed ? undefined : costOf(command);
+  return cost === undefined ? [] : [paint('yellow', `the next command ${oneLine(cost)}`)];
 }
 
 /**
@@ -123,7 +133,7 @@ function causeLines(cause: StatusReport['causes'][number], paint: Paint, details
 
 function stepLines(steps: StatusReport['plan'], withHints = false): readonly Line[] {
   const shown = steps.map(({ action, command, hint }) => ({
-    action,
+    action: introduce(writeChoice({ purpose: action, command: command ?? '' })),
     isCommand: command !== undefined,
     instruction: command ?? (withHints ? hint : undefined),
   }));

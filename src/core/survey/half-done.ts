@@ -1,3 +1,4 @@
+import type { Choice } from '../commands/choice.ts';
 import type { RunEvent } from '../event.ts';
 import type { MembershipRisk, MembershipView, OwnChange, Verdict } from '../guard.ts';
 import { hostOfMember, type MemberLocator } from './placement.ts';
@@ -7,6 +8,22 @@ export interface HalfDone {
   readonly what: string;
   readonly playbook: string;
   readonly inputs: Readonly<Record<string, string>>;
+  /** The name of the member that the playbook removes, if the inputs have only its ID. */
+  readonly member?: string | undefined;
+  /** The changes of the members that none of the steps undoes, such as "node003 stays removed". */
+  readonly stays?: string | undefined;
+}
+
+/** Offers the steps in their order. They are called a way back only if the members would then be those of before. */
+export function choicesToUndo(steps: readonly HalfDone[]): readonly Choice[] {
+  const stays = steps.find(step => step.stays)?.stays;
+  return steps.map(({ playbook, inputs, member }, index) => {
+    const step = { command: { playbook, inputs }, member };
+    if (index > 0) return { ...step, purpose: 'And after that' };
+    if (stays === undefined) return { ...step, purpose: 'To take its changes back instead' };
+    const purpose = playbook === 'cancel-add' ? `To give up on ${inputs.node ?? member} instead` : 'To give up instead';
+    return { ...step, purpose, consequence: stays };
+  });
 }
 
 export const describeHalfDone = (steps: readonly HalfDone[]): string => steps.map(({ what }) => what).join(', and ');
@@ -17,12 +34,17 @@ export function findHalfDone(
   now: MembershipView | undefined,
   locator: MemberLocator,
 ): readonly HalfDone[] {
-  return [...stoppedMembers(changes, now, locator), ...addedMembers(changes, now), ...stoppedApiServers(changes)];
+  const steps = [
+    ...stoppedMembers(changes, now, locator),
+    ...addedMembers(changes, now),
+    ...stoppedApiServers(changes),
+  ];
+  const stays = lastingChanges(changes, now, steps).join(', and ');
+  return stays === '' ? steps : steps.map(step => ({ ...step, stays }));
 }
 
 /**
- * Returns the steps that put the cluster back into its state before the run, in order. There are none once a restore
- * has replaced data.
+ * Returns the steps that lead as far back as possible, in order. There are none once a restore has replaced data.
  */
 export function findWayBack(
   changes: readonly OwnChange[],
@@ -84,7 +106,7 @@ function stoppedMembers(
 
 /** Lists the newest member first. A voter that has taken the place of a removed one is needed, and is left out. */
 function addedMembers(changes: readonly OwnChange[], now: MembershipView | undefined): readonly HalfDone[] {
-  const made = changes.flatMap(({ risks }) => risks).filter(risk => risk.kind === 'membership');
+  const made = membershipChanges(changes);
   const replaces = made.some(({ change }) => change === 'remove');
   const added = new Map(
     made.filter(({ change }) => change.startsWith('add-')).map(({ member }) => [member.peerUrl, member.name]),
@@ -93,8 +115,34 @@ function addedMembers(changes: readonly OwnChange[], now: MembershipView | undef
     const { id = '', role } = now?.members.find(member => member.peerUrl === peerUrl) ?? {};
     if (!/^[0-9a-f]+$/.test(id) || (role === 'voter' && replaces)) return [];
     const playbook = role === 'learner' ? 'cancel-add' : 'remove-member';
-    return [{ what: `the run has added ${name ?? peerUrl} as a ${role}`, playbook, inputs: { id } }];
+    return [
+      { what: `the run has added ${name ?? peerUrl} as a ${role}`, playbook, inputs: { id }, member: name ?? peerUrl },
+    ];
   });
+}
+
+const membershipChanges = (changes: readonly OwnChange[]): readonly MembershipRisk[] =>
+  changes.flatMap(({ risks }) => risks).filter(risk => risk.kind === 'membership');
+
+/** Describes the changes of the members that are in effect, or may be, and that the steps do not undo. */
+function lastingChanges(
+  changes: readonly OwnChange[],
+  now: MembershipView | undefined,
+  steps: readonly HalfDone[],
+): readonly string[] {
+  const made = membershipChanges(changes);
+  const added = made.filter(({ change }) => change.startsWith('add-')).map(({ member }) => member.peerUrl);
+  const clauses = made.flatMap(({ change, member }, index) => {
+    const name = member.name ?? member.peerUrl ?? member.id ?? 'a member';
+    const present = now?.members.find(({ id, peerUrl }) => (member.id ? id === member.id : peerUrl === member.peerUrl));
+    const isUndone = steps.some(({ inputs }) => present !== undefined && inputs.id === present.id);
+    const wasAddedByRun = made.slice(0, index).some(one => one.change.startsWith('add-') && one.member.name === name);
+    if (change === 'remove') return present || wasAddedByRun ? [] : `${name} stays removed`;
+    if (isUndone || (now && !present)) return [];
+    if (change === 'update') return `${name} keeps its new peer URL`;
+    return change === 'promote' && !added.includes(member.peerUrl) ? `${name} stays a voter` : `${name} stays a member`;
+  });
+  return [...new Set(clauses)];
 }
 
 function stoppedApiServers(changes: readonly OwnChange[]): readonly HalfDone[] {

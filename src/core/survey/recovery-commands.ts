@@ -1,6 +1,6 @@
 // Chooses the commands that finish or roll back a stopped run. The run's summary, `undo` and `status` show them.
-import type { NextRun } from '../commands/next-command.ts';
-import type { HalfDone } from './half-done.ts';
+import type { Choice } from '../commands/choice.ts';
+import { choicesToUndo, type HalfDone } from './half-done.ts';
 
 /** A stopped run, with the commands that the caller can offer for it. */
 interface StoppedRun<Command> {
@@ -9,7 +9,7 @@ interface StoppedRun<Command> {
   /** A new run with the same inputs. Unlike a resume, it does not trust the steps that have succeeded once. */
   readonly again?: Command | undefined;
   /** Present if changes of blocks with an `undo` section are in effect. */
-  readonly undo?: Command | undefined;
+  readonly undo?: string | undefined;
   readonly wouldResumeFail?: boolean;
   /** The result of `findWayBack`. */
   readonly halfDone: readonly HalfDone[];
@@ -17,8 +17,8 @@ interface StoppedRun<Command> {
 
 export interface RecoveryCommands<Command> {
   readonly on: Command | undefined;
-  /** The commands that roll the run back, in order. */
-  readonly back: readonly (Command | NextRun)[];
+  /** The commands that roll the run back as far as possible, in order. */
+  readonly back: readonly Choice[];
 }
 
 export function recoveryCommands<Command = never>({
@@ -30,6 +30,7 @@ export function recoveryCommands<Command = never>({
 }: StoppedRun<Command>): RecoveryCommands<Command> {
   return {
     on: wouldResumeFail ? (again ?? resume) : (resume ?? again),
-    back: undo === undefined ? halfDone.map(({ playbook, inputs }) => ({ playbook, inputs })) : [undo],
+    back:
+      undo === undefined ? choicesToUndo(halfDone) : [{ purpose: 'To take its changes back instead', command: undo }],
   };
 }

@@ -5,7 +5,7 @@ import type { NextRun } from '../../core/commands/next-command.ts';
 import { platformOf } from '../../platforms/registry.ts';
 import { isAbsentNode } from '../checks/absent.ts';
 import type { ClusterEvidence } from '../checks/check.ts';
-import { commandText, hintFrom, hintWithCommands } from '../commands.ts';
+import { choiceParts, commandText, hintFrom } from '../commands.ts';
 import {
   actionFor,
   canWaitForQuorum,
@@ -139,6 +139,7 @@ function unresolved(finding: Finding, state: PlanState, evidence: ClusterEvidenc
   const hint = (why === undefined && finding.hint) || sentence(`no playbook can fix this now: ${unmet}`);
   const step = { action: actionFor(finding.kind, subjectsOf([finding])), hint, finding, cures: [finding] };
   if (finding.kind !== 'run-unfinished' || why === undefined) return step;
-  const onward = hintWithCommands('To finish it after that', [finding.command], evidence.site);
+  const { command } = finding;
+  const onward = command ? choiceParts([{ purpose: 'To finish it after that', command }], evidence.site) : [];
   return { ...step, ...hintFrom([{ text: hint, commands: [] }, ...onward, ...(finding.hintParts ?? [])]) };
 }

@@ -114,7 +114,7 @@ export const OVERRIDING_RULES: readonly ClusterRule[] = [
     check: 'runs',
     finds: {
       'run-unfinished':
-        'A run has made changes and was not completed. While it can be continued, what it has left half done on its nodes is not listed.',
+        'A run has made changes and was not completed. That is an error if a voter is down. While it can be continued, what it has left half done on its nodes is not listed.',
     },
     needs: ['unfinishedRun'],
     explains: {

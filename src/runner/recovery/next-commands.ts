@@ -44,7 +44,7 @@ export function nextCommands(fault: TaskFault, pass: Pass, { undo, halfDone }: L
   });
   const onward = commandsToContinue(fault, recovery.on ?? deps.suggestions.again, pass);
   const next = (undo ? afterUndo(undo, fault, onward, deps) : onward).map(command => format(command, deps));
-  const back = recovery.back.map(command => format(command, deps));
+  const back = recovery.back.map(({ command }) => format(command, deps));
   return {
     next,
     back: back.some(command => next.some(line => line.startsWith(command))) ? [] : back,

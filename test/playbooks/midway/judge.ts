@@ -60,7 +60,7 @@ class Trial {
     const { back } = run.events.at(-1);
     const { causes } = await this.status();
     const isShown = causes.some(
-      ({ hint, command }) => /back instead: /.test(hint) || (back && command === back.join(' && ')),
+      ({ hint, command }) => /(back|give up[^:]*) instead[^:]*: /.test(hint) || (back && command === back.join(' && ')),
     );
     assert.equal(isShown, back !== undefined, 'status and the last lines disagree about a way back');
     for (const command of back ?? []) assert(!(await this.type(command)).error, 'the way back fails');
