@@ -47,7 +47,6 @@
     # Until the voters are back, any task that reads the cluster would fail.
     - name: Wait until all voters are healthy
       etcd_health: { known_alarms: "{{ plan.alarms }}", stable_for: 0, timeout: "{{ start_timeout }}" }
-      when: not check_mode
     - name: Wait until the restarted API servers are ready
       api_server_status:
         hosts: "{{ api_before.units | default([]) }}"

@@ -7,6 +7,8 @@ export interface ManualStep {
   readonly command: string;
   /** The condition to wait for before the next step: repeat the command until it succeeds and this is true. */
   readonly until?: string;
+  /** Set by a plan if the step belongs to a fallback, which is carried out only under this condition. */
+  readonly onlyIf?: string;
 }
 
 /** The context that a module needs to describe its work as manual commands. */

@@ -96,6 +96,7 @@ export interface ConvergeModule<P extends TObject = TObject, R extends TSchema =
     can.IsStepOfPlan<P>,
     can.InterruptsServices<P, S>,
     can.ListsWrites<P, S>,
+    can.AssumesState<P, S>,
     can.ChangedByHand<P, S>,
     can.ResumesChange<P> {
   readonly kind: 'converge';

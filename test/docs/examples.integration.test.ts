@@ -6,7 +6,7 @@ import { environmentVariables } from '../../src/cli/help/command-reference.ts';
 import { project } from '../playbook-tests/project.ts';
 import { site } from '../support/cli.ts';
 import { filesOfPage } from '../support/files-of-page.ts';
-import { manualPages, textOf } from './pages.ts';
+import { manualPages, manualPlaybooks, textOf } from './pages.ts';
 
 const here = await site();
 afterAll(() => here.remove());
@@ -17,13 +17,7 @@ async function findingsIn(playbook: string): Promise<readonly string[]> {
   return findings.map(({ severity, code }: Record<string, string>) => `${severity} ${code}`);
 }
 
-/** The pages about lint show faulty playbooks, and test/lint/pages.integration.test.ts runs those. */
-const playbooks = manualPages
-  .filter(page => !page.includes('/lint'))
-  .flatMap(page => [...textOf(page).matchAll(/^```yaml\n(- [\s\S]*?)^```/gm)].map(([, yaml = '']) => ({ page, yaml })))
-  .filter(({ yaml }) => /^[- ] hosts:/m.test(yaml));
-
-test.each(playbooks)('a playbook of $page passes lint', async ({ yaml }) => {
+test.each(manualPlaybooks)('a playbook of $page passes lint', async ({ yaml }) => {
   expect(await findingsIn(yaml)).toEqual([]);
 });
 

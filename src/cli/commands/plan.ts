@@ -9,6 +9,7 @@ import { earlierRuns, listRecordedRuns } from '../../history/recorded-runs.ts';
 import { stateDirectory } from '../../history/state.ts';
 import { exit, type Io, wantsColour } from '../../io/io.ts';
 import { isShippedFile } from '../../io/playbook-paths.ts';
+import { modules } from '../../modules/index.ts';
 import { checkProcedure } from '../../project/check-procedure.ts';
 import { planOf } from '../../project/plan.ts';
 import { prepareRun } from '../../project/read-conventions.ts';
@@ -121,6 +122,8 @@ async function earlierTimes(io: Io, { hosts }: Inventory): Promise<StepTimes> {
   );
 }
 
+const CONTROL_MODULES = modules.filter(({ kind }) => kind === 'control').map(({ name }) => name);
+
 function show(io: Io, report: PlanReport, { json, commands }: PlanCommandOptions, detail: Detail): void {
   const paint = painter(wantsColour(io.out, io.env));
   if (json) io.out.write(`${JSON.stringify(withBothNames(report, jsonFields.plan), undefined, 2)}\n`);
@@ -129,7 +132,7 @@ function show(io: Io, report: PlanReport, { json, commands }: PlanCommandOptions
     const text = renderPlan(withVisibleText(report), { ...detail, paint, columns });
     io.out.write(io.out.isTTY ? fitLines(text, columns) : text);
   } else if (report.outcome === 'done') {
-    const lines = manualStepLines(manualTasksOf(withVisibleText(report)), report.home, paint);
+    const lines = manualStepLines(manualTasksOf(withVisibleText(report), CONTROL_MODULES), report.home, paint);
     io.out.write(lines.length === 0 ? '# nothing to change\n' : `${lines.join('\n')}\n`);
   } else {
     // Print no commands for refused changes, nor after a failure, because the following tasks are then unknown.

@@ -157,10 +157,13 @@ function withCosts(verdict: Verdict): PlannedVerdict {
 }
 
 /**
- * Returns the tasks that would change something or are unknown, as commands. It includes tasks without a known command.
+ * Returns the tasks that have commands, and those that have work to do although no command is known for them.
+ * `controlModules` names the modules that contact no host, such as `assert`.
  */
-export function manualTasksOf({ steps }: PlanReport): readonly ManualTask[] {
+export function manualTasksOf({ steps }: PlanReport, controlModules: readonly string[] = []): readonly ManualTask[] {
+  const hasWork = ({ where, status, changes }: PlannedStep): boolean =>
+    changes.length > 0 || (status === 'unknown' && !controlModules.includes(where.module));
   return steps
-    .filter(({ status, changes, byHand }) => byHand.length > 0 || changes.length > 0 || status === 'unknown')
+    .filter(step => step.byHand.length > 0 || hasWork(step))
     .map(({ where, byHand }) => ({ where, steps: byHand }));
 }

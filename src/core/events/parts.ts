@@ -95,7 +95,9 @@ export const falseCondition = object(
   'The false condition that skipped the task.',
 );
 
-export const manualSteps = list(objectFor<ManualStep>({ host: text(), command: text(), until: optional(text()) }));
+export const manualSteps = list(
+  objectFor<ManualStep>({ host: text(), command: text(), until: optional(text()), onlyIf: optional(text()) }),
+);
 
 export const manualTask = object({ where, steps: manualSteps }, 'A task that remains to be done, as commands.');
 

@@ -57,7 +57,8 @@ export const etcdSnapshot = act<typeof params, typeof returns>({
       : [],
   done: async (probe, p) => (p.reuse && !p.without_quorum ? await reusable(probe, p) : undefined),
   apply: takeSnapshot,
-  byHand(p, { cluster, etcdHosts: [first = ''] }) {
+  byHand(p, { cluster, etcdHosts }) {
+    const [first = ''] = [...etcdHosts.filter(host => host !== p.not_from), ...etcdHosts];
     const directory = shellCommand([p.directory]);
     const save = `snapshot save ${directory}/etcd-$(hostname -s)-$(date -u +%Y%m%d%H%M%S)`;
     return [

@@ -138,6 +138,12 @@ export const rsyncDir = converge<typeof params, typeof returns, State>({
     if (changes.length === 0) return { kind: 'same', state, result };
     return { kind: 'differs', state, changes, foreseen: { src: given.src, dest: given.dest, stale: '' } };
   },
+  // A dry run has not yet stopped the member, taken the snapshot or made the copy that this task reads.
+  async assume(probe, given) {
+    const [src, dest] = await resolvePaths(probe, given);
+    const state = { host: probe.name, src, dest, walDir: await walDirOf(probe, given), copied: false, stale: '' };
+    return { state, changes: [{ what: dest, after: `as ${src}` }] };
+  },
   risks(given, { host, dest }) {
     if (given.marker !== 'check') return [fileRisk(host, [dest])];
     const access = givenAccess(given);

@@ -56,7 +56,11 @@ export function describeLosses(changes: readonly PlannedChange[]): string {
 
 function listLosses(changes: readonly PlannedChange[]): string {
   const risks = changes.map(({ verdict }) => verdict.risk).filter(risk => lossOf(risk) !== undefined);
-  const losses = risks.filter(affectsCluster);
+  const wipedHosts = risks.flatMap(risk => (risk.kind === 'service' && risk.wipesDisks ? risk.hosts : []));
+  // A copy that is put back on wiped disks destroys nothing more.
+  const isRefill = (risk: Risk): boolean =>
+    risk.kind === 'service' && risk.replaced === true && risk.hosts.every(host => wipedHosts.includes(host));
+  const losses = risks.filter(affectsCluster).filter(risk => !isRefill(risk));
   const nodes = new Set(losses.flatMap(risk => (risk.kind === 'membership' ? [risk.member.name ?? ''] : risk.hosts)));
   const [first] = losses;
   const subject = first?.kind === 'membership' && nodes.size === 1 ? first.member.name : undefined;

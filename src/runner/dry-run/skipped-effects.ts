@@ -32,13 +32,24 @@ export function mayAffect({ reach }: SkippedEffect, { kind }: Subject): boolean 
   return reach === 'all' || (reach === 'all-but-members' && kind !== 'members');
 }
 
+/** Returns the paths that the changes are known to write. Their hosts are ignored, because storage may be shared. */
+function writtenPaths(effects: readonly SkippedEffect[]): readonly string[] {
+  return [...new Set(effects.flatMap(({ reach }) => (typeof reach === 'string' ? [] : reach)))];
+}
+
+/** True if the changes write one of these paths, or a directory that contains it. */
+export function writesAnyOf(effects: readonly SkippedEffect[], paths: readonly string[]): boolean {
+  const withSlash = (path: string): string => normalizePath(path).replace(/\/?$/, '/');
+  const written = writtenPaths(effects).map(withSlash);
+  return paths.some(path => written.some(directory => withSlash(path).startsWith(directory)));
+}
+
 const DEFINES_UNITS = /\/(systemd|init\.d)(\/|$)/;
 
 /** True if one of the changes is known to affect the subject, so that a failure of the dry run is to be expected. */
 export async function isAffected(subject: Subject, effects: readonly SkippedEffect[], probe: Probe): Promise<boolean> {
   const risks = effects.flatMap(effect => effect.risks);
-  // The host of a path is ignored, because the path may be on shared storage.
-  const written = [...new Set(effects.flatMap(({ reach }) => (typeof reach === 'string' ? [] : reach)))];
+  const written = writtenPaths(effects);
   switch (subject.kind) {
     case 'parameters':
     case 'members':

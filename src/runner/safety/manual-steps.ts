@@ -58,12 +58,13 @@ export function recordedCommands(
   return commands ? { commands } : {};
 }
 
-/** Returns the names of the healthy voters. In check mode, the changes assumed so far are taken into account. */
+/** Returns the names of the healthy voters. In check mode, a voter that the plan has stopped or removed is left out. */
 function healthyVoters({ history, deps, dryRun }: SafetyState): ReadonlySet<string> {
   const members = history.lastView(deps.clusters[0].access)?.members ?? [];
   const healthy = members.filter(m => m.role === 'voter' && m.health === 'healthy');
   const names = new Set(healthy.map(m => m.name));
   for (const risk of dryRun.assumed) {
+    if (risk.kind === 'service' && risk.effect !== 'restart') for (const host of risk.hosts) names.delete(host);
     if (risk.kind !== 'membership') continue;
     const name = risk.member.name ?? members.find(m => m.id === risk.member.id)?.name;
     if (name === undefined) continue;

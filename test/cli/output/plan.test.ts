@@ -102,6 +102,9 @@ test('the plan shows how long writes pause, and no pause for a restart that stop
 
 test('the plan as manual commands shows the ssh hops, the waits, and the steps without a known command', () => {
   expect(manualStepLines(manualTasksOf(reportOf(events)), 'headnode')).toEqual([
+    '# These commands are incomplete. Before you begin, find out how to do the following steps:',
+    '#   start (node003)',
+    '#',
     '# promote',
     '[root@headnode ~]# ssh node001',
     '[root@node001 ~]# etcdctl member promote 2f',

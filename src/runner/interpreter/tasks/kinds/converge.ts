@@ -1,8 +1,9 @@
 import { isShippedStep } from '../../../../core/event.ts';
 import { AnswerLost, EffectFailed, Failure } from '../../../../core/failure.ts';
 import type { Risk } from '../../../../core/guard.ts';
-import { rethrowUnlessFailure } from '../../../../core/limits/or-nothing.ts';
+import { orNothing, rethrowUnlessFailure } from '../../../../core/limits/or-nothing.ts';
 import type { ConvergeModule, Differs, Same } from '../../../../core/module.ts';
+import type { AssumedDifference } from '../../../../core/modules/abilities.ts';
 import { Mismatch } from '../../../../core/modules/mismatch.ts';
 import { Unknown } from '../../../../core/value.ts';
 import { wait } from '../../../../host/wait.ts';
@@ -12,7 +13,7 @@ import { jsonOf, resultMap } from '../../variables/values.ts';
 import { type AttemptContext, describeResult, probeForObservation } from '../attempt-context.ts';
 import { noteManualSteps } from '../manual-steps.ts';
 import { guardChange, showAsStep } from './change.ts';
-import { isSureFailure, pathsIn } from './dry-failure.ts';
+import { followsSkippedChange, isSureFailure, pathsIn } from './dry-failure.ts';
 import { makeChange, type NeededChange } from './make-change.ts';
 import { warnOfResult } from './result-warning.ts';
 
@@ -107,7 +108,17 @@ async function predictConverge(module: ConvergeModule, attempt: AttemptContext):
       : resultMap({ ...observation.foreseen, ...observation.current });
     return { kind: 'done', changed: true, changes: observation.changes, result: known, notMade: true };
   }
-  const { state } = observation;
+  await assumeChange(module, observation, attempt);
+  return { kind: 'done', changed: true, changes: observation.changes, result };
+}
+
+/** Has the guards judge a change that check mode skips, and lets later tasks assume it. */
+async function assumeChange(
+  module: ConvergeModule,
+  { state, changes }: AssumedDifference<unknown>,
+  attempt: AttemptContext,
+): Promise<void> {
+  const { pass, where } = attempt;
   const declared = module.risks(attempt.params, state);
   const { risks, predict } = await guardChange(declared, attempt);
   await predict();
@@ -116,7 +127,7 @@ async function predictConverge(module: ConvergeModule, attempt: AttemptContext):
   noteManualSteps(attempt, context => module.byHand?.(attempt.params, context, state));
   pass.dryRun.assumeChange({
     where,
-    changes: observation.changes,
+    changes,
     risks,
     once: false,
     observable: true,
@@ -124,7 +135,6 @@ async function predictConverge(module: ConvergeModule, attempt: AttemptContext):
     interruptions: module.interrupts?.(attempt.params, where.on, state),
     paths: module.writes ? module.writes(attempt.params, state) : pathsByRisks(declared, attempt),
   });
-  return { kind: 'done', changed: true, changes: observation.changes, result };
 }
 
 /**
@@ -140,13 +150,18 @@ async function predictFailure(
   if (!pass.check || failure.code === 'unreachable') throw failure;
   // The commands of shipped steps are known to leave the members alone.
   const isSure = isShippedStep(where) && failure instanceof Mismatch && failure.subject.kind === 'members';
-  const endsTask = !pass.dryRun.hasSkippedChanges || isSure;
+  const endsTask = !followsSkippedChange(attempt) || isSure;
   if ((await isSureFailure(failure, attempt, endsTask)) || endsTask) throw failure;
+  const because = new Unknown(describeResult(where));
+  const assumed = attempt.mode === 'check' ? await orNothing(async () => module.assume?.(probe, params)) : undefined;
+  if (assumed) {
+    await assumeChange(module, assumed, attempt);
+    return { kind: 'unknown', because, changes: assumed.changes };
+  }
   showAsStep(attempt);
   const paths = module.writes?.(params);
   if (paths) pass.dryRun.assumeWrites(where, paths);
   await pass.dryRun.noteKeptFiles(probe, module.keeps?.(params, where.on) ?? [], []);
-  const because = new Unknown(describeResult(where));
   return { kind: 'unknown', because, changes: [], text: `cannot be predicted: ${failure.message}` };
 }
 
@@ -167,7 +182,7 @@ async function observeState(
   if (observation.kind !== 'unknown') return observation;
   throw new Failure(
     'unknown-state',
-    `the current state could not be determined, so nothing was changed: ${observation.why}`,
+    `the current state could not be determined, so this task was not begun: ${observation.why}`,
   );
 }
 

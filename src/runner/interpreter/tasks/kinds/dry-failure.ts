@@ -46,6 +46,12 @@ export function outcomeBeforeInstallation(error: unknown, attempt: AttemptContex
   return { kind: 'unknown', because: new Unknown(describeResult(where)), changes: [], text };
 }
 
+/** True if the real run may find another state. A skipped snapshot changes only the paths that it would have written. */
+export function followsSkippedChange(attempt: AttemptContext): boolean {
+  const { dryRun } = attempt.pass;
+  return dryRun.hasSkippedChanges || dryRun.hasSkippedWrites(pathsIn(attempt));
+}
+
 /** Returns the absolute paths among a task's parameters. */
 export function pathsIn({ params }: AttemptContext): readonly string[] {
   return Object.values(params).flatMap(value => (typeof value === 'string' && /^\/\S*$/.test(value) ? [value] : []));
