@@ -1,7 +1,7 @@
 // Compares each variant of a drawn playbook with its plain run.
 import { isDeepStrictEqual } from 'node:util';
 import { type DrawnPlaybook, HIDDEN, Project, SECRET } from './drawn-playbooks.ts';
-import { stopAndResume } from './stopped-runs.ts';
+import { type Judged, stopAndResume } from './stopped-runs.ts';
 import { isUndecided, planOf, type State, type Trial, tasksToRepeat, trial } from './trial.ts';
 
 const CAUSES = ['failure', 'interruption'] as const;
@@ -45,11 +45,13 @@ export interface Findings {
   readonly differences: Map<string, unknown>;
   /** How each resume has ended. One that `stops` does so before any change, and leaves a decision to the user. */
   readonly resumes: Map<string, 'goes on' | 'stops'>;
+  /** For each run that has failed or was interrupted: how much of its resume could be judged. */
+  readonly judged: Judged[];
 }
 
 /** Each variant is killed at one place, which `pick` chooses, and its resume is killed once more. Two of them also fail, and are interrupted. */
 export async function compareVariants(playbook: DrawnPlaybook, pick: number): Promise<Findings> {
-  const findings: Findings = { differences: new Map(), resumes: new Map() };
+  const findings: Findings = { differences: new Map(), resumes: new Map(), judged: [] };
   let plain: Trial;
   for (const [name, variant] of Object.entries(VARIANTS)) {
     const { files } = new Project(playbook, variant);
@@ -76,6 +78,7 @@ export async function compareVariants(playbook: DrawnPlaybook, pick: number): Pr
     for (const cause of variant.dryRun === (pick % 3 === 0) ? CAUSES : []) {
       const resumed = await stopAndResume(plan, run, cause, pick);
       if (resumed) findings.resumes.set(`${name}, ${cause}`, resumed.hasStopped ? 'stops' : 'goes on');
+      if (resumed) findings.judged.push(resumed.judged);
       if (resumed?.difference) note(`${name}, ${cause}`, resumed.difference);
       if (resumed?.deadEnd) note(`${name}, advice`, resumed.deadEnd);
     }

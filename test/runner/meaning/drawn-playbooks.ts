@@ -26,6 +26,8 @@ interface GroupParts extends Parts {
   /** Writes these steps, or else the next list of inner ones, to a file, and returns its name. */
   file(content?: Yaml[]): string;
   role(): string;
+  /** The name of the scheduler that the step pauses. Hosts that enter an include separately each have their own. */
+  readonly scheduler: string;
 }
 
 const path = ({ oneOf }: Parts): string => `/srv/{{ inventory_hostname }}/${oneOf('a', 'b')}`;
@@ -77,9 +79,10 @@ const GROUPS = {
     const [body, always] = [[...steps(), patch], [undrain]];
     return oneOf<Yaml>({ block: [drain, ...body], always }, { block: [drain, { block: body, always }] });
   },
-  window: ({ id, steps, oneOf }) => {
+  window: ({ scheduler, steps, oneOf }) => {
     const once = oneOf(ONCE, ONCE_ELSEWHERE);
-    return { block: [ordered('pause', id, once), ...steps(), ordered('work', id), ordered('release', id, once)] };
+    const [pause, release] = ['pause', 'release'].map(verb => ordered(verb, scheduler, once));
+    return { block: [pause, ...steps(), ordered('work', scheduler), release] };
   },
   roster: ({ id, steps, file, oneOf }) => {
     const publish = oneOf(
@@ -240,6 +243,8 @@ export class Project {
   readonly #registers: string[] = [];
   readonly #variant: Variant;
   #count = 0;
+  /** True inside an include whose item differs from host to host, so that `run_once` runs for each of them. */
+  #isPerHost = false;
 
   constructor({ keywords, isHidden, section, frame, steps, moreSteps, handlers }: DrawnPlaybook, variant: Variant) {
     this.#variant = variant;
@@ -296,7 +301,12 @@ export class Project {
       return `${id}.yml`;
     };
     const role = (): string => this.#role(id, [...steps(), { meta: 'end_role', when: condition }, ...steps()]);
-    return { ...own, ...GROUPS[step.kind]({ ...parts, steps, file, role }) };
+    const wasPerHost = this.#isPerHost;
+    const scheduler = wasPerHost ? `${id}-{{ inventory_hostname }}` : id;
+    this.#isPerHost ||= String(own.loop).includes('inventory_hostname');
+    const group = GROUPS[step.kind]({ ...parts, steps, file, role, scheduler });
+    this.#isPerHost = wasPerHost;
+    return { ...own, ...group };
   }
 
   #parts({ picks }: DrawnStep, isCovered: boolean): Parts {

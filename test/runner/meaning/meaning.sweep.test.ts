@@ -6,6 +6,7 @@ import { modules } from '../../../src/modules/index.ts';
 import { sweepSize } from '../../support/sweeps.ts';
 import { compareVariants } from './differences.ts';
 import { Project, playbooks } from './drawn-playbooks.ts';
+import type { Judged } from './stopped-runs.ts';
 
 const NOT_DRAWN = {
   'is settled before the run': `tags collections module_defaults args vars_files params common_params vars_prompt
@@ -37,13 +38,21 @@ test('a random playbook behaves the same with a dry run, a resume or no_log as i
   timeout: 3_600_000,
 }, async () => {
   const totals = { resumes: 0, stops: 0 };
+  const stoppedRuns: Judged[] = [];
   const holds = fc.asyncProperty(playbooks, fc.noBias(fc.nat(9999)), async (playbook, pick) => {
-    const { differences, resumes } = await compareVariants(playbook, pick);
+    const { differences, resumes, judged } = await compareVariants(playbook, pick);
     expect(JSON.stringify([...differences])).toBe('[]');
+    stoppedRuns.push(...judged);
     totals.resumes += resumes.size;
     totals.stops += [...resumes.values()].filter(end => end === 'stops').length;
   });
   await fc.assert(holds, { numRuns: sweepSize({ ci: 80, wide: 500, exhaustive: 2000 }) });
   // A resume that always stopped would never differ.
   expect(totals.stops).toBeLessThan(totals.resumes / 10);
+  // Nor would one that is exempt from the exact comparison of its work.
+  const shareOf = (...kinds: Judged[]): number =>
+    stoppedRuns.filter(kind => kinds.includes(kind)).length / stoppedRuns.length;
+  expect(shareOf('nothing')).toBeLessThan(0.03);
+  expect(shareOf('nothing', 'stops', 'order only')).toBeLessThan(0.2);
+  expect(shareOf('same work')).toBeGreaterThan(0.6);
 });
