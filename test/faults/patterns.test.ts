@@ -33,7 +33,9 @@ function beginningsOf({ causes, plan, fallback, advice }: StatusReport): readonl
     fallback?.plan.flatMap(({ command }) => command ?? []) ?? [],
   ];
   const beginnings = sequences.flatMap(steps => steps.map((_, index) => steps.slice(0, index + 1).join('\n')));
-  return ['', ...beginnings].flatMap(steps => [steps, `${steps}\n${advice.reason}`]);
+  // A repair has no steps only if `status` advises no command.
+  if (sequences.flat().every(step => step.startsWith('by hand: '))) beginnings.push('');
+  return beginnings.flatMap(steps => [steps, `${steps}\n${advice.reason}`]);
 }
 
 /** Cuts a pattern before a second command, which a recording of the first state need not have. */
@@ -50,11 +52,17 @@ describe('the recording of a fault', () => {
     expect(renderStatus(replayed(name).report)).toMatch(says);
   });
 
+  const unlikeRepairs = ['a member stopped', 'a member over its quota'].map(name =>
+    beginningsOf(replayed(name).report),
+  );
   const advised = faults.filter(
     ([name, { advice, steps }]) => (advice ?? steps) && !NOT_RECORDED.advice.includes(name),
   );
   test.each(advised)('has the advice with which the catalogue expects the repair to begin: %s', (name, fault) => {
     const pattern = untilSecondCommand(fault.advice ?? fault.steps);
     expect(beginningsOf(replayed(name).report)).toContainEqual(expect.stringMatching(pattern));
+    // A pattern that fits every repair would check nothing.
+    const fits = (beginnings: readonly string[]): boolean => beginnings.some(steps => pattern.test(steps));
+    expect(unlikeRepairs.every(fits)).toBe(false);
   });
 });
