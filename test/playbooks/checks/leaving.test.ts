@@ -1,5 +1,6 @@
 // The steps that keep the quorum and the data while a member leaves, or while old data make way for a new member.
 import { describe, expect, test } from 'vitest';
+import { etcdServersOn } from '../../../src/memory-cluster/api-server.ts';
 import { leadingServer } from '../../../src/memory-cluster/by-hand.ts';
 import type { MemoryCluster } from '../../../src/memory-cluster/cluster.ts';
 import { withKey } from '../../../src/memory-cluster/database.ts';
@@ -30,6 +31,17 @@ test('migrate-member keeps the old member if the new one would not start at the 
   );
   expect((await run({ at })).outcome).toBe('failed');
   expect(healthyNodes(cluster)).toContain('node003');
+});
+
+test('migrate-member tells the API server of the new member before the only one that it knows leaves', async () => {
+  const { cluster, run } = await stage('migrate-member', { platform: 'bcm', bcm: '11', voters: 1 });
+  const knownAtRemoval: string[] = [];
+  const at = once(
+    () => roleOf(cluster, 'node001') === 'none',
+    () => knownAtRemoval.push(...etcdServersOn(cluster.machine('headnode'))),
+  );
+  expect((await run({ at, inputs: { from: 'node001', to: 'node002' } })).error).toBeUndefined();
+  expect(knownAtRemoval).toContain('https://10.141.0.2:2379');
 });
 
 test('remove-member moves leadership away before it stops the leader', async () => {
@@ -70,18 +82,23 @@ test('remove-member keeps the member and its data if BCM does not stop etcd', as
   expect(healthyNodes(cluster)).toContain('node004');
 });
 
-test('remove-member also moves a separate write-ahead log aside, from which etcd would start as the old member', async () => {
+// From a log that stays, etcd would start as the old member. The second folder only begins like the data directory.
+test.each([
+  ['on another disk', (): string => '/srv/wal'],
+  ['beside the data directory', (dataDirectory: string): string => `${dataDirectory}-wal`],
+])('remove-member also moves a write-ahead log aside that lies %s', async (_, placeOf) => {
   const { cluster, run } = await stage('remove-member');
   const machine = cluster.machine('node004');
-  const { wal } = machine.dataPaths;
+  const { directory, wal } = machine.dataPaths;
+  const place = placeOf(directory);
   machine.stop();
   machine.disk.makeDirectory('/srv');
-  machine.disk.move(wal, '/srv/wal');
-  setFlags(machine, { 'wal-dir': '/srv/wal' });
+  machine.disk.move(wal, place);
+  setFlags(machine, { 'wal-dir': place });
   machine.start();
   await cluster.pass(10);
   expect((await run()).error).toBeUndefined();
-  expect(machine.disk.names('/srv/wal')).toEqual([]);
+  expect(machine.disk.names(place)).toEqual([]);
 });
 
 describe('old data on the node of a new member, with a key that the cluster lacks', () => {
