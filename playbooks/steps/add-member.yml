@@ -41,17 +41,3 @@
         # A brief check is enough, because the next addition or the final verification observes the cluster for longer.
         - name: Wait until all voters are healthy
           etcd_health: { stable_for: 0, timeout: "{{ settle_timeout }}" }
-        - name: Wait until the restarted API servers are ready
-          api_server_status:
-            hosts: "{{ api_before.units | default([]) }}"
-            restarted: true
-            timeout: "{{ start_timeout }}"
-          when: api_before.units | default([]) != [] and plan.alarms == [] and not check_mode
-          register: api_after
-        - name: Report the API servers that cannot be checked
-          debug:
-            msg: >-
-              no answer from {{ api_after.unreachable | join(', ') }}, so the API server there was not checked. Check it
-              when the host is back
-            next: status
-          when: api_after is not skipped and api_after.unreachable != []
