@@ -5,7 +5,8 @@
 
 # The numbers are sections of the vendor's article. etcd_preconditions looks each node up in a table of states, and
 # returns the steps that it still needs as `plan.node_steps`. The included files carry out those steps by their names.
-# docs/article has the article's procedures as short playbooks that call the same modules directly.
+# docs/article has the article's procedures as short playbooks that call the same modules directly. In the source,
+# test/playbooks/traces/extend-to-three.txt shows the whole job: each task in its order, with its real commands.
 - name: Extend an etcd cluster to an odd number of members
   hosts: headnode
   expect_hosts: 1

@@ -67,6 +67,13 @@ describe('shipped playbooks', () => {
     ['add-member.yml', ['add-member.yml', remove, join], withoutSnapshot, `${join} late-snapshot`],
     ['add-member.yml', [join], instead(/ +- \{ name: .*, nodes_absent: .*\n/g, ''), `${join} overlay-left`],
     [
+      'extend-to-three.yml',
+      [remove],
+      instead("'set-data-aside' in", "'set-data-asside' in"),
+      `${remove} type-mismatch`,
+    ],
+    ['migrate-member.yml', [join], instead("'join' not in", "'joinn' not in"), `${join} type-mismatch`],
+    [
       'remove-member.yml',
       [remove],
       instead('state: absent }\n', 'state: absent }\n          ignore_errors: true\n'),

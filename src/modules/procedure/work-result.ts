@@ -18,17 +18,32 @@ import { namedNodes, nodesWithOtherKeys } from './read-nodes.ts';
 
 const nodes = (description: string) => Type.Array(Type.String(), { description });
 
+/** As an enum, so that lint finds a misspelt step in a condition. The compiler asks for each `NodeStep`. */
+const step = Type.Enum([
+  'hand-over',
+  'stop',
+  'remove-entry',
+  'save-data',
+  'set-data-aside',
+  'add',
+  'join',
+  'start',
+  'give-role',
+  'set-options',
+  'promote',
+]);
+
 const cleanUp = Type.Object({
   node: Type.String(),
   state: Type.String({ description: 'The name of its state.' }),
   text: Type.String({ description: 'Its state, in a sentence.' }),
-  steps: Type.Array(Type.String(), {
+  steps: Type.Array(step, {
     description: 'The steps that make it a voter, such as `stop` and `remove-entry`.',
   }),
 });
 
 export const workSchema = Type.Object({
-  node_steps: Type.Record(Type.String(), Type.Array(Type.String()), {
+  node_steps: Type.Record(Type.String(), Type.Array(step), {
     description:
       'By node: the steps that it still needs, out of `hand-over`, `stop`, `remove-entry`, `save-data`, `set-data-aside`, `add`, `join`, `give-role` and `promote`.',
   }),

@@ -73,6 +73,8 @@ function mayBeIntended(operands: readonly Node[], left: Type, right: Type): bool
 }
 
 function neverHint(left: Type, right: Type): string | undefined {
+  if (left.kind === 'string' && right.kind === 'list' && right.items.kind === 'string')
+    return neverHint(left, right.items);
   if (left.kind === 'string' && right.kind === 'string') {
     const [few, many] = (left.values?.length ?? 0) === 1 ? [left, right] : [right, left];
     const [word] = few.values ?? [];
