@@ -34,9 +34,9 @@ export type Action =
   | { readonly kind: 'snapshot' | 'move-leader'; readonly node: Node | undefined }
   | { readonly kind: 'commit'; readonly edits: readonly OverlayEdit[] }
   /**
-   * A task with unknown effects. If `etcdAssumptions` is true, it may start or stop members. Otherwise, it may still
+   * A task with unknown effects. If `mayAffectEtcd` is true, it may start or stop members. Otherwise, it may still
    * reinstall a node.
    */
-  | { readonly kind: 'unknown'; readonly etcdAssumptions: boolean };
+  | { readonly kind: 'unknown'; readonly mayAffectEtcd: boolean };
 
 export type Entry = Readonly<Record<string, Json>>;

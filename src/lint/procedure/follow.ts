@@ -58,7 +58,7 @@ function* follow({ occurrences, isComplete }: TaskSequence, isCertain: boolean, 
   // Treat a step on the wrong host as having unknown effects, since it may have been meant for any node.
   const steps = all.map(
     (step): ProcedureStep =>
-      lacksDelegation(step, all) ? { kind: 'unknown', etcdAssumptions: true, at: step.at } : step,
+      lacksDelegation(step, all) ? { kind: 'unknown', mayAffectEtcd: true, at: step.at } : step,
   );
   // The restore of a cluster stops all members on purpose, and replaces them.
   const restoresCluster = occurrences.some(({ task }) => task.module.name === 'etcd_restore');
@@ -110,7 +110,7 @@ function take(state: ClusterState, step: ProcedureStep): Findings {
     case 'unknown':
       state.isCertain = false;
       state.forget('data');
-      if (step.etcdAssumptions) state.forget('service', 'voters', 'learners');
+      if (step.mayAffectEtcd) state.forget('service', 'voters', 'learners');
       return [];
   }
 }

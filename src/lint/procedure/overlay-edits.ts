@@ -40,12 +40,12 @@ export class OverlayReader {
   actionsOf(at: TaskOccurrence): readonly Action[] {
     const entries = entriesOf(at);
     if (entries.length === 0 || entries.some(({ name }) => name === undefined))
-      return [{ kind: 'unknown', etcdAssumptions: true }];
+      return [{ kind: 'unknown', mayAffectEtcd: true }];
     const changing = entries.filter(entry => Object.keys(entry).length > 1);
     const edits = changing.flatMap(entry => this.#editOf(entry, at) ?? []);
     if (edits.length > 0) return [{ kind: 'commit', edits }];
     // An overlay with another name may have the etcd role too.
-    return changing.length > 0 ? [{ kind: 'unknown', etcdAssumptions: true }] : [];
+    return changing.length > 0 ? [{ kind: 'unknown', mayAffectEtcd: true }] : [];
   }
 
   #editOf(entry: Entry, at: TaskOccurrence): OverlayEdit | undefined {

@@ -86,7 +86,7 @@ function awaitsFirstStart(state: ClusterState, step: Commit, node: Node): boolea
   if (state.get(node, 'membership', step) !== 'learner') return false;
   const mayStart = (other: ProcedureStep): boolean =>
     other.kind === 'unknown'
-      ? other.etcdAssumptions
+      ? other.mayAffectEtcd
       : /^(?:commit|start|restart)$/.test(other.kind) && nodesOf(other).includes(node);
   const isAddition = (other: ProcedureStep): boolean => isChange(other, 'add-learner') && nodesOf(other).includes(node);
   const last = state.before(step).findLast(other => isAddition(other) || mayStart(other));

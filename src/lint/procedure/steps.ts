@@ -30,9 +30,9 @@ export function procedureOf(occurrences: readonly TaskOccurrence[]): Procedure {
   const nodes = new Nodes(own);
   const overlays = new OverlayReader(own, nodes);
   const steps = done.flatMap((at): readonly ProcedureStep[] => {
-    if (at.isCalled) return [{ kind: 'unknown', etcdAssumptions: true, at }];
+    if (at.isCalled) return [{ kind: 'unknown', mayAffectEtcd: true, at }];
     const actions = [...actionsOf(at, nodes, overlays)];
-    if (at.task.notify.length > 0) actions.push({ kind: 'unknown', etcdAssumptions: true });
+    if (at.task.notify.length > 0) actions.push({ kind: 'unknown', mayAffectEtcd: true });
     return actions.map(action => ({ ...action, at }));
   });
   return { steps, nodes: nodes.all };
@@ -100,7 +100,7 @@ function actionsOf(at: TaskOccurrence, nodes: Nodes, overlays: OverlayReader): r
       if (isDataDirectory(params.dest)) return [{ kind: 'restore', node: here(), path: String(params.src) }];
       if (isDataDirectory(params.src) || params.marker === 'write')
         return [{ kind: 'copy', node: here(), path: String(params.dest) }];
-      return params.marker === 'none' ? [] : [{ kind: 'unknown', etcdAssumptions: false }];
+      return params.marker === 'none' ? [] : [{ kind: 'unknown', mayAffectEtcd: false }];
   }
   if (startsEtcd(at)) return [{ kind: 'start', node: here() }];
   if (takesSnapshot(at)) return [{ kind: 'snapshot', node: savesSnapshot(at) && task.delegateTo ? here() : undefined }];
@@ -123,7 +123,7 @@ function actionsOfRisk(risk: Risk, at: TaskOccurrence, nodes: Nodes): readonly A
   // A script may restart the service that it stopped, and so does `reboot`, so only plain commands have a known effect.
   const isPlain =
     at.commands.length === 0 || (at.commands.length === 1 && at.commands.flat().some(word => /etcd/.test(word)));
-  if (anyHost || effect === 'restore' || !isPlain) return [{ kind: 'unknown', etcdAssumptions: true }];
+  if (anyHost || effect === 'restore' || !isPlain) return [{ kind: 'unknown', mayAffectEtcd: true }];
   // An empty host name stands for the host on which the task runs.
   return (hosts.length > 0 ? hosts : ['']).map(host => ({ kind: effect, node: nodes.named(host || hostOf(at), at) }));
 }
@@ -134,7 +134,7 @@ const HARMLESS =
 
 function unknownEffects({ task, params }: TaskOccurrence): readonly Action[] {
   const { name, kind } = task.module;
-  if (name === 'pause') return params.prompt === undefined ? [] : [{ kind: 'unknown', etcdAssumptions: false }];
+  if (name === 'pause') return params.prompt === undefined ? [] : [{ kind: 'unknown', mayAffectEtcd: false }];
   if (kind === 'observe' || kind === 'control' || HARMLESS.test(name)) return [];
-  return [{ kind: 'unknown', etcdAssumptions: /etcd|cmsh|script|reboot/i.test(`${name} ${JSON.stringify(params)}`) }];
+  return [{ kind: 'unknown', mayAffectEtcd: /etcd|cmsh|script|reboot/i.test(`${name} ${JSON.stringify(params)}`) }];
 }
