@@ -23,9 +23,9 @@
       block:
         - import_tasks: steps/read-site.yml
         # Section 1 of the vendor's article.
-        - name: Check that all voters are healthy, with a version of etcd that is safe to change
+        - name: Check that all voters are healthy
           etcd_health:
-            min_version: 3.4.4
+            min_version: "3.4"
             may_be_unstarted: ["{{ node }}"]
             stable_for: "{{ stable_for }}"
             count_proven: true
@@ -59,6 +59,7 @@
       block:
         - name: Wait until all voters are healthy and hold the same data
           etcd_health:
+            min_version: "3.4"
             learners: 0
             equal_hashes: true
             stable_for: "{{ stable_for }}"

@@ -28,7 +28,11 @@
     - name: Verify
       block:
         - name: Wait until all voters follow the new leader
-          etcd_health: { known_alarms: "{{ plan.alarms }}", stable_for: 1, timeout: "{{ settle_timeout }}" }
+          etcd_health:
+            min_version: "3.4"
+            known_alarms: "{{ plan.alarms }}"
+            stable_for: 1
+            timeout: "{{ settle_timeout }}"
           when: plan.all_healthy
         - name: Check that the leader is as requested
           etcd_postconditions:

@@ -52,6 +52,7 @@
           register: down
         - name: Check that all voters are healthy
           etcd_health:
+            min_version: "3.4"
             known_alarms: "{{ plan.alarms }}"
             stable_for: "{{ stable_for }}"
             count_proven: true
@@ -76,6 +77,7 @@
       block:
         - name: Wait until all voters are healthy
           etcd_health:
+            min_version: "3.4"
             known_alarms: "{{ plan.alarms }}"
             stable_for: 2
             count_proven: true

@@ -31,7 +31,7 @@
     - name: Check the cluster
       block:
         - name: Check that all voters are healthy
-          etcd_health: { stable_for: "{{ stable_for }}", timeout: "{{ settle_timeout }}" }
+          etcd_health: { min_version: "3.3", stable_for: "{{ stable_for }}", timeout: "{{ settle_timeout }}" }
         - name: Read the running versions
           etcd_preconditions: { of: update-etcd }
           register: plan

@@ -46,7 +46,11 @@
       delegate_to: "{{ node }}"
     # Until the voters are back, any task that reads the cluster would fail.
     - name: Wait until all voters are healthy
-      etcd_health: { known_alarms: "{{ plan.alarms }}", stable_for: 0, timeout: "{{ start_timeout }}" }
+      etcd_health:
+        min_version: "3.4"
+        known_alarms: "{{ plan.alarms }}"
+        stable_for: 0
+        timeout: "{{ start_timeout }}"
     - name: Wait until the restarted API servers are ready
       api_server_status:
         hosts: "{{ api_before.units | default([]) }}"

@@ -20,5 +20,10 @@
       failed_when: false
       when: not check_mode
     - name: Wait until the new cluster has a quorum
-      etcd_health: { via: "{{ nodes }}", voters: "{{ nodes | length }}", stable_for: 0, timeout: "{{ start_timeout }}" }
+      etcd_health:
+        min_version: "3.4"
+        via: "{{ nodes }}"
+        voters: "{{ nodes | length }}"
+        stable_for: 0
+        timeout: "{{ start_timeout }}"
       when: not check_mode

@@ -133,6 +133,7 @@ export const KINDS = {
   'kubernetes-certificate-expired': error('renew the certificates of Kubernetes', { outlastsRestore }),
   'not-examined': warning('make it possible to examine NODES', { outlastsRestore }),
   'keys-deleted': warning('restore the deleted keys, or accept their loss', { isMalfunction: true }),
+  'version-old': warning('update etcd'),
   'outside-overlay': warning('have the platform run etcd on NODES'),
   'learner-wanted': warning('promote the learner on NODES'),
   'voters-few': warning('add voters'),

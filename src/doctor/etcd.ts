@@ -2,6 +2,7 @@ import { readMembers } from '../diagnosis/evidence/read-members.ts';
 import { nodeOf } from '../etcd/client/find-member.ts';
 import { readSettings } from '../etcd/client/read-settings.ts';
 import { certificateFilesOf } from '../etcd/model/settings.ts';
+import { OLDEST_FOR_ADDITIONS, OLDEST_SUPPORTED, versionBelow, versionsOf } from '../etcd/model/version.ts';
 import { examineNode } from '../facts/host/examine.ts';
 import { readCommand } from '../host/read-command.ts';
 import { clusterNamed } from '../platforms/clusters.ts';
@@ -59,7 +60,7 @@ export const etcdAssumptions: readonly Assumption[] = [
     neededTo: 'take a snapshot',
     async check(site) {
       if (member(site) === undefined) return NO_MEMBER;
-      const seen = await readMembers({ ...site.head, cluster: clusterNamed(site.head, cluster(site)) });
+      const seen = await membersOf(site);
       if ('failure' in seen)
         return { asExpected: false, said: `${seen.failure.message}\n${seen.failure.hint ?? ''}`.trim() };
       const { members } = seen.cluster;
@@ -71,11 +72,13 @@ export const etcdAssumptions: readonly Assumption[] = [
       };
     },
   },
+  versionAssumption(OLDEST_SUPPORTED, 'take a snapshot'),
+  versionAssumption(OLDEST_FOR_ADDITIONS, 'change members'),
   {
     text: 'The members run on exactly the nodes with the role',
     source: 'S',
     async check(site) {
-      const seen = await readMembers({ ...site.head, cluster: clusterNamed(site.head, cluster(site)) });
+      const seen = await membersOf(site);
       if ('failure' in seen) return { said: 'etcd does not answer' };
       // As a side effect, this call discovers the addresses that nodes have in another network.
       await describeCluster(site.head, { etcd_cluster: cluster(site) });
@@ -91,3 +94,23 @@ export const etcdAssumptions: readonly Assumption[] = [
 
 /** Returns the name of the cluster to examine. If there are several and no default, it is the first. */
 const cluster = ({ head }: ExaminedSite): string => head.clusters.find(({ name }) => name !== '')?.name ?? '';
+
+const membersOf = (site: ExaminedSite) =>
+  readMembers({ ...site.head, cluster: clusterNamed(site.head, cluster(site)) });
+
+function versionAssumption(minimum: string, neededTo: NonNullable<Assumption['neededTo']>): Assumption {
+  return {
+    text: `The members run etcd ${minimum} or newer`,
+    source: 'S',
+    neededTo,
+    async check(site) {
+      if (member(site) === undefined) return NO_MEMBER;
+      const seen = await membersOf(site);
+      const versions = 'failure' in seen ? [] : versionsOf(seen.cluster);
+      if (versions.length === 0) return { said: 'etcd does not answer' };
+      const running = `etcd ${versions.join(', ')}`;
+      if (versionBelow(minimum, versions) === undefined) return { asExpected: true, said: running };
+      return { asExpected: false, said: `${running}. Update it first; this shows how: quorate run update-etcd` };
+    },
+  };
+}

@@ -20,7 +20,7 @@ export const USUAL_PLAYBOOKS = {
   snapshot: ['backup-missing', 'snapshot-unusable'],
   'start-api-servers': ['api-server-stopped'],
   'start-member': ['etcd-stopped', 'overlay-emptied', 'voter-not-joined'],
-  'update-etcd': ['versions-differ'],
+  'update-etcd': ['version-old', 'versions-differ'],
   'update-peer-url': ['peer-url-wrong'],
 } satisfies Partial<Record<PlaybookName, readonly FindingKind[]>>;
 

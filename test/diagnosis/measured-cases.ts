@@ -673,6 +673,11 @@ export const measuredCases: readonly {
     edits: [member(({ status }) => ({ status: { ...status, version: '3.6.14' } }))],
   },
   {
+    cause: 'version-old',
+    says: 'the cluster runs etcd 3.4.3, with which the addition of a member can cost the quorum',
+    edits: [member(({ status }) => ({ status: { ...status, version: '3.4.3' } }))],
+  },
+  {
     cause: 'version-refused',
     says: 'must not be started, because 3.7 is installed',
     edits: [

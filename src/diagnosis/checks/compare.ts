@@ -3,7 +3,13 @@
 import { MUST_AGREE } from '../../etcd/model/must-agree.ts';
 import { isTrue } from '../../etcd/model/new-cluster.ts';
 import { effectiveSettings } from '../../etcd/model/settings.ts';
-import { mixedSeries, versionsOf } from '../../etcd/model/version.ts';
+import {
+  mixedSeries,
+  OLDEST_FOR_ADDITIONS,
+  OLDEST_SUPPORTED,
+  versionBelow,
+  versionsOf,
+} from '../../etcd/model/version.ts';
 import { platformOf, supports } from '../../platforms/registry.ts';
 import { manualSteps, runCommand } from '../commands.ts';
 import { type Finding, nodesOf } from '../finding.ts';
@@ -175,6 +181,26 @@ export function mixedVersions({ cluster, site }: ClusterEvidence): readonly Find
     {
       kind: 'versions-differ',
       text: `the members run different minor versions of etcd: ${versions.map(one => `${one} on ${running(one).join(', ')}`).join('; ')}`,
+      hint: supports(site.cluster, 'update-etcd') ? `${install}. Then: ${runCommand(site, 'update-etcd')}` : install,
+    },
+  ];
+}
+
+export function oldVersion({ cluster, site }: ClusterEvidence): readonly Finding[] {
+  const versions = versionsOf(cluster);
+  const old = versionBelow(OLDEST_FOR_ADDITIONS, versions);
+  if (old === undefined) return [];
+  const isSupported = versionBelow(OLDEST_SUPPORTED, versions) === undefined;
+  const consequence = isSupported
+    ? 'with which the addition of a member can cost the quorum'
+    : 'with which quorate can do nothing but the update';
+  const nodes = nodesOf(cluster.members).toSorted();
+  const newest = isSupported ? `etcd ${OLDEST_FOR_ADDITIONS} or newer` : `the latest etcd ${OLDEST_SUPPORTED}`;
+  const install = `To get ${newest}, ${platformOf(site.cluster).advice.install(nodes)}`;
+  return [
+    {
+      kind: 'version-old',
+      text: `the cluster runs etcd ${old}, ${consequence}`,
       hint: supports(site.cluster, 'update-etcd') ? `${install}. Then: ${runCommand(site, 'update-etcd')}` : install,
     },
   ];

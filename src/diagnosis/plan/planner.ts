@@ -26,6 +26,7 @@ import { RESTORES } from './restore.ts';
 import { afterResume, isAwaitedByResume, isRunSuperseded, withRestoreAtStake } from './resume.ts';
 import { withRepairedNodes } from './simulated-nodes.ts';
 import { blockersOf, isLost, memberOf, type PlanState, settleState, withoutFindings } from './state.ts';
+import { updateEtcd } from './update.ts';
 import { installationBefore } from './updater.ts';
 
 export interface RepairStep {
@@ -43,7 +44,7 @@ export interface RepairStep {
   readonly isLast?: true | undefined;
 }
 
-const REMEDIES: readonly Remedy[] = [...REPAIRS, rescueOpenDatabase, ...MEMBERSHIP_CHANGES, ...RESTORES];
+const REMEDIES: readonly Remedy[] = [...REPAIRS, rescueOpenDatabase, updateEtcd, ...MEMBERSHIP_CHANGES, ...RESTORES];
 
 /** Returns the repair steps in order. The list ends with a manual step for each finding that no remedy can fix. */
 export function plan(start: PlanState, evidence: ClusterEvidence): readonly RepairStep[] {

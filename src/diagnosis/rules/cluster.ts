@@ -258,6 +258,13 @@ const SETTINGS: readonly ClusterRule[] = [
     find: compare.mixedVersions,
   },
   {
+    id: 'settings/old-version',
+    check: 'settings',
+    finds: { 'version-old': 'A member runs an etcd before 3.4.4, with which no member can be added safely.' },
+    needs: ['cluster'],
+    find: compare.oldVersion,
+  },
+  {
     id: 'settings/names',
     check: 'settings',
     finds: { 'name-shared': 'Two members have the same name, or will after their next start.' },

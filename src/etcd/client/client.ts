@@ -161,7 +161,7 @@ export function etcdctlArgv(
  * Runs a read-only etcdctl command with JSON output. The caller must check the exit status, because some commands print
  * useful output even when they fail.
  */
-export function readEtcdctl(
+export async function readEtcdctl(
   client: Client,
   words: readonly string[],
   options: { readonly endpoints?: readonly string[]; readonly timeoutS?: number } = {},
@@ -169,13 +169,13 @@ export function readEtcdctl(
   const timeoutS = options.timeoutS ?? 5;
   const argv = etcdctlArgv(client, [...words, '--write-out=json'], { ...options, timeoutS });
   // etcdctl tries the endpoints in turn, so it is killed only after all of them should have timed out.
-  return readWithRetry(
-    client.probe,
-    readCommand(argv, {
-      environment: { ...client.login },
-      timeoutMs: timeoutS * 1000 * Math.max(1, options.endpoints?.length ?? 1) + LIMITS.read.ms,
-    }),
-  );
+  const timeoutMs = timeoutS * 1000 * Math.max(1, options.endpoints?.length ?? 1) + LIMITS.read.ms;
+  const read = (environment: Client['login']): Promise<Out> =>
+    readWithRetry(client.probe, readCommand(argv, { environment: { ...client.login, ...environment }, timeoutMs }));
+  const out = await read({});
+  // Before 3.4, etcdctl uses the v2 API by default. The variable is not always set, because etcdctl 3.6 warns of it.
+  const usesOldApi = out.code !== 0 && out.stderr.includes('flag provided but not defined');
+  return usesOldApi ? await read({ ETCDCTL_API: '3' }) : out;
 }
 
 /** Builds the curl command that fetches an HTTP page, such as `/metrics`, from a member. */

@@ -118,18 +118,20 @@ export function statusIn(value: Json | undefined): MemberStatus {
   const status = mapIn(value);
   const header = mapIn(status.header);
   const leaderId = textIn(status.leader);
+  const version = textIn(status.version);
   return {
     memberId: textIn(header.member_id),
     clusterId: textIn(header.cluster_id),
     role: status.isLearner === true ? 'learner' : 'voter',
     leaderId: leaderId === '' || leaderId === '0' ? undefined : leaderId,
-    version: textIn(status.version),
+    version,
     dbSizeBytes: numberIn(status.dbSize),
     dbInUseBytes: status.dbSizeInUse === undefined ? undefined : numberIn(status.dbSizeInUse),
     revision: numberIn(header.revision),
     raftTerm: numberIn(status.raftTerm),
     raftIndex: numberIn(status.raftIndex),
-    raftAppliedIndex: numberIn(status.raftAppliedIndex),
+    // etcd 3.3 does not report what it has applied.
+    raftAppliedIndex: numberIn(version.startsWith('3.3.') ? status.raftIndex : status.raftAppliedIndex),
   };
 }
 

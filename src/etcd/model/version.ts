@@ -25,6 +25,18 @@ export function compareVersions(a: string, b: string): number {
   return x[0] - y[0] || x[1] - y[1] || x[2] - y[2];
 }
 
+/** The oldest version that the shipped playbooks work with, apart from the one that updates etcd. */
+export const OLDEST_SUPPORTED = '3.4';
+
+/** The oldest version with which a member may be added. Before it, a promotion can cost the quorum. */
+export const OLDEST_FOR_ADDITIONS = '3.4.4';
+
+/** Returns the oldest of these versions if it is older than `minimum`. */
+export function versionBelow(minimum: string, versions: readonly string[]): string | undefined {
+  const [oldest] = versions.toSorted(compareVersions);
+  return oldest !== undefined && compareVersions(oldest, minimum) < 0 ? oldest : undefined;
+}
+
 /** One of etcd's programs: the server or the command-line client. */
 export type Part = 'server' | 'etcdctl';
 

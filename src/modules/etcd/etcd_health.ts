@@ -19,7 +19,7 @@ import type { Alarm, Cluster, ObservedMember } from '../../etcd/model/cluster.ts
 import { displayName, isStarted, learnersOf, termOf, votersOf } from '../../etcd/model/cluster.ts';
 import { describeAlone, problemsOf } from '../../etcd/model/problems.ts';
 import { faultTolerance, quorumStatusOf } from '../../etcd/model/quorum-status.ts';
-import { compareVersions, versionsOf } from '../../etcd/model/version.ts';
+import { versionBelow, versionsOf } from '../../etcd/model/version.ts';
 import { wait } from '../../host/wait.ts';
 
 const params = Type.Object(
@@ -46,7 +46,8 @@ const params = Type.Object(
     min_version: Type.String({
       default: '3.4.4',
       pattern: '^\\d+\\.\\d+(\\.\\d+)?$',
-      description: 'The oldest accepted etcd version of any member.',
+      description:
+        'The oldest accepted etcd version of any member. The default is what the addition of a member needs.',
     }),
     known_alarms: Type.Array(alarmSchema, {
       default: [],
@@ -188,12 +189,12 @@ function silentVoter(probe: Probe, members: readonly ObservedMember[]): Suspect 
 }
 
 function findHealthProblem(cluster: Cluster, p: Params): Unhealthy | undefined {
-  const old = versionsOf(cluster).find(v => compareVersions(v, p.min_version) < 0);
+  const old = versionBelow(p.min_version, versionsOf(cluster));
   if (old !== undefined)
     return final(
       'version-refused',
       `etcd ${old} is running, but at least ${p.min_version} is required`,
-      'update etcd first',
+      'update etcd first. This shows how: quorate run update-etcd',
     );
   const isKnown = ({ memberId, kind }: Alarm) =>
     p.known_alarms.some(known => known.member_id === memberId && known.alarm === kind);

@@ -21,10 +21,13 @@ const NEED_HEALTHY_VOTERS: readonly ProcedureName[] = [
   'backup-member',
 ];
 
-test.each(NEED_HEALTHY_VOTERS)('%s changes nothing with etcd 3.4.3, which has serious bugs', async name => {
-  const { run } = await stage(name, { version: '3.4.3' });
-  expectNoChange(await run(), /at least 3\.4\.4/);
-});
+test.each(NEED_HEALTHY_VOTERS.filter(name => name !== 'backup-member'))(
+  '%s adds no member with etcd 3.4.3',
+  async name => {
+    const { run } = await stage(name, { version: '3.4.3' });
+    expectNoChange(await run(), /before 3\.4\.4/);
+  },
+);
 
 test.each(NEED_HEALTHY_VOTERS)('%s changes nothing while the voters keep electing a new leader', async name => {
   const { cluster, run } = await stage(name);

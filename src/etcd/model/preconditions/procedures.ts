@@ -2,6 +2,8 @@ import * as maintenance from './maintenance.ts';
 import * as membership from './membership.ts';
 import { needsQuorum } from './rules.ts';
 import { type Inputs, NO_INPUTS, type Refusals, type StartingState, type UnmetPrecondition } from './situation.ts';
+import { needsSupportedVersion, needsVersionForAdditions } from './versions.ts';
+import { nodesNeeding, workOf } from './work.ts';
 
 interface Preconditions {
   readonly rules: (inputs: Inputs, situation: StartingState) => Refusals;
@@ -81,7 +83,14 @@ export function refusalOf<Name extends Procedure>(
   inputs: Partial<ProcedureInputs<Name>>,
   situation: StartingState,
 ): UnmetPrecondition | undefined {
-  const { rules }: Preconditions = procedures[procedure];
-  const [first] = rules({ ...NO_INPUTS, ...inputs }, situation);
+  const [first] = unmetPreconditions(procedure, { ...NO_INPUTS, ...inputs }, situation);
   return first;
+}
+
+function* unmetPreconditions(procedure: Procedure, inputs: Inputs, situation: StartingState): Refusals {
+  const { rules }: Preconditions = procedures[procedure];
+  if (procedure !== 'update-etcd') yield* needsSupportedVersion(situation);
+  yield* rules(inputs, situation);
+  const addsMember = nodesNeeding(workOf(procedure, inputs, situation), 'promote').length > 0;
+  if (addsMember || procedure === 'preflight') yield* needsVersionForAdditions(situation);
 }

@@ -10,6 +10,8 @@ import type { DataOwner } from '../wal.ts';
  */
 export interface PlacedMember extends ObservedMember {
   readonly node?: string | undefined;
+  /** The version of etcd, for a member that was read without its `status`. Empty if the member does not answer. */
+  readonly version?: string | undefined;
 }
 
 /** The facts that were read on the node itself. */

@@ -4,7 +4,6 @@ import { votersOf } from '../cluster.ts';
 import { ENTER, LEAVE, type NodeStep } from '../node-table.ts';
 import { isStoppedVoter, targetNode } from './membership.ts';
 import { isFinishedVoter, stateOf } from './node-states.ts';
-import type { Procedure } from './procedures.ts';
 import { hasQuorum, type Inputs, isHealthyVoter, isVoter, type StartingState } from './situation.ts';
 
 /** The steps of the table that each node still needs, with the nodes in the order in which they are taken. */
@@ -14,7 +13,7 @@ export const nodesNeeding = (work: Work, step: NodeStep): string[] =>
   [...work].flatMap(([node, steps]) => (steps.includes(step) ? [node] : []));
 
 /** A node that leaves gets all steps, whatever its state: each is harmless if it is done, and the node may not answer. */
-export function workOf(procedure: Procedure, inputs: Inputs, situation: StartingState): Work {
+export function workOf(procedure: string, inputs: Inputs, situation: StartingState): Work {
   const { node, nodes, from, to } = inputs;
   const toVoters = (...joining: readonly string[]): Work =>
     new Map(joining.map(one => [one, stateOf(one, situation).toVoter]));
@@ -65,7 +64,7 @@ function inOrder(work: Work, situation: StartingState): Work {
 }
 
 /** True if an earlier run has stopped a voter on purpose, so that not all voters can be healthy. */
-export function hasStoppedVoter(procedure: Procedure, { node, from, to }: Inputs, situation: StartingState): boolean {
+export function hasStoppedVoter(procedure: string, { node, from, to }: Inputs, situation: StartingState): boolean {
   if (procedure === 'replace-online-member') return isStoppedVoter(node, situation);
   return (
     procedure === 'migrate-member' && isFinishedVoter(to, situation) && !situation.site.configured_nodes.includes(from)
