@@ -67,3 +67,15 @@ export function keepElecting(cluster: MemoryCluster, everySeconds = 3): void {
 export function delayBcm(cluster: MemoryCluster, seconds: number): void {
   cluster.bcm.state.faults.slowdown = seconds;
 }
+
+/** Makes the member on a node the leader. */
+export async function lead(cluster: MemoryCluster, node: string): Promise<void> {
+  cluster.etcd.moveLeader(leadingServer(cluster), idOf(cluster.machine(node).server));
+  await cluster.pass(30);
+}
+
+/** Lets a member raise the alarm NOSPACE, under which etcd rejects writes. */
+export function raiseAlarm(cluster: MemoryCluster, node: string): void {
+  const { server } = cluster.machine(node);
+  cluster.etcd.update(server, database => ({ ...database, fullIds: [idOf(server)] }));
+}

@@ -44,6 +44,8 @@ interface RunChoices {
   /** These replace the usual inputs. */
   readonly inputs?: Inputs;
   readonly allow?: readonly string[];
+  /** True if an unfinished run has had the same inputs. */
+  readonly repeated?: boolean;
 }
 
 export interface StagedProcedure {
@@ -61,7 +63,7 @@ export async function stage(name: ProcedureName, options: Partial<ClusterOptions
   const usualRisks = name === 'restore-member' ? ['voters-down'] : [];
   return {
     cluster,
-    run: ({ at, inputs, allow = usualRisks } = {}) =>
-      runOn(cluster, name, { ...procedure.inputs(cluster), ...inputs }, { at, allow }),
+    run: ({ at, inputs, allow = usualRisks, repeated } = {}) =>
+      runOn(cluster, name, { ...procedure.inputs(cluster), ...inputs }, { at, allow, repeated }),
   };
 }
