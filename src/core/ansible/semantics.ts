@@ -129,6 +129,11 @@ export const semanticDifferences = {
     quorate: 'notifies its handlers',
     ansible: 'does not',
   },
+  'item-results': {
+    subject: 'the `register` of a loop, inside that loop',
+    quorate: 'keeps the value that it had before the loop',
+    ansible: 'has the result of the last item that was not skipped',
+  },
   managed: {
     subject: '`ansible_managed`',
     quorate: 'reads "Managed by quorate: …" unless ansible.cfg sets it',

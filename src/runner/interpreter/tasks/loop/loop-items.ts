@@ -8,6 +8,7 @@ import { type ExecutionResult, loopResult, loopStatus, withItem } from '../../re
 import { waiterOf } from '../../run-context.ts';
 import { reportRecalledResult } from '../../state/report.ts';
 import { type Iteration, iterationsOf } from '../../variables/loop.ts';
+import { valuesLayer } from '../../variables/scope.ts';
 import { stepName } from '../../variables/step-name.ts';
 import { allHold, firstFailing, numberIfKnown, withRegister } from '../../variables/values.ts';
 import { failedResult, reportEnd, skippedResult, unknownResult } from '../end-execution.ts';
@@ -108,7 +109,8 @@ async function runInOrder(
   const { cleaning, pass, where } = execution;
   const live = isLive(execution);
   const results: ExecutionResult[] = [];
-  for (const [index, iteration] of iterations.entries()) {
+  for (const [index, planned] of iterations.entries()) {
+    const iteration = withLastResult(execution, planned, results);
     if (index > 0 && pauseMs > 0 && !pass.dryRun.isBlind && pass.resume.isLive(where.host))
       await pause(waiterOf(pass, pass.waitSignal(cleaning)), pauseMs).catch(() => {});
     const halted = pass.halted(cleaning);
@@ -118,6 +120,18 @@ async function runInOrder(
     if (breaksAfter(execution, iteration, result) || endsLoop(result)) break;
   }
   return { results, halted: undefined };
+}
+
+/** In Ansible, an item finds the result of the one before it in the task's register. */
+function withLastResult(
+  { task, play }: Execution,
+  iteration: Iteration,
+  results: readonly ExecutionResult[],
+): Iteration {
+  if (play.semantics !== 'ansible' || task.register === undefined) return iteration;
+  const last = results.findLast(({ status, notMade }) => status !== 'skipped' || notMade);
+  if (!last) return iteration;
+  return { ...iteration, names: iteration.names.with(valuesLayer('handed', { [task.register]: last.register })) };
 }
 
 async function runInParallel(execution: Execution, iterations: readonly Iteration[]): Promise<ItemResults> {
