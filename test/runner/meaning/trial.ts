@@ -20,6 +20,7 @@ import { readOptions } from '../../../src/project/playbook.ts';
 import { createEventSink } from '../../../src/runner/journal/event-sink.ts';
 import { recordedRunOf } from '../../../src/runner/journal/recorded-run.ts';
 import { run } from '../../../src/runner/run.ts';
+import type { RunOptions } from '../../../src/runner/run-deps.ts';
 import { ioOf } from '../../support/memory-cluster/io.ts';
 import { validatorsOf } from '../../support/playbook-world.ts';
 import { fakeClock, world } from '../../support/world.ts';
@@ -154,9 +155,11 @@ function execute(host: string, argv: readonly string[], { changes }: State): Pic
   return { code: fails ? 3 : 0, stdout: `${SECRET}${first}-${repeats}` };
 }
 
-export interface TrialOptions {
-  readonly repeat?: readonly string[];
-  readonly assumeDone?: readonly string[];
+/** `raw` and `shell` hand their command line to a shell. */
+const withoutShell = (argv: readonly string[]): readonly string[] =>
+  argv[1] === '-c' && argv[2].startsWith('/opt/') ? argv[2].trim().split(/ +/) : argv;
+
+export interface TrialOptions extends Partial<RunOptions> {
   /** True if this command is to fail without an effect. */
   readonly fails?: (line: string, state: State) => boolean;
   /** True if Ctrl-C is pressed at this event. */
@@ -177,7 +180,8 @@ export async function trial(
     options,
     recordedRun: state.journal.length > 0 ? recordedRunOf(JSON.parse(JSON.stringify(state.journal))) : undefined,
     validate,
-    async execute(host, { argv }) {
+    async execute(host, job) {
+      const argv = withoutShell(job.argv);
       const out = fails?.([host, ...argv].join(' '), state) ? { code: 9, stdout: '' } : execute(host, argv, state);
       return { ...out, stderr: '', durationMs: 1 };
     },

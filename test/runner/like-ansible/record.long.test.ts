@@ -1,0 +1,13 @@
+// Runs the scenes with real Ansible. After a change of a scene, write ansible.json anew:
+//
+//     npx vitest run --project long like-ansible --update
+import { expect, test } from 'vitest';
+import { pairs } from './pairs.ts';
+import { runWithAnsible } from './run-with-ansible.ts';
+import { scenes } from './scenes.ts';
+
+test('ansible.json has the commands that ansible-playbook runs', { timeout: 1_800_000 }, async () => {
+  const runs: Record<string, string> = {};
+  for (const scene of [...scenes, ...pairs]) runs[scene.name] = await runWithAnsible(scene);
+  await expect(`${JSON.stringify(runs, undefined, 2)}\n`).toMatchFileSnapshot('ansible.json');
+});
