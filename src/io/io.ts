@@ -1,5 +1,7 @@
 import type { Clock } from '../core/host.ts';
+import type { InventoryHost } from '../core/inventory.ts';
 import type { Machine } from '../core/template.ts';
+import type { Connection } from '../core/transport.ts';
 import type { Conventions, FileReadOptions, Vault } from './io-parts.ts';
 
 /** A stream that a command writes to. */
@@ -55,6 +57,8 @@ export interface Io {
   readonly conventions?: Conventions;
   /** The sandbox that keeps a playbook under test from running anything on this machine. Absent in other runs. */
   readonly sandbox?: Sandbox;
+  /** Connects to hosts in the place of ssh and local shells, so that a test can run a whole command in memory. */
+  connect?(host: InventoryHost): Promise<Connection>;
   /** Returns the seed for random values in expressions. A resumed run reuses its original seed. */
   seed?(): string;
   /** From this call on, signals don't end the process. */

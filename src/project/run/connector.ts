@@ -39,6 +39,7 @@ export function connector(io: Io, run: string, { planned = [], warn = () => {}, 
   const fleet = new Fleet({ clock: io.clock, environment: io.env, opener, planned, warn });
   let cleared: Promise<void> | undefined;
   return async (host: InventoryHost, signal: AbortSignal): Promise<Connection> => {
+    if (io.connect) return await io.connect(host);
     cleared ??= clearAbandoned(opener);
     await cleared;
     // A short test of the port spares the run from waiting for the timeout of ssh again.
