@@ -73,6 +73,12 @@ describe('a comparison of surfaces', () => {
     expect(breaksOf(release, now)).toEqual([]);
   });
 
+  test('allows a result to list its words, but not a parameter', () => {
+    const withField = (...field: string[]): Surface => ({ 'module m': field, 'module m returns': field });
+    expect(breaksOf(withField('c:string'), withField('c=x', 'c=y'))).toEqual(['module m: c:string']);
+    expect(breaksOf(withField('c:string'), withField('c=1'))).toContain('module m returns: c:string');
+  });
+
   test('reports removals, other types and new requirements', () => {
     const now = { 'module m': ['a:string', 'b=y'], 'module m requires': ['a', 'b'] };
     expect(breaksOf(release, now)).toEqual([

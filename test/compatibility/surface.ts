@@ -44,7 +44,7 @@ export function breaksOf(release: Surface, today: Surface): readonly string[] {
     if (now === undefined) return [subject];
     const broken = subject.endsWith(' requires')
       ? now.filter(name => !before.includes(name))
-      : before.filter(offer => !isOffered(offer, now));
+      : before.filter(offer => !isOffered(offer, now) && !(subject.endsWith(' returns') && isNowEnum(offer, now)));
     return broken.map(offer => `${subject}: ${offer}`);
   });
 }
@@ -55,6 +55,13 @@ function isOffered(offer: string, now: readonly string[]): boolean {
   const wider = [offer, `${field}:any`, offer.replace(/:integer$/, ':number')];
   if (offer.startsWith(`${field}=`)) wider.push(`${field}:string`);
   return wider.some(one => now.includes(one));
+}
+
+/** A result whose possible words are now listed is still a string for those who read it. */
+function isNowEnum(offer: string, now: readonly string[]): boolean {
+  const field = offer.replace(/:string$/, '');
+  const values = now.filter(one => one.startsWith(`${field}=`)).map(one => one.slice(field.length + 1));
+  return values.length > 0 && values.every(value => !/^(?:-?\d.*|true|false|null)$/.test(value));
 }
 
 const matches = (text: string, pattern: RegExp): readonly string[] =>
