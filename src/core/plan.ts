@@ -363,6 +363,8 @@ export interface Procedure {
   /** The pattern of the hosts that the calling play must have. */
   readonly hosts: string;
   readonly lowersFaultTolerance: boolean;
+  /** The `check_mode` of the calling play or block. If it is true, the procedure is only planned. */
+  readonly checkMode?: Template | undefined;
   readonly vars: ReadonlyMap<string, Template>;
   readonly params: {
     /** The `inputs` of the call. */

@@ -39,6 +39,7 @@ export function analyzeProcedureCall(context: Context, call: ProcedureCall, id: 
         lowersFaultTolerance: play.values.lowers_fault_tolerance?.value === true,
         vars: play.values.vars ?? new Map(),
         params: analyzeInputs(context, call, named, params),
+        checkMode: context.inherited.checkMode,
       };
       const steps = play.sections.flatMap(section => (section.kind === 'steps' ? section.steps : []));
       const inside = contextInside({ ...context, tags }, call, play, params);
@@ -85,14 +86,14 @@ function contextInside(caller: Context, call: ProcedureCall, play: PlaySyntax, p
   ];
   const start = { outer, results: noResults, registers: new Map(), used: new Set<string>() };
   const names = new Names(analysis, { ...start, isOpen: false, isStrict: true });
-  const { login, noLog, checkMode } = caller.inherited;
+  const { login, noLog } = caller.inherited;
   const handlers = new Handlers({ isOpen: false });
   return {
     ...outermostContext({ analysis, analyzeSteps, names, handlers, path: [play.map.span.source.name], roots: [] }),
     analyzeNested: caller.analyzeNested,
     entered: [...caller.entered, call.map.span],
     tags: caller.tags,
-    inherited: withoutUndefined({ login, noLog, checkMode }),
+    inherited: withoutUndefined({ login, noLog }),
     isCalled: true,
   };
 }

@@ -15,6 +15,8 @@ import type { RoleRun } from './role-runs.ts';
 export interface HostContext {
   readonly host: string;
   readonly names: VariableScope;
+  /** True in a procedure whose caller has `check_mode: true`. */
+  readonly isOnlyPlanned?: boolean;
 }
 
 /** The settings that a step inherits from its blocks, includes and play, and the state of the pass. */

@@ -15,7 +15,7 @@ import { type Iteration, iterationsOf } from '../variables/loop.ts';
 import { enterRole } from '../variables/role-secrets.ts';
 import { type VariableScope, valuesLayer, varsLayer } from '../variables/scope.ts';
 import { includeName } from '../variables/step-name.ts';
-import { allHold, jsonOf, numberIfKnown } from '../variables/values.ts';
+import { allHold, booleanIfKnown, jsonOf, numberIfKnown } from '../variables/values.ts';
 import { reportFailure, reportSkipped, whereOf } from './report-include.ts';
 import { runNestedPlay } from './run-nested-play.ts';
 import { runIsolated, scopeInProcedure } from './run-procedure.ts';
@@ -276,7 +276,8 @@ function enteredContext(
   }
   if (include.procedure) {
     const inside = scopeInProcedure(include.procedure, names, stepContext);
-    if (!(inside instanceof Unknown)) return { ...context, names: inside };
+    const isOnlyPlanned = booleanIfKnown(include.procedure.checkMode, names) === true;
+    if (!(inside instanceof Unknown)) return { ...context, names: inside, isOnlyPlanned };
     reportSkipped(include, { ...context, names }, stepContext, inside, iteration.label);
     return undefined;
   }

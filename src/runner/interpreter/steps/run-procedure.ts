@@ -36,12 +36,13 @@ export async function runIsolated(
   run: (inside: StepContext) => Promise<Faults>,
 ): Promise<Faults> {
   const { extraVars: _values, extraTemplates: _templates, ...play } = stepContext.play;
+  const isOnlyPlanned = contexts.some(context => context.isOnlyPlanned);
   const results = contexts.map(({ host }) => stepContext.pass.variables.hostVarsOf(host));
   const callerResults = results.map(live => ({ live, saved: new Map(live) }));
   for (const live of results) live.clear();
   try {
     const { pass, within } = stepContext;
-    return await pass.runCall({ play: playOfCall(include, contexts, play), within }, () =>
+    return await pass.runCall({ play: playOfCall(include, contexts, play), within, isOnlyPlanned }, () =>
       pass.undo.runProcedure(() => run({ ...stepContext, play, conditions: [] })),
     );
   } finally {
