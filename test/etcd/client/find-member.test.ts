@@ -1,6 +1,12 @@
 import { describe, expect, test } from 'vitest';
-import type { MembershipRisk } from '../../../src/core/guard.ts';
-import { findMember, findMemberByName, targetOf } from '../../../src/etcd/client/find-member.ts';
+import {
+  findMember,
+  findMemberByName,
+  isUnnamed,
+  memberName,
+  ownNodeOf,
+  targetOf,
+} from '../../../src/etcd/client/find-member.ts';
 
 const member = (id: string, name: string, node: number) => ({
   id,
@@ -18,7 +24,7 @@ const members = [
 
 describe('looking up a member', () => {
   test.each([
-    ['finds it by its ID', { id: '0A1' }, 'a1'],
+    ['finds it by its ID', { id: '00A1' }, 'a1'],
     ['finds it by its ID, even if another has the same name', { id: 'c3', name: 'node002' }, 'c3'],
     ['finds it by its peer URL', { peerUrl: 'HTTPS://10.141.0.3:2380/' }, 'c3'],
     [
@@ -43,12 +49,36 @@ describe('looking up a member', () => {
     expect(findMemberByName(members, 'https://10.141.0.3:2380', 'to')?.id).toBe('c3');
   });
 
-  test('uses only the peer URL for an addition', () => {
-    const add = (peerUrl: string): Pick<MembershipRisk, 'change' | 'member'> => ({
-      change: 'add-learner',
-      member: { name: 'node002', peerUrl },
-    });
-    expect(targetOf(members, add('https://10.141.0.9:2380'))).toBeUndefined();
-    expect(targetOf(members, add('https://10.141.0.2:2380'))?.id).toBe('b2');
+  test.each([
+    ['add-learner', 'https://10.141.0.9:2380', undefined],
+    ['add-voter', 'https://10.141.0.9:2380', undefined],
+    ['add-learner', 'https://10.141.0.2:2380', 'b2'],
+    ['add-learner', undefined, 'a1'],
+    ['remove', 'https://10.141.0.9:2380', 'a1'],
+  ] as const)('for %s with the peer URL %s, uses the name only if no new entry can be meant', (change, peerUrl, id) => {
+    expect(targetOf(members, { change, member: { name: 'node001', peerUrl } })?.id).toBe(id);
+  });
+
+  test('is impossible only without an ID, a peer URL and a name', () => {
+    expect([{}, { id: 'a1' }, { peerUrl: 'x' }, { name: 'x' }].map(isUnnamed)).toEqual([true, false, false, false]);
+  });
+});
+
+describe('members and their hosts', () => {
+  const locator = { hostAt: (address: string) => `node00${address.at(-1)}`, clusterCache: { memberHosts: new Map() } };
+  const started = (id: string, name: string, node: number) => ({
+    ...member(id, name, node),
+    clientUrls: [`https://10.141.0.${node}:2379`],
+  });
+
+  test("an entry that never started has no node of its own on a started member's host", () => {
+    const all = [started('a1', 'one', 1), started('b2', 'two', 2), member('c3', '', 2), member('d4', '', 4)];
+    expect(all.map(one => ownNodeOf(locator, one, all))).toEqual(['node001', 'node002', undefined, 'node004']);
+  });
+
+  test("a member's own name beats the name of another member's host", () => {
+    const crossed = [started('a1', 'node002', 1), started('b2', 'two', 2), started('c3', 'three', 3)];
+    const names = ['node002', 'node003', 'node009'].map(wanted => memberName(locator, crossed, wanted));
+    expect(names).toEqual(['node002', 'three', 'node009']);
   });
 });
