@@ -60,3 +60,26 @@ describe.skipIf(process.getuid?.() !== 0)('as root, on network storage, whose se
     expect(parseFields(stdout).has('lack')).toBe(isLacking);
   });
 });
+
+describe.skipIf(process.getuid?.() !== 0)('as root, with an entry of fstab that is not mounted', () => {
+  const [point, fstab] = [join(folder, 'my mnt'), join(folder, 'fstab')];
+  writeFileSync(fstab, `/dev/vdb ${point.replace(' ', '\\040')} auto defaults,nofail 0 2\n`);
+
+  async function inspectAfter(setup: string) {
+    const script = [setup, INSPECT_COPY_PLACE.replaceAll('/etc/fstab', fstab)].join('\n');
+    const words = [`${point}/nas/etcd`, `${SHARED_STORAGE}/etcd-backups`, '1000', join(folder, 'db')];
+    return parseFields((await execa('unshare', ['--mount', 'sh', '-c', script, 'sh', ...words])).stdout);
+  }
+
+  test('a folder below it is reported', async () => {
+    expect((await inspectAfter('')).get('unmounted')).toBe(point);
+  });
+
+  test('storage that is mounted below it is accepted, even if its export has a space', async () => {
+    const nas = `'${point}/nas'`;
+    const fields = await inspectAfter(
+      `mkdir -p ${nas} && mount -t tmpfs -o size=2g 'nas:/etcd copies' ${nas} || exit 2`,
+    );
+    expect([...fields.keys()]).toEqual(['type']);
+  });
+});

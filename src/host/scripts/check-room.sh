@@ -12,7 +12,7 @@ shares_disk_with_etcd() {
 check_room() {
   needed_mb=$(($2 / 1048576 + 1))
   if shares_disk_with_etcd "$1"; then needed_mb=$((needed_mb + ${3:-$2} / 1048576 + 1 + 128)); fi
-  free_mb=$(df -P -m -- "$1" | awk 'NR == 2 { print $4 }')
+  free_mb=$(df -m --output=avail -- "$1" | awk 'NR == 2 { print $1 }')
   [ -n "$free_mb" ] || { echo "df could not read the free space of $1" >&2; return 1; }
   [ "$free_mb" -lt "$needed_mb" ] || return 0
   echo "there is no room: $1 has $free_mb MiB free, and needs $needed_mb with what etcd on that disk needs" >&2

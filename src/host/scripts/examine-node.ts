@@ -22,6 +22,7 @@ export function examineScript(service: string): string {
     service,
     '[ ! -x "$program" ] || echo has-program=yes',
     'section data',
+    loadScript('is-mounted-from'),
     loadScript('member-data'),
     ...['disk', 'certificates', 'log', 'properties'].map(part => loadScript(`examine-${part}`)),
     'delivered properties',

@@ -2,7 +2,8 @@
 # Prints NAME=VALUE lines about the member whose data directory is $data and whose write-ahead log is in $wal.
 # etcd/client/survey/member-data.ts parses them.
 #
-# This is a part of larger scripts, which set the variables. Lists are split into words.
+# This is a part of larger scripts, which set the variables and define `is_mounted_from`.
+# Lists are split into words.
 # shellcheck disable=SC2046,SC2154
 
 # Prints the first bytes of the newest log file in a directory, which contain the IDs of the member and its cluster.
@@ -37,6 +38,6 @@ set -f; IFS='
 '
 for entry in $mounts; do
   place=${entry%% *}
-  case "$data/,${entry#* }," in "$place"/*,noauto,*) ;; "$place"/*) mountpoint -q -- "$place" || echo "unmounted=$place" ;; esac
+  case "$data/,${entry#* }," in "$place"/*,noauto,*) ;; "$place"/*) is_mounted_from "$place" "$data" || echo "unmounted=$place" ;; esac
 done
 set +f; unset IFS

@@ -11,6 +11,7 @@ export const READ_MEMBER_DATA = namedScript(
 data=$1 wal=$2
 date +clock=%s
 echo "addresses=$(hostname -I 2>/dev/null)"
+${loadScript('is-mounted-from')}
 ${loadScript('member-data')}
 echo end=yes`,
 );

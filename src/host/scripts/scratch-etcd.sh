@@ -23,7 +23,7 @@ clean_up() {
 }
 on_exit clean_up
 cd "$scratch" || exit
-free=$(df -Pk . | awk 'NR == 2 { print $4 }')
+free=$(df -k --output=avail . | awk 'NR == 2 { print $1 }')
 [ "$free" -ge "$needed" ] || fail "$parent has $((free / 1024)) MiB free, and a scratch etcd needs $((needed / 1024)) MiB" 1
 program=$(command -v "$etcd") || fail "there is no program $etcd" 1
 ln -s "$program" scratch-server || exit

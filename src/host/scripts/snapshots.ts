@@ -8,7 +8,8 @@ export const SHARED_STORAGE = '/cm/shared';
 
 export const CHECK_ROOM = loadScript('check-room');
 /** The shell functions that check the place of a snapshot, or that of a member's copy. */
-export const STORAGE_CHECKS = shellVariables({ SHARED_STORAGE }) + CHECK_ROOM + loadScript('list-unmounted');
+export const STORAGE_CHECKS =
+  shellVariables({ SHARED_STORAGE }) + CHECK_ROOM + loadScript('is-mounted-from') + loadScript('list-unmounted');
 export const INSPECT_COPY_PLACE = namedScript('inspect-copy-place', STORAGE_CHECKS + loadScript('inspect-copy-place'));
 export const MAKE_SCRATCH = namedScript('make-scratch', CHECK_ROOM + loadScript('make-scratch'));
 export const UNPACK_SNAPSHOT = namedScript('unpack-snapshot', CHECK_ROOM + loadScript('unpack-snapshot'));

@@ -2,7 +2,7 @@
 # Unpacks the gzip file `$1`, or the first file of the zip archive `$1`, as `$2`. It stops at `$3` bytes, or sooner if etcd
 # needs the room on that disk. It needs `shares_disk_with_etcd`.
 directory=${2%/*}
-room_mb=$(df -P -m -- "$directory" | awk 'NR == 2 { print $4 - 128 }')
+room_mb=$(df -m --output=avail -- "$directory" | awk 'NR == 2 { print $1 - 128 }')
 if shares_disk_with_etcd "$directory"; then room_mb=$((room_mb / 2)); fi
 limit=$((room_mb * 1048576))
 [ "$limit" -le "$3" ] || limit=$3
