@@ -24,8 +24,8 @@ const params = Type.Object(
       description: '`empty` moves the contents aside.',
     }),
     mode: Type.Optional(Type.String({ ...MODE, description: "The permissions in octal, in quotes: `'0700'`." })),
-    owner: Type.Optional(Type.String({ ...OWNER, description: 'The owner.' })),
-    group: Type.Optional(Type.String({ ...OWNER, description: 'The group.' })),
+    owner: Type.Optional(Type.String({ ...OWNER, description: 'The owner, by name or by number.' })),
+    group: Type.Optional(Type.String({ ...OWNER, description: 'The group, by name or by number.' })),
     aside: Type.Optional(
       Type.String({
         ...PATH,
@@ -102,7 +102,7 @@ export const directory = converge<typeof params, typeof returns, DirectoryState>
   async observe(probe, given) {
     const wrong = pathRefusal(given.path, given.state === 'empty' || changesMode(given)) ?? refusalOfAside(given);
     if (wrong !== undefined) throw new Mismatch(PARAMETERS, 'invalid-value', wrong);
-    const seen = await readDirectory(probe, given.path);
+    const seen = await readDirectory(probe, given);
     if ('why' in seen) return { kind: 'unknown', why: seen.why };
     const found = isAssumedEmpty(probe, given.path) ? { ...seen, contents: [] } : seen;
     const changes = changesFrom(found, given);
@@ -202,8 +202,13 @@ const changesMode = ({ mode, owner, group }: Params): boolean => (mode ?? owner 
 const movesContents = (found: DirectoryState, given: Params): boolean =>
   given.state === 'empty' && found.contents.length > 0;
 
-async function readDirectory(probe: Probe, path: string): Promise<DirectoryState | { why: string }> {
-  const stat = await probe.read(readCommand(['stat', '-L', '--format=%a %U %G %F', '--', path]));
+const isNumber = (name = ''): boolean => /^\d+$/.test(name);
+
+/** Reads the owner and the group as the task names them, by name or by number. */
+async function readDirectory(probe: Probe, given: Params): Promise<DirectoryState | { why: string }> {
+  const { path } = given;
+  const format = `%a ${isNumber(given.owner) ? '%u' : '%U'} ${isNumber(given.group) ? '%g' : '%G'} %F`;
+  const stat = await probe.read(readCommand(['stat', '-L', `--format=${format}`, '--', path]));
   if (stat.code !== 0) {
     if (!/No such file/.test(stat.stderr)) return { why: `${path} on ${probe.name}: ${stat.stderr.trim()}` };
     return { host: probe.name, exists: false, mode: '', owner: '', group: '', contents: [] };

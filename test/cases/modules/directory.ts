@@ -22,6 +22,12 @@ export const cases: readonly ModuleCase[] = [
     expect: { changes: 'same', result: { path: SPOOL, moved_to: '' } },
   },
   {
+    name: 'compares an owner that is given by its number with the number',
+    params: { path: SPOOL, owner: '100', group: 'etcd' },
+    hosts: on({ [`stat -L --format=%a %u %G %F -- ${SPOOL}`]: '700 100 etcd directory\n', [list(SPOOL)]: '' }),
+    expect: { changes: 'same', result: { path: SPOOL, moved_to: '' } },
+  },
+  {
     name: 'creates a directory with its mode and owner',
     params: { path: '/opt/etcd', mode: '0750', owner: 'etcd', group: 'etcd' },
     hosts: on({
