@@ -37,6 +37,7 @@
     has_old_boot: "{{ plan.boot_id == boot }}"
     was_reinstalled: "{{ not has_old_boot and plan.boot_id != '' }}"
     is_stopped_voter: "{{ node in installed.voter_nodes and node not in site.configured_nodes }}"
+    old_id: "{{ plan.member_ids[node] | default('') }}"
     was_put_back: "{{ put_back.stale | default('gone') == '' }}"
   tasks:
     - name: Check the cluster
@@ -54,9 +55,8 @@
             repeated: "{{ repeated_run }}"
           register: plan
         - name: Check that all voters are healthy
-          etcd_health:
-            stable_for: "{{ stable_for }}"
-            timeout: "{{ stable_for + 10 if has_old_boot else start_timeout }}"
+          etcd_health: { stable_for: "{{ stable_for }}",
+            timeout: "{{ stable_for + 10 if has_old_boot else start_timeout }}" }
           when: not plan.has_stopped_voter
         - import_tasks: steps/check-nodes.yml
         - name: Report that {{ node }} is not reinstalled again
@@ -78,7 +78,6 @@
     - include_tasks: steps/remove-member.yml
       vars: { steps: [hand-over, stop, remove-entry, set-data-aside] }
       when: way == 'learner' and not was_reinstalled
-
     # An earlier run has reinstalled the node, and its new member has failed before the promotion.
     - include_tasks: steps/remove-member.yml
       vars: { steps: "{{ plan.node_steps[node] }}" }
@@ -98,6 +97,11 @@
         - name: Read the members
           etcd_status:
           register: installed
+        - name: Check that {{ node }} has come back with the address of its member
+          assert:
+            that: node in installed.member_nodes or old_id not in installed.members | map(attribute='id')
+            fail_msg: "{{ node }} has another address than before, so its member {{ old_id }} cannot come back there"
+            next: status
 
     - when: is_stopped_voter
       block:
@@ -128,11 +132,7 @@
     - name: Verify
       block:
         - name: Wait until all voters are healthy and hold the same data
-          etcd_health:
-            learners: 0
-            equal_hashes: true
-            stable_for: "{{ stable_for }}"
-            count_proven: true
-            timeout: "{{ start_timeout }}"
+          etcd_health: { learners: 0, equal_hashes: true, stable_for: "{{ stable_for }}", count_proven: true,
+            timeout: "{{ start_timeout }}" }
         - name: Check that the members are as requested
           etcd_postconditions: { voters: ["{{ node }}"], gone: "{{ plan.gone }}", site: "{{ site }}" }

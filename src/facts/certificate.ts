@@ -31,11 +31,18 @@ export interface Certificate {
   readonly names: readonly string[];
   /** False if the private key does not match the certificate; absent if that could not be determined. */
   readonly keyFits?: boolean | undefined;
+  /** True if the file of the private key is missing, or holds no complete key. */
+  readonly lacksKey?: true | undefined;
 }
+
+export const NO_KEY = 'none';
+
+/** False for the text of a key file that is empty or cut off. */
+export const holdsPrivateKey = (pem: string): boolean => /-END .*PRIVATE KEY-/.test(pem);
 
 /**
  * Parses a certificate from three PEM strings: the certificate itself, the certificates of the trusted authorities, and
- * the public key that openssl derived.
+ * the public key that openssl derived. That is `NO_KEY` if there is no private key to derive it from.
  */
 export function readCertificate(own: string, authorities: string, publicKey: string): Certificate | undefined {
   const [certificate, ...between] = certificatesIn(own);
@@ -44,7 +51,8 @@ export function readCertificate(own: string, authorities: string, publicKey: str
   const [authority] = trusted;
   const issued = [...trusted, ...between].some(one => isIssuedBy(certificate, one));
   const issuers = trusted.filter(one => [certificate, ...between].some(issued => isIssuedBy(issued, one)));
-  const keyFits = fits(certificate, publicKey);
+  const lacksKey = publicKey.trim() === NO_KEY || undefined;
+  const keyFits = lacksKey ? false : fits(certificate, publicKey);
   return {
     fingerprint: certificate.fingerprint256,
     issuer: nameOf(certificate.issuer),
@@ -58,6 +66,7 @@ export function readCertificate(own: string, authorities: string, publicKey: str
     validToMs: Date.parse(certificate.validTo),
     names: (certificate.subjectAltName ?? '').split(', ').map(name => name.replace(/^(DNS|IP Address):/, '')),
     keyFits,
+    lacksKey,
   };
 }
 
@@ -108,10 +117,11 @@ const JUST_ISSUED_MS = 15_000;
  * Returns undefined if they would accept it.
  */
 export function certificateFault(
-  { issuer, wanted, validFromMs, validToMs, names, keyFits }: Certificate,
+  { issuer, wanted, validFromMs, validToMs, names, keyFits, lacksKey }: Certificate,
   hosts: readonly string[],
   nowMs: number,
 ): string | undefined {
+  if (lacksKey) return 'has no private key: its file is missing, empty or cut off';
   if (keyFits === false) return 'does not match its private key';
   if (wanted === issuer) return `was not issued by the trusted authority, although both are named ${issuer}`;
   if (wanted !== undefined) return `was issued by ${issuer}, not by ${wanted}`;

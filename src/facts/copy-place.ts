@@ -39,9 +39,15 @@ export async function readCopyPlace(host: Probe, { directory, sources, snapshot 
 }
 
 export function notMountedFailure(host: Probe, directory: string, mountPoint: string): Failure {
+  const isPassiveHead = host.group('passive_headnode').includes(host.name);
+  const mount = onNode(host, shellCommand(['mount', mountPoint]));
   return new Failure(
     'task-failed',
     `${mountPoint} is not mounted on ${host.name}, so the copy in ${directory} would be on that node's own disk, and be lost with it`,
-    { hint: `mount it: ${onNode(host, shellCommand(['mount', mountPoint]))}` },
+    { hint: isPassiveHead ? passiveHeadAdvice(host.name, mountPoint) : `mount it: ${mount}` },
   );
 }
+
+/** BCM mounts the head nodes' common storage only on the active one. */
+export const passiveHeadAdvice = (name: string, mountPoint: string): string =>
+  `${name} is the passive head node. Do not mount ${mountPoint} there, because a disk that both head nodes mount is corrupted. For a copy of its member, give other storage with -e copies_dir=DIRECTORY`;

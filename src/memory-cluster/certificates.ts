@@ -103,6 +103,6 @@ export function certificateOfHost({ name, address }: { name: string; address: st
 
 /** Derives the public key in PEM. Returns undefined if the string is not a private key. */
 export function publicKeyOf(privateKey: string | undefined): string | undefined {
-  if (!privateKey?.startsWith('-----BEGIN PRIVATE KEY-----')) return undefined;
+  if (!privateKey?.startsWith('-----BEGIN PRIVATE KEY-----') || !privateKey.includes('-----END')) return undefined;
   return createPublicKey(privateKey).export({ type: 'spki', format: 'pem' }).toString();
 }

@@ -99,6 +99,11 @@ export const causeCases: readonly CauseCase[] = [
     edit: all(silenced(NODE), unexamined([NODE], { deviceStatus: 'INSTALLER_FAILED' })),
     command: null,
   },
+  {
+    cause: 'installation-failed',
+    edit: all(silenced(NODE), unexamined([NODE], { deviceStatus: 'INSTALLER_UNREACHABLE' })),
+    command: null,
+  },
   { cause: 'contact-lost', edit: onNodes([NODE], () => ({ deviceStatus: 'DOWN' })), command: null },
   { cause: 'node-slow', edit: all(silenced(NODE), unexamined([NODE], { isSlow: true })), command: null },
   {

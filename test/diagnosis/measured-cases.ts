@@ -580,6 +580,16 @@ export const measuredCases: readonly {
       })),
     ],
   },
+  {
+    cause: 'path-broken',
+    says: 'because of the variable http_proxy and the variable https_proxy',
+    edits: [
+      report(() => ({
+        complaints: ['proxyconnect tcp: refused'],
+        traits: new Map(['http_proxy', 'https_proxy'].map(name => [`variable:${name}`, 'http://proxy'])),
+      })),
+    ],
+  },
   { cause: 'path-broken', says: 'does not resolve on node003', edits: [silent, paths(fromPeer, { end: 'name' })] },
   {
     cause: 'path-broken',

@@ -80,3 +80,14 @@ test('status does not report mounts as missing if it has not read them', () => {
   );
   expect(causes.map(({ kind }) => kind)).not.toContain('storage-not-shared');
 });
+
+test('status advises the mount of the shared storage on a node, and never on the passive head node', () => {
+  const unmounted = inReports(['node003'], () => ({ mountPoints: [] }));
+  expect(JSON.stringify(statusAfter(unmounted))).toContain('ssh node003 mount /cm/shared');
+  const report = statusAfter(
+    unmounted,
+    onNodes(['node003'], () => ({ isPassiveHead: true })),
+  );
+  expect(JSON.stringify(report)).not.toContain('ssh node003 mount');
+  expect(JSON.stringify(report)).toContain('-e copies_dir=');
+});

@@ -2,6 +2,7 @@
 
 import { isStarted } from '../../etcd/model/cluster.ts';
 import type { LoginProblem } from '../../facts/host/examine.ts';
+import { deviceStatusOf } from '../../platforms/device-status.ts';
 import { platformOf } from '../../platforms/registry.ts';
 import { manualSteps, onNode } from '../commands.ts';
 import { HOST_FACTS, lateFacts } from '../facts.ts';
@@ -34,8 +35,6 @@ export function hostUnknown({ name, peerUrls }: PlacedMember, evidence: ClusterE
   };
 }
 
-const isInstalling = (deviceStatus = ''): boolean => /^(INSTALL|BOOT|GOING|BURNING)/.test(deviceStatus);
-
 /** True if the node runs BCM's installer. It may answer ssh there, but what it shows says nothing about its member. */
 export const isInInstaller = ({ deviceStatus = '' }: NodeState): boolean => deviceStatus.startsWith('INSTALL');
 
@@ -50,7 +49,8 @@ export const isAbsentNode = ({ node }: Finding, { unfinishedRun: run }: ClusterE
 
 export function whyUnexamined(node: NodeState, { site, cluster, unfinishedRun: run }: ClusterEvidence): Finding {
   const { name, deviceStatus, isSlow, loginProblem } = node;
-  if (deviceStatus === 'INSTALLER_FAILED')
+  const status = deviceStatusOf(deviceStatus);
+  if (status?.meaning === 'installation-failed')
     return {
       kind: 'installation-failed',
       text: `the installation of ${name} has failed (its status is ${deviceStatus})`,
@@ -58,11 +58,12 @@ export function whyUnexamined(node: NodeState, { site, cluster, unfinishedRun: r
     };
   const unread = isInInstaller(node) ? undefined : partlyExamined(node);
   if (unread) return unread;
-  if (isInstalling(deviceStatus))
+  if (status?.meaning === 'in-transition')
     return {
       kind: 'node-starting',
-      text: `${name} is booting or being installed (its status is ${deviceStatus})`,
-      hint: 'Wait until it is up',
+      text: `${name} ${status.text} (its status is ${deviceStatus})`,
+      hint:
+        deviceStatus === 'GOING_DOWN' ? 'Wait until it is up. If it stays off, switch it on' : 'Wait until it is up',
     };
   if (isSlow)
     return {
@@ -103,10 +104,11 @@ function failingLog(node: NodeState): { why: string; hint: string } | undefined 
 }
 
 function whyAway({ name, deviceStatus }: NodeState): Finding {
+  const status = deviceStatusOf(deviceStatus);
   if (deviceStatus !== 'DOWN')
     return {
       kind: 'node-unreachable',
-      text: `${name} does not answer over ssh`,
+      text: `${name} does not answer over ssh${status?.meaning === 'unwatched' ? `, and ${status.text}` : ''}`,
       hint: 'Check its power and its network',
     };
   return {

@@ -1,9 +1,11 @@
 import { shellCommand } from '../../core/manual-steps.ts';
+import { passiveHeadAdvice } from '../../facts/copy-place.ts';
 import { isLate, type SnapshotSchedule } from '../../facts/snapshots/schedule.ts';
 import { describeLateRead } from '../../host/timeouts.ts';
 import { platformOf, supports } from '../../platforms/registry.ts';
 import { onNode, runCommand } from '../commands.ts';
 import type { Finding } from '../finding.ts';
+import type { NodeState } from '../situation.ts';
 import { ageOf, timeOf } from '../words.ts';
 import { type Check, type ClusterEvidence, describeUnexamined, isExamined } from './check.ts';
 
@@ -20,6 +22,7 @@ export const checkBackups: Check = evidence => {
   if (newest && isUnverified) return { gaps: [`the checksum of ${newest.path} was not read`], proof: '' };
   const age = ageOf(nowMs - (newest?.takenMs ?? 0));
   return {
+    remarks: passiveHeadRemarks(evidence),
     gaps: hasRecentSnapshot(evidence) ? [] : unsearched(evidence),
     proof: `${newest?.path} is intact, has revision ${newest?.revision}, and is ${age} old`,
   };
@@ -71,12 +74,10 @@ export function storageHangs({ hangingStorage = [] }: ClusterEvidence): Finding 
  * Reports nodes on which the shared storage is not mounted. Such a node writes its snapshots to its own disk, under the
  * mount point.
  */
-export function notShared({ backups, nodes }: ClusterEvidence): readonly Finding[] {
-  const storage = backups?.sharedStorage;
+export function notShared(evidence: ClusterEvidence): readonly Finding[] {
+  const storage = evidence.backups?.sharedStorage;
   if (storage === undefined) return [];
-  const isMounted = (point: string): boolean => point !== '/' && `${storage}/`.startsWith(`${point}/`);
-  const known = nodes.filter(isExamined).filter(node => !node.isLocal && !node.unread?.includes('properties'));
-  const lacking = known.filter(node => !node.report.mountPoints.some(isMounted));
+  const lacking = nodesWithout(storage, evidence).filter(node => !node.isPassiveHead);
   const [first] = lacking;
   if (!first) return [];
   return [
@@ -86,6 +87,22 @@ export function notShared({ backups, nodes }: ClusterEvidence): readonly Finding
       hint: `Mount it on each of them: ${onNode(first, shellCommand(['mount', storage]))}`,
     },
   ];
+}
+
+function nodesWithout(storage: string, { nodes }: ClusterEvidence): readonly NodeState[] {
+  const isMounted = (point: string): boolean => point !== '/' && `${storage}/`.startsWith(`${point}/`);
+  const known = nodes.filter(isExamined).filter(node => !node.isLocal && !node.unread?.includes('properties'));
+  return known.filter(node => !node.report.mountPoints.some(isMounted));
+}
+
+/** The passive head node lacks the shared storage by design, so that is not a finding. */
+function passiveHeadRemarks(evidence: ClusterEvidence): readonly string[] {
+  const storage = evidence.backups?.sharedStorage;
+  if (storage === undefined) return [];
+  const heads = nodesWithout(storage, evidence).filter(node => node.isPassiveHead);
+  return heads.map(
+    ({ name }) => `a snapshot taken on ${name} lands on its own disk: ${passiveHeadAdvice(name, storage)}`,
+  );
 }
 
 export function scheduleFindings({ snapshotSchedule: schedule, nowMs, nodes }: ClusterEvidence): readonly Finding[] {

@@ -12,7 +12,7 @@ import type { NodeState, PlacedCluster } from '../situation.ts';
 /** Combines the inventory, the examination results and the platform's data into the state of one node. */
 export function nodeState(
   name: string,
-  { hosts }: Inventory,
+  { hosts, groups }: Inventory,
   examinations: readonly Examination[],
   { statuses, roles, isOff }: PlatformNodes & { readonly isOff: boolean },
 ): NodeState {
@@ -25,6 +25,7 @@ export function nodeState(
     name,
     address: hosts.get(name)?.address ?? name,
     isLocal: hosts.get(name)?.connection === 'local' ? true : undefined,
+    isPassiveHead: groups.get('passive_headnode')?.includes(name) ? true : undefined,
     clockOffsetMs: found?.clockOffsetMs ?? 0,
     report: found?.report,
     unread: found?.unread,

@@ -43,11 +43,17 @@ function answersOf<T, Key extends keyof T & string>(source: T, keys: readonly Ke
 }
 
 function hostOf(node: NodeState): object {
-  const { name, address, isLocal, report, unread = [] } = node;
+  const { name, address, isLocal, isPassiveHead, report, unread = [] } = node;
   const ofReport = report
     ? factsOf(report, fact => (unread.includes(fact) ? 'it was not delivered in time' : undefined))
     : Object.fromEntries(keysOf(REPORT_FACTS).map(fact => [fact, { why: 'the host was not examined' }]));
-  return { name, address, isLocal, facts: { ...ofReport, ...answersOf(node, keysOf(NODE_FACTS), unread) } };
+  return {
+    name,
+    address,
+    isLocal,
+    isPassiveHead,
+    facts: { ...ofReport, ...answersOf(node, keysOf(NODE_FACTS), unread) },
+  };
 }
 
 type Fields = Readonly<Record<string, unknown>>;
@@ -104,7 +110,7 @@ function siteIn({ inventory, login, cluster }: Fields): SiteInputs | undefined {
 }
 
 function nodeIn(stored: unknown): NodeState {
-  const { name, address, isLocal, facts } = fieldsIn(stored);
+  const { name, address, isLocal, isPassiveHead, facts } = fieldsIn(stored);
   const answers = fieldsIn(facts);
   const ofReport = keysOf(REPORT_FACTS);
   const entries = ofReport.map(fact => [fact, isRead(answers[fact]) ? answers[fact] : { why: 'it is not recorded' }]);
@@ -117,6 +123,7 @@ function nodeIn(stored: unknown): NodeState {
     name: String(name),
     address: String(address),
     isLocal: isLocal === true || undefined,
+    isPassiveHead: isPassiveHead === true || undefined,
     clockOffsetMs: values.clockOffsetMs ?? 0,
     report: examined?.report,
     unread: [...lacking, ...unread],

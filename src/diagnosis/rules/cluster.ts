@@ -129,7 +129,8 @@ export const OVERRIDING_RULES: readonly ClusterRule[] = [
     id: 'runs/absent-nodes',
     check: 'runs',
     finds: {
-      'installation-failed': 'BCM lists a node that an unfinished run is to make a member as INSTALLER_FAILED.',
+      'installation-failed':
+        'BCM lists a node that an unfinished run is to make a member as INSTALLER_FAILED or INSTALLER_UNREACHABLE.',
       'node-starting': 'A node that an unfinished run is to make a member is booting or being installed.',
       'node-slow': 'A node that an unfinished run is to make a member is up, but too slow to be examined.',
       'login-fails': 'The login fails on a node that an unfinished run is to make a member.',

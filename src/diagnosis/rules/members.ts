@@ -80,7 +80,8 @@ const WHEREABOUTS: readonly MemberRule[] = [
     id: 'member/unexamined',
     check: 'members',
     finds: {
-      'installation-failed': 'A voter does not answer, and BCM lists its node as INSTALLER_FAILED.',
+      'installation-failed':
+        'A voter does not answer, and BCM lists its node as INSTALLER_FAILED or INSTALLER_UNREACHABLE.',
       'node-starting': 'A voter does not answer, because its node is booting or being installed.',
       'node-slow': 'A voter does not answer, and its host is up but too slow to be examined.',
       'login-fails':

@@ -11,6 +11,13 @@ certificates() {
     case $line in *'-END CERTIFICATE-'*) is_inside=''; esac
   done 2>/dev/null <"$2"
 }
+# Prints the public key for the private key in the file $1, or `none` if that file is missing, empty or cut off.
+public_key() {
+  if [ -r "$1" ] || { [ ! -e "$1" ] && [ -x "${1%/*}/" ]; }; then
+    grep -qs -e '-END .*PRIVATE KEY-' -- "$1" || { echo none; return; }
+  fi
+  command -v openssl >/dev/null && openssl pkey -in "$1" -pubout 2>/dev/null </dev/null
+}
 print_certificates() {
   shown=
   for kind in server peer; do
@@ -19,7 +26,7 @@ print_certificates() {
     shown="$1 $2 $3"
     certificates "$kind-certificate" "$1"
     certificates "$kind-authority" "$2"
-    [ -n "$3" ] && command -v openssl >/dev/null && section "$kind-key" && openssl pkey -in "$3" -pubout 2>/dev/null </dev/null
+    [ -n "$3" ] && section "$kind-key" && public_key "$3"
     shift 3
   done
 }

@@ -1,5 +1,6 @@
 // Simulates the scripts that read how etcd is started on a host and why it is not running.
 
+import { holdsPrivateKey, NO_KEY } from '../../facts/certificate.ts';
 import { LATER_FACTS } from '../../facts/host/host-facts.ts';
 import { publicKeyOf } from '../certificates.ts';
 import type { Machine } from '../machine.ts';
@@ -140,10 +141,11 @@ export function wholeExamination(sections: Readonly<Record<string, string | unde
 function certificateSections(machine: Machine, kind: string, [cert, authority, key]: readonly string[]): object {
   const read = (path = ''): string => (machine.mayRead(path) && machine.disk.text(path)) || '';
   if (!cert) return {};
+  const lacksKey = key && machine.mayRead(key) && !holdsPrivateKey(read(key));
   return {
     [`${kind}-certificate`]: read(cert),
     [`${kind}-authority`]: read(authority),
-    [`${kind}-key`]: publicKeyOf(read(key)) ?? '',
+    [`${kind}-key`]: lacksKey ? NO_KEY : (publicKeyOf(read(key)) ?? ''),
   };
 }
 

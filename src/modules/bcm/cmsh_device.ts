@@ -14,6 +14,7 @@ import type { Provisioning } from '../../platforms/bcm/devices.ts';
 import { type InstallModes, installModesOf } from '../../platforms/bcm/provisioning.ts';
 import { command } from '../../platforms/bcm/script.ts';
 import { readDevices, readProvisioning } from '../../platforms/bcm/session.ts';
+import { deviceStatusOf } from '../../platforms/device-status.ts';
 import { type Params, params, type Result, returns } from './cmsh_device-schema.ts';
 
 interface State {
@@ -336,7 +337,13 @@ async function confirmInstall(host: Host, given: Params): Promise<void> {
       if (!(error instanceof Failure) || error.code !== 'bcm-refused') throw error;
       refusal = ` (${error.message})`;
     }
-    const activity = status.startsWith('INSTALL') ? 'is being installed' : 'is booting into the installer';
-    return `${given.node} ${activity} (BCM: ${status})`;
+    return `${given.node} ${describeActivity(status)} (BCM: ${status})`;
   });
+}
+
+/** A node that has become unreachable may only have lost its network for a moment, so the wait goes on. */
+function describeActivity(status: string): string {
+  const known = deviceStatusOf(status);
+  if (known?.meaning === 'installation-failed') return `${known.text}; look at its console`;
+  return status.startsWith('INSTALL') ? 'is being installed' : 'is booting into the installer';
 }

@@ -128,7 +128,7 @@ function lastWritesWarning({ may_lack_writes, member }: Static<typeof returns>):
 
 function ownDiskWarning({ host, path, unmounted }: Static<typeof returns>): string | undefined {
   if (!unmounted) return undefined;
-  return `${unmounted} is not mounted on ${host}, so the snapshot ${path} is on that node's own disk and would be lost with it; copy it elsewhere before you mount ${unmounted}`;
+  return `${unmounted} is not mounted on ${host}, so the snapshot ${path} is on that node's own disk and would be lost with it; copy it elsewhere, because it is hidden once ${unmounted} is mounted`;
 }
 
 export async function takeSnapshot(host: Host, p: Static<typeof params>): Promise<Static<typeof returns>> {

@@ -5,7 +5,7 @@ import type { Probe } from '../../core/host.ts';
 import { type Change, converge } from '../../core/module.ts';
 import { Type } from '../../core/schema.ts';
 import type { EtcdSettings } from '../../etcd/model/settings.ts';
-import { certificateFault, expiresWithin, readCertificate } from '../../facts/certificate.ts';
+import { certificateFault, expiresWithin, holdsPrivateKey, readCertificate } from '../../facts/certificate.ts';
 import { installArgv } from '../../host/install-file.ts';
 import { type FileAccess, readAccess, readText } from '../../host/read-file.ts';
 import {
@@ -188,11 +188,12 @@ async function examine(
     readPublicKey(probe, key),
     readAccess(probe, key),
   ]);
+  const lacksKey = access !== undefined && publicKey === '' && !holdsPrivateKey((await readText(probe, key)) ?? '');
   const present = readCertificate(pem ?? '', trusted, publicKey);
   const faultOf = (): string | undefined => {
     if (pem === undefined) return 'is missing';
     if (!present) return 'cannot be read';
-    if (!access) return 'has no key';
+    if (!access || lacksKey) return 'has no key';
     const nowMs = probe.clock.now();
     // Accept a certificate that becomes valid within a minute, because the authority's clock may be ahead.
     const fault = certificateFault(present, hosts, Math.max(nowMs, Math.min(present.validFromMs, nowMs + 60_000)));

@@ -1,5 +1,5 @@
 // Section 7 of the article: the place of a member's copy, and the plan of a reinstallation that uses it.
-import { describe, expect, test } from 'vitest';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { planView } from '../../../src/cli/output/plan.ts';
 import { renderPlan } from '../../../src/cli/output/plan-text.ts';
 import { PlanTracker } from '../../../src/core/events/plan-tracker.ts';
@@ -168,4 +168,34 @@ test.each([
   const { steps } = events.find(({ type }) => type === 'planned-changes');
   expect(steps[0].name).toBe('Remove node002');
   expect(steps.filter(({ onlyIf }) => onlyIf)).toEqual([]);
+});
+
+test('on the passive head node, the refusal names other storage, and not the mount', async () => {
+  const cluster = await memoryCluster({ voters: 3 });
+  cluster.machine(node).disk.hasSharedStorage = false;
+  const inventory = cluster.platform.inventory(cluster);
+  const groups = new Map([...inventory.groups, ['passive_headnode', [node]]]);
+  vi.spyOn(cluster.platform, 'inventory').mockReturnValue({ ...inventory, groups });
+  onTestFinished(() => vi.restoreAllMocks());
+  const refused = await backUp(cluster);
+  expect(refused.error.hint).toMatch(/Do not mount \/cm\/shared there.*-e copies_dir=/);
+  expect(refused.error.hint).not.toContain('ssh');
+  expectNoChange(refused);
+});
+
+test('if the reinstalled node lacks the address of its member, the resume stops before it adds another', async () => {
+  const cluster = await memoryCluster({ voters: 3 });
+  const run = await reinstall(cluster, {}, { at: after('Reinstall node002', () => 'stop') });
+  for (const { data } of cluster.healthyVoters)
+    for (const members of [data.log.members, data.database.members])
+      Object.assign(
+        members.find(({ name }) => name === node),
+        {
+          peerUrls: ['https://10.141.0.99:2380'],
+          clientUrls: ['https://10.141.0.99:2379'],
+        },
+      );
+  const resumed = await run.resume({ allow: ['voters-down', 'cluster-changed'] });
+  expect(resumed.error.message).toContain('node002 has another address than before');
+  expectNoChange(resumed);
 });

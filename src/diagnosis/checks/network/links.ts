@@ -133,9 +133,10 @@ const PROXY_ERROR = /proxyconnect|Proxy Authentication|Forbidden|Bad Gateway|Ser
  */
 export function behindProxy(evidence: ClusterEvidence): readonly Finding[] {
   return examinedMembers(evidence).flatMap(({ member, node }): readonly Finding[] => {
-    const variable = [...node.report.traits.keys()].find(trait => /(https?|all)_proxy$/i.test(trait));
+    // Which of them etcd uses depends on the scheme of the URL, and on the version of Go that it was built with.
+    const variables = [...node.report.traits.keys()].filter(trait => /(https?|all)_proxy$/i.test(trait));
     const lines = quotesFrom(node, line => PROXY_ERROR.test(line));
-    if (variable === undefined || lines.length === 0) return [];
+    if (variables.length === 0 || lines.length === 0) return [];
     const { site } = evidence;
     const restart =
       member.health === 'healthy' && evidence.cluster.linearizable
@@ -145,9 +146,9 @@ export function behindProxy(evidence: ClusterEvidence): readonly Finding[] {
       {
         kind: 'path-broken',
         ...memberReference(member),
-        text: `etcd on ${node.name} connects to its peers through a proxy, because of ${describeProperty(variable)}, and that fails`,
+        text: `etcd on ${node.name} connects to its peers through a proxy, because of ${variables.map(describeProperty).join(' and ')}, and that fails`,
         evidence: lines,
-        hint: `Remove that variable, or list the members in NO_PROXY. To see the settings: ${onNode(node, etcdCommands(site).settings)}. Then: ${restart}`,
+        hint: `Remove ${variables.length === 1 ? 'that variable' : 'these variables'}, or list the members in NO_PROXY. To see the settings of etcd: ${onNode(node, etcdCommands(site).settings)}. To see those that systemd gives to every service: ${onNode(node, 'systemctl show-environment')}. Then: ${restart}`,
       },
     ];
   });
