@@ -23,22 +23,26 @@ export class Semaphore {
     return { waited, release: () => this.#release() };
   }
 
+  /** Runs the work once it has a permit. */
+  async run<T>(work: () => Promise<T>): Promise<T> {
+    const { release } = await this.acquire();
+    return await work().finally(release);
+  }
+
+  /** Runs the work for all items. Unlike with `Promise.all`, none is still running when the first error is thrown. */
+  async map<T, U>(items: readonly T[], work: (item: T, index: number) => Promise<U>): Promise<U[]> {
+    const ends = await Promise.allSettled(items.map((item, index) => this.run(() => work(item, index))));
+    return ends.map(end => {
+      if (end.status === 'rejected') throw end.reason;
+      return end.value;
+    });
+  }
+
   #release(): void {
     const next = this.#waiting.shift();
     if (next) next();
     else this.#free += 1;
   }
-}
-
-/**
- * Returns the values of settled promises, or throws the first error. Unlike with `Promise.all`, no work is still
- * running when it throws.
- */
-export function valuesOf<T>(results: readonly PromiseSettledResult<T>[]): readonly T[] {
-  return results.map(end => {
-    if (end.status === 'rejected') throw end.reason;
-    return end.value;
-  });
 }
 
 /** Runs `work` under a semaphore permit. The permit is released after `maxHoldMs` even if the work has not finished. */

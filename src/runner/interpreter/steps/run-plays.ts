@@ -1,7 +1,7 @@
 import type { Plan, Play } from '../../../core/plan.ts';
 import { Unknown } from '../../../core/value.ts';
 import { type Faults, isCatchable, type TaskFault } from '../fault.ts';
-import { Semaphore, valuesOf } from '../parallel.ts';
+import { Semaphore } from '../parallel.ts';
 import { Batch, batchesOf } from '../state/batch.ts';
 import { type HostContext, hostContexts, hostvarsOf, type StepContext } from '../state/host-context.ts';
 import { forksOf, type Pass } from '../state/pass.ts';
@@ -82,15 +82,7 @@ async function runBatch(play: Play, hosts: readonly string[], isLast: boolean, p
 async function runFree(contexts: readonly HostContext[], stepContext: StepContext): Promise<Faults> {
   const { play, forks, pass } = stepContext;
   const semaphore = new Semaphore(pass.check ? 1 : forks);
-  const runHost = async (context: HostContext) => {
-    const permit = await semaphore.acquire();
-    try {
-      return await runSteps(play.tasks, [context], stepContext);
-    } finally {
-      permit.release();
-    }
-  };
-  const faults = valuesOf(await Promise.allSettled(contexts.map(runHost)));
+  const faults = await semaphore.map(contexts, context => runSteps(play.tasks, [context], stepContext));
   return new Map(faults.flatMap(hostFaults => [...hostFaults]));
 }
 

@@ -51,8 +51,7 @@ async function askForDecision(
   const items = [...where.within, ...(where.item === undefined ? [] : [where.item])];
   const name = items.length === 0 ? where.name : `${where.name} (${items.join(', ')})`;
   const message = `“${name}” on ${where.on} must run only once; it was started at ${at}, and its outcome is unknown`;
-  const permit = await promptMutex.acquire();
-  const answer = await Promise.resolve(prompts.decide?.(mask(message), where)).finally(permit.release);
+  const answer = await promptMutex.run(async () => await prompts.decide?.(mask(message), where));
   if (answer === 'done' || answer === 'again') return { decision: answer, how: 'typed' };
   const command = withAnswers(resume ?? 'quorate resume', options).trimEnd();
   throw new Failure('outcome-unknown', message, {

@@ -78,15 +78,12 @@ export class CommandWatch {
    * on the host `continuesOn`, the check is deferred instead.
    */
   async compare(continuesOn?: string, shortcut?: Shortcut): Promise<void> {
-    const permit = await this.#mutex.acquire();
-    try {
+    await this.#mutex.run(async () => {
       await this.#readInherited();
       const series = this.#series;
       if (series?.hosts.values().some(host => host !== continuesOn)) await this.#compareSeries(series, shortcut);
       if (this.#runningCommands === 0 && !this.#series) this.#watch(this.#safety.history.harmedVoters);
-    } finally {
-      permit.release();
-    }
+    });
   }
 
   /** Describes the stop of a harmed voter, for example `tidy up stopped a voter on node001`. */

@@ -3,7 +3,7 @@ import { isCompleted, type RecordedResult } from '../../../../core/recorded-run.
 import { isMap, Unknown } from '../../../../core/value.ts';
 import { pause } from '../../../../host/retry.ts';
 import { isCatchable, type TaskFault, worstOf } from '../../fault.ts';
-import { Semaphore, valuesOf } from '../../parallel.ts';
+import { Semaphore } from '../../parallel.ts';
 import { type ExecutionResult, loopResult, loopStatus, withItem } from '../../result.ts';
 import { waiterOf } from '../../run-context.ts';
 import { reportRecalledResult } from '../../state/report.ts';
@@ -137,23 +137,16 @@ function withLastResult(
 async function runInParallel(execution: Execution, iterations: readonly Iteration[]): Promise<ItemResults> {
   const { cleaning, pass, forks } = execution;
   const live = isLive(execution);
-  const semaphore = new Semaphore(forks);
   let halted: TaskFault | undefined;
   let isEnded = false;
-  const runs = iterations.map(async (iteration, index): Promise<readonly ExecutionResult[]> => {
-    const permit = await semaphore.acquire();
-    try {
-      if (!isEnded) halted ??= pass.halted(cleaning);
-      if (isEnded || halted) return [];
-      const result = await runTaskOnHost(itemExecution(execution, iteration), live);
-      isEnded ||= endsLoop(result);
-      return [withItemOf(iteration, itemResultToKeep(execution, index, result))];
-    } finally {
-      permit.release();
-    }
+  const results = await new Semaphore(forks).map(iterations, async (iteration, index) => {
+    if (!isEnded) halted ??= pass.halted(cleaning);
+    if (isEnded || halted) return [];
+    const result = await runTaskOnHost(itemExecution(execution, iteration), live);
+    isEnded ||= endsLoop(result);
+    return [withItemOf(iteration, itemResultToKeep(execution, index, result))];
   });
-  const results = valuesOf(await Promise.allSettled(runs)).flat();
-  return { results, halted };
+  return { results: results.flat(), halted };
 }
 
 function withItemOf(iteration: Iteration, result: ExecutionResult): ExecutionResult {
