@@ -74,7 +74,7 @@ export async function run(plan: Plan, deps: RunDeps): Promise<RunOutcome> {
   } finally {
     ended.abort();
     await safety.locks.release(deps.recordedRun !== undefined && needsConfirmation(plan));
-    await pass.connections.close(resultParts.resumption.results.unsettledHosts);
+    await pass.connections.close(resultParts.resumption.unsettledHosts);
   }
 }
 

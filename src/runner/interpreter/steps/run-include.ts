@@ -1,6 +1,5 @@
 import { Failure } from '../../../core/failure.ts';
 import type { Include, LateSteps, Loop, Step } from '../../../core/plan.ts';
-import type { Template } from '../../../core/template.ts';
 import { Unknown, unknownIn, type Value } from '../../../core/value.ts';
 import { pause } from '../../../host/retry.ts';
 import type { Faults } from '../fault.ts';
@@ -15,7 +14,7 @@ import { type Iteration, iterationsOf } from '../variables/loop.ts';
 import { enterRole } from '../variables/role-secrets.ts';
 import { type VariableScope, valuesLayer, varsLayer } from '../variables/scope.ts';
 import { includeName } from '../variables/step-name.ts';
-import { allHold, booleanIfKnown, jsonOf, numberIfKnown } from '../variables/values.ts';
+import { allHold, allHoldIfKnown, booleanIfKnown, jsonOf, numberIfKnown } from '../variables/values.ts';
 import { reportFailure, reportSkipped, whereOf } from './report-include.ts';
 import { runNestedPlay } from './run-nested-play.ts';
 import { runIsolated, scopeInProcedure } from './run-procedure.ts';
@@ -167,16 +166,7 @@ function iterationsOfInclude(
       one.key && pass.resume.hasUnmaskedLabel(id, [...within, one.key]) ? { ...one, label: one.key } : one,
     );
   } catch (error) {
-    if (isSurelyFalse([...conditions, ...when], withVars)) return [];
-    throw error;
-  }
-}
-
-function isSurelyFalse(conditions: readonly Template[], names: VariableScope): boolean {
-  try {
-    return allHold(conditions, names) === false;
-  } catch (error) {
-    if (error instanceof Failure) return false;
+    if (allHoldIfKnown([...conditions, ...when], withVars) === false) return [];
     throw error;
   }
 }

@@ -11,7 +11,7 @@ import { faultOf, isCatchable, reportOf } from '../fault.ts';
 import { type ExecutionResult, failedRegister, skippedRegister, statusOf, withReachability } from '../result.ts';
 import { hiddenFault } from '../state/no-log.ts';
 import { reportTaskEnd } from '../state/report.ts';
-import { isSurelyTrue, jsonOf, throwIfLost } from '../variables/values.ts';
+import { isSurelyTrue, jsonFields, jsonOf, throwIfLost } from '../variables/values.ts';
 import { describeResult } from './attempt-context.ts';
 import { describeCondition } from './condition.ts';
 import type { Execution } from './execution.ts';
@@ -65,8 +65,7 @@ function mayHaveChanged({ task, pass, where }: Execution, { status, fault }: Exe
 
 function recordedFacts(facts: ValueMap) {
   const form = formOf(facts);
-  const json = Object.fromEntries(Object.entries(facts).map(([name, value]) => [name, jsonOf(value)]));
-  return { facts: json, ...(form ? { factsForm: form } : {}) };
+  return { facts: jsonFields(facts), ...(form ? { factsForm: form } : {}) };
 }
 
 /**

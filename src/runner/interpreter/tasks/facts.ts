@@ -3,7 +3,7 @@ import type { Where } from '../../../core/event.ts';
 import type { Module } from '../../../core/module.ts';
 import type { Task } from '../../../core/plan.ts';
 import { isMap, type Json, LostValue, type Value, type ValueMap } from '../../../core/value.ts';
-import { jsonOf } from '../variables/values.ts';
+import { jsonFields } from '../variables/values.ts';
 import type { AttemptContext } from './attempt-context.ts';
 import type { Execution } from './execution.ts';
 
@@ -68,7 +68,5 @@ export function addFacts(
   const variables = { ansible_facts: all, ...(module.setsFacts === 'as-named' ? gathered : {}) };
   for (const [name, value] of Object.entries(variables)) pass.variables.setFact(host, name, value);
   const kept = Object.fromEntries(Object.entries(all).filter(([, value]) => !(value instanceof LostValue)));
-  return Object.fromEntries(
-    Object.entries({ ...variables, ansible_facts: kept }).map(([name, value]) => [name, jsonOf(value)]),
-  );
+  return jsonFields({ ...variables, ansible_facts: kept });
 }

@@ -3,7 +3,7 @@ import type { RecordedResult } from '../../../core/recorded-run.ts';
 import type { Template } from '../../../core/template.ts';
 import type { HostContext, StepContext } from '../state/host-context.ts';
 import { varsLayer } from '../variables/scope.ts';
-import { allHold } from '../variables/values.ts';
+import { allHold, allHoldIfKnown } from '../variables/values.ts';
 
 /**
  * Evaluates `run_once` with the first host's variables, as Ansible does. It is always false under the `free` strategy,
@@ -42,16 +42,9 @@ export function enteringHosts(
   stepContext: StepContext,
 ): readonly HostContext[] {
   const hosts = withRecordedHostFirst(include, contexts, stepContext);
-  const enters = ({ names }: HostContext) => {
-    try {
-      return (
-        allHold([...stepContext.conditions, ...include.when], names.with(...varsLayer('handed', include.vars))) !==
-        false
-      );
-    } catch {
-      return true;
-    }
-  };
+  const conditions = [...stepContext.conditions, ...include.when];
+  const enters = ({ names }: HostContext): boolean =>
+    allHoldIfKnown(conditions, names.with(...varsLayer('handed', include.vars))) !== false;
   const found = include.loop || stepContext.play.semantics === 'ansible' ? undefined : hosts.find(enters);
   return found ? [found] : hosts.slice(0, 1);
 }

@@ -7,7 +7,7 @@ import type { RecalledResult } from '../parts.ts';
 import { type ExecutionResult, skippedRegister, withReachability } from '../result.ts';
 import type { Pass } from '../state/pass.ts';
 import { reportRecalledResult } from '../state/report.ts';
-import { jsonOf } from '../variables/values.ts';
+import { jsonFields } from '../variables/values.ts';
 import type { Execution } from './execution.ts';
 import { factsHost } from './facts.ts';
 import { restoreInventoryAddition } from './grow-inventory.ts';
@@ -66,8 +66,7 @@ function restoreJob(where: Where, started: Value, { jobs, resume }: Pass): void 
 function recordedFault({ error, result, where, withheld }: RecordedResult): TaskFault | undefined {
   if (!error) return undefined;
   const { code, message, hint } = error;
-  const knownResult = isMap(result) ? Object.fromEntries(Object.entries(result).map(([k, v]) => [k, jsonOf(v)])) : {};
-  const failure = new Failure(code, message, { result: knownResult, hint });
+  const failure = new Failure(code, message, { result: isMap(result) ? jsonFields(result) : {}, hint });
   const fault = { kind: 'failed', failure, task: where.name, module: where.module } as const;
   if (!withheld || !isMap(result)) return fault;
   return { ...fault, hidden: { message: result[OTHER_FIELDS] ?? result.message ?? message, result } };

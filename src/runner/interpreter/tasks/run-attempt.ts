@@ -3,7 +3,7 @@ import { formOf } from '../../../core/ansible/forms.ts';
 import { Failure } from '../../../core/failure.ts';
 import type { Task } from '../../../core/plan.ts';
 import type { Template } from '../../../core/template.ts';
-import { type Json, Unknown, unknownIn, type Value } from '../../../core/value.ts';
+import { Unknown, unknownIn, type Value } from '../../../core/value.ts';
 import { faultOf, isCatchable } from '../fault.ts';
 import {
   type CompletedOutcome,
@@ -14,6 +14,7 @@ import {
 } from '../result.ts';
 import {
   allHold,
+  jsonFields,
   jsonOf,
   numberIfKnown,
   throwIfLost,
@@ -222,12 +223,8 @@ function evaluateFor(
   }
 }
 
-const fieldsOf = ({ result, changed }: CompletedOutcome): Readonly<Record<string, Json>> =>
-  Object.fromEntries(Object.entries({ ...result, changed }).map(([key, value]) => [key, jsonOf(value)]));
+const fieldsOf = ({ result, changed }: CompletedOutcome) => jsonFields({ ...result, changed });
 
 function conditionFailure(message: string, [first]: readonly Template[], done: CompletedOutcome): Failure {
-  return new Failure('condition-not-met', message, {
-    result: fieldsOf(done),
-    span: first?.span,
-  });
+  return new Failure('condition-not-met', message, { result: fieldsOf(done), span: first?.span });
 }

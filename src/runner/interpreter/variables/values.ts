@@ -37,6 +37,9 @@ export function jsonOf(value: Value): Json {
   return value;
 }
 
+export const jsonFields = (map: ValueMap): Readonly<Record<string, Json>> =>
+  Object.fromEntries(Object.entries(map).map(([name, value]) => [name, jsonOf(value)]));
+
 /** Converts a module's return value to a map. `undefined` fields are left out. */
 export function resultMap(returned: unknown): ValueMap {
   const value = fromModule(returned);
@@ -153,5 +156,15 @@ export function taskDiffSetting({ diff }: Task, names: VariableScope): boolean |
     return diff === undefined || diff.render(names) === null ? undefined : isSurelyTrue(diff, names);
   } catch {
     return false;
+  }
+}
+
+/** Like `allHold`, but undefined if the conditions are unknown or cannot be evaluated. */
+export function allHoldIfKnown(conditions: readonly Template[], scope: Scope): boolean | undefined {
+  try {
+    return valueIfKnown(allHold(conditions, scope));
+  } catch (error) {
+    if (error instanceof Failure) return undefined;
+    throw error;
   }
 }

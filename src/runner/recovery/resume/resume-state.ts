@@ -42,7 +42,7 @@ export class ResumeState {
    * Consumes the recorded result of this execution. If there is none, the host runs all further tasks for real
    * ("live"). For each item, a loop passes the value that `live` had when the loop began.
    */
-  takeResult(where: Where, live = this.isLive(where.host)): RecordedResult | undefined {
+  protected takeResult(where: Where, live = this.isLive(where.host)): RecordedResult | undefined {
     if (this.#empty) return undefined;
     const next = live ? undefined : this.#ended.get(this.#keyOf(where))?.shift();
     // Only an older journal has the status `unknown`, after which the run has gone on.
@@ -63,7 +63,7 @@ export class ResumeState {
   }
 
   /** True for the last recorded result of its module. */
-  isLatest(record: RecordedResult): boolean {
+  protected isLatest(record: RecordedResult): boolean {
     return this.#last.get(record.where.module) === record;
   }
 

@@ -24,8 +24,7 @@ const hiddenResults = () => ({
 });
 
 /** Gives the interpreter the results of the earlier processes of a run. */
-export class Resumption implements Resume {
-  readonly results: ResumeState;
+export class Resumption extends ResumeState implements Resume {
   readonly decisions: Decisions;
   readonly changeLog: ChangeLog;
   lookAhead: Resume['lookAhead'];
@@ -40,10 +39,10 @@ export class Resumption implements Resume {
   /** `completed` is given only for the pass in which a resumed run repeats its checks. */
   constructor(run: RunContext, undo: Pick<UndoLog, 'isReplaying'>, completed?: readonly RecordedResult[]) {
     const { recordedRun, options, mask } = run.deps;
+    super(recordedRun, where => maskWhere(where, mask));
     this.#repetitions = repetitionsOf(recordedRun, options);
-    this.results = new ResumeState(recordedRun, where => maskWhere(where, mask));
     // However their interrupted attempts have ended, these run again.
-    for (const where of this.#repetitions.values()) this.results.settled(where);
+    for (const where of this.#repetitions.values()) this.settled(where);
     this.decisions = new Decisions(run);
     this.changeLog = new ChangeLog(recordedRun?.changes);
     this.#run = run;
@@ -66,12 +65,8 @@ export class Resumption implements Resume {
     return reading;
   }
 
-  isLive(host: string): boolean {
-    return this.results.isLive(host);
-  }
-
   recall(where: Where, task?: Task, isLive?: boolean): RecalledResult | undefined {
-    const record = this.results.takeResult(where, isLive);
+    const record = this.takeResult(where, isLive);
     if (!record) return undefined;
     if (!task) return { record, runsAgain: false };
     // An undo needs the values of that time, so a result that lacks some cannot be read again.
@@ -93,16 +88,8 @@ export class Resumption implements Resume {
     return recordedRun !== undefined && (recordedRun.ended.some(hasLabel) || recordedRun.interrupted.some(hasLabel));
   }
 
-  hostOf(task: string, within: readonly string[]): string | undefined {
-    return this.results.hostOf(task, within);
-  }
-
   completedAction(attempt: Attempt): RecordedResult | undefined {
     return this.#completed && findCompletedAction(this.#completed, attempt);
-  }
-
-  interruptedChange(where: Where): InterruptedChange | undefined {
-    return this.results.interruptedChange(where);
   }
 
   async outcomeOf(interrupted: InterruptedChange, attempt: Attempt): Promise<Out | 'done' | 'again'> {
@@ -113,10 +100,6 @@ export class Resumption implements Resume {
     this.settled(where);
     this.#run.emit({ type: 'decided', where, decision: outcome === 'never' ? 'again' : 'done', how: 'record' });
     return outcome === 'never' ? 'again' : outcome;
-  }
-
-  settled(where: Where): void {
-    this.results.settled(where);
   }
 
   /** True for a task that the user wants repeated, and for the waits and checks between it and the next change. */
@@ -145,7 +128,7 @@ export class Resumption implements Resume {
     // A simulation keeps hidden values in its records, and only has to predict what a repeated read would see.
     const isSimulatedRead = module.kind === 'observe' && this.#run.connections.frozen;
     if (record.withheld && (proves || setsUpRun || isSimulatedRead)) return true;
-    return proves && this.results.isLatest(record) && clock.now() - record.endedAtMs > LIMITS.snapshotReuse.ms;
+    return proves && this.isLatest(record) && clock.now() - record.endedAtMs > LIMITS.snapshotReuse.ms;
   }
 }
 

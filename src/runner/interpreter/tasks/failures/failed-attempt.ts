@@ -2,7 +2,7 @@
 import { faultOf, isCatchable, type TaskFault } from '../../fault.ts';
 import { type CompletedOutcome, failedRegister, secretsOf } from '../../result.ts';
 import { TimedOut } from '../../timeout.ts';
-import { allHold, jsonOf, valueIfKnown, withRegister } from '../../variables/values.ts';
+import { allHold, allHoldIfKnown, jsonOf, withRegister } from '../../variables/values.ts';
 import type { Execution } from '../execution.ts';
 import { isFinalTimeout } from './time-limit.ts';
 
@@ -43,11 +43,7 @@ export function countsAsChange(execution: Execution, fault: TaskFault): boolean 
   const { task, names } = execution;
   const changed = (fault.failure.result.changed ?? hasActed(execution, fault)) === true;
   if (!task.changedWhen) return changed;
-  try {
-    const withResult = withRegister(task, names, { ...failedRegister(fault), changed });
-    return valueIfKnown(allHold(task.changedWhen, withResult)) ?? changed;
-  } catch {
-    // The condition may use fields that only a successful result has. The task's own failure matters more.
-    return changed;
-  }
+  const withResult = withRegister(task, names, { ...failedRegister(fault), changed });
+  // The condition may use fields that only a successful result has. The task's own failure matters more.
+  return allHoldIfKnown(task.changedWhen, withResult) ?? changed;
 }
