@@ -47,6 +47,7 @@ export function besideOutput(
         isBrief,
         allowed: story.allowed ?? detail.allowed ?? [],
         notes: hasBegun ? [] : notes,
+        now: hasBegun ? undefined : story.before?.quorumStatus,
         writesIdentity: story.writesIdentity,
         columns: columns || 80,
       });

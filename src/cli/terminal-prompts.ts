@@ -1,3 +1,4 @@
+import { describeLosses } from '../core/events/losses.ts';
 import { Failure } from '../core/failure.ts';
 import type { PlannedChange } from '../core/guard.ts';
 import type { RunCommandOptions } from '../core/run-options.ts';
@@ -8,7 +9,6 @@ import { stateDirectory } from '../history/state.ts';
 import { ask, canAsk, forConfirmation } from '../io/ask.ts';
 import { askYesNo } from '../io/ask-yes-no.ts';
 import type { Interrupts, Io } from '../io/io.ts';
-import { describeLosses } from '../runner/dry-run/planned-changes.ts';
 import type { Prompts } from '../runner/run-deps.ts';
 import type { RunViews } from './views.ts';
 

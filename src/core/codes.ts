@@ -107,7 +107,7 @@ export const codes = {
     'The run ended because too many hosts failed or were unreachable, as set by `any_errors_fatal`, `max_fail_percentage` or `serial`.',
   interrupted: 'The user stopped the run.',
   'not-settled': 'A change was made but did not take effect within the expected time.',
-  'unknown-state': 'The current state could not be read, so nothing was changed.',
+  'unknown-state': 'The current state could not be read, so the task made no change.',
   'outcome-unknown':
     'A task that must run only once was interrupted, a change may have been reversed, or a hidden result is lost. The resume needs your decision.',
   'invalid-journal': 'The journal of a run cannot be read, or contains a damaged line.',

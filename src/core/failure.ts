@@ -1,7 +1,15 @@
 import type { Code } from './codes.ts';
+import type { Choice } from './commands/choice.ts';
 import type { NextCommand } from './commands/next-command.ts';
 import type { Span } from './source.ts';
 import type { Json, LostValue } from './value.ts';
+
+/** The contents of a hint as data, from which the end of a run is printed. */
+export interface Advice {
+  /** The part of the hint that offers no command. */
+  readonly note?: string | undefined;
+  readonly choices?: readonly Choice[];
+}
 
 /**
  * Why a task failed: thrown by modules, guards, transports and expressions. It carries what a user needs at three in
@@ -10,6 +18,7 @@ import type { Json, LostValue } from './value.ts';
 export class Failure extends Error {
   readonly code: Code;
   readonly hint: string | undefined;
+  readonly advice: Advice | undefined;
   readonly span: Span | undefined;
   /** The data that is available despite the failure. It becomes part of the registered result. */
   readonly result: { readonly [key: string]: Json };
@@ -28,6 +37,7 @@ export class Failure extends Error {
     message: string,
     more: {
       hint?: string | undefined;
+      advice?: Advice | undefined;
       span?: Span | undefined;
       result?: { readonly [key: string]: Json };
       next?: readonly (NextCommand | string)[] | undefined;
@@ -39,6 +49,7 @@ export class Failure extends Error {
     this.name = 'Failure';
     this.code = code;
     this.hint = more.hint;
+    this.advice = more.advice;
     this.span = more.span;
     this.result = more.result ?? {};
     this.next = more.next;
@@ -112,8 +123,14 @@ export class AnswerLost extends Failure {
 export class Refused extends Failure {
   /** The names for `--allow` that accept the change; empty if the playbook does not permit that. */
   readonly acceptedBy: readonly string[];
-  constructor(why: string, hint: string | undefined, acceptedBy: readonly string[], next?: Failure['next']) {
-    super('guard-refused', why, { hint, next });
+  constructor(
+    why: string,
+    hint: string | undefined,
+    acceptedBy: readonly string[],
+    next?: Failure['next'],
+    advice?: Advice,
+  ) {
+    super('guard-refused', why, { hint, next, advice });
     this.name = 'Refused';
     this.acceptedBy = acceptedBy;
   }

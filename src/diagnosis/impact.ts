@@ -1,6 +1,7 @@
+import { describeService, describeTolerance, WITHOUT_QUORUM } from '../core/survey/service.ts';
 import { isBroken } from '../etcd/client/paths/follow.ts';
 import { allFollowOneLeader, votersOf } from '../etcd/model/cluster.ts';
-import { faultTolerance, observedQuorumStatus, quorumOf } from '../etcd/model/quorum-status.ts';
+import { observedQuorumStatus, quorumOf } from '../etcd/model/quorum-status.ts';
 import { isValidFor } from '../facts/certificate.ts';
 import { hostsOf } from '../facts/host/node-report.ts';
 import { platformOf } from '../platforms/registry.ts';
@@ -19,7 +20,7 @@ export interface Impact {
   readonly text: string;
 }
 
-export const NO_QUORUM: Impact = { service: 'down', text: 'clients can neither read nor write: there is no quorum' };
+export const NO_QUORUM: Impact = { service: 'down', text: WITHOUT_QUORUM };
 
 export function impactOf(evidence: ClusterEvidence): Impact {
   const { cluster, undecided } = evidence;
@@ -51,18 +52,11 @@ const whoRefusesWrites = (evidence: ClusterEvidence): readonly PlacedMember[] =>
 
 export function impactWithQuorum(cluster: PlacedCluster, refusing: readonly PlacedMember[] = []): Impact {
   const voters = votersOf(cluster.members);
-  const spare = faultTolerance(observedQuorumStatus(cluster));
-  const margin =
-    spare === 0
-      ? 'one more failure would stop the cluster'
-      : `${spare} of ${voters.length} voters may ${voters.every(isHealthy) ? '' : 'still '}fail`;
+  const status = observedQuorumStatus(cluster);
+  const margin = describeTolerance(status);
   const alarms = [...new Set(cluster.alarms.map(({ kind }) => kind))];
-  if (alarms.length > 0)
-    return {
-      service: 'read-only',
-      text: `clients can read, but etcd accepts no writes (alarm ${alarms.join(', ')}); ${margin}`,
-    };
-  if (refusing.length === 0) return { service: 'read-write', text: `clients can read and write; ${margin}` };
+  if (alarms.length > 0) return { service: 'read-only', text: describeService(status, alarms) };
+  if (refusing.length === 0) return { service: 'read-write', text: describeService(status) };
   if (voters.every(voter => refusing.includes(voter) || !isHealthy(voter)))
     return { service: 'read-only', text: `clients can read, but etcd accepts no writes; ${margin}` };
   const names = refusing.map(labelOf).toSorted().join(', ');

@@ -106,9 +106,15 @@ function describeRun({ run, playbook, setback }: UnfinishedRun): string {
   return `${text}; ${setback === 'declined' ? 'its last question was answered with no' : 'its last resume got no further'}`;
 }
 
-function describeInputs({ run, inputs = new Map(), hasOtherOptions }: UnfinishedRun): readonly string[] | undefined {
+function describeInputs({
+  run,
+  inputs = new Map(),
+  hasOtherOptions,
+  losses,
+}: UnfinishedRun): readonly string[] | undefined {
   const given = [...inputs].map(([name, value]) => `${name}=${value}`);
   const lines = given.length > 0 ? [`its inputs: ${given.join(' ')}`] : [];
+  if (losses) lines.push(`finishing it would ${losses}`);
   if (hasOtherOptions) lines.push(`to see all that it was given: ${shellCommand(['quorate', 'runs', 'show', run])}`);
   return lines.length > 0 ? lines : undefined;
 }

@@ -1,11 +1,12 @@
-import type { ManualTask, RunResult, Where } from '../core/event.ts';
+import { type WrittenChoice, withoutRepeats, writeChoice } from '../core/commands/choice.ts';
+import type { ManualTask, RunResult, UndoSummary, Where } from '../core/event.ts';
 import { describeHalfDone, findWayBack, type HalfDone } from '../core/survey/half-done.ts';
 import { withoutUndefined } from '../core/without-undefined.ts';
 import type { TaskFault } from './interpreter/fault.ts';
 import type { Pass } from './interpreter/state/pass.ts';
 import { canBeCausedByMachine, type RunSummary, withLocalProblem } from './interpreter/summarize-result.ts';
 import { measureLeftFiles } from './interpreter/tasks/left-files.ts';
-import { type Advice, nextCommands } from './recovery/next-commands.ts';
+import { nextChoices } from './recovery/next-commands.ts';
 import type { PassParts } from './recovery/pass-parts.ts';
 import { type Choices, choicesFor } from './recovery/resume/choices.ts';
 import { answersOf, ChangesInDoubt, describeDoubts, openDoubts } from './recovery/resume/doubted-changes.ts';
@@ -30,12 +31,8 @@ export async function endRun(
   const { pass } = resultParts;
   const undo = summarizeUndo(summary.outcome, parts);
   const { outcome, fault, error: cause } = await addLikelyCause(summary, parts.safety);
-  const halfDone = fault && !undo ? halfDoneBy(parts.safety) : [];
-  const advice: Advice = fault ? nextCommands(fault, pass, { undo, halfDone }) : { next: [], back: [] };
-  const { back } = advice;
-  const { next, choices, hint = advice.hint } = withChoices(advice.next, fault, parts);
-  const hints = [cause?.hint, back.length > 0 && !undo && describeHalfDone(halfDone), hint].filter(Boolean);
-  const error = cause && hints.length > 0 ? { ...cause, hint: hints.join('; ') } : cause;
+  const { hint, ...advised } = fault ? adviceAfter(fault, cause?.hint, { parts, pass, undo }) : { next: [], hint: '' };
+  const error = cause && hint ? { ...cause, hint } : cause;
   const durationMs = deps.clock.now() - startMs;
   const leftFiles = await measureLeftFiles(pass);
   const { left: waiting } = pass.notifiedHandlers;
@@ -44,17 +41,47 @@ export async function endRun(
     outcome,
     durationMs,
     totals: pass.progress.totals.get(),
-    next,
+    ...withoutUndefined(advised),
     ...withoutUndefined({ details: deps.resume === undefined ? undefined : deps.suggestions.details, error, undo }),
     ...(undo && outcome !== 'interrupted' ? {} : remainingAfter(outcome, resultParts)),
     ...withoutUndefined({
-      choices,
-      back: back.length === 0 ? undefined : back,
       left: leftFiles.length === 0 ? undefined : leftFiles,
       waiting: waiting.length === 0 || pass.check ? undefined : waiting,
     }),
   });
   return { outcome };
+}
+
+/** Returns the advice as data, and in the fields that had it before there was `advice`. */
+function adviceAfter(
+  fault: TaskFault,
+  causeHint: string | undefined,
+  { parts, pass, undo }: { readonly parts: PassParts; readonly pass: Pass; readonly undo: UndoSummary | undefined },
+) {
+  const halfDone = undo ? [] : halfDoneBy(parts.safety);
+  const record = parts.safety.history.at(pass.deps.clusters[0].access);
+  const hasQuorum = !record || (record.latest?.quorumStatus.spareVoters ?? -1) >= 0;
+  const { ofFailure, back, ...found } = nextChoices(fault, pass, { undo, halfDone, hasQuorum });
+  const { next, choices, hint = found.hint } = withChoices(found.next, fault, parts);
+  const leftOver = back.length > 0 ? halfDone : [];
+  const { advice, hint: ownHint } = fault.failure;
+  // A likely cause on this machine has added to the hint, so the failure's own advice is no longer all of it.
+  const note = advice && causeHint === ownHint ? advice.note : causeHint;
+  // The members show an addition, but not why a service is down.
+  const stopped = describeHalfDone(leftOver.filter(({ member }) => member === undefined));
+  const resumes = (choices ?? []).map(({ condition, command }) =>
+    writeChoice({ purpose: condition, command, continuesRun: true }),
+  );
+  return {
+    hint: [causeHint, describeHalfDone(leftOver), hint].filter(Boolean).join('; '),
+    next: next.map(({ command }) => command),
+    choices,
+    back: back.length === 0 ? undefined : back.map(({ command }) => command),
+    advice: withoutUndefined({
+      note: [note, stopped, hint].filter(Boolean).join('. ') || undefined,
+      choices: withoutRepeats([...ofFailure, ...next, ...resumes, ...back]),
+    }),
+  };
 }
 
 /** Returns what a run without `undo` sections has left half done, unless others have changed the members since. */
@@ -71,13 +98,13 @@ function halfDoneBy({ deps, history, connections }: SafetyState): readonly HalfD
  * `--assume-done` instead. A resume that has lost a hidden value or list may leave only a new run.
  */
 function withChoices(
-  next: readonly string[],
-  fault: TaskFault | undefined,
+  next: readonly WrittenChoice[],
+  fault: TaskFault,
   { pass, resumption: { changeLog } }: PassParts,
-): { readonly next: readonly string[]; readonly choices?: Choices; readonly hint?: string } {
+): { readonly next: readonly WrittenChoice[]; readonly choices?: Choices; readonly hint?: string } {
   const { deps } = pass;
   const { resume } = deps;
-  if (!fault || resume === undefined) return { next };
+  if (resume === undefined) return { next };
   const { changes } = changeLog;
   const run = { changes, unsettled: unsettledChanges(pass), resume, again: deps.suggestions.again };
   if (fault.failure instanceof ChangesInDoubt) return { next, choices: choicesFor(run, answersOf(deps)) };
@@ -86,11 +113,11 @@ function withChoices(
     return { next, choices: [{ condition, command: run.again }] };
   }
   const doubts = openDoubts(changes);
-  const command = next.find(line => line.includes(resume));
+  const command = next.find(choice => choice.command.includes(resume))?.command;
   // The command that repeats a hidden task has the answers already.
   if (doubts.length === 0 || command === undefined || fault.failure.code === 'outcome-unknown') return { next };
   return {
-    next: next.filter(line => line !== command),
+    next: next.filter(choice => choice.command !== command),
     choices: choicesFor({ ...run, resume: command }, {}),
     hint: describeDoubts(doubts),
   };

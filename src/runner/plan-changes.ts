@@ -39,6 +39,7 @@ export async function planChanges(
   const result = await runDry(plan, safety.deps, dryRunsOf(plan, safety));
   const { checked, events, refusal } = result;
   if (events) {
+    if (checked.pass.failedHosts.size > 0) safety.emit({ type: 'dry-run', hasFailed: true });
     for (const event of events) safety.emit(event);
     await showMembership(plan, safety, 'after');
     return checked;
@@ -113,5 +114,5 @@ async function refuseIfChangedMeanwhile(safety: SafetyState): Promise<void> {
   const differences = history.differences.filter(difference => !atPrompt.includes(difference));
   if (differences.length === 0 || safety.consent.allows(CLUSTER_CHANGED)) return;
   const hint = 'the same command plans the changes again, for the cluster as it is now';
-  throw new Refused(`${describeDifferences(differences)}; nothing was changed`, hint, []);
+  throw new Refused(describeDifferences(differences), hint, []);
 }

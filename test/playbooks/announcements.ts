@@ -12,10 +12,10 @@ function identities(cluster) {
         server?.isReady ? pids.get(etcdUnit) : undefined,
       ],
       [
-        `(stop|restart)s (the API server( of Kubernetes)?|everything) on [\\w, ]*${name}|disks of ${name} are wiped`,
+        `(stop|restart)s? (the API server( of Kubernetes)?|everything) on [\\w, ]*${name}|disks of ${name} would be wiped`,
         pids.get('kube-apiserver.service'),
       ],
-      [`disks of ${name} are wiped|restarts everything on [\\w, ]*${name}`, bootId],
+      [`disks of ${name} would be wiped|restart everything on [\\w, ]*${name}`, bootId],
     ]),
   );
 }

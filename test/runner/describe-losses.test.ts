@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { describeLosses } from '../../src/runner/dry-run/planned-changes.ts';
+import { describeLosses } from '../../src/core/events/losses.ts';
 
 const remove = (name: string) => ({ kind: 'membership', change: 'remove', member: { name } });
 const wipe = (host: string) => ({ kind: 'service', effect: 'wipe', wipesDisks: true, hosts: [host] });

@@ -19,7 +19,7 @@ test.each<[playbook: string, inputs: Record<string, Json>, says: string, state: 
     'quorate run remove-member -e node=node003',
     'three, one failed',
   ],
-  ['replace-failed-member', { node: 'node003' }, 'quorate run replace-online-member -e node=node003', 'three'],
+  ['replace-failed-member', { node: 'node003' }, 'quorate status', 'three'],
   [
     'replace-failed-member',
     { node: 'node003', replacement: 'node004' },

@@ -8,6 +8,7 @@ import { isLocked, trustedStateDirectory } from '../../history/state.ts';
 import { exit, type Io, wantsColour } from '../../io/io.ts';
 import { printIfPassive } from '../../project/inventory/passive-head.ts';
 import { stateByOutcome } from '../../runner/recovery/earlier-runs/run-state.ts';
+import { recordedEnding } from '../output/ending/ending.ts';
 import { historyOf } from '../output/history.ts';
 import { renderHistory, renderRuns } from '../output/runs.ts';
 import { painter } from '../output/text/paint.ts';
@@ -33,7 +34,11 @@ export async function listRuns(io: Io, { json }: AsJson): Promise<number> {
 }
 
 /** Implements `quorate runs show RUN`. */
-export async function showRun(io: Io, name: string, { json }: AsJson): Promise<number> {
+export async function showRun(
+  io: Io,
+  name: string,
+  { json, verbose }: AsJson & { readonly verbose?: true },
+): Promise<number> {
   const state = trustedStateDirectory(io);
   const journal = await journalOf(io, state, name);
   if (!journal) return exit.invalid;
@@ -42,8 +47,14 @@ export async function showRun(io: Io, name: string, { json }: AsJson): Promise<n
   const { version, user, host, playbook, inputs, options } = header.about;
   const { note } = options;
   const history = { run, playbook, user, host, version, note, inputs, running, torn, ...historyOf(events) };
-  if (json) io.out.write(`${JSON.stringify(withBothNames(history, jsonFields.history), undefined, 2)}\n`);
-  else io.out.write(renderHistory(withVisibleText(history), painter(wantsColour(io.out, io.env))));
+  if (json) {
+    io.out.write(`${JSON.stringify(withBothNames(history, jsonFields.history), undefined, 2)}\n`);
+    return exit.done;
+  }
+  const size = io.out.isTTY ? { columns: io.out.columns || 80, rows: io.out.rows || 24 } : {};
+  const ending = running ? undefined : recordedEnding(withVisibleText(events));
+  const paint = painter(wantsColour(io.out, io.env));
+  io.out.write(renderHistory(withVisibleText(history), { ...size, paint, ending, verbose: verbose === true }));
   return exit.done;
 }
 

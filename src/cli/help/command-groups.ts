@@ -1,4 +1,4 @@
-// The layout of `--help`: commands and options stand under headings, with the most needed ones first.
+// The layout of `--help`: commands and options stand under headings.
 import { type CommandUnknownOpts, Help, type HelpConfiguration } from '@commander-js/extra-typings';
 import { loginOptions, type runOptions } from '../../core/run-options.ts';
 
@@ -9,12 +9,12 @@ const OPERATE = 'Operate a cluster:';
 const OTHER_OPTIONS = 'Options:';
 const RARE_OPTIONS = 'More options:';
 
-/** A command that is not listed here operates a cluster. */
+/** A command that is not listed here operates a cluster. Those come last, where they stay on a screen of 24 lines. */
 const COMMAND_GROUPS: Groups = {
   'Get started:': ['demo', 'doc', 'self-check', 'completion', 'help'],
-  [OPERATE]: [],
   'Write and test playbooks:': ['new', 'test', 'lab'],
   'Lint playbooks:': ['lint', 'schema'],
+  'Look things up:': ['runs', 'report', 'snapshots', 'inspect', 'inventory'],
 };
 
 /** The options of `run` and `plan`. */
@@ -36,7 +36,7 @@ const OPTION_GROUPS: Groups = {
   'Log in, sudo and Ansible Vault:': Object.keys(loginOptions),
 };
 
-const HEADINGS = [...Object.keys(COMMAND_GROUPS), ...Object.keys(OPTION_GROUPS), RARE_OPTIONS, OTHER_OPTIONS];
+const HEADINGS = [...Object.keys(COMMAND_GROUPS), ...Object.keys(OPTION_GROUPS), RARE_OPTIONS, OTHER_OPTIONS, OPERATE];
 /** A longer term gets a line of its own, so that the descriptions still fit into 80 columns. */
 const WIDEST_TERM = 29;
 

@@ -5,9 +5,9 @@ export function describeDestruction(risk: Risk): string | undefined {
   if (risk.kind !== 'service') return undefined;
   const hosts = risk.hosts.join(', ') || 'the members';
   if (risk.effect === 'restore')
-    return `what was written after the snapshot is not in the new cluster; the old data of ${hosts} is moved aside`;
+    return `what was written after the snapshot would not be in the new cluster; the old data of ${hosts} would be moved aside`;
   if (risk.effect !== 'wipe' || risk.movesAside) return undefined;
-  if (risk.wipesDisks) return `the disks of ${hosts} are wiped, with everything on them`;
+  if (risk.wipesDisks) return `the disks of ${hosts} would be wiped, with everything on them`;
   const data = `${risk.path ?? "etcd's data"} on ${hosts}`;
-  return `${data} is ${risk.replaced ? 'overwritten' : 'erased'}, and no copy is kept`;
+  return `${data} would be ${risk.replaced ? 'overwritten' : 'erased'}, with no copy kept`;
 }

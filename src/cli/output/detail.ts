@@ -24,6 +24,8 @@ export interface Detail {
 export interface Layout {
   readonly paint: Paint;
   readonly columns: number;
+  /** The height of the terminal. A log has none. */
+  readonly rows?: number | undefined;
   readonly isBrief: boolean;
 }
 

@@ -59,23 +59,23 @@ export function quorumLine(quorumStatus: QuorumStatus, paint: Paint = unpainted,
   return `${countOf(voters, 'voter')}${sick}, ${countOf(learners, 'learner')}; quorum ${quorum}; ${stands}`;
 }
 
-/** Lists the members on one line: `node001 (leader), node002, node003 (learner)`. */
-export function memberNames(view: MembershipView): string {
-  return inOrder(view)
-    .map(member => {
-      const notes = [
-        ...(member.leader ? ['leader'] : []),
-        ...(member.role === 'learner' ? ['learner'] : []),
-        ...(member.health === 'healthy' ? [] : [member.health]),
-      ];
-      const name = oneLine(member.name) || `(not started, ${member.id})`;
-      return notes.length === 0 ? name : `${name} (${notes.join(', ')})`;
+/** A member that has never started has no name, but the run may know its node. */
+type ShownMember = MembershipView['members'][number] & { readonly node?: string | undefined };
+
+/** Lists the members on one line: `node001 (leader), node002, node003 (learner, not started)`. */
+export function memberNames({ members }: { readonly members: readonly ShownMember[] }): string {
+  return inOrder({ members })
+    .map(({ name, node, peerUrl, id, leader, role, health }) => {
+      const notes = [...(leader ? ['leader'] : []), ...(role === 'learner' ? ['learner'] : [])];
+      if (health !== 'healthy') notes.push(name === '' ? 'not started' : health);
+      const label = oneLine(name || node || URL.parse(peerUrl)?.hostname || id);
+      return notes.length === 0 ? label : `${label} (${notes.join(', ')})`;
     })
     .join(', ');
 }
 
 /** Sorts by name; members that never started have no name and come last. */
-function inOrder(view: MembershipView): MembershipView['members'] {
+function inOrder(view: { readonly members: readonly ShownMember[] }): readonly ShownMember[] {
   return view.members.toSorted((a, b) => Number(a.name === '') - Number(b.name === '') || compareTexts(a.name, b.name));
 }
 

@@ -99,7 +99,7 @@ export function plainView(write: (text: string) => void, detail: Detail = {}): P
       case 'decided':
         return line(event, 'decided', `${hostOf(event.where)}: ${decisionText(event)}`);
       case 'dry-run':
-        return event.at === undefined ? line(event, 'dry run', 'nothing is changed') : '';
+        return event.at === undefined && !event.hasFailed ? line(event, 'dry run', 'nothing is changed') : '';
       case 'membership':
         if (isBrief && event.moment !== 'before') return '';
         return line(
@@ -113,7 +113,13 @@ export function plainView(write: (text: string) => void, detail: Detail = {}): P
           event,
           'planned',
           countOf(event.steps.length, 'step'),
-          renderPlannedChanges(event.steps, { ...detail, ...event, isBrief, writesIdentity: story.writesIdentity })
+          renderPlannedChanges(event.steps, {
+            ...detail,
+            ...event,
+            isBrief,
+            writesIdentity: story.writesIdentity,
+            now: story.before?.quorumStatus,
+          })
             .trimEnd()
             .split('\n'),
         );

@@ -1,6 +1,7 @@
 import { IDENTITY_ANNOUNCEMENT } from '../../core/event.ts';
 import { countOf } from '../../core/units/count-of.ts';
 import { type Detail, foldedInto, isChange, type Layout, needsAttention, shownInputs } from './detail.ts';
+import { suggestionLines, suggestionsIn } from './ending/suggestions.ts';
 import { quorumLine, renderMembers } from './membership.ts';
 import type { PlanReport } from './plan.ts';
 import { conditionSuffix, renderPlannedChanges } from './planned-changes.ts';
@@ -52,13 +53,18 @@ export function renderPlan(report: PlanReport, options: Detail & Partial<Omit<La
     plannedChanges.length > 0
       ? [
           paint('bold', 'Planned changes'),
-          renderPlannedChanges(plannedChanges, { ...layout, writesIdentity, notes: report.notes }).trimEnd(),
+          renderPlannedChanges(plannedChanges, {
+            ...layout,
+            writesIdentity,
+            notes: report.notes,
+            now: members?.quorumStatus,
+          }).trimEnd(),
         ]
       : [],
     costs(report, 'noReturn', 'Cannot be undone', paint, columns),
     costs(report, 'interruption', 'Writes pause', paint, columns),
     warnings.map(warning => paint('yellow', warningText(warning))),
-    ending(report, paint),
+    ending(report, paint, columns),
     report.simulation ? simulationLines(report.simulation, paint, columns) : [],
   ];
   const texts = sections.filter(lines => lines.length > 0).map(lines => lines.join('\n'));
@@ -143,13 +149,17 @@ function costs(
   return lines.length === 0 ? [] : [paint('bold', title), ...wrapped];
 }
 
-function ending({ outcome, error, yes, steps, plannedChanges, runTime }: PlanReport, paint: Paint): string[] {
+function ending(
+  { outcome, error, yes, steps, plannedChanges, runTime }: PlanReport,
+  paint: Paint,
+  columns: number,
+): string[] {
   if (outcome !== 'done') {
     const report = error ? errorLines(error) : { message: [`the run would end as ${outcome}`] };
     const allow = yes.allow.map(name => `--allow ${name}`).join(' ');
     return [
       ...report.message.map((line, i) => paint('red', i === 0 ? line : `  ${line}`)),
-      ...(report.hint === undefined ? [] : [`→ ${report.hint}`]),
+      ...suggestionsIn(report.hint ?? '').flatMap(suggestion => suggestionLines(suggestion, paint, columns)),
       ...(outcome === 'refused' && allow !== '' ? [`to accept the risk: ${allow}`] : []),
     ];
   }

@@ -1,4 +1,5 @@
 import { type PlanNote, type PlannedChange, type QuorumStatus, refusalsOf } from '../../core/guard.ts';
+import { countOf } from '../../core/units/count-of.ts';
 import { describeDestruction } from './destruction.ts';
 import type { Detail, Layout } from './detail.ts';
 import { describePossibleRestart } from './plan-costs.ts';
@@ -10,17 +11,22 @@ interface Options extends Partial<Layout>, Detail {
   /** The events announce the identity key as a warning. Nothing is wrong, so people see it as part of the plan. */
   readonly writesIdentity?: boolean;
   readonly notes?: readonly PlanNote[] | undefined;
+  /** The cluster as the run has read it. */
+  readonly now?: QuorumStatus | undefined;
 }
 
 /**
  * Renders the planned changes as a table: the cluster after each change, and the verdict with its reason. The first row
- * is the current state. The brief form does not explain routine changes. Ends with a newline.
+ * is the current state. The brief form does not explain routine changes. The table of a refused plan ends at the
+ * first refused step, whose reason the ending has. Ends with a newline.
  */
 export function renderPlannedChanges(steps: readonly PlannedChange[], options: Options = {}): string {
   const { paint = unpainted, columns = 120, isBrief = false, allowed = [] } = options;
   const notesAt = (step?: number): string[] =>
     (options.notes ?? []).filter(note => note.step === step).map(({ text }) => oneLine(text));
-  const now = steps.find(s => s.verdict.before)?.verdict.before;
+  const now = currentStatus(steps, options.now);
+  const refusedAt = steps.findIndex(step => isRefused(step, allowed));
+  const reached = refusedAt < 0 ? steps : steps.slice(0, refusedAt + 1);
   // The host column is left out if there is only one host.
   const hosts = new Set(steps.map(step => step.host));
   const host = (name: string) => (hosts.size > 1 ? [name] : []);
@@ -33,7 +39,7 @@ export function renderPlannedChanges(steps: readonly PlannedChange[], options: O
   if (now) rows.push(['', 'now', ...host(''), ...numbers(now), '']);
   const states = now ? [now] : [];
   let lasting = now;
-  for (const [i, step] of steps.entries()) {
+  for (const [i, step] of reached.entries()) {
     const { risk, before } = step.verdict;
     const { kind } = shownVerdict(step.verdict, allowed);
     // A safe change whose verdict has no quorum status shows what the earlier ones have left. A restart leaves nothing.
@@ -45,7 +51,7 @@ export function renderPlannedChanges(steps: readonly PlannedChange[], options: O
     const [title = '', ...rest] = wrap(distinctTitle(steps, step), room);
     rows.push([`${i + 1}.`, title, ...host(step.host), ...numbers(after), paint(verdictStyle[kind], kind)]);
     for (const more of rest) rows.push(['', more]);
-    const explanation = isBrief && isRoutine(step) ? [] : explain(step, allowed);
+    const explanation = i === refusedAt || (isBrief && isRoutine(step)) ? [] : explain(step);
     below.set(
       rows.length - 1,
       [describeDestruction(risk) ?? [], explanation, describePossibleRestart(risk) ?? [], notesAt(i + 1)].flat(),
@@ -61,10 +67,26 @@ export function renderPlannedChanges(steps: readonly PlannedChange[], options: O
     line,
     ...(below.get(i) ?? []).flatMap(noteLines),
   ]);
+  const later = steps.length - reached.length;
+  if (later > 0) lines.push(paint('dim', `    and ${countOf(later, 'later step')}`));
   const footnotes = legendOf(states);
-  if (options.writesIdentity) footnotes.push(isBrief ? IDENTITY_NOTE : `${IDENTITY_NOTE} ${IDENTITY_SWITCH}`);
+  if (options.writesIdentity && refusedAt < 0)
+    footnotes.push(isBrief ? IDENTITY_NOTE : `${IDENTITY_NOTE} ${IDENTITY_SWITCH}`);
   const footer = footnotes.flatMap(note => wrap(note, columns)).map(line => paint('dim', line));
-  return `${[...lines, ...notesAt().flatMap(note => wrap(note, columns)), ...footer].join('\n')}\n`;
+  const notes = refusedAt < 0 ? notesAt().flatMap(note => wrap(note, columns)) : [];
+  return `${[...lines, ...notes, ...footer].join('\n')}\n`;
+}
+
+export const isRefused = ({ verdict }: PlannedChange, allowed: readonly string[] | undefined): boolean =>
+  shownVerdict(verdict, allowed).kind === 'refused';
+
+/**
+ * A verdict assumes the earlier changes, also those that are not steps, so it stands in only for a missing reading, or
+ * if the plan is about another cluster than the one that was read.
+ */
+function currentStatus(steps: readonly PlannedChange[], read: QuorumStatus | undefined): QuorumStatus | undefined {
+  const first = steps.find(({ verdict }) => verdict.before)?.verdict.before;
+  return first && read?.voters === first.voters ? read : first;
 }
 
 const IDENTITY_NOTE = 'The run also writes the key quorate/identity, to recognize these data later.';
@@ -119,14 +141,9 @@ function numbers(quorumStatus: QuorumStatus | undefined): string[] {
   ];
 }
 
-function explain({ verdict }: PlannedChange, allowed: readonly string[]): string[] {
+function explain({ verdict }: PlannedChange): string[] {
   const refusals = refusalsOf(verdict);
   if (refusals.length === 0) return verdict.reason === '' ? [] : [oneLine(verdict.reason)];
   const risks = refusals.map(({ name }) => name);
-  if (risks.every(risk => allowed.includes(risk)))
-    return [...refusals.map(({ reason }) => oneLine(reason)), `permitted by --allow ${risks.join(',')}`];
-  return [
-    ...refusals.flatMap(({ reason, next }) => [oneLine(reason), `next: ${oneLine(next)}`]),
-    `to accept the risk: --allow ${risks.join(',')}`,
-  ];
+  return [...refusals.map(({ reason }) => oneLine(reason)), `permitted by --allow ${risks.join(',')}`];
 }

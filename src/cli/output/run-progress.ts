@@ -30,6 +30,8 @@ export class RunProgress {
   readonly plan: PlanTracker;
   before?: MembershipView;
   after?: MembershipView;
+  /** The members at the last reading. They are unknown if that has failed, or if a change has followed it. */
+  now?: MembershipView | 'unknown';
   readonly changed = new Executions(MAX_KEPT_EXECUTIONS);
   /** Tasks that failed after they had started to change something. */
   readonly partialChanges: Where[] = [];
@@ -42,6 +44,10 @@ export class RunProgress {
 
   constructor(plan = new PlanTracker()) {
     this.plan = plan;
+  }
+
+  get changedNothing(): boolean {
+    return this.changed.size === 0 && this.partialChanges.length === 0 && this.interrupted.size === 0;
   }
 
   update(event: StampedEvent): void {
@@ -60,9 +66,15 @@ export class RunProgress {
         if (event.status === 'changed') this.changed.add(event.where, event.where);
         return;
       case 'membership':
-        if (event.moment !== 'between') this[event.moment] = event.view;
+        if (event.moment === 'between') return;
+        this[event.moment] = event.view;
+        this.now = event.view;
+        return;
+      case 'seen':
+        if (!event.view) this.now = 'unknown';
         return;
       case 'changing':
+        this.now &&= 'unknown';
         // A retry announces its change again.
         this.interrupted.delete(event.where);
         this.interrupted.add(event.where, event.where);
@@ -88,7 +100,6 @@ export class RunProgress {
       case 'progress':
       case 'retry':
       case 'judged':
-      case 'seen':
       case 'cluster-changed':
       case 'rechecked':
       case 'watching':
@@ -109,6 +120,7 @@ export class RunProgress {
 
   #end({ where, status, error, halfWay }: StampedEvent & { type: 'ended' }): void {
     if (error === undefined || !inconclusive.has(error.code)) this.interrupted.delete(where);
+    if (status === 'changed' && !this.check) this.now &&= 'unknown';
     if (status === 'changed') this.changed.add(where, where);
     if (status === 'unknown') this.unknown.add(where, where);
     if ((status === 'failed' || status === 'unreachable') && error) this.failures.add(where, { where, error });

@@ -1,4 +1,8 @@
+import { countOf } from '../../core/units/count-of.ts';
 import type { Json } from '../../core/value.ts';
+import type { Layout } from './detail.ts';
+import type { Ending } from './ending/ending.ts';
+import { renderEnding } from './ending/render.ts';
 import type { History, HistoryStep } from './history.ts';
 import { leftFileLines } from './left-files.ts';
 import { manualStepLines } from './manual-steps.ts';
@@ -58,11 +62,21 @@ interface RunHistory extends History {
   readonly torn: boolean;
 }
 
-/** Renders the whole history of a run for people. */
-export function renderHistory(history: RunHistory, paint: Paint = unpainted): string {
+interface HistoryOptions extends Partial<Layout> {
+  /** Lists the skipped tasks too. */
+  readonly verbose?: boolean;
+  readonly ending?: Ending | undefined;
+}
+
+/** Renders the whole history of a run for people. A run that did not succeed ends as it did on its own screen. */
+export function renderHistory(history: RunHistory, { verbose, ending, ...given }: HistoryOptions = {}): string {
+  const layout = { paint: unpainted, columns: 120, isBrief: false, ...given };
+  const { paint } = layout;
   const { run, playbook, user, host, version, inputs, home, processes, steps, confirmations, before, after, warnings } =
     history;
   const { remaining, left } = history;
+  const shown = verbose ? steps : steps.filter(({ status }) => status !== 'skipped');
+  const skipped = steps.length - shown.length;
   const [begun, ...resumed] = processes;
   const about = [
     ['run', run],
@@ -84,10 +98,10 @@ export function renderHistory(history: RunHistory, paint: Paint = unpainted): st
   ];
   return `${[
     table(about),
-    steps.flatMap(step => stepLines(step, paint)),
+    shown.flatMap(step => stepLines(step, paint)),
+    skipped === 0 ? [] : [paint('dim', `-v also lists ${countOf(skipped, 'skipped task')}`)],
     members,
     warnings.map(text => paint('yellow', `warning: ${oneLine(text)}`)),
-    history.error ? errorLines(history.error).message.map((text, i) => paint('red', i === 0 ? text : `  ${text}`)) : [],
     left.length === 0 ? [] : [paint('bold', 'left on disks:'), ...leftFileLines(left).map(line => `  ${line}`)],
     remaining.length === 0
       ? []
@@ -95,6 +109,7 @@ export function renderHistory(history: RunHistory, paint: Paint = unpainted): st
           paint('bold', 'remaining tasks as commands (a resume checks the current state first):'),
           ...manualStepLines(remaining, home, paint).map(line => `  ${line}`),
         ],
+    ending ? renderEnding({ ...ending, showAll: undefined }, layout) : [],
   ]
     .filter(lines => lines.length > 0)
     .map(lines => lines.join('\n'))

@@ -4,14 +4,15 @@ import { countOf } from '../../core/units/count-of.ts';
 import { hostRanges } from '../../core/units/node-ranges.ts';
 import { describeChanges } from './changes.ts';
 import type { Layout } from './detail.ts';
+import { endingOf } from './ending/ending.ts';
+import { renderEnding, undoLines } from './ending/render.ts';
 import { leftFileRows } from './left-files.ts';
 import { memberRows } from './membership.ts';
 import type { RunEnded, RunProgress } from './run-progress.ts';
-import { fittedTable, labelledRows } from './text/columns.ts';
+import { fittedTable, labelledRows, wrap } from './text/columns.ts';
 import { formatDuration, statusWord } from './text/format.ts';
 import { MAX_LINES } from './text/host-ranges.ts';
 import { type Paint, type Style, unpainted } from './text/paint.ts';
-import { renderUnfinished, undoLines } from './unfinished-run.ts';
 
 const columnStyle: Readonly<Record<keyof HostTotals, Style>> = {
   ok: 'green',
@@ -27,17 +28,19 @@ const columnNames = ['ok', 'changed', 'skipped', 'failed', 'ignored', 'unreachab
 
 /** Renders the last lines of a run: the result for each host and for the cluster. Ends with a newline. */
 export function renderSummary(story: RunProgress, end: RunEnded, options: Partial<Layout> = {}): string {
-  const { paint = unpainted, columns = 120, isBrief = false } = options;
-  const isDone = end.outcome === 'done';
-  const several = Object.keys(end.totals).length > 1;
+  const layout = { paint: unpainted, columns: 120, isBrief: false, ...options };
+  const { paint, columns, isBrief } = layout;
+  const ending = endingOf(story, end);
+  const totals = Object.values(end.totals);
+  const hasTotals = !ending || (totals.length > 1 && totals.some(counts => Object.values(counts).some(Boolean)));
   const sections = [
-    !isBrief && (isDone || several) ? hosts(end.totals, paint, columns) : [],
-    ...(isDone
-      ? [
+    !isBrief && hasTotals ? hosts(end.totals, paint, columns) : [],
+    ...(ending
+      ? [renderEnding(ending, layout)]
+      : [
           labelledRows([...members(story, paint, isBrief), ...leftFileRows(end.left)], columns),
-          [...undoLines(end, paint), lastLine(story, end, paint)],
-        ]
-      : renderUnfinished(story, end, { paint, columns, isBrief })),
+          [...undoLines(end.undo, undefined, layout), ...wrap(lastLine(story, end, paint), columns)],
+        ]),
   ];
   const texts = sections.filter(lines => lines.length > 0).map(lines => lines.join('\n'));
   return `${texts.join('\n\n')}\n`;
@@ -88,13 +91,18 @@ function members(
 }
 
 function lastLine(story: RunProgress, { durationMs }: RunEnded, paint: Paint): string {
-  return `${paint('green', 'done')} after ${formatDuration(durationMs)}: ${describeChanges(story)}${plannedShare(story)}`;
+  return `${paint('green', 'done')} after ${formatDuration(durationMs)}: ${describeWork(story)}`;
 }
 
 /** Relates the changes to the plan, which lists only the steps that affect etcd. One task can make several of those. */
-function plannedShare({ check, changed, plan: { planned, made } }: RunProgress): string {
-  const all = planned.length;
-  if (check || made === 0 || (made === all && made === changed.size)) return '';
-  const steps = `the ${countOf(all, 'planned step')}`;
-  return `, ${made < changed.size ? 'including' : 'covering'} ${made === all ? steps : `${made} of ${steps} (no more were needed)`}`;
+function describeWork(story: RunProgress): string {
+  const { check, changed, plan } = story;
+  const { made } = plan;
+  const all = plan.planned.length;
+  if (check || made === 0 || (made === all && made === changed.size)) return describeChanges(story);
+  const planned = `the ${countOf(all, 'planned step')}`;
+  const steps = made === all ? planned : `${made} of ${planned}`;
+  const rest = made === all ? '' : ' (no more were needed)';
+  if (made < changed.size) return `${describeChanges(story)}, including ${steps}${rest}`;
+  return `${steps} ${made === 1 ? 'was' : 'were'} made${rest}`;
 }

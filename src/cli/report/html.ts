@@ -1,6 +1,7 @@
 // `html` escapes every value that is not itself made by `html`.
 
 import { html, raw } from 'hono/html';
+import { introduce } from '../../core/commands/choice.ts';
 import type { Verdict } from '../../core/guard.ts';
 import type { Change } from '../../core/module.ts';
 import { formatBytes } from '../../core/units/bytes.ts';
@@ -32,7 +33,7 @@ export async function htmlReport(report: RunReport): Promise<string> {
 ${message !== undefined && html`<p class="error">${message}</p>`}
 <dl>${facts.map(({ label, text }) => html`<dt>${label}</dt><dd>${text}</dd>\n`)}</dl>
 ${warnings.map(warning => html`<p class="warning">Warning: ${warning}</p>\n`)}
-${membership.states.length > 1 && membershipSection(membership, time)}
+${report.choices.length > 0 && choiceSection(report.choices)}${membership.states.length > 1 && membershipSection(membership, time)}
 <h2>Overrides and refusals</h2>
 ${decisions.length === 0 ? html`<p>None.</p>` : decisionTable(decisions, time)}
 <h2>Timeline</h2>
@@ -151,4 +152,9 @@ function snapshotSection(snapshots: RunReport['snapshots'], time: Clock): Html {
 <thead><tr><th>UTC</th><th>File and SHA-256</th><th></th><th class="number">Revision</th><th class="number">Size</th></tr></thead>
 <tbody>${rows}</tbody></table>
 <p class="aside">etcd appends the checksum to the database. To compute it again: <code>head -c -32 FILE | sha256sum</code></p>`;
+}
+
+function choiceSection(choices: RunReport['choices']) {
+  return html`<h2>How to go on</h2>
+${choices.map(choice => html`<p>${introduce(choice)}:</p><pre>${choice.command}</pre>\n`)}`;
 }

@@ -1,3 +1,4 @@
+import { introduce } from '../../core/commands/choice.ts';
 import { formatBytes } from '../../core/units/bytes.ts';
 import { changeLine, formatDuration } from '../output/text/format.ts';
 import type { ReportedChange } from './changes.ts';
@@ -12,6 +13,10 @@ export function markdownReport(report: RunReport): string {
     markdown`## ${playbook}: ${outcome}`,
     message === undefined ? '' : markdown`> ${message}`,
     facts.map(({ label, text }) => markdown`- **${label}:** ${text}`).join('\n'),
+    section(
+      'How to go on',
+      report.choices.map(choice => markdown`- ${introduce(choice)}: ${choice.command}`),
+    ),
     changes.length === 0 ? 'Nothing was changed.' : section('Changes', [...CHANGES_HEAD, ...changes.map(changeRow)]),
     report.commits ? commitSection(report.commits) : '',
     section(

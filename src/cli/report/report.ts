@@ -1,10 +1,12 @@
 // Builds the content of a run's report. html.ts and markdown.ts only format it.
+import type { WrittenChoice } from '../../core/commands/choice.ts';
 import type { RunResult, StampedEvent } from '../../core/event.ts';
 import { refusalsOf } from '../../core/guard.ts';
 import { isMap } from '../../core/value.ts';
 import type { Header } from '../../runner/journal/format.ts';
 import { MASK } from '../../runner/journal/masking/mask.ts';
 import type { JournalContents } from '../../runner/journal/read.ts';
+import { recordedEnding } from '../output/ending/ending.ts';
 import { memberNames, quorumLine } from '../output/membership.ts';
 import { formatDuration } from '../output/text/format.ts';
 import { withVisibleText } from '../output/text/visible-events.ts';
@@ -18,6 +20,8 @@ export interface RunReport {
   readonly outcome: RunResult | 'running' | 'killed';
   /** The reason why the run did not succeed. */
   readonly message?: string;
+  /** The commands that the run offered at its end. */
+  readonly choices: readonly WrittenChoice[];
   /** Labelled facts about the run, such as who started it, when and why. */
   readonly facts: readonly { readonly label: string; readonly text: string }[];
   readonly membership: MembershipHistory;
@@ -58,6 +62,7 @@ export function reportOf({ header, events }: JournalContents, isRunning: boolean
     playbook: header.about.playbook,
     outcome: end?.outcome ?? (isRunning ? 'running' : 'killed'),
     ...(end?.error && { message: end.error.message }),
+    choices: (end && recordedEnding(events))?.suggestions.filter(one => typeof one !== 'string') ?? [],
     facts: factsOf(header, events, end !== undefined),
     membership: membershipOf(events, changes, header.about.inventory.hosts),
     timeline: [...timelineOf(events), ...(isRunning ? [] : killedAt(last))],

@@ -1,4 +1,5 @@
 // Advice as data. The end of a run, `status`, `undo`, `runs show` and the report all offer their commands as choices.
+import { withoutUndefined } from '../without-undefined.ts';
 import { costOf } from './costs.ts';
 import { type Caller, formatCommand, type NextCommand } from './next-command.ts';
 
@@ -12,6 +13,8 @@ export interface Choice {
   readonly member?: string | undefined;
   /** A consequence that does not follow from the command alone, such as "node003 stays removed". */
   readonly consequence?: string | undefined;
+  /** True if the command resumes or repeats the run, and so makes the planned changes that remain. */
+  readonly continuesRun?: true | undefined;
 }
 
 /** A choice as events and views have it. */
@@ -20,18 +23,28 @@ export interface WrittenChoice {
   readonly command: string;
   /** What the command destroys or interrupts, and its other consequences. */
   readonly cost?: string;
+  readonly continuesRun?: true;
 }
 
 /** Writes the command for the caller's shell, and looks up its cost. */
-export function writeChoice({ purpose, command, member, consequence }: Choice, caller: Caller = {}): WrittenChoice {
+export function writeChoice(
+  { purpose, command, member, consequence, continuesRun }: Choice,
+  caller: Caller = {},
+): WrittenChoice {
   const line = typeof command === 'string' ? command : formatCommand(command, caller);
   const cost = [costOf(command, member), consequence].filter(Boolean).join('; ');
-  return cost === '' ? { purpose, command: line } : { purpose, command: line, cost };
+  return withoutUndefined({ purpose, command: line, cost: cost || undefined, continuesRun });
 }
 
 /** Returns the sentence that introduces the command, without its colon. */
-export function introduce({ purpose, cost }: WrittenChoice): string {
+export function introduce({ purpose, cost }: Pick<WrittenChoice, 'purpose' | 'cost'>): string {
   return cost === undefined ? purpose : `${purpose} (${cost})`;
+}
+
+/** Keeps the first choice for each command. A command may or may not have the state directory in front. */
+export function withoutRepeats<T extends Pick<WrittenChoice, 'command'>>(choices: readonly T[]): T[] {
+  const isSame = (a: T, b: T): boolean => a.command.endsWith(b.command) || b.command.endsWith(a.command);
+  return choices.filter((choice, index) => choices.findIndex(other => isSame(choice, other)) === index);
 }
 
 /** Writes choices as one line, for the field `hint` of events and reports. */

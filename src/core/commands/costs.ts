@@ -46,6 +46,10 @@ export function costOf(command: NextCommand | string, member?: string): string |
   return [...new Set([ofPlaybook ?? [], ofRisks].flat())].join('; ') || undefined;
 }
 
+/** True if the line runs a shipped playbook that has a cost of its own. */
+export const isCostlyPlaybook = (line: string): boolean =>
+  Object.hasOwn(PLAYBOOK_COSTS, runOnLine(line)?.playbook ?? '');
+
 /** Reads a command that exists only as a line: the user's own, or one from a custom module or an old journal. */
 function runOnLine(line: string): NextRun | undefined {
   const [, verb, name = ''] = /\bquorate (run|resume|undo) (\S+)/.exec(line) ?? [];

@@ -6,6 +6,7 @@ import type { ServiceEvent } from '../platform/provisioning.ts';
 import { Type } from '../schema.ts';
 import type { JobRecord } from '../transport.ts';
 import {
+  advice,
   changes,
   errorReport,
   falseCondition,
@@ -59,7 +60,10 @@ export const events = {
     undoes: optionalTrue('This process takes the run back instead of continuing it.'),
   },
   /** Reports the progress of the dry run that precedes a membership change. */
-  'dry-run': { at: optional(text('The task that it has reached, with its items. The first event has none.')) },
+  'dry-run': {
+    at: optional(text('The task that it has reached, with its items. The first event has none.')),
+    hasFailed: optionalTrue('A check has failed before any change. The events of its tasks follow, and the run ends.'),
+  },
   membership: {
     moment: enumOf(
       ['before', 'between', 'after'],
@@ -266,7 +270,8 @@ export const events = {
     choices: optional(
       list(object({ condition: text(), command: text() }), 'The ways to resume, if the user has to choose one.'),
     ),
-    back: optional(texts('The commands that lead back to the cluster before the run instead, in order.')),
+    back: optional(texts('The commands that undo the run as far as possible, in order. `advice` says what stays.')),
+    advice: optional(advice),
     undo: optional(undoSummary),
     details: optional(text('The command that shows all details. Absent in check mode, which has no journal.')),
     remaining: optional(list(manualTask, 'The planned changes that remain, if the run stopped after its first task.')),

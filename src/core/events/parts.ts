@@ -1,5 +1,6 @@
 // The values that several events contain.
 import { type Code, codes } from '../codes.ts';
+import type { WrittenChoice } from '../commands/choice.ts';
 import type { Login } from '../inventory.ts';
 import type { ManualStep } from '../manual-steps.ts';
 import { Type } from '../schema.ts';
@@ -82,6 +83,18 @@ export const errorReport = object({
   hint: optional(text()),
   place: optional(text('`FILE:LINE:COLUMN`.')),
 });
+
+const choice = objectFor<WrittenChoice>({
+  purpose: text('The goal or the condition, as the beginning of a sentence.'),
+  command: text(),
+  cost: optional(text('What the command destroys or interrupts, and what it leaves as it is.')),
+  continuesRun: optionalTrue('The command resumes or repeats the run, and so makes the planned changes that remain.'),
+});
+
+export const advice = object(
+  { note: optional(text('The advice that is not among the choices.')), choices: list(choice) },
+  'The contents of `error.hint`, `next`, `choices` and `back`, with the purpose and the cost of each command.',
+);
 
 export const falseCondition = object(
   {

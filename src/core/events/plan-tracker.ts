@@ -1,6 +1,6 @@
 // Follows a run through its planned changes, by its events alone. The terminal, the log and `status` share it.
 import { isShippedStep, type RunEvent, type Status, type Where } from '../event.ts';
-import type { PlannedChange, Verdict } from '../guard.ts';
+import type { PlannedChange, Risk, Verdict } from '../guard.ts';
 
 export interface PlanStep extends PlannedChange {
   /** The number under which the step was confirmed. A change that the plan lacked has none. */
@@ -27,24 +27,47 @@ const keyOf = ({ task, host, within, item }: Pick<Where, 'task' | 'host' | 'with
 
 export class PlanTracker {
   planned: readonly PlanStep[] = [];
-  /** The number of planned steps whose task has made its change. */
-  made = 0;
   /** The step that has begun last. */
   latest: PlanStep | undefined;
   readonly #onState: (step: PlanStep, state: StepState) => void;
   #byExecution = new Map<string, PlanStep[]>();
   #pending = new Set<PlanStep>();
+  /** The steps that have begun, and have not ended well. */
+  readonly #unfinished = new Set<PlanStep>();
+  readonly #made = new Set<PlanStep>();
   /** In a shipped procedure, a step includes the waits that follow its change, up to the next change or phase. */
   #settling: Where | undefined;
+  /** A step with a failed wait that a `rescue` section has caught. That section may yet fail the run. */
+  #rescued: Where | undefined;
 
   constructor(onState: (step: PlanStep, state: StepState) => void = () => {}) {
     this.#onState = onState;
   }
 
+  /** The number of planned steps whose task has made its change. */
+  get made(): number {
+    return this.#made.size;
+  }
+
+  /** The planned steps that a resume would still make. */
+  get remaining(): readonly PlanStep[] {
+    return this.planned.filter(
+      step => this.#pending.has(step) || (this.#unfinished.has(step) && !this.#made.has(step)),
+    );
+  }
+
+  /** The planned step in which the run has stopped, if it was in one. */
+  get stoppedAt(): PlanStep | undefined {
+    return this.planned.findLast(step => this.#unfinished.has(step));
+  }
+
   update(event: RunEvent): void {
     if (event.type === 'planned-changes') this.#adopt(event.steps);
     if (this.planned.length === 0) return;
-    if (this.#settling && endsSettling(event, this.#settling)) this.#finishSettling();
+    if (event.type === 'task-started' && event.phase !== this.#rescued?.phase) this.#rescued = undefined;
+    if (event.type === 'ended') this.#endWait(event.where, event.status);
+    if (event.type === 'run-ended' && event.outcome !== 'done') this.#stop(event.outcome === 'interrupted');
+    if (this.#settling && endsSettling(event, this.#settling, this.latest)) this.#finishSettling();
     if (event.type === 'judged') this.#addIfUnplanned(event.where, event.verdict);
     if (event.type === 'judged' || event.type === 'changing') this.#begin(event.where);
     if (event.type === 'retry') this.#report(event.where, 'retrying');
@@ -90,6 +113,7 @@ export class PlanTracker {
     const step = this.#stepsOf(where).at(-1);
     if (!step) return;
     this.latest = step;
+    if (step.number !== undefined) this.#rescued = undefined;
     this.#report(where, 'running');
     // The tasks of a skipped include have no events, so only a later step shows that they were skipped.
     for (const earlier of this.#pending) {
@@ -102,9 +126,24 @@ export class PlanTracker {
     const steps = this.#stepsOf(where);
     if (steps.length === 0) return;
     this.#finishSettling();
-    if (state === 'done') this.made += steps.filter(({ number }) => number !== undefined).length;
+    if (state === 'done') for (const step of steps) if (step.number !== undefined) this.#made.add(step);
     if (state === 'done' && isShippedStep(where)) this.#settling = where;
     else this.#report(where, state);
+  }
+
+  /** Lets a step share the fate of a wait that belongs to it. */
+  #endWait(where: Where, status: Status): void {
+    if (!this.#settling || this.#stepsOf(where).length > 0) return;
+    if (status === 'rescued') this.#rescued = this.#settling;
+    if (status === 'failed' || status === 'unreachable' || status === 'stopped') this.#stop(status === 'stopped');
+  }
+
+  /** Ends the step whose waits have not come to a good end. */
+  #stop(isInterrupted: boolean): void {
+    const step = this.#rescued ?? this.#settling;
+    if (step === this.#settling) this.#settling = undefined;
+    this.#rescued = undefined;
+    if (step) this.#report(step, isInterrupted ? 'interrupted' : 'failed');
   }
 
   #finishSettling(): void {
@@ -115,12 +154,19 @@ export class PlanTracker {
   #report(where: Where | PlanStep, state: StepState): void {
     for (const step of this.#stepsOf(where)) {
       this.#pending.delete(step);
+      if (state === 'done' || state === 'skipped') this.#unfinished.delete(step);
+      else this.#unfinished.add(step);
       this.#onState(step, state);
     }
   }
 }
 
-function endsSettling(event: RunEvent, change: Where): boolean {
+const startsEtcd = (risk: Risk): boolean =>
+  risk.kind === 'configuration' || (risk.kind === 'service' && risk.effect === 'restart');
+
+function endsSettling(event: RunEvent, change: Where, step: PlanStep | undefined): boolean {
+  // Another attempt to start etcd belongs to the step that was to start it.
+  if (event.type === 'changing' && event.starts && step && startsEtcd(step.verdict.risk)) return false;
   if (event.type === 'task-started') return event.phase !== change.phase;
   return ['judged', 'changing', 'waiting', 'run-ended'].includes(event.type);
 }

@@ -201,6 +201,7 @@ export const membershipView = object({
   clusterId: text('In hex.'),
   members: list(member),
   quorumStatus,
+  alarms: optional(texts('The kinds of the alarms that are raised; absent if there are none.')),
   versions: optional(texts('The versions of etcd that the members report.')),
   revision: optional(integer('The highest revision that a member reports.')),
 });

@@ -15,14 +15,15 @@ export interface HalfDone {
 }
 
 /** Offers the steps in their order. They are called a way back only if the members would then be those of before. */
-export function choicesToUndo(steps: readonly HalfDone[]): readonly Choice[] {
+export function choicesToUndo(steps: readonly HalfDone[], hasQuorum = true): readonly Choice[] {
   const stays = steps.find(step => step.stays)?.stays;
   return steps.map(({ playbook, inputs, member }, index) => {
-    const step = { command: { playbook, inputs }, member };
+    const needs = member !== undefined && !hasQuorum ? 'needs a quorum' : undefined;
+    const step = { command: { playbook, inputs }, member, consequence: needs };
     if (index > 0) return { ...step, purpose: 'And after that' };
     if (stays === undefined) return { ...step, purpose: 'To take its changes back instead' };
     const purpose = playbook === 'cancel-add' ? `To give up on ${inputs.node ?? member} instead` : 'To give up instead';
-    return { ...step, purpose, consequence: stays };
+    return { ...step, purpose, consequence: [stays, needs].filter(Boolean).join('; ') };
   });
 }
 
@@ -137,7 +138,9 @@ function lastingChanges(
     const present = now?.members.find(({ id, peerUrl }) => (member.id ? id === member.id : peerUrl === member.peerUrl));
     const isUndone = steps.some(({ inputs }) => present !== undefined && inputs.id === present.id);
     const wasAddedByRun = made.slice(0, index).some(one => one.change.startsWith('add-') && one.member.name === name);
-    if (change === 'remove') return present || wasAddedByRun ? [] : `${name} stays removed`;
+    const isAddedAgain = made.slice(index).some(one => one.change.startsWith('add-') && one.member.name === name);
+    if (change === 'remove' && (present || wasAddedByRun)) return [];
+    if (change === 'remove') return `${isAddedAgain ? `the old member on ${name}` : name} stays removed`;
     if (isUndone || (now && !present)) return [];
     if (change === 'update') return `${name} keeps its new peer URL`;
     return change === 'promote' && !added.includes(member.peerUrl) ? `${name} stays a voter` : `${name} stays a member`;

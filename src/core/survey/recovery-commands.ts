@@ -13,6 +13,8 @@ interface StoppedRun<Command> {
   readonly wouldResumeFail?: boolean;
   /** The result of `findWayBack`. */
   readonly halfDone: readonly HalfDone[];
+  /** False if the last reading has found no quorum, without which no member can be removed. */
+  readonly hasQuorum?: boolean;
 }
 
 export interface RecoveryCommands<Command> {
@@ -27,10 +29,13 @@ export function recoveryCommands<Command = never>({
   undo,
   wouldResumeFail,
   halfDone,
+  hasQuorum,
 }: StoppedRun<Command>): RecoveryCommands<Command> {
   return {
     on: wouldResumeFail ? (again ?? resume) : (resume ?? again),
     back:
-      undo === undefined ? choicesToUndo(halfDone) : [{ purpose: 'To take its changes back instead', command: undo }],
+      undo === undefined
+        ? choicesToUndo(halfDone, hasQuorum)
+        : [{ purpose: 'To take its changes back instead', command: undo }],
   };
 }

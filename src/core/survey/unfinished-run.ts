@@ -16,6 +16,8 @@ export interface UnfinishedRun {
   readonly setback?: 'declined' | 'unreachable' | 'failed' | undefined;
   /** The steps that take its changes back, in order. */
   readonly wayBack?: readonly HalfDone[];
+  /** The removals and wipes that a resume would still make, as in "remove node003". */
+  readonly losses?: string | undefined;
   /** True if a restore has begun to put the new data in place. */
   readonly hasReplacedData?: boolean;
 }

@@ -43,6 +43,7 @@ export async function readCluster(caller: Probe, access: ClusterAccess): Promise
   return {
     client: { ...view.client, probe: otherHost(probe, view.client.probe.name) },
     cluster: applyAssumedChanges(view.cluster, probe),
+    asRead: view.cluster,
   };
 }
 

@@ -1,11 +1,15 @@
-import { type Cluster, displayName } from '../model/cluster.ts';
-import { downVoters } from '../model/problems.ts';
+import { type Cluster, displayName, type Member, votersOf } from '../model/cluster.ts';
 import type { Assessment, MemberChange, Reason, RefusalReason } from '../model/quorum-impact.ts';
-import { faultTolerance, type QuorumStatus } from '../model/quorum-status.ts';
+import { faultTolerance, observedQuorumStatus, type QuorumStatus } from '../model/quorum-status.ts';
 
 /** A change to a cluster, with the assessment of its effect on the quorum. */
 export interface AssessedChange {
+  /** The cluster just before the change. In a dry run, that is a prediction. */
   readonly cluster: Cluster;
+  /** The cluster as it is now. */
+  readonly asRead: Cluster;
+  /** Returns the number of the planned step that would have stopped a member. */
+  stoppedBy?(member: Member): number | undefined;
   readonly step: MemberChange;
   readonly assessment: Assessment;
   /** True if the members only stop answering for a while, as during a defragmentation. */
@@ -14,11 +18,34 @@ export interface AssessedChange {
   readonly lastStartMs?: number | undefined;
 }
 
+/** Separates the voters that are down now from those that only the earlier steps of a dry run would take down. */
+export function missingVoters({ cluster, asRead }: AssessedChange): {
+  now: readonly Member[];
+  later: readonly Member[];
+} {
+  const missing = votersOf(cluster.members).filter(({ health }) => health !== 'healthy');
+  const now = missing.filter(({ id }) => asRead.members.some(one => one.id === id && one.health !== 'healthy'));
+  return { now, later: missing.filter(member => !now.includes(member)) };
+}
+
+/** Says why voters are missing: "node003 is down, and step 1 would have stopped node001". */
+export function describeMissing(change: AssessedChange): string {
+  const { now, later } = missingVoters(change);
+  const clauses = later.map(member => {
+    const step = change.stoppedBy?.(member);
+    const name = displayName(member);
+    return step === undefined ? `${name} would not be running by then` : `step ${step} would have stopped ${name}`;
+  });
+  if (now.length > 0) clauses.unshift(`${namesOf(now)} ${now.length === 1 ? 'is' : 'are'} down`);
+  return clauses.join(', and ');
+}
+
 /** Turns the reason for a verdict into a sentence for the user. */
 export function explainReason(reason: Reason, change: AssessedChange): string {
-  const { cluster, step, assessment, keepsProcess, lastStartMs } = change;
+  const { cluster, asRead, step, assessment, keepsProcess, lastStartMs } = change;
   const { before, after } = assessment;
-  const down = downVoters(cluster).join(', ');
+  const missing = describeMissing(change);
+  const hasQuorumNow = observedQuorumStatus(asRead).spareVoters >= 0;
   const names = namesIn(step, cluster);
   switch (reason) {
     case 'no-vote':
@@ -26,7 +53,7 @@ export function explainReason(reason: Reason, change: AssessedChange): string {
     case 'no-loss':
       return describeTolerance(before, after);
     case 'lost-already':
-      return 'the quorum is already lost, and this does not make it worse';
+      return `the quorum ${hasQuorumNow ? 'would be lost by then' : 'is already lost'}, and this does not make it worse`;
     case 'falls-to-zero':
       return `fault tolerance falls from ${before.spareVoters} to ${after.spareVoters}: one more failure would cost the quorum`;
     case 'heals-by-itself':
@@ -34,25 +61,30 @@ export function explainReason(reason: Reason, change: AssessedChange): string {
     case 'no-snapshot':
       return `the cluster would have no quorum during the restart of ${names}, and no snapshot of these members was taken in the last ten minutes`;
     case 'voters-down':
-      return `every voter must be healthy before this, and ${down} is not`;
+      return `every voter must be healthy before this, but ${missing}`;
     case 'learner-down':
       return `${names} does not answer: if it were promoted, it would immediately count as a failed voter`;
     case 'quorum-lost': {
       const numbers = `${after.healthy} of ${after.voters} voters would be healthy, but the quorum is ${after.quorum}`;
-      return down === '' ? numbers : `${numbers}; already down: ${down}`;
+      return missing === '' ? numbers : `${numbers}, because ${missing}`;
     }
     case 'last-voter':
       return `${names} is the last voter: without it there is no cluster`;
     case 'has-quorum':
       return `the cluster has a quorum, so ${names} can get data from the other members that is newer than any snapshot`;
     case 'only-copy':
-      return `there is no quorum, and the data of ${names} may be needed to restore it`;
+      return `there ${hasQuorumNow ? 'would be no quorum by then' : 'is no quorum'}, and the data of ${names} may be needed to restore it`;
   }
 }
 
 /** Returns advice on what to do instead of a refused change. */
-export function adviseInstead(reason: RefusalReason, { cluster, step }: AssessedChange): string {
-  const down = downVoters(cluster).join(', ');
+export function adviseInstead(reason: RefusalReason, change: AssessedChange): string {
+  const { step } = change;
+  const { now, later } = missingVoters(change);
+  const down = namesOf(now);
+  const isAboutVoters = reason === 'voters-down' || reason === 'quorum-lost' || reason === 'only-copy';
+  if (isAboutVoters && now.length === 0 && later.length > 0)
+    return `let the playbook start ${namesOf(later)} before this step. With \`serial: 1\`, a play takes one member at a time`;
   switch (reason) {
     case 'no-snapshot':
       return 'take a snapshot with the etcd_snapshot module right before the restart';
@@ -84,12 +116,10 @@ function idsIn(step: MemberChange): readonly string[] {
 
 function namesIn(step: MemberChange, cluster: Cluster): string {
   const ids = idsIn(step);
-  return cluster.members
-    .filter(m => ids.includes(m.id))
-    .map(displayName)
-    .toSorted()
-    .join(', ');
+  return namesOf(cluster.members.filter(m => ids.includes(m.id)));
 }
+
+const namesOf = (members: readonly Member[]): string => members.map(displayName).toSorted().join(', ');
 
 /**
  * Describes a restart that loses the quorum. A rolling restart would keep it, so several members must be restarting

@@ -16,10 +16,11 @@ import {
 } from '../../core/guard.ts';
 import type { Probe } from '../../core/host.ts';
 import { applyAssumedChanges, startedLearner } from '../client/assumed.ts';
+import { nodeOf } from '../client/find-member.ts';
 import { type ClusterView, readCluster } from '../client/read-cluster.ts';
 import { readStoredCluster } from '../client/survey/survey.ts';
 import { watchMembers } from '../client/watch/watch.ts';
-import { type Cluster, fingerprint } from '../model/cluster.ts';
+import { type Cluster, fingerprint, type Member } from '../model/cluster.ts';
 import { assessChange } from '../model/quorum-impact.ts';
 import { quorumStatusOf } from '../model/quorum-status.ts';
 import { comeBackRefusals, comeBackWarnings } from './comes-back.ts';
@@ -151,7 +152,8 @@ function whyUntouched(risk: ClusterRisk): string {
   return `the wipe does not affect the quorum, because ${risk.hosts.join(', ')} is not a member by then`;
 }
 
-async function verdictOn(risk: ClusterRisk, context: GuardContext, { cluster, client }: ClusterView): Promise<Verdict> {
+async function verdictOn(risk: ClusterRisk, context: GuardContext, view: ClusterView): Promise<Verdict> {
+  const { cluster, client, asRead = cluster } = view;
   const { probe } = context;
   if (risk.kind === 'membership' && risk.answers)
     return unaffectedVerdict(risk, cluster, 'the member answers at its new URL');
@@ -168,9 +170,11 @@ async function verdictOn(risk: ClusterRisk, context: GuardContext, { cluster, cl
   const members = probe.check ? cluster.members.map(startedLearner) : cluster.members;
   const snapshotFresh = hasVerifiedSnapshot(context, fingerprint(cluster.members));
   const assessment = assessChange(members, step, { snapshotFresh });
-  const change = { cluster, step, assessment, keepsProcess: risk.kind === 'service' && risk.keepsProcess === true };
+  const keepsProcess = risk.kind === 'service' && risk.keepsProcess === true;
+  const stoppedBy = (member: Member) => context.stepThatStops?.(nodeOf(probe, member) ?? '');
+  const change = { cluster, asRead, stoppedBy, step, assessment, keepsProcess };
   const { kind, reason, before, after } = assessment;
-  const pausesForStart = reason === 'heals-by-itself' && risk.kind === 'service' && !change.keepsProcess;
+  const pausesForStart = reason === 'heals-by-itself' && risk.kind === 'service' && !keepsProcess;
   const lastStartMs = pausesForStart ? await readLongestStartMs(probe, risk.hosts) : undefined;
   const verdict = { kind, risk, reason: explainReason(reason, { ...change, lastStartMs }), before, after };
   const found = await Promise.all([

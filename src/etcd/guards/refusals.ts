@@ -11,7 +11,13 @@ import { downVoters, type Problem, problemsOf } from '../model/problems.ts';
 import type { MemberChange, RefusalReason } from '../model/quorum-impact.ts';
 import { quorumOf } from '../model/quorum-status.ts';
 import { valueIfRead } from '../model/value-or-reason.ts';
-import { type AssessedChange, adviseInstead, explainReason } from './explain-verdict.ts';
+import {
+  type AssessedChange,
+  adviseInstead,
+  describeMissing,
+  explainReason,
+  missingVoters,
+} from './explain-verdict.ts';
 import { unreachableAmong } from './hosts.ts';
 import { outOfSync } from './wait-for-members.ts';
 
@@ -104,16 +110,19 @@ const WITH_VOTERS_DOWN: ReadonlySet<Problem['kind']> = new Set(['voter-down', 'n
  * Additions, promotions and stops of a healthy voter are refused unless the members agree on one leader and one
  * cluster, and there is no alarm.
  */
-function problemRefusals({ cluster, step, assessment }: AssessedChange): readonly Refusal[] {
+function problemRefusals(change: AssessedChange): readonly Refusal[] {
+  const { cluster, step, assessment } = change;
   if (!needsHealth(step, cluster)) return [];
   // Ignore NOSPACE for a restart: etcd already refuses writes, so a restart makes nothing worse. A defragmentation,
   // which resolves the alarm, also counts as a restart.
   const alarms = cluster.alarms.filter(({ kind }) => step.kind !== 'restart' || kind !== 'NOSPACE');
   const lacksVoters = assessment.refusals.some(reason => reason === 'voters-down' || reason === 'quorum-lost');
   const problems = problemsOf({ ...cluster, alarms }).filter(({ kind }) => !lacksVoters || !WITH_VOTERS_DOWN.has(kind));
+  const isPredicted = missingVoters(change).later.length > 0;
   return [...Map.groupBy(problems, ({ kind }) => kind)].map(([name, ofKind]) => ({
     name,
-    reason: ofKind.map(({ text }) => text).join(', '),
+    reason:
+      isPredicted && WITH_VOTERS_DOWN.has(name) ? describeMissing(change) : ofKind.map(({ text }) => text).join(', '),
     next: 'to see the cause and what to do: quorate status',
   }));
 }
@@ -144,7 +153,7 @@ async function lagRefusals({ cluster, step, assessment }: AssessedChange, client
  * Refuses to stop the leader before leadership has moved. The stop forces an election, which matters only if the
  * remaining voters have a quorum.
  */
-function leaderRefusals({ cluster, step, assessment }: AssessedChange): readonly Refusal[] {
+function leaderRefusals({ cluster, asRead, step, assessment }: AssessedChange): readonly Refusal[] {
   const leader = cluster.members.find(m => m.id === cluster.leaderId);
   // A leader that does not answer cannot be asked to hand over leadership.
   if (leader?.health !== 'healthy' || !('ids' in step) || !step.ids.includes(leader.id)) return [];
@@ -152,7 +161,7 @@ function leaderRefusals({ cluster, step, assessment }: AssessedChange): readonly
   const isMoot = assessment.kind === 'refused' && assessment.after.spareVoters < 0;
   if (!hasSuccessor || isMoot) return [];
   const name = displayName(leader);
-  const reason = `${name} is the leader: stopping it pauses writes for 2 s or more, but for only 0.1 s if leadership is moved first`;
+  const reason = `${name} ${leader.id === asRead.leaderId ? 'is' : 'would be'} the leader: stopping it pauses writes for 2 s or more, but for only 0.1 s if leadership is moved first`;
   const next = `move leadership first: etcd_move_leader with away_from: ${name}, or quorate run move-leader`;
   return [{ name: 'leader', reason, next }];
 }

@@ -6,6 +6,7 @@ import { versionsOf } from '../model/version.ts';
 /** Converts a cluster to the summary that is shown to users and stored in the journal. */
 export function viewOf(cluster: Cluster): MembershipView {
   const revisions = cluster.members.flatMap(({ status }) => (status?.clusterId === cluster.id ? status.revision : []));
+  const alarms = [...new Set(cluster.alarms.map(({ kind }) => kind))];
   return {
     clusterId: cluster.id,
     members: cluster.members.map(m => ({
@@ -17,6 +18,7 @@ export function viewOf(cluster: Cluster): MembershipView {
       peerUrl: m.peerUrls[0] ?? '',
     })),
     quorumStatus: observedQuorumStatus(cluster),
+    ...(alarms.length > 0 && { alarms }),
     versions: versionsOf(cluster),
     ...(revisions.length > 0 && { revision: Math.max(...revisions) }),
   };

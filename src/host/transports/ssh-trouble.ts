@@ -59,12 +59,14 @@ const KNOWN_ERRORS: readonly KnownError[] = [
   {
     sign: /timed out|timeout/i,
     why: 'it does not answer (timed out)',
-    hint: t => `is it powered on? Under BCM, ask cmsh -c "device status ${t.name}"; then: ${t.command}`,
+    hint: t =>
+      `is it powered on? Under BCM, ask: cmsh -c "device status ${t.name}". To try the connection: ${t.command}`,
   },
   {
     sign: /No route to host|Network is unreachable|Host is down/i,
     why: 'there is no way to it through the network',
-    hint: t => `is it powered on? Under BCM, ask cmsh -c "device status ${t.name}"; then: ${t.command}`,
+    hint: t =>
+      `is it powered on? Under BCM, ask: cmsh -c "device status ${t.name}". To try the connection: ${t.command}`,
   },
   {
     sign: /Connection refused/i,

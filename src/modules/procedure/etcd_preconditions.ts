@@ -160,7 +160,8 @@ export const etcdPreconditions = observe<typeof params, typeof returns>({
     const { askNodes, via } = await findHostsToRead(given.of, given, probe, site);
     const status = await readMembers(probe, given.of, via);
     if (!takesAnyData(given.of)) await requireNoOlderData(probe, status);
-    const bootIds = (await askNodes?.(status.member_nodes)) ?? {};
+    const downNodes = status.members.flatMap(({ node, health }) => (health === 'unhealthy' && node) || []);
+    const bootIds = (await askNodes?.(status.member_nodes, downNodes)) ?? {};
     const situation: StartingState = {
       ...(await withNodesRead(probe, given, situationOf(status, site), via)),
       bootIds,

@@ -16,7 +16,7 @@ export interface HostsToRead {
    * Checks which of the relevant nodes are reachable, by reading their boot IDs. It is called after the cluster has
    * been read, with the nodes of its members.
    */
-  readonly askNodes?: (memberNodes: readonly string[]) => Promise<BootIds>;
+  readonly askNodes?: (memberNodes: readonly string[], downNodes: readonly string[]) => Promise<BootIds>;
   /** The hosts through which the cluster is read. The inventory may not list those of members that are stopped. */
   readonly via?: readonly string[];
 }
@@ -52,7 +52,11 @@ const forRestore: Finder<ProcedureInputs<'restore-cluster'> & FormerNodes> = asy
 
 const finders = {
   'replace-failed-member': ({ node, replacement }, probe) => ({
-    askNodes: () => readBootIds(probe, [replacement || node]),
+    askNodes(memberNodes, downNodes) {
+      // If the named member is healthy, the refusal says what the one that is down needs.
+      const meant = memberNodes.includes(node) && !downNodes.includes(node) ? downNodes : [];
+      return readBootIds(probe, [...new Set([replacement || node, ...meant])]);
+    },
   }),
   'replace-online-member': ({ node }, probe) => ({ askNodes: () => readBootIds(probe, [node]) }),
   'restore-cluster': forRestore,

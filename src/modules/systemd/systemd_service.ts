@@ -2,7 +2,7 @@ import { hasAnsibleSemantics } from '../../core/ansible/task-semantics.ts';
 import { Failure } from '../../core/failure.ts';
 import type { Risk, ServiceRisk } from '../../core/guard.ts';
 import type { Host } from '../../core/host.ts';
-import { shellCommand } from '../../core/manual-steps.ts';
+import { onNode, shellCommand } from '../../core/manual-steps.ts';
 import { type Change, converge } from '../../core/module.ts';
 import type { Static } from '../../core/schema.ts';
 import { withoutUndefined } from '../../core/without-undefined.ts';
@@ -227,7 +227,7 @@ async function systemctl(host: Host, given: Params, words: readonly string[]): P
     hint:
       given.name === undefined
         ? undefined
-        : `on ${host.name}: systemctl status ${given.name}; journalctl -u ${given.name} -n 50`,
+        : `to see why: ${onNode(host, shellCommand(['journalctl', '-u', given.name, '-n', '50']))}`,
     result: { rc: out.code },
   });
 }

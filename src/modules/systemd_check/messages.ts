@@ -2,7 +2,7 @@
 
 import { Failure } from '../../core/failure.ts';
 import type { Probe, Progress, Service } from '../../core/host.ts';
-import type { ManualStep, ManualStepContext } from '../../core/manual-steps.ts';
+import { type ManualStep, type ManualStepContext, onNode } from '../../core/manual-steps.ts';
 import { lacksQuorum } from '../../etcd/client/watch-quorum.ts';
 import type { StartWatch } from '../../host/start-watch.ts';
 import { platformOf } from '../../platforms/registry.ts';
@@ -56,7 +56,8 @@ export function stateNotReachedFailure(
   const why = missing ?? `was not ${given.state} for ${given.stable_for} s without interruption`;
   const wanted = given.enabled === undefined ? given.state : `${given.state} and ${given.enabled ? '' : 'not '}enabled`;
   const text = `${given.unit} on ${host} is not ${wanted}${waited > 0 ? ` after ${waited} s` : ''}: the unit ${why}`;
-  return new Failure(code, text, { hint: repair ?? `on ${host}: ${commands.status}; ${commands.log}`, result });
+  const hint = repair ?? `to see why: ${onNode({ name: host }, commands.log)}`;
+  return new Failure(code, text, { hint, result });
 }
 
 export function waitByHand(

@@ -1,7 +1,7 @@
 // Adds the run's command-line options to the commands that its hints suggest.
 
 import { type Caller, completeCommands } from '../../core/commands/next-command.ts';
-import type { RunEvent } from '../../core/event.ts';
+import type { ErrorReport, RunEvent } from '../../core/event.ts';
 import type { Verdict } from '../../core/guard.ts';
 
 /**
@@ -11,9 +11,14 @@ import type { Verdict } from '../../core/guard.ts';
 export function withCompleteHints(event: RunEvent, caller: Caller): RunEvent {
   switch (event.type) {
     case 'ended':
-    case 'run-ended':
-      if (event.error?.hint === undefined) return event;
-      return { ...event, error: { ...event.error, hint: completeCommands(event.error.hint, caller) } };
+      return withCompleteError(event, caller);
+    case 'run-ended': {
+      const { advice } = event;
+      const completed = withCompleteError(event, caller);
+      return advice?.note
+        ? { ...completed, advice: { ...advice, note: completeCommands(advice.note, caller) } }
+        : completed;
+    }
     case 'judged':
       return { ...event, verdict: withCompleteAdvice(event.verdict, caller) };
     case 'planned-changes':
@@ -24,6 +29,11 @@ export function withCompleteHints(event: RunEvent, caller: Caller): RunEvent {
     default:
       return event;
   }
+}
+
+function withCompleteError<Event extends { readonly error?: ErrorReport }>(event: Event, caller: Caller): Event {
+  if (event.error?.hint === undefined) return event;
+  return { ...event, error: { ...event.error, hint: completeCommands(event.error.hint, caller) } };
 }
 
 function withCompleteAdvice(verdict: Verdict, caller: Caller): Verdict {

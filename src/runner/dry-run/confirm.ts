@@ -1,5 +1,6 @@
 // A confirmation and an `--allow` cover the state of the cluster for which they were given, and no other.
 
+import { describeLosses } from '../../core/events/losses.ts';
 import { Cancelled, Failure, Refused } from '../../core/failure.ts';
 import type { PlannedChange, Verdict } from '../../core/guard.ts';
 import type { Plan } from '../../core/plan.ts';
@@ -8,7 +9,7 @@ import { withoutUndefined } from '../../core/without-undefined.ts';
 import type { RunContext } from '../interpreter/run-context.ts';
 import type { Consent } from './consent.ts';
 import type { DryRunState } from './dry-run-state.ts';
-import { describeChange, describeLosses, refusedChanges } from './planned-changes.ts';
+import { describeChange, refusedChanges } from './planned-changes.ts';
 import { refusalFailure } from './refusal.ts';
 
 /** The `--allow` name for continuing a run although somebody else has changed the cluster. */
@@ -119,16 +120,16 @@ export function showPlannedChanges(
   const more = { notes: ifAny(notes), allowed: ifAny(consent.allowed), leavesStopped: ifAny(leavesStopped) };
   if (changes.length > 0) emit({ type: 'planned-changes', steps: changes, ...withoutUndefined(more) });
   const tasks = plan.plays.flatMap(play => [...tasksOfPlay(play)]);
-  const causes = refusedChanges(changes, consent.allowed).map(({ task, name, within, verdict }) => {
-    const listed = tasks.find(({ id }) => id === task)?.allow ?? [];
-    return {
-      where: [name, ...within].join(', '),
-      cause: refusalFailure(verdict, listed, consent.allowed),
-    };
+  const refusals = refusedChanges(changes, consent.allowed).map(change => {
+    const listed = tasks.find(({ id }) => id === change.task)?.allow ?? [];
+    return { change, failure: refusalFailure(change.verdict, listed, consent.allowed) };
   });
-  const [first] = causes;
+  const [first] = refusals;
   if (!first) return;
-  const isAcceptable = causes.every(({ cause }) => cause.acceptedBy.length > 0);
-  const acceptedBy = isAcceptable ? [...new Set(causes.flatMap(({ cause }) => cause.acceptedBy))] : [];
-  throw new Refused(`${first.where}: ${first.cause.message}`, first.cause.hint, acceptedBy);
+  const isAcceptable = refusals.every(({ failure }) => failure.acceptedBy.length > 0);
+  const acceptedBy = isAcceptable ? [...new Set(refusals.flatMap(({ failure }) => failure.acceptedBy))] : [];
+  const { change, failure } = first;
+  const host = changes.some(other => other.host !== change.host) ? ` on ${change.host}` : '';
+  const step = `step ${changes.indexOf(change) + 1}, “${[change.name, ...change.within].join(', ')}”${host}`;
+  throw new Refused(`${step}: ${failure.message}`, failure.hint, acceptedBy, undefined, failure.advice);
 }

@@ -1,5 +1,6 @@
 import { isShippedStep, type Where } from '../../core/event.ts';
-import type { PlannedChange, Risk, Verdict } from '../../core/guard.ts';
+import { lossOf } from '../../core/events/losses.ts';
+import type { PlannedChange, Verdict } from '../../core/guard.ts';
 
 /** The risks that the user has accepted with `--allow`, and the changes and calls that the user has confirmed. */
 export class Consent {
@@ -36,12 +37,3 @@ export class Consent {
 
 const keyOf = ({ task, within, host, verdict }: PlannedChange): string =>
   JSON.stringify([task, within, host, lossOf(verdict.risk)]);
-
-/** Identifies the member that a change removes, or the data that it destroys. Data that are moved aside are not lost. */
-export function lossOf(risk: Risk): string | undefined {
-  if (risk.kind === 'membership' && risk.change === 'remove')
-    return `member ${risk.member.peerUrl ?? risk.member.name ?? risk.member.id}`;
-  if (risk.kind !== 'service' || risk.effect === 'stop' || risk.effect === 'restart' || risk.movesAside)
-    return undefined;
-  return `${risk.wipesDisks ? 'disks' : 'data'} of ${risk.hosts.toSorted()}`;
-}

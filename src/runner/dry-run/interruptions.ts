@@ -2,7 +2,7 @@
 import type { PlannedChange } from '../../core/guard.ts';
 import type { Interruption } from '../../core/modules/abilities.ts';
 
-/** Returns a sentence such as "The run stops etcd on node003; it restarts the API server on node001, node002." */
+/** Returns a sentence such as "The run would stop etcd on node003, and restart the API server on node001, node002." */
 export function describeInterruptions(
   changes: readonly PlannedChange[],
   others: readonly Interruption[],
@@ -13,10 +13,18 @@ export function describeInterruptions(
   );
   const disruptive = addsLearner ? changes.filter(change => !restartsOnlyLearner(change)) : changes;
   const all = [...disruptive.flatMap(interruptionsOfEtcd), ...others];
-  const clauses = [...Map.groupBy(all, ({ effect, of }) => `${effect}s ${of}`)].map(
+  const clauses = [...Map.groupBy(all, ({ effect, of }) => `${effect} ${of}`)].map(
     ([action, group]) => `${action} on ${[...new Set(group.map(({ host }) => host))].toSorted().join(', ')}`,
   );
-  return clauses.length === 0 ? undefined : `The run ${clauses.join('; it ')}.`;
+  return clauses.length === 0 ? undefined : `The run would ${clauses.join(', and ')}.`;
+}
+
+/** Returns the number of the last planned step that stops etcd on a host. */
+export function stepThatStops(host: string, changes: readonly PlannedChange[]): number | undefined {
+  const index = changes.findLastIndex(
+    ({ verdict: { risk } }) => risk.kind === 'service' && risk.effect === 'stop' && risk.hosts.includes(host),
+  );
+  return index < 0 ? undefined : index + 1;
 }
 
 function restartsOnlyLearner({ verdict: { risk, before, after } }: PlannedChange): boolean {

@@ -1,5 +1,5 @@
 import { Refused } from '../../core/failure.ts';
-import { type QuorumStatus, type Refusal, refusalsOf, type Verdict } from '../../core/guard.ts';
+import { refusalsOf, type Verdict } from '../../core/guard.ts';
 
 /**
  * The risk of running a command of unknown effect when no voter can be spared. Any command can hit it, so tasks need
@@ -15,17 +15,8 @@ export function refusalFailure(verdict: Verdict, listed: readonly string[], allo
   const unaccepted = refusalsOf(verdict).filter(({ name }) => !allowed.includes(name));
   const names = unaccepted.map(({ name }) => name);
   const acceptedBy = names.every(name => name === UNKNOWN_EFFECT || listed.includes(name)) ? names : [];
-  const hints = new Set(unaccepted.map(({ next }) => next));
-  if (acceptedBy.length > 0) hints.add(`--allow ${acceptedBy.join(',')} accepts it`);
-  const reasons = unaccepted.map(({ reason }) => reason).join('; ');
-  return new Refused(`${reasons} (${describeRisks(unaccepted, verdict)})`, [...hints].join('; '), acceptedBy);
-}
-
-/** Describes the risks, as in "quorum-lost: 2 of 3 voters are healthy, quorum 2; after it 1 of 3, quorum 2". */
-function describeRisks(refusals: readonly Refusal[], { before, after }: Verdict): string {
-  const names = refusals.map(({ name }) => name).join(', ');
-  if (!before || !after) return names;
-  const healthy = (status: QuorumStatus) => `${status.healthy} of ${status.voters}`;
-  const current = `${healthy(before)} voters are healthy, quorum ${before.quorum}`;
-  return `${names}: ${current}; after it ${healthy(after)}, quorum ${after.quorum}`;
+  const note = [...new Set(unaccepted.map(({ next }) => next))].join('; ');
+  const hint = acceptedBy.length === 0 ? note : `${note}; --allow ${acceptedBy.join(',')} accepts it`;
+  const reasons = [...new Set(unaccepted.map(({ reason }) => reason))].join('; ');
+  return new Refused(`${reasons} (${names.join(', ')})`, hint, acceptedBy, undefined, { note });
 }

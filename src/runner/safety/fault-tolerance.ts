@@ -1,6 +1,8 @@
 import { Failure } from '../../core/failure.ts';
 import type { MembershipView } from '../../core/guard.ts';
 import type { Plan } from '../../core/plan.ts';
+import { hostOfMember } from '../../core/survey/placement.ts';
+import { stepThatStops } from '../dry-run/interruptions.ts';
 import { possibleStarts } from '../dry-run/stopped-hosts.ts';
 import { votersOf } from './life-cycle/cluster-record.ts';
 import type { ListedMember } from './life-cycle/member.ts';
@@ -33,8 +35,14 @@ export async function checkPlannedFaultTolerance(
     safety.dryRun.assumeReturns(starts);
     return await checkPlannedFaultTolerance(plan, safety, before);
   }
-  throw new Failure('fault-tolerance-lost', `the run would lower ${describeLoss(before, after)}; nothing was changed`, {
-    hint: 'to remove a member: quorate run remove-member; a playbook that is meant to lower the fault tolerance declares `lowers_fault_tolerance: true`',
+  const predict = ({ id, peerUrl }: ListedMember, isVoter: boolean): string => {
+    if (!isVoter) return 'would no longer be a voter';
+    if (before.members.some(member => member.id === id && member.health !== 'healthy')) return 'is down';
+    const step = stepThatStops(hostOfMember(safety.connections, id, [peerUrl]) ?? '', safety.dryRun.plannedChanges);
+    return step === undefined ? 'would not be running' : `would stay stopped after step ${step}`;
+  };
+  throw new Failure('fault-tolerance-lost', `the run would lower ${describeLoss(before, after, predict)}`, {
+    hint: 'the playbook remove-member takes a member out; a playbook that is meant to lower the fault tolerance declares `lowers_fault_tolerance: true`',
   });
 }
 
@@ -48,18 +56,21 @@ export const hasLowerFaultTolerance = (after: MembershipView, before: Membership
  * Describes the loss, for example "the fault tolerance from 1 to 0: node001 is no longer a voter, node002 does not
  * answer".
  */
-export function describeLoss(before: MembershipView, after: MembershipView): string {
+export function describeLoss(before: MembershipView, after: MembershipView, describe = describeMissing): string {
   const tolerance = ({ quorumStatus: { spareVoters } }: MembershipView) =>
     spareVoters < 0 ? 'none (no quorum)' : `${spareVoters}`;
   const joined = votersOf(after).filter(voter => !votersOf(before).some(old => isSameVoter(old, voter)));
   const missing = [...votersOf(before), ...joined].flatMap(voter => {
     const now = votersOf(after).find(other => isSameVoter(voter, other));
     if (now?.health === 'healthy') return [];
-    return [`${voter.name || voter.id} ${now ? 'does not answer' : 'is no longer a voter'}`];
+    return [`${voter.name || voter.id} ${describe(voter, now !== undefined)}`];
   });
   const why = missing.length === 0 ? '' : `: ${missing.join(', ')}`;
   return `the fault tolerance from ${tolerance(before)} to ${tolerance(after)}${why}`;
 }
+
+const describeMissing = (_: ListedMember, isVoter: boolean): string =>
+  isVoter ? 'does not answer' : 'is no longer a voter';
 
 const isSameVoter = (a: ListedMember, b: ListedMember): boolean =>
   a.id === b.id || (a.name !== '' && a.name === b.name);

@@ -16,7 +16,11 @@ export const cases: readonly ModuleCase[] = [
     params: { state: 'inactive', timeout: 0 },
     hosts: { node001: { answers: { [SHOW]: RUNNING } } },
     expect: {
-      failure: { code: 'task-failed', message: /^etcd on node001 is not inactive/, hint: /systemctl status etcd/ },
+      failure: {
+        code: 'task-failed',
+        message: /^etcd on node001 is not inactive/,
+        hint: /ssh node001 journalctl -u etcd/,
+      },
     },
   },
 ];

@@ -67,8 +67,9 @@ describe('quorate doc', () => {
   test('--help groups the commands by their use, and names all platforms', async () => {
     const { stdout } = await here.quorate('--help');
     expect(stdout).toMatch(
-      /Get started:\n {2}demo .*Operate a cluster:\n {2}run .*Write and test playbooks:.*Lint playbooks:\n {2}lint .*Options:/s,
+      /Get started:\n {2}demo .*Write and test playbooks:.*Lint playbooks:\n {2}lint .*Options:.*Operate a cluster:\n {2}run /s,
     );
+    expect(stdout.trimEnd().split('\n').slice(-23).join('\n')).toMatch(/^ {2}run .*^ {2}status /ms);
     for (const platform of PLATFORM_NAMES) expect(stdout.split('Get started:')[0]).toContain(platform);
   });
 

@@ -63,18 +63,18 @@ Play  headnode
 `);
   });
 
-  test.each([
-    ['does not repeat the same members', single, 1],
-    ['shows members that have changed by themselves', halfWay, 2],
-  ])('the output of a run that fails before any change %s', async (_, after, times) => {
+  test('a run that its first checks stop shows the members once, as they are at its end', async () => {
     const events = [
       { type: 'membership', moment: 'before', view: single },
+      { type: 'dry-run', hasFailed: true },
+      { type: 'membership', moment: 'before', view: single },
       PLAY,
-      { type: 'membership', moment: 'after', view: after },
+      { type: 'membership', moment: 'after', view: halfWay },
       { ...DONE, outcome: 'failed' },
     ];
     const text = await lastFrame(events, { brief: { playbook: 'add-member' } });
-    expect(text.match(/node001 \(leader\)/g)).toHaveLength(times);
+    expect(text.match(/node001 \(leader\)/g)).toHaveLength(1);
+    expect(text).toContain('node002 (learner)');
   });
 
   test('-v shows checks and skipped tasks below their phases', async () => {

@@ -107,7 +107,7 @@ test('an interrupted change is reported as having an unknown outcome, not as fai
 
 Interrupted after 900ms: 1 change interrupted, its outcome unknown
 
-outcome unknown  look, headnode
+  outcome unknown  look, headnode
 `,
   );
 });
@@ -131,7 +131,7 @@ test.each<[string, RunEvent[], string]>([
         failed: [],
       },
     ],
-    '\nInterrupted. Nothing more was changed.\n\nnext:\n  quorate resume r\n',
+    '\nInterrupted. Nothing more was changed.\n\nNext:\n  quorate resume r\n',
   ],
 ])('%s that is stopped before any change reports only that nothing was changed', (_, begun, said) => {
   const next = begun.length > 0 ? ['quorate resume r'] : [];
@@ -222,7 +222,7 @@ test('the summary lists the changed items of a loop, and not the loop itself aga
   const end = { type: 'run-ended', outcome: 'failed', durationMs: 1, totals: {}, next: [] } as const;
   const text = plain({ ...ended, where: item }, { ...ended, where: looked }, end);
   expect(text.slice(text.indexOf('FAILED'))).toBe(
-    'FAILED after 1ms: 1 change was made\n\nchanged  look (one), headnode\n',
+    'FAILED after 1ms: 1 change was made\n\n  changed  look (one), headnode\n',
   );
 });
 
@@ -253,7 +253,7 @@ describe('the membership', () => {
 describe('the table of planned changes', () => {
   const step = { task: 't', name: '5.1 Remove node002', within: [], host: 'headnode', verdict: refuses };
 
-  test('says how a refusal is overridden, within the width', async () => {
+  test('leaves the reason for a refusal to the ending, and keeps within the width', async () => {
     const text = renderPlannedChanges([step], { columns: 60 });
     await expect(text).toMatchFileSnapshot('expected/course-refused.txt');
   });
@@ -261,13 +261,25 @@ describe('the table of planned changes', () => {
   test('does not ask for an --allow that was given', () => {
     const text = renderPlannedChanges([step], { allowed: ['quorum-lost'] });
     expect(text).toContain('permitted by --allow quorum-lost');
-    expect(text).not.toMatch(/to accept the risk|next:/);
-    expect(renderPlannedChanges([step], { allowed: ['alarm'] })).toContain('to accept the risk');
+    expect(text).not.toContain('refused');
+    expect(renderPlannedChanges([step], { allowed: ['alarm'] })).toContain('refused');
   });
 
   test('names the hosts if there are several, and wraps long steps in a narrow terminal', async () => {
     const long = { ...step, name: '6.3 Start node002 through the overlay kube-default-etcd-learners', host: 'other' };
-    await expect(renderPlannedChanges([step, long], { columns: 80 })).toMatchFileSnapshot('expected/course-hosts.txt');
+    await expect(renderPlannedChanges([step, long], { columns: 80, allowed: ['quorum-lost'] })).toMatchFileSnapshot(
+      'expected/course-hosts.txt',
+    );
+  });
+
+  test('ends at the first refused step', () => {
+    expect(renderPlannedChanges([step, step, step])).toMatch(/^1\. .* refused\n {4}and 2 later steps\n/m);
+  });
+
+  test('shows the cluster as it was read in the row `now`, although a verdict assumes that a member has started', () => {
+    const assumed = { ...refuses.before, healthy: 3, spareVoters: 1 };
+    const text = renderPlannedChanges([{ ...step, verdict: { ...refuses, before: assumed } }], { now: refuses.before });
+    expect(text).toMatch(/^ +now +2\/3 /m);
   });
 
   test('shows no numbers if the cluster could not be read', () => {

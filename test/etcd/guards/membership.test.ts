@@ -183,7 +183,7 @@ describe("the guard's verdict: adding a member", () => {
       ],
     });
     expect(verdict).toMatchObject({ kind: 'refused', allowName: 'voters-down' });
-    expect(verdict.reason).toBe('every voter must be healthy before this, and node002 is not');
+    expect(verdict.reason).toBe('every voter must be healthy before this, but node002 is down');
   });
 
   test('waits for nothing in check mode', async () => {
@@ -289,7 +289,7 @@ describe("the guard's verdict: a stop", () => {
   test('that would cost the quorum is refused, and it says who is down already', async () => {
     const { verdict } = await judge({ risk: service('stop', 'node001'), phases: [[1, oneDown]] });
     expect(verdict).toMatchObject({ kind: 'refused', allowName: 'quorum-lost' });
-    expect(verdict.reason).toBe('1 of 3 voters would be healthy, but the quorum is 2; already down: node003');
+    expect(verdict.reason).toBe('1 of 3 voters would be healthy, but the quorum is 2, because node003 is down');
     expect(verdict.next).toBe('bring node003 back first: quorate status');
   });
 

@@ -2,9 +2,9 @@
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { planView } from '../../../src/cli/output/plan.ts';
 import { renderPlan } from '../../../src/cli/output/plan-text.ts';
+import { describeLosses } from '../../../src/core/events/losses.ts';
 import { PlanTracker } from '../../../src/core/events/plan-tracker.ts';
 import { memoryCluster } from '../../../src/memory-cluster/cluster.ts';
-import { describeLosses } from '../../../src/runner/dry-run/planned-changes.ts';
 import { runOn } from '../../support/memory-cluster/runs.ts';
 import { after } from '../midway/operator.ts';
 
@@ -116,7 +116,7 @@ describe('the plan of way=rsync', async () => {
   });
 
   test('shows the condition in its table and among its costs, and that writes pause for a restart', () => {
-    const text = renderPlan(report, { columns: 200 });
+    const text = renderPlan(report, { columns: 200, allowed: report.yes.allow });
     expect(text).toMatch(/^Only if the copy is stale or gone:\n 6\. {2}Remove node002/m);
     expect(text).toContain(
       'Remove node002 (only if the copy is stale or gone): node002 can only come back as a new member',

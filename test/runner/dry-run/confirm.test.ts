@@ -31,7 +31,7 @@ test('nothing is changed if the cluster changes while the prompt waits', async (
   };
   const run = await runOn(cluster, STOP, {}, { prompts: { ask } });
   expect([run.outcome, changesOf(run)]).toEqual(['refused', []]);
-  expect(run.error.message).toMatch(/node003 no longer answers; nothing was changed$/);
+  expect(run.error.message).toMatch(/node003 no longer answers$/);
 });
 
 test('an --allow does not cover a cluster in which another voter has failed', async () => {

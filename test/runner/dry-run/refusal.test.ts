@@ -19,7 +19,7 @@ async function promoteWith(allow) {
 test('a refusal names every risk, and the command that accepts them all', async () => {
   const { outcome, end } = await promoteWith([]);
   expect(outcome).toBe('refused');
-  expect(end.error.message).toBe('promote: there is an alarm; the learner is behind (alarm, not-in-sync)');
+  expect(end.error.message).toBe('step 1, “promote”: there is an alarm; the learner is behind (alarm, not-in-sync)');
   expect(end.next.at(-1)).toBe('quorate run site.yml --allow alarm --allow not-in-sync');
 });
 

@@ -48,9 +48,7 @@ test('a run changes nothing if its dry run shows that it would lower the fault t
     outcome: 'failed',
     error: {
       code: 'fault-tolerance-lost',
-      message: expect.stringMatching(
-        /lower the fault tolerance from 1 to 0: node003 is no longer a voter; nothing was changed$/,
-      ),
+      message: expect.stringMatching(/lower the fault tolerance from 1 to 0: node003 would no longer be a voter$/),
     },
   });
 });

@@ -36,7 +36,7 @@ function guarded(risks: readonly Risk[] = [promote], more: TaskOverrides = {}): 
   };
 }
 
-test('a refusal names the risk, and the numbers of healthy voters before and after the change', () => {
+test('a refusal names the risk, and the option that accepts it', () => {
   const standing = { voters: 3, healthy: 2, learners: 0, quorum: 2, spareVoters: 0 };
   const { message, hint } = refusalFailure(
     {
@@ -50,9 +50,7 @@ test('a refusal names the risk, and the numbers of healthy voters before and aft
     },
     ['voters-down'],
   );
-  expect(message).toBe(
-    'every voter must be healthy before this, and node002 is not (voters-down: 2 of 3 voters are healthy, quorum 2; after it 1 of 3, quorum 2)',
-  );
+  expect(message).toBe('every voter must be healthy before this, and node002 is not (voters-down)');
   expect(hint).toBe('bring node002 back first: quorate status; --allow voters-down accepts it');
 });
 
@@ -222,7 +220,7 @@ describe('refusals', () => {
     expect(eventsOf(events, 'run-ended')[0]).toMatchObject({
       error: {
         code: 'guard-refused',
-        message: 'promote: it is refused (lost-quorum)',
+        message: 'step 1, “promote”: it is refused (lost-quorum)',
         hint: 'wait until it is healthy',
       },
     });
@@ -563,7 +561,7 @@ describe('the dry run', () => {
     expect([outcome, ends, one.state.value]).toEqual(['unreachable', [], 'old']);
     expect(eventsOf(events, 'run-ended')[0]?.error).toMatchObject({
       code: 'unreachable',
-      message: 'node003 is unreachable: no route to host; no change was made, because “6.1 empty” needs this host',
+      message: 'node003 is unreachable: no route to host; “6.1 empty” would need this host',
       hint: 'start the host, or exclude it, then run the playbook again',
     });
   });

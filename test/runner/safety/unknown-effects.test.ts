@@ -246,7 +246,7 @@ describe('an unknown command, while a voter is down and none is spare,', () => {
     const { outcome, ran, end } = await runOn('node001', {}, options);
     expect([outcome, ran]).toEqual(['refused', []]);
     expect(end.error.message).toMatch(
-      /with node003 down the cluster cannot lose the voter on node001 \(unknown-effect: /,
+      /with node003 down the cluster cannot lose the voter on node001 \(unknown-effect\)/,
     );
     expect(end.next.at(-1)).toBe('quorate run site.yml --allow unknown-effect');
   });

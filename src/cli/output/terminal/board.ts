@@ -32,6 +32,10 @@ export abstract class Board extends TaskList {
   /** Called when a step has ended on a host, with all items of its loop. */
   protected abstract onEnded(hostTask: HostTask, ended: Ended): void;
 
+  protected hostTaskOf(host: string): HostTask | undefined {
+    return this.#byHost.get(host);
+  }
+
   rowOf(host: string): RowState | undefined {
     return this.#byHost.get(host)?.row;
   }

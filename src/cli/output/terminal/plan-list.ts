@@ -1,3 +1,4 @@
+import type { RunResult } from '../../../core/event.ts';
 import type { PlanStep, StepState } from '../../../core/events/plan-tracker.ts';
 import { countOf } from '../../../core/units/count-of.ts';
 import { conditionSuffix, distinctTitle } from '../planned-changes.ts';
@@ -8,7 +9,7 @@ import { TaskList } from './task-list.ts';
 
 interface Row {
   readonly title: string;
-  state: StepState | 'waiting';
+  state: StepState | 'waiting' | 'refused';
 }
 
 const isRunning = (row: Row | undefined): boolean => row?.state === 'running' || row?.state === 'retrying';
@@ -47,9 +48,12 @@ export class PlanList extends TaskList {
   }
 
   /** Closes the list. It stays on the screen only if it shows how far an incomplete run has come. */
-  finish(isComplete: boolean): void {
-    for (const row of this.#rows) if (isRunning(row)) row.state = 'interrupted';
-    this.#isKept = !isComplete && lastBegun(this.#rows) >= 0;
+  finish(outcome: RunResult): void {
+    const stopped = this.#rows.filter(row => isRunning(row) || row.state === 'interrupted');
+    const last = this.#rows[lastBegun(this.#rows)];
+    for (const row of stopped) row.state = outcome === 'interrupted' || row !== last ? 'interrupted' : 'failed';
+    if (outcome === 'refused' && last?.state === 'failed') last.state = 'refused';
+    this.#isKept = outcome !== 'done' && lastBegun(this.#rows) >= 0;
     this.close();
   }
 
@@ -83,8 +87,9 @@ export class PlanList extends TaskList {
   }
 
   #addStep(step: PlanStep, index: number): Row {
-    const host = this.#hasSeveralHosts ? `, ${step.host}` : '';
-    const name = distinctTitle(this.#planned, step) + host + conditionSuffix(step);
+    // The host comes first, because a title may end with the name of another node.
+    const host = this.#hasSeveralHosts ? `${step.host}: ` : '';
+    const name = host + distinctTitle(this.#planned, step) + conditionSuffix(step);
     const number = String(step.number).padStart(String(this.#planned.length).length);
     const title = step.number === undefined ? `not in the plan: ${name}` : `${number}. ${name}`;
     const row: Row = { title, state: 'waiting' };
@@ -114,7 +119,8 @@ function stepLine(row: Row, nowMs: number, look: TaskStyle): string {
   const title = (note = ''): string => cut(row.title, columns - 5 - note.length) + note;
   if (isRunning(row)) return `  ${spinner(nowMs, look)} ${title(row.state === 'retrying' ? ' (retrying)' : '')}`;
   if (row.state === 'done') return `  ${paint('green', marks.status.ok)} ${title()}`;
-  if (row.state === 'failed') return `  ${paint('red', marks.status.failed)} ${title(' (failed)')}`;
+  if (row.state === 'failed' || row.state === 'refused')
+    return `  ${paint('red', marks.status.failed)} ${title(` (${row.state})`)}`;
   if (row.state === 'interrupted') return `  ${paint('yellow', marks.status.stopped)} ${title(' (interrupted)')}`;
   if (row.state === 'skipped') return paint('dim', `  ${marks.status.skipped} ${title(' (not needed)')}`);
   return paint('dim', `    ${title()}`);

@@ -25,6 +25,7 @@ export class RunTree {
   /** The boards that listr2 has not finished yet. */
   readonly #running = new Set<TaskList>();
   readonly #tasks = new Map<string, TaskBoard>();
+  readonly #held: TaskBoard[] = [];
   #phase: PhaseBoard | undefined;
   /** The last task, if it has `run_once`. No event says that its other hosts have nothing to do. */
   #runOnce: TaskBoard | undefined;
@@ -75,7 +76,16 @@ export class RunTree {
   end(where: Where, ended: Ended): void {
     const board = this.#boardOf(where);
     board.end(where.host, where.on, ended);
-    if (board === this.#runOnce && ended.item === undefined && ended.status !== 'skipped') this.#closeRunOnce();
+    if (board instanceof TaskBoard && board.isHeld) this.#held.push(board);
+    else if (board === this.#runOnce && ended.item === undefined && ended.status !== 'skipped') this.#closeRunOnce();
+  }
+
+  /** Prints the failed tasks that were held back. `ofCause` has the executions whose error the ending of the run has. */
+  release(ofCause: readonly Where[] = []): void {
+    for (const board of this.#held.splice(0)) {
+      for (const where of ofCause) if (board === this.#tasks.get(keyOf(where))) board.omitError(where);
+      board.close();
+    }
   }
 
   closePhase(): void {
@@ -92,11 +102,12 @@ export class RunTree {
     this.closePhase();
     this.#closeRunOnce();
     for (const board of this.#running) if (board instanceof TaskBoard && board.isOpen) board.stop(nowMs);
-    if (this.plan?.isOpen) this.plan.finish(outcome === 'done');
+    if (this.plan?.isOpen) this.plan.finish(outcome);
   }
 
   /** Prints all finished work, including the messages of the current phase, because a prompt may refer to them. */
   async flush(): Promise<void> {
+    this.release();
     for (const line of this.#phase?.takeKeptLines(this.#screen.look) ?? []) this.#screen.say(`${line}\n`);
     await Promise.allSettled([...this.#running].filter(board => !board.isOpen).map(board => board.run));
   }

@@ -65,8 +65,17 @@ export class Screen {
     return { ...this.#look, columns: this.#out.columns || 80 };
   }
 
-  /** Writes permanent text; it ends with a newline. */
+  get rows(): number {
+    return this.#out.rows || 24;
+  }
+
+  /** Writes permanent text, wrapped to the width of the terminal; it ends with a newline. */
   say(text: string): void {
+    this.sayLaidOut(fitLines(text, this.look.columns));
+  }
+
+  /** Writes permanent text whose lines must not be broken again. */
+  sayLaidOut(text: string): void {
     const last = this.#queue.findLastIndex(entry => placeOf(entry) === 'in order');
     this.#queue.splice(last + 1, 0, text);
     this.#settle();
@@ -92,7 +101,7 @@ export class Screen {
 
   /** Turns a finished drawing into permanent lines. */
   done(drawing: Drawing): void {
-    this.#queue[this.#queue.indexOf(drawing)] = joined(drawing.endedLines(this.look));
+    this.#queue[this.#queue.indexOf(drawing)] = fitLines(joined(drawing.endedLines(this.look)), this.look.columns);
     this.#settle();
   }
 
@@ -119,7 +128,7 @@ export class Screen {
   #settle(): void {
     let text = '';
     for (let entry = this.#queue[0]; typeof entry === 'string'; entry = this.#queue[0]) {
-      text += fitLines(entry, this.look.columns);
+      text += entry;
       this.#queue.shift();
     }
     if (text !== '') {
@@ -159,7 +168,7 @@ export class Screen {
       look.paint(this.#alert ? 'yellow' : 'dim', cut(`  ${text}`, look.columns - 1)),
     );
     // Lines that scroll off the top can't be erased.
-    const room = Math.max(1, (this.#out.rows || 24) - footer.length - 2);
+    const room = Math.max(1, this.rows - footer.length - 2);
     const drawings = this.#queue.filter(entry => typeof entry !== 'string');
     const pinned = drawings.find(({ place }) => place === 'pinned');
     const lines = drawings.filter(one => one !== pinned).flatMap(one => one.liveLines({ nowMs, look, room }));

@@ -175,7 +175,8 @@ function waitLines(task: TaskState, row: RowState, nowMs: number, look: TaskStyl
   if (texts.length === 0) return [];
   const since = elapsed(nowMs - (sinceMs ?? nowMs));
   const bar = fraction === undefined ? '' : `  ${progressBar(fraction, look)}`;
-  const ending = `${limitSuffix(limitMs)}${since && `: ${since}`}${bar}`;
+  const limit = limitSuffix(limitMs);
+  const ending = `${since === '' ? limit : ` (${since}${limit && ' so far'}${limit})`}${bar}`;
   const [text, room] = [texts.join('; '), inside(task, look)];
   if (width(text + ending) <= room) return [indent(task, 4) + text + ending];
   const [first = '', ...rest] = wrap(text, room);

@@ -1,11 +1,13 @@
 import { IDENTITY_ANNOUNCEMENT, type StampedEvent, unreachable, type View } from '../../../core/event.ts';
 import { PlanTracker } from '../../../core/events/plan-tracker.ts';
+import type { MembershipView } from '../../../core/guard.ts';
 import type { Clock } from '../../../core/host.ts';
 import { countOf } from '../../../core/units/count-of.ts';
 import type { Json } from '../../../core/value.ts';
 import { type Detail, shownInputs } from '../detail.ts';
+import { causeOf } from '../ending/ending.ts';
 import { renderMembers } from '../membership.ts';
-import { renderPlannedChanges } from '../planned-changes.ts';
+import { isRefused, renderPlannedChanges } from '../planned-changes.ts';
 import { decisionText, recheckText, resumedLines, undoText } from '../resume.ts';
 import { RunProgress } from '../run-progress.ts';
 import { stoppingLines } from '../stopping.ts';
@@ -36,7 +38,17 @@ export interface TerminalView extends View {
   close(): Promise<void>;
 }
 
-const FOOTER = 'Ctrl-C stops after this step; a second one stops at once';
+const FOOTER = 'Ctrl-C stops, but lets a change finish; a second one stops at once';
+
+/** The events that put nothing on the screen after the first task, and so may lie between a failure and the ending. */
+const UNSEEN: ReadonlySet<StampedEvent['type']> = new Set([
+  'membership',
+  'seen',
+  'watching',
+  'examined',
+  'service-log',
+  'block-unfinished',
+] as const);
 
 /** Shows a run at a terminal: the finished tasks, the confirmed plan, and the running tasks. */
 export function terminalView(out: Output, options: TerminalOptions): TerminalView {
@@ -54,11 +66,21 @@ export function terminalView(out: Output, options: TerminalOptions): TerminalVie
     ...detail,
     paint,
     columns: screen.look.columns,
+    rows: screen.rows,
     isBrief: brief !== undefined,
     writesIdentity: story.writesIdentity,
   });
   const title = ({ playbook, run }: { readonly playbook: string; readonly run: string }, how: string) =>
     `${paint('bold', brief?.playbook ?? playbook)}  ${paint('dim', run)}${paint('cyan', how)}`;
+
+  /** The members at the beginning. They wait for the dry run, because the ending of a run that it stops has them too. */
+  let members: MembershipView | undefined;
+  let hasReadMembers = false;
+  const showMembers = (): void => {
+    // The brief form saves a line, so that a usual plan fits on 24 lines with its prompt.
+    if (members) screen.say(`${brief ? '' : '\n'}${renderMembers(members, layout())}`);
+    members = undefined;
+  };
 
   const show = (event: StampedEvent): void => {
     switch (event.type) {
@@ -82,21 +104,24 @@ export function terminalView(out: Output, options: TerminalOptions): TerminalVie
         break;
       case 'dry-run':
         showDryRun(screen, event.at, footer);
+        if (event.hasFailed) members = undefined;
         break;
       case 'membership':
-        // The brief form saves a line, so that a usual plan fits on 24 lines with its prompt.
-        if (event.moment === 'before') screen.say(`${brief ? '' : '\n'}${renderMembers(event.view, layout())}`);
+        if (event.moment === 'before' && !hasReadMembers) members = event.view;
+        hasReadMembers = true;
         break;
       case 'planned-changes':
         tree.closePhase();
+        if (!event.steps.some(step => isRefused(step, event.allowed ?? detail.allowed))) showMembers();
         screen.say(
-          `\n${paint('bold', 'Planned changes')}\n${renderPlannedChanges(event.steps, { ...layout(), ...event })}`,
+          `\n${paint('bold', 'Planned changes')}\n${renderPlannedChanges(event.steps, { ...layout(), ...event, now: story.before?.quorumStatus })}`,
         );
         break;
       case 'confirmed':
         if (event.how !== 'typed') screen.say(`confirmed by ${event.how}: ${countOf(event.to.length, 'step')}\n`);
         break;
       case 'play-started':
+        showMembers();
         tree.beginPlay(event.hosts, story.plan.planned);
         screen.say(`\n${paint('bold', oneLine(event.name))}  ${paint('dim', hostList(event.hosts))}\n`);
         break;
@@ -161,8 +186,9 @@ export function terminalView(out: Output, options: TerminalOptions): TerminalVie
       case 'run-ended':
         stop?.removeEventListener('abort', answerCtrlC);
         screen.alert(undefined);
+        tree.release(causeOf(story, event)?.executions);
         tree.stop(event.outcome, event.atMs);
-        screen.say(`\n${renderSummary(story, event, layout())}`);
+        screen.sayLaidOut(`\n${renderSummary(story, event, layout())}`);
         break;
       default:
         unreachable(event);
@@ -174,9 +200,11 @@ export function terminalView(out: Output, options: TerminalOptions): TerminalVie
       tree.throwIfBroken();
       story.update(event);
       if (event.type !== 'dry-run') screen.busy('');
+      if (!UNSEEN.has(event.type) && event.type !== 'run-ended') tree.release();
       show(event);
     },
     async quiet(ask) {
+      showMembers();
       await tree.flush();
       screen.pause();
       try {

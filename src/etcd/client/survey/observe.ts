@@ -11,6 +11,8 @@ import { listMembers, readAlarms, readHealth, readStatus, requireMeasured } from
 export interface ClusterView {
   readonly cluster: Cluster;
   readonly client: Client;
+  /** The cluster without the changes that a dry run assumes. */
+  readonly asRead?: Cluster;
 }
 
 /**

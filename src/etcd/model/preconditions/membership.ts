@@ -1,6 +1,6 @@
 // The preconditions of the procedures that change the membership.
 
-import { votersOf } from '../cluster.ts';
+import { learnersOf, votersOf } from '../cluster.ts';
 import { isFinishedVoter, isPartlyRemoved, stateOf } from './node-states.ts';
 import { needsNamedNode, needsRemovableRole } from './roles.ts';
 import {
@@ -34,6 +34,7 @@ import {
   type StartingState,
   type SuggestedAction,
   spareNodes,
+  type UnmetPrecondition,
 } from './situation.ts';
 
 /** The inputs that name a member by its node or by its ID. */
@@ -148,6 +149,9 @@ export function* cancelAdd(inputs: MemberInputs, situation: StartingState): Refu
   yield* needsOneMember('cancel-add', inputs, situation);
   const [voter] = votersOf(targetMembers(inputs, situation));
   const { node, id } = inputs;
+  const learners = learnersOf(situation.members).map(learner => labelOf(learner, situation));
+  if (voter && learners.length > 0)
+    yield refusal(`${labelOf(voter, situation)} is already a voter; the learner is ${listOf(learners)}`, SEE_STATUS);
   if (voter)
     yield refusal(
       `${labelOf(voter, situation)} is already a voter`,
@@ -159,6 +163,30 @@ export function* cancelAdd(inputs: MemberInputs, situation: StartingState): Refu
 /** True for a node without a member whose state shows that it had one, or was about to get one. */
 const isHalfDone = (node: string, situation: StartingState): boolean =>
   isPartlyRemoved(node, situation) || stateOf(node, situation).toFree.includes('stop');
+
+/** The user has probably named the wrong node, so a member that is down is the first suggestion. */
+function nothingToReplace(node: string, replacement: string, situation: StartingState): UnmetPrecondition {
+  const down = votersOf(situation.members).filter(({ health }) => health !== 'healthy');
+  const [failed] = down;
+  if (!failed) {
+    const move = run('To move it to another node', 'migrate-member', { from: node, to: replacement });
+    return refusal(
+      `${node} is healthy, so there is nothing to replace`,
+      SEE_STATUS,
+      node === replacement ? undefined : move,
+    );
+  }
+  const names = listOf(down.map(member => labelOf(member, situation)));
+  const failedNode = nodeOfMember(failed, situation);
+  // A node that answers may only need a start, which `status` finds out.
+  const isGone = down.length === 1 && failedNode !== undefined && isSilent(failedNode, situation);
+  const canReplace = isGone && spareNodes(situation).includes(replacement);
+  return refusal(
+    `${node} is healthy, but ${names} ${down.length === 1 ? 'is' : 'are'} down`,
+    { ...SEE_STATUS, purpose: `If ${names} may come back, see what it needs` },
+    canReplace ? run(`To replace ${names}`, 'replace-failed-member', { node: failedNode, replacement }) : undefined,
+  );
+}
 
 export function* replaceFailedMember(
   inputs: Pick<Inputs, 'node' | 'replacement' | 'despite_data'>,
@@ -175,13 +203,7 @@ export function* replaceFailedMember(
   yield* needsNoAlarm(situation);
   if (!isHalfDone(node, situation)) yield* needsMember(node, situation, replacement);
   const isReplacement = isSameNode && (situation.isRepeated || !isFinishedVoter(node, situation));
-  if (isHealthyVoter(node, situation) && !isReplacement)
-    yield refusal(
-      `${node} is healthy, so there is nothing to replace`,
-      isSameNode
-        ? run('To reinstall it', 'replace-online-member', { node, boot: situation.bootIds?.[node] ?? '' })
-        : run('To move it to another node', 'migrate-member', { from: node, to: replacement }),
-    );
+  if (isHealthyVoter(node, situation) && !isReplacement) yield nothingToReplace(node, replacement, situation);
   if (!isSameNode) yield* needsNewVoter(replacement, node, situation, onSpare);
   yield* needsEqualData(situation);
   yield* needsMembersOptions([replacement], situation);

@@ -1,4 +1,6 @@
 import type { StampedEvent } from '../../../core/event.ts';
+import { describeLosses } from '../../../core/events/losses.ts';
+import { PlanTracker } from '../../../core/events/plan-tracker.ts';
 import type { Guard, MembershipRisk, MembershipView } from '../../../core/guard.ts';
 import type { UnfinishedRun } from '../../../core/survey/unfinished-run.ts';
 import { undoableBlocks } from '../../journal/undo-state.ts';
@@ -37,6 +39,8 @@ function describeRun(earlier: EarlierRun, now: MembershipView | undefined): Unfi
   const given = givenInputs(earlier);
   const inputs = advisedInputs(given);
   const selections = [options.allow, options.limit, options.tags, options.skipTags].flatMap(words => words ?? []);
+  const plan = new PlanTracker();
+  for (const event of events) plan.update(event);
   return {
     run,
     playbook,
@@ -46,6 +50,7 @@ function describeRun(earlier: EarlierRun, now: MembershipView | undefined): Unfi
     hasOtherOptions: inputs.size < Object.keys(given).length || selections.length > 0,
     setback: setbackOf(events, canUndo),
     wayBack: recordedWayBack(events, now),
+    losses: describeLosses(plan.remaining) || undefined,
     hasReplacedData: hasReplacedData(events),
   };
 }

@@ -43,7 +43,7 @@ export async function planRepeatsForLostValues(plan: Plan, parts: PassParts, ass
   if (needed.length === 0) return;
   const command = withAnswers(resume, options, { repeat: needed.map(({ origin }) => origin.task) });
   const values = needed.map(({ dependsOn }) => dependsOn);
-  const message = `the remaining tasks need a hidden value that is lost: ${values.join(' and ')}. Nothing was changed`;
+  const message = `the remaining tasks need a hidden value that is lost: ${values.join(' and ')}`;
   if (needed.some(({ outdatedBy }) => outdatedBy !== undefined))
     throw new Failure('outcome-unknown', message, {
       hint: `the journal keeps no secrets, and both --repeat and a new run would see the present value. If the remaining tasks need the earlier one, finish their work by hand. Only if the present one is right for them: ${command}`,

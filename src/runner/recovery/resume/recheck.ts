@@ -1,10 +1,11 @@
 // A recorded result shows what was done, but not that the next change is still right. If somebody else has changed the
 // cluster, a resumed run continues only with changes that a fresh run would make too.
+import { type Choice, choicesAsHint, writeChoice } from '../../../core/commands/choice.ts';
 import { executionKey, type RunEvent, type Where } from '../../../core/event.ts';
 import { Refused } from '../../../core/failure.ts';
 import { hostsOf, type Plan } from '../../../core/plan.ts';
 import { isCompleted } from '../../../core/recorded-run.ts';
-import { describeHalfDone, findHalfDone } from '../../../core/survey/half-done.ts';
+import { choicesToUndo, describeHalfDone, findHalfDone } from '../../../core/survey/half-done.ts';
 import { CLUSTER_CHANGED } from '../../dry-run/confirm.ts';
 import type { DryRunState } from '../../dry-run/dry-run-state.ts';
 import { needsConfirmation } from '../../dry-run/guarded-tasks.ts';
@@ -154,12 +155,13 @@ function refusal(differences: readonly string[], { reason, canRunAgain }: Object
   const halfDone = findHalfDone(history.changes, history.at(deps.clusters[0].access)?.latest, safety.connections)
     // After changes by others, the cluster may depend on a voter that the run has added.
     .filter(({ playbook }) => playbook !== 'remove-member');
-  const advice = halfDone.length === 0 ? [] : [`${describeHalfDone(halfDone)}; the commands below undo that`];
-  if (canRunAgain) advice.push(`to decide on the cluster as it is now: ${again}`);
+  const note = describeHalfDone(halfDone);
+  const anew: Choice[] = canRunAgain ? [{ purpose: 'To decide on the cluster as it is now', command: again }] : [];
   return new Refused(
     `the cluster has changed since the run was interrupted: ${differences.join('; ')}. The run is not resumed, because ${reason}`,
-    advice.length === 0 ? undefined : advice.join('. '),
+    [note, choicesAsHint(anew.map(choice => writeChoice(choice)))].filter(Boolean).join('. ') || undefined,
     [],
     [...halfDone, status],
+    { note, choices: [...anew, ...choicesToUndo(halfDone)] },
   );
 }

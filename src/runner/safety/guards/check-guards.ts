@@ -11,6 +11,7 @@ import {
 } from '../../../core/guard.ts';
 import { LIMITS } from '../../../core/limits/site-limits.ts';
 import { confirmChanges, confirmVerdict } from '../../dry-run/confirm.ts';
+import { stepThatStops } from '../../dry-run/interruptions.ts';
 import { affectsCluster, describeChange, needsGuard, plannedChange } from '../../dry-run/planned-changes.ts';
 import { refusalFailure } from '../../dry-run/refusal.ts';
 import { faultOf } from '../../interpreter/fault.ts';
@@ -163,6 +164,7 @@ export async function assessRisks(
       isUndo: attempt.isUndo === true,
       hasProvenConnections: (host: string) => hasProvenConnections(host, safety),
       hasSkippedChanges,
+      stepThatStops: (host: string) => stepThatStops(host, safety.dryRun.plannedChanges),
       ownChanges: safety.history.changes,
       allows: (name: string) => safety.consent.allows(name),
       restoredClusters,

@@ -1,6 +1,7 @@
 // Decides which changes need a person's consent even if they are safe for the quorum.
+
+import { lossOf } from '../../../core/events/losses.ts';
 import type { PlannedChange } from '../../../core/guard.ts';
-import { lossOf } from '../../dry-run/consent.ts';
 import type { MemberRow } from '../life-cycle/member.ts';
 import type { SafetyState } from '../safety-state.ts';
 

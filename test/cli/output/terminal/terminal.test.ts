@@ -107,7 +107,7 @@ describe('during a run, the terminal view', () => {
     await clock.advance(7_000);
     await send({ type: 'settling', where: where('look'), limitMs: 300_000 });
     await clock.advance(3_000);
-    expect(terminal.text).toMatch(/look +10s\n {4}waiting for the change to take effect, at most 5m: 3s\n/);
+    expect(terminal.text).toMatch(/look +10s\n {4}waiting for the change to take effect \(3s so far, at most 5m\)\n/);
   });
 
   test('lists only the unfinished hosts of a task', async () => {
