@@ -18,4 +18,4 @@
       fail:
         msg: >-
           {{ replaced | map(attribute='item') | join(', ') }}: BCM issued no new certificate within {{ start_timeout }}
-          s. For the cause, see BCM's events: cmsh -c 'events 50'
+          s. For the cause, see BCM's events: cmsh -c 'events 50'. If BCM has given up on etcd there, reboot the node

@@ -22,3 +22,14 @@ describe.each(['bcm', 'systemd', 'kubeadm'])('on %s, the advice of status replac
     expect((await statusOn(cluster)).causes.filter(({ severity }) => severity === 'error')).toEqual([]);
   });
 });
+
+test('under BCM, a missing key is also replaced after etcd has failed to start ten times', async () => {
+  const cluster = await memoryCluster({ voters: 3 });
+  const machine = cluster.machine('node002');
+  machine.disk.remove(pathOf(cluster, 'node002', 'key-file'));
+  machine.stop();
+  await cluster.pass(300);
+  expect(cluster.healthyVoters).toHaveLength(2);
+  expect((await runOn(cluster, 'renew-certificate', { node: ['node002'] })).error).toBeUndefined();
+  expect(cluster.healthyVoters).toHaveLength(3);
+});
