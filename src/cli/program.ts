@@ -296,7 +296,7 @@ export function createProgram(argv: readonly string[], io: Io) {
     .addHelpText('after', '\nThe format of tests: quorate doc test-file')
     .option('--name <name>', 'run only the test with this name')
     .option('--trial <trial>', 'run only these trials: systemd, systemd/3, or systemd/3/kill-4 as a failure prints it')
-    .option('--strict', 'fail for lines that are not modelled, plays without hosts and unused answers, unless accepted')
+    .option('--strict', 'fail for doubtful assumptions, such as lines that are not modelled, unless accepted')
     .option('--lab', 'run each test on a practice cluster, with the real programs; needs root')
     .addOption(
       new Option('--format <format>', 'format of the results')

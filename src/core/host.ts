@@ -280,6 +280,8 @@ export interface MemberPlatform {
   controlHosts(probe: Probe): readonly string[];
   /** The directory that the platform's head node shares with the nodes. */
   readonly sharedStorage?: string;
+  /** Set if the platform starts a stopped etcd again, unless the module `exceptBy` has stopped it. */
+  readonly revertsStops?: { readonly exceptBy: string; readonly warning: string };
   /** The default of the input `backup_dir` for a cluster that has no directories of its own. */
   readonly backupDirectory: string;
 }

@@ -8,6 +8,7 @@ const KINDS = {
   service: { label: 'assumed to start', isDoubtful: false },
   unmodelled: { label: 'not modelled', isDoubtful: true },
   unloaded: { label: 'without effect', isDoubtful: true },
+  'stays-stopped': { label: 'assumed to stay stopped', isDoubtful: true },
   'no-hosts': { label: 'ran on no host', isDoubtful: true },
   unused: { label: 'never asked for', isDoubtful: true },
 } as const;

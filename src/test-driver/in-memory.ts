@@ -15,6 +15,7 @@ import { missingStubs, Stubs, withHintOnEffects } from '../playbook-tests/memory
 import { watchUnits } from '../playbook-tests/memory/unit-assumptions.ts';
 import { MemoryWatch } from '../playbook-tests/memory/watch.ts';
 import { TestFailure, type UnstubbedCall } from '../playbook-tests/problem.ts';
+import { revertedStops } from '../playbook-tests/reverted-stops.ts';
 import { type JudgedTrial, playTrial } from '../playbook-tests/trial.ts';
 import { memoryStage, type RunOn } from '../stage/memory-stage.ts';
 import type { Stage } from '../stage/stage.ts';
@@ -160,7 +161,11 @@ export class MemoryTrials {
     const begin = (planned: TestPlan): void => {
       if (!watch.isStarted || assumed) return;
       const ofUnits = watchUnits(cluster);
-      assumed = events => [...ofUnits(), ...(isShipped(this.#testCase.playbook) ? [] : emptyPlays(planned, events))];
+      assumed = events => [
+        ...ofUnits(),
+        ...revertedStops(cluster.platform.name, events),
+        ...(isShipped(this.#testCase.playbook) ? [] : emptyPlays(planned, events)),
+      ];
     };
     const plain = memoryStage(
       cluster,

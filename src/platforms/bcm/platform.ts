@@ -62,6 +62,11 @@ export const bcm: Platform = {
     `${file?.includes('.service.d/') ? `${file}, or else in ` : ''}the options of the role Etcd::Host`,
   backupDirectory: BCM_DIRECTORIES.backup_dir,
   sharedStorage: SHARED_STORAGE,
+  revertsStops: {
+    exceptBy: 'cmsh_overlay',
+    warning:
+      'BCM starts it again within seconds. To keep it stopped, take the node out of its overlay with `cmsh_overlay`',
+  },
   // A node without a member has the package, but not the environment module.
   spareEtcdctl: PACKAGED_ETCDCTL,
   checkInstallation: requireEtcdPackage,
