@@ -39,6 +39,7 @@ const tasks: Readonly<Record<string, string>> = {
   three: 'etcd_health: { voters: 3 }',
   one: 'etcd_health: { voters: 1 }',
   final: 'etcd_health: { learners: 0 }',
+  look: 'etcd_status: {}',
   script: 'command: /opt/start-etcd',
 };
 
@@ -157,6 +158,61 @@ test.each<[procedure: string, word: string, change: Change, code: string]>([
   ['inactive restore start health', 'restore', ['backups/node003', 'backups/node002'], 'unusable-copy'],
 ])('the procedure "%s", with its step %s changed by %j, gets the warning %s', async (procedure, word, change, code) => {
   expect(await summaries(marked(procedure, word), change)).toEqual([`warning ${code} *${word}`]);
+});
+
+// A step that only resembles the one that a procedure needs does not count, and one that resembles a mistake is none.
+const TIGHT_ADD = 'snapshot add snapshot join *wait promote move';
+const TWO_REMOVALS = 'snapshot leave remove *health leave:node002 remove:node002';
+const REPLACEMENT = `*health snapshot leave inactive remove look ${forNode('add snapshot join wait promote move', 'node004')}`;
+const snapshotIn = (directory: string): Change => ['{}', `{ directory: ${directory} }`];
+
+test.each<[procedure: string, change: Change, code: string, isReported: boolean]>([
+  [TIGHT_ADD, ['node003', 'node004'], 'unwatched-promotion', true],
+  [TIGHT_ADD, ['wait_for_learner', 'wait_for_member'], 'unwatched-promotion', true],
+  [TIGHT_ADD, [' }', ' }, when: false'], 'unwatched-promotion', true],
+  [TIGHT_ADD, [' }', ' }, check_mode: true'], 'unwatched-promotion', false],
+  ['snapshot add snapshot join wait *restart promote move', ['', ''], 'unwatched-promotion', true],
+  ['snapshot add snapshot join wait *restart promote move', ['node003', 'node002'], 'unwatched-promotion', false],
+  ['*snapshot leave remove', ['{}', '{}, check_mode: true'], 'missing-snapshot', true],
+  ['leave remove *snapshot', ['', ''], 'late-snapshot', true],
+  ['snapshot leave remove *snapshot', ['', ''], 'late-snapshot', false],
+  ['snapshot add *snapshot', ['{}', '{ member: node003 }'], 'learner-snapshot', true],
+  ['snapshot add *snapshot', ['{}', '{ member: node002 }'], 'learner-snapshot', false],
+  ['*snapshot', snapshotIn('/tmp'), 'unusable-copy', true],
+  ['*snapshot', snapshotIn('/dev/shm/etcd'), 'unusable-copy', true],
+  ['*snapshot', snapshotIn('/run/backup'), 'unusable-copy', true],
+  ['*snapshot', snapshotIn('/tmp-backups'), 'unusable-copy', false],
+  ['*snapshot', snapshotIn('/cm/shared/tmp'), 'unusable-copy', false],
+  ['health stop copy start health stop *restore start', ['check', 'check, on_stale: leave'], 'unusable-copy', false],
+  ['health stop copy lead:node002 *restore start', ['', ''], 'unusable-copy', true],
+  ['health stop copy *restore start', ['backups/node003', 'backups/other'], 'unusable-copy', true],
+  ['health stop copy *restore start', ['/etcd,', '/etcd/,'], 'unusable-copy', false],
+  ['snapshot leave inactive copy remove *restore', ['', ''], 'unusable-copy', true],
+  ['snapshot leave *inactive copy', ['node003', 'node002'], 'live-data', true],
+  ['snapshot leave *inactive copy', ['unit: etcd', 'unit: etcd-exporter'], 'live-data', true],
+  ['snapshot leave *inactive copy', ['unit: etcd', 'unit: etcd.service'], 'live-data', false],
+  ['health *stop restore start', ['node003', 'node002'], 'live-data', true],
+  ['health *wipe', ['empty', 'present'], 'live-data', false],
+  ['health *wipe', ['/var/lib/etcd', '/var/lib/kubelet'], 'live-data', false],
+  ['snapshot leave *inactive remove', ['inactive', 'inactive, timeout: 0'], 'impossible-step', true],
+  ['snapshot leave *inactive remove', ['inactive', 'inactive, timeout: 1'], 'impossible-step', false],
+  ['health stop *inactive start', ['inactive', 'inactive, timeout: 0'], 'impossible-step', false],
+  ['snapshot add *final', ['learners: 0', 'learners: 1'], 'impossible-step', false],
+  ['three snapshot leave remove *three', ['', ''], 'impossible-step', true],
+  ['three snapshot leave remove *three', ['3', '2'], 'impossible-step', false],
+  ['snapshot lead *leave remove', ['] }] }', '] }] }, allow: [leader]'], 'refused-change', false],
+  ['snapshot lead *leave remove', ['] }] }', '] }] }, allow: [voters-down]'], 'refused-change', true],
+  ['snapshot *lead leave remove', ['to:', 'away_from:'], 'refused-change', false],
+  [TWO_REMOVALS, ['', ''], 'unverified-change', false],
+  [TWO_REMOVALS, ['etcd_health', 'ping'], 'unverified-change', true],
+  ['snapshot leave remove *remove', ['', ''], 'unverified-change', false],
+  [REPLACEMENT, ['', ''], 'removed-before-added', true],
+  [REPLACEMENT, ['{}', '{}, ignore_errors: true'], 'removed-before-added', false],
+  [REPLACEMENT, ['etcd_health', 'ping'], 'removed-before-added', false],
+])('"%s", with its marked step changed by %j, gets %s: %s', async (procedure, change, code, isReported) => {
+  const codes = (await summaries(procedure, change)).map(summary => summary.split(' ')[1]);
+  expect(codes.filter(one => /yaml|unknown-|invalid-/.test(one))).toEqual([]);
+  expect(codes.includes(code)).toBe(isReported);
 });
 
 describe('the message and hint of a finding', () => {
