@@ -5,7 +5,7 @@ import { Consent } from './dry-run/consent.ts';
 import { DryRunState } from './dry-run/dry-run-state.ts';
 import { faultOf, type TaskFault } from './interpreter/fault.ts';
 import type { InterpreterHooks } from './interpreter/parts.ts';
-import type { RunContext } from './interpreter/run-context.ts';
+import { isReplaying, type RunContext } from './interpreter/run-context.ts';
 import { HaltController } from './interpreter/state/halt-controller.ts';
 import { HiddenTasks } from './interpreter/state/no-log.ts';
 import { newPass } from './interpreter/state/pass.ts';
@@ -22,13 +22,13 @@ import { safetyOf } from './safety/safety.ts';
 import { newSafetyState } from './safety/safety-state.ts';
 
 export function assemble(deps: RunDeps, options: PassOptions): PassParts {
-  const { check, connections, recorder } = options;
+  const { kind, connections, recorder } = options;
   const hiddenTasks = new HiddenTasks();
   const failedHosts = new Map<string, TaskFault>();
   const { halt, halted, waitSignal } = new HaltController(deps, emit, () => undo.inProgress);
   const run: RunContext = {
     deps,
-    check,
+    kind,
     connections,
     inventory: new RunInventory(deps.inventory),
     failedHosts,
@@ -39,8 +39,7 @@ export function assemble(deps: RunDeps, options: PassOptions): PassParts {
 
   const consent = new Consent(options.allowed ?? [...(deps.options.allow ?? []), ...(deps.recordedRun?.allowed ?? [])]);
   const dryRun: DryRunState = new DryRunState({
-    check,
-    isBlind: options.isBlind,
+    kind,
     clock: deps.clock,
     consent,
     recorder,
@@ -48,7 +47,7 @@ export function assemble(deps: RunDeps, options: PassOptions): PassParts {
   });
   const safety = newSafetyState(run, consent, dryRun);
   const undo: UndoLog = new UndoLog(run);
-  const resumption = new Resumption(run, undo, options.completed);
+  const resumption = new Resumption(run);
   const parts: InterpreterHooks = {
     dryRun,
     safety: safetyOf(safety),
@@ -63,8 +62,8 @@ export function assemble(deps: RunDeps, options: PassOptions): PassParts {
 
   /** The one sink of the events of all parts. */
   function emit(event: RunEvent): void {
-    if (undo.isReplaying) return;
-    if (!check) {
+    if (isReplaying(run)) return;
+    if (!kind.predicts) {
       resumption.changeLog.add('where' in event ? { ...event, where: maskWhere(event.where, deps.mask) } : event);
       safety.history.add(event);
       safety.possibleRestarts.add(event, deps.clock.now());

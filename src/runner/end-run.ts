@@ -46,7 +46,7 @@ export async function endRun(
     ...(undo && outcome !== 'interrupted' ? {} : remainingAfter(outcome, resultParts)),
     ...withoutUndefined({
       left: leftFiles.length === 0 ? undefined : leftFiles,
-      waiting: waiting.length === 0 || pass.check ? undefined : waiting,
+      waiting: waiting.length === 0 || pass.kind.predicts ? undefined : waiting,
     }),
   });
   return { outcome };
@@ -145,7 +145,9 @@ async function addLikelyCause(summary: RunSummary, { deps, history }: SafetyStat
  */
 function remainingAfter(
   outcome: RunResult,
-  { pass: { check }, dryRun: { remaining } }: PassParts,
+  { pass: { kind }, dryRun: { remaining } }: PassParts,
 ): { remaining?: readonly ManualTask[] } {
-  return check || ['done', 'refused', 'locked'].includes(outcome) || remaining.length === 0 ? {} : { remaining };
+  return kind.predicts || ['done', 'refused', 'locked'].includes(outcome) || remaining.length === 0
+    ? {}
+    : { remaining };
 }

@@ -32,7 +32,7 @@ export async function planChanges(
 ): Promise<PassParts | undefined> {
   const { safety } = real;
   const needsDryRun = needsConfirmation(plan) || differences.length > 0;
-  if (safety.check || !needsDryRun || safety.halted(false)) return undefined;
+  if (safety.kind.predicts || !needsDryRun || safety.halted(false)) return undefined;
   // A resume must not plan with a member down that is only starting.
   await awaitStarts(targetCluster(safety), [], safety);
   const handOver = prepareCacheHandOver(safety, before);
@@ -61,10 +61,9 @@ export async function planChanges(
 
 /** Returns the function that assembles the pass of a dry run. It begins with the members that the run has just read. */
 function dryRunsOf(plan: Plan, { connections, consent, history }: SafetyState): BeginPass<PassParts> {
-  return (deps, emit, { isBlind }) => {
+  return (deps, emit, name) => {
     const checked = assemble(deps, {
-      check: true,
-      isBlind,
+      kind: { name, predicts: true },
       hosts: hostsOf(plan),
       connections,
       emit,

@@ -10,6 +10,7 @@ import { needsConfirmation } from './dry-run/guarded-tasks.ts';
 import { needsGuard, refusedChanges } from './dry-run/planned-changes.ts';
 import { type Faults, faultOf } from './interpreter/fault.ts';
 import type { Call } from './interpreter/parts.ts';
+import { isBlind, isReplaying } from './interpreter/run-context.ts';
 import { runPlays } from './interpreter/steps/run-plays.ts';
 import type { Assemble, PassOptions, PassParts } from './recovery/pass-parts.ts';
 import { isUnconfirmedLoss } from './safety/guards/losses.ts';
@@ -23,9 +24,9 @@ export async function runCall(
   parts: PassParts,
   assemble: Assemble,
 ): Promise<Faults> {
-  const { check, consent, halt } = parts.safety;
+  const { kind, consent, halt } = parts.safety;
   if (call.isOnlyPlanned) return await planCall(call, parts, assemble);
-  if (check) return await noteCall(call, run, parts);
+  if (kind.predicts) return await noteCall(call, run, parts);
   const wasInConfirmedCall = consent.isInConfirmedCall;
   try {
     consent.isInConfirmedCall = consent.plannedCalls.get(keyOf(call)) ?? (await confirmCall(call, parts, assemble));
@@ -56,9 +57,9 @@ async function noteCall(call: Call, run: () => Promise<Faults>, { dryRun, safety
  * like `confirmChanges`.
  */
 async function confirmCall({ play, within }: Call, parts: PassParts, assemble: Assemble): Promise<boolean> {
-  const { safety, resumption, undo } = parts;
+  const { safety, resumption } = parts;
   const plan = planOf(play);
-  const isRecalled = undo.isReplaying || !play.hosts.some(host => resumption.isLive(host));
+  const isRecalled = isReplaying(safety) || !play.hosts.some(host => resumption.isLive(host));
   if (safety.deps.options.yes || isRecalled || !needsConfirmation(plan)) return false;
   await readAndRecordMembership(safety, targetCluster(safety));
   safety.deps.emit({ type: 'dry-run' });
@@ -74,8 +75,8 @@ async function confirmCall({ play, within }: Call, parts: PassParts, assemble: A
 
 /** Shows the dry run of a call as tasks whose changes were not made. Returns the failures of that dry run. */
 async function planCall(call: Call, parts: PassParts, assemble: Assemble): Promise<Faults> {
-  const { pass, dryRun, undo, safety } = parts;
-  if (undo.isReplaying || dryRun.isBlind || pass.resume.lookAhead || wasPassed(call, parts)) return new Map();
+  const { pass, safety } = parts;
+  if (isReplaying(pass) || isBlind(pass) || wasPassed(call, parts)) return new Map();
   const checked = await runDryAlone(planOf(call.play), parts, assemble, event => {
     const shown = asUnmade(event, call.within);
     if (shown) pass.emit(shown);
@@ -122,12 +123,12 @@ async function runDryAlone(
   const hosts = [...inventory.hosts.keys()];
   const checked = assemble(
     { ...deps, inventory, repeated, recordedRun: undefined },
-    { check: true, hosts, connections, emit, allowed: safety.consent.allowed },
+    { kind: { name: 'dry-run', predicts: true }, hosts, connections, emit, allowed: safety.consent.allowed },
   );
   // The condition of an imported playbook can use earlier results.
   for (const host of hosts)
     for (const [name, value] of pass.variables.hostVarsOf(host)) checked.pass.variables.setFact(host, name, value);
-  if (pass.check && dryRun.hasSkippedChanges)
+  if (pass.kind.predicts && dryRun.hasSkippedChanges)
     checked.dryRun.assumePast({ made: dryRun.assumed, pendingEffects: [], changes: dryRun.effects.length });
   await runPlays(plan, checked.pass);
   return checked;

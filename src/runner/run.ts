@@ -12,6 +12,7 @@ import { faultOf, type TaskFault } from './interpreter/fault.ts';
 import { Connections } from './interpreter/hosts/connections.ts';
 import { loginOfRun } from './interpreter/hosts/login.ts';
 import { withCacheInvalidation } from './interpreter/prompts.ts';
+import type { PassKind } from './interpreter/run-context.ts';
 import type { Pass } from './interpreter/state/pass.ts';
 import { runPlays } from './interpreter/steps/run-plays.ts';
 import { summarizeResult } from './interpreter/summarize-result.ts';
@@ -27,7 +28,7 @@ import {
 import { planRepeatsForLostValues } from './recovery/resume/lost-values.ts';
 import { findDifferences } from './recovery/resume/recheck.ts';
 import { resumedEvent, settleInterruptedChanges } from './recovery/resume/resume.ts';
-import { takeBackAfter, undoRecordedRun } from './recovery/undo/take-back.ts';
+import { takeBackAfter, type UndoKind, undoRecordedRun } from './recovery/undo/take-back.ts';
 import type { RunDeps, RunOutcome } from './run-deps.ts';
 import { announceIdentity } from './safety/announce-identity.ts';
 import { checkPlannedFaultTolerance } from './safety/fault-tolerance.ts';
@@ -48,7 +49,7 @@ export async function run(plan: Plan, deps: RunDeps): Promise<RunOutcome> {
   const startMs = deps.clock.now();
   const parts = startRun(plan, deps, startMs);
   const { pass, safety } = parts;
-  const isUndo = deps.recordedRun?.undoes === true;
+  const isUndo = pass.kind.name === 'undo';
   // The pass that determines the result. It is the dry run if that leaves nothing to do.
   let resultParts = parts;
   let fault: TaskFault | undefined;
@@ -56,7 +57,7 @@ export async function run(plan: Plan, deps: RunDeps): Promise<RunOutcome> {
   try {
     Object.assign(pass.connections, await deps.detectPlatform?.(probeForRun('localhost', pass)));
     startWatch(plan, safety, ended.signal);
-    if (isUndo) await undoRun(plan, parts);
+    if (pass.kind.name === 'undo') await undoRun(plan, pass.kind, parts);
     else resultParts = await runPhases(plan, parts);
   } catch (error) {
     fault = faultOf(error);
@@ -100,7 +101,7 @@ async function runPhases(plan: Plan, parts: PassParts): Promise<PassParts> {
   if (!noOpDryRun || hasWaited) await checkResult(plan, safety, before);
   await refuseConflictingClusters(safety, resultParts.pass);
   // A resume that has no task left must compare them too.
-  if (!safety.check && !safety.halted(false) && resultParts.pass.failedHosts.size === 0)
+  if (!safety.kind.predicts && !safety.halted(false) && resultParts.pass.failedHosts.size === 0)
     await compareApiServers(safety);
   return resultParts;
 }
@@ -115,9 +116,9 @@ async function windDown(plan: Plan, outcome: RunResult, parts: PassParts): Promi
 }
 
 /** Takes back what the earlier processes of the run have changed. */
-async function undoRun(plan: Plan, parts: PassParts): Promise<void> {
+async function undoRun(plan: Plan, kind: UndoKind, parts: PassParts): Promise<void> {
   await showMembership(plan, parts.safety, 'before');
-  await undoRecordedRun(parts, () => runPlays(plan, parts.pass));
+  await undoRecordedRun(kind, parts, () => runPlays(plan, parts.pass));
   await showMembership(plan, parts.safety, 'after');
 }
 
@@ -129,11 +130,16 @@ function startRun(plan: Plan, deps: RunDeps, startMs: number): PassParts {
   connections.defaultLogin = loginOfRun(plan.plays.flatMap(play => [...tasksOfPlay(play)]));
   const check = deps.options.check === true;
   const prompts = withCacheInvalidation(deps.prompts, connections.clusterCache);
-  const parts = assemble({ ...deps, prompts }, { check, hosts, connections, emit: deps.emit });
+  const parts = assemble({ ...deps, prompts }, { kind: kindOf(deps), hosts, connections, emit: deps.emit });
   const inputs: Readonly<Record<string, Json>> = Object.assign({}, ...plan.plays.map(play => play.params));
   const about = { run: deps.run, playbook: plan.source.name, inputs, hosts };
   parts.pass.emit(deps.recordedRun ? resumedEvent(about, deps.recordedRun) : { type: 'run-started', check, ...about });
   return parts;
+}
+
+function kindOf({ options, recordedRun }: RunDeps): PassKind {
+  if (recordedRun?.undoes) return { name: 'undo', predicts: false, isReplaying: false };
+  return options.check ? { name: 'dry-run', predicts: true } : { name: 'real', predicts: false };
 }
 
 /** Waits for the tasks that were started with `poll: 0`. */
@@ -145,7 +151,7 @@ async function finishJobs({ jobs, emit }: Pass): Promise<void> {
 /** Checks what the plays have done to the cluster, or in check mode what they would do. */
 async function checkResult(plan: Plan, safety: SafetyState, before: MembershipView | undefined): Promise<void> {
   await safety.commandWatch.compare();
-  if (safety.check) {
+  if (safety.kind.predicts) {
     const { warnings, plannedChanges } = safety.dryRun;
     for (const message of warnings) safety.emit({ type: 'warning', message });
     await announceIdentity(plannedChanges, safety);

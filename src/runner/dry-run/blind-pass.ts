@@ -41,7 +41,7 @@ export async function failsInAnyCase(
   const influences = new Influences(plan, failed.where);
   const machine = deps.machine && withReadListener(deps.machine, path => influences.noteLookup(path, blind));
   const silent = { ...deps, ...(machine && { machine }), emit: () => {} };
-  const blind: CheckPass = beginPass(silent, event => influences.events.push(event), { isBlind: true });
+  const blind: CheckPass = beginPass(silent, event => influences.events.push(event), 'blind');
   await runPlays(plan, blind.pass);
   const end = influences.events.findIndex(event => event.type === 'ended' && isSameFailure(event, failed));
   return end >= 0 && !influences.ariseBefore(end, blind);

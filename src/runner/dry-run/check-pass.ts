@@ -12,5 +12,5 @@ export interface CheckPass {
 export type BeginPass<P extends CheckPass> = (
   deps: RunDeps,
   emit: (event: RunEvent) => void,
-  options: { readonly isBlind: boolean },
+  name: 'dry-run' | 'blind',
 ) => P;

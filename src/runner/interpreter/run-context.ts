@@ -1,15 +1,33 @@
 import type { RunEvent } from '../../core/event.ts';
+import type { RecordedResult } from '../../core/recorded-run.ts';
 import type { Waiter } from '../../host/retry.ts';
 import type { RunDeps } from '../run-deps.ts';
 import type { TaskFault } from './fault.ts';
 import type { Connections } from './hosts/connections.ts';
 import type { RunInventory } from './variables/run-inventory.ts';
 
+/** The reason for a pass over a plan. One that `predicts` is in check mode, and changes nothing. */
+export type PassKind =
+  | { readonly name: 'real'; readonly predicts: false }
+  /** `quorate undo`. It first replays the journal to find the blocks and their variables, and runs no task meanwhile. */
+  | { readonly name: 'undo'; readonly predicts: false; isReplaying: boolean }
+  /** The dry run before a real pass, and also `--check` and the simulation of kills. */
+  | { readonly name: 'dry-run'; readonly predicts: true }
+  /** Looks for errors that are certain, by treating as unknown whatever may differ in the real run. */
+  | { readonly name: 'blind'; readonly predicts: true }
+  /** A blind pass before a resume, which runs no task on a host, and looks for hidden values that are lost. */
+  | { readonly name: 'lost-values'; readonly predicts: true }
+  /** Repeats the checks of a resumed run from the beginning. Commands that only read really run. */
+  | { readonly name: 'recheck'; readonly predicts: true; readonly completed: readonly RecordedResult[] };
+
+export const isBlind = ({ kind }: RunContext): boolean => kind.name === 'blind' || kind.name === 'lost-values';
+
+export const isReplaying = ({ kind }: RunContext): boolean => kind.name === 'undo' && kind.isReplaying;
+
 /** The dependencies, the hosts, the sink of events and the means to halt, which all parts of a pass share. */
 export interface RunContext {
   readonly deps: RunDeps;
-  /** True in check mode and in a dry run. */
-  readonly check: boolean;
+  readonly kind: PassKind;
   readonly connections: Connections;
   /** The inventory, including the hosts and groups that tasks have added. */
   readonly inventory: RunInventory;

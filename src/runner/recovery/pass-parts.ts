@@ -1,9 +1,9 @@
 import type { RunEvent } from '../../core/event.ts';
-import type { RecordedResult } from '../../core/recorded-run.ts';
 import type { DryRunRecorder } from '../dry-run/dry-run-recorder.ts';
 import type { DryRunState } from '../dry-run/dry-run-state.ts';
 import type { Connections } from '../interpreter/hosts/connections.ts';
 import type { TaskRecorder } from '../interpreter/parts.ts';
+import type { PassKind } from '../interpreter/run-context.ts';
 import type { Pass } from '../interpreter/state/pass.ts';
 import type { RunDeps } from '../run-deps.ts';
 import type { SafetyState } from '../safety/safety-state.ts';
@@ -20,16 +20,12 @@ export interface PassParts {
 }
 
 export interface PassOptions {
-  readonly check: boolean;
-  /** See `DryRun.isBlind`. */
-  readonly isBlind?: boolean;
+  readonly kind: PassKind;
   readonly hosts: Iterable<string>;
   readonly connections: Connections;
   readonly emit: (event: RunEvent) => void;
   /** By default, the risks of the command line and of the earlier processes of the run. */
   readonly allowed?: readonly string[];
-  /** The results of earlier processes, for the pass in which a resumed run repeats its checks. */
-  readonly completed?: readonly RecordedResult[];
   readonly recorder?: DryRunRecorder & TaskRecorder;
 }
 

@@ -17,7 +17,7 @@ export async function announceIdentity(changes: readonly PlannedChange[], safety
   const isRefused = refusedChanges(changes, safety.consent.allowed).length > 0;
   const [host] = hosts;
   if (host === undefined || !locksCluster || restores || isRefused) return false;
-  const probe = probeForRun(host, safety, safety.check ? [] : undefined);
+  const probe = probeForRun(host, safety, safety.kind.predicts ? [] : undefined);
   if (!(await safety.deps.identity?.isMissing(probe, access))) return false;
   safety.emit({ type: 'warning', message: IDENTITY_ANNOUNCEMENT });
   return true;

@@ -12,7 +12,7 @@ import type { SafetyState } from './safety-state.ts';
  */
 export async function readMemberHosts({ id, name }: Play, safety: SafetyState): Promise<readonly string[]> {
   const hint = `to see why: ${safety.deps.suggestions.status}`;
-  const view = await readMembership(safety, safety.check ? safety.dryRun.assumed : undefined);
+  const view = await readMembership(safety, safety.kind.predicts ? safety.dryRun.assumed : undefined);
   if (!view) {
     const message = `the play ${name} needs the members of etcd, which cannot be read`;
     const refusal = await becomeRefusal(safety);

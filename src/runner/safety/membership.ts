@@ -60,7 +60,7 @@ export function hostForRun(host: string, run: RunContext): Host {
 export function startWatch({ plays }: Plan, safety: ClusterContext, signal: AbortSignal): void {
   const isNeeded = plays.some(play => tasksOfPlay(play).some(({ module }) => module.needsWatch));
   const [host] = targetCluster(safety).hosts;
-  if (safety.check || !isNeeded || host === undefined) return;
+  if (safety.kind.predicts || !isNeeded || host === undefined) return;
   const options = { ...optionsForRun(safety), task: 'watch', signal: AbortSignal.any([signal, safety.deps.abort]) };
   safety.deps.guard.watch?.(probeOf(host, options));
 }
@@ -130,7 +130,7 @@ export function reportView(
   const hasChangedMembers = (history.known(access)?.since.length ?? 0) > 0;
   const hasNewInformation = !last || stateOf(last.view) !== stateOf(view) || isOwnDoing || hasChangedMembers;
   // Views in check mode include assumed changes, so they are not recorded.
-  if (safety.check || !hasNewInformation) return;
+  if (safety.kind.predicts || !hasNewInformation) return;
   safety.emit({ type: 'seen', access, ...withoutUndefined({ view, isOwnDoing: isOwnDoing || undefined }) });
 }
 

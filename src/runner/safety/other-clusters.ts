@@ -71,7 +71,7 @@ export async function refuseConflictingClusters(safety: ClusterContext, pass: Ru
   const { access, hosts } = targetCluster(safety);
   const [first] = hosts;
   const hasFailed = safety.halted(false) !== undefined || pass.failedHosts.size > 0;
-  if (first === undefined || safety.check || hasFailed || safety.consent.allows(NEW_CLUSTER)) return;
+  if (first === undefined || safety.kind.predicts || hasFailed || safety.consent.allows(NEW_CLUSTER)) return;
   const conflicts = await safety.deps.guard.conflictingClusters(probeForRun(first, safety), access);
   if (conflicts.length === 0) return;
   const message = `all tasks were done on the right cluster, but clients may also reach ${conflicts.join('; ')}`;

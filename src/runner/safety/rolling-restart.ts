@@ -18,7 +18,7 @@ export async function restartOrder(
   const affected = stopping.length > 1 ? [...new Set([...restarting, ...stopping])] : restarting;
   if (affected.length === 0) return [];
   const clusters = new Map(affected.map(host => clusterOn(host, safety)).map(one => [one?.access, one]));
-  const assumed = safety.check ? safety.dryRun.assumed : undefined;
+  const assumed = safety.kind.predicts ? safety.dryRun.assumed : undefined;
   const views = await Promise.all(clusters.values().map(cluster => readMembership(safety, assumed, cluster)));
   const memberOf = (host: string) => views.map(view => view && memberOn(host, view, safety)).find(Boolean);
   if (play.hosts.filter(memberOf).length < 2) return [];

@@ -13,7 +13,8 @@ export async function showMembership(
   const cluster = targetCluster(safety);
   if (!needsConfirmation(plan)) {
     // Record the members without showing them, because a resume needs the state that the checks were based on.
-    if (moment === 'before' && !safety.check && checksAndChanges(plan)) await readAndRecordMembership(safety, cluster);
+    if (moment === 'before' && !safety.kind.predicts && checksAndChanges(plan))
+      await readAndRecordMembership(safety, cluster);
     return undefined;
   }
   const view = await readAndRecordMembership(safety, cluster);

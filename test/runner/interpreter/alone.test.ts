@@ -46,7 +46,7 @@ const IDLE_PARTS: InterpreterHooks = {
     afterTask: nothing,
   },
   resume: {
-    isRechecking: false,
+    lookAhead: nothing,
     isLive: () => true,
     recall: nothing,
     hostOf: nothing,
@@ -57,7 +57,6 @@ const IDLE_PARTS: InterpreterHooks = {
   },
   runCall: (_, run) => run(),
   undo: {
-    isReplaying: false,
     runBlock: (_sections, run) => run(),
     runProcedure: run => run(),
     beforeChange: nothing,
@@ -86,7 +85,7 @@ test('with stubs for the rest of the runner, the interpreter runs loops, blocks 
   const { halt, halted, waitSignal } = new HaltController(deps, emit, nothing);
   const run = {
     deps,
-    check: false,
+    kind: { name: 'real', predicts: false },
     emit,
     halt,
     halted,

@@ -12,6 +12,7 @@ function safetyWith(members = []) {
     deps: { inventory, clusters: [own], identity: { isMissing: async () => true } },
     connections: { clusters: [own], inventoryHost: () => ({ vars: {} }) },
     history: { lastView: () => ({ members }) },
+    kind: { name: 'real', predicts: false },
     dryRun: { assumed: [] },
     consent: { allowed: [] },
     emit: () => {},

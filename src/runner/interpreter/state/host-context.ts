@@ -5,6 +5,7 @@ import type { Template } from '../../../core/template.ts';
 import { OMIT, Unknown, type Value } from '../../../core/value.ts';
 import type { Faults } from '../fault.ts';
 import { loginNamesOfHost, loginNamesOfKeywords } from '../hosts/login.ts';
+import { isBlind } from '../run-context.ts';
 import type { RunInventory } from '../variables/run-inventory.ts';
 import { type Layer, VariableScope, valuesLayer, varsLayer } from '../variables/scope.ts';
 import type { Batch } from './batch.ts';
@@ -138,10 +139,10 @@ function scopeOf(state: PlayState, host: string, hostvars: Record<string, Value>
     [
       'check_mode',
       () => {
-        if (pass.resume.lookAhead) return false;
+        if (pass.kind.name === 'lost-values') return false;
         pass.dryRun.noteDifference();
         pass.dryRun.noteDivergence();
-        return pass.dryRun.isBlind ? new Unknown('check mode') : pass.check;
+        return isBlind(pass) ? new Unknown('check mode') : pass.kind.predicts;
       },
     ],
     ['allowed_risks', () => pass.dryRun.allowed],

@@ -24,7 +24,7 @@ export function reportSkipped(
   label?: string,
 ): void {
   const { pass } = stepContext;
-  if (reason !== false) pass.resume.lookAhead?.([include], context.names.withoutMachine());
+  if (reason !== false) pass.resume.lookAhead([include], context.names.withoutMachine());
   const hostVars = pass.variables.hostVarsOf(context.host);
   for (const task of tasksOf(include.procedure ? [] : include.body)) {
     if (task.register === undefined) continue;

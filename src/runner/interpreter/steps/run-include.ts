@@ -4,7 +4,7 @@ import { Unknown, unknownIn, type Value } from '../../../core/value.ts';
 import { pause } from '../../../host/retry.ts';
 import type { Faults } from '../fault.ts';
 import { commonFields, failedRegister, loopResult, skippedRegister, withItem } from '../result.ts';
-import { waiterOf } from '../run-context.ts';
+import { isBlind, waiterOf } from '../run-context.ts';
 import type { HostContext, RunSteps, StepContext } from '../state/host-context.ts';
 import { hidesItems } from '../state/no-log.ts';
 import type { Pass } from '../state/pass.ts';
@@ -296,6 +296,6 @@ async function pauseBetweenItems(
   { pass, cleaning }: StepContext,
 ): Promise<void> {
   const pauseS = context && numberIfKnown(include.loop?.pause, context.names, 'pause');
-  if (!pauseS || pass.dryRun.isBlind || !pass.resume.isLive(context.host)) return;
+  if (!pauseS || isBlind(pass) || !pass.resume.isLive(context.host)) return;
   await pause(waiterOf(pass, pass.waitSignal(cleaning)), pauseS * 1000).catch(() => {});
 }

@@ -81,7 +81,7 @@ async function runBatch(play: Play, hosts: readonly string[], isLast: boolean, p
  */
 async function runFree(contexts: readonly HostContext[], stepContext: StepContext): Promise<Faults> {
   const { play, forks, pass } = stepContext;
-  const semaphore = new Semaphore(pass.check ? 1 : forks);
+  const semaphore = new Semaphore(pass.kind.predicts ? 1 : forks);
   const faults = await semaphore.map(contexts, context => runSteps(play.tasks, [context], stepContext));
   return new Map(faults.flatMap(hostFaults => [...hostFaults]));
 }

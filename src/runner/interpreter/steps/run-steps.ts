@@ -129,7 +129,7 @@ async function runClear(step: Clear, contexts: readonly HostContext[], stepConte
   const { batch, pass } = stepContext;
   const { what } = step;
   const faults: Faults = new Map();
-  if (pass.check && what !== 'undo') pass.dryRun.noteDivergence();
+  if (pass.kind.predicts && what !== 'undo') pass.dryRun.noteDivergence();
   // There is one inventory for all hosts.
   for (const context of what === 'inventory' ? contexts.slice(0, 1) : contexts) {
     const { host } = context;
@@ -162,7 +162,7 @@ async function runSections(block: Block, inner: readonly HostContext[], inside: 
   const faults = await runSteps(block.body, inner, { ...inside, rescued: rescues || inside.rescued });
   const { resume } = inside.pass;
   for (const { host, names } of inner)
-    resume.lookAhead?.([...(resume.isLive(host) ? block.rescue : []), ...block.undo], names.withoutMachine());
+    resume.lookAhead([...(resume.isLive(host) ? block.rescue : []), ...block.undo], names.withoutMachine());
   if (rescues) {
     const rescued = inner.flatMap(context => {
       const fault = faults.get(context.host);

@@ -29,7 +29,7 @@ export function reportEnd(execution: Execution, result: ExecutionResult, startMs
   const { on = where.on, as, status, fault, changes, register, facts, answer, text, notMade, condition } = result;
   const isPartial = failedPartway(execution, result);
   const madeChange = mayHaveChanged(execution, result);
-  const isImplied = pass.check || isShippedStep(where) || madeChange === (status === 'changed' && !notMade);
+  const isImplied = pass.kind.predicts || isShippedStep(where) || madeChange === (status === 'changed' && !notMade);
   // A change whose outcome is unknown remains in progress.
   if (fault?.kind !== 'interrupted' && fault?.failure.code !== 'answer-lost') pass.progress.endChange(where);
   if (!fault) pass.resume.settled(where);
@@ -107,7 +107,7 @@ export function skippedResult({ task, names }: Execution, condition: Template): 
 export function unknownResult(execution: Execution, unknown: Unknown): ExecutionResult {
   const { task, names, where, pass } = execution;
   throwIfLost(unknown);
-  pass.resume.lookAhead?.([task], names.withoutMachine());
+  pass.resume.lookAhead([task], names.withoutMachine());
   if (task.module.kind === 'control' && task.module.namesFacts) {
     assumeFacts(execution, task.args.render(names), unknown);
   }
@@ -123,7 +123,7 @@ export function failedResult(execution: Execution, error: unknown): ExecutionRes
   const { task, names, where, rescued, pass } = execution;
   const thrown = faultOf(error);
   // The search for lost values runs no task, so an expression may fail merely because a result is missing.
-  if (pass.resume.lookAhead && isCatchable(thrown))
+  if (pass.kind.name === 'lost-values' && isCatchable(thrown))
     return { status: 'unknown', changes: [], register: new Unknown(describeResult(where)) };
   const fault = {
     ...(task.noLog ? hiddenFault(thrown) : thrown),

@@ -12,6 +12,7 @@ import { MASK } from '../../journal/masking/mask.ts';
 import { faultOf, isCatchable } from '../fault.ts';
 import { hostOf } from '../hosts/host.ts';
 import { failedRegister, secretsOf, withReachability } from '../result.ts';
+import { isReplaying } from '../run-context.ts';
 import { jsonOf, resultMap, textOf, throwIfLost } from '../variables/values.ts';
 import { prepareAttempt } from './ahead/prepare-attempts.ts';
 import { type AttemptContext, describeResult } from './attempt-context.ts';
@@ -40,7 +41,7 @@ async function valuesOf(record: RecordedResult, execution: Execution): Promise<V
   const { module } = task;
   if (pass.resume.repeatedTasks.has(task.id)) {
     // The search for lost values leaves the repetition to the run.
-    pass.resume.lookAhead?.([task], names);
+    pass.resume.lookAhead([task], names);
     return new Unknown(describeResult(record.where));
   }
   const setsFacts = 'namesFacts' in module || module.setsFacts !== undefined;
@@ -96,7 +97,7 @@ async function valuesOnHost(record: RecordedResult, attempt: AttemptContext): Pr
   const { task, pass } = attempt;
   const { module } = task;
   if (record.outdatedBy) return await outdatedValues(record, attempt);
-  const canRead = !task.poll && !pass.undo.isReplaying;
+  const canRead = !task.poll && !isReplaying(pass);
   const result = canRead ? await pass.resume.readOnce(record, () => readAgain(record, attempt)) : undefined;
   // Only `failed_when` can have excused a failure of the module.
   if (!result || (result.failed === true && isCompleted(record) && !task.failedWhen))
@@ -111,7 +112,7 @@ async function valuesOnHost(record: RecordedResult, attempt: AttemptContext): Pr
 async function outdatedValues(record: RecordedResult, attempt: AttemptContext): Promise<Values | LostValue> {
   const { task, pass } = attempt;
   const lost = new LostValue(record.where, false, record.outdatedBy?.name);
-  if (!task.module.setsFacts || pass.undo.isReplaying) return lost;
+  if (!task.module.setsFacts || isReplaying(pass)) return lost;
   const { ansible_facts: present = null } =
     (await pass.resume.readOnce(record, () => readAgain(record, attempt))) ?? {};
   const names = isMap(present) ? Object.keys(present) : [];

@@ -17,7 +17,7 @@ export async function checkKnownParameters(execution: Execution, args: Value): P
   const params = await orNothing(async () => pass.deps.validate(module, jsonOf(Object.fromEntries(known))));
   if (!params) return;
   noteManualSteps(execution, context => module.byHand?.(params, { ...context, unknown }));
-  if (!pass.check || !module.precheck) return;
+  if (!pass.kind.predicts || !module.precheck) return;
   const inputs = { params, variables: {}, mode: 'check' } as const;
   await throwIfSureToFail(
     module,

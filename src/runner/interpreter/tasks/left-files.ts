@@ -11,7 +11,7 @@ export function recordLeftFiles(
   { task, where, pass }: Execution,
   { status, register, on = where.on }: ExecutionResult,
 ): void {
-  if (pass.check || status !== 'changed' || task.noLog) return;
+  if (pass.kind.predicts || status !== 'changed' || task.noLog) return;
   for (const file of task.module.leaves?.(register, on) ?? []) {
     // Skip the combined result of a loop, and results that the journal has only in part: they name no file.
     if (typeof file.path === 'string' && typeof file.host === 'string')

@@ -2,6 +2,7 @@ import { isShippedStep } from '../../../core/event.ts';
 import { declaresNoChange, type Task } from '../../../core/plan.ts';
 import type { Json } from '../../../core/value.ts';
 import type { Attempt } from '../parts.ts';
+import { isBlind } from '../run-context.ts';
 import { booleanIfKnown } from '../variables/values.ts';
 import type { Execution } from './execution.ts';
 
@@ -18,8 +19,8 @@ export function modeOf({ task, names, pass }: Execution, params: Params): Mode {
   const ownMode = booleanIfKnown(task.checkMode, names);
   if (ownMode === true) return 'alone';
   // When a resume repeats its checks, read-only commands really run too.
-  const mayRun = ownMode === false || (pass.resume.isRechecking && !pass.dryRun.hasSkippedChanges);
-  return pass.check && !(mayRun && isReadOnly(task, params)) ? 'check' : 'real';
+  const mayRun = ownMode === false || (pass.kind.name === 'recheck' && !pass.dryRun.hasSkippedChanges);
+  return pass.kind.predicts && !(mayRun && isReadOnly(task, params)) ? 'check' : 'real';
 }
 
 /**
@@ -46,15 +47,14 @@ export function isSameInCheckMode({ task: { module, poll }, where }: Execution, 
 
 /** True in a dry run that a real pass is sure to follow. */
 export function leavesWaitsToRun({ pass }: Execution): boolean {
-  return pass.check && !pass.deps.options.check && !pass.dryRun.isExact;
+  return pass.kind.predicts && !pass.deps.options.check && !pass.dryRun.isExact;
 }
 
 /** True if a blind pass must treat the task's result as unknown, because the real run may get another one. */
 export function isUnknownInBlindPass({ task: { module }, pass }: Execution, params: Params): boolean {
-  const { isBlind, hasSkippedChanges } = pass.dryRun;
-  if (!isBlind) return false;
+  if (!isBlind(pass)) return false;
   if (module.kind === 'control') return module.control(params).some(({ kind }) => kind === 'ask' || kind === 'job');
   // A skipped snapshot is no change of the cluster, but its file is missing.
   const missesSnapshot = pass.evidence.length > 0 && module.kind === 'observe' && !module.foresees;
-  return hasSkippedChanges || missesSnapshot || pass.resume.lookAhead !== undefined;
+  return pass.dryRun.hasSkippedChanges || missesSnapshot || pass.kind.name === 'lost-values';
 }

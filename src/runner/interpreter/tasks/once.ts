@@ -1,6 +1,7 @@
 import type { Include, Step } from '../../../core/plan.ts';
 import type { RecordedResult } from '../../../core/recorded-run.ts';
 import type { Template } from '../../../core/template.ts';
+import { isReplaying } from '../run-context.ts';
 import type { HostContext, StepContext } from '../state/host-context.ts';
 import { varsLayer } from '../variables/scope.ts';
 import { allHold, allHoldIfKnown } from '../variables/values.ts';
@@ -30,7 +31,7 @@ export function withRecordedHostFirst(
 
 /** True if a host has notified a handler with `run_once` since the handler's recorded run. */
 export function hasNewNotifier({ notifiers }: RecordedResult, { onceFor = [], pass, done }: StepContext): boolean {
-  if (!notifiers || pass.undo.isReplaying) return false;
+  if (!notifiers || isReplaying(pass)) return false;
   const served = new Set(notifiers);
   return onceFor.some(host => !served.has(host) || (pass.resume.isLive(host) && !done?.has(host)));
 }

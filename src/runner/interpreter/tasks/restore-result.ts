@@ -51,7 +51,8 @@ async function fillInHiddenValues(recalled: RecalledResult, execution: Execution
   const { resume, connections } = execution.pass;
   const { withheld, status, where } = recalled.record;
   if (recalled.runsAgain || !withheld || status === 'skipped' || connections.frozen) return recalled;
-  if (resume.repeatedTasks.has(where.task) && !resume.lookAhead) return { ...recalled, runsAgain: true };
+  if (resume.repeatedTasks.has(where.task) && execution.pass.kind.name !== 'lost-values')
+    return { ...recalled, runsAgain: true };
   return { record: await withHiddenValues(recalled.record, execution), runsAgain: false };
 }
 

@@ -12,6 +12,7 @@ import {
   secretsOf,
   type UnevaluatedConditions,
 } from '../result.ts';
+import { isBlind } from '../run-context.ts';
 import {
   allHold,
   jsonFields,
@@ -61,13 +62,13 @@ export async function runAttempt(
 
   const params = validParams(execution, args);
   // This throws for a mistyped `delegate_to`, which a blind pass must find too.
-  if (pass.dryRun.isBlind && task.module.kind !== 'control') pass.connections.inventoryHost(execution.where.on);
+  if (isBlind(pass) && task.module.kind !== 'control') pass.connections.inventoryHost(execution.where.on);
   // The run will gather these facts anew, so it does not matter if they are lost.
-  if (pass.resume.lookAhead && task.module.kind === 'observe' && task.module.setsFacts)
+  if (pass.kind.name === 'lost-values' && task.module.kind === 'observe' && task.module.setsFacts)
     pass.variables.clearFacts(factsHost(task, execution.where));
   if (isUnknownInBlindPass(execution, params)) return blindOutcome(execution);
   const mode = modeOf(execution, params);
-  if (pass.check && !isSameInCheckMode(execution, params)) pass.dryRun.noteDifference();
+  if (pass.kind.predicts && !isSameInCheckMode(execution, params)) pass.dryRun.noteDifference();
   const timeout = startTaskTimeout(execution);
   let outcome: ModuleOutcome;
   let isAccepted = false;
@@ -93,7 +94,7 @@ export async function runAttempt(
   }
   if (outcome.kind === 'unknown' || outcome.assumed) return outcome;
   // A module that can make changes may return other fields in check mode.
-  if (pass.dryRun.isBlind && ['act', 'converge'].includes(task.module.kind)) return blindOutcome(execution);
+  if (isBlind(pass) && ['act', 'converge'].includes(task.module.kind)) return blindOutcome(execution);
   const done = { ...outcome, result: { ...outcome.result, ...attemptCount } };
   for (const secret of secretsOf(task.module, done.result)) pass.deps.hide(jsonOf(secret));
   if (read) endRead(read, done);
@@ -103,7 +104,7 @@ export async function runAttempt(
 function endRead(attempt: AttemptContext, { result }: CompletedOutcome): void {
   const { task, where, pass } = attempt;
   pass.progress.endChange(where);
-  if (pass.check || task.noLog || task.register === undefined) return;
+  if (pass.kind.predicts || task.noLog || task.register === undefined) return;
   // The journal also lacks a result that contains a secret.
   if (!isDeepStrictEqual(result, pass.deps.mask(result))) pass.hiddenTasks.noteRead(attempt);
 }

@@ -10,7 +10,7 @@ import { asyncLimitS } from './failures/time-limit.ts';
 /** True for a task that runs in the background (`poll: 0`). That never happens in check mode. */
 export function isDetached(execution: Execution): boolean {
   const { task, names, pass } = execution;
-  return !pass.check && numberIfKnown(task.poll, names, 'poll') === 0 && asyncLimitS(execution) !== undefined;
+  return !pass.kind.predicts && numberIfKnown(task.poll, names, 'poll') === 0 && asyncLimitS(execution) !== undefined;
 }
 
 /**

@@ -11,6 +11,7 @@ import {
   skippedRegister,
   withReachability,
 } from '../result.ts';
+import { isReplaying } from '../run-context.ts';
 import { type VariableScope, valuesLayer } from '../variables/scope.ts';
 import { firstFailing } from '../variables/values.ts';
 import { failedResult, reportEnd, skippedResult, unknownResult } from './end-execution.ts';
@@ -35,7 +36,7 @@ export async function runTaskOnHost(execution: Execution, live = isLive(executio
     passOnResult(execution, restored);
     return restored;
   }
-  if (execution.pass.undo.isReplaying) {
+  if (isReplaying(execution.pass)) {
     // The journal ends here for this host.
     execution.batch.endHosts([execution.where.host]);
     return { status: 'skipped', changes: [], register: skippedRegister() };
@@ -101,7 +102,7 @@ function targetOf(execution: Execution): Target | ExecutionResult {
   const failing = firstFailing(conditionsOf(execution), names);
   if (failing instanceof Unknown) return unknownResult(execution, failing);
   if (failing) return skippedResult(execution, failing);
-  execution.pass.resume.lookAhead?.([task], names);
+  execution.pass.resume.lookAhead([task], names);
   const delegate = delegateOf(task, names) ?? where.host;
   if (delegate instanceof Unknown) return unknownResult(execution, delegate);
   const target = targetOn(execution, delegate);

@@ -30,11 +30,11 @@ export class Decisions {
 
   /** Asks once whether the task was completed. Throws Failure `outcome-unknown` if there is no answer. */
   async of(interrupted: InterruptedChange, where: Where): Promise<Decision['decision']> {
-    const { deps, check, emit } = this.#run;
+    const { deps, kind, emit } = this.#run;
     const key = executionKey(where);
     const decision = this.#byExecution.get(key) ?? (await askForDecision(interrupted, where, deps, this.#promptMutex));
     this.#byExecution.set(key, decision);
-    if (!check) emit({ type: 'decided', where, ...decision });
+    if (!kind.predicts) emit({ type: 'decided', where, ...decision });
     return decision.decision;
   }
 }

@@ -107,8 +107,8 @@ async function dryRunFromStart(
     if (event.type === 'ended') ended.push(event);
   };
   const repeated = history.changes.some(({ risks }) => risks.length > 0);
-  const options = { check: true, hosts: hostsOf(plan), connections, emit, completed: recordedRun?.ended ?? [] };
-  const { pass, dryRun } = assemble({ ...asNew, repeated }, options);
+  const kind = { name: 'recheck', predicts: true, completed: recordedRun?.ended ?? [] } as const;
+  const { pass, dryRun } = assemble({ ...asNew, repeated }, { kind, hosts: hostsOf(plan), connections, emit });
   await runPlays(plan, pass);
   return { dryRun, ended };
 }

@@ -1,17 +1,18 @@
 import { executionKey, isPartOf, isShippedStep, type Where } from '../../../core/event.ts';
 import type { Out } from '../../../core/host.ts';
 import { LIMITS } from '../../../core/limits/site-limits.ts';
-import { declaresNoChange, type Task } from '../../../core/plan.ts';
+import { declaresNoChange, type Step, type Task } from '../../../core/plan.ts';
 import { type InterruptedChange, isCompleted, type RecordedResult } from '../../../core/recorded-run.ts';
 import { storeIn } from '../../../core/survey/cluster-cache.ts';
 import type { ValueMap } from '../../../core/value.ts';
 import type { Attempt, RecalledResult, Resume } from '../../interpreter/parts.ts';
-import type { RunContext } from '../../interpreter/run-context.ts';
+import { isReplaying, type RunContext } from '../../interpreter/run-context.ts';
+import type { VariableScope } from '../../interpreter/variables/scope.ts';
 import { ChangeLog } from '../../journal/change-log.ts';
 import { maskWhere } from '../../journal/masking/mask-event.ts';
-import type { UndoLog } from '../undo/undo-log.ts';
 import { findCompletedAction } from './completed-action.ts';
 import { Decisions } from './interrupted-task.ts';
+import { lookAhead } from './look-ahead.ts';
 import { recoverJob } from './recorded-job.ts';
 import { repetitionsOf } from './repetitions.ts';
 import { ResumeState } from './resume-state.ts';
@@ -27,17 +28,14 @@ const hiddenResults = () => ({
 export class Resumption extends ResumeState implements Resume {
   readonly decisions: Decisions;
   readonly changeLog: ChangeLog;
-  lookAhead: Resume['lookAhead'];
   readonly #run: RunContext;
-  readonly #undo: Pick<UndoLog, 'isReplaying'>;
-  readonly #completed: ReadonlyMap<string, RecordedResult> | undefined;
+  readonly #completed: ReadonlyMap<string, RecordedResult>;
   /** The executions that `--repeat` runs again. */
   readonly #repetitions: ReadonlyMap<string, Where>;
   /** The hosts whose latest change is such a repetition. */
   readonly #repeatingHosts = new Set<string>();
 
-  /** `completed` is given only for the pass in which a resumed run repeats its checks. */
-  constructor(run: RunContext, undo: Pick<UndoLog, 'isReplaying'>, completed?: readonly RecordedResult[]) {
+  constructor(run: RunContext) {
     const { recordedRun, options, mask } = run.deps;
     super(recordedRun, where => maskWhere(where, mask));
     this.#repetitions = repetitionsOf(recordedRun, options);
@@ -46,12 +44,8 @@ export class Resumption extends ResumeState implements Resume {
     this.decisions = new Decisions(run);
     this.changeLog = new ChangeLog(recordedRun?.changes);
     this.#run = run;
-    this.#undo = undo;
-    this.#completed = completed && new Map(completed.map(record => [executionKey(record.where), record]));
-  }
-
-  get isRechecking(): boolean {
-    return this.#completed !== undefined;
+    const completed = run.kind.name === 'recheck' ? run.kind.completed : [];
+    this.#completed = new Map(completed.map(record => [executionKey(record.where), record]));
   }
 
   get repeatedTasks(): Set<string> {
@@ -70,7 +64,7 @@ export class Resumption extends ResumeState implements Resume {
     if (!record) return undefined;
     if (!task) return { record, runsAgain: false };
     // An undo needs the values of that time, so a result that lacks some cannot be read again.
-    if (this.#undo.isReplaying)
+    if (isReplaying(this.#run))
       return record.withheld && task.register !== undefined ? undefined : { record, runsAgain: false };
     const runsAgain =
       this.#isRepeated(record, task) ||
@@ -78,6 +72,10 @@ export class Resumption extends ResumeState implements Resume {
       this.#isInsufficient(record, task) ||
       isUnverifiedStart(record, task, this.#run.deps.recordedRun);
     return { record, runsAgain };
+  }
+
+  lookAhead(steps: readonly Step[], names: VariableScope): void {
+    if (this.#run.kind.name === 'lost-values') lookAhead(steps, names);
   }
 
   hasUnmaskedLabel(include: string, within: readonly string[]): boolean {
@@ -89,7 +87,7 @@ export class Resumption extends ResumeState implements Resume {
   }
 
   completedAction(attempt: Attempt): RecordedResult | undefined {
-    return this.#completed && findCompletedAction(this.#completed, attempt);
+    return findCompletedAction(this.#completed, attempt);
   }
 
   async outcomeOf(interrupted: InterruptedChange, attempt: Attempt): Promise<Out | 'done' | 'again'> {

@@ -74,7 +74,7 @@ export async function simulatedPass(
     recordedRun: anew ? undefined : { begunAtMs: from.atMs, ended: from.ended, interrupted: from.interrupted },
   };
   const { pass, dryRun, safety } = context.assemble(deps, {
-    check: true,
+    kind: { name: 'dry-run', predicts: true },
     hosts,
     connections,
     emit: log.emit,

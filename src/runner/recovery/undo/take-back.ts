@@ -5,8 +5,11 @@ import { Failure, Refused } from '../../../core/failure.ts';
 import { withoutUndefined } from '../../../core/without-undefined.ts';
 import { CLUSTER_CHANGED } from '../../dry-run/confirm.ts';
 import { haltsRun, reportOf } from '../../interpreter/fault.ts';
+import type { PassKind } from '../../interpreter/run-context.ts';
 import type { SafetyState } from '../../safety/safety-state.ts';
 import type { Undoable, UndoLog } from './undo-log.ts';
+
+export type UndoKind = Extract<PassKind, { name: 'undo' }>;
 
 export interface UndoContext {
   readonly undo: UndoLog;
@@ -54,13 +57,17 @@ async function takeBack(undoables: readonly Undoable[], { undo, safety }: UndoCo
  * Implements `quorate undo`. It replays the recorded results, which enters each block with the variables that it had,
  * and then takes the armed blocks back. Throws the reason if any is left.
  */
-export async function undoRecordedRun(context: UndoContext, replay: () => Promise<void>): Promise<void> {
+export async function undoRecordedRun(
+  kind: UndoKind,
+  context: UndoContext,
+  replay: () => Promise<void>,
+): Promise<void> {
   const { undo, safety } = context;
   refuseIfMembersChanged(safety);
   const wanted = undo.armed.length;
-  undo.isReplaying = true;
+  kind.isReplaying = true;
   await replay().finally(() => {
-    undo.isReplaying = false;
+    kind.isReplaying = false;
   });
   await takeBack(undo.entered, context);
   if (undo.fault) throw undo.fault.failure;

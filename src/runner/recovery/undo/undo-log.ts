@@ -22,13 +22,11 @@ export class UndoLog {
   readonly takenBack: UndoableBlock[] = [];
   /** The first fault of an `undo` section. */
   fault: TaskFault | undefined;
-  /** True while `quorate undo` replays the journal to find the blocks and their variables. No task runs meanwhile. */
-  isReplaying = false;
   readonly #armed: Map<string, UndoableBlock>;
   readonly #run: RunContext;
 
   constructor(run: RunContext) {
-    const earlier = run.check ? undefined : run.deps.recordedRun;
+    const earlier = run.kind.predicts ? undefined : run.deps.recordedRun;
     this.#armed = new Map(earlier?.undoable?.map(block => [blockKey(block), block]));
     this.#run = run;
   }

@@ -2,6 +2,7 @@
 
 import { faultOf, type TaskFault, worstOf } from '../../interpreter/fault.ts';
 import type { Resume, Undo } from '../../interpreter/parts.ts';
+import { isReplaying } from '../../interpreter/run-context.ts';
 import { proveAfterUndo, proveTouchedMembers } from '../../safety/proof/prove-members.ts';
 import type { SafetyState } from '../../safety/safety-state.ts';
 import { takeBackAfter, type UndoContext } from './take-back.ts';
@@ -10,13 +11,9 @@ import type { Undoable } from './undo-log.ts';
 export function undoOf(context: UndoContext, resume: Pick<Resume, 'isLive'>): Undo {
   const { undo, safety } = context;
   return {
-    get isReplaying() {
-      return undo.isReplaying;
-    },
-
     // A block has succeeded only when the members that it touched are proven.
     async runBlock(sections, run) {
-      if (safety.check) return await run();
+      if (safety.kind.predicts) return await run();
       const undoables = sections.map(
         ({ block, takeBack }): Undoable => ({
           block,
@@ -28,7 +25,7 @@ export function undoOf(context: UndoContext, resume: Pick<Resume, 'isLive'>): Un
       undo.entered.push(...undoables);
       const faults = await run();
       const isChangedNow = ({ block }: Undoable): boolean => undo.isArmed(block) && resume.isLive(block.host);
-      const needsProof = faults.size === 0 && !undo.isReplaying && undoables.some(isChangedNow);
+      const needsProof = faults.size === 0 && !isReplaying(safety) && undoables.some(isChangedNow);
       const harm = needsProof ? await proofFault(safety, proveTouchedMembers) : undefined;
       for (const undoable of undoables) {
         const { host } = undoable.block;
@@ -41,7 +38,7 @@ export function undoOf(context: UndoContext, resume: Pick<Resume, 'isLive'>): Un
     async runProcedure(run) {
       const enteredBefore = undo.entered.length;
       const faults = await run();
-      if (undo.isReplaying) return faults;
+      if (isReplaying(safety)) return faults;
       const undoables = undo.entered.slice(enteredBefore);
       const fault = worstOf([...faults.values()]);
       if (fault) await takeBackAfter(fault.kind, undoables, context);
@@ -53,7 +50,8 @@ export function undoOf(context: UndoContext, resume: Pick<Resume, 'isLive'>): Un
 
     makeFinal(host) {
       // The journal says which blocks are final. A replay can come to a step that the run itself never reached.
-      if (!undo.isReplaying) undo.clear(undo.entered.filter(({ block }) => host === undefined || block.host === host));
+      if (!isReplaying(safety))
+        undo.clear(undo.entered.filter(({ block }) => host === undefined || block.host === host));
     },
   };
 }

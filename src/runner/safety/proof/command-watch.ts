@@ -136,9 +136,9 @@ export class CommandWatch {
 
   /** Journals the watched voters. A later entry for a voter wins. Returns false if the list is unchanged. */
   #watch(entries: readonly WatchedVoter[]): boolean {
-    const { history, check, emit } = this.#safety;
+    const { history, kind, emit } = this.#safety;
     const voters = [...new Map(entries.map(voter => [voter.id, voter])).values()];
-    if (check || isDeepStrictEqual(voters, history.watchedVoters)) return false;
+    if (kind.predicts || isDeepStrictEqual(voters, history.watchedVoters)) return false;
     emit({ type: 'watching', voters });
     return true;
   }

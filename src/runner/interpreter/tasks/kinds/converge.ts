@@ -147,7 +147,7 @@ async function predictFailure(
   attempt: AttemptContext,
 ): Promise<ModuleOutcome> {
   const { pass, where, params, probe } = attempt;
-  if (!pass.check || failure.code === 'unreachable') throw failure;
+  if (!pass.kind.predicts || failure.code === 'unreachable') throw failure;
   // The commands of shipped steps are known to leave the members alone.
   const isSure = isShippedStep(where) && failure instanceof Mismatch && failure.subject.kind === 'members';
   const endsTask = !followsSkippedChange(attempt) || isSure;

@@ -36,7 +36,7 @@ export async function isSureFailure(failure: Failure, attempt: AttemptContext, e
  */
 export function outcomeBeforeInstallation(error: unknown, attempt: AttemptContext): ModuleOutcome | undefined {
   const { pass, where } = attempt;
-  if (!pass.check || !(error instanceof Unreachable)) return undefined;
+  if (!pass.kind.predicts || !(error instanceof Unreachable)) return undefined;
   const isBeingInstalled = pass.dryRun.assumed.some(
     risk => risk.kind === 'service' && risk.wipesDisks && !risk.reinstalls && risk.hosts.includes(error.host),
   );

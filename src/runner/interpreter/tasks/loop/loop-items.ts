@@ -5,7 +5,7 @@ import { pause } from '../../../../host/retry.ts';
 import { isCatchable, type TaskFault, worstOf } from '../../fault.ts';
 import { Semaphore } from '../../parallel.ts';
 import { type ExecutionResult, loopResult, loopStatus, withItem } from '../../result.ts';
-import { waiterOf } from '../../run-context.ts';
+import { isBlind, waiterOf } from '../../run-context.ts';
 import { reportRecalledResult } from '../../state/report.ts';
 import { type Iteration, iterationsOf } from '../../variables/loop.ts';
 import { valuesLayer } from '../../variables/scope.ts';
@@ -91,7 +91,7 @@ async function runIterations(
  * on the earlier changes.
  */
 function runsInParallel({ task, pass }: Execution): boolean {
-  return task.loop?.isParallel === true && (!pass.check || task.module.kind === 'observe');
+  return task.loop?.isParallel === true && (!pass.kind.predicts || task.module.kind === 'observe');
 }
 
 /**
@@ -111,7 +111,7 @@ async function runInOrder(
   const results: ExecutionResult[] = [];
   for (const [index, planned] of iterations.entries()) {
     const iteration = withLastResult(execution, planned, results);
-    if (index > 0 && pauseMs > 0 && !pass.dryRun.isBlind && pass.resume.isLive(where.host))
+    if (index > 0 && pauseMs > 0 && !isBlind(pass) && pass.resume.isLive(where.host))
       await pause(waiterOf(pass, pass.waitSignal(cleaning)), pauseMs).catch(() => {});
     const halted = pass.halted(cleaning);
     if (halted) return { results, halted };
