@@ -3,6 +3,7 @@
 import type { RunEvent } from '../core/event.ts';
 import { Consent } from './dry-run/consent.ts';
 import { DryRunState } from './dry-run/dry-run-state.ts';
+import { predictionOf } from './dry-run/prediction.ts';
 import { faultOf, type TaskFault } from './interpreter/fault.ts';
 import type { InterpreterHooks } from './interpreter/parts.ts';
 import { isReplaying, type RunContext } from './interpreter/run-context.ts';
@@ -50,6 +51,7 @@ export function assemble(deps: RunDeps, options: PassOptions): PassParts {
   const resumption = new Resumption(run);
   const parts: InterpreterHooks = {
     dryRun,
+    prediction: predictionOf(run, dryRun),
     safety: safetyOf(safety),
     resume: resumption,
     undo: undoOf({ undo, safety }, resumption),

@@ -32,6 +32,8 @@ export interface CompletedOutcome {
   readonly isSkipped?: true;
   /** True if `until` never held but `failed_when` accepts that. As in Ansible, the result's `failed` is still true. */
   readonly isExhausted?: true;
+  /** True if the module has failed, and `failed_when` has accepted that. */
+  readonly isAccepted?: true;
   /** Check mode: conditions on the result that could not be evaluated. */
   readonly open?: UnevaluatedConditions;
 }

@@ -29,6 +29,7 @@ const IDLE_PARTS: InterpreterHooks = {
     noteManualSteps: nothing,
     taskEnded: nothing,
   },
+  prediction: { outcomeOf: (_, apply) => apply(), checkMode: () => false },
   safety: {
     beforePlay: async () => [],
     beforeTask: async () => [],

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { changesInDiff } from '../../../src/runner/interpreter/tasks/ansible-diff.ts';
+import { changesInDiff } from '../../../src/runner/interpreter/tasks/kinds/ansible-diff.ts';
 
 const file = { before: 'a\n', after: 'b\n', before_header: '/etc/a (content)', after_header: '/etc/a (content)' };
 

@@ -2,10 +2,9 @@ import { Failure } from '../../../core/failure.ts';
 import { groupsVariable, type Inventory, type InventoryHost } from '../../../core/inventory.ts';
 import { CURRENT_FACTS, type LateVarsFile, type Play, type Step } from '../../../core/plan.ts';
 import type { Template } from '../../../core/template.ts';
-import { OMIT, Unknown, type Value } from '../../../core/value.ts';
+import { OMIT, type Value } from '../../../core/value.ts';
 import type { Faults } from '../fault.ts';
 import { loginNamesOfHost, loginNamesOfKeywords } from '../hosts/login.ts';
-import { isBlind } from '../run-context.ts';
 import type { RunInventory } from '../variables/run-inventory.ts';
 import { type Layer, VariableScope, valuesLayer, varsLayer } from '../variables/scope.ts';
 import type { Batch } from './batch.ts';
@@ -136,15 +135,7 @@ function scopeOf(state: PlayState, host: string, hostvars: Record<string, Value>
     ['group_names', () => groupsOf(host, inventory)],
     ['play_hosts', () => (play.semantics === 'ansible' ? activeInBatch() : play.hosts)],
     ['hostvars', () => hostvarsOf(state, hostvars)],
-    [
-      'check_mode',
-      () => {
-        if (pass.kind.name === 'lost-values') return false;
-        pass.dryRun.noteDifference();
-        pass.dryRun.noteDivergence();
-        return isBlind(pass) ? new Unknown('check mode') : pass.kind.predicts;
-      },
-    ],
+    ['check_mode', () => pass.prediction.checkMode()],
     ['allowed_risks', () => pass.dryRun.allowed],
     ['repeated_run', () => pass.deps.repeated === true || pass.deps.recordedRun !== undefined],
     ['omit', () => OMIT],

@@ -1,13 +1,23 @@
 import { orNothing } from '../../../core/limits/or-nothing.ts';
-import { isMap, unknownIn, type Value } from '../../../core/value.ts';
-import { jsonOf } from '../variables/values.ts';
+import { isMap, type Unknown, unknownIn, type Value } from '../../../core/value.ts';
+import type { ModuleOutcome } from '../result.ts';
+import { jsonOf, throwIfLost } from '../variables/values.ts';
 import { attemptContext } from './attempt-context.ts';
 import type { Execution } from './execution.ts';
+import { assumeFacts } from './facts.ts';
 import { throwIfSureToFail } from './kinds/observe.ts';
 import { noteManualSteps } from './manual-steps.ts';
 
-/** Check mode: notes the commands for a check with unknown parameters and predicts its failure, as far as the known ones allow. */
-export async function checkKnownParameters(execution: Execution, args: Value): Promise<void> {
+/** Check mode: returns the outcome of a task whose parameters are unknown. */
+export async function outcomeOfUnknown(execution: Execution, args: Value, because: Unknown): Promise<ModuleOutcome> {
+  throwIfLost(because);
+  assumeFacts(execution, args);
+  await checkKnownParameters(execution, args);
+  return { kind: 'unknown', because, changes: [], text: `depends on ${because.dependsOn}` };
+}
+
+/** Notes the commands for a check with unknown parameters and predicts its failure, as far as the known ones allow. */
+async function checkKnownParameters(execution: Execution, args: Value): Promise<void> {
   const { task, pass, cleaning } = execution;
   const { module } = task;
   if (module.kind !== 'observe' || !isMap(args)) return;

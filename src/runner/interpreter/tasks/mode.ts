@@ -1,8 +1,6 @@
-import { isShippedStep } from '../../../core/event.ts';
 import { declaresNoChange, type Task } from '../../../core/plan.ts';
 import type { Json } from '../../../core/value.ts';
 import type { Attempt } from '../parts.ts';
-import { isBlind } from '../run-context.ts';
 import { booleanIfKnown } from '../variables/values.ts';
 import type { Execution } from './execution.ts';
 
@@ -35,26 +33,7 @@ export function isReadOnly(task: Task, params: Params): boolean {
 export const onlyReads = ({ task, params }: Attempt): boolean =>
   task.module.kind === 'observe' || isReadOnly(task, params);
 
-/** True if the task is known to do the same in check mode as in a real run, provided that it finds nothing to change. */
-export function isSameInCheckMode({ task: { module, poll }, where }: Execution, params: Params): boolean {
-  if (poll) return false;
-  if (module.kind === 'control') return !module.awaitsOthers;
-  // Shipped steps shorten only their waits for the effects of changes.
-  if (isShippedStep(where)) return true;
-  const isForeign = module.file !== undefined || (module.kind === 'act' && module.isOfAnsible);
-  return !isForeign && !module.waitsLessInCheckMode?.(params);
-}
-
 /** True in a dry run that a real pass is sure to follow. */
 export function leavesWaitsToRun({ pass }: Execution): boolean {
   return pass.kind.predicts && !pass.deps.options.check && !pass.dryRun.isExact;
-}
-
-/** True if a blind pass must treat the task's result as unknown, because the real run may get another one. */
-export function isUnknownInBlindPass({ task: { module }, pass }: Execution, params: Params): boolean {
-  if (!isBlind(pass)) return false;
-  if (module.kind === 'control') return module.control(params).some(({ kind }) => kind === 'ask' || kind === 'job');
-  // A skipped snapshot is no change of the cluster, but its file is missing.
-  const missesSnapshot = pass.evidence.length > 0 && module.kind === 'observe' && !module.foresees;
-  return pass.dryRun.hasSkippedChanges || missesSnapshot || pass.kind.name === 'lost-values';
 }

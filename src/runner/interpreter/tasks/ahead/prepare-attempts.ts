@@ -1,13 +1,12 @@
 // Resolves a task's hosts and parameters without running it, so that its reads can be prefetched or repeated.
 import { formOf } from '../../../../core/ansible/forms.ts';
 import type { Task } from '../../../../core/plan.ts';
-import { Unknown, unknownIn } from '../../../../core/value.ts';
+import { Unknown } from '../../../../core/value.ts';
 import type { HostContext, StepContext } from '../../state/host-context.ts';
 import { iterationsOf } from '../../variables/loop.ts';
 import { type VariableScope, varsLayer } from '../../variables/scope.ts';
-import { allHold, withoutOmitted } from '../../variables/values.ts';
-import { type AttemptContext, attemptContext, validParams } from '../attempt-context.ts';
-import { environmentOf } from '../environment.ts';
+import { allHold } from '../../variables/values.ts';
+import { type AttemptContext, attemptContext, renderTask, validParams } from '../attempt-context.ts';
 import { conditionsOf, type Execution } from '../execution.ts';
 import { type Mode, modeOf } from '../mode.ts';
 import { delegateOf, targetOn } from '../target.ts';
@@ -38,11 +37,9 @@ function scopesOf({ loop }: Task, names: VariableScope): readonly VariableScope[
 /** Prepares an attempt without evaluating the task's conditions, or returns the unknown value that prevents that. */
 export async function prepareAttempt(execution: Execution, mode?: Mode): Promise<AttemptContext | Unknown> {
   const { task, names, pass, cleaning } = execution;
-  const args = withoutOmitted(task.args.render(names));
-  const unknown = unknownIn(args);
-  if (unknown) return unknown;
-  const variables = environmentOf(task, names);
-  if (variables instanceof Unknown) return variables;
+  const rendered = renderTask(execution);
+  if (rendered.unknown) return rendered.unknown;
+  const { args, variables } = rendered;
   const on = delegateOf(task, names) ?? execution.where.host;
   const target = on instanceof Unknown ? on : targetOn(execution, on);
   if (target instanceof Unknown) return target;

@@ -30,7 +30,8 @@ export function acceptedFailure(
     pass.emit({ type: 'warning', message });
   }
   const changed = result.changed !== false && task.module.kind === 'act';
-  return { kind: 'done', changed, changes: [], result: { ...result, failed_when_result: false }, answer: 'no' };
+  const accepted = { ...result, failed_when_result: false };
+  return { kind: 'done', changed, changes: [], result: accepted, answer: 'no', isAccepted: true };
 }
 
 /** True if the task is an action, such as a command, that had started when it failed. */

@@ -35,7 +35,7 @@ export async function applyConverge(module: ConvergeModule, attempt: AttemptCont
     needed = await neededChange(module, now, attempt);
     return needed;
   };
-  return await needed.guarded.runExclusively(async hasWaited => {
+  return needed.guarded.runExclusively(async hasWaited => {
     if (hasWaited) {
       const now = await observeState(module, attempt);
       if (now.kind === 'same') return unchangedOutcome(now, attempt);

@@ -1,6 +1,6 @@
-import type { Change } from '../../../core/module.ts';
-import { isList, isMap, type Value } from '../../../core/value.ts';
-import { jsonOf } from '../variables/values.ts';
+import type { Change } from '../../../../core/module.ts';
+import { isList, isMap, type Value } from '../../../../core/value.ts';
+import { jsonOf } from '../../variables/values.ts';
 
 /**
  * Extracts the changes from the `diff` in an Ansible module's result, which is a map with `before` and `after`, or a
