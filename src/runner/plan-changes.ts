@@ -20,15 +20,21 @@ import { awaitStarts } from './safety/proof/pending-effects.ts';
 import type { SafetyState } from './safety/safety-state.ts';
 import { showMembership } from './safety/show-membership.ts';
 
+/** The cluster at the start of a process, and the changes by others that a resume has found in it. */
+export interface Start {
+  readonly before: MembershipView | undefined;
+  readonly differences: readonly string[];
+}
+
 /**
  * Finds the planned changes with a dry run, and asks for confirmation. If there is nothing to change, the dry run
- * replaces the real run: its events are emitted, and its state is returned. `differences` lists the outside changes
- * that a resume has found. Throws Failure if the run must not start.
+ * replaces the real run: its events are emitted, and its state is returned.
+ * Throws Failure if the run must not start.
  */
 export async function planChanges(
   plan: Plan,
   real: PassParts,
-  { before, differences }: { readonly before: MembershipView | undefined; readonly differences: readonly string[] },
+  { before, differences }: Start,
 ): Promise<PassParts | undefined> {
   const { safety } = real;
   const needsDryRun = needsConfirmation(plan) || differences.length > 0;

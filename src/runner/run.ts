@@ -1,7 +1,6 @@
 // The phases of a run. ARCHITECTURE.md describes the five parts that they use.
 
 import type { RunResult } from '../core/event.ts';
-import type { MembershipView } from '../core/guard.ts';
 import { hostsOf, type Plan, tasksOfPlay } from '../core/plan.ts';
 import type { Json } from '../core/value.ts';
 import { assemble } from './assemble.ts';
@@ -17,7 +16,7 @@ import type { Pass } from './interpreter/state/pass.ts';
 import { runPlays } from './interpreter/steps/run-plays.ts';
 import { summarizeResult } from './interpreter/summarize-result.ts';
 import { secretsOfPlan } from './interpreter/variables/role-secrets.ts';
-import { planChanges } from './plan-changes.ts';
+import { planChanges, type Start } from './plan-changes.ts';
 import type { PassParts } from './recovery/pass-parts.ts';
 import {
   recordAnswers,
@@ -79,31 +78,66 @@ export async function run(plan: Plan, deps: RunDeps): Promise<RunOutcome> {
   }
 }
 
-/** Plans the changes, makes them and checks the result. Returns the pass that did the work. */
+/** The phases of a run, in their order. Returns the pass that did the work. */
 async function runPhases(plan: Plan, parts: PassParts): Promise<PassParts> {
-  const { pass, safety } = parts;
+  const { safety } = parts;
   safety.writeWatch.follow(plan);
-  await settleInterruptedChanges(pass);
-  refuseOpenDoubts(pass.deps);
-  warnOfIdleRepeats(pass);
+  await prepareResume(plan, parts);
+  const start = await readStart(plan, safety);
+  const worker = (await planChanges(plan, parts, start)) ?? parts;
+  await makeChanges(plan, parts, worker);
+  await checkResult(plan, parts, worker, start);
+  await refuseConflictingClusters(safety, worker.pass);
+  await checkApiServers(safety, worker.pass);
+  return worker;
+}
+
+/** Settles what the earlier processes of the run have left open. */
+async function prepareResume(plan: Plan, parts: PassParts): Promise<void> {
+  await settleInterruptedChanges(parts.pass);
+  refuseOpenDoubts(parts.pass.deps);
+  warnOfIdleRepeats(parts.pass);
   await planRepeatsForLostValues(plan, parts, assemble);
+}
+
+async function readStart(plan: Plan, safety: SafetyState): Promise<Start> {
   const wasSeen = safety.history.clusters.length > 0;
   const before = await showMembership(plan, safety, 'before');
-  const differences = await findDifferences(plan, safety, wasSeen);
-  const noOpDryRun = await planChanges(plan, parts, { before, differences });
+  return { before, differences: await findDifferences(plan, safety, wasSeen) };
+}
+
+/** Runs the plays, unless the `worker` is a dry run that has found nothing to change. */
+async function makeChanges(plan: Plan, { pass }: PassParts, worker: PassParts): Promise<void> {
   if (!pass.halted(false)) recordAnswers(pass);
-  if (!noOpDryRun) {
-    await runPlays(plan, pass);
-    await finishJobs(pass);
+  if (worker.pass !== pass) return;
+  await runPlays(plan, pass);
+  if (pass.jobs.isRunning)
+    pass.emit({ type: 'warning', message: 'the run waits for tasks that were started with `poll: 0`' });
+  await pass.jobs.finish();
+}
+
+/** Checks what the plays have done to the cluster, or in check mode what they would do. */
+async function checkResult(plan: Plan, parts: PassParts, worker: PassParts, { before }: Start): Promise<void> {
+  const { safety } = parts;
+  const hasWaited = worker.pass.failedHosts.size === 0 && (await safety.possibleRestarts.waitUntilDue());
+  if (worker !== parts && !hasWaited) return;
+  await safety.commandWatch.compare();
+  if (safety.kind.predicts) {
+    const { warnings, plannedChanges } = safety.dryRun;
+    for (const message of warnings) safety.emit({ type: 'warning', message });
+    await announceIdentity(plannedChanges, safety);
+    showPlannedChanges(plan, safety.dryRun, safety);
+    await checkPlannedFaultTolerance(plan, safety, before);
+    for (const message of safety.dryRun.doubts) safety.emit({ type: 'warning', message });
+  } else if (!safety.deps.abort.aborted) {
+    await showMembership(plan, safety, 'after');
+    await checkFinalState(plan, safety);
   }
-  const resultParts = noOpDryRun ?? parts;
-  const hasWaited = resultParts.pass.failedHosts.size === 0 && (await safety.possibleRestarts.waitUntilDue());
-  if (!noOpDryRun || hasWaited) await checkResult(plan, safety, before);
-  await refuseConflictingClusters(safety, resultParts.pass);
-  // A resume that has no task left must compare them too.
-  if (!safety.kind.predicts && !safety.halted(false) && resultParts.pass.failedHosts.size === 0)
-    await compareApiServers(safety);
-  return resultParts;
+}
+
+/** A resume that has no task left must compare them too. */
+async function checkApiServers(safety: SafetyState, { failedHosts }: Pass): Promise<void> {
+  if (!safety.kind.predicts && !safety.halted(false) && failedHosts.size === 0) await compareApiServers(safety);
 }
 
 /** Takes back what a run with this outcome must not leave behind, and proves the member that a signal has interrupted. */
@@ -140,26 +174,4 @@ function startRun(plan: Plan, deps: RunDeps, startMs: number): PassParts {
 function kindOf({ options, recordedRun }: RunDeps): PassKind {
   if (recordedRun?.undoes) return { name: 'undo', predicts: false, isReplaying: false };
   return options.check ? { name: 'dry-run', predicts: true } : { name: 'real', predicts: false };
-}
-
-/** Waits for the tasks that were started with `poll: 0`. */
-async function finishJobs({ jobs, emit }: Pass): Promise<void> {
-  if (jobs.isRunning) emit({ type: 'warning', message: 'the run waits for tasks that were started with `poll: 0`' });
-  await jobs.finish();
-}
-
-/** Checks what the plays have done to the cluster, or in check mode what they would do. */
-async function checkResult(plan: Plan, safety: SafetyState, before: MembershipView | undefined): Promise<void> {
-  await safety.commandWatch.compare();
-  if (safety.kind.predicts) {
-    const { warnings, plannedChanges } = safety.dryRun;
-    for (const message of warnings) safety.emit({ type: 'warning', message });
-    await announceIdentity(plannedChanges, safety);
-    showPlannedChanges(plan, safety.dryRun, safety);
-    await checkPlannedFaultTolerance(plan, safety, before);
-    for (const message of safety.dryRun.doubts) safety.emit({ type: 'warning', message });
-  } else if (!safety.deps.abort.aborted) {
-    await showMembership(plan, safety, 'after');
-    await checkFinalState(plan, safety);
-  }
 }
