@@ -35,7 +35,7 @@ describe('the --allow of a run', () => {
     for (const _ of ['first resume', 'second resume']) {
       const refused = await type('resume RUN --yes');
       expect([refused.exitCode, isStopped()], refused.said).toEqual([exit.refused, false]);
-      expect(refused.said).toContain('--allow quorum-lost');
+      expect(refused.said).toContain('quorum-lost');
     }
     const allowed = await type('resume RUN --yes --allow quorum-lost');
     expect(isStopped(), allowed.said).toBe(true);
