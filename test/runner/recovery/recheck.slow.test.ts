@@ -1,16 +1,10 @@
-// A resume on a cluster that has changed behind the run's back. test/playbooks does the same at random, for all shipped playbooks.
+// The resume of a restore, on a cluster that has changed behind the run's back. recheck.test.ts has the quicker cases.
 import { describe, expect, test } from 'vitest';
 import { memoryCluster } from '../../../src/memory-cluster/cluster.ts';
-import { recordedRunOf } from '../../../src/runner/journal/recorded-run.ts';
-import { compareData } from '../../../src/runner/recovery/resume/compare-data.ts';
-import { ClusterHistory } from '../../../src/runner/safety/cluster-history.ts';
-import { addLearner, removeNode, saveSnapshot } from '../../support/changes-by-hand.ts';
+import { saveSnapshot } from '../../support/changes-by-hand.ts';
 import { runOn } from '../../support/memory-cluster/runs.ts';
+import { changesOf, killAt, nextOf } from './resumed-runs.ts';
 
-const killAt = (type, name) => moment =>
-  moment.event?.type === type && name.test(moment.event.where?.name ?? moment.event.name ?? '') ? 'kill' : undefined;
-const changesOf = ({ events }) => events.filter(({ type }) => type === 'changing').map(({ where }) => where.name);
-const nextOf = ({ events }) => events.at(-1).next;
 const healthy = cluster => cluster.healthyVoters.map(({ host }) => host.name);
 const OTHERS = ['node002', 'node003'];
 
@@ -96,112 +90,4 @@ describe('a restore despite a quorum', () => {
       expect((await resumed.resume({ allow: ['quorum-lost', 'newer-data'] })).outcome).toBe('done');
     },
   );
-});
-
-describe("the resume of a user's playbook on a changed cluster", () => {
-  const playbook = (condition: string) => `
-- hosts: headnode
-  tasks:
-    - etcd_status:
-      register: before
-${condition}
-    - name: Note it
-      directory: { path: /root/begun }
-    - name: Clean up
-      directory: { path: /root/cleaned }
-      when: before.quorum_status.healthy == 2 or ${condition !== ''}
-`;
-  const ASSERTS = `    - name: Is one voter down?\n      assert: { that: before.quorum_status.healthy == 2 }`;
-
-  async function killedWithOneOff(text) {
-    const cluster = await memoryCluster({ voters: 3 });
-    cluster.machine('node003').setCut(true);
-    await cluster.pass(10);
-    const run = await runOn(cluster, text, {}, { at: killAt('ended', /Note it/) });
-    cluster.machine('node003').setCut(false);
-    await cluster.pass(30);
-    return { cluster, run };
-  }
-
-  test('stops if its assertion no longer holds', async () => {
-    const resumed = await (await killedWithOneOff(playbook(ASSERTS))).run.resume();
-    expect([resumed.outcome, changesOf(resumed)]).toEqual(['refused', []]);
-    expect(resumed.error.message).toMatch(/node003 is healthy again\. .*“Is one voter down\?” fails now/);
-  });
-
-  test('makes its checks with the recorded result of a command', async () => {
-    const asserts = `    - { command: wall maintenance, register: told }\n${ASSERTS.replace('that: ', 'that: told.rc != 0 or ')}`;
-    const resumed = await (await killedWithOneOff(playbook(asserts))).run.resume();
-    expect([resumed.outcome, changesOf(resumed)]).toEqual(['refused', []]);
-  });
-
-  test('stops if a host on which it has made a check cannot be reached any more', async () => {
-    const reads = '    - { name: Reach node004, ping: {}, delegate_to: node004 }';
-    const { cluster, run } = await killedWithOneOff(playbook(reads));
-    cluster.machine('node004').powerOff();
-    const resumed = await run.resume();
-    expect([resumed.outcome, changesOf(resumed)]).toEqual(['refused', []]);
-    expect(resumed.error.message).toContain('“Reach node004” fails now');
-  });
-
-  test('stops if the condition of a remaining change no longer holds', async () => {
-    const resumed = await (await killedWithOneOff(playbook(''))).run.resume();
-    expect([resumed.outcome, changesOf(resumed)]).toEqual(['refused', []]);
-    expect(resumed.error.message).toMatch(/a new run would leave out “Clean up”$/);
-  });
-
-  test('continues if its checks still hold', async () => {
-    const holds = ASSERTS.replace('== 2', '>= 2');
-    const resumed = await (await killedWithOneOff(playbook(holds))).run.resume();
-    expect([resumed.outcome, changesOf(resumed)]).toEqual(['done', ['Clean up']]);
-    expect(resumed.events.find(({ type }) => type === 'rechecked')).toMatchObject({ holds: true });
-  });
-
-  test('continues with --allow cluster-changed', async () => {
-    const resumed = await (await killedWithOneOff(playbook(ASSERTS))).run.resume({ allow: ['cluster-changed'] });
-    expect([resumed.outcome, changesOf(resumed)]).toEqual(['done', ['Clean up']]);
-  });
-});
-
-describe('the interrupted addition of a member', () => {
-  async function killedAdd() {
-    const cluster = await memoryCluster({ voters: 3 });
-    const at = killAt('ended', /Add node004 as a learner/);
-    return { cluster, run: await runOn(cluster, 'add-member', { node: 'node004', even: true }, { at }) };
-  }
-
-  test('names the command that removes its learner, if a voter has died', async () => {
-    const { cluster, run } = await killedAdd();
-    cluster.machine('node002').setCut(true);
-    await cluster.pass(30);
-    const resumed = await run.resume();
-    expect([resumed.outcome, changesOf(resumed)]).toEqual(['refused', []]);
-    expect(resumed.error.message).toMatch(/node002 no longer answers/);
-    expect(nextOf(resumed)[0]).toMatch(/^quorate run cancel-add -e id=[0-9a-f]+$/);
-  });
-
-  test('is not resumed if somebody has replaced its learner by another', async () => {
-    const { cluster, run } = await killedAdd();
-    await removeNode(cluster, 'node004');
-    await addLearner(cluster, 'node005');
-    const resumed = await run.resume();
-    expect([resumed.outcome, changesOf(resumed)]).toEqual(['refused', []]);
-    expect(resumed.error.message).toMatch(/node005 was added as a learner/);
-  });
-});
-
-test("a run's --allow expires permanently once a resume has found the cluster changed", () => {
-  const changed = { type: 'cluster-changed', differences: ['node002 is healthy again'], sequence: 1, atMs: 0 };
-  expect(recordedRunOf([], undefined, ['unseen']).allowed).toEqual(['unseen']);
-  expect(recordedRunOf([changed], undefined, ['unseen']).allowed).toEqual([]);
-});
-
-test('a resume does not trust a restore despite a quorum if its journal, as in format 2, has no revision', () => {
-  const access = { module: 'etcd/kube-default' };
-  const history = new ClusterHistory(access, { drift: () => [] });
-  const quorumStatus = { voters: 1, healthy: 1, learners: 0, quorum: 1, spareVoters: 0 };
-  history.add({ type: 'membership', moment: 'before', view: { clusterId: 'c', members: [], quorumStatus } });
-  expect(compareData({ plays: [] }, [], 7, { deps: { clusters: [{ access }] }, history }).differences).toEqual([
-    'the data may be newer, because the journal does not record their revision',
-  ]);
 });

@@ -21,6 +21,8 @@ type EndedEvent = Extract<RunEvent, { type: 'ended' }>;
 interface NewRun {
   readonly dryRun: DryRunState;
   readonly ended: readonly EndedEvent[];
+  /** The commands that only read, which this pass runs instead of assuming them. */
+  readonly reads: readonly Where[];
 }
 
 /**
@@ -102,15 +104,17 @@ async function dryRunFromStart(
 ): Promise<NewRun> {
   const { recordedRun, ...asNew } = deps;
   const ended: EndedEvent[] = [];
+  const reads: Where[] = [];
   const emit = (event: RunEvent) => {
     if (event.type === 'task-started') deps.emit({ type: 'dry-run', at: [event.name, ...event.within].join(', ') });
     if (event.type === 'ended') ended.push(event);
+    if (event.type === 'changing') reads.push(event.where);
   };
   const repeated = history.changes.some(({ risks }) => risks.length > 0);
   const kind = { name: 'recheck', predicts: true, completed: recordedRun?.ended ?? [] } as const;
   const { pass, dryRun } = assemble({ ...asNew, repeated }, { kind, hosts: hostsOf(plan), connections, emit });
   await runPlays(plan, pass);
-  return { dryRun, ended };
+  return { dryRun, ended, reads };
 }
 
 interface Objection {
@@ -121,7 +125,7 @@ interface Objection {
 
 /** Returns the reason why the remaining changes must not be made, or undefined if a fresh run would make them too. */
 function objectionOf(
-  { dryRun: newRun, ended }: NewRun,
+  { dryRun: newRun, ended, reads }: NewRun,
   remaining: DryRunState,
   { deps }: SafetyState,
 ): Objection | undefined {
@@ -133,7 +137,7 @@ function objectionOf(
   };
   // Object only if the failing task had completed before. A pending task does its own check when reached.
   if (failed && completed.some(({ where }) => where.task === failed.where.task)) return failure;
-  const wanted = new Set(newRun.assumedAt.map(executionKey));
+  const wanted = new Set([...newRun.assumedAt, ...reads].map(executionKey));
   const undecided = ended.filter(({ status }) => status === 'unknown').map(({ where }) => where);
   const isUndecided = ({ task, host }: Where) =>
     undecided.some(other => other.host === host && `${task}.`.startsWith(`${other.task}.`));
