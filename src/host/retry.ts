@@ -37,6 +37,32 @@ export const WHILE_NOT_MADE: RetryOptions = {
   shouldRetry: error => error instanceof ChangeNotMade,
 };
 
+/** A change for `sendUntilMade`. Both functions return undefined as long as the change is still needed. */
+export interface RepeatableChange<T> {
+  send(): Promise<{ readonly result: T } | undefined>;
+  /** `wasRejected` is true after `ChangeNotMade`. A change that lacks this function is not sent again after that. */
+  readonly observeAgain?: ((wasRejected: boolean) => Promise<{ readonly result: T } | undefined>) | undefined;
+}
+
+/** Sends a change until it is made. It is never sent again before the state has been observed anew. */
+export async function sendUntilMade<T>(waiter: Waiter, { send, observeAgain }: RepeatableChange<T>): Promise<T> {
+  let retries = 0;
+  for (;;) {
+    let wasRejected = false;
+    try {
+      const sent = await send();
+      if (sent) return sent.result;
+    } catch (error) {
+      if (!(error instanceof ChangeNotMade) || !observeAgain || retries === WHILE_NOT_MADE.retries) throw error;
+      retries += 1;
+      wasRejected = true;
+      await pause(waiter, WHILE_NOT_MADE.delayMs);
+    }
+    const reached = await observeAgain?.(wasRejected);
+    if (reached) return reached.result;
+  }
+}
+
 /**
  * Calls `attempt` with the attempt number, starting at 1, until it succeeds. If the retries run out, it throws the last
  * error.

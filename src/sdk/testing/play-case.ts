@@ -8,7 +8,7 @@ import { convertParameters, ignoredParameters } from '../../core/parameters/conv
 import type { Validate } from '../../core/validate.ts';
 import type { Json } from '../../core/value.ts';
 import { withAbsolutePaths } from '../../host/host-path.ts';
-import { retry, WHILE_NOT_MADE } from '../../host/retry.ts';
+import { sendUntilMade } from '../../host/retry.ts';
 import { withoutScriptNames } from '../../host/scripts/named-script.ts';
 import { compileParams } from '../custom/params.ts';
 import type { ModuleCase } from './module-case.ts';
@@ -115,10 +115,20 @@ async function converge(
   if (wanted.risks) same(risks, wanted.risks, 'risks');
   if (wanted.byHand)
     same(module.byHand?.(params, placeIn(scene, host), first.state), wanted.byHand, 'commands by hand');
-  const added = (await retry(host, WHILE_NOT_MADE, () => module.apply(host, params, first.state))) ?? {};
+  let { state } = first;
+  const added = await sendUntilMade<unknown>(host, {
+    send: async () => ({ result: (await module.apply(host, params, state)) ?? {} }),
+    async observeAgain() {
+      const now = await module.observe(host, params);
+      if (now.kind === 'unknown') throw new Failure('unknown-state', now.why);
+      if (now.kind === 'same') return { result: {} };
+      state = now.state;
+      return undefined;
+    },
+  });
   const limitMs = recording.sleptMs + module.settleMs(params);
   for (;;) {
-    const now = await module.observe(host, params, first.state);
+    const now = await module.observe(host, params, state);
     if (now.kind === 'same') return { ...asResult(now.result), ...asResult(added) };
     if (recording.sleptMs >= limitMs) throw new Failure('not-settled', `still ${JSON.stringify(now)}`);
     await host.clock.sleep(1000, host.signal);

@@ -181,7 +181,7 @@ export const cases: readonly ModuleCase[] = [
     hosts: changing(
       add,
       [{ code: 1, stderr: 'Error: etcdserver: request timed out' }, { code: 0 }],
-      [4, two],
+      [5, two],
       [1, withUnstarted],
     ),
     expect: { changes: toLearner, runs: [`node001: ${add}`, `node001: ${add}`], sleptMs: 2000 },
@@ -193,7 +193,7 @@ export const cases: readonly ModuleCase[] = [
     hosts: changing(
       add,
       [{ code: 1, stderr: 'Error: etcdserver: unhealthy cluster' }, { code: 0 }],
-      [4, two],
+      [5, two],
       [1, withUnstarted],
     ),
     expect: { changes: toLearner, runs: [`node001: ${add}`, `node001: ${add}`], sleptMs: 2000 },

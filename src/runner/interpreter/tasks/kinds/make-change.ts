@@ -2,12 +2,12 @@
 // verdict, whether the journal's storage or a stalled host has caused it.
 
 import { isDeepStrictEqual } from 'node:util';
-import { ChangeNotMade, Failure } from '../../../../core/failure.ts';
+import { Failure } from '../../../../core/failure.ts';
 import type { Risk } from '../../../../core/guard.ts';
 import type { Host } from '../../../../core/host.ts';
 import type { Change } from '../../../../core/module.ts';
 import { invalidateReads } from '../../../../host/read-cache.ts';
-import { pause, WHILE_NOT_MADE } from '../../../../host/retry.ts';
+import { sendUntilMade } from '../../../../host/retry.ts';
 import { countStalls, expectOutage } from '../../../../host/stalls.ts';
 import { type ConnectionOptions, hostOf } from '../../hosts/host.ts';
 import type { GuardedChange } from '../../parts.ts';
@@ -31,34 +31,28 @@ export interface NeededChange<T> {
 /** Observes the state once more. It returns a result instead of a change if there is nothing left to do. */
 type ObserveAgain<T> = () => Promise<NeededChange<T> | { readonly result: T }>;
 
-/** Makes a change. An action has no `observeAgain`, so its `apply` is called only once. */
-export async function makeChange<T>(
-  first: NeededChange<T>,
-  attempt: AttemptContext,
-  observeAgain?: ObserveAgain<T>,
-): Promise<T> {
+/** Makes a change. An action has no `observe`, so its `apply` is called only once. */
+export function makeChange<T>(first: NeededChange<T>, attempt: AttemptContext, observe?: ObserveAgain<T>): Promise<T> {
   let needed = first;
   let permission = new Permission(needed, attempt);
-  let retries = 0;
-  for (let round = 1; ; round += 1) {
-    const mayObserve = observeAgain !== undefined && round < MAX_OBSERVATIONS;
-    try {
-      const hasPaused = await permission.obtain();
-      const sent = hasPaused && mayObserve ? undefined : await send(needed, permission, attempt, mayObserve);
-      if (sent) return sent.result;
-    } catch (error) {
-      if (!(error instanceof ChangeNotMade) || !observeAgain || retries === WHILE_NOT_MADE.retries) throw error;
-      retries += 1;
-      permission.outdate();
-      await pause(attempt.probe, WHILE_NOT_MADE.delayMs);
-    }
+  let observations = 1;
+  const sendOnce = async () => {
+    const mayObserve = observe !== undefined && observations < MAX_OBSERVATIONS;
+    const hasPaused = await permission.obtain();
+    return hasPaused && mayObserve ? undefined : send(needed, permission, attempt, mayObserve);
+  };
+  const observeAgain = async (wasRejected: boolean) => {
+    if (wasRejected) permission.outdate();
+    observations += 1;
     invalidateReads(attempt.probe.clusterCache);
-    const next = (await observeAgain?.()) ?? needed;
-    if ('result' in next) return next.result;
+    const next = (await observe?.()) ?? needed;
+    if ('result' in next) return next;
     const isSame = isDeepStrictEqual([next.changes, next.guarded.risks], [needed.changes, needed.guarded.risks]);
     if (!isSame) permission = new Permission(next, attempt);
     needed = next;
-  }
+    return undefined;
+  };
+  return sendUntilMade(attempt.probe, { send: sendOnce, observeAgain: observe && observeAgain });
 }
 
 /**
