@@ -6,6 +6,7 @@ import { posix } from 'node:path';
 import type { Semantics } from '../../../src/core/ansible/semantics.ts';
 import { hasErrors } from '../../../src/core/diagnostic.ts';
 import type { StampedEvent } from '../../../src/core/event.ts';
+import { Failure } from '../../../src/core/failure.ts';
 import type { Out } from '../../../src/core/host.ts';
 import { converge, type Module, observe } from '../../../src/core/module.ts';
 import type { Plan } from '../../../src/core/plan.ts';
@@ -87,7 +88,7 @@ const validators = {
 function validate(module: Module, params: Json): Json {
   const filled = structuredClone(params);
   const [error] = paramsValidator(module, validators)(filled);
-  if (error) throw new Error(`${module.name} ${error.message}`);
+  if (error) throw new Failure('invalid-value', `${module.name} ${error.message}`);
   return filled;
 }
 
