@@ -26,6 +26,20 @@ function articleModule(name: string, quickTests: readonly string[] = [CASES]): P
   };
 }
 
+const RESUMES = [
+  'test/runner/meaning/*.test.ts',
+  'test/runner/recovery/*.test.ts',
+  'test/runner/recovery/commands/*.test.ts',
+];
+const INTERPRETER = [
+  'test/runner/interpreter/*.test.ts',
+  'test/runner/like-ansible/*.test.ts',
+  'test/runner/*.test.ts',
+  'test/runner/dry-run/*.test.ts',
+  ...RESUMES,
+  'test/runner/{journal,safety}/*.test.ts',
+];
+
 /** The parts that `npm run mutations` tries if it is given no paths. */
 export const PARTS: readonly Part[] = [
   articleModule('etcdctl_member'),
@@ -38,6 +52,28 @@ export const PARTS: readonly Part[] = [
     sources: ['src/runner/interpreter/tasks/run-with-retries.ts'],
     tests: ['test/runner/interpreter/retries.test.ts'],
     minimumPercent: MINIMUM_PERCENT,
+  },
+  {
+    name: 'client',
+    sources: ['change', 'promote', 'progress', 'find-member'].map(name => `src/etcd/client/${name}.ts`),
+    tests: ['test/etcd/client/*.test.ts', 'test/modules/catch-up.test.ts', CASES, 'test/modules/article/*.test.ts'],
+    minimumPercent: MINIMUM_PERCENT,
+  },
+  { name: 'steps', sources: ['src/runner/interpreter/steps'], tests: INTERPRETER },
+  {
+    name: 'tasks',
+    sources: ['src/runner/interpreter/tasks', 'src/runner/dry-run/prediction.ts'],
+    tests: INTERPRETER,
+  },
+  {
+    name: 'resume',
+    sources: [
+      'src/runner/recovery/resume',
+      'src/runner/recovery/undo',
+      'src/cli/commands/resume.ts',
+      'src/cli/commands/undo.ts',
+    ],
+    tests: [...RESUMES, 'test/runner/{interpreter,journal,safety}/*.test.ts'],
   },
   {
     name: 'guards',
