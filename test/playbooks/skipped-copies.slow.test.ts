@@ -34,6 +34,12 @@ describe('a step that costs the quorum is refused before any change, if it follo
     expect([run.outcome, changesOf(run)]).toEqual(['refused', []]);
   });
 
+  test('a copy of the folder above the snapshots of a called playbook', async () => {
+    const call = { include_procedure: 'snapshot', inputs: { backup_dir: `${FOLDER}/etcd` } };
+    const run = await runTasks('headnode', [call, MIRROR, LOSE_QUORUM]);
+    expect([run.outcome, changesOf(run)]).toEqual(['refused', []]);
+  });
+
   test("a copy of a member's data away and back", async () => {
     const tasks = [
       { systemd_service: { name: 'etcd', state: 'stopped' } },

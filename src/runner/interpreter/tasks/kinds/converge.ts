@@ -150,7 +150,9 @@ async function predictFailure(
   if (!pass.kind.predicts || failure.code === 'unreachable') throw failure;
   // The commands of shipped steps are known to leave the members alone.
   const isSure = isShippedStep(where) && failure instanceof Mismatch && failure.subject.kind === 'members';
-  const endsTask = !followsSkippedChange(attempt) || isSure;
+  // A skipped snapshot would also have created the directories above its own.
+  const mayBeCreated = failure instanceof Mismatch && (await pass.dryRun.isAffected(failure.subject, probe));
+  const endsTask = !(followsSkippedChange(attempt) || mayBeCreated) || isSure;
   if ((await isSureFailure(failure, attempt, endsTask)) || endsTask) throw failure;
   const because = new Unknown(describeResult(where));
   const assumed = attempt.mode === 'check' ? await orNothing(async () => module.assume?.(probe, params)) : undefined;
