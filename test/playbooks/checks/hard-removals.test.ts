@@ -5,7 +5,8 @@ import type { MemoryCluster } from '../../../src/memory-cluster/cluster.ts';
 import { addMember } from '../../../src/memory-cluster/membership.ts';
 import { setFlags } from '../../../src/memory-cluster/platforms/installed.ts';
 import { addLearner } from '../../support/changes-by-hand.ts';
-import { corrupt, raiseAlarm } from './faults.ts';
+import { corrupt, raiseAlarm, roleOf } from './faults.ts';
+import { stage } from './procedures.ts';
 import { atTask, expectSituation, type Situation } from './situations.ts';
 
 const BCM = { platform: 'bcm' } as const;
@@ -16,8 +17,8 @@ async function switchOff(cluster: MemoryCluster): Promise<undefined> {
   await cluster.pass(30);
 }
 
-function spoilDataDirectory(cluster: MemoryCluster): undefined {
-  const { disk, dataPaths } = cluster.machine('node004');
+function spoilDataDirectory(cluster: MemoryCluster, node = 'node004'): undefined {
+  const { disk, dataPaths } = cluster.machine(node);
   disk.remove(dataPaths.directory);
   disk.writeText(dataPaths.directory, 'not a directory');
 }
@@ -56,6 +57,23 @@ const SITUATIONS: Readonly<Record<string, Situation>> = {
     prepare: cluster => moveLog(cluster, `${cluster.machine('node004').dataPaths.directory}/log`),
     skips: ['Move the write-ahead log', 'Wait until the voters are healthy'],
     reports: [],
+  },
+  'under BCM, a write-ahead log that only the node itself is told about is moved aside': {
+    ...REMOVAL,
+    cluster: BCM,
+    async prepare(cluster) {
+      const { disk } = cluster.machine('node004');
+      disk.writeText('/etc/systemd/system/etcd.service.d/wal.conf', '[Service]\nEnvironment=ETCD_WAL_DIR=/tmp/wal\n');
+      const machine = cluster.machine('node004');
+      const { wal } = machine.dataPaths;
+      machine.stop();
+      disk.move(wal, '/tmp/wal');
+      machine.reloadUnits();
+      machine.start();
+      await cluster.pass(30);
+    },
+    reports: [],
+    check: cluster => expect(cluster.machine('node004').disk.names('/tmp/wal')).toEqual([]),
   },
   'a learner beside two voters is stopped before it is removed': {
     procedure: 'remove-member',
@@ -133,3 +151,13 @@ const SITUATIONS: Readonly<Record<string, Situation>> = {
 };
 
 test.each(Object.entries(SITUATIONS))('%s', (_, situation) => expectSituation(situation));
+
+test.each([
+  ['add-member', 'Move old data on', 'node003', {}],
+  ['replace-failed-member', 'Move the data of', 'node003', { replacement: 'node003' }],
+] as const)('%s adds no member on a node whose old data cannot be moved aside', async (name, task, node, inputs) => {
+  const { cluster, run } = await stage(name);
+  const { error, events } = await run({ inputs, at: atTask(task, () => spoilDataDirectory(cluster, node)) });
+  const failed = events.filter(({ status }) => status === 'failed').map(({ where }) => where.name);
+  expect([error?.code, failed, roleOf(cluster, node)]).toEqual([expect.any(String), [`${task} ${node} aside`], 'none']);
+});
