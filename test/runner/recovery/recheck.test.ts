@@ -89,6 +89,15 @@ ${condition}
     expect([resumed.error, changesOf(resumed)]).toEqual([undefined, ['Clean up', 'Look']]);
   });
 
+  test('continues if a new run cannot tell whether it would make a remaining change', async () => {
+    const text = playbook('    - { command: wall soon, register: told, no_log: true }').replace(
+      /when: .*/,
+      'when: told is changed',
+    );
+    const resumed = await (await killedWithOneOff(text)).run.resume();
+    expect([resumed.error, changesOf(resumed)]).toEqual([undefined, ['Clean up']]);
+  });
+
   test('continues with --allow cluster-changed', async () => {
     const resumed = await (await killedWithOneOff(playbook(ASSERTS))).run.resume({ allow: ['cluster-changed'] });
     expect([resumed.outcome, changesOf(resumed)]).toEqual(['done', ['Clean up']]);
@@ -120,6 +129,17 @@ describe('the interrupted addition of a member', () => {
     expect([resumed.outcome, changesOf(resumed)]).toEqual(['refused', []]);
     expect(resumed.error.message).toMatch(/node005 was added as a learner/);
   });
+});
+
+test.each([
+  [['quorum-lost'], ['cluster-changed']],
+  [[], []],
+])('a run with --allow %j that was killed before it had read the cluster reports %j', async (allow, expected) => {
+  const cluster = await memoryCluster({ voters: 3, platform: 'systemd' });
+  const text = '- hosts: node003\n  tasks:\n    - systemd_service: { name: etcd, state: restarted }\n';
+  const run = await runOn(cluster, text, {}, { allow, at: killAt('run-started', /^/) });
+  const { events } = await run.resume();
+  expect(events.map(({ type }) => type).filter(type => type === 'cluster-changed')).toEqual(expected);
 });
 
 test("a run's --allow expires permanently once a resume has found the cluster changed", () => {

@@ -25,6 +25,8 @@ export interface Typing {
   readonly answers?: readonly string[];
   /** The working directory, relative to the project. */
   readonly cwd?: string;
+  /** The seed that the process draws for random values in expressions. */
+  readonly seed?: string;
 }
 
 export interface Typed {
@@ -93,7 +95,10 @@ export async function projectOn(cluster: MemoryCluster, files: Readonly<Record<s
   const records = new Map<string, Out>();
   const runs = (): string[] => fs.globSync('*', { cwd: join(state, 'runs') }).toSorted();
 
-  async function type(line: string, { killAfter, stopAfter, answers, cwd = '.' }: Typing = {}): Promise<Typed> {
+  async function type(
+    line: string,
+    { killAfter, stopAfter, answers, cwd = '.', seed = 'usual' }: Typing = {},
+  ): Promise<Typed> {
     const running = new RunProcess(cluster, ({ host, job }) => {
       const command = `${host}: ${job.argv.join(' ')}`;
       if (killAfter?.test(command)) return 'kill';
@@ -115,6 +120,7 @@ export async function projectOn(cluster: MemoryCluster, files: Readonly<Record<s
       input,
       env: { HOME: here.folder, QUORATE_STATE_DIR: state, TERM: 'dumb' },
       cwd: join(here.folder, cwd),
+      seed: () => seed,
       connect: ({ name }) => running.connect(name, () => connectWithRecords(cluster, name, records)),
     };
     const words = line.split(' ').map(word => (word === 'RUN' ? runs().at(-1) : word));

@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import { exit } from '../../../../src/io/io.ts';
 import { addLearner } from '../../../support/changes-by-hand.ts';
-import { playOn, projectWith, RUN } from './project.ts';
+import { announce, playOn, projectWith, RUN } from './project.ts';
 
 const stop = (node: string): string =>
   `{ name: Stop ${node}, systemd_service: { name: etcd, state: stopped }, delegate_to: ${node} }`;
@@ -52,4 +52,15 @@ test('the --yes of a run does not confirm its resume', async () => {
   expect(isStopped()).toBe(false);
   await type('resume RUN', { answers: ['yes'] });
   expect(isStopped()).toBe(true);
+});
+
+test('the decision on an interrupted command is asked for once, although the dry run reaches it too', async () => {
+  const { type, cluster } = await projectWith(
+    playOn('web', [announce('first'), stop('node003').replace('stopped', 'restarted')]),
+  );
+  await type(`${RUN} --yes`, { killAfter: /wall first/ });
+  cluster.machine('node005').powerOff();
+  cluster.machine('node005').powerOn();
+  const { said, exitCode } = await type('resume RUN', { answers: ['done', 'yes'] });
+  expect([said.match(/Was it completed/g)?.length, exitCode], said).toEqual([1, exit.done]);
 });

@@ -47,6 +47,15 @@ test('a resume keeps the inputs, the limit, the tags and the folder of the run',
   expect(announced(await type('resume RUN', { cwd: 'other' }))).toEqual(['last-node005-given-here']);
 });
 
+test('a resume draws the same random values as its run would have', async () => {
+  const draw = announce('drawn-{{ 1000000 | random }}');
+  const { type, repair } = await projectWith(playOn('web', [GATE, draw]));
+  repair();
+  const [undisturbed] = announced(await type(RUN, { seed: 'first' }));
+  await type(RUN, { seed: 'first', killAfter: /cat \/etc\/open/ });
+  expect(announced(await type('resume RUN', { seed: 'second' }))).toEqual([undisturbed]);
+});
+
 describe('inputs', () => {
   const tasks = [GATE, announce('last-{{ word }}-{{ token }}', 'no_log: true')];
   const params = 'params: { word: { type: string }, token: { type: string, secret: true } }';

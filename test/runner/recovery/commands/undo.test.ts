@@ -71,6 +71,14 @@ test('a section that fails does not hold the others up, and a second undo tries 
   expect([second.exitCode, announced(second)]).toEqual([exit.done, ['back-two']]);
 });
 
+test('a section that a guard refuses ends the undo, so that the earlier blocks stay in effect', async () => {
+  const stop =
+    '{ systemd_service: { name: etcd, state: stopped }, delegate_to: "{{ item }}", loop: [node002, node003] }';
+  const { type } = await killedRun([undoable('one'), undoable('two', announce('two'), stop), announce('middle')]);
+  const refused = await type('undo RUN --yes');
+  expect([refused.exitCode, announced(refused)]).toEqual([exit.refused, []]);
+});
+
 test('an undo fails if a section declines to take its block back', async () => {
   const { type } = await killedRun([undoable('one', announce('one'), '{ meta: clear_undo }'), announce('middle')]);
   expect(await type('undo RUN --yes')).toMatchObject({
