@@ -114,6 +114,16 @@ describe('an include', () => {
     expect([words, ends]).toEqual(['two:inside', ['raw changed']]);
   });
 
+  test('does not notify a handler again that has run for an item which is still listed', async () => {
+    const flushed = { 'flushed.yml': [say('{{ item }}', { notify: 'first' })] };
+    const looped = { include_tasks: 'flushed.yml', loop: ['a'] };
+    const tasks = [looped, { meta: 'flush_handlers' }, { include_tasks: 'item.yml', loop: ['b'] }, say('gate')];
+    const play = { handlers: [handler('first')] };
+    const failed = await runTasks(tasks, { files: { ...files, ...flushed }, play, ...gate('gate') });
+    const resumed = await failed.resume();
+    expect([resumed.words, resumed.journal.at(-1).waiting]).toEqual(['one:gate', undefined]);
+  });
+
   test('whose items a lookup no longer returns still notifies their handlers in a resume, and no others', async () => {
     const take = { command: '/opt/take t {{ inventory_hostname }} {{ item }}', notify: 'first' };
     const tasks = [{ include_tasks: 'take.yml', loop: "{{ query('lines', 'one') }}" }, say('gate')];
@@ -123,12 +133,25 @@ describe('an include', () => {
   });
 });
 
-test('an imported playbook begins only if no host has failed, and makes the changes before it final', async () => {
-  const undoable = { block: [say('change')], undo: [say('back')] };
-  const files = (tasks: readonly object[]) => ({ 'next.yml': [{ ...BOTH, gather_facts: false, tasks }] });
-  const laterPlays = [{ import_playbook: 'next.yml', hosts: undefined, gather_facts: undefined }];
-  const { words } = await runTasks([undoable], { files: files([fail('broken', { when: ON_TWO })]), laterPlays });
-  expect(words).toBe('one:change two:broken one:back');
+test('an undo section sees the results of its block, and leaves the later results as they were', async () => {
+  const setting = (value: string) => ({ set_fact: { seen: value } });
+  const tasks = [
+    { block: [say('first')], undo: [say("first-{{ hostvars.one.seen | default('none') }}")] },
+    { block: [setting('own'), say('second')], undo: [say('second-{{ seen }}')] },
+    setting('later'),
+    fail('broken'),
+  ];
+  expect((await runTasks(tasks)).words).toBe('one:first one:second one:broken one:second-own one:first-later');
+});
+
+test('only a failure that nothing rescues leaves a block with `always` unfinished', async () => {
+  const withAlways = (task: object) => ({ block: [task], always: [say('always')] });
+  const unfinishedIn = async (step: object) =>
+    (await runTasks([step])).journal.filter(({ type }) => type === 'block-unfinished').map(({ hosts }) => hosts);
+  expect(await unfinishedIn(withAlways(fail('broken')))).toEqual([['one']]);
+  expect(await unfinishedIn(withAlways(say('fine')))).toEqual([]);
+  expect(await unfinishedIn({ block: [fail('broken')] })).toEqual([]);
+  expect(await unfinishedIn({ block: [withAlways(fail('broken'))], rescue: [say('rescue')] })).toEqual([]);
 });
 
 describe('a task with `poll: 0`', () => {

@@ -160,3 +160,12 @@ test('after Ctrl-C, only a block that then fails is taken back', async () => {
   const { type } = await projectWith(playOn('web', tasks));
   expect(announced(await type(RUN, { stopAfter: /wall two/ }))).toEqual(['one', 'two', 'back-two']);
 });
+
+test('a second playbook makes the changes of the first final, and does not begin after a failure', async () => {
+  const { type } = await projectWith(playOn('web', [undoable('one')]), {
+    'fails.yml': playOn('node004,node005', [`{ fail: {}, when: "inventory_hostname == 'node004'" }`]),
+    'last.yml': playOn('web', [announce('last')]),
+  });
+  const failed = await type('run site.yml fails.yml last.yml -i hosts.ini');
+  expect([failed.exitCode, announced(failed)]).toEqual([exit.failed, ['one']]);
+});
