@@ -4,7 +4,14 @@ import { globSync } from 'node:fs';
 import { readFile, writeFile } from 'node:fs/promises';
 import manifest from '../package.json' with { type: 'json' };
 import { drawScreen } from './transcripts/picture.ts';
-import { extendToThree, loseOneNode, loseQuorum, type Transcripts, useHealthyCluster } from './transcripts/scenes.ts';
+import {
+  extendToThree,
+  failReplacement,
+  loseOneNode,
+  loseQuorum,
+  type Transcripts,
+  useHealthyCluster,
+} from './transcripts/scenes.ts';
 import { lab } from './transcripts/terminal.ts';
 
 const VERSION = `quorate ${manifest.version}`;
@@ -38,6 +45,9 @@ try {
   await writeFile('docs/sample-report.html', `${report}\n`);
   await writeTranscripts(transcripts);
   for (const scene of [useHealthyCluster, loseOneNode, loseQuorum]) await writeTranscripts(await scene());
+  await lab('down');
+  await lab('up', '--nodes', '4', '--members', '3', '--etcd', '3.5', '--realtime');
+  await writeTranscripts(await failReplacement());
 } finally {
   await lab('down');
 }

@@ -12,6 +12,7 @@ export interface Extension {
 }
 
 const PROBLEM_FOUND = 4;
+const FAILED = 4;
 const REFUSED = 6;
 const DECLINED = 130;
 
@@ -68,6 +69,16 @@ export async function loseOneNode(): Promise<Transcripts> {
     replacement: await planOf('quorate run replace-failed-member -e node=node003 -e replacement=node004'),
     refusal: await outputOf('quorate run remove-member -e node=node002', REFUSED),
   };
+}
+
+/** Leaves a learner behind, so it needs a cluster of its own. */
+export async function failReplacement(): Promise<Transcripts> {
+  await lab('fault', 'power-off', 'node003');
+  await lab('fault', 'cmdaemon', 'certificateNeverIssued=true');
+  const inputs = '-e node=node003 -e replacement=node004 -e start_timeout=30';
+  const terminal = await Terminal.start(`quorate run replace-failed-member ${inputs}`);
+  await terminal.answer('yes');
+  return { failure: excerpt(await terminal.finish(FAILED), /^ *\d of \d steps done[\s\S]*/m) };
 }
 
 /** After the first command, this types only what the previous one has printed. */

@@ -51,8 +51,6 @@ describe('after a refusal, the first command that the run suggests succeeds', ()
     ['remove-member -e node=node001', 1, healthy, 'node001 is the only voter'],
     ['cancel-add -e node=node003', 3, healthy, 'node003 is already a voter'],
     ['replace-failed-member -e node=node004', 3, healthy, 'node004 is not a member'],
-    ['replace-failed-member -e node=node003', 3, healthy, 'node003 is healthy'],
-    ['replace-failed-member -e node=node003 -e replacement=node004', 3, healthy, 'node003 is healthy'],
     ['replace-failed-member -e node=node003 -e replacement=node002', 3, failed, 'node002 is already a voter'],
     ['replace-failed-member -e node=node003', 3, off, 'node003 does not answer'],
     ['replace-failed-member -e node=node003', 3, stopped, 'its data is intact'],
@@ -86,6 +84,36 @@ describe('after a refusal, the first command that the run suggests succeeds', ()
     expect({ next, error: (await typed(cluster, next)).error }).toEqual({ next, error: undefined });
   });
 });
+
+test.each<[state: string, Prepare, inputs: string, reason: string, next: string[]]>([
+  ['none is down', healthy, 'node=node002', 'nothing to replace', []],
+  [
+    'none is down',
+    healthy,
+    'node=node002 -e replacement=node004',
+    'nothing to replace',
+    ['migrate-member -e from=node002 -e to=node004'],
+  ],
+  ['another is stopped', stopped, 'node=node002 -e replacement=node004', 'node003 is down', []],
+  [
+    'another is off',
+    off,
+    'node=node002 -e replacement=node004',
+    'node003 is down',
+    ['replace-failed-member -e node=node003 -e replacement=node004'],
+  ],
+])(
+  'replace-failed-member of a healthy member advises status first if %s (%#)',
+  async (_, prepare, inputs, reason, others) => {
+    const cluster = await memoryCluster({ voters: 3 });
+    await prepare(cluster);
+    await cluster.pass(10);
+    const refused = await typed(cluster, `replace-failed-member -e ${inputs}`);
+    expect(refused.error?.message).toContain(reason);
+    expect(nextOf(refused)).toEqual(['quorate status', ...others.map(other => `quorate run ${other}`)]);
+    for (const other of others) expect((await typed(cluster, other)).error).toBeUndefined();
+  },
+);
 
 test('backup-member does not stop the only voter, and advises a snapshot', async () => {
   const cluster = await memoryCluster({ voters: 1 });

@@ -31,10 +31,10 @@ export function renderSummary(story: RunProgress, end: RunEnded, options: Partia
   const layout = { paint: unpainted, columns: 120, isBrief: false, ...options };
   const { paint, columns, isBrief } = layout;
   const ending = endingOf(story, end);
-  const totals = Object.values(end.totals);
-  const hasTotals = !ending || (totals.length > 1 && totals.some(counts => Object.values(counts).some(Boolean)));
+  // After a bad ending, the table is worth its lines only if several hosts have done something.
+  const active = Object.entries(end.totals).filter(([, counts]) => !ending || Object.values(counts).some(Boolean));
   const sections = [
-    !isBrief && hasTotals ? hosts(end.totals, paint, columns) : [],
+    !isBrief && (!ending || active.length > 1) ? hosts(Object.fromEntries(active), paint, columns) : [],
     ...(ending
       ? [renderEnding(ending, layout)]
       : [

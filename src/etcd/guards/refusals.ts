@@ -162,6 +162,6 @@ function leaderRefusals({ cluster, asRead, step, assessment }: AssessedChange): 
   if (!hasSuccessor || isMoot) return [];
   const name = displayName(leader);
   const reason = `${name} ${leader.id === asRead.leaderId ? 'is' : 'would be'} the leader: stopping it pauses writes for 2 s or more, but for only 0.1 s if leadership is moved first`;
-  const next = `move leadership first: etcd_move_leader with away_from: ${name}, or quorate run move-leader`;
+  const next = `move leadership first: etcd_move_leader with away_from: ${name}, or the playbook move-leader`;
   return [{ name: 'leader', reason, next }];
 }

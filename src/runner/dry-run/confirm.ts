@@ -129,7 +129,8 @@ export function showPlannedChanges(
   const isAcceptable = refusals.every(({ failure }) => failure.acceptedBy.length > 0);
   const acceptedBy = isAcceptable ? [...new Set(refusals.flatMap(({ failure }) => failure.acceptedBy))] : [];
   const { change, failure } = first;
+  const items = change.within.filter(item => !change.name.split(' ').includes(item));
   const host = changes.some(other => other.host !== change.host) ? ` on ${change.host}` : '';
-  const step = `step ${changes.indexOf(change) + 1}, “${[change.name, ...change.within].join(', ')}”${host}`;
+  const step = `step ${changes.indexOf(change) + 1}, “${[change.name, ...items].join(', ')}”${host}`;
   throw new Refused(`${step}: ${failure.message}`, failure.hint, acceptedBy, undefined, failure.advice);
 }

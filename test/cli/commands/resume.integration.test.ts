@@ -213,7 +213,7 @@ describe('stopping a run', () => {
     const stopped = await disturbed(/echo one/, send => send('SIGINT'), ...RUN);
     expect(stopped.exitCode).toBe(130);
     const { run } = await journal();
-    expect(stopped.stdout).toContain(`next:\n  ${again(run)}\n`);
+    expect(stopped.stdout).toContain(`To continue the run:\n  ${again(run)}\n`);
     expect(await logged()).toBe('one\n');
     expect((await runs())[0]?.outcome).toBe('interrupted');
     expect(await resume('-e', `token=${SECRET}`)).toMatchObject({ exitCode: 0 });
@@ -263,7 +263,9 @@ test('a resume retries only the failed task, and needs --accept-changes if the p
   const failed = await quorate('run', 'site.yml', '-i', 'hosts.yml');
   expect(failed).toMatchObject({
     exitCode: 4,
-    stdout: expect.stringMatching(/next:\n {2}\S+ quorate status -i hosts\.yml\n {2}\S+ quorate resume \S+-site-\w+\n/),
+    stdout: expect.stringMatching(
+      /:\n {2}\S+ quorate status -i hosts\.yml\n.*:\n {2}\S+ quorate resume \S+-site-\w+\n/,
+    ),
   });
   expect(await resume()).toMatchObject({
     exitCode: 4,

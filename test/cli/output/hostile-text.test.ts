@@ -1,6 +1,7 @@
 // Text from hosts and playbooks must not control the terminal or forge lines in a log. Each test appends a hostile
 // string to the free text of events and reports, and then sanitizes, renders and prints them as the commands do.
 import { describe, expect, test } from 'vitest';
+import { recordedEnding } from '../../../src/cli/output/ending/ending.ts';
 import { historyOf } from '../../../src/cli/output/history.ts';
 import { jsonView } from '../../../src/cli/output/json.ts';
 import { renderListing } from '../../../src/cli/output/listing.ts';
@@ -112,7 +113,8 @@ const outputs: Readonly<Record<string, (attack: string) => string>> = {
   'runs show': attack => {
     const about = { run: 'r', playbook: 'p', user: 'u', host: 'h', version: '1', inputs: { a: 'b' }, running: false };
     const history = { ...withAttack(about, attack), torn: false, ...historyOf(hostileEvents(attack)) };
-    return captureOutput(false, write => write(renderHistory(withVisibleText(history))));
+    const ending = recordedEnding(withVisibleText(hostileEvents(attack)));
+    return captureOutput(false, write => write(renderHistory(withVisibleText(history), { ending })));
   },
   runs: attack => {
     const row = { run: 'r', outcome: 'done', playbook: 'p', user: 'u', host: 'h', begunAtMs: 0, lastAtMs: 0 };

@@ -1,7 +1,6 @@
 // Something breaks during a run. The printed commands must then finish the procedure or roll it back.
 import { expect, test } from 'vitest';
-import { RunProgress } from '../../../src/cli/output/run-progress.ts';
-import { renderUnfinished } from '../../../src/cli/output/unfinished-run.ts';
+import { recordedEnding } from '../../../src/cli/output/ending/ending.ts';
 import { renderStatus } from '../../../src/cli/status/status-report.ts';
 import { memoryCluster } from '../../../src/memory-cluster/cluster.ts';
 import { stageOn } from '../../support/memory-cluster/runs.ts';
@@ -13,12 +12,6 @@ async function scene(voters: number, platform = 'bcm') {
   const cluster = await memoryCluster({ voters, platform });
   cluster.write();
   return { cluster, ...operatorAt(cluster) };
-}
-
-function storyOf(events) {
-  const story = new RunProgress();
-  for (const event of events) story.update(event);
-  return story;
 }
 
 const votersOf = cluster => cluster.healthyVoters.map(({ host }) => host.name).toSorted();
@@ -111,7 +104,7 @@ test('after Ctrl-C in a migration, the run and status name the way back, and a d
   await cluster.pass(90);
   expect((await status()).causes).toMatchObject([
     {
-      evidence: ['its inputs: from=node001 to=node002'],
+      evidence: ['its inputs: from=node001 to=node002', 'finishing it would remove node001'],
       command: nextOf(stopped)[0],
       hint: expect.stringContaining('quorate run cancel-add -e node=node002'),
     },
@@ -129,14 +122,16 @@ test.each(['bcm', 'systemd', 'kubeadm'])(
     const { cluster, status, type } = await scene(3, platform);
     const stop = after('Wait until etcd has stopped on node003', () => 'stop');
     const { events } = await type('quorate run migrate-member -e from=node003 -e to=node004', stop);
-    const lines = renderUnfinished(storyOf(events), events.at(-1), { paint: (_, text) => text, columns: 200 }).flat();
-    expect(lines.join('\n')).toMatch(
-      /next:\n {2}quorate resume \S+\nor, to go back:\n {2}quorate run start-member -e node=node003\n {2}quorate run remove-member -e id=\w+\n/,
-    );
+    expect(recordedEnding(events).suggestions.slice(-3)).toMatchObject([
+      { purpose: 'To continue the run', command: expect.stringMatching(/^quorate resume \S+$/) },
+      { purpose: 'To take its changes back instead', command: 'quorate run start-member -e node=node003' },
+      { cost: 'removes node004 for good', command: expect.stringMatching(/^quorate run remove-member -e id=\w+$/) },
+    ]);
     await cluster.pass(90);
     const back = ['quorate run start-member -e node=node003', 'quorate run remove-member -e node=node004'];
-    expect((await status()).advice.reason).toContain(back.join(' && '));
-    expect(renderStatus(await status())).toContain(`instead:\n      ${back[0]}\n      ${back[1]}\n`);
+    expect(renderStatus(await status())).toContain(
+      `instead:\n      ${back[0]}\n  → And after that (removes node004 for good):\n      ${back[1]}\n`,
+    );
     for (const command of back) expect((await type(command)).error).toBeUndefined();
     expect(votersOf(cluster)).toEqual(['node001', 'node002', 'node003']);
   },

@@ -95,7 +95,7 @@ function* falseAlarms(screen: readonly string[], { cluster }: BadEnding): Iterab
   const present = /nothing was changed/i.test(text) ? text : now;
   const [noQuorum] = /(there is|cluster has) no quorum|quorum is already lost|; no quorum/.exec(present) ?? [];
   if (noQuorum && serving.length > 0) yield `untrue: ${noQuorum}`;
-  if (/clients can read/.test(now) && !/about to (stop|restart)/.test(now) && serving.length === 0)
+  if (/clients can read/.test(now) && !/about to stop|may be restarting/.test(now) && serving.length === 0)
     yield 'untrue: clients can read';
   if (/changes? (was|were) made/.test(text) && /nothing was changed/i.test(text)) yield 'untrue: nothing was changed';
 }

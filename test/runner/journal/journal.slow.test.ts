@@ -197,7 +197,7 @@ test('a missing journal, a file that is not a journal and an unknown format each
   await openJournal(state, 'r1', about).close?.();
   const whole = await readFile(pathOf('r1'), 'utf8');
   await writeFile(pathOf('r1'), whole.replace('"journal":13', '"journal":14'));
-  await expect(readJournal(state, 'r1')).rejects.toThrow('has format 13');
+  await expect(readJournal(state, 'r1')).rejects.toThrow('has format 14');
   await writeFile(pathOf('r1'), '{"a":1}\n');
   await expect(readJournal(state, 'r1')).rejects.toThrow('is not a journal');
 });

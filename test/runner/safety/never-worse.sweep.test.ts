@@ -139,6 +139,10 @@ const REASONS: readonly (readonly [RegExp, (facts: Facts) => boolean])[] = [
   [/^\w+ is already a voter/, ({ named, voters }) => voters.includes(named)],
   [/^\w+ is the only voter/, ({ named, voters }) => voters.join() === named],
   [/^\w+ is healthy, so there is nothing to replace/, ({ named, healthy }) => healthy.includes(named)],
+  [
+    /^\w+ is healthy, but .* down/,
+    ({ named, voters, healthy }) => healthy.includes(named) && healthy.length < voters.length,
+  ],
   [/^\w+ does not answer/, ({ named, voters, healthy }) => voters.includes(named) && !healthy.includes(named)],
   [
     / is a member, but does not have its data/,
@@ -152,7 +156,7 @@ const REASONS: readonly (readonly [RegExp, (facts: Facts) => boolean])[] = [
   [/^`from` and `to` are both/, ({ given: [from, to] }) => from === to],
   [/ has rebooted since boot/, ({ given: [node, booted] }) => node !== booted],
   [/name an odd number/, ({ given }) => given.length % 2 === 0],
-  [/\(quorum-lost: /, ({ voters, healthy }) => healthy.length - 1 < majorityOf(voters.length)],
+  [/\(quorum-lost\)/, ({ voters, healthy }) => healthy.length - 1 < majorityOf(voters.length)],
 ];
 
 function expectTrueReason(cluster: MemoryCluster, given: readonly string[], message = ''): void {

@@ -29,8 +29,9 @@ const MAX_ENTRIES = 5;
 /** The lines that the cause keeps, however many choices there are. */
 const MIN_CAUSE_LINES = 2;
 
-/** Returns the lines of an ending. Without `rows`, its length has no limit. */
-export function renderEnding(ending: Ending, layout: Layout): readonly string[] {
+/** Returns the lines of an ending. Without `rows`, as in a log, neither its length nor its width has a limit. */
+export function renderEnding(ending: Ending, given: Layout): readonly string[] {
+  const layout = given.rows === undefined ? { ...given, columns: Number.POSITIVE_INFINITY } : given;
   const { paint, columns, rows = Number.POSITIVE_INFINITY } = layout;
   const { suggestions, showAll } = ending;
   const choices = suggestions.flatMap(suggestion => suggestionLines(suggestion, paint, columns));
@@ -97,7 +98,10 @@ function causeLines({ cause }: Ending, { paint, columns, isBrief }: Layout): rea
 /** Lets one execution stand for those of the same task on other hosts. */
 function onAllHosts(where: Where, all: readonly Where[]): Where {
   const hosts = hostList([...new Set(all.map(({ host }) => host))]);
-  return { ...where, host: hosts, on: where.on === where.host ? hosts : where.on };
+  // A title leaves out the items in `within` that the name has already.
+  const within = where.within.concat(where.item ?? []);
+  const { item: _, ...task } = where;
+  return { ...task, within, host: hosts, on: where.on === where.host ? hosts : where.on };
 }
 
 /** Says which changes were taken back, and which are still in effect. */
@@ -141,7 +145,7 @@ function describeCluster({ members, quorumStatus, alarms }: MembershipView): str
 
 function describePending(risk: ServiceRisk | undefined): string {
   if (!risk) return '';
-  return `; but etcd ${risk.effect === 'restart' ? 'may be about to restart' : 'is about to stop'} on ${hostList(risk.hosts)}`;
+  return `; but etcd ${risk.effect === 'restart' ? 'may be restarting' : 'is about to stop'} on ${hostList(risk.hosts)}`;
 }
 
 /** Returns at most `size` rows. An entry is cut after two lines, because `runs show` has it in full. */
