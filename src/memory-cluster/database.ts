@@ -64,6 +64,9 @@ export interface Database {
   readonly authRevision?: number;
   /** The membership at the time of the last write. */
   readonly members?: readonly Member[];
+  readonly removedIds?: readonly string[];
+  /** A removed member that the database still lists. Only raft's configuration shows that it is gone. */
+  readonly staleMember?: Member | undefined;
   /** The members that have raised the alarm NOSPACE. */
   readonly fullIds: readonly string[];
   /** The size of the old values, which take up space until the history is compacted. */

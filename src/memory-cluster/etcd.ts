@@ -29,6 +29,8 @@ export interface Settings {
    * no data.
    */
   readonly joins: boolean;
+  /** True for `--force-new-cluster`, which matters only if the member has data. */
+  readonly forcesNewCluster?: boolean;
   readonly quotaBytes: number;
 }
 
@@ -78,9 +80,15 @@ export const majorityOf = (voters: number): number => Math.floor(voters / 2) + 1
 
 export const isLoopback = (url: string): boolean => /\/\/(localhost|127\.0\.0\.1):/.test(url);
 
-/** True if the log has the server as a member, or as a removed one. */
-const knows = ({ members, removedIds }: Log, server: Server): boolean =>
-  members.some(({ id }) => id === idOf(server)) || removedIds.includes(idOf(server));
+const lists = ({ members }: Log, memberId: string): boolean => members.some(({ id }) => id === memberId);
+
+/** True if the log has the server as a member, or as a removed one that still tries to reach its members. */
+function knows(log: Log, server: Server): boolean {
+  const reachesOut = log.members.some(({ id }) => lists(server.data.log, id));
+  return lists(log, idOf(server)) || (log.removedIds.includes(idOf(server)) && reachesOut);
+}
+
+const REMOVED = 'the member has been permanently removed from the cluster';
 
 /** Returns the members with the names and client URLs that these processes publish when they start. */
 function publishedBy(servers: readonly Server[], members: Log['members']): Log['members'] {
@@ -100,6 +108,11 @@ export class Etcd {
   delayStart: ((finish: () => void, hasData: boolean) => void) | undefined;
   /** A callback that runs whenever a process, the network or the membership may have changed. */
   onSettled: (() => void) | undefined;
+  /**
+   * If true, `--force-new-cluster` leaves the first of the dropped members in the database of etcd 3.5. That happens if
+   * the member had applied an entry whose commit is not in its log, as after a crash.
+   */
+  keepsDroppedMember = false;
   readonly #loading = new WeakSet<Server>();
   #histories = 0;
 
@@ -109,7 +122,8 @@ export class Etcd {
 
   start(host: EtcdHost, settings: Settings, found: Data | undefined): void {
     try {
-      const data = found ?? { log: this.#firstLog(host, settings), database: EMPTY_DATABASE };
+      const kept = found && settings.forcesNewCluster ? this.#forced(found, settings) : found;
+      const data = kept ?? { log: this.#firstLog(host, settings), database: EMPTY_DATABASE };
       const server: Server = { host, settings, data, isReady: false, connectedAtMs: this.now(), leader: undefined };
       this.servers.set(host.name, server);
       if (this.delayStart) this.#loading.add(server);
@@ -142,7 +156,7 @@ export class Etcd {
     for (const server of open) {
       const group = this.peersOf(server);
       for (const peer of group) open.delete(peer);
-      this.#settleGroup(group);
+      this.#settleGroup(this.#withoutRejected(group));
     }
     this.onSettled?.();
   }
@@ -254,6 +268,31 @@ export class Etcd {
     return { ...known, memberId: own.id, term: 0, index: 0, history: undefined };
   }
 
+  /** Returns the data after `--force-new-cluster`, which commits the removal of all other members by itself. */
+  #forced({ log, database }: Data, { version }: Settings): Data {
+    const dropped = log.members.filter(({ id }) => id !== log.memberId);
+    const members = log.members.filter(member => !dropped.includes(member));
+    const removedIds = [...log.removedIds, ...dropped.map(({ id }) => id)];
+    const isStale = this.keepsDroppedMember && version.startsWith('3.5.');
+    const staleMember = database.staleMember ?? (isStale ? dropped[0] : undefined);
+    return {
+      log: { ...log, index: log.index + dropped.length, members, removedIds },
+      database: { ...database, members, removedIds, staleMember },
+    };
+  }
+
+  /** A member exits as soon as any of its peers answers that it was removed, even if it has a quorum without that peer. */
+  #withoutRejected(servers: readonly Server[]): readonly Server[] {
+    const isRejected = (server: Server): boolean =>
+      servers.some(peer => lists(server.data.log, idOf(peer)) && peer.data.log.removedIds.includes(idOf(server)));
+    const rejected = servers.filter(isRejected);
+    for (const { host } of rejected) {
+      this.servers.delete(host.name);
+      host.exited(REMOVED);
+    }
+    return servers.filter(server => !rejected.includes(server));
+  }
+
   #settleGroup(all: readonly Server[]): void {
     const newestFirst = all.toSorted(
       ({ data: a }, { data: b }) => b.log.term - a.log.term || b.log.index - a.log.index,
@@ -288,11 +327,7 @@ export class Etcd {
       };
     }
     this.servers.delete(server.host.name);
-    server.host.exited(
-      isRemoved
-        ? 'the member has been permanently removed from the cluster'
-        : `panic: tocommit(${match}) is out of range [lastIndex(${index})]`,
-    );
+    server.host.exited(isRemoved ? REMOVED : `panic: tocommit(${match}) is out of range [lastIndex(${index})]`);
     return false;
   }
 
@@ -322,9 +357,10 @@ export class Etcd {
       const fileBytes = Math.max(own.database.fileBytes, inUse);
       const { flaw } = own.log.index === 0 ? database : own.database;
       const firstRequestMs = own.log.firstRequestMs ?? log.firstRequestMs ?? this.now();
+      const stored = { members: asStored(members, before, server.settings), removedIds: log.removedIds };
       const replicated: Data = {
         log: { ...log, index, members, memberId: idOf(server), firstRequestMs },
-        database: { ...database, fileBytes, flaw, members: asStored(members, before, server.settings) },
+        database: { ...database, fileBytes, flaw, ...stored },
       };
       const isOfOtherHistory = own.log.history !== undefined && own.log.history !== log.history;
       server.data = isOfOtherHistory ? inOtherHistory(server, replicated, before) : replicated;

@@ -44,8 +44,6 @@ function flagsInFile(text: string): Flags {
 }
 
 export function settingsFrom(flags: Flags, version: string): Settings {
-  if (normalValue('force-new-cluster', flags.get('force-new-cluster') ?? '') === 'true')
-    throw new Error('the in-memory cluster does not model --force-new-cluster');
   const urls = (name: string, port: number): readonly string[] =>
     (flags.get(name) ?? `http://localhost:${port}`).split(',');
   const name = flags.get('name') ?? 'default';
@@ -59,6 +57,7 @@ export function settingsFrom(flags: Flags, version: string): Settings {
     initialCluster: flags.has('initial-cluster') ? initialClusterFrom(flags) : new Map([[name, peerUrls]]),
     token: flags.get('initial-cluster-token') ?? 'etcd-cluster',
     joins: flags.get('initial-cluster-state') === 'existing',
+    forcesNewCluster: normalValue('force-new-cluster', flags.get('force-new-cluster') ?? '') === 'true',
     quotaBytes: quotaFrom(flags),
   };
 }

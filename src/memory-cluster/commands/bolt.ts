@@ -14,17 +14,21 @@ type Entry = readonly [key: Buffer, value: Buffer];
 
 /** Encodes the used pages of a database. Each bucket is a single leaf, whatever its size. */
 export function pagesOf(database: Database): Buffer {
-  const members = (database.members ?? []).map(({ id, name, peerUrls, clientUrls, isLearner }): Entry => {
-    const stored = { peerURLs: peerUrls, isLearner, name, clientURLs: clientUrls };
-    return [Buffer.from(id), Buffer.from(JSON.stringify(stored))];
-  });
   // The model's other fields, so that databases have equal bytes only if they are equal.
   const rest: Entry = [Buffer.from('model'), Buffer.from(JSON.stringify({ ...database, past: undefined }))];
   const authRoles = database.roles.toSorted().map((role): Entry => [Buffer.from(role), Buffer.from(role)]);
   const authRevision = Buffer.alloc(8);
   authRevision.writeBigUInt64BE(BigInt(database.authRevision ?? 0));
   const auth: Entry[] = [[Buffer.from('authRevision'), authRevision]];
-  const buckets = { auth, authRoles, authUsers: [], key: revisionsOf(database), members, meta: [rest] };
+  const buckets = {
+    auth,
+    authRoles,
+    authUsers: [],
+    key: revisionsOf(database),
+    members: membersOf(database),
+    members_removed: removedMembersOf(database),
+    meta: [...raftConfigurationOf(database), rest],
+  };
   const leaves: Buffer[] = [];
   const roots: Entry[] = [];
   let next = ROOT_PAGE + 1;
@@ -38,6 +42,26 @@ export function pagesOf(database: Database): Buffer {
   }
   const start = [metaPage(0, next), metaPage(1, next), emptyPage(2, FLAGS.freelist, PAGE_BYTES)];
   return Buffer.concat([...start, leafPage(ROOT_PAGE, roots, 1), ...leaves]);
+}
+
+function membersOf({ members = [], staleMember }: Database): readonly Entry[] {
+  const listed = staleMember ? [...members, staleMember] : members;
+  return listed.map(({ id, name, peerUrls, clientUrls, isLearner }) => {
+    const stored = { peerURLs: peerUrls, isLearner, name, clientURLs: clientUrls };
+    return [Buffer.from(id), Buffer.from(JSON.stringify(stored))];
+  });
+}
+
+function removedMembersOf({ removedIds = [], staleMember }: Database): readonly Entry[] {
+  return removedIds.filter(id => id !== staleMember?.id).map(id => [Buffer.from(id), Buffer.from('removed')]);
+}
+
+/** etcd 3.5 always stores raft's configuration. The model does so only where it differs from the stored members. */
+function raftConfigurationOf({ members = [], staleMember }: Database): readonly Entry[] {
+  if (!staleMember) return [];
+  const ids = (isLearner: boolean): string =>
+    members.flatMap(member => (member.isLearner === isLearner ? [BigInt(`0x${member.id}`)] : [])).join(',');
+  return [[Buffer.from('confState'), Buffer.from(`{"voters":[${ids(false)}],"learners":[${ids(true)}]}`)]];
 }
 
 /** Values are truncated to this length, so that even a full database encodes to a small file. */
