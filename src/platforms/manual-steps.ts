@@ -19,6 +19,7 @@ export interface ManualNode {
    * unknown.
    */
   readonly role?: EtcdRoleSource | null | undefined;
+  readonly report?: { readonly data: { readonly directory: string } } | undefined;
 }
 
 interface ManualRepair {
@@ -42,6 +43,8 @@ export interface ManualSteps {
   repairInstallation?(node: ManualNode): string;
   restoreUnit(node: ManualNode): ManualRepair;
   correctOptions(node: ManualNode): ManualRepair;
+  /** Returns the command that takes an option out of the node's role, on platforms that write the unit from it. */
+  removeOption?(node: ManualNode, option: string): string | undefined;
   correctDataDirectory(directory: string): ManualRepair;
   /** Returns instructions for starting a member that was added and has no data yet. On BCM, `start-member` does that. */
   join?(node: string): ManualRepair;

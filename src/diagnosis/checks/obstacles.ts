@@ -96,12 +96,18 @@ export function loopbackDown(node: ExaminedNode): Finding | undefined {
   };
 }
 
-export function forcedCluster({ name, report: { forcesNewCluster } }: ExaminedNode): Finding | undefined {
+export function forcedCluster(node: ExaminedNode, { site, overlay }: ClusterEvidence): Finding | undefined {
+  const { name, report } = node;
+  const { forcesNewCluster } = report;
   if (!forcesNewCluster) return undefined;
+  // A platform that writes the unit would put the option back.
+  const isInUnit = forcesNewCluster.form === 'flag' && forcesNewCluster.file === report.host?.unit.file;
+  const inRole = isInUnit ? manualSteps(site, overlay).removeOption?.(node, '--force-new-cluster') : undefined;
+  const fromRole = `remove it from the options of its role, which restarts etcd on the nodes with that role: ${inRole}`;
   return {
     kind: 'new-cluster-forced',
     text: `at its next start, etcd on ${name} would bootstrap a new cluster, because of ${describeForcing(forcesNewCluster)}`,
-    hint: `Before anything starts it, ${removeForcing(name, forcesNewCluster)}`,
+    hint: `Before anything starts it, ${inRole === undefined ? removeForcing(name, forcesNewCluster) : fromRole}`,
   };
 }
 

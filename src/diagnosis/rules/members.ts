@@ -196,7 +196,7 @@ const SET_UP_OBSTACLES: readonly MemberRule[] = [
     id: 'node/forced',
     finds: { 'new-cluster-forced': 'The settings for the next start have `--force-new-cluster`.' },
     needs: [],
-    find: ({ node }) => obstacles.forcedCluster(node),
+    find: ({ node, evidence }) => obstacles.forcedCluster(node, evidence),
   }),
   obstacle({
     id: 'node/options/rejected',

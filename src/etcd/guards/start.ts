@@ -118,7 +118,10 @@ async function refusalsOn(context: StartContext, start: Start): Promise<readonly
   // Nothing starts on a host that is off.
   if ('why' in result) return result.isUnreachable ? [] : unseen(result.why);
   const settings = result.value;
-  const forcing = forcingSettings(settings).find(one => roleOptions === undefined || !isWrittenByBcm(one, settings));
+  // In a dry run, a node that would have joined by now still has the unit of its former member.
+  const hasNewUnit = probe.platform.provisioner !== undefined && assumedData(probe, host) === true;
+  const isRewritten = roleOptions !== undefined || hasNewUnit;
+  const forcing = forcingSettings(settings).find(one => !isRewritten || !isWrittenByBcm(one, settings));
   if (forcing) return refusal(`of ${describeForcing(forcing)}`, removeForcing(host, forcing));
   const smallQuotaRefusals = (await mayBeJoining(context, start, settings))
     ? await quotaRefusals(probe, host, optionAt(start, settings, 'quota-backend-bytes'))

@@ -31,6 +31,8 @@ export function bcmSteps(overlay = 'OVERLAY'): ManualSteps {
     correctOptions: node => ({
       hint: `Its settings come from its role, and from any drop-ins: ${cmsh(`${node.role?.from === 'overlay' ? roleIn(node.role.name) : role}; show`)}; ${onNode(node, 'systemctl cat etcd')}`,
     }),
+    removeOption: ({ role: source }, option) =>
+      source?.from === 'overlay' ? cmsh(`${roleIn(source.name)}; removefrom options ${option}; commit`) : undefined,
     correctDataDirectory: directory => ({ hint: `Change it back in cmsh: ${role}; set spool ${directory}; commit` }),
   };
 }
