@@ -1,5 +1,6 @@
 # Takes a snapshot of the data of one member of a cluster without quorum, whether its etcd runs or not. The data may be
-# newer than any earlier snapshot. Ends with the command that restores the cluster from it.
+# newer than any earlier snapshot. Ends with the command that restores the cluster from it. `status` also uses it to
+# save each of two histories of the data.
 #
 #   quorate run snapshot-without-quorum -e node=node001
 #
@@ -44,6 +45,14 @@
           debug:
             msg: "{{ saved.path }} holds no keys, so a restore from it would give an empty cluster. To find the data"
             next: status
+        - name: Say that the data have two histories
+          when: held.is_split
+          debug:
+            msg: "{{ saved.path }} holds the history on {{ node }}, last written {{ held.written_at }}. To go on"
+            next: status
+        - name: Leave the choice between them to status
+          meta: end_play
+          when: held.is_split
         - import_tasks: steps/find-old-nodes.yml
           vars:
             new_nodes: ["{{ node }}"]

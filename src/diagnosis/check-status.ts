@@ -4,9 +4,11 @@ import { Unreachable } from '../core/failure.ts';
 import type { Probe } from '../core/host.ts';
 import { UNKNOWN_CLUSTER } from '../core/survey/cluster-memory.ts';
 import { revisionOf, votersOf } from '../etcd/model/cluster.ts';
+import { runningLosers } from '../etcd/model/histories/decide.ts';
 import { SnapshotChecks } from '../facts/snapshots/snapshot-checks.ts';
 import { healthyStateOf, listedAt } from './checks/clues/changes.ts';
 import { nextMismatchRecord } from './checks/data.ts';
+import { isSplitOpen } from './checks/split/histories.ts';
 import { hasFoundersData } from './checks/started-empty.ts';
 import type { SiteInputs } from './commands.ts';
 import { diagnose } from './diagnose.ts';
@@ -102,11 +104,12 @@ async function lookOnce(
   const course = {
     firstSeen: diagnosis.findings.map(({ kind, node, sinceMs = askedMs }) => ({ kind, node, atMs: sinceMs })),
     onset: isHealthy ? undefined : (memory.onset ?? present),
+    splitHosts: hostsOfOpenSplit(situation),
   };
   const unsettled = { ...course, emptyStart: emptyStartIn(situation) ?? memory.emptyStart };
   // After a data loss, keep the record of the original data, however often the damaged cluster is checked.
   if (diagnosis.loss) return { ...looked, memory: { ...memory, ...unsettled, loss: diagnosis.loss }, isSettled: true };
-  const isDoubted = diagnosis.findings.some(({ kind }) => DOUBTS.includes(kind));
+  const isDoubted = isSplitOpen(situation) || diagnosis.findings.some(({ kind }) => DOUBTS.includes(kind));
   if (!cluster?.linearizable || isDoubted)
     return { ...looked, memory: { ...withoutNewCluster(memory, situation), ...unsettled }, isSettled: false };
   const samples = readings.flatMap(reading => samplesToKeep(reading, memory.samples, isHealthy));
@@ -114,6 +117,13 @@ async function lookOnce(
   const lastHealthy = isHealthy && isWhole ? renewed(memory.lastHealthy, present, isBrief) : memory.lastHealthy;
   const sound = soundMemory(memory, { ...situation, cluster }, askedMs);
   return { ...looked, memory: { ...sound, ...course, samples, lastHealthy }, isSettled: true };
+}
+
+/** Until a split is over, a run must look at all its hosts before it trusts the cluster that answers. */
+function hostsOfOpenSplit(situation: Situation): readonly string[] | undefined {
+  const { histories = [] } = situation;
+  const isOpen = isSplitOpen(situation) || runningLosers(histories).length > 0;
+  return isOpen ? histories.flatMap(({ cluster }) => cluster.hosts) : undefined;
 }
 
 function emptyStartIn({ cluster, olderData }: Situation): EmptyStart | undefined {
@@ -149,6 +159,7 @@ function soundMemory(memory: Memory, situation: Situation & { readonly cluster: 
     memberIds: cluster.members.map(({ id }) => id),
     hosts: nodes.filter(hasMember).map(({ name, address }) => ({ name, address })),
     acceptedMs: memory.acceptedMs,
+    givenUpIds: memory.givenUpIds,
     verifiedMs: isVerified ? atMs : memory.verifiedMs,
     identity: identity && 'value' in identity.identity ? identity.identity.value : memory.identity,
     restore: memory.restore?.clusterId === cluster.id ? memory.restore : undefined,

@@ -5,7 +5,6 @@ import type { RecordedLoss } from '../core/survey/cluster-memory.ts';
 import { allFollowOneLeader, votersOf } from '../etcd/model/cluster.ts';
 import { platformOf } from '../platforms/registry.ts';
 import { CHECKS, type CheckName } from './checks/all.ts';
-import { withoutBreakawayClaims } from './checks/breakaway.ts';
 import type { CheckOutput } from './checks/check.ts';
 import { type ClusterEvidence, examinedMembers } from './checks/check.ts';
 import { ownClockOffset } from './checks/clocks.ts';
@@ -19,6 +18,7 @@ import { withOperatorMistakes } from './checks/node-states.ts';
 import { presumedCluster } from './checks/presumed.ts';
 import { reinstalledControlPlane } from './checks/reinstalled.ts';
 import { NO_LEADER, overloadFindings } from './checks/service/performance.ts';
+import { withoutCoveredPast, withSplitOffData } from './checks/split/histories.ts';
 import { withoutFoundersData, withSurvivor } from './checks/started-empty.ts';
 import type { SiteInputs } from './commands.ts';
 import { describeUnread, keysOf } from './facts.ts';
@@ -97,9 +97,17 @@ const runCheck = (name: CheckName, evidence: ClusterEvidence): CheckOutput => CH
 
 export function evidenceOf(situation: Situation, given: SiteInputs, nowMs: number): ClusterEvidence {
   const site = withActualPlatform(given, situation);
-  const nodes = withoutFoundersData(withoutBreakawayClaims(situation.nodes), situation.loss);
+  const nodes = withoutFoundersData(withSplitOffData(situation), situation.loss);
   const cluster = situation.cluster ?? presumedCluster(nodes, situation);
-  return { ...situation, nodes, cluster, isPresumed: !situation.cluster, site, nowMs: nowMs - ownClockOffset(nodes) };
+  return {
+    ...situation,
+    ...withoutCoveredPast(situation),
+    nodes,
+    cluster,
+    isPresumed: !situation.cluster,
+    site,
+    nowMs: nowMs - ownClockOffset(nodes),
+  };
 }
 
 /**

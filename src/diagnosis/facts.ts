@@ -9,6 +9,7 @@ export const CLUSTER_FACTS: Readonly<Record<ClusterFact, string>> = {
   storedCluster: 'the members in the databases',
   strangers: 'the other clusters on the hosts',
   undecided: 'the choice among the clusters',
+  histories: 'the comparison of the histories',
   failedScripts: 'the failures of scripts',
   hangingStorage: 'the state of the shared storage',
   lateReads: 'the reads that did not end in time',

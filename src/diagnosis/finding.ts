@@ -51,6 +51,8 @@ export const KINDS = {
   'run-active': warning('wait for the other run'),
   'platform-down': error('bring the platform back'),
   'cluster-undecided': error('choose the right cluster', { costsQuorum }),
+  'history-unsaved': error('save the history on NODES', { costsQuorum }),
+  'histories-differ': error('choose the history to keep', { costsQuorum }),
   'role-on-category': error('take the etcd role off the category'),
   'cluster-apart': error('stop the separate etcd on NODES', { effect: 'stops', costsQuorum }),
   'empty-members-run': error('take the empty cluster out of service', { costsQuorum }),

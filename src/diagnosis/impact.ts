@@ -1,6 +1,7 @@
 import { describeService, describeTolerance, WITHOUT_QUORUM } from '../core/survey/service.ts';
 import { isBroken } from '../etcd/client/paths/follow.ts';
 import { allFollowOneLeader, votersOf } from '../etcd/model/cluster.ts';
+import { listHosts, serves } from '../etcd/model/histories/describe.ts';
 import { observedQuorumStatus, quorumOf } from '../etcd/model/quorum-status.ts';
 import { isValidFor } from '../facts/certificate.ts';
 import { hostsOf } from '../facts/host/node-report.ts';
@@ -9,6 +10,7 @@ import { answersOtherClients, type ClusterEvidence, examinedMembers, labelOf, no
 import { refusesWrites } from './checks/compare.ts';
 import { whoIsLockedOut } from './checks/network/clients.ts';
 import { isHalfRestored } from './checks/other-clusters.ts';
+import { isSplitOpen } from './checks/split/histories.ts';
 import type { NodeState, PlacedCluster, PlacedMember } from './situation.ts';
 
 /**
@@ -26,6 +28,8 @@ export function impactOf(evidence: ClusterEvidence): Impact {
   const { cluster, undecided } = evidence;
   if (isHalfRestored(evidence))
     return { service: 'down', text: 'clients can neither read nor write: a restore was interrupted' };
+  const ofSplit = impactOfSplit(evidence);
+  if (ofSplit) return ofSplit;
   if (undecided)
     return {
       service: 'unknown',
@@ -45,6 +49,24 @@ export function impactOf(evidence: ClusterEvidence): Impact {
   if (voters.length > 0 && unseen.length < quorumOf(voters.length)) return NO_QUORUM;
   const why = unseen.length > 0 ? `${unseen.map(labelOf).toSorted().join(', ')} can't be asked` : 'no member was found';
   return { service: 'unknown', text: `it is unknown whether clients can read and write: ${why}` };
+}
+
+/** Two histories are the first thing to know, unless the one that has lost is already out of the way. */
+function impactOfSplit(evidence: ClusterEvidence): Impact | undefined {
+  const { histories = [] } = evidence;
+  const serving = histories.filter(serves);
+  if (serving.length > 1) {
+    const sides = serving.map(history => `on ${listHosts([history])}`).join(' and ');
+    return {
+      service: 'read-write',
+      text: `clients can read and write, but get different histories of the data ${sides}`,
+    };
+  }
+  if (!isSplitOpen(evidence)) return undefined;
+  if (serving.length === 0) return { service: 'down', text: `${NO_QUORUM.text}, and the data have two histories` };
+  const others = listHosts(histories.filter(history => !serves(history)));
+  const text = `clients can read and write on ${listHosts(serving)}, but another history of the data is on ${others}`;
+  return { service: 'read-write', text };
 }
 
 const whoRefusesWrites = (evidence: ClusterEvidence): readonly PlacedMember[] =>

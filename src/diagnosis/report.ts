@@ -5,6 +5,7 @@ import { faultTolerance } from '../etcd/model/quorum-status.ts';
 import { knownFaults, mixedSeries, versionsOf } from '../etcd/model/version.ts';
 import { daysLeft } from '../facts/certificate.ts';
 import { storedMembers } from './checks/presumed.ts';
+import { isSplitOpen } from './checks/split/histories.ts';
 import { commandText, type SiteInputs } from './commands.ts';
 import { type Diagnosis, diagnose } from './diagnose.ts';
 import { withoutRepeatedAdvice } from './failed-advice.ts';
@@ -23,7 +24,8 @@ export function statusReport(situation: Situation, site: SiteInputs, nowMs: numb
 export function reportOf(diagnosis: Diagnosis, situation: Situation, site: SiteInputs): StatusReport {
   const { cluster, lock, snapshotSchedule, backups } = situation;
   const { otherClusters = [], exposedKeys = [], bcmVersion } = situation;
-  const tabulated = cluster ?? storedMembers(situation);
+  // Each history has its own members, and the finding lists those.
+  const tabulated = isSplitOpen(situation) ? undefined : (cluster ?? storedMembers(situation));
   const { impact, checks, steps, fallback } = diagnosis;
   const backup = backups?.newest;
   const shown = (step: RepairStep): StatusReport['plan'][number] => ({

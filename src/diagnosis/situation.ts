@@ -8,6 +8,7 @@ import type { Surplus } from '../etcd/client/snapshot/surplus.ts';
 import type { IdentityReading } from '../etcd/client/survey/identity.ts';
 import type { Cluster, MemberHash, MemberStatus, ObservedMember } from '../etcd/model/cluster.ts';
 import type { Database, DatabaseSummary } from '../etcd/model/database/database.ts';
+import type { History } from '../etcd/model/histories/decide.ts';
 import type { FoundCluster } from '../etcd/model/survey/clusters.ts';
 import type { ValueOrReason } from '../etcd/model/value-or-reason.ts';
 import type { Certificate } from '../facts/certificate.ts';
@@ -51,7 +52,7 @@ export interface NodeState {
   /** The node's data that the newest snapshot lacks. They are compared only if the plan may need a restore. */
   readonly surplus?: Surplus | undefined;
   /** The members and the revision in the node's database. It is read only if a node with data does not serve. */
-  readonly database?: (DatabaseSummary & Partial<Pick<Database, 'members'>>) | undefined;
+  readonly database?: (DatabaseSummary & Partial<Pick<Database, 'members' | 'removedIds'>>) | undefined;
   /** The hosts that serve without this node's data. They are compared only for a stopped member of a cluster with a quorum. */
   readonly peersWithoutData?: ValueOrReason<readonly string[]> | undefined;
   /** Set if the login fails or lacks rights. The node may still be running. */
@@ -236,6 +237,8 @@ export interface Situation {
   readonly strangers?: readonly ForeignCluster[] | undefined;
   /** The candidate clusters, set only if the evidence does not show which of them is the user's. */
   readonly undecided?: readonly FoundCluster[] | undefined;
+  /** The clusters that are histories of the same data, if there are several, with the decision between them. */
+  readonly histories?: readonly History[] | undefined;
   /**
    * The reason why no member could be queried, if etcd is not at fault: ssh failed on every host, or no host has a
    * working etcdctl.

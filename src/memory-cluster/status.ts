@@ -6,7 +6,7 @@ import type { Records } from '../diagnosis/evidence/history.ts';
 import { type Memory, memoryText, parseMemory, readOnly } from '../diagnosis/evidence/memory.ts';
 import type { StatusReport } from '../diagnosis/report.ts';
 import { readDatabase } from '../etcd/model/database/database.ts';
-import type { Snapshot, SnapshotStore } from '../facts/snapshots/choose.ts';
+import { REPLACED, type Snapshot, type SnapshotStore } from '../facts/snapshots/choose.ts';
 import { digestOfChange } from '../facts/snapshots/describe.ts';
 import { parseRecord } from '../modules/etcd/restore/restore-record.ts';
 import { clustersOf } from '../platforms/clusters.ts';
@@ -115,11 +115,14 @@ function recordsOf(cluster: MemoryCluster): Records {
 
 function storeOf(cluster: MemoryCluster): SnapshotStore {
   const { disk } = cluster.machine('headnode');
-  const names = disk.find(SNAPSHOTS) ? disk.names(SNAPSHOTS).filter(name => /^etcd-.*\d$|\.db$/.test(name)) : [];
-  const snapshots = names.map(async (name): Promise<Snapshot> => {
-    const file = disk.get(`${SNAPSHOTS}/${name}`);
+  const pathsIn = (folder: string): readonly string[] => {
+    const names = disk.find(folder) ? disk.names(folder) : [];
+    return names.filter(name => /^etcd-.*\d$|\.db$/.test(name)).map(name => `${folder}/${name}`);
+  };
+  const snapshots = [SNAPSHOTS, `${SNAPSHOTS}/${REPLACED}`].flatMap(pathsIn).map(async (path): Promise<Snapshot> => {
+    const file = disk.get(path);
     const found = {
-      path: `${SNAPSHOTS}/${name}`,
+      path,
       sizeBytes: sizeOf(file),
       takenMs: file.modifiedAtMs,
       writtenMs: file.modifiedAtMs,

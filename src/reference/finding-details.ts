@@ -38,7 +38,12 @@ export const FINDING_DETAILS: Readonly<Partial<Record<FindingKind, readonly stri
     'The identity is the key `quorate/identity`, which follows the data through snapshots and restores. A missing key alone proves no loss, because a client may have deleted it. A cluster with the same key but other members counts as another cluster, unless quorate has restored it. `QUORATE_IDENTITY=off` keeps runs from writing the key.',
   ],
   'cluster-undecided': [
-    'quorate prefers a cluster that it has restored, and then the one that it saw last. An etcd with default settings or without any write gives way to any other. A cluster with data is never given up for a younger one, or for one with a lower revision. If none of this decides, choose with `quorate status --accept HOST`.',
+    'Among unrelated clusters, quorate prefers one that it has restored, and then the one that it saw last. An etcd with default settings or without any write gives way to any other. A cluster with data is never given up for a younger one, or for one with a lower revision. If none of this decides, choose with `quorate status --accept HOST`.',
+  ],
+  'histories-differ': [
+    'Two sides are histories of the same data if one was forced out of the other, or restored from its snapshot. `status` compares the last twenty writes in their databases, and their users and roles. A cluster that began empty, a follower that is behind, a member that was removed with a quorum, and log entries that were never committed are not a second history.',
+    'A restore with `restore-cluster` counts as a choice. So does `--accept`, for the members that existed when it was typed. The choice is recorded in the state directory, so another machine asks again.',
+    'The database of a member that has lost power can lack its last 100 ms of writes until etcd has started once. Data that nothing has written for 30 days count as left over. Under BCM, a node without the role is examined only if the last check has seen a member there.',
   ],
   'data-differ': [
     'Above 256 MiB, the voters are compared only if their sizes differ widely, if there is an alarm, or if a member is down. `quorate run verify` always compares them. No member is added while they differ.',

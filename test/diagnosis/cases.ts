@@ -168,6 +168,21 @@ export const causeCases: readonly CauseCase[] = [
     command: null,
   },
   {
+    cause: 'history-unsaved',
+    edit: facts({
+      histories: [
+        { cluster: clusterOn('node001'), newestHost: 'node001', ownWrites: { kind: 'none' }, fate: 'kept' },
+        {
+          cluster: { ...clusterOn('node004'), isRunning: true },
+          newestHost: 'node004',
+          ownWrites: { kind: 'some', count: 1, isExact: true, lastKey: 'a' },
+          fate: 'given-up',
+        },
+      ],
+    }),
+    command: 'quorate run snapshot-without-quorum -e node=node004 -e backup_dir=/cm/shared/backup/etcd/replaced',
+  },
+  {
     cause: 'cluster-undecided',
     edit: facts({ undecided: [clusterOn('node001'), clusterOn('node002')] }),
     command: null,

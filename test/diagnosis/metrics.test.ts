@@ -69,14 +69,14 @@ test('status ignores the metric samples of an earlier etcd process', () => {
   expect(overWindow(readingAt(60, 900, 100), earlier).latencies.fsync).toEqual({ count: 1000, slow: 100 });
 });
 
-test.each(['{', '[]', 'null', '{"format":11,"acceptedMs":5}'])(
+test.each(['{', '[]', 'null', '{"format":12,"acceptedMs":5}'])(
   'an unusable stored record of the cluster is read as empty: %s',
   text => {
     expect(parseMemory(text)).toEqual(parseMemory(''));
   },
 );
 
-test.each([1, 8])('a stored record of the cluster in format %i is still read', format => {
+test.each([1, 8, 10])('a stored record of the cluster in format %i is still read', format => {
   expect(parseMemory(`{"format":${format},"acceptedMs":5,"memberIds":["a1"]}`)).toMatchObject({
     acceptedMs: 5,
     memberIds: ['a1'],

@@ -153,12 +153,28 @@ export const ofMembers: LabFaults = {
     isAlone: true,
     async strike(stage, node) {
       await stage.stop(node);
+      await etcdctl(stage, 'node001', 'put', 'only', 'in the cluster');
+      await stage.lab.lab('writer', 'stop');
       await startOnceWith(stage, node, '--force-new-cluster');
       // A busy member soon pushes its start out of the part of the log that is read.
       await stage.sh(node, 'journalctl --rotate; rm /var/log/journal/*/*@*');
     },
     advice: /^cmsh .*removefrom nodes node002/m,
-    loses: true,
+  },
+  'started with --force-new-cluster, after which both sides have writes of their own': {
+    platforms: BCM,
+    isAlone: true,
+    async strike(stage, node) {
+      await stage.stop(node);
+      await etcdctl(stage, 'node001', 'put', 'only', 'in the cluster');
+      await stage.lab.lab('writer', 'stop');
+      await startOnceWith(stage, node, '--force-new-cluster');
+      await untilServing(stage, [node]);
+      await etcdctl(stage, node, 'put', 'only', 'on the forced member');
+    },
+    says: /^clients can read and write on node002, but another history[\s\S]*alone has 1 write, the last to "only"/,
+    advice: /^quorate run snapshot-without-quorum -e node=node00[12]$/m,
+    repair: stage => ({ shownAs: ['histories-differ'], apply: () => stage.type('quorate status --accept node001') }),
   },
   'started as an empty cluster of its own': {
     platforms: BCM,
@@ -171,7 +187,6 @@ export const ofMembers: LabFaults = {
       await startOnceWith(stage, node, `--initial-cluster=${node}=${stage.peerUrl(node)}`);
     },
     advice: /^cmsh .*removefrom nodes node002/m,
-    loses: true,
   },
   'running outside of any overlay': {
     platforms: BCM,

@@ -282,6 +282,8 @@ cp -a /root/data /srv/disk/etcd; mount --bind /srv/disk/etcd ${DATA}; fallocate 
     async strike(stage, node) {
       await stage.status();
       await stage.etcdctl(node, ['snapshot', 'save', '/root/old.db']);
+      await stage.etcdctl(node, ['put', 'after', 'the snapshot']);
+      await stage.lab.lab('writer', 'stop');
       const identity = `--name etcd2 --initial-cluster etcd2=${stage.peerUrl(node)} --initial-advertise-peer-urls ${stage.peerUrl(node)}`;
       await stage.sh(
         node,
@@ -290,7 +292,6 @@ chown -R etcd: ${DATA}; systemctl start etcd`,
       );
     },
     advice: /^ssh node002 systemctl disable --now etcd\nquorate run replace-failed-member -e node=node002/,
-    loses: true,
   },
   'that has started without its data disk, like another': {
     ...onSystemd,

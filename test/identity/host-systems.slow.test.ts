@@ -6,9 +6,10 @@ import type { MissingEvidence } from '../../src/memory-cluster/machine.ts';
 import { statusOn } from '../../src/memory-cluster/status.ts';
 import { memoryStage } from '../../src/stage/memory-stage.ts';
 import { setLogin, startEtcd } from '../support/cluster-events.ts';
+import { acceptOn } from '../support/memory-cluster/record.ts';
 import { runOn } from '../support/memory-cluster/runs.ts';
 import { compact, foundAgain, OTHERS, put, restoreByHand, snapshotOf, stopFirst } from './lost-majority.ts';
-import { errorsIn } from './operator.ts';
+import { errorsIn, followAdvice } from './operator.ts';
 
 const RHEL_7: readonly MissingEvidence[] = ['creation-times', 'lasting-journal'];
 const ONLY_CONTENTS: readonly MissingEvidence[] = [...RHEL_7, 'first-segment'];
@@ -29,11 +30,15 @@ async function clusterWithout(
   return cluster;
 }
 
-async function expectProtected(cluster: MemoryCluster): Promise<void> {
+async function expectRefusals(cluster: MemoryCluster): Promise<void> {
   for (const playbook of ['start-member', 'remove-member']) {
     const { error } = await runOn(cluster, playbook, { node: 'node001' });
     expect(error?.message).toContain('node001 may have the only copy');
   }
+}
+
+async function expectProtected(cluster: MemoryCluster): Promise<void> {
+  await expectRefusals(cluster);
   expect((await statusOn(cluster)).advice.command).toContain('snapshot-without-quorum -e node=node001');
 }
 
@@ -82,20 +87,34 @@ describe.each([
       expect(await runOn(cluster, playbook, inputs)).toMatchObject({ outcome: 'done', error: undefined });
     },
   );
+});
 
-  test('after a restore by hand, the user decides, and can keep the restored data', async () => {
-    const cluster = await clusterWithout(lacks);
-    const stage = memoryStage(cluster, runOn);
-    await restoreByHand(cluster);
-    await expectProtected(cluster);
+test('if nothing shows that it was a restore by hand, the user decides, and can keep the restored data', async () => {
+  const cluster = await clusterWithout(ONLY_CONTENTS);
+  const stage = memoryStage(cluster, runOn);
+  await restoreByHand(cluster);
+  await expectProtected(cluster);
 
-    expect(await stage.type((await stage.status()).advice.command ?? '')).toMatchObject({ exitCode: 0 });
-    const { advice } = await stage.status();
-    expect(advice.command).toBeNull();
-    const [replace = ''] = /quorate run replace-failed-member.*?--allow only-copy/.exec(advice.reason) ?? [];
-    expect(await stage.type(replace), advice.reason).toMatchObject({ exitCode: 0, said: '' });
-    expect(cluster.healthyVoters.map(({ data }) => data.database.keys.has('mistake'))).toEqual([false, false, false]);
-  });
+  expect(await stage.type((await stage.status()).advice.command ?? '')).toMatchObject({ exitCode: 0 });
+  const { advice } = await stage.status();
+  expect(advice.command).toBeNull();
+  const [replace = ''] = /quorate run replace-failed-member.*?--allow only-copy/.exec(advice.reason) ?? [];
+  expect(await stage.type(replace), advice.reason).toMatchObject({ exitCode: 0, said: '' });
+  expect(cluster.healthyVoters.map(({ data }) => data.database.keys.has('mistake'))).toEqual([false, false, false]);
+});
+
+test('after a restore by hand, status leads to the member that has every write, but the user can keep the restored data', async () => {
+  const cluster = await clusterWithout(RHEL_7);
+  await restoreByHand(cluster);
+  await expectRefusals(cluster);
+  const { advice } = await statusOn(cluster);
+  expect(advice.command).toBe(OTHERS.map(node => `ssh ${node} systemctl disable --now etcd`).join(' && '));
+  expect(advice.reason).toContain('(gives up 2 writes on node001): quorate status --accept node002');
+
+  await acceptOn(cluster, 'node002');
+  const { report } = await followAdvice(cluster, undefined, { isOpen: ({ kind }) => kind !== 'backup-missing' });
+  expect(errorsIn(report)).toEqual([]);
+  expect(cluster.healthyVoters.map(({ data }) => data.database.keys.has('mistake'))).toEqual([false, false, false]);
 });
 
 describe.each(['bcm', 'systemd', 'kubeadm', 'local'])(

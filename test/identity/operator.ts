@@ -81,7 +81,7 @@ async function runAfterLock(cluster: MemoryCluster, run: NonNullable<StatusRepor
 async function typeInShell(cluster: MemoryCluster, line: string): Promise<void> {
   const [, cmsh] = /^cmsh -c '(.*)'$/.exec(line) ?? [];
   if (cmsh !== undefined) return await cluster.cmsh(cmsh);
-  const [, host = '', words = ''] = /^ssh (\w+) (.*)$/.exec(line) ?? [];
+  const [, host = '', words = ''] = /^ssh (\w+) (.*)$/.exec(line) ?? /^\S+\/(\w+)\/bin\/(.*)$/.exec(line) ?? [];
   if (words.startsWith('mount ')) return mountDisk(cluster, host);
   const { code, stderr } = await execute(cluster, cluster.machine(host), { argv: words.split(' ') });
   if (code !== 0) throw new Error(`${line}: ${stderr}`);

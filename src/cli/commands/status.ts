@@ -5,9 +5,9 @@ import { commandFor, STATUS } from '../../core/commands/next-command.ts';
 import { Cancelled, Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
 import { checkStatus, type StatusCheck, type StatusCheckOptions } from '../../diagnosis/check-status.ts';
-import { acceptClusterOn } from '../../diagnosis/evidence/accept.ts';
+import { acceptCluster } from '../../diagnosis/evidence/accept.ts';
 import { inBackground } from '../../diagnosis/evidence/in-background.ts';
-import { acceptedAt, type Memory, readOnly } from '../../diagnosis/evidence/memory.ts';
+import { type Memory, readOnly } from '../../diagnosis/evidence/memory.ts';
 import { overviewOf } from '../../diagnosis/report.ts';
 import { timeOf } from '../../diagnosis/words.ts';
 import { describeActiveRun } from '../../history/active-run.ts';
@@ -160,8 +160,7 @@ async function reportStatus(caller: Io, options: StatusOptions, over?: AbortSign
 
 /** Returns the new record of the cluster, with which `--accept` replaces everything recorded so far. */
 async function acceptedMemory(io: Io, site: StatusSite, stop: AbortSignal, host: true | string): Promise<Memory> {
-  if (host === true) return acceptedAt(io.clock.now());
-  return await withProbe(io, site, stop, probe => acceptClusterOn(probe, host));
+  return await withProbe(io, site, stop, probe => acceptCluster(probe, host === true ? undefined : host));
 }
 
 async function look(

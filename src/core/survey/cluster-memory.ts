@@ -37,6 +37,10 @@ export interface KnownCluster {
   readonly hosts: readonly { readonly name: string; readonly address: string }[];
   /** When the user last chose the cluster with `--accept`. Earlier records describe a cluster that was given up. */
   readonly acceptedMs: number;
+  /** The members whose data the user has given up with that choice. */
+  readonly givenUpIds?: readonly string[] | undefined;
+  /** The hosts of all histories, as long as the user has to choose between them, or one that has lost still runs. */
+  readonly splitHosts?: readonly string[] | undefined;
   /** When all voters were last proven to hold the same data. */
   readonly verifiedMs?: number | undefined;
   readonly identity?: DataIdentity | undefined;

@@ -12,6 +12,7 @@ import type { Finding } from '../finding.ts';
 import type { EarlierObservation } from '../situation.ts';
 import { timeOf } from '../words.ts';
 import { type Check, type ClusterEvidence, examinedMembers, WITHOUT_QUORUM } from './check.ts';
+import { isSplitOpen } from './split/histories.ts';
 import { refoundingIn } from './started-empty.ts';
 
 export const checkIdentity: Check = ({ cluster, nodes, sightings = [], olderData }) => {
@@ -39,6 +40,7 @@ export function resetCluster(evidence: ClusterEvidence): Finding | undefined {
 /** Returns the data loss that the current evidence shows, or else a recorded loss that has not been repaired. */
 export function lossOf(evidence: ClusterEvidence): RecordedLoss | undefined {
   const { loss: recorded, nowMs } = evidence;
+  if (isSplitOpen(evidence)) return recorded;
   const found = refoundingLoss(evidence) ?? (evidence.cluster.linearizable ? lossBySightings(evidence) : undefined);
   if (found) return { ...found, atMs: recorded?.atMs ?? nowMs, foundedMs: found.foundedMs ?? recorded?.foundedMs };
   return recorded && !isRepaired(recorded, evidence) ? recorded : undefined;

@@ -5,6 +5,7 @@ import type { Finding } from '../finding.ts';
 import type { NodeState, PlacedMember } from '../situation.ts';
 import { type ClusterEvidence, possibleHosts } from './check.ts';
 import { describeState, stateOf } from './node-states.ts';
+import { describeLosingNode } from './split/histories.ts';
 
 export function leftOverNodes(evidence: ClusterEvidence): readonly Finding[] {
   const { cluster, nodes } = evidence;
@@ -12,14 +13,22 @@ export function leftOverNodes(evidence: ClusterEvidence): readonly Finding[] {
   return nodes
     .filter(node => !cluster.members.some(member => member.node === node.name) && !possible.includes(node))
     .filter(({ role, report }) => role || (report && isLeftOver(report, cluster)))
-    .map(node => aboutLeftOver(node, evidence));
+    .map(node => withUncomparedData(aboutLeftOver(node, evidence), node));
+}
+
+/** After a recovery by hand, a former member that is off may have the only copy of some writes. */
+function withUncomparedData(finding: Finding, { name, role, report }: NodeState): Finding {
+  if (report || !role) return finding;
+  const warning = `${name} does not answer, and without its role its next boot deletes its data. If the cluster was recovered without it, bring it back first if you can: it may have writes that the cluster lacks`;
+  return { ...finding, evidence: [warning, ...(finding.evidence ?? [])] };
 }
 
 function aboutLeftOver(node: NodeState, evidence: ClusterEvidence): Finding {
   const { name, report } = node;
   const hook = report?.host?.conditions?.harmfulHook;
   const wasMember = stateOf(node, evidence).name === 'half removed' || evidence.lastHosts?.includes(name);
-  if (!wasMember && hook === undefined)
+  const ofHistory = describeLosingNode(name, evidence);
+  if (!wasMember && hook === undefined && ofHistory === undefined)
     return { kind: 'removed-member-runs', node: name, text: describeState(node, evidence) };
   return {
     kind: 'removed-member-runs',
@@ -27,7 +36,8 @@ function aboutLeftOver(node: NodeState, evidence: ClusterEvidence): Finding {
     text: `${name} is not a member any more, but etcd is still started there`,
     evidence: [
       hook === undefined
-        ? 'if nobody meant to remove it, look for a script or a service on any host that removes members, and stop that first'
+        ? (ofHistory ??
+          'if nobody meant to remove it, look for a script or a service on any host that removes members, and stop that first')
         : `on ${name}, ${hook}. Take that command out before the node is used again`,
     ],
   };

@@ -1,16 +1,18 @@
 // Finds etcd processes on the cluster's hosts that are not members. Clients that reach one see different data.
 import { acceptCommand, describeCandidates, howToChoose } from '../../etcd/client/survey/survey.ts';
+import { losingHistories, undecidedHistories } from '../../etcd/model/histories/decide.ts';
 import { describeCluster, isEmpty } from '../../etcd/model/survey/clusters.ts';
 import { isDefaultPeerUrl } from '../../etcd/model/survey/host.ts';
 import { manualSteps, onNode } from '../commands.ts';
 import type { Finding } from '../finding.ts';
 import type { ForeignCluster, NodeState } from '../situation.ts';
 import { sentence } from '../words.ts';
-import { runningBreakaway } from './breakaway.ts';
 import type { ClusterEvidence } from './check.ts';
+import { aboutLosingHistory } from './split/histories.ts';
+import { runningLoneFounder } from './split/lone-founder.ts';
 
-export function undecidedCluster({ undecided, site }: ClusterEvidence): Finding | undefined {
-  if (!undecided) return undefined;
+export function undecidedCluster({ undecided, histories, site }: ClusterEvidence): Finding | undefined {
+  if (!undecided || undecidedHistories(histories).length > 0) return undefined;
   return {
     kind: 'cluster-undecided',
     text: describeCandidates(undecided),
@@ -23,9 +25,9 @@ export function separateClusters(evidence: ClusterEvidence): readonly Finding[] 
   const findings = strangers.flatMap(stranger =>
     stranger.nodes.map(node => withOwner(aboutStranger(node, stranger, evidence), node)),
   );
-  const breakaway = runningBreakaway(nodes);
-  const isReported = findings.some(({ node }) => node === breakaway?.name);
-  return breakaway && !isReported ? [...findings, aboutBreakaway(breakaway, evidence)] : findings;
+  const founder = runningLoneFounder(nodes);
+  const isReported = findings.some(({ node }) => node === founder?.name);
+  return founder && !isReported ? [...findings, aboutLoneFounder(founder, evidence)] : findings;
 }
 
 function separateMember(node: NodeState, { site, overlay }: ClusterEvidence): Finding {
@@ -43,10 +45,10 @@ function withOwner(finding: Finding, node: NodeState): Finding {
   const pid = node.report?.host?.conditions?.pid;
   if (!pid || node.report?.unit.state !== 'inactive') return finding;
   const owner = `The unit of etcd does not run it. To see what does: ${onNode(node, `systemctl status ${pid}`)}`;
-  return { ...finding, command: undefined, hint: `${finding.hint}. ${owner}` };
+  return { ...finding, command: undefined, hint: `${finding.hint}. ${owner}`, hintParts: undefined };
 }
 
-function aboutBreakaway(node: NodeState, evidence: ClusterEvidence): Finding {
+function aboutLoneFounder(node: NodeState, evidence: ClusterEvidence): Finding {
   const common = separateMember(node, evidence);
   const others = evidence.nodes.filter(other => other !== node && other.report?.data.owner);
   const stops = others.map(other => manualSteps(evidence.site, evidence.overlay).stop(other));
@@ -61,6 +63,8 @@ const RESTORED_ALONE =
 
 function aboutStranger(node: NodeState, { cluster }: ForeignCluster, evidence: ClusterEvidence): Finding {
   const common = separateMember(node, evidence);
+  const history = losingHistories(evidence.histories).find(one => one.cluster.hosts.includes(node.name));
+  if (history) return aboutLosingHistory(common, history, evidence);
   // The default peer URL may also come from the data, although the process has the settings of a member.
   const listening = node.report?.host?.running?.values.get('listen-peer-urls')?.value;
   if (cluster.isUnconfigured && (listening === undefined || isDefaultPeerUrl(listening)))

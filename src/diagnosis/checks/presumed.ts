@@ -43,7 +43,8 @@ export function presumedCluster(
     const mayBeUnplaced = peers.some(({ id, node }) => node === undefined && !isStoredAsNew(id, storedCluster));
     if (isForeign && report && peerId === undefined && !mayBeUnplaced) return [];
     const isDropped = storedCluster?.members.every(({ id }) => id !== owner?.memberId) === true;
-    if (owner && isDropped && report?.signs.has('removed')) return [];
+    const isStoredAsRemoved = nodes.some(({ database }) => owner && database?.removedIds?.includes(owner.memberId));
+    if (owner && isDropped && (isStoredAsRemoved || report?.signs.has('removed'))) return [];
     const urls = report?.settings.get('initial-advertise-peer-urls')?.split(',');
     // Up to 3.5.19, etcd does not store that a member which joined later has started, and a blank host cannot show it.
     const wasReinstalled = report?.host?.conditions?.isBlank && lastHosts.includes(name);

@@ -5,6 +5,7 @@ import { shellCommand } from '../../core/manual-steps.ts';
 import type { RecordedLoss } from '../../core/survey/cluster-memory.ts';
 import { CLOCK_LIMIT_MS } from '../../etcd/client/survey/member-data.ts';
 import { revisionOf, votersOf } from '../../etcd/model/cluster.ts';
+import { losingHosts } from '../../etcd/model/histories/decide.ts';
 import { EMPTY_REVISION } from '../../etcd/model/survey/clusters.ts';
 import {
   describeUndated,
@@ -29,7 +30,8 @@ export function revisionOn(node: string, evidence: ClusterEvidence): number {
 }
 
 export function refoundingIn(evidence: ClusterEvidence): Refounding | undefined {
-  const { nodes, cluster, sightings = [], settledMs = 0, loss } = evidence;
+  const { cluster, sightings = [], settledMs = 0, loss, histories } = evidence;
+  const nodes = evidence.nodes.filter(({ name }) => !losingHosts(histories).includes(name));
   const withData = sightings.filter(({ revision }) => revision > EMPTY_REVISION).map(({ atMs }) => atMs);
   // Once it is recorded that the cluster was founded again, that stays proven even if the member with the old data
   // writes again.
@@ -162,7 +164,15 @@ function isLosingData(findings: readonly Finding[], evidence: ClusterEvidence): 
   const { cluster, sightings = [] } = evidence;
   const hasOldId = sightings.every(({ clusterId = cluster.id }) => clusterId === cluster.id);
   const hasLostData = findings.some(({ kind }) => kind === 'cluster-reset');
-  return cluster.linearizable && hasOldId && hasLostData && awayNodes(evidence).length > 0;
+  return (
+    cluster.linearizable && hasOldId && hasLostData && awayNodes(evidence).length > 0 && !hasDroppedAbsent(evidence)
+  );
+}
+
+/** After `--force-new-cluster`, the members that return exit, so nothing can overwrite their data. */
+function hasDroppedAbsent(evidence: ClusterEvidence): boolean {
+  const hasRemovals = evidence.nodes.some(({ database }) => (database?.removedIds ?? []).length > 0);
+  return hasRemovals && awayNodes(evidence).every(node => !memberOn(node, evidence));
 }
 
 /**

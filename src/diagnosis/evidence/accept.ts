@@ -1,27 +1,69 @@
 import { Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
-import { surveyCluster } from '../../etcd/client/survey/survey.ts';
-import { describeCluster } from '../../etcd/model/survey/clusters.ts';
+import { otherHost } from '../../etcd/client/client.ts';
+import { databaseIn, readDatabaseOn } from '../../etcd/client/stored-database.ts';
+import { isUnstartedVoter } from '../../etcd/client/survey/last-write.ts';
+import { howToChoose, type Survey, surveyCluster } from '../../etcd/client/survey/survey.ts';
+import { undecidedHistories } from '../../etcd/model/histories/decide.ts';
+import { describeCluster, type FoundCluster } from '../../etcd/model/survey/clusters.ts';
+import { ownerOn, type SurveyedHost } from '../../etcd/model/survey/host.ts';
+import { valueIfRead } from '../../etcd/model/value-or-reason.ts';
 import { acceptedAt, type Memory } from './memory.ts';
 
 /**
- * Returns a fresh record that marks the cluster on `host` as the user's cluster. Throws Failure `no-hosts` if that host
- * has no member.
+ * Returns a fresh record that marks a cluster as the user's: the one on `host`, or else the one that serves. Throws Failure
+ * `no-hosts` if that host has no member, or if a host is needed to tell two histories apart.
  */
-export async function acceptClusterOn(probe: Probe, host: string): Promise<Memory> {
-  const { clusters } = await surveyCluster(probe, probe.cluster.access);
-  const cluster = clusters.find(({ hosts }) => hosts.includes(host));
-  if (!cluster) {
-    const found = clusters.map(describeCluster).join('; ') || 'none';
-    throw new Failure('no-hosts', `--accept: no member of a cluster was found on ${host}`, {
-      hint: `name a host of one of the clusters that were found: ${found}`,
-    });
-  }
+export async function acceptCluster(probe: Probe, host?: string): Promise<Memory> {
+  const survey = await surveyCluster(probe, probe.cluster.access);
+  const cluster = host === undefined ? onlyServing(survey, probe) : clusterOn(host, survey);
   const atMs = probe.clock.now();
+  if (!cluster) return acceptedAt(atMs);
+  const accepted = { ...acceptedAt(atMs), givenUpIds: await givenUpFor(cluster, survey, probe) };
+  if (host === undefined && survey.histories.length === 0) return accepted;
   return {
-    ...acceptedAt(atMs),
+    ...accepted,
     seen: { clusterId: cluster.id, revision: 0, atMs },
     memberIds: cluster.memberIds,
     hosts: cluster.hosts.map(name => ({ name, address: name })),
   };
+}
+
+function clusterOn(host: string, { clusters }: Survey): FoundCluster {
+  const cluster = clusters.find(({ hosts }) => hosts.includes(host));
+  if (cluster) return cluster;
+  const found = clusters.map(describeCluster).join('; ') || 'none';
+  throw new Failure('no-hosts', `--accept: no member of a cluster was found on ${host}`, {
+    hint: `name a host of one of the clusters that were found: ${found}`,
+  });
+}
+
+function onlyServing({ clusters, histories }: Survey, probe: Probe): FoundCluster | undefined {
+  const serving = clusters.filter(({ servingHosts, isUnconfigured }) => servingHosts.length > 0 && !isUnconfigured);
+  const isClear = serving.length === 1 && undecidedHistories(histories).length === 0;
+  if (isClear) return serving[0];
+  if (histories.length === 0) return undefined;
+  const candidates = histories.map(({ cluster }) => cluster);
+  throw new Failure('no-hosts', '--accept: the data have two histories, so it is not clear which one you mean', {
+    hint: howToChoose(candidates, { ...probe.caller, cluster: probe.cluster }),
+  });
+}
+
+/**
+ * Returns the members whose data lose to the accepted cluster: those of the other histories, and those that may still return.
+ * `--force-new-cluster` has recorded the latter as removed, and after a restore they are listed but have never started.
+ */
+async function givenUpFor(cluster: FoundCluster, { hosts, histories }: Survey, probe: Probe): Promise<string[]> {
+  const rivalHosts = histories.flatMap(history => (history.cluster === cluster ? [] : history.cluster.hosts));
+  const rivalIds = hosts.filter(({ name }) => rivalHosts.includes(name)).flatMap(host => ownerOn(host)?.memberId ?? []);
+  const serving = hosts.find(({ name }) => cluster.servingHosts.includes(name));
+  if (!serving) return rivalIds;
+  const unstartedIds = (valueIfRead(serving.members) ?? []).filter(isUnstartedVoter).map(({ id }) => id);
+  return [...new Set([...rivalIds, ...unstartedIds, ...(await readRemovedIds(serving, probe))])];
+}
+
+async function readRemovedIds({ name, installation }: SurveyedHost, probe: Probe): Promise<readonly string[]> {
+  const dataDir = valueIfRead(installation)?.dataDir;
+  if (dataDir === undefined) return [];
+  return valueIfRead(await readDatabaseOn(otherHost(probe, name), databaseIn(dataDir)))?.removedIds ?? [];
 }

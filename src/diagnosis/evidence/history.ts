@@ -119,7 +119,7 @@ function isGivenUp(
 ): boolean {
   const { clusterId, revision } = view;
   if (!present || clusterId === present.id || revision === undefined) return false;
-  if (seen.clusterId === present.id && atMs < seen.atMs && revision < seen.revision) return true;
+  if (seen.clusterId === present.id && atMs < seen.atMs && revision <= seen.revision) return true;
   // The first check after the return has not recorded the present cluster yet.
   if (emptyStart?.clusterId !== clusterId || atMs < emptyStart.foundedMs) return false;
   return revision < emptyStart.olderRevision && emptyStart.olderRevision <= revisionOf(present);

@@ -48,6 +48,7 @@ export class Nodes {
   readonly #names: string[] = [];
   readonly #examinations: Examination[] = [];
   readonly #databases = new Map<string, Database | undefined>();
+  readonly #databaseReads = new Map<string, Promise<void>>();
 
   constructor(probe: Probe, inventory: Inventory, takesConnections: (host: string) => Promise<boolean>) {
     this.#probe = probe;
@@ -99,21 +100,26 @@ export class Nodes {
     }));
   }
 
-  /** Reads each node's database, unless every node with data is a healthy member of `cluster`. */
-  async readDatabases(site: PlatformNodes, cluster: PlacedCluster | undefined): Promise<void> {
+  /** Reads each node's database, unless every node with data, and each of `formerHosts`, is a healthy member of `cluster`. */
+  async readDatabases(
+    site: PlatformNodes,
+    cluster: PlacedCluster | undefined,
+    formerHosts: readonly string[] = [],
+  ): Promise<void> {
     const holders = this.states(site)
       .filter(isExamined)
       .filter(({ report }) => report.data.owner);
     const healthy = nodesOf(cluster?.members.filter(({ health }) => health === 'healthy') ?? []);
-    if (holders.every(({ name }) => healthy.includes(name))) return;
-    const unread = holders.filter(({ name }) => !this.#databases.has(name));
-    await Promise.all(
-      unread.map(async ({ name, report }) => {
-        const reading = readDatabaseOn(otherHost(this.#probe, name), databaseIn(report.data.directory));
-        const database = await within(this.#probe, LIMITS.database.ms, reading);
-        this.#databases.set(name, database && valueIfRead(database));
-      }),
-    );
+    if ([...holders.map(({ name }) => name), ...formerHosts].every(name => healthy.includes(name))) return;
+    for (const { name, report } of holders.filter(one => !this.#databaseReads.has(one.name)))
+      this.#databaseReads.set(name, this.#readDatabase(name, report.data.directory));
+    await Promise.all(this.#databaseReads.values());
+  }
+
+  async #readDatabase(name: string, directory: string): Promise<void> {
+    const reading = readDatabaseOn(otherHost(this.#probe, name), databaseIn(directory));
+    const database = await within(this.#probe, LIMITS.database.ms, reading);
+    this.#databases.set(name, database && valueIfRead(database));
   }
 
   /** The databases that `readDatabases` has opened. */

@@ -10,8 +10,8 @@ import { listMembers, readStatus } from '../../etcd/client/reads.ts';
 import { observeCluster } from '../../etcd/client/survey/observe.ts';
 import { placeMembers } from '../../etcd/client/survey/placement.ts';
 import type { Cluster } from '../../etcd/model/cluster.ts';
-import { runningBreakaway } from '../checks/breakaway.ts';
 import { membersInLogs } from '../checks/presumed.ts';
+import { runningLoneFounder } from '../checks/split/lone-founder.ts';
 import type { NodeState, PlacedCluster } from '../situation.ts';
 import type { Memory } from './memory.ts';
 
@@ -60,7 +60,7 @@ export async function readLastMembers(probe: Probe, hosts: readonly string[]): P
 }
 
 /**
- * Reads the members, ignoring a node that has left for a cluster of its own. `early` is the read that began before the
+ * Reads the members, ignoring a node that has begun an empty cluster of its own. `early` is the read that began before the
  * nodes were examined.
  */
 export async function readAgreedMembers(
@@ -73,17 +73,17 @@ export async function readAgreedMembers(
     nodes.filter(isMeant).map(({ name }) => name);
   // Do not ask a member that has formed its own cluster, because it would answer instead of the others. If no node is
   // set up to run etcd, ask the nodes that hold data.
-  const breakaway = runningBreakaway(nodes);
+  const founder = runningLoneFounder(nodes);
   const mayRun = ({ report }: NodeState) =>
     listed.length > 0 ? !report || report.unit.exists || report.unit.hasProcess : report?.data.owner;
-  const via = namesOf(node => node !== breakaway && mayRun(node));
+  const via = namesOf(node => node !== founder && mayRun(node));
   const running = namesOf(({ name, report }) => via.includes(name) && report?.unit.state === 'active');
   const ended = namesOf(
     ({ name, report, isSlow, loginProblem }) =>
       via.includes(name) && (report ? !running.includes(name) : !isSlow && !loginProblem),
   );
   const last = ended.length > via.length / 2 && running.length > 0 ? await readLastMembers(probe, running) : undefined;
-  const seen = last ?? (await (breakaway || listed.length === 0 ? readMembers(probe, via) : early));
+  const seen = last ?? (await (founder || listed.length === 0 ? readMembers(probe, via) : early));
   // Retry if running members did not answer, because a busy machine can make them miss the timeout.
   const isInDoubt =
     'failure' in seen

@@ -24,10 +24,10 @@ import { describeCluster } from '../../platforms/describe.ts';
 import type { ClusterDescription } from '../../platforms/description.ts';
 import type { LoadedWithInventory, PlatformNodes } from '../../platforms/platform.ts';
 import { platformOf, supports } from '../../platforms/registry.ts';
-import { runningBreakaway } from '../checks/breakaway.ts';
 import { isExamined } from '../checks/check.ts';
 import { whoIsLockedOut } from '../checks/network/clients.ts';
 import { presumedCluster } from '../checks/presumed.ts';
+import { runningLoneFounder } from '../checks/split/lone-founder.ts';
 import { nodesOf } from '../finding.ts';
 import type { PlacedCluster, Situation } from '../situation.ts';
 import { futureMembers } from '../unfinished-run.ts';
@@ -63,7 +63,14 @@ import {
 } from './read-members.ts';
 import { checkSpares, withAbsentNodes } from './spares.ts';
 import { findHangingStorage } from './storage.ts';
-import { formerMembersWithData, surveyNodes, withoutForeignNodes } from './survey-nodes.ts';
+import {
+  formerMembersWithData,
+  hasSeveralSides,
+  hostsOfFormerSides,
+  hostsThatMayReturn,
+  surveyNodes,
+  withoutForeignNodes,
+} from './survey-nodes.ts';
 import { readSurvivorSnapshots } from './survivor-snapshots.ts';
 import { watchMembers } from './watch-members.ts';
 
@@ -140,28 +147,38 @@ export async function readSituation(
   const firstPaths = inBackground(
     cluster ? readPaths(probe, cluster, nodes.states(site), apiServers) : Promise.resolve([]),
   );
-  const isLockedOut = firstPaths.then(paths => whoIsLockedOut(paths) !== undefined);
-  void inBackground(isLockedOut.then(isOut => cluster?.linearizable && !isOut && surroundings.onQuorum?.(cluster)));
+  const announceQuorum = async (serving: PlacedCluster): Promise<void> => {
+    await nodes.readDatabases(site, serving);
+    const mayBeSplit = await hasSeveralSides(serving, nodes.states(site), nodes.databases);
+    const isLockedOut = whoIsLockedOut(await firstPaths) !== undefined;
+    if (!mayBeSplit && !isLockedOut) surroundings.onQuorum?.(serving);
+  };
+  if (cluster?.linearizable) void inBackground(announceQuorum(cluster));
 
   // Next come the reads that need the member list.
   const records = await surroundings.records;
   const memberNodes = nodesOf(cluster?.members ?? lastKnownMembers(nodes.states(site), records.memory, probe));
-  nodes.add(memberNodes);
+  const formerSides = hostsOfFormerSides(records.memory, cluster).filter(name => probe.hostAt(name) === name);
+  nodes.add([...memberNodes, ...formerSides]);
   if (!cluster && memberNodes.length === 0) nodes.addFreeIfAllAreEmpty(site);
   const { memory } = records;
   const isInDoubt = memory.dispute !== undefined || memory.loss !== undefined;
   const nodesRead = nodes
-    .wait(site, LIMITS.examination.ms, memberNodes.length > 0 ? [...memberNodes, ...nodes.listed] : undefined)
-    .then(() => nodes.readDatabases(site, cluster));
+    .wait(
+      site,
+      LIMITS.examination.ms,
+      memberNodes.length > 0 ? [...memberNodes, ...formerSides, ...nodes.listed] : undefined,
+    )
+    .then(() => nodes.readDatabases(site, cluster, formerSides));
   const [description, compared, locks, identity, liveReadings, others] = await Promise.all([
     needsNoPlaybook(cluster) ? undefined : (describing ?? askPlatform()),
     quorate && unlessClosed(firstPaths, quorate, compareData(quorate, !needsNoPlaybook(cluster) || isInDoubt)),
     quorate && readLocks(quorate, records),
     quorate && compareIdentity(quorate.client, memory.identity),
     view && cluster ? readAllMetrics(view.client.probe, cluster, nodes.states(site)) : [],
-    nodesRead.then(() => surveyNodes(probe, cluster, nodes.states(site))),
+    nodesRead.then(() => surveyNodes(probe, cluster, nodes.states(site), nodes.databases)),
   ]);
-  const { storedCluster, strangers, undecided } = others;
+  const { storedCluster, strangers, undecided, histories } = others;
   const readings = storedCluster ? await readAllMetrics(probe, storedCluster, others.nodes) : liveReadings;
   // Without a member list, the platform cannot distinguish a spare host from the host of a member that is down. The
   // logs and the previous status check can.
@@ -171,7 +188,7 @@ export async function readSituation(
   const states = await withoutQuorum(
     relatedHosts(
       withoutForeignNodes(others, ownNodes),
-      [...ownNodes, ...configured, ...formerMembersWithData(others.nodes, memory)],
+      [...ownNodes, ...configured, ...formerMembersWithData(others.nodes, memory), ...hostsThatMayReturn(others)],
       cluster,
     ),
     cluster,
@@ -234,6 +251,7 @@ export async function readSituation(
     storedCluster,
     strangers,
     undecided,
+    histories,
     failedScripts,
     hangingStorage: [...(records.storage?.hanging ?? []).map(path => ({ path })), ...(await hangingOnVoters)],
     identity,
@@ -309,7 +327,7 @@ export async function readSituation(
 }
 
 /**
- * Reads the members, and makes sure that they were not listed by a member that has broken away. That is possible only
+ * Reads the members, and makes sure that they were not listed by a member that has begun alone. That is possible only
  * if the list leaves out more nodes with data than it has members.
  */
 async function readRealMembers(
@@ -326,7 +344,7 @@ async function readRealMembers(
   if (mayHaveData.length <= 2 * cluster.members.length) return seen;
   await nodes.wait(site, LIMITS.examination.ms);
   await nodes.readDatabases(site, cluster);
-  return runningBreakaway(nodes.states(site)) ? await read() : seen;
+  return runningLoneFounder(nodes.states(site)) ? await read() : seen;
 }
 
 /**

@@ -3,6 +3,8 @@
 import { formatCommand, type NextRun } from '../../core/commands/next-command.ts';
 import { onNode, shellCommand } from '../../core/manual-steps.ts';
 import { revisionOf } from '../../etcd/model/cluster.ts';
+import { type History, keptHistory, losingHistories } from '../../etcd/model/histories/decide.ts';
+import { describeLoss, listHosts } from '../../etcd/model/histories/describe.ts';
 import { problemsOf } from '../../etcd/model/problems.ts';
 import { EMPTY_REVISION } from '../../etcd/model/survey/clusters.ts';
 import type { Snapshot } from '../../facts/snapshots/choose.ts';
@@ -194,6 +196,8 @@ const afterLossOfMajority: Remedy = {
   cures: ['majority-lost'],
   propose(finding, state, evidence) {
     if (state.savedFrom !== undefined) return restore(undefined, state, evidence);
+    const kept = keptHistory(evidence.histories);
+    if (kept) return restoreHistory(kept, state, evidence);
     const snapshot = evidence.backups?.newest ?? evidence.backups?.former;
     const newer = evidence.nodes.filter(isExamined).filter(node => isNewer(node, snapshot));
     // A database whose revision can be read is intact, even if its write-ahead log is damaged. One without a
@@ -220,6 +224,16 @@ const afterLossOfMajority: Remedy = {
     );
   },
 };
+
+/** The newest snapshot, and the highest revision, may be those of the history that has lost. */
+function restoreHistory({ newestHost }: History, state: PlanState, evidence: ClusterEvidence): Proposal {
+  const snapshot = evidence.survivorSnapshots?.get(newestHost);
+  if (!snapshot) return proposeSnapshot(newestHost, state, evidence);
+  const losers = losingHistories(evidence.histories);
+  const givenUp = describeLoss(losers) ?? `the data on ${listHosts(losers)}, all of whose writes the snapshot has`;
+  // The contents have identified this snapshot, so the doubts about the others do not matter.
+  return restore(snapshot, state, { ...evidence, backups: undefined }, givenUp);
+}
 
 /** A restore gives the members their new peer URLs, and issues the certificates that are missing. */
 const afterChangeOfAddresses: Remedy = {
@@ -304,7 +318,16 @@ const afterReset: Remedy = {
     // lost data.
     const snapshot = [newest, former, ...all].find(one => one !== undefined && one.takenMs < foundedMs);
     if (!snapshot) return noSnapshot(finding, state, evidence);
-    const proposal = overNewCluster(snapshot, revisionOf(evidence.cluster), finding, state, evidence);
+    const revision = revisionOf(evidence.cluster);
+    // A cluster that has not begun empty may have been recovered on purpose, and clients may have written to it since.
+    if (foundedMs === Number.POSITIVE_INFINITY && revision > EMPTY_REVISION && canRestore(evidence)) {
+      const how = restoreHintSuffix(snapshot.path, state, evidence, otherHistory(revision));
+      return deadEnd(
+        finding,
+        `The newest snapshot is ${snapshot.path} (revision ${snapshot.revision}). You can restore it${how}`,
+      );
+    }
+    const proposal = overNewCluster(snapshot, revision, finding, state, evidence);
     return proposal.isLast ? proposal : { ...proposal, hint: `${proposal.hint}. ${finding.hint}` };
   },
 };

@@ -7,7 +7,7 @@ import { evidenceIn, fieldsLike, isHostField, mapTexts, type PlacedText, textsIn
 
 /** These fields have words of quorate, etcd or systemd, even if a host happens to have one of them as its name. */
 const isFixed = fieldsLike(`
-  recordingOf release failure platform steps kind form health role role.from state load atBoot deviceStatus signs end
+  recordingOf release failure platform steps kind fate form health role role.from state load atBoot deviceStatus signs end
   paths.user continuity authentication code method uses keyType client version installedVersion disk.type unread
   [$]number (values|flags|settings|options).KEY shadowed.(flag|variable)`);
 
@@ -18,7 +18,7 @@ const isOtherHostName = fieldsLike(
 /** These fields have names that the site has chosen, and that their form does not give away as that of a path does. */
 const isOtherName = fieldsLike(`
   cluster.(name|group) etcd_cluster otherClusters (learners_)?overlay role.name inventory login lock.(who|process)
-  inputs.[a-z_]+ [uU]ser [gG]roup program (processor|disk).name prefix mentions.KEY iptables nftables Description
+  inputs.[a-z_]+ [uU]ser [gG]roup program (processor|disk).name prefix lastKey mentions.KEY iptables nftables Description
   SupplementaryGroups SyslogIdentifier (Environment=|variable:)[^.]+ [a-z-]+-(token|cn|hostname|names?|id|audiences|prefix)`);
 
 const isSubject = fieldsLike('subject issuer wanted trusted');

@@ -11,6 +11,7 @@ import { CLUSTER_FACTS, keysOf, NODE_FACTS } from '../facts.ts';
 import type { StatusReport } from '../report-schema.ts';
 import type { NodeState, Situation } from '../situation.ts';
 import { decode, encode } from './encoding.ts';
+import { uncomparedHistories } from './former-split.ts';
 
 const KIND = 'quorate status';
 const FORMAT = 1;
@@ -83,7 +84,9 @@ export function parseRecording(text: string): ValueOrReason<Recording> {
   if (!site || typeof atMs !== 'number' || !Array.isArray(hosts)) return { why: 'it lacks its site, time or hosts' };
   if (hosts.length > MAX_HOSTS) return { why: `it has more than ${MAX_HOSTS} hosts` };
   const { values, unread } = valuesIn<Situation>()(fieldsIn(file.cluster), keysOf(CLUSTER_FACTS));
-  const situation = withoutAdvice({ ...values, spares: values.spares ?? [], nodes: hosts.map(nodeIn), unread });
+  const nodes = hosts.map(nodeIn);
+  const histories = unread.includes('histories') ? uncomparedHistories(nodes) : values.histories;
+  const situation = withoutAdvice({ ...values, spares: values.spares ?? [], nodes, histories, unread });
   return {
     value: { situation, site, atMs, failure: failure === 'unreachable' || failure === 'failed' ? failure : undefined },
   };

@@ -45,7 +45,7 @@ export function fieldsLike(patterns: string): (placed: PlacedText) => boolean {
 
 /** True for the name that a host has in the inventory. */
 export const isHostField = fieldsLike(`
-  (hosts|nodes).name (?<!httpGet.)host (?<!inputs.)([a-z_]+_)?(nodes|hosts) (?<!inputs.)node [a-z]+Hosts spares missingOn
+  (hosts|nodes).name (?<!httpGet.)host (?<!inputs.)([a-z_]+_)?(nodes|hosts) (?<!inputs.)node [a-z]+Hosts newestHost spares missingOn
   paths.from hangingApiServers apiServers(Aside|Missing|Silent) (closerLooks|survivorSnapshots).KEY`);
 
 /** Parses a recording without its report, which follows from the rest. */

@@ -4,7 +4,6 @@ import { absentNodes } from '../checks/absent.ts';
 import * as access from '../checks/access.ts';
 import { corruptionAlarm, growingHistory, largeV2Store, spaceFindings } from '../checks/alarms.ts';
 import * as backups from '../checks/backups.ts';
-import { runningBreakaway } from '../checks/breakaway.ts';
 import { clientCertificateFaults, unfinishedRotation } from '../checks/certificates.ts';
 import { wrongClocks } from '../checks/clocks.ts';
 import * as compare from '../checks/compare.ts';
@@ -17,6 +16,8 @@ import { isHalfRestored, separateClusters, undecidedCluster } from '../checks/ot
 import { allAddressesChanged } from '../checks/peer-url.ts';
 import { deletedKeys } from '../checks/service/deleted-keys.ts';
 import { heldPages } from '../checks/service/usage.ts';
+import { choiceOfHistory, isSplitOpen, unsavedLosers } from '../checks/split/histories.ts';
+import { runningLoneFounder } from '../checks/split/lone-founder.ts';
 import { unfinishedRun } from '../unfinished-run.ts';
 import { learnerFindings } from './learners.ts';
 import { DAEMON_DOWN } from './platforms/head-node.ts';
@@ -46,12 +47,37 @@ export const OVERRIDING_RULES: readonly ClusterRule[] = [
     find: undecidedCluster,
   },
   {
-    id: 'clusters/breakaway',
+    id: 'clusters/histories',
     check: 'other-clusters',
-    finds: { 'cluster-apart': 'A member has split off, as after `--force-new-cluster`, and makes the others exit.' },
+    finds: {
+      'histories-differ':
+        'The data have two histories, as after `--force-new-cluster` or a restore by hand. Each has writes that the other lacks, or they could not be compared.',
+      'history-unsaved': 'The data have two histories, and no snapshot has one of them yet.',
+    },
     needs: ['database'],
     explains: { allBut: ['run-active', 'platform-down'], anywhere: true },
-    applies: ({ nodes }) => runningBreakaway(nodes) !== undefined,
+    find: choiceOfHistory,
+  },
+  {
+    id: 'clusters/given-up',
+    check: 'other-clusters',
+    finds: {
+      'history-unsaved':
+        'Under BCM, a history that was given up with `--accept` still runs, and no snapshot has its writes.',
+    },
+    needs: ['database', 'survivorSnapshots'],
+    find: unsavedLosers,
+  },
+  {
+    id: 'clusters/in-its-place',
+    check: 'other-clusters',
+    finds: {
+      'cluster-apart':
+        'A member runs in place of the cluster: it has begun empty and alone, or has a history of the data that loses to another.',
+    },
+    needs: ['database'],
+    explains: { allBut: ['run-active', 'platform-down'], anywhere: true },
+    applies: evidence => isSplitOpen(evidence) || runningLoneFounder(evidence.nodes) !== undefined,
     find: evidence => separateClusters(evidence).filter(({ kind }) => kind === 'cluster-apart'),
   },
   {

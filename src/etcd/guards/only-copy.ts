@@ -3,14 +3,16 @@
 import type { ClusterAccess, MembershipRisk, Refusal, ServiceRisk } from '../../core/guard.ts';
 import type { Probe } from '../../core/host.ts';
 import { assumedData } from '../client/assumed.ts';
-import { otherHost } from '../client/client.ts';
+import { etcdctlHosts, otherHost } from '../client/client.ts';
 import { nodeOf } from '../client/find-member.ts';
 import { readKnownCluster } from '../client/survey/evidence.ts';
 import { type ComparisonFailure, isUnstartedVoter } from '../client/survey/last-write.ts';
 import { type LostData, readLostData } from '../client/survey/lost-data.ts';
 import { readInstallation } from '../client/survey/member-data.ts';
 import { readServing } from '../client/survey/serving.ts';
+import { surveyCluster } from '../client/survey/survey.ts';
 import { type Cluster, displayName } from '../model/cluster.ts';
+import { losingHosts } from '../model/histories/decide.ts';
 import { clusterIdOf } from '../model/initial-ids.ts';
 import type { MemberChange } from '../model/quorum-impact.ts';
 import type { MemberData } from '../model/survey/host.ts';
@@ -141,7 +143,16 @@ async function wipeRefusals(risk: ServiceRisk, probe: Probe, cluster: Cluster): 
 async function lossRefusals(probe: Probe, change: Change): Promise<readonly Refusal[]> {
   // After a restore in the same dry run, the hosts no longer show the data that the cluster would have.
   const isRestored = probe.assumed.some(risk => risk.kind === 'service' && risk.effect === 'restore');
-  return isRestored ? [] : await refusalsFor(probe, change, await readLostData(probe, change.access, change.hosts));
+  if (isRestored) return [];
+  const refusals = await refusalsFor(probe, change, await readLostData(probe, change.access, change.hosts));
+  return refusals.length > 0 && (await haveLosingHistory(probe, change)) ? [] : refusals;
+}
+
+/** True if another history has all writes of these hosts, or the user has chosen it. */
+async function haveLosingHistory(probe: Probe, { hosts, access }: Change): Promise<boolean> {
+  const surveyed = [...new Set([...etcdctlHosts(probe, access), ...hosts])];
+  const { histories } = await surveyCluster(probe, access, { hosts: surveyed });
+  return hosts.every(host => losingHosts(histories).includes(host));
 }
 
 async function sharingRefusals(

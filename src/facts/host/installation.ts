@@ -7,9 +7,9 @@ import type { NodeReport } from './node-report.ts';
  * name no data directory, because the examination then looks at the usual one, and etcd would use another.
  */
 export function installationIn({ host, data, addresses }: NodeReport, clockOffsetMs: number): Installation | undefined {
-  const { directory, owner, createdMs, writtenMs, isFounder, historyMs, unmounted, nested } = data;
+  const { directory, owner, createdMs, writtenMs, isFounder, historyMs, isRestored, unmounted, nested } = data;
   if (!host || host.unreadable.length > 0 || dataPathsIn(startSettings(host)).dataDir !== directory) return undefined;
-  const found = owner && { ...owner, createdMs, writtenMs: writtenMs || undefined, isFounder, historyMs };
+  const found = owner && { ...owner, createdMs, writtenMs: writtenMs || undefined, isFounder, historyMs, isRestored };
   const isOnTime = Math.abs(clockOffsetMs) < CLOCK_LIMIT_MS;
   return {
     settings: host,

@@ -138,12 +138,15 @@ export interface NodeReport extends NodeLog {
     readonly nested?: string | undefined;
     /** Identifies the history of the data; see `Origin`. */
     readonly historyMs?: number | undefined;
+    readonly isRestored?: boolean | undefined;
     /** The earliest time at which the data are known to have existed. */
     readonly createdMs?: number | undefined;
     /** True if etcd created these data from scratch, as one of the initial members of a new cluster. */
     readonly isFounder: boolean;
     /** True if the data have the IDs of the cluster, and yet another history. Only a comparison of the nodes shows that. */
     readonly isSplitOff?: true;
+    /** True if a member that has split off has made this one exit, by answering that it was removed. */
+    readonly wasTurnedAway?: boolean;
     /** The time of the last write to the database, or 0 if there is no database. */
     readonly writtenMs: number;
   };
@@ -166,7 +169,11 @@ export interface NodeReport extends NodeLog {
  */
 export function isLeftOver({ unit, data }: NodeReport, cluster: { readonly id: string } | undefined): boolean {
   if (unit.hasProcess || unit.state === 'activating') return true;
-  return startsAtBoot(unit.atBoot) === true && cluster !== undefined && data.owner?.clusterId === cluster.id;
+  return (
+    startsAtBoot(unit.atBoot) === true &&
+    cluster !== undefined &&
+    (data.isSplitOff ?? data.owner?.clusterId === cluster.id)
+  );
 }
 
 /**

@@ -153,6 +153,7 @@ function reportIn(sections: Sections, host: HostSettings): NodeReport | undefine
       writtenMs: Number(data.get('written') ?? 0) * 1000,
       createdMs: member?.createdMs,
       historyMs: member?.historyMs,
+      isRestored: member?.isRestored,
       nested: data.get('nested'),
       isFounder: member?.isFounder ?? false,
       owner,

@@ -55,6 +55,8 @@ export interface Backups extends Pick<SnapshotStore, 'folders' | 'sharedStorage'
   readonly former?: Snapshot | undefined;
   /** The data that a restore has saved before it replaced them, if no snapshot was taken since and they are ahead. */
   readonly replaced?: Snapshot | undefined;
+  /** All snapshots in the folder for replaced data. */
+  readonly allReplaced?: readonly Snapshot[] | undefined;
   /** A damaged snapshot that is newer than `newest`. */
   readonly unusable?: { readonly path: string; readonly why: string } | undefined;
   /** Explains why only the user can tell whether `newest`, or else `former`, has the data that they want. */
@@ -121,6 +123,7 @@ export async function chooseBackups(store: SnapshotStore, lineage: Lineage): Pro
     newest,
     former,
     replaced: found.find(one => isReplaced(one) && one.revision > revision && one.takenMs >= takenMs),
+    allReplaced: found.filter(isReplaced),
     unusable: broken ?? (damaged && { path: damaged.path, why: damaged.damage ?? '' }),
     doubt: doubt ?? (sinceMs === 0 ? doubtAfterNewMembers(newest, others.snapshots[0]) : undefined),
     passedOver,

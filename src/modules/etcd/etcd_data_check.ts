@@ -2,6 +2,7 @@ import { observe } from '../../core/module.ts';
 import { Type } from '../../core/schema.ts';
 import { accessOf } from '../../etcd/client/access.ts';
 import { ENVIRONMENT_MODULE } from '../../etcd/client/schemas.ts';
+import { readSplitHosts } from '../../etcd/client/survey/evidence.ts';
 import { readDataRevision } from '../../facts/host/data-revision.ts';
 import { PATH } from '../common/paths.ts';
 import { locateDatabase, modifiedAt } from './written-at.ts';
@@ -21,6 +22,9 @@ const returns = Type.Object({
   }),
   written_at: Type.String({
     description: "When etcd last wrote the data, such as 2026-04-01 08:30:00 UTC; '' if there is none.",
+  }),
+  is_split: Type.Boolean({
+    description: 'True if the last `quorate status` has found two histories of the data, and one of them on this host.',
   }),
 });
 
@@ -43,6 +47,7 @@ export const etcdDataCheck = observe<typeof params, typeof returns>({
     const written_at = await modifiedAt(probe, await locateDatabase(probe, data_dir));
     const revision =
       written_at === '' ? 0 : await readDataRevision(probe, accessOf(probe, { environment_module }), data_dir);
-    return { host: probe.name, revision, written_at };
+    const splitHosts = await readSplitHosts(probe, probe.cluster.access);
+    return { host: probe.name, revision, written_at, is_split: splitHosts.includes(probe.name) };
   },
 });

@@ -16,6 +16,15 @@ test('a promoted member is a started voter, although etcd has not updated its re
   ]);
 });
 
+test('a member that --force-new-cluster has dropped counts as removed, although etcd 3.5.16 has kept its record', async () => {
+  const forced = gunzipSync(await readFile(new URL('forced.db.gz', import.meta.url)));
+  const database = await readDatabase(async (position, length) => forced.subarray(position, position + length));
+  expect(database).toMatchObject({
+    memberIds: ['7e5a9e25d7c78ec0'],
+    removedIds: ['f90df4ab5ebe4c6e', 'a73d0cbaefc47bab'],
+  });
+});
+
 test('the database that etcd 3.4.13 leaves after a failed join has no buckets', async () => {
   const blank = gunzipSync(await readFile(new URL('failed-join.db.gz', import.meta.url)));
   const answers = [blank, PROMOTED].map(file =>

@@ -1,6 +1,6 @@
 // Changes the record that `status` keeps of an in-memory cluster.
-import { acceptClusterOn } from '../../../src/diagnosis/evidence/accept.ts';
-import { acceptedAt, memoryText } from '../../../src/diagnosis/evidence/memory.ts';
+import { acceptCluster } from '../../../src/diagnosis/evidence/accept.ts';
+import { memoryText } from '../../../src/diagnosis/evidence/memory.ts';
 import type { StatusReport } from '../../../src/diagnosis/report.ts';
 import type { MemoryCluster } from '../../../src/memory-cluster/cluster.ts';
 import { probeOn, statusOn } from '../../../src/memory-cluster/status.ts';
@@ -19,8 +19,7 @@ export function forgetCluster(cluster: MemoryCluster): void {
 /** Simulates `quorate status --accept [HOST]`. */
 export async function acceptOn(cluster: MemoryCluster, host?: string): Promise<StatusReport> {
   const { probe, running } = probeOn(cluster);
-  const accepting =
-    host === undefined ? Promise.resolve(acceptedAt(cluster.clock.now())) : acceptClusterOn(probe, host);
+  const accepting = acceptCluster(probe, host);
   await running.until(accepting);
   cluster.storedRecord = memoryText(await accepting);
   return await statusOn(cluster);

@@ -22,7 +22,11 @@ const isPrecaution = step => step?.action.startsWith('make sure that') === true;
 
 const firstCommand = (plan = []) => plan.find(step => !isPrecaution(step))?.command;
 
-const commandAfterPrecaution = ({ plan }) => (isPrecaution(plan[0]) ? firstCommand(plan) : undefined);
+/** Data are saved before a choice, which is the cause. */
+const savesData = step => step?.run?.playbook === 'snapshot-without-quorum';
+
+const commandAfterPrecaution = ({ plan }) =>
+  isPrecaution(plan[0]) || savesData(plan[0]) ? firstCommand(plan) : undefined;
 
 /** Throws on a dead end, on a circle, and if a guard refuses an advised command. */
 export async function heal(stage: Stage, repairs: readonly Repair[] = []): Promise<HealResult> {

@@ -13,6 +13,7 @@ import {
 } from '../check.ts';
 import { differencesOf } from '../clues/differences.ts';
 import { currentSymptoms } from '../obstacles.ts';
+import { describeLosingNode } from '../split/histories.ts';
 
 /** A wrong setting can look like a loss of data, so this shows how the member differs from the others. */
 export function lostData(member: PlacedMember, node: ExaminedNode, evidence: ClusterEvidence): Finding | undefined {
@@ -20,7 +21,8 @@ export function lostData(member: PlacedMember, node: ExaminedNode, evidence: Clu
   const copy = evidence.memberCopies?.find(one => one.node === node.name);
   const aboutCopy = copy?.whyStale ? [`the copy in ${copy.directory} cannot be put back: ${copy.whyStale}`] : [];
   const differences = loss && !hasOnlyImageUnit(node) ? differencesOf(node, evidence) : [];
-  return loss && { ...loss, evidence: [...aboutCopy, ...differences] };
+  const ofHistory = describeLosingNode(node.name, evidence) ?? [];
+  return loss && { ...loss, evidence: [ofHistory, aboutCopy, differences].flat() };
 }
 
 /**

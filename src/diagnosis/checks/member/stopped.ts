@@ -27,6 +27,7 @@ export function hasFailed(node: ExaminedNode, evidence: ClusterEvidence): boolea
   const { report } = node;
   const { lastExit, state, isPreparing, starterSays } = report.unit;
   if (starterSays !== undefined) return true;
+  if (report.data.wasTurnedAway) return false;
   if ((lastExit === 'signal 9' && report.recentFailures < MANY_FAILURES) || isRepairedSince(report)) return false;
   // When systemd ends etcd, as after a timeout, the exit looks like that of a deliberate stop.
   if (report.failedMs !== undefined && isInCrashLoop(node, evidence)) return true;

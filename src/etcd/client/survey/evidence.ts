@@ -3,6 +3,7 @@ import { posix } from 'node:path';
 import { type ClusterAccess, isSameRoute } from '../../../core/cluster.ts';
 import type { Probe } from '../../../core/host.ts';
 import { type ClusterMemory, type KnownCluster, UNKNOWN_CLUSTER } from '../../../core/survey/cluster-memory.ts';
+import type { Acceptance } from '../../model/histories/decide.ts';
 import type { EarlierReading, RestoreEvidence } from '../../model/survey/choose.ts';
 import { EMPTY_REVISION } from '../../model/survey/clusters.ts';
 import type { SurveyedHost } from '../../model/survey/host.ts';
@@ -44,6 +45,18 @@ export async function readEarlierReading(probe: Probe, access: ClusterAccess): P
   if (last.clusterId === '' || !isAmongHosts || isReplaced) return undefined;
   const hadData = seen.clusterId === last.clusterId && seen.revision > EMPTY_REVISION;
   return { ...last, hadData, isAccepted: acceptedMs > 0 };
+}
+
+export async function readAcceptance(probe: Probe, access: ClusterAccess): Promise<Acceptance | undefined> {
+  const { acceptedMs, seen, givenUpIds = [] } = await readKnownCluster(probe, access);
+  return acceptedMs > 0 ? { atMs: acceptedMs, clusterId: seen.clusterId, givenUpIds } : undefined;
+}
+
+/** Returns the hosts on which `status` last found an open split, unless the caller has named the hosts to ask. */
+export async function readSplitHosts(probe: Probe, access: ClusterAccess): Promise<readonly string[]> {
+  if (access.via) return [];
+  const { splitHosts = [] } = await readKnownCluster(probe, access);
+  return splitHosts.filter(host => probe.hostAt(host) === host);
 }
 
 /** Returns the restores that were made from this machine or are recorded on one of `hosts`. */

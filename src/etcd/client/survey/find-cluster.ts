@@ -22,7 +22,7 @@ import {
 import { type Client, etcdctlHosts } from '../client.ts';
 import { nodeOf } from '../find-member.ts';
 import { listMembers } from '../reads.ts';
-import { readEarlierReading, readKnownCluster } from './evidence.ts';
+import { readEarlierReading, readKnownCluster, readSplitHosts } from './evidence.ts';
 import { type ClusterView, type MemberList, observeCluster, observeListed } from './observe.ts';
 import {
   chosenCluster,
@@ -30,6 +30,7 @@ import {
   runningForeignClusters,
   type Survey,
   surveyCluster,
+  twoHistoriesFailure,
   undecidedFailure,
 } from './survey.ts';
 
@@ -44,6 +45,8 @@ const CONFLICT_WAIT_MS = 500;
  * contradicts it, unresponsive hosts are not waited for. Otherwise the cluster is chosen by a survey of all hosts.
  */
 export async function findCluster(probe: Probe, access: ClusterAccess): Promise<ClusterView> {
+  const splitHosts = await readSplitHosts(probe, access);
+  if (splitHosts.length > 0) return await findAfterSplit(probe, access, splitHosts);
   const hosts = etcdctlHosts(probe, access);
   const responsiveHosts = hosts.filter(host => !probe.clusterCache.unresponsive.has(host));
   const attempts = await askHosts(probe, access, hosts);
@@ -62,6 +65,17 @@ export async function findCluster(probe: Probe, access: ClusterAccess): Promise<
   if (chosenCluster(survey)?.hosts.includes(view.client.probe.name)) return view;
   const all = new Map(hosts.map(host => [host, attempts.get(host) ?? askHost(probe, host, access)]));
   return await readChosen(probe, access, survey, all);
+}
+
+/** While the data have two histories, the cluster that answers may be the wrong one, even if nothing contradicts it. */
+async function findAfterSplit(
+  probe: Probe,
+  access: ClusterAccess,
+  splitHosts: readonly string[],
+): Promise<ClusterView> {
+  const hosts = new Set([...etcdctlHosts(probe, access), ...splitHosts]);
+  const attempts = new Map([...hosts].map(host => [host, askHost(probe, host, access)]));
+  return await readChosen(probe, access, await surveyCluster(probe, access, { attempts }), attempts);
 }
 
 /** Reads the members through a host that serves. If a read fails there, a second host is tried, so that one cannot blind the guards. */
@@ -166,7 +180,8 @@ async function readChosen(
   if (survey.choice.kind === 'undecided') {
     const { candidates } = survey.choice;
     if (await isHalfRestored(probe, access, candidates)) throw withForeignClusters(undefined, []);
-    throw undecidedFailure(candidates, { ...probe.caller, cluster: probe.cluster });
+    const caller = { ...probe.caller, cluster: probe.cluster };
+    throw twoHistoriesFailure(survey, caller) ?? undecidedFailure(candidates, caller);
   }
   const hosts = chosenCluster(survey)?.hosts ?? [];
   const foreignClusters = runningForeignClusters(survey);

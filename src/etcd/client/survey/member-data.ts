@@ -79,7 +79,7 @@ export function parseFields(text = ''): ReadonlyMap<string, string> {
 }
 
 /** A cluster that has served for a month is assumed to be intended, however it was bootstrapped. */
-const SETTLING_MS = 30 * 86_400_000;
+export const SETTLING_MS = 30 * 86_400_000;
 
 /** Parses the output of member-data.sh. Returns undefined if there is no write-ahead log. */
 export function parseMemberData(
@@ -92,10 +92,14 @@ export function parseMemberData(
   const timeMs = (name: string): number | undefined => Number(fields.get(name)) * 1000 || undefined;
   // A member that was added later also starts empty, but it has another ID and receives the data of the others.
   const hasFoundingId = settings !== undefined && bootstrapIds(settings).memberId === owner.memberId;
-  const { isFromNothing, startedMs, historyMs } = originOf(fields.get('first-records') ?? '', owner.memberId, nowMs);
+  const { isFromNothing, isRestored, startedMs, historyMs } = originOf(
+    fields.get('first-records') ?? '',
+    owner.memberId,
+    nowMs,
+  );
   const [createdMs] = [startedMs, timeMs('created')].filter(atMs => atMs !== undefined).toSorted((a, b) => a - b);
   const isFounder = isFromNothing && hasFoundingId && nowMs - (createdMs ?? 0) < SETTLING_MS;
-  return { ...owner, createdMs, writtenMs: timeMs('written'), isFounder, historyMs };
+  return { ...owner, createdMs, writtenMs: timeMs('written'), isFounder, historyMs, isRestored };
 }
 
 /** Removes the timestamps, for a host whose clock is wrong. */

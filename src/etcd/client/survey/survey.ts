@@ -10,6 +10,8 @@ import { LIMITS } from '../../../core/limits/site-limits.ts';
 import { valuesWithin } from '../../../core/limits/within.ts';
 import { cachedRead } from '../../../host/read-cache.ts';
 import type { Cluster, Member } from '../../model/cluster.ts';
+import { type History, undecidedHistories } from '../../model/histories/decide.ts';
+import { describeHistory } from '../../model/histories/describe.ts';
 import { type Choice, chooseCluster } from '../../model/survey/choose.ts';
 import { describeCandidate, type FoundCluster, groupClusters, storedCluster } from '../../model/survey/clusters.ts';
 import type { Installation, SurveyedHost } from '../../model/survey/host.ts';
@@ -19,7 +21,8 @@ import { type Client, cacheKey, etcdctlHosts, otherHost, readEtcdctl } from '../
 import { mapIn, numberIn, parseEtcdJson } from '../json.ts';
 import { listMembers } from '../reads.ts';
 import { databaseIn, readDatabaseOn } from '../stored-database.ts';
-import { readEarlierReading, readRestores } from './evidence.ts';
+import { readAcceptance, readEarlierReading, readRestores, readSplitHosts } from './evidence.ts';
+import { readHistories } from './histories.ts';
 import { readInstallation } from './member-data.ts';
 import { noteHost } from './placement.ts';
 
@@ -27,6 +30,8 @@ export interface Survey {
   readonly hosts: readonly SurveyedHost[];
   readonly clusters: readonly FoundCluster[];
   readonly choice: Choice;
+  /** The clusters that are histories of the same data. It is empty unless there are several. */
+  readonly histories: readonly History[];
 }
 
 interface SurveyOptions {
@@ -41,15 +46,29 @@ interface SurveyOptions {
 }
 
 export async function surveyCluster(probe: Probe, access: ClusterAccess, options: SurveyOptions = {}): Promise<Survey> {
-  const hosts = [...(await surveyHosts(probe, access, options)), ...(options.silentHosts ?? []).map(silentHost)];
-  const clusters = groupClusters(hosts);
-  const [earlier, restores] = await Promise.all([
+  const names = options.hosts ?? [
+    ...new Set([...etcdctlHosts(probe, access), ...(await readSplitHosts(probe, access))]),
+  ];
+  const answering = await surveyHosts(probe, access, { ...options, hosts: names });
+  const hosts = [...answering, ...(options.silentHosts ?? []).map(silentHost)];
+  const [earlier, restores, acceptance] = await Promise.all([
     readEarlierReading(probe, access),
-    readRestores(probe, access, clusters.length > 1 ? hosts : []),
+    readRestores(probe, access, groupClusters(hosts).length > 1 ? hosts : []),
+    readAcceptance(probe, access),
   ]);
+  const histories = await readHistories(probe, hosts, { restores, acceptance });
+  const ofHistories = histories.map(({ cluster }) => cluster);
+  const others = hosts.filter(({ name }) => !ofHistories.some(cluster => cluster.hosts.includes(name)));
+  const clusters = [...ofHistories, ...groupClusters(others)];
   const unreadableHosts = hosts.filter(isUnreadable).map(({ name }) => name);
-  const choice = chooseCluster(clusters, { earlier, restores, unreadableHosts });
-  const survey = { hosts, clusters, choice: await withKeysCounted(choice, probe, access) };
+  const choice = chooseCluster(clusters, { earlier, restores, unreadableHosts, histories });
+  const areUnrelated = choice.kind === 'chosen' && !ofHistories.includes(choice.cluster);
+  const survey = {
+    hosts,
+    clusters,
+    histories: areUnrelated ? [] : histories,
+    choice: await withKeysCounted(choice, probe, access),
+  };
   for (const foreignCluster of runningForeignClusters(survey))
     noteConflictingHosts(probe, access, foreignCluster.servingHosts);
   return survey;
@@ -96,7 +115,11 @@ export async function surveyHosts(
     hosts.map(host => [host, surveyHost(otherHost(probe, host), ask(host), installations?.get(host))]),
   );
   const found = await valuesWithin(probe, LIMITS.examination.ms, surveys, awaited);
-  return hosts.map(name => found.get(name) ?? { ...silentHost(name), ...answered.get(name) });
+  const inPart = (name: string): SurveyedHost => {
+    const value = installations?.get(name);
+    return { ...silentHost(name), ...answered.get(name), ...(value && { installation: { value } }) };
+  };
+  return hosts.map(name => found.get(name) ?? inPart(name));
 }
 
 type EtcdReadings = Pick<SurveyedHost, 'status' | 'members'>;
@@ -152,6 +175,15 @@ export function runningForeignClusters(survey: Survey): readonly FoundCluster[] 
 /** Builds the error for the case that several clusters were found and it is unclear which is the user's. */
 export function undecidedFailure(candidates: readonly FoundCluster[], caller: Caller): Failure {
   return new Failure('wrong-cluster', describeCandidates(candidates), { hint: howToChoose(candidates, caller) });
+}
+
+/** Builds the error for two histories between which the user has not chosen yet. `status` has both saved before it asks. */
+export function twoHistoriesFailure({ histories }: Survey, caller: Caller): Failure | undefined {
+  const undecided = undecidedHistories(histories);
+  if (undecided.length === 0) return undefined;
+  return new Failure('wrong-cluster', `the data have two histories: ${undecided.map(describeHistory).join('; ')}`, {
+    hint: `to save both, and then choose one: ${formatCommand(STATUS, caller)}`,
+  });
 }
 
 export function describeCandidates(candidates: readonly FoundCluster[]): string {

@@ -3,7 +3,7 @@
 import type { Member } from '../cluster.ts';
 import { type Accounts, readAccounts } from './accounts.ts';
 import { type Entry, openBolt, type ReadAt } from './bolt.ts';
-import { withPromotions } from './promotions.ts';
+import { droppedIds, withPromotions } from './raft-configuration.ts';
 
 export interface DatabaseSummary {
   /** The revision of the database's last change, as `etcdutl snapshot status` reports it. */
@@ -26,6 +26,7 @@ export interface StoredChange {
 export interface Database extends DatabaseSummary {
   /** The members when the database was last written, without any whose record is damaged. */
   readonly members: readonly Member[];
+  readonly removedIds: readonly string[];
   /** Returns the last change at or before the given revision. This reads more pages from the file. */
   changeUpTo(revision: number, subRevision?: number): Promise<StoredChange | undefined>;
   /** Reads the users and roles. This reads more pages from the file. */
@@ -36,19 +37,27 @@ export interface Database extends DatabaseSummary {
 export async function readDatabase(readAt: ReadAt): Promise<Database> {
   const openBucket = await openBolt(readAt);
   const changes = await openBucket('key');
-  const members = await (await openBucket('members')).entries();
+  const stored = await (await openBucket('members')).entries();
+  const meta = await (await openBucket('meta')).entries();
+  const removedIds = idsOf(await (await openBucket('members_removed')).entries());
+  // A restore clears the removals, and leaves raft's configuration as it was in the snapshot.
+  const staleIds = removedIds.length > 0 ? droppedIds(idsOf(stored), meta) : [];
+  const members = stored.filter(({ key }) => !staleIds.includes(key.toString()));
   const changeUpTo: Database['changeUpTo'] = async (revision, subRevision = Number.MAX_SAFE_INTEGER) => {
     const entry = await changes.lastUpTo(greatestKeyOf(revision, subRevision));
     return entry && storedChange(entry);
   };
   return {
     revision: (await changeUpTo(Number.MAX_SAFE_INTEGER))?.revision ?? 0,
-    memberIds: members.map(({ key }) => key.toString()),
-    members: withPromotions(members.flatMap(storedMember), await (await openBucket('meta')).entries()),
+    memberIds: idsOf(members),
+    members: withPromotions(members.flatMap(storedMember), meta),
+    removedIds: [...removedIds, ...staleIds],
     changeUpTo,
     accounts: () => readAccounts(openBucket),
   };
 }
+
+const idsOf = (entries: readonly Entry[]): readonly string[] => entries.map(({ key }) => key.toString());
 
 /** etcd stores a change under `REVISION_SUBREVISION`, and appends `t` for a deletion. */
 function greatestKeyOf(revision: number, subRevision: number): Buffer {

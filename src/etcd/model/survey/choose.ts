@@ -1,4 +1,5 @@
 // Decides which of the clusters on the hosts is the user's.
+import { type History, keptHistory, undecidedHistories } from '../histories/decide.ts';
 import { type FoundCluster, isEmpty } from './clusters.ts';
 
 /** The cluster as it was last observed, by this command or an earlier one. */
@@ -23,6 +24,8 @@ export interface ChoiceEvidence {
   readonly earlier: EarlierReading | undefined;
   /** The hosts that could not be read, and so may have a member of any cluster. */
   readonly unreadableHosts: readonly string[];
+  /** The clusters that are histories of the same data, if there are several. */
+  readonly histories?: readonly History[];
 }
 
 export type Choice =
@@ -31,11 +34,19 @@ export type Choice =
   | { readonly kind: 'none' }
   | { readonly kind: 'undecided'; readonly candidates: readonly FoundCluster[] };
 
-/**
- * Weighs the evidence from strongest to weakest: the record of a restore, earlier observations, the data, and the
- * inventory.
- */
+/** Between histories of the user's data, their own decision counts, whichever of them was seen last. */
 export function chooseCluster(found: readonly FoundCluster[], evidence: ChoiceEvidence): Choice {
+  const { histories = [] } = evidence;
+  const choice = chooseByRecords(found, evidence);
+  const isUnrelated = choice.kind === 'chosen' && !histories.some(({ cluster }) => cluster === choice.cluster);
+  if (histories.length === 0 || isUnrelated) return choice;
+  const kept = keptHistory(histories);
+  if (kept) return { kind: 'chosen', cluster: kept.cluster };
+  return { kind: 'undecided', candidates: undecidedHistories(histories).map(({ cluster }) => cluster) };
+}
+
+/** The evidence from strongest to weakest: the record of a restore, earlier observations, the data, and the inventory. */
+function chooseByRecords(found: readonly FoundCluster[], evidence: ChoiceEvidence): Choice {
   const restored = lastRestored(found, evidence.restores);
   if (restored.length > 0) return strongestOf(restored);
   const { earlier, unreadableHosts } = evidence;
@@ -125,7 +136,7 @@ function outweighs(a: FoundCluster, b: FoundCluster): boolean {
   const sharesAddress = a.peerUrls?.some(url => b.peerUrls?.includes(url));
   if (isOlder && sharesAddress && a.isRunning && (service >= 0 || b.beganEmpty)) return true;
   if (a.id !== b.id) return service > 0;
-  // The parts of a cluster that has split have one history, so the majority continues it.
+  // One of two clusters with the same ID and no common past has begun empty. Its times may be unknown.
   const hosts = a.hosts.length - b.hosts.length;
   return hosts >= 0 && service >= 0 && hosts + service > 0;
 }

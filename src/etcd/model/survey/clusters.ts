@@ -65,10 +65,10 @@ function splitServing(hosts: readonly SurveyedHost[]): readonly (readonly Survey
   );
 }
 
-const membersKnownTo = ({ members, database }: SurveyedHost): readonly Member[] =>
+export const membersKnownTo = ({ members, database }: SurveyedHost): readonly Member[] =>
   valueIfRead(members) ?? valueIfRead(database)?.members ?? [];
 
-function summarize(hosts: readonly SurveyedHost[]): FoundCluster {
+export function summarize(hosts: readonly SurveyedHost[]): FoundCluster {
   const owners = hosts.flatMap(host => ownerOn(host) ?? []);
   const serving = hosts.filter(isServing);
   const revisions = (serving.length > 0 ? serving : hosts).flatMap(host => revisionOn(host) ?? []);
@@ -121,7 +121,7 @@ export function storedCluster(found: FoundCluster, surveyed: readonly SurveyedHo
       // A database that does not list its own member has not been brought up to date since a restore.
       return database?.memberIds.includes(dataFoundOn(host)?.memberId ?? '') ? [database] : [];
     })
-    .toSorted((a, b) => b.revision - a.revision);
+    .toSorted((a, b) => b.revision - a.revision || b.removedIds.length - a.removedIds.length);
   if (!newest) return undefined;
   const present = newest.members.filter(({ id }) => found.memberIds.includes(id));
   // After a restore, etcd 3.4 keeps the old members in its database, next to the new members with the same URLs.

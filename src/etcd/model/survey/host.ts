@@ -17,6 +17,8 @@ export interface MemberData extends DataOwner {
   readonly isFounder: boolean;
   /** Identifies the history of the data; see `Origin`. */
   readonly historyMs?: number | undefined;
+  /** True if a restore is known to have created these data. */
+  readonly isRestored?: boolean | undefined;
 }
 
 /** The etcd that the platform runs on a host, whether it is running or not. */

@@ -4,6 +4,8 @@
 export interface Origin {
   /** True if the log has the history of its cluster from the first entry, and does not continue a snapshot. */
   readonly isFromNothing: boolean;
+  /** True if a restore has written the log: the entries that add its members are followed by a snapshot. */
+  readonly isRestored: boolean;
   /** When the member first started, or else the first of its peers. It is unknown until they have elected a leader. */
   readonly startedMs: number | undefined;
   /** The time in the first request of a history that began from nothing. All members of that history have the same. */
@@ -18,6 +20,7 @@ const ENTRY = record('02', `(?:08..)?10${VARINT}18(${VARINT})`);
 const REQUEST = record('02', `(?:0800)?10${VARINT}18${VARINT}22${VARINT}(?:a206${VARINT})?08((?:[89a-f].){5,9}[0-7].)`);
 /** Every log also begins with the record of a snapshot at index 0, which stands for none. */
 const SNAPSHOT = record('05', '08(?!00)');
+const SNAPSHOT_INDEX = record('05', `08(${VARINT})`);
 
 /** Parses the hexadecimal records that member-data.sh prints. They are followed by `end` if the log has no more. */
 export function originOf(printed: string, memberId: string, nowMs: number): Origin {
@@ -28,8 +31,12 @@ export function originOf(printed: string, memberId: string, nowMs: number): Orig
   const sequel = records.find(hex => REQUEST.test(hex) || SNAPSHOT.test(hex) || hex === 'end');
   const hasFirstEntry = records.some(hex => numberIn(ENTRY, hex) === 1n);
   const isFromNothing = hasFirstEntry && sequel !== undefined && !SNAPSHOT.test(sequel);
+  // A founder that has joined late has its first entries and a snapshot too, but that is far ahead of them.
+  const snapshotIndex = numberIn(SNAPSHOT_INDEX, sequel ?? '');
   return {
     isFromNothing,
+    isRestored:
+      hasFirstEntry && snapshotIndex !== undefined && records.some(hex => numberIn(ENTRY, hex) === snapshotIndex),
     startedMs: timeIn(memberRequestId, nowMs),
     historyMs: isFromNothing ? timeIn(first, nowMs) : undefined,
   };
