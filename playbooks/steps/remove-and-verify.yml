@@ -19,9 +19,13 @@
           exactly that URL, stop it yourself, and move its data aside
 
 # The API servers' configuration is stored in etcd, which rejects writes during an alarm. They still work if they list a
-# removed member.
+# removed member. BCM lists every node with the role, so if several former members are left over, only the run for the
+# last one updates that list.
 - include_tasks: platforms/{{ site.steps }}/update-member-lists.yml
-  when: plan.alarms == []
+  vars:
+    was_member: "{{ plan.to_remove | intersect(plan.member_nodes) != [] or plan.unplaced_url != '' }}"
+    left_over: "{{ site.configured_nodes | difference(plan.member_nodes + plan.to_remove) }}"
+  when: plan.alarms == [] and (was_member or left_over == [] or not site.traits.has_head_node)
 - name: Report that the API servers must be updated later
   debug:
     msg: the API servers of Kubernetes may still list the removed member. When the alarm is cleared

@@ -13,7 +13,7 @@ const COUNTED = {
 };
 
 const BUDGETS: Readonly<Record<string, Readonly<Record<string, number>>>> = {
-  'add-member': { commands: 465, cmsh: 17, passes: 9 },
+  'add-member': { commands: 495, cmsh: 17, passes: 9 },
   'backup-member': { commands: 225, cmsh: 10, passes: 2 },
   'cancel-add': { commands: 240, cmsh: 10, passes: 8 },
   compact: { commands: 65, cmsh: 0, passes: 0 },

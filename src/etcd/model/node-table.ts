@@ -32,7 +32,7 @@ export type NodeStep =
   /** Takes the role away, and stops etcd. */
   | 'stop'
   | 'remove-entry'
-  /** Saves old data that exist nowhere else, if the platform could delete them. */
+  /** Saves old data that exist nowhere else, if the node leaves or the platform could delete them. */
   | 'save-data'
   | 'set-data-aside'
   /** Adds a learner to the member list. */
@@ -64,8 +64,10 @@ export interface NodeRow {
 export const ENTER = ['add', 'join', 'give-role', 'promote'] as const;
 const ADD = ['save-data', 'set-data-aside', ...ENTER] as const;
 export const LEAVE = ['hand-over', 'stop', 'remove-entry', 'set-data-aside'] as const;
+/** A node that has data, but no member that serves, may have writes that the cluster lacks. */
+export const LEAVE_WITH_OLD_DATA = ['hand-over', 'stop', 'remove-entry', 'save-data', 'set-data-aside'] as const;
 
-const NOT_A_MEMBER = { toVoter: ['stop', ...ADD], toFree: ['stop', 'set-data-aside'] } as const;
+const NOT_A_MEMBER = { toVoter: ['stop', ...ADD], toFree: ['stop', 'save-data', 'set-data-aside'] } as const;
 const BEGIN_AGAIN = { toVoter: ['stop', 'remove-entry', ...ADD], toFree: LEAVE } as const;
 const JOIN_AGAIN = { ...BEGIN_AGAIN, withoutQuorum: ['stop', 'save-data', 'set-data-aside', 'join'] } as const;
 const GIVE_ROLE = { toVoter: ['give-role'], toFree: LEAVE } as const;
@@ -89,7 +91,7 @@ export const NODE_TABLE = [
     when: { entry: ['none'], role: ['none'], process: NOT_RUNNING, data: OLD_DATA },
     text: 'is not a member, and has old data',
     toVoter: ADD,
-    toFree: ['set-data-aside'],
+    toFree: ['save-data', 'set-data-aside'],
   },
   {
     name: 'free',

@@ -1,7 +1,7 @@
 // Determines the remaining work of a procedure whose preconditions hold. An earlier run, or a person, may have done some
 // or all of it.
 import { votersOf } from '../cluster.ts';
-import { ENTER, LEAVE, type NodeStep } from '../node-table.ts';
+import { ENTER, LEAVE, LEAVE_WITH_OLD_DATA, type NodeStep } from '../node-table.ts';
 import { isStoppedVoter, targetNode } from './membership.ts';
 import { isFinishedVoter, stateOf } from './node-states.ts';
 import { hasQuorum, type Inputs, isHealthyVoter, isVoter, type StartingState } from './situation.ts';
@@ -12,13 +12,22 @@ export type Work = ReadonlyMap<string, readonly NodeStep[]>;
 export const nodesNeeding = (work: Work, step: NodeStep): string[] =>
   [...work].flatMap(([node, steps]) => (steps.includes(step) ? [node] : []));
 
-/** A node that leaves gets all steps, whatever its state: each is harmless if it is done, and the node may not answer. */
+/**
+ * A node that leaves gets all steps, whatever its state: each is harmless if it is done, and the node may not answer. Only the
+ * search for data that the cluster lacks is left out where there can be none.
+ */
+function stepsToLeave(node: string, situation: StartingState): readonly NodeStep[] {
+  const hasData = situation.hosts?.get(node)?.owner !== undefined;
+  return hasData ? LEAVE_WITH_OLD_DATA : LEAVE;
+}
+
 export function workOf(procedure: string, inputs: Inputs, situation: StartingState): Work {
   const { node, nodes, from, to } = inputs;
   const toVoters = (...joining: readonly string[]): Work =>
     new Map(joining.map(one => [one, stateOf(one, situation).toVoter]));
-  const exchange = (leaving: string, joining: string): Work => new Map([...toVoters(joining), [leaving, LEAVE]]);
-  const renewal: Work = new Map([[node, [...LEAVE, ...ENTER]]]);
+  const exchange = (leaving: string, joining: string): Work =>
+    new Map([...toVoters(joining), [leaving, stepsToLeave(leaving, situation)]]);
+  const renewal: Work = new Map([[node, [...stepsToLeave(node, situation), ...ENTER]]]);
   switch (procedure) {
     case 'add-member':
       return inOrder(toVoters(node), situation);
@@ -27,7 +36,7 @@ export function workOf(procedure: string, inputs: Inputs, situation: StartingSta
     case 'remove-member':
     case 'cancel-add': {
       const leaving = targetNode(inputs, situation);
-      return new Map(leaving === undefined ? [] : [[leaving, LEAVE]]);
+      return new Map(leaving === undefined ? [] : [[leaving, stepsToLeave(leaving, situation)]]);
     }
     case 'replace-failed-member': {
       const replacement = inputs.replacement || node;

@@ -21,7 +21,12 @@ const params = Type.Object(
     data_dirs: Type.Record(Type.String(), Type.String(), { description: '`data_dirs` of `etcd_site`.' }),
     directory: Type.String({ ...PATH, description: 'The directory for the copies, on shared storage.' }),
     snapshot: Type.String({ default: '', description: 'Data that this snapshot has need no copy.' }),
-    cluster_id: Type.String({ default: '', description: 'Data of this running cluster need no copy.' }),
+    cluster_id: Type.String({ default: '', description: 'Data that this running cluster has need no copy.' }),
+    leaving: Type.Boolean({
+      default: false,
+      description:
+        'Whether the members of these hosts are being removed. Their data are then saved on every platform, but not if they cannot be read.',
+    }),
     required: Type.Boolean({ default: true, description: 'Whether to fail if no copy can be made.' }),
   },
   { additionalProperties: false },
@@ -49,7 +54,7 @@ export const etcdSaveData = converge<typeof params, typeof returns, State>({
   description: [
     'BCM deletes at each boot what no exclude list covers, so data that are moved aside may not last. This module saves them as a snapshot,',
     'from which `restore-cluster` can restore them. It saves no data that `snapshot`, an earlier copy in `directory` or the copy of another host has.',
-    'A damaged database is copied with its whole directory. On the other platforms, and on head nodes, it does nothing.',
+    'A damaged database is copied with its whole directory. On the other platforms, and on head nodes, it does nothing without `leaving`.',
   ].join('\n'),
   params,
   returns,
@@ -94,19 +99,20 @@ export const etcdSaveData = converge<typeof params, typeof returns, State>({
 
 function resultOf({ copies, unsaved }: State, { directory }: Params): Static<typeof returns> {
   const hosts = copies.map(({ host }) => host);
-  const saving = `the old data of ${hosts.join(', ')} exist nowhere else, so they are first saved in ${directory}`;
+  const files = copies.map(({ host, damagedName }) => posix.join(directory, damagedName ?? `etcd-${host}-TIME`));
+  const saving = `the old data of ${hosts.join(', ')} exist nowhere else, so they are first saved as ${files.join(', ')}`;
   const notes = hosts.length > 0 ? [saving, ...unsaved] : unsaved;
   return { hosts, saved: [], unsaved: [...unsaved], summary: notes.join('; ') };
 }
 
 async function plan(probe: Probe, given: Params): Promise<State> {
-  const { hosts, data_dirs, directory, snapshot, cluster_id: clusterId } = given;
+  const { hosts, data_dirs, directory, snapshot, cluster_id: clusterId, leaving } = given;
   const dataDirs = new Map(
     Object.entries(data_dirs).flatMap(([host, path]) => (hosts.includes(host) ? [[host, plainPath(path)]] : [])),
   );
   const copies: OnlyCopy[] = [];
   const unsaved: string[] = [];
-  for (const copy of await findOnlyCopies(probe, { dataDirs, directory, snapshot, clusterId })) {
+  for (const copy of await findOnlyCopies(probe, { dataDirs, directory, snapshot, clusterId, leaving })) {
     const why = await whyUnfit(otherHost(probe, copy.host), directory, copy.bytes);
     if (why === undefined) copies.push(copy);
     else unsaved.push(acceptLoss(copy, why, given));

@@ -1,4 +1,4 @@
-// Finds the data that exist only on the disks of nodes on which the platform may delete them.
+// Finds the data that exist only on the disks of nodes on which the platform may delete them, or whose members leave.
 import { posix } from 'node:path';
 import type { Probe } from '../../../core/host.ts';
 import { otherHost } from '../../../etcd/client/client.ts';
@@ -11,6 +11,7 @@ import {
   readNewerAccounts,
 } from '../../../etcd/client/stored-database.ts';
 import { readInstallation } from '../../../etcd/client/survey/member-data.ts';
+import { hasOwnWrites } from '../../../etcd/client/survey/own-writes.ts';
 import type { Database } from '../../../etcd/model/database/database.ts';
 import { valueIfRead } from '../../../etcd/model/value-or-reason.ts';
 import { readCommand } from '../../../host/read-command.ts';
@@ -29,8 +30,10 @@ export interface Search {
   readonly directory: string;
   /** A snapshot whose data need no copy, or an empty string. */
   readonly snapshot: string;
-  /** The ID of a running cluster whose data need no copy, or an empty string. */
+  /** The ID of a running cluster, or an empty string. Data that it has need no copy. */
   readonly clusterId: string;
+  /** True if the members on these hosts are being removed. That must not depend on a disk that cannot be read. */
+  readonly leaving: boolean;
 }
 
 /** Only the latest copies are compared, because older ones belong to earlier restores. */
@@ -56,17 +59,22 @@ interface Endangered {
   readonly database: Database | undefined;
 }
 
-async function readEndangered(host: Probe, dataDir: string, { clusterId }: Search): Promise<Endangered | undefined> {
+async function readEndangered(host: Probe, dataDir: string, search: Search): Promise<Endangered | undefined> {
   const { provisioner } = host.platform;
-  if (!provisioner) return undefined;
+  const { clusterId, leaving } = search;
+  if (!provisioner && !leaving) return undefined;
   const path = databaseIn(dataDir);
   const { code, stdout } = await host.read(readCommand(['stat', '--format=%s %Y', '--', path]));
   if (code !== 0) return undefined;
   const places = [path, `${dataDir}.aside/`];
-  const threats = await Promise.all(places.map(place => provisioner.whyMayDelete(host, place)));
-  if (threats.every(why => why === undefined) || (await belongsTo(host, dataDir, clusterId))) return undefined;
+  const threats = await Promise.all(places.map(place => provisioner?.whyMayDelete(host, place)));
+  // The node of a member that has left may well be installed anew, against which no exclude list helps.
+  if (!leaving && threats.every(why => why === undefined)) return undefined;
   const [bytes = 0, modified = 0] = stdout.split(' ').map(Number);
   const database = valueIfRead(await readDatabaseOn(host, path));
+  if (!database && leaving) return undefined;
+  if ((await belongsTo(host, dataDir, clusterId)) && !(database && (await hasOwnWrites(host, database))))
+    return undefined;
   if (!database && (await isLeftByFailedJoin(host, dataDir))) return undefined;
   const damagedName = database ? undefined : `damaged-${host.name}-${modified}`;
   return { copy: { host: host.name, dataDir, bytes, damagedName }, database };
