@@ -1,5 +1,5 @@
 // One or two faults of the catalogue strike the in-memory cluster, and the advice of `quorate status` is followed with the real
-// playbooks. It must end in health, without a refusal or a circle, and with the newest data that survived. `.ci/run` runs a sample of the
+// playbooks. It must end in health, without a refusal or a circle, and with every acknowledged write that survived. `.ci/run` runs a sample of the
 // pairs, and `npm run sweeps` all of them. QUORATE_SEED lets them strike other members.
 
 import { expect, test } from 'vitest';
@@ -12,7 +12,7 @@ import { strikesOn } from '../../faults/strikes-on.ts';
 import { stageOn } from '../../support/memory-cluster/runs.ts';
 import { expectHealth, healAfter, healsAlone, type Strike, strikeIfPossible } from '../../support/stage/trials.ts';
 import { shareOf } from '../../support/sweeps.ts';
-import { copiesIn } from '../../support/whereabouts.ts';
+import { copiesIn, destroyedWrites } from '../../support/whereabouts.ts';
 import { flawsOfPlans } from '../plan-rules.ts';
 
 const SAMPLE = 4;
@@ -80,16 +80,32 @@ async function knownCluster(platform: PlatformName, voters: number): Promise<[Me
   return [cluster, stage];
 }
 
-/** Considers every database and snapshot on a disk that can still be reached. */
-function newestSurvivingKeys(
-  cluster: MemoryCluster,
-  stage: Stage,
-  strikes: readonly Strike<Stage>[],
-): readonly string[] {
+/** Returns the acknowledged keys in any database or snapshot on a disk that can still be reached. */
+function survivingKeys(cluster: MemoryCluster, stage: Stage, strikes: readonly Strike<Stage>[]): readonly string[] {
   const gone = strikes.filter(({ fault, node }) => fault.repair?.(stage, node).apply === 'never comes back');
   const copies = copiesIn(cluster).filter(({ host }) => !gone.some(({ node }) => node === host));
-  const [newest] = copies.toSorted((a, b) => b.database.revision - a.database.revision);
-  return cluster.acknowledged.filter(key => newest?.database.keys.has(key));
+  return cluster.acknowledged.filter(key => copies.some(({ database }) => database.keys.has(key)));
+}
+
+/**
+ * A client writes before each typed command. No such command may take the last copy of an acknowledged key. `kept` collects the
+ * keys that the cluster must have in the end.
+ */
+function withWritesWatched(cluster: MemoryCluster, stage: Stage, kept: string[]): Stage {
+  return {
+    ...stage,
+    async type(command) {
+      // The restore over a cluster that has begun empty gives up its writes, and says so.
+      const hasBegunEmpty = cluster.healthyVoters.some(({ data }) => !data.database.keys.has(cluster.acknowledged[0]));
+      if (!hasBegunEmpty && cluster.write()) kept.push(cluster.acknowledged.at(-1));
+      const outcome = await stage.type(command);
+      expect(
+        kept.filter(key => destroyedWrites(cluster).includes(key)),
+        command,
+      ).toEqual([]);
+      return outcome;
+    },
+  };
 }
 
 async function leadsToHealth(platform: PlatformName, { title, voters, strikes }: Trial): Promise<void> {
@@ -99,7 +115,7 @@ async function leadsToHealth(platform: PlatformName, { title, voters, strikes }:
     await cluster.pass(5);
     cluster.write();
   }
-  const surviving = newestSurvivingKeys(cluster, stage, strikes);
+  const surviving = [...survivingKeys(cluster, stage, strikes)];
   await cluster.pass(60);
 
   const status = async () => {
@@ -107,7 +123,7 @@ async function leadsToHealth(platform: PlatformName, { title, voters, strikes }:
     expect(flawsOfPlans(report)).toEqual([]);
     return report;
   };
-  const { steps, failed } = await healAfter({ ...stage, status }, strikes);
+  const { steps, failed } = await healAfter(withWritesWatched(cluster, { ...stage, status }, surviving), strikes);
   const story = steps.join('\n');
   // Damage shows only when etcd is started.
   const unexplained = failed.filter(({ command }) => !(command.includes('start-member') && title.includes('damaged')));
@@ -133,8 +149,8 @@ export function testFaultsOn(platform: PlatformName, { allPairs }: { readonly al
   const turn = PLATFORM_NAMES.indexOf(platform);
   for (const [name, fault] of shareOf(faultsOn(platform), { every: 3, turn }))
     test(`following the advice of status heals a member ${name}`, async () => {
-      const [, stage] = await knownCluster(platform, 3);
-      await healsAlone(stage, fault);
+      const [cluster, stage] = await knownCluster(platform, 3);
+      await healsAlone(withWritesWatched(cluster, stage, [...cluster.acknowledged]), fault);
     });
 
   test('a single member beside a voter that never started is not said to have lost data', async () => {

@@ -1,0 +1,302 @@
+// What `status` and the playbooks do beside two histories of the same data, and the ordinary states that are not such a split.
+import { readFileSync } from 'node:fs';
+import { gunzipSync } from 'node:zlib';
+import { describe, expect, test } from 'vitest';
+import { renderStatus } from '../../../src/cli/status/status-report.ts';
+import { anonymizeRecording } from '../../../src/diagnosis/recording/anonymize.ts';
+import { recordingText } from '../../../src/diagnosis/recording/recording.ts';
+import { etcdServersOn } from '../../../src/memory-cluster/api-server.ts';
+import { leadingServer } from '../../../src/memory-cluster/by-hand.ts';
+import { type MemoryCluster, memoryCluster } from '../../../src/memory-cluster/cluster.ts';
+import { withKey, withRoles } from '../../../src/memory-cluster/database.ts';
+import { bringBack, takeAway } from '../../../src/memory-cluster/events.ts';
+import { removeMember } from '../../../src/memory-cluster/membership.ts';
+import { setFlags } from '../../../src/memory-cluster/platforms/installed.ts';
+import { checkStatusOn, statusOn } from '../../../src/memory-cluster/status.ts';
+import { reportOfText } from '../../diagnosis/recordings.ts';
+import { addVoter, memberOn, stopForGood } from '../../support/changes-by-hand.ts';
+import { acceptOn, forgetCluster } from '../../support/memory-cluster/record.ts';
+import { runOn } from '../../support/memory-cluster/runs.ts';
+import { copiesIn, copiesOfKey } from '../../support/whereabouts.ts';
+import { compact, put } from '../lost-majority.ts';
+import { errorsIn, followAdvice } from '../operator.ts';
+import { forceNewCluster, restoreByHand, type Scene, stageScene } from './scenes.ts';
+
+const BOTH_WROTE: Scene = {
+  platform: 'bcm',
+  recovery: 'forced',
+  past: 'status before',
+  writers: 'both',
+  returning: 'all',
+  old: 'running',
+  recovered: 'running',
+  keeps: 'new',
+};
+
+const staged = (changes: Partial<Scene> = {}) => stageScene({ ...BOTH_WROTE, ...changes });
+const errorKinds = async (cluster: MemoryCluster) => errorsIn(await statusOn(cluster)).map(({ kind }) => kind);
+
+/** Overwrites the last writes and compacts them away, as Kubernetes does with its leases within minutes. */
+function renewAndCompact(cluster: MemoryCluster, ...keys: readonly string[]): void {
+  put(cluster, ...keys);
+  compact(cluster);
+}
+
+describe('if each history has writes of its own', () => {
+  test('status has both saved, and then shows the choice', async () => {
+    const { cluster } = await staged();
+    const first = await statusOn(cluster);
+    const { report, typed } = await followAdvice(cluster);
+    expect(typed).toEqual([
+      'quorate run snapshot-without-quorum -e node=node001 → done',
+      'quorate run snapshot-without-quorum -e node=node002 → done',
+    ]);
+    const screens = [first, report].map(one => renderStatus(one, undefined, false, 80));
+    await expect(screens.join('\n')).toMatchFileSnapshot('choice.txt');
+  });
+
+  test('the first line is not printed before the split is known', async () => {
+    const { cluster } = await staged({ past: 'status before and after' });
+    let isAnnounced = false;
+    await statusOn(cluster, () => {
+      isAnnounced = true;
+    });
+    expect(isAnnounced).toBe(false);
+  });
+
+  test('the snapshot of a history does not advise its restore', async () => {
+    const { cluster } = await staged({ recovery: 'restored' });
+    await statusOn(cluster);
+    const { outcome, events } = await runOn(cluster, 'snapshot-without-quorum', { node: 'node002' });
+    expect(outcome).toBe('done');
+    expect(JSON.stringify(events.filter(({ type }) => type === 'task-ended'))).not.toContain(
+      'quorate run restore-cluster',
+    );
+  });
+
+  test.each(['status before', 'status before and after'])(
+    'a playbook changes nothing before the choice (%s)',
+    async past => {
+      const { cluster } = await staged({ past });
+      await statusOn(cluster);
+      const { error, events } = await runOn(cluster, 'remove-member', { node: 'node002' });
+      expect(error).toMatchObject({ code: 'wrong-cluster', message: expect.stringContaining('two histories') });
+      expect(events.filter(({ type }) => type === 'changing')).toEqual([]);
+    },
+  );
+
+  test('--accept needs a host', async () => {
+    const { cluster } = await staged();
+    await expect(acceptOn(cluster)).rejects.toMatchObject({ hint: expect.stringContaining('--accept node002') });
+  });
+
+  test('a user or a role counts as a write', async () => {
+    const { cluster } = await staged({ recovery: 'restored', writers: 'new' });
+    cluster.etcd.update(cluster.machine('node002').server, database => withRoles(database, ['backup']));
+    expect(await errorKinds(cluster)).toEqual(['histories-differ']);
+  });
+
+  test('an anonymized recording has no key', async () => {
+    const { cluster } = await staged({ recovery: 'restored' });
+    cluster.etcd.write(cluster.machine('node001').server, database => withKey(database, '/secrets/payroll', 'x'));
+    const { recording, report } = await checkStatusOn(cluster);
+    const text = recordingText(recording, report, '0');
+    expect(reportOfText(text).causes).toEqual(report.causes);
+    expect(text).toContain('payroll');
+    expect(anonymizeRecording(text, ['node001', 'node002', 'node003'])).not.toContain('payroll');
+  });
+});
+
+describe('status leaves the choice to the administrator', () => {
+  test('if a compaction has removed the last writes of the old members', async () => {
+    const { cluster } = await staged({ writers: 'new' });
+    renewAndCompact(cluster, ...cluster.acknowledged);
+    expect((await statusOn(cluster)).causes).toMatchObject([
+      {
+        kind: 'histories-differ',
+        evidence: [expect.any(String), expect.stringContaining('may have writes of its own')],
+      },
+    ]);
+  });
+
+  test('if the databases of the old members cannot be read', async () => {
+    const { cluster } = await staged({ writers: 'new' });
+    cluster.hangs = (host, { argv }) =>
+      host !== 'node001' && argv.includes('/var/lib/etcd/member/snap/db') && argv[0] === 'sh';
+    expect(await errorKinds(cluster)).toEqual(['histories-differ']);
+  });
+
+  test('if the side that had nothing of its own takes a write before it is stopped', async () => {
+    const { cluster } = await staged({ writers: 'old' });
+    const { advice } = await statusOn(cluster);
+    expect(advice.command).toContain('removefrom nodes node001');
+    cluster.write('node001');
+    await cluster.platform.retire(cluster, cluster.machine('node001'));
+    await cluster.pass(120);
+    expect(await errorKinds(cluster)).toEqual(['histories-differ']);
+  });
+
+  test('if --accept was typed for an earlier recovery', async () => {
+    const { cluster } = await staged({ platform: 'systemd', past: 'accepted' });
+    await followAdvice(cluster, undefined, { isOpen: ({ kind }) => kind !== 'backup-missing' });
+    const others = cluster.healthyVoters.map(({ host }) => host.name).filter(node => node !== 'node001');
+    cluster.machine('node001').setCut(true);
+    forceNewCluster(cluster, 'node001');
+    cluster.write(others[0]);
+    cluster.machine('node001').setCut(false);
+    cluster.write('node001');
+    await cluster.pass(60);
+    expect(await errorKinds(cluster)).toEqual(['histories-differ']);
+  });
+
+  test('in the recording of a release that did not compare the histories', () => {
+    const file = new URL('../../compatibility/recordings/forced-member.json.gz', import.meta.url);
+    const { causes, advice } = reportOfText(gunzipSync(readFileSync(file)).toString());
+    expect(causes.map(({ kind }) => kind)).toEqual(['histories-differ']);
+    expect(advice.run?.playbook).toBe('snapshot-without-quorum');
+  });
+});
+
+test.each(['forced', 'restored'])(
+  'before any old member returns, status does not advise restoring a later snapshot over the writes of a %s survivor',
+  async recovery => {
+    const cluster = await memoryCluster({ voters: 3 });
+    put(cluster, 'a', 'b');
+    const { database } = leadingServer(cluster).data;
+    cluster.machine('node001').setCut(true);
+    put(cluster, 'c', 'd', 'e', 'f');
+    expect((await runOn(cluster, 'snapshot')).error).toBeUndefined();
+    await statusOn(cluster);
+    takeAway(cluster, 'node002', 'node003');
+    cluster.machine('node001').setCut(false);
+    if (recovery === 'forced') forceNewCluster(cluster, 'node001');
+    else restoreByHand(cluster, database, { nodes: ['node001'] });
+    await cluster.pass(60);
+    cluster.write();
+    const { report, typed } = await followAdvice(cluster);
+    expect(leadingServer(cluster).data.database.keys.has(cluster.acknowledged[0]), typed.join('\n')).toBe(true);
+    expect(report.advice).toMatchObject({ command: null, reason: expect.stringContaining('quorate status --accept') });
+  },
+);
+
+test('under BCM, the advice takes --force-new-cluster out of the role, and not out of the unit', async () => {
+  const cluster = await memoryCluster({ voters: 1 });
+  await cluster.cmsh(
+    'configurationoverlay; use kube-default-etcd; roles; use etcd::host; append options --force-new-cluster; commit',
+  );
+  await cluster.pass(120);
+  const [{ kind, hint }] = (await statusOn(cluster)).causes;
+  expect(kind).toBe('new-cluster-forced');
+  await cluster.cmsh(/cmsh -c '(.*)'/.exec(hint)[1]);
+  await cluster.pass(120);
+  expect(await errorKinds(cluster)).toEqual([]);
+});
+
+test('under BCM, a node joins again although the unit of its former member still has --force-new-cluster', async () => {
+  const { cluster } = await staged({ writers: 'new', old: 'retired' });
+  setFlags(cluster.machine('node002'), { 'force-new-cluster': 'true' });
+  expect((await runOn(cluster, 'extend-to-three', { nodes: 'node001,node002,node003' })).error).toBeUndefined();
+});
+
+test('under BCM 11, two former members that still have the role are removed one after the other', async () => {
+  const { cluster } = await staged({ recovery: 'forced, with a stale database', writers: 'new' });
+  for (const node of ['node002', 'node003'])
+    expect((await runOn(cluster, 'remove-member', { node })).error).toBeUndefined();
+  expect(etcdServersOn(cluster.apiHost)).toEqual(['https://10.141.0.1:2379']);
+});
+
+test('under BCM, status says that a former member which is off loses its data with its role', async () => {
+  const { cluster } = await staged({ writers: 'new', returning: 'one' });
+  const { evidence } = (await statusOn(cluster)).causes.find(({ text }) => text.startsWith('node003'));
+  expect(evidence[0]).toContain('its next boot deletes its data');
+});
+
+test('the old history is restored from its own data if it is chosen and its majority never returns', async () => {
+  const { cluster, old } = await staged({ returning: 'one' });
+  await followAdvice(cluster);
+  await acceptOn(cluster, 'node002');
+  await cluster.platform.retire(cluster, cluster.machine('node001'));
+  await cluster.pass(120);
+  const { run } = (await statusOn(cluster)).fallback.plan.find(step => step.run);
+  expect((await runOn(cluster, run.playbook, run.inputs, run)).error).toBeUndefined();
+  expect(old.ownKeys.filter(key => !leadingServer(cluster).data.database.keys.has(key))).toEqual([]);
+});
+
+describe.each(['bcm', 'systemd', 'kubeadm'] as const)('on %s', platform => {
+  async function withStoppedFollower(): Promise<MemoryCluster> {
+    const cluster = await memoryCluster({ voters: 3, platform });
+    put(cluster, 'lasting', 'lease');
+    await statusOn(cluster);
+    await stopForGood(cluster, 'node003');
+    renewAndCompact(cluster, 'lease');
+    return cluster;
+  }
+
+  const savedFiles = (cluster: MemoryCluster) => copiesIn(cluster).filter(({ path }) => path.includes('/replaced/'));
+
+  test('a follower that is behind is no second history, and its replacement saves nothing', async () => {
+    const cluster = await withStoppedFollower();
+    expect(await errorKinds(cluster)).toEqual(['etcd-stopped']);
+    const { error } = await runOn(cluster, 'replace-failed-member', { node: 'node003', despite_data: true });
+    expect(error).toBeUndefined();
+    expect(savedFiles(cluster)).toEqual([]);
+  });
+
+  test('a member that was removed while it was off is no second history', async () => {
+    const cluster = await withStoppedFollower();
+    takeAway(cluster, 'node003');
+    removeMember(cluster.etcd, leadingServer(cluster), memberOn(cluster, 'node003').id);
+    bringBack(cluster, 'node003');
+    await cluster.pass(60);
+    expect(await errorKinds(cluster)).toEqual([]);
+  });
+
+  test.each([
+    ['remove-member', { node: 'node002' }, 'node001', 'old'],
+    ['replace-failed-member', { node: 'node001', despite_data: true }, 'node002', 'new'],
+  ])('%s saves the data of a history that was given up, and names the file', async (playbook, inputs, kept, lost) => {
+    const { cluster, ...sides } = await staged({ platform, recovered: kept === 'node001' ? 'running' : 'stopped' });
+    await acceptOn(cluster, kept);
+    const { error, events } = await runOn(cluster, playbook, inputs);
+    expect(error).toBeUndefined();
+    const [file] = savedFiles(cluster);
+    expect(copiesOfKey(cluster, sides[lost].ownKeys.at(-1))).toContainEqual(file);
+    const eventsOf = (type: string): string => JSON.stringify(events.filter(event => event.type === type));
+    expect(eventsOf('warning')).toContain(`/replaced/etcd-${inputs.node}-TIME`);
+    expect(eventsOf('run-ended')).toContain(file.path);
+  });
+});
+
+test('a follower that has missed the addition of members is no second history', async () => {
+  const cluster = await memoryCluster({ voters: 3, platform: 'systemd' });
+  put(cluster, 'lease');
+  const stale = cluster.machine('node003').data;
+  await addVoter(cluster, 'node004');
+  await addVoter(cluster, 'node005');
+  renewAndCompact(cluster, 'lease');
+  await stopForGood(cluster, 'node003');
+  cluster.machine('node003').save(stale);
+  expect(await errorKinds(cluster)).toEqual(['etcd-stopped']);
+});
+
+test('a replacement saves the only copy even if status has never seen the split', async () => {
+  const { cluster, ...sides } = await staged({ recovery: 'restored', recovered: 'stopped' });
+  await cluster.platform.retire(cluster, cluster.machine('node001'));
+  await cluster.pass(60);
+  forgetCluster(cluster);
+  expect(
+    (await runOn(cluster, 'replace-failed-member', { node: 'node001', despite_data: true })).error,
+  ).toBeUndefined();
+  takeAway(cluster, 'node001');
+  bringBack(cluster, 'node001');
+  await cluster.pass(120);
+  expect(copiesOfKey(cluster, sides.new.ownKeys.at(-1))).toMatchObject([{ kind: 'snapshot' }]);
+});
+
+test('data that nothing has touched for a month are left over, and no reason for a choice', async () => {
+  const { cluster } = await staged({ platform: 'systemd', old: 'retired' });
+  expect(await errorKinds(cluster)).toEqual(['histories-differ']);
+  for (const node of ['node002', 'node003'])
+    for (const { entry } of cluster.machine(node).disk.allFiles()) entry.modifiedAtMs -= 31 * 86_400_000;
+  expect(await errorKinds(cluster)).toEqual([]);
+});
