@@ -56,7 +56,13 @@ export const PARTS: readonly Part[] = [
   {
     name: 'client',
     sources: ['change', 'promote', 'progress', 'find-member'].map(name => `src/etcd/client/${name}.ts`),
-    tests: ['test/etcd/client/*.test.ts', 'test/modules/catch-up.test.ts', CASES, 'test/modules/article/*.test.ts'],
+    tests: [
+      'test/etcd/client/*.test.ts',
+      'test/modules/catch-up.test.ts',
+      CASES,
+      'test/modules/article/*.test.ts',
+      'test/playbooks/checks/{joining,leaving}.test.ts',
+    ],
     minimumPercent: MINIMUM_PERCENT,
   },
   { name: 'steps', sources: ['src/runner/interpreter/steps'], tests: INTERPRETER },
