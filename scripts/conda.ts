@@ -5,12 +5,14 @@ import { hasMicromamba, NO_MICROMAMBA } from '../src/lab/kubeadm/programs.ts';
 import { type Machine, mustRun } from '../src/lab/machine.ts';
 import type { Missing } from '../src/lab/requirements.ts';
 
-/** The packages that the tests use, with their versions. */
+/** The packages that the tests use, with their versions. A second version of a package has the prefix `old-`. */
 const VERSIONS = {
   /** The S3 server that receives off-site copies. */
   seaweedfs: '4.18',
   /** The validator that the manual recommends for the schemas. */
   'check-jsonschema': '0.35.0',
+  /** The version of which the article warns. */
+  'old-etcd': '3.4.3',
   // The article's version of etcd, and programs that are about as old as those of RHEL 8.
   etcd: '3.4.13',
   bash: '4.4.18',
@@ -34,7 +36,12 @@ export async function installFromConda(machine: Machine, names: readonly CondaPa
   for (const name of lacking) {
     machine.say(`fetching ${name} ${VERSIONS[name]} from conda-forge (once)`);
     await rm(condaPrefix(name), { recursive: true, force: true });
-    const source = ['--override-channels', '--channel', 'conda-forge', `${name}=${VERSIONS[name]}`];
+    const source = [
+      '--override-channels',
+      '--channel',
+      'conda-forge',
+      `${name.replace(/^old-/, '')}=${VERSIONS[name]}`,
+    ];
     await mustRun(machine, ['micromamba', 'create', '--quiet', '--yes', '--prefix', condaPrefix(name), ...source]);
     await writeFile(markerOf(name), '');
   }

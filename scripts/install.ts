@@ -55,6 +55,7 @@ async function installFromOtherSources(steps: readonly Step[], canRunLab: boolea
         'seaweedfs',
         'check-jsonschema',
         'etcd',
+        'old-etcd',
         'bash',
         'gawk',
         'coreutils',
