@@ -29,7 +29,7 @@
           when: node in site.configured_nodes
 
     - include_tasks: steps/restore-member.yml
-      vars: { on_stale: fail, assumes_copy: false }
+      vars: { on_stale: fail, assumes_copy: false, plans_start: false }
       when: node not in site.configured_nodes
 
     - name: Verify

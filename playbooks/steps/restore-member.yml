@@ -1,5 +1,6 @@
 # Puts the data of the stopped voter `node` back from its copy, and starts it. With `on_stale: leave`, a copy that is
-# stale or gone is no failure. `assumes_copy` is true in a dry run that cannot examine the copy yet.
+# stale or gone is no failure. `assumes_copy` is true in a dry run that cannot examine the copy yet, and
+# `plans_start` if that dry run can still follow the member until it serves again.
 # Section 7.2 of the vendor's article, which does not check whether the copy is stale.
 - name: Restore {{ node }}
   vars:
@@ -51,6 +52,7 @@
         known_alarms: "{{ plan.alarms }}"
         stable_for: 0
         timeout: "{{ start_timeout }}"
+      when: not check_mode or plans_start
     - name: Wait until the restarted API servers are ready
       api_server_status:
         hosts: "{{ api_before.units | default([]) }}"

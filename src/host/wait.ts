@@ -8,6 +8,9 @@ import { pause, retry } from './retry.ts';
 import { type Limit, StartWatch } from './start-watch.ts';
 import { NotMeasured } from './timeouts.ts';
 
+/** The end of a wait that a dry run has given up, because the real run is going to wait anyway. */
+export class WaitLeftToRun extends Failure {}
+
 /** A dry run gives a state this long to come about, if the real run is going to wait for it anyway. */
 const DRY_RUN_LIMIT: Limit = { ms: 10_000 };
 const FIRST_EAGER_MS = 100;
@@ -171,7 +174,7 @@ class Polls<Reading, Suspect> {
     const shown = suspect && this.#cause ? { ...progress, text: this.#cause.text } : progress;
     if (shown) this.#probe.progress(Number.isFinite(limitMs) ? { limitMs, ...shown } : shown);
     if (limit && this.#probe.leavesWaitsToRun && (await this.#starts.hasPassed(DRY_RUN_LIMIT)))
-      throw new Failure('timed-out', `the dry run leaves this wait to the run: ${shown?.text}`);
+      throw new WaitLeftToRun('timed-out', `the dry run leaves this wait to the run: ${shown?.text}`);
     this.#cause = suspect ? await findCause?.(suspect, this.#starts) : undefined;
   }
 

@@ -2,6 +2,7 @@
 - vars:
     is_back: "{{ device.status == 'UP' and device.boot_id not in [boot, ''] }}"
     assumes_copy: "{{ check_mode and not is_back }}"
+    plans_start: "{{ device.boot_id == boot }}"
   block:
     - name: Find out whether {{ node }} is back
       cmsh_device: { node: "{{ node }}" }

@@ -48,6 +48,7 @@ export const waitForEtcd = observe({
     },
   ],
   foresees: false, // Check mode skips it once a change has been skipped.
+  awaitsEtcd: ({ state }) => state === 'active',
   byHand: (given, context) => waitByHand(platformOf(context.cluster).etcd, given, context),
   observe: (probe, given) =>
     waitForService(probe, platformOf(probe.cluster).etcd, { ...given, unit: 'etcd', count_proven: false }),

@@ -53,7 +53,7 @@ describeOnLab('with etcd 3.4.3', () => {
     const given = inputs('nodes=node001', 'lost=node002,node003', `snapshot=${snapshot.trim()}`);
     await expectDone('restore-cluster', ...given, '--allow', 'quorum-lost', '--allow', 'unseen');
     expect(await memberList(lab, 'node001')).toEqual(['node001']);
-    expect(await lab.must('headnode', ['systemctl', 'is-active', 'kube-apiserver'])).toBe('active\n');
+    expect(await lab.must('headnode', ['systemctl', 'is-active', 'kube-apiserver'])).toBe('active');
   });
 
   test('status advises the update, and after it the extension works', async () => {
