@@ -1,5 +1,5 @@
-import { Failure } from '../../../core/failure.ts';
 import type { Probe } from '../../../core/host.ts';
+import { filesOn, Mismatch } from '../../../core/modules/mismatch.ts';
 import { longCachedRead } from '../../../host/read-cache.ts';
 
 /** BCM's manual gives CMDaemon about 30 s to configure a service, and in the vendor's article a restart takes 10 more. */
@@ -14,7 +14,8 @@ export async function readReactionMs(head: Probe): Promise<number> {
   const bytes = await longCachedRead(head, 'layout', PACE_FILE, () => head.readFile(PACE_FILE));
   const pace = bytes === undefined ? 1 : Number(new TextDecoder().decode(bytes));
   if (pace > 0 && pace <= SLOWEST_PACE) return Math.round(pace * REACTION_MS);
-  throw new Failure(
+  throw new Mismatch(
+    filesOn(head.name, PACE_FILE),
     'invalid-value',
     `${PACE_FILE} on ${head.name} must hold a number above 0 and up to ${SLOWEST_PACE}`,
     {
