@@ -120,7 +120,7 @@ describe('the confirmation prompt', () => {
   );
 
   test('if sudo has put a piped run into the background, the error advises moving the pipe inside sudo', async () => {
-    await atTerminal(`set -m; SUDO_USER=admin ${RUN} | cat & wait`).sees('put the pipe inside sudo');
+    await atTerminal(`set -m; SUDO_USER=admin ${RUN} | cat & wait`).sees('Put the pipe inside sudo');
   });
 });
 

@@ -125,7 +125,7 @@ describe('start-cluster', () => {
   test('starts nothing once a node has the restored data', async () => {
     const cluster = await interruptedAfter('Restore the snapshot');
     expect(endOf(await runOn(cluster, 'start-cluster', { nodes }))).toMatch(
-      /To finish it: quorate run restore-cluster/,
+      /To finish it \(loses .*\): quorate run restore-cluster/,
     );
     expect(cluster.etcd.servers.size).toBe(0);
   });

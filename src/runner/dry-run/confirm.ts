@@ -1,8 +1,9 @@
 // A confirmation and an `--allow` cover the state of the cluster for which they were given, and no other.
 
+import { costOf } from '../../core/commands/costs.ts';
 import { describeLosses } from '../../core/events/losses.ts';
 import { Cancelled, Failure, Refused } from '../../core/failure.ts';
-import type { PlannedChange, Verdict } from '../../core/guard.ts';
+import { type PlannedChange, refusalsOf, type Verdict } from '../../core/guard.ts';
 import type { Plan } from '../../core/plan.ts';
 import { tasksOfPlay } from '../../core/plan.ts';
 import { withoutUndefined } from '../../core/without-undefined.ts';
@@ -132,5 +133,17 @@ export function showPlannedChanges(
   const items = change.within.filter(item => !change.name.split(' ').includes(item));
   const host = changes.some(other => other.host !== change.host) ? ` on ${change.host}` : '';
   const step = `step ${changes.indexOf(change) + 1}, “${[change.name, ...items].join(', ')}”${host}`;
-  throw new Refused(`${step}: ${failure.message}`, failure.hint, acceptedBy, undefined, failure.advice);
+  const refused = refusals.map(one => one.change);
+  const note = [failure.advice?.note, !isAcceptable && howToAccept(refused, consent.allowed)]
+    .filter(Boolean)
+    .join('. ');
+  throw new Refused(`${step}: ${failure.message}`, failure.hint, acceptedBy, undefined, { note });
+}
+
+/** A risk that the playbook does not expect can be accepted too, but no command with it is offered for pasting. */
+function howToAccept(refused: readonly PlannedChange[], allowed: readonly string[]): string {
+  const names = refused.flatMap(({ verdict }) => refusalsOf(verdict)).map(({ name }) => name);
+  const allow = [...new Set(names)].filter(name => !allowed.includes(name));
+  const cost = costOf({ playbook: '', allow });
+  return `Only if you accept the risk, add --allow ${allow.join(',')}${cost ? ` (${cost})` : ''}`;
 }

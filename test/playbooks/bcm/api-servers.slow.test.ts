@@ -28,6 +28,8 @@ const planOf = ({ events }: MemoryRun) =>
     columns: 999,
   });
 
+const adviceOf = ({ events }: MemoryRun) => JSON.stringify(events.at(-1).advice);
+
 const findingsOf = async (cluster: MemoryCluster) =>
   (await statusOn(cluster)).causes.filter(({ kind }) => kind.startsWith('api-server'));
 
@@ -93,7 +95,7 @@ describe('the reinstallation of a node of the control plane', () => {
     cluster.machine('node002').disk.remove(MANIFEST);
     const refused = await reinstall(cluster, 'node003');
     expect(refused.outcome).toBe('refused');
-    expect(planOf(refused)).toContain('--allow last-api-server');
+    expect(adviceOf(refused)).toContain('--allow last-api-server');
     expect(refused.events.filter(({ type }) => type === 'changing')).toEqual([]);
     const allowed = await reinstall(cluster, 'node003', { allow: ['last-api-server'] });
     expect(allowed.outcome, allowed.error?.message).toBe('done');
@@ -102,7 +104,7 @@ describe('the reinstallation of a node of the control plane', () => {
   test('is refused if no API server can be asked whether it is ready', async () => {
     const cluster = await stacked();
     for (const node of cluster.nodes) node.lacks.add('curl');
-    expect(planOf(await reinstall(cluster, 'node003'))).toContain('--allow last-api-server');
+    expect(adviceOf(await reinstall(cluster, 'node003'))).toContain('--allow last-api-server');
   });
 });
 
