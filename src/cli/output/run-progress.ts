@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util';
 import type { Code } from '../../core/codes.ts';
 import {
   type ErrorReport,
@@ -8,7 +9,7 @@ import {
 } from '../../core/event.ts';
 import { Executions, MAX_KEPT_EXECUTIONS } from '../../core/events/executions.ts';
 import { PlanTracker } from '../../core/events/plan-tracker.ts';
-import type { MembershipView } from '../../core/guard.ts';
+import type { ClusterAccess, MembershipView } from '../../core/guard.ts';
 
 export type RunEnded = StampedEvent & { readonly type: 'run-ended' };
 
@@ -41,6 +42,7 @@ export class RunProgress {
   readonly interrupted = new Executions();
   /** Unhandled failures, which ended the run on a host. */
   readonly failures = new Executions<{ readonly where: Where; readonly error: ErrorReport }>();
+  #access: ClusterAccess | undefined;
 
   constructor(plan = new PlanTracker()) {
     this.plan = plan;
@@ -71,7 +73,7 @@ export class RunProgress {
         this.now = event.view;
         return;
       case 'seen':
-        if (!event.view) this.now = 'unknown';
+        this.#see(event);
         return;
       case 'changing':
         this.now &&= 'unknown';
@@ -116,6 +118,14 @@ export class RunProgress {
       default:
         unreachable(event);
     }
+  }
+
+  /** Follows the readings of the run's own cluster, which is the first that it reads. */
+  #see({ access, view }: StampedEvent & { type: 'seen' }): void {
+    this.#access ??= access;
+    if (!isDeepStrictEqual(access, this.#access)) return;
+    // A run that cannot affect the members does not show them, although it may read them.
+    if (view === undefined || this.now !== undefined) this.now = view ?? 'unknown';
   }
 
   #end({ where, status, error, halfWay }: StampedEvent & { type: 'ended' }): void {
