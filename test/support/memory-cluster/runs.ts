@@ -21,6 +21,7 @@ import {
   type ProcessOptions,
   runProcess,
 } from '../../../src/test-driver/memory-run.ts';
+import { withCompletePlans } from './complete-plans.ts';
 import { ioOf } from './io.ts';
 
 export type { MemoryRun, ProcessOptions };
@@ -42,7 +43,9 @@ export async function runOn(
   inputs: Inputs = {},
   options: RunOptions = {},
 ): Promise<MemoryRun> {
-  return await runProcess(cluster, await begin(cluster, playbook, inputs, options), options);
+  const run = await runProcess(cluster, await begin(cluster, playbook, inputs, options), options);
+  const isShipped = /^[\w-]+$/.test(playbook);
+  return isShipped ? withCompletePlans(playbook, run) : run;
 }
 
 export const stageOn = (cluster: MemoryCluster): Stage => memoryStage(cluster, runOn);
