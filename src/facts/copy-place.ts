@@ -39,13 +39,12 @@ export async function readCopyPlace(host: Probe, { directory, sources, snapshot 
 }
 
 export function notMountedFailure(host: Probe, directory: string, mountPoint: string): Failure {
-  const isPassiveHead = host.group('passive_headnode').includes(host.name);
-  const mount = onNode(host, shellCommand(['mount', mountPoint]));
-  return new Failure(
-    'task-failed',
-    `${mountPoint} is not mounted on ${host.name}, so the copy in ${directory} would be on that node's own disk, and be lost with it`,
-    { hint: isPassiveHead ? passiveHeadAdvice(host.name, mountPoint) : `mount it: ${mount}` },
-  );
+  const message = `${mountPoint} is not mounted on ${host.name}, so the copy in ${directory} would be on that node's own disk, and be lost with it`;
+  if (host.group('passive_headnode').includes(host.name))
+    return new Failure('task-failed', message, { hint: passiveHeadAdvice(host.name, mountPoint) });
+  const command = onNode(host, shellCommand(['mount', mountPoint]));
+  const choices = [{ purpose: 'To mount it', command }];
+  return new Failure('task-failed', message, { hint: `mount it: ${command}`, advice: { choices } });
 }
 
 /** BCM mounts the head nodes' common storage only on the active one. */

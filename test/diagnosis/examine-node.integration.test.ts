@@ -174,6 +174,7 @@ test.each([
   ['of another authority', certificateOptions('wrong'), 'was issued by CN=wrong, not by CN=etcd CA'],
   ['for another address', certificateOptions('other-address'), `is for 10.0.0.9, node003, not for ${ADDRESS}`],
   ["with another one's key", certificateOptions('good', 'wrong'), 'does not match its private key'],
+  ['without a key', certificateOptions('good', 'none'), 'has no private key: its file is missing, empty or cut off'],
 ])("the node's certificate is read and checked: %s", async (_, options, fault) => {
   const report = await examine(options);
   expect(report?.certificate && certificateFault(report.certificate, [ADDRESS], Date.now())).toBe(fault);

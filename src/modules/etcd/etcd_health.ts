@@ -21,6 +21,7 @@ import { describeAlone, problemsOf } from '../../etcd/model/problems.ts';
 import { faultTolerance, quorumStatusOf } from '../../etcd/model/quorum-status.ts';
 import { versionBelow, versionsOf } from '../../etcd/model/version.ts';
 import { wait } from '../../host/wait.ts';
+import { oldVersionFailure } from '../common/old-version.ts';
 
 const params = Type.Object(
   {
@@ -191,11 +192,10 @@ function silentVoter(probe: Probe, members: readonly ObservedMember[]): Suspect 
 function findHealthProblem(cluster: Cluster, p: Params): Unhealthy | undefined {
   const old = versionBelow(p.min_version, versionsOf(cluster));
   if (old !== undefined)
-    return final(
-      'version-refused',
-      `etcd ${old} is running, but at least ${p.min_version} is required`,
-      'update etcd first. This shows how: quorate run update-etcd',
-    );
+    return {
+      error: oldVersionFailure(`etcd ${old} is running, but at least ${p.min_version} is required`, p.min_version),
+      final: true,
+    };
   const isKnown = ({ memberId, kind }: Alarm) =>
     p.known_alarms.some(known => known.member_id === memberId && known.alarm === kind);
   const [problem] = problemsOf({ ...cluster, alarms: cluster.alarms.filter(alarm => !isKnown(alarm)) });
@@ -213,11 +213,6 @@ function findHealthProblem(cluster: Cluster, p: Params): Unhealthy | undefined {
 
 const namesOf = (members: readonly ObservedMember[]): string =>
   members.length === 0 ? '' : `: ${members.map(displayName).join(', ')}`;
-
-const final = (code: 'version-refused', message: string, hint: string): Unhealthy => ({
-  error: new Failure(code, message, { hint }),
-  final: true,
-});
 
 const elections = (): Failure =>
   new Failure('task-failed', 'the voters keep electing a new leader', { hint: 'to see why: quorate status' });
