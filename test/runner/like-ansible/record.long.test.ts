@@ -1,6 +1,6 @@
 // Runs the scenes with real Ansible. After a change of a scene, write ansible.json anew:
 //
-//     npx vitest run --project long like-ansible --update
+//     npx vitest run --project long runner/like-ansible --update
 import { expect, test } from 'vitest';
 import { pairs } from './pairs.ts';
 import { runWithAnsible } from './run-with-ansible.ts';
