@@ -55,9 +55,7 @@ function* missingParts(screen: readonly string[], { cluster, run }: BadEnding): 
   }
   const lists = screen.filter(line => /^ *(members|the cluster now) +\S+(?! again)|^NAME +ROLE/.test(line)).length;
   const members = membersOf(cluster);
-  // A cluster that is starting may be up a moment after the run's last attempt to read it.
-  const admitsDoubt = /Cluster now: unknown.* quorate status/.test(flat(screen));
-  if (members && !admitsDoubt && run.events.some(({ type }) => type === 'membership')) {
+  if (members && run.events.some(({ type }) => type === 'membership')) {
     if (lists !== 1) yield `parts: the members are there ${lists} times`;
     else if (!members.every(({ name }) => flat(screen).includes(name))) yield 'parts: a member is missing';
   }
