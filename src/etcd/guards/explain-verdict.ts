@@ -83,13 +83,18 @@ export function adviseInstead(reason: RefusalReason, change: AssessedChange): st
   const { now, later } = missingVoters(change);
   const down = namesOf(now);
   const isAboutVoters = reason === 'voters-down' || reason === 'quorum-lost' || reason === 'only-copy';
-  if (isAboutVoters && now.length === 0 && later.length > 0)
+  const isOnlyPredicted = isAboutVoters && now.length === 0 && later.length > 0;
+  // A platform restarts the others together when a member gets its role back.
+  const mayBringBack = reason === 'voters-down' && step.kind === 'restart' && step.together && step.ids.length > 1;
+  if (isOnlyPredicted && mayBringBack)
+    return `let the playbook start ${namesOf(later)} before this step, or use \`--allow voters-down\` if this task is what starts it`;
+  if (isOnlyPredicted)
     return `let the playbook start ${namesOf(later)} before this step. With \`serial: 1\`, a play takes one member at a time`;
   switch (reason) {
     case 'no-snapshot':
       return 'take a snapshot with the etcd_snapshot module right before the restart';
     case 'voters-down':
-      if (step.kind === 'restart' && step.together && step.ids.length > 1)
+      if (mayBringBack)
         return `bring ${down} back first, or use \`--allow voters-down\` if this task is what brings it back: quorate status`;
       return step.kind === 'add-learner' || step.kind === 'add-voter'
         ? `bring ${down} back, or remove it before you add another: quorate status`
