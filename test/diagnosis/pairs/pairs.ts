@@ -5,6 +5,7 @@
 import { expect, test } from 'vitest';
 import { PLATFORM_NAMES, type PlatformName } from '../../../src/core/cluster.ts';
 import { type MemoryCluster, memoryCluster } from '../../../src/memory-cluster/cluster.ts';
+import type { Database } from '../../../src/memory-cluster/database.ts';
 import { faults } from '../../../src/stage/faults.ts';
 import { nodesUpTo, type Stage } from '../../../src/stage/stage.ts';
 import { randomFrom, shuffled } from '../../campaigns/random.ts';
@@ -80,11 +81,15 @@ async function knownCluster(platform: PlatformName, voters: number): Promise<[Me
   return [cluster, stage];
 }
 
+/** The restore over a cluster that has begun empty gives up the writes to that cluster, and says so. */
+const hasBegunEmpty = ({ keys }: Database, { acknowledged: [first] }: MemoryCluster): boolean => !keys.has(first);
+
 /** Returns the acknowledged keys in any database or snapshot on a disk that can still be reached. */
 function survivingKeys(cluster: MemoryCluster, stage: Stage, strikes: readonly Strike<Stage>[]): readonly string[] {
   const gone = strikes.filter(({ fault, node }) => fault.repair?.(stage, node).apply === 'never comes back');
   const copies = copiesIn(cluster).filter(({ host }) => !gone.some(({ node }) => node === host));
-  return cluster.acknowledged.filter(key => copies.some(({ database }) => database.keys.has(key)));
+  const databases = copies.map(({ database }) => database).filter(database => !hasBegunEmpty(database, cluster));
+  return cluster.acknowledged.filter(key => databases.some(({ keys }) => keys.has(key)));
 }
 
 /**
@@ -95,9 +100,8 @@ function withWritesWatched(cluster: MemoryCluster, stage: Stage, kept: string[])
   return {
     ...stage,
     async type(command) {
-      // The restore over a cluster that has begun empty gives up its writes, and says so.
-      const hasBegunEmpty = cluster.healthyVoters.some(({ data }) => !data.database.keys.has(cluster.acknowledged[0]));
-      if (!hasBegunEmpty && cluster.write()) kept.push(cluster.acknowledged.at(-1));
+      const isOriginal = !cluster.healthyVoters.some(({ data }) => hasBegunEmpty(data.database, cluster));
+      if (isOriginal && cluster.write()) kept.push(cluster.acknowledged.at(-1));
       const outcome = await stage.type(command);
       expect(
         kept.filter(key => destroyedWrites(cluster).includes(key)),
