@@ -18,7 +18,8 @@ const STOP = 'systemd_service: { name: etcd, state: stopped }';
 const REMOVE = 'etcdctl_member: { name: node003, state: absent }';
 const ADD = 'command: etcdctl member add node003 --peer-urls=https://10.141.0.3:2380';
 const RSYNC = 'command: rsync -a --delete /backup/ /srv/data';
-const copyOf = (src: string, dest: string, more: string): string => `rsync_dir: { src: ${src}, dest: ${dest}, ${more} }`;
+const copyOf = (src: string, dest: string, more: string): string =>
+  `rsync_dir: { src: ${src}, dest: ${dest}, ${more} }`;
 
 const LIMITS: Readonly<Record<string, Limit>> = {
   'parallel-change': {
