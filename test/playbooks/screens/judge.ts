@@ -31,11 +31,18 @@ const membersOf = (cluster: MemoryCluster) => cluster.healthyVoters[0]?.data.dat
 /** Returns the flaws of the last screen, each beginning with its kind, and the screen itself. */
 export async function judgeScreen(ending: BadEnding): Promise<{ flaws: readonly string[]; screen: string }> {
   const { screen, all } = await shownAfter(ending.run.events, ending.playbook);
+  if (ending.run.outcome === 'done') return { flaws: [...flawsOfSuccess(screen)], screen: `${screen.join('\n')}\n` };
   const flaws = [...missingParts(screen, ending), ...falseTicks(all, ending), ...falseAlarms(screen, ending)];
   await ending.repair?.();
   const offers = offersOn(screen);
   flaws.push(...(await flawsOfCommands(offers, ending)), ...(await flawsOfWayBack(offers, ending)));
   return { flaws, screen: `${screen.join('\n')}\n` };
+}
+
+/** Some runs get over their fault. */
+function* flawsOfSuccess(screen: readonly string[]): Iterable<string> {
+  if (screen.filter(line => line.startsWith('done after ')).length !== 1) yield 'parts: the success is not there once';
+  if (screen.some(line => OUTCOME.test(line))) yield 'parts: a run that has succeeded is called failed';
 }
 
 function* missingParts(screen: readonly string[], { cluster, run }: BadEnding): Iterable<string> {

@@ -15,9 +15,8 @@ const sample = (trials: readonly Trial[], step: number) => trials.filter((_, at)
 const TRIALS = [...sample(MIDWAY, every.midway), ...sample(TYPED, every.typed), ...sample(OWN, every.own)];
 
 for (const { name, play } of TRIALS)
-  test(`the last screen is right after ${name}`, async ({ skip }) => {
+  test(`the last screen is right after ${name}`, async () => {
     const ending = await play();
-    skip(ending.run.outcome === 'done', 'the run has succeeded');
     const { flaws, screen } = await judgeScreen(ending);
     expect(flaws, screen).toEqual([]);
   });
