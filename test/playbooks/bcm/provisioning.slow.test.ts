@@ -51,7 +51,7 @@ describe('after a restore from the wrong snapshot', () => {
     const run = await runOn(cluster, 'restore-cluster', inputs, { allow });
     expect(said(run)).toBe('');
     expect(warningsOf(run).match(/may delete \/var\/lib\/etcd\.aside/g)).toHaveLength(nodes.length);
-    expect(warningsOf(run)).toContain(`saved in ${REPLACED}`);
+    expect(warningsOf(run)).toContain(`saved as ${REPLACED}/etcd-node001-TIME`);
     expect(copiesAside(cluster)).toEqual(nodes);
 
     await cluster.cmsh(`device; ${command} -n node001..node003`);
