@@ -30,7 +30,7 @@
     # etcd does not report how much space the history takes, so only deleting it shows the gain.
     frees_history: "{{ before.history and (min_gain == 0 or is_full) }}"
     needs_defragmenting: "{{ worthwhile != [] and (before.nospace or before.fragmented or compacted is changed) }}"
-    more_room: delete data that is not needed, or raise the quota
+    more_room: delete data that are not needed, or raise the quota
   tasks:
     - name: Check the cluster
       block:

@@ -54,7 +54,7 @@
             that: silent is subset(lost)
             fail_msg: >-
               no answer from {{ silent | difference(lost) | join(', ') }}. If these nodes are only cut off, they may
-              still have a quorum and serve clients. If they are off, or their data is lost, confirm it: -e
+              still have a quorum and serve clients. If they are off, or their data are lost, confirm it: -e
               lost={{ silent | join(',') }}
             again_with: -e lost={{ (lost + silent) | unique | join(',') }}
         - include_tasks: platforms/{{ site.steps }}/check-new-nodes.yml
@@ -76,7 +76,7 @@
               ~ (', with at most ' ~ file['keys'] ~ ' keys' if file['keys'] > 0 else '') }}, and was {{ file.time }};
               {{ restore.revision_note }}
             in_plan: true
-    - name: Report that the data is not restored again
+    - name: Report that the data are not restored again
       debug:
         msg: >-
           this cluster is the one that an earlier run restored from {{ snapshot }}. It keeps its data, and only the

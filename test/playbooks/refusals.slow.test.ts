@@ -53,7 +53,7 @@ describe('after a refusal, the first command that the run suggests succeeds', ()
     ['replace-failed-member -e node=node004', 3, healthy, 'node004 is not a member'],
     ['replace-failed-member -e node=node003 -e replacement=node002', 3, failed, 'node002 is already a voter'],
     ['replace-failed-member -e node=node003', 3, off, 'node003 does not answer'],
-    ['replace-failed-member -e node=node003', 3, stopped, 'its data is intact'],
+    ['replace-failed-member -e node=node003', 3, stopped, 'its data are intact'],
     ['migrate-member -e from=node004 -e to=node003', 3, healthy, 'node004 is not a member, but node003 is'],
     ['migrate-member -e from=node003 -e to=node002', 3, healthy, 'node002 is already a voter'],
     ['migrate-member -e from=node003 -e to=node002', 4, healthy, 'node002 is already a voter'],

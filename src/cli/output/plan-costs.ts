@@ -23,7 +23,7 @@ export function whyIrreversible({ risk }: Verdict): string | undefined {
     }
     case 'service':
       if (!risk.movesAside) return describeDestruction(risk);
-      return `the data of ${risk.hosts.join(', ')} is moved aside, and cannot be used again once the cluster has changed without it`;
+      return `the data of ${risk.hosts.join(', ')} are moved aside, and cannot be used again once the cluster has changed without them`;
     case 'opaque':
       return 'the effect of the command is unknown';
     case 'compaction':

@@ -71,7 +71,7 @@ export function explainReason(reason: Reason, change: AssessedChange): string {
     case 'last-voter':
       return `${names} is the last voter: without it there is no cluster`;
     case 'has-quorum':
-      return `the cluster has a quorum, so ${names} can get data from the other members that is newer than any snapshot`;
+      return `the cluster has a quorum, so ${names} can get data from the other members that are newer than any snapshot`;
     case 'only-copy':
       return `there ${hasQuorumNow ? 'would be no quorum by then' : 'is no quorum'}, and the data of ${names} may be needed to restore it`;
   }

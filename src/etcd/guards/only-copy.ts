@@ -26,7 +26,7 @@ const NEXT = 'to see how to recover the earlier data: quorate status. Only if yo
 const HARMS = {
   start: 'the newly bootstrapped members would overwrite it',
   wipe: 'this change removes that copy',
-  removal: 'once its member is removed, etcd can never start with that data again',
+  removal: 'once its member is removed, etcd can never start with those data again',
 };
 
 interface Change {

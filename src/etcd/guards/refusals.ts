@@ -93,7 +93,7 @@ export async function quorumElsewhere(probe: Probe, { access, lost = [] }: Servi
   if (silent.length < quorumOf(hosts.length)) return [];
   const names = silent.join(', ');
   const reason = `${names} cannot be reached: if they are only cut off, they may still have a quorum and serve clients`;
-  const next = `restore the connection first; if they are powered off or their data is lost, confirm that with lost: [${names}]`;
+  const next = `restore the connection first; if they are powered off or their data are lost, confirm that with lost: [${names}]`;
   return [{ name: 'unseen', reason, next }];
 }
 

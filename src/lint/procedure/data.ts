@@ -64,8 +64,8 @@ function* checkStopped(state: ClusterState, step: ProcedureStep, node: Node, wha
     occurrence: step.at,
     node,
     message: isStopping
-      ? `the data of ${node.label} is ${what}, and no task has waited until BCM has stopped etcd there`
-      : `the data of ${node.label} is ${what}, and no task has stopped etcd there`,
+      ? `the data of ${node.label} are ${what}, and no task has waited until BCM has stopped etcd there`
+      : `the data of ${node.label} are ${what}, and no task has stopped etcd there`,
     hint: advice(
       isStopping ? `first ${wait}` : `first take the node out of its overlay, and ${wait}`,
       playbookFor[step.kind] ?? 'remove-member',
@@ -97,7 +97,7 @@ export function* copy(state: ClusterState, step: ProcedureStep<'copy'>): Finding
       code: 'unusable-copy',
       occurrence,
       node,
-      message: `the data of ${node.label} is copied after it was removed`,
+      message: `the data of ${node.label} are copied after they were removed`,
       hint: advice('copy it first', 'backup-member', node),
       related: relatedLocation(data, 'it is removed here'),
     };

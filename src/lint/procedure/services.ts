@@ -79,7 +79,7 @@ function* checkPrepared(state: ClusterState, step: ProcedureStep, node: Node): F
       ...found,
       message: `etcd is started on ${node.label} without its data, but the cluster still knows its old member`,
       hint: advice('remove the member and add it again as a learner', 'replace-failed-member', node),
-      related: relatedLocation(data, 'the data is removed here'),
+      related: relatedLocation(data, 'the data are removed here'),
     };
   }
 }

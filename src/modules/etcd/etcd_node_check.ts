@@ -82,7 +82,7 @@ export const etcdNodeCheck = observe<typeof params, typeof returns>({
   },
 });
 
-/** Log messages of an etcd that cannot start although its data is intact. */
+/** Log messages of an etcd that cannot start although its data are intact. */
 const OTHER_FAILURE =
   /no space left|permission denied|x509|tls: |address already in use|cannot assign requested address/i;
 

@@ -97,7 +97,7 @@ export const cases: readonly ModuleCase[] = [
   },
   {
     // The stub returns the same log after the restore, so this case can only end as not-settled.
-    name: 'the data of the old cluster is moved aside',
+    name: 'the data of the old cluster are moved aside',
     params: { ...params, sha256: SHA },
     ...on({ [list(SPOOL)]: tree(SPOOL) }, { [wal(SPOOL)]: log('11', '22', 90) }),
     expect: {

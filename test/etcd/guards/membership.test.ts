@@ -548,7 +548,7 @@ describe('a restore from a snapshot', () => {
     const { verdict } = await judge({ risk: service('restore', 'node003'), phases: [[1, oneDown]] });
     expect(verdict).toMatchObject({ kind: 'refused', allowName: 'has-quorum' });
     expect(verdict.reason).toMatch(
-      /^the cluster has a quorum, so node003 can get data from the other members that is newer/,
+      /^the cluster has a quorum, so node003 can get data from the other members that are newer/,
     );
   });
 

@@ -370,7 +370,7 @@ export const PRECONDITION_SCENES: Readonly<Record<string, Scene>> = {
     playbook: 'replace-failed-member',
     inputs: { node: 'node003' },
   },
-  'its data is intact': {
+  'its data are intact': {
     name: 'replacement of a stopped member',
     // A host that cannot be read is the usual reason for a replacement. `only-copy` still protects the data.
     limits: /^node003/,

@@ -49,7 +49,7 @@ test.each([
 test('replace-failed-member keeps a member that has its data and only needs to be started', async () => {
   const cluster = await memoryCluster({ platform: 'systemd', voters: 3 });
   await stopForGood(cluster, 'node003');
-  expectNoChange(await runOn(cluster, 'replace-failed-member', { node: 'node003' }), /its data is intact/);
+  expectNoChange(await runOn(cluster, 'replace-failed-member', { node: 'node003' }), /its data are intact/);
 });
 
 test('extend-to-three does not stop another cluster with keys of its own on the new nodes', async () => {

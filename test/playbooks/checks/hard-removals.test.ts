@@ -50,7 +50,7 @@ const SITUATIONS: Readonly<Record<string, Situation>> = {
     ...REMOVAL,
     at: cluster => atTask('Move the data', () => spoilDataDirectory(cluster)),
     skips: ['Read where node004 keeps'],
-    reports: ['Report that the old data stays on node004'],
+    reports: ['Report that the old data stay on node004'],
   },
   'a write-ahead log inside the data directory is moved with it': {
     ...REMOVAL,

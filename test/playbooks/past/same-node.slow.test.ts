@@ -47,7 +47,7 @@ test.each(['remove-member', 'docs/article/remove-member.yml'])(
 test("a stopped voter in the learners' overlay is not replaced while its data are intact", async () => {
   const cluster = await afterSlips('bcm, add to 2: skip 6.5 for node003');
   await stageOn(cluster).stop('node003');
-  expect(said(await runOn(cluster, 'replace-failed-member', { node: 'node003' }))).toContain('its data is intact');
+  expect(said(await runOn(cluster, 'replace-failed-member', { node: 'node003' }))).toContain('its data are intact');
 });
 
 describe('the plan of status', () => {

@@ -218,7 +218,7 @@ export function* replaceFailedMember(
   const isStartable = situation.startableNodes?.includes(node) && stateOf(node, situation).toVoter.includes('start');
   if (isStartable && !despite_data && !situation.isRepeated)
     yield refusal(
-      `etcd is stopped on ${node}, and its data is intact`,
+      `etcd is stopped on ${node}, and its data are intact`,
       run('To start it', 'start-member', { nodes: [node] }),
       run('If that does not help', 'replace-failed-member', {
         node,

@@ -68,14 +68,14 @@ export async function buildData(
     await discardData(host, dest);
     const why = restored.stderr.trim().split('\n').at(-1) || `status ${restored.code}`;
     throw new Failure('command-failed', `the snapshot could not be restored on ${host.name}: ${why}`, {
-      hint: `check the disk space: ssh ${host.name} df -h ${dest}; the old data was not changed`,
+      hint: `check the disk space: ssh ${host.name} df -h ${dest}; the old data were not changed`,
     });
   }
   const made = await identityIn(host, fresh, await list(host, fresh), undefined);
   if (made?.clusterId !== ids.cluster || made.memberId !== ids.member) {
     const what = made ? `it is ${made.memberId} of ${made.clusterId}` : 'its log cannot be read';
-    throw new Failure('task-failed', `the restored data on ${host.name} has an unexpected identity: ${what}`, {
-      hint: 'the old data was not changed; check the version of etcdctl: quorate status',
+    throw new Failure('task-failed', `the restored data on ${host.name} have an unexpected identity: ${what}`, {
+      hint: 'the old data were not changed; check the version of etcdctl: quorate status',
     });
   }
 }

@@ -175,7 +175,7 @@ function isOnlyToBeCompleted(given: Params, nowMs: number): boolean {
 
 function hasQuorum(probe: Probe, given: Params): Failure {
   const { healthy, voters } = given.cluster.quorum_status;
-  const state = `${healthy} of ${voters} voters are healthy, so the cluster has a quorum, and its data is newer than the snapshot`;
+  const state = `${healthy} of ${voters} voters are healthy, so the cluster has a quorum, and its data are newer than the snapshot`;
   if (isRestoredCluster(given))
     return new Failure('task-failed', `nothing was restored: ${state}, from which it was restored before`, {
       hint: `${undoHint(probe, given)}To restore the snapshot again, type the same command with -e despite_quorum=true`,
