@@ -236,7 +236,7 @@ export const cases: readonly ModuleCase[] = [
     expect: {
       changes: [{ what: SPOOL, before: 'empty', after: toMember }],
       runs: runs('/cm/etcdctl').slice(0, 3),
-      failure: { code: 'task-failed', message: /has an unexpected identity: it is 11 of 22/ },
+      failure: { code: 'task-failed', message: /have an unexpected identity: it is 11 of 22/ },
     },
   },
   {
