@@ -44,22 +44,19 @@ function excerpt(text: string, pattern: RegExp): string {
 export async function extendToThree(): Promise<Extension> {
   const terminal = await Terminal.start('quorate run extend-to-three -e nodes=node001..node003');
   await terminal.answer('yes');
-  const midway = await terminal.waitFor(/Step 6 of 8[\s\S]* [23]\ds\n.*at most \w+/);
+  await terminal.waitFor(/Step 6 of 8[\s\S]* [23]\ds\n.*at most \w+/);
   const withColours = await terminal.withColours();
   const text = await terminal.finish();
   const report = await lab('exec', 'headnode', '--', 'quorate', 'report', 'last', '--format', 'html');
-  const progress = excerpt(midway, /^ *Step 6 of 8[\s\S]*/m);
-  return { transcripts: { extension: text, progress }, withColours, report };
+  return { transcripts: { extension: text }, withColours, report };
 }
 
 export async function useHealthyCluster(): Promise<Transcripts> {
+  await outputOf('quorate run snapshot');
   return {
-    snapshot: await outputOf('quorate run snapshot'),
     'test-restore': await outputOf('quorate run test-restore'),
     snapshots: await outputOf('quorate snapshots'),
-    migration: await planOf('quorate run migrate-member -e from=node003 -e to=node004'),
     reinstallation: await planOf('quorate run replace-online-member -e node=node003'),
-    restart: await planOf('quorate run rolling-restart'),
   };
 }
 
@@ -90,5 +87,5 @@ export async function loseQuorum(): Promise<Transcripts> {
   const outage = await outputOf('quorate status', PROBLEM_FOUND);
   const rescue = await outputOf(excerpt(outage, /quorate run snapshot-without-quorum .*/));
   const restore = await confirmedRunOf(excerpt(rescue, /quorate run restore-cluster .*/));
-  return { outage, rescue, restore, restored: await outputOf('quorate status') };
+  return { outage, rescue, restore };
 }
