@@ -9,12 +9,12 @@ import { etcdServersOn } from '../../../src/memory-cluster/api-server.ts';
 import { leadingServer } from '../../../src/memory-cluster/by-hand.ts';
 import { type MemoryCluster, memoryCluster } from '../../../src/memory-cluster/cluster.ts';
 import { withKey, withRoles } from '../../../src/memory-cluster/database.ts';
-import { bringBack, takeAway } from '../../../src/memory-cluster/events.ts';
+import { bringBack, emptyDisk, takeAway } from '../../../src/memory-cluster/events.ts';
 import { removeMember } from '../../../src/memory-cluster/membership.ts';
 import { setFlags } from '../../../src/memory-cluster/platforms/installed.ts';
 import { checkStatusOn, statusOn } from '../../../src/memory-cluster/status.ts';
 import { reportOfText } from '../../diagnosis/recordings.ts';
-import { addVoter, memberOn, stopForGood } from '../../support/changes-by-hand.ts';
+import { addLearner, addVoter, memberOn, removeNode, stopForGood } from '../../support/changes-by-hand.ts';
 import { acceptOn, forgetCluster } from '../../support/memory-cluster/record.ts';
 import { runOn } from '../../support/memory-cluster/runs.ts';
 import { copiesIn, copiesOfKey } from '../../support/whereabouts.ts';
@@ -277,6 +277,57 @@ test('a follower that has missed the addition of members is no second history', 
   await stopForGood(cluster, 'node003');
   cluster.machine('node003').save(stale);
   expect(await errorKinds(cluster)).toEqual(['etcd-stopped']);
+});
+
+describe.each(['bcm', 'systemd'] as const)('on %s, the data of a regular removal are no second history', platform => {
+  async function stopAndRemove(cluster: MemoryCluster, node: string): Promise<void> {
+    await stopForGood(cluster, node);
+    removeMember(cluster.etcd, leadingServer(cluster), memberOn(cluster, node).id);
+  }
+
+  const removals: Record<string, { voters: number; remove(cluster: MemoryCluster): Promise<void> }> = {
+    'the learner of a single voter': {
+      voters: 1,
+      async remove(cluster) {
+        await addLearner(cluster, 'node002');
+        await stopAndRemove(cluster, 'node002');
+      },
+    },
+    'a single voter that has moved to another node': {
+      voters: 1,
+      async remove(cluster) {
+        await addVoter(cluster, 'node002');
+        await removeNode(cluster, 'node001');
+      },
+    },
+    'two of three voters, which have both recorded their removal': {
+      voters: 3,
+      async remove(cluster) {
+        for (const node of ['node003', 'node002']) await removeNode(cluster, node);
+      },
+    },
+    'three of five voters, of which only the first has data left': {
+      voters: 5,
+      async remove(cluster) {
+        await stopAndRemove(cluster, 'node005');
+        for (const node of ['node004', 'node003']) {
+          await removeNode(cluster, node);
+          emptyDisk(cluster, node);
+        }
+      },
+    },
+  };
+
+  test.each(Object.entries(removals))('%s', async (_, { voters, remove }) => {
+    const cluster = await memoryCluster({ voters, platform });
+    put(cluster, 'lasting', 'lease');
+    await statusOn(cluster);
+    await remove(cluster);
+    renewAndCompact(cluster, 'lease');
+    await cluster.pass(120);
+    expect(await errorKinds(cluster)).toEqual([]);
+    expect((await runOn(cluster, 'snapshot')).error).toBeUndefined();
+  });
 });
 
 test('a replacement saves the only copy even if status has never seen the split', async () => {

@@ -84,9 +84,16 @@ export function hasDropped([first]: Side, other: Side): boolean {
 export function lackedQuorum([first]: Side, dropped: Side): boolean {
   const [{ members }] = dropped;
   if (members.length === 0) return dropped.length > first.members.length;
+  if (wasRemovedRegularly(dropped[0], first)) return false;
   const voterIds = votersOf(members).map(({ id }) => id);
   const quorum = quorumOf(voterIds.length);
-  if (dropped.length >= quorum) return true;
+  if (dropped.filter(({ memberId }) => voterIds.includes(memberId)).length >= quorum) return true;
   const isRemainder = first.members.every(({ id }) => voterIds.includes(id));
   return isRemainder && voterIds.length >= 3 && first.members.length < quorum;
+}
+
+/** `--force-new-cluster` keeps only one member, and the others never learn of their removal. */
+function wasRemovedRegularly(dropped: DataHolder, by: DataHolder): boolean {
+  const stayed = by.members.filter(({ id }) => dropped.members.some(member => member.id === id));
+  return stayed.length > 1 || dropped.database?.removedIds.includes(dropped.memberId) === true;
 }
