@@ -55,6 +55,34 @@ describe('a step that costs the quorum is refused before any change, if it follo
   });
 });
 
+describe('a dry run that does not know of the stop does not take the return of a copy for a wipe', () => {
+  const COPY_AND_RETURN = [
+    { rsync_dir: { src: '/var/lib/etcd', dest: '/var/backups/copy', marker: 'write' } },
+    { rsync_dir: { src: '/var/backups/copy', dest: '/var/lib/etcd', marker: 'check' } },
+  ];
+
+  test("if a script of the site's stops the leader", async () => {
+    const tasks = [{ command: '/opt/maintenance begin' }, ...COPY_AND_RETURN, { command: '/opt/maintenance end' }];
+    const cluster = await memoryCluster({ platform: 'systemd', voters: 3 });
+    const run = await runOn(cluster, `- ${JSON.stringify({ hosts: 'node001', tasks })}\n`, {}, { check: true });
+    expect([run.outcome, run.error]).toEqual(['done', undefined]);
+  });
+
+  test('if the stop and the start depend on a command', async () => {
+    const switchTo = state => ({ systemd_service: { name: 'etcd', state }, when: 'name.rc == 0' });
+    const tasks = [
+      { command: 'hostname', register: 'name' },
+      switchTo('stopped'),
+      ...COPY_AND_RETURN,
+      switchTo('started'),
+      { etcd_health: {} },
+    ];
+    const { outcome, events } = await runTasks('node003', tasks, 'systemd');
+    expect(outcome).toBe('done');
+    expect(JSON.stringify(events)).not.toContain('the plan is incomplete');
+  });
+});
+
 test('a copy of a folder that no task creates fails before any change', async () => {
   const run = await runTasks('headnode', [{ etcd_snapshot: { directory: '/cm/shared/backup/other' } }, MIRROR]);
   expect(run.error.message).toContain(`${FOLDER} on headnode does not exist`);

@@ -7,10 +7,11 @@ import { shellCommand } from '../../core/manual-steps.ts';
 import { type Change, converge } from '../../core/module.ts';
 import type { Static } from '../../core/schema.ts';
 import { accessOf, givenAccess } from '../../etcd/client/access.ts';
+import { isAssumedStopped } from '../../etcd/client/assumed.ts';
 import { readWalDir } from '../../etcd/client/read-settings.ts';
 import { type Marker, markerPath, readMarker } from '../../facts/copy-marker.ts';
 import { REPLACE_COPY } from '../../host/scripts/move-data.ts';
-import { isMemberData, type Listing, list } from '../common/directory-listing.ts';
+import { isMemberData, type Listing, list, whyInUse } from '../common/directory-listing.ts';
 import { pathRefusal, plainPath } from '../common/paths.ts';
 import { runChecked } from '../common/run-checked.ts';
 import { serviceNamed } from '../common/services.ts';
@@ -141,6 +142,8 @@ export const rsyncDir = converge<typeof params, typeof returns, State>({
   // A dry run has not yet stopped the member, taken the snapshot or made the copy that this task reads.
   async assume(probe, given) {
     const [src, dest] = await resolvePaths(probe, given);
+    // The guards would take a restore for the wipe of a running member, although an unknown step may have stopped it.
+    if (given.marker === 'check' && !(await wouldBeStopped(probe, dest, given))) return undefined;
     const state = { host: probe.name, src, dest, walDir: await walDirOf(probe, given), copied: false, stale: '' };
     return { state, changes: [{ what: dest, after: `as ${src}` }] };
   },
@@ -178,6 +181,11 @@ export const rsyncDir = converge<typeof params, typeof returns, State>({
   },
   settleMs: () => 0,
 });
+
+async function wouldBeStopped(probe: Probe, dest: string, { unless_active }: Params): Promise<boolean> {
+  if (isAssumedStopped(probe, probe.name)) return true;
+  return (await whyInUse(probe, dest, await list(probe, dest), unless_active)) === undefined;
+}
 
 /**
  * The observed states for which rsync is known to have finished a copy that uses no marker. If rsync's result was lost,
