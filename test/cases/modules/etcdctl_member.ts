@@ -219,7 +219,11 @@ export const cases: readonly ModuleCase[] = [
     groups,
     hosts: hosts([1, withLearner]),
     expect: {
-      failure: { code: 'task-failed', message: /node003 is already a learner/, hint: /member remove bd786940e5446229/ },
+      failure: {
+        code: 'task-failed',
+        message: /node003 is already a learner/,
+        hint: /cancel-add -e id=bd786940e5446229/,
+      },
     },
   },
   {
@@ -637,7 +641,7 @@ export const cases: readonly ModuleCase[] = [
         failure: {
           code: 'task-failed',
           message: /was added as a voter and has never started/,
-          hint: /member remove bd786940e5446229/,
+          hint: /remove-member -e id=bd786940e5446229/,
         },
       },
     }),

@@ -71,7 +71,7 @@ export const cases: readonly ModuleCase[] = [
       failure: {
         code: 'stalled',
         message: /has made no progress for 5 s/,
-        hint: /ssh node002 journalctl .*etcdctl member remove 10cee25dc156ff4a/,
+        hint: /ssh node002 journalctl .*quorate run cancel-add -e id=10cee25dc156ff4a/,
       },
     },
   },
@@ -130,7 +130,7 @@ export const cases: readonly ModuleCase[] = [
     hosts: hosts([1, { members: [NODE1, { id: 'abc', name: '', learner: true }] }]),
     expect: {
       progress: [/^https:\/\/10\.141\.0\.3:2380 has not started yet$/],
-      failure: { code: 'stalled', hint: /on its host, journalctl .*member remove abc/ },
+      failure: { code: 'stalled', hint: /on its host, journalctl .*cancel-add -e id=abc/ },
     },
   },
   {
