@@ -33,14 +33,28 @@ export const shellCommand = (words: readonly string[]): string => words.map(word
 
 export const loadModuleCommand = (module: string): string => shellCommand(['module', 'load', module]);
 
+/** The node on which a person is to type a command: one that `status` has examined, or the probe of a task. */
+export interface AdvisedNode {
+  readonly name: string;
+  /** True for the machine that quorate runs on. */
+  readonly isLocal?: boolean | undefined;
+  /** On the platform `local`, the folder that stands for the host. */
+  readonly folder?: string | undefined;
+  setting?(name: string): string | undefined;
+}
+
+/** Lets a line use the programs of a host that is a folder, because those of this machine would reach its own etcd. */
+export function inFolder(folder: string, line: string): string {
+  return line.replace(/(?<=^|[;&|!] )(?:systemctl|journalctl)(?= )/g, name => shellCommand([`${folder}/bin/${name}`]));
+}
+
 /**
  * Returns the command that runs a shell line on a node. ssh passes its arguments through a second shell, so a line with
  * special characters is quoted twice.
  */
-export function onNode(
-  { name, isLocal }: { readonly name: string; readonly isLocal?: boolean | undefined },
-  line: string,
-): string {
+export function onNode(node: AdvisedNode, line: string): string {
+  const { name, isLocal, folder = node.setting?.('quorate_folder') } = node;
+  if (folder !== undefined) return inFolder(folder, line);
   if (isLocal) return line;
   return /^[\w ./=,-]+$/.test(line) ? `${shellCommand(['ssh', name])} ${line}` : shellCommand(['ssh', name, line]);
 }

@@ -33,6 +33,8 @@ export interface NodeState {
   /** True if this node is the machine that quorate runs on. */
   readonly isLocal?: true | undefined;
   readonly isPassiveHead?: true | undefined;
+  /** On the platform `local`, the folder that stands for the node. */
+  readonly folder?: string | undefined;
   /** The result of examining the node. Absent if the node did not answer in time. */
   readonly report?: NodeReport | undefined;
   /** The facts that the node has not delivered in time, or that a recording lacks. */
@@ -68,7 +70,10 @@ export interface NodeState {
 }
 
 /** The facts about a node besides those of its report. */
-export type NodeFact = Exclude<keyof NodeState, 'name' | 'address' | 'isLocal' | 'isPassiveHead' | 'report' | 'unread'>;
+export type NodeFact = Exclude<
+  keyof NodeState,
+  'name' | 'address' | 'isLocal' | 'isPassiveHead' | 'folder' | 'report' | 'unread'
+>;
 export type HostFact = ReportFact | NodeFact;
 
 /** The last run, if it has just failed without changing anything. */

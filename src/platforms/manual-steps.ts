@@ -1,3 +1,5 @@
+import type { AdvisedNode } from '../core/manual-steps.ts';
+
 /** The part of a platform's configuration that makes it run etcd on a node. */
 export interface EtcdRoleSource {
   /** The kind of source. On BCM, it is `overlay`, `category` or `node`. */
@@ -10,16 +12,12 @@ export interface EtcdRoleSource {
 }
 
 /** A node on which an operator is to carry out a manual step. */
-export interface ManualNode {
-  readonly name: string;
-  /** True for the machine that quorate runs on. */
-  readonly isLocal?: boolean | undefined;
+export interface ManualNode extends AdvisedNode {
   /**
    * The source of the node's etcd role. It is null if the platform does not run etcd there, and absent if that is
    * unknown.
    */
   readonly role?: EtcdRoleSource | null | undefined;
-  readonly report?: { readonly data: { readonly directory: string } } | undefined;
 }
 
 interface ManualRepair {

@@ -26,6 +26,7 @@ export function nodeState(
     address: hosts.get(name)?.address ?? name,
     isLocal: hosts.get(name)?.connection === 'local' ? true : undefined,
     isPassiveHead: groups.get('passive_headnode')?.includes(name) ? true : undefined,
+    folder: hosts.get(name)?.etcdVars?.quorate_folder,
     clockOffsetMs: found?.clockOffsetMs ?? 0,
     report: found?.report,
     unread: found?.unread,

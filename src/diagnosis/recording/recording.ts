@@ -44,7 +44,7 @@ function answersOf<T, Key extends keyof T & string>(source: T, keys: readonly Ke
 }
 
 function hostOf(node: NodeState): object {
-  const { name, address, isLocal, isPassiveHead, report, unread = [] } = node;
+  const { name, address, isLocal, isPassiveHead, folder, report, unread = [] } = node;
   const ofReport = report
     ? factsOf(report, fact => (unread.includes(fact) ? 'it was not delivered in time' : undefined))
     : Object.fromEntries(keysOf(REPORT_FACTS).map(fact => [fact, { why: 'the host was not examined' }]));
@@ -53,6 +53,7 @@ function hostOf(node: NodeState): object {
     address,
     isLocal,
     isPassiveHead,
+    folder,
     facts: { ...ofReport, ...answersOf(node, keysOf(NODE_FACTS), unread) },
   };
 }
@@ -113,7 +114,7 @@ function siteIn({ inventory, login, cluster }: Fields): SiteInputs | undefined {
 }
 
 function nodeIn(stored: unknown): NodeState {
-  const { name, address, isLocal, isPassiveHead, facts } = fieldsIn(stored);
+  const { name, address, isLocal, isPassiveHead, folder, facts } = fieldsIn(stored);
   const answers = fieldsIn(facts);
   const ofReport = keysOf(REPORT_FACTS);
   const entries = ofReport.map(fact => [fact, isRead(answers[fact]) ? answers[fact] : { why: 'it is not recorded' }]);
@@ -127,6 +128,7 @@ function nodeIn(stored: unknown): NodeState {
     address: String(address),
     isLocal: isLocal === true || undefined,
     isPassiveHead: isPassiveHead === true || undefined,
+    folder: typeof folder === 'string' ? folder : undefined,
     clockOffsetMs: values.clockOffsetMs ?? 0,
     report: examined?.report,
     unread: [...lacking, ...unread],

@@ -3,7 +3,7 @@ import { commandFor, STATUS } from '../../core/commands/next-command.ts';
 import { Failure } from '../../core/failure.ts';
 import { fileRisk } from '../../core/guard.ts';
 import type { Host, Probe } from '../../core/host.ts';
-import { shellCommand } from '../../core/manual-steps.ts';
+import { onNode, shellCommand } from '../../core/manual-steps.ts';
 import { type Change, converge } from '../../core/module.ts';
 import type { Static } from '../../core/schema.ts';
 import { accessOf, givenAccess } from '../../etcd/client/access.ts';
@@ -257,7 +257,7 @@ async function backUp(host: Host, given: Params, { src, dest, walDir, copied }: 
     const [first] = await differences(host, transfers, true);
     if (first !== undefined) {
       throw new Failure('task-failed', `${src} on ${host.name} changed while it was copied: ${first}`, {
-        hint: `something is writing to it; check ssh ${host.name} ${serviceNamed(host, given.unless_active).commands.status}`,
+        hint: `something is writing to it; check ${onNode(host, serviceNamed(host, given.unless_active).commands.status)}`,
       });
     }
     await runChecked(host, ['sh', '-c', REPLACE_COPY, 'sh', dest]);

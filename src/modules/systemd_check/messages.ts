@@ -47,7 +47,7 @@ interface Expiry {
 }
 
 export function stateNotReachedFailure(
-  host: string,
+  host: Probe,
   { commands }: Service,
   given: Params,
   { code, missing, repair, result }: Expiry,
@@ -55,8 +55,8 @@ export function stateNotReachedFailure(
   const waited = Math.round(result.waited);
   const why = missing ?? `was not ${given.state} for ${given.stable_for} s without interruption`;
   const wanted = given.enabled === undefined ? given.state : `${given.state} and ${given.enabled ? '' : 'not '}enabled`;
-  const text = `${given.unit} on ${host} is not ${wanted}${waited > 0 ? ` after ${waited} s` : ''}: the unit ${why}`;
-  const hint = repair ?? `to see why: ${onNode({ name: host }, commands.log)}`;
+  const text = `${given.unit} on ${host.name} is not ${wanted}${waited > 0 ? ` after ${waited} s` : ''}: the unit ${why}`;
+  const hint = repair ?? `to see why: ${onNode(host, commands.log)}`;
   return new Failure(code, text, { hint, result });
 }
 

@@ -10,11 +10,12 @@ export const LOCAL_UNIT = 'units/etcd.service';
 const SYSTEMCTL = `#!/usr/bin/env bash
 here=\${0%/bin/*}
 file=$here/${LOCAL_UNIT}
-words=() properties= signal=TERM
+words=() properties= signal=TERM now=false
 for word; do
   case $word in
     --property=*) properties+=,\${word#*=} ;;
     --signal=*) signal=\${word#*=} ;;
+    --now) now=true ;;
     -*) ;;
     *) words+=("$word") ;;
   esac
@@ -76,14 +77,14 @@ show() {
 
 case $1,$known in
   show,*) show ;;
-  daemon-reload,*) ;;
+  daemon-reload,* | reset-failed,true) ;;
   is-active,false) echo inactive; exit 3 ;;
   *,false) echo "$here has no unit $2" >&2; exit 5 ;;
   start,* | stop,*) "$1" ;;
   restart,*) stop && start ;;
   kill,*) runs && kill "-$signal" "$pid" ;;
-  enable,*) : >"$here/enabled" ;;
-  disable,*) rm -f -- "$here/enabled" ;;
+  enable,*) : >"$here/enabled" && if $now; then start; fi ;;
+  disable,*) rm -f -- "$here/enabled" && if $now; then stop; fi ;;
   cat,*) cat -- "$file" "$settings" ;;
   is-active,* | status,*) look; echo "$state"; [ "$state" = active ] || exit 3 ;;
   *) echo "the platform local has no systemctl $1" >&2; exit 1 ;;

@@ -7,7 +7,7 @@ export const systemdSteps: ManualSteps = {
   unmask: node => onNode(node, 'systemctl unmask etcd'),
   restoreUnit: () => ({ hint: 'Put etcd.service back, as it is on the other members' }),
   correctOptions: node => ({
-    hint: `If you change its unit, run systemctl daemon-reload there. To see where its settings are: ${onNode(node, 'systemctl cat etcd')}`,
+    hint: `To see where its settings are: ${onNode(node, 'systemctl cat etcd')}. If you change its unit: ${onNode(node, 'systemctl daemon-reload')}`,
   }),
   correctDataDirectory: directory => ({ hint: `Set its data directory back to ${directory}` }),
   join: node => ({

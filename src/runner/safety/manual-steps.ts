@@ -1,6 +1,7 @@
 import type { Where } from '../../core/event.ts';
 import type { Risk } from '../../core/guard.ts';
 import {
+  inFolder,
   loadModuleCommand,
   type ManualStep,
   type ManualStepContext,
@@ -17,6 +18,8 @@ export function manualStepsOf(byHand: ByHand, where: Where, safety: SafetyState)
   const { module } = context.cluster.access;
   const substitutes = storeIn(safety.connections.clusterCache, moduleSubstitutes);
   return byHand(context)?.map(step => {
+    const folder = safety.deps.inventory.hosts.get(step.host)?.etcdVars?.quorate_folder;
+    if (folder !== undefined) return { ...step, command: inFolder(folder, step.command) };
     // A node that has no member yet will get the same files as the others.
     const isNew = !targetCluster(safety).hosts.includes(step.host);
     const modelHost = isNew ? context.etcdHosts.find(host => substitutes.has(host)) : undefined;

@@ -3,6 +3,7 @@
 import type { ClusterAccess } from '../../../core/cluster.ts';
 import { Failure, Unreachable } from '../../../core/failure.ts';
 import type { Probe } from '../../../core/host.ts';
+import { onNode } from '../../../core/manual-steps.ts';
 import { NotMeasured } from '../../../host/timeouts.ts';
 import type { Cluster, MemberStatus } from '../../model/cluster.ts';
 import { isStarted } from '../../model/cluster.ts';
@@ -19,7 +20,7 @@ import {
   type SuccessfulAttempt,
   settleWithin,
 } from '../ask-hosts.ts';
-import { type Client, etcdctlHosts } from '../client.ts';
+import { type Client, etcdctlHosts, otherHost } from '../client.ts';
 import { nodeOf } from '../find-member.ts';
 import { listMembers } from '../reads.ts';
 import { readEarlierReading, readKnownCluster, readSplitHosts } from './evidence.ts';
@@ -266,7 +267,7 @@ function noResponseFailure(probe: Probe, attempts: readonly Attempt[], hint: str
   if (attempts.every(a => a.kind === 'no-client'))
     return new Failure('task-failed', `etcdctl cannot be used: ${whys}`, { hint });
   return new Failure('no-quorum', `no member of etcd answers: ${whys}`, {
-    hint: `check etcd on its nodes: ssh ${hosts[0]} ${probe.platform.etcd.commands.status}`,
+    hint: `check etcd on its nodes: ${onNode(otherHost(probe, hosts[0] ?? probe.name), probe.platform.etcd.commands.status)}`,
   });
 }
 
