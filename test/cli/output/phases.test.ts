@@ -77,6 +77,22 @@ Play  headnode
     expect(text).toContain('node002 (learner)');
   });
 
+  test.each([
+    ['fails', step(undefined, 'Check', { status: 'failed', error: { code: 'task-failed', message: 'no' } }), 'failed'],
+    ['succeeds', step(undefined, 'Check'), 'done'],
+  ])('a run in check mode that %s shows the members once', async (_, steps, outcome) => {
+    const events = [
+      { type: 'run-started', check: true, run: 'r', playbook: 'add-member', inputs: {}, hosts: ['headnode'] },
+      { type: 'membership', moment: 'before', view: single },
+      PLAY,
+      ...steps,
+      { type: 'planned-changes', steps: [] },
+      { ...DONE, outcome },
+    ];
+    const text = await lastFrame(events, { brief: { playbook: 'add-member', givenInputs: [] } });
+    expect(text.match(/node001 \(leader\)/g)).toHaveLength(1);
+  });
+
   test('-v shows checks and skipped tasks below their phases', async () => {
     const text = await lastFrame(RUN, { verbose: 1 });
     expect(text).toMatch(/^ {2}Check the cluster\n {4}✔ Is it healthy\? +yes/m);

@@ -73,7 +73,10 @@ export function terminalView(out: Output, options: TerminalOptions): TerminalVie
   const title = ({ playbook, run }: { readonly playbook: string; readonly run: string }, how: string) =>
     `${paint('bold', brief?.playbook ?? playbook)}  ${paint('dim', run)}${paint('cyan', how)}`;
 
-  /** The members at the beginning. They wait for the dry run, because the ending of a run that it stops has them too. */
+  /**
+   * The members at the beginning. They wait for the dry run, because the ending of a run that it stops has them too. In
+   * check mode, the whole run is that dry run.
+   */
   let members: MembershipView | undefined;
   let hasReadMembers = false;
   const showMembers = (): void => {
@@ -112,6 +115,7 @@ export function terminalView(out: Output, options: TerminalOptions): TerminalVie
         break;
       case 'planned-changes':
         tree.closePhase();
+        if (story.check && story.failures.size > 0) members = undefined;
         if (!event.steps.some(step => isRefused(step, event.allowed ?? detail.allowed))) showMembers();
         screen.say(
           `\n${paint('bold', 'Planned changes')}\n${renderPlannedChanges(event.steps, { ...layout(), ...event, now: story.before?.quorumStatus })}`,
@@ -121,7 +125,7 @@ export function terminalView(out: Output, options: TerminalOptions): TerminalVie
         if (event.how !== 'typed') screen.say(`confirmed by ${event.how}: ${countOf(event.to.length, 'step')}\n`);
         break;
       case 'play-started':
-        showMembers();
+        if (!story.check) showMembers();
         tree.beginPlay(event.hosts, story.plan.planned);
         screen.say(`\n${paint('bold', oneLine(event.name))}  ${paint('dim', hostList(event.hosts))}\n`);
         break;
@@ -188,6 +192,7 @@ export function terminalView(out: Output, options: TerminalOptions): TerminalVie
         screen.alert(undefined);
         tree.release(causeOf(story, event)?.executions);
         tree.stop(event.outcome, event.atMs);
+        if (story.check && event.outcome === 'done') showMembers();
         screen.sayLaidOut(`\n${renderSummary(story, event, layout())}`);
         break;
       default:
