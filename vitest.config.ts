@@ -32,7 +32,12 @@ class LongestFirst extends BaseSequencer {
 const inMemory = {
   include: ['test/**/*.test.ts'],
   exclude: [smoke, integration, long, e2e, fixtures, onlyInSweeps],
-  setupFiles: [compileCache, 'test/support/no-processes.ts', 'test/support/fixed-seed.ts'],
+  setupFiles: [
+    compileCache,
+    'test/support/no-processes.ts',
+    'test/support/fixed-seed.ts',
+    'test/support/no-leftover-timers.ts',
+  ],
   maxWorkers: '100%',
   // The files share their modules, most of which would otherwise be loaded 120 times. So `vi.mock` can't be used in them.
   isolate: false,

@@ -6,9 +6,6 @@ import { wait } from '../../src/host/wait.ts';
 
 const AGAIN = 'again';
 
-/** The test files share a process, so a timer that another file keeps renewing would never let all timers run out. */
-const ENOUGH_MS = 10_000;
-
 async function poll(probe, everyMs, read, isEager = false) {
   const whyWait = answer => (answer === AGAIN ? {} : undefined);
   return (await wait(probe, { everyMs, isEager, read, whyWait })).reading;
@@ -33,7 +30,7 @@ describe('polling with the process clock', () => {
       times.push(clock.now());
       throw new Error(`attempt ${number}`);
     }).catch(error => error.message);
-    await vi.advanceTimersByTimeAsync(ENOUGH_MS);
+    await vi.runAllTimersAsync();
     expect([await failed, times, waits]).toEqual(['attempt 4', [0, 100, 400, 1300], [100, 300, 900]]);
   });
 
@@ -41,7 +38,7 @@ describe('polling with the process clock', () => {
     const times = [];
     const read = async () => (times.push(clock.now()) < 6 ? AGAIN : 'done');
     const ended = poll({ clock, signal: new AbortController().signal }, 500, read, true);
-    await vi.advanceTimersByTimeAsync(ENOUGH_MS);
+    await vi.runAllTimersAsync();
     expect([await ended, times]).toEqual(['done', [0, 100, 300, 700, 1200, 1700]]);
   });
 
