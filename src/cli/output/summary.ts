@@ -96,10 +96,12 @@ function lastLine(story: RunProgress, { durationMs }: RunEnded, paint: Paint): s
 
 /** Relates the changes to the plan, which lists only the steps that affect etcd. One task can make several of those. */
 function describeWork(story: RunProgress): string {
-  const { check, changed, plan } = story;
+  const { check, changed, partialChanges, plan } = story;
   const { made } = plan;
   const all = plan.planned.length;
   if (check || made === 0 || (made === all && made === changed.size)) return describeChanges(story);
+  // A step that has failed was needed, although it was not made.
+  if (partialChanges.length > 0) return describeChanges(story);
   const planned = `the ${countOf(all, 'planned step')}`;
   const steps = made === all ? planned : `${made} of ${planned}`;
   const rest = made === all ? '' : ' (no more were needed)';

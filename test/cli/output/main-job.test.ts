@@ -71,6 +71,13 @@ test('the summary does not claim a planned step that changed nothing', async () 
   expect((await linesOf(events.filter(event => event !== last))).join(' ')).toContain('7 of the 8 planned steps');
 });
 
+test('the summary does not call a planned step needless if its failure was ignored', async () => {
+  const last = events.findLast(event => event.type === 'ended' && event.where.name === 'Promote node003');
+  const ignored = { ...last, status: 'ignored', halfWay: true, error: { code: 'task-failed', message: 'no room' } };
+  const text = (await linesOf(events.map(event => (event === last ? ignored : event)))).join(' ');
+  expect(text).toMatch(/10 changes were made; 1 task failed partway; what it did is +unknown$/);
+});
+
 test('the identity key is announced below the plan, and not as a warning', async () => {
   let log = '';
   const view = plainView(text => (log += text), { brief });
