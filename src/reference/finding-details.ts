@@ -44,6 +44,7 @@ export const FINDING_DETAILS: Readonly<Partial<Record<FindingKind, readonly stri
     'Two sides are histories of the same data if one was forced out of the other, or restored from its snapshot. `status` compares the last twenty writes in their databases, and their users and roles. A cluster that began empty, a follower that is behind, a member that was removed with a quorum, and log entries that were never committed are not a second history.',
     'A restore with `restore-cluster` counts as a choice. So does `--accept`, for the members that existed when it was typed. The choice is recorded in the state directory, so another machine asks again.',
     'The database of a member that has lost power can lack its last 100 ms of writes until etcd has started once. Data that nothing has written for 30 days count as left over. Under BCM, a node without the role is examined only if the last check has seen a member there.',
+    'If you shrink three voters to one, and a member was stopped or off during its removal, its old data look like those that `--force-new-cluster` leaves behind. If that node answers again within a month and the cluster has been compacted, `status` asks you to choose. Type `quorate status --accept HOST` with the remaining voter.',
   ],
   'data-differ': [
     'Above 256 MiB, the voters are compared only if their sizes differ widely, if there is an alarm, or if a member is down. `quorate run verify` always compares them. No member is added while they differ.',
