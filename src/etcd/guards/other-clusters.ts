@@ -3,12 +3,13 @@
 
 import type { BootstrapQuery, ClusterAccess, Refusal, ServiceRisk } from '../../core/guard.ts';
 import type { Probe } from '../../core/host.ts';
+import { storeIn } from '../../core/survey/cluster-cache.ts';
 import { reachableHosts } from '../client/ask-hosts.ts';
 import { cacheKey, etcdctlHosts, otherHost, seenHosts } from '../client/client.ts';
 import { readSettings } from '../client/read-settings.ts';
 import { attempt } from '../client/reads.ts';
-import { readKnownCluster } from '../client/survey/evidence.ts';
-import { chosenCluster, surveyCluster, surveyHosts } from '../client/survey/survey.ts';
+import { readKnownCluster, readSplitHosts } from '../client/survey/evidence.ts';
+import { chosenCluster, savedHosts, surveyCluster, surveyHosts } from '../client/survey/survey.ts';
 import { type Cluster, hasPeerUrl } from '../model/cluster.ts';
 import { initialMember } from '../model/initial-ids.ts';
 import type { EtcdSettings } from '../model/settings.ts';
@@ -87,6 +88,9 @@ export async function touchesOnlyEmptyStrays(risk: ServiceRisk, probe: Probe): P
 /**
  * Describes the clusters that clients could mistake for the one last read through `access`, because they serve on its
  * hosts and are reachable from outside. Only hosts that are already suspect are queried.
+ *
+ * `status` has a history of the data saved before it has that history stopped. So the run that saves one is expected to leave
+ * it serving.
  */
 export async function conflictingClusters(probe: Probe, access: ClusterAccess): Promise<readonly string[]> {
   const target = probe.clusterCache.members.get(cacheKey(access));
@@ -95,8 +99,11 @@ export async function conflictingClusters(probe: Probe, access: ClusterAccess): 
   const clusters = groupClusters(await surveyHosts(probe, access, { hosts }));
   const isTarget = ({ id, memberIds }: (typeof clusters)[number]): boolean =>
     id === target.clusterId && memberIds.length === target.memberIds.length;
+  const saved = storeIn(probe.clusterCache, savedHosts);
+  const savedHistories = (await readSplitHosts(probe, access)).filter(host => saved.has(host));
   return clusters
     .filter(one => one.servingHosts.length > 0 && !one.isUnconfigured && !isTarget(one))
+    .filter(one => !one.hosts.some(host => savedHistories.includes(host)))
     .map(describeCluster);
 }
 

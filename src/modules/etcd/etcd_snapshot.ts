@@ -7,6 +7,7 @@ import { LIMITS } from '../../core/limits/site-limits.ts';
 import { shellCommand } from '../../core/manual-steps.ts';
 import { act } from '../../core/module.ts';
 import type { Static } from '../../core/schema.ts';
+import { storeIn } from '../../core/survey/cluster-cache.ts';
 import { accessOf } from '../../etcd/client/access.ts';
 import { type Client, describeFailure, etcdctlHosts, openClient, otherHost } from '../../etcd/client/client.ts';
 import { findMemberOrNode, nodeOf } from '../../etcd/client/find-member.ts';
@@ -16,6 +17,7 @@ import { readCluster } from '../../etcd/client/read-cluster.ts';
 import { readStatus } from '../../etcd/client/reads.ts';
 import { saveSnapshot } from '../../etcd/client/snapshot/save.ts';
 import { databaseIn } from '../../etcd/client/stored-database.ts';
+import { savedHosts } from '../../etcd/client/survey/survey.ts';
 import { type Cluster, displayName, fingerprint, type ObservedMember, votersOf } from '../../etcd/model/cluster.ts';
 import { StorageHangs } from '../../host/storage.ts';
 import { bytesIn } from '../../host/transfer.ts';
@@ -194,6 +196,7 @@ async function takeAlone(host: Host, { member = host.name, ...p }: Static<typeof
     directory: p.directory,
     name: `etcd-${member}-${stampOf(takenAtMs)}`,
   });
+  storeIn(host.clusterCache, savedHosts).add(on.name);
   const [member_id, cluster_id] = 'value' in status ? [status.value.memberId, status.value.clusterId] : ['', ''];
   const source = { member, member_id, host: on.name, cluster_id, membership: '' };
   return { ...saved, ...source, taken_at_ms: takenAtMs, may_lack_writes: 'database' in from };

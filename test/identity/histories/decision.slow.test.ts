@@ -157,6 +157,27 @@ describe('status leaves the choice to the administrator', () => {
   });
 });
 
+describe('under BCM, if a history that was given up still serves', () => {
+  async function stagedAndSeen(): Promise<MemoryCluster> {
+    const { cluster } = await staged({ recovery: 'restored', past: 'accepted' });
+    expect(await errorKinds(cluster)).toContain('history-unsaved');
+    return cluster;
+  }
+
+  test('the run that saves it succeeds', async () => {
+    const cluster = await stagedAndSeen();
+    expect((await runOn(cluster, 'snapshot-without-quorum', { node: 'node002' })).error).toBeUndefined();
+  });
+
+  test.each([
+    ['snapshot', {}],
+    ['snapshot-without-quorum', { node: 'node001' }],
+  ])('%s of the history that is kept fails, because clients may reach the other', async (playbook, inputs) => {
+    const cluster = await stagedAndSeen();
+    expect((await runOn(cluster, playbook, inputs)).error).toMatchObject({ code: 'wrong-cluster' });
+  });
+});
+
 test.each(['forced', 'restored'])(
   'before any old member returns, status does not advise restoring a later snapshot over the writes of a %s survivor',
   async recovery => {

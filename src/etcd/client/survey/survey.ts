@@ -8,6 +8,7 @@ import type { Probe } from '../../../core/host.ts';
 import { orNothing } from '../../../core/limits/or-nothing.ts';
 import { LIMITS } from '../../../core/limits/site-limits.ts';
 import { valuesWithin } from '../../../core/limits/within.ts';
+import type { Store } from '../../../core/survey/cluster-cache.ts';
 import { cachedRead } from '../../../host/read-cache.ts';
 import type { Cluster, Member } from '../../model/cluster.ts';
 import { type History, undecidedHistories } from '../../model/histories/decide.ts';
@@ -88,6 +89,9 @@ async function countKeys(client: Client): Promise<number | undefined> {
   const out = await orNothing(() => readEtcdctl(client, ['get', '', '--from-key', '--keys-only', '--limit=1']));
   return out?.code === 0 ? numberIn(mapIn(parseEtcdJson(out.stdout)).count) : undefined;
 }
+
+/** The hosts whose own data the run has saved, to whichever cluster they belong. */
+export const savedHosts: Store<Set<string>> = () => new Set();
 
 export function noteConflictingHosts({ clusterCache }: Probe, access: ClusterAccess, hosts: readonly string[]): void {
   const known = clusterCache.rivalHosts.get(cacheKey(access)) ?? [];
