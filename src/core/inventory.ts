@@ -137,3 +137,10 @@ export type ConnectionVars = Partial<
 export function groupsVariable({ groups }: Pick<Inventory, 'groups'>): Readonly<Record<string, readonly string[]>> {
   return { all: [], ungrouped: [], ...Object.fromEntries(groups) };
 }
+
+/** The hosts and groups, as a journal has them. */
+export interface RecordedInventory {
+  readonly origin: string;
+  readonly hosts: readonly { readonly name: string; readonly address: string; readonly [field: string]: Json }[];
+  readonly groups: { readonly [name: string]: readonly string[] };
+}

@@ -2,6 +2,7 @@ import {
   type ErrorReport,
   executionKey,
   isInside,
+  type RunEvent,
   type StampedEvent,
   type Status,
   type UndoableBlock,
@@ -31,6 +32,10 @@ export interface RecordedResult {
   readonly isInLaterPlay?: true;
   /** For a handler with `run_once`: the hosts that had notified it. */
   readonly notifiers?: readonly string[];
+  /** The names of the handlers that the task has notified. */
+  readonly notified?: readonly string[];
+  /** A hash of the task's parameters. It is absent if they are secret, and in journals before format 13. */
+  readonly digest?: string;
   /** `check_mode` prevented the change: only the difference was determined. */
   readonly notMade?: true;
   readonly error?: ErrorReport | undefined;
@@ -42,6 +47,14 @@ export interface RecordedResult {
   readonly proved?: readonly SnapshotEvidence[] | undefined;
 }
 
+/** A result that a resume has set aside when it went back. */
+export interface FormerResult extends RecordedResult {
+  /** Unlike the status, this is false for a command that only reads. */
+  readonly madeChange: boolean;
+  /** Set if the task is not to run again. After an edit that has moved tasks, it may be anywhere in its play. */
+  readonly isKept?: 'in-place' | 'anywhere' | undefined;
+}
+
 /** A change that was announced and whose outcome is unknown. */
 export interface InterruptedChange {
   readonly where: Where;
@@ -51,8 +64,8 @@ export interface InterruptedChange {
   readonly state?: Json;
   /** If the change is a command, this locates its job record on the host. */
   readonly job?: JobRecord | undefined;
-  /** True in the `always` section of an unfinished block, which runs again however this change has ended. */
-  readonly isCleanup?: boolean;
+  /** True if the task runs again however this change has ended: in an `always` section, or after `--from`. */
+  readonly runsAgain?: boolean;
 }
 
 /** A completed change of a user's task. */
@@ -60,6 +73,8 @@ export interface CompletedChange {
   readonly where: Where;
   /** The names of the handlers that it has notified. */
   readonly notified?: readonly string[];
+  /** The paths or the unit that it has changed, if it is known to affect nothing else. */
+  readonly touches?: readonly string[] | undefined;
   /** Set if the change may no longer hold. */
   readonly doubts?: readonly Doubt[];
 }
@@ -74,6 +89,15 @@ export interface Doubt {
   readonly by: Where;
 }
 
+/** The name of a handler, and a host on which it was notified. */
+export interface HandlerOnHost {
+  readonly handler: string;
+  readonly host: string;
+}
+
+/** The point to which `--from` takes a run back. */
+export type Rewind = Omit<Extract<RunEvent, { type: 'rewound' }>, 'type'>;
+
 /**
  * The recorded part of a run that is being resumed. Executions are identified by task, host and items; if several have
  * the same key (a list with equal items), their order distinguishes them.
@@ -85,6 +109,16 @@ export interface RecordedRun {
   readonly ended: readonly RecordedResult[];
   readonly interrupted: readonly InterruptedChange[];
   readonly changes?: readonly CompletedChange[];
+  /** The results that `--from` has set aside, in this process or an earlier one. The oldest come first. */
+  readonly former?: readonly FormerResult[];
+  /** The positions that `--from` has named so far. */
+  readonly restartedAt?: readonly string[];
+  /** Set if this process goes back. The other fields already reflect that, but the journal does not yet. */
+  readonly rewind?: Rewind;
+  /** The handlers that were notified, and have not run since. */
+  readonly pendingHandlers?: readonly HandlerOnHost[];
+  /** True if this process leaves out all remaining tasks, and runs only these handlers. */
+  readonly onlyHandlers?: true;
   /** The lengths of the hidden loops, by execution. One that ran several times, as a handler can, has several. */
   readonly loopLengths?: ReadonlyMap<string, readonly number[]>;
   /**

@@ -315,7 +315,7 @@ export const runOptions = {
 export const resumeOptions = {
   extraVars: {
     ...runOptions.extraVars,
-    help: 'set a secret input again; all other inputs are kept',
+    help: 'set a secret input again, or correct an input of your own playbook; all other inputs are kept',
     // A suggested command asks for the secrets again.
     suggested: 'never',
   },
@@ -328,19 +328,33 @@ export const resumeOptions = {
     help: 'use the playbook and the hosts as they are now, even if they changed since the run began',
     type: 'flag',
     recorded: false,
-    suggested: 'long',
+    // This option and the next four answer the questions of only one resume.
+    suggested: 'never',
+  },
+  from: {
+    flags: '--from <task>',
+    help: 'run this task and everything after it again; `handlers` runs only the handlers that are still notified',
+    type: 'text',
+    recorded: false,
+    suggested: 'never',
+  },
+  onlyFailed: {
+    flags: '--only-failed',
+    help: 'with --from, go back only on the hosts that have failed, and only in the current item of a loop around the task',
+    type: 'flag',
+    recorded: false,
+    suggested: 'never',
   },
   assumeDone: {
     flags: '--assume-done <task>',
-    help: 'treat this task as completed: an interrupted one, one that may have been reversed, or a hidden loop whose list has changed',
+    help: 'treat this task as completed: a failed or interrupted one, one that may have been reversed, or a hidden loop whose list has changed',
     type: 'texts',
     recorded: false,
-    // This option and the next answer the questions of only one resume.
     suggested: 'never',
   },
   repeat: {
     flags: '--repeat <task>',
-    help: 'run this task again: an interrupted one, one that may have been reversed, one that only reads, or one whose hidden result is lost',
+    help: 'run this task again: an interrupted one, one that may have been reversed, one that only reads or was skipped, or one whose hidden result is lost',
     type: 'texts',
     recorded: false,
     suggested: 'never',

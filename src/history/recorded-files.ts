@@ -22,3 +22,7 @@ export function recordedPlaybook(io: Io, { playbook, cwd, files }: RunMetadata):
   const wasShipped = Object.hasOwn(files, shipped) && !Object.hasOwn(files, resolve(cwd, playbook));
   return wasShipped ? join(io.packageRoot, shipped) : playbook;
 }
+
+/** True if the run's playbook is a shipped one, or uses one. */
+export const usesShippedPlaybook = ({ files }: RunMetadata): boolean =>
+  Object.keys(files).some(path => path.startsWith(SHIPPED));

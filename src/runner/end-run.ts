@@ -1,5 +1,5 @@
-import { type WrittenChoice, withoutRepeats, writeChoice } from '../core/commands/choice.ts';
-import type { ManualTask, RunResult, UndoSummary, Where } from '../core/event.ts';
+import { withoutRepeats } from '../core/commands/choice.ts';
+import type { ManualTask, RunResult, UndoSummary } from '../core/event.ts';
 import { describeHalfDone, findWayBack, type HalfDone } from '../core/survey/half-done.ts';
 import { withoutUndefined } from '../core/without-undefined.ts';
 import type { TaskFault } from './interpreter/fault.ts';
@@ -8,8 +8,8 @@ import { canBeCausedByMachine, type RunSummary, withLocalProblem } from './inter
 import { measureLeftFiles } from './interpreter/tasks/left-files.ts';
 import { nextChoices } from './recovery/next-commands.ts';
 import type { PassParts } from './recovery/pass-parts.ts';
-import { type Choices, choicesFor } from './recovery/resume/choices.ts';
-import { answersOf, ChangesInDoubt, describeDoubts, openDoubts } from './recovery/resume/doubted-changes.ts';
+import { resumeChoices } from './recovery/resume/advice/resume-choices.ts';
+import { withAnswers } from './recovery/resume/advice/way.ts';
 import { summarizeUndo } from './recovery/undo/take-back.ts';
 import type { RunOutcome } from './run-deps.ts';
 import { withQuorumLossCause } from './safety/quorum-loss-cause.ts';
@@ -35,6 +35,7 @@ export async function endRun(
   const error = cause && hint ? { ...cause, hint } : cause;
   const durationMs = deps.clock.now() - startMs;
   const leftFiles = await measureLeftFiles(pass);
+  const localFiles = outcome === 'done' ? undefined : await deps.stampLocalFiles?.();
   const { left: waiting } = pass.notifiedHandlers;
   emit({
     type: 'run-ended',
@@ -47,6 +48,8 @@ export async function endRun(
     ...withoutUndefined({
       left: leftFiles.length === 0 ? undefined : leftFiles,
       waiting: waiting.length === 0 || pass.kind.predicts ? undefined : waiting,
+      owed: stillOwed(parts),
+      localFiles: localFiles && Object.keys(localFiles).length > 0 ? localFiles : undefined,
     }),
   });
   return { outcome };
@@ -61,17 +64,15 @@ function adviceAfter(
   const halfDone = undo ? [] : halfDoneBy(parts.safety);
   const record = parts.safety.history.at(pass.deps.clusters[0].access);
   const hasQuorum = !record || (record.latest?.quorumStatus.spareVoters ?? -1) >= 0;
-  const { ofFailure, back, ...found } = nextChoices(fault, pass, { undo, halfDone, hasQuorum });
-  const { next, choices, hint = found.hint } = withChoices(found.next, fault, parts);
+  const resume = pass.deps.resume && withAnswers(pass.deps.resume, parts.resumption.openAnswers);
+  const { ofFailure, back, ...found } = nextChoices(fault, pass, { undo, halfDone, hasQuorum, resume });
+  const { next, others, choices, hint } = resumeChoices(found.next, fault, parts, pass);
   const leftOver = back.length > 0 ? halfDone : [];
   const { advice, hint: ownHint } = fault.failure;
   // A likely cause on this machine has added to the hint, so the failure's own advice is no longer all of it.
   const note = advice && causeHint === ownHint ? advice.note : causeHint;
   // The members show an addition, but not why a service is down.
   const stopped = describeHalfDone(leftOver.filter(({ member }) => member === undefined));
-  const resumes = (choices ?? []).map(({ condition, command }) =>
-    writeChoice({ purpose: condition, command, continuesRun: true }),
-  );
   return {
     hint: [causeHint, describeHalfDone(leftOver), hint].filter(Boolean).join('; '),
     next: next.map(({ command }) => command),
@@ -79,7 +80,7 @@ function adviceAfter(
     back: back.length === 0 ? undefined : back.map(({ command }) => command),
     advice: withoutUndefined({
       note: [note, stopped, hint].filter(Boolean).join('. ') || undefined,
-      choices: withoutRepeats([...ofFailure, ...next, ...resumes, ...back]),
+      choices: withoutRepeats([...ofFailure, ...next, ...others, ...back]),
     }),
   };
 }
@@ -93,42 +94,16 @@ function halfDoneBy({ deps, history, connections }: SafetyState): readonly HalfD
   return views.map(view => findWayBack(history.changes, view, connections)).find(steps => steps.length > 0) ?? [];
 }
 
-/**
- * If a plain resume would stop at changes that may have been reversed, suggests commands with `--repeat` or
- * `--assume-done` instead. A resume that has lost a hidden value or list may leave only a new run.
- */
-function withChoices(
-  next: readonly WrittenChoice[],
-  fault: TaskFault,
-  { pass, resumption: { changeLog } }: PassParts,
-): { readonly next: readonly WrittenChoice[]; readonly choices?: Choices; readonly hint?: string } {
-  const { deps } = pass;
-  const { resume } = deps;
-  if (resume === undefined) return { next };
-  const { changes } = changeLog;
-  const run = { changes, unsettled: unsettledChanges(pass), resume, again: deps.suggestions.again };
-  if (fault.failure instanceof ChangesInDoubt) return { next, choices: choicesFor(run, answersOf(deps)) };
-  if (fault.failure.code === 'outcome-unknown' && next.length === 0) {
-    const condition = 'only if the present values are right for all tasks, run the whole playbook again';
-    return { next, choices: [{ condition, command: run.again }] };
-  }
-  const doubts = openDoubts(changes);
-  const command = next.find(choice => choice.command.includes(resume))?.command;
-  // The command that repeats a hidden task has the answers already.
-  if (doubts.length === 0 || command === undefined || fault.failure.code === 'outcome-unknown') return { next };
-  return {
-    next: next.filter(choice => choice.command !== command),
-    choices: choicesFor({ ...run, resume: command }, {}),
-    hint: describeDoubts(doubts),
-  };
-}
-
-/** Returns the changes that were cut off, so that a resume may have to ask for their outcome. */
-function unsettledChanges({ deps, progress, failedHosts }: Pass): readonly Where[] {
-  const wasCutOff = ({ host }: Where): boolean =>
-    deps.abort.aborted || ['answer-lost', 'timed-out'].includes(failedHosts.get(host)?.failure.code ?? '');
-  const earlier = deps.recordedRun?.interrupted.map(({ where }) => where) ?? [];
-  return [...earlier, ...[...progress.unfinishedChanges, ...progress.partialChanges].filter(wasCutOff)];
+/** Returns the handlers of an earlier run that this one has not run either. */
+function stillOwed({ pass: { deps }, resumption }: PassParts) {
+  if (!deps.owedHandlers) return undefined;
+  const { run, pending, command } = deps.owedHandlers;
+  const left = Map.groupBy(
+    pending.filter(handler => !resumption.handlerLog.hasRun(handler)),
+    ({ handler }) => handler,
+  );
+  const handlers = [...left].map(([handler, all]) => ({ handler, hosts: all.map(({ host }) => host) }));
+  return handlers.length === 0 ? undefined : { run, handlers, command };
 }
 
 async function addLikelyCause(summary: RunSummary, { deps, history }: SafetyState): Promise<RunSummary> {

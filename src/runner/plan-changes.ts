@@ -46,6 +46,7 @@ export async function planChanges(
   const { checked, events, refusal } = result;
   if (events) {
     if (checked.pass.failedHosts.size > 0) safety.emit({ type: 'dry-run', hasFailed: true });
+    real.resumption.recordAnswers();
     for (const event of events) safety.emit(event);
     await showMembership(plan, safety, 'after');
     return checked;

@@ -7,7 +7,7 @@ import type { Clock, DataPaths, Host, LocalFile, MemberPlatform, Probe } from '.
 import type { Inventory, InventoryHost } from '../core/inventory.ts';
 import type { MembershipLock } from '../core/lock.ts';
 import type { Module } from '../core/module.ts';
-import type { RecordedRun } from '../core/recorded-run.ts';
+import type { HandlerOnHost, RecordedRun, Rewind } from '../core/recorded-run.ts';
 import type { ResumeCommandOptions, RunCommandOptions } from '../core/run-options.ts';
 import type { Source } from '../core/source.ts';
 import type { ClusterMemory } from '../core/survey/cluster-memory.ts';
@@ -17,8 +17,23 @@ import type { Connection } from '../core/transport.ts';
 import type { Json } from '../core/value.ts';
 import type { FindCause } from '../host/wait.ts';
 
-/** The options of `run`, plus the options of `resume` that answer questions about interrupted tasks. */
-export type RunOptions = RunCommandOptions & Pick<ResumeCommandOptions, 'assumeDone' | 'repeat'>;
+/** The options that decide where a resume begins, and what it runs again. */
+export type Answers = Pick<ResumeCommandOptions, 'acceptChanges' | 'from' | 'onlyFailed' | 'assumeDone' | 'repeat'> & {
+  /** The values of `-e` that correct inputs. They contain no secrets. */
+  readonly correctedInputs?: readonly string[];
+  /** The first task that an accepted edit has added or moved. From there on, results are matched with their tasks anew. */
+  readonly realignAt?: Pick<Rewind, 'from' | 'name'> | undefined;
+};
+
+export type RunOptions = RunCommandOptions & Answers;
+
+/** Handlers that an earlier run of the same playbook has notified, but not run. */
+export interface OwedHandlers {
+  readonly run: string;
+  readonly pending: readonly HandlerOnHost[];
+  /** The command that runs them. */
+  readonly command: string;
+}
 
 /** Asks the user. Each function is absent if there is no terminal. */
 export interface Prompts {
@@ -131,6 +146,13 @@ export interface RunDeps {
   readonly undoCommand?: string | undefined;
   /** The recorded part of the run; absent in its first process. */
   readonly recordedRun?: RecordedRun | undefined;
+  /** The edits that the user has accepted for this resume. The journal gets them just before the first task. */
+  readonly acceptedEdits?: Extract<RunEvent, { type: 'edits-accepted' }> | undefined;
+  /** Returns a stamp for each local file that tasks have read, by which a resume notices an edit. Never throws. */
+  readonly stampLocalFiles?: (() => Promise<Readonly<Record<string, string>>>) | undefined;
+  /** True if the run has inputs from the command line, and a resume may change them. */
+  readonly hasCorrectableInputs?: boolean;
+  readonly owedHandlers?: OwedHandlers | undefined;
   /**
    * True if the last run that changed a membership used the same playbook and inputs, so that this one may finish its
    * work.

@@ -18,12 +18,8 @@ import { summarizeResult } from './interpreter/summarize-result.ts';
 import { secretsOfPlan } from './interpreter/variables/role-secrets.ts';
 import { planChanges, type Start } from './plan-changes.ts';
 import type { PassParts } from './recovery/pass-parts.ts';
-import {
-  recordAnswers,
-  refuseOpenDoubts,
-  warnOfIdleRepeats,
-  warnOfLaterPlays,
-} from './recovery/resume/doubted-changes.ts';
+import { warnOfIdleAnswers } from './recovery/resume/answers.ts';
+import { refuseOpenDoubts, warnOfLaterPlays } from './recovery/resume/doubted-changes.ts';
 import { planRepeatsForLostValues } from './recovery/resume/lost-values.ts';
 import { findDifferences } from './recovery/resume/recheck.ts';
 import { resumedEvent, settleInterruptedChanges } from './recovery/resume/resume.ts';
@@ -96,7 +92,7 @@ async function runPhases(plan: Plan, parts: PassParts): Promise<PassParts> {
 async function prepareResume(plan: Plan, parts: PassParts): Promise<void> {
   await settleInterruptedChanges(parts.pass);
   refuseOpenDoubts(parts.pass.deps);
-  warnOfIdleRepeats(parts.pass);
+  warnOfIdleAnswers(parts.pass);
   await planRepeatsForLostValues(plan, parts, assemble);
 }
 
@@ -107,8 +103,8 @@ async function readStart(plan: Plan, safety: SafetyState): Promise<Start> {
 }
 
 /** Runs the plays, unless the `worker` is a dry run that has found nothing to change. */
-async function makeChanges(plan: Plan, { pass }: PassParts, worker: PassParts): Promise<void> {
-  if (!pass.halted(false)) recordAnswers(pass);
+async function makeChanges(plan: Plan, { pass, resumption }: PassParts, worker: PassParts): Promise<void> {
+  if (!pass.halted(false)) resumption.recordAnswers();
   if (worker.pass !== pass) return;
   await runPlays(plan, pass);
   if (pass.jobs.isRunning)

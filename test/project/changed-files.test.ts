@@ -9,7 +9,7 @@ function changesWithout(path) {
   const files = { '/root/site.yml': 'a', [path]: 'b' };
   const about = { cwd: '/root', options: {}, files, inventory: { origin: 'cmsh', hosts: [], groups: {} } };
   const loaded = { plan: { plays: [] }, inventory, files: new Map([['site.yml', 'a']]) };
-  return changesSinceStart(io, about, loaded).map(({ what }) => what);
+  return changesSinceStart(io, about, loaded).map(({ name }) => name);
 }
 
 test('a resume does not report platform steps that this version no longer reads as changed', () => {

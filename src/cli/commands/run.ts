@@ -1,6 +1,5 @@
 import type { RunCommandOptions } from '../../core/run-options.ts';
 import { runId, takeRunLocks } from '../../history/new-run.ts';
-import { printPendingHandlers } from '../../history/pending-handlers.ts';
 import { earlierRuns } from '../../history/recorded-runs.ts';
 import { shareState } from '../../history/shared-state.ts';
 import { trustedStateDirectory, withStateDirectory } from '../../history/state.ts';
@@ -11,6 +10,8 @@ import { checkProcedure } from '../../project/check-procedure.ts';
 import { planOf } from '../../project/plan.ts';
 import { prepareRun } from '../../project/read-conventions.ts';
 import { withOpenedConnections } from '../../project/run/left-records.ts';
+import { withStampedFiles } from '../../project/run/local-files.ts';
+import { owedHandlersOf } from '../../project/run/owed-handlers.ts';
 import { runDeps } from '../../project/run/run-deps.ts';
 import { journalHeaderOf, maskOf } from '../../project/run/run-origin.ts';
 import { suggestionsFor } from '../../project/run/suggestions.ts';
@@ -39,7 +40,6 @@ export async function runCommand(process: Io, name: string, given: RunCommandOpt
   const state = trustedStateDirectory(io);
   const id = runId(io, plan);
   const about = await journalHeaderOf(io, name, options, loaded);
-  await printPendingHandlers(io, state, plan);
   const locks = await withStateDirectory(state, () => takeRunLocks(io, state, id, options.check ? undefined : plan));
   if (!locks) return exit.locked;
   try {
@@ -64,8 +64,10 @@ export async function runCommand(process: Io, name: string, given: RunCommandOpt
       ),
       resume: journal && commandLine(io, ['resume', id]),
       undoCommand: journal && commandLine(io, ['undo', id]),
+      owedHandlers: await owedHandlersOf(io, state, id, loaded),
     });
-    const { outcome } = await run(plan, withOpenedConnections(deps)).finally(() => eventSink.close());
+    const watched = journal ? withStampedFiles(deps, io.cwd, loaded.files) : deps;
+    const { outcome } = await run(plan, withOpenedConnections(watched)).finally(() => eventSink.close());
     return exitCode(outcome);
   } finally {
     await locks.release();

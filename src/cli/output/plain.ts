@@ -17,7 +17,7 @@ import { memberNames, quorumLine } from './membership.ts';
 import { outputOf } from './output.ts';
 import { PhaseFilter } from './phase-filter.ts';
 import { renderPlannedChanges } from './planned-changes.ts';
-import { decisionText, recheckText, resumedLines, undoText } from './resume.ts';
+import { decisionText, recheckText, resumedLines, rewindText, undoText } from './resume.ts';
 import { RunProgress } from './run-progress.ts';
 import { renderSummary } from './summary.ts';
 import {
@@ -98,6 +98,8 @@ export function plainView(write: (text: string) => void, detail: Detail = {}): P
       }
       case 'decided':
         return line(event, 'decided', `${hostOf(event.where)}: ${decisionText(event)}`);
+      case 'rewound':
+        return line(event, 'decided', rewindText(event));
       case 'dry-run':
         return event.at === undefined && !event.hasFailed ? line(event, 'dry run', 'nothing is changed') : '';
       case 'membership':
@@ -172,6 +174,7 @@ export function plainView(write: (text: string) => void, detail: Detail = {}): P
       case 'service-log':
       case 'block-unfinished':
       case 'hidden-loop':
+      case 'edits-accepted':
       case 'api-servers':
         return '';
       case 'undo':

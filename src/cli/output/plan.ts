@@ -102,6 +102,8 @@ export function planView(): View & { report(): PlanReport } {
         case 'resumed':
         case 'recalled':
         case 'decided':
+        case 'rewound':
+        case 'edits-accepted':
         case 'dry-run':
         case 'confirmed':
         case 'declined':

@@ -30,6 +30,12 @@ export function decisionText({ where, decision, how }: RunEvent & { readonly typ
   return `${title} ${decision === 'done' ? 'was completed and will not run again' : 'will run again'} (${how})`;
 }
 
+export function rewindText({ name, hosts, realigns }: RunEvent & { readonly type: 'rewound' }): string {
+  if (realigns)
+    return `from ${oneLine(name)} on, the completed tasks are found by their names or parameters, and the others run`;
+  return `going back to ${oneLine(name)}${hosts ? ` on ${hostRanges(hosts.toSorted())}` : ''}; it and everything after it run again`;
+}
+
 /** Describes in one line the result of rechecking the cluster when a run is resumed. */
 export function recheckText(event: Extract<RunEvent, { type: 'cluster-changed' | 'rechecked' }>): string {
   if (event.type === 'cluster-changed') return `the cluster has changed: ${oneLine(event.differences.join('; '))}`;

@@ -96,6 +96,8 @@ export class RunProgress {
       case 'dry-run':
       case 'confirmed':
       case 'decided':
+      case 'rewound':
+      case 'edits-accepted':
       case 'play-started':
       case 'task-started':
       case 'include-entered':

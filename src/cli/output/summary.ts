@@ -4,8 +4,9 @@ import { countOf } from '../../core/units/count-of.ts';
 import { hostRanges } from '../../core/units/node-ranges.ts';
 import { describeChanges } from './changes.ts';
 import type { Layout } from './detail.ts';
-import { endingOf } from './ending/ending.ts';
+import { endingOf, owedHandlers } from './ending/ending.ts';
 import { renderEnding, undoLines } from './ending/render.ts';
+import { suggestionLines } from './ending/suggestions.ts';
 import { leftFileRows } from './left-files.ts';
 import { memberRows } from './membership.ts';
 import type { RunEnded, RunProgress } from './run-progress.ts';
@@ -40,6 +41,7 @@ export function renderSummary(story: RunProgress, end: RunEnded, options: Partia
       : [
           labelledRows([...members(story, paint, isBrief), ...leftFileRows(end.left)], columns),
           [...undoLines(end.undo, undefined, layout), ...wrap(lastLine(story, end, paint), columns)],
+          owedHandlers(end).flatMap(choice => suggestionLines(choice, paint, columns)),
         ]),
   ];
   const texts = sections.filter(lines => lines.length > 0).map(lines => lines.join('\n'));

@@ -2,6 +2,7 @@
 // the masking of secrets all follow from it.
 import type { Form } from '../ansible/forms.ts';
 import type { Progress } from '../host.ts';
+import type { RecordedInventory } from '../inventory.ts';
 import type { ServiceEvent } from '../platform/provisioning.ts';
 import { Type } from '../schema.ts';
 import type { JobRecord } from '../transport.ts';
@@ -58,6 +59,25 @@ export const events = {
     underWay: list(where, 'Changes that were interrupted; their outcome is unknown.'),
     failed: list(where, 'Tasks that failed and are run again.'),
     undoes: optionalTrue('This process takes the run back instead of continuing it.'),
+  },
+  /** The resume goes back to a task. The results of this task and of all later ones no longer count. */
+  rewound: {
+    from: generatedText('The position of the task.'),
+    name: text(),
+    hosts: optional(texts('With `--only-failed`: the hosts that go back.')),
+    keeps: optional(texts('The positions of later tasks whose results still count, because of `--assume-done`.')),
+    realigns: optionalTrue(
+      'An edit has added or moved tasks. All results still count, each for its task at the new position.',
+    ),
+  },
+  /** From here on, the run uses another version of its files, hosts or inputs than the first line of its journal has. */
+  'edits-accepted': {
+    files: byName(text(), 'The new text of each file that has changed. It is empty for a file that is no longer read.'),
+    inventory: optional(anything<RecordedInventory>('The hosts and groups, if they have changed.')),
+    inputs: optional(byName(anything(), 'The inputs that were corrected.')),
+    writtenInputs: optional(byName(text(), 'The YAML source of these inputs.')),
+    secrets: optional(texts('The corrected inputs that hold a secret, and that each resume asks for.')),
+    overridden: optional(texts('The inputs that now differ from their value in a file given with `-e @FILE`.')),
   },
   /** Reports the progress of the dry run that precedes a membership change. */
   'dry-run': {
@@ -154,6 +174,9 @@ export const events = {
     ),
     starts: optional(texts('The hosts on which the change may start etcd.')),
     outdates: optional(list(where, 'The hidden reads that may give another result after this change.')),
+    touches: optional(
+      texts('The absolute paths, or the name of the unit, if the change is known to affect nothing else.'),
+    ),
     mayStop: optionalTrue('The effect of the change is unknown, so it may stop the member on its host.'),
     job: optional(
       objectFor<JobRecord>(
@@ -226,6 +249,9 @@ export const events = {
       Type.Boolean({ description: 'Whether the task may have changed its host, if the status suggests otherwise.' }),
     ),
     notified: optional(texts('The handlers that the task notified.')),
+    digest: optional(
+      generatedText('A hash of the parameters, by which a resume finds the tasks that an edit has changed.'),
+    ),
     connected: optional(
       list(
         object({ host: text(), asRoot: Type.Boolean() }),
@@ -241,6 +267,12 @@ export const events = {
     endedAtMs: timestamp('The end of the task'),
     again: optionalTrue(
       'The recorded result is secret, too old or in doubt, so the task runs again and ends a second time.',
+    ),
+    former: optional(
+      object(
+        { task: generatedText('The position that the task had.'), madeChange: Type.Boolean(), notified: texts() },
+        'Set if a `rewound` event had set this result aside.',
+      ),
     ),
   },
   /** Settles whether a task runs again: one that was interrupted or is in doubt, or one that `--repeat` covers. */
@@ -279,5 +311,16 @@ export const events = {
     waiting: optional(
       list(object({ handler: text(), hosts }), 'Handlers that were notified and did not run. A resume runs them.'),
     ),
+    owed: optional(
+      object({
+        run: generatedText('An earlier run of the same playbook.'),
+        handlers: list(
+          object({ handler: text(), hosts }),
+          'Handlers that it has notified, and that neither run has run.',
+        ),
+        command: text('The command that runs them.'),
+      }),
+    ),
+    localFiles: optional(byName(text(), 'After a bad ending: a stamp of each local file that tasks have read.')),
   },
 } satisfies Readonly<Record<string, Fields>>;

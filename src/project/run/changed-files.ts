@@ -1,24 +1,30 @@
+import { isDeepStrictEqual } from 'node:util';
 import { createPatch } from 'diff';
-import { Cancelled } from '../../core/failure.ts';
-import { visibleLine, visibleText } from '../../core/visible.ts';
+import type { RunEvent } from '../../core/event.ts';
+import type { Json } from '../../core/value.ts';
 import { SHIPPED } from '../../history/recorded-files.ts';
-import { askYesNo } from '../../io/ask-yes-no.ts';
 import type { Io } from '../../io/io.ts';
+import type { Edits } from '../../runner/interpreter/run-context.ts';
 import type { RunMetadata } from '../../runner/journal/format.ts';
+import { overriddenInputs } from './input-files.ts';
 import { inventoryOf, type LoadedPlan, maskOf, portablePath } from './run-origin.ts';
 
-/** A change since the run began, either to a file or to the list of hosts. */
+/** A change since the run began, or since the last edit that a resume has accepted. */
 export interface Difference {
-  readonly what: string;
-  /** The change in the format of `diff -u`. */
-  readonly patch: string;
+  readonly kind: 'file' | 'hosts' | 'input';
+  /** The path of the file, the origin of the hosts, or the name of the input. */
+  readonly name: string;
+  /** The text, with its secrets masked. It is empty if there is no such file or input. */
+  readonly before: string;
+  readonly after: string;
 }
 
-/** Compares the playbook, its files and the hosts with those at the start of the run. */
+/** Compares the playbook, its files, the hosts and the inputs with those that the run has used so far. */
 export function changesSinceStart(
   io: Io,
   about: RunMetadata,
   { plan, inventory, files }: LoadedPlan,
+  givenInputs: Readonly<Record<string, Json>> = {},
 ): readonly Difference[] {
   const mask = maskOf({ plan, inventory }, io);
   const now = new Map(
@@ -28,19 +34,32 @@ export function changesSinceStart(
   // another.
   const ofUser = Object.keys(about.files).filter(path => !path.startsWith(SHIPPED));
   const paths = new Set([...ofUser, ...now.keys()]);
-  const texts = [...paths].map(path => ({ what: path, before: about.files[path] ?? '', after: now.get(path) ?? '' }));
+  const texts = [...paths].map(
+    (path): Difference => ({ kind: 'file', name: path, before: about.files[path] ?? '', after: now.get(path) ?? '' }),
+  );
   const own = about.options.inventory !== undefined;
   // Journals of the first release do not record the implicit names of this machine.
   const recorded = new Set(about.inventory.hosts.map(host => host.name));
   const compared = new Map([...inventory.hosts].filter(([name, host]) => !host.isImplicit || recorded.has(name)));
-  const hosts = {
-    what: `hosts (${about.inventory.origin})`,
+  const hosts: Difference = {
+    kind: 'hosts',
+    name: about.inventory.origin,
     before: hostLines(about.inventory, own),
     after: hostLines(mask.apply(inventoryOf({ ...inventory, hosts: compared })), own),
   };
-  return [...texts, hosts]
-    .filter(({ before, after }) => before !== after)
-    .map(({ what, before, after }) => ({ what, patch: patchOf(what, before, after) }));
+  const textOf = (value: Json | undefined): string =>
+    value === undefined ? '' : `${JSON.stringify(mask.apply(value))}\n`;
+  const inputs = Object.entries(givenInputs)
+    .filter(([name]) => !about.secrets.includes(name))
+    .map(
+      ([name, value]): Difference => ({
+        kind: 'input',
+        name,
+        before: textOf(about.inputs[name]),
+        after: textOf(value),
+      }),
+    );
+  return [...texts, hosts, ...inputs].filter(({ before, after }) => before !== after);
 }
 
 /**
@@ -53,47 +72,70 @@ function hostLines({ hosts, groups }: RunMetadata['inventory'], withGroups: bool
   return [...lines, ...named, ''].join('\n');
 }
 
-/** Returns the diff of a file. A new or deleted file is shown only by name. */
-function patchOf(what: string, before: string, after: string): string {
+export const titleOf = ({ kind, name }: Difference): string =>
+  ({ file: name, hosts: `hosts (${name})`, input: `the input ${name}` })[kind];
+
+/** Returns a difference in the format of `diff -u`. A new or deleted file is shown only by name. */
+export function patchOf(difference: Difference): string {
+  const { before, after } = difference;
+  const what = titleOf(difference);
   if (before === '') return `+++ ${what}: did not exist\n`;
   if (after === '') return `--- ${what}: no longer exists\n`;
   const [, , ...lines] = createPatch(what, before, after, 'when the run began', 'now', { context: 2 }).split('\n');
   return lines.join('\n');
 }
 
-interface Confirmation {
-  /** True if the user has answered yes in advance. */
-  readonly isAccepted: boolean;
-  /** The command for a new run, unless the user wants to take the run back. */
-  readonly newRun: string | undefined;
-  readonly stop: AbortSignal;
-}
-
-/**
- * Shows the changes and asks whether to continue with the current files. Returns false if there is no terminal. Throws
- * `Cancelled` if the answer is no.
- */
-export async function confirmChangedFiles(
+/** Returns the event that makes the present files, hosts and inputs those of the run. */
+export async function acceptanceOf(
   io: Io,
   about: RunMetadata,
-  planned: LoadedPlan,
-  { isAccepted, newRun, stop }: Confirmation,
-): Promise<boolean> {
-  const found = changesSinceStart(io, about, planned);
-  if (found.length === 0) return true;
-  const names = found.map(({ what }) => what).join(', ');
-  io.err.write(`quorate: changed since the run began: ${visibleLine(names)} [plan-changed]\n`);
-  for (const { patch } of found) io.err.write(`${visibleText(patch).trimEnd()}\n`);
-  if (isAccepted) return true;
-  if (newRun !== undefined) {
-    io.err.write(
-      'In a resume, completed tasks keep what they wrote, even if that came from a value that has changed.\n',
-    );
-    io.err.write(`  → to correct that too, run the playbook again: ${visibleLine(newRun)}\n`);
-  }
-  const question =
-    newRun === undefined ? 'Undo with the current version?' : 'Resume, and leave the completed tasks as they are?';
-  const answer = await askYesNo(io, question, stop);
-  if (answer === false) throw new Cancelled('interrupted by the user');
-  return answer === true;
+  loaded: LoadedPlan,
+  differences: readonly Difference[],
+): Promise<Extract<RunEvent, { type: 'edits-accepted' }>> {
+  const of = (kind: Difference['kind']): readonly Difference[] => differences.filter(one => one.kind === kind);
+  const mask = maskOf(loaded, io);
+  const { values, written = {} } = loaded.inputs;
+  const names = of('input').map(({ name }) => name);
+  const secrets = names.filter(name => !isDeepStrictEqual(mask.apply(values[name]), values[name]));
+  const corrected = <T>(all: Readonly<Record<string, T>>): Record<string, T> =>
+    Object.fromEntries(Object.entries(all).filter(([name]) => names.includes(name) && !secrets.includes(name)));
+  const overridden = await overriddenInputs({ ...io, cwd: about.cwd }, about.inputFiles ?? [], values);
+  const inventory = { ...mask.apply(inventoryOf(loaded.inventory)), origin: about.inventory.origin };
+  return {
+    type: 'edits-accepted',
+    files: Object.fromEntries(of('file').map(({ name, after }) => [name, after])),
+    ...(of('hosts').length > 0 && { inventory }),
+    ...(names.length > 0 && { inputs: corrected(values), writtenInputs: corrected(written), secrets, overridden }),
+  };
+}
+
+/** Answers the questions of a replay about these differences. `localFiles` are the changed files that only tasks read. */
+export function editsOf(
+  io: Io,
+  about: RunMetadata,
+  loaded: LoadedPlan,
+  differences: readonly Difference[],
+  localFiles: readonly string[],
+): Edits {
+  const mask = maskOf(loaded, io);
+  const pathOf = (name: string): string => portablePath({ ...io, cwd: about.cwd }, name);
+  const files = new Map(differences.filter(({ kind }) => kind === 'file').map(({ name, before }) => [name, before]));
+  const hasOtherHosts = differences.some(({ kind }) => kind === 'hosts');
+  const inputs = new Set(differences.filter(({ kind }) => kind === 'input').map(({ name }) => name));
+  const hasOtherText = [...files.keys(), ...localFiles].some(path => !/\.ya?ml$/.test(path));
+  return {
+    isChangedFile: path => files.has(pathOf(path)) || localFiles.includes(pathOf(path)),
+    isNewText({ source: { name, text }, start, end }) {
+      const before = files.get(pathOf(name));
+      if (before === undefined) return localFiles.includes(pathOf(name));
+      const lineEnd = text.indexOf('\n', Math.max(start, end - 1));
+      const lines = text.slice(text.lastIndexOf('\n', start) + 1, lineEnd < 0 ? undefined : lineEnd);
+      return !`\n${before}\n`.includes(`\n${mask.text(lines)}\n`);
+    },
+    // A template can include other files.
+    mayReach: ({ module }, variables) =>
+      (hasOtherHosts && variables.size > 0) ||
+      !inputs.isDisjointFrom(variables) ||
+      (hasOtherText && module.rendered !== undefined),
+  };
 }

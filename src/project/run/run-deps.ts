@@ -38,7 +38,17 @@ import { connector } from './connector.ts';
 import { fullDisk } from './full-disk.ts';
 
 type Shared =
-  'inventory' | 'options' | 'prompts' | 'suggestions' | 'resume' | 'undoCommand' | 'recordedRun' | 'repeated';
+  | 'inventory'
+  | 'options'
+  | 'prompts'
+  | 'suggestions'
+  | 'resume'
+  | 'undoCommand'
+  | 'recordedRun'
+  | 'repeated'
+  | 'owedHandlers'
+  | 'acceptedEdits'
+  | 'hasCorrectableInputs';
 
 /** The parts that differ between the commands that run a plan. */
 export interface RunParts extends Pick<RunDeps, Shared> {

@@ -13,6 +13,7 @@ import type { Inputs } from '../../language/analysis/inputs.ts';
 import { secretsOfPlan } from '../../runner/interpreter/variables/role-secrets.ts';
 import type { RunMetadata } from '../../runner/journal/format.ts';
 import { Mask } from '../../runner/journal/masking/mask.ts';
+import { overriddenInputs } from './input-files.ts';
 
 /** A plan with everything it was made from. */
 export interface LoadedPlan {
@@ -38,6 +39,7 @@ export async function journalHeaderOf(
   const holding = given.filter(([, value]) => !isDeepStrictEqual(mask.apply(value), value)).map(([name]) => name);
   const secret = new Set([...plan.plays.flatMap(play => play.secretParams), ...holding]);
   const written = Object.entries(inputs.written ?? {}).filter(([name]) => !secret.has(name));
+  const inputFiles = options.extraVars?.filter(word => word.startsWith('@')) ?? [];
   return {
     version: await packageVersion(io),
     user: io.user,
@@ -50,6 +52,7 @@ export async function journalHeaderOf(
     seed: io.seed?.(),
     inputs: Object.fromEntries(given.filter(([name]) => !secret.has(name))),
     ...(written.length > 0 ? { writtenInputs: Object.fromEntries(written) } : {}),
+    ...(inputFiles.length > 0 && { inputFiles, overridden: await overriddenInputs(io, inputFiles, inputs.values) }),
     secrets: given.map(([name]) => name).filter(name => secret.has(name)),
     files: Object.fromEntries([...files].map(([path, text]) => [portablePath(io, path), mask.apply(text)])),
     inventory: mask.apply(inventoryOf(inventory)),

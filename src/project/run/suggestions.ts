@@ -31,7 +31,7 @@ export async function suggestionsFor(
  * Returns `-e` options for the inputs: files by their name, all others by their value, including values typed at a
  * prompt.
  */
-async function inputWords(
+export async function inputWords(
   io: Pick<Io, 'env' | 'cwd'>,
   given: readonly string[],
   inputs: RunMetadata['inputs'],

@@ -1,4 +1,4 @@
-import type { ErrorReport } from '../../core/event.ts';
+import type { ErrorReport, Where } from '../../core/event.ts';
 import { Failure } from '../../core/failure.ts';
 import { positionOf, type Span } from '../../core/source.ts';
 import type { Value, ValueMap } from '../../core/value.ts';
@@ -14,8 +14,8 @@ export interface TaskFault {
   readonly module?: string;
   /** The registered result of that task. */
   readonly register?: ValueMap;
-  /** True if the failure follows from results that a resume would restore. */
-  readonly isReplayed?: boolean;
+  /** The execution in which the fault occurred. */
+  readonly where?: Where;
   /** With `no_log`, the real message and result of the failure. Only a `rescue` section may see them. */
   readonly hidden?: { readonly message: Value; readonly result: ValueMap };
 }

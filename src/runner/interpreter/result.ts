@@ -71,6 +71,10 @@ export interface ExecutionResult {
   /** Passed on as the `answer` field of the `ended` event. */
   readonly answer?: 'yes' | 'no';
   readonly text?: string;
+  /** True if the change was made by hand, or before the resume went back. */
+  readonly madeChange?: boolean;
+  /** A hash of the parameters, for the journal. */
+  readonly digest?: string | undefined;
   /** True if the task's own `check_mode` prevented the change. */
   readonly notMade?: true;
   /** The false condition that caused the task to be skipped. */

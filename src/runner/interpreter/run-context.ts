@@ -1,10 +1,34 @@
-import type { RunEvent } from '../../core/event.ts';
+import type { RunEvent, Where } from '../../core/event.ts';
+import type { Task } from '../../core/plan.ts';
 import type { RecordedResult } from '../../core/recorded-run.ts';
+import type { Span } from '../../core/source.ts';
 import type { Waiter } from '../../host/retry.ts';
+import { isInHandler } from '../journal/positions.ts';
 import type { RunDeps } from '../run-deps.ts';
 import type { TaskFault } from './fault.ts';
 import type { Connections } from './hosts/connections.ts';
 import type { RunInventory } from './variables/run-inventory.ts';
+
+/** What the user has edited since a run stopped. */
+export interface Edits {
+  /** True if this text of the playbook, or of a file that it reads, is new. */
+  isNewText(span: Span): boolean;
+  /** True if this local file or directory has changed. */
+  isChangedFile(path: string): boolean;
+  /** True if a task whose parameters cannot be compared may be affected, although its own text is unchanged. */
+  mayReach(task: Task, variables: ReadonlySet<string>): boolean;
+}
+
+/** An execution that a replay of an edited playbook has come to. */
+export interface Revisited {
+  readonly where: Where;
+  /** Absent if the journal has no completed task in its place. */
+  readonly record: RecordedResult | undefined;
+  /** The hash of its present parameters, if they can be compared. */
+  readonly digest: string | undefined;
+  /** True if it may do something else than it did. */
+  readonly isEdited: boolean;
+}
 
 /** The reason for a pass over a plan. One that `predicts` is in check mode, and changes nothing. */
 export type PassKind =
@@ -17,12 +41,19 @@ export type PassKind =
   | { readonly name: 'blind'; readonly predicts: true }
   /** A blind pass before a resume, which runs no task on a host, and looks for hidden values that are lost. */
   | { readonly name: 'lost-values'; readonly predicts: true }
+  /** Replays the journal before a resume, and runs no task. It finds the completed tasks that an edit has changed. */
+  | { readonly name: 'edits'; readonly predicts: true; readonly edits: Edits; readonly revisited: Revisited[] }
   /** Repeats the checks of a resumed run from the beginning. Commands that only read really run. */
   | { readonly name: 'recheck'; readonly predicts: true; readonly completed: readonly RecordedResult[] };
 
 export const isBlind = ({ kind }: RunContext): boolean => kind.name === 'blind' || kind.name === 'lost-values';
 
-export const isReplaying = ({ kind }: RunContext): boolean => kind.name === 'undo' && kind.isReplaying;
+export const isReplaying = ({ kind }: RunContext): boolean =>
+  kind.name === 'edits' || (kind.name === 'undo' && kind.isReplaying);
+
+/** True for each step but the handlers, in a resume with `--from handlers`. */
+export const isLeftOut = (step: Pick<Where, 'task'>, { deps }: RunContext): boolean =>
+  deps.recordedRun?.onlyHandlers !== undefined && !isInHandler(step);
 
 /** The dependencies, the hosts, the sink of events and the means to halt, which all parts of a pass share. */
 export interface RunContext {

@@ -10,7 +10,9 @@ import {
   type UndoableBlock,
   type Where,
 } from '../../core/event.ts';
+import { mayOverlap, type Touched } from '../../core/events/touched.ts';
 import { type CompletedChange, type Doubt, isFinal } from '../../core/recorded-run.ts';
+import { withoutUndefined } from '../../core/without-undefined.ts';
 import { LateHosts } from './late-hosts.ts';
 import { isInAlways, isInUndo, playNumber } from './positions.ts';
 import { TaskScopes } from './task-scopes.ts';
@@ -21,15 +23,20 @@ const canChangeHost = ({ module }: Where): boolean => module !== 'fetch';
 /** A change that was made or begun after a failure. */
 interface LaterChange {
   readonly where: Where;
+  readonly touches: Touched;
   readonly isCleanup: boolean;
   /** For a task with `run_once`: the failure of a host that it has missed. */
   readonly missedFailure: Where | undefined;
 }
 
+type DoubtFinder = (change: CompletedChange) => readonly Doubt[];
+
 /** Follows the events of one process, beginning with the changes of the earlier ones. */
 export class ChangeLog {
   readonly #changes: Map<string, CompletedChange>;
   readonly #laterChanges = new Map<string, LaterChange>();
+  /** What the changes in progress work on. */
+  readonly #touched = new Map<string, Touched>();
   /** The hosts that have failed or were interrupted, and only clean up from then on. */
   readonly #stoppedHosts = new Set<string>();
   readonly #scopes = new TaskScopes();
@@ -44,7 +51,7 @@ export class ChangeLog {
     if (this.#laterChanges.size === 0) return changes;
     const finders = [this.#cleanupDoubts(), this.#laterPlayDoubts(), this.#runOnceDoubts()];
     return changes.map(change => {
-      const found = finders.flatMap(find => find(change.where));
+      const found = finders.flatMap(find => find(change));
       return found.length === 0 ? change : { ...change, doubts: [...(change.doubts ?? []), ...found] };
     });
   }
@@ -78,10 +85,14 @@ export class ChangeLog {
         for (const host of event.hosts) this.#stoppedHosts.add(host);
         break;
       case 'changing':
-        if (canChangeHost(event.where)) this.#addIfLater(event.where);
+        this.#touched.set(executionKey(event.where), event.touches);
+        if (canChangeHost(event.where)) this.#addIfLater(event.where, event.touches);
         break;
       case 'ended':
         this.#addEnd(event);
+        break;
+      case 'recalled':
+        if (event.former?.madeChange) this.#complete(event.where, event.former.notified);
         break;
       case 'decided':
         if (event.how === '--assume-done' && this.has(event.where)) this.#complete(event.where);
@@ -94,12 +105,12 @@ export class ChangeLog {
     }
   }
 
-  #addIfLater(where: Where): void {
+  #addIfLater(where: Where, touches: Touched): void {
     const isCleanup = this.isCleanup(where);
     if (isShippedStep(where) && !isCleanup) return;
     const missedFailure = isCleanup ? undefined : this.#lateHosts.missedFailure(where);
     if (isCleanup || missedFailure || this.isInLaterPlay(where))
-      this.#laterChanges.set(executionKey(where), { where, isCleanup, missedFailure });
+      this.#laterChanges.set(executionKey(where), { where, touches, isCleanup, missedFailure });
   }
 
   #addEnd(event: RunEvent & { readonly type: 'ended' }): void {
@@ -120,49 +131,58 @@ export class ChangeLog {
   }
 
   #complete(where: Where, notified = this.#changes.get(executionKey(where))?.notified): void {
-    this.#changes.set(executionKey(where), notified ? { where, notified } : { where });
+    const key = executionKey(where);
+    const touches = this.#touched.has(key) ? this.#touched.get(key) : this.#changes.get(key)?.touches;
+    this.#touched.delete(key);
+    this.#changes.set(key, withoutUndefined({ where, notified, touches }));
   }
 
   /** An `always` section may reverse the changes of its own host, and those of earlier plays. */
-  #cleanupDoubts(): (change: Where) => readonly Doubt[] {
-    const cleanups = [...this.#laterChanges.values()].filter(({ isCleanup }) => isCleanup).map(({ where }) => where);
-    const byHost = new Map<string, Where>();
-    for (const cleanup of cleanups.toReversed())
-      for (const host of this.#scopes.hostsOf(cleanup)) if (this.#stoppedHosts.has(host)) byHost.set(host, cleanup);
-    const last = cleanups.at(-1);
-    return change => {
-      if (last && playNumber(change) < playNumber(last)) return [{ kind: 'always', by: last }];
-      const candidates = this.#scopes.hostsOf(change).flatMap(host => byHost.get(host) ?? []);
-      const by = candidates.find(cleanup => this.#scopes.isSameIteration(change, cleanup));
-      return by ? [{ kind: 'always', by }] : [];
+  #cleanupDoubts(): DoubtFinder {
+    const cleanups = [...this.#laterChanges.values()].filter(({ isCleanup }) => isCleanup);
+    const served = cleanups.flatMap(cleanup => this.#scopes.hostsOf(cleanup.where).map(host => ({ host, cleanup })));
+    const byHost = Map.groupBy(
+      served.filter(({ host }) => this.#stoppedHosts.has(host)),
+      ({ host }) => host,
+    );
+    return ({ where, touches }) => {
+      const last = cleanups.findLast(cleanup => mayOverlap(touches, cleanup.touches))?.where;
+      if (last && playNumber(where) < playNumber(last)) return [{ kind: 'always', by: last }];
+      const own = this.#scopes
+        .hostsOf(where)
+        .flatMap(host => byHost.get(host)?.find(({ cleanup }) => mayOverlap(touches, cleanup.touches)) ?? [])
+        .find(({ cleanup }) => this.#scopes.isSameIteration(where, cleanup.where));
+      return own ? [{ kind: 'always', by: own.cleanup.where }] : [];
     };
   }
 
-  /** A later play may reverse the changes of a host that it has changed too. Its first change there stands for it. */
-  #laterPlayDoubts(): (change: Where) => readonly Doubt[] {
-    const byHost = new Map<string, Doubt[]>();
-    for (const { where } of this.#laterChanges.values()) {
-      const doubts = byHost.get(where.on) ?? [];
-      if (!doubts.some(({ by }) => playNumber(by) === playNumber(where)))
-        doubts.push({ kind: 'later-play', by: where });
-      byHost.set(where.on, doubts);
-    }
-    return change => byHost.get(change.on)?.filter(doubt => this.#lateHosts.isAtRisk(change, doubt)) ?? [];
+  /** A later play may reverse the changes of a host that it has changed too. Its first such change stands for it. */
+  #laterPlayDoubts(): DoubtFinder {
+    const byHost = Map.groupBy(this.#laterChanges.values(), ({ where }) => where.on);
+    return ({ where, touches }) => {
+      const reversing = byHost.get(where.on)?.filter(later => mayOverlap(touches, later.touches)) ?? [];
+      const byPlay = Map.groupBy(reversing, later => playNumber(later.where));
+      return [...byPlay.values()]
+        .flatMap(ofPlay => ofPlay.slice(0, 1))
+        .map((later): Doubt => ({ kind: 'later-play', by: later.where }))
+        .filter(doubt => this.#lateHosts.isAtRisk(where, doubt));
+    };
   }
 
   /** A change with `run_once` that has missed a host is in doubt itself, and may reverse the changes before it. */
-  #runOnceDoubts(): (change: Where) => readonly Doubt[] {
+  #runOnceDoubts(): DoubtFinder {
     const order = new Map(this.#changes.keys().map((key, index) => [key, index]));
     const indexOf = (where: Where): number => order.get(executionKey(where)) ?? order.size;
-    const early = [...this.#laterChanges.values()].flatMap(({ where, missedFailure }) =>
-      missedFailure ? [{ by: where, index: indexOf(where), missedFailure }] : [],
+    const early = [...this.#laterChanges.values()].flatMap(({ where, touches, missedFailure }) =>
+      missedFailure ? [{ by: where, index: indexOf(where), touches, missedFailure }] : [],
     );
     return change => {
-      const changeIndex = indexOf(change);
-      return early.flatMap(({ by, index, missedFailure }): readonly Doubt[] => {
+      const changeIndex = indexOf(change.where);
+      return early.flatMap(({ by, index, touches, missedFailure }): readonly Doubt[] => {
         if (index === changeIndex) return [{ kind: 'missed-host', by: missedFailure }];
         const doubt: Doubt = { kind: 'run-once', by };
-        return changeIndex < index && this.#lateHosts.isAtRisk(change, doubt) ? [doubt] : [];
+        const mayReverse = changeIndex < index && mayOverlap(change.touches, touches);
+        return mayReverse && this.#lateHosts.isAtRisk(change.where, doubt) ? [doubt] : [];
       });
     };
   }

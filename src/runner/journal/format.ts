@@ -1,4 +1,5 @@
 import type { Semantics } from '../../core/ansible/semantics.ts';
+import type { RecordedInventory } from '../../core/inventory.ts';
 import type { RecordedOptions } from '../../core/run-options.ts';
 import type { Json } from '../../core/value.ts';
 
@@ -38,6 +39,10 @@ export interface RunMetadata {
   readonly inputs: { readonly [name: string]: Json };
   /** The YAML source of the non-secret inputs (see `Inputs.written`). */
   readonly writtenInputs?: { readonly [name: string]: string };
+  /** The values of `-e` that name a file, with their `@`. Absent if there are none, and before format 13. */
+  readonly inputFiles?: readonly string[];
+  /** The inputs whose value does not come from these files, although they have one. */
+  readonly overridden?: readonly string[];
   /** The names of the secret inputs, for which a resume asks again. */
   readonly secrets: readonly string[];
   /**
@@ -45,11 +50,7 @@ export interface RunMetadata {
    */
   readonly files: { readonly [path: string]: string };
   /** The hosts and groups at the start of the run. */
-  readonly inventory: {
-    readonly origin: string;
-    readonly hosts: readonly { readonly name: string; readonly address: string; readonly [field: string]: Json }[];
-    readonly groups: { readonly [name: string]: readonly string[] };
-  };
+  readonly inventory: RecordedInventory;
 }
 
 /** The first line of a journal; every other line is an event. */

@@ -8,18 +8,22 @@ import {
   type Where,
 } from '../../core/event.ts';
 import {
+  type FormerResult,
   gathersFacts,
   type InterruptedChange,
   isFinal,
   type RecordedResult,
   type RecordedRun,
+  type Rewind,
   stillValid,
   wasPassedOver,
 } from '../../core/recorded-run.ts';
 import { withoutUndefined } from '../../core/without-undefined.ts';
 import { ChangeLog } from './change-log.ts';
 import { withoutUnknowns } from './former-unknowns.ts';
+import { HandlerLog } from './pending-handlers.ts';
 import { isInHandler } from './positions.ts';
+import { afterRewind } from './rewind.ts';
 import { undoableBlocks } from './undo-state.ts';
 
 /** After these errors, it is unknown whether the change was made. */
@@ -53,9 +57,12 @@ export function recordedRunOf(
     ended: results.markedResults,
     interrupted: results.interrupted,
     changes: results.changeLog.changes,
+    pendingHandlers: HandlerLog.of(onActive).pending,
+    former: results.former,
+    restartedAt: results.restartedAt,
     loopLengths: results.loopLengths,
     history: events.filter(({ type }) => type !== 'ended' && type !== 'progress'),
-    allowed: events.some(({ type }) => type === 'cluster-changed') ? [] : allow,
+    allowed: events.some(({ type }) => type === 'cluster-changed' || type === 'rewound') ? [] : allow,
     undoable: undoableBlocks(onActive),
     undoes: purpose === 'undo',
     otherHeads: heads?.others,
@@ -82,7 +89,9 @@ function onActiveHead(event: StampedEvent, { active, others }: HeadNodes): Stamp
  */
 class RecordedResults {
   changeLog = new ChangeLog();
-  readonly loopLengths = new Map<string, number[]>();
+  former: readonly FormerResult[] = [];
+  restartedAt: readonly string[] = [];
+  loopLengths = new Map<string, readonly number[]>();
   /** How often the current process has begun each hidden loop. */
   readonly #loopCounts = new Map<string, number>();
   /** Results of earlier processes that the current one has not restored yet. */
@@ -140,6 +149,9 @@ class RecordedResults {
         this.#loopCounts.clear();
         this.changeLog = new ChangeLog(this.changeLog.changes);
         break;
+      case 'rewound':
+        this.#rewind(event);
+        break;
       case 'task-started':
         if (isInHandler(event)) this.#notifiers.set(event.task, event.onceFor ?? (event.once && event.hosts));
         break;
@@ -151,6 +163,7 @@ class RecordedResults {
         break;
       }
       case 'recalled': {
+        if (event.former) this.#reinstate(event.where, event.former.task);
         const key = executionKey(event.where);
         const at = this.#earlier.findIndex(({ where }) => executionKey(where) === key);
         for (const record of this.#earlier.splice(at, at < 0 ? 0 : 1)) {
@@ -164,7 +177,7 @@ class RecordedResults {
         const { where, changes, state, job, atMs } = event;
         this.#invalidateLaterResults(where);
         if (event.outdates) this.#outdate(new Set(event.outdates.map(executionKey)), where);
-        const cleanup = this.changeLog.isCleanup(where) ? { isCleanup: true } : {};
+        const cleanup = this.changeLog.isCleanup(where) ? { runsAgain: true } : {};
         const before = state === undefined ? {} : { state };
         this.#started.add(executionKey(where));
         this.#interrupted.set(executionKey(where), { where, changes, begunAtMs: atMs, ...before, ...cleanup, job });
@@ -188,7 +201,7 @@ class RecordedResults {
   }
 
   #addEnd(ended: EndedEvent): void {
-    const { where, status, changes, result, withheld, notMade, error, atMs } = ended;
+    const { where, status, changes, result, withheld, notMade, error, notified, digest, atMs } = ended;
     const facts = mapWithForm(ended.facts ?? {}, ended.factsForm);
     const key = executionKey(where);
     // A resume that stops because it needs a decision has run nothing.
@@ -208,12 +221,43 @@ class RecordedResults {
     const why = withoutUndefined({
       error,
       notMade,
+      notified,
+      digest,
       mustRunAgain: this.changeLog.isCleanup(where) || undefined,
       isInLaterPlay: (isFinal(status) && status !== 'skipped' && this.changeLog.isInLaterPlay(where)) || undefined,
       notifiers: this.#notifiers.get(where.task),
     });
     const record = { where, status, changes, result, facts, withheld: withheld === true, endedAtMs: atMs, ...why };
     this.#current.push(withoutUnknowns(record));
+  }
+
+  /** A process goes back before it restores any result. */
+  #rewind(rewind: Rewind): void {
+    const { ended, interrupted, former, restartedAt, loopLengths, changeLog } = this;
+    const after = afterRewind(
+      { ended, interrupted, former, restartedAt, loopLengths, changes: changeLog.changes },
+      rewind,
+    );
+    this.#earlier = [...after.ended];
+    this.#current = [];
+    for (const change of after.interrupted) this.#interrupted.set(executionKey(change.where), change);
+    this.changeLog = new ChangeLog(after.changes);
+    this.former = after.former;
+    this.restartedAt = after.restartedAt;
+    this.loopLengths = new Map(after.loopLengths);
+  }
+
+  /** Makes a result that was set aside the next one to restore, at the position that its task has now. */
+  #reinstate(where: Where, formerPosition: string): void {
+    const key = executionKey({ ...where, task: formerPosition });
+    const alike = this.former.filter(record => isFinal(record.status) && executionKey(record.where) === key);
+    const found =
+      alike.find(({ isKept }) => isKept) ?? alike.findLast(({ status }) => status === 'changed') ?? alike.at(-1);
+    if (!found) return;
+    const { isKept: _, madeChange, ...record } = found;
+    this.former = this.former.map(one => (one === found ? { ...record, madeChange } : one));
+    this.#invalidateLaterResults(where);
+    this.#earlier.unshift({ ...record, where });
   }
 
   /** A change in doubt is left as it is, so that the user is asked again if its repetition does not come about. */

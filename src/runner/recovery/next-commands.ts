@@ -9,6 +9,8 @@ import type { HalfDone } from '../../core/survey/half-done.ts';
 import { recoveryCommands } from '../../core/survey/recovery-commands.ts';
 import type { TaskFault } from '../interpreter/fault.ts';
 import type { Pass } from '../interpreter/state/pass.ts';
+import { canChange } from '../interpreter/state/result-flow.ts';
+import { rescuingBlocks } from '../journal/positions.ts';
 import type { RunDeps } from '../run-deps.ts';
 
 type Command = NextCommand | string;
@@ -17,6 +19,8 @@ interface Leftovers {
   readonly undo: UndoSummary | undefined;
   readonly halfDone: readonly HalfDone[];
   readonly hasQuorum: boolean;
+  /** The command of a plain resume. It is absent if there is no journal. */
+  readonly resume: string | undefined;
 }
 
 /** Failures that depend on the inputs or the cluster, not on chance. */
@@ -28,22 +32,18 @@ export interface NextChoices {
   readonly next: readonly WrittenChoice[];
   /** The steps of the rollback, unless they are already among the next ones. */
   readonly back: readonly WrittenChoice[];
-  readonly hint?: string | undefined;
 }
 
-const WHY_NO_RESUME =
-  'a resume would fail again, because it keeps the earlier results unless --repeat TASK reads one anew; a new run also repeats the commands that have run';
-
-export function nextChoices(fault: TaskFault, pass: Pass, { undo, ...leftovers }: Leftovers): NextChoices {
+export function nextChoices(fault: TaskFault, pass: Pass, { undo, resume, ...leftovers }: Leftovers): NextChoices {
   const { deps } = pass;
   const { failure } = fault;
-  const canResume = hasChanged(pass) || deps.recordedRun !== undefined;
+  const canResume = hasChanged(pass) || hasTriedOwnAction(pass) || deps.recordedRun !== undefined;
   const recovery = recoveryCommands({
-    resume: canResume ? deps.resume : undefined,
+    resume: canResume ? resume : undefined,
     again: deps.suggestions.again,
     undo: undo?.command,
-    // A resume keeps the results on which the failed check rests.
-    wouldResumeFail: failure.againWith !== undefined || needsNewRun(fault, pass),
+    // This failure asks for other inputs, or for a new look at everything.
+    wouldResumeFail: failure.againWith !== undefined,
     ...leftovers,
   });
   const onward = choicesToContinue(fault, recovery.on ?? deps.suggestions.again, pass);
@@ -58,19 +58,29 @@ export function nextChoices(fault: TaskFault, pass: Pass, { undo, ...leftovers }
     ofFailure: [...write(failure.advice?.choices ?? (needsStatus ? [seeStatus(deps)] : []), deps), ...asserted],
     next,
     back: back.some(step => next.some(({ command }) => command.startsWith(step.command))) ? [] : back,
-    hint: canResume && !undo && needsNewRun(fault, pass) ? WHY_NO_RESUME : undefined,
   };
-}
-
-/** True if a resume would only replay the failure of one of the hosts. */
-function needsNewRun({ kind }: TaskFault, { failedHosts, deps }: Pass): boolean {
-  return kind === 'failed' && !deps.options.check && failedHosts.values().some(({ isReplayed }) => isReplayed);
 }
 
 function hasChanged({ deps, progress }: Pass): boolean {
   const { ended = [], interrupted = [] } = deps.recordedRun ?? {};
   const hadChanged = interrupted.length > 0 || ended.some(({ status }) => status === 'changed');
   return hadChanged || progress.changed.size > 0 || progress.unfinishedChanges.length > 0;
+}
+
+/** A command of the user's would run again in a new run, even if somebody has done its work by hand. */
+function hasTriedOwnAction({ failedHosts, progress, resultFlow }: Pass): boolean {
+  const failed = [...failedHosts.values()].flatMap(({ kind, where }) => (kind === 'failed' && where ? [where] : []));
+  const tasks = [...failed, ...progress.partialChanges].map(({ task }) => resultFlow.taskAt(task)?.task);
+  return tasks.some(task => task?.module.kind === 'act' && canChange(task));
+}
+
+/** True if a task of the user's has failed because of what an earlier task has found. */
+function restsOnResults({ where }: TaskFault, { resultFlow }: Pass): boolean {
+  const reached = where && resultFlow.taskAt(where.task);
+  return (
+    reached !== undefined &&
+    (resultFlow.sourcesOf(reached).length > 0 || rescuingBlocks({ task: reached.task.id }).length > 0)
+  );
 }
 
 /**
@@ -82,7 +92,7 @@ function choicesToContinue(fault: TaskFault, continueCommand: string, pass: Pass
   const { deps } = pass;
   const { recordedRun, options } = deps;
   const status = seeStatus(deps);
-  const action = continueCommand === deps.resume ? 'continue the run' : 'run it again';
+  const action = continueCommand === deps.suggestions.again ? 'run it again' : 'continue the run';
   const onward = (purpose: string, ...words: readonly string[]): Choice => ({
     purpose,
     command: [continueCommand, ...words].join(' ').trimEnd(),
@@ -104,9 +114,9 @@ function choicesToContinue(fault: TaskFault, continueCommand: string, pass: Pass
   if (failure instanceof Refused && failure.acceptedBy.length > 0)
     return [status, onward('Only if you accept the risk', ...failure.acceptedBy.map(name => `--allow ${name}`))];
   if (kind === 'refused' && isSameCommand) return [status];
-  if (needsNewRun(fault, pass)) return [status, afterRepair];
   // An initial check that failed will fail again, unless the user sets other inputs or follows the advice of `status`.
-  return isUnchanged && INPUT_CODES.has(failure.code) ? [status] : [status, afterRepair];
+  const isInitialCheck = isUnchanged && INPUT_CODES.has(failure.code) && !recordedRun?.rewind;
+  return isInitialCheck && !hasTriedOwnAction(pass) && !restsOnResults(fault, pass) ? [status] : [status, afterRepair];
 }
 
 const seeStatus = ({ suggestions }: RunDeps): Choice => ({

@@ -174,7 +174,10 @@ describe('a non-repeatable task that was interrupted on a host that has lost its
       exitCode: 3,
       stderr: expect.stringContaining(`${run} -e token=…`),
     });
-    expect(await resume('-e', 'who=you', '-e', `token=${SECRET}`)).toMatchObject({ exitCode: 3 });
+    expect(await resume('-e', 'who=you', '-e', `token=${SECRET}`)).toMatchObject({
+      exitCode: 6,
+      stderr: expect.stringMatching(/the input who \[plan-changed\].* -e who=you --accept-changes$/s),
+    });
 
     const refused = await resume('-e', `token=${SECRET}`);
     expect(refused.exitCode).toBe(6);
@@ -278,12 +281,7 @@ test('a resume retries only the failed task, and needs --accept-changes if the p
   expect(changed.stderr).toContain(
     `-      command: test -e /nowhere\n+      command: sh -c 'echo then >> ${folder}/log'`,
   );
-  expect(changed.stderr).toMatch(
-    /completed tasks keep what they wrote.*\n.*quorate run .*site\.yml.*\n.*quorate resume/,
-  );
-  expect(changed.stderr).toMatch(
-    /→ to resume with the current version: .*quorate resume \S+-site-\w+ --accept-changes$/m,
-  );
+  expect(changed.stderr).toMatch(/\nTo resume with the edit:\n.*quorate resume \S+-site-\w+ --accept-changes$/);
   expect(await logged()).toBe('first\n');
   expect(await resume('--accept-changes')).toMatchObject({ exitCode: 0 });
   expect(await logged()).toBe('first\nthen\n');
@@ -392,13 +390,13 @@ test('a new run names the pending handlers of an earlier one, until a resume has
   await writeFile(join(folder, 'ok'), '');
   const second = await runAgain();
   expect([second.exitCode, await logged()]).toEqual([0, '']);
-  expect(second.stderr).toBe(
-    `quorate: the earlier run ${run} did not run these handlers: “restart the monitor” on here. ` +
-      `This run does them only if a task notifies them again\n  → to run them: ${again(run)}`,
-  );
-  expect((await quorate('resume', run)).exitCode).toBe(0);
+  expect(second.stdout.split('\n').slice(-2)).toEqual([
+    'An earlier run has notified “restart the monitor” on here, which has still not run. To run only that:',
+    `  ${again(run)} --from handlers`,
+  ]);
+  expect((await quorate('resume', run, '--from', 'handlers')).exitCode).toBe(0);
   expect(await logged()).toBe('restarted\n');
-  expect((await runAgain()).stderr).toBe('');
+  expect((await runAgain()).stdout).not.toContain('An earlier run');
 });
 
 test("a suspended process keeps its run's lock, even if it has not renewed it for a long time", async () => {

@@ -54,6 +54,8 @@ const IDLE_PARTS: InterpreterHooks = {
     completedAction: nothing,
     interruptedChange: nothing,
     outcomeOf: nothing,
+    recallJob: nothing,
+    isDoneByHand: () => false,
     settled: nothing,
   },
   runCall: (_, run) => run(),

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { StampedEvent, Status } from '../../../src/core/event.ts';
-import { handlersOf } from '../../../src/runner/journal/pending-handlers.ts';
+import { HandlerLog } from '../../../src/runner/journal/pending-handlers.ts';
 
 /**
  * `t@a changed > h,g`: a task ended on host a and notified handlers. `(h)@a ok`: a handler ended. `(h)@a ok #1`: an item of its loop.
@@ -44,6 +44,6 @@ describe('the pending handlers of a recorded run', () => {
     ['include one whose loop finished only one item', 't@a changed > h; (h)@a changed #1', ['h@a']],
     ['include one even if a task of the same name has run', 't@a changed > h; h@a ok', ['h@a']],
   ])('%s', (_, text, wanted) => {
-    expect(handlersOf(eventsIn(text)).pending.map(({ handler, host }) => `${handler}@${host}`)).toEqual(wanted);
+    expect(HandlerLog.of(eventsIn(text)).pending.map(({ handler, host }) => `${handler}@${host}`)).toEqual(wanted);
   });
 });

@@ -8,7 +8,7 @@ test('the events of the sample runs match the event schema', () => {
 });
 
 test('the event schema knows every event type, and rejects extra, missing and invalid fields', () => {
-  expect(knownTypes).toHaveLength(31);
+  expect(knownTypes).toHaveLength(33);
   const [good] = stampEvents([{ type: 'decided', where: where('t'), decision: 'done', how: 'typed' }]);
   expect(faultsIn([good])).toEqual([]);
   for (const wrong of [

@@ -5,7 +5,7 @@ import type { Plan } from '../../../src/core/plan.ts';
 import { memoryCluster } from '../../../src/memory-cluster/cluster.ts';
 import { after } from '../../playbooks/midway/operator.ts';
 import { runOn } from '../../support/memory-cluster/runs.ts';
-import { adviceOf, NEW_RUN, typeCommand } from './advice.ts';
+import { adviceOf, typeCommand } from './advice.ts';
 import { change, commandsOf, failing, playOf, since } from './scenes.ts';
 import { planOf, type Trial, type TrialOptions, trial } from './trial.ts';
 
@@ -23,7 +23,7 @@ test.each<[string, TrialOptions]>([
     const stopped = await trial(plan, undefined, options);
     expect(stopped.end.next.join()).not.toContain('resume');
     expect(stopped.end.error.hint).toContain('has run “undrain”, and may have reversed “drain” (p0.t0.b0) on one');
-    expect(commandsOf(stopped)).toEqual(['--repeat p0.t0.b0', '--assume-done p0.t0.b0', NEW_RUN]);
+    expect(commandsOf(stopped)).toEqual(['--repeat p0.t0.b0', '--assume-done p0.t0.b0']);
 
     const refused = await trial(plan, stopped);
     expect(refused.end).toMatchObject({ outcome: 'refused', next: [], choices: stopped.end.choices });
@@ -54,7 +54,7 @@ test('changes before the unfinished block and in earlier plays each need --repea
   ];
   const plan = await planOf({ 'site.yml': plays });
   const refused = await trial(plan, await failAtPatch(plan), { repeat: ['drain'] });
-  expect(commandsOf(refused)).toEqual(['--repeat drain --repeat p1.t0', '--repeat drain --assume-done p1.t0', NEW_RUN]);
+  expect(commandsOf(refused)).toEqual(['--repeat drain --repeat p1.t0', '--repeat drain --assume-done p1.t0']);
   expect(since(refused, await trial(plan, refused, { repeat: ['drain'], assumeDone: ['p1'] }))).toBe(
     'drain patch undrain',
   );
@@ -64,7 +64,7 @@ test('a mistyped --repeat stops the resume, although --assume-done covers the pl
   const plan = await playOf([PREPARE, PREPARE, PREPARE, PREPARE, BLOCK]);
   const refused = await trial(plan, await failAtPatch(plan), { repeat: ['drian'], assumeDone: ['p0'] });
   expect(refused.end.error.hint).toContain('--repeat drian names no task');
-  expect(commandsOf(refused)).toEqual(['--repeat p0', '--repeat TASK --assume-done p0', '--assume-done p0', NEW_RUN]);
+  expect(commandsOf(refused)).toEqual(['--repeat p0', '--repeat TASK --assume-done p0', '--assume-done p0']);
 });
 
 const ONCE = { block: [change('drain', { run_once: true }), PATCH], always: [change('undrain', { run_once: true })] };

@@ -109,7 +109,7 @@ test.each([
     );
     expect(resumed.end).toMatchObject({ outcome: 'refused', next: [] });
     expect(resumed.end.error.message).toContain('“First” on one (“Rotate” may have changed it since)');
-    expect(resumed.end.error.hint).toContain('both --repeat and a new run would see the present value');
+    expect(resumed.end.error.hint).toContain('the task would now see the present value');
     expect(resumed.changes).toEqual(killed.changes);
     expect((await trial(plan, resumed, { repeat: tasksToRepeat(resumed) })).end.outcome).toBe('done');
   },

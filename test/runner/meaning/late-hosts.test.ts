@@ -2,7 +2,7 @@
 
 import { expect, test } from 'vitest';
 import type { Plan } from '../../../src/core/plan.ts';
-import { adviceOf, NEW_RUN, typeCommand } from './advice.ts';
+import { adviceOf, typeCommand } from './advice.ts';
 import { change, commandsOf, failing, since, warningsOf } from './scenes.ts';
 import { planOf, type State, type Trial, trial } from './trial.ts';
 
@@ -23,7 +23,7 @@ test('a change that a later play may have reversed stops the resume until the us
   expect(failed.end.error.hint).toContain(
     'a later play has run “release”, and may have reversed “pause” (p0.t0) on three',
   );
-  expect(commandsOf(failed)).toEqual(['--repeat p0.t0', '--assume-done p0.t0', NEW_RUN]);
+  expect(commandsOf(failed)).toEqual(['--repeat p0.t0', '--assume-done p0.t0']);
 
   const refused = await trial(plan, failed);
   expect(refused.end).toMatchObject({ outcome: 'refused', choices: failed.end.choices });

@@ -1,7 +1,7 @@
 // Lets a drawn playbook fail or interrupts it, and judges its resume. Unlike a kill, both run `always` sections.
 import { isDeepStrictEqual } from 'node:util';
 import type { Plan } from '../../../src/core/plan.ts';
-import { advisesNewRun, followAdvice, NEW_RUN, typeCommand } from './advice.ts';
+import { advisedOptions, advisesNewRun, followAdvice, NEW_RUN, typeCommand } from './advice.ts';
 import { HIDDEN } from './drawn-playbooks.ts';
 import { breachesOfOrder, REPEATABLE_VERBS } from './order.ts';
 import { isUndecided, type State, type Trial, type TrialOptions, trial } from './trial.ts';
@@ -76,7 +76,8 @@ async function judgeNewRun(plan: Plan, stopped: Trial, whole: Trial): Promise<Re
 }
 
 async function judgeResume(plan: Plan, stopped: Trial, whole: Trial): Promise<Resumed> {
-  let resumed = await trial(plan, stopped);
+  const advised = advisedOptions(stopped);
+  let resumed = await trial(plan, stopped, advised);
   const hasStopped = isUndecided(resumed);
   const differs = (why: string): Resumed => ({
     judged: 'same work',
@@ -87,7 +88,8 @@ async function judgeResume(plan: Plan, stopped: Trial, whole: Trial): Promise<Re
     return differs('the run and its resume give different advice');
   if (choicesOnDoubts(resumed)) {
     if (resumed.changes.length > stopped.changes.length) return differs('it stops after a change');
-    resumed = await trial(plan, resumed, answersTo(resumed, stopped));
+    const { repeat, assumeDone } = answersTo(resumed, stopped);
+    resumed = await trial(plan, resumed, { ...advised, repeat: [...advised.repeat, ...repeat], assumeDone });
   }
   if (isUndecided(resumed)) {
     const hasChanged = resumed.changes.length > stopped.changes.length;
@@ -111,8 +113,7 @@ async function judgeResume(plan: Plan, stopped: Trial, whole: Trial): Promise<Re
   return { judged: actual.length > expected.length ? 'repeated work' : 'same work', hasStopped };
 }
 
-/** A resume that has lost a hidden value offers only a new run, which the run before it could not foresee. */
-const choicesOnDoubts = ({ end: { choices } }: Trial) => (choices?.length > 1 ? choices : undefined);
+const choicesOnDoubts = ({ end: { choices } }: Trial) => choices;
 
 /** One command fails without an effect. */
 function failureIn({ changes, journal }: State, pick: number): TrialOptions {

@@ -20,6 +20,7 @@ import { machineOf } from '../../../src/project/machine.ts';
 import { readOptions } from '../../../src/project/playbook.ts';
 import { createEventSink } from '../../../src/runner/journal/event-sink.ts';
 import { recordedRunOf } from '../../../src/runner/journal/recorded-run.ts';
+import { startingAt } from '../../../src/runner/recovery/resume/starting-point.ts';
 import { run } from '../../../src/runner/run.ts';
 import type { RunOptions } from '../../../src/runner/run-deps.ts';
 import { ioOf } from '../../support/memory-cluster/io.ts';
@@ -176,10 +177,11 @@ export async function trial(
   const state = copyOf(from ?? { changes: [], questions: [], journal: [] });
   const kills: State[] = [];
   let hasFailed = false;
+  const recorded = state.journal.length > 0 ? recordedRunOf(JSON.parse(JSON.stringify(state.journal))) : undefined;
   const { deps, clock, stop } = world({
     hosts,
     options,
-    recordedRun: state.journal.length > 0 ? recordedRunOf(JSON.parse(JSON.stringify(state.journal))) : undefined,
+    recordedRun: recorded && startingAt(recorded, plan, options),
     validate,
     async execute(host, job) {
       const argv = withoutShell(job.argv);

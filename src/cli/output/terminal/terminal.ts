@@ -8,7 +8,7 @@ import { type Detail, shownInputs } from '../detail.ts';
 import { causeOf } from '../ending/ending.ts';
 import { renderMembers } from '../membership.ts';
 import { isRefused, renderPlannedChanges } from '../planned-changes.ts';
-import { decisionText, recheckText, resumedLines, undoText } from '../resume.ts';
+import { decisionText, recheckText, resumedLines, rewindText, undoText } from '../resume.ts';
 import { RunProgress } from '../run-progress.ts';
 import { stoppingLines } from '../stopping.ts';
 import { renderSummary } from '../summary.ts';
@@ -105,6 +105,9 @@ export function terminalView(out: Output, options: TerminalOptions): TerminalVie
         // A decision taken from the hosts' job records needs no message, because it appears as the task's result.
         if (event.how !== 'record') screen.say(`  ${paint('yellow', decisionText(event))}\n`);
         break;
+      case 'rewound':
+        screen.say(`  ${paint('yellow', rewindText(event))}\n`);
+        break;
       case 'dry-run':
         showDryRun(screen, event.at, footer);
         if (event.hasFailed) members = undefined;
@@ -165,6 +168,7 @@ export function terminalView(out: Output, options: TerminalOptions): TerminalVie
       case 'service-log':
       case 'block-unfinished':
       case 'hidden-loop':
+      case 'edits-accepted':
       case 'api-servers':
         break;
       case 'undo':

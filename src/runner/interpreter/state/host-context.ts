@@ -28,6 +28,8 @@ export interface StepContext {
   readonly iterationKeys?: readonly (string | undefined)[];
   /** Conditions of the enclosing blocks and imports, evaluated for each task. */
   readonly conditions: readonly Template[];
+  /** Conditions of the enclosing includes, which were evaluated when they were entered. */
+  readonly enteredIf?: readonly Template[];
   /** True if a `rescue` will handle failures. */
   readonly rescued: boolean;
   /** True in an `always` section, which runs even when the run is being stopped. */

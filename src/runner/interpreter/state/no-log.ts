@@ -1,12 +1,13 @@
 import { isShippedStep, type RunEvent, type Where } from '../../../core/event.ts';
+import { mayOverlap, type Touched } from '../../../core/events/touched.ts';
 import { Failure } from '../../../core/failure.ts';
 import type { Risk } from '../../../core/guard.ts';
 import { type Include, tasksOf } from '../../../core/plan.ts';
 import type { NameUse } from '../../../core/template.ts';
 import { isMap, type Json } from '../../../core/value.ts';
-import { normalizePath, overlapsDirectory } from '../../../host/shell-analysis/data-directory.ts';
 import type { TaskFault } from '../fault.ts';
 import type { Attempt } from '../parts.ts';
+import { knownPaths } from './touched.ts';
 
 const HIDDEN = '(hidden by no_log)';
 
@@ -19,7 +20,7 @@ export class HiddenTasks {
   /** The tasks with `diff: false`. */
   readonly noDiff = new Set<string>();
   /** The hidden reads whose results a resume could still obtain again, by the host that was read, or `MEMBERS`. */
-  readonly #reads = new Map<string, Set<{ readonly where: Where; readonly paths: Paths }>>();
+  readonly #reads = new Map<string, Set<{ readonly where: Where; readonly paths: Touched }>>();
 
   noteRead(attempt: Attempt): void {
     const { task, where } = attempt;
@@ -49,36 +50,6 @@ export class HiddenTasks {
   }
 }
 
-/** Undefined if a task may read or change anything on its host. */
-type Paths = readonly string[] | undefined;
-
-/** The modules that work on nothing but the path in this parameter. */
-const PATH_PARAMETERS: ReadonlyMap<string, string> = new Map([
-  ['copy', 'dest'],
-  ['template', 'dest'],
-  ['file', 'path'],
-  ['stat', 'path'],
-  ['read_file', 'path'],
-  ['slurp', 'src'],
-]);
-
-/** Matches an absolute path that nothing expands, outside the kernel's file systems. */
-const PLAIN_PATH = /^\/(?!(?:proc|sys|dev)\/)[^$*?[`]*$/;
-
-function knownPaths({ task: { module }, params }: Attempt): Paths {
-  const parameter = module.file === undefined ? PATH_PARAMETERS.get(module.name) : undefined;
-  let paths = module.kind === 'converge' ? module.writes?.(params) : undefined;
-  if (parameter !== undefined) paths = [String(params[parameter])];
-  if (module.kind === 'act' && module.changes?.(params) === 'no') {
-    const [[program, ...operands] = [], ...others] = module.commands?.(params) ?? [];
-    if (program === 'cat' && operands.length > 0 && others.length === 0) paths = operands;
-  }
-  return paths?.every(path => PLAIN_PATH.test(path)) ? paths.map(normalizePath) : undefined;
-}
-
-const mayOverlap = (read: Paths, written: Paths): boolean =>
-  !read || !written || read.some(path => written.some(other => overlapsDirectory(path, other)));
-
 /** Reduces an event of a task with `no_log` to whether it ran, where, and with which status. */
 function withoutDetails(event: RunEvent): RunEvent | undefined {
   switch (event.type) {
@@ -87,7 +58,7 @@ function withoutDetails(event: RunEvent): RunEvent | undefined {
     case 'retry':
       return { ...event, because: HIDDEN };
     case 'changing': {
-      const { state: _state, commands: _commands, ...rest } = event;
+      const { state: _state, commands: _commands, touches: _touches, ...rest } = event;
       return { ...rest, changes: [{ what: HIDDEN }] };
     }
     case 'ended': {

@@ -8,11 +8,13 @@ import type { RunContext } from '../run-context.ts';
 import { Variables } from '../variables/variables.ts';
 import type { Batch } from './batch.ts';
 import { DetachedJobs } from './detached-jobs.ts';
+import { FormerResults } from './former-results.ts';
 import type { HiddenTasks } from './no-log.ts';
 import { NotifiedHandlers } from './notified-handlers.ts';
 import { Progress } from './progress.ts';
 import { ReadAhead } from './read-ahead-state.ts';
 import { RecordedLoops } from './recorded-loops.ts';
+import { ResultFlow } from './result-flow.ts';
 import { RoleRuns } from './role-runs.ts';
 
 const DEFAULT_FORKS = 50;
@@ -47,6 +49,8 @@ export interface Pass extends PassDeps {
   readonly progress: Progress;
   readonly notifiedHandlers: NotifiedHandlers;
   readonly loops: RecordedLoops;
+  readonly former: FormerResults;
+  readonly resultFlow: ResultFlow;
   readonly jobs: DetachedJobs;
   readonly readAhead: ReadAhead;
   readonly shared: SharedState;
@@ -61,6 +65,8 @@ export function newPass(passDeps: PassDeps, hosts: Iterable<string>): Pass {
     progress: new Progress(hosts),
     notifiedHandlers: new NotifiedHandlers(),
     loops: new RecordedLoops(passDeps),
+    former: new FormerResults(passDeps.deps),
+    resultFlow: new ResultFlow(),
     jobs: new DetachedJobs(),
     readAhead: new ReadAhead(),
     shared: {

@@ -71,7 +71,7 @@ export class RecordedLoops {
     const skip = `If the loop has no work left on any host, add --assume-done ${where.task} instead; it then has no results, and may notify no handler. `;
     const message = `the hidden loop of “${where.name}” on ${where.host} ${difference}, so the resume cannot tell which are done`;
     throw new LoopChanged('outcome-unknown', message, {
-      hint: `make the list what it was, and resume. ${isInDoubt ? '' : skip}A new run would use the present list, and also repeat the other tasks`,
+      hint: `make the list what it was, and resume. ${isInDoubt ? '' : skip}To run it for all of the present items, and everything after it again, add --from ${where.task}`,
       next: [],
     });
   }

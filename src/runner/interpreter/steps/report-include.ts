@@ -56,8 +56,8 @@ export function reportFailure(
   error: unknown,
 ): { readonly fault: TaskFault; readonly isIgnored: boolean } {
   const { pass } = stepContext;
-  const fault = include.noLog ? hiddenFault(faultOf(error)) : faultOf(error);
   const where = whereOf(include, context, stepContext);
+  const fault = { ...(include.noLog ? hiddenFault(faultOf(error)) : faultOf(error)), where };
   const isIgnored = isCatchable(fault) && isSurelyTrue(include.ignoreErrors, context.names);
   pass.halt(fault);
   pass.resume.recall(where);

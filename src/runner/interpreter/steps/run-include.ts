@@ -10,15 +10,16 @@ import { hidesItems } from '../state/no-log.ts';
 import type { Pass } from '../state/pass.ts';
 import { enteringHosts, isOnce } from '../tasks/once.ts';
 import { phaseOf } from '../tasks/phase.ts';
+import { keepDecisionOfInclude } from '../tasks/resumed/earlier-decisions.ts';
 import { type Iteration, iterationsOf } from '../variables/loop.ts';
 import { enterRole } from '../variables/role-secrets.ts';
 import { type VariableScope, valuesLayer, varsLayer } from '../variables/scope.ts';
 import { includeName } from '../variables/step-name.ts';
 import { allHold, allHoldIfKnown, booleanIfKnown, jsonOf, numberIfKnown } from '../variables/values.ts';
+import { notifyForVanishedItems } from './owed-handlers.ts';
 import { reportFailure, reportSkipped, whereOf } from './report-include.ts';
 import { runNestedPlay } from './run-nested-play.ts';
 import { runIsolated, scopeInProcedure } from './run-procedure.ts';
-import { notifyForVanishedItems } from './vanished-items.ts';
 
 /** The steps of an include whose file or role is resolved at run time. */
 interface ResolvedInclude {
@@ -240,7 +241,8 @@ async function runIteration(
   });
   // Continue on an empty stack, which a file that does nothing but include itself would otherwise overflow.
   if (include.late) await Promise.resolve();
-  const inside = { ...stepContext, within, iterationKeys: [...iterationKeys, key] };
+  const enteredIf = [...(stepContext.enteredIf ?? []), ...include.when];
+  const inside = { ...stepContext, within, enteredIf, iterationKeys: [...iterationKeys, key] };
   const [first] = include.body;
   const nested = first?.kind === 'block' && first.play ? { ...first.play, tasks: first.body } : undefined;
   const run = (context: StepContext): Promise<Faults> =>
@@ -259,6 +261,8 @@ function enteredContext(
   stepContext: StepContext,
 ): HostContext | undefined {
   const names = iteration.names.with(...varsLayer('handed', include.vars));
+  if (!stepContext.pass.former.isEmpty)
+    keepDecisionOfInclude(include, whereOf(include, context, stepContext, iteration.label), names, stepContext);
   const holds = allHold([...stepContext.conditions, ...include.when], names);
   if (holds !== true) {
     reportSkipped(include, { ...context, names }, stepContext, holds, iteration.label);

@@ -5,6 +5,7 @@ import { Semaphore } from '../parallel.ts';
 import { Batch, batchesOf } from '../state/batch.ts';
 import { type HostContext, hostContexts, hostvarsOf, type StepContext } from '../state/host-context.ts';
 import { forksOf, type Pass } from '../state/pass.ts';
+import { notifyForFormerChanges } from './owed-handlers.ts';
 import { runHandlers } from './run-handlers.ts';
 import { runStep, runSteps } from './run-steps.ts';
 
@@ -69,6 +70,7 @@ async function runBatch(play: Play, hosts: readonly string[], isLast: boolean, p
   const run = (): Promise<Faults> =>
     play.free ? runFree(contexts, stepContext) : runSteps(play.tasks, contexts, stepContext);
   const faults = await (pass.deps.isShipped?.(play.span.source) ? pass.runCall({ play, within: [] }, run) : run());
+  notifyForFormerChanges(contexts, stepContext);
   const handlerFaults = await runFinalHandlers(hosts, faults, stepContext);
   for (const [host, fault] of [...handlerFaults, ...faults])
     if (!stepContext.batch.isForgiven(host)) pass.failedHosts.set(host, fault);

@@ -11,6 +11,7 @@ import { valuesLayer, varsLayer } from '../variables/scope.ts';
 import { stepName } from '../variables/step-name.ts';
 import { allHold } from '../variables/values.ts';
 import { countFailures } from './count-failures.ts';
+import { leaveOut, notifyForFormerChanges } from './owed-handlers.ts';
 import { runHandlers, withRoleHandlerScope } from './run-handlers.ts';
 import { runImport, runInclude } from './run-include.ts';
 import { runUndoable } from './undoable-block.ts';
@@ -37,7 +38,9 @@ export async function runSteps(
       for (const context of remaining) faults.set(context.host, halted);
       break;
     }
-    const due = remaining.filter(({ host }) => !isRepeated(step, host, stepContext.roleRun));
+    const due = remaining.filter(
+      context => !isRepeated(step, context.host, stepContext.roleRun) && !leaveOut(step, context, stepContext),
+    );
     if (due.length === 0) continue;
     for (const [host, fault] of await runStep(step, due, inList)) faults.set(host, fault);
     countFailures(faults, step, stepContext);
@@ -93,6 +96,7 @@ async function runFlush(step: Flush, contexts: readonly HostContext[], stepConte
       return false;
     }
   });
+  notifyForFormerChanges(due, stepContext, step);
   const hosts = due.map(({ host }) => host);
   return new Map([...faults, ...(await runHandlers(hosts, stepContext, runStep))]);
 }

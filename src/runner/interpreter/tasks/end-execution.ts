@@ -17,7 +17,6 @@ import { describeCondition } from './condition.ts';
 import type { Execution } from './execution.ts';
 import { assumeFacts } from './facts.ts';
 import { countsAsChange, hasActed } from './failures/failed-attempt.ts';
-import { wouldBeReplayed } from './failures/replayed-failure.ts';
 import { forgetIncludedVars } from './included-vars.ts';
 import { recordLeftFiles } from './left-files.ts';
 import { handlerName, notifiedBy } from './notify.ts';
@@ -26,9 +25,22 @@ import { handlerName, notifiedBy } from './notify.ts';
 export function reportEnd(execution: Execution, result: ExecutionResult, startMs: number): void {
   const { task, pass, where } = execution;
   recordLeftFiles(execution, result);
-  const { on = where.on, as, status, fault, changes, register, facts, answer, text, notMade, condition } = result;
+  const {
+    on = where.on,
+    as,
+    status,
+    fault,
+    changes,
+    register,
+    facts,
+    answer,
+    text,
+    notMade,
+    condition,
+    digest,
+  } = result;
   const isPartial = failedPartway(execution, result);
-  const madeChange = mayHaveChanged(execution, result);
+  const madeChange = result.madeChange || mayHaveChanged(execution, result);
   const isImplied = pass.kind.predicts || isShippedStep(where) || madeChange === (status === 'changed' && !notMade);
   // A change whose outcome is unknown remains in progress.
   if (fault?.kind !== 'interrupted' && fault?.failure.code !== 'answer-lost') pass.progress.endChange(where);
@@ -45,6 +57,7 @@ export function reportEnd(execution: Execution, result: ExecutionResult, startMs
     text: mayNotify ? text + describeNotified(execution, result) : text,
     notMade,
     condition,
+    digest,
     halfWay: isPartial ? true : undefined,
     madeChange: isImplied ? undefined : madeChange,
     error: fault && reportOf(fault.failure, task.span),
@@ -129,7 +142,7 @@ export function failedResult(execution: Execution, error: unknown): ExecutionRes
     ...(task.noLog ? hiddenFault(thrown) : thrown),
     task: where.name,
     module: where.module,
-    isReplayed: isCatchable(thrown) && wouldBeReplayed(execution, thrown.failure),
+    where,
   };
   pass.halt(fault);
   const ignoresError = isCatchable(fault) ? task.ignoreErrors : undefined;

@@ -9,6 +9,8 @@ export interface Execution extends StepContext {
   readonly task: Task;
   readonly names: VariableScope;
   readonly where: Where;
+  /** Receives the hash of the parameters once they are computed. */
+  readonly noteDigest?: (digest: string | undefined) => void;
 }
 
 /** The task's own conditions and the inherited ones. */

@@ -21,6 +21,7 @@ import { applyModule } from './kinds/apply-module.ts';
 import { outcomeBeforeInstallation } from './kinds/dry-failure.ts';
 import { outcomeOfUnknown } from './known-parameters.ts';
 import { modeOf, onlyReads } from './mode.ts';
+import { parameterDigest } from './resumed/edited-task.ts';
 
 interface AttemptCount {
   readonly attempts?: number;
@@ -32,6 +33,7 @@ export async function runAttempt(execution: Execution, once: OnceOnly, count: At
   if (rendered.unknown) return await outcomeOfUnknown(execution, rendered.args, rendered.unknown);
 
   const params = validParams(execution, rendered.args);
+  execution.noteDigest?.(parameterDigest(execution, rendered));
   const inputs = { params, form: formOf(rendered.args), variables: rendered.variables };
   const apply = (): Promise<ModuleOutcome> => applyInTime(execution, inputs, once, count);
   const outcome = await execution.pass.prediction.outcomeOf(validTask(execution, params), apply);

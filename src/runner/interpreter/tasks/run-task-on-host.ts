@@ -1,4 +1,3 @@
-import { isNamedIn } from '../../../core/event.ts';
 import type { Module } from '../../../core/module.ts';
 import type { Task } from '../../../core/plan.ts';
 import { isMap, Unknown } from '../../../core/value.ts';
@@ -11,14 +10,15 @@ import {
   skippedRegister,
   withReachability,
 } from '../result.ts';
-import { isReplaying } from '../run-context.ts';
+import { isLeftOut, isReplaying } from '../run-context.ts';
+import { canChange } from '../state/result-flow.ts';
 import { type VariableScope, valuesLayer } from '../variables/scope.ts';
 import { firstFailing } from '../variables/values.ts';
 import { failedResult, reportEnd, skippedResult, unknownResult } from './end-execution.ts';
 import { conditionsOf, type Execution, isLive } from './execution.ts';
 import { recordLeftFiles } from './left-files.ts';
-import { hasNewNotifier } from './once.ts';
-import { restoreResult } from './restore-result.ts';
+import { recall, withEarlierChange } from './resumed/recall.ts';
+import { restoreResult } from './resumed/restore-result.ts';
 import { isDetached, startDetached } from './run-detached.ts';
 import { runWithRetries } from './run-with-retries.ts';
 import { delegateOf, type Target, targetOn } from './target.ts';
@@ -28,52 +28,58 @@ import { delegateOf, type Target, targetOn } from './target.ts';
  * and never throws. See `Resume.recall` for `live`.
  */
 export async function runTaskOnHost(execution: Execution, live = isLive(execution)): Promise<ExecutionResult> {
-  const recalled = execution.pass.resume.recall(execution.where, execution.task, live);
-  const runsAgain = recalled !== undefined && (recalled.runsAgain || hasNewNotifier(recalled.record, execution));
-  const restored = recalled && (await restoreResult(execution, { ...recalled, runsAgain }));
+  const { where, pass } = execution;
+  const recalled = recall(execution, live);
+  const restored = recalled && (await restoreResult(execution, recalled));
   if (restored) {
     recordLeftFiles(execution, restored);
     passOnResult(execution, restored);
     return restored;
   }
-  if (isReplaying(execution.pass)) {
-    // The journal ends here for this host.
-    execution.batch.endHosts([execution.where.host]);
+  // In a replay, the journal ends here for this host.
+  if (isReplaying(pass)) execution.batch.endHosts([where.host]);
+  if (isReplaying(pass) || isLeftOut(where, pass))
     return { status: 'skipped', changes: [], register: skippedRegister() };
-  }
-  const startMs = execution.pass.deps.clock.now();
-  let result: ExecutionResult;
-  let on = execution.where.on;
-  try {
-    const target = targetOf(execution);
-    if ('status' in target) result = target;
-    else {
-      on = target.on;
-      const where = { ...execution.where, ...target };
-      const delegate = delegateOf(execution.task, execution.names);
-      const names =
-        typeof delegate === 'string' ? withDelegatedVars(execution.names, where.host, delegate) : execution.names;
-      const run = async (inside: Execution) => ({
-        ...resultOf(execution.task, await runWithRetries(inside)),
-        ...target,
-      });
-      result = isDetached(execution)
-        ? { ...startDetached(execution, where, run), ...target }
-        : await run({ ...execution, names, where });
-    }
-  } catch (error) {
-    result = { ...failedResult(execution, error), on };
-  }
-  // A task that runs again has still made its change. A check that the user repeats reports what it finds now.
-  const isNewCheck = recalled?.record.notMade && isNamedIn(execution.pass.deps.options.repeat, execution.where);
-  if (recalled?.record.status === 'changed' && !isNewCheck && result.status === 'ok' && isMap(result.register)) {
-    const { changes, notMade } = recalled.record;
-    const register = { ...result.register, changed: true };
-    result = { ...result, status: 'changed', changes, register, ...withoutUndefined({ notMade }) };
-  }
+
+  const startMs = pass.deps.clock.now();
+  const result = withEarlierChange(await runLive(execution), recalled?.record, execution);
   passOnResult(execution, result);
   reportEnd(execution, result, startMs);
   return result;
+}
+
+async function runLive(execution: Execution): Promise<ExecutionResult> {
+  let on = execution.where.on;
+  let digest: string | undefined;
+  const noteDigest = (computed: string | undefined): void => {
+    digest = computed;
+  };
+  try {
+    const target = targetOf(execution);
+    if ('status' in target) return target;
+    on = target.on;
+    if (execution.pass.resume.isDoneByHand(execution.where)) return { ...resultOfWorkByHand(execution), ...target };
+    const where = { ...execution.where, ...target };
+    const delegate = delegateOf(execution.task, execution.names);
+    const names =
+      typeof delegate === 'string' ? withDelegatedVars(execution.names, where.host, delegate) : execution.names;
+    const run = async (inside: Execution) => ({ ...resultOf(execution.task, await runWithRetries(inside)), ...target });
+    if (isDetached(execution)) return { ...startDetached(execution, where, run), ...target };
+    const result = await run({ ...execution, names, where, noteDigest });
+    return { ...result, digest };
+  } catch (error) {
+    return { ...failedResult(execution, error), on, digest };
+  }
+}
+
+/** Work that was done by hand counts as a change, so that its handlers run. It has no output. */
+function resultOfWorkByHand({ task }: Execution): ExecutionResult {
+  const { module } = task;
+  const changed = canChange(task);
+  const result = module.kind === 'act' && module.isOneJob ? { rc: 0 } : {};
+  const verdict = module.answer && ({ answer: 'yes' } as const);
+  const text = 'done by hand (--assume-done)';
+  return { ...resultOf(task, { kind: 'done', changed, changes: [], result, ...verdict, text }), madeChange: changed };
 }
 
 function passOnResult({ task, pass }: Execution, { status, register }: ExecutionResult): void {

@@ -1,6 +1,12 @@
 import type { Play, RoleScope } from '../../../core/plan.ts';
 import { byLevel, type Level } from '../../../core/precedence.ts';
-import type { DerivationListener, Machine, Scope, Template } from '../../../core/template.ts';
+import {
+  type DerivationListener,
+  EVERY_NAME,
+  type Machine,
+  type Scope,
+  type Template,
+} from '../../../core/template.ts';
 import { isMap, mergedMaps, type Value } from '../../../core/value.ts';
 
 /** Variables of one origin. `values` are constant; `vars` are rendered at each use, as in Ansible. */
@@ -15,6 +21,16 @@ interface ScopeOptions extends Pick<Scope, 'derived' | 'machine' | 'overridesMac
   readonly extraVars?: Play['extraVars'];
   readonly mergesMaps?: boolean | undefined;
 }
+
+interface Dependencies {
+  /** The templates themselves, and those of the variables that they use, directly or through others. */
+  readonly definitions: ReadonlySet<Template>;
+  /** The names among these variables that a task may have set: registered results and facts. */
+  readonly results: ReadonlySet<string>;
+}
+
+const wordsOf = ({ span: { source, start, end } }: Template): readonly string[] =>
+  source.text.slice(start, end).match(/[A-Za-z_]\w*/g) ?? [];
 
 /**
  * The precedence levels whose variables are specific to a host. They include `vars_files`, whose file names can depend
@@ -75,16 +91,24 @@ export class VariableScope implements Scope {
     return yieldsToExtraVar ? undefined : this.#render(template);
   }
 
-  /** True if a template uses registered results or facts, directly or through other variables. It renders nothing. */
-  usesResults(template: Template, visited = new Set<string>()): boolean {
-    return template.uses().some(({ name }) => {
-      if (name === 'hostvars') return true;
-      if (visited.has(name)) return false;
-      visited.add(name);
-      const layer = this.#layers.find(one => (one.kind === 'values' ? one.values : one.vars).has(name));
-      const definition = layer?.kind === 'vars' ? layer.vars.get(name) : undefined;
-      return definition ? this.usesResults(definition, visited) : layer?.level === 'found' || layer?.level === 'facts';
-    });
+  /** Follows the variables of some templates to their definitions. It renders nothing. */
+  dependenciesOf(templates: readonly Template[]): Dependencies {
+    const definitions = new Set(templates);
+    const results = new Set<string>();
+    // The set grows while it is read.
+    for (const template of definitions) {
+      for (const { name } of template.uses()) {
+        // An expression such as `hostvars[host].volume` names its variable only in its text.
+        const names = name === 'hostvars' || name === EVERY_NAME ? wordsOf(template) : [name];
+        for (const word of names) {
+          const layer = this.#layers.find(one => (one.kind === 'values' ? one.values : one.vars).has(word));
+          const definition = layer?.kind === 'vars' ? layer.vars.get(word) : undefined;
+          if (definition) definitions.add(definition);
+          else if (!layer || layer.level === 'found' || layer.level === 'facts') results.add(word);
+        }
+      }
+    }
+    return { definitions, results };
   }
 
   isEvaluating(name: string): boolean {

@@ -1,12 +1,12 @@
 // Requires the user's decision on the changes that the work after a failure may have reversed.
 
-import { executionKey, isNamedIn, type Where } from '../../../core/event.ts';
+import { executionKey, type Where } from '../../../core/event.ts';
 import { Failure } from '../../../core/failure.ts';
-import { type CompletedChange, type Doubt, isFinal } from '../../../core/recorded-run.ts';
+import type { CompletedChange, Doubt } from '../../../core/recorded-run.ts';
 import { hostRanges } from '../../../core/units/node-ranges.ts';
 import type { RunContext } from '../../interpreter/run-context.ts';
-import type { RunDeps } from '../../run-deps.ts';
-import { type Answers, covers, RepeatedChanges, repetitionsOf } from './repetitions.ts';
+import type { Answers, RunDeps } from '../../run-deps.ts';
+import { covers, RepeatedChanges, repetitionsOf } from './repetitions.ts';
 
 export class ChangesInDoubt extends Failure {}
 
@@ -21,9 +21,9 @@ export function openDoubts(
 
 /** Returns the options as answers. A mistyped `--repeat` voids them, or `--assume-done p0` would cover its task. */
 export function answersOf({ recordedRun, options }: RunDeps): Answers & { readonly mistyped?: string } {
-  const records = [...(recordedRun?.ended ?? []), ...(recordedRun?.interrupted ?? [])];
+  const records = [...(recordedRun?.ended ?? []), ...(recordedRun?.interrupted ?? []), ...(recordedRun?.former ?? [])];
   const mistyped = options.repeat?.find(name => !records.some(({ where }) => covers([name], where)));
-  return mistyped === undefined ? options : { mistyped };
+  return mistyped === undefined ? options : { ...options, repeat: [], assumeDone: [], mistyped };
 }
 
 export function refuseOpenDoubts(deps: RunDeps): void {
@@ -37,31 +37,6 @@ export function refuseOpenDoubts(deps: RunDeps): void {
         : `--repeat ${mistyped} names no task that has run`,
     next: [],
   });
-}
-
-/** Writes the answers to the journal, so that they still count if this process is killed. */
-export function recordAnswers({ deps: { recordedRun, options }, emit }: RunContext): void {
-  const repetitions = repetitionsOf(recordedRun, options);
-  for (const where of repetitions.values()) emit({ type: 'decided', where, decision: 'again', how: '--repeat' });
-  for (const { where } of openDoubts(recordedRun?.changes))
-    if (!repetitions.has(executionKey(where))) emit({ type: 'decided', where, decision: 'done', how: '--assume-done' });
-}
-
-/** Warns of each `--repeat` that has no effect. It is not an error, because an earlier resume may have needed it. */
-export function warnOfIdleRepeats({ deps: { recordedRun, options }, emit }: RunContext): void {
-  if (!recordedRun || !options.repeat?.length) return;
-  const { ended, interrupted } = recordedRun;
-  const repetitions = [...repetitionsOf(recordedRun, options).values()];
-  const unsettled = ended.filter(({ status, withheld, mustRunAgain }) => !isFinal(status) || withheld || mustRunAgain);
-  for (const name of options.repeat) {
-    const isNamed = ({ where }: { readonly where: Where }): boolean => isNamedIn([name], where);
-    if (repetitions.some(where => covers([name], where)) || unsettled.some(isNamed) || interrupted.some(isNamed))
-      continue;
-    const reason = ended.some(({ where }) => covers([name], where))
-      ? 'that work is completed and not in doubt, so only a new run repeats it'
-      : 'it names no task that has run';
-    emit({ type: 'warning', message: `--repeat ${name} has no effect: ${reason}` });
-  }
 }
 
 /** Warns that the plays after a failure may have left out the failed hosts in ways that no event shows. */

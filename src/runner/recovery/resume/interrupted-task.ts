@@ -4,7 +4,7 @@ import type { InterruptedChange } from '../../../core/recorded-run.ts';
 import { Semaphore } from '../../interpreter/parallel.ts';
 import type { RunContext } from '../../interpreter/run-context.ts';
 import type { RunDeps } from '../../run-deps.ts';
-import { withAnswers } from './choices.ts';
+import { withAnswers } from './advice/way.ts';
 
 /** The user's answer about an interrupted task that must run only once. */
 interface Decision {
@@ -53,7 +53,7 @@ async function askForDecision(
   const message = `“${name}” on ${where.on} must run only once; it was started at ${at}, and its outcome is unknown`;
   const answer = await promptMutex.run(async () => await prompts.decide?.(mask(message), where));
   if (answer === 'done' || answer === 'again') return { decision: answer, how: 'typed' };
-  const command = withAnswers(resume ?? 'quorate resume', options).trimEnd();
+  const command = withAnswers(resume ?? 'quorate resume', options);
   throw new Failure('outcome-unknown', message, {
     hint: `check whether it was completed; then run ${command} --assume-done ${where.task} if it was, or ${command} --repeat ${where.task} if not`,
   });

@@ -1,6 +1,7 @@
 // Finds out, before a resume changes anything, whether its remaining tasks need a hidden value that is lost. A blind
 // pass restores the recorded results, and then evaluates the expressions of each step that may still run.
 
+import { type Choice, choicesAsHint, writeChoice } from '../../../core/commands/choice.ts';
 import { isNamedIn } from '../../../core/event.ts';
 import { Failure, ValueLost } from '../../../core/failure.ts';
 import { hostsOf, type Plan } from '../../../core/plan.ts';
@@ -8,8 +9,9 @@ import type { LostValue } from '../../../core/value.ts';
 import { faultOf } from '../../interpreter/fault.ts';
 import { LoopChanged } from '../../interpreter/state/recorded-loops.ts';
 import { runPlays } from '../../interpreter/steps/run-plays.ts';
+import { byPosition } from '../../journal/positions.ts';
 import type { Assemble, PassParts } from '../pass-parts.ts';
-import { withAnswers } from './choices.ts';
+import { choiceOf, completedChanges, goingBack, withAnswers } from './advice/way.ts';
 import { openDoubts } from './doubted-changes.ts';
 
 /**
@@ -20,7 +22,8 @@ export async function planRepeatsForLostValues(plan: Plan, parts: PassParts, ass
   const { recordedRun, options, resume = 'quorate resume' } = parts.pass.deps;
   const { repeatedTasks } = parts.resumption;
   if (!recordedRun) return;
-  const hasHiddenResults = recordedRun.ended.some(({ withheld, status }) => withheld && status !== 'skipped');
+  const results = [...recordedRun.ended, ...(recordedRun.former ?? [])];
+  const hasHiddenResults = results.some(({ withheld, status }) => withheld && status !== 'skipped');
   if (!hasHiddenResults && !recordedRun.loopLengths?.size) return;
   const isNamed = (origin: LostValue['origin']): boolean => isNamedIn(options.repeat, origin);
   // If executions of a task were interrupted or are in doubt, `--repeat` means only those, unless others' values are needed.
@@ -41,15 +44,28 @@ export async function planRepeatsForLostValues(plan: Plan, parts: PassParts, ass
   const command = withAnswers(resume, options, { repeat: needed.map(({ origin }) => origin.task) });
   const values = needed.map(({ dependsOn }) => dependsOn);
   const message = `the remaining tasks need a hidden value that is lost: ${values.join(' and ')}`;
-  if (needed.some(({ outdatedBy }) => outdatedBy !== undefined))
-    throw new Failure('outcome-unknown', message, {
-      hint: `the journal keeps no secrets, and both --repeat and a new run would see the present value. If the remaining tasks need the earlier one, finish their work by hand. Only if the present one is right for them: ${command}`,
-      next: [],
-    });
-  throw new Failure('outcome-unknown', message, {
-    hint: `the journal keeps no secrets. Run the playbook again if the completed tasks must get the same value as the remaining ones. Otherwise: ${command}`,
-    next: [command],
-  });
+  const repeating = { command, continuesRun: true } as const;
+  if (needed.some(({ outdatedBy }) => outdatedBy !== undefined)) {
+    const note =
+      'the journal keeps no secrets, and the task would now see the present value. If the remaining tasks need the earlier one, finish their work by hand';
+    throw lostValue(message, note, [{ ...repeating, purpose: 'Only if the present one is right for them' }], []);
+  }
+  const [first = { task: '' }] = needed.map(({ origin }) => origin).toSorted((a, b) => byPosition(a.task, b.task));
+  const back = goingBack(first.task, completedChanges(recordedRun));
+  const choices = [
+    choiceOf(
+      { purpose: 'If the completed tasks must get the same value as the remaining ones', ...back },
+      resume,
+      options,
+    ),
+    { ...repeating, purpose: 'If they may keep the old one' },
+  ];
+  throw lostValue(message, 'the journal keeps no secrets', choices, [command]);
+}
+
+function lostValue(message: string, note: string, choices: readonly Choice[], next: readonly string[]): Failure {
+  const hint = `${note}. ${choicesAsHint(choices.map(choice => writeChoice(choice)))}`;
+  return new Failure('outcome-unknown', message, { hint, next, advice: { note, choices } });
 }
 
 async function findNeededValue(plan: Plan, parts: PassParts, assemble: Assemble): Promise<LostValue | undefined> {

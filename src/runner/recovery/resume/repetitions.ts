@@ -3,9 +3,8 @@
 import { executionKey, isNamedIn, isPartOf, isShippedStep, type Where } from '../../../core/event.ts';
 import { type CompletedChange, isFinal, type RecordedRun } from '../../../core/recorded-run.ts';
 import { isInHandler, playNumber } from '../../journal/positions.ts';
-import type { RunOptions } from '../../run-deps.ts';
-
-export type Answers = Pick<RunOptions, 'repeat' | 'assumeDone'>;
+import { isAtOrAfter } from '../../journal/rewind.ts';
+import type { Answers } from '../../run-deps.ts';
 
 /** True if the values of an option name this task, or a block or a play around it. */
 export const covers = (names: readonly string[] = [], where: Where): boolean =>
@@ -65,18 +64,20 @@ export function repetitionsOf(recordedRun: RecordedRun | undefined, answers: Ans
 }
 
 /**
- * Returns the executions of the named tasks that have changed nothing. If some are on hosts that have failed, the others
- * are left out, because the completed work of their hosts rests on the old results.
+ * Returns the executions of the named tasks that have changed nothing, or were skipped. If some are on hosts that have
+ * failed, the hosts that have gone on to a change are left out, because that work rests on the old results.
  */
 function namedReads({ ended, interrupted, changes = [] }: RecordedRun, { repeat }: Answers): readonly Where[] {
   const changingTasks = new Set([...changes, ...interrupted].map(({ where }) => where.task));
   const failedHosts = new Set(ended.filter(({ status }) => !isFinal(status)).map(({ where }) => where.host));
+  const changesByHost = Map.groupBy(changes, ({ where }) => where.host);
+  const hasGoneOn = ({ host, task }: Where): boolean =>
+    !failedHosts.has(host) && (changesByHost.get(host) ?? []).some(({ where }) => isAtOrAfter(where, task));
   const reads = ended
-    .filter(({ status }) => status === 'ok' || status === 'changed' || status === 'ignored')
-    .map(({ where }) => where)
-    .filter(where => isNamedIn(repeat, where) && !changingTasks.has(where.task) && !isShippedStep(where));
-  return [...Map.groupBy(reads, ({ task }) => task).values()].flatMap(ofTask => {
-    const onFailedHosts = ofTask.filter(({ host }) => failedHosts.has(host));
-    return onFailedHosts.length > 0 ? onFailedHosts : ofTask;
-  });
+    .filter(({ status, where }) => status === 'skipped' || (isFinal(status) && !changingTasks.has(where.task)))
+    .filter(({ status, where }) => status !== 'rescued' && isNamedIn(repeat, where) && !isShippedStep(where))
+    .map(({ where }) => where);
+  return [...Map.groupBy(reads, ({ task }) => task).values()].flatMap(ofTask =>
+    ofTask.some(({ host }) => failedHosts.has(host)) ? ofTask.filter(where => !hasGoneOn(where)) : ofTask,
+  );
 }

@@ -28,7 +28,7 @@ export class ResumeState {
     this.#empty = recordedRun === undefined;
     this.#ended = Map.groupBy(recordedRun?.ended ?? [], ({ where }) => executionKey(where));
     this.#unknown = recordedRun?.ended.filter(({ status }) => status === 'unknown') ?? [];
-    const interrupted = recordedRun?.interrupted.filter(({ isCleanup }) => !isCleanup);
+    const interrupted = recordedRun?.interrupted.filter(({ runsAgain }) => !runsAgain);
     this.#underWay = new Map(interrupted?.map(record => [executionKey(record.where), record]));
     for (const record of recordedRun?.ended ?? []) this.#last.set(record.where.module, record);
   }
@@ -50,6 +50,11 @@ export class ResumeState {
     const isExpected = gathersFacts(where) || wasPassedOver(this.#unknown, where);
     if (next || !isExpected) this.#live.add(where.host);
     return undefined;
+  }
+
+  recallJob(where: Where): RecordedResult | undefined {
+    const record = this.#ended.get(this.#keyOf(where))?.shift();
+    return record && isFinal(record.status) ? record : undefined;
   }
 
   /** The host on which an earlier process completed or started this task, or a task of this include. */

@@ -7,9 +7,9 @@ import type { RunContext } from '../../interpreter/run-context.ts';
 /** The first event of a process that resumes a run. */
 export function resumedEvent(
   about: Omit<RunEvent & { readonly type: 'resumed' }, 'type' | 'begunAtMs' | 'done' | 'underWay' | 'failed'>,
-  { begunAtMs, ended, interrupted: underWay, undoes }: RecordedRun,
+  { begunAtMs, ended, former = [], interrupted: underWay, undoes }: RecordedRun,
 ): RunEvent {
-  const tasks = ended.filter(({ where }) => where.item === undefined);
+  const tasks = [...ended, ...former.filter(({ isKept }) => isKept)].filter(({ where }) => where.item === undefined);
   const interrupted = new Set(underWay.map(({ where }) => executionKey(where)));
   const failed = tasks.filter(({ where, status }) => !isFinal(status) && !interrupted.has(executionKey(where)));
   if (undoes) return { type: 'resumed', ...about, begunAtMs, done: 0, underWay: [], failed: [], undoes };

@@ -10,12 +10,17 @@ import { isReplaying, type RunContext } from '../../interpreter/run-context.ts';
 import type { VariableScope } from '../../interpreter/variables/scope.ts';
 import { ChangeLog } from '../../journal/change-log.ts';
 import { maskWhere } from '../../journal/masking/mask-event.ts';
+import { HandlerLog } from '../../journal/pending-handlers.ts';
+import type { Answers } from '../../run-deps.ts';
+import { recordAnswers } from './answers.ts';
 import { findCompletedAction } from './completed-action.ts';
+import { executionsDoneByHand } from './done-by-hand.ts';
 import { Decisions } from './interrupted-task.ts';
 import { lookAhead } from './look-ahead.ts';
 import { recoverJob } from './recorded-job.ts';
 import { repetitionsOf } from './repetitions.ts';
 import { ResumeState } from './resume-state.ts';
+import { HANDLERS } from './starting-point.ts';
 import { isUnverifiedStart } from './unverified-start.ts';
 
 /** The passes of a resume share these decisions and readings, so that they all see the same values. */
@@ -28,10 +33,15 @@ const hiddenResults = () => ({
 export class Resumption extends ResumeState implements Resume {
   readonly decisions: Decisions;
   readonly changeLog: ChangeLog;
+  /** The handlers that this process has run. */
+  readonly handlerLog = new HandlerLog();
+  #hasRecordedAnswers = false;
   readonly #run: RunContext;
   readonly #completed: ReadonlyMap<string, RecordedResult>;
   /** The executions that `--repeat` runs again. */
   readonly #repetitions: ReadonlyMap<string, Where>;
+  /** The failed executions that `--assume-done` names, and that this pass has not reached yet. */
+  readonly #doneByHand: Set<Where>;
   /** The hosts whose latest change is such a repetition. */
   readonly #repeatingHosts = new Set<string>();
 
@@ -41,6 +51,7 @@ export class Resumption extends ResumeState implements Resume {
     this.#repetitions = repetitionsOf(recordedRun, options);
     // However their interrupted attempts have ended, these run again.
     for (const where of this.#repetitions.values()) this.settled(where);
+    this.#doneByHand = new Set(executionsDoneByHand(recordedRun, options));
     this.decisions = new Decisions(run);
     this.changeLog = new ChangeLog(recordedRun?.changes);
     this.#run = run;
@@ -50,6 +61,19 @@ export class Resumption extends ResumeState implements Resume {
 
   get repeatedTasks(): Set<string> {
     return storeIn(this.#run.connections.clusterCache, hiddenResults).repeatedTasks;
+  }
+
+  /** Writes the user's answers to the journal, unless that is done. */
+  recordAnswers(): void {
+    if (!this.#hasRecordedAnswers) recordAnswers(this.#run);
+    this.#hasRecordedAnswers = true;
+  }
+
+  /** The answers that the next resume needs again, because the journal does not have them. */
+  get openAnswers(): Answers {
+    const { options, recordedRun } = this.#run.deps;
+    if (!this.#hasRecordedAnswers) return options;
+    return recordedRun?.onlyHandlers ? { from: HANDLERS } : {};
   }
 
   readOnce(record: RecordedResult, read: () => Promise<ValueMap | undefined>): Promise<ValueMap | undefined> {
@@ -64,14 +88,27 @@ export class Resumption extends ResumeState implements Resume {
     if (!record) return undefined;
     if (!task) return { record, runsAgain: false };
     // An undo needs the values of that time, so a result that lacks some cannot be read again.
-    if (isReplaying(this.#run))
-      return record.withheld && task.register !== undefined ? undefined : { record, runsAgain: false };
+    if (this.#run.kind.name === 'undo' && isReplaying(this.#run) && record.withheld && task.register !== undefined)
+      return undefined;
+    if (isReplaying(this.#run)) return { record, runsAgain: false };
     const runsAgain =
       this.#isRepeated(record, task) ||
       record.mustRunAgain === true ||
       this.#isInsufficient(record, task) ||
       isUnverifiedStart(record, task, this.#run.deps.recordedRun);
     return { record, runsAgain };
+  }
+
+  isDoneByHand(where: Where): boolean {
+    if (this.#doneByHand.size === 0) return false;
+    const { mask, recordedRun } = this.#run.deps;
+    const masked = maskWhere(where, mask);
+    const isSame = (failed: Where): boolean =>
+      recordedRun?.rewind?.realigns
+        ? failed.name === masked.name && executionKey({ ...failed, task: masked.task }) === executionKey(masked)
+        : executionKey(failed) === executionKey(masked);
+    const found = this.#doneByHand.values().find(isSame);
+    return found !== undefined && this.#doneByHand.delete(found);
   }
 
   lookAhead(steps: readonly Step[], names: VariableScope): void {

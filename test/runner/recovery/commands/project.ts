@@ -33,3 +33,11 @@ export async function projectWith(
   };
   return { ...(await projectOn(cluster, { 'site.yml': playbook, ...files })), cluster, repair };
 }
+
+/** Returns the resumes that a process has printed, without the word `quorate`. */
+export const printedResumes = ({ said }: Typed): readonly string[] =>
+  [...said.matchAll(/^ +\S+ quorate (resume .*)$/gm)].map(([, line]) => line);
+
+/** Returns the options of these resumes. */
+export const printedOptions = (typed: Typed): readonly string[] =>
+  printedResumes(typed).map(line => line.replace(/^resume \S+ ?/, ''));

@@ -67,15 +67,17 @@ describe('inputs', () => {
     return project;
   }
 
-  test('a secret one must be given again, and no other can be changed', async () => {
+  test('a secret one must be given again, and another value of any other is an edit', async () => {
     const { type } = await failedRun();
     expect(await type('resume RUN')).toMatchObject({
       exitCode: exit.invalid,
       said: expect.stringMatching(/`token` is secret.*quorate resume \S+ -e token=/s),
     });
     expect(await type('resume RUN -e token=second-secret -e word=other')).toMatchObject({
-      exitCode: exit.invalid,
-      said: expect.stringMatching(/`word` cannot be changed in a resume.*these: token/s),
+      exitCode: exit.refused,
+      said: expect.stringMatching(
+        /the input word \[plan-changed\].*quorate resume \S+ -e word=other --accept-changes\n$/s,
+      ),
     });
     expect(announced(await type('resume RUN -e token=second-secret'))).toEqual(['last-0644-second-secret']);
   });
@@ -100,7 +102,7 @@ describe('a playbook that was edited', () => {
     const { type } = await editedRun();
     expect(await type('resume RUN --yes')).toMatchObject({
       exitCode: exit.refused,
-      said: expect.stringMatching(/to resume with the current version: \S*\s?quorate resume \S+ .*--accept-changes/),
+      said: expect.stringMatching(/To resume with the edit:\n +\S*\s?quorate resume \S+ .*--accept-changes/),
       commands: [],
     });
     expect(announced(await type('resume RUN --accept-changes'))).toEqual(['corrected', 'last']);

@@ -114,7 +114,7 @@ test('an undo with an edited playbook needs --accept-changes, and does not offer
   const { type, write } = await killedRun();
   await write('site.yml', playOn('web', THREE_BLOCKS).replace('wall back-one', 'wall corrected'));
   const refused = await type('undo RUN --yes');
-  expect(refused.said).toMatch(/to undo with the current version: .*quorate undo \S+ .*--accept-changes/);
+  expect(refused.said).toMatch(/To undo with the edit:\n.*quorate undo \S+ .*--accept-changes/);
   expect(refused.said).not.toContain('quorate run');
   expect(announced(await type('undo RUN --yes --accept-changes'))).toEqual(['back-two', 'corrected']);
 });

@@ -1,8 +1,11 @@
 // The common steps of the two kinds of modules that make changes.
 
+import { isShippedStep } from '../../../../core/event.ts';
 import type { Risk } from '../../../../core/guard.ts';
+import { withoutUndefined } from '../../../../core/without-undefined.ts';
 import { type ConnectionOptions, withoutGateways } from '../../hosts/host.ts';
 import type { GuardedChange } from '../../parts.ts';
+import { touchedBy } from '../../state/touched.ts';
 import type { AttemptContext } from '../attempt-context.ts';
 import { onlyReads } from '../mode.ts';
 
@@ -24,7 +27,8 @@ export async function guardChange(risks: readonly Risk[], attempt: AttemptContex
     async permit(byHand) {
       const details = await untimed(() => change.permit(byHand));
       const outdates = onlyReads(attempt) ? [] : pass.hiddenTasks.takeReadsOutdatedBy(attempt, change.risks);
-      return outdates.length === 0 ? details : { ...details, outdates };
+      const touches = isShippedStep(attempt.where) ? undefined : touchedBy(attempt);
+      return { ...details, ...withoutUndefined({ outdates: outdates.length === 0 ? undefined : outdates, touches }) };
     },
     isStillPermitted: hasBegun => untimed(() => change.isStillPermitted(hasBegun)),
     conclude: () => untimed(change.conclude),

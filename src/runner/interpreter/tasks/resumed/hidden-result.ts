@@ -2,24 +2,24 @@
 // changes nothing and gives the same values. Otherwise they are lost, which matters only if a later task uses them.
 
 import { isDeepStrictEqual } from 'node:util';
-import { isShippedStep } from '../../../core/event.ts';
-import { Failure, ValueLost } from '../../../core/failure.ts';
-import type { Risk } from '../../../core/guard.ts';
-import type { ActModule, ControlModule, ConvergeModule } from '../../../core/module.ts';
-import { isCompleted, type RecordedResult } from '../../../core/recorded-run.ts';
-import { isMap, LostValue, OTHER_FIELDS, Unknown, type Value, type ValueMap } from '../../../core/value.ts';
-import { MASK } from '../../journal/masking/mask.ts';
-import { faultOf, isCatchable } from '../fault.ts';
-import { hostOf } from '../hosts/host.ts';
-import { failedRegister, secretsOf, withReachability } from '../result.ts';
-import { isReplaying } from '../run-context.ts';
-import { jsonOf, resultMap, textOf, throwIfLost } from '../variables/values.ts';
-import { prepareAttempt } from './ahead/prepare-attempts.ts';
-import { type AttemptContext, describeResult } from './attempt-context.ts';
-import type { Execution } from './execution.ts';
-import { addFacts, withAnsibleNames } from './facts.ts';
-import { applyControl } from './kinds/control.ts';
-import { onlyReads } from './mode.ts';
+import { isShippedStep } from '../../../../core/event.ts';
+import { Failure, ValueLost } from '../../../../core/failure.ts';
+import type { Risk } from '../../../../core/guard.ts';
+import type { ActModule, ControlModule, ConvergeModule } from '../../../../core/module.ts';
+import { isCompleted, type RecordedResult } from '../../../../core/recorded-run.ts';
+import { isMap, LostValue, OTHER_FIELDS, Unknown, type Value, type ValueMap } from '../../../../core/value.ts';
+import { MASK } from '../../../journal/masking/mask.ts';
+import { faultOf, isCatchable } from '../../fault.ts';
+import { hostOf } from '../../hosts/host.ts';
+import { failedRegister, secretsOf, withReachability } from '../../result.ts';
+import { isReplaying } from '../../run-context.ts';
+import { jsonOf, resultMap, textOf, throwIfLost } from '../../variables/values.ts';
+import { prepareAttempt } from '../ahead/prepare-attempts.ts';
+import { type AttemptContext, describeResult } from '../attempt-context.ts';
+import type { Execution } from '../execution.ts';
+import { addFacts, withAnsibleNames } from '../facts.ts';
+import { applyControl } from '../kinds/control.ts';
+import { onlyReads } from '../mode.ts';
 
 type Values = { readonly result: ValueMap; readonly facts?: ValueMap | undefined };
 

@@ -1,20 +1,20 @@
-import type { Where } from '../../../core/event.ts';
-import { Failure } from '../../../core/failure.ts';
-import { isCompleted, type RecordedResult } from '../../../core/recorded-run.ts';
-import { isMap, OTHER_FIELDS, type Value } from '../../../core/value.ts';
-import type { TaskFault } from '../fault.ts';
-import type { RecalledResult } from '../parts.ts';
-import { type ExecutionResult, skippedRegister, withReachability } from '../result.ts';
-import type { Pass } from '../state/pass.ts';
-import { reportRecalledResult } from '../state/report.ts';
-import { jsonFields } from '../variables/values.ts';
-import type { Execution } from './execution.ts';
-import { factsHost } from './facts.ts';
-import { restoreInventoryAddition } from './grow-inventory.ts';
+import type { Where } from '../../../../core/event.ts';
+import { Failure } from '../../../../core/failure.ts';
+import { isCompleted, type RecordedResult } from '../../../../core/recorded-run.ts';
+import { isMap, OTHER_FIELDS, type Value } from '../../../../core/value.ts';
+import type { TaskFault } from '../../fault.ts';
+import type { RecalledResult } from '../../parts.ts';
+import { type ExecutionResult, skippedRegister, withReachability } from '../../result.ts';
+import type { Pass } from '../../state/pass.ts';
+import { reportRecalledResult } from '../../state/report.ts';
+import { jsonFields } from '../../variables/values.ts';
+import type { Execution } from '../execution.ts';
+import { factsHost } from '../facts.ts';
+import { restoreInventoryAddition } from '../grow-inventory.ts';
+import { restoreIncludedVars } from '../included-vars.ts';
+import { restoreAnswer } from '../kinds/control.ts';
+import { jobAt } from '../run-detached.ts';
 import { withHiddenValues } from './hidden-result.ts';
-import { restoreIncludedVars } from './included-vars.ts';
-import { restoreAnswer } from './kinds/control.ts';
-import { jobAt } from './run-detached.ts';
 
 /** Restores a recorded result, with its facts and evidence. Returns undefined if the task must run again. */
 export async function restoreResult(
@@ -23,7 +23,7 @@ export async function restoreResult(
 ): Promise<ExecutionResult | undefined> {
   const { pass, task, where } = execution;
   const { record, runsAgain } = await fillInHiddenValues(recalled, execution);
-  reportRecalledResult({ record, runsAgain }, where, pass);
+  reportRecalledResult({ ...recalled, record, runsAgain }, where, pass);
   if (runsAgain) return undefined;
   for (const [name, value] of Object.entries(record.facts))
     pass.variables.setFact(factsHost(task, record.where), name, value);
@@ -57,10 +57,13 @@ async function fillInHiddenValues(recalled: RecalledResult, execution: Execution
 }
 
 /** Restores the result of a `poll: 0` task that had finished. */
-function restoreJob(where: Where, started: Value, { jobs, resume }: Pass): void {
+function restoreJob(where: Where, started: Value, pass: Pass): void {
   const id = isMap(started) ? started.ansible_job_id : undefined;
-  const record = typeof id === 'string' ? resume.recall(jobAt(where, id), undefined, false)?.record : undefined;
-  if (typeof id === 'string' && record && isMap(record.result)) jobs.restore(id, record.result);
+  if (typeof id !== 'string') return;
+  const record = pass.resume.recallJob(jobAt(where, id));
+  if (!record) return;
+  reportRecalledResult({ record, runsAgain: false }, jobAt(where, id), pass);
+  if (isMap(record.result)) pass.jobs.restore(id, record.result);
 }
 
 /** The recorded failure, if it was ignored or rescued. */

@@ -1,0 +1,78 @@
+// Prepares another process of a recorded run: where it begins, and what the runner needs for it.
+
+import { hostname } from 'node:os';
+import type { RecordedRun } from '../core/recorded-run.ts';
+import { type ResumeCommandOptions, resumeOptions } from '../core/run-options.ts';
+import { localFileStamps } from '../history/accepted-edits.ts';
+import { commandLine } from '../io/command-line.ts';
+import type { Io } from '../io/io.ts';
+import { machineOf } from '../project/machine.ts';
+import { acceptanceOf, changesSinceStart, editsOf } from '../project/run/changed-files.ts';
+import { changedAmong } from '../project/run/local-files.ts';
+import { asBegunIn, hasFixedInputs, type Recorded, type Replanned } from '../project/run/plan-again.ts';
+import { inventoryReader, type RunParts, runDeps } from '../project/run/run-deps.ts';
+import { assemble } from '../runner/assemble.ts';
+import { createEventSink } from '../runner/journal/event-sink.ts';
+import type { JournalContents } from '../runner/journal/read.ts';
+import { reachOfEdits } from '../runner/recovery/resume/advice/after-edits.ts';
+import { HANDLERS, startingAt } from '../runner/recovery/resume/starting-point.ts';
+import type { Answers, RunDeps } from '../runner/run-deps.ts';
+import { confirmEdits } from './edited-run.ts';
+
+/** A recorded run that this process continues. */
+export interface ContinuedRun extends Recorded, Pick<RunParts, 'suggestions' | 'interrupts'> {
+  readonly options: ResumeCommandOptions;
+  readonly loaded: Replanned;
+  readonly recordedRun: RecordedRun;
+}
+
+/** Builds the runner's dependencies for a process with these answers. Throws `InvalidStart`. */
+export function depsOf(
+  io: Io,
+  { id, about, command, options, loaded, recordedRun, suggestions, interrupts }: ContinuedRun,
+  answers: Answers,
+  parts: Pick<RunParts, 'eventSink' | 'prompts' | 'acceptedEdits' | 'owedHandlers'>,
+): RunDeps {
+  const { plan, inventory } = loaded;
+  const deps = runDeps(io, {
+    ...parts,
+    id,
+    plan,
+    inventory,
+    interrupts,
+    options: { ...about.options, ...options, ...answers, allow: options.allow ?? [] },
+    suggestions,
+    resume: commandLine(io, ['resume', id], options, resumeOptions),
+    undoCommand: commandLine(io, ['undo', id]),
+    recordedRun: startingAt(recordedRun, plan, answers),
+    hasCorrectableInputs: Object.keys(about.inputs).length > 0 && !hasFixedInputs({ id, about, command }),
+  });
+  const there = asBegunIn(io, about);
+  return { ...deps, machine: machineOf(there), readInventory: inventoryReader(there, plan, about.options) };
+}
+
+/** Returns the user's answers, with those about any edits. Returns undefined if one is missing. */
+export async function decideStart(
+  io: Io,
+  continued: ContinuedRun,
+  recorded: JournalContents,
+): Promise<(Pick<RunDeps, 'acceptedEdits'> & { readonly answers: Answers }) | undefined> {
+  const { id, about, command, options, loaded, interrupts } = continued;
+  const differences = changesSinceStart(io, about, loaded, loaded.givenInputs);
+  const localFiles =
+    command === 'resume' && about.host === hostname() ? await changedAmong(localFileStamps(recorded)) : [];
+  const given = { ...options, correctedInputs: loaded.inputWords };
+  // This also checks `--from` before anything is shown.
+  const silent = depsOf(io, continued, given, { eventSink: createEventSink(io.clock, undefined, []), prompts: {} });
+  if (differences.length + localFiles.length === 0) return { answers: given };
+
+  const edits = editsOf(io, about, loaded, differences, localFiles);
+  const hasTasksLeft = command === 'resume' && options.from !== HANDLERS;
+  const reach = hasTasksLeft ? await reachOfEdits(loaded.plan, silent, edits, assemble) : undefined;
+  // A file that only the remaining tasks read may change like anything else in the world.
+  if (differences.length === 0 && !reach && !options.acceptChanges) return { answers: given };
+  const line = commandLine(io, [command, id], options, resumeOptions);
+  const answers = await confirmEdits(io, { command, line, given, differences, localFiles, reach }, interrupts.stop);
+  const acceptedEdits = command === 'resume' ? await acceptanceOf(io, about, loaded, differences) : undefined;
+  return answers && { answers, acceptedEdits };
+}

@@ -1,0 +1,81 @@
+// Shows what has changed since a run began, and lets the user decide where its resume begins.
+
+import { writeChoice } from '../core/commands/choice.ts';
+import { Cancelled } from '../core/failure.ts';
+import { visibleLine, visibleText } from '../core/visible.ts';
+import { askYesNo } from '../io/ask-yes-no.ts';
+import type { Io } from '../io/io.ts';
+import { type Difference, patchOf, titleOf } from '../project/run/changed-files.ts';
+import type { Reach } from '../runner/recovery/resume/advice/after-edits.ts';
+import { choiceOf, describeTasks, noteOnKeeping, type Way } from '../runner/recovery/resume/advice/way.ts';
+import type { Answers } from '../runner/run-deps.ts';
+import { suggestionLines } from './output/ending/suggestions.ts';
+import { unpainted } from './output/text/paint.ts';
+
+export interface EditedRun {
+  readonly command: 'resume' | 'undo';
+  /** The command without any answers. */
+  readonly line: string;
+  readonly given: Answers;
+  readonly differences: readonly Difference[];
+  /** The changed files that only tasks read, and whose earlier text is unknown. */
+  readonly localFiles: readonly string[];
+  /** Undefined if the edit changes no completed task. */
+  readonly reach: Reach | undefined;
+}
+
+/**
+ * Returns the answers with which the run goes on. If they are missing and there is no terminal, it prints the choices and
+ * returns undefined. Throws `Cancelled` if the user declines.
+ */
+export async function confirmEdits(io: Io, run: EditedRun, stop: AbortSignal): Promise<Answers | undefined> {
+  const { given, reach } = run;
+  printDifferences(io, run);
+  if (reach) io.err.write(`quorate: ${visibleLine(reach.description)}\n`);
+  if (given.acceptChanges && !reach) return given;
+  // The results cannot be matched anew in the part of the run that `--from` leaves alone.
+  const keep = reach?.keep?.answers.realignAt && given.from !== undefined ? undefined : reach?.keep;
+  if (given.acceptChanges && keep) {
+    io.err.write(
+      `quorate: the completed tasks keep what they did; --from ${reach?.back.answers.from} would run them again\n`,
+    );
+    return { ...given, ...keep.answers };
+  }
+  const offered = reach
+    ? [reach.back, keep ?? []].flat()
+    : [{ purpose: `To ${run.command} with the edit`, answers: {} }];
+  const ways = offered.map(way => ({ ...way, answers: { ...way.answers, acceptChanges: true } }));
+  for (const way of ways) {
+    const answer = await askYesNo(io, visibleLine(questionOf(way, run)), stop);
+    if (answer === true) return withMoreAnswers(given, way.answers);
+    if (answer === undefined) {
+      const choices = ways.map(one => writeChoice(choiceOf(one, run.line, given)));
+      const lines = [...choices, noteOnKeeping(ways) ?? []]
+        .flat()
+        .flatMap(choice => suggestionLines(choice, unpainted, Number.POSITIVE_INFINITY));
+      io.err.write(`${lines.join('\n')}\n`);
+      return undefined;
+    }
+  }
+  throw new Cancelled('interrupted by the user');
+}
+
+function printDifferences(io: Io, { differences, localFiles }: EditedRun): void {
+  const names = [...differences.map(titleOf), ...localFiles].join(', ');
+  io.err.write(`quorate: changed since the run began: ${visibleLine(names)} [plan-changed]\n`);
+  for (const difference of differences) io.err.write(`${visibleText(patchOf(difference)).trimEnd()}\n`);
+}
+
+function questionOf({ purpose, answers, repeats = [] }: Way, { command, reach }: EditedRun): string {
+  if (command === 'undo') return 'Undo with the current version?';
+  if (!reach) return 'The edit changes no completed task. Resume with it?';
+  const cost = repeats.length === 0 ? '' : ` That repeats ${describeTasks(repeats)}.`;
+  return answers.from === undefined
+    ? `Resume, and leave the completed tasks as they are?${cost}`
+    : `${purpose}?${cost}`;
+}
+
+function withMoreAnswers(given: Answers, more: Answers): Answers {
+  const start = more.from === undefined ? {} : { onlyFailed: false };
+  return { ...given, ...start, ...more, assumeDone: [...(given.assumeDone ?? []), ...(more.assumeDone ?? [])] };
+}

@@ -1,0 +1,114 @@
+// After `--from`, tasks run a second time, and find what they did the first time. The results of that first time still
+// say what the run owes: a task that changed something counts as changed, and its handlers stay notified.
+
+import { executionKey, isInside, isShippedStep, type Where } from '../../../core/event.ts';
+import { type FormerResult, isFinal } from '../../../core/recorded-run.ts';
+import { maskWhere } from '../../journal/masking/mask-event.ts';
+import { playNumber } from '../../journal/positions.ts';
+import type { RunDeps } from '../../run-deps.ts';
+
+const positionKey = (where: Where): string => `${executionKey(where)} ${where.module}`;
+
+/** An edit may have moved a task. One without a name is called like its module, and is found only by its position. */
+function nameKey(where: Where): string {
+  const { name, module } = where;
+  return name === module ? positionKey(where) : positionKey({ ...where, task: `${playNumber(where)} ${name}` });
+}
+
+export class FormerResults {
+  readonly #deps: RunDeps;
+  readonly #all: readonly FormerResult[];
+  readonly #byKey = new Map<string, FormerResult>();
+  /** The former changes whose handlers this pass has not notified yet, by host. */
+  readonly #notifiers: Map<string, FormerResult[]>;
+  /** The results that are kept and have not been restored yet, by host. */
+  readonly #kept: Map<string, FormerResult[]>;
+  /** For each host, the tasks whose former results apply again. */
+  readonly #keptReads = new Map<string, Set<string>>();
+
+  constructor(deps: RunDeps) {
+    this.#deps = deps;
+    this.#all = deps.recordedRun?.former?.filter(({ where, status }) => isFinal(status) && !isShippedStep(where)) ?? [];
+    for (const record of this.#all)
+      for (const key of [positionKey(record.where), nameKey(record.where)])
+        if (this.#byKey.get(key)?.status !== 'changed') this.#byKey.set(key, record);
+    this.#kept = Map.groupBy(deps.recordedRun?.former?.filter(({ isKept }) => isKept) ?? [], ({ where }) => where.host);
+    this.#notifiers = Map.groupBy(
+      this.#all.filter(({ notified }) => notified),
+      ({ where }) => where.host,
+    );
+  }
+
+  get isEmpty(): boolean {
+    return this.#all.length === 0 && this.#kept.size === 0;
+  }
+
+  /** Returns the result that this execution had before `--from`. A change takes precedence over later results. */
+  of(where: Where): FormerResult | undefined {
+    if (this.isEmpty) return undefined;
+    const masked = maskWhere(where, this.#deps.mask);
+    return this.#byKey.get(nameKey(masked)) ?? this.#byKey.get(positionKey(masked));
+  }
+
+  /**
+   * Consumes the result that is kept for this execution. A task that an edit may have moved is recognised by its name,
+   * or else by the hash of its parameters.
+   */
+  takeKept(where: Where, digestOf: () => string | undefined): FormerResult | undefined {
+    const masked = maskWhere(where, this.#deps.mask);
+    const kept = this.#kept.get(masked.host) ?? [];
+    const alike = kept.filter(
+      record =>
+        playNumber(record.where) === playNumber(where) &&
+        positionKey({ ...record.where, task: where.task }) === positionKey(masked),
+    );
+    const movable = alike.filter(({ isKept }) => isKept === 'anywhere');
+    const byDigest = (digest = digestOf()) => movable.find(record => digest !== undefined && record.digest === digest);
+    const found =
+      alike.find(record => record.isKept === 'in-place' && record.where.task === where.task) ??
+      movable.find(record => masked.name !== masked.module && record.where.name === masked.name) ??
+      (movable.length > 0 ? byDigest() : undefined);
+    if (found) kept.splice(kept.indexOf(found), 1);
+    return found;
+  }
+
+  /** True if a task inside this include had changed something. */
+  hadChangedIn(include: Where): boolean {
+    const step = { ...maskWhere(include, this.#deps.mask), step: include.task };
+    return this.#all.some(({ where, status }) => status === 'changed' && isInside(where, step));
+  }
+
+  /**
+   * Returns the first result of the task at `position` that `user` could see, and notes that it applies again. There is
+   * none for a task that `--from` has named, because the user wants its new result.
+   */
+  keepRead(position: string, user: Where): FormerResult | undefined {
+    if (this.#deps.recordedRun?.restartedAt?.includes(position)) return undefined;
+    const { host, within } = maskWhere(user, this.#deps.mask);
+    const ofTask = this.#all.filter(
+      ({ where, withheld }) =>
+        where.task === position &&
+        where.item === undefined &&
+        !withheld &&
+        where.within.every((item, depth) => within[depth] === item),
+    );
+    // The result of a task with `run_once` is recorded on one host.
+    const record = ofTask.find(({ where }) => where.host === host) ?? ofTask[0];
+    if (record) this.#keptReads.set(user.host, (this.#keptReads.get(user.host) ?? new Set()).add(position));
+    return record;
+  }
+
+  keptReadsOf(host: string): ReadonlySet<string> | undefined {
+    return this.#keptReads.get(host);
+  }
+
+  /** Returns the names of the handlers that former changes on a host have notified. Each change counts only once. */
+  takeNotified(host: string, isDue: (change: Where) => boolean): readonly string[] {
+    const notifiers = this.#notifiers.get(host) ?? [];
+    this.#notifiers.set(
+      host,
+      notifiers.filter(({ where }) => !isDue(where)),
+    );
+    return notifiers.flatMap(({ where, notified = [] }) => (isDue(where) ? notified : []));
+  }
+}

@@ -1,0 +1,90 @@
+// A way to go on is a resume with some answers. Each says when it is right, and which completed changes it makes again.
+
+import type { Choice } from '../../../../core/commands/choice.ts';
+import { executionKey, isShippedStep, type Where } from '../../../../core/event.ts';
+import { shellCommand } from '../../../../core/manual-steps.ts';
+import type { RecordedResult, RecordedRun } from '../../../../core/recorded-run.ts';
+import { joinWithAnd } from '../../../../core/units/lists.ts';
+import { hostRanges } from '../../../../core/units/node-ranges.ts';
+import { rewoundAmong } from '../../../journal/rewind.ts';
+import type { Answers } from '../../../run-deps.ts';
+
+export interface Way {
+  readonly purpose: string;
+  readonly answers: Answers;
+  /** The completed changes that it makes again. */
+  readonly repeats?: readonly Where[];
+}
+
+/** The most tasks that one sentence names. */
+const MAX_NAMES = 3;
+
+/** Appends answers to the command of a resume. Of several values of `from`, the last one counts. */
+export function withAnswers(resume: string, ...answers: readonly Answers[]): string {
+  const { from, onlyFailed } = answers.findLast(one => one.from !== undefined) ?? {};
+  const words = [
+    ...answers.flatMap(({ correctedInputs = [] }) => correctedInputs.flatMap(input => ['-e', input])),
+    ...(answers.some(({ acceptChanges }) => acceptChanges) ? ['--accept-changes'] : []),
+    ...(from === undefined ? [] : ['--from', from]),
+    ...(onlyFailed ? ['--only-failed'] : []),
+    ...answers.flatMap(({ repeat = [], assumeDone = [] }) => [
+      ...repeat.flatMap(task => ['--repeat', task]),
+      ...assumeDone.flatMap(task => ['--assume-done', task]),
+    ]),
+  ];
+  return `${resume} ${shellCommand(words)}`.trimEnd();
+}
+
+export function choiceOf({ purpose, answers, repeats = [] }: Way, resume: string, given: Answers = {}): Choice {
+  const consequence = repeats.length === 0 ? undefined : `repeats ${describeTasks(repeats)}`;
+  return { purpose, command: withAnswers(resume, given, answers), consequence, continuesRun: true };
+}
+
+/**
+ * Returns the answers that go back to a position, and the changes that they repeat. With `failedHosts`, the other hosts
+ * and the finished items of a loop keep their work.
+ */
+export function goingBack(
+  from: string,
+  changes: readonly Where[],
+  failedHosts?: readonly string[],
+): Required<Omit<Way, 'purpose'>> {
+  const located = changes.map(where => ({ where }));
+  const repeatsOn = (rewind: Parameters<typeof rewoundAmong>[1]) => rewoundAmong(located, rewind).map(one => one.where);
+  const all = repeatsOn({ from });
+  const own = failedHosts ? repeatsOn({ from, hosts: failedHosts }) : all;
+  return own.length < all.length
+    ? { answers: { from, onlyFailed: true }, repeats: own }
+    : { answers: { from }, repeats: all };
+}
+
+/** Returns the note that goes with ways which repeat several tasks. */
+export function noteOnKeeping(ways: readonly Way[]): string | undefined {
+  const repeatsSeveral = ({ answers, repeats = [] }: Way): boolean =>
+    answers.from !== undefined && repeats.some(({ task }) => task !== repeats[0]?.task);
+  return ways.some(repeatsSeveral)
+    ? 'To keep a completed task from running again after --from, add --assume-done TASK'
+    : undefined;
+}
+
+/** Lists quoted names, such as `“Stop”, “Copy”, “Unpack” and 2 more`. */
+export function listNames(names: readonly string[]): string {
+  const quoted = [...new Set(names)].map(name => `“${name}”`);
+  const rest = quoted.length - MAX_NAMES;
+  return joinWithAnd(rest > 1 ? [...quoted.slice(0, MAX_NAMES), `${rest} more`] : quoted);
+}
+
+/** Names tasks and their hosts. The steps of a shipped playbook count by their phases. */
+export function describeTasks(executions: readonly Where[]): string {
+  const names = executions.map(where => (isShippedStep(where) && where.phase) || where.name);
+  const hosts = [...new Set(executions.map(({ host }) => host))].sort();
+  return `${listNames(names)} on ${hostRanges(hosts)}`;
+}
+
+/** Returns the completed changes of a run's earlier processes, in their order. */
+export function completedChanges({ ended, changes = [] }: RecordedRun): readonly Where[] {
+  const own = new Set(changes.map(({ where }) => executionKey(where)));
+  const isChange = ({ where, status }: RecordedResult): boolean =>
+    status === 'changed' && (isShippedStep(where) || own.has(executionKey(where)));
+  return ended.filter(isChange).map(({ where }) => where);
+}

@@ -1,0 +1,262 @@
+// A resume after an edit finds the completed tasks that the edit has changed, and offers to go back to the first of them.
+import { describe, expect, test } from 'vitest';
+import { exit } from '../../../../src/io/io.ts';
+import { announce, announced, GATE, playOn, printedOptions, printedResumes, projectWith, RUN } from './project.ts';
+
+const [FIRST, LAST] = [announce('first'), announce('last')];
+const PORT = announce('port-{{ port }}');
+const PLAIN = ['--accept-changes'];
+const BACK = ['--accept-changes --from p0.t1', ...PLAIN];
+
+type Files = Readonly<Record<string, string>>;
+
+const siteWith = (task: string, keywords = 'vars: { port: 1, other: 1 }', hosts = 'web'): string =>
+  playOn(hosts, [FIRST, task, GATE, LAST], keywords);
+
+/** Lets the run fail at its gate, opens that, and makes the edits. An edit is a file with a text to replace. */
+async function editedRun(files: Files, edits: readonly (readonly [string, string, string])[], options = '') {
+  const project = await projectWith(files['site.yml'], files);
+  expect((await project.type(RUN + options)).exitCode).toBe(exit.failed);
+  project.repair();
+  for (const [file, old, corrected] of edits) {
+    expect(files[file]).toContain(old);
+    await project.write(file, files[file].replace(old, corrected));
+  }
+  return project;
+}
+
+const TEMPLATE = '{ name: Write, template: { src: main.j2, dest: /etc/main } }';
+const COPY = '{ name: Copy, copy: { src: main.conf, dest: /etc/main } }';
+const STAMP = announce('at-{{ now() }}-{{ port }}');
+const HIDDEN = announce('port-{{ port }}', 'no_log: true');
+const lines = (task: string): string =>
+  `- hosts: web\n  gather_facts: false\n  vars:\n    port: 1\n    other: 1\n  tasks:\n${[FIRST, task, GATE, LAST].map(one => `    - ${one}\n`).join('')}`;
+
+test.each<[string, Files, [string, string, string], readonly string[]]>([
+  ['the failed task', { 'site.yml': siteWith(PORT) }, ['site.yml', '/etc/open', '/etc/open /etc/open'], PLAIN],
+  ['a later task', { 'site.yml': siteWith(PORT) }, ['site.yml', 'wall last', 'wall end'], PLAIN],
+  ['the name of a completed task', { 'site.yml': siteWith(PORT) }, ['site.yml', 'Announce port', 'Say port'], PLAIN],
+  [
+    'a variable that no completed task uses',
+    { 'site.yml': siteWith(PORT) },
+    ['site.yml', 'other: 1', 'other: 2'],
+    PLAIN,
+  ],
+  [
+    'a completed message',
+    { 'site.yml': siteWith('{ debug: { msg: hi } }') },
+    ['site.yml', 'msg: hi', 'msg: ho'],
+    PLAIN,
+  ],
+  [
+    'a new task before the failed one',
+    { 'site.yml': siteWith(PORT) },
+    ['site.yml', GATE, `${announce('new')}, ${GATE}`],
+    PLAIN,
+  ],
+  ['the failed task, by removing it', { 'site.yml': siteWith(PORT) }, ['site.yml', `${GATE}, `, ''], PLAIN],
+  ['a completed command', { 'site.yml': siteWith(PORT) }, ['site.yml', 'wall port', 'wall socket'], BACK],
+  ['its variable', { 'site.yml': siteWith(PORT) }, ['site.yml', 'port: 1', 'port: 2'], BACK],
+  [
+    'the condition of a skipped task',
+    { 'site.yml': siteWith(announce('two', 'when: port == 2')) },
+    ['site.yml', 'port: 1', 'port: 2'],
+    BACK,
+  ],
+  [
+    'a completed task, by adding notify',
+    { 'site.yml': siteWith(announce('conf', 'tags: a'), `handlers: [${announce('restart')}]`) },
+    ['site.yml', 'tags: a', 'notify: Announce restart'],
+    BACK,
+  ],
+  [
+    'a variable in group_vars',
+    { 'site.yml': siteWith(PORT, ''), 'group_vars/all.yml': 'port: 1' },
+    ['group_vars/all.yml', '1', '2'],
+    BACK,
+  ],
+  [
+    'a file that a template includes',
+    { 'site.yml': siteWith(TEMPLATE), 'main.j2': '{% include "part.j2" %}', 'part.j2': 'old' },
+    ['part.j2', 'old', 'new'],
+    BACK,
+  ],
+  ['a file that was copied', { 'site.yml': siteWith(COPY), 'main.conf': 'old' }, ['main.conf', 'old', 'newer'], BACK],
+  [
+    'a file of a lookup',
+    { 'site.yml': siteWith(announce("x-{{ lookup('file', 'note') }}")), note: 'old' },
+    ['note', 'old', 'newer'],
+    BACK,
+  ],
+  [
+    'a variable beside one that a task with the time uses',
+    { 'site.yml': lines(STAMP) },
+    ['site.yml', 'other: 1', 'other: 2'],
+    PLAIN,
+  ],
+  ['a variable of a task with the time', { 'site.yml': lines(STAMP) }, ['site.yml', 'port: 1', 'port: 2'], BACK],
+  [
+    'a variable beside one that a hidden task uses',
+    { 'site.yml': lines(HIDDEN) },
+    ['site.yml', 'other: 1', 'other: 2'],
+    PLAIN,
+  ],
+  ['a variable of a hidden task', { 'site.yml': lines(HIDDEN) }, ['site.yml', 'port: 1', 'port: 2'], BACK],
+  [
+    'a new task among the completed ones',
+    { 'site.yml': siteWith(PORT) },
+    ['site.yml', PORT, `${announce('new')}, ${PORT}`],
+    BACK,
+  ],
+  ['a completed task, by removing it', { 'site.yml': siteWith(PORT) }, ['site.yml', `${PORT}, `, ''], BACK],
+])('the choices after an edit of %s all finish the run', async (_, files, edit, expected) => {
+  for (const index of expected.keys()) {
+    const { type } = await editedRun(files, [edit]);
+    const refused = await type('resume RUN');
+    expect([refused.exitCode, refused.commands, printedOptions(refused)]).toEqual([exit.refused, [], expected]);
+    const resumed = await type(printedResumes(refused)[index]);
+    expect(resumed.exitCode).toBe(exit.done);
+    expect(announced(resumed)).not.toContain('first');
+  }
+});
+
+const correctedPort = () => editedRun({ 'site.yml': siteWith(PORT) }, [['site.yml', 'port: 1', 'port: 2']]);
+
+test('the choice that goes back names what it repeats, and the other one says what is kept', async () => {
+  const { type } = await correctedPort();
+  expect((await type('resume RUN')).said).toContain(
+    'Go back to “Announce port”, so that the edit takes effect (repeats “Announce port” on node005):',
+  );
+  const kept = await type('resume RUN --accept-changes');
+  expect(kept.said).toContain('the completed tasks keep what they did; --from p0.t1 would run them again');
+  expect(announced(kept)).toEqual(['last']);
+});
+
+test.each([
+  [['yes'], ['port-2', 'last']],
+  [['no', 'yes'], ['last']],
+  [['no', 'no'], []],
+])('at a terminal, the answers %j to the two choices run %j', async (answers, expected) => {
+  const { type } = await correctedPort();
+  expect(announced(await type('resume RUN', { answers }))).toEqual(expected);
+});
+
+describe('--accept-changes after an edit that moves completed tasks', () => {
+  const UNNAMED = '{ command: wall unnamed }';
+  const NEW = announce('new');
+  const site = playOn('node004,node005', [FIRST, UNNAMED, PORT, GATE, LAST], 'vars: { port: 1 }');
+
+  /** One host gets through, and the other fails at the gate. */
+  async function movedRun(edited: string, original = site) {
+    const project = await projectWith(original);
+    project.cluster.machine('node004').disk.writeText('/etc/open', '');
+    await project.type(RUN);
+    await project.write('site.yml', edited);
+    return project;
+  }
+
+  test.each([
+    ['a new first task', site.replace(FIRST, `${NEW}, ${FIRST}`), ['new', 'new', 'last']],
+    ['a new task before the failed one', site.replace(GATE, `${NEW}, ${GATE}`), ['new', 'new', 'last']],
+    ['a removed task', site.replace(`${FIRST}, `, ''), ['last']],
+    [
+      'a task that is moved and renamed',
+      site.replace('{ name: Announce first', `${NEW}, { name: Greet`),
+      ['new', 'new', 'last'],
+    ],
+    ['two swapped tasks', site.replace(`${FIRST}, ${UNNAMED}`, `${UNNAMED}, ${FIRST}`), ['last']],
+  ])('runs only what is new or left after %s, also if it takes two resumes', async (_, edited, expected) => {
+    const { type, repair } = await movedRun(edited);
+    const failed = await type('resume RUN --accept-changes');
+    repair();
+    const resumed = await type('resume RUN');
+    expect([failed.exitCode, resumed.exitCode]).toEqual([exit.failed, exit.done]);
+    expect([...announced(failed), ...announced(resumed)]).toEqual(expected);
+  });
+
+  test('runs only the new item of a completed loop', async () => {
+    const looping = site.replace(FIRST, announce('item-{{ item }}', 'loop: [a]'));
+    const { type, repair } = await movedRun(looping.replace('[a]', '[a, b]'), looping);
+    repair();
+    expect(announced(await type('resume RUN --accept-changes'))).toEqual(['item-b', 'item-b', 'last']);
+  });
+
+  test('is refused while a change is in doubt, which only going back settles', async () => {
+    const guarded = playOn('web', [`{ block: [${FIRST}, ${GATE}], always: [${LAST}] }`]);
+    const { type } = await movedRun(guarded.replace(FIRST, `${NEW}, ${FIRST}`), guarded);
+    const refused = await type('resume RUN --accept-changes');
+    expect([refused.exitCode, printedOptions(refused)]).toEqual([exit.refused, ['--accept-changes --from p0.t0.b0']]);
+  });
+});
+
+test('going back to an edited fact keeps the changes before its first use', async () => {
+  const site = playOn('web', ['{ set_fact: { port: 1 } }', FIRST, PORT, announce('after'), GATE]);
+  const { type } = await editedRun({ 'site.yml': site }, [['site.yml', 'port: 1', 'port: 2']]);
+  expect(announced(await type(printedResumes(await type('resume RUN'))[0]))).toEqual(['port-2', 'after']);
+});
+
+test('an accepted edit is not asked about again, but the next one is', async () => {
+  const site = siteWith(PORT).replace('wall last', 'cat /etc/closed');
+  const { type, write } = await editedRun({ 'site.yml': site }, [['site.yml', 'other: 1', 'other: 2']]);
+  const failed = await type('resume RUN --accept-changes');
+  expect([failed.exitCode, printedOptions(failed)[0]]).toEqual([exit.failed, '']);
+  expect((await type('resume RUN')).said).not.toContain('plan-changed');
+  await write('site.yml', site.replace('port: 1', 'port: 2'));
+  expect(printedOptions(await type('resume RUN'))).toEqual(BACK);
+});
+
+test('a file that only the failed task reads may be repaired without a question', async () => {
+  const read = `{ name: Read, command: "cat {{ lookup('file', 'path') }}" }`;
+  const { type } = await editedRun({ 'site.yml': playOn('web', [FIRST, read]), path: '/etc/closed' }, [
+    ['path', 'closed', 'open'],
+  ]);
+  expect(await type('resume RUN')).toMatchObject({
+    exitCode: exit.done,
+    said: expect.not.stringContaining('plan-changed'),
+  });
+});
+
+describe('a corrected input', () => {
+  test.each([
+    ['is noticed in its file', '', BACK],
+    ['is not taken from a file that the command line has overridden', ' -e port=3', []],
+  ])('%s', async (_, more, expected) => {
+    const files = { 'site.yml': siteWith(PORT, ''), 'values.yml': 'port: 1' };
+    const { type } = await editedRun(files, [['values.yml', '1', '2']], ` -e @values.yml${more}`);
+    expect(printedOptions(await type('resume RUN'))).toEqual(expected);
+  });
+
+  test('reaches the completed tasks, and is kept by the next resume', async () => {
+    const { type, repair } = await projectWith(playOn('web', [FIRST, PORT, GATE, announce('last-{{ port }}')]));
+    await type(`${RUN} -e port=1`);
+    expect((await type('resume RUN')).said).toContain('To correct an input, add -e NAME=VALUE');
+    const refused = await type('resume RUN -e port=2');
+    expect(printedOptions(refused)).toEqual(BACK.map(options => `-e port=2 ${options}`));
+    expect(announced(await type(printedResumes(refused)[0]))).toEqual(['port-2']);
+    repair();
+    expect(announced(await type('resume RUN'))).toEqual(['last-2']);
+  });
+});
+
+describe('a new run that ends while an earlier one owes a handler', () => {
+  const WRITE = '{ name: Write, copy: { dest: /etc/main, content: new }, notify: Announce restart }';
+  const site = playOn('web', [WRITE, GATE, LAST], `handlers: [${announce('restart')}]`);
+
+  test.each<[string, [string, string, string][]]>([
+    ['as it was', []],
+    ['after an edit that moves its tasks', [['site.yml', WRITE, `${FIRST}, ${WRITE}`]]],
+  ])('prints a command that runs only the handler, for the playbook %s', async (_, edits) => {
+    const { type } = await editedRun({ 'site.yml': site }, edits);
+    const newRun = await type(RUN);
+    expect([newRun.exitCode, announced(newRun).includes('restart')]).toEqual([exit.done, false]);
+    expect(newRun.said).toMatch(/done after.*An earlier run has notified “Announce restart” on node005/s);
+    const resumed = await type(printedResumes(newRun)[0]);
+    expect([resumed.exitCode, announced(resumed)]).toEqual([exit.done, ['restart']]);
+    expect((await type(RUN)).said).not.toContain('An earlier run');
+  });
+
+  test('says nothing if it has run the handler itself', async () => {
+    const { type } = await editedRun({ 'site.yml': site }, [['site.yml', 'content: new', 'content: newer']]);
+    expect((await type(RUN)).said).not.toContain('An earlier run');
+  });
+});
