@@ -4,6 +4,7 @@ import type { Knowledge, Repair } from './story.ts';
 export interface PrintedChoice {
   /** The purpose or condition, without the cost in parentheses. It is empty in releases that print none. */
   readonly condition: string;
+  readonly cost: string;
   readonly command: string;
 }
 
@@ -13,6 +14,7 @@ const CHOICE = /^(?:(?<above>.*):\n)? +(?:→ (?<beside>.*): )?(?<command>(?:\w+
 export function readChoices(screen: string): readonly PrintedChoice[] {
   return [...screen.matchAll(CHOICE)].map(({ groups = {} }) => ({
     condition: (groups.beside ?? groups.above ?? '').replace(/ \(.*\)$/, ''),
+    cost: / \((.*)\)$/.exec(groups.above ?? '')?.[1] ?? '',
     command: groups.command ?? '',
   }));
 }
@@ -25,7 +27,15 @@ export function choose(
 ): PrintedChoice | undefined {
   if (choices.length === 1) return choices[0];
   const fitting = choices.filter(choice => fits(choice, choices, user));
-  return fitting.find(({ command }) => !failed.includes(command)) ?? fitting[0];
+  // Everybody has repaired something, so without a better choice the user tries the resume that asks for no more.
+  const plain = choices.find(({ condition }) => condition.startsWith('When the cause is repaired'));
+  return fitting.find(({ command }) => !failed.includes(command)) ?? fitting[0] ?? plain;
+}
+
+/** A user who reads that a choice would repeat a task that must run only once follows the note on that, if there is one. */
+export function asTyped({ command, cost }: PrintedChoice, screen: string, { onlyOnce }: Repair): string {
+  const isWarned = onlyOnce !== undefined && cost.includes(onlyOnce) && screen.includes('add --assume-done TASK');
+  return isWarned ? `${command} --assume-done '${onlyOnce}'` : command;
 }
 
 function fits(choice: PrintedChoice, choices: readonly PrintedChoice[], user: Repair): boolean {
@@ -33,7 +43,7 @@ function fits(choice: PrintedChoice, choices: readonly PrintedChoice[], user: Re
   const knows = (fact: Knowledge): boolean => user.knows.includes(fact);
   const choicesWith = (words: string) => choices.filter(other => other.condition.includes(words));
   if (condition.includes('work was bad')) {
-    const ofBadTask = choicesWith('work was bad').find(other => user.badTask && other.command.includes(user.badTask));
+    const ofBadTask = choicesWith('work was bad').find(other => user.badTask && other.condition.includes(user.badTask));
     return knows('work-was-bad') && (ofBadTask ?? choice) === choice;
   }
   if (condition.includes('by hand')) return knows('done-by-hand');

@@ -3,7 +3,7 @@ import { mkdir, mkdtemp, rm, symlink } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { delimiter, join, resolve } from 'node:path';
 import { execa } from 'execa';
-import { choose, readChoices } from './choose.ts';
+import { asTyped, choose, readChoices } from './choose.ts';
 import { findDifferences, type Repair, runScript, type Story, setScene } from './story.ts';
 
 export type Outcome =
@@ -80,7 +80,7 @@ async function playIn(top: string, story: Story): Promise<Ending> {
   for (let count = 0; count < MOST_COMMANDS; count++) {
     const choice = choose(readChoices(last.screen), user, failed);
     if (choice === undefined) return await end('no choice fits');
-    last = await type(choice.command);
+    last = await type(asTyped(choice, last.screen, user));
     if (last.exitCode === 0) return await judge('ended with 0 and unfinished work');
     failed.push(choice.command);
     if (last.exitCode === TASK_FAILED && story.later && user !== story.later) {

@@ -18,6 +18,7 @@ export interface Repair {
   readonly repair: string;
   readonly knows: readonly Knowledge[];
   readonly badTask?: string;
+  readonly onlyOnce?: string;
 }
 
 export interface Story extends Repair {
