@@ -10,6 +10,7 @@ import type { Reach } from '../runner/recovery/resume/advice/after-edits.ts';
 import { choiceOf, describeTasks, noteOnKeeping, type Way } from '../runner/recovery/resume/advice/way.ts';
 import type { Answers } from '../runner/run-deps.ts';
 import { suggestionLines } from './output/ending/suggestions.ts';
+import { wrap } from './output/text/columns.ts';
 import { unpainted } from './output/text/paint.ts';
 
 export interface EditedRun {
@@ -31,7 +32,9 @@ export interface EditedRun {
 export async function confirmEdits(io: Io, run: EditedRun, stop: AbortSignal): Promise<Answers | undefined> {
   const { given, reach } = run;
   printDifferences(io, run);
-  if (reach) io.err.write(`quorate: ${visibleLine(reach.description)}\n`);
+  const wrapped = (text: string): string =>
+    wrap(visibleLine(text), io.err.isTTY ? io.err.columns : Number.POSITIVE_INFINITY).join('\n');
+  if (reach) io.err.write(`${wrapped(`quorate: ${reach.description}`)}\n`);
   if (given.acceptChanges && !reach) return given;
   // The results cannot be matched anew in the part of the run that `--from` leaves alone.
   const keep = reach?.keep?.answers.realignAt && given.from !== undefined ? undefined : reach?.keep;
@@ -46,7 +49,7 @@ export async function confirmEdits(io: Io, run: EditedRun, stop: AbortSignal): P
     : [{ purpose: `To ${run.command} with the edit`, answers: {} }];
   const ways = offered.map(way => ({ ...way, answers: { ...way.answers, acceptChanges: true } }));
   for (const way of ways) {
-    const answer = await askYesNo(io, visibleLine(questionOf(way, run)), stop);
+    const answer = await askYesNo(io, wrapped(questionOf(way, run)), stop);
     if (answer === true) return withMoreAnswers(given, way.answers);
     if (answer === undefined) {
       const choices = ways.map(one => writeChoice(choiceOf(one, run.line, given)));

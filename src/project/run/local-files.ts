@@ -13,13 +13,14 @@ type Stamps = Readonly<Record<string, string>>;
 export function withStampedFiles(deps: RunDeps, cwd: string, loaded: ReadonlyMap<string, string>): RunDeps {
   const atStart = new Set(loaded.keys());
   const read = new Set<string>();
-  const noting = (machine: Machine): Machine =>
-    Object.assign(Object.create(machine), {
-      text(paths: readonly string[]) {
-        for (const path of paths) read.add(path);
-        return machine.text(paths);
-      },
-    });
+  const noting = (machine: Machine): Machine => {
+    const text: Machine['text'] = paths => {
+      for (const path of paths) read.add(path);
+      return machine.text(paths);
+    };
+    // A copy would draw the seed, which most runs never need.
+    return new Proxy(machine, { get: (target, name) => (name === 'text' ? text : Reflect.get(target, name)) });
+  };
   return {
     ...deps,
     ...(deps.machine && { machine: noting(deps.machine) }),

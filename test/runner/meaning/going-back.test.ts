@@ -143,14 +143,14 @@ describe('after the same failure a second time', () => {
     const plan = await playOf([FIRST, change('second'), change('third'), FETCH, UNPACK]);
     expect(waysOf(await failAtUnpack(plan))).toEqual([
       'When the cause is repaired, continue the run:',
-      'If you have done the work of “unpack” by hand: --assume-done p0.t4',
+      'If you have done “unpack” by hand: --assume-done p0.t4',
     ]);
     expect(waysOf(await failTwice(plan))).toEqual([
       'When the cause is repaired, continue the run:',
-      'If “fetch” has run, but its work was bad (repeats “fetch” on one): --from p0.t3',
-      'If “third” has run, but its work was bad (repeats “third” and “fetch” on one): --from p0.t2',
-      "If “first” has run, but its or a later task's work was bad (repeats “first”, “second”, “third” and “fetch” on one): --from p0.t0",
-      'If you have done the work of “unpack” by hand: --assume-done p0.t4',
+      'If the work of “fetch” was bad (repeats it on one): --from p0.t3',
+      'If the work of “third” was bad (repeats it and “fetch” on one): --from p0.t2',
+      'If the work of “first” or of a later task was bad (repeats it, “second”, “third” and “fetch” on one): --from p0.t0',
+      'If you have done “unpack” by hand: --assume-done p0.t4',
     ]);
   });
 
@@ -160,15 +160,15 @@ describe('after the same failure a second time', () => {
   ])('the %s that have got past it keep their work', async (_, tasks, play, pattern, expected) => {
     const plan = await playOf(tasks, play, { 'item.yml': [FETCH, UNPACK] });
     const failed = await failTwice(plan, failing(pattern));
-    expect(commandFor(failed, 'work was bad')).toContain('--only-failed');
-    expect(since(failed, await typeCommand(plan, failed, commandFor(failed, 'work was bad')))).toBe(expected);
+    expect(commandFor(failed, 'was bad')).toContain('--only-failed');
+    expect(since(failed, await typeCommand(plan, failed, commandFor(failed, 'was bad')))).toBe(expected);
   });
 });
 
 test('the cost of going back a second time names a task that found nothing left to change the first time', async () => {
   const plan = await playOf([configure(), UNPACK]);
   const again = await trial(plan, await failAtUnpack(plan), { from: 'configure', ...AT_UNPACK });
-  expect(waysOf(again)[1]).toContain('(repeats “configure” on one)');
+  expect(waysOf(again)[1]).toContain('“configure” was bad (repeats it on one)');
 });
 
 describe('--assume-done of a failed task', () => {

@@ -125,7 +125,7 @@ const correctedPort = () => editedRun({ 'site.yml': siteWith(PORT) }, [['site.ym
 test('the choice that goes back names what it repeats, and the other one says what is kept', async () => {
   const { type } = await correctedPort();
   expect((await type('resume RUN')).said).toContain(
-    'Go back to “Announce port”, so that the edit takes effect (repeats “Announce port” on node005):',
+    'Go back to “Announce port”, so that the edit takes effect (repeats it on node005):',
   );
   const kept = await type('resume RUN --accept-changes');
   expect(kept.said).toContain('the completed tasks keep what they did; --from p0.t1 would run them again');

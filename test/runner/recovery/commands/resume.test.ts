@@ -56,6 +56,16 @@ test('a resume draws the same random values as its run would have', async () => 
   expect(announced(await type('resume RUN', { seed: 'second' }))).toEqual([undisturbed]);
 });
 
+test('a resume evaluates a hidden fact with a lookup again', async () => {
+  const fact = `{ set_fact: { word: "{{ lookup('env', 'TERM') }}" }, no_log: true }`;
+  const { type, repair } = await projectWith(
+    playOn('web', [announce('first'), fact, GATE, announce('last-{{ word }}')]),
+  );
+  await type(RUN);
+  repair();
+  expect(announced(await type('resume RUN'))).toEqual(['last-dumb']);
+});
+
 describe('inputs', () => {
   const tasks = [GATE, announce('last-{{ word }}-{{ token }}', 'no_log: true')];
   const params = 'params: { word: { type: string }, token: { type: string, secret: true } }';

@@ -34,7 +34,7 @@ export function choose(
 
 /** A user who reads that a choice would repeat a task that must run only once follows the note on that, if there is one. */
 export function asTyped({ command, cost }: PrintedChoice, screen: string, { onlyOnce }: Repair): string {
-  const isWarned = onlyOnce !== undefined && cost.includes(onlyOnce) && screen.includes('add --assume-done TASK');
+  const isWarned = onlyOnce !== undefined && cost.includes(onlyOnce) && screen.includes('--assume-done TASK keeps');
   return isWarned ? `${command} --assume-done '${onlyOnce}'` : command;
 }
 
@@ -42,8 +42,8 @@ function fits(choice: PrintedChoice, choices: readonly PrintedChoice[], user: Re
   const { condition, command } = choice;
   const knows = (fact: Knowledge): boolean => user.knows.includes(fact);
   const choicesWith = (words: string) => choices.filter(other => other.condition.includes(words));
-  if (condition.includes('work was bad')) {
-    const ofBadTask = choicesWith('work was bad').find(other => user.badTask && other.condition.includes(user.badTask));
+  if (condition.includes('was bad')) {
+    const ofBadTask = choicesWith('was bad').find(other => user.badTask && other.condition.includes(user.badTask));
     return knows('work-was-bad') && (ofBadTask ?? choice) === choice;
   }
   if (condition.includes('by hand')) return knows('done-by-hand');

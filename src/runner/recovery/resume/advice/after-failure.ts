@@ -152,10 +152,10 @@ function waysBack({ cause }: FailedTask, stop: Stop): readonly Way[] {
     ...goingBack(id, changes, hostsOf(stop.failures, id, stop)),
   });
   const latest = later.slice(1 - MAX_WAYS_BACK).toReversed();
-  const others = later.length > latest.length ? " or a later task's" : '';
+  const others = later.length > latest.length ? ' or of a later task' : '';
   return [
-    ...latest.map(reached => wayFrom(reached, `If “${reached.name}” has run, but its work was bad`)),
-    wayFrom(first, `If “${first.name}” has run, but its${others} work was bad`),
+    ...latest.map(reached => wayFrom(reached, `If the work of “${reached.name}” was bad`)),
+    wayFrom(first, `If the work of “${first.name}”${others} was bad`),
   ];
 }
 
@@ -165,7 +165,7 @@ function waysByHand(failure: FailedTask, stop: Stop, isRepeated: boolean): reado
   const { task, name } = stop.pass.resultFlow.taskAt(cause.task) ?? {};
   if (!task || !canChange(task) || (task.module.kind === 'converge' && !isRepeated)) return [];
   const hosts = stop.failures.filter(other => other.cause.task === cause.task).length;
-  const purpose = `If you have done the work of “${name}” by hand${hosts > 1 ? ' on each host where it has failed' : ''}`;
+  const purpose = `If you have done “${name}” by hand${hosts > 1 ? ' on each failed host' : ''}`;
   const assumeDone = [cause.task];
   if (block === undefined) return [{ purpose, answers: { assumeDone } }];
   const { answers, repeats } = goingBack(cause.task, stop.changes, hostsOf(stop.failures, cause.task, stop));

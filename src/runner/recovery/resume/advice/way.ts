@@ -36,7 +36,7 @@ export function withAnswers(resume: string, ...answers: readonly Answers[]): str
 }
 
 export function choiceOf({ purpose, answers, repeats = [] }: Way, resume: string, given: Answers = {}): Choice {
-  const consequence = repeats.length === 0 ? undefined : `repeats ${describeTasks(repeats)}`;
+  const consequence = repeats.length === 0 ? undefined : `repeats ${describeTasks(repeats, purpose)}`;
   return { purpose, command: withAnswers(resume, given, answers), consequence, continuesRun: true };
 }
 
@@ -62,23 +62,29 @@ export function goingBack(
 export function noteOnKeeping(ways: readonly Way[]): string | undefined {
   const repeatsSeveral = ({ answers, repeats = [] }: Way): boolean =>
     answers.from !== undefined && repeats.some(({ task }) => task !== repeats[0]?.task);
-  return ways.some(repeatsSeveral)
-    ? 'To keep a completed task from running again after --from, add --assume-done TASK'
-    : undefined;
+  return ways.some(repeatsSeveral) ? 'With --from, --assume-done TASK keeps a task from running again' : undefined;
 }
+
+const quoted = (name: string): string => `“${name}”`;
 
 /** Lists quoted names, such as `“Stop”, “Copy”, “Unpack” and 2 more`. */
-export function listNames(names: readonly string[]): string {
-  const quoted = [...new Set(names)].map(name => `“${name}”`);
-  const rest = quoted.length - MAX_NAMES;
-  return joinWithAnd(rest > 1 ? [...quoted.slice(0, MAX_NAMES), `${rest} more`] : quoted);
+export const listNames = (names: readonly string[]): string => shortList([...new Set(names)].map(quoted));
+
+function shortList(items: readonly string[]): string {
+  const rest = items.length - MAX_NAMES;
+  return joinWithAnd(rest > 1 ? [...items.slice(0, MAX_NAMES), `${rest} more`] : items);
 }
 
-/** Names tasks and their hosts. The steps of a shipped playbook count by their phases. */
-export function describeTasks(executions: readonly Where[]): string {
-  const names = executions.map(where => (isShippedStep(where) && where.phase) || where.name);
+/**
+ * Names tasks and their hosts. The steps of a shipped playbook count by their phases. The first task is called "it" if
+ * it is the only one that `before`, the beginning of the sentence, has named.
+ */
+export function describeTasks(executions: readonly Where[], before = ''): string {
+  const names = new Set(executions.map(where => (isShippedStep(where) && where.phase) || where.name));
+  const [first = '', ...others] = [...names].map(quoted);
+  const isKnown = before.includes(first) && before.split('“').length === 2;
   const hosts = [...new Set(executions.map(({ host }) => host))].sort();
-  return `${listNames(names)} on ${hostRanges(hosts)}`;
+  return `${shortList([isKnown ? 'it' : first, ...others])} on ${hostRanges(hosts)}`;
 }
 
 /** Returns the completed changes of a run's earlier processes, in their order. */
