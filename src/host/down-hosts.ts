@@ -24,7 +24,7 @@ export function noteDown(cache: ClusterCache, host: string, evidence: DownHost):
 
 export const noteUp = (cache: ClusterCache, host: string): void => void storeIn(cache, downHosts).delete(host);
 
-export const isDown = ({ clusterCache }: Probe, host: string): boolean =>
+export const isDown = ({ clusterCache }: Pick<Probe, 'clusterCache'>, host: string): boolean =>
   storeIn(clusterCache, downHosts).get(host)?.isMissed === true;
 
 /**

@@ -12,6 +12,8 @@ export interface HalfDone {
   readonly member?: string | undefined;
   /** The changes of the members that none of the steps undoes, such as "node003 stays removed". */
   readonly stays?: string | undefined;
+  /** The hosts that have lost their etcd role. BCM deletes their data at their next boot. */
+  readonly withoutRole?: readonly string[] | undefined;
 }
 
 /** Offers the steps in their order. They are called a way back only if the members would then be those of before. */
@@ -99,8 +101,9 @@ function stoppedMembers(
   const voters = now?.members.filter(({ role }) => role === 'voter') ?? [];
   const isMinority = outOfOverlay.length * 2 < voters.length;
   const [playbook, input] = isMinority ? ['start-member', 'node'] : ['start-cluster', 'nodes'];
+  const lostRoles = halfDoneOn(outOfOverlay, 'the run has taken the etcd role from', playbook, input);
   return [
-    ...halfDoneOn(outOfOverlay, 'the run has taken the etcd role from', playbook, input),
+    ...lostRoles.map(step => ({ ...step, withoutRole: outOfOverlay })),
     ...halfDoneOn(stopped, 'the run has stopped etcd on', 'start-member', 'node'),
   ];
 }

@@ -12,6 +12,7 @@ import type { Pass } from '../interpreter/state/pass.ts';
 import { canChange } from '../interpreter/state/result-flow.ts';
 import { rescuingBlocks } from '../journal/positions.ts';
 import type { RunDeps } from '../run-deps.ts';
+import { choicesBeforeBoot } from '../safety/before-boot.ts';
 
 type Command = NextCommand | string;
 
@@ -55,7 +56,11 @@ export function nextChoices(fault: TaskFault, pass: Pass, { undo, resume, ...lef
   );
   const needsStatus = fault.kind === 'interrupted' && canResume && !leftovers.hasQuorum;
   return {
-    ofFailure: [...write(failure.advice?.choices ?? (needsStatus ? [seeStatus(deps)] : []), deps), ...asserted],
+    ofFailure: [
+      ...write(choicesBeforeBoot(leftovers.halfDone, failure, pass), deps),
+      ...write(failure.advice?.choices ?? (needsStatus ? [seeStatus(deps)] : []), deps),
+      ...asserted,
+    ],
     next,
     back: back.some(step => next.some(({ command }) => command.startsWith(step.command))) ? [] : back,
   };

@@ -3,6 +3,7 @@
 import { lossOf } from '../../../src/core/events/losses.ts';
 import { refusalsOf } from '../../../src/core/guard.ts';
 import type { MemoryCluster } from '../../../src/memory-cluster/cluster.ts';
+import { statusOn } from '../../../src/memory-cluster/status.ts';
 import { type MemoryRun, runOn } from '../../support/memory-cluster/runs.ts';
 import { shownAfter } from './last-screen.ts';
 
@@ -33,10 +34,20 @@ export async function judgeScreen(ending: BadEnding): Promise<{ flaws: readonly 
   const { screen, all } = await shownAfter(ending.run.events, ending.playbook);
   if (ending.run.outcome === 'done') return { flaws: [...flawsOfSuccess(screen)], screen: `${screen.join('\n')}\n` };
   const flaws = [...missingParts(screen, ending), ...falseTicks(all, ending), ...falseAlarms(screen, ending)];
-  await ending.repair?.();
   const offers = offersOn(screen);
+  await spareDisks(offers, ending);
+  await ending.repair?.();
   flaws.push(...(await flawsOfCommands(offers, ending)), ...(await flawsOfWayBack(offers, ending)));
   return { flaws, screen: `${screen.join('\n')}\n` };
+}
+
+/** If the screen says to ask `status` before a node is switched on, types the command that `status` prints for that node. */
+async function spareDisks(offers: readonly Offer[], { cluster }: BadEnding): Promise<void> {
+  if (!offers.some(({ sentence, command }) => /Before you switch/.test(sentence) && command === 'quorate status'))
+    return;
+  const { causes } = await statusOn(cluster);
+  const commands = causes.flatMap(({ hint = '' }) => /Prevent that first: cmsh -c '(.*?)'/.exec(hint)?.[1] ?? []);
+  for (const command of commands) await cluster.cmsh(command);
 }
 
 /** Some runs get over their fault. */
