@@ -31,11 +31,12 @@ export const optionsIn = (home: string) =>
     stdin: 'ignore',
   }) as const;
 
-/** The environment from before `npm test`, without the checkout's Node and npm's variables for scripts. */
+/** npm's variables for scripts. With the log level of `npm run --silent`, a nested npm would not even print its errors. */
+const SET_BY_NPM = /^(npm_(?!config_)|npm_config_local_prefix|npm_config_loglevel|NODE$)/;
+
+/** The environment from before `npm test`, without the checkout's Node and npm's variables. */
 const env = {
-  ...Object.fromEntries(
-    Object.entries(process.env).filter(([name]) => !/^(npm_(?!config_)|npm_config_local_prefix|NODE$)/.test(name)),
-  ),
+  ...Object.fromEntries(Object.entries(process.env).filter(([name]) => !SET_BY_NPM.test(name))),
   npm_config_prefer_offline: 'true',
   npm_config_audit: 'false',
   PATH: (process.env.PATH ?? '')
