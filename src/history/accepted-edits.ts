@@ -20,8 +20,8 @@ export function withAcceptedEdits({ header, events }: JournalContents): RunMetad
   return about;
 }
 
-/** Returns the stamps of the local files that tasks have read since the last accepted edit. */
+/** Returns the latest stamps of the local files. There are none if a killed process may have changed those files since. */
 export function localFileStamps({ events }: JournalContents): Readonly<Record<string, string>> {
-  const since = events.slice(events.findLastIndex(({ type }) => type === 'edits-accepted') + 1);
-  return Object.assign({}, ...since.map(event => (event.type === 'run-ended' ? event.localFiles : undefined)));
+  const last = events.findLast(event => event.type === 'changing' || (event.type === 'run-ended' && event.localFiles));
+  return (last?.type === 'run-ended' && last.localFiles) || {};
 }

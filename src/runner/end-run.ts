@@ -35,7 +35,7 @@ export async function endRun(
   const error = cause && hint ? { ...cause, hint } : cause;
   const durationMs = deps.clock.now() - startMs;
   const leftFiles = await measureLeftFiles(pass);
-  const localFiles = outcome === 'done' ? undefined : await deps.stampLocalFiles?.();
+  const localFiles = outcome !== 'done' && parts.resumption.hasBegun ? await deps.stampLocalFiles?.() : undefined;
   const { left: waiting } = pass.notifiedHandlers;
   emit({
     type: 'run-ended',
@@ -48,7 +48,7 @@ export async function endRun(
     ...withoutUndefined({
       left: leftFiles.length === 0 ? undefined : leftFiles,
       waiting: waiting.length === 0 || pass.kind.predicts ? undefined : waiting,
-      owed: stillOwed(parts),
+      owed: outcome === 'done' && !deps.options.check ? stillOwed(parts) : undefined,
       localFiles: localFiles && Object.keys(localFiles).length > 0 ? localFiles : undefined,
     }),
   });
@@ -94,7 +94,7 @@ function halfDoneBy({ deps, history, connections }: SafetyState): readonly HalfD
   return views.map(view => findWayBack(history.changes, view, connections)).find(steps => steps.length > 0) ?? [];
 }
 
-/** Returns the handlers of an earlier run that this one has not run either. */
+/** Returns the handlers of an earlier run that this one has not run either, although it has done the rest of the work. */
 function stillOwed({ pass: { deps }, resumption }: PassParts) {
   if (!deps.owedHandlers) return undefined;
   const { run, pending, command } = deps.owedHandlers;

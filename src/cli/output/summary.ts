@@ -4,7 +4,7 @@ import { countOf } from '../../core/units/count-of.ts';
 import { hostRanges } from '../../core/units/node-ranges.ts';
 import { describeChanges } from './changes.ts';
 import type { Layout } from './detail.ts';
-import { endingOf, owedHandlers } from './ending/ending.ts';
+import { endingOf } from './ending/ending.ts';
 import { renderEnding, undoLines } from './ending/render.ts';
 import { suggestionLines } from './ending/suggestions.ts';
 import { leftFileRows } from './left-files.ts';
@@ -12,7 +12,7 @@ import { memberRows } from './membership.ts';
 import type { RunEnded, RunProgress } from './run-progress.ts';
 import { fittedTable, labelledRows, wrap } from './text/columns.ts';
 import { formatDuration, statusWord } from './text/format.ts';
-import { MAX_LINES } from './text/host-ranges.ts';
+import { hostList, MAX_LINES } from './text/host-ranges.ts';
 import { type Paint, type Style, unpainted } from './text/paint.ts';
 
 const columnStyle: Readonly<Record<keyof HostTotals, Style>> = {
@@ -41,11 +41,24 @@ export function renderSummary(story: RunProgress, end: RunEnded, options: Partia
       : [
           labelledRows([...members(story, paint, isBrief), ...leftFileRows(end.left)], columns),
           [...undoLines(end.undo, undefined, layout), ...wrap(lastLine(story, end, paint), columns)],
-          owedHandlers(end).flatMap(choice => suggestionLines(choice, paint, columns)),
+          owedLines(end, layout),
         ]),
   ];
   const texts = sections.filter(lines => lines.length > 0).map(lines => lines.join('\n'));
   return `${texts.join('\n\n')}\n`;
+}
+
+/** Offers to run the handlers that an earlier run of the playbook still owes. */
+function owedLines({ owed }: RunEnded, { paint, columns, rows }: Layout): readonly string[] {
+  if (!owed) return [];
+  const handlers = owed.handlers.map(({ handler, hosts }) => `“${handler}” on ${hostList(hosts)}`).join('; ');
+  const purpose = `An earlier run has notified ${handlers}, which has still not run. To run only that, and end that run`;
+  // A log has no width.
+  return suggestionLines(
+    { purpose, command: owed.command },
+    paint,
+    rows === undefined ? Number.POSITIVE_INFINITY : columns,
+  );
 }
 
 const WIDEST_NAMES = 50;

@@ -1,13 +1,29 @@
 // The journal keeps the values of inputs. A resume reads the files of `-e @FILE` again, to notice an edit of one.
 
+import { stat } from 'node:fs/promises';
+import { resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import type { Json } from '../../core/value.ts';
 import type { Io } from '../../io/io.ts';
 import type { Inputs } from '../../language/analysis/inputs.ts';
 import type { RunMetadata } from '../../runner/journal/format.ts';
 import { readInputs } from '../inputs/inputs.ts';
+import { isVolatile } from './local-files.ts';
 
 type Values = Readonly<Record<string, Json>>;
+
+/** Returns the values of `-e` that name a file which can be read a second time, unlike a pipe. */
+export async function inputFilesAmong(
+  { cwd }: Pick<Io, 'cwd'>,
+  words: readonly string[] = [],
+): Promise<readonly string[]> {
+  const files: string[] = [];
+  for (const word of words.filter(one => one.startsWith('@'))) {
+    const path = resolve(cwd, word.slice(1));
+    if (!isVolatile(path) && (await stat(path).catch(() => undefined))?.isFile()) files.push(word);
+  }
+  return files;
+}
 
 /** Returns the names to which the files give another value than the run uses. */
 export async function overriddenInputs(io: Io, files: readonly string[], used: Values): Promise<readonly string[]> {

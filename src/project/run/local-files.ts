@@ -1,7 +1,7 @@
 // Tasks read some files of this machine only when they run: a file to copy, a lookup, an include with a computed name.
-// The journal lacks their text, so a run that ends badly notes their sizes and times, and a resume compares those.
+// The journal lacks their text, so a run that ends badly notes a stamp of each, which a resume compares.
 
-import { readdir, stat } from 'node:fs/promises';
+import { readdir, readFile, stat } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { digest } from '../../core/digest.ts';
 import type { Machine } from '../../core/template.ts';
@@ -9,10 +9,18 @@ import type { RunDeps } from '../../runner/run-deps.ts';
 
 type Stamps = Readonly<Record<string, string>>;
 
-/** Returns dependencies that note the files which tasks read. `loaded` grows with the files that the playbook loads. */
-export function withStampedFiles(deps: RunDeps, cwd: string, loaded: ReadonlyMap<string, string>): RunDeps {
+/**
+ * Returns dependencies that note the files which tasks read. `loaded` grows with the files that the playbook loads.
+ * The files of earlier processes get a new stamp too, because the run itself may write to them.
+ */
+export function withStampedFiles(
+  deps: RunDeps,
+  cwd: string,
+  loaded: ReadonlyMap<string, string>,
+  earlier: Stamps = {},
+): RunDeps {
   const atStart = new Set(loaded.keys());
-  const read = new Set<string>();
+  const read = new Set(Object.keys(earlier));
   const noting = (machine: Machine): Machine => {
     const text: Machine['text'] = paths => {
       for (const path of paths) read.add(path);
@@ -43,13 +51,23 @@ export async function changedAmong(stamps: Stamps): Promise<readonly string[]> {
   return now.filter(([path, stamp]) => stamp !== undefined && stamp !== stamps[path]).map(([path]) => path);
 }
 
-/** The content is left out, because its hash could give a password away. */
 async function stampOf(path: string): Promise<string | undefined> {
-  const found = await stat(path).catch(() => undefined);
-  if (found?.isFile()) return `${found.size}@${found.mtimeMs}`;
-  if (!found?.isDirectory()) return undefined;
-  const names = await readdir(path, { recursive: true }).catch(() => []);
-  const entries = await Promise.all(names.toSorted().map(name => stat(join(path, name)).catch(() => undefined)));
-  const files = entries.filter(entry => entry?.isFile()).map(entry => [entry?.size, entry?.mtimeMs]);
-  return digest('sha256', JSON.stringify([names.toSorted(), files])).toString('hex');
+  const names = await readdir(path, { recursive: true }).catch(() => undefined);
+  if (!names) return await stampOfFile(path);
+  const entries: (string | undefined)[] = [];
+  for (const name of names.toSorted()) entries.push(name, await stampOfFile(join(path, name)));
+  return hashOf(JSON.stringify(entries));
 }
+
+/** A file that not everybody may read is known by its size and time, because its hash could give a password away. */
+async function stampOfFile(path: string): Promise<string | undefined> {
+  const found = await stat(path).catch(() => undefined);
+  if (!found?.isFile() || isVolatile(path)) return undefined;
+  if ((found.mode & 0o004) === 0) return `${found.size}@${found.mtimeMs}`;
+  return await readFile(path).then(hashOf, () => undefined);
+}
+
+const hashOf = (data: string | Uint8Array): string => digest('sha256', data).toString('hex');
+
+/** True for a path such as /dev/stdin or /proc/uptime, which has another content at each reading. */
+export const isVolatile = (path: string): boolean => /^\/(?:dev|proc|sys)\/(?!shm\/)/.test(path);

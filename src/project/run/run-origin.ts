@@ -13,7 +13,7 @@ import type { Inputs } from '../../language/analysis/inputs.ts';
 import { secretsOfPlan } from '../../runner/interpreter/variables/role-secrets.ts';
 import type { RunMetadata } from '../../runner/journal/format.ts';
 import { Mask } from '../../runner/journal/masking/mask.ts';
-import { overriddenInputs } from './input-files.ts';
+import { inputFilesAmong, overriddenInputs } from './input-files.ts';
 
 /** A plan with everything it was made from. */
 export interface LoadedPlan {
@@ -39,7 +39,7 @@ export async function journalHeaderOf(
   const holding = given.filter(([, value]) => !isDeepStrictEqual(mask.apply(value), value)).map(([name]) => name);
   const secret = new Set([...plan.plays.flatMap(play => play.secretParams), ...holding]);
   const written = Object.entries(inputs.written ?? {}).filter(([name]) => !secret.has(name));
-  const inputFiles = options.extraVars?.filter(word => word.startsWith('@')) ?? [];
+  const inputFiles = await inputFilesAmong(io, options.extraVars);
   return {
     version: await packageVersion(io),
     user: io.user,

@@ -6,6 +6,7 @@ import type { Io } from '../../io/io.ts';
 import type { RunMetadata } from '../../runner/journal/format.ts';
 import type { Suggestions } from '../../runner/run-deps.ts';
 import { readInputs } from '../inputs/inputs.ts';
+import { inputFilesAmong } from './input-files.ts';
 
 /**
  * Returns the commands to suggest for the run `id`, with its original options. They contain no secrets, because secret
@@ -37,7 +38,7 @@ export async function inputWords(
   inputs: RunMetadata['inputs'],
   secrets: readonly string[],
 ): Promise<readonly string[]> {
-  const files = given.filter(word => word.startsWith('@'));
+  const files = await inputFilesAmong(io, given);
   const inFiles = (await readInputs(io, files)).value?.values ?? {};
   const others = Object.entries(inputs).filter(
     ([name, value]) => !secrets.includes(name) && !isDeepStrictEqual(inFiles[name], value),

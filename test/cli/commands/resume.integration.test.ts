@@ -372,6 +372,21 @@ test('a run does not start if the state directory cannot be written, and names t
   expect(await logged()).toBe('');
 });
 
+test('inputs from a pipe are read only once, so that neither the run nor its resume waits for more', async () => {
+  await playbook(`
+- hosts: here
+  tasks:
+    - shell: test -e ${folder}/ok && echo {{ word }} >> ${folder}/log
+`);
+  await execa('mkfifo', ['inputs'], { cwd: folder });
+  const running = start('run', 'site.yml', '-i', 'hosts.yml', '-e', '@inputs');
+  await writeFile(join(folder, 'inputs'), 'word: piped');
+  expect((await running).exitCode).toBe(4);
+  await writeFile(join(folder, 'ok'), '');
+  expect((await start('resume', 'last')).exitCode).toBe(0);
+  expect(await logged()).toBe('piped\n');
+});
+
 test('a new run names the pending handlers of an earlier one, until a resume has run them', async () => {
   await playbook(`
 - hosts: here
@@ -391,7 +406,7 @@ test('a new run names the pending handlers of an earlier one, until a resume has
   const second = await runAgain();
   expect([second.exitCode, await logged()]).toEqual([0, '']);
   expect(second.stdout.split('\n').slice(-2)).toEqual([
-    'An earlier run has notified “restart the monitor” on here, which has still not run. To run only that:',
+    'An earlier run has notified “restart the monitor” on here, which has still not run. To run only that, and end that run:',
     `  ${again(run)} --from handlers`,
   ]);
   expect((await quorate('resume', run, '--from', 'handlers')).exitCode).toBe(0);

@@ -178,6 +178,11 @@ describe('--assume-done of a failed task', () => {
     expect(await workAfter(plan, { assumeDone: ['unpack'] })).toBe('last restart');
   });
 
+  test('is offered with its cost if the task has a register', async () => {
+    const failed = await failAtUnpack(await playOf([change('unpack', { register: 'unpacked' })]));
+    expect(waysOf(failed)[1]).toContain('(`unpacked` will have no output, so a task that needs it fails)');
+  });
+
   test('covers neither the hosts nor the items that have not failed', async () => {
     const plan = await playOf(
       [{ include_tasks: 'item.yml', loop: [1, 2] }],

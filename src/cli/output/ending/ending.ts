@@ -85,22 +85,10 @@ export function endingOf(story: RunProgress, end: RunEnded): Ending | undefined 
     cause,
     undo,
     cluster: clusterOf(story, outcome),
-    suggestions: [...suggestions, ...owedHandlers(end)],
+    suggestions,
     showAll: details === undefined || story.check ? undefined : { purpose, command: details },
     details: detailsOf(story, end, cause?.executions ?? []),
   };
-}
-
-/** Offers to run the handlers that an earlier run of the playbook still owes. */
-export function owedHandlers({ owed }: RunEnded): readonly WrittenChoice[] {
-  if (!owed) return [];
-  const handlers = owed.handlers.map(({ handler, hosts }) => `“${handler}” on ${hostList(hosts)}`).join('; ');
-  return [
-    {
-      purpose: `An earlier run has notified ${handlers}, which has still not run. To run only that`,
-      command: owed.command,
-    },
-  ];
 }
 
 /** Finds the task whose failure has ended the run. The run's error may add a likely reason to the task's message. */

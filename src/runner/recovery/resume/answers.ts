@@ -11,6 +11,11 @@ import { covers, repetitionsOf } from './repetitions.ts';
 /** Writes the answers to the journal just before the first task, so that they still count if this process is killed. */
 export function recordAnswers({ deps: { recordedRun, options, acceptedEdits }, emit }: RunContext): void {
   if (acceptedEdits) emit(acceptedEdits);
+  if (recordedRun?.onlyHandlers)
+    emit({
+      type: 'warning',
+      message: 'only the handlers run; the remaining tasks are left out, and cannot be resumed afterwards',
+    });
   if (recordedRun?.rewind) emit({ type: 'rewound', ...recordedRun.rewind });
   const repetitions = repetitionsOf(recordedRun, options);
   for (const where of repetitions.values()) emit({ type: 'decided', where, decision: 'again', how: '--repeat' });

@@ -3,11 +3,12 @@ import { Failure } from '../../../core/failure.ts';
 import type { Login } from '../../../core/inventory.ts';
 import { isFinal, type RecordedRun } from '../../../core/recorded-run.ts';
 import type { RunContext } from '../../interpreter/run-context.ts';
+import { isInHandler } from '../../journal/positions.ts';
 
 /** The first event of a process that resumes a run. */
 export function resumedEvent(
   about: Omit<RunEvent & { readonly type: 'resumed' }, 'type' | 'begunAtMs' | 'done' | 'underWay' | 'failed'>,
-  { begunAtMs, ended, former = [], interrupted: underWay, undoes }: RecordedRun,
+  { begunAtMs, ended, former = [], interrupted: underWay, undoes, onlyHandlers }: RecordedRun,
 ): RunEvent {
   const tasks = [...ended, ...former.filter(({ isKept }) => isKept)].filter(({ where }) => where.item === undefined);
   const interrupted = new Set(underWay.map(({ where }) => executionKey(where)));
@@ -19,7 +20,7 @@ export function resumedEvent(
     begunAtMs,
     done: tasks.filter(({ status, mustRunAgain }) => isFinal(status) && !mustRunAgain).length,
     underWay: underWay.map(({ where }) => where),
-    failed: failed.map(({ where }) => where),
+    failed: failed.map(({ where }) => where).filter(where => !onlyHandlers || isInHandler(where)),
   };
 }
 

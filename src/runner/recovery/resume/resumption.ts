@@ -69,6 +69,11 @@ export class Resumption extends ResumeState implements Resume {
     this.#hasRecordedAnswers = true;
   }
 
+  /** False if this process has ended before its first task. */
+  get hasBegun(): boolean {
+    return this.#hasRecordedAnswers;
+  }
+
   /** The answers that the next resume needs again, because the journal does not have them. */
   get openAnswers(): Answers {
     const { options, recordedRun } = this.#run.deps;

@@ -216,6 +216,35 @@ test('a file that only the failed task reads may be repaired without a question'
   });
 });
 
+describe('a copied file needs no decision', () => {
+  test('if it was written again with the same content', async () => {
+    const { type } = await editedRun({ 'site.yml': siteWith(COPY), 'main.conf': 'old' }, [['main.conf', 'old', 'old']]);
+    expect((await type('resume RUN')).exitCode).toBe(exit.done);
+  });
+
+  test('if the run itself has changed it in an earlier resume', async () => {
+    const save = `{ debug: { msg: "{{ lookup('password', playbook_dir ~ '/files/key') | length }}" } }`;
+    const site = playOn('web', [
+      '{ copy: { src: files/, dest: /etc/main } }',
+      GATE,
+      save,
+      '{ command: cat /etc/closed }',
+    ]);
+    const { type } = await editedRun({ 'site.yml': site, 'files/main.conf': 'old' }, []);
+    expect((await type('resume RUN')).exitCode).toBe(exit.failed);
+    expect((await type('resume RUN')).exitCode).toBe(exit.failed);
+  });
+});
+
+test('an edit reaches a change that only ran because its file was missing', async () => {
+  const look = '{ stat: { path: /etc/main }, register: main }';
+  const create = '{ copy: { dest: /etc/main, content: "port {{ port }}" }, when: not main.stat.exists }';
+  const site = playOn('web', [PORT, look, create, GATE], 'vars: { port: 1 }');
+  const { type, cluster } = await editedRun({ 'site.yml': site }, [['site.yml', 'port: 1', 'port: 2']]);
+  await type(printedResumes(await type('resume RUN'))[0]);
+  expect(cluster.machine('node005').disk.text('/etc/main')).toBe('port 2');
+});
+
 describe('a corrected input', () => {
   test.each([
     ['is noticed in its file', '', BACK],
@@ -253,6 +282,14 @@ describe('a new run that ends while an earlier one owes a handler', () => {
     const resumed = await type(printedResumes(newRun)[0]);
     expect([resumed.exitCode, announced(resumed)]).toEqual([exit.done, ['restart']]);
     expect((await type(RUN)).said).not.toContain('An earlier run');
+  });
+
+  test('does not offer to end the earlier run unless it has done its work', async () => {
+    const { type, repair } = await projectWith(site);
+    await type(RUN);
+    expect((await type(RUN)).said).not.toContain('--from handlers');
+    repair();
+    expect((await type(`${RUN} --check`)).said).not.toContain('--from handlers');
   });
 
   test('says nothing if it has run the handler itself', async () => {

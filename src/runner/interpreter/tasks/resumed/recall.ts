@@ -1,7 +1,7 @@
 // Decides which recorded result stands for an execution, and what a task that runs again takes over from its record.
 
 import { isNamedIn } from '../../../../core/event.ts';
-import type { RecordedResult } from '../../../../core/recorded-run.ts';
+import type { FormerResult, RecordedResult } from '../../../../core/recorded-run.ts';
 import { isMap } from '../../../../core/value.ts';
 import { withoutUndefined } from '../../../../core/without-undefined.ts';
 import type { RecalledResult } from '../../parts.ts';
@@ -20,10 +20,17 @@ export function recall(execution: Execution, live: boolean): RecalledResult | un
   if (recalled) return { ...recalled, runsAgain: recalled.runsAgain || hasNewNotifier(recalled.record, execution) };
   if (pass.former.isEmpty || pass.kind.name === 'edits') return undefined;
 
-  const kept = pass.former.takeKept(where, () => presentDigest(execution)) ?? resultUnderKeptDecision(execution);
+  const kept =
+    pass.former.takeKept(where, () => presentDigest(execution)) ??
+    unlessEdited(resultUnderKeptDecision(execution), execution);
   if (!kept) return undefined;
   const former = { task: kept.where.task, madeChange: kept.madeChange, notified: kept.notified ?? [] };
   return { record: { ...kept, where: { ...where, on: kept.where.on } }, runsAgain: false, former };
+}
+
+function unlessEdited(record: FormerResult | undefined, execution: Execution): FormerResult | undefined {
+  if (record?.digest === undefined) return record;
+  return (presentDigest(execution) ?? record.digest) === record.digest ? record : undefined;
 }
 
 /** A task that runs again has still made its change. A check that the user repeats reports what it finds now. */

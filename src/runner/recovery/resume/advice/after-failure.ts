@@ -167,9 +167,10 @@ function waysByHand(failure: FailedTask, stop: Stop, isRepeated: boolean): reado
   const hosts = stop.failures.filter(other => other.cause.task === cause.task).length;
   const purpose = `If you have done “${name}” by hand${hosts > 1 ? ' on each failed host' : ''}`;
   const assumeDone = [cause.task];
-  if (block === undefined) return [{ purpose, answers: { assumeDone } }];
+  const drawback = task.register && `\`${task.register}\` will have no output, so a task that needs it fails`;
+  if (block === undefined) return [{ purpose, answers: { assumeDone }, drawback }];
   const { answers, repeats } = goingBack(cause.task, stop.changes, hostsOf(stop.failures, cause.task, stop));
-  return [{ purpose, answers: { ...answers, assumeDone }, repeats }];
+  return [{ purpose, answers: { ...answers, assumeDone }, repeats, drawback }];
 }
 
 /**

@@ -14,6 +14,8 @@ export interface Way {
   readonly answers: Answers;
   /** The completed changes that it makes again. */
   readonly repeats?: readonly Where[];
+  /** Any other cost. */
+  readonly drawback?: string | undefined;
 }
 
 /** The most tasks that one sentence names. */
@@ -35,8 +37,13 @@ export function withAnswers(resume: string, ...answers: readonly Answers[]): str
   return `${resume} ${shellCommand(words)}`.trimEnd();
 }
 
-export function choiceOf({ purpose, answers, repeats = [] }: Way, resume: string, given: Answers = {}): Choice {
-  const consequence = repeats.length === 0 ? undefined : `repeats ${describeTasks(repeats, purpose)}`;
+export function choiceOf(
+  { purpose, answers, repeats = [], drawback }: Way,
+  resume: string,
+  given: Answers = {},
+): Choice {
+  const repetition = repeats.length > 0 && `repeats ${describeTasks(repeats, purpose)}`;
+  const consequence = [repetition, drawback].filter(Boolean).join('; ');
   return { purpose, command: withAnswers(resume, given, answers), consequence, continuesRun: true };
 }
 
@@ -48,7 +55,7 @@ export function goingBack(
   from: string,
   changes: readonly Where[],
   failedHosts?: readonly string[],
-): Required<Omit<Way, 'purpose'>> {
+): Required<Pick<Way, 'answers' | 'repeats'>> {
   const located = changes.map(where => ({ where }));
   const repeatsOn = (rewind: Parameters<typeof rewoundAmong>[1]) => rewoundAmong(located, rewind).map(one => one.where);
   const all = repeatsOn({ from });
