@@ -68,7 +68,7 @@ export async function decideStart(
 
   const edits = editsOf(io, about, loaded, differences, localFiles);
   const hasTasksLeft = command === 'resume' && options.from !== HANDLERS;
-  const reach = hasTasksLeft ? await reachOfEdits(loaded.plan, silent, edits, assemble) : undefined;
+  const reach = hasTasksLeft ? await reachOfEdits({ plan: loaded.plan, deps: silent, edits, assemble }) : undefined;
   // A file that only the remaining tasks read may change like anything else in the world.
   if (differences.length === 0 && !reach && !options.acceptChanges) return { answers: given };
   const line = commandLine(io, [command, id], options, resumeOptions);

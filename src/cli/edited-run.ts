@@ -7,13 +7,14 @@ import { askYesNo } from '../io/ask-yes-no.ts';
 import type { Io } from '../io/io.ts';
 import { type Difference, patchOf, titleOf } from '../project/run/changed-files.ts';
 import type { Reach } from '../runner/recovery/resume/advice/after-edits.ts';
-import { choiceOf, describeTasks, noteOnKeeping, type Way } from '../runner/recovery/resume/advice/way.ts';
+import { choiceOf, noteOnKeeping, type Way } from '../runner/recovery/resume/advice/way.ts';
+import { InvalidStart } from '../runner/recovery/resume/starting-point.ts';
 import type { Answers } from '../runner/run-deps.ts';
 import { suggestionLines } from './output/ending/suggestions.ts';
 import { wrap } from './output/text/columns.ts';
 import { unpainted } from './output/text/paint.ts';
 
-export interface EditedRun {
+export interface FoundEdits {
   readonly command: 'resume' | 'undo';
   /** The command without any answers. */
   readonly line: string;
@@ -29,7 +30,7 @@ export interface EditedRun {
  * Returns the answers with which the run goes on. If they are missing and there is no terminal, it prints the choices and
  * returns undefined. Throws `Cancelled` if the user declines.
  */
-export async function confirmEdits(io: Io, run: EditedRun, stop: AbortSignal): Promise<Answers | undefined> {
+export async function confirmEdits(io: Io, run: FoundEdits, stop: AbortSignal): Promise<Answers | undefined> {
   const { given, reach } = run;
   printDifferences(io, run);
   const wrapped = (text: string): string =>
@@ -38,15 +39,19 @@ export async function confirmEdits(io: Io, run: EditedRun, stop: AbortSignal): P
   if (given.acceptChanges && !reach) return given;
   // The results cannot be matched anew in the part of the run that `--from` leaves alone.
   const keep = reach?.keep?.answers.realignAt && given.from !== undefined ? undefined : reach?.keep;
+  const back = reach?.back instanceof InvalidStart ? undefined : reach?.back;
   if (given.acceptChanges && keep) {
-    io.err.write(
-      `quorate: the completed tasks keep what they did; --from ${reach?.back.answers.from} would run them again\n`,
-    );
+    const otherwise = back && `--from ${back.answers.from} would run them again`;
+    const kept = ['the completed tasks keep what they did', keep.drawback && `the resume ${keep.drawback}`, otherwise];
+    io.err.write(`${wrapped(`quorate: ${kept.filter(Boolean).join('; ')}`)}\n`);
     return { ...given, ...keep.answers };
   }
+  if (reach?.back instanceof InvalidStart)
+    io.err.write(`${wrapped(`quorate: the resume cannot go back: ${reach.back.message}`)}\n  → ${reach.back.hint}\n`);
   const offered = reach
-    ? [reach.back, keep ?? []].flat()
+    ? [back ?? [], keep ?? []].flat()
     : [{ purpose: `To ${run.command} with the edit`, answers: {} }];
+  if (offered.length === 0) return undefined;
   const ways = offered.map(way => ({ ...way, answers: { ...way.answers, acceptChanges: true } }));
   for (const way of ways) {
     const answer = await askYesNo(io, wrapped(questionOf(way, run)), stop);
@@ -63,19 +68,18 @@ export async function confirmEdits(io: Io, run: EditedRun, stop: AbortSignal): P
   throw new Cancelled('interrupted by the user');
 }
 
-function printDifferences(io: Io, { differences, localFiles }: EditedRun): void {
+function printDifferences(io: Io, { differences, localFiles }: FoundEdits): void {
   const names = [...differences.map(titleOf), ...localFiles].join(', ');
   io.err.write(`quorate: changed since the run began: ${visibleLine(names)} [plan-changed]\n`);
   for (const difference of differences) io.err.write(`${visibleText(patchOf(difference)).trimEnd()}\n`);
 }
 
-function questionOf({ purpose, answers, repeats = [] }: Way, { command, reach }: EditedRun): string {
+function questionOf(way: Way, { command, reach }: FoundEdits): string {
   if (command === 'undo') return 'Undo with the current version?';
   if (!reach) return 'The edit changes no completed task. Resume with it?';
-  const cost = repeats.length === 0 ? '' : ` That repeats ${describeTasks(repeats)}.`;
-  return answers.from === undefined
-    ? `Resume, and leave the completed tasks as they are?${cost}`
-    : `${purpose}?${cost}`;
+  const { consequence } = choiceOf(way, '');
+  const question = way.answers.from === undefined ? 'Resume, and leave the completed tasks as they are' : way.purpose;
+  return consequence ? `${question}? That ${consequence}.` : `${question}?`;
 }
 
 function withMoreAnswers(given: Answers, more: Answers): Answers {

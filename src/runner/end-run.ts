@@ -1,5 +1,6 @@
 import { withoutRepeats } from '../core/commands/choice.ts';
 import type { ManualTask, RunResult, UndoSummary } from '../core/event.ts';
+import type { Plan } from '../core/plan.ts';
 import { describeHalfDone, findWayBack, type HalfDone } from '../core/survey/half-done.ts';
 import { withoutUndefined } from '../core/without-undefined.ts';
 import type { TaskFault } from './interpreter/fault.ts';
@@ -20,6 +21,7 @@ import type { SafetyState } from './safety/safety-state.ts';
  * pass that determines the result: the run itself, or its dry run if that left nothing to do.
  */
 export async function endRun(
+  plan: Plan,
   parts: PassParts,
   {
     resultParts,
@@ -31,7 +33,9 @@ export async function endRun(
   const { pass } = resultParts;
   const undo = summarizeUndo(summary.outcome, parts);
   const { outcome, fault, error: cause } = await addLikelyCause(summary, parts.safety);
-  const { hint, ...advised } = fault ? adviceAfter(fault, cause?.hint, { parts, pass, undo }) : { next: [], hint: '' };
+  const { hint, ...advised } = fault
+    ? adviceAfter(fault, cause?.hint, { plan, parts, pass, undo })
+    : { next: [], hint: '' };
   const error = cause && hint ? { ...cause, hint } : cause;
   const durationMs = deps.clock.now() - startMs;
   const leftFiles = await measureLeftFiles(pass);
@@ -59,14 +63,19 @@ export async function endRun(
 function adviceAfter(
   fault: TaskFault,
   causeHint: string | undefined,
-  { parts, pass, undo }: { readonly parts: PassParts; readonly pass: Pass; readonly undo: UndoSummary | undefined },
+  {
+    plan,
+    parts,
+    pass,
+    undo,
+  }: { readonly plan: Plan; readonly parts: PassParts; readonly pass: Pass; readonly undo: UndoSummary | undefined },
 ) {
   const halfDone = undo ? [] : halfDoneBy(parts.safety);
   const record = parts.safety.history.at(pass.deps.clusters[0].access);
   const hasQuorum = !record || (record.latest?.quorumStatus.spareVoters ?? -1) >= 0;
   const resume = pass.deps.resume && withAnswers(pass.deps.resume, parts.resumption.openAnswers);
   const { ofFailure, back, ...found } = nextChoices(fault, pass, { undo, halfDone, hasQuorum, resume });
-  const { next, others, choices, hint } = resumeChoices(found.next, fault, parts, pass);
+  const { next, others, choices, hint } = resumeChoices(found.next, fault, parts, { plan, result: pass });
   const leftOver = back.length > 0 ? halfDone : [];
   const { advice, hint: ownHint } = fault.failure;
   // A likely cause on this machine has added to the hint, so the failure's own advice is no longer all of it.

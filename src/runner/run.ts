@@ -66,7 +66,7 @@ export async function run(plan: Plan, deps: RunDeps): Promise<RunOutcome> {
     safety.possibleRestarts.warnIfPending();
     if (!isUndo && summary.outcome === 'done') warnOfLaterPlays(pass);
     await recordServiceLog(safety, startMs);
-    return await endRun(parts, { resultParts, summary, startMs });
+    return await endRun(plan, parts, { resultParts, summary, startMs });
   } finally {
     ended.abort();
     await safety.locks.release(deps.recordedRun !== undefined && needsConfirmation(plan));

@@ -1,5 +1,6 @@
 import type { RunCommandOptions } from '../../core/run-options.ts';
 import { runId, takeRunLocks } from '../../history/new-run.ts';
+import { usesShippedPlaybook } from '../../history/recorded-files.ts';
 import { earlierRuns } from '../../history/recorded-runs.ts';
 import { shareState } from '../../history/shared-state.ts';
 import { trustedStateDirectory, withStateDirectory } from '../../history/state.ts';
@@ -64,6 +65,7 @@ export async function runCommand(process: Io, name: string, given: RunCommandOpt
       ),
       resume: journal && commandLine(io, ['resume', id]),
       undoCommand: journal && commandLine(io, ['undo', id]),
+      hasCorrectableInputs: Object.keys(about.inputs).length > 0 && !usesShippedPlaybook(about),
       owedHandlers: await owedHandlersOf(io, state, id, loaded),
     });
     const watched = journal ? withStampedFiles(deps, io.cwd, loaded.files) : deps;

@@ -30,10 +30,9 @@ export function decisionText({ where, decision, how }: RunEvent & { readonly typ
   return `${title} ${decision === 'done' ? 'was completed and will not run again' : 'will run again'} (${how})`;
 }
 
-export function rewindText({ name, hosts, realigns }: RunEvent & { readonly type: 'rewound' }): string {
-  if (realigns)
-    return `from ${oneLine(name)} on, the completed tasks are found by their names or parameters, and the others run`;
-  return `going back to ${oneLine(name)}${hosts ? ` on ${hostRanges(hosts.toSorted())}` : ''}; it and everything after it run again`;
+export function rewindText({ name, hosts, keeps, realigns }: RunEvent & { readonly type: 'rewound' }): string {
+  if (realigns) return 'the edit has moved tasks; the completed ones are recognised by their names or parameters';
+  return `going back to ${oneLine(name)}${hosts ? ` on ${hostRanges(hosts.toSorted())}` : ''}; it and everything after it run again${keeps ? `, except ${keeps.join(', ')}` : ''}`;
 }
 
 /** Describes in one line the result of rechecking the cluster when a run is resumed. */

@@ -52,7 +52,7 @@ export function renderSummary(story: RunProgress, end: RunEnded, options: Partia
 function owedLines({ owed }: RunEnded, { paint, columns, rows }: Layout): readonly string[] {
   if (!owed) return [];
   const handlers = owed.handlers.map(({ handler, hosts }) => `“${handler}” on ${hostList(hosts)}`).join('; ');
-  const purpose = `An earlier run has notified ${handlers}, which has still not run. To run only that, and end that run`;
+  const purpose = `An earlier run still owes the handler ${handlers}. To run only that, and end that run`;
   // A log has no width.
   return suggestionLines(
     { purpose, command: owed.command },

@@ -406,7 +406,7 @@ test('a new run names the pending handlers of an earlier one, until a resume has
   const second = await runAgain();
   expect([second.exitCode, await logged()]).toEqual([0, '']);
   expect(second.stdout.split('\n').slice(-2)).toEqual([
-    'An earlier run has notified “restart the monitor” on here, which has still not run. To run only that, and end that run:',
+    'An earlier run still owes the handler “restart the monitor” on here. To run only that, and end that run:',
     `  ${again(run)} --from handlers`,
   ]);
   expect((await quorate('resume', run, '--from', 'handlers')).exitCode).toBe(0);

@@ -128,6 +128,25 @@ describe('a reading that the run has outdated itself', () => {
     expect(since(again, await trial(plan, again, { from: 'fetch' }))).toBe('fetch unpack start');
   });
 
+  const RESTORE = { command: '/opt/change restore{{ before.stdout_lines | length }}' };
+
+  test.each<[string, object[], object, string]>([
+    ['is kept if only the remaining tasks use it', [UNPACK, RESTORE], {}, 'restore3'],
+    ['is renewed if --repeat names it', [UNPACK, RESTORE], { repeat: ['note'] }, 'restore2'],
+    ['is renewed if the failed task uses it', [change('unpack', { when: 'before.rc == 0' }), RESTORE], {}, 'restore2'],
+  ])('%s', async (_, tasks, options, expected) => {
+    const plan = await playOf([FETCH, NOTE, STOP, ...tasks]);
+    expect(await workAfter(plan, { from: 'fetch', ...options })).toBe(`fetch stop unpack ${expected}`);
+  });
+
+  test('is named by the choice that keeps it', async () => {
+    const plan = await playOf([FETCH, NOTE, STOP, UNPACK, RESTORE]);
+    const again = await trial(plan, await failAtUnpack(plan), AT_UNPACK);
+    expect(waysOf(again)[2]).toContain(
+      '(repeats it and “stop” on one; keeps the earlier result of “note”): --from p0.t0',
+    );
+  });
+
   test('is renewed if --from names it', async () => {
     const plan = await playOf([NOTE, { ...STOP, ...RAN }, UNPACK, START]);
     expect(await workAfter(plan, { from: 'note' })).toBe('unpack');
@@ -151,6 +170,13 @@ describe('after the same failure a second time', () => {
       'If the work of “third” was bad (repeats it and “fetch” on one): --from p0.t2',
       'If the work of “first” or of a later task was bad (repeats it, “second”, “third” and “fetch” on one): --from p0.t0',
       'If you have done “unpack” by hand: --assume-done p0.t4',
+    ]);
+  });
+
+  test('no choice begins at a task that only an earlier batch has reached', async () => {
+    const plan = await playOf([FETCH, UNPACK, FIRST, LAST, RESTART], { hosts: 'one,two', serial: 1 });
+    expect(waysOf(await failTwice(plan, failing(/^two.*unpack/))).filter(way => way.includes('--from'))).toEqual([
+      'If the work of “fetch” was bad (repeats it on two): --from p0.t0 --only-failed',
     ]);
   });
 

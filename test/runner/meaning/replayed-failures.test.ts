@@ -91,6 +91,14 @@ test('after an assert on a lookup, the advice is a plain resume, which looks aga
   expect(since(failed, await trial(plan, failed))).toBe('start');
 });
 
+test('a fact with a lookup is read again for a check', async () => {
+  const fact = { set_fact: { left: "{{ lookup('pipe', 'one') }}" } };
+  const plan = await playOf([PREPARE, fact, { assert: { that: "left == ''" } }, START]);
+  const failed = await trial(plan);
+  failed.changes.push(...['x', 'y', 'z'].map(item => ['one', '/opt/take', 'by-hand', 'one', `value-${item}`]));
+  expect(since(failed, await typeCommand(plan, failed, adviceOf(failed)))).toBe('start');
+});
+
 test('if an expression fails a second time, one choice reads its result again', async () => {
   const plan = await playOf([PREPARE, PROBE, { command: '/opt/change {{ [0][gate.rc] }}' }]);
   const failed = await trial(plan, undefined, CLOSED);
@@ -127,7 +135,7 @@ test.each([
   [{ assumeDone: ['strat'] }, '--assume-done strat has no effect: it names no task that has run'],
   [
     { assumeDone: ['p0'] },
-    '--assume-done p0 has no effect: it leaves out only a task that it names itself, and that has failed by itself',
+    '--assume-done p0 has no effect: it needs the name or position of a task that has failed, and does not apply to a refusal',
   ],
 ])('a resume warns that %j has no effect', async (options, warning) => {
   const plan = await playOf([PREPARE, START]);

@@ -5,6 +5,7 @@ import { executionKey, isInside, isShippedStep, type Where } from '../../../core
 import { type FormerResult, isFinal } from '../../../core/recorded-run.ts';
 import { maskWhere } from '../../journal/masking/mask-event.ts';
 import { playNumber } from '../../journal/positions.ts';
+import { recordsOfTask } from '../../journal/same-task.ts';
 import type { RunDeps } from '../../run-deps.ts';
 
 const positionKey = (where: Where): string => `${executionKey(where)} ${where.module}`;
@@ -50,26 +51,21 @@ export class FormerResults {
     return this.#byKey.get(nameKey(masked)) ?? this.#byKey.get(positionKey(masked));
   }
 
-  /**
-   * Consumes the result that is kept for this execution. A task that an edit may have moved is recognised by its name,
-   * or else by the hash of its parameters.
-   */
+  /** Consumes the result that is kept for this execution. */
   takeKept(where: Where, digestOf: () => string | undefined): FormerResult | undefined {
     const masked = maskWhere(where, this.#deps.mask);
     const kept = this.#kept.get(masked.host) ?? [];
-    const alike = kept.filter(
-      record =>
-        playNumber(record.where) === playNumber(where) &&
-        positionKey({ ...record.where, task: where.task }) === positionKey(masked),
-    );
-    const movable = alike.filter(({ isKept }) => isKept === 'anywhere');
-    const byDigest = (digest = digestOf()) => movable.find(record => digest !== undefined && record.digest === digest);
+    const movable = kept.filter(({ isKept }) => isKept === 'anywhere');
     const found =
-      alike.find(record => record.isKept === 'in-place' && record.where.task === where.task) ??
-      movable.find(record => masked.name !== masked.module && record.where.name === masked.name) ??
-      (movable.length > 0 ? byDigest() : undefined);
+      kept.find(record => record.isKept === 'in-place' && positionKey(record.where) === positionKey(masked)) ??
+      recordsOfTask(movable, masked, digestOf)[0];
     if (found) kept.splice(kept.indexOf(found), 1);
     return found;
+  }
+
+  /** The changes that were to be kept, and for which the pass has found no task. */
+  get unclaimedChanges(): readonly Where[] {
+    return [...this.#kept.values()].flat().flatMap(({ where, madeChange }) => (madeChange ? [where] : []));
   }
 
   /** True if a task inside this include had changed something. */

@@ -4,6 +4,8 @@
 import { isPartOf, type Status, type Where } from '../../../core/event.ts';
 import { declaresNoChange, type Task } from '../../../core/plan.ts';
 import type { Template } from '../../../core/template.ts';
+import { byPosition } from '../../journal/positions.ts';
+import { isAtOrAfter } from '../../journal/rewind.ts';
 import type { VariableScope } from '../variables/scope.ts';
 
 /** A task of the user's that the pass has reached. */
@@ -17,15 +19,16 @@ export interface ReachedTask {
 }
 
 export class ResultFlow {
-  /** By position, in the order in which they last began. */
   readonly #reached = new Map<string, ReachedTask>();
+  /** The same tasks in the order of the playbook. It is computed when it is needed. */
+  #sorted: readonly ReachedTask[] | undefined;
   /** For each position, the hosts on which it was skipped. */
   readonly #skipped = new Map<string, Set<string>>();
   readonly #passed = new Set<string>();
   readonly #rescued: Where[] = [];
 
   noteStart(reached: ReachedTask): void {
-    this.#reached.delete(reached.task.id);
+    this.#sorted = undefined;
     this.#reached.set(reached.task.id, reached);
   }
 
@@ -40,9 +43,10 @@ export class ResultFlow {
     return this.#reached.get(position);
   }
 
-  /** Returns the tasks that began before this one, in their order. */
+  /** Returns the tasks that stand before a position, in their order. Handlers count as the first tasks of their play. */
   before(position: string | undefined): readonly ReachedTask[] {
-    return [...this.#reached.values().take(this.#countBefore(position))];
+    this.#sorted ??= [...this.#reached.values()].sort((a, b) => byPosition(a.task.id, b.task.id));
+    return this.#sorted.filter(({ task }) => position === undefined || !isAtOrAfter({ task: task.id }, position));
   }
 
   wasSkipped(position: string, host: string): boolean {
@@ -68,20 +72,15 @@ export class ResultFlow {
 
   /**
    * Returns the tasks whose results some templates use, in their order. That includes each `set_fact` in between.
-   * `position` is that of the task with the templates, if it has begun.
+   * `position` is that of the step with the templates.
    */
-  sourcesOfTemplates(templates: readonly Template[], names: VariableScope, position?: string): readonly ReachedTask[] {
+  sourcesOfTemplates(templates: readonly Template[], names: VariableScope, position: string): readonly ReachedTask[] {
     const earlier = this.before(position);
     const direct = [...names.dependenciesOf(templates).results].flatMap(name => producersOf(name, earlier));
     const all = new Set(direct);
     for (const source of new Set(direct))
       if (isDerived(source.task)) for (const further of this.sourcesOf(source)) all.add(further);
     return earlier.filter(reached => all.has(reached));
-  }
-
-  #countBefore(position: string | undefined): number {
-    const index = [...this.#reached.keys()].indexOf(position ?? '');
-    return index < 0 ? this.#reached.size : index;
   }
 }
 

@@ -17,6 +17,7 @@ import { firstFailing } from '../variables/values.ts';
 import { failedResult, reportEnd, skippedResult, unknownResult } from './end-execution.ts';
 import { conditionsOf, type Execution, isLive } from './execution.ts';
 import { recordLeftFiles } from './left-files.ts';
+import { presentDigest } from './resumed/edited-task.ts';
 import { recall, withEarlierChange } from './resumed/recall.ts';
 import { restoreResult } from './resumed/restore-result.ts';
 import { isDetached, startDetached } from './run-detached.ts';
@@ -36,8 +37,8 @@ export async function runTaskOnHost(execution: Execution, live = isLive(executio
     passOnResult(execution, restored);
     return restored;
   }
-  // In a replay, the journal ends here for this host.
-  if (isReplaying(pass)) execution.batch.endHosts([where.host]);
+  // In a replay, the journal ends here for this host, unless this is a new task among the completed ones.
+  if (isReplaying(pass) && !pass.deps.recordedRun?.rewind?.realigns) execution.batch.endHosts([where.host]);
   if (isReplaying(pass) || isLeftOut(where, pass))
     return { status: 'skipped', changes: [], register: skippedRegister() };
 
@@ -58,7 +59,8 @@ async function runLive(execution: Execution): Promise<ExecutionResult> {
     const target = targetOf(execution);
     if ('status' in target) return target;
     on = target.on;
-    if (execution.pass.resume.isDoneByHand(execution.where)) return { ...resultOfWorkByHand(execution), ...target };
+    if (execution.pass.resume.isDoneByHand(execution.where, () => presentDigest(execution)))
+      return { ...resultOfWorkByHand(execution), ...target };
     const where = { ...execution.where, ...target };
     const delegate = delegateOf(execution.task, execution.names);
     const names =

@@ -59,11 +59,12 @@ function whyNotAssumed(name: string, run: RecordedRun): string | undefined {
   const isUnsettled = interrupted.filter(({ runsAgain }) => !runsAgain).some(isNamed(name));
   const named = [...ended, ...former].filter(({ where }) => covers([name], where));
   const isHiddenLoop = named.some(({ where }) => loopLengths.has(executionKey(where)));
-  const isKept = former.filter(record => record.isKept).some(isNamed(name));
+  // The journal has neither a block nor an include by its name.
+  const isKept = former.some(record => record.isKept && (isNamed(name)(record) || !ended.some(isNamed(name))));
   if (isKept || isDoubted || isDoneByHand || isUnsettled || isHiddenLoop) return undefined;
   if (named.length === 0) return loopLengths.size > 0 ? undefined : NO_SUCH_TASK;
   const failed = named.find(({ status }) => !isFinal(status));
   if (!failed) return 'that task has not failed, and is not in doubt';
   if (isShippedStep(failed.where)) return 'a step of a shipped playbook finds out for itself whether its work is done';
-  return 'it leaves out only a task that it names itself, and that has failed by itself';
+  return 'it needs the name or position of a task that has failed, and does not apply to a refusal';
 }

@@ -1,4 +1,4 @@
-import { executionKey, isNamedIn, isShippedStep, type Where } from '../../../core/event.ts';
+import { executionKey, isNamedIn, isShippedStep } from '../../../core/event.ts';
 import { Failure } from '../../../core/failure.ts';
 import type { RecordedResult, RecordedRun } from '../../../core/recorded-run.ts';
 import { faultOf, isCatchable } from '../../interpreter/fault.ts';
@@ -10,7 +10,7 @@ const INCLUDES: ReadonlySet<string> = new Set(['include_tasks', 'include_role', 
  * Returns the failed executions that `--assume-done` names. If a task was interrupted or is in doubt, the option answers
  * only that question. A shipped step is never taken on trust, because it finds out for itself whether its work is done.
  */
-export function executionsDoneByHand(run: RecordedRun | undefined, { assumeDone }: Answers): readonly Where[] {
+export function executionsDoneByHand(run: RecordedRun | undefined, { assumeDone }: Answers): readonly RecordedResult[] {
   if (!run || !assumeDone?.length) return [];
   const { ended, interrupted, former = [], changes = [] } = run;
   const latest = new Map([...former, ...ended].map(record => [executionKey(record.where), record]));
@@ -25,9 +25,8 @@ export function executionsDoneByHand(run: RecordedRun | undefined, { assumeDone 
   ];
   const questioned = new Set(questions.map(({ where }) => where.task));
   return [...failed.values()]
-    .map(({ where }) => where)
-    .filter(where => isNamedIn(assumeDone, where) && !questioned.has(where.task))
-    .filter(where => !isShippedStep(where) && !INCLUDES.has(where.module));
+    .filter(({ where }) => isNamedIn(assumeDone, where) && !questioned.has(where.task))
+    .filter(({ where }) => !isShippedStep(where) && !INCLUDES.has(where.module));
 }
 
 /** False for a task that a guard has refused, or whose answer was lost. */

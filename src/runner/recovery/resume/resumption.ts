@@ -11,6 +11,7 @@ import type { VariableScope } from '../../interpreter/variables/scope.ts';
 import { ChangeLog } from '../../journal/change-log.ts';
 import { maskWhere } from '../../journal/masking/mask-event.ts';
 import { HandlerLog } from '../../journal/pending-handlers.ts';
+import { recordsOfTask } from '../../journal/same-task.ts';
 import type { Answers } from '../../run-deps.ts';
 import { recordAnswers } from './answers.ts';
 import { findCompletedAction } from './completed-action.ts';
@@ -41,7 +42,7 @@ export class Resumption extends ResumeState implements Resume {
   /** The executions that `--repeat` runs again. */
   readonly #repetitions: ReadonlyMap<string, Where>;
   /** The failed executions that `--assume-done` names, and that this pass has not reached yet. */
-  readonly #doneByHand: Set<Where>;
+  readonly #doneByHand: Set<RecordedResult>;
   /** The hosts whose latest change is such a repetition. */
   readonly #repeatingHosts = new Set<string>();
 
@@ -104,15 +105,14 @@ export class Resumption extends ResumeState implements Resume {
     return { record, runsAgain };
   }
 
-  isDoneByHand(where: Where): boolean {
+  isDoneByHand(where: Where, digestOf: () => string | undefined): boolean {
     if (this.#doneByHand.size === 0) return false;
-    const { mask, recordedRun } = this.#run.deps;
+    const { mask, acceptedEdits } = this.#run.deps;
     const masked = maskWhere(where, mask);
-    const isSame = (failed: Where): boolean =>
-      recordedRun?.rewind?.realigns
-        ? failed.name === masked.name && executionKey({ ...failed, task: masked.task }) === executionKey(masked)
-        : executionKey(failed) === executionKey(masked);
-    const found = this.#doneByHand.values().find(isSame);
+    const failed = [...this.#doneByHand];
+    const [found] = acceptedEdits
+      ? recordsOfTask(failed, masked, digestOf)
+      : failed.filter(record => executionKey(record.where) === executionKey(masked));
     return found !== undefined && this.#doneByHand.delete(found);
   }
 

@@ -164,6 +164,9 @@ describe('--accept-changes after an edit that moves completed tasks', () => {
       site.replace('{ name: Announce first', `${NEW}, { name: Greet`),
       ['new', 'new', 'last'],
     ],
+    ['a new first play for other hosts', playOn('node001', [NEW]) + site, ['new', 'last']],
+    ['a new first play for the same hosts', playOn('node004,node005', [NEW]) + site, ['new', 'new', 'last']],
+    ['a block around the tasks', site.replace(/tasks: \[(.*)\], vars/, 'tasks: [{ block: [$1] }], vars'), ['last']],
     ['two swapped tasks', site.replace(`${FIRST}, ${UNNAMED}`, `${UNNAMED}, ${FIRST}`), ['last']],
   ])('runs only what is new or left after %s, also if it takes two resumes', async (_, edited, expected) => {
     const { type, repair } = await movedRun(edited);
@@ -181,12 +184,39 @@ describe('--accept-changes after an edit that moves completed tasks', () => {
     expect(announced(await type('resume RUN --accept-changes'))).toEqual(['item-b', 'item-b', 'last']);
   });
 
+  test('names a change that it does not find again', async () => {
+    const { type } = await movedRun(site.replace(FIRST, `${NEW}, ${announce('greeting')}`));
+    expect((await type('resume RUN')).said).toContain(
+      '(repeats “Announce first” on node004,node005 if that is still in',
+    );
+  });
+
+  test('leaves out the task that was done by hand, and not a new one in its place', async () => {
+    const failing = playOn('web', [FIRST, '{ name: Open, command: cat /etc/open }', LAST]);
+    const { type } = await movedRun(failing.replace(FIRST, `${FIRST}, ${NEW}`), failing);
+    expect(announced(await type('resume RUN --accept-changes --assume-done p0.t1'))).toEqual(['new', 'last']);
+  });
+
   test('is refused while a change is in doubt, which only going back settles', async () => {
     const guarded = playOn('web', [`{ block: [${FIRST}, ${GATE}], always: [${LAST}] }`]);
     const { type } = await movedRun(guarded.replace(FIRST, `${NEW}, ${FIRST}`), guarded);
     const refused = await type('resume RUN --accept-changes');
     expect([refused.exitCode, printedOptions(refused)]).toEqual([exit.refused, ['--accept-changes --from p0.t0.b0']]);
   });
+});
+
+test('no choice goes back into a block whose changes are in effect', async () => {
+  const site = playOn(
+    'web',
+    [`{ name: Set, block: [${PORT}], undo: [${announce('back')}] }`, FIRST, LAST],
+    'vars: { port: 1 }',
+  );
+  const { type, write } = await projectWith(site);
+  await type(RUN, { killAfter: /wall first/ });
+  await write('site.yml', site.replace('port: 1', 'port: 2'));
+  const refused = await type('resume RUN');
+  expect(printedOptions(refused)).toEqual(PLAIN);
+  expect(refused.said).toContain('take it back with quorate undo first');
 });
 
 test('going back to an edited fact keeps the changes before its first use', async () => {
@@ -257,8 +287,7 @@ describe('a corrected input', () => {
 
   test('reaches the completed tasks, and is kept by the next resume', async () => {
     const { type, repair } = await projectWith(playOn('web', [FIRST, PORT, GATE, announce('last-{{ port }}')]));
-    await type(`${RUN} -e port=1`);
-    expect((await type('resume RUN')).said).toContain('To correct an input, add -e NAME=VALUE');
+    expect((await type(`${RUN} -e port=1`)).said).toContain('To correct an input, add -e NAME=VALUE');
     const refused = await type('resume RUN -e port=2');
     expect(printedOptions(refused)).toEqual(BACK.map(options => `-e port=2 ${options}`));
     expect(announced(await type(printedResumes(refused)[0]))).toEqual(['port-2']);
@@ -278,7 +307,7 @@ describe('a new run that ends while an earlier one owes a handler', () => {
     const { type } = await editedRun({ 'site.yml': site }, edits);
     const newRun = await type(RUN);
     expect([newRun.exitCode, announced(newRun).includes('restart')]).toEqual([exit.done, false]);
-    expect(newRun.said).toMatch(/done after.*An earlier run has notified “Announce restart” on node005/s);
+    expect(newRun.said).toMatch(/done after.*An earlier run still owes the handler “Announce restart” on node005/s);
     const resumed = await type(printedResumes(newRun)[0]);
     expect([resumed.exitCode, announced(resumed)]).toEqual([exit.done, ['restart']]);
     expect((await type(RUN)).said).not.toContain('An earlier run');

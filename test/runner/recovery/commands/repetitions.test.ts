@@ -23,6 +23,45 @@ describe('a shipped playbook', () => {
   });
 });
 
+describe('a completed call of a shipped playbook', () => {
+  const FIRST = announce('first', 'delegate_to: node005');
+  const site = playOn('localhost', [
+    FIRST,
+    '{ name: Roll, include_procedure: rolling-restart }',
+    GATE.replace(' }', ', delegate_to: node005 }'),
+  ]);
+
+  test.each([
+    ['is made again after --from', site, '--from p0.t0', 3],
+    ['is kept by --assume-done', site, '--from p0.t0 --assume-done Roll', 0],
+    [
+      'is found again after an edit has moved it',
+      site.replace(FIRST, `{ debug: { msg: hi } }, ${FIRST}`),
+      '--accept-changes',
+      0,
+    ],
+  ])('%s', async (_, edited, options, restarts) => {
+    const { type, write, repair } = await projectWith(site);
+    expect((await type(`${RUN} --yes`)).exitCode).toBe(exit.failed);
+    repair();
+    await write('site.yml', edited);
+    const { exitCode, commands, said } = await type(`resume RUN --yes ${options}`);
+    expect([exitCode, commands.filter(line => /systemctl.* restart/.test(line)).length], said).toEqual([
+      exit.done,
+      restarts,
+    ]);
+    expect(said).not.toContain('has no effect');
+  });
+});
+
+test('a resume that fails in its dry run names what each choice repeats', async () => {
+  const restart = '{ systemd: { name: etcd, state: restarted } }';
+  const check = "{ assert: { that: \"lookup('env', 'OPEN') == 'yes' or first is not changed\" } }";
+  const { type } = await projectWith(playOn('node003', [announce('first', 'register: first'), check, restart]));
+  await type(`${RUN} --yes`);
+  expect((await type('resume RUN --yes')).said).toContain('go back to “Announce first” (repeats it on node003)');
+});
+
 describe('a change that is made again', () => {
   const RESTART = '{ name: Restart, systemd: { name: etcd, state: restarted } }';
 

@@ -34,7 +34,7 @@ export function keepDecisionOfInclude(
 ): void {
   if (!pass.former.hadChangedIn(where)) return;
   const condition = falseCondition([...conditions, ...include.when], names);
-  if (condition) keepReads(pass.resultFlow.sourcesOfTemplates([condition], names), where, pass);
+  if (condition) keepReads(pass.resultFlow.sourcesOfTemplates([condition], names, include.id), where, pass);
 }
 
 /** Returns the former result of a task whose conditions use a reading that applies again. Such a task does not run. */

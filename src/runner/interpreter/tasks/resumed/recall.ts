@@ -18,11 +18,12 @@ export function recall(execution: Execution, live: boolean): RecalledResult | un
   const recalled = pass.resume.recall(where, task, live);
   if (pass.kind.name === 'edits') pass.kind.revisited.push(revisit(execution, recalled?.record, pass.kind.edits));
   if (recalled) return { ...recalled, runsAgain: recalled.runsAgain || hasNewNotifier(recalled.record, execution) };
-  if (pass.former.isEmpty || pass.kind.name === 'edits') return undefined;
+  if (pass.former.isEmpty) return undefined;
 
-  const kept =
-    pass.former.takeKept(where, () => presentDigest(execution)) ??
-    unlessEdited(resultUnderKeptDecision(execution), execution);
+  const named = pass.former.takeKept(where, () => presentDigest(execution));
+  // A reading is kept only for its result, so an edit of it counts.
+  const isDemanded = named?.madeChange || named?.isKept === 'anywhere';
+  const kept = isDemanded ? named : unlessEdited(named ?? resultUnderKeptDecision(execution), execution);
   if (!kept) return undefined;
   const former = { task: kept.where.task, madeChange: kept.madeChange, notified: kept.notified ?? [] };
   return { record: { ...kept, where: { ...where, on: kept.where.on } }, runsAgain: false, former };

@@ -2,6 +2,7 @@
 // know the cause, so each way names the case in which it is right.
 
 import { isShippedStep, type Where } from '../../../../core/event.ts';
+import type { Plan } from '../../../../core/plan.ts';
 import { isCatchable, type TaskFault } from '../../../interpreter/fault.ts';
 import type { Pass } from '../../../interpreter/state/pass.ts';
 import { canChange, isDerived, type ReachedTask } from '../../../interpreter/state/result-flow.ts';
@@ -9,7 +10,7 @@ import type { ChangeLog } from '../../../journal/change-log.ts';
 import { maskWhere } from '../../../journal/masking/mask-event.ts';
 import { byPosition, isInHandler, rescuingBlocks } from '../../../journal/positions.ts';
 import { type CompletedWork, readingsOf, writtenReadings } from './readings.ts';
-import { goingBack, listNames, type Way } from './way.ts';
+import { completedChanges, goingBack, listNames, namingSavedReadings, type Way } from './way.ts';
 
 /** Up to this number of completed changes, each gets a way of its own. */
 const MAX_WAYS_BACK = 3;
@@ -31,26 +32,33 @@ interface Stop extends CompletedWork {
 }
 
 /** Returns the ways to go on, the most usual one first. There are none unless a task of the user's has failed. */
-export function waysAfterFailure(pass: Pass, changeLog: ChangeLog): readonly Way[] {
-  const { changes: logged } = changeLog;
+export function waysAfterFailure(plan: Plan, pass: Pass, changeLog: ChangeLog): readonly Way[] {
   const failures = [...new Set(pass.failedHosts.values())].flatMap(fault => failedTaskOf(fault, pass) ?? []);
   const [first] = failures;
   if (!first) return [];
-  const isChange = (where: Where): boolean => isShippedStep(where) || changeLog.has(maskWhere(where, pass.deps.mask));
+  const { changes: logged } = changeLog;
+  const { recordedRun, mask } = pass.deps;
+  const isChange = (where: Where): boolean => isShippedStep(where) || changeLog.has(maskWhere(where, mask));
+  // A dry run that has failed has changed nothing itself.
+  const reported = pass.kind.predicts && recordedRun ? completedChanges(recordedRun) : pass.progress.changed.all;
   const changing = new Set(logged.map(({ where }) => where.task));
-  const stop = { pass, failures, changes: pass.progress.changed.all.filter(isChange), changing };
-  const usual = usualWay(stop);
+  const stop = { pass, failures, changes: reported.filter(isChange), changing };
   const isRepeated = failures.some(failure => hasFailedBefore(failure, pass));
-  return [
-    usual,
+  // For a task that is in doubt, `--assume-done` answers only that doubt.
+  const isInDoubt = logged.some(({ where, doubts }) => doubts && where.task === first.cause.task);
+  const ways = [
+    usualWay(stop),
     ...waysInsideBlock(first, stop),
     ...waysFromSources(first, stop, isRepeated),
     ...(isRepeated ? waysBack(first, stop) : []),
-    // For a task that is in doubt, `--assume-done` answers only that doubt.
-    ...(logged.some(({ where, doubts }) => doubts && where.task === first.cause.task)
-      ? []
-      : waysByHand(first, stop, isRepeated)),
+    ...(isInDoubt ? [] : waysByHand(first, stop, isRepeated)),
   ];
+  const stand = {
+    failedAt: failures.map(({ where }) => where.task),
+    changed: [...changing],
+    onlyRead: reported.filter(where => !isChange(where)).map(({ task }) => task),
+  };
+  return ways.map(way => namingSavedReadings(way, plan, stand, position => pass.resultFlow.taskAt(position)?.name));
 }
 
 function failedTaskOf(fault: TaskFault, pass: Pass): FailedTask | undefined {

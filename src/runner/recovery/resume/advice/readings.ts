@@ -31,7 +31,7 @@ interface Readings {
 export function readingsOf(failed: Where, work: CompletedWork): Readings {
   const { resultFlow } = work.pass;
   const reached = resultFlow.taskAt(failed.task);
-  const sources = (reached ? resultFlow.sourcesOf(reached) : []).filter(({ task }) => !isDerived(task));
+  const sources = (reached ? resultFlow.sourcesOf(reached) : []).filter(source => !isMereFact(source));
   const written = writtenReadings(failed, work);
   const changing = sources.filter(source => work.changing.has(source.task.id) || written.has(source));
   const readOnly = sources.filter(source => !changing.includes(source));
@@ -56,7 +56,7 @@ export function readingsOf(failed: Where, work: CompletedWork): Readings {
 /** Returns the tasks whose results a completed change has used in its parameters. Nearly every change uses some fact. */
 export function writtenReadings(failed: Where, work: CompletedWork): ReadonlySet<ReachedTask> {
   const sources = sourcesOfChanges(failed, work, ({ task }) => [task.args]);
-  return new Set(sources.values().filter(({ task }) => !isDerived(task) && !task.module.setsFacts));
+  return new Set(sources.values().filter(source => !isMereFact(source) && !source.task.module.setsFacts));
 }
 
 function sourcesOfChanges(
@@ -67,4 +67,13 @@ function sourcesOfChanges(
   const changed = new Set(changes.map(({ task }) => task));
   const completed = resultFlow.before(failed.task).filter(({ task }) => changed.has(task.id));
   return new Set(completed.flatMap(one => resultFlow.sourcesOfTemplates(templatesOf(one), one.names, one.task.id)));
+}
+
+/** True for a `set_fact` that only computes. One with a lookup reads something itself. */
+function isMereFact({ task, names }: ReachedTask): boolean {
+  if (!isDerived(task)) return false;
+  const texts = [...names.dependenciesOf([task.args]).definitions].map(({ span }) =>
+    span.source.text.slice(span.start, span.end),
+  );
+  return !texts.some(text => /\b(?:lookup|query|q|now)\(/.test(text));
 }

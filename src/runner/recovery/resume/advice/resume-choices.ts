@@ -2,6 +2,7 @@
 
 import { introduce, type WrittenChoice, withoutRepeats, writeChoice } from '../../../../core/commands/choice.ts';
 import type { RunEvent, Where } from '../../../../core/event.ts';
+import type { Plan } from '../../../../core/plan.ts';
 import type { CompletedChange, Rewind } from '../../../../core/recorded-run.ts';
 import type { TaskFault } from '../../../interpreter/fault.ts';
 import type { Pass } from '../../../interpreter/state/pass.ts';
@@ -29,7 +30,7 @@ export function resumeChoices(
   next: readonly WrittenChoice[],
   fault: TaskFault,
   parts: PassParts,
-  result: Pass,
+  { plan, result }: { readonly plan: Plan; readonly result: Pass },
 ): ResumeChoices {
   const { pass, resumption } = parts;
   const { deps } = pass;
@@ -47,14 +48,19 @@ export function resumeChoices(
   if (!plain || fault.failure.code === 'outcome-unknown') return { next, others: [] };
 
   const isOwnFailure = fault.kind === 'failed' && !deps.recordedRun?.onlyHandlers;
-  const [usual, ...rarer] = isOwnFailure ? waysAfterFailure(result, resumption.changeLog) : [];
+  const [usual, ...rarer] = isOwnFailure ? waysAfterFailure(plan, result, resumption.changeLog) : [];
   const [first = plain, ...others] = usual ? written([usual, ...rarer], plain.command) : [];
   const { from, onlyFailed } = usual?.answers ?? {};
   const hosts = onlyFailed ? { hosts: [...result.failedHosts.keys()] } : {};
   const kept = from === undefined ? changes : keptChanges(changes, { from, ...hosts });
   const doubts = openDoubts(kept);
   if (doubts.length > 0) {
-    const ways = written(waysAfterDoubts({ ...stopped, changes: kept }, {}), first.command);
+    const withUsualCost = (way: Way): Way => ({
+      ...way,
+      repeats: [...(way.repeats ?? []), ...(usual?.repeats ?? [])],
+      drawback: usual?.drawback,
+    });
+    const ways = written(waysAfterDoubts({ ...stopped, changes: kept }, {}).map(withUsualCost), first.command);
     const rest = next.filter(choice => choice !== plain);
     return { next: rest, others: [...ways, ...others], choices: asData(ways), hint: describeDoubts(doubts) };
   }

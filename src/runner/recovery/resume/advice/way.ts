@@ -3,11 +3,14 @@
 import type { Choice } from '../../../../core/commands/choice.ts';
 import { executionKey, isShippedStep, type Where } from '../../../../core/event.ts';
 import { shellCommand } from '../../../../core/manual-steps.ts';
-import type { RecordedResult, RecordedRun } from '../../../../core/recorded-run.ts';
+import type { Plan } from '../../../../core/plan.ts';
+import type { RecordedResult, RecordedRun, Rewind } from '../../../../core/recorded-run.ts';
 import { joinWithAnd } from '../../../../core/units/lists.ts';
 import { hostRanges } from '../../../../core/units/node-ranges.ts';
+import { rescuingBlocks } from '../../../journal/positions.ts';
 import { rewoundAmong } from '../../../journal/rewind.ts';
 import type { Answers } from '../../../run-deps.ts';
+import { type Stand, savedReadings } from '../saved-readings.ts';
 
 export interface Way {
   readonly purpose: string;
@@ -57,12 +60,33 @@ export function goingBack(
   failedHosts?: readonly string[],
 ): Required<Pick<Way, 'answers' | 'repeats'>> {
   const located = changes.map(where => ({ where }));
-  const repeatsOn = (rewind: Parameters<typeof rewoundAmong>[1]) => rewoundAmong(located, rewind).map(one => one.where);
+  // A `rescue` section runs again only if its block fails again.
+  const repeatsOn = (rewind: Omit<Rewind, 'name'>): readonly Where[] =>
+    rewoundAmong(located, rewind)
+      .map(({ where }) => where)
+      .filter(where => rescuingBlocks(where).every(block => rescuingBlocks({ task: from }).includes(block)));
   const all = repeatsOn({ from });
   const own = failedHosts ? repeatsOn({ from, hosts: failedHosts }) : all;
   return own.length < all.length
     ? { answers: { from, onlyFailed: true }, repeats: own }
     : { answers: { from }, repeats: all };
+}
+
+/** Adds to the cost of a way that goes back which readings it does not make again. */
+export function namingSavedReadings(
+  way: Way,
+  plan: Plan,
+  stand: Stand,
+  nameOf: (position: string) => string | undefined,
+): Way {
+  const { from, repeat = [] } = way.answers;
+  const saved = from === undefined ? [] : savedReadings(plan, from, stand).filter(({ id }) => !repeat.includes(id));
+  const names = saved.flatMap(({ id }) => nameOf(id) ?? []);
+  if (names.length === 0) return way;
+  return {
+    ...way,
+    drawback: [way.drawback, `keeps the earlier result of ${listNames(names)}`].filter(Boolean).join('; '),
+  };
 }
 
 /** Returns the note that goes with ways which repeat several tasks. */

@@ -1,0 +1,88 @@
+// Replays the journal with an edited playbook, to find the completed tasks that the edit has changed or moved.
+
+import { executionKey, isShippedStep, type Where } from '../../../core/event.ts';
+import { hostsOf, type Plan } from '../../../core/plan.ts';
+import { isFinal, type RecordedResult, type RecordedRun } from '../../../core/recorded-run.ts';
+import { faultOf } from '../../interpreter/fault.ts';
+import { Connections } from '../../interpreter/hosts/connections.ts';
+import type { Edits, Revisited } from '../../interpreter/run-context.ts';
+import type { Pass } from '../../interpreter/state/pass.ts';
+import { runPlays } from '../../interpreter/steps/run-plays.ts';
+import { secretsOfPlan } from '../../interpreter/variables/role-secrets.ts';
+import { maskWhere } from '../../journal/masking/mask-event.ts';
+import { isAtOrAfter } from '../../journal/rewind.ts';
+import { recordsOfTask } from '../../journal/same-task.ts';
+import type { RunDeps } from '../../run-deps.ts';
+import type { Assemble } from '../pass-parts.ts';
+
+export interface EditedRun {
+  readonly plan: Plan;
+  readonly deps: RunDeps;
+  readonly edits: Edits;
+  readonly assemble: Assemble;
+}
+
+export interface Replay {
+  readonly pass: Pass;
+  /** The completed executions that may do something else now. */
+  readonly edited: readonly Where[];
+  /** The places at which the recorded results and the tasks no longer fit together. */
+  readonly displaced: readonly Where[];
+}
+
+export async function replay({ plan, deps, edits, assemble }: EditedRun, run: RecordedRun): Promise<Replay> {
+  for (const secret of secretsOfPlan(plan, deps.inventory)) deps.hide(secret);
+  const kind = { name: 'edits', predicts: true, edits, revisited: [] as Revisited[] } as const;
+  const connections = new Connections(deps, deps.clock.now().toString(36), deps.connect);
+  const { pass } = assemble({ ...deps, recordedRun: run }, { kind, hosts: hostsOf(plan), connections, emit: () => {} });
+  // The resume itself reports whatever stops this replay.
+  await runPlays(plan, pass).catch(faultOf);
+  await connections.close(new Set());
+
+  const revisited = kind.revisited.map(one => ({ ...one, where: maskWhere(one.where, deps.mask) }));
+  const edited = revisited.filter(({ isEdited }) => isEdited).map(({ where }) => where);
+  return { pass, edited, displaced: displacedAmong(revisited, run) };
+}
+
+function displacedAmong(revisited: readonly Revisited[], run: RecordedRun): readonly Where[] {
+  const recorded = Map.groupBy(run.ended, ({ where }) => where.host);
+  const recordsOf = ({ where }: Revisited): readonly RecordedResult[] => recorded.get(where.host) ?? [];
+  const moved = revisited.filter(one => hasMoved(one, recordsOf(one)));
+  const added = revisited.filter(one => isAddedAmongCompleted(one, recordsOf(one)));
+  const left = leftBehind(revisited, run);
+  if (moved.length + added.length + left.length === 0) return [];
+  // Once tasks have moved, another name is no longer a mere correction.
+  const renamed = revisited.filter(({ where, record }) => record && record.where.name !== where.name);
+  return [...[...moved, ...added, ...renamed].map(({ where }) => where), ...left];
+}
+
+/** True if the journal has this task at another position, and not at its own. */
+function hasMoved({ where, record, digest }: Revisited, records: readonly RecordedResult[]): boolean {
+  const isUnchanged = record?.where.name === where.name && (where.name !== where.module || record.digest === digest);
+  if (isUnchanged || isShippedStep(where)) return false;
+  const own = recordsOfTask(records, where, () => digest);
+  // The failed task may move without harm, as long as it gets no result of another.
+  return own.every(other => other.where.task !== where.task) && own.some(other => record || isFinal(other.status));
+}
+
+/** True for a new task or item. A resume runs everything after it, also the tasks that it would otherwise restore. */
+function isAddedAmongCompleted({ where, record }: Revisited, records: readonly RecordedResult[]): boolean {
+  if (record || records.some(other => executionKey(other.where) === executionKey(where))) return false;
+  return records.some(
+    ({ where: other, status, mustRunAgain }) =>
+      isFinal(status) && !mustRunAgain && other.task !== where.task && isAtOrAfter(other, where.task),
+  );
+}
+
+/**
+ * Returns the completed changes whose position the replay has reached on no host, as after a new first play. The items
+ * of loops are left out, because a lookup may no longer return them.
+ */
+function leftBehind(revisited: readonly Revisited[], { ended, changes = [] }: RecordedRun): readonly Where[] {
+  const found = new Set(revisited.filter(({ record }) => record).map(({ where }) => where.task));
+  const changed = new Set(changes.map(({ where }) => executionKey(where)));
+  return ended
+    .filter(({ where, status }) => status === 'changed' && (isShippedStep(where) || changed.has(executionKey(where))))
+    .map(({ where }) => where)
+    .filter(({ task, within, item }) => !found.has(task) && within.length === 0 && item === undefined);
+}

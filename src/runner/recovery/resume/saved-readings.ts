@@ -1,0 +1,60 @@
+// A playbook saves a setting, changes it, does its work, and puts the saved value back. If `--from` made that reading
+// again, it would see the run's own change, and the value would be lost.
+
+import { declaresNoChange, type Plan, type Play, type Step, stepsOf, type Task } from '../../../core/plan.ts';
+import { isDerived } from '../../interpreter/state/result-flow.ts';
+import { VariableScope, varsLayer } from '../../interpreter/variables/scope.ts';
+import { isInHandler } from '../../journal/positions.ts';
+import { isAtOrAfter } from '../../journal/rewind.ts';
+
+/** How far a run has come, by the positions of tasks. */
+export interface Stand {
+  readonly failedAt: readonly string[];
+  readonly changed: readonly string[];
+  /** The commands that have the status `changed`, although they have only read. */
+  readonly onlyRead: readonly string[];
+}
+
+interface PlacedStep {
+  readonly step: Step;
+  readonly play: Play;
+}
+
+/** Returns the reads after `from` that a completed change has followed, and that only the remaining tasks use. */
+export function savedReadings({ plays }: Plan, from: string, { failedAt, changed, onlyRead }: Stand): readonly Task[] {
+  const steps = plays.flatMap(play =>
+    [...stepsOf([...play.tasks, ...play.handlers])].map(({ step }) => ({ step, play })),
+  );
+  const isAfter = (task: string, other: string): boolean => task !== other && isAtOrAfter({ task }, other);
+  const isRemaining = ({ step: { id } }: PlacedStep): boolean =>
+    isInHandler({ task: id }) || failedAt.every(failed => isAfter(id, failed));
+  return steps.flatMap(({ step }, index) => {
+    if (step.kind !== 'task' || step.register === undefined || step.until.length > 0) return [];
+    const isRead = step.module.kind === 'observe' || declaresNoChange(step) || onlyRead.includes(step.id);
+    if (!isRead || !isAfter(step.id, from) || failedAt.includes(step.id)) return [];
+    if (!changed.some(change => isAfter(change, step.id))) return [];
+    const users = usersOf(step.register, steps.slice(index + 1));
+    return users.length > 0 && users.every(isRemaining) ? [step] : [];
+  });
+}
+
+/** Returns the steps that use a result, also through facts and the variables of their play. A message does not count. */
+function usersOf(register: string, later: readonly PlacedStep[]): readonly PlacedStep[] {
+  const names = new Set([register]);
+  const users: PlacedStep[] = [];
+  for (const { step, play } of later) {
+    const scope = new VariableScope(new Map(), [...varsLayer('play', play.vars), ...varsLayer('task', step.vars)]);
+    const task = step.kind === 'task' ? step : undefined;
+    const templates = [
+      ...step.when,
+      task?.args,
+      ...(task?.failedWhen ?? []),
+      'loop' in step ? step.loop?.list : undefined,
+    ];
+    const isUser = !names.isDisjointFrom(scope.dependenciesOf(templates.filter(one => one !== undefined)).results);
+    if (isUser && task && isDerived(task)) for (const [fact] of task.args.entries ?? []) names.add(fact);
+    else if (isUser && task?.module.name !== 'debug') users.push({ step, play });
+    if (task?.register !== undefined) names.delete(task.register);
+  }
+  return users;
+}
