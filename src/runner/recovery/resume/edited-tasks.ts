@@ -14,6 +14,7 @@ import { isAtOrAfter } from '../../journal/rewind.ts';
 import { recordsOfTask } from '../../journal/same-task.ts';
 import type { RunDeps } from '../../run-deps.ts';
 import type { Assemble } from '../pass-parts.ts';
+import { repetitionsOf } from './repetitions.ts';
 
 export interface EditedRun {
   readonly plan: Plan;
@@ -24,7 +25,7 @@ export interface EditedRun {
 
 export interface Replay {
   readonly pass: Pass;
-  /** The completed executions that may do something else now. */
+  /** The completed executions that may do something else now, and that `--repeat` does not run again anyway. */
   readonly edited: readonly Where[];
   /** The places at which the recorded results and the tasks no longer fit together. */
   readonly displaced: readonly Where[];
@@ -40,7 +41,10 @@ export async function replay({ plan, deps, edits, assemble }: EditedRun, run: Re
   await connections.close(new Set());
 
   const revisited = kind.revisited.map(one => ({ ...one, where: maskWhere(one.where, deps.mask) }));
-  const edited = revisited.filter(({ isEdited }) => isEdited).map(({ where }) => where);
+  const repeated = repetitionsOf(run, deps.options);
+  const edited = revisited.flatMap(({ where, isEdited }) =>
+    isEdited && !repeated.has(executionKey(where)) ? [where] : [],
+  );
   return { pass, edited, displaced: displacedAmong(revisited, run) };
 }
 

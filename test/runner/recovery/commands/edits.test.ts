@@ -246,6 +246,18 @@ test('a file that only the failed task reads may be repaired without a question'
   });
 });
 
+test('a check on a file of a lookup passes with the advised --repeat once that file is repaired', async () => {
+  const site = playOn('web', [
+    FIRST,
+    `{ set_fact: { key: "{{ lookup('file', 'key') }}" } }`,
+    "{ assert: { that: key == 'good' } }",
+  ]);
+  const { type, write } = await projectWith(site, { key: 'bad' });
+  const failed = await type(RUN);
+  await write('key', 'good');
+  expect((await type(printedResumes(failed)[0])).exitCode).toBe(exit.done);
+});
+
 describe('a copied file needs no decision', () => {
   test('if it was written again with the same content', async () => {
     const { type } = await editedRun({ 'site.yml': siteWith(COPY), 'main.conf': 'old' }, [['main.conf', 'old', 'old']]);

@@ -34,7 +34,10 @@ export async function reachOfEdits(editedRun: EditedRun): Promise<Reach | undefi
 
   const hasMoved = displaced.length > 0;
   const start = hasMoved ? goingBack(first.task, completedChanges(run)) : toEdited(first, edited, pass.resultFlow, run);
-  const way = { purpose: `Go back to “${first.name}”, so that the edit takes effect`, ...start };
+  const purpose = hasMoved
+    ? `Go back to “${first.name}”, if the completed tasks must run again after the edit`
+    : `Go back to “${first.name}”, so that the edit takes effect`;
+  const way = { purpose, ...start };
   const nameOf = (position: string): string | undefined => pass.resultFlow.taskAt(position)?.name;
   return {
     description: hasMoved
