@@ -8,7 +8,7 @@ import type { Io } from '../io/io.ts';
 import { type Difference, patchOf, titleOf } from '../project/run/changed-files.ts';
 import type { Reach } from '../runner/recovery/resume/advice/after-edits.ts';
 import { choiceOf, noteOnKeeping, type Way } from '../runner/recovery/resume/advice/way.ts';
-import { InvalidStart } from '../runner/recovery/resume/starting-point.ts';
+import { InvalidStart } from '../runner/recovery/resume/named-steps.ts';
 import type { Answers } from '../runner/run-deps.ts';
 import { suggestionLines } from './output/ending/suggestions.ts';
 import { wrap } from './output/text/columns.ts';

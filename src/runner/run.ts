@@ -163,7 +163,9 @@ function startRun(plan: Plan, deps: RunDeps, startMs: number): PassParts {
   const parts = assemble({ ...deps, prompts }, { kind: kindOf(deps), hosts, connections, emit: deps.emit });
   const inputs: Readonly<Record<string, Json>> = Object.assign({}, ...plan.plays.map(play => play.params));
   const about = { run: deps.run, playbook: plan.source.name, inputs, hosts };
-  parts.pass.emit(deps.recordedRun ? resumedEvent(about, deps.recordedRun) : { type: 'run-started', check, ...about });
+  parts.pass.emit(
+    deps.recordedRun ? resumedEvent(about, deps.recordedRun, deps.options) : { type: 'run-started', check, ...about },
+  );
   return parts;
 }
 

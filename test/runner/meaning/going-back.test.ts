@@ -204,6 +204,12 @@ describe('--assume-done of a failed task', () => {
     expect(await workAfter(plan, { assumeDone: ['unpack'] })).toBe('last restart');
   });
 
+  test('does not announce that it will run again', async () => {
+    const plan = await playOf([UNPACK]);
+    const { journal } = await trial(plan, await failAtUnpack(plan), { assumeDone: ['unpack'] });
+    expect(journal.find(({ type }) => type === 'resumed').failed).toEqual([]);
+  });
+
   test('is offered with its cost if the task has a register', async () => {
     const failed = await failAtUnpack(await playOf([change('unpack', { register: 'unpacked' })]));
     expect(waysOf(failed)[1]).toContain('(`unpacked` will have no output, so a task that needs it fails)');

@@ -9,7 +9,7 @@ const taskOn = (on: string, task = 'p0.t1') => ({ task, name: task, host: 'headn
 
 test('a task that has failed does not count as done', () => {
   const ended = ['changed', 'skipped', 'failed'].map(status => ({ where: taskOn('node001', status), status }));
-  expect(resumedEvent({}, { begunAtMs: 0, ended, interrupted: [] })).toMatchObject({
+  expect(resumedEvent({}, { begunAtMs: 0, ended, interrupted: [] }, {})).toMatchObject({
     done: 2,
     failed: [{ task: 'failed' }],
   });

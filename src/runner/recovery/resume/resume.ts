@@ -4,15 +4,22 @@ import type { Login } from '../../../core/inventory.ts';
 import { isFinal, type RecordedRun } from '../../../core/recorded-run.ts';
 import type { RunContext } from '../../interpreter/run-context.ts';
 import { isInHandler } from '../../journal/positions.ts';
+import type { Answers } from '../../run-deps.ts';
+import { executionsDoneByHand } from './done-by-hand.ts';
 
 /** The first event of a process that resumes a run. */
 export function resumedEvent(
   about: Omit<RunEvent & { readonly type: 'resumed' }, 'type' | 'begunAtMs' | 'done' | 'underWay' | 'failed'>,
-  { begunAtMs, ended, former = [], interrupted: underWay, undoes, onlyHandlers }: RecordedRun,
+  run: RecordedRun,
+  answers: Answers,
 ): RunEvent {
+  const { begunAtMs, ended, former = [], interrupted: underWay, undoes, onlyHandlers } = run;
+  const doneByHand = new Set(executionsDoneByHand(run, answers));
   const tasks = [...ended, ...former.filter(({ isKept }) => isKept)].filter(({ where }) => where.item === undefined);
   const interrupted = new Set(underWay.map(({ where }) => executionKey(where)));
-  const failed = tasks.filter(({ where, status }) => !isFinal(status) && !interrupted.has(executionKey(where)));
+  const failed = tasks
+    .filter(record => !doneByHand.has(record))
+    .filter(({ where, status }) => !isFinal(status) && !interrupted.has(executionKey(where)));
   if (undoes) return { type: 'resumed', ...about, begunAtMs, done: 0, underWay: [], failed: [], undoes };
   return {
     type: 'resumed',

@@ -1,18 +1,34 @@
 // A playbook saves a setting, changes it, does its work, and puts the saved value back. If `--from` made that reading
 // again, it would see the run's own change, and the value would be lost.
 
+import type { Where } from '../../../core/event.ts';
 import { declaresNoChange, type Plan, type Play, type Step, stepsOf, type Task } from '../../../core/plan.ts';
+import { isFinal, type RecordedRun } from '../../../core/recorded-run.ts';
 import { isDerived } from '../../interpreter/state/result-flow.ts';
 import { VariableScope, varsLayer } from '../../interpreter/variables/scope.ts';
 import { isInHandler } from '../../journal/positions.ts';
 import { isAtOrAfter } from '../../journal/rewind.ts';
 
 /** How far a run has come, by the positions of tasks. */
-export interface Stand {
+export interface StopPoint {
   readonly failedAt: readonly string[];
   readonly changed: readonly string[];
   /** The commands that have the status `changed`, although they have only read. */
   readonly onlyRead: readonly string[];
+}
+
+export function stopPointOf({ ended, interrupted, changes = [] }: RecordedRun): StopPoint {
+  const positions = (all: readonly { readonly where: Where }[]): readonly string[] => [
+    ...new Set(all.map(({ where }) => where.task)),
+  ];
+  const changed = positions(changes);
+  const unfinished = [...ended.filter(({ status }) => !isFinal(status)), ...interrupted];
+  return {
+    // A run that was stopped between two tasks has no failure.
+    failedAt: positions(unfinished.length > 0 ? unfinished : ended.slice(-1)),
+    changed,
+    onlyRead: positions(ended.filter(({ status }) => status === 'changed')).filter(task => !changed.includes(task)),
+  };
 }
 
 interface PlacedStep {
@@ -21,7 +37,11 @@ interface PlacedStep {
 }
 
 /** Returns the reads after `from` that a completed change has followed, and that only the remaining tasks use. */
-export function savedReadings({ plays }: Plan, from: string, { failedAt, changed, onlyRead }: Stand): readonly Task[] {
+export function savedReadings(
+  { plays }: Plan,
+  from: string,
+  { failedAt, changed, onlyRead }: StopPoint,
+): readonly Task[] {
   const steps = plays.flatMap(play =>
     [...stepsOf([...play.tasks, ...play.handlers])].map(({ step }) => ({ step, play })),
   );

@@ -1,22 +1,15 @@
 // Applies `--from` to the recorded part of a run.
 
 import { isNamedIn, isPartOf, isShippedStep, type Where } from '../../../core/event.ts';
-import { Failure } from '../../../core/failure.ts';
-import { type Plan, type Step, stepsOf } from '../../../core/plan.ts';
+import type { Plan } from '../../../core/plan.ts';
 import { isFinal, type RecordedResult, type RecordedRun, type Rewind } from '../../../core/recorded-run.ts';
 import { afterRewind, isAtOrAfter } from '../../journal/rewind.ts';
 import type { Answers } from '../../run-deps.ts';
-import { type Stand, savedReadings } from './saved-readings.ts';
+import { findStep, InvalidStart, namedSteps } from './named-steps.ts';
+import { savedReadings, stopPointOf } from './saved-readings.ts';
 
 /** The value of `--from` that stands for the handlers which are still notified. */
 export const HANDLERS = 'handlers';
-
-/** `--from` cannot be applied to this run. */
-export class InvalidStart extends Failure {
-  constructor(message: string, hint: string) {
-    super('invalid-value', message, { hint });
-  }
-}
 
 /** Returns the run as a resume with these options finds it. Throws `InvalidStart`. */
 export function startingAt(run: RecordedRun, plan: Plan, answers: Answers): RecordedRun {
@@ -32,25 +25,11 @@ export function startingAt(run: RecordedRun, plan: Plan, answers: Answers): Reco
 
   const started = [...run.ended, ...run.interrupted].map(({ where }) => where);
   const start = findStep(from, plan, started);
-  const saved = savedReadings(plan, start.from, standOf(run)).map(({ id }) => id);
+  const saved = savedReadings(plan, start.from, stopPointOf(run)).map(({ id }) => id);
   const keeps = keptTasks(run, plan, saved, answers);
   const rewind = { ...start, ...(onlyFailed && { hosts: failedHostsOf(run) }), ...(keeps.length > 0 && { keeps }) };
   refuseUnlessPossible(rewind, run, started);
   return rewinding(run, rewind);
-}
-
-export function standOf({ ended, interrupted, changes = [] }: RecordedRun): Stand {
-  const positions = (all: readonly { readonly where: Where }[]): readonly string[] => [
-    ...new Set(all.map(({ where }) => where.task)),
-  ];
-  const changed = positions(changes);
-  const unfinished = [...ended.filter(({ status }) => !isFinal(status)), ...interrupted];
-  return {
-    // A run that was stopped between two tasks has no failure.
-    failedAt: positions(unfinished.length > 0 ? unfinished : ended.slice(-1)),
-    changed,
-    onlyRead: positions(ended.filter(({ status }) => status === 'changed')).filter(task => !changed.includes(task)),
-  };
 }
 
 /**
@@ -99,33 +78,6 @@ export function failedHostsOf({ ended, interrupted }: RecordedRun): readonly str
   const unfinished = [...ended.filter(({ status }) => !isFinal(status)), ...interrupted];
   return [...new Set(unfinished.map(({ where }) => where.host))];
 }
-
-function namedSteps({ plays }: Plan): readonly Pick<Where, 'task' | 'name'>[] {
-  return plays.flatMap(({ id, name, tasks, handlers }) => [
-    { task: id, name },
-    ...stepsOf([...tasks, ...handlers]).map(({ step }) => ({ task: step.id, name: literalName(step) })),
-  ]);
-}
-
-/** The playbook comes first, because an edit may have moved a task. The journal has the names that are computed. */
-function findStep(wanted: string, plan: Plan, started: readonly Where[]): Rewind {
-  const steps = namedSteps(plan);
-  const isWanted = (step: Pick<Where, 'task' | 'name'>): boolean => isNamedIn([wanted], step);
-  const found = steps.some(isWanted) ? steps.filter(isWanted) : started.filter(isWanted);
-  const positions = [...new Set(found.map(({ task }) => task))];
-  // The position of a task that an edit has removed still marks a place in the run.
-  const [from = started.some(({ task }) => isPartOf(task, wanted)) ? wanted : undefined] = positions;
-  if (from === undefined)
-    throw new InvalidStart(`--from ${wanted} names no task`, 'give the name of a task, or its position as in p0.t3');
-  if (positions.length > 1)
-    throw new InvalidStart(
-      `--from ${wanted} names several tasks`,
-      `give one of their positions: ${positions.join(', ')}`,
-    );
-  return { from, name: found[0]?.name || started.find(({ task }) => task === from)?.name || `the step ${from}` };
-}
-
-const literalName = ({ name }: Step): string => (name?.literal ? String(name.render({ get: () => undefined })) : '');
 
 function refuseUnlessPossible({ from, name, hosts }: Rewind, run: RecordedRun, started: readonly Where[]): void {
   const later = started.filter(where => isAtOrAfter(where, from) && (hosts?.includes(where.host) ?? true));

@@ -5,7 +5,9 @@ import { isFinal, type RecordedRun } from '../../../../core/recorded-run.ts';
 import { canChange, isDerived, type ReachedTask, type ResultFlow } from '../../../interpreter/state/result-flow.ts';
 import { byPosition, isInHandler } from '../../../journal/positions.ts';
 import { type EditedRun, replay } from '../edited-tasks.ts';
-import { failedHostsOf, InvalidStart, isInsideShippedPlaybook, standOf, startingAt } from '../starting-point.ts';
+import { InvalidStart } from '../named-steps.ts';
+import { stopPointOf } from '../saved-readings.ts';
+import { failedHostsOf, isInsideShippedPlaybook, startingAt } from '../starting-point.ts';
 import { completedChanges, describeTasks, goingBack, namingSavedReadings, type Way } from './way.ts';
 
 /** What an edit means for the completed part of a run. */
@@ -43,7 +45,7 @@ export async function reachOfEdits(editedRun: EditedRun): Promise<Reach | undefi
     description: hasMoved
       ? `the edit has added, moved or removed work among the completed tasks, from “${first.name}” on`
       : `the edit may have changed completed tasks: ${describeTasks(edited)}`,
-    back: whyImpossible(way, editedRun, run) ?? namingSavedReadings(way, plan, standOf(run), nameOf),
+    back: whyImpossible(way, editedRun, run) ?? namingSavedReadings(way, plan, stopPointOf(run), nameOf),
     keep: hasMoved ? await realigning(first, editedRun, run) : { purpose: KEEP, answers: {} },
   };
 }

@@ -53,12 +53,12 @@ export function waysAfterFailure(plan: Plan, pass: Pass, changeLog: ChangeLog): 
     ...(isRepeated ? waysBack(first, stop) : []),
     ...(isInDoubt ? [] : waysByHand(first, stop, isRepeated)),
   ];
-  const stand = {
+  const stopPoint = {
     failedAt: failures.map(({ where }) => where.task),
     changed: [...changing],
     onlyRead: reported.filter(where => !isChange(where)).map(({ task }) => task),
   };
-  return ways.map(way => namingSavedReadings(way, plan, stand, position => pass.resultFlow.taskAt(position)?.name));
+  return ways.map(way => namingSavedReadings(way, plan, stopPoint, position => pass.resultFlow.taskAt(position)?.name));
 }
 
 function failedTaskOf(fault: TaskFault, pass: Pass): FailedTask | undefined {

@@ -10,7 +10,7 @@ import { hostRanges } from '../../../../core/units/node-ranges.ts';
 import { rescuingBlocks } from '../../../journal/positions.ts';
 import { rewoundAmong } from '../../../journal/rewind.ts';
 import type { Answers } from '../../../run-deps.ts';
-import { type Stand, savedReadings } from '../saved-readings.ts';
+import { type StopPoint, savedReadings } from '../saved-readings.ts';
 
 export interface Way {
   readonly purpose: string;
@@ -76,11 +76,11 @@ export function goingBack(
 export function namingSavedReadings(
   way: Way,
   plan: Plan,
-  stand: Stand,
+  stopPoint: StopPoint,
   nameOf: (position: string) => string | undefined,
 ): Way {
   const { from, repeat = [] } = way.answers;
-  const saved = from === undefined ? [] : savedReadings(plan, from, stand).filter(({ id }) => !repeat.includes(id));
+  const saved = from === undefined ? [] : savedReadings(plan, from, stopPoint).filter(({ id }) => !repeat.includes(id));
   const names = saved.flatMap(({ id }) => nameOf(id) ?? []);
   if (names.length === 0) return way;
   return {
