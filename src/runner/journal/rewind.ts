@@ -74,8 +74,14 @@ export function afterRewind(run: Pick<RecordedRun, keyof Results>, rewind: Rewin
     // A result that an earlier resume was to keep, and has not reached, counts as it would for any other.
     former: [...former.map(record => (record.isKept ? keptAgain(record, rewind) : record)), ...setAside],
     restartedAt: [...restartedAt, rewind.from],
-    loopLengths: new Map([...loopLengths].filter(([key]) => !keys.has(key))),
+    loopLengths: new Map([...loopLengths].filter(([key]) => !isRewoundLoop(key, rewind))),
   };
+}
+
+/** An include and an empty loop have no result that would show it. `key` is the loop's `executionKey`. */
+function isRewoundLoop(key: string, { from, hosts }: Rewind): boolean {
+  const [task, host]: [string, string] = JSON.parse(key);
+  return isAtOrAfter({ task }, from) && (hosts?.includes(host) ?? true);
 }
 
 function keeping({ where, status, mustRunAgain }: RecordedResult, { keeps, realigns }: Rewind): FormerResult['isKept'] {

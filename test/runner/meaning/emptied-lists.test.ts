@@ -1,5 +1,7 @@
 // A loop has emptied the list that its lookup returns, so a resume finds no items.
 import { expect, test } from 'vitest';
+import { commandFor, typeCommand } from './advice.ts';
+import { failing, playOf, since } from './scenes.ts';
 import { planOf, trial } from './trial.ts';
 
 const TAKE = {
@@ -22,6 +24,16 @@ test.each([
   const resumed = await trial(plan, whole.kills[1]);
   expect(resumed.changes.toSorted()).toEqual(whole.changes.toSorted());
 });
+
+test.each(['present items', 'no work left'])(
+  'if a hidden include has emptied its list, the choice for %s finishes the run',
+  async words => {
+    const tasks = [{ include_tasks: 'take.yml', loop: TAKE.loop, no_log: true }, USE];
+    const plan = await playOf(tasks, { vars: { taken: { results: [] } } }, { 'take.yml': [{ command: TAKE.command }] });
+    const refused = await trial(plan, await trial(plan, undefined, failing(/count/)));
+    expect(since(refused, await typeCommand(plan, refused, commandFor(refused, words)))).toBe('count');
+  },
+);
 
 test('in a resume, an include that has emptied its list still notifies the handlers of its tasks', async () => {
   const tasks = [{ include_tasks: 'take.yml', loop: TAKE.loop }, USE];

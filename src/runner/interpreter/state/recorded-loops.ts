@@ -10,7 +10,19 @@ import type { RunContext } from '../run-context.ts';
 import type { Iteration } from '../variables/loop.ts';
 
 /** The journal has hidden items only by their positions, which mean nothing in a list of another length. */
-export class LoopChanged extends Failure {}
+export class LoopChanged extends Failure {
+  readonly loop: Where;
+  /** False if `--assume-done` would answer a doubt about the loop, and so cannot declare it done. */
+  readonly canAssumeDone: boolean;
+
+  constructor(loop: Where, difference: string, canAssumeDone: boolean) {
+    const message = `the hidden loop of “${loop.name}” on ${loop.host} ${difference}, so the resume cannot tell which are done`;
+    const hint = `make the list what it was, and resume. To run the loop for its present items, add --from ${loop.task}`;
+    super('outcome-unknown', message, { hint, next: [] });
+    this.loop = loop;
+    this.canAssumeDone = canAssumeDone;
+  }
+}
 
 export class RecordedLoops {
   readonly #run: RunContext & Pick<InterpreterHooks, 'resume'>;
@@ -68,12 +80,7 @@ export class RecordedLoops {
     // For a change in doubt, that option only says that the completed items still hold.
     const isInDoubt = recordedRun?.changes?.some(change => change.doubts && change.where.task === where.task);
     if (!isInDoubt && isNamedIn(options.assumeDone, where)) return;
-    const skip = `If the loop has no work left on any host, add --assume-done ${where.task} instead; it then has no results, and may notify no handler. `;
-    const message = `the hidden loop of “${where.name}” on ${where.host} ${difference}, so the resume cannot tell which are done`;
-    throw new LoopChanged('outcome-unknown', message, {
-      hint: `make the list what it was, and resume. ${isInDoubt ? '' : skip}To run it for all of the present items, and everything after it again, add --from ${where.task}`,
-      next: [],
-    });
+    throw new LoopChanged(where, difference, !isInDoubt);
   }
 
   #takeLength(where: Where): number | undefined {

@@ -10,8 +10,9 @@ import { faultOf } from '../../interpreter/fault.ts';
 import { LoopChanged } from '../../interpreter/state/recorded-loops.ts';
 import { runPlays } from '../../interpreter/steps/run-plays.ts';
 import { byPosition } from '../../journal/positions.ts';
+import type { RunDeps } from '../../run-deps.ts';
 import type { Assemble, PassParts } from '../pass-parts.ts';
-import { choiceOf, completedChanges, goingBack, withAnswers } from './advice/way.ts';
+import { choiceOf, completedChanges, goingBack, type Way, withAnswers } from './advice/way.ts';
 import { openDoubts } from './doubted-changes.ts';
 
 /**
@@ -63,6 +64,20 @@ export async function planRepeatsForLostValues(plan: Plan, parts: PassParts, ass
   throw lostValue(message, 'the journal keeps no secrets', choices, [command]);
 }
 
+/** Before the first task, the choices for a hidden loop can be complete commands with their cost. */
+function withChoices(
+  { message, loop, canAssumeDone }: LoopChanged,
+  { recordedRun, options, resume = 'quorate resume' }: RunDeps,
+): Failure {
+  const back = goingBack(loop.task, recordedRun ? completedChanges(recordedRun) : []);
+  const ways: Way[] = [{ purpose: 'To run the loop for its present items, and everything after it again', ...back }];
+  const drawback = 'the loop then has no results, and may notify no handler';
+  if (canAssumeDone)
+    ways.push({ purpose: 'If it has no work left on any host', answers: { assumeDone: [loop.task] }, drawback });
+  const choices = ways.map(way => choiceOf(way, resume, options));
+  return lostValue(message, 'a plain resume works if you make the list what it was', choices, []);
+}
+
 function lostValue(message: string, note: string, choices: readonly Choice[], next: readonly string[]): Failure {
   const hint = `${note}. ${choicesAsHint(choices.map(choice => writeChoice(choice)))}`;
   return new Failure('outcome-unknown', message, { hint, next, advice: { note, choices } });
@@ -75,6 +90,6 @@ async function findNeededValue(plan: Plan, parts: PassParts, assemble: Assemble)
   const { pass } = assemble({ ...deps, emit }, { kind, hosts: hostsOf(plan), connections, emit });
   const thrown = await runPlays(plan, pass).then(() => undefined, faultOf);
   const failures = [thrown, pass.halted(false), ...pass.failedHosts.values()].map(fault => fault?.failure);
-  for (const failure of failures) if (failure instanceof LoopChanged) throw failure;
+  for (const failure of failures) if (failure instanceof LoopChanged) throw withChoices(failure, deps);
   return failures.find(failure => failure instanceof ValueLost)?.lost;
 }
