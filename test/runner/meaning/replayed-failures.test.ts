@@ -82,6 +82,12 @@ test.each([
   expect(since(failed, await typeCommand(plan, failed, commandFor(failed, 'by hand')))).toBe('start');
 });
 
+test('after a `rescue` on one host, the advised resume repeats nothing on a host that got through', async () => {
+  const plan = await playOf([{ block: GUARDED, rescue: [change('rollback'), FAIL] }, START], { hosts: 'one,two' });
+  const failed = await trial(plan, undefined, failing(/^one.*prepare/));
+  expect(since(failed, await typeCommand(plan, failed, adviceOf(failed)))).toBe('prepare patch start');
+});
+
 test('after an assert on a lookup, the advice is a plain resume, which looks again', async () => {
   const check = { assert: { that: "lookup('pipe', 'one') == ''" } };
   const plan = await playOf([PREPARE, PROBE, check, START]);

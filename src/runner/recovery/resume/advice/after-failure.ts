@@ -1,7 +1,7 @@
 // The ways to go on after a task of the user's has failed. They differ only in where the resume begins. quorate cannot
 // know the cause, so each way names the case in which it is right.
 
-import { isShippedStep, type Where } from '../../../../core/event.ts';
+import { isPartOf, isShippedStep, type Where } from '../../../../core/event.ts';
 import type { Plan } from '../../../../core/plan.ts';
 import { isCatchable, type TaskFault } from '../../../interpreter/fault.ts';
 import type { Pass } from '../../../interpreter/state/pass.ts';
@@ -192,7 +192,8 @@ function hostsOf(
 ): readonly string[] | undefined {
   const hosts = [...pass.failedHosts.keys()];
   const ofTask = changes.filter(({ task }) => task === from);
-  const isOwnWork = ofTask.length === 0 || ofTask.some(({ host }) => hosts.includes(host));
+  const isAtFailure = failures.some(({ cause }) => isPartOf(cause.task, from));
+  const isOwnWork = isAtFailure || ofTask.length === 0 || ofTask.some(({ host }) => hosts.includes(host));
   return isOwnWork && failures.some(({ cause }) => pass.resultFlow.hasPassed(cause.task)) ? hosts : undefined;
 }
 

@@ -1,6 +1,6 @@
 // Turns the plain resume at the end of a run into the ways among which the user has to choose.
 
-import { introduce, type WrittenChoice, withoutRepeats, writeChoice } from '../../../../core/commands/choice.ts';
+import { type WrittenChoice, withoutRepeats, writeChoice } from '../../../../core/commands/choice.ts';
 import type { RunEvent, Where } from '../../../../core/event.ts';
 import type { Plan } from '../../../../core/plan.ts';
 import type { CompletedChange, Rewind } from '../../../../core/recorded-run.ts';
@@ -81,7 +81,7 @@ const written = (ways: readonly Way[], resume: string): readonly WrittenChoice[]
   withoutRepeats(ways.map(way => writeChoice(choiceOf(way, resume))));
 
 const asData = (choices: readonly WrittenChoice[]): ResumeChoices['choices'] =>
-  choices.map(choice => ({ condition: introduce(choice), command: choice.command }));
+  choices.map(({ purpose, command }) => ({ condition: purpose, command }));
 
 /** Returns the changes that were cut off, so that a resume may have to ask for their outcome. */
 function unsettledChanges({ deps, progress, failedHosts }: Pass): readonly Where[] {
