@@ -81,6 +81,15 @@ describe('--from', () => {
       expect(since(failed, await trial(plan, killed))).toBe('fetch first unpack restart');
   });
 
+  test('is not replaced by a later one when another host needs a hidden value again', async () => {
+    const key = change('key', { no_log: true, register: 'key' });
+    const use = { command: '/opt/change use {{ hostvars.two.key.stdout }}', no_log: true };
+    const plan = await playOf([FETCH, key, UNPACK, use], { hosts: 'one,two' });
+    const failed = await trial(plan, undefined, failing(/^one.*unpack/));
+    const refused = await trial(plan, failed, { from: 'fetch', onlyFailed: true });
+    expect(commandFor(refused, 'same value')).toBe('quorate resume r1 --from p0.t0');
+  });
+
   test('is remembered after a kill, with the handlers', async () => {
     const plan = await playOf([FETCH, configure({ notify: 'restart' }), FIRST, UNPACK], HANDLERS);
     const failed = await failAtUnpack(plan);

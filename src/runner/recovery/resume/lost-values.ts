@@ -12,7 +12,7 @@ import { runPlays } from '../../interpreter/steps/run-plays.ts';
 import { byPosition } from '../../journal/positions.ts';
 import type { RunDeps } from '../../run-deps.ts';
 import type { Assemble, PassParts } from '../pass-parts.ts';
-import { choiceOf, completedChanges, goingBack, type Way, withAnswers } from './advice/way.ts';
+import { choiceOf, goingBackIn, type Way, withAnswers } from './advice/way.ts';
 import { openDoubts } from './doubted-changes.ts';
 
 /**
@@ -52,7 +52,7 @@ export async function planRepeatsForLostValues(plan: Plan, parts: PassParts, ass
     throw lostValue(message, note, [{ ...repeating, purpose: 'Only if the present one is right for them' }], []);
   }
   const [first = { task: '' }] = needed.map(({ origin }) => origin).toSorted((a, b) => byPosition(a.task, b.task));
-  const back = goingBack(first.task, completedChanges(recordedRun));
+  const back = goingBackIn(recordedRun, first.task);
   const choices = [
     choiceOf(
       { purpose: 'If the completed tasks must get the same value as the remaining ones', ...back },
@@ -69,7 +69,7 @@ function withChoices(
   { message, loop, canAssumeDone }: LoopChanged,
   { recordedRun, options, resume = 'quorate resume' }: RunDeps,
 ): Failure {
-  const back = goingBack(loop.task, recordedRun ? completedChanges(recordedRun) : []);
+  const back = recordedRun ? goingBackIn(recordedRun, loop.task) : { answers: { from: loop.task } };
   const ways: Way[] = [{ purpose: 'To run the loop for its present items, and everything after it again', ...back }];
   const drawback = 'the loop then has no results, and may notify no handler';
   if (canAssumeDone)

@@ -8,7 +8,7 @@ import { type EditedRun, replay } from '../edited-tasks.ts';
 import { InvalidStart } from '../named-steps.ts';
 import { stopPointOf } from '../saved-readings.ts';
 import { failedHostsOf, isInsideShippedPlaybook, startingAt } from '../starting-point.ts';
-import { completedChanges, describeTasks, goingBack, namingSavedReadings, type Way } from './way.ts';
+import { describeTasks, goingBackIn, namingSavedReadings, type Way } from './way.ts';
 
 /** What an edit means for the completed part of a run. */
 export interface Reach {
@@ -35,7 +35,7 @@ export async function reachOfEdits(editedRun: EditedRun): Promise<Reach | undefi
   if (!first) return undefined;
 
   const hasMoved = displaced.length > 0;
-  const start = hasMoved ? goingBack(first.task, completedChanges(run)) : toEdited(first, edited, pass.resultFlow, run);
+  const start = hasMoved ? goingBackIn(run, first.task) : toEdited(first, edited, pass.resultFlow, run);
   const purpose = hasMoved
     ? `Go back to “${first.name}”, if the completed tasks must run again after the edit`
     : `Go back to “${first.name}”, so that the edit takes effect`;
@@ -59,12 +59,13 @@ function toEdited(
 ): Omit<Way, 'purpose'> {
   const failed = failedHostsOf(run);
   const isOnlyOfFailed = edited.every(({ host, within }) => failed.includes(host) && within.length === 0);
-  const { answers, repeats } = goingBack(first.task, completedChanges(run), isOnlyOfFailed ? failed : undefined);
-  const assumeDone = hasDoubts(run) ? [] : unaffectedChanges(repeats, edited, resultFlow, run);
+  const { answers, repeats } = goingBackIn(run, first.task, isOnlyOfFailed ? failed : undefined);
+  const assumeDone = hasDoubts(run) || run.rewind ? [] : unaffectedChanges(repeats, edited, resultFlow, run);
   return { answers: { ...answers, assumeDone }, repeats: repeats.filter(({ task }) => !assumeDone.includes(task)) };
 }
 
 function whyImpossible({ answers }: Way, { plan }: EditedRun, run: RecordedRun): InvalidStart | undefined {
+  if (answers.from === run.rewind?.from) return undefined;
   try {
     startingAt(run, plan, answers);
     return undefined;

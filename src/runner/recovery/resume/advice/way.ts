@@ -8,7 +8,7 @@ import type { RecordedResult, RecordedRun, Rewind } from '../../../../core/recor
 import { joinWithAnd } from '../../../../core/units/lists.ts';
 import { hostRanges } from '../../../../core/units/node-ranges.ts';
 import { rescuingBlocks } from '../../../journal/positions.ts';
-import { rewoundAmong } from '../../../journal/rewind.ts';
+import { isAtOrAfter, rewoundAmong } from '../../../journal/rewind.ts';
 import type { Answers } from '../../../run-deps.ts';
 import { type StopPoint, savedReadings } from '../saved-readings.ts';
 
@@ -70,6 +70,21 @@ export function goingBack(
   return own.length < all.length
     ? { answers: { from, onlyFailed: true }, repeats: own }
     : { answers: { from }, repeats: all };
+}
+
+/** Like `goingBack`, for a resume that has not begun. If that goes back already, the new way covers both. */
+export function goingBackIn(
+  run: RecordedRun,
+  from: string,
+  failedHosts?: readonly string[],
+): ReturnType<typeof goingBack> {
+  const { rewind, former = [] } = run;
+  if (!rewind) return goingBack(from, completedChanges(run), failedHosts);
+  const setAside = former.filter(({ madeChange }) => madeChange).map(({ where }) => where);
+  return goingBack(isAtOrAfter({ task: from }, rewind.from) ? rewind.from : from, [
+    ...completedChanges(run),
+    ...setAside,
+  ]);
 }
 
 /** Adds to the cost of a way that goes back which readings it does not make again. */
