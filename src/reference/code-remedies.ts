@@ -61,7 +61,7 @@ export const remedies: ReadonlyMap<string, string> = new Map<Code, string>([
     'not-resumable',
     'The message says why. `quorate runs` lists the runs, and `quorate status` shows what is left to do.',
   ],
-  ['plan-changed', 'The message lists the differences. Undo them, or run the playbook anew.'],
+  ['plan-changed', 'The message lists the differences. Undo them, or type one of the resumes that it prints.'],
   [
     'journal-failed',
     'Free space in the state directory or correct its permissions, and continue with `quorate resume`.',
