@@ -9,7 +9,7 @@ import type { TaskFault } from './fault.ts';
 import type { Connections } from './hosts/connections.ts';
 import type { RunInventory } from './variables/run-inventory.ts';
 
-/** What the user has edited since a run stopped. */
+/** The edits that the user has made since a run stopped. */
 export interface Edits {
   /** True if this text of the playbook, or of a file that it reads, is new. */
   isNewText(span: Span): boolean;

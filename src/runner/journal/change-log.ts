@@ -35,7 +35,7 @@ type DoubtFinder = (change: CompletedChange) => readonly Doubt[];
 export class ChangeLog {
   readonly #changes: Map<string, CompletedChange>;
   readonly #laterChanges = new Map<string, LaterChange>();
-  /** What the changes in progress work on. */
+  /** The files and units that each change in progress works on. */
   readonly #touched = new Map<string, Touched>();
   /** The hosts that have failed or were interrupted, and only clean up from then on. */
   readonly #stoppedHosts = new Set<string>();

@@ -10,7 +10,7 @@ import { stopPointOf } from '../saved-readings.ts';
 import { failedHostsOf, isInsideShippedPlaybook, startingAt } from '../starting-point.ts';
 import { describeTasks, goingBackIn, namingSavedReadings, type Way } from './way.ts';
 
-/** What an edit means for the completed part of a run. */
+/** The effect of an edit on the completed part of a run. */
 export interface Reach {
   /** Says which completed tasks the edit has changed. */
   readonly description: string;
