@@ -31,3 +31,21 @@ test.each([
   const [{ purpose, consequence }] = choicesToUndo(findHalfDone(changes, members && { members }, locator));
   expect([purpose, consequence]).toEqual(expected);
 });
+
+const voter = { ...learner, role: 'voter' };
+const takesRole = hosts => ({
+  ...change({ kind: 'service', effect: 'stop', hosts }),
+  module: 'cmsh_overlay',
+  keepsVoters: true,
+});
+
+test.each([
+  ['the run has changed nothing else', [addition], ['remove-member']],
+  ['a voter that was down has lost its role', [addition, takesRole(['node003'])], []],
+  ['a node without a member has lost its role', [addition, takesRole(['node005'])], ['remove-member']],
+  ['its own node had an old role', [takesRole(['node004']), { ...addition, starts: ['node004'] }], ['remove-member']],
+])('the removal of an added voter is offered only if the cluster can do without it: %s', (_, changes, playbooks) => {
+  expect(findHalfDone(changes, { members: [member, voter] }, locator).map(({ playbook }) => playbook)).toEqual(
+    playbooks,
+  );
+});

@@ -39,7 +39,7 @@ export function findHalfDone(
 ): readonly HalfDone[] {
   const steps = [
     ...stoppedMembers(changes, now, locator),
-    ...addedMembers(changes, now),
+    ...addedMembers(changes, now, locator),
     ...stoppedApiServers(changes),
   ];
   const stays = lastingChanges(changes, now, steps).join(', and ');
@@ -76,13 +76,11 @@ function stoppedMembers(
   now: MembershipView | undefined,
   locator: MemberLocator,
 ): readonly HalfDone[] {
-  const hostOf = ({ id = '', peerUrl = '', name = '' }: MembershipRisk['member']): string =>
-    hostOfMember(locator, id, [peerUrl]) ?? name;
   const stoppedBy = new Map<string, OwnChange>();
   for (const change of changes) {
     for (const host of change.starts) stoppedBy.delete(host);
     for (const risk of change.risks) {
-      if (risk.kind === 'membership' && risk.change === 'remove') stoppedBy.delete(hostOf(risk.member));
+      if (risk.kind === 'membership' && risk.change === 'remove') stoppedBy.delete(hostOf(risk.member, locator));
       if (risk.kind !== 'service' || risk.anyHost) continue;
       if (risk.effect === 'stop' && !change.keepsVoters) for (const host of risk.hosts) stoppedBy.set(host, change);
       // Without its data a member cannot simply be started; `quorate status` knows what it needs.
@@ -91,7 +89,7 @@ function stoppedMembers(
   }
   const isDown = (host: string): boolean => {
     if (!now) return true;
-    const membersOnHost = now.members.filter(member => hostOf(member) === host);
+    const membersOnHost = now.members.filter(member => hostOf(member, locator) === host);
     const unplaced = now.members.filter(({ id, peerUrl }) => hostOfMember(locator, id, [peerUrl]) === undefined);
     return (membersOnHost.length > 0 ? membersOnHost : unplaced).some(({ health }) => health !== 'healthy');
   };
@@ -108,10 +106,14 @@ function stoppedMembers(
   ];
 }
 
-/** Lists the newest member first. A voter that has taken the place of a removed one is needed, and is left out. */
-function addedMembers(changes: readonly OwnChange[], now: MembershipView | undefined): readonly HalfDone[] {
+/** Lists the newest member first. A voter that has taken the place of another is needed, and is left out. */
+function addedMembers(
+  changes: readonly OwnChange[],
+  now: MembershipView | undefined,
+  locator: MemberLocator,
+): readonly HalfDone[] {
   const made = membershipChanges(changes);
-  const replaces = made.some(({ change }) => change === 'remove');
+  const replaces = made.some(({ change }) => change === 'remove') || hasGivenUpVoter(changes, now, locator);
   const added = new Map(
     made.filter(({ change }) => change.startsWith('add-')).map(({ member }) => [member.peerUrl, member.name]),
   );
@@ -124,6 +126,25 @@ function addedMembers(changes: readonly OwnChange[], now: MembershipView | undef
     ];
   });
 }
+
+/** True if a voter has lost its etcd role while it was down. It cannot return, because BCM then deletes its data. */
+function hasGivenUpVoter(
+  changes: readonly OwnChange[],
+  now: MembershipView | undefined,
+  locator: MemberLocator,
+): boolean {
+  const withoutRole = new Set<string>();
+  for (const { module, risks, starts, keepsVoters } of changes) {
+    for (const host of starts) withoutRole.delete(host);
+    if (module !== 'cmsh_overlay' || !keepsVoters) continue;
+    const stopped = risks.flatMap(risk => (risk.kind === 'service' && risk.effect === 'stop' ? risk.hosts : []));
+    for (const host of stopped) withoutRole.add(host);
+  }
+  return (now?.members ?? []).some(member => member.role === 'voter' && withoutRole.has(hostOf(member, locator)));
+}
+
+const hostOf = ({ id = '', peerUrl = '', name = '' }: MembershipRisk['member'], locator: MemberLocator): string =>
+  hostOfMember(locator, id, [peerUrl]) ?? name;
 
 const membershipChanges = (changes: readonly OwnChange[]): readonly MembershipRisk[] =>
   changes.flatMap(({ risks }) => risks).filter(risk => risk.kind === 'membership');

@@ -12,6 +12,7 @@ test.each([
   ['restored-cluster-starts', 'BCM 11, restore-cluster: the operator wants to go back after change 11'],
   ['refused-halfway', 'systemd, migrate-member: node003 loses power after change 1'],
   ['off-without-its-role', 'BCM 9, replace-online-member: node003 loses power after change 2'],
+  ['old-node-off', 'BCM 9, migrate-member: node003 loses power after change 7'],
   ['wrong-node', 'bcm with a voter that is off: replace-failed-member node001 node004'],
   ['healthy-node', 'bcm with three voters: replace-failed-member node003 node003'],
   ['wipe-without-boot-id', 'bcm with three voters: replace-online-member node003'],
