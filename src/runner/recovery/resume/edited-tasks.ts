@@ -51,8 +51,10 @@ export async function replay({ plan, deps, edits, assemble }: EditedRun, run: Re
 function displacedAmong(revisited: readonly Revisited[], run: RecordedRun): readonly Where[] {
   const recorded = Map.groupBy(run.ended, ({ where }) => where.host);
   const recordsOf = ({ where }: Revisited): readonly RecordedResult[] => recorded.get(where.host) ?? [];
-  const moved = revisited.filter(one => hasMoved(one, recordsOf(one)));
-  const added = revisited.filter(one => isAddedAmongCompleted(one, recordsOf(one)));
+  const moved = revisited.filter(one => hasMoved(one, recordsOf(one)) || hasForeignRecord(one));
+  const added = revisited.filter(
+    one => isAddedAmongCompleted(one, recordsOf(one)) || displacesLoop(one, recordsOf(one)),
+  );
   const left = leftBehind(revisited, run);
   if (moved.length + added.length + left.length === 0) return [];
   // Once tasks have moved, another name is no longer a mere correction.
@@ -69,12 +71,27 @@ function hasMoved({ where, record, digest }: Revisited, records: readonly Record
   return own.every(other => other.where.task !== where.task) && own.some(other => record || isFinal(other.status));
 }
 
+/** A record without a name or a hash cannot be found elsewhere. A task with another name and other text must not get it. */
+function hasForeignRecord({ where, record, isEdited }: Revisited): boolean {
+  if (!record || record.digest !== undefined || !isEdited) return false;
+  return record.where.name === record.where.module && record.where.name !== where.name;
+}
+
 /** True for a new task or item. A resume runs everything after it, also the tasks that it would otherwise restore. */
 function isAddedAmongCompleted({ where, record }: Revisited, records: readonly RecordedResult[]): boolean {
   if (record || records.some(other => executionKey(other.where) === executionKey(where))) return false;
   return records.some(
     ({ where: other, status, mustRunAgain }) =>
       isFinal(status) && !mustRunAgain && other.task !== where.task && isAtOrAfter(other, where.task),
+  );
+}
+
+/** True if a task stands where a loop with another name has completed some of its items. */
+function displacesLoop({ where, record }: Revisited, records: readonly RecordedResult[]): boolean {
+  if (record || where.item !== undefined) return false;
+  return records.some(
+    ({ where: other, status }) =>
+      other.task === where.task && other.item !== undefined && other.name !== where.name && status === 'changed',
   );
 }
 
