@@ -39,18 +39,16 @@ export async function confirmEdits(io: Io, run: FoundEdits, stop: AbortSignal): 
   if (given.acceptChanges && !reach) return given;
   // The results cannot be matched anew in the part of the run that `--from` leaves alone.
   const keep = reach?.keep?.answers.realignAt && given.from !== undefined ? undefined : reach?.keep;
-  const back = reach?.back instanceof InvalidStart ? undefined : reach?.back;
+  const back = reach?.back instanceof InvalidStart ? [] : (reach?.back ?? []);
   if (given.acceptChanges && keep) {
-    const otherwise = back && `--from ${back.answers.from} would run them again`;
+    const otherwise = back[0] && `--from ${back[0].answers.from} would run them again`;
     const kept = ['the completed tasks keep what they did', keep.drawback && `the resume ${keep.drawback}`, otherwise];
     io.err.write(`${wrapped(`quorate: ${kept.filter(Boolean).join('; ')}`)}\n`);
     return { ...given, ...keep.answers };
   }
   if (reach?.back instanceof InvalidStart)
     io.err.write(`${wrapped(`quorate: the resume cannot go back: ${reach.back.message}`)}\n  → ${reach.back.hint}\n`);
-  const offered = reach
-    ? [back ?? [], keep ?? []].flat()
-    : [{ purpose: `To ${run.command} with the edit`, answers: {} }];
+  const offered = reach ? [back, keep ?? []].flat() : [{ purpose: `To ${run.command} with the edit`, answers: {} }];
   if (offered.length === 0) return undefined;
   const ways = offered.map(way => ({ ...way, answers: { ...way.answers, acceptChanges: true } }));
   for (const way of ways) {
@@ -84,5 +82,6 @@ function questionOf(way: Way, { command, reach }: FoundEdits): string {
 
 function withMoreAnswers(given: Answers, more: Answers): Answers {
   const start = more.from === undefined ? {} : { onlyFailed: false };
-  return { ...given, ...start, ...more, assumeDone: [...(given.assumeDone ?? []), ...(more.assumeDone ?? [])] };
+  const ofBoth = (list: 'assumeDone' | 'repeat'): readonly string[] => [...(given[list] ?? []), ...(more[list] ?? [])];
+  return { ...given, ...start, ...more, assumeDone: ofBoth('assumeDone'), repeat: ofBoth('repeat') };
 }

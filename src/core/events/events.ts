@@ -66,6 +66,9 @@ export const events = {
     name: text(),
     hosts: optional(texts('With `--only-failed`: the hosts that go back.')),
     keeps: optional(texts('The positions of later tasks whose results still count, because of `--assume-done`.')),
+    saved: optional(
+      byName(texts('The hosts that keep its result.'), 'The later readings that are not made again, by position.'),
+    ),
     realigns: optionalTrue(
       'An edit has added or moved tasks. All results still count, each for its task at the new position.',
     ),

@@ -84,10 +84,14 @@ function isRewoundLoop(key: string, { from, hosts }: Rewind): boolean {
   return isAtOrAfter({ task }, from) && (hosts?.includes(host) ?? true);
 }
 
-function keeping({ where, status, mustRunAgain }: RecordedResult, { keeps, realigns }: Rewind): FormerResult['isKept'] {
+function keeping(
+  { where, status, mustRunAgain }: RecordedResult,
+  { keeps, saved, realigns }: Rewind,
+): FormerResult['isKept'] {
   if (!isFinal(status) || mustRunAgain) return undefined;
   if (realigns) return 'anywhere';
-  return status !== 'rescued' && keeps?.includes(where.task) ? 'in-place' : undefined;
+  const isKept = keeps?.includes(where.task) || saved?.[where.task]?.includes(where.host);
+  return status !== 'rescued' && isKept ? 'in-place' : undefined;
 }
 
 const keptAgain = (record: FormerResult, rewind: Rewind): FormerResult =>

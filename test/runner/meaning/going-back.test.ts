@@ -152,7 +152,7 @@ describe('a reading that the run has outdated itself', () => {
     const plan = await playOf([FETCH, NOTE, STOP, UNPACK, RESTORE]);
     const again = await trial(plan, await failAtUnpack(plan), AT_UNPACK);
     expect(waysOf(again)[2]).toContain(
-      '(repeats it and “stop” on one; keeps the earlier result of “note”): --from p0.t0',
+      '(repeats it and “stop” on one; keeps the earlier result of “note” unless you add --repeat p0.t1): --from p0.t0',
     );
   });
 

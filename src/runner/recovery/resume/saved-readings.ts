@@ -1,8 +1,8 @@
 // A playbook saves a setting, changes it, does its work, and puts the saved value back. If `--from` made that reading
 // again, it would see the run's own change, and the value would be lost.
 
-import type { Where } from '../../../core/event.ts';
-import { declaresNoChange, type Plan, type Play, type Step, stepsOf, type Task } from '../../../core/plan.ts';
+import { isPartOf, type Where } from '../../../core/event.ts';
+import { declaresNoChange, type Plan, type Play, type Step, stepsOf } from '../../../core/plan.ts';
 import { isFinal, type RecordedRun } from '../../../core/recorded-run.ts';
 import { isDerived } from '../../interpreter/state/result-flow.ts';
 import { VariableScope, varsLayer } from '../../interpreter/variables/scope.ts';
@@ -36,12 +36,18 @@ interface PlacedStep {
   readonly play: Play;
 }
 
-/** Returns the reads after `from` that a completed change has followed, and that only the remaining tasks use. */
+export interface SavedReading {
+  readonly id: string;
+  /** The positions of the steps that use its result. */
+  readonly users: readonly string[];
+}
+
+/** Returns the reads between `from` and a failure that a completed change has followed, and that only later tasks use. */
 export function savedReadings(
   { plays }: Plan,
   from: string,
   { failedAt, changed, onlyRead }: StopPoint,
-): readonly Task[] {
+): readonly SavedReading[] {
   const steps = plays.flatMap(play =>
     [...stepsOf([...play.tasks, ...play.handlers])].map(({ step }) => ({ step, play })),
   );
@@ -52,10 +58,23 @@ export function savedReadings(
     if (step.kind !== 'task' || step.register === undefined || step.until.length > 0) return [];
     const isRead = step.module.kind === 'observe' || declaresNoChange(step) || onlyRead.includes(step.id);
     if (!isRead || !isAfter(step.id, from) || failedAt.includes(step.id)) return [];
+    if (failedAt.every(failed => isAfter(step.id, failed))) return [];
     if (!changed.some(change => isAfter(change, step.id))) return [];
     const users = usersOf(step.register, steps.slice(index + 1));
-    return users.length > 0 && users.every(isRemaining) ? [step] : [];
+    return users.length > 0 && users.every(isRemaining)
+      ? [{ id: step.id, users: users.map(user => user.step.id) }]
+      : [];
   });
+}
+
+/** Returns the hosts that have made a reading and have not used it yet. The others repeat its users, which need it anew. */
+export function hostsKeeping({ id, users }: SavedReading, { ended }: RecordedRun): readonly string[] {
+  const hosts = new Set<string>();
+  for (const { where, status } of ended) {
+    if (where.task === id) hosts.add(where.host);
+    else if (isFinal(status) && users.some(user => isPartOf(where.task, user))) hosts.delete(where.host);
+  }
+  return [...hosts];
 }
 
 /** Returns the steps that use a result, also through facts and the variables of their play. A message does not count. */

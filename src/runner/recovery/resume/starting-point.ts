@@ -6,7 +6,7 @@ import { isFinal, type RecordedResult, type RecordedRun, type Rewind } from '../
 import { afterRewind, isAtOrAfter } from '../../journal/rewind.ts';
 import type { Answers } from '../../run-deps.ts';
 import { findStep, InvalidStart, namedSteps } from './named-steps.ts';
-import { savedReadings, stopPointOf } from './saved-readings.ts';
+import { hostsKeeping, savedReadings, stopPointOf } from './saved-readings.ts';
 
 /** The value of `--from` that stands for the handlers which are still notified. */
 export const HANDLERS = 'handlers';
@@ -25,28 +25,41 @@ export function startingAt(run: RecordedRun, plan: Plan, answers: Answers): Reco
 
   const started = [...run.ended, ...run.interrupted].map(({ where }) => where);
   const start = findStep(from, plan, started);
-  const saved = savedReadings(plan, start.from, stopPointOf(run)).map(({ id }) => id);
-  const keeps = keptTasks(run, plan, saved, answers);
-  const rewind = { ...start, ...(onlyFailed && { hosts: failedHostsOf(run) }), ...(keeps.length > 0 && { keeps }) };
+  const keeps = keptTasks(run, plan, answers);
+  const saved = keptReadings(run, plan, start.from, answers);
+  const rewind = {
+    ...start,
+    ...(onlyFailed && { hosts: failedHostsOf(run) }),
+    ...(keeps.length > 0 && { keeps }),
+    ...(saved.length > 0 && { saved: Object.fromEntries(saved) }),
+  };
   refuseUnlessPossible(rewind, run, started);
   return rewinding(run, rewind);
 }
 
-/**
- * Returns the positions of the tasks that do not run again: the saved readings, unless `--repeat` names them, and all
- * tasks of the steps that `--assume-done` names. Throws `InvalidStart` for a shipped playbook that is half done.
- */
-function keptTasks(
+/** Returns the position of each saved reading that `--repeat` does not name, with the hosts that keep it. */
+function keptReadings(
   run: RecordedRun,
   plan: Plan,
-  saved: readonly string[],
-  { assumeDone, repeat }: Answers,
-): readonly string[] {
+  from: string,
+  { repeat }: Answers,
+): readonly (readonly [string, readonly string[]])[] {
+  const isKept = (id: string): boolean =>
+    run.ended.some(({ where }) => where.task === id && !isShippedStep(where) && !isNamedIn(repeat, where));
+  return savedReadings(plan, from, stopPointOf(run))
+    .map(reading => [reading.id, hostsKeeping(reading, run)] as const)
+    .filter(([id, hosts]) => hosts.length > 0 && isKept(id));
+}
+
+/**
+ * Returns the positions of all tasks of the steps that `--assume-done` names. Throws `InvalidStart` for a shipped playbook
+ * that is half done.
+ */
+function keptTasks(run: RecordedRun, plan: Plan, { assumeDone }: Answers): readonly string[] {
   const steps = namedSteps(plan).filter(step => step.task.includes('.') && isNamedIn(assumeDone, step));
   const isAssumed = (where: Where): boolean =>
     (isNamedIn(assumeDone, where) && !isShippedStep(where)) || steps.some(({ task }) => isPartOf(where.task, task));
-  const isSaved = (where: Where): boolean => saved.includes(where.task) && !isNamedIn(repeat, where);
-  const kept = run.ended.map(({ where }) => where).filter(where => isAssumed(where) || isSaved(where));
+  const kept = run.ended.map(({ where }) => where).filter(isAssumed);
   if (kept.some(isShippedStep) && isInsideShippedPlaybook(run))
     throw new InvalidStart(
       '--assume-done cannot keep a shipped playbook while the run has stopped inside one',

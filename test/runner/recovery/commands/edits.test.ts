@@ -184,6 +184,27 @@ describe('--accept-changes after an edit that moves completed tasks', () => {
     expect(announced(await type('resume RUN --accept-changes'))).toEqual(['item-b', 'item-b', 'last']);
   });
 
+  test('runs only the remaining items of a loop that has a new task before it', async () => {
+    const LOOP = '{ name: Loop, command: "{{ item }}", loop: [wall item, cat /etc/open] }';
+    const looping = playOn('web', [FIRST, LOOP, LAST]);
+    const { type } = await editedRun({ 'site.yml': looping }, [['site.yml', LOOP, `${NEW}, ${LOOP}`]]);
+    expect(announced(await type('resume RUN --accept-changes'))).toEqual(['new', 'last']);
+  });
+
+  test('asks nothing more about a half-done loop that is only renamed', async () => {
+    const looping = playOn('web', ['{ name: Loop, command: "{{ item }}", loop: [wall item, cat /etc/open] }', LAST]);
+    const { type } = await editedRun({ 'site.yml': looping }, [['site.yml', 'Loop', 'Each']]);
+    expect(printedOptions(await type('resume RUN'))).toEqual(PLAIN);
+    expect(announced(await type('resume RUN --accept-changes'))).toEqual(['last']);
+  });
+
+  test('does not give a new task the result of a hidden one without a name', async () => {
+    const hidden = playOn('web', ['{ command: wall hidden, no_log: true }', GATE, LAST]);
+    const { type } = await editedRun({ 'site.yml': hidden }, [['site.yml', 'tasks: [', `tasks: [${NEW}, `]]);
+    expect((await type('resume RUN')).said).toContain('(repeats “command” on node005 if that is still in');
+    expect(announced(await type('resume RUN --accept-changes'))).toContain('new');
+  });
+
   test('names a change that it does not find again', async () => {
     const { type } = await movedRun(site.replace(FIRST, `${NEW}, ${announce('greeting')}`));
     expect((await type('resume RUN')).said).toContain(
@@ -202,6 +223,46 @@ describe('--accept-changes after an edit that moves completed tasks', () => {
     const { type } = await movedRun(guarded.replace(FIRST, `${NEW}, ${FIRST}`), guarded);
     const refused = await type('resume RUN --accept-changes');
     expect([refused.exitCode, printedOptions(refused)]).toEqual([exit.refused, ['--accept-changes --from p0.t0.b0']]);
+  });
+});
+
+describe('a reading between an edited task and a later change', () => {
+  const BUILD = '{ name: Build, copy: { content: "{{ version }}", dest: /etc/package } }';
+  const READ = '{ name: Read, command: cat /etc/package, changed_when: false, register: read }';
+  const PUBLISH = announce('read-{{ read.stdout }}');
+
+  test('is made again by the first choice, and kept by the second', async () => {
+    const site = playOn('web', [BUILD, READ, announce('upload'), GATE, PUBLISH], 'vars: { version: v1 }');
+    for (const [index, published] of ['read-v2', 'read-v1'].entries()) {
+      const { type } = await editedRun({ 'site.yml': site }, [['site.yml', 'v1', 'v2']]);
+      const refused = await type('resume RUN');
+      expect(refused.said).toContain('If the repeated work changes what “Read” reads, go back to “Build”');
+      expect(announced(await type(printedResumes(refused)[index]))).toEqual(['upload', published]);
+    }
+  });
+
+  test('is made again if the user agrees to that at a terminal', async () => {
+    const site = playOn('web', [BUILD, READ, announce('upload'), GATE, PUBLISH], 'vars: { version: v1 }');
+    const { type } = await editedRun({ 'site.yml': site }, [['site.yml', 'v1', 'v2']]);
+    expect(announced(await type('resume RUN', { answers: ['yes'] }))).toEqual(['upload', 'read-v2']);
+  });
+
+  test.each([
+    ['before the reading', [BUILD, GATE, READ, announce('upload'), PUBLISH], ['read-v2', 'read-v2']],
+    ['after the reading', [BUILD, READ, announce('upload'), GATE, PUBLISH], ['read-v1', 'read-v2']],
+  ])('is made again on a host that has used it, while another has failed %s', async (_, tasks, expected) => {
+    const site = playOn('node004,node005', tasks, 'vars: { version: v1 }');
+    const { type, write, cluster, repair } = await projectWith(site);
+    cluster.machine('node004').disk.writeText('/etc/open', '');
+    await type(RUN);
+    repair();
+    await write('site.yml', site.replace('v1', 'v2'));
+    const resumed = await type('resume RUN --accept-changes --from p0.t0');
+    expect(
+      announced(resumed)
+        .filter(word => word !== 'upload')
+        .toSorted(),
+    ).toEqual(expected);
   });
 });
 

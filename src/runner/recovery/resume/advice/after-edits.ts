@@ -8,14 +8,14 @@ import { type EditedRun, replay } from '../edited-tasks.ts';
 import { InvalidStart } from '../named-steps.ts';
 import { stopPointOf } from '../saved-readings.ts';
 import { failedHostsOf, isInsideShippedPlaybook, startingAt } from '../starting-point.ts';
-import { describeTasks, goingBackIn, namingSavedReadings, type Way } from './way.ts';
+import { describeTasks, goingBackIn, keepingReadings, listNames, readingsKeptBy, type Way } from './way.ts';
 
 /** The effect of an edit on the completed part of a run. */
 export interface Reach {
   /** Says which completed tasks the edit has changed. */
   readonly description: string;
-  /** The way that makes the edit take effect in them, or the reason why the run cannot go back. */
-  readonly back: Way | InvalidStart;
+  /** The ways that make the edit take effect in them, or the reason why the run cannot go back. */
+  readonly back: readonly Way[] | InvalidStart;
   /** The way that leaves them as they are. After tasks have moved, there may be none. */
   readonly keep: Way | undefined;
 }
@@ -40,12 +40,20 @@ export async function reachOfEdits(editedRun: EditedRun): Promise<Reach | undefi
     ? `Go back to “${first.name}”, if the completed tasks must run again after the edit`
     : `Go back to “${first.name}”, so that the edit takes effect`;
   const way = { purpose, ...start };
-  const nameOf = (position: string): string | undefined => pass.resultFlow.taskAt(position)?.name;
+  const readings = readingsKeptBy(way, plan, stopPointOf(run), pass.resultFlow);
+  // Only the user knows whether a reading describes the repeated work, or saves a state that a later task has changed.
+  const renewing = {
+    ...start,
+    purpose: `If the repeated work changes what ${listNames(readings.map(({ name }) => name))} ${readings.length > 1 ? 'read' : 'reads'}, go back to “${first.name}” and read that again`,
+    answers: { ...start.answers, repeat: readings.map(({ id }) => id) },
+    drawback: 'the new reading also sees the later changes of the run',
+  };
+  const ways = readings.length === 0 ? [way] : [renewing, keepingReadings(way, readings)];
   return {
     description: hasMoved
       ? `the edit has added, moved or removed work among the completed tasks, from “${first.name}” on`
       : `the edit may have changed completed tasks: ${describeTasks(edited)}`,
-    back: whyImpossible(way, editedRun, run) ?? namingSavedReadings(way, plan, stopPointOf(run), nameOf),
+    back: whyImpossible(way, editedRun, run) ?? ways,
     keep: hasMoved ? await realigning(first, editedRun, run) : { purpose: KEEP, answers: {} },
   };
 }

@@ -10,7 +10,7 @@ import type { ChangeLog } from '../../../journal/change-log.ts';
 import { maskWhere } from '../../../journal/masking/mask-event.ts';
 import { byPosition, isInHandler, rescuingBlocks } from '../../../journal/positions.ts';
 import { type CompletedWork, readingsOf, writtenReadings } from './readings.ts';
-import { completedChanges, goingBack, listNames, namingSavedReadings, type Way } from './way.ts';
+import { completedChanges, goingBack, keepingReadings, listNames, readingsKeptBy, type Way } from './way.ts';
 
 /** Up to this number of completed changes, each gets a way of its own. */
 const MAX_WAYS_BACK = 3;
@@ -58,7 +58,7 @@ export function waysAfterFailure(plan: Plan, pass: Pass, changeLog: ChangeLog): 
     changed: [...changing],
     onlyRead: reported.filter(where => !isChange(where)).map(({ task }) => task),
   };
-  return ways.map(way => namingSavedReadings(way, plan, stopPoint, position => pass.resultFlow.taskAt(position)?.name));
+  return ways.map(way => keepingReadings(way, readingsKeptBy(way, plan, stopPoint, pass.resultFlow)));
 }
 
 function failedTaskOf(fault: TaskFault, pass: Pass): FailedTask | undefined {

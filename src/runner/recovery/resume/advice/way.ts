@@ -7,6 +7,7 @@ import type { Plan } from '../../../../core/plan.ts';
 import type { RecordedResult, RecordedRun, Rewind } from '../../../../core/recorded-run.ts';
 import { joinWithAnd } from '../../../../core/units/lists.ts';
 import { hostRanges } from '../../../../core/units/node-ranges.ts';
+import type { ResultFlow } from '../../../interpreter/state/result-flow.ts';
 import { rescuingBlocks } from '../../../journal/positions.ts';
 import { isAtOrAfter, rewoundAmong } from '../../../journal/rewind.ts';
 import type { Answers } from '../../../run-deps.ts';
@@ -87,21 +88,32 @@ export function goingBackIn(
   ]);
 }
 
-/** Adds to the cost of a way that goes back which readings it does not make again. */
-export function namingSavedReadings(
-  way: Way,
+interface NamedReading {
+  readonly id: string;
+  readonly name: string;
+}
+
+/** Returns the readings that a way which goes back does not make again. */
+export function readingsKeptBy(
+  { answers }: Way,
   plan: Plan,
   stopPoint: StopPoint,
-  nameOf: (position: string) => string | undefined,
-): Way {
-  const { from, repeat = [] } = way.answers;
-  const saved = from === undefined ? [] : savedReadings(plan, from, stopPoint).filter(({ id }) => !repeat.includes(id));
-  const names = saved.flatMap(({ id }) => nameOf(id) ?? []);
-  if (names.length === 0) return way;
-  return {
-    ...way,
-    drawback: [way.drawback, `keeps the earlier result of ${listNames(names)}`].filter(Boolean).join('; '),
-  };
+  resultFlow: ResultFlow,
+): readonly NamedReading[] {
+  const { from, repeat = [] } = answers;
+  if (from === undefined) return [];
+  return savedReadings(plan, from, stopPoint).flatMap(({ id }) => {
+    const name = resultFlow.taskAt(id)?.name;
+    return name === undefined || repeat.includes(id) ? [] : [{ id, name }];
+  });
+}
+
+/** Adds the readings that a way keeps to its cost. */
+export function keepingReadings(way: Way, readings: readonly NamedReading[]): Way {
+  if (readings.length === 0) return way;
+  const renewal = withAnswers('unless you add', { repeat: readings.map(({ id }) => id) });
+  const kept = `keeps the earlier result of ${listNames(readings.map(({ name }) => name))} ${renewal}`;
+  return { ...way, drawback: [way.drawback, kept].filter(Boolean).join('; ') };
 }
 
 /** Returns the note that goes with ways which repeat several tasks. */
