@@ -71,10 +71,10 @@ function hasMoved({ where, record, digest }: Revisited, records: readonly Record
   return own.every(other => other.where.task !== where.task) && own.some(other => record || isFinal(other.status));
 }
 
-/** A record without a name or a hash cannot be found elsewhere. A task with another name and other text must not get it. */
+/** A record without a name or a hash cannot be found elsewhere. A new task with a name must not get it. */
 function hasForeignRecord({ where, record, isEdited }: Revisited): boolean {
   if (!record || record.digest !== undefined || !isEdited) return false;
-  return record.where.name === record.where.module && record.where.name !== where.name;
+  return record.where.name === record.where.module && where.name !== where.module;
 }
 
 /** True for a new task or item. A resume runs everything after it, also the tasks that it would otherwise restore. */

@@ -42,7 +42,7 @@ export interface SavedReading {
   readonly users: readonly string[];
 }
 
-/** Returns the reads between `from` and a failure that a completed change has followed, and that only later tasks use. */
+/** Returns the reads after `from` that a completed change has followed, and that only tasks after the failure use. */
 export function savedReadings(
   { plays }: Plan,
   from: string,
@@ -58,7 +58,6 @@ export function savedReadings(
     if (step.kind !== 'task' || step.register === undefined || step.until.length > 0) return [];
     const isRead = step.module.kind === 'observe' || declaresNoChange(step) || onlyRead.includes(step.id);
     if (!isRead || !isAfter(step.id, from) || failedAt.includes(step.id)) return [];
-    if (failedAt.every(failed => isAfter(step.id, failed))) return [];
     if (!changed.some(change => isAfter(change, step.id))) return [];
     const users = usersOf(step.register, steps.slice(index + 1));
     return users.length > 0 && users.every(isRemaining)
@@ -69,6 +68,12 @@ export function savedReadings(
 
 /** Returns the hosts that have made a reading and have not used it yet. The others repeat its users, which need it anew. */
 export function hostsKeeping({ id, users }: SavedReading, { ended }: RecordedRun): readonly string[] {
+  const readers = new Set(ended.filter(({ where }) => where.task === id).map(({ where }) => where.host));
+  // With `run_once`, a host that has failed depends on the record of another.
+  const isShared = ended.some(
+    ({ where, status }) => !isFinal(status) && !readers.has(where.host) && isAtOrAfter(where, id),
+  );
+  if (isShared) return [...readers];
   const hosts = new Set<string>();
   for (const { where, status } of ended) {
     if (where.task === id) hosts.add(where.host);

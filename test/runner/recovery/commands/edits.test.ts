@@ -205,6 +205,12 @@ describe('--accept-changes after an edit that moves completed tasks', () => {
     expect(announced(await type('resume RUN --accept-changes'))).toContain('new');
   });
 
+  test('does not repeat a hidden task without a name that has got another module', async () => {
+    const hidden = playOn('web', ['{ command: wall hidden, no_log: true }', GATE, LAST]);
+    const { type } = await editedRun({ 'site.yml': hidden }, [['site.yml', 'command: wall h', 'shell: wall h']]);
+    expect(announced(await type('resume RUN --accept-changes'))).toEqual(['last']);
+  });
+
   test('names a change that it does not find again', async () => {
     const { type } = await movedRun(site.replace(FIRST, `${NEW}, ${announce('greeting')}`));
     expect((await type('resume RUN')).said).toContain(
@@ -236,7 +242,9 @@ describe('a reading between an edited task and a later change', () => {
     for (const [index, published] of ['read-v2', 'read-v1'].entries()) {
       const { type } = await editedRun({ 'site.yml': site }, [['site.yml', 'v1', 'v2']]);
       const refused = await type('resume RUN');
-      expect(refused.said).toContain('If the repeated work changes what “Read” reads, go back to “Build”');
+      expect(refused.said).toContain(
+        'If “Read” must describe the new work rather than an earlier state, go back to “Build”',
+      );
       expect(announced(await type(printedResumes(refused)[index]))).toEqual(['upload', published]);
     }
   });
@@ -245,6 +253,34 @@ describe('a reading between an edited task and a later change', () => {
     const site = playOn('web', [BUILD, READ, announce('upload'), GATE, PUBLISH], 'vars: { version: v1 }');
     const { type } = await editedRun({ 'site.yml': site }, [['site.yml', 'v1', 'v2']]);
     expect(announced(await type('resume RUN', { answers: ['yes'] }))).toEqual(['upload', 'read-v2']);
+  });
+
+  const HOSTS = 'node004,node005';
+  const [READ_ONCE, CHANGE] = [READ.replace('register', 'run_once: true, register'), announce('upload')];
+
+  test.each([
+    [
+      'shared it with the failed host',
+      playOn(HOSTS, [BUILD, READ_ONCE, CHANGE, GATE, PUBLISH]),
+      ['read-v1', 'read-v1'],
+    ],
+    [
+      'has not reached the later play that uses it',
+      playOn(HOSTS, [BUILD, GATE, READ, CHANGE], 'serial: 1, any_errors_fatal: true') + playOn(HOSTS, [PUBLISH]),
+      ['read-v1', 'read-v2'],
+    ],
+  ])('is kept on a host that %s', async (_, site, expected) => {
+    const { type, write, cluster, repair } = await projectWith(site, { 'group_vars/all.yml': 'version: v1' });
+    cluster.machine('node004').disk.writeText('/etc/open', '');
+    await type(RUN);
+    repair();
+    await write('group_vars/all.yml', 'version: v2');
+    const resumed = await type('resume RUN --accept-changes --from p0.t0');
+    expect(
+      announced(resumed)
+        .filter(word => word !== 'upload')
+        .toSorted(),
+    ).toEqual(expected);
   });
 
   test.each([

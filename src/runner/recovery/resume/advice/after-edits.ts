@@ -6,7 +6,7 @@ import { canChange, isDerived, type ReachedTask, type ResultFlow } from '../../.
 import { byPosition, isInHandler } from '../../../journal/positions.ts';
 import { type EditedRun, replay } from '../edited-tasks.ts';
 import { InvalidStart } from '../named-steps.ts';
-import { stopPointOf } from '../saved-readings.ts';
+import { hostsKeeping, stopPointOf } from '../saved-readings.ts';
 import { failedHostsOf, isInsideShippedPlaybook, startingAt } from '../starting-point.ts';
 import { describeTasks, goingBackIn, keepingReadings, listNames, readingsKeptBy, type Way } from './way.ts';
 
@@ -40,11 +40,13 @@ export async function reachOfEdits(editedRun: EditedRun): Promise<Reach | undefi
     ? `Go back to “${first.name}”, if the completed tasks must run again after the edit`
     : `Go back to “${first.name}”, so that the edit takes effect`;
   const way = { purpose, ...start };
-  const readings = readingsKeptBy(way, plan, stopPointOf(run), pass.resultFlow);
+  const readings = readingsKeptBy(way, plan, stopPointOf(run), pass.resultFlow).filter(
+    reading => hostsKeeping(reading, run).length > 0,
+  );
   // Only the user knows whether a reading describes the repeated work, or saves a state that a later task has changed.
   const renewing = {
     ...start,
-    purpose: `If the repeated work changes what ${listNames(readings.map(({ name }) => name))} ${readings.length > 1 ? 'read' : 'reads'}, go back to “${first.name}” and read that again`,
+    purpose: `If ${listNames(readings.map(({ name }) => name))} must describe the new work rather than an earlier state, go back to “${first.name}” and read that again`,
     answers: { ...start.answers, repeat: readings.map(({ id }) => id) },
     drawback: 'the new reading also sees the later changes of the run',
   };

@@ -11,7 +11,7 @@ import type { ResultFlow } from '../../../interpreter/state/result-flow.ts';
 import { rescuingBlocks } from '../../../journal/positions.ts';
 import { isAtOrAfter, rewoundAmong } from '../../../journal/rewind.ts';
 import type { Answers } from '../../../run-deps.ts';
-import { type StopPoint, savedReadings } from '../saved-readings.ts';
+import { type SavedReading, type StopPoint, savedReadings } from '../saved-readings.ts';
 
 export interface Way {
   readonly purpose: string;
@@ -88,8 +88,7 @@ export function goingBackIn(
   ]);
 }
 
-interface NamedReading {
-  readonly id: string;
+interface NamedReading extends SavedReading {
   readonly name: string;
 }
 
@@ -102,9 +101,9 @@ export function readingsKeptBy(
 ): readonly NamedReading[] {
   const { from, repeat = [] } = answers;
   if (from === undefined) return [];
-  return savedReadings(plan, from, stopPoint).flatMap(({ id }) => {
-    const name = resultFlow.taskAt(id)?.name;
-    return name === undefined || repeat.includes(id) ? [] : [{ id, name }];
+  return savedReadings(plan, from, stopPoint).flatMap(reading => {
+    const name = resultFlow.taskAt(reading.id)?.name;
+    return name === undefined || repeat.includes(reading.id) ? [] : [{ ...reading, name }];
   });
 }
 
