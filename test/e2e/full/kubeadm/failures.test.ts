@@ -87,6 +87,10 @@ const NODE_FAULTS: Readonly<Record<string, NodeFault>> = {
   },
 };
 
+/** Returns the first command for this playbook that quorate has printed. */
+const printedRun = (playbook: string, said: string): string =>
+  new RegExp(`quorate run ${playbook} .*`).exec(said)?.[0] ?? expect.unreachable(`no ${playbook} in:\n${said}`);
+
 describeWithKubernetes('failures under kubeadm', () => {
   const lab = withChain('e2e-kubeadm-failures', '--platform', 'kubeadm', '--nodes', '4', '--members', '3');
   const sh = (host: string, script: string) => lab.must(host, ['bash', '--login', '-ec', script]);
@@ -198,9 +202,8 @@ describeWithKubernetes('failures under kubeadm', () => {
     await until('etcd runs again', async () => (await lab.exec('node001', ['pgrep', '-x', 'etcd'])).exitCode === 0);
     await expect.poll(status, PATIENCE).toMatch(/^it is unknown whether .*: node002, node003 can't be asked/);
 
-    const saved = await confirm(await commandsInManual('lost-quorum', 'snapshot-without-quorum'));
-    const [snapshot = ''] = /\/\S+\/etcd-\S+-\d{14}/.exec(saved) ?? [];
-    await confirm((await commandsInManual('lost-quorum', 'nodes=node001 -e')).replace('FILE', snapshot));
+    const saved = await confirm(printedRun('snapshot-without-quorum', await status()));
+    await confirm(printedRun('restore-cluster', saved));
     expect(await votersAt(lab, 'node001')).toEqual(['node001']);
     expect(await configMapsAt(lab, 'node001')).toEqual(before);
   });
