@@ -1,43 +1,37 @@
 #!/bin/bash
-# Records what a release makes and stores, on the head nodes of two practice clusters of its own, one under BCM and one under systemd:
+# Records what a release prints and stores, on the head node of a practice cluster of its own:
 #
-#   test/compatibility/record-release.sh BUILT_CHECKOUT test/compatibility/later-releases/COMMIT [LAB]
+#   test/compatibility/record-release.sh BUILT_CHECKOUT FOLDER [LAB]
 #
-# record-surface.ts writes surface.json. The folder of a release is never changed once it is committed.
+# FOLDER gets `release`, which replaces the folder of that name here, and `stored`, with samples for new formats.
 set -euo pipefail
 
 if [ "$1" != --on-head-node ]; then
-  lab() { "$checkout/bin/quorate" lab "$1" --name "$name" "${@:2}"; }
-  record() {
-    lab up --nodes 3 --platform "$@"
-    # The hosts' image lacks the programs for off-site copies, so they get those of this machine.
-    for program in age age-keygen rclone; do lab exec headnode -- install /dev/stdin "/cm/shared/$program" < "/usr/bin/$program"; done
-    lab exec headnode -- tee /root/record.sh < "$0" > /dev/null
-    lab exec headnode -- bash -l /root/record.sh --on-head-node "$1" < /dev/null
-    lab exec headnode -- tar -c -C /root/made . < /dev/null | tar -x -C "$folder"
-    lab down
-  }
   checkout=$1 folder=$2 name=${3:-compat-record}
+  lab() { "$checkout/bin/quorate" lab "$1" --name "$name" "${@:2}"; }
   mkdir -p "$folder"
-  cp -r "$checkout/docs/playbook-tests" "$folder/"
   trap 'lab down' EXIT
-  record bcm
-  record systemd --members 3 --etcd 3.5
-  trap - EXIT
+  lab up --nodes 3 --platform bcm
+  lab exec headnode -- tee /root/record.sh < "$0" > /dev/null
+  lab exec headnode -- bash -l /root/record.sh --on-head-node < /dev/null
+  lab exec headnode -- tar -c -C /root/made . < /dev/null | tar -x -C "$folder"
+  node "$(dirname "$0")/record-surface.ts" "$checkout" > "$folder/release/surface.json"
   exit
 fi
 
-made=/root/made
-mkdir -p $made/{runs,output,stored} /root/site/plays
+output=/root/made/release/output stored=/root/made/stored
+mkdir -p $output $stored/{journal,cluster-record} /root/site/plays
 cd /root/site
 
 newest() { quorate runs --json | sed -n 's/^ *"run": "\(.*\)",$/\1/p' | sed -n 1p; }
 
-# Keeps the journal of the newest run, and what `runs show` makes of it.
-keep() {
-  mkdir "$made/runs/$1"
-  cp "/root/.local/state/quorate/runs/$(newest)/journal.jsonl" "$made/runs/$1/"
-  quorate runs show "$(newest)" --json > "$made/runs/$1/show.json"
+# Prints the number of a file's format, which is the first field of its JSON.
+format_of() { sed -n '1s/^{"[a-z]*":\([0-9]*\).*/\1/p' "$1"; }
+
+keep_journal() {
+  local journal
+  journal=/root/.local/state/quorate/runs/$(newest)/journal.jsonl
+  cp "$journal" "$stored/journal/$(format_of "$journal")-$1.jsonl"
 }
 
 # Kills a run when it prints a line that matches, and waits until its lock has expired.
@@ -48,48 +42,6 @@ kill_at() {
   wait $! || true
   while quorate runs | grep running > /dev/null; do sleep 1; done
 }
-
-if [ "$2" = systemd ]; then
-  cd /root
-  stored=$made/stored/systemd
-  mkdir -p $stored/{schedule,snapshots,rotation}
-  # Copies files from node001, without their directories.
-  fetch() { scp -q "node001:$1" "$stored/$2/"; }
-
-  # The first member has the new option and is restarting.
-  kill_at '"task-started".*Wait until node00. is healthy' set-options -e '{options: {snapshot-count: 12345}}' --yes
-  keep set-options-killed
-  quorate resume "$(newest)" --yes
-
-  quorate run schedule-snapshots -e every=12 -e command=/bin/true --yes
-  ssh node001 'sleep 1; systemctl start etcd-snapshot-*.service --all'
-  fetch '/etc/systemd/system/etcd-snapshot-*' schedule
-  fetch '/usr/local/sbin/etcd-snapshot-*' schedule
-  fetch '/var/backups/etcd/etcd-*.history' snapshots
-
-  # The keys here and below are those of this practice cluster, which is deleted afterwards.
-  for host in headnode node001 node002 node003; do ssh $host cp /cm/shared/{age,age-keygen,rclone} /usr/local/bin; done
-  mkdir -p $stored/offsite/schedule
-  age-keygen -o $stored/offsite/age.key
-  rclone config create offsite alias remote=/cm/shared/offsite
-  quorate run schedule-snapshots -e remote=offsite:etcd -e "recipient=$(age-keygen -y $stored/offsite/age.key)" \
-    -e rclone_config=/root/.config/rclone/rclone.conf -e remote_keep=10 --yes
-  ssh node002 'sleep 1; systemctl start etcd-snapshot-*.service --all'
-  fetch '/etc/systemd/system/etcd-snapshot-*' offsite/schedule
-  fetch '/usr/local/sbin/etcd-snapshot-*' offsite/schedule
-  cp -r /cm/shared/offsite/etcd $stored/offsite/remote
-
-  ssh node003 systemctl stop etcd
-  quorate status --record $stored/recording-member-down.json --json > $made/output/status-member-down.json || true
-  quorate run start-member -e node=node003 --yes
-
-  quorate run rotate-authority --yes
-  keep rotation-begun
-  cp -r /etc/ssl/etcd/ssl $stored/rotation/headnode
-  for node in node001 node002 node003; do scp -q -r $node:/etc/ssl/etcd/ssl $stored/rotation/$node; done
-  find $stored/rotation -name '*~' -delete
-  exit
-fi
 
 cat > hosts.yml <<'END'
 all:
@@ -126,10 +78,9 @@ cat > plays/members.yml <<'END'
     - command: etcdctl member remove 4a336cbcb0bafdc0
     - command: mkdir /var/tmp/drill # quorate-ignore command-for-module: kept as typed
 END
-link_code=$(quorate doc codes | grep -o 'outside-[a-z]*')
-cat > quorate.yml <<END
+cat > quorate.yml <<'END'
 rules:
-  $link_code: error
+  outside-file: error
   unused-name: error
   late-snapshot: { severity: "off", exclude: ["old/**"] }
 exclude: ["charts/**"]
@@ -142,51 +93,28 @@ quorate new role helper
 quorate lint --write-baseline plays
 quorate lint plays
 quorate test
-cp -r /root/site $made/site
+cp -r /root/site /root/made/release/site
 # The copy of the schemas for editors is long, and no test reads it.
-rm -r $made/site/.schemas
-cp -r /opt/quorate/playbooks $made/playbooks
+rm -r /root/made/release/site/.schemas
 
 own=(site.yml -i hosts.yml -e folder=/root/site)
 quorate run "${own[@]}"
-keep own-finished
+keep_journal own-finished
 quorate run "${own[@]}" -e gate=test || true
-keep own-failed
+keep_journal own-failed
+quorate runs show "$(newest)" --json > $output/runs-show.json
 kill_at '"task-started".*Wait for the gate' "${own[@]}" -e gate=wait
-keep own-killed
-quorate runs --json > $made/output/runs.json
-quorate inventory --json > $made/output/inventory.json
+keep_journal own-killed
+quorate runs --json > $output/runs.json
+quorate inventory --json > $output/inventory.json
 
 cd /root
 quorate run snapshot
-keep snapshot-finished
-extend=(extend-to-three -e 'nodes=node001,node002,node003')
-quorate run "${extend[@]}" || true
-keep extend-refused
-kill_at '"type":"changing".*"name":"Start node002' "${extend[@]}" --yes
-keep extend-killed
-quorate status --json > $made/output/status-learner.json || true
+kill_at '"type":"changing".*"name":"Start node002' extend-to-three -e 'nodes=node001,node002,node003' --yes
+keep_journal extend-killed
+quorate status --json > $output/status-learner.json || true
 quorate resume "$(newest)" --yes
-quorate status --json > $made/output/status-healthy.json
-quorate status --record $made/stored/recording-anonymized.json --anonymize || true
-cp /root/.local/state/quorate/clusters/kube-default.json $made/stored/status-memory.json
-ssh node001 'bash -lc "module load etcd/kube-default; etcdctl get quorate/identity --write-out=json"' > $made/stored/identity-key.json
-quorate plan remove-member -e node=node003 --simulate --json > $made/output/plan.json
-
-quorate run backup-member -e node=node003 --yes
-cp "$(find /cm/shared -path '*/node003/etcd.marker.json')" $made/stored/
-quorate run restore-member -e node=node003 --yes --allow voters-down
-
-snapshots=/cm/shared/backup/etcd
-if [ -e /opt/quorate/playbooks/schedule-snapshots.yml ]; then
-  quorate run schedule-snapshots -e every=12 --yes
-  cp /etc/systemd/system/etcd-snapshot-kube-default.{service,timer} /usr/local/sbin/etcd-snapshot-kube-default $made/stored/
-  cp $snapshots/etcd-kube-default.nodes $snapshots/etcd-kube-default-*.history $made/stored/
-fi
-
-quorate run snapshot
-snapshot=$(find $snapshots -maxdepth 1 -type f -name 'etcd-node*[0-9]' -printf '%T@ %p\n' | sort -n | sed -n '$s/.* //p')
-quorate run restore-cluster -e nodes=node001,node002,node003 -e "snapshot=$snapshot" -e despite_quorum=true --yes \
-  --allow quorum-lost --allow newer-data
-cp $snapshots/kube-default.restored.json $made/stored/
-cp /root/.local/state/quorate/clusters/kube-default.json $made/stored/status-memory-restored.json
+quorate status --json > $output/status-healthy.json
+record=/root/.local/state/quorate/clusters/kube-default.json
+cp $record "$stored/cluster-record/$(format_of $record).json"
+quorate plan remove-member -e node=node003 --simulate --json > $output/plan.json
