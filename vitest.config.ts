@@ -10,7 +10,7 @@ const long = 'test/**/*.long.test.ts';
 const e2e = 'test/e2e/**';
 const mainJob = 'test/e2e/main-job/*.test.ts';
 /** What releases made, which includes tests for `quorate test`. */
-const fixtures = 'test/compatibility/*releases/**';
+const fixtures = 'test/compatibility/fixtures/**';
 
 const compileCache = 'test/support/compile-cache.ts';
 

@@ -12,7 +12,7 @@ export interface KeyedJob extends Job {
   readonly key: string;
 }
 
-const FIXTURE = /^test\/(compatibility\/[^/]*releases|cases|support)\//;
+const FIXTURE = /^test\/(compatibility\/fixtures|cases|support)\//;
 const TEST_FILE = /^test\/.*\.test(-d)?\.ts$/;
 const PAGE = /^(docs\/.*\.(md|svg|html)|[A-Z]+\.md|(test|test\/campaigns|bench|src\/lab\/standin)\/README\.md)$/;
 /** `quorate doc` reads this page, so it belongs to the product. */

@@ -20,11 +20,14 @@ export async function chooseRun(io: Io, state: string, options: ResumeCommandOpt
     await printIfPassive(io);
     return refuse(io, 'there is no run to resume', 'quorate runs lists all runs');
   }
-  const [offered, ...others] = runs.filter(({ isDeclined }) => !isDeclined);
+  const [offered, ...earlier] = runs.filter(({ isDeclined }) => !isDeclined);
   if (!offered) {
     const hint = `a run that was not confirmed is resumed only by its name. The latest one:\n${describeRun(newest)}`;
     return refuse(io, 'there is no run to resume', hint);
   }
+  // The resume of such a run is refused, so there is nothing to confirm.
+  if (offered.isOutdated) return offered.run;
+  const others = earlier.filter(({ isOutdated }) => !isOutdated);
   const about = `The latest unfinished run:\n${describeRun(offered)}\n`;
   const answer = await askYesNo(forConfirmation(io, options), `${about}Resume it?`);
   if (answer === false) throw new Cancelled('another run is meant');

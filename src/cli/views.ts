@@ -1,6 +1,4 @@
 import { basename } from 'node:path';
-import { withBothNames } from '../compatibility/both-names.ts';
-import { jsonFields } from '../compatibility/former-names.ts';
 import type { View } from '../core/event.ts';
 import type { PlannedChange } from '../core/guard.ts';
 import type { RunCommandOptions } from '../core/run-options.ts';
@@ -48,7 +46,7 @@ export async function chooseView(
   if (json) {
     const { jsonView } = await import('./output/json.ts');
     const lines = jsonView(text => io.out.write(text));
-    return { event: event => lines.event(withBothNames(event, jsonFields.event)), quiet: ask => ask() };
+    return { event: event => lines.event(event), quiet: ask => ask() };
   }
   if (!io.out.isTTY) {
     const { plainView } = await import('./output/plain.ts');

@@ -147,8 +147,6 @@ export interface Probe {
   readonly keepsAnswers?: true;
   /** Decides which cached results the probe may reuse. The default is `anew`. */
   readonly readPolicy?: ReadPolicy;
-  /** @deprecated Use `readPolicy`. Set if a reading of the cluster that has only just ended will do. */
-  readonly takesRecentReadings?: true;
   /** Set if `read` and `readFile` may return cached results. `direct` is the same probe without the cache. */
   readonly reuse?: { readonly direct: Probe; readonly takesDryRun: boolean };
   /** In check mode: the risks of all earlier changes that a real run would have made, in order. Empty in a real run. */

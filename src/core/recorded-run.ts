@@ -1,7 +1,6 @@
 import {
   type ErrorReport,
   executionKey,
-  isInside,
   type RunEvent,
   type StampedEvent,
   type Status,
@@ -155,18 +154,10 @@ export function stillValid(old: readonly RecordedResult[], where: Where): Record
 }
 
 /**
- * True for a play's fact-gathering task. It is read-only, and the quorate version that began the run may not have had
- * it, so its absence from the journal does not invalidate later tasks.
+ * True for a play's fact-gathering task. It is read-only, and an edit of the playbook can add it to a run that had none,
+ * so its absence from the journal does not invalidate later tasks.
  */
 export const gathersFacts = ({ task }: Where): boolean => task.endsWith('.g');
-
-/** True if the execution belongs to a loop or an include that a journal of format 11 or older has as `unknown`. */
-export function wasPassedOver(records: readonly RecordedResult[], where: Where): boolean {
-  return records.some(
-    ({ status, mustRunAgain, where: outer }) =>
-      status === 'unknown' && mustRunAgain && isInside(where, { ...outer, step: outer.task }),
-  );
-}
 
 function isOfSameLoop(a: Where, b: Where): boolean {
   const withoutItem = ({ item: _item, ...rest }: Where) => executionKey(rest);

@@ -2,6 +2,7 @@
 
 import type { Choice } from '../core/commands/choice.ts';
 import type { NextRun } from '../core/commands/next-command.ts';
+import { isShippedName } from '../core/commands/next-command.ts';
 import { shellCommand } from '../core/manual-steps.ts';
 import type { HalfDone } from '../core/survey/half-done.ts';
 import { type RecoveryCommands, recoveryCommands } from '../core/survey/recovery-commands.ts';
@@ -50,8 +51,15 @@ export const leavingMembers = (run: UnfinishedRun): readonly string[] =>
 export const isReinstalling = (run: UnfinishedRun | undefined, node = ''): boolean =>
   run?.playbook === 'replace-online-member' && futureMembers(run).includes(node);
 
+/** True if `status` can print the command of a new run that finishes this one. */
+function canRepeat(run: UnfinishedRun): boolean {
+  const finishesIt = addsMember(run) || (run.needsVersion !== undefined && isShippedName(run.playbook));
+  return finishesIt && run.inputs !== undefined && !run.hasOtherOptions;
+}
+
 /** True if the plan counts on an unfinished run to complete what it has left half done. */
 export function awaitsResume({ unfinishedRun: run, nodes, spares, silentHosts = [] }: Situation): boolean {
+  if (run?.needsVersion && !canRepeat(run)) return false;
   if (run?.setback !== 'unreachable') return run !== undefined && run.setback === undefined;
   // The plan brings a member's node back before the resume, but it has no such step for any other host.
   const known = [...nodes, ...(run.absentNodes ?? [])].map(({ name }) => name).concat(spares);
@@ -82,6 +90,7 @@ export function unfinishedRun(evidence: ClusterEvidence): Finding | undefined {
   }
   if (awaitsResume(evidence))
     return { ...finding, concerns: nodesInHand(run, evidence), command: on, ...offering(back) };
+  if (run.needsVersion && on === undefined) return { ...finding, ...offering(back) };
   if (run.setback !== 'declined' && !isHalfway(run, evidence)) return undefined;
   const when = run.setback === 'declined' ? 'after all' : 'once the cause is gone';
   return { ...finding, ...offering([...onward(`To finish it ${when}`), ...back]) };
@@ -108,6 +117,8 @@ function describeRun({ run, playbook, setback }: UnfinishedRun): string {
 
 function describeInputs({
   run,
+  playbook,
+  needsVersion,
   inputs = new Map(),
   hasOtherOptions,
   losses,
@@ -115,6 +126,10 @@ function describeInputs({
   const given = [...inputs].map(([name, value]) => `${name}=${value}`);
   const lines = given.length > 0 ? [`its inputs: ${given.join(' ')}`] : [];
   if (losses) lines.push(`finishing it would ${losses}`);
+  if (needsVersion) {
+    const way = isShippedName(playbook) ? 'typing its command again finishes it' : `quorate ${needsVersion} can`;
+    lines.push(`this version cannot resume it, but ${way}`);
+  }
   if (hasOtherOptions) lines.push(`to see all that it was given: ${shellCommand(['quorate', 'runs', 'show', run])}`);
   return lines.length > 0 ? lines : undefined;
 }
@@ -137,16 +152,15 @@ const learnerOf = ({ nodes }: UnfinishedRun, { cluster }: ClusterEvidence): Plac
   learnersOf(cluster.members).find(({ node = '' }) => nodes.includes(node));
 
 function waysOf(run: UnfinishedRun, evidence: ClusterEvidence): RecoveryCommands<NextRun | string> {
-  const { playbook, inputs, hasOtherOptions, setback } = run;
+  const { playbook, inputs = [], needsVersion, setback } = run;
   const learner = learnerOf(run, evidence);
   const report = learner && nodeOfMember(evidence, learner)?.report;
   // A few recent failures are usual while the platform sets a new member up.
   const isGivenUp =
     report?.unit.state === 'failed' && (report.recentFailures === 0 || report.recentFailures > MANY_FAILURES);
-  const canRepeat = addsMember(run) && inputs !== undefined && !hasOtherOptions;
   return recoveryCommands<NextRun | string>({
-    resume: shellCommand(['quorate', 'resume', run.run]),
-    again: canRepeat ? { playbook, inputs: Object.fromEntries(inputs) } : undefined,
+    resume: needsVersion ? undefined : shellCommand(['quorate', 'resume', run.run]),
+    again: canRepeat(run) ? { playbook, inputs: Object.fromEntries(inputs) } : undefined,
     undo: run.canUndo && shellCommand(['quorate', 'undo', run.run]),
     wouldResumeFail: isGivenUp || setback === 'failed',
     halfDone: halfDoneNow(run, evidence),

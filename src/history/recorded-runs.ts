@@ -5,6 +5,7 @@ import { Failure } from '../core/failure.ts';
 import type { Io } from '../io/io.ts';
 import { printFailure } from '../io/print-diagnostics.ts';
 import { whyDistrusted } from '../io/trust.ts';
+import { canContinue } from '../runner/journal/can-continue.ts';
 import { type Header, JOURNAL_FILE } from '../runner/journal/format.ts';
 import { withShortOutput } from '../runner/journal/long-output.ts';
 import { type Abridge, type JournalContents, parseJournalHeader, readJournal } from '../runner/journal/read.ts';
@@ -99,6 +100,8 @@ export async function journalOf(
 export interface OpenRun extends RecordedRunSummary {
   readonly inputs: Header['about']['inputs'];
   readonly isDeclined: boolean;
+  /** True if only an older version can resume it. */
+  readonly isOutdated: boolean;
 }
 
 /**
@@ -117,6 +120,7 @@ export async function unfinishedRuns(state: string): Promise<readonly OpenRun[]>
       ...summary,
       inputs: journal?.header.about.inputs ?? {},
       isDeclined: isDeclined(journal?.events ?? []),
+      isOutdated: journal !== undefined && !canContinue(journal.header),
     });
   }
   return open.toSorted((a, b) => Number(a.outcome === 'running') - Number(b.outcome === 'running'));

@@ -2,6 +2,7 @@
 
 import { readdir } from 'node:fs/promises';
 import { isAbsolute, join, relative, resolve } from 'node:path';
+import { isShippedName } from '../core/commands/next-command.ts';
 import type { Io } from './io.ts';
 
 /** True for the playbooks that come with quorate, and for the files that they include. */
@@ -14,7 +15,7 @@ export function isShippedFile(io: Io, path: string): boolean {
  * playbook.
  */
 export function playbookPath(io: Io, name: string): string {
-  return /[/.]/.test(name) ? name : displayPath(io, join(io.packageRoot, 'playbooks', `${name}.yml`));
+  return isShippedName(name) ? displayPath(io, join(io.packageRoot, 'playbooks', `${name}.yml`)) : name;
 }
 
 /** Returns the names of the shipped playbooks, sorted. */

@@ -13,8 +13,8 @@ interface CheckpointNote {
   readonly serving: readonly string[];
   /** The hosts on which kubeadm's API server was serving at the checkpoint. */
   readonly apiServers?: readonly string[];
-  /** The hosts that were cut off from the network. Checkpoints of earlier releases lack it. */
-  readonly cut?: readonly string[];
+  /** The hosts that were cut off from the network. */
+  readonly cut: readonly string[];
 }
 
 /** Saves a copy of all hosts' disks. The running hosts are switched off for a few seconds, and then on again. */
@@ -66,7 +66,7 @@ export async function restore(lab: Lab, name: string): Promise<void> {
     await rm(original, { recursive: true, force: true });
     await copyTree(lab, join(directory, copy), original);
   }
-  for (const host of record.hosts) host.cut = note.cut?.includes(host.name) ?? false;
+  for (const host of record.hosts) host.cut = note.cut.includes(host.name);
   await powerOn(lab, record.hosts);
   await waitUntilAsBefore(lab, note);
 }

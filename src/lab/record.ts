@@ -4,9 +4,7 @@ import type { KubeadmInstallation } from './kubeadm/layout.ts';
 import { type HostName, isHeadNode } from './names.ts';
 import { type LabPaths, labsDirectory } from './paths.ts';
 import { LabProblem } from './problem.ts';
-import { releases } from './releases.ts';
 import type { SiteTraits } from './site/traits.ts';
-import { etcdPortsOf } from './site/traits.ts';
 import type { EtcdPorts, Profile } from './standin/state.ts';
 import type { SystemdInstallation } from './systemd/installation.ts';
 
@@ -54,12 +52,9 @@ export async function writeRecord(paths: LabPaths, record: LabRecord): Promise<v
   await rename(fresh, paths.record);
 }
 
-/** Defaults for fields that the records of older labs lack. */
-const asBefore = { bcmVersion: releases['9'].version, etcdPorts: etcdPortsOf([]), controlPlane: [], site: [] };
-
 export async function readRecord(paths: LabPaths): Promise<LabRecord | undefined> {
   const text = await readFile(paths.record, 'utf8').catch(() => undefined);
-  return text === undefined ? undefined : { ...asBefore, ...JSON.parse(text) };
+  return text === undefined ? undefined : JSON.parse(text);
 }
 
 /** Reads the record of a lab. Throws if the lab does not exist or is unfinished. */

@@ -1,5 +1,3 @@
-import { rulesOfFormerBaselines } from '../compatibility/baseline-rules.ts';
-import { currentCode } from '../compatibility/former-names.ts';
 import { codes } from '../core/codes.ts';
 import type { Diagnostic, Outcome } from '../core/diagnostic.ts';
 import type { Source } from '../core/source.ts';
@@ -7,6 +5,7 @@ import { entry, type Node, startOf, textsIn } from '../language/syntax/document.
 import { Findings } from '../language/syntax/findings.ts';
 import { parseYaml } from '../language/syntax/yaml.ts';
 import { baselineFingerprint, fingerprint } from './fingerprint.ts';
+import { currentCode, rulesOfOlderBaselines } from './older-baselines.ts';
 import { type JudgedFinding, mayHideFindings } from './report.ts';
 import { isParseError } from './severity/doubts.ts';
 import { reportedCode } from './severity/severity.ts';
@@ -59,7 +58,7 @@ export function readBaseline(source: Source): Outcome<Baseline> {
   const found = new Findings();
   const version = value && at(value, 'version');
   const map = value?.kind === 'map' ? value : undefined;
-  const rules = version === VERSION ? rulesIn(map && entry(map, 'rules')?.value) : rulesOfFormerBaselines.get(version);
+  const rules = version === VERSION ? rulesIn(map && entry(map, 'rules')?.value) : rulesOfOlderBaselines.get(version);
   const list = map && entry(map, 'findings')?.value;
   if (!rules || list?.kind !== 'list') {
     found.error(
@@ -84,7 +83,7 @@ export function readBaseline(source: Source): Outcome<Baseline> {
 }
 
 function rulesIn(node: Node | undefined): readonly string[] | undefined {
-  return node?.kind === 'list' ? textsIn(node)?.map(({ value }) => currentCode(value)) : undefined;
+  return node?.kind === 'list' ? textsIn(node)?.map(({ value }) => value) : undefined;
 }
 
 function parseFinding(node: Node): BaselineFinding | undefined {

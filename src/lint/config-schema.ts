@@ -1,4 +1,3 @@
-import { formerCodes } from '../compatibility/former-names.ts';
 import { semanticsNames } from '../core/ansible/semantics.ts';
 import { Type } from '../core/schema.ts';
 import { adjustableCodes } from './adjustable.ts';
@@ -27,15 +26,12 @@ const rule = (description: string) =>
   );
 
 const rules = adjustableCodes.map(([code, about]) => [code, rule(about)]);
-const formerRules = [...formerCodes]
-  .filter(([, code]) => adjustableCodes.some(([adjustable]) => adjustable === code))
-  .map(([former, code]) => [former, rule(`The former name of \`${code}\`.`)]);
 
 /** The schema of `quorate.yml`. Paths and globs in that file are relative to its folder. */
 export const configSchema = Type.Object(
   {
     rules: Type.Optional(
-      Type.Object(Object.fromEntries([...rules, ...formerRules]), {
+      Type.Object(Object.fromEntries(rules), {
         additionalProperties: false,
         description: 'The severity of each code. Codes whose errors `run` refuses cannot be set here.',
       }),

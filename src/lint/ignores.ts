@@ -1,4 +1,3 @@
-import { currentCode } from '../compatibility/former-names.ts';
 import { codes as allCodes } from '../core/codes.ts';
 import type { Diagnostic } from '../core/diagnostic.ts';
 import { positionOf, type Source, type Span } from '../core/source.ts';
@@ -89,10 +88,9 @@ function ignoresIn(source: Source, own: Findings): readonly Ignore[] {
       own.error('invalid-ignore', span, `this ignores nothing: ${problem}`, { hint: SYNTAX });
       return [];
     }
-    return [...codes.matchAll(/[\w-]+/g)].flatMap(({ 0: written, index }) => {
-      const code = currentCode(written);
+    return [...codes.matchAll(/[\w-]+/g)].flatMap(({ 0: code, index }) => {
       const from = start + text.indexOf(codes, text.indexOf(WORD) + WORD.length) + index;
-      const place = { source, start: from, end: from + written.length };
+      const place = { source, start: from, end: from + code.length };
       if (isCode(code)) return [{ code, reason: reason.trim(), span: place, file: source.name, lines }];
       const hint = didYouMean(code, Object.keys(allCodes)) ?? 'docs/reference/errors.md lists the codes';
       own.error('invalid-ignore', place, `there is no code \`${code}\``, { hint });

@@ -1,5 +1,4 @@
 import { posix } from 'node:path';
-import { currentCode } from '../compatibility/former-names.ts';
 import type { Diagnostic, Outcome } from '../core/diagnostic.ts';
 import type { Source } from '../core/source.ts';
 import type { Validate } from '../core/validate.ts';
@@ -60,9 +59,7 @@ function configOf(node: Node, source: Source): Config {
   const strict = scalar(at('strict'));
   const baselineFile = baseline === true ? BASELINE : baseline;
   return {
-    rules: new Map(
-      rules?.kind === 'map' ? rules.entries.map(({ key, value }) => [currentCode(key), ruleOf(value)]) : [],
-    ),
+    rules: new Map(rules?.kind === 'map' ? rules.entries.map(({ key, value }) => [key, ruleOf(value)]) : []),
     exclude: textsOf(at('exclude')),
     strict: typeof strict === 'boolean' ? strict : undefined,
     modules: textsOf(at('modules')).map(here),

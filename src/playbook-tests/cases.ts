@@ -1,6 +1,8 @@
 // A test can name several platforms and sizes. Each combination is a case.
+
 import { posix } from 'node:path';
 import { PLATFORM_NAMES, type PlatformName } from '../core/cluster.ts';
+import { isShippedName } from '../core/commands/next-command.ts';
 import type { ReleaseName } from '../lab/releases.ts';
 import { supports } from '../platforms/registry.ts';
 import { isPlaybookName } from '../platforms/shipped-playbooks.ts';
@@ -31,8 +33,6 @@ export const sizesOf = ({ given }: PlaybookTest): readonly number[] => [given?.m
 
 export const releaseOf = ({ given }: PlaybookTest): ReleaseName => `${given?.bcm ?? 9}`;
 
-export const isShipped = (playbook: string): boolean => !/[/.]/.test(playbook);
-
 export function faultsOf({ given }: PlaybookTest): readonly GivenFault[] {
   return (given?.faults ?? []).flatMap((written, index) =>
     Object.entries(typeof written === 'string' ? { [written]: '' } : written).flatMap(([name, nodes]) => {
@@ -54,9 +54,9 @@ export function platformsOf(test: PlaybookTest): readonly PlatformName[] {
 }
 
 export function playbookOf({ run: { playbook } }: PlaybookTest, file: string): string {
-  if (isShipped(playbook) || posix.isAbsolute(playbook)) return playbook;
+  if (isShippedName(playbook) || posix.isAbsolute(playbook)) return playbook;
   const path = posix.join(posix.dirname(file), playbook);
-  return isShipped(path) ? `./${path}` : path;
+  return isShippedName(path) ? `./${path}` : path;
 }
 
 export function casesOf(test: PlaybookTest, file: string): readonly TestCase[] {

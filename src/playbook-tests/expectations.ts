@@ -1,5 +1,4 @@
 // Compares a run, and the cluster after it, with `expect`.
-import { inFormerOrder } from '../compatibility/former-order.ts';
 import type { StampedEvent, Where } from '../core/event.ts';
 import { refusalsOf } from '../core/guard.ts';
 import { risks as RISKS } from '../core/risk-names.ts';
@@ -101,7 +100,7 @@ export function checkChanges({ changes: expected }: Expectations, run: StageRun)
   const made = changedTasks(run.events);
   const hint = made.length === 0 ? 'the run changed nothing' : `the changes were:\n${changeLines(run)}`;
   if (expected.length === 0 && made.length > 0) return [{ message: 'the test expects no change', hint }];
-  const message = missingChange(expected, inFormerOrder(made)) && missingChange(expected, made);
+  const message = missingChange(expected, made);
   return message === undefined ? [] : [{ message, hint }];
 }
 

@@ -1,3 +1,4 @@
+import { isShippedName } from '../core/commands/next-command.ts';
 import type { Outcome } from '../core/diagnostic.ts';
 import type { Source } from '../core/source.ts';
 import { FLAG_VALUES, isFlag } from '../etcd/model/flags.ts';
@@ -12,7 +13,7 @@ import { toJson } from '../language/syntax/to-json.ts';
 import { parseYaml } from '../language/syntax/yaml.ts';
 import { namedFaults } from '../stage/named-faults.ts';
 import { nodesUpTo } from '../stage/stage.ts';
-import { faultsOf, isShipped, platformsOf, playbookOf, releaseOf, sizesOf } from './cases.ts';
+import { faultsOf, platformsOf, playbookOf, releaseOf, sizesOf } from './cases.ts';
 import { GIVEN_VALUES, PLACEHOLDER } from './given.ts';
 import { type PlaybookTest, testFileSchema, type WrittenStub } from './schema.ts';
 
@@ -81,7 +82,7 @@ function adviceOnFault(written: string, key: string | undefined): string | undef
 function checkPlaybook(test: PlaybookTest, file: string, { shipped, exists }: KnownPlaybooks, report: Report): void {
   const playbook = playbookOf(test, file);
   const at = ['run', 'playbook'];
-  if (!isShipped(playbook)) {
+  if (!isShippedName(playbook)) {
     if (!exists(playbook)) report(at, `there is no file ${playbook}`, 'the path begins beside the test file');
   } else if (!shipped.includes(playbook)) {
     const hint = suggestPlaybooks(playbook, shipped) ?? `for a file, write ${playbook}.yml`;

@@ -1,6 +1,6 @@
 import { readdir, readFile } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
-import { reservedModules } from '../compatibility/former-names.ts';
+import { reservedModules } from '../core/modules/reserved-names.ts';
 import type { Io } from '../io/io.ts';
 import { definesModule, loadModule, type NoModule } from '../sdk/custom/load.ts';
 import { MODULE_ENDINGS, MODULE_NAME } from './own-modules.ts';

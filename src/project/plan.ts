@@ -1,6 +1,7 @@
 import { dirname } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import type { DifferenceName } from '../core/ansible/semantics.ts';
+import { isShippedName } from '../core/commands/next-command.ts';
 import { type Diagnostic, hasErrors, type Outcome } from '../core/diagnostic.ts';
 import type { Plan } from '../core/plan.ts';
 import type { PlaybookOptions, RunCommandOptions } from '../core/run-options.ts';
@@ -15,7 +16,7 @@ import { hidesNames } from '../language/syntax/vault.ts';
 import { inventoryForCluster } from '../platforms/clusters.ts';
 import { withRunDefaults } from './conventions.ts';
 import { withBootId } from './inputs/boot-id.ts';
-import { readInputsFor } from './inputs/former-inputs.ts';
+import { readInputs } from './inputs/inputs.ts';
 import { promptForInputs } from './inputs/missing-inputs.ts';
 import { type LoadedInventory, loadInventory } from './inventory/hosts.ts';
 import { readLimit } from './inventory/limit.ts';
@@ -35,7 +36,7 @@ type PlanOptions = Partial<PlaybookOptions> & Pick<RunCommandOptions, 'json' | '
 export async function planOf(io: Io, name: string, options: PlanOptions): Promise<LoadedPlan | number> {
   const [hosts, inputs] = await Promise.all([
     loadInventory(io, options.inventory, playbookPath(io, name)),
-    readInputsFor(io, name, options.extraVars ?? []),
+    readInputs(io, options.extraVars ?? []),
   ]);
   const cluster = inputs.value?.values.etcd_cluster;
   const clusterInventory =
@@ -51,7 +52,7 @@ export async function planFrom(
   loaded: LoadedInventory,
   inputs: Outcome<Inputs>,
 ): Promise<LoadedPlan | number> {
-  const withImplicitHosts = loaded.value && isPath(name) ? withLocalhost(loaded.value) : loaded.value;
+  const withImplicitHosts = loaded.value && !isShippedName(name) ? withLocalhost(loaded.value) : loaded.value;
   const inventory = withImplicitHosts && withRunDefaults(io, withImplicitHosts, options.via);
   const hosts = inventory ? { ...loaded, value: inventory } : loaded;
   const { semantics, settings } = io.conventions ?? {};
@@ -122,9 +123,6 @@ function notices(io: Io, plan: Plan | undefined, files: ReadonlyMap<string, stri
   if (dirname(plan.source.name) === '.') irrelevant.push('command-lookups');
   return noticesOf(plan.plays, sources, semantics, irrelevant, machineOf(io));
 }
-
-/** True if the playbook is given as a path. Shipped playbooks have plain names, and need no implicit localhost. */
-const isPath = (name: string): boolean => /[/.]/.test(name);
 
 /**
  * Turns a finding about an undecrypted value into an error, because a run, unlike lint, needs the value. If passwords

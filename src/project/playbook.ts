@@ -1,6 +1,6 @@
-import { basename, dirname, join, resolve } from 'node:path';
-import { withFormerResults } from '../compatibility/modules.ts';
+import { dirname, join, resolve } from 'node:path';
 import { parseAnsibleBoolean } from '../core/ansible/connection-vars.ts';
+import { isShippedName } from '../core/commands/next-command.ts';
 import type { Diagnostic, Outcome } from '../core/diagnostic.ts';
 import type { Inventory } from '../core/inventory.ts';
 import type { Module } from '../core/module.ts';
@@ -46,7 +46,7 @@ export function readOptions(io: Io, folders: readonly string[] = [], files?: Map
     shipped: displayPath(io, join(io.packageRoot, 'playbooks')) || '.',
     gathering: gatheringOf(io),
     needsHandlers: needsHandlers(io),
-    modules: new Map(modules.map(module => [module.name, withFormerResults(module)])),
+    modules: new Map(modules.map(module => [module.name, module])),
     playDefaults: playDefaultsOf(io),
     validators,
     findModule: withRunnableModules(io, findCustom),
@@ -94,16 +94,6 @@ export function inventoryOptions(
   return withoutUndefined({ inventory: read.value, isInventoryBroken: isInventoryBroken || undefined });
 }
 
-/**
- * True for a step file of a platform that was added after the run's files were recorded. It may be incompatible with
- * them.
- */
-function isOfNewPlatform(path: string, texts: LoadOptions['texts']): boolean {
-  const folders = [...(texts?.keys() ?? [])].map(dirname);
-  const platforms = folders.filter(folder => basename(dirname(folder)) === 'platforms');
-  return !platforms.includes(dirname(path)) && platforms.some(folder => dirname(folder) === dirname(dirname(path)));
-}
-
 /** Reads a playbook by its path or by the name of a shipped one. */
 export async function loadPlaybook(
   io: Io,
@@ -114,7 +104,6 @@ export async function loadPlaybook(
   if (wrong.length > 0) return { diagnostics: wrong };
   const reading = readOptions(io, folders, files);
   const readFile = (path: string) => {
-    if (isOfNewPlatform(resolve(io.cwd, path), texts)) return undefined;
     const text = texts?.get(resolve(io.cwd, path)) ?? reading.readFile(path);
     if (text !== undefined) files.set(path, text);
     return text;
@@ -128,7 +117,7 @@ export async function loadPlaybook(
     withAnsibleFacts(module, () => [...files.values(), ...inventoryTexts], findSetup);
   const modules = new Map([...reading.modules].map(([key, module]) => [key, completed(module)]));
   const options = { ...reading, modules, readFile, kindOf, following, ...known };
-  if (/[/.]/.test(name)) return analyzePlaybook(name, options);
+  if (!isShippedName(name)) return analyzePlaybook(name, options);
   const names = await shippedNames(io);
   if (names.includes(name)) return analyzePlaybook(playbookPath(io, name), options);
   const unknown: Diagnostic = {

@@ -7,6 +7,7 @@ import {
   refusedSettings,
   runSettings,
 } from '../core/ansible/settings.ts';
+import { isShippedName } from '../core/commands/next-command.ts';
 import { type Diagnostic, hasErrors } from '../core/diagnostic.ts';
 import type { LoginOptions, RunCommandOptions } from '../core/run-options.ts';
 import { withoutUndefined } from '../core/without-undefined.ts';
@@ -34,7 +35,7 @@ export async function prepareRun<Options extends RunCommandOptions>(
   playbook: string,
   given: Options,
 ): Promise<Prepared<Options> | undefined> {
-  const isShipped = !/[/.]/.test(playbook);
+  const isShipped = isShippedName(playbook);
   const chosen = isShipped ? { value: 'quorate' as const, diagnostics: [] } : await chosenSemantics(process);
   const configured = isShipped ? { settings: {}, diagnostics: [] } : configuredSettings(process);
   const flagged = settingsOfOptions(process, given);

@@ -1,13 +1,11 @@
 import { type Semantics, semanticsNames } from '../core/ansible/semantics.ts';
 import type { Diagnostic, Outcome } from '../core/diagnostic.ts';
-import type { Inventory } from '../core/inventory.ts';
 import type { Io } from '../io/io.ts';
 import { displayPath } from '../io/playbook-paths.ts';
 import { readText } from '../io/text-file.ts';
 import { whyDistrusted } from '../io/trust.ts';
 import { entry } from '../language/syntax/document.ts';
 import { parseYaml } from '../language/syntax/yaml.ts';
-import type { RunMetadata } from '../runner/journal/format.ts';
 import { nearestConfig } from './config-file.ts';
 
 /** Reads `QUORATE_SEMANTICS`, or else `semantics` of the nearest quorate.yml. The value is absent if neither is set. */
@@ -35,17 +33,4 @@ function semanticsNamed(text: string, what: string, place: Pick<Diagnostic, 'spa
   if (value) return { value, diagnostics: [] };
   const message = `${what} must be ${semanticsNames.join(' or ')}`;
   return { diagnostics: [{ code: 'invalid-setting', severity: 'error', message, ...place }] };
-}
-
-/**
- * Sorts each group's hosts in inventory order if the journal records no semantics. Such a run used that order, so
- * resuming it must too.
- */
-export function withRecordedOrder(now: Outcome<Inventory>, { semantics }: RunMetadata): Outcome<Inventory> {
-  if (!now.value || semantics !== undefined) return now;
-  const all = [...now.value.hosts.keys()];
-  const groups = [...now.value.groups].map(
-    ([name, hosts]) => [name, all.filter(host => hosts.includes(host))] as const,
-  );
-  return { ...now, value: { ...now.value, groups: new Map(groups) } };
 }

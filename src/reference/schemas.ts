@@ -1,5 +1,3 @@
-import { schemaWithBothNames } from '../compatibility/both-names.ts';
-import { jsonFields } from '../compatibility/former-names.ts';
 import type { Module } from '../core/module.ts';
 import { statusSchema } from '../diagnosis/report-schema.ts';
 import { inventorySchema } from '../language/inventory/inventory-schema.ts';
@@ -39,7 +37,7 @@ export const schemas = {
   journal: {
     about: 'a line of the journal, and of --json',
     version: 1,
-    make: () => schemaWithBothNames(plainSchema(journalSchema), jsonFields.event),
+    make: () => plainSchema(journalSchema),
   },
   status: { about: 'what status gives with --json', version: 1, make: () => plainSchema(statusSchema) },
 } as const satisfies Readonly<Record<string, Published>>;

@@ -1,12 +1,14 @@
 // Plays the trials of one test case on the in-memory cluster.
+
 import { dirname, resolve } from 'node:path';
+import { isShippedName } from '../core/commands/next-command.ts';
 import type { StampedEvent } from '../core/event.ts';
 import { Cancelled } from '../core/failure.ts';
 import type { Io } from '../io/io.ts';
 import { type ClusterOptions, type MemoryCluster, memoryCluster, NODES } from '../memory-cluster/cluster.ts';
 import type { AtMoment } from '../memory-cluster/process.ts';
 import type { Assumption } from '../playbook-tests/assumptions.ts';
-import { faultsOf, isShipped, releaseOf, type TestCase } from '../playbook-tests/cases.ts';
+import { faultsOf, releaseOf, type TestCase } from '../playbook-tests/cases.ts';
 import { emptyPlays } from '../playbook-tests/empty-plays.ts';
 import { type ProjectFile, populateHosts } from '../playbook-tests/memory/host-files.ts';
 import { TestHosts } from '../playbook-tests/memory/hosts.ts';
@@ -87,7 +89,9 @@ export class MemoryTrials {
     this.#options = options;
     this.#answers = new Stubs(test.answers ?? []);
     this.#sandbox = sandboxed(io, this.#answers);
-    this.#project = isShipped(playbook) ? Promise.resolve([]) : readProjectFiles(dirname(resolve(io.cwd, playbook)));
+    this.#project = isShippedName(playbook)
+      ? Promise.resolve([])
+      : readProjectFiles(dirname(resolve(io.cwd, playbook)));
     this.#planner = this.#newPlanner();
   }
 
@@ -164,7 +168,7 @@ export class MemoryTrials {
       assumed = events => [
         ...ofUnits(),
         ...revertedStops(cluster.platform.name, events),
-        ...(isShipped(this.#testCase.playbook) ? [] : emptyPlays(planned, events)),
+        ...(isShippedName(this.#testCase.playbook) ? [] : emptyPlays(planned, events)),
       ];
     };
     const plain = memoryStage(

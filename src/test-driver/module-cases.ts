@@ -2,7 +2,6 @@
 import { AssertionError } from 'node:assert';
 import { basename, join, resolve } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
-import { currentDefinition } from '../compatibility/modules.ts';
 import { Cancelled, Failure } from '../core/failure.ts';
 import type { Module } from '../core/module.ts';
 import type { Io } from '../io/io.ts';
@@ -52,7 +51,7 @@ async function loadCases(io: Io, file: string): Promise<LoadedCases | NoModule> 
   const [ofModule, ofCases] = [await load(moduleFile), await load(file)];
   if ('why' in ofModule) return ofModule;
   if ('why' in ofCases) return { ...ofCases, hint: SEE_MANUAL };
-  const module = currentDefinition(ofModule.exported.default);
+  const module = ofModule.exported.default;
   if (!isModule(module, name)) return { why: `${moduleFile} ${whyNoModule(module, name)}`, hint: SEE_MANUAL };
   const { cases } = ofCases.exported;
   if (!Array.isArray(cases) || cases.length === 0)

@@ -1,14 +1,16 @@
 // Plays a test case on a practice cluster that is made for it, and removed afterwards.
+
 import { dirname, join, relative, resolve, sep } from 'node:path';
 import { execPath } from 'node:process';
 import { execa } from 'execa';
+import { isShippedName } from '../core/commands/next-command.ts';
 import { Cancelled } from '../core/failure.ts';
 import type { Io } from '../io/io.ts';
 import { thisMachine } from '../lab/machine.ts';
 import { mostNodes } from '../lab/names.ts';
 import { LabProblem } from '../lab/problem.ts';
 import { NODES } from '../memory-cluster/cluster.ts';
-import { faultsOf, isShipped, releaseOf, type TestCase } from '../playbook-tests/cases.ts';
+import { faultsOf, releaseOf, type TestCase } from '../playbook-tests/cases.ts';
 import { emptyPlays } from '../playbook-tests/empty-plays.ts';
 import { labWatch } from '../playbook-tests/lab-watch.ts';
 import { Stubs } from '../playbook-tests/memory/stubs.ts';
@@ -79,7 +81,7 @@ function bcmOptions({ test, platform }: TestCase): readonly string[] {
 /** Reads the user's playbook here, to learn what its lab needs. If that fails, the run on the lab reports why. */
 async function readAhead(io: Io, testCase: TestCase): Promise<{ planned?: TestPlan; needsAnsible: boolean }> {
   const { playbook, test, members } = testCase;
-  if (isShipped(playbook)) return { needsAnsible: false };
+  if (isShippedName(playbook)) return { needsAnsible: false };
   const sandbox = sandboxed(io, new Stubs(test.answers ?? []));
   const cluster = await clusterFor({ ...testCase, members: Math.min(members, NODES.length) });
   try {
@@ -101,7 +103,7 @@ async function labCommand(io: Io, words: readonly string[]): Promise<CommandResu
 
 /** Copies the working directory to the head node, or the playbook's folder if that lies outside of it. */
 async function copyProject(io: Io, lab: LabDriver, playbook: string): Promise<{ path: string; folder: string }> {
-  if (isShipped(playbook)) return { path: playbook, folder: '/root' };
+  if (isShippedName(playbook)) return { path: playbook, folder: '/root' };
   const whole = resolve(io.cwd, playbook);
   const root = whole.startsWith(`${io.cwd}${sep}`) ? io.cwd : dirname(whole);
   const packing = ['--create', '--gzip', '--exclude=node_modules', '--exclude=.git', '--directory', root, '.'];

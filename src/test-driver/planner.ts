@@ -1,14 +1,16 @@
 // Reads the playbook of a test as `quorate run` does, but in the sandbox and for the hosts of the in-memory cluster.
+
 import { dirname } from 'node:path';
+import { isShippedName } from '../core/commands/next-command.ts';
 import type { Inventory } from '../core/inventory.ts';
 import { exit, type Io } from '../io/io.ts';
 import { playbookPath } from '../io/playbook-paths.ts';
 import { printDiagnostics } from '../io/print-diagnostics.ts';
 import type { MemoryCluster } from '../memory-cluster/cluster.ts';
-import { isShipped, type TestCase } from '../playbook-tests/cases.ts';
+import type { TestCase } from '../playbook-tests/cases.ts';
 import { inventoryOf } from '../playbook-tests/memory/inventory.ts';
 import { checkProcedure } from '../project/check-procedure.ts';
-import { readInputsFor } from '../project/inputs/former-inputs.ts';
+import { readInputs } from '../project/inputs/inputs.ts';
 import { varsFolders } from '../project/inventory/vars-folders.ts';
 import { machineOf } from '../project/machine.ts';
 import { planFrom } from '../project/plan.ts';
@@ -59,7 +61,7 @@ async function plan(
   const io = await withSettings({ ...outer, out: terminal, err: terminal }, playbook);
   if (!io) throw new NotStarted(exit.invalid, output.join(''));
   const project = { folder: dirname(playbookPath(io, playbook)), folders: varsFolders(io), machine: machineOf(io) };
-  const inputs = await readInputsFor(io, playbook, [JSON.stringify(given)]);
+  const inputs = await readInputs(io, [JSON.stringify(given)]);
   const loaded = await planFrom(io, playbook, { json: true, modules }, inventoryOf(cluster, testCase, project), inputs);
   if (typeof loaded === 'number') throw new NotStarted(loaded, output.join(''));
   if (!(await checkProcedure(io, loaded, {}))) throw new NotStarted(exit.invalid, output.join(''));
@@ -72,7 +74,7 @@ async function plan(
 
 /** Applies quorate.yml and ansible.cfg. Unlike a run, it reads no password file, because that can be a program. */
 async function withSettings(io: Io, playbook: string): Promise<Io | undefined> {
-  if (isShipped(playbook)) return { ...io, conventions: { semantics: 'quorate', settings: {} } };
+  if (isShippedName(playbook)) return { ...io, conventions: { semantics: 'quorate', settings: {} } };
   const [chosen, configured] = [await chosenSemantics(io), configuredSettings(io)];
   const errors = [...chosen.diagnostics, ...configured.diagnostics].filter(({ severity }) => severity === 'error');
   await printDiagnostics(io, errors);

@@ -1,4 +1,4 @@
-// Versions differ in which playbooks gather facts, so a resume can meet that task without a record of it.
+// An edit can make a playbook gather facts, so a resume can meet that task without a record of it.
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';

@@ -1,4 +1,4 @@
-// Custom modules as a release allowed them, and `quorate test` for modules that a run would not load.
+// Custom modules as the last release allowed them, and `quorate test` for modules that a run would not load.
 import { execa } from 'execa';
 import { afterEach, describe, expect, test } from 'vitest';
 import { builtProgram } from '../support/built-program.ts';
@@ -45,28 +45,20 @@ describe('a custom module', () => {
     expect(await quorate('run', 'bad.yml')).toEqual(ends(3, 'pair'));
   });
 
-  test('can use `reuse` and `takesRecentReadings` of its probe', async () => {
+  test('can use `reuse` and `readPolicy` of its probe', async () => {
     const observes = `kind: 'observe', foresees: false, checksSetup: () => true,
-      observe: async probe => ({ by: [probe.reuse.direct.name, probe.takesRecentReadings].join(' and ') }),`;
+      observe: async probe => ({ by: [probe.reuse.direct.name, probe.readPolicy].join(' and ') }),`;
     here = await site({
       'modules/look.ts': moduleText('look', observes),
       'site.yml': play('{ look: {}, register: r }', 'debug: { var: r.by }'),
     });
-    expect(await quorate('run', 'site.yml')).toEqual(ends(0, 'localhost and true'));
+    expect(await quorate('run', 'site.yml')).toEqual(ends(0, 'localhost and planned-setup'));
   });
 
-  test('can have `weighed` and `onlyLooks`', async () => {
-    here = await site({
-      'modules/look.ts': moduleText('look', `${ACTS} weighed: false, onlyLooks: () => true,`),
-      'site.yml': play('{ look: {}, check_mode: false, register: r }', 'debug: { var: r.by }'),
-    });
-    expect(await quorate('run', 'site.yml', '--check')).toEqual(ends(0, 'the custom module'));
-  });
-
-  test('can have `foretells`, which lint reads', async () => {
-    const converges = `kind: 'converge', weighed: true, risks: noRisks, settleMs: () => 0, apply: async () => undefined,
+  test('can have `expectedRisks`, which lint reads', async () => {
+    const converges = `kind: 'converge', guarded: true, risks: noRisks, settleMs: () => 0, apply: async () => undefined,
       observe: async () => ({ kind: 'same', state: 1, result: { by: '' } }),
-      foretells: () => [{ kind: 'membership', change: 'add-voter', member: { name: 'node002' }, access: {} }],`;
+      expectedRisks: () => [{ kind: 'membership', change: 'add-voter', member: { name: 'node002' }, access: {} }],`;
     here = await site({ 'modules/grow.ts': moduleText('grow', converges), 'site.yml': play('grow:') });
     expect(await quorate('lint', '--modules', 'modules', 'site.yml')).toEqual(ends(3, '[voter-added]'));
   });

@@ -1,11 +1,11 @@
-// The off-site copies that the timer of 784cf994 sent, read with the real age and rclone.
+// The off-site copies that the timer of a release sent, read with the real age and rclone.
 import { existsSync } from 'node:fs';
 import { expect, onTestFinished, test } from 'vitest';
 import { site } from '../support/cli.ts';
-import { fixturePath } from './releases.ts';
+import { fixturePath } from './fixtures.ts';
 
 const hasPrograms = ['/usr/bin/age', '/usr/bin/rclone'].every(existsSync) || process.env.CI === 'true';
-const folder = fixturePath('../later-releases/784cf994', 'stored/systemd/offsite');
+const folder = fixturePath('stored/offsite');
 const remote = 'offsite:remote';
 
 test.runIf(hasPrograms)(

@@ -5,7 +5,7 @@ import { scriptedHost } from '../../src/sdk/testing/scripted-host.ts';
 import { etcdStubsOn, NODE1 } from '../support/etcd-stubs.ts';
 import { releasedCache } from './released-cache.ts';
 
-test('`readEtcd` takes a probe whose cache is a plain object with the fields of 0.8.0', async () => {
+test('`readEtcd` takes a probe whose cache is a plain object with only the required fields', async () => {
   const hosts = { node001: { answers: etcdStubsOn('node001', { members: [NODE1] }) } };
   const { host } = scriptedHost({ name: '', params: {}, hosts, groups: { etcd: ['node001'] }, expect: {} });
   const value = { code: 0, stdout: 'green', stderr: '', durationMs: 1 };

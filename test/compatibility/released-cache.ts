@@ -1,4 +1,4 @@
-/** Returns an empty `Probe['clusterCache']` as a program for 0.7.0 or 0.8.0 writes it. */
+/** Returns an empty `Probe['clusterCache']` with only the fields that its published type requires. */
 export function releasedCache() {
   return {
     members: new Map(),

@@ -1,4 +1,4 @@
-// A valid file that the schemas of a release accepted stays accepted.
+// A valid file that the schemas of the last release accepted stays accepted.
 import { globSync, readFileSync } from 'node:fs';
 import { Ajv2020 } from 'ajv/dist/2020.js';
 import { describe, expect, test } from 'vitest';
@@ -13,14 +13,14 @@ const acceptsTasks = validatorOf('tasks');
 
 test.each([
   // site/site.yml is left out, because only the schema of its own project has its custom module.
-  ['{playbooks/*,site/starter,site/plays/*}.yml', acceptsPlaybook],
-  ['{playbooks/{steps,platforms,procedures}/**,site/roles/*/{tasks,handlers}}/*.yml', acceptsTasks],
+  ['site/{starter,plays/*}.yml', acceptsPlaybook],
+  ['site/roles/*/{tasks,handlers}/*.yml', acceptsTasks],
   ['**/*.test.yml', validatorOf('test')],
   ['site/hosts.yml', validatorOf('inventory')],
   ['site/quorate.yml', validatorOf('config')],
   ['site/roles/*/meta/argument_specs.yml', validatorOf('argument-specs')],
-])("today's schemas accept the files %s of every release", (pattern, accepts) => {
-  const paths = globSync(`test/compatibility/*releases/*/${pattern}`);
+])("today's schemas accept the files %s of the last release", (pattern, accepts) => {
+  const paths = globSync(`test/compatibility/fixtures/release/${pattern}`);
   expect(paths.length).toBeGreaterThan(0);
   expect(paths.filter(path => !accepts(parse(readFileSync(path, 'utf8'), { merge: true })))).toEqual([]);
 });

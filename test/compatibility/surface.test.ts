@@ -2,11 +2,10 @@ import { readFile } from 'node:fs/promises';
 import { fileURLToPath } from 'node:url';
 import { afterAll, describe, expect, test } from 'vitest';
 import { Type } from '../../src/api.ts';
-import { formerInputs } from '../../src/compatibility/former-names.ts';
-import { withFormerResults } from '../../src/compatibility/modules.ts';
 import { modules } from '../../src/modules/index.ts';
 import { site } from '../support/cli.ts';
-import { fixture, laterReleases, releases } from './releases.ts';
+import { outputBreaks, playbookBreaks, surfaceBreaks, unlisted, unused } from './breaks.ts';
+import { fixture } from './fixtures.ts';
 import { breaksOf, type Surface, surfaceOf } from './surface.ts';
 
 const here = await site();
@@ -14,55 +13,22 @@ afterAll(() => here.remove());
 
 const today = await surfaceOf({
   root: fileURLToPath(new URL('../..', import.meta.url)),
-  modules: modules.map(withFormerResults),
+  modules,
   builders: Object.keys(Type),
   quorate: async (...words) => (await here.quorate(...words)).stdout,
 });
 
-/**
- * If the first two releases contradict each other, the second one counts. Each break is listed with the manual's words
- * for it.
- */
-const contradictions: ReadonlyMap<string, string> = new Map([
-  ['module command returns: delta:number', '`delta`'],
-  ['module script returns: delta:number', '`delta`'],
-  ['module shell returns: delta:number', '`delta`'],
-  ['module fail: msg default "the playbook says so"', '`fail` without `msg`'],
-  ['module stat: get_checksum default false', '`get_checksum: false`'],
-  ['codes: consent-missing', '`consent-missing`'],
-  ['codes: outside-link', '`outside-link`'],
-  ['event rehearsing', '`rehearsing`'],
-  ['event course', '`course`'],
-  ['event consent', '`consent`'],
-]);
+test('the public surface lacks only the names of the last release that the list of breaks has', () => {
+  const gone = breaksOf(JSON.parse(fixture('release/surface.json')), today);
+  expect(unlisted(gone, surfaceBreaks)).toEqual([]);
+  expect(unused(surfaceBreaks, gone)).toEqual([]);
+});
 
-/** These inputs are still accepted, but are not in the reference. */
-const inputsWithoutEffect = formerInputs.flatMap(({ playbooks, names }) =>
-  playbooks.flatMap(playbook => names.map(name => `playbook ${playbook}: ${name}`)),
-);
-
-describe('the public surface', () => {
-  test.each([...releases, ...laterReleases])('still has everything that release %s had', release => {
-    const known = release === '4802f82' ? [...contradictions.keys(), ...inputsWithoutEffect] : [];
-    const breaks = breaksOf(JSON.parse(fixture(release, 'surface.json')), today);
-    expect(breaks.toSorted()).toEqual(known.toSorted());
-  });
-
-  test('differs from that of the first release only where the manual says so', async () => {
-    const manual = await readFile(new URL('../../docs/reference/older-releases.md', import.meta.url), 'utf8');
-    expect([...contradictions.values()].filter(words => !manual.includes(words))).toEqual([]);
-  });
-
-  test.each(['preflight', 'restore-cluster', 'verify'])('includes the former inputs of %s', async playbook => {
-    const inputs = ['-e', 'api_unit=kube-apiserver api_url=https://127.0.0.1:6443 api_ca=/ca.pem'];
-    const { exitCode, stderr } = await here.quorate('run', playbook, '--syntax-check', ...inputs);
-    expect({ exitCode, notes: stderr.match(/^note: .* has no effect/gm)?.length }).toEqual({ exitCode: 0, notes: 3 });
-  });
-
-  test('does not let other playbooks accept those former inputs', async () => {
-    const { exitCode, stderr } = await here.quorate('run', 'snapshot', '--syntax-check', '-e', 'api_unit=x');
-    expect({ exitCode, stderr }).toEqual({ exitCode: 3, stderr: expect.stringContaining('[unknown-input]') });
-  });
+test('the newest part of the changelog has a step for each break', async () => {
+  const changelog = await readFile(new URL('../../CHANGELOG.md', import.meta.url), 'utf8');
+  const newest = changelog.split('\n## ')[1].replaceAll(/\s+/g, ' ');
+  const steps = [...surfaceBreaks, ...outputBreaks, ...playbookBreaks].map(([, step]) => step);
+  expect(steps.filter(step => !newest.includes(step))).toEqual([]);
 });
 
 describe('a comparison of surfaces', () => {

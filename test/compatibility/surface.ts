@@ -1,4 +1,4 @@
-// The public surface of a build of quorate, as lists of names. A release's lists are kept in `releases/*/surface.json`.
+// The public surface of a build of quorate, as lists of names. Those of the last release are in `fixtures/release`.
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { alternativesOf, isSchema, type Schema } from '../../src/language/schemas/schema-walk.ts';

@@ -20,7 +20,7 @@ import { join, resolve } from 'node:path';
 import { execa } from 'execa';
 import { afterEach, beforeEach, describe, expect, onTestFinished, test } from 'vitest';
 import { CHECK_ROOM } from '../../src/host/scripts/snapshots.ts';
-import { fixturePath } from '../compatibility/releases.ts';
+import { fixturePath } from '../compatibility/fixtures.ts';
 import { SYSTEM_PATH } from '../support/system-path.ts';
 
 const CLUSTER = { IDENTITY: 'aaaa', CLUSTER_ID: '11', REVISION: '50' };
@@ -98,8 +98,8 @@ test('a snapshot from before an empty start stays when the revision has caught u
 test.each([
   ['continues them', {}, 0],
   ['has another identity', { IDENTITY: 'bbbb' }, 2],
-])('the `.history` files of 89a3474f are understood if the cluster %s', async (_, change, remaining) => {
-  const stored = fixturePath('../later-releases/89a3474f', 'stored/systemd/snapshots');
+])('the `.history` files of a release are understood if the cluster %s', async (_, change, remaining) => {
+  const stored = fixturePath('stored/history');
   let text = '';
   for (const [i, file] of (await readdir(stored)).entries()) {
     text = await readFile(join(stored, file), 'utf8');

@@ -6,7 +6,7 @@ const missing = !existsSync('/usr/bin/shellcheck');
 if (missing && process.env.CI === 'true') throw new Error('shellcheck is missing: apt-get install shellcheck');
 
 /** The fixtures of releases are never edited. */
-const NOT_FIXTURES = ':!test/compatibility/*releases/*';
+const NOT_FIXTURES = ':!test/compatibility/fixtures/*';
 
 async function filesFrom(...words: string[]): Promise<readonly string[]> {
   const { stdout } = await execa('git', words, { lines: true });

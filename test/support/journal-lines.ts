@@ -1,13 +1,11 @@
 import { Ajv2020 } from 'ajv/dist/2020.js';
-import { schemaWithBothNames } from '../../src/compatibility/both-names.ts';
-import { jsonFields } from '../../src/compatibility/former-names.ts';
 import { journalSchema } from '../../src/runner/journal/schema.ts';
 
 const ajv = new Ajv2020({ strict: false, allErrors: false });
 const ofType = new Map(
   journalSchema.anyOf.map(schema => {
     const { type } = schema.properties as { type?: { const?: string } };
-    return [type?.const ?? 'header', ajv.compile(schemaWithBothNames(schema, jsonFields.event))] as const;
+    return [type?.const ?? 'header', ajv.compile(schema)] as const;
   }),
 );
 

@@ -93,6 +93,13 @@ export const refuses: Verdict = {
   after: quorumStatusOf(2, 1),
   next: 'quorate status',
   allowName: 'quorum-lost',
+  refusals: [
+    {
+      name: 'quorum-lost',
+      reason: 'two of three voters are down; without this one there is no quorum',
+      next: 'quorate status',
+    },
+  ],
 };
 
 const add = where('6.2 Add node002 as a learner', { within: ['node002'] });

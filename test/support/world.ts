@@ -1,6 +1,7 @@
 import type { RunEvent } from '../../src/core/event.ts';
 import { Cancelled, Failure } from '../../src/core/failure.ts';
 import type { Guard, Judgement, MembershipView, PlannedChange, Risk, VerdictKind } from '../../src/core/guard.ts';
+import { refusedVerdict } from '../../src/core/guard.ts';
 import type { Clock, Out } from '../../src/core/host.ts';
 import type { Inventory } from '../../src/core/inventory.ts';
 import type { MembershipLock } from '../../src/core/lock.ts';
@@ -209,8 +210,9 @@ export function guardOf(
     judge: async (risk, context): Promise<Judgement> => {
       contexts.push({ ...context, evidence: [...context.evidence] });
       const kind = typeof judge === 'string' ? judge : judge(risk, context.probe.assumed);
-      const refused = kind === 'refused' ? { next: 'wait until it is healthy', allowName: 'lost-quorum' } : {};
-      return { verdict: { kind, risk, reason: `it is ${kind}`, ...refused } };
+      const reason = `it is ${kind}`;
+      const refusal = { name: 'lost-quorum', reason, next: 'wait until it is healthy' };
+      return { verdict: kind === 'refused' ? refusedVerdict({ risk }, [refusal]) : { kind, risk, reason } };
     },
     membership: async () => view?.(),
     drift: () => [],

@@ -13,8 +13,7 @@ test('module code that runs in check mode gets a probe, which cannot write', () 
   expectTypeOf<Probe>().not.toHaveProperty('run');
 });
 
-test('a probe keeps the fields that releases had', () => {
-  expectTypeOf<Probe['takesRecentReadings']>().toEqualTypeOf<true | undefined>();
+test('a probe keeps the fields that the last release had', () => {
   expectTypeOf<NonNullable<Probe['reuse']>>().toExtend<{ direct: Probe; takesDryRun: boolean }>();
   expectTypeOf(releasedCache()).toExtend<Probe['clusterCache']>();
 });

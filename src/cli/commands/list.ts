@@ -12,7 +12,7 @@ import { inputsOf, scopeOf, undeclaredInputs, withoutSecrets } from '../../langu
 import { nothingToRun } from '../../language/plan/resolve.ts';
 import { selectSteps, unknownTags } from '../../language/plan/tags.ts';
 import { Findings } from '../../language/syntax/findings.ts';
-import { readInputsFor } from '../../project/inputs/former-inputs.ts';
+import { readInputs } from '../../project/inputs/inputs.ts';
 import { loadInventory } from '../../project/inventory/hosts.ts';
 import { planOf } from '../../project/plan.ts';
 import { loadPlaybook } from '../../project/playbook.ts';
@@ -70,7 +70,7 @@ async function ofPlan(io: Io, name: string, options: RunCommandOptions): Promise
 async function ofText(io: Io, name: string, options: RunCommandOptions): Promise<readonly Chosen[] | undefined> {
   const { inventory: file, extraVars = [], tags = [], skipTags: skip = [], modules: folders } = options;
   const hosts = file === undefined ? undefined : await loadInventory(io, file, playbookPath(io, name));
-  const inputs = await readInputsFor(io, name, extraVars);
+  const inputs = await readInputs(io, extraVars);
   const files = new Map<string, string>();
   const read = await loadPlaybook(io, name, {
     files,

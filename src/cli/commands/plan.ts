@@ -1,5 +1,3 @@
-import { withBothNames } from '../../compatibility/both-names.ts';
-import { jsonFields } from '../../compatibility/former-names.ts';
 import type { Inventory } from '../../core/inventory.ts';
 import type { Plan } from '../../core/plan.ts';
 import type { PlaybookOptions, RunCommandOptions } from '../../core/run-options.ts';
@@ -126,7 +124,7 @@ const CONTROL_MODULES = modules.filter(({ kind }) => kind === 'control').map(({ 
 
 function show(io: Io, report: PlanReport, { json, commands }: PlanCommandOptions, detail: Detail): void {
   const paint = painter(wantsColour(io.out, io.env));
-  if (json) io.out.write(`${JSON.stringify(withBothNames(report, jsonFields.plan), undefined, 2)}\n`);
+  if (json) io.out.write(`${JSON.stringify(report, undefined, 2)}\n`);
   else if (!commands) {
     const columns = io.out.isTTY ? io.out.columns || 80 : 120;
     const text = renderPlan(withVisibleText(report), { ...detail, paint, columns });

@@ -1,7 +1,5 @@
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { withBothNames } from '../../compatibility/both-names.ts';
-import { jsonFields } from '../../compatibility/former-names.ts';
 import { countOf } from '../../core/units/count-of.ts';
 import { journalOf, listRecordedRuns, type RecordedRunSummary } from '../../history/recorded-runs.ts';
 import { isLocked, trustedStateDirectory } from '../../history/state.ts';
@@ -48,7 +46,7 @@ export async function showRun(
   const { note } = options;
   const history = { run, playbook, user, host, version, note, inputs, running, torn, ...historyOf(events) };
   if (json) {
-    io.out.write(`${JSON.stringify(withBothNames(history, jsonFields.history), undefined, 2)}\n`);
+    io.out.write(`${JSON.stringify(history, undefined, 2)}\n`);
     return exit.done;
   }
   const size = io.out.isTTY ? { columns: io.out.columns || 80, rows: io.out.rows || 24 } : {};

@@ -1,6 +1,5 @@
 import { resolve } from 'node:path/posix';
 import { isDeepStrictEqual } from 'node:util';
-import { withFormerStatusFields } from '../../compatibility/status.ts';
 import { commandFor, STATUS } from '../../core/commands/next-command.ts';
 import { Cancelled, Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
@@ -259,7 +258,7 @@ function show(io: Io, options: StatusOptions, { recording, report, failure }: Sh
       io.out.write(prometheusText(report, recording.atMs));
       return exit.done;
     case 'json':
-      io.out.write(`${JSON.stringify(withFormerStatusFields(report), undefined, watch ? undefined : 2)}\n`);
+      io.out.write(`${JSON.stringify(report, undefined, watch ? undefined : 2)}\n`);
       break;
     case 'text': {
       const text = renderStatus(withVisibleText(report), paintOf(io), details, columnsOf(io), recording.site);

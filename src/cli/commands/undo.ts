@@ -20,7 +20,8 @@ import { continueRun } from './resume.ts';
 export async function undoCommand(process: Io, name: string, options: ResumeCommandOptions): Promise<number> {
   return await continueRun(process, name, options, {
     command: 'undo',
-    refusal: (io, recorded) => refuseUnlessConfirmed(io, recorded, options),
+    refusal: refuseUnlessInEffect,
+    confirm: (io, recorded) => confirmUndo(io, recorded, options),
   });
 }
 
@@ -37,14 +38,12 @@ function otherWayBack(io: Io, { header, events }: JournalContents): string | und
   return [oneLine(describeHalfDone(halfDone)), ...lines].join('\n    ');
 }
 
-async function refuseUnlessConfirmed(
+async function refuseUnlessInEffect(
   io: Io,
   recorded: JournalContents & { readonly run: string },
-  options: ResumeCommandOptions,
 ): Promise<number | undefined> {
   const { run, events } = recorded;
-  const blocks = undoableBlocks(events).toReversed();
-  if (blocks.length === 0)
+  if (undoableBlocks(events).length === 0)
     return refuse(
       io,
       `the run ${run} has no changes that can be taken back`,
@@ -53,7 +52,16 @@ async function refuseUnlessConfirmed(
   const state = await stateOfRun({ ...recorded, outcome: 'unfinished' }, earlierRuns(trustedStateDirectory(io)));
   if (state === 'completed later')
     return refuse(io, `a later run has completed the work of ${run}`, 'make the opposite change with a new run');
+  return undefined;
+}
+
+async function confirmUndo(
+  io: Io,
+  { run, events }: JournalContents & { readonly run: string },
+  options: ResumeCommandOptions,
+): Promise<number | undefined> {
   if (options.yes) return undefined;
+  const blocks = undoableBlocks(events).toReversed();
   const list = blocks.map(({ name }) => `  ${oneLine(name)}\n`).join('');
   const answer = await askYesNo(
     forConfirmation(io, options),

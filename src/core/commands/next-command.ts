@@ -21,6 +21,9 @@ export interface NextRun extends SiteSelection {
   readonly allow?: readonly string[] | undefined;
 }
 
+/** True if a playbook is given by the name of a shipped one. A path has a slash or a dot. */
+export const isShippedName = (playbook: string): boolean => !/[/.]/.test(playbook);
+
 /** A command that reports on the cluster. */
 export interface NextReport extends SiteSelection {
   readonly report: 'status' | 'snapshots' | 'inspect';

@@ -8,6 +8,8 @@ export interface UnfinishedRun {
   readonly nodes: readonly string[];
   /** True if `quorate undo` can take its changes back. */
   readonly canUndo?: true | undefined;
+  /** Set if this version can neither resume nor undo the run: the version that can. */
+  readonly needsVersion?: string | undefined;
   /** The inputs that say what the run is for, as `-e` takes them. */
   readonly inputs?: ReadonlyMap<string, string>;
   /** True if the run was given more than `inputs`, so that these are not enough to repeat it. */

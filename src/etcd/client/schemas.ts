@@ -1,4 +1,4 @@
-import { CLUSTER_MODULE_DEFAULT, CLUSTER_NAME_DEFAULT } from '../../compatibility/cluster-defaults.ts';
+import { CLUSTER_MODULE_DEFAULT, CLUSTER_NAME_DEFAULT } from '../../core/parameters/cluster-defaults.ts';
 import { Type } from '../../core/schema.ts';
 
 /** This parameter is shared by all modules that reach etcd, directly or through their guards. */

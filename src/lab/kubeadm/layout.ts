@@ -6,7 +6,7 @@ export interface KubeadmInstallation {
   readonly programs: string;
   /** The container images, as archives. */
   readonly images: string;
-  /** The minor version of Kubernetes. It is absent in labs of earlier releases, which have the usual one. */
+  /** The minor version of Kubernetes. If it is absent, the lab has the usual one. */
   readonly stack?: StackName | undefined;
 }
 

@@ -24,8 +24,7 @@ export interface Store {
 /** Returns a store for the state file at `path`, without reading it yet. */
 export function openStore(path: string): Store {
   const load = async (): Promise<State> => {
-    // The state of a lab created by an earlier release has no `site` field.
-    const state: State = { site: [], ...JSON.parse(await readFile(path, 'utf8')) };
+    const state: State = JSON.parse(await readFile(path, 'utf8'));
     if (state.format !== 1) throw new Error(`${path}: not a state of format 1`);
     return state;
   };

@@ -1,4 +1,3 @@
-import { loweringPlays } from '../../compatibility/former-names.ts';
 import { callsIn, type Flush, type Handler, type Step, tasksOfPlay } from '../../core/plan.ts';
 import type { Span } from '../../core/source.ts';
 import { withoutUndefined } from '../../core/without-undefined.ts';
@@ -301,8 +300,7 @@ function hostsOf(context: Context, { map, values, sections }: PlaySyntax): Pick<
 function settingsOf(context: Context, { values }: PlaySyntax) {
   const sizes = union(integerType, stringType);
   return {
-    lowersFaultTolerance:
-      values.lowers_fault_tolerance?.value ?? loweringPlays.has((values.name && literalText(values.name)) ?? ''),
+    lowersFaultTolerance: values.lowers_fault_tolerance?.value === true,
     anyErrorsFatal: values.any_errors_fatal?.value === true,
     gathersFacts: values.gather_facts && values.gather_facts.value !== false,
     ...withoutUndefined({

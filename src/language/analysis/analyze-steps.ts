@@ -1,5 +1,4 @@
 import { posix } from 'node:path';
-import { formerProcedureHint } from '../../compatibility/former-names.ts';
 import { type Block, type Include, type LateSteps, type Step, tasksOf } from '../../core/plan.ts';
 import { withoutUndefined } from '../../core/without-undefined.ts';
 import { entry, isEmpty } from '../syntax/document.ts';
@@ -382,7 +381,6 @@ function openTasksFile(
   if (!parsed) {
     if (reportMissingSteps(analysis, name, path[0] ?? '', span)) return undefined;
     analysis.missing(span, [found], `there is no file ${found} that can be read`, {
-      hint: formerProcedureHint(found),
       absent: { kind: 'file', name },
       isStatic: mode === 'import',
     });

@@ -32,8 +32,7 @@ type Params = Static<typeof params>;
 /** The process ID, which a restart must change. It is recorded for `remembersState`. */
 interface State {
   readonly pid: number;
-  /** Absent in the journals of earlier releases. */
-  readonly isStaticPod?: boolean;
+  readonly isStaticPod: boolean;
 }
 
 export const apiServer = converge<typeof params, typeof returns, State>({

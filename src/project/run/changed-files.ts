@@ -30,22 +30,18 @@ export function changesSinceStart(
   const now = new Map(
     [...files].map(([path, text]) => [portablePath({ ...io, cwd: about.cwd }, path), mask.apply(text)]),
   );
-  // Shipped files come from the journal. If one is not read now, it has the steps of a platform that was merged into
-  // another.
+  // Shipped files come from the journal, so they cannot have changed.
   const ofUser = Object.keys(about.files).filter(path => !path.startsWith(SHIPPED));
   const paths = new Set([...ofUser, ...now.keys()]);
   const texts = [...paths].map(
     (path): Difference => ({ kind: 'file', name: path, before: about.files[path] ?? '', after: now.get(path) ?? '' }),
   );
   const own = about.options.inventory !== undefined;
-  // Journals of the first release do not record the implicit names of this machine.
-  const recorded = new Set(about.inventory.hosts.map(host => host.name));
-  const compared = new Map([...inventory.hosts].filter(([name, host]) => !host.isImplicit || recorded.has(name)));
   const hosts: Difference = {
     kind: 'hosts',
     name: about.inventory.origin,
     before: hostLines(about.inventory, own),
-    after: hostLines(mask.apply(inventoryOf({ ...inventory, hosts: compared })), own),
+    after: hostLines(mask.apply(inventoryOf(inventory)), own),
   };
   const textOf = (value: Json | undefined): string =>
     value === undefined ? '' : `${JSON.stringify(mask.apply(value))}\n`;

@@ -15,7 +15,6 @@ import type { RunMetadata } from '../../runner/journal/format.ts';
 import { readInputs } from '../inputs/inputs.ts';
 import { loadInventory } from '../inventory/hosts.ts';
 import { planFrom } from '../plan.ts';
-import { withRecordedOrder } from '../semantics.ts';
 import { editedInputs } from './input-files.ts';
 import { type LoadedPlan, maskOf } from './run-origin.ts';
 import { inputWords } from './suggestions.ts';
@@ -65,7 +64,7 @@ export async function planAgain(
   }
   const playbook = recordedPlaybook(there, about);
   const beside = playbookPath(there, playbook);
-  const hosts = asBegun(withRecordedOrder(await loadInventory(there, about.options.inventory, beside), about), about);
+  const hosts = asBegun(await loadInventory(there, about.options.inventory, beside), about);
   const texts = recordedShippedFiles(there, about);
   const loaded = await planFrom(there, playbook, { ...about.options, texts }, hosts, inputs);
   if (typeof loaded === 'number') return loaded;

@@ -1,7 +1,7 @@
-import { runClusterDefaults } from '../../compatibility/cluster-defaults.ts';
 import { Failure } from '../../core/failure.ts';
 import type { Inventory } from '../../core/inventory.ts';
 import type { Module } from '../../core/module.ts';
+import { runClusterDefaults } from '../../core/parameters/cluster-defaults.ts';
 import { hostsOf, type Plan, tasksOfPlay } from '../../core/plan.ts';
 import type { PlaybookOptions } from '../../core/run-options.ts';
 import { paramsValidator } from '../../core/validate.ts';

@@ -6,9 +6,7 @@ import type { Json } from '../../core/value.ts';
 /** The version of the format in which journals are written. */
 export const VERSION = 13;
 
-/**
- * The journal format of the first release. This and all later formats can be read, through `compatibility/journal.ts`.
- */
+/** The journal format of the first release. This and all later formats can be read, through `older-events.ts`. */
 export const OLDEST_VERSION = 2;
 
 /** The name of the journal in the folder of its run. */

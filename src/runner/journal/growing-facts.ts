@@ -4,9 +4,6 @@ import type { StampedEvent } from '../../core/event.ts';
 import type { Json } from '../../core/value.ts';
 import { applyPatch, isJsonMap, type JsonMap, type Patch, patchBetween } from './patch.ts';
 
-/** The first format of journals that can have patches. */
-export const FIRST_VERSION_WITH_PATCHES = 9;
-
 /** A value whose JSON is shorter than this is written out, which keeps most journals easy to read. */
 const MIN_PATCHED_LENGTH = 500;
 

@@ -1,11 +1,12 @@
 import { createReadStream } from 'node:fs';
 import { join } from 'node:path';
-import { isFields } from '../../compatibility/both-names.ts';
-import { currentEvent } from '../../compatibility/journal.ts';
 import type { StampedEvent } from '../../core/event.ts';
 import { Failure } from '../../core/failure.ts';
+import type { Json } from '../../core/value.ts';
 import { type Header, JOURNAL_FILE, OLDEST_VERSION, VERSION } from './format.ts';
 import { factUnpacker, type JournalLine } from './growing-facts.ts';
+import { currentEvent } from './older-events.ts';
+import { isJsonMap } from './patch.ts';
 
 /** The contents of a journal. */
 export interface JournalContents {
@@ -73,7 +74,7 @@ function unreadableJournalFailure(run: string, path: string, cause: unknown): Fa
 
 /** Parses the first line of a journal. Throws the same failures as `readJournal`. */
 export function parseJournalHeader(line: string, path: string): Header {
-  const header = parse(line, path, 1);
+  const header: unknown = parse(line, path, 1);
   if (!isHeader(header)) throw new Failure('invalid-journal', `${path} is not a journal`);
   if (header.journal >= OLDEST_VERSION && header.journal <= VERSION) return header;
   const hint =
@@ -87,12 +88,12 @@ export function parseJournalHeader(line: string, path: string): Header {
 
 function eventOf(line: string, path: string, number: number): JournalLine {
   const written = parse(line, path, number);
-  const value = isFields(written) ? currentEvent(written) : written;
+  const value: unknown = isJsonMap(written) ? currentEvent(written) : written;
   if (isEvent(value)) return value;
   throw corruptLineFailure(path, number, 'it is not an event');
 }
 
-function parse(line: string, path: string, number: number): unknown {
+function parse(line: string, path: string, number: number): Json {
   try {
     return JSON.parse(line);
   } catch {

@@ -16,11 +16,9 @@ import {
   type RecordedRun,
   type Rewind,
   stillValid,
-  wasPassedOver,
 } from '../../core/recorded-run.ts';
 import { withoutUndefined } from '../../core/without-undefined.ts';
 import { ChangeLog } from './change-log.ts';
-import { withoutUnknowns } from './former-unknowns.ts';
 import { HandlerLog } from './pending-handlers.ts';
 import { isInHandler } from './positions.ts';
 import { afterRewind } from './rewind.ts';
@@ -228,7 +226,7 @@ class RecordedResults {
       notifiers: this.#notifiers.get(where.task),
     });
     const record = { where, status, changes, result, facts, withheld: withheld === true, endedAtMs: atMs, ...why };
-    this.#current.push(withoutUnknowns(record));
+    this.#current.push(record);
   }
 
   /** A process goes back before it restores any result. */
@@ -295,7 +293,6 @@ class RecordedResults {
   #invalidateLaterResults(where: Where): void {
     const key = executionKey(where);
     if (this.#repeated.has(key) || this.changeLog.isCleanup(where)) return;
-    if (wasPassedOver(this.#earlier, where)) return;
     if (gathersFacts(where) && !this.#earlier.some(it => executionKey(it.where) === key)) return;
     this.#earlier = stillValid(this.#earlier, where);
   }

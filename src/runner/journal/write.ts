@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import type { View } from '../../core/event.ts';
 import type { Header, RunMetadata } from './format.ts';
 import { JOURNAL_FILE, VERSION } from './format.ts';
-import { FIRST_VERSION_WITH_PATCHES, factPacker } from './growing-facts.ts';
+import { factPacker } from './growing-facts.ts';
 import { makeFolder } from './make-folder.ts';
 
 /** The journal of a run, with one line for each event. A change is recorded before it is made. */
@@ -24,7 +24,7 @@ export function openJournal(state: string, run: string, about: RunMetadata): Jou
   const file = openSync(join(folder, JOURNAL_FILE), 'ax', 0o600);
   const header: Header = { journal: VERSION, run, about };
   writeLine(file, header);
-  return journalOn(file, folder, VERSION);
+  return journalOn(file, folder);
 }
 
 /** Continues the journal of a run after its last complete line. Removes an incomplete one. */
@@ -33,14 +33,7 @@ export function continueJournal(state: string, run: string): Journal {
   const path = join(folder, JOURNAL_FILE);
   const file = openSync(path, 'a+', 0o600);
   ftruncateSync(file, completeLength(file));
-  return journalOn(file, folder, versionOf(file));
-}
-
-/** Reads the format from the first field of the header. */
-function versionOf(file: number): number {
-  const start = Buffer.alloc(32);
-  readSync(file, start, 0, start.length, 0);
-  return Number(/^\{"journal":(\d+)/.exec(start.toString())?.[1] ?? 0);
+  return journalOn(file, folder);
 }
 
 /** The length of a file up to the end of its last complete line. */
@@ -54,9 +47,8 @@ function completeLength(file: number): number {
   return 0;
 }
 
-function journalOn(file: number, folder: string, version: number): Journal {
-  // The release that began an older journal may read it again, and would read a patched fact as null.
-  const pack = version >= FIRST_VERSION_WITH_PATCHES ? factPacker() : undefined;
+function journalOn(file: number, folder: string): Journal {
+  const pack = factPacker();
   let open = true;
   let isFolderSynced = false;
   const persisted = sharedSync(async () => {
@@ -66,7 +58,7 @@ function journalOn(file: number, folder: string, version: number): Journal {
   });
   return {
     folder,
-    event: event => writeLine(file, pack?.(event) ?? event),
+    event: event => writeLine(file, pack(event)),
     persisted,
     close: async () => {
       if (!open) return;

@@ -1,13 +1,9 @@
-import type { WithFormerNames } from '../../compatibility/modules.ts';
 import type { ActModule, ControlModule, ConvergeModule, Module, ObserveModule } from '../../core/module.ts';
-import type { Static, TObject, TSchema } from '../../core/schema.ts';
+import type { TObject, TSchema } from '../../core/schema.ts';
 
 /** The definition of a module of any of the four kinds. `S` is the state that a converge module observes. */
 export type Definition<P extends TObject, R extends TSchema, S> =
-  | ObserveModule<P, R>
-  | WithFormerNames<ConvergeModule<P, R, S>, Static<P>>
-  | WithFormerNames<ActModule<P, R>, Static<P>>
-  | ControlModule<P, R>;
+  ObserveModule<P, R> | ConvergeModule<P, R, S> | ActModule<P, R> | ControlModule<P, R>;
 
 /**
  * Defines a custom module, as the default export of `modules/NAME.ts` (or .mts, .js, .mjs). Its parameter and result

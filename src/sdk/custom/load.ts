@@ -1,5 +1,4 @@
 import { pathToFileURL } from 'node:url';
-import { currentDefinition } from '../../compatibility/modules.ts';
 import type { Module } from '../../core/module.ts';
 import { isModule, whyNoModule } from './check.ts';
 import { importFile } from './import-file.ts';
@@ -43,7 +42,7 @@ export async function importUserFile(
 export async function loadModule({ name, path, shown }: ModuleFile, dist: string): Promise<Module | NoModule> {
   const imported = await importUserFile(path, shown, dist);
   if ('why' in imported) return imported;
-  const found = currentDefinition(imported.exported.default);
+  const found = imported.exported.default;
   if (!isModule(found, name)) {
     return {
       why: `${shown} ${whyNoModule(found, name)}`,

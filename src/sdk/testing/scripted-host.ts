@@ -10,7 +10,6 @@ import { READ_SETTINGS } from '../../host/scripts/read-settings.ts';
 import { START_PROPERTIES } from '../../host/systemd-unit.ts';
 import { bcmCluster, USUAL_NAME } from '../../platforms/bcm/cluster.ts';
 import { platformOf } from '../../platforms/registry.ts';
-import { comparable } from './former-commands.ts';
 import type { Answer, ModuleCase } from './module-case.ts';
 
 /** A record of the commands, file writes, progress messages and sleeps during a test case. */
@@ -44,7 +43,7 @@ export function scriptedHost(scene: ModuleCase): { host: Host; recording: Record
   // A case that polls compares the same long commands again and again.
   const forms = new Map<string, string>();
   const formOf = (command: string): string => {
-    const form = forms.get(command) ?? comparable(command);
+    const form = forms.get(command) ?? withoutScriptNames(command);
     forms.set(command, form);
     return form;
   };
@@ -135,7 +134,7 @@ function filesOf({ localFiles = {} }: ModuleCase): LocalFiles {
 const moment = (): Promise<void> => new Promise(resolve => setImmediate(resolve));
 
 const loadsEnvironmentModule = (command: string): boolean =>
-  comparable(command).startsWith(`bash -lc ${withoutScriptNames(MODULE_ENVIRONMENT)} `);
+  withoutScriptNames(command).startsWith(`bash -lc ${withoutScriptNames(MODULE_ENVIRONMENT)} `);
 
 const SILENT_SCRIPTS: readonly string[] = [CLUSTER_LOOK, FILE_BYTES, READ_SETTINGS, READ_MEMBER_DATA];
 

@@ -527,24 +527,3 @@ describe('a host that only the killed process has used', () => {
     await loseRecords();
   });
 });
-
-test.each([
-  ['command: uname', 0],
-  ['shell: uname | cat', 0],
-  ['command: rm drained', 6],
-])('with a journal of format 10, a resume after `always: [%s]` exits with %i', async (task, exitCode) => {
-  await playbook(`
-- hosts: all
-  tasks:
-    - block: [command: touch drained, command: test -e repaired]
-      always: [${task}]
-`);
-  await quorate('run', 'site.yml', '-i', 'hosts.yml');
-  const { run, lines } = await journal();
-  const [header, ...events] = lines;
-  const older = [{ ...header, journal: 10 }, ...events.map(event => ({ ...event, madeChange: undefined }))];
-  const text = older.map(line => `${JSON.stringify(line)}\n`).join('');
-  await writeFile(join(folder, 'state', 'runs', run, 'journal.jsonl'), text);
-  await writeFile(join(folder, 'repaired'), '');
-  expect(await quorate('resume', run)).toMatchObject({ exitCode });
-});

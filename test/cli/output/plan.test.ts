@@ -4,6 +4,7 @@ import { manualTasksOf, planView } from '../../../src/cli/output/plan.ts';
 import { renderPlan } from '../../../src/cli/output/plan-text.ts';
 import type { RunEvent } from '../../../src/core/event.ts';
 import type { Risk, Verdict } from '../../../src/core/guard.ts';
+import { refusedVerdict } from '../../../src/core/guard.ts';
 import type { SimulationReport } from '../../../src/core/simulation.ts';
 import { quorumStatusOf, single, stampEvents, where } from '../../support/run-events.ts';
 
@@ -115,7 +116,9 @@ test('the plan as manual commands shows the ssh hops, the waits, and the steps w
 });
 
 test('the plan shows a refusal with the --allow that would override it', () => {
-  const refused: Verdict = { kind: 'refused', risk: promote, reason: 'a voter is down', allowName: 'voter-down' };
+  const refused: Verdict = refusedVerdict({ risk: promote }, [
+    { name: 'voter-down', reason: 'a voter is down', next: '' },
+  ]);
   const report = reportOf([
     judged('promote', refused),
     { type: 'ended', where: where('promote'), status: 'changed', changes: [{ what: 'x' }], ...rest },

@@ -97,7 +97,7 @@ test('`quorate report` refuses to write HTML to a file named .pdf', async () => 
   }
 });
 
-test.each(globSync('test/compatibility/releases/*/runs/*/journal.jsonl'))(
+test.each(globSync('test/compatibility/fixtures/stored/journal/{2,13}-*.jsonl'))(
   '`quorate report` renders the released journal %s as HTML and Markdown',
   async path => {
     const journal = readFileSync(path, 'utf8');

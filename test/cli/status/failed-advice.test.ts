@@ -4,6 +4,7 @@ import type { Json } from '../../../src/core/value.ts';
 import { repeatsFailedRun } from '../../../src/diagnosis/failed-advice.ts';
 import { failedRunIn } from '../../../src/history/failed-run.ts';
 import type { RunMetadata } from '../../../src/runner/journal/format.ts';
+import { VERSION } from '../../../src/runner/journal/format.ts';
 import { goodRun, stampEvents } from '../../support/run-events.ts';
 
 const about: RunMetadata = {
@@ -17,7 +18,7 @@ const end: Extract<StampedEvent, { type: 'run-ended' }> = {
   error: { code: 'command-failed', message: 'it is masked\nand more' },
 };
 const journal = (inputs: Record<string, Json>, events: readonly StampedEvent[] = [end]) => ({
-  header: { journal: 1, run: 'r1', about: { ...about, inputs } },
+  header: { journal: VERSION, run: 'r1', about: { ...about, inputs } },
   events,
   torn: false,
 });

@@ -3,7 +3,6 @@ import { Ajv2020 } from 'ajv/dist/2020.js';
 import { describe, expect, test } from 'vitest';
 import { nagiosReport, prometheusText } from '../../../src/cli/status/monitoring.ts';
 import { renderStatus, statusReport } from '../../../src/cli/status/status-report.ts';
-import { withFormerStatusFields } from '../../../src/compatibility/status.ts';
 import { bcmCluster } from '../../../src/platforms/bcm/cluster.ts';
 import { publishedSchema } from '../../../src/reference/schemas.ts';
 import { scheduled } from '../../diagnosis/cases.ts';
@@ -113,7 +112,7 @@ test('status shows how far a member lags behind the leader, and never a negative
 test('the published schema describes every report', () => {
   const validate = new Ajv2020({ strict: false }).compile(publishedSchema('status', [], { playbooks: 'playbooks' }));
   for (const { situation, site, atMs } of allSituations()) {
-    validate(JSON.parse(JSON.stringify(withFormerStatusFields(statusReport(situation, site, atMs)))));
+    validate(JSON.parse(JSON.stringify(statusReport(situation, site, atMs))));
     expect(validate.errors).toBeNull();
   }
   expect(validate({ ...statusAfter(), impact: 'fine' })).toBe(false);

@@ -20,8 +20,6 @@ import { fixedTest, sweepSize } from '../../support/sweeps.ts';
 import { CLIENT, filesOf, MEMBERS, pathOf, read, site } from './certificate-site.ts';
 import { said, watch } from './watch.ts';
 
-const RELEASED = '../test/compatibility/later-releases/89a3474f/playbooks/rotate-authority';
-
 const PEERS = { authority: '/etc/peers/ca.crt', cert: '/etc/peers/peer.crt', key: '/etc/peers/peer.key' };
 
 function separatePeerAuthority(cluster: MemoryCluster): void {
@@ -307,16 +305,6 @@ describe('rotate-authority', () => {
     cluster.machine('node002').disk.remove(path);
     expect(said(await runOn(cluster, 'renew-certificate', { node: ['node002'] }))).toBe('');
     expect(read(cluster, 'node002', path)[0]?.issuer).toMatch(/^CN=ca-\d{14}$/);
-  });
-
-  fixedTest.each([
-    ['a copy of the released playbook', RELEASED],
-    ["today's playbook", 'rotate-authority'],
-  ])('a rotation that a copy of the released playbook has begun is finished by %s', async (_, second) => {
-    const cluster = await site();
-    expect(said(await runOn(cluster, RELEASED))).toBe('');
-    expect(said(await runOn(cluster, second, { drop_old: true }))).toBe('');
-    expectRotated(cluster);
   });
 
   fixedTest('finishes a rotation whose new key an earlier release has left on one host only', async () => {

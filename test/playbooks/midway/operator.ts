@@ -1,17 +1,20 @@
 // A person at the in-memory cluster who types printed commands literally. Their `status` knows the runs that they began.
+
 import { drift } from '../../../src/etcd/guards/drift.ts';
 import type { MemoryCluster } from '../../../src/memory-cluster/cluster.ts';
 import type { AtMoment, Connect } from '../../../src/memory-cluster/process.ts';
 import { checkStatusOn } from '../../../src/memory-cluster/status.ts';
+import { VERSION } from '../../../src/runner/journal/format.ts';
 import { unfinishedRun } from '../../../src/runner/recovery/earlier-runs/unfinished-run.ts';
 import { type MemoryRun, runOn, stageOn } from '../../support/memory-cluster/runs.ts';
 
-export function operatorAt(cluster: MemoryCluster) {
+/** `format` is that of the journals which the operator's runs leave. */
+export function operatorAt(cluster: MemoryCluster, format = VERSION) {
   const runs = new Map<string, { job: string; about: object; last: MemoryRun }>();
 
   async function* earlierRuns() {
     for (const [run, { about, last }] of [...runs].toReversed())
-      yield { run, outcome: last.outcome, header: { run, about }, events: cluster.journals.get(run) };
+      yield { run, outcome: last.outcome, header: { journal: format, run, about }, events: cluster.journals.get(run) };
   }
 
   async function status() {

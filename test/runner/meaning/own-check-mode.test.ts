@@ -54,33 +54,3 @@ test('a task fails if it uses a field that only the change would supply', async 
   const { error } = await runOn(await memoryCluster({ voters: 1 }), playbook, {});
   expect(error?.message).toContain('checksum');
 });
-
-/** Returns the event that format 11 had for a task with an unknown result. */
-function unknownEnd(task: string, module: string, result = {}): object {
-  const where = { task, name: module, module, host: 'one', on: 'one', within: [] };
-  return { type: 'ended', where, status: 'unknown', changes: [], result, durationMs: 0, atMs: 0 };
-}
-
-test.each([
-  ['a task', 'command', change('use', { when: 'held is skipped' })],
-  ['a loop', 'command', change('use', { loop: '{{ [held.stdout] }}' })],
-  ['an include', 'include_tasks', { include_tasks: 'use.yml', when: 'held is skipped' }],
-])('a resume runs %s that format 11 has passed over, and repeats no completed task', async (_, module, user) => {
-  const plan = await playOf(
-    [HELD, user, change('done'), change('gate'), change('last')],
-    {},
-    { 'use.yml': [change('use')] },
-  );
-  const { journal: present } = await trial(plan, undefined, failing(/gate/));
-  const later = present.filter(({ where }) => ['done', 'gate'].includes(where?.name));
-  const journal = [unknownEnd('p0.t0', 'command'), unknownEnd('p0.t1', module), ...later];
-  const resumed = await trial(plan, { ...START, journal }, failing(/last/));
-  expect(since(START, resumed)).toBe('use gate');
-  expect(since(resumed, await trial(plan, resumed))).toBe('last');
-});
-
-test('a resume does not repeat a command whose `changed_when` was unknown in format 11', async () => {
-  const plan = await playOf([change('first', { register: 'first' }), change('second', { when: 'first is changed' })]);
-  const journal = [unknownEnd('p0.t0', 'command', { rc: 0, changed: '(unknown)', failed: false })];
-  expect(since(START, await trial(plan, { ...START, journal }))).toBe('second');
-});

@@ -2,8 +2,6 @@
 import { describe, expect, test } from 'vitest';
 import { memoryCluster } from '../../../src/memory-cluster/cluster.ts';
 import { recordedRunOf } from '../../../src/runner/journal/recorded-run.ts';
-import { compareData } from '../../../src/runner/recovery/resume/compare-data.ts';
-import { ClusterHistory } from '../../../src/runner/safety/cluster-history.ts';
 import { addLearner, addVoter, removeNode, saveSnapshot } from '../../support/changes-by-hand.ts';
 import { runOn } from '../../support/memory-cluster/runs.ts';
 import { changesOf, killAt, nextOf } from './resumed-runs.ts';
@@ -146,16 +144,6 @@ test("a run's --allow expires permanently once a resume has found the cluster ch
   const changed = { type: 'cluster-changed', differences: ['node002 is healthy again'], sequence: 1, atMs: 0 };
   expect(recordedRunOf([], undefined, ['unseen']).allowed).toEqual(['unseen']);
   expect(recordedRunOf([changed], undefined, ['unseen']).allowed).toEqual([]);
-});
-
-test('a resume does not trust a restore despite a quorum if its journal, as in format 2, has no revision', () => {
-  const access = { module: 'etcd/kube-default' };
-  const history = new ClusterHistory(access, { drift: () => [] });
-  const quorumStatus = { voters: 1, healthy: 1, learners: 0, quorum: 1, spareVoters: 0 };
-  history.add({ type: 'membership', moment: 'before', view: { clusterId: 'c', members: [], quorumStatus } });
-  expect(compareData({ plays: [] }, [], 7, { deps: { clusters: [{ access }] }, history }).differences).toEqual([
-    'the data may be newer, because the journal does not record their revision',
-  ]);
 });
 
 test('the resume of a restore does not discard a write that has arrived since, but goes on if there is none', async () => {

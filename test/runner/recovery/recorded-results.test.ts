@@ -5,7 +5,6 @@ import { newClusterCache } from '../../../src/core/survey/cluster-cache.ts';
 import { compareData, isRestorePending } from '../../../src/runner/recovery/resume/compare-data.ts';
 import { findCompletedAction } from '../../../src/runner/recovery/resume/completed-action.ts';
 import { Resumption } from '../../../src/runner/recovery/resume/resumption.ts';
-import { withReadsMarked } from '../../../src/runner/recovery/resume/unmarked-reads.ts';
 import { isUnverifiedStart } from '../../../src/runner/recovery/resume/unverified-start.ts';
 import { lit, plan, play, task } from '../../support/world.ts';
 
@@ -178,27 +177,6 @@ test.each<[string, boolean, object, object?]>([
   const record = recordOf('a', fields);
   const completed = new Map([[executionKey(record.where), record]]);
   expect(findCompletedAction(completed, { task: task(module), where: record.where })).toBe(isUsed ? record : undefined);
-});
-
-test('a command that has only read counts as no change, in a journal from before that was recorded', () => {
-  const ended = (module: string, cmd: unknown, more = {}) => ({
-    type: 'ended',
-    where: { module },
-    result: { cmd },
-    ...more,
-  });
-  const events = [
-    ended('command', ['cat', '/etc/hosts']),
-    ended('shell', 'cat /etc/hosts | wc -l'),
-    ended('shell', 'cat /etc/hosts > /etc/copy'),
-    ended('command', undefined),
-    ended('mine', ['cat', '/etc/hosts']),
-    ended('command', ['cat', '/etc/hosts'], { madeChange: true }),
-    { type: 'warning' },
-  ];
-  const marksIn = (journal: number) => withReadsMarked({ header: { journal }, events }).map(event => event.madeChange);
-  expect(marksIn(10)).toEqual([false, false, undefined, undefined, undefined, true, undefined]);
-  expect(marksIn(11).slice(0, 2)).toEqual([undefined, undefined]);
 });
 
 describe('the resume of a restore', () => {

@@ -10,7 +10,7 @@ import { earlierRuns } from '../../../src/history/recorded-runs.ts';
 import { JOURNAL_FILE, type RunMetadata, VERSION } from '../../../src/runner/journal/format.ts';
 import { Mask } from '../../../src/runner/journal/masking/mask.ts';
 import { isRepeated } from '../../../src/runner/recovery/earlier-runs/repeated-run.ts';
-import { fixturePath, releases } from '../../compatibility/releases.ts';
+import { fixturePath } from '../../compatibility/fixtures.ts';
 import { checkOn } from '../../support/memory-cluster/runs.ts';
 import { clusterOf } from '../../support/memory-cluster/states.ts';
 import { goodRun, stampEvents } from '../../support/run-events.ts';
@@ -82,10 +82,10 @@ test('a run counts as a repetition if playbook and inputs match, and no other ru
   expect(await repeated()).toBe(true);
 });
 
-test.each(releases)(
-  'the repetition of a run that release %s began in another folder is recognized by its inputs',
-  async release => {
-    const journal = fixturePath(release, `runs/extend-killed/${JOURNAL_FILE}`);
+test.each(['2-extend-killed', '2-extend-killed-by-a-later-build', '13-extend-killed'])(
+  'the repetition of the run %s, which began in another folder, is recognized by its inputs',
+  async name => {
+    const journal = fixturePath(`stored/journal/${name}.jsonl`);
     await cp(journal, join(state, 'runs', 'r1', JOURNAL_FILE));
     const repeats = async (inputs: Record<string, Json>, isShipped = true) => {
       const { plan } = await checkOn(await clusterOf('one'), 'extend-to-three', inputs);

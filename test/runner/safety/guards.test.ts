@@ -46,7 +46,13 @@ test('a refusal names the risk, and the option that accepts it', () => {
       before: standing,
       after: { ...standing, healthy: 1, spareVoters: -1 },
       next: 'bring node002 back first: quorate status',
-      allowName: 'voters-down',
+      refusals: [
+        {
+          name: 'voters-down',
+          reason: 'every voter must be healthy before this, and node002 is not',
+          next: 'bring node002 back first: quorate status',
+        },
+      ],
     },
     ['voters-down'],
   );

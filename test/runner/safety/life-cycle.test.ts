@@ -73,11 +73,6 @@ test('a quorum in a cluster that could not be read is a change by others, unless
   expect(historyOf([UNREADABLE, start('a'), seen('a b c-')]).differences).toEqual([]);
 });
 
-test('harmed voters are detected from a journal that lists watched voters but no earlier membership', () => {
-  for (const reading of [seen('a- b c'), UNREADABLE])
-    expect(historyOf([WATCHED, reading]).harmedVoters).toEqual(WATCHED.voters);
-});
-
 test('a resume that learns the hosts of the members late still knows which one was stopped', () => {
   let prefix = '';
   const history = historyOf([seen('a b c'), stop('host-a')], ({ name }) => prefix + name);

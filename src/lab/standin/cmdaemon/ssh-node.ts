@@ -69,8 +69,7 @@ exit $status
 
 /**
  * Deletes with rsync, as BCM does, but copies nothing: a changed file keeps its contents. Mounts are left alone.
- * rsync's status 24 means that
- * a file has vanished meanwhile. A node of a lab from an earlier release has no image, and is left as it is.
+ * rsync's status 24 means that a file has vanished meanwhile. A node without an image is left as it is.
  */
 function syncScript(excludes: readonly string[]): string {
   const rules = excludes.map(line => line.replace(/^no-new-files:\s*/, '')).join('\n');

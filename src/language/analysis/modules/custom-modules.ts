@@ -1,6 +1,6 @@
 import { posix } from 'node:path';
-import { reservedModules } from '../../../compatibility/former-names.ts';
 import type { Module } from '../../../core/module.ts';
+import { reservedModules } from '../../../core/modules/reserved-names.ts';
 import type { Span } from '../../../core/source.ts';
 import type { Located } from '../../syntax/document.ts';
 import { handlerKeywords } from '../../syntax/keywords.ts';

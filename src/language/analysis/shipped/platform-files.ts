@@ -6,7 +6,7 @@ import { type Files, includedTasksPaths } from '../../syntax/files.ts';
  * Matches a per-platform include path. It is the only templated file name whose values are known before the run: the
  * folders in `platforms`.
  */
-const BY_PLATFORM = /^["']?((?:[\w.-]+\/)*platforms)\/\{\{ ?\w+\.(?:steps|platform) ?\}\}\/([\w.-]+)["']?$/;
+const BY_PLATFORM = /^["']?((?:[\w.-]+\/)*platforms)\/\{\{ ?\w+\.steps ?\}\}\/([\w.-]+)["']?$/;
 
 export interface PlatformFile {
   /** The include's file name as rendered for this platform. */
@@ -15,9 +15,8 @@ export interface PlatformFile {
 }
 
 /**
- * Lists, in alphabetical order, the files that `include_tasks: platforms/{{ site.steps }}/STEP.yml` can load. Playbooks
- * copied from earlier releases use `site.platform` instead. Returns an empty list for any other include. `from` is the
- * including file.
+ * Lists, in alphabetical order, the files that `include_tasks: platforms/{{ site.steps }}/STEP.yml` can load. Returns
+ * an empty list for any other include. `from` is the including file.
  */
 export function platformFiles(
   files: Files,

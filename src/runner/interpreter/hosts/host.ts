@@ -103,7 +103,6 @@ export function probeOf(name: string, connectionOptions: ConnectionOptions): Pro
     ...withoutUndefined({
       frozen: connections.frozen || undefined,
       keepsAnswers: connections.keepsAnswers,
-      takesRecentReadings: connectionOptions.takesRecentReadings,
       diff: connectionOptions.diff,
       paramsForm: connectionOptions.paramsForm,
     }),

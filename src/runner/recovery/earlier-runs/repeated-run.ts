@@ -1,5 +1,6 @@
 import { basename, resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
+import { isShippedName } from '../../../core/commands/next-command.ts';
 import type { Risk } from '../../../core/guard.ts';
 import type { Plan } from '../../../core/plan.ts';
 import type { Json } from '../../../core/value.ts';
@@ -48,7 +49,7 @@ export function completesRun({ header, events }: JournalContents, recorded: Jour
   const startEvent = recorded.events.find(event => event.type === 'run-started');
   const lastAtMs = recorded.events.at(-1)?.atMs ?? 0;
   const jobOf = ({ about: { playbook, cwd, options } }: JournalContents['header']) => [
-    /[/.]/.test(playbook) ? resolve(cwd, playbook) : playbook,
+    isShippedName(playbook) ? playbook : resolve(cwd, playbook),
     options.inventory === undefined ? undefined : resolve(cwd, String(options.inventory)),
     options.limit,
     options.tags,

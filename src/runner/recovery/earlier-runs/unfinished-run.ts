@@ -3,6 +3,7 @@ import { describeLosses } from '../../../core/events/losses.ts';
 import { PlanTracker } from '../../../core/events/plan-tracker.ts';
 import type { Guard, MembershipRisk, MembershipView } from '../../../core/guard.ts';
 import type { UnfinishedRun } from '../../../core/survey/unfinished-run.ts';
+import { canContinue, LAST_TO_CONTINUE_OLDER_RUNS } from '../../journal/can-continue.ts';
 import { undoableBlocks } from '../../journal/undo-state.ts';
 import { recordedWayBack } from '../way-back.ts';
 import { advisedInputs, type EarlierRun, type EarlierRuns, givenInputs, nodesOf } from './earlier-run.ts';
@@ -35,7 +36,7 @@ export async function unfinishedRun(
 function describeRun(earlier: EarlierRun, now: MembershipView | undefined): UnfinishedRun {
   const { run, header, events } = earlier;
   const { playbook, options } = header.about;
-  const canUndo = undoableBlocks(events).length > 0;
+  const canUndo = canContinue(header) && undoableBlocks(events).length > 0;
   const given = givenInputs(earlier);
   const inputs = advisedInputs(given);
   const selections = [options.allow, options.limit, options.tags, options.skipTags].flatMap(words => words ?? []);
@@ -46,6 +47,7 @@ function describeRun(earlier: EarlierRun, now: MembershipView | undefined): Unfi
     playbook,
     nodes: nodesOf(earlier),
     canUndo: canUndo || undefined,
+    needsVersion: canContinue(header) ? undefined : LAST_TO_CONTINUE_OLDER_RUNS,
     inputs,
     hasOtherOptions: inputs.size < Object.keys(given).length || selections.length > 0,
     setback: setbackOf(events, canUndo),

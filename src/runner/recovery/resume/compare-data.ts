@@ -44,10 +44,6 @@ export function compareData(
   const recorded = revisionsByHost(plan, deps.recordedRun?.ended ?? []);
   const revision = Math.max(liveRevision, ...found.map(([, hostRevision]) => hostRevision));
   const expected = history.expectedRevision(Math.max(0, ...recorded.values()));
-  // Format 2 journals do not record the revision of a writable cluster.
-  const hadQuorum = (history.at(deps.clusters[0].access)?.first?.quorumStatus.spareVoters ?? -1) >= 0;
-  if (expected === undefined && hadQuorum)
-    return { revision, differences: ['the data may be newer, because the journal does not record their revision'] };
   if (expected !== undefined && revision > expected)
     return { revision, differences: [`there are newer data (revision ${revision} instead of ${expected})`] };
   // Hosts that were cut off may have returned, and their data may be of unknown age.

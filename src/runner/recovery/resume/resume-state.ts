@@ -5,7 +5,6 @@ import {
   isFinal,
   type RecordedResult,
   type RecordedRun,
-  wasPassedOver,
 } from '../../../core/recorded-run.ts';
 
 /**
@@ -16,7 +15,6 @@ import {
 export class ResumeState {
   readonly #ended: Map<string, RecordedResult[]>;
   readonly #underWay: Map<string, InterruptedChange>;
-  readonly #unknown: readonly RecordedResult[];
   readonly #last = new Map<string, RecordedResult>();
   readonly #live = new Set<string>();
   readonly #maskSecrets: (where: Where) => Where;
@@ -27,7 +25,6 @@ export class ResumeState {
     this.#maskSecrets = maskSecrets;
     this.#empty = recordedRun === undefined;
     this.#ended = Map.groupBy(recordedRun?.ended ?? [], ({ where }) => executionKey(where));
-    this.#unknown = recordedRun?.ended.filter(({ status }) => status === 'unknown') ?? [];
     const interrupted = recordedRun?.interrupted.filter(({ runsAgain }) => !runsAgain);
     this.#underWay = new Map(interrupted?.map(record => [executionKey(record.where), record]));
     for (const record of recordedRun?.ended ?? []) this.#last.set(record.where.module, record);
@@ -45,10 +42,8 @@ export class ResumeState {
   protected takeResult(where: Where, live = this.isLive(where.host)): RecordedResult | undefined {
     if (this.#empty) return undefined;
     const next = live ? undefined : this.#ended.get(this.#keyOf(where))?.shift();
-    // Only an older journal has the status `unknown`, after which the run has gone on.
-    if (next && (isFinal(next.status) || next.status === 'unknown')) return next;
-    const isExpected = gathersFacts(where) || wasPassedOver(this.#unknown, where);
-    if (next || !isExpected) this.#live.add(where.host);
+    if (next && isFinal(next.status)) return next;
+    if (next || !gathersFacts(where)) this.#live.add(where.host);
     return undefined;
   }
 

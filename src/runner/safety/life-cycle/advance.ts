@@ -19,8 +19,6 @@ export interface RunRecord {
   readonly judged: readonly EventOf<'judged'>[];
   /** The voters that commands of unknown effect have stopped, or may have stopped. */
   readonly watched: readonly WatchedVoter[];
-  /** False until a `seen` event arrives. Journals of format 2 have none, so their `membership` events are used. */
-  readonly hasSeen: boolean;
   /** The API servers before the first change of members. */
   readonly apiServers?: EventOf<'api-servers'>;
   /** The hosts that the plans of the run leave stopped. */
@@ -32,7 +30,6 @@ export const emptyRecord = (own: ClusterAccess): RunRecord => ({
   clusters: [],
   judged: [],
   watched: [],
-  hasSeen: false,
   plannedStops: [],
 });
 
@@ -40,9 +37,7 @@ export const emptyRecord = (own: ClusterAccess): RunRecord => ({
 export function advance(record: RunRecord, event: RunEvent, site: Site): RunRecord {
   switch (event.type) {
     case 'seen':
-      return { ...afterReading(record, event, site), hasSeen: true };
-    case 'membership':
-      return record.hasSeen ? record : afterReading(record, { access: record.own, view: event.view }, site);
+      return afterReading(record, event, site);
     case 'dry-run':
       // Readable members are reported before the dry run, so no report by now means that the cluster was unreadable.
       return record.clusters.length > 0 ? record : afterReading(record, { access: record.own }, site);
@@ -96,9 +91,7 @@ function afterReading(record: RunRecord, seen: Omit<ClusterReading, 'watched'>, 
   const known = findCluster(record, seen.access, seen.view);
   const routes = [...new Set([...(known?.routes ?? []), clusterKey(seen.access)])];
   if (known) return update(record, known, cluster => ({ ...withReading(cluster, reading, site), routes }));
-  // A journal of format 2 can name watched voters without having recorded any reading.
-  const rows = clusters.length > 0 ? [] : watched.map(({ id, on }) => ({ ...newRow(on), id }));
-  return { ...record, clusters: [...clusters, { ...firstRecord(reading, rows, site), routes }] };
+  return { ...record, clusters: [...clusters, { ...firstRecord(reading, site), routes }] };
 }
 
 function afterVerdict(record: RunRecord, event: EventOf<'judged'>, site: Site): RunRecord {

@@ -92,11 +92,8 @@ export function nextRow(row: MemberRow, transition: Transition): MemberRow {
       const serves = row.serves && !(row.state === 'stopped' && transition.isRestart);
       return { ...row, touchedBy, serves, mayStop: true, mayStart: true };
     }
-    case 'examined': {
-      // Releases up to 0.8.0 left the checks of a stopped member out of the event.
-      const passed = transition.passed.length > 0 ? transition.passed : row.passed;
-      return isOutOfService(row) ? row : withTouch({ ...row, passed }, transition.touchedBy);
-    }
+    case 'examined':
+      return isOutOfService(row) ? row : withTouch({ ...row, passed: transition.passed }, transition.touchedBy);
     case 'read':
       return afterReading(row, transition);
     case 'begin': {

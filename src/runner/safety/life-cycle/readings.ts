@@ -14,7 +14,7 @@ export interface ClusterReading {
   readonly watched: readonly WatchedVoter[];
 }
 
-export function firstRecord(reading: ClusterReading, rows: readonly MemberRow[], site: Site): ClusterRecord {
+export function firstRecord(reading: ClusterReading, site: Site): ClusterRecord {
   const { access, view } = reading;
   return startOver({
     access,
@@ -27,7 +27,7 @@ export function firstRecord(reading: ClusterReading, rows: readonly MemberRow[],
     isRestoring: false,
     examinedThrough: undefined,
     passed: [],
-    members: rowsAfter(rows, reading, site),
+    members: rowsAfter([], reading, site),
   });
 }
 

@@ -1,10 +1,11 @@
-// An update in the middle of a run: an earlier release is built from the history of this repository, and killed while it extends a cluster.
+// An update in the middle of a run: the last release is built from the history of this repository, and killed while it extends a cluster.
 import { mkdtemp, rm, symlink } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { beforeAll, expect, test } from 'vitest';
-import { missingFields, NEWEST_RELEASE, releases } from '../../../compatibility/releases.ts';
+import { outputBreaks, unlisted } from '../../../compatibility/breaks.ts';
+import { missingFields, RELEASE } from '../../../compatibility/fixtures.ts';
 import { mustKillAtOutput } from '../../../support/kill-at-output.ts';
 import { describeOnLab, projectRoot, succeeded, withLab } from '../../../support/lab.ts';
 import { memberList, newestRun, overlays, serve } from '../../../support/runs.ts';
@@ -36,10 +37,10 @@ const OPEN_ENDED = `- hosts: headnode
     - shell: echo removed >> /root/log
 `;
 
-describeOnLab(`a run that ${NEWEST_RELEASE} began`, () => {
+describeOnLab(`a run that ${RELEASE} began`, () => {
   let archive = '';
   beforeAll(async () => {
-    archive = await built(NEWEST_RELEASE);
+    archive = await built(RELEASE);
   });
   const lab = withLab('e2e-upgrade', '--nodes', '3', '--members', '1');
   const json = async (...words: string[]): Promise<object> =>
@@ -70,53 +71,13 @@ describeOnLab(`a run that ${NEWEST_RELEASE} began`, () => {
     expect(shown.match(/ changed .* Add node00\d as a learner/g)).toHaveLength(2);
   });
 
-  test('plan, status and inventory still print every JSON field that earlier releases printed', async () => {
+  test('plan, status and inventory lack only the JSON fields that the list of breaks names', async () => {
     await lab.must('headnode', ['tee', '/root/open-ended.yml'], OPEN_ENDED);
     const planning = 'QUORATE_STATE_DIR=/root/new-state quorate plan /root/open-ended.yml --json';
     const { runTime } = JSON.parse(await lab.must('headnode', ['sh', '-c', planning]));
     const plan = { ...(await json('plan', 'remove-member', '-e', 'node=node003', '--simulate')), runTime };
     const outputs = { plan, 'status-healthy': await json('status'), inventory: await json('inventory') };
-    for (const release of [...releases, `../later-releases/${NEWEST_RELEASE}`])
-      for (const [name, output] of Object.entries(outputs))
-        expect(missingFields(release, `output/${name}.json`, output), `${name} of ${release}`).toEqual([]);
-  });
-});
-
-const CALLER = `- hosts: headnode
-  tasks:
-    - shell: echo before >> /root/log
-    - include_procedure: add-member
-      inputs: { node: node003, even: true, stable_for: 1 }
-    - shell: echo after >> /root/log
-`;
-
-/** The last release before journal 6. */
-const WITH_PROCEDURES = '4a95258d';
-
-describeOnLab(`a playbook that calls a shipped procedure of ${WITH_PROCEDURES}`, () => {
-  let archive = '';
-  beforeAll(async () => {
-    archive = await built(WITH_PROCEDURES);
-  });
-  const lab = withLab('e2e-upgrade-call', '--nodes', '3', '--members', '1');
-
-  test('is resumed inside the procedure after an update, although the procedure has changed', async () => {
-    await lab.must('headnode', ['tee', '/root/caller.yml'], CALLER);
-    await lab.must('headnode', ['sh', '-c', UNPACK], archive);
-    await lab.must('headnode', [
-      'sed',
-      '-i',
-      's/name: Promote /name: Give a vote to /',
-      '/opt/old/playbooks/steps/add-member.yml',
-    ]);
-    const run = '/opt/old/bin/quorate run /root/caller.yml --yes --json';
-    await mustKillAtOutput(lab, run, '"type":"changing".*"name":"Move node003');
-    await lab.must('headnode', ['rm', '-r', '/opt/old']);
-
-    const { stdout, stderr } = succeeded(await lab.exec('headnode', ['quorate', 'resume', '--yes']));
-    expect(stderr).toBe('');
-    expect(stdout).toContain('Give a vote to node003');
-    expect(await memberList(lab, 'node001')).toEqual(['node001', 'node003']);
-    expect(await lab.must('headnode', ['cat', '/root/log'])).toBe('before\nafter');
+    const missing = Object.entries(outputs).flatMap(([name, output]) => missingFields(name, output));
+    expect(unlisted(missing, outputBreaks)).toEqual([]);
   });
 });

@@ -1,0 +1,54 @@
+// Migrates the events of older journals. It works line by line, and leaves current events as they are: a resume appends
+// to a journal that an older version began, so the header does not show which version wrote a line.
+
+import type { Json } from '../../core/value.ts';
+import { isJsonMap, type JsonMap } from './patch.ts';
+
+const EVENT_TYPES: ReadonlyMap<Json | undefined, string> = new Map([
+  ['rehearsing', 'dry-run'],
+  ['course', 'planned-changes'],
+  ['consent', 'confirmed'],
+]);
+
+const ERROR_CODES: ReadonlyMap<Json | undefined, string> = new Map([
+  ['consent-missing', 'not-confirmed'],
+  ['outside-link', 'outside-file'],
+]);
+
+export function currentEvent(line: JsonMap): JsonMap {
+  const { type, error, totals, view, verdict, steps } = line;
+  const event: Record<string, Json> = { ...line };
+  const currentType = EVENT_TYPES.get(type);
+  if (currentType) event.type = currentType;
+  if (isJsonMap(error)) event.error = { ...error, code: ERROR_CODES.get(error.code) ?? String(error.code) };
+  if (isJsonMap(totals)) event.totals = withStoppedCounts(totals);
+  if (isJsonMap(view)) event.view = currentView(view);
+  if (isJsonMap(verdict)) event.verdict = currentVerdict(verdict);
+  if (Array.isArray(steps)) event.steps = steps.map(step => (isJsonMap(step) ? currentEvent(step) : step));
+  return event;
+}
+
+/** The first release counted stopped tasks as failed. */
+function withStoppedCounts(totals: JsonMap): JsonMap {
+  return Object.fromEntries(
+    Object.entries(totals).map(([host, counts]) => [host, isJsonMap(counts) ? { stopped: 0, ...counts } : counts]),
+  );
+}
+
+function currentView({ standing, ...view }: JsonMap): JsonMap {
+  return isJsonMap(standing) ? { quorumStatus: currentCounts(standing), ...view } : view;
+}
+
+function currentCounts({ margin, ...counts }: JsonMap): JsonMap {
+  return margin === undefined ? counts : { spareVoters: margin, ...counts };
+}
+
+/** Format 2 has a single refusal in the fields of the verdict, instead of a list. */
+function currentVerdict(verdict: JsonMap): JsonMap {
+  const { before, after, allowName, reason = '', next = '' } = verdict;
+  const current: Record<string, Json> = { ...verdict };
+  if (isJsonMap(before)) current.before = currentCounts(before);
+  if (isJsonMap(after)) current.after = currentCounts(after);
+  if (allowName !== undefined) current.refusals ??= [{ name: allowName, reason, next }];
+  return current;
+}

@@ -1,3 +1,0 @@
-- name: Restart etcd and the API server on {{ node }}
-  etcd_pod: { state: restarted }
-  delegate_to: "{{ node }}"

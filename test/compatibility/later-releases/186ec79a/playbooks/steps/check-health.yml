@@ -1,7 +1,0 @@
-# Section 1 of the vendor's article.
-- name: Check that all voters are healthy, with a version of etcd that is safe to change
-  etcd_health:
-    min_version: 3.4.4
-    stable_for: "{{ stable_for }}"
-    count_proven: true
-    timeout: "{{ stable_for + 10 }}"

@@ -1,1 +1,0 @@
-- import_tasks: ../systemd/stop-cluster.yml

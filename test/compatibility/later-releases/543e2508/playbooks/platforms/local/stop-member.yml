@@ -1,1 +1,0 @@
-- import_tasks: ../systemd/stop-member.yml

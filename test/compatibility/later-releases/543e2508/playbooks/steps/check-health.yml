@@ -1,2 +1,0 @@
-- name: Check that all voters are healthy, with a version of etcd that is safe to change
-  etcd_health: { min_version: 3.4.4, stable_for: "{{ stable_for }}", timeout: "{{ stable_for + 10 }}" }

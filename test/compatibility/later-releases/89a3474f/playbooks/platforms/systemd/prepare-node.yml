@@ -1,3 +1,0 @@
-- name: Issue the certificates of {{ node }}
-  etcd_issue_certificates:
-  delegate_to: "{{ node }}"

@@ -1,2 +1,0 @@
-# BCM runs etcd as a unit of systemd.
-- import_tasks: ../systemd/restart-etcd.yml

@@ -1,3 +1,0 @@
-all:
-  hosts:
-    here: { connection: local }
