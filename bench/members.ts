@@ -32,7 +32,7 @@ const FILES = {
   hosts: `[etcd]\n${MEMBERS.map(inventoryLine).join('')}`,
   'usual.yml': playbook(),
   'serial.yml': playbook({ ofPlay: 'serial: 1' }),
-  'reading.yml': playbook({ ofTask: 'changed_when: false' }),
+  'reading.yml': playbook({ ofTask: 'changed_when: false, check_mode: false' }),
 };
 
 /** Gives the members the curl of RHEL 8, which cannot make requests in parallel. */
@@ -84,7 +84,7 @@ export async function compareOnMembers(
   const contenders = new Map<string, Command>([['quorate', quorate('usual.yml')]]);
   if (curl === 'usual') {
     contenders.set('quorate with `serial: 1`', quorate('serial.yml'));
-    contenders.set('quorate with `changed_when: false`', quorate('reading.yml'));
+    contenders.set('quorate, with the scripts declared to only read', quorate('reading.yml'));
   }
   for (const program of baselines) contenders.set(program, quorate('usual.yml', program));
   if (!alone && (await isInstalled('ansible-playbook'))) contenders.set('ansible-playbook', ansible);

@@ -473,7 +473,16 @@ export function callsIn(steps: readonly Step[]): readonly { readonly span: Span;
   );
 }
 
-/** True if the playbook declares that a task never changes anything: `changed_when: false`. */
-export function declaresNoChange({ changedWhen = [] }: Pick<Task, 'changedWhen'>): boolean {
-  return changedWhen.some(condition => condition.literal && condition.render({ get: () => undefined }) === false);
-}
+const isFalse = (keyword: Template | undefined): boolean =>
+  keyword?.literal === true && keyword.render({ get: () => undefined }) === false;
+
+/** True for `changed_when: false`, with which a task is reported as unchanged whatever it does. */
+export const neverReportsChange = ({ changedWhen = [] }: Pick<Task, 'changedWhen'>): boolean =>
+  changedWhen.some(isFalse);
+
+/**
+ * True if the author declares that a task only reads. `changed_when: false` alone is often written to silence a linter,
+ * but with `check_mode: false` the author also lets the task run in a dry run.
+ */
+export const declaresReadOnly = (task: Pick<Task, 'changedWhen' | 'checkMode'>): boolean =>
+  neverReportsChange(task) && isFalse(task.checkMode);

@@ -27,7 +27,7 @@ const DETAILS: Readonly<Record<string, readonly string[]>> = {
   'unknown-effect': [
     'quorate parses what `command`, `shell` and `script` run, including pipes, substitutions and `eval`. It sees through wrappers such as `sudo`, `timeout`, `xargs`, `kubectl exec`, `ssh`, `pdsh`, `clush` and `cmsh`. If the text does not name the hosts, all members count as affected.',
     "It recognises changes of the membership (`etcdctl member`), stops and restarts (`systemctl`, `kill`, `docker stop`, `reboot`, `ipmitool`, `etcdctl defrag`, `kubeadm upgrade`, edits of the manifest), and losses of data (`rm`, `mv`, `dd`, `rsync` or `>` in a data directory, `kubeadm reset`, `etcdctl snapshot restore`). It also recognises removed certificates, firewall rules against etcd's ports, and commits to an overlay with `etcd` in its name. Removing nodes from such an overlay counts as a stop of all members, so prefer the module `cmsh_overlay`.",
-    "A command is read-only if quorate understands all of it and the program is the system's own, or if it has `changed_when: false` and nothing in it is known to write. Any other command has an unknown effect, and so does a restart of the firewall or the network. It does not run in check mode, and the member on its host is proven afterwards.",
+    "A command is read-only if quorate understands all of it and the program is the system's own, or if it has both `changed_when: false` and `check_mode: false`, and nothing in it is known to write. Any other command has an unknown effect, and so does a restart of the firewall or the network. It does not run in check mode, and the member on its host is proven afterwards.",
   ],
   'unknown-clients': ['quorate sees only the clients that are connected at that moment.'],
   unfinishable: [

@@ -50,7 +50,7 @@ answers:
   tasks:
     - { name: Open a ticket, command: open-ticket etcd }
 `,
-    edit: ['open-ticket etcd', 'open-ticket etcd, changed_when: false'],
+    edit: ['open-ticket etcd', '{ cmd: open-ticket etcd, repeatable: true }'],
     test: `${RUN}\nanswers: [{ command: open-ticket etcd, times: 1 }]\nrepeat: [kill]`,
     failure:
       /when the run is killed in the middle of “Open a ticket”.*\n.*ran on headnode more often than `times` allows/,

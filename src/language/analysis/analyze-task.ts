@@ -80,7 +80,7 @@ function analyzeCall(context: Context, task: TaskSyntax, id: string, call: Modul
           const args = call && argsOf(context, task, call, folders);
           const inherited = inherit(context, values);
           checkBecomeUser(analysis, inherited, values.become_user);
-          if (call) checkCheckMode(analysis, call.module, values.check_mode);
+          if (call) checkCheckMode(analysis, call.module, values);
           if (call && args) setFacts(context, call.module, args, { tags, inherited });
           const settings = {
             args: args?.template,
@@ -249,9 +249,11 @@ const literalValue = (template: TypedTemplate): Value =>
  * Warns that `check_mode: false` has no effect on a module that makes changes, because check mode never changes
  * anything.
  */
-function checkCheckMode(analysis: Analysis, module: Module, checkMode: TypedTemplate | undefined): void {
+function checkCheckMode(analysis: Analysis, module: Module, values: TaskSyntax['values']): void {
+  const { check_mode: checkMode, changed_when: changedWhen } = values;
   if (!checkMode || literalValue(checkMode) !== false) return;
-  if (module.kind === 'converge' || (module.kind === 'act' && !module.changes)) {
+  // With `changed_when: false`, the keyword declares that an action only reads.
+  if (module.kind === 'converge' || (module.kind === 'act' && !module.changes && !changedWhen)) {
     const message = `\`check_mode: false\` has no effect: ${module.name} changes something, which check mode never does`;
     analysis.warning('invalid-value', checkMode.span, message, {
       hint: 'remove it; `check_mode: false` is for a `command` or `shell` that changes nothing',

@@ -79,7 +79,7 @@ export const inheritedKeywords = {
   check_mode: {
     shape: 'boolean-or-expression',
     about:
-      'If true, the task only reports what it would change. If false, a read-only `command` or `shell` also runs in check mode.',
+      'If true, the task only reports what it would change. If false, a read-only `command` or `shell` also runs in check mode. Together with `changed_when: false`, it declares that an unknown command only reads.',
   },
   diff: {
     shape: 'boolean-or-expression',

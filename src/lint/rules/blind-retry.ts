@@ -1,4 +1,3 @@
-import { declaresNoChange } from '../../core/plan.ts';
 import type { Json } from '../../core/value.ts';
 import { fillHoles, isHole } from '../../language/analysis/occurrences/static-values.ts';
 import type { TaskOccurrence } from '../../language/analysis/occurrences/task-occurrence.ts';
@@ -34,7 +33,6 @@ function mustRunOnce({ task, params, risks }: TaskOccurrence): boolean {
   // Commands that do not change the membership are retried, because `until` and `retries` declare that to be safe.
   if ((module.freeForm !== undefined || module.isOfAnsible) && risks.every(({ kind }) => kind !== 'membership'))
     return false;
-  if (declaresNoChange(task) && risks.every(({ kind }) => kind === 'opaque' || kind === 'start')) return false;
   if (typeof params.repeatable === 'string') return false;
   const [program] = typeof params.cmd === 'string' ? params.cmd.trim().split(/\s+/) : listOrEmpty(params.argv);
   if (typeof program === 'string' && isHole(program)) return false;

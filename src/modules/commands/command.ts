@@ -85,7 +85,7 @@ export const command = act({
     '',
     '`until` and `retries` repeat a command, unless it changes a membership or stops a member. `resume` assumes that a command must run only',
     'once: it reads the outcome of an interrupted one from the host, or asks whether it was completed. This does not apply to commands that are known to be read-only',
-    '(`etcdctl member list`, `systemctl show`, `cat` …), to `touch`, `mkdir`, `sync` and `logger`, to commands with `repeatable: true`, and to tasks with `changed_when: false`.',
+    '(`etcdctl member list`, `systemctl show`, `cat` …), to `touch`, `mkdir`, `sync` and `logger`, to commands with `repeatable: true`, and to tasks with both `changed_when: false` and `check_mode: false`.',
     '',
     'The guards recognize commands that change a membership or stop a member (`etcdctl member remove`, `systemctl stop etcd`, `reboot`,',
     'deleting its data with `rm`), even behind `sudo`, `ssh` or `timeout` and in shell scripts: [the risk `unknown-effect`](../reference/risks.md#unknown-effect). For any other',

@@ -22,7 +22,7 @@ export class ProofCount {
       return (
         `the play “${name}” will be slow: each member must prove that it works before a command runs on the next, ` +
         `which makes ${hosts.length} proofs. With \`serial: 1\` the play needs ${members}, ` +
-        'and a command that only reads needs none if it has `changed_when: false`'
+        'and a command that only reads needs none if it has `changed_when: false` and `check_mode: false`'
       );
     });
   }

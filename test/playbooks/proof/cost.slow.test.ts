@@ -74,6 +74,6 @@ describe('the plan', () => {
   test.each([
     ['a few commands', scripts(2)],
     ['a play with serial: 1', scripts(10, { ofPlay: 'serial: 1' })],
-    ['commands that only read', scripts(10, { ofTask: 'changed_when: false' })],
+    ['commands that only read', scripts(10, { ofTask: 'changed_when: false, check_mode: false' })],
   ])('does not warn of %s', async (_, playbook) => expect(await warningsFor(playbook)).toEqual([]));
 });

@@ -140,7 +140,12 @@ test("a module's warning about its result is shown, unless the task is hidden", 
 
 test.each<[string, object, Error, boolean | undefined]>([
   ['a command that has run', {}, new Failure('task-failed', 'no', { result: { rc: 1 } }), true],
-  ['a command that only reads', { changedWhen: [lit(false)] }, new Failure('task-failed', 'no'), undefined],
+  [
+    'a command that only reads',
+    { changedWhen: [lit(false)], checkMode: lit(false) },
+    new Failure('task-failed', 'no'),
+    undefined,
+  ],
   [
     'a command that says it has changed nothing',
     {},

@@ -183,8 +183,10 @@ describe('an action that has started', () => {
       expect(await failingAction(trouble(), { ...command, risks: () => [promote] })).toMatchObject({ attempts: 1 });
     });
 
-    test('is retried after a lost answer if `changed_when: false` declares that it only reads', async () => {
-      expect(await failingAction(lost, command, { changedWhen: [lit(false)] })).toMatchObject({ attempts: 3 });
+    test('is retried after a lost answer if it is declared to only read', async () => {
+      expect(await failingAction(lost, command, { changedWhen: [lit(false)], checkMode: lit(false) })).toMatchObject({
+        attempts: 3,
+      });
     });
   });
 
@@ -331,21 +333,22 @@ test('with the semantics of Ansible, `timeout` fails a task at once, without a c
 
 test.each([
   ['is not run again', '', 1],
-  ['is run again if it only reads', ', changed_when: false', 2],
+  ['runs in the dry run, and then twice, if it only reads', ', changed_when: false, check_mode: false', 3],
+  ['is not run again with `changed_when: false` alone', ', changed_when: false', 1],
 ])('a command that fails while BCM restarts etcd %s', async (_, keywords, expected) => {
   const cluster = await memoryCluster({ voters: 3 });
   const playbook = `
 - hosts: headnode
   tasks:
     - cmsh_overlay: { overlays: [{ name: kube-default-etcd, nodes_absent: [node003] }] }
-    - { command: mv /tmp/missing /tmp/new${keywords} }
+    - { command: /opt/bin/cat /tmp/missing${keywords} }
 `;
   const restartsEtcd: AtMoment = moment => {
-    if (!('job' in moment) || moment.job.argv[0] !== 'mv') return undefined;
+    if (!('job' in moment) || moment.job.argv[0] !== '/opt/bin/cat') return undefined;
     cluster.machine('node002').stop();
     cluster.machine('node002').start();
     return undefined;
   };
   const { commands } = await runOn(cluster, playbook, {}, { at: restartsEtcd });
-  expect(commands.filter(command => command.startsWith('headnode: mv '))).toHaveLength(expected);
+  expect(commands.filter(command => command.startsWith('headnode: /opt/bin/cat '))).toHaveLength(expected);
 });

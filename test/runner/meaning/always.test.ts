@@ -36,7 +36,10 @@ test.each<[string, TrialOptions]>([
 test.each([
   ['`always` only prints', { always: [{ debug: { msg: 'over' } }] }],
   ['`always` runs a command that only reads', { always: [{ command: 'cat /srv/log', loop: [1] }] }],
-  ['`always` declares that it changes nothing', { always: [{ command: '/opt/list', changed_when: false }] }],
+  [
+    '`always` declares that it changes nothing',
+    { always: [{ command: '/opt/list', changed_when: false, check_mode: false }] },
+  ],
   ['`always` finds nothing to change', { always: [{ write: { path: '/srv/a', text: '' } }] }],
   ['the run had only read before', { block: [{ command: 'cat /srv/log' }, PATCH] }],
   ['the block was finished', { block: [DRAIN], always: [PREPARE, PATCH] }],
@@ -83,7 +86,9 @@ test.each([
 });
 
 test('a repeated change is followed by its wait', async () => {
-  const plan = await playOf([{ ...BLOCK, block: [DRAIN, change('wait', { changed_when: false }), PATCH] }]);
+  const plan = await playOf([
+    { ...BLOCK, block: [DRAIN, change('wait', { changed_when: false, check_mode: false }), PATCH] },
+  ]);
   const failed = await failAtPatch(plan);
   expect(since(failed, await trial(plan, failed, { repeat: ['drain'] }))).toBe('drain wait patch undrain');
 });

@@ -111,7 +111,7 @@ describe('--from', () => {
 });
 
 describe('a reading that the run has outdated itself', () => {
-  const NOTE = { name: 'note', command: '/opt/list', changed_when: false, register: 'before' };
+  const NOTE = { name: 'note', command: '/opt/list', changed_when: false, check_mode: false, register: 'before' };
   const RAN = { when: "'value-x' in before.stdout" };
   const STOP = { name: 'stop', command: '/opt/take stop one value-x' };
   const START = change('start', RAN);

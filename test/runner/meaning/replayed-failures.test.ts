@@ -6,7 +6,14 @@ import { change, failing, playOf, since, warningsOf } from './scenes.ts';
 import { trial } from './trial.ts';
 
 const [PREPARE, START] = [change('prepare'), change('start')];
-const PROBE = { name: 'probe', command: '/opt/probe', changed_when: false, failed_when: false, register: 'gate' };
+const PROBE = {
+  name: 'probe',
+  command: '/opt/probe',
+  changed_when: false,
+  check_mode: false,
+  failed_when: false,
+  register: 'gate',
+};
 const ASSERT = { assert: { that: 'gate.rc == 0' } };
 const FAIL = { fail: { msg: 'closed' } };
 const CLOSED = failing(/probe/);

@@ -97,12 +97,18 @@ test('a later unknown command is refused while a stopped voter is down, unless -
   expect((await runSteps(tasks(accepted), world(accepted, ['lost-quorum', 'voters-down']))).outcome).toBe('done');
 });
 
-test('an unknown command runs on all hosts at once with `changed_when: false`, or on hosts without etcd', async () => {
+test('an unknown command runs on all hosts at once if it is declared to only read, or on hosts without etcd', async () => {
   const looks = cluster();
-  await runSteps([task(looks.command([]), { changedWhen: [lit(false)] })], world(looks));
+  await runSteps([task(looks.command([]), { changedWhen: [lit(false)], checkMode: lit(false) })], world(looks));
   const elsewhere = cluster();
   await runSteps([task(elsewhere.command([]))], { ...world(elsewhere), groups: {} });
   expect([looks.peak(), elsewhere.peak()]).toEqual([3, 3]);
+});
+
+test('`changed_when: false` alone does not let a command stop a second member', async () => {
+  const seen = cluster();
+  const quiet = task(seen.command(['node001', 'node002', 'node003']), { changedWhen: [lit(false)] });
+  expect([(await runSteps([quiet], world(seen))).outcome, seen.log]).toEqual(['refused', ['node001']]);
 });
 
 test('an unknown command may run on the host of the stopped member, because it may start it again', async () => {
@@ -251,10 +257,16 @@ describe('an unknown command, while a voter is down and none is spare,', () => {
     expect(end.next.at(-1)).toBe('quorate run site.yml --allow unknown-effect');
   });
 
+  test('is refused with `changed_when: false` alone, and the refusal names the pair that declares a read', async () => {
+    const { outcome, end } = await runOn('node001', { changedWhen: [lit(false)] });
+    expect(outcome).toBe('refused');
+    expect(end.error.hint).toContain('`changed_when: false` and `check_mode: false`');
+  });
+
   test.each([
     ['with its --allow', 'node001', {}, { allow: ['unknown-effect'] }],
     ['on the broken host', 'node003', {}, {}],
-    ['with changed_when: false', 'node001', { changedWhen: [lit(false)] }, {}],
+    ['if it is declared to only read', 'node001', { changedWhen: [lit(false)], checkMode: lit(false) }, {}],
   ])('runs %s', async (_, host, more, options) => {
     expect(await runOn(host, more, options)).toMatchObject({ outcome: 'done', ran: [host] });
   });

@@ -2,7 +2,7 @@
 // and to keep what the run has read before it changed something.
 
 import { isPartOf, type Status, type Where } from '../../../core/event.ts';
-import { declaresNoChange, type Task } from '../../../core/plan.ts';
+import { declaresReadOnly, type Task } from '../../../core/plan.ts';
 import type { Template } from '../../../core/template.ts';
 import { byPosition } from '../../journal/positions.ts';
 import { isAtOrAfter } from '../../journal/rewind.ts';
@@ -88,7 +88,7 @@ export class ResultFlow {
 export const isDerived = ({ module }: Task): boolean => module.kind === 'control' && module.namesFacts === true;
 
 export const canChange = (task: Task): boolean =>
-  (task.module.kind === 'act' || task.module.kind === 'converge') && !declaresNoChange(task);
+  (task.module.kind === 'act' || task.module.kind === 'converge') && !declaresReadOnly(task);
 
 /** A register is overwritten even by a skipped task, but a fact may come from any of the tasks that name it. */
 function producersOf(name: string, earlier: readonly ReachedTask[]): readonly ReachedTask[] {

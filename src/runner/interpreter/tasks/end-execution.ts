@@ -2,7 +2,7 @@
 
 import { formOf } from '../../../core/ansible/forms.ts';
 import { isShippedStep } from '../../../core/event.ts';
-import { declaresNoChange } from '../../../core/plan.ts';
+import { declaresReadOnly, neverReportsChange } from '../../../core/plan.ts';
 import type { Template } from '../../../core/template.ts';
 import { isMap, Unknown, type ValueMap } from '../../../core/value.ts';
 import { withoutUndefined } from '../../../core/without-undefined.ts';
@@ -72,7 +72,7 @@ function mayHaveChanged({ task, pass, where }: Execution, { status, fault }: Exe
   const isSentOnce = task.module.kind === 'act' && task.module.isOneJob && task.until.length === 0 && !task.retries;
   if (isSentOnce && fault?.failure.code === 'unreachable' && !pass.resume.interruptedChange(where)) return false;
   if (pass.progress.isChanging(where))
-    return fault ? !declaresNoChange(task) : status === 'changed' || declaresNoChange(task);
+    return fault ? !declaresReadOnly(task) : status === 'changed' || neverReportsChange(task);
   return status === 'changed' && (task.poll !== undefined || pass.resume.interruptedChange(where) !== undefined);
 }
 
@@ -88,9 +88,10 @@ function failedPartway({ task, pass, where }: Execution, { fault, register }: Ex
   if (fault?.kind !== 'failed' || fault.failure.code === 'answer-lost' || !pass.progress.isChanging(where))
     return false;
   if (task.module.kind !== 'act') return true;
+  if (declaresReadOnly(task)) return false;
   // With Ansible's semantics, a command that was ended at its timeout is not `changed`, whatever it has done.
-  const wasCutShort = fault.failure.code === 'timed-out' && !declaresNoChange(task);
-  return wasCutShort || (isMap(register) && register.changed === true);
+  const wasCutShort = fault.failure.code === 'timed-out';
+  return wasCutShort || neverReportsChange(task) || (isMap(register) && register.changed === true);
 }
 
 function notifiedNames(execution: Execution, result: ExecutionResult): { readonly notified?: readonly string[] } {

@@ -1,4 +1,4 @@
-import { declaresNoChange, type Task } from '../../../core/plan.ts';
+import { declaresReadOnly, type Task } from '../../../core/plan.ts';
 import type { Json } from '../../../core/value.ts';
 import type { Attempt } from '../parts.ts';
 import { booleanIfKnown } from '../variables/values.ts';
@@ -22,13 +22,21 @@ export function modeOf({ task, names, pass }: Execution, params: Params): Mode {
 }
 
 /**
- * True if the task is read-only according to its module or, if the module cannot determine that, according to
- * `changed_when: false`.
+ * True if the task is read-only according to its module or, if the module cannot determine that, according to its
+ * author.
  */
 export function isReadOnly(task: Task, params: Params): boolean {
   const changes = (task.module.kind === 'act' && task.module.changes?.(params)) || 'yes';
-  return changes === 'no' || (changes === 'unknown' && declaresNoChange(task));
+  return changes === 'no' || (changes === 'unknown' && declaresReadOnly(task));
 }
+
+/** True for an action that is not known to write, so that its author may declare it read-only. */
+export const mayOnlyRead = ({ module }: Task, params: Params): boolean =>
+  module.kind === 'act' && module.changes?.(params) !== 'yes';
+
+/** Unlike `isReadOnly`, this also covers `script` and custom modules, which never run in a dry run. */
+export const isDeclaredRead = (task: Task, params: Params): boolean =>
+  declaresReadOnly(task) && mayOnlyRead(task, params);
 
 export const onlyReads = ({ task, params }: Attempt): boolean =>
   task.module.kind === 'observe' || isReadOnly(task, params);

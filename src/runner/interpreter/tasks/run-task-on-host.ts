@@ -1,5 +1,5 @@
 import type { Module } from '../../../core/module.ts';
-import type { Task } from '../../../core/plan.ts';
+import { neverReportsChange, type Task } from '../../../core/plan.ts';
 import { isMap, Unknown } from '../../../core/value.ts';
 import { withoutUndefined } from '../../../core/without-undefined.ts';
 import {
@@ -77,11 +77,12 @@ async function runLive(execution: Execution): Promise<ExecutionResult> {
 /** Work that was done by hand counts as a change, so that its handlers run. It has no output. */
 function resultOfWorkByHand({ task }: Execution): ExecutionResult {
   const { module } = task;
-  const changed = canChange(task);
+  const madeChange = canChange(task);
+  const changed = madeChange && !neverReportsChange(task);
   const result = module.kind === 'act' && module.isOneJob ? { rc: 0 } : {};
   const verdict = module.answer && ({ answer: 'yes' } as const);
   const text = 'done by hand (--assume-done)';
-  return { ...resultOf(task, { kind: 'done', changed, changes: [], result, ...verdict, text }), madeChange: changed };
+  return { ...resultOf(task, { kind: 'done', changed, changes: [], result, ...verdict, text }), madeChange };
 }
 
 function passOnResult({ task, pass }: Execution, { status, register }: ExecutionResult): void {

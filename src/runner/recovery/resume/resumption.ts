@@ -1,7 +1,7 @@
 import { executionKey, isPartOf, isShippedStep, type Where } from '../../../core/event.ts';
 import type { Out } from '../../../core/host.ts';
 import { LIMITS } from '../../../core/limits/site-limits.ts';
-import { declaresNoChange, type Step, type Task } from '../../../core/plan.ts';
+import { neverReportsChange, type Step, type Task } from '../../../core/plan.ts';
 import { type InterruptedChange, isCompleted, type RecordedResult } from '../../../core/recorded-run.ts';
 import { storeIn } from '../../../core/survey/cluster-cache.ts';
 import type { ValueMap } from '../../../core/value.ts';
@@ -179,6 +179,6 @@ export class Resumption extends ResumeState implements Resume {
 function isWaitOrCheck(task: Task, { status }: RecordedResult): boolean {
   const { module, register, until } = task;
   if (module.setsFacts || task.poll || (register !== undefined && until.length === 0)) return false;
-  if (module.kind === 'act') return declaresNoChange(task) || status === 'changed';
+  if (module.kind === 'act') return neverReportsChange(task) || status === 'changed';
   return module.kind === 'observe' || module.awaitsOthers === true;
 }

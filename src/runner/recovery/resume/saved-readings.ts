@@ -2,7 +2,7 @@
 // again, it would see the run's own change, and the value would be lost.
 
 import { isPartOf, type Where } from '../../../core/event.ts';
-import { declaresNoChange, type Plan, type Play, type Step, stepsOf } from '../../../core/plan.ts';
+import { declaresReadOnly, neverReportsChange, type Plan, type Play, type Step, stepsOf } from '../../../core/plan.ts';
 import { isFinal, type RecordedRun } from '../../../core/recorded-run.ts';
 import { isDerived } from '../../interpreter/state/result-flow.ts';
 import { VariableScope, varsLayer } from '../../interpreter/variables/scope.ts';
@@ -56,7 +56,8 @@ export function savedReadings(
     isInHandler({ task: id }) || failedAt.every(failed => isAfter(id, failed));
   return steps.flatMap(({ step }, index) => {
     if (step.kind !== 'task' || step.register === undefined || step.until.length > 0) return [];
-    const isRead = step.module.kind === 'observe' || declaresNoChange(step) || onlyRead.includes(step.id);
+    const hasOnlyRead = neverReportsChange(step) ? !changed.includes(step.id) : onlyRead.includes(step.id);
+    const isRead = step.module.kind === 'observe' || declaresReadOnly(step) || hasOnlyRead;
     if (!isRead || !isAfter(step.id, from) || failedAt.includes(step.id)) return [];
     if (!changed.some(change => isAfter(change, step.id))) return [];
     const users = usersOf(step.register, steps.slice(index + 1));
