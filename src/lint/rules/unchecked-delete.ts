@@ -42,13 +42,18 @@ function* findings({ occurrences, isComplete }: TaskSequence): Generator<RuleFin
 function* markerFindings(occurrence: TaskOccurrence): Generator<RuleFinding> {
   const { src, dest, delete: deletes, marker } = occurrence.params;
   // A missing parameter is reported as such.
-  if (deletes !== true || typeof marker !== 'string' || src === undefined || dest === undefined) return;
+  if (deletes === false || typeof marker !== 'string' || src === undefined || dest === undefined) return;
   const [from, to] = [src, dest].map(path => touchesDataDirectory(textIfKnown(path) ?? ''));
   const wanted = to ? 'check' : 'write';
   if (!(from || to) || marker === wanted || textIfKnown(marker) === undefined) return;
+  const [source, target] = [src, dest].map(path => withExpressions(String(path)));
+  const effect =
+    (deletes ?? marker !== 'none')
+      ? `deletes everything in ${target} that is not in ${source}`
+      : `overwrites ${target} with ${source}`;
   yield {
     occurrence,
-    message: `rsync_dir deletes everything in ${withExpressions(String(dest))} that is not in ${withExpressions(String(src))}, and \`marker: ${marker}\` does not protect a member's data`,
+    message: `rsync_dir ${effect}, and \`marker: ${marker}\` does not protect a member's data`,
     hint: markerHint(marker, wanted),
   };
 }

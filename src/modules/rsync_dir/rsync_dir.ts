@@ -28,7 +28,7 @@ import {
   resolvePaths,
   validMarker,
 } from './refusals.ts';
-import { type Params, params, returns } from './schema.ts';
+import { deletesOthers, type Params, params, returns } from './schema.ts';
 
 interface State {
   readonly host: string;
@@ -46,7 +46,7 @@ export const rsyncDir = converge<typeof params, typeof returns, State>({
   summary:
     "Copies a directory on a host with rsync. Copies a member's data only while etcd is stopped, and restores only copies that are not stale.",
   description: [
-    'Uses rsync as in section 7 of the article, with `-aHAX` (`-a` includes `-r`), and with `--delete` unless you disable it. Both directories are on',
+    'Uses rsync as in section 7 of the article, with `-aHAX` (`-a` includes `-r`), and with `--delete` if the copy has a marker or you ask for it. Both directories are on',
     'the same host, so shared storage must be mounted there. Files are compared by their checksums, and a complete copy is not made again.',
     '',
     "A member's data are first copied to `dest.partial`, verified, and then renamed. The previous copy is kept as `dest.previous`. The marker",
@@ -59,7 +59,7 @@ export const rsyncDir = converge<typeof params, typeof returns, State>({
     '',
     'The task fails if the source is empty or is not what `marker` says, if the data are in use (according to the unit `unless_active` and to the lock on',
     'the database), if one directory is inside the other, for system directories, and if `dest` contains something unexpected: with `write`, anything but a copy',
-    'or a member; with `check`, anything but a member; with `none`, nothing that `src` has too. Unrelated files in `dest.partial` or `dest.previous` fail it as well.',
+    'or a member; with `check`, anything but a member; with `none` and `delete`, nothing that `src` has too. Unrelated files in `dest.partial` or `dest.previous` fail it as well.',
     '',
     'With `marker: none`, the source may be in use: files that vanish or change during the copy do not fail the task.',
     '',
@@ -124,7 +124,9 @@ export const rsyncDir = converge<typeof params, typeof returns, State>({
     // A source that is in use may have changed again since it was copied.
     const isDone = applied !== undefined && copiedStates.has(applied);
     const lines =
-      isComparable && !isDone ? await differences(probe, transfersOf(given, { src, dest, walDir }), given.delete) : [];
+      isComparable && !isDone
+        ? await differences(probe, transfersOf(given, { src, dest, walDir }), deletesOthers(given))
+        : [];
     const copied = isComparable && lines.length === 0;
     if (given.marker === 'write' && !copied) await refuseNeighbours(probe, dest, source);
     const state: State = { host: probe.name, src, dest, walDir, copied, stale: stale ?? '' };
@@ -155,7 +157,7 @@ export const rsyncDir = converge<typeof params, typeof returns, State>({
   byHand: (given, { host }, state) =>
     transfersOf(given, state).flatMap(transfer => {
       const words = shellCommand([
-        ...(given.delete ? ['--delete'] : []),
+        ...(deletesOthers(given) ? ['--delete'] : []),
         ...exceptFlags(transfer),
         `${transfer.from}/`,
         `${transfer.to}/`,
@@ -175,7 +177,7 @@ export const rsyncDir = converge<typeof params, typeof returns, State>({
     const transfers = transfersOf(given, state);
     await runChecked(host, ['mkdir', '-p', '--', ...transfers.map(({ to }) => to)]);
     for (const transfer of transfers)
-      await copy(host, transfer, { exact: given.delete, sparse: false, mayVanish: given.marker === 'none' });
+      await copy(host, transfer, { exact: deletesOthers(given), sparse: false, mayVanish: given.marker === 'none' });
     if (given.marker === 'none') copiedStates.add(state);
     return undefined;
   },

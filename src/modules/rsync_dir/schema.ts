@@ -13,7 +13,11 @@ export const params = Type.Object(
       description:
         "`write`: `src` is a member's data, and a marker is written next to the copy. `check`: `src` is such a copy, and is restored only if its marker proves that it is not stale. `none`: `src` is not a member's data.",
     }),
-    delete: Type.Boolean({ default: true, description: 'Delete files that exist only in `dest`.' }),
+    delete: Type.Optional(
+      Type.Boolean({
+        description: 'Delete files that exist only in `dest`. By default, only a copy with a marker does so.',
+      }),
+    ),
     on_stale: Type.Enum(['fail', 'leave'], {
       default: 'fail',
       description:
@@ -48,3 +52,6 @@ export const returns = Type.Object({
 });
 
 export type Params = Static<typeof params>;
+
+/** A member's data must be copied exactly. Any other destination may have files of its own. */
+export const deletesOthers = (given: Params): boolean => given.delete ?? given.marker !== 'none';

@@ -136,7 +136,7 @@ function partialTransfer(lines: readonly string[]): Answer {
 
 /** Files vanish while the directories are compared, and the copy then prints `lines`. */
 const sourceInUse = (lines: readonly string[], expected: ModuleCase['expect']) => ({
-  params: { src: CONFIG, dest: '/backup/etc' },
+  params: { src: CONFIG, dest: '/backup/etc', delete: true },
   ...on({
     [list(CONFIG)]: `${CONFIG}/:\nmember.pem\n`,
     [list('/backup/etc')]: '/backup/etc/:\nmember.pem\n',
@@ -159,7 +159,7 @@ const WAL = '/wal/etcd';
 const EXCLUDE = '--exclude=/member/wal/ ';
 const withMarker = { [`${COPY}.marker.json`]: text(marker) };
 const withLog = { [`${COPY}/member/wal/${SEGMENT}`]: log };
-const copyConfig = { src: CONFIG, dest: '/backup/etc' };
+const copyConfig = { src: CONFIG, dest: '/backup/etc', delete: true };
 const filesIn = (at: string, ...names: readonly string[]): string =>
   `${at}/:\n${names.map(name => `${name}\n`).join('')}`;
 const treeWithoutLog = (at: string): string => `${at}/:\nmember/\n\n${at}/member:\nsnap/\n\n${at}/member/snap:\ndb\n`;
@@ -276,7 +276,7 @@ const expecting = (scene: ModuleCase, more: ModuleCase['expect']): ModuleCase =>
 export const cases: readonly ModuleCase[] = [
   {
     name: 'a target that takes no labels of SELinux gets a copy without them',
-    params: { src: CONFIG, dest: '/backup/etc' },
+    params: { src: CONFIG, dest: '/backup/etc', delete: true },
     ...on({
       [list(CONFIG)]: `${CONFIG}/:\na\n`,
       [list('/backup/etc')]: '/backup/etc/:\na\n',
@@ -492,13 +492,13 @@ export const cases: readonly ModuleCase[] = [
   ),
   refused(
     'another directory than the one that was meant',
-    { src: CONFIG, dest: '/backup/etc' },
+    { src: CONFIG, dest: '/backup/etc', delete: true },
     { [list(CONFIG)]: `${CONFIG}/:\nmember.pem\n`, [list('/backup/etc')]: '/backup/etc/:\npasswd\n' },
     /contains something else: passwd/,
   ),
-  {
-    name: 'copies ordinary files whether or not etcd runs',
-    params: { src: `${CONFIG}/`, dest: '/backup/etc', delete: false },
+  ...[{}, { delete: false }].map(deletion => ({
+    name: `copies ordinary files, and deletes none, whether or not etcd runs: ${JSON.stringify(deletion)}`,
+    params: { src: `${CONFIG}/`, dest: '/backup/etc', ...deletion },
     ...on({
       'systemctl show --property=ActiveState -- etcd': 'ActiveState=active\n',
       [`readlink -m -- ${CONFIG}/`]: `${CONFIG}\n`,
@@ -525,7 +525,7 @@ export const cases: readonly ModuleCase[] = [
       byHand: typedCopy(CONFIG, '/backup/etc', ''),
       result: { member_id: '', last_index: 0 },
     },
-  },
+  })),
   {
     name: 'files may vanish while their attributes are read, and the deletions that rsync then skips are made up for',
     ...sourceInUse(VANISHED, {
@@ -552,7 +552,7 @@ export const cases: readonly ModuleCase[] = [
   ),
   {
     name: 'refuses a `dest` that is inside `src` through a link',
-    params: { src: SPOOL, dest: '/backup/etc' },
+    params: { src: SPOOL, dest: '/backup/etc', delete: true },
     ...on({ 'readlink -m -- /backup/etc': `${SPOOL}/backup\n` }),
     expect: { failure: { code: 'invalid-value', message: /\/var\/lib\/etcd\/backup is inside \/var\/lib\/etcd/ } },
   },

@@ -134,7 +134,7 @@ describeOnLab('changes that harm a member', () => {
       'while :; do for i in $(seq 300); do echo > /srv/x/f$i; done; rm /srv/x/f*; done',
     );
     await stage.sh('node001', 'systemd-run --unit churn bash /srv/x/churn');
-    const copy = '{ rsync_dir: { src: /srv/x, dest: /srv/y, marker: none }, delegate_to: node001 }';
+    const copy = '{ rsync_dir: { src: /srv/x, dest: /srv/y, delete: true }, delegate_to: node001 }';
     expect(await runTasks(lab, [copy])).toMatchObject({ exitCode: 0, said: '' });
     expect(await stage.sh('node001', 'systemctl stop churn; cat /srv/y/churn')).toContain('while');
   });
