@@ -27,11 +27,11 @@ api_hosts:
   default: []
 api_manifests:
   description: >-
-    How static pods of API servers get a new list of members; `regenerate` runs BCM's script, `edit` changes only that
-    list
+    How static pods of API servers get a new list of members; `edit` changes only that list, and `regenerate` has
+    BCM's script write each manifest anew, which discards manual edits
   type: string
-  enum: [regenerate, edit]
-  default: regenerate
+  enum: [edit, regenerate]
+  default: edit
 backup_dir:
   description: >-
     The directory for snapshots, on storage that is not tied to a node. Without BCM, the default is the inventory's

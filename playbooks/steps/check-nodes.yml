@@ -47,4 +47,4 @@
     other_urls: "{{ site.taken_urls }}"
     updatable: true
     readiness: false
-  when: site.traits.updates_api_servers and api_manifests == 'regenerate'
+  when: site.traits.updates_api_servers and not leaves_api_servers | default(false)

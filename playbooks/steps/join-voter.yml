@@ -5,7 +5,7 @@
     - import_tasks: read-site.yml
     # The API servers are left as they are, so BCM's script for them is not needed.
     - import_tasks: check-nodes.yml
-      vars: { api_manifests: edit }
+      vars: { leaves_api_servers: true }
     - name: Check that the data of {{ node }} are not merely hidden
       etcd_unit_check: { unit_required: false }
       delegate_to: "{{ node }}"

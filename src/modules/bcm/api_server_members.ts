@@ -4,6 +4,7 @@ import type { Probe } from '../../core/host.ts';
 import { shellCommand } from '../../core/manual-steps.ts';
 import { converge } from '../../core/module.ts';
 import { Type } from '../../core/schema.ts';
+import { MANIFEST } from '../../host/scripts/find-api-server.ts';
 import { kubeadmManageArgv, requireKubeadmManage, runKubeadmManage } from '../../platforms/bcm/kubeadm-manage.ts';
 import {
   type ApiServer,
@@ -38,10 +39,10 @@ const params = Type.Object(
       default: [],
       description: 'As in `api_server_status`.',
     }),
-    manifests: Type.Enum(['regenerate', 'edit'], {
-      default: 'regenerate',
+    manifests: Type.Enum(['edit', 'regenerate'], {
+      default: 'edit',
       description:
-        '`edit` changes only the list in each manifest, for manifests with settings that kubeadm does not know of.',
+        "`edit` changes only the list in each manifest. `regenerate` has BCM's script write it anew, which discards manual edits.",
     }),
     timeout: Type.Number({
       default: 300,
@@ -59,6 +60,8 @@ const returns = Type.Object({
   }),
 });
 
+const DISCARDED = 'manual edits of its image, resources and probes';
+
 interface State {
   readonly kubeCluster: string;
   readonly hosts: readonly string[];
@@ -71,11 +74,12 @@ export const apiServerMembers = converge<typeof params, typeof returns, State>({
   summary: 'Updates the list of etcd members in the Kubernetes API servers.',
   description: [
     'With BCM 10 and 11, the list of etcd servers stands in the configuration of kubeadm and in the manifest of each API server, and nothing updates it',
-    `after a change of members. This module runs BCM's \`cm-kubeadm-manage\` on the active head node: \`update_configmap\`, then \`update_apiserver\` for one`,
-    'host after the other, each of which restarts its API server. It waits until that is ready before it goes on, so the others keep serving.',
+    "after a change of members. This module runs BCM's `cm-kubeadm-manage update_configmap` on the active head node. It then changes the manifest on one",
+    'host after the other, which restarts its API server. It waits until that is ready before it goes on, so the others keep serving.',
+    `The old manifest is kept as \`${PREVIOUS}\`.`,
     '',
-    `The script writes each manifest anew, without what was edited into it by hand. So the old one is kept as \`${PREVIOUS}\`.`,
-    'If the new one lacks an option, a variable or a mount, the old one is put back with the new list, and the task fails before the next host.',
+    "With `regenerate`, the script's `update_apiserver` writes the manifest. If the new one lacks an option, a variable or a mount, the old one is put",
+    'back with the new list, and the task fails before the next host. Other edits are lost.',
     '',
     'BCM takes the list from its overlays. BCM 9 updates its API server itself, so there is nothing to do.',
   ].join('\n'),
@@ -92,7 +96,7 @@ export const apiServerMembers = converge<typeof params, typeof returns, State>({
     },
   ],
   guarded: false,
-  async observe(probe, { hosts, members, other_urls }) {
+  async observe(probe, { hosts, members, other_urls, manifests }) {
     const { found, unreachable } = await findApiServers(probe, hosts, other_urls);
     const pods = [...found].filter(([, { runsAs }]) => runsAs === 'static pod');
     if (pods.length > 0 && Object.keys(members).length === 0)
@@ -108,9 +112,10 @@ export const apiServerMembers = converge<typeof params, typeof returns, State>({
     };
     const result = { hosts: state.hosts, unreachable: pods.length > 0 ? [...unreachable] : [] };
     const configured = await configuredServers(probe, pods, Object.keys(members));
+    const effect = manifests === 'edit' ? 'restarts' : `restarts and loses ${DISCARDED}`;
     const lists = [
       ...(configured && !listsExactly(configured, members) ? [['configuration of kubeadm', configured] as const] : []),
-      ...outdated.map(([host, server]) => [`API server on ${host}, which restarts`, etcdServersOf(server)] as const),
+      ...outdated.map(([host, server]) => [`API server on ${host}, which ${effect}`, etcdServersOf(server)] as const),
     ];
     if (lists.length === 0) return { kind: 'same', state, result };
     await requireKubeadmManage(probe);
@@ -122,6 +127,10 @@ export const apiServerMembers = converge<typeof params, typeof returns, State>({
     return { kind: 'differs', state, changes, foreseen: result };
   },
   risks: () => [],
+  asStep: ({ manifests }) =>
+    manifests === 'regenerate'
+      ? { paths: [MANIFEST], text: `each API server gets a new manifest, and loses ${DISCARDED}` }
+      : undefined,
   // The plan names these stops and restarts.
   interrupts: (_given, _host, { outdated }) =>
     outdated.map(host => ({ of: 'the API server', effect: 'restart', host })),

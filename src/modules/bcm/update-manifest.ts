@@ -52,7 +52,7 @@ export async function regenerateManifest(head: Host, node: string, update: Manif
   throw new Failure(
     'task-failed',
     `cm-kubeadm-manage dropped ${lost.join(', ')} from the manifest of the API server on ${node}. The old manifest is back, with the new list of etcd servers`,
-    { hint: `to change only that list on the other hosts too: ${updateCommand(head)} -e api_manifests=edit` },
+    { hint: `to change only that list on the other hosts too: ${updateCommand(head)}` },
   );
 }
 
@@ -88,7 +88,7 @@ export async function refuseUncomparedLoss(probe: Probe): Promise<void> {
     'task-failed',
     `an interrupted update has dropped ${lost.join(', ')} from the manifest of the API server on ${probe.name}`,
     {
-      hint: `put the old one back: ssh ${probe.name} mv ${UNCOMPARED} ${MANIFEST}; then: ${updateCommand(probe)} -e api_manifests=edit. If the manifest is right as it is: ssh ${probe.name} rm ${UNCOMPARED}`,
+      hint: `put the old one back: ssh ${probe.name} mv ${UNCOMPARED} ${MANIFEST}; then: ${updateCommand(probe)}. If the manifest is right as it is: ssh ${probe.name} rm ${UNCOMPARED}`,
     },
   );
 }

@@ -12,8 +12,10 @@ const KEEP = `mv -- ${COPY}.uncompared ${COPY}.previous`;
 const manifest = (...options: string[]) => `spec: { containers: [{ command: ${JSON.stringify(options)} }] }`;
 const files = { [MANIFEST]: manifest(`--etcd-servers=${one}`, '--oidc-client-id=portal') };
 const params = { hosts: ['node001'], members };
+const regenerating = { ...params, manifests: 'regenerate' };
 const configured = { [KUBEADM_CONFIG]: kubeadmConfig(...Object.values(members)) };
 const apiServer = 'API server on node001, which restarts: etcd servers';
+const regenerated = apiServer.replace('restarts', 'restarts and loses manual edits of its image, resources and probes');
 
 export const cases: readonly ModuleCase[] = [
   {
@@ -30,7 +32,7 @@ export const cases: readonly ModuleCase[] = [
   },
   {
     name: 'for a new member, updates the configuration and then the API server, and waits for it',
-    params,
+    params: regenerating,
     hosts: {
       headnode: {
         answers: { ...hasScript, [`${MANAGE} update_configmap`]: '', [`${MANAGE} update_apiserver node001`]: '' },
@@ -51,7 +53,7 @@ export const cases: readonly ModuleCase[] = [
     expect: {
       changes: [
         { what: 'configuration of kubeadm: etcd servers', before: 'node001', after: 'node001,node002' },
-        { what: apiServer, before: 'node001', after: 'node001,node002' },
+        { what: regenerated, before: 'node001', after: 'node001,node002' },
       ],
       runs: [
         `headnode: ${MANAGE} update_configmap`,
@@ -68,7 +70,7 @@ export const cases: readonly ModuleCase[] = [
   },
   {
     name: 'drops a removed member even if the configuration cannot be read',
-    params: { ...params, members: { node001: one } },
+    params: { ...regenerating, members: { node001: one } },
     hosts: {
       headnode: {
         answers: { ...hasScript, [`${MANAGE} update_configmap`]: '', [`${MANAGE} update_apiserver node001`]: '' },
@@ -84,7 +86,7 @@ export const cases: readonly ModuleCase[] = [
       },
     },
     expect: {
-      changes: [{ what: apiServer, before: 'node001,10.141.0.2:5001', after: 'node001' }],
+      changes: [{ what: regenerated, before: 'node001,10.141.0.2:5001', after: 'node001' }],
       runs: [
         `headnode: ${MANAGE} update_configmap`,
         `headnode: ${MANAGE} update_apiserver node001`,
@@ -116,8 +118,8 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   {
-    name: 'with `manifests: edit`, changes only the list of etcd servers',
-    params: { ...params, manifests: 'edit' },
+    name: 'by default, changes only the list of etcd servers',
+    params,
     hosts: {
       headnode: { answers: { ...hasScript, [`${MANAGE} update_configmap`]: '' } },
       node001: {
@@ -150,7 +152,7 @@ export const cases: readonly ModuleCase[] = [
       },
     },
     expect: {
-      failure: { code: 'task-failed', message: /has dropped --oidc-client-id from/, hint: /api_manifests=edit/ },
+      failure: { code: 'task-failed', message: /has dropped --oidc-client-id from/, hint: /put the old one back/ },
     },
   },
   {

@@ -91,13 +91,6 @@ const SITUATIONS: Readonly<Record<string, Situation>> = {
     skips: ['Take a snapshot before the removal', 'Stop the etcd that was started by hand'],
     reports: ['Say why node002 is cleaned up', 'Say which data are saved', API_RESTART],
   },
-  "under BCM, manifests that are only edited do not need BCM's script": {
-    ...ADDITION,
-    cluster: BCM,
-    inputs: { api_manifests: 'edit' },
-    skips: ['Check that the API servers can be updated'],
-    reports: [API_RESTART],
-  },
   'under systemd, a learner that was started by hand is enabled, and not set up again': {
     ...ADDITION,
     async prepare(cluster) {

@@ -53,18 +53,10 @@ describeOnLab('BCM 11 with a silent cmsh', () => {
   test(`one member becomes three with the traits ${site.join(', ')}`, async () => {
     await whileWriting(lab, async () => {
       const run = await runPastRefusals(lab, site, ['extend-to-three', '-e', `nodes=${nodes}`]);
-      if (site.includes('edited-api-server')) {
-        expect(run.said).toMatch(/dropped --oidc-client-id.*quorate run update-api-servers -e api_manifests=edit/s);
-        expect(await runPlaybook(lab, ['update-api-servers', '-e', 'api_manifests=edit'])).toMatchObject({
-          exitCode: 0,
-        });
-        await lab.must(site.includes('stacked-control-plane') ? 'node003' : 'node001', [
-          'grep',
-          '-r',
-          'oidc-client-id',
-          '/etc/kubernetes/manifests',
-        ]);
-      } else expect(run).toMatchObject({ exitCode: 0, said: '' });
+      expect(run).toMatchObject({ exitCode: 0, said: '' });
+      if (!site.includes('edited-api-server')) return;
+      const edited = site.includes('stacked-control-plane') ? 'node003' : 'node001';
+      await lab.must(edited, ['grep', '-r', 'oidc-client-id', '/etc/kubernetes/manifests']);
     });
     expect(await memberList(lab, 'node002')).toEqual(nodes);
     expect(await runPlaybook(lab, ['preflight'])).toMatchObject({ exitCode: 0, said: '' });
