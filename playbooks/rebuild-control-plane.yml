@@ -62,8 +62,8 @@
       block:
         - name: Check that the node is the only voter, and healthy
           etcd_postconditions: { voters: ["{{ node }}"], healthy: ["{{ node }}"], via: ["{{ node }}"] }
-        - name: Take a first snapshot of the new cluster
-          etcd_snapshot: { directory: "{{ backup_dir }}", via: ["{{ node }}"] }
+        - import_tasks: steps/take-first-snapshot.yml
+          vars: { via: ["{{ node }}"] }
         - name: Report the nodes that are gone
           debug:
             msg: >-

@@ -5,7 +5,7 @@
 #   quorate run snapshot -e keep=7
 #
 # A snapshot must not fill the disk that etcd needs. On a member's disk and on any network file system, it fails unless
-# the size of the database and 128 MiB stay free. The run warns if the shared storage is not mounted on a node.
+# the size of the database and 128 MiB stay free. It also fails if the shared storage is not mounted on a node.
 #
 # docs/backups.md says which snapshots `keep` deletes.
 - name: Take a snapshot of each healthy voter

@@ -51,8 +51,8 @@
     - import_tasks: start-api-servers.yml
       vars: { serving_nodes: "{{ restore.voters }}", forget_cache: "{{ not restore.record.finished }}" }
     # This takes as long as the database is large, so Kubernetes does not wait for it.
-    - name: Take a first snapshot of the new cluster
-      etcd_snapshot: { directory: "{{ backup_dir }}", via: "{{ restore.voters }}" }
+    - import_tasks: take-first-snapshot.yml
+      vars: { via: "{{ restore.voters }}" }
       when: (restore.starts or not restore.record.finished) and not check_mode
     # With several etcd clusters, the other hosts have the API servers of those.
     - name: Report API servers that have lost their manifest

@@ -1,7 +1,7 @@
 # shellcheck shell=sh
 # Prints NAME=VALUE lines about the storage of the directory `$1`, which need not exist yet. It is to hold a copy of
 # the directories from `$4` on, after a snapshot of `$3` bytes has been saved in the directory `$2`.
-# It needs `check_room`, `list_unmounted` and `SHARED_STORAGE`.
+# Without such directories, the room is not checked. It needs `check_room`, `list_unmounted` and `SHARED_STORAGE`.
 nearest_existing() {
   until [ -e "$1" ]; do set -- "$(dirname -- "$1")"; done
   printf %s "$1"
@@ -24,6 +24,7 @@ elif is_below_shared "$snapshots"; then
   snapshots=$place snapshot_bytes=0
 fi
 
+[ $# -gt 0 ] || exit 0
 bytes=$(du -s -c -D --block-size=1 -- "$@" 2> /dev/null | awk 'END { print $1 }')
 # Beside an etcd, the snapshot may use the reserve that `check_room` adds, which has room for a database.
 if [ "$device" = "$(device_of "$snapshots")" ] && ! shares_disk_with_etcd "$place"; then

@@ -22,6 +22,8 @@ import { type Cluster, displayName, fingerprint, type ObservedMember, votersOf }
 import { StorageHangs } from '../../host/storage.ts';
 import { bytesIn } from '../../host/transfer.ts';
 import { applyRetention, describeRetention, NOTHING_DELETED, type Retention } from '../common/retention.ts';
+import { runChecked } from '../common/run-checked.ts';
+import { failureIfUnmounted, predictUnmounted, snapshotNodes } from './snapshots/snapshot-place.ts';
 import { params, returns } from './snapshots/snapshot-schema.ts';
 import { locateDatabase } from './written-at.ts';
 
@@ -33,7 +35,8 @@ export const etcdSnapshot = act<typeof params, typeof returns>({
     'The snapshot is taken on the node of a healthy voter, under a temporary name. It gets its final name, `etcd-<node>-<date>` as in the article, only after it',
     'was verified and written to disk: its size must be a whole number of pages plus a checksum, and the checksum must match. A failed snapshot is deleted. If a node goes',
     'down while it takes one, the unfinished file is deleted with the next snapshot on that node, or after a day with any other. If a run is killed, the snapshot is still completed.',
-    'If the node goes down and `member` is not set, the snapshot is taken from another voter.',
+    'If the node goes down and `member` is not set, the snapshot is taken from another voter. So it is if the storage of `directory` is not mounted',
+    'on that node. If no voter has mounted it, the task fails, and a dry run finds that out.',
     '',
     'The guards allow a change that could interrupt the cluster for a moment only if there is a snapshot that was taken or reused after the last membership change, and',
     'not more than ten minutes ago.',
@@ -58,6 +61,17 @@ export const etcdSnapshot = act<typeof params, typeof returns>({
       ? [{ at: [], severity: 'error', message: '`without_quorum` needs `member`, the member whose data to save' }]
       : [],
   done: async (probe, p) => (p.reuse && !p.without_quorum ? await reusable(probe, p) : undefined),
+  async foresee(probe, p) {
+    const nodes = p.without_quorum ? [p.member ?? probe.name] : await snapshotNodes(probe, accessOf(probe, p));
+    let failure: Failure | undefined;
+    // One voter that can store the snapshot is enough.
+    for (const node of nodes) {
+      failure = await predictUnmounted(probe, node, p.directory);
+      if (!failure) break;
+    }
+    if (failure) throw failure;
+    return undefined;
+  },
   apply: takeSnapshot,
   byHand(p, { cluster, etcdHosts }) {
     const [first = ''] = [...etcdHosts.filter(host => host !== p.not_from), ...etcdHosts];
@@ -89,7 +103,7 @@ async function reusable(probe: Probe, p: Static<typeof params>): Promise<Static<
   if (last.assumedAfter !== undefined) return NOT_TAKEN_YET;
   const earlier = results.get(last);
   const { cluster } = await readCluster(probe, accessOf(probe, p));
-  if (earlier?.cluster_id !== cluster.id || earlier.unmounted !== '') return undefined;
+  if (earlier?.cluster_id !== cluster.id) return undefined;
   if (probe.clock.now() - (earlier.completed_at_ms ?? earlier.taken_at_ms) > LIMITS.snapshotAge.ms) return undefined;
   const { dir, base } = posix.parse(earlier.path);
   // Check that the snapshot is still readable, because the host that took it may have been removed since.
@@ -119,7 +133,7 @@ const NOT_TAKEN_YET: Static<typeof returns> = {
 export { params as snapshotParams, returns as snapshotResult };
 
 export function snapshotWarning(result: Static<typeof returns>): string | undefined {
-  const warnings = [ownDiskWarning(result), lastWritesWarning(result), describeRetention(result, result.host)];
+  const warnings = [lastWritesWarning(result), describeRetention(result, result.host)];
   return warnings.filter(Boolean).join('\n') || undefined;
 }
 
@@ -128,17 +142,21 @@ function lastWritesWarning({ may_lack_writes, member }: Static<typeof returns>):
   return `etcd on ${member} is a learner, does not answer or has lost its database file, so the snapshot is a copy of its database. If etcd was killed or the host lost power, the writes of its last 100 ms or so are only in its log, and the snapshot lacks them. Keep the data directory until you know that you do not need them`;
 }
 
-function ownDiskWarning({ host, path, unmounted }: Static<typeof returns>): string | undefined {
-  if (!unmounted) return undefined;
-  return `${unmounted} is not mounted on ${host}, so the snapshot ${path} is on that node's own disk and would be lost with it; copy it elsewhere, because it is hidden once ${unmounted} is mounted`;
-}
-
 export async function takeSnapshot(host: Host, p: Static<typeof params>): Promise<Static<typeof returns>> {
   const taken = p.without_quorum ? await takeAlone(host, p) : await take(host, p, []);
   const series = { keep: p.keep, prefix: `etcd-${taken.member}-`, fresh: taken.path, holds: 'snapshots' } as const;
   const retention = await applyRetention(otherHost(host, taken.host), series);
   return { ...taken, ...retention, completed_at_ms: host.clock.now() };
 }
+
+/** The job that saves a snapshot reports an empty mount point, so that the usual case needs no further command. */
+const saveOnMountedStorage: typeof saveSnapshot = async (host, client, options) => {
+  const saved = await saveSnapshot(host, client, options);
+  const failure = saved.unmounted === '' ? undefined : await failureIfUnmounted(host, options.directory);
+  if (!failure) return { ...saved, unmounted: '' };
+  await runChecked(host, ['rm', '-f', '--', saved.path]);
+  throw failure;
+};
 
 type Taken = Omit<Static<typeof returns>, keyof Retention>;
 
@@ -154,7 +172,7 @@ async function take(host: Host, p: Static<typeof params>, failed: readonly strin
   const name = `etcd-${member.name}-${stampOf(takenAtMs)}`;
   const on = otherHost(host, asked.probe.name);
   try {
-    const saved = await saveSnapshot(on, asked, {
+    const saved = await saveOnMountedStorage(on, asked, {
       from: { endpoint: member.clientUrls[0] ?? '' },
       bytes: member.status?.dbSizeBytes ?? 0,
       directory: p.directory,
@@ -190,7 +208,7 @@ async function takeAlone(host: Host, { member = host.name, ...p }: Static<typeof
   const takenAtMs = host.clock.now();
   const file = 'value' in status ? await fileInsteadOfEtcd(on, p.data_dir, status.value.role) : databaseIn(p.data_dir);
   const from = file === undefined ? { endpoint: client.endpoints[0] ?? '' } : { database: file };
-  const saved = await saveSnapshot(on, client, {
+  const saved = await saveOnMountedStorage(on, client, {
     from,
     bytes: 'value' in status ? status.value.dbSizeBytes : 0,
     directory: p.directory,

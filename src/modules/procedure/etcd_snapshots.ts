@@ -3,6 +3,7 @@ import { act } from '../../core/module.ts';
 import { Type } from '../../core/schema.ts';
 import { snapshotParams, snapshotResult, snapshotWarning, takeSnapshot } from '../etcd/etcd_snapshot.ts';
 import { readStatus } from '../etcd/etcd_status.ts';
+import { predictUnmounted, snapshotNodes } from '../etcd/snapshots/snapshot-place.ts';
 
 const { directory, keep } = snapshotParams.properties;
 const params = Type.Object({ directory, keep }, { additionalProperties: false });
@@ -26,6 +27,13 @@ export const etcdSnapshots = act<typeof params, typeof returns>({
   warning: ({ snapshots }) => snapshots.flatMap(one => snapshotWarning(one) ?? []).join('\n') || undefined,
   repeat: () => 'safe',
   risks: noRisks,
+  async foresee(probe, { directory }) {
+    const nodes = await snapshotNodes(probe, probe.cluster.access);
+    const failures = await Promise.all(nodes.map(node => predictUnmounted(probe, node, directory)));
+    const failure = failures.find(one => one !== undefined);
+    if (failure) throw failure;
+    return undefined;
+  },
   async apply(host, given) {
     const { members } = await readStatus(host, { without_quorum: 'fail' });
     const voters = members.filter(({ role }) => role === 'voter');

@@ -57,24 +57,6 @@ export const cases: readonly ModuleCase[] = [
     },
   },
   ...[
-    { where: 'on a node', headnode: [], unmounted: '/cm/shared' },
-    { where: 'on the head node that exports it', headnode: ['node001'], unmounted: '' },
-  ].map(({ where, headnode, unmounted }) => ({
-    name: `checks for shared storage that is not mounted ${where}`,
-    params: {},
-    nowMs,
-    groups: { etcd: ['node001'], headnode },
-    hosts: {
-      node001: {
-        answers: {
-          ...etcdStubsOn('node001', { members: [NODE1] }),
-          ...taking('node001', { [steps('node001').save]: `20512 ${SHA} ${SHA}\n${pathOf('node001')}\n/cm/shared` }),
-        },
-      },
-    },
-    expect: { runs: on('node001', ['save', 'status']), result: { path: pathOf('node001'), unmounted } },
-  })),
-  ...[
     { name: 'avoids the follower in `not_from`', params: { not_from: 'node002' }, alarms: [] },
     {
       name: 'under a CORRUPT alarm, avoids the member whose data differ, whichever the alarm names',

@@ -59,7 +59,7 @@ export const returns = Type.Object({
   membership: Type.String({ description: 'The IDs and roles of the members at that time; empty without quorum.' }),
   unmounted: Type.String({
     description:
-      "The mount point at which nothing is mounted, so that the file is on the host's own disk; otherwise empty.",
+      'If the task has failed because the storage of `directory` is not mounted: its mount point. Otherwise empty.',
   }),
   may_lack_writes: Type.Boolean({
     description: 'True if it is a copy of the database of a stopped member, whose log may hold later writes.',

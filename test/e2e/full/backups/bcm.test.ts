@@ -114,11 +114,11 @@ describeOnLab('backups', () => {
     expect(succeeded(tested).stdout).toContain('can be restored');
   });
 
-  test("a snapshot on a member's own disk gets a warning, and is listed as such", async () => {
+  test('a snapshot fails, and leaves no file, if the shared storage is not mounted', async () => {
     await lab.must('node001', ['umount', '--lazy', '/cm/shared']);
-    const { stdout } = succeeded(await type('quorate run snapshot'));
-    expect(stdout).toMatch(/\/cm\/shared is not mounted on node001, so the snapshot \S+ is on that node's own disk/);
-    expect(await listed()).toContainEqual(expect.objectContaining({ hosts: ['node001'] }));
+    const { exitCode, stdout, stderr } = await type('quorate run snapshot');
+    expect([exitCode, stdout + stderr]).toEqual([1, expect.stringContaining('/cm/shared is not mounted on node001')]);
+    expect(await listed()).not.toContainEqual(expect.objectContaining({ hosts: ['node001'] }));
     expect((await takeScheduled()).exitCode).toBe(1);
     expect((await type('quorate status --details')).stdout).toMatch(/is\s+the\s+shared\s+storage\s+mounted/);
   });
