@@ -251,9 +251,9 @@ describe('layers', () => {
     expect(wrong).toEqual([]);
   });
 
-  test('nothing needs the data of locales, which take 10 ms to load', async () => {
+  test('only a list in a sentence needs the data of locales, which take 10 ms to load', async () => {
     const wrong: string[] = [];
-    for (const file of files) {
+    for (const file of files.filter(f => f !== 'core/units/lists.ts')) {
       if (/\bIntl\.|\.toLocale|\.localeCompare/.test(await readFile(join(root, file), 'utf8'))) wrong.push(file);
     }
     expect(wrong).toEqual([]);

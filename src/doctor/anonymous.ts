@@ -1,5 +1,6 @@
 import { isIPv4, isIPv6 } from 'node:net';
-import { escapeRegExp, lettersOf, siteWordReplacer } from '../facts/site-words.ts';
+import escapeStringRegexp from 'escape-string-regexp';
+import { lettersOf, siteWordReplacer } from '../facts/site-words.ts';
 
 /** Addresses that reveal nothing about a site. */
 const COMMON = /^(127\.|0\.0\.0\.0$|255\.|::1?$)/;
@@ -45,7 +46,7 @@ function nameReplacer(names: readonly string[]): (text: string) => string {
 /** Matches a name, and if it ends in a number, also other numbers and ranges such as `node00[1-3]`. */
 function patternOf(name: string): string {
   const stem = stemOf(name);
-  return stem === name ? escapeRegExp(stem) : `${escapeRegExp(stem)}(?:\\d*\\[[\\d,-]+\\]|\\d+)`;
+  return stem === name ? escapeStringRegexp(stem) : `${escapeStringRegexp(stem)}(?:\\d*\\[[\\d,-]+\\]|\\d+)`;
 }
 
 /** The placeholders are from the ranges for benchmarks (RFC 2544) and for documentation (RFC 3849). */

@@ -1,7 +1,7 @@
 // Replaces a site's host names and addresses with placeholders, so that a report can be shared outside the site.
 
 import { isIPv4, isIPv6 } from 'node:net';
-import { escapeRegExp } from './site-words.ts';
+import escapeStringRegexp from 'escape-string-regexp';
 import { isStandardWord } from './standard-words.ts';
 
 /** These addresses reveal nothing about a site, and have a meaning of their own. */
@@ -27,7 +27,7 @@ export function consistentPlaceholders(names: readonly string[]): (text: string)
     ...hosts.map((host, index) => [host, `host${numbered(index)}`] as const),
     ...domains.map((domain, index) => [domain, `domain${index + 1}.example`] as const),
   ]);
-  const longestFirst = [...words.keys()].toSorted((a, b) => b.length - a.length).map(escapeRegExp);
+  const longestFirst = [...words.keys()].toSorted((a, b) => b.length - a.length).map(escapeStringRegexp);
   const word = new RegExp(`(?<![a-z\\d])(?:${longestFirst.join('|') || '(?!)'})(?![a-z\\d])`, 'gi');
   const addresses = new Map<string, number>();
   const numberOf = (address: string): number => {

@@ -1,6 +1,7 @@
 // Replaces the words that a site has chosen for other things than hosts: in paths, domains, mail addresses, the subjects
 // of certificates, and names that the caller knows. The text around them stays as it is.
 
+import escapeStringRegexp from 'escape-string-regexp';
 import { isStandardWord } from './standard-words.ts';
 
 const PART = String.raw`[\p{L}\d_*+~%-]`;
@@ -13,8 +14,6 @@ const NAMING_OPTION = String.raw`(?<=(?:cluster-token|allowed-cn|allowed-hostnam
 /** IDs and checksums, or else words. Words of one or two letters say nothing about a site. */
 const ID_OR_WORD = /(?<![\p{L}\d])(?=[a-f]*\d)[\da-f]{8,}(?![\p{L}\d])|(\p{L}{3,})/gu;
 const NOT_A_NAME = /^(host[a-z]{1,2}|emailAddress|[KMGT]iB)$/;
-
-export const escapeRegExp = (text: string): string => text.replaceAll(/[.*+?^${}()|[\]\\]/g, '\\$&');
 
 /** Spells a number in letters: a to z, then ba, bb and so on. */
 export const lettersOf = (number: number): string =>
@@ -31,7 +30,7 @@ export function siteWordReplacer(names: readonly string[]): (text: string) => st
   };
   const replaceWords = (text: string): string => text.replace(ID_OR_WORD, placeholderFor);
   const own = [...new Set(names)].filter(name => replaceWords(name) !== name).toSorted((a, b) => b.length - a.length);
-  const named = String.raw`(?<![\p{L}\d])(?:${own.map(escapeRegExp).join('|') || '(?!)'})(?![\p{L}\d])`;
+  const named = String.raw`(?<![\p{L}\d])(?:${own.map(escapeStringRegexp).join('|') || '(?!)'})(?![\p{L}\d])`;
   const patterns = [named, JOINED, IN_SUBJECT, NAMING_OPTION].map(pattern => new RegExp(pattern, 'gu'));
   return text => {
     // The matches of the patterns may overlap.

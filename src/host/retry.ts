@@ -45,29 +45,20 @@ export interface RepeatableChange<T> {
 }
 
 /** Sends a change until it is made. It is never sent again before the state has been observed anew. */
-export async function sendUntilMade<T>(waiter: Waiter, { send, observeAgain }: RepeatableChange<T>): Promise<T> {
-  let retries = 0;
-  for (;;) {
-    let wasRejected = false;
-    try {
-      const sent = await send();
-      if (sent) return sent.result;
-    } catch (error) {
-      if (!(error instanceof ChangeNotMade) || !observeAgain || retries === WHILE_NOT_MADE.retries) throw error;
-      retries += 1;
-      wasRejected = true;
-      await pause(waiter, WHILE_NOT_MADE.delayMs);
-    }
-    const reached = await observeAgain?.(wasRejected);
-    if (reached) return reached.result;
-  }
+export function sendUntilMade<T>(waiter: Waiter, { send, observeAgain }: RepeatableChange<T>): Promise<T> {
+  const options = observeAgain ? WHILE_NOT_MADE : { ...WHILE_NOT_MADE, retries: 0 };
+  return retry(waiter, options, async number => {
+    let made = number > 1 ? await observeAgain?.(true) : undefined;
+    while (!made) made = (await send()) ?? (await observeAgain?.(false));
+    return made.result;
+  });
 }
 
 /**
  * Calls `attempt` with the attempt number, starting at 1, until it succeeds. If the retries run out, it throws the last
  * error.
  */
-export async function retry<T>(
+export function retry<T>(
   { clock, signal, clusterCache }: Waiter,
   { retries, delayMs, factor = 1, maxDelayMs = Infinity, shouldRetry, onWait }: RetryOptions,
   attempt: (number: number) => Promise<T>,
@@ -79,7 +70,7 @@ export async function retry<T>(
     if (number > 1 && clusterCache) invalidateReads(clusterCache);
     return attempt(number);
   };
-  return await pRetry(run, {
+  return pRetry(run, {
     retries,
     factor,
     minTimeout: clock.isReal ? Math.max(0, delayMs) : 0,

@@ -1,3 +1,4 @@
+import { styleText } from 'node:util';
 import type { Diagnostic } from '../core/diagnostic.ts';
 import { positionOf, type Span } from '../core/source.ts';
 import { visibleLine, withMarks } from '../core/visible.ts';
@@ -11,8 +12,6 @@ const LONGEST_LINE = 400;
 type Colour = 'red' | 'yellow' | 'cyan';
 type Paint = (style: Colour | 'bold' | 'dim', text: string) => string;
 
-const styles = { red: 31, yellow: 33, cyan: 36, bold: 1, dim: 2 } as const;
-
 /**
  * Renders findings for people: severity, message, code, `file:line:column`, the source lines with the finding
  * underlined, the hint and related places, and a line with totals. Files appear in the order of their first finding,
@@ -23,7 +22,7 @@ export function renderDiagnostics(
   { colour }: { readonly colour: boolean },
 ): string {
   if (diagnostics.length === 0) return '';
-  const paint: Paint = (style, text) => (colour ? `\u001b[${styles[style]}m${text}\u001b[0m` : text);
+  const paint: Paint = (style, text) => (colour ? styleText(style, text, { validateStream: false }) : text);
   const all = inOrder(diagnostics).map(d => one(d, paint));
   return `${all.join('\n')}\n${counted(diagnostics)}\n`;
 }

@@ -23,9 +23,9 @@ export function readText(io: Pick<Io, 'cwd'>): ReadFile {
       const there = fstatSync(file);
       if (!there.isFile()) return undefined;
       // A file that reports a size of 0 can be endless, like files in /proc.
-      if (there.size > 0 && there.size <= MAX_BYTES) return readFileSync(file, 'utf8').replace(/^\uFEFF/, '');
+      if (there.size > 0 && there.size <= MAX_BYTES) return new TextDecoder().decode(readFileSync(file));
       const beginning = Buffer.alloc(MAX_BYTES);
-      return beginning.toString('utf8', 0, readSync(file, beginning));
+      return new TextDecoder().decode(beginning.subarray(0, readSync(file, beginning)));
     } catch {
       return undefined;
     } finally {

@@ -1,6 +1,6 @@
 // What a test has taken on trust. A pass shows these assumptions, and `--strict` fails for the doubtful ones.
+import { matchesStars } from '../core/ansible/wildcards.ts';
 import type { Problem } from './problem.ts';
-import { matches } from './wildcards.ts';
 
 /** The kinds of assumptions, in the order in which they are shown. `--strict` fails for those that are doubtful. */
 const KINDS = {
@@ -43,7 +43,7 @@ export function checkStrictly(
   accepted: readonly string[] = [],
 ): readonly Problem[] {
   const open = assumptions.filter(
-    ({ kind, name }) => KINDS[kind].isDoubtful && !accepted.some(one => matches(one, name)),
+    ({ kind, name }) => KINDS[kind].isDoubtful && !accepted.some(one => matchesStars(one, name)),
   );
   if (open.length === 0) return [];
   const names = [...new Set([...accepted, ...open.map(({ name }) => name)])].map(name => JSON.stringify(name));

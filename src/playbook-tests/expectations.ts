@@ -1,4 +1,6 @@
 // Compares a run, and the cluster after it, with `expect`.
+
+import { matchesStars } from '../core/ansible/wildcards.ts';
 import type { StampedEvent, Where } from '../core/event.ts';
 import { refusalsOf } from '../core/guard.ts';
 import { risks as RISKS } from '../core/risk-names.ts';
@@ -7,7 +9,6 @@ import { changedTasks } from '../stage/changes.ts';
 import type { Stage, StageRun } from '../stage/stage.ts';
 import type { Problem } from './problem.ts';
 import type { Expectations } from './schema.ts';
-import { matches } from './wildcards.ts';
 
 const OUTCOMES: Readonly<Record<number, string>> = {
   0: 'done',
@@ -84,8 +85,8 @@ export function checkEnd(expect: Expectations, run: StageRun): readonly Problem[
   const unmet = [
     [outcomeOf(run) === outcome, `the outcome ${outcome}`],
     [risk === undefined || risksOf(run).includes(risk), `the risk ${risk}`],
-    [task === undefined || matches(task, stoppedAt(run) ?? ''), `a stop at “${task}”`],
-    [message === undefined || matches(`*${message}*`, run.said), `an error with “${message}”`],
+    [task === undefined || matchesStars(task, stoppedAt(run) ?? ''), `a stop at “${task}”`],
+    [message === undefined || matchesStars(`*${message}*`, run.said), `an error with “${message}”`],
   ].find(([holds]) => !holds);
   return unmet ? [{ message: `the test expects ${unmet[1]}, but the run ${describeEnd(run)}` }] : [];
 }
@@ -108,7 +109,7 @@ function missingChange(expected: readonly string[], made: readonly Where[]): str
   let next = 0;
   for (const [i, pattern] of expected.entries()) {
     const found = made.findIndex(
-      ({ name, on }, at) => at >= next && (matches(pattern, name) || matches(pattern, `${name} on ${on}`)),
+      ({ name, on }, at) => at >= next && (matchesStars(pattern, name) || matchesStars(pattern, `${name} on ${on}`)),
     );
     const after = i === 0 ? '' : ` after “${expected[i - 1]}”`;
     if (found < 0) return `the test expects the change “${pattern}”${after}`;

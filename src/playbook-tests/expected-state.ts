@@ -1,11 +1,11 @@
 // Compares files, keys and the settings of the running members with `expect`. It reads them with plain commands, and
 // never relies on what quorate reports.
+import { matchesStars } from '../core/ansible/wildcards.ts';
 import { normalValue } from '../etcd/model/flags.ts';
 import { etcdctl, serves } from '../stage/by-hand.ts';
 import type { Stage } from '../stage/stage.ts';
 import type { Problem } from './problem.ts';
 import type { Expectations, ExpectedFile } from './schema.ts';
-import { matches } from './wildcards.ts';
 
 type Expected = string | number | boolean | null;
 
@@ -49,9 +49,9 @@ async function differenceOf(file: ExpectedFile, stage: Stage, host: string): Pro
   if (content === undefined && contains === undefined) return undefined;
   const text = (await stage.exec(host, ['cat', '--', path])).stdout;
   const actual = text === '' ? 'it is empty' : `its content is:\n${text.trimEnd()}`;
-  if (content !== undefined && !matches(content.trimEnd(), text.trimEnd()))
+  if (content !== undefined && !matchesStars(content.trimEnd(), text.trimEnd()))
     return `has the content “${content.trimEnd()}”, but ${actual}`;
-  if (contains !== undefined && !matches(`*${contains.trimEnd()}*`, text))
+  if (contains !== undefined && !matchesStars(`*${contains.trimEnd()}*`, text))
     return `contains “${contains.trimEnd()}”, but ${actual}`;
   return undefined;
 }
@@ -97,7 +97,7 @@ async function checkSettings(
 }
 
 function isAsExpected(expected: Expected, actual: string | undefined): boolean {
-  return expected === null ? actual === undefined : actual !== undefined && matches(String(expected), actual);
+  return expected === null ? actual === undefined : actual !== undefined && matchesStars(String(expected), actual);
 }
 
 const stateOf = (value: Expected | undefined): string =>

@@ -5,7 +5,7 @@ export type Break = readonly [names: RegExp, step: string];
 
 /** Commands, options, modules, inputs, schemas and exports, as `breaksOf` names them. */
 export const surfaceBreaks: readonly Break[] = [
-  [/^module etcd_status returns: standing\b/, '`quorum_status.spare_voters`'],
+  [/^module etcd_status returns: (standing|quorum_status\.margin)\b/, '`quorum_status.spare_voters`'],
   [/^event [\w-]+: .*\.(standing|margin)\b/, '`quorumStatus`, `spareVoters`'],
   [/^quorate\.yml rules: outside-link$/, '`outside-file`'],
 ];

@@ -2,7 +2,7 @@ import { globSync, readFileSync } from 'node:fs';
 
 const FOLDERS_WITH_README = ['bench', 'src/lab/standin', 'test', 'test/campaigns', 'test/runner/recovery/stories'];
 const BESIDE_THE_CODE = FOLDERS_WITH_README.map(folder => `${folder}/README.md`);
-const ABOUT_OTHER_RELEASES = ['CHANGELOG.md', 'docs/reference/older-releases.md'];
+const ABOUT_OTHER_RELEASES = ['CHANGELOG.md'];
 
 export const pages: readonly string[] = globSync(['*.md', 'docs/**/*.md', ...BESIDE_THE_CODE]).toSorted();
 

@@ -70,7 +70,7 @@ async function readLimited(path: string): Promise<ValueOrReason<string>> {
     const bytes = await buffer(createReadStream(path, { end: LARGEST_RECORDING_BYTES }));
     if (bytes.length > LARGEST_RECORDING_BYTES)
       return { why: `it is larger than ${LARGEST_RECORDING_BYTES >> 20} MiB` };
-    return { value: bytes.toString().replace(/^\uFEFF/, '') };
+    return { value: new TextDecoder().decode(bytes) };
   } catch (error) {
     return { why: reasonOf(error) };
   }

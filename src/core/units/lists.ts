@@ -1,4 +1,8 @@
+let listFormat: Intl.ListFormat | undefined;
+
 /** Formats a list for a sentence, like `a, b and c`. */
 export function joinWithAnd(items: readonly string[]): string {
-  return items.length < 2 ? items.join('') : `${items.slice(0, -1).join(', ')} and ${items.at(-1)}`;
+  // The data of locales take 10 ms to load, which most commands never need.
+  listFormat ??= new Intl.ListFormat('en-GB');
+  return listFormat.format(items);
 }

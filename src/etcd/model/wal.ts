@@ -1,3 +1,5 @@
+import crc32c from 'crc-32/crc32c.js';
+
 /**
  * A member's identity and raft progress, read from the last segment of its write-ahead log. IDs are unpadded hex.
  * Indexes and terms above 2^53 would be rounded, but no cluster gets that far.
@@ -131,7 +133,7 @@ export function checksumAfter(record: Uint8Array, before: number): number | unde
   try {
     const { numbers, bytes } = fieldsOf(record);
     const stored = Number(numbers.get(2) ?? 0n);
-    return numbers.get(1) === CHECKSUM_RECORD || crc32c(bytes.get(3) ?? new Uint8Array(), before) === stored
+    return numbers.get(1) === CHECKSUM_RECORD || crc32c.buf(bytes.get(3) ?? [], before) >>> 0 === stored
       ? stored
       : undefined;
   } catch (error) {
@@ -145,18 +147,6 @@ export function isTorn(record: Uint8Array, offset: number): boolean {
   for (let start = -(offset % SECTOR_BYTES); start < record.length; start += SECTOR_BYTES)
     if (record.subarray(Math.max(0, start), start + SECTOR_BYTES).every(byte => byte === 0)) return true;
   return false;
-}
-
-const CASTAGNOLI = Int32Array.from({ length: 256 }, (_, byte) => {
-  let value = byte;
-  for (let bit = 0; bit < 8; bit += 1) value = (value >>> 1) ^ (value & 1 ? 0x82f63b78 : 0);
-  return value;
-});
-
-function crc32c(bytes: Uint8Array, before: number): number {
-  let value = ~before;
-  for (const byte of bytes) value = (value >>> 8) ^ (CASTAGNOLI[(value ^ byte) & 0xff] ?? 0);
-  return ~value >>> 0;
 }
 
 interface Fields {

@@ -1,3 +1,4 @@
+import escapeStringRegexp from 'escape-string-regexp';
 import type { Diagnostic } from '../../core/diagnostic.ts';
 import { Failure } from '../../core/failure.ts';
 import type { Inventory } from '../../core/inventory.ts';
@@ -38,14 +39,15 @@ export function withoutSecrets(plays: readonly CheckedPlay[], inputs: Inputs): I
   for (const [name, value] of Object.entries(inputs.values)) {
     if (plain.has(name) && !params.some(p => p.secret && p.name === name)) continue;
     for (const written of [String(value), JSON.stringify(value)]) {
-      const given = new RegExp(`(?<![\\w.-])(${escaped(name)}["']?\\s*[=:]\\s*["']?)${escaped(written)}`, 'g');
+      const given = new RegExp(
+        `(?<![\\w.-])(${escapeStringRegexp(name)}["']?\\s*[=:]\\s*["']?)${escapeStringRegexp(written)}`,
+        'g',
+      );
       text = text.replace(given, (_all, before: string) => `${before}***`);
     }
   }
   return { ...inputs, source: { ...inputs.source, text } };
 }
-
-const escaped = (text: string): string => text.replace(/[^\w\s]/g, '\\$&');
 
 /** Reports the inputs that no play declares. They are errors only if at least one play declares params. */
 export function undeclaredInputs(plays: readonly CheckedPlay[], inputs: Inputs): readonly Diagnostic[] {
@@ -191,6 +193,6 @@ function fromDefault(param: Param, earlier: ReadonlyMap<string, Json>, inventory
 
 /** Locates an input in the text that the user typed. */
 function spanOf({ source }: Inputs, name: string): Span {
-  const at = source.text.search(new RegExp(`(?<![\\w.-])${escaped(name)}(?=["']?\\s*[=:])`));
+  const at = source.text.search(new RegExp(`(?<![\\w.-])${escapeStringRegexp(name)}(?=["']?\\s*[=:])`));
   return at < 0 ? { source, start: 0, end: source.text.length } : { source, start: at, end: at + name.length };
 }

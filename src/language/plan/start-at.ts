@@ -1,3 +1,4 @@
+import { globOf } from '../../core/ansible/wildcards.ts';
 import type { Play, Step, Task } from '../../core/plan.ts';
 import { Unknown } from '../../core/value.ts';
 
@@ -40,13 +41,12 @@ function stepsFrom(steps: readonly Step[], isWanted: Matcher): readonly Step[] |
   return undefined;
 }
 
-/** Builds a matcher for task names, with `*` and `?` as wildcards. */
+/** Builds a matcher for task names, which may be given as a glob. */
 function matcherOf(name: string): Matcher {
-  const escaped = name.replaceAll(/[\\^$.+()[\]{}|]/g, '\\$&');
-  const pattern = new RegExp(`^${escaped.replaceAll(/\*+/g, '[^]*').replaceAll('?', '[^]')}$`);
+  const matches = globOf(name);
   return ({ name: title, module }) => {
     const { source, start, end } = title?.span ?? { source: { text: module.name }, start: 0, end: module.name.length };
     const text = title?.literal ? String(title.render({ get: () => undefined })) : source.text.slice(start, end);
-    return text === name || pattern.test(text);
+    return text === name || matches(text);
   };
 }

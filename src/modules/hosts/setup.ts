@@ -1,4 +1,5 @@
 import { hasAnsibleSemantics } from '../../core/ansible/task-semantics.ts';
+import { globOf } from '../../core/ansible/wildcards.ts';
 import { Failure } from '../../core/failure.ts';
 import { observe } from '../../core/module.ts';
 import { type Static, Type } from '../../core/schema.ts';
@@ -86,9 +87,6 @@ export const setup = observe<typeof params, typeof returns>({
 function selected(facts: Static<typeof factsSchema>, patterns: readonly string[]): Static<typeof factsSchema> {
   const wanted = patterns.filter(pattern => pattern !== '' && pattern !== '*');
   if (wanted.length === 0) return facts;
-  const expressions = wanted.map(pattern => {
-    const name = pattern.replace(/^ansible_/, '').replaceAll(/[^\w*?]/g, '\\$&');
-    return new RegExp(`^${name.replaceAll('*', '.*').replaceAll('?', '.')}$`);
-  });
-  return Object.fromEntries(Object.entries(facts).filter(([name]) => expressions.some(one => one.test(name))));
+  const globs = wanted.map(pattern => globOf(pattern.replace(/^ansible_/, '')));
+  return Object.fromEntries(Object.entries(facts).filter(([name]) => globs.some(matches => matches(name))));
 }

@@ -104,9 +104,7 @@ function devicesFrom(rows: Rows): readonly Device[] | undefined {
   return devices.length > 0 ? devices : undefined;
 }
 
-function isAddress(text: string): boolean {
-  return /^\d{1,3}(\.\d{1,3}){3}$|^[0-9a-f]*:[0-9a-f:.]+$/i.test(text);
-}
+const isAddress = (text: string): boolean => process.getBuiltinModule('node:net').isIP(text) !== 0;
 
 /** The settings that decide how a node boots. A mode is '' if it is inherited from the category. */
 export interface Provisioning {

@@ -1,4 +1,5 @@
 // Adapts one member's files for another member, by replacing the member name and the host's names and addresses.
+import escapeStringRegexp from 'escape-string-regexp';
 import type { EtcdSettings } from '../../etcd/model/settings.ts';
 
 export interface HostIdentity {
@@ -90,7 +91,7 @@ export function rename(text: string, renaming: Renaming): string {
 
 function patternOf(word: string): string {
   if (ORDINARY_WORDS.has(word)) return String.raw`(?<=://|^|^CN=)${word}(?![\w-])|(?<![\w-])${word}(?==https?:)`;
-  return `(?<![A-Za-z0-9])${word.replace(/\W/g, '\\$&')}(?![A-Za-z0-9])`;
+  return `(?<![A-Za-z0-9])${escapeStringRegexp(word)}(?![A-Za-z0-9])`;
 }
 
 /**

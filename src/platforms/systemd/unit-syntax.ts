@@ -151,7 +151,9 @@ export function writtenService(
  */
 export function launchOf(service: Service, files: ReadonlyMap<string, string>): Launch {
   const fromFiles = service.environmentFiles.flatMap(pattern =>
-    [...files].filter(([path]) => matches(path, pattern)).flatMap(([path, text]) => [...variablesInFile(text, path)]),
+    [...files]
+      .filter(([path]) => posix.matchesGlob(path, pattern))
+      .flatMap(([path, text]) => [...variablesInFile(text, path)]),
   );
   const environment = new Map([...service.environment, ...fromFiles]);
   for (const [name, { value }] of environment)
@@ -224,12 +226,4 @@ function splitWords(text: string): string[] {
         double?.replace(/\\(.)/g, '$1') ?? single ?? escaped ?? '',
     ),
   );
-}
-
-function matches(path: string, pattern: string): boolean {
-  const expression = pattern
-    .replace(/[.+^${}()|\\[\]]/g, '\\$&')
-    .replaceAll('*', '[^/]*')
-    .replaceAll('?', '[^/]');
-  return new RegExp(`^${expression}$`).test(path);
 }

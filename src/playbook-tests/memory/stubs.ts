@@ -1,13 +1,14 @@
 // A test's stubbed answers for the commands, modules and lookups that the in-memory cluster does not simulate.
+
 import { isDeepStrictEqual } from 'node:util';
 import { stringify } from 'yaml';
+import { matchesStars } from '../../core/ansible/wildcards.ts';
 import type { StampedEvent } from '../../core/event.ts';
 import { joinWithAnd } from '../../core/units/lists.ts';
 import type { Json } from '../../core/value.ts';
 import type { Assumption } from '../assumptions.ts';
 import { type Problem, TestFailure, type UnstubbedCall } from '../problem.ts';
 import type { WrittenStub } from '../schema.ts';
-import { matches } from '../wildcards.ts';
 
 export type Params = Readonly<Record<string, Json>>;
 
@@ -66,7 +67,7 @@ export class Stubs {
   /** Finds the stubbed answer for a command. `forms` are the alternative spellings of that command. */
   forCommand(host: string, forms: readonly string[]): WrittenStub | undefined {
     const fits = ({ command }: WrittenStub): boolean =>
-      command !== undefined && forms.some(form => matches(command.trim(), form.trim()));
+      command !== undefined && forms.some(form => matchesStars(command.trim(), form.trim()));
     return this.#take(host, `\`${forms[0]}\``, fits);
   }
 
@@ -77,7 +78,7 @@ export class Stubs {
 
   forLookup(name: string, given: string): Json {
     const answer = this.#answers.find(
-      ({ lookup = '', term = '*' }) => shortName(lookup) === shortName(name) && matches(term, given),
+      ({ lookup = '', term = '*' }) => shortName(lookup) === shortName(name) && matchesStars(term, given),
     );
     if (!answer) return this.fail(`the lookup ${name}`, { lookup: name, term: given, value: '' });
     this.#used.set(answer, new Set());
@@ -141,7 +142,7 @@ function describe({ command, module, lookup = '' }: WrittenStub): Pick<Assumptio
 const onHosts = (hosts: readonly string[]): string => (hosts.length === 0 ? '' : ` on ${joinWithAnd(hosts)}`);
 
 const isForHost = ({ host: wanted = '*' }: WrittenStub, host: string): boolean =>
-  matches(wanted === 'localhost' ? 'headnode' : wanted, host);
+  matchesStars(wanted === 'localhost' ? 'headnode' : wanted, host);
 
 function isForTask({ module = '', params = {} }: WrittenStub, name: string, given: Params): boolean {
   const hasParams = Object.entries(params).every(([key, wanted]) => isLike(wanted, given[key]));
@@ -150,5 +151,5 @@ function isForTask({ module = '', params = {} }: WrittenStub, name: string, give
 
 function isLike(wanted: Json, given: Json | undefined): boolean {
   if (typeof wanted !== 'string') return isDeepStrictEqual(wanted, given);
-  return given !== undefined && [given].flat().some(one => matches(wanted, String(one)));
+  return given !== undefined && [given].flat().some(one => matchesStars(wanted, String(one)));
 }

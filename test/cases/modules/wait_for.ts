@@ -1,7 +1,7 @@
 import { PORT_TEXT } from '../../../src/host/read-command.ts';
 import type { Answer, ModuleCase } from '../../../src/sdk/testing/module-case.ts';
 
-const PORT = 'timeout 5 bash -c exec 3<>"/dev/tcp/$1/$2" port 127.0.0.1 2379';
+const PORT = 'timeout 5 bash -c echo connecting; exec 3<>"/dev/tcp/$1/$2" port 127.0.0.1 2379';
 const FILE = 'stat -L --format=%f %a %U %G %u %g %s %i %d %h %X %Y %Z -- /run/x';
 const there = '81a4 644 root root 0 0 5 12 34 1 100 200 300\n';
 const gone = { code: 1, stderr: "stat: cannot statx '/run/x': No such file or directory\n" };

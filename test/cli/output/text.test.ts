@@ -245,7 +245,7 @@ describe('the membership', () => {
   test('without quorum says so, in red where there is colour', () => {
     const text = renderMembership({ ...three, quorumStatus: quorumStatusOf(3, 1) }, painter(true));
     expect(text).toContain(
-      '3 voters\u001b[31m (1 healthy)\u001b[0m, 0 learners; quorum 2; \u001b[31mno quorum\u001b[0m',
+      '3 voters\u001b[31m (1 healthy)\u001b[39m, 0 learners; quorum 2; \u001b[31mno quorum\u001b[39m',
     );
   });
 });

@@ -1,12 +1,10 @@
+import { stripVTControlCharacters } from 'node:util';
+import cliTruncate from 'cli-truncate';
+import stringWidth from 'string-width';
 import { wordsOf } from './words.ts';
 
-/** Matches the colour codes that `paint` emits. All other escape sequences are removed before widths are measured. */
-const COLOURS = /\u001b\[\d*m/g;
-
-/** Returns the width of a string in columns, ignoring colour codes. */
-export function width(text: string): number {
-  return [...text.replaceAll(COLOURS, '')].length;
-}
+/** Returns the number of columns that a string takes at a terminal. */
+export const width = (text: string): number => stringWidth(text);
 
 /** Pads a string with spaces to the given width, aligning it to `side`. */
 export function pad(text: string, columns: number, side: 'left' | 'right' = 'left'): string {
@@ -14,11 +12,9 @@ export function pad(text: string, columns: number, side: 'left' | 'right' = 'lef
   return side === 'left' ? text + space : space + text;
 }
 
-/** Truncates a string to a width. Does not support colour codes. */
-export function cut(text: string, columns: number): string {
-  const characters = [...text];
-  return characters.length <= columns ? text : `${characters.slice(0, Math.max(0, columns - 1)).join('')}…`;
-}
+/** Truncates a string to a width, and ends it with an ellipsis if it was longer. */
+export const cut = (text: string, columns: number): string =>
+  width(text) <= columns ? text : cliTruncate(text, Math.max(1, columns));
 
 /**
  * Wraps a string into lines of at most `columns`, unless a single word or a command is longer. It never breaks at a
@@ -92,7 +88,7 @@ export function fitLines(text: string, columns: number): string {
 }
 
 function breakLine(line: string, columns: number): string[] {
-  const plain = line.replaceAll(COLOURS, '');
+  const plain = stripVTControlCharacters(line);
   const indent = ' '.repeat(Math.min(plain.length - plain.trimStart().length + 2, columns / 2));
   return fill(wordsOf(line), columns, indent);
 }

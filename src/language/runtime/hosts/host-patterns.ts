@@ -1,4 +1,5 @@
 import type { Semantics } from '../../../core/ansible/semantics.ts';
+import { globOf } from '../../../core/ansible/wildcards.ts';
 import type { Inventory, InventoryHost } from '../../../core/inventory.ts';
 import { didYouMean } from '../../hints/did-you-mean.ts';
 import { OperandError } from '../operand-error.ts';
@@ -139,36 +140,6 @@ function startingWith(pattern: string): (name: string) => boolean {
   if (risk) throw risk;
   const regex = readPattern(pattern, { ignorecase: false, multiline: false });
   return name => regex.exec(name)?.index === 0;
-}
-
-/** Builds a glob matcher that supports `*`, `?`, `[ab]`, `[a-c]` and `[!ab]`. */
-function globOf(part: string): (name: string) => boolean {
-  const pieces = [...part.matchAll(/\[(!?)([^[\]]{1,99})\]|[\s\S]/g)].map(([piece, not = '', inside]) =>
-    inside === undefined ? piece : setOf(not, inside),
-  );
-  const fits = (piece: string | RegExp | undefined, character = ''): boolean =>
-    piece instanceof RegExp ? piece.test(character) : piece === '?' || piece === character;
-  return name => {
-    let [at, next] = [0, 0];
-    // Track the last star and how much it has consumed, since only that star needs backtracking.
-    let [star, reached] = [-1, 0];
-    while (at < name.length) {
-      if (pieces[next] === '*') [star, reached, next] = [next, at, next + 1];
-      else if (fits(pieces[next], name[at])) [at, next] = [at + 1, next + 1];
-      else if (star < 0) return false;
-      else [reached, at, next] = [reached + 1, reached + 1, star + 1];
-    }
-    return pieces.slice(next).every(piece => piece === '*');
-  };
-}
-
-/** Compiles a character class. A reversed range matches nothing. */
-function setOf(not: string, inside: string): RegExp {
-  try {
-    return new RegExp(`[${not === '' ? '' : '^'}${inside.replaceAll(/[\\\]^[]/g, '\\$&')}]`);
-  } catch {
-    return /(?!)/;
-  }
 }
 
 /** Selects hosts by a subscript such as `0`, `-1`, `2:` or `1:3`. The end is inclusive. */

@@ -1,4 +1,5 @@
 import { posix } from 'node:path';
+import { CsvError, parse as parseCsv } from 'csv-parse/sync';
 import { Failure } from '../../../core/failure.ts';
 import type { Scope } from '../../../core/template.ts';
 import { isList, isMap, type Value } from '../../../core/value.ts';
@@ -202,21 +203,18 @@ function fromIni(call: Call, term: string): readonly Slot[] {
   return [...held].filter(([name]) => matchWithTimeout(name, one => pattern.test(one))).map(([, value]) => value);
 }
 
-/** Splits a CSV line into cells. A quoted cell may contain the delimiter. */
-function cellsOf(line: string, delimiter: string): readonly string[] {
-  const cells: string[] = [];
-  let [cell, isQuoted] = ['', false];
-  const characters = [...line];
-  for (const [at, character] of characters.entries()) {
-    // A doubled quote inside quotes is one literal quote.
-    if (character === '"' && !isQuoted && characters[at - 1] === '"') cell += character;
-    if (character === '"') isQuoted = !isQuoted;
-    else if (character === delimiter && !isQuoted) {
-      cells.push(cell);
-      cell = '';
-    } else cell += character;
+function rowsOf(text: string, delimiter: string): readonly (readonly string[])[] {
+  try {
+    return parseCsv(text, {
+      delimiter,
+      record_delimiter: ['\r\n', '\n'],
+      relax_quotes: true,
+      relax_column_count: true,
+    });
+  } catch (error) {
+    if (error instanceof CsvError) throw new OperandError(`the file is not valid CSV: ${error.message}`);
+    throw error;
   }
-  return [...cells, cell];
 }
 
 function fromCsv(call: Call, term: string): readonly Slot[] {
@@ -227,10 +225,7 @@ function fromCsv(call: Call, term: string): readonly Slot[] {
     return [notFound(file, `csvfile: [Errno 2] No such file or directory: '${file}'`)];
   }
   const delimiter = ['TAB', '\\t'].includes(setting('delimiter')) ? '\t' : setting('delimiter');
-  const row = text
-    .split(/\r?\n/)
-    .map(line => cellsOf(line, delimiter))
-    .find(([first]) => first === key);
+  const row = rowsOf(text, delimiter).find(([first]) => first === key);
   const cell = row?.[Number(setting('col'))] ?? fallback;
   return cell === undefined ? [] : [cell];
 }

@@ -166,9 +166,9 @@ describe('in the terminal view, a finished task', () => {
     await send(play('headnode'), begun('stop', 'headnode'), { type: 'judged', where: far, verdict: promotes });
     await send({ ...ended, where: far, status: 'changed', text: 'two\nlines\u001b[2J' });
     await view.close();
-    expect(terminal.text).toContain('stop \u001b[2m· on node002\u001b[0m');
+    expect(terminal.text).toContain('stop \u001b[2m· on node002\u001b[22m');
     expect(terminal.text).toContain(
-      '    \u001b[33mfragile: two voters need both of them\u001b[0m\n    two\n    lines\n',
+      '    \u001b[33mfragile: two voters need both of them\u001b[39m\n    two\n    lines\n',
     );
   });
 

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { fitLines, fittedTable, width, wrap } from '../../../../src/cli/output/text/columns.ts';
+import { cut, fitLines, fittedTable, width, wrap } from '../../../../src/cli/output/text/columns.ts';
 import { changeLine } from '../../../../src/cli/output/text/format.ts';
 
 test('long lines break between words, and lose none', () => {
@@ -12,6 +12,11 @@ test('long lines break between words, and lose none', () => {
       expect(Math.max(...fitted.split('\n').map(width))).toBeLessThanOrEqual(columns);
     }),
   );
+});
+
+test('a wide character takes two columns, and a combining one none', () => {
+  expect(['失敗', 'e\u0301', '\u001b[31mred\u001b[39m'].map(width)).toEqual([4, 1, 3]);
+  expect(cut('ディスクが一杯です', 9)).toBe('ディスク…');
 });
 
 test.each([

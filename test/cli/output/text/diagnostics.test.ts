@@ -51,11 +51,11 @@ test('a diagnostic colours its severity, code, position and underline', () => {
   const found: Diagnostic = { ...error(at(0, 3)), severity: 'warning', hint: 'write two' };
   expect(renderDiagnostics([found], { colour: true })).toBe(
     [
-      '\u001b[33mwarning\u001b[0m: wrong \u001b[2m[invalid-value]\u001b[0m',
-      '  \u001b[1ma.yml:1:1\u001b[0m',
-      '\u001b[2m  1 │\u001b[0m one',
-      '\u001b[2m    │\u001b[0m \u001b[33m~~~\u001b[0m',
-      '  \u001b[36mhint:\u001b[0m write two',
+      '\u001b[33mwarning\u001b[39m: wrong \u001b[2m[invalid-value]\u001b[22m',
+      '  \u001b[1ma.yml:1:1\u001b[22m',
+      '\u001b[2m  1 │\u001b[22m one',
+      '\u001b[2m    │\u001b[22m \u001b[33m~~~\u001b[39m',
+      '  \u001b[36mhint:\u001b[39m write two',
       '',
       '1 warning',
       '',

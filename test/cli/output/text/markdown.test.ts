@@ -55,5 +55,5 @@ the page of \`rsync_dir\` says.
 
 test('with colour, inline code is coloured instead of put in backticks', () => {
   const text = renderMarkdown('## A\n\nSee `b` now.', 40, painter(true));
-  expect(text).toBe('\u001b[1mA\u001b[0m\n\nSee \u001b[36mb\u001b[0m now.\n');
+  expect(text).toBe('\u001b[1mA\u001b[22m\n\nSee \u001b[36mb\u001b[39m now.\n');
 });
