@@ -278,8 +278,17 @@ export interface MemberPlatform {
   controlHosts(probe: Probe): readonly string[];
   /** The directory that the platform's head node shares with the nodes. */
   readonly sharedStorage?: string;
-  /** Set if the platform starts a stopped etcd again, unless the module `exceptBy` has stopped it. */
-  readonly revertsStops?: { readonly exceptBy: string; readonly warning: string };
+  /** Set if the platform starts a stopped etcd again. */
+  readonly revertsStops?: {
+    /** The module whose stops last. */
+    readonly exceptBy: string;
+    /** The commands whose stops last. */
+    readonly exceptCommand: RegExp;
+    /** The commands after which the platform cannot start etcd. */
+    readonly disarmedBy: RegExp;
+    readonly effect: string;
+    readonly advice: string;
+  };
   /** The default of the input `backup_dir` for a cluster that has no directories of its own. */
   readonly backupDirectory: string;
 }

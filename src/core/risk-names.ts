@@ -139,6 +139,12 @@ export const risks = {
       'quorate cannot tell what a command or a module of Ansible does, and if it stopped this voter, the quorum would be lost. Repair the cluster first, or accept it if you know that the command leaves etcd alone.',
     page: 'safety.md#after-a-change-the-proof',
   },
+  'reverted-stop': {
+    summary: 'A task would work on a node whose member the playbook has stopped, although BCM starts it again.',
+    explanation:
+      'The work would be done beside a running etcd, so a copy of its data would be worthless. Take the node out of its overlay with `cmsh_overlay`, or do the work first and then use `state: restarted`. Accept it only if BCM does not watch that service.',
+    page: 'bcm.md#stopping-a-member',
+  },
   'restart-all': {
     summary: 'BCM would restart all members at once to change their options.',
     explanation:

@@ -58,7 +58,7 @@ test('a restore succeeds without the storage, and says that the new cluster has 
   await runOn(cluster, 'snapshot', { backup_dir: '/root/saved' });
   const [{ path: snapshot }] = ownSnapshots(cluster, 'node001');
   cluster.machine('node001').disk.hasSharedStorage = false;
-  const inputs = { snapshot, nodes: ['node001'] };
+  const inputs = { snapshot, nodes: ['node001'], despite_quorum: true };
   const { error, events } = await runOn(cluster, 'restore-cluster', inputs, { allow: ['has-quorum', 'quorum-lost'] });
   expect(error).toBeUndefined();
   expect(JSON.stringify(events)).toContain('the new cluster has no snapshot yet, because /cm/shared is not mounted');

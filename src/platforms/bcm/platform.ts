@@ -64,8 +64,11 @@ export const bcm: Platform = {
   sharedStorage: SHARED_STORAGE,
   revertsStops: {
     exceptBy: 'cmsh_overlay',
-    warning:
-      'BCM starts it again within seconds. To keep it stopped, take the node out of its overlay with `cmsh_overlay`',
+    exceptCommand: /\bcmsh\b/,
+    disarmedBy: /\bmask\b[^;]* etcd\b|\bstop\b[^;]* cmd\b|\bcmd stop\b/,
+    effect: 'BCM starts it again within seconds',
+    advice:
+      'to keep it stopped, take the node out of its overlay with `cmsh_overlay`. For a restart, do the work first, and then use `state: restarted`',
   },
   // A node without a member has the package, but not the environment module.
   spareEtcdctl: PACKAGED_ETCDCTL,

@@ -1,11 +1,13 @@
 import { Refused } from '../../core/failure.ts';
 import { refusalsOf, type Verdict } from '../../core/guard.ts';
 
-/**
- * The risk of running a command of unknown effect when no voter can be spared. Any command can hit it, so tasks need
- * not list it in `allow`.
- */
+/** The risk of running a command of unknown effect when no voter can be spared. */
 export const UNKNOWN_EFFECT = 'unknown-effect';
+/** The risk of work that follows a stop which the platform reverts. */
+export const REVERTED_STOP = 'reverted-stop';
+
+/** Any task can meet these risks, so it need not list them in `allow`. */
+const OF_ANY_TASK: readonly string[] = [UNKNOWN_EFFECT, REVERTED_STOP];
 
 /**
  * Builds the failure for the refused risks that are not in `allowed`. If the task lists them all in its `allow` keyword
@@ -14,7 +16,7 @@ export const UNKNOWN_EFFECT = 'unknown-effect';
 export function refusalFailure(verdict: Verdict, listed: readonly string[], allowed: readonly string[] = []): Refused {
   const unaccepted = refusalsOf(verdict).filter(({ name }) => !allowed.includes(name));
   const names = unaccepted.map(({ name }) => name);
-  const acceptedBy = names.every(name => name === UNKNOWN_EFFECT || listed.includes(name)) ? names : [];
+  const acceptedBy = names.every(name => OF_ANY_TASK.includes(name) || listed.includes(name)) ? names : [];
   const note = [...new Set(unaccepted.map(({ next }) => next))].join('; ');
   const hint = acceptedBy.length === 0 ? note : `${note}; --allow ${acceptedBy.join(',')} accepts it`;
   const reasons = [...new Set(unaccepted.map(({ reason }) => reason))].join('; ');

@@ -285,6 +285,13 @@ export const RISK_SCENES: Readonly<Record<keyof typeof risks, readonly Scene[] |
       playbook: service('node004', 'started'),
     },
   ],
+  'reverted-stop': [
+    {
+      name: 'work after a stop that BCM reverts',
+      site: BCM,
+      playbook: onHost('node002', 'command: systemctl stop etcd\n    - command: /opt/archive'),
+    },
+  ],
   'unknown-effect': [
     {
       name: 'unknown command without a spare voter',

@@ -1,0 +1,66 @@
+// BCM starts a stopped etcd again within seconds, so work that follows the stop would be done beside a running member.
+
+import { isShippedStep } from '../../../core/event.ts';
+import { type Risk, refusedVerdict, type Verdict } from '../../../core/guard.ts';
+import { hostsOfRevertedStop } from '../../../core/platform/reverted-stop.ts';
+import { REVERTED_STOP } from '../../dry-run/refusal.ts';
+import type { Attempt } from '../../interpreter/parts.ts';
+import { onlyReads } from '../../interpreter/tasks/mode.ts';
+
+/** Follows the changes of a pass, to find the work that relies on a stop which the platform reverts. */
+export class RevertedStops {
+  /** By host, the name of the task whose stop is meant to hold. */
+  readonly #stoppedBy = new Map<string, string>();
+  /** True once the playbook has kept the platform from starting etcd. */
+  #isPlatformDisarmed = false;
+
+  /** Notes a change with its verdicts. Returns a refusal if it is work on a node whose member is meant to be stopped. */
+  judge(risks: readonly Risk[], verdicts: readonly Verdict[], attempt: Attempt): Verdict | undefined {
+    const { probe, where } = attempt;
+    const { revertsStops } = probe.platform;
+    if (!revertsStops) return undefined;
+    const command = commandOf(attempt);
+    this.#isPlatformDisarmed ||= revertsStops.disarmedBy.test(command);
+    // The platform does not revert a stop that it is asked for.
+    const isOwnStop = this.#isPlatformDisarmed || revertsStops.exceptCommand.test(command);
+    const stopped = isOwnStop ? [] : verdicts.flatMap(verdict => hostsOfRevertedStop(probe.platform, where, verdict));
+    const started = risks.flatMap(risk => (risk.kind === 'start' ? risk.hosts : []));
+
+    // A single script may stop the member, do its work, and start it again.
+    const isWholeProcedure = risks.some(({ kind }) => kind === 'opaque');
+    const ofScript = stopped.find(host => isWholeProcedure && started.includes(host));
+    for (const host of risks.flatMap(hostsWithNewState)) this.#stoppedBy.delete(host);
+    const host = ofScript ?? [...this.#stoppedBy.keys()].find(one => isWorkOn(one, command, risks, attempt));
+    const stop = this.#stoppedBy.get(host ?? '') ?? where.name;
+    for (const one of stopped) if (!started.includes(one)) this.#stoppedBy.set(one, where.name);
+    if (host === undefined || this.#isPlatformDisarmed) return undefined;
+
+    const reason = `“${stop}” stops etcd on ${host}, but ${revertsStops.effect}, so “${where.name}” would be done while it runs`;
+    const risk = { kind: 'opaque', command: where.name } as const;
+    return refusedVerdict({ risk }, [{ name: REVERTED_STOP, reason, next: revertsStops.advice }]);
+  }
+}
+
+/** Returns the hosts on which a change starts, restarts or stops etcd, so that an earlier stop no longer matters. */
+function hostsWithNewState(risk: Risk): readonly string[] {
+  if (risk.kind === 'service') return risk.effect === 'wipe' ? [] : risk.hosts;
+  return risk.kind === 'start' ? risk.hosts : [];
+}
+
+function isWorkOn(host: string, command: string, risks: readonly Risk[], attempt: Attempt): boolean {
+  // A change of the members does not need their processes to be stopped.
+  const isOfCluster = risks.some(({ kind }) => kind === 'membership' || kind === 'leadership');
+  if (isOfCluster || onlyReads(attempt) || isShippedStep(attempt.where)) return false;
+  const logsIn = LOGINS.test(command) && command.split(/[\s@:,'"]+/).includes(host);
+  return attempt.where.on === host || logsIn;
+}
+
+/** The programs with which a task reaches the files of another host. */
+const LOGINS = /\b(ssh|scp|rsync|pdsh|clush)\b/;
+
+/** Returns the commands of a task as one line, and a change of a unit as the `systemctl` command that would make it. */
+function commandOf({ task: { module }, params }: Attempt): string {
+  if (module.kind === 'act') return (module.commands?.(params) ?? []).map(words => words.join(' ')).join('; ');
+  if (params.masked === true) return `systemctl mask ${params.name}`;
+  return params.state === 'stopped' ? `systemctl stop ${params.name}` : '';
+}
