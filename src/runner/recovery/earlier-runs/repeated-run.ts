@@ -73,6 +73,9 @@ function riskTaken(event: JournalContents['events'][number]): readonly Risk['kin
 
 type Inputs = Readonly<Record<string, Json>>;
 
+/** The inputs that choose how the work is done, and not which work. */
+const METHODS = ['api_manifests'];
+
 /**
  * True if an earlier run's inputs ask for the same work as the current ones. `given` holds the inputs that the user
  * passed explicitly to the earlier run. Numbers are ignored, because they are only time limits. Earlier releases lacked
@@ -80,7 +83,7 @@ type Inputs = Readonly<Record<string, Json>>;
  */
 function isSameJob(before: Inputs, given: Inputs, now: Inputs): boolean {
   return Object.entries(now).every(([name, value]) => {
-    if (typeof value === 'number' || !Object.hasOwn(before, name)) return true;
+    if (typeof value === 'number' || METHODS.includes(name) || !Object.hasOwn(before, name)) return true;
     return (value === '' && !Object.hasOwn(given, name)) || isDeepStrictEqual(before[name], value);
   });
 }
