@@ -8,6 +8,8 @@ export const surfaceBreaks: readonly Break[] = [
   [/^module etcd_status returns: (standing|quorum_status\.margin)\b/, '`quorum_status.spare_voters`'],
   [/^event [\w-]+: .*\.(standing|margin)\b/, '`quorumStatus`, `spareVoters`'],
   [/^quorate\.yml rules: outside-link$/, '`outside-file`'],
+  [/^module api_server_members: manifests default/, '`-e api_manifests=regenerate`'],
+  [/^module rsync_dir: delete default/, '`delete: true`'],
 ];
 
 /** The fields of JSON output, as `missingFields` names them. */
