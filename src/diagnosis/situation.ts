@@ -4,9 +4,9 @@ import type { RecordedLoss } from '../core/survey/cluster-memory.ts';
 import type { UnfinishedRun } from '../core/survey/unfinished-run.ts';
 import type { Path } from '../etcd/client/paths/follow.ts';
 import type { StartOutlook } from '../etcd/client/restart/next-start.ts';
-import type { Surplus } from '../etcd/client/snapshot/surplus.ts';
 import type { IdentityReading } from '../etcd/client/survey/identity.ts';
 import type { Cluster, MemberHash, MemberStatus, ObservedMember } from '../etcd/model/cluster.ts';
+import type { MissingWrites } from '../etcd/model/database/compare.ts';
 import type { Database, DatabaseSummary } from '../etcd/model/database/database.ts';
 import type { History } from '../etcd/model/histories/decide.ts';
 import type { FoundCluster } from '../etcd/model/survey/clusters.ts';
@@ -51,8 +51,8 @@ export interface NodeState {
   readonly status?: MemberStatus;
   /** The revision of the node's data, or -1 if it is unknown. It is read only if there is no quorum. */
   readonly revision?: number;
-  /** The node's data that the newest snapshot lacks. They are compared only if the plan may need a restore. */
-  readonly surplus?: Surplus | undefined;
+  /** Whether the node has writes that the newest snapshot lacks. They are compared only if the plan may need a restore. */
+  readonly surplus?: { readonly kind: MissingWrites['kind'] | 'other-history' } | undefined;
   /** The members and the revision in the node's database. It is read only if a node with data does not serve. */
   readonly database?: (DatabaseSummary & Partial<Pick<Database, 'members' | 'removedIds'>>) | undefined;
   /** The hosts that serve without this node's data. They are compared only for a stopped member of a cluster with a quorum. */

@@ -70,8 +70,8 @@ async function linesOfToday(io: Io, file: string): Promise<readonly string[]> {
 const keepForToday = (io: Io, file: string, lines: readonly string[]): Promise<unknown> =>
   writeState(io, file, lines.map(line => today(io) + line).join('\n'));
 
-const lineOf = ({ path, sizeBytes, writtenMs, takenMs, revision, memberIds, peerUrls, lastChange }: Snapshot): string =>
-  JSON.stringify({ path, sizeBytes, writtenMs, takenMs, revision, memberIds, peerUrls, lastChange });
+const lineOf = ({ path, sizeBytes, writtenMs, takenMs, revision, memberIds, peerUrls }: Snapshot): string =>
+  JSON.stringify({ path, sizeBytes, writtenMs, takenMs, revision, memberIds, peerUrls });
 
 function snapshotIn(line: string): readonly Snapshot[] {
   let stored: Json;
@@ -80,7 +80,7 @@ function snapshotIn(line: string): readonly Snapshot[] {
   } catch {
     return [];
   }
-  const { path, sizeBytes, writtenMs, takenMs, revision, memberIds, peerUrls, lastChange } = mapIn(stored);
+  const { path, sizeBytes, writtenMs, takenMs, revision, memberIds, peerUrls } = mapIn(stored);
   return [
     {
       path: textIn(path),
@@ -90,7 +90,6 @@ function snapshotIn(line: string): readonly Snapshot[] {
       revision: numberIn(revision),
       memberIds: textsIn(memberIds),
       peerUrls: textsIn(peerUrls),
-      lastChange: textIn(lastChange) || undefined,
     },
   ];
 }

@@ -54,6 +54,8 @@ export interface Database {
   readonly revision: number;
   /** The compaction revision. Earlier revisions cannot be read. */
   readonly compactedAt: number;
+  /** The revision to which a restore has bumped it. etcd stores an empty change there, until the next compaction. */
+  readonly bumpedTo?: number;
   readonly keys: ReadonlyMap<string, KeyValue>;
   /** Earlier changes, which are kept until the history is compacted. */
   readonly past: readonly PastChange[];

@@ -5,9 +5,7 @@ import { checkStatus, type StatusCheck, type StatusCheckOptions } from '../diagn
 import type { Records } from '../diagnosis/evidence/history.ts';
 import { type Memory, memoryText, parseMemory, readOnly } from '../diagnosis/evidence/memory.ts';
 import type { StatusReport } from '../diagnosis/report.ts';
-import { readDatabase } from '../etcd/model/database/database.ts';
 import { REPLACED, type Snapshot, type SnapshotStore } from '../facts/snapshots/choose.ts';
-import { digestOfChange } from '../facts/snapshots/describe.ts';
 import { parseRecord } from '../modules/etcd/restore/restore-record.ts';
 import { clustersOf } from '../platforms/clusters.ts';
 import { learnAddresses } from '../platforms/describe.ts';
@@ -15,7 +13,7 @@ import { platformOf } from '../platforms/registry.ts';
 import { Connections } from '../runner/interpreter/hosts/connections.ts';
 import { probeOf } from '../runner/interpreter/hosts/host.ts';
 import type { MemoryCluster } from './cluster.ts';
-import { bytesOf, sizeOf } from './commands/bytes.ts';
+import { sizeOf } from './commands/bytes.ts';
 import { RunProcess } from './process.ts';
 
 export const SNAPSHOTS = '/cm/shared/backup/etcd';
@@ -119,7 +117,7 @@ function storeOf(cluster: MemoryCluster): SnapshotStore {
     const names = disk.find(folder) ? disk.names(folder) : [];
     return names.filter(name => /^etcd-.*\d$|\.db$/.test(name)).map(name => `${folder}/${name}`);
   };
-  const snapshots = [SNAPSHOTS, `${SNAPSHOTS}/${REPLACED}`].flatMap(pathsIn).map(async (path): Promise<Snapshot> => {
+  const snapshots = [SNAPSHOTS, `${SNAPSHOTS}/${REPLACED}`].flatMap(pathsIn).map((path): Snapshot => {
     const file = disk.get(path);
     const found = {
       path,
@@ -130,10 +128,7 @@ function storeOf(cluster: MemoryCluster): SnapshotStore {
     if (file.kind !== 'snapshot') return { ...found, revision: 0, memberIds: [], peerUrls: [], damage: 'it is empty' };
     const { revision, members = [] } = file.database;
     const peerUrls = members.flatMap(member => member.peerUrls);
-    const bytes = bytesOf(file);
-    const database = await readDatabase(async (position, length) => bytes.subarray(position, position + length));
-    const lastChange = await digestOfChange(database, database.revision);
-    return { ...found, revision, memberIds: members.map(({ id }) => id), peerUrls, lastChange };
+    return { ...found, revision, memberIds: members.map(({ id }) => id), peerUrls };
   });
-  return { folders: [SNAPSHOTS], list: () => Promise.all(snapshots), verify: async () => undefined };
+  return { folders: [SNAPSHOTS], list: async () => snapshots, verify: async () => undefined };
 }

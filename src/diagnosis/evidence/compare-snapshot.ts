@@ -4,10 +4,9 @@ import type { Probe } from '../../core/host.ts';
 import { orNothing } from '../../core/limits/or-nothing.ts';
 import { within } from '../../core/limits/within.ts';
 import { otherHost } from '../../etcd/client/client.ts';
+import { readDataOn } from '../../etcd/client/restart/next-start.ts';
 import { snapshotHolder, snapshotHosts } from '../../etcd/client/snapshot/copy.ts';
-import { findSurplus, readDataOn } from '../../etcd/client/snapshot/surplus.ts';
-import { readDatabaseOn } from '../../etcd/client/stored-database.ts';
-import { valueIfRead } from '../../etcd/model/value-or-reason.ts';
+import { compareDatabases, readDatabaseOn } from '../../etcd/client/stored-database.ts';
 import { isExamined } from '../checks/check.ts';
 import type { NodeState, Situation } from '../situation.ts';
 import { inBackground } from './in-background.ts';
@@ -35,16 +34,11 @@ export async function withSurplus(probe: Probe, { cluster, nodes, backups }: Sit
     const { report } = node;
     if (!report || !holders.some(one => one === node)) return node;
     const host = otherHost(probe, node.name);
-    const circumstances = {
-      reportedRevision: revisionOf(node),
-      snapshotRevision: snapshot.revision,
-      isRestored: false,
-    };
     const comparing = orNothing(async () =>
-      findSurplus(host, await readDataOn(host, report.data.directory), await copy, circumstances),
+      compareDatabases(await readDataOn(host, report.data.directory), await copy, { dataRevision: revisionOf(node) }),
     );
-    const surplus = await within(probe, LIMIT_MS, comparing);
-    return { ...node, surplus: surplus && valueIfRead(surplus) };
+    const missing = await within(probe, LIMIT_MS, comparing);
+    return { ...node, surplus: missing && { kind: missing.isOtherHistory ? 'other-history' : missing.kind } };
   });
   return await Promise.all(compared);
 }

@@ -22,13 +22,15 @@ import { timeOf } from '../words.ts';
 import type { Proposal, Remedy } from './remedy.ts';
 import { blockersOf, type PlanState, withMembers, withoutAlarms, withVoters } from './state.ts';
 
+const isInDoubt = ({ surplus }: NodeState): boolean => surplus?.kind === 'other-history' || surplus?.kind === 'unknown';
+
 /**
  * True if a node's data may be newer than the snapshot. Revisions and times decide only if the contents could not be
  * compared, or are of another history. A revision of -1 means that the database could not be read.
  */
 function isNewer(node: ExaminedNode, snapshot: Snapshot | undefined): boolean {
   const { report, surplus, revision = node.database?.revision } = node;
-  if (surplus && surplus.kind !== 'other-history') return surplus.kind !== 'none';
+  if (surplus && !isInDoubt(node)) return surplus.kind !== 'none';
   // A running etcd keeps writing its database, so the times are compared only if no revision was read.
   if (revision === undefined) return report.data.writtenMs > (snapshot?.writtenMs ?? 0);
   return revision < 0 || revision > Math.max(snapshot?.revision ?? 0, EMPTY_REVISION);
@@ -213,9 +215,7 @@ const afterLossOfMajority: Remedy = {
     const damaged = `the newer data on ${newer.map(({ name }) => name).join(', ')}, which are too damaged to be saved`;
     if (newer.length > 0) return restore(snapshot, state, evidence, damaged);
     const isOfOtherMembers = snapshot !== evidence.backups?.newest;
-    const ofOtherHistory = evidence.nodes.filter(({ surplus }) =>
-      surplus ? surplus.kind === 'other-history' : isOfOtherMembers,
-    );
+    const ofOtherHistory = evidence.nodes.filter(node => (node.surplus ? isInDoubt(node) : isOfOtherMembers));
     return restore(
       snapshot,
       state,

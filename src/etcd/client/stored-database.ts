@@ -4,9 +4,8 @@ import { Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
 import { readerOn } from '../../host/read-bytes.ts';
 import { readCommand } from '../../host/read-command.ts';
-import { newerAccounts } from '../model/database/accounts.ts';
 import { hasBuckets } from '../model/database/bolt.ts';
-import { type Coverage, coverageOf, type KnownHistory } from '../model/database/compare.ts';
+import { type Circumstances, findMissingWrites, type MissingWrites } from '../model/database/compare.ts';
 import { type Database, readDatabase } from '../model/database/database.ts';
 import type { ValueOrReason } from '../model/value-or-reason.ts';
 import { attempt } from './reads.ts';
@@ -28,13 +27,16 @@ export async function isLeftByFailedJoin(probe: Probe, dataDir: string): Promise
   return (await probe.read(readCommand(['test', '-e', posix.join(dataDir, 'member/wal')]))).code === 1;
 }
 
-export function readCoverage(data: Database, copy: Database, known?: KnownHistory): Promise<ValueOrReason<Coverage>> {
-  return attemptToRead('a database', () => coverageOf(data, copy, known));
-}
-
-/** Reads which users and roles are newer in `data` than in `copy`. */
-export function readNewerAccounts(data: Database, copy: Database): Promise<ValueOrReason<readonly string[]>> {
-  return attemptToRead('a database', async () => newerAccounts(await data.accounts(), await copy.accounts()));
+/** Finds the writes in `data` that `copy` lacks. They are unknown if either database cannot be read. */
+export async function compareDatabases(
+  data: ValueOrReason<Database>,
+  copy: ValueOrReason<Database>,
+  circumstances?: Circumstances,
+): Promise<MissingWrites> {
+  if ('why' in data) return { kind: 'unknown', why: data.why };
+  if ('why' in copy) return { kind: 'unknown', why: copy.why };
+  const found = await attemptToRead('a database', () => findMissingWrites(data.value, copy.value, circumstances));
+  return 'value' in found ? found.value : { kind: 'unknown', why: found.why };
 }
 
 export function attemptToRead<T>(what: string, read: () => Promise<T>): Promise<ValueOrReason<T>> {

@@ -158,7 +158,7 @@ interface Fields {
  * Decodes the numeric and byte fields of a protobuf message, keyed by field number. Throws RangeError if the message is
  * truncated.
  */
-export function fieldsOf(message: Uint8Array): Fields {
+function fieldsOf(message: Uint8Array): Fields {
   const numbers = new Map<number, bigint>();
   const bytes = new Map<number, Uint8Array>();
   let at = 0;

@@ -15,8 +15,6 @@ export interface Snapshot extends DatabaseSummary {
   /** When the snapshot was taken: the time in its name, which survives copying, or else the date of the file. */
   readonly takenMs: number;
   readonly writtenMs: number;
-  /** A digest of the snapshot's last change, which identifies the data that it was taken from. */
-  readonly lastChange?: string | undefined;
   /** The reason why the file is not a valid snapshot, if a partial read reveals one. The revision is then 0. */
   readonly damage?: string;
 }

@@ -1,9 +1,8 @@
 // Reads the metadata of a snapshot file, wherever it is stored and whoever took it.
 import { basename } from 'node:path/posix';
-import { digest } from '../../core/digest.ts';
 import { timeInName } from '../../etcd/model/copies/time.ts';
 import { NoDatabase, type ReadAt } from '../../etcd/model/database/bolt.ts';
-import { type Database, readDatabase } from '../../etcd/model/database/database.ts';
+import { readDatabase } from '../../etcd/model/database/database.ts';
 import type { Snapshot } from './choose.ts';
 
 export const CHECKSUM_BYTES = 32;
@@ -36,26 +35,16 @@ export async function describeSnapshot(file: SnapshotFile, readAt: ReadAt): Prom
   const isCutOff = file.sizeBytes % 512 !== CHECKSUM_BYTES;
   const damage = isCutOff ? 'it is truncated, or is a copy of a database without a checksum' : undefined;
   try {
-    const database = await readDatabase(readAt);
-    const { revision, memberIds, members } = database;
+    const { revision, memberIds, members } = await readDatabase(readAt);
     const peerUrls = members.flatMap(member => member.peerUrls);
     const found = { ...file, takenMs: takenAt(file), memberIds, peerUrls };
     if (damage !== undefined) return { ...found, revision: 0, damage };
-    return { ...found, revision, lastChange: await digestOfChange(database, revision) };
+    return { ...found, revision };
   } catch (error) {
     if (!(error instanceof RangeError)) throw error;
     if (error instanceof NoDatabase && !hasOwnName(file.path)) return undefined;
     return unreadable(file, damage ?? `it can't be read (${error.message})`);
   }
-}
-
-/**
- * Hashes the key change stored at a revision. Databases with the same history give the same hash. Returns undefined if
- * the database no longer has that change.
- */
-export async function digestOfChange(database: Database, revision: number): Promise<string | undefined> {
-  const change = await database.changeUpTo(revision);
-  return change?.revision === revision ? digest('sha256', change.record).toString('hex') : undefined;
 }
 
 export function unreadable(file: SnapshotFile, damage: string): Snapshot {

@@ -27,7 +27,7 @@ export function pagesOf(database: Database): Buffer {
     key: revisionsOf(database),
     members: membersOf(database),
     members_removed: removedMembersOf(database),
-    meta: [...raftConfigurationOf(database), rest],
+    meta: [...raftConfigurationOf(database), rest, ...compactionOf(database)],
   };
   const leaves: Buffer[] = [];
   const roots: Entry[] = [];
@@ -64,6 +64,10 @@ function raftConfigurationOf({ members = [], staleMember }: Database): readonly 
   return [[Buffer.from('confState'), Buffer.from(`{"voters":[${ids(false)}],"learners":[${ids(true)}]}`)]];
 }
 
+function compactionOf({ compactedAt }: Database): readonly Entry[] {
+  return compactedAt > 0 ? [[Buffer.from('scheduledCompactRev'), revisionKey(compactedAt, 0)]] : [];
+}
+
 /** Values are truncated to this length, so that even a full database encodes to a small file. */
 const LONGEST_VALUE = 200;
 
@@ -71,7 +75,7 @@ const LONGEST_VALUE = 200;
  * Encodes the key history as etcd's `mvccpb.KeyValue` entries, keyed by revision. If no stored change has the latest
  * revision, an empty entry is added for it, as after a revision bump.
  */
-function revisionsOf({ keys, past, revision: last }: Database): readonly Entry[] {
+function revisionsOf({ keys, past, revision: last, bumpedTo, compactedAt }: Database): readonly Entry[] {
   const live = [...keys].map(([key, entry]) => ({ key, revision: entry.revision, entry }));
   const byRevision = Map.groupBy([...past, ...live], ({ revision }) => revision);
   const entries = [...byRevision].flatMap(([revision, changes]) =>
@@ -85,7 +89,8 @@ function revisionsOf({ keys, past, revision: last }: Database): readonly Entry[]
         return [revisionKey(revision, sub), Buffer.concat([name, ...numbers, value])];
       }),
   );
-  if (last > 1 && !byRevision.has(last)) entries.push([revisionKey(last, 0), Buffer.alloc(0)]);
+  for (const revision of new Set([last, bumpedTo === compactedAt ? compactedAt : 0]))
+    if (revision > 1 && !byRevision.has(revision)) entries.push([revisionKey(revision, 0), Buffer.alloc(0)]);
   return entries.sort(([a], [b]) => a.compare(b));
 }
 

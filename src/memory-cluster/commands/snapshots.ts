@@ -41,5 +41,5 @@ export function snapshotTool([, verb, path = '']: readonly string[], flags: Flag
 
 function bumped(database: Database, flags: Flags): Database {
   const revision = database.revision + Number(flags.get('bump-revision') ?? 0);
-  return { ...database, revision, compactedAt: flags.has('mark-compacted') ? revision : database.compactedAt };
+  return { ...database, revision, ...(flags.has('mark-compacted') && { compactedAt: revision, bumpedTo: revision }) };
 }

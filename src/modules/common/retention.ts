@@ -5,8 +5,9 @@ import type { Host } from '../../core/host.ts';
 import { shellCommand } from '../../core/manual-steps.ts';
 import { type Static, Type } from '../../core/schema.ts';
 import { formatBytes } from '../../core/units/bytes.ts';
-import { databaseIn, readCoverage, readDatabaseOn } from '../../etcd/client/stored-database.ts';
-import { readKnownCluster } from '../../etcd/client/survey/evidence.ts';
+import { compareDatabases, databaseIn, readDatabaseOn } from '../../etcd/client/stored-database.ts';
+import type { MissingWrites } from '../../etcd/model/database/compare.ts';
+import { EMPTY_REVISION } from '../../etcd/model/survey/clusters.ts';
 import { diskUsage } from '../../host/disk-usage.ts';
 import { readCommand } from '../../host/read-command.ts';
 
@@ -87,11 +88,11 @@ const UNREADABLE = {
   directories: 'it may hold data, but has no readable database at member/snap/db',
 };
 
-const DOUBTS = {
-  newer: 'its revision is higher',
-  'other-history': 'it is of another history',
-  unproven: 'it has no key in common with the newer ones',
-};
+function doubtAbout(missing: MissingWrites): string | undefined {
+  if (missing.isOtherHistory) return 'it is of another history';
+  if (missing.kind === 'none') return undefined;
+  return missing.kind === 'some' ? 'it has writes that the newer ones lack' : missing.why;
+}
 
 /**
  * Returns the entries that may hold the last copy of some data, each with the reason. Each entry is compared with the
@@ -99,7 +100,6 @@ const DOUBTS = {
  */
 async function findDoubts(host: Host, series: Series, older: readonly string[]): Promise<ReadonlyMap<string, string>> {
   const read = (path: string) => readDatabaseOn(host, series.holds === 'snapshots' ? path : databaseIn(path));
-  const { identity } = await readKnownCluster(host, host.cluster.access);
   const doubts = new Map<string, string>();
   let successor = await read(series.fresh);
   for (const path of older) {
@@ -109,10 +109,9 @@ async function findDoubts(host: Host, series: Series, older: readonly string[]):
       doubts.set(path, 'why' in data ? UNREADABLE[series.holds] : 'the newest one has no data to compare it with');
       continue;
     }
-    const coverage = await readCoverage(data.value, successor.value, { identityRevision: identity?.revision });
-    if ('why' in coverage) doubts.set(path, 'it cannot be read');
-    else if (coverage.value.kind === 'covered') successor = data;
-    else if (coverage.value.kind !== 'empty') doubts.set(path, DOUBTS[coverage.value.kind]);
+    const doubt = doubtAbout(await compareDatabases(data, successor));
+    if (doubt !== undefined) doubts.set(path, doubt);
+    else if (data.value.revision > EMPTY_REVISION) successor = data;
   }
   return doubts;
 }

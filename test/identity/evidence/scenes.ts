@@ -460,6 +460,10 @@ export const RETENTION_SCENES: Readonly<Record<string, Scene>> = {
     inputs: { keep: 1 },
     isHarmed: isLastCopyGone,
   },
-  'its revision is higher': movedAside('retention of newer data', 'member', databaseAt(5, 'the last copy')),
+  'it has writes that the newer ones lack': movedAside(
+    'retention of newer data',
+    'member',
+    databaseAt(5, 'the last copy'),
+  ),
   'has no readable database': movedAside('retention of data that lie too deep', 'etcd/member'),
 };

@@ -6,6 +6,7 @@ import type { CertificateFiles, EtcdSettings, HostSettings } from '../../../core
 import { readCommand } from '../../../host/read-command.ts';
 import { scriptOutput } from '../../../host/script-output.ts';
 import { INSPECT_START } from '../../../host/scripts/inspect-start.ts';
+import type { Database } from '../../model/database/database.ts';
 import { parseStartFacts, type StartFacts } from '../../model/restart/facts.ts';
 import {
   certainSettings,
@@ -17,6 +18,7 @@ import { variableOf } from '../../model/settings.ts';
 import { type ValueOrReason, valueIfRead } from '../../model/value-or-reason.ts';
 import { readSettings } from '../read-settings.ts';
 import { attempt } from '../reads.ts';
+import { databaseIn, readDatabaseOn } from '../stored-database.ts';
 import { dataPathsIn } from '../survey/member-data.ts';
 import { trialStartError } from '../try-settings.ts';
 import { flagRejection } from '../update-checks.ts';
@@ -122,4 +124,12 @@ async function rejectedSettings(
     [...settings.values].find(([name]) => words.includes(name) || words.includes(variableOf(name))) ?? [];
   const place = probe.platform.placeOfSetting(named?.file ?? host.files.at(-1)?.path);
   return [{ kind: 'settings', why: `the installed etcd fails with: ${complaint}`, fix: `correct that in ${place}` }];
+}
+
+/** Reads a member's database, also if it was deleted while its etcd runs. */
+export async function readDataOn(host: Probe, dataDir: string): Promise<ValueOrReason<Database>> {
+  const inPlace = await readDatabaseOn(host, databaseIn(dataDir));
+  const isMissing = 'why' in inPlace && inPlace.why.includes('No such file');
+  const deleted = isMissing ? await findDeletedDatabase(host) : undefined;
+  return deleted === undefined ? inPlace : await readDatabaseOn(host, deleted);
 }

@@ -3,7 +3,7 @@ import type { Probe } from '../../../core/host.ts';
 import { LIMITS } from '../../../core/limits/site-limits.ts';
 import { within } from '../../../core/limits/within.ts';
 import { votersOf } from '../../model/cluster.ts';
-import { findMissingWrites, type MissingWrites, shareChange } from '../../model/database/compare.ts';
+import { type MissingWrites, shareChange } from '../../model/database/compare.ts';
 import { type Acceptance, type Candidate, decideBetween, type History } from '../../model/histories/decide.ts';
 import {
   type DataHolder,
@@ -15,18 +15,11 @@ import {
   wasRestoredWithout,
 } from '../../model/histories/sides.ts';
 import type { RestoreEvidence } from '../../model/survey/choose.ts';
-import {
-  EMPTY_REVISION,
-  type FoundCluster,
-  groupClusters,
-  isEmpty,
-  membersKnownTo,
-  summarize,
-} from '../../model/survey/clusters.ts';
+import { type FoundCluster, groupClusters, isEmpty, membersKnownTo, summarize } from '../../model/survey/clusters.ts';
 import { dataFoundOn, isServing, ownerOn, revisionOn, runsEtcd, type SurveyedHost } from '../../model/survey/host.ts';
 import { valueIfRead } from '../../model/value-or-reason.ts';
 import { otherHost } from '../client.ts';
-import { attemptToRead, databaseIn, readDatabaseOn } from '../stored-database.ts';
+import { attemptToRead, compareDatabases, databaseIn, readDatabaseOn } from '../stored-database.ts';
 import { SETTLING_MS } from './member-data.ts';
 
 export interface HistoryEvidence {
@@ -126,17 +119,10 @@ async function compare(a: Side<Holder>, b: Side<Holder>): Promise<Comparison> {
   return { a, b, onlyInA: await readMissingWrites(a, b), onlyInB: await readMissingWrites(b, a) };
 }
 
-async function readMissingWrites([data]: Side<Holder>, [copy]: Side<Holder>): Promise<MissingWrites> {
-  const [ofData, ofCopy] = [data.host.database, copy.host.database];
-  if ('why' in ofData) return { kind: 'unknown', why: `the database on ${data.name} was not read (${ofData.why})` };
-  if ('why' in ofCopy) return { kind: 'unknown', why: `the database on ${copy.name} was not read (${ofCopy.why})` };
-  // A running etcd stores its latest writes with a short delay.
-  const reported = ({ host }: Holder): number => valueIfRead(host.status)?.revision ?? 0;
-  const found = await attemptToRead('a database', () => findMissingWrites(ofData.value, ofCopy.value, reported(copy)));
-  if ('why' in found) return { kind: 'unknown', why: found.why };
-  const isBeingWritten = reported(data) > Math.max(ofData.value.revision, EMPTY_REVISION);
-  if (found.value.kind !== 'none' || !isBeingWritten) return found.value;
-  return { kind: 'unknown', why: `clients are writing to ${data.name}` };
+function readMissingWrites([data]: Side<Holder>, [copy]: Side<Holder>): Promise<MissingWrites> {
+  const [dataRevision, copyRevision] = [data, copy].map(({ host }) => valueIfRead(host.status)?.revision);
+  const isSameCluster = isRestoreWithOldIds([data], [copy]) ? false : undefined;
+  return compareDatabases(data.host.database, copy.host.database, { dataRevision, copyRevision, isSameCluster });
 }
 
 /** False for a cluster that began empty, for a member that is behind, and for one that was removed with a quorum. */

@@ -4,16 +4,14 @@ import type { ClusterAccess } from '../../../core/cluster.ts';
 import type { Probe } from '../../../core/host.ts';
 import { displayName, type Member, revisionOf, votersOf } from '../../model/cluster.ts';
 import { lastWriteIn } from '../../model/database/compare.ts';
-import type { Database, StoredChange } from '../../model/database/database.ts';
+import type { Database } from '../../model/database/database.ts';
 import { quorumOf } from '../../model/quorum-status.ts';
 import type { Installation, MemberData } from '../../model/survey/host.ts';
 import { isUpButUnreadable, type ReadFailure, type ValueOrReason, valueIfRead } from '../../model/value-or-reason.ts';
-import { fieldsOf } from '../../model/wal.ts';
-import { lastLine, otherHost, readEtcdctl } from '../client.ts';
+import { otherHost } from '../client.ts';
 import { nodeOf } from '../find-member.ts';
-import { listIn, mapIn, numberIn, parseEtcdJson } from '../json.ts';
 import { attempt } from '../reads.ts';
-import { attemptToRead, databaseIn, readDatabaseOn } from '../stored-database.ts';
+import { attemptToRead, compareDatabases, databaseIn, readDatabaseOn } from '../stored-database.ts';
 import { hasServed } from './member-data.ts';
 import type { ClusterView } from './observe.ts';
 import { readServing, readServingRemotely } from './serving.ts';
@@ -63,10 +61,10 @@ export async function readPeersWithoutData(probe: Probe, comparison: Comparison)
   const voters = running.filter(({ memberId }) => voterIds.includes(memberId));
   const lacking = quorumOf(voterIds.length) - voters.length;
   if (lacking > unread.length) return NONE;
-  const last = await attemptToRead(path, () => lastWritesIn(opened.value, relation));
+  const last = await attemptToRead(path, () => lastWriteIn(opened.value));
   if ('why' in last) return { ...last, isOwn: relation !== 'older' };
-  const writes = last.value;
-  if (!writes) return NONE;
+  if (!last.value) return NONE;
+  const lastRevision = last.value.revision;
   if (relation === 'older' && lacking <= 0) return { value: voters.map(({ host }) => host) };
 
   const serving = comparison.view ? { value: comparison.view } : await readServing(probe, access);
@@ -75,23 +73,35 @@ export async function readPeersWithoutData(probe: Probe, comparison: Comparison)
     voter => 'why' in (installations.get(nodeOf(probe, voter) ?? '') ?? {}),
   );
   const view = valueIfRead(serving) ?? (await readServingRemotely(probe, access, unseen));
-  const member = { installation: localInstallation.value, data, voterIds, relation, writes };
+  const member = {
+    installation: localInstallation.value,
+    data,
+    database: opened.value,
+    peers: voters,
+    relation,
+    lastRevision,
+  };
   if (view) return await attempt(() => compareWithCluster(probe, member, view));
   if ('value' in serving || lacking > unread.filter(isUpButUnreadable).length) return NONE;
-  return relation === 'same' && (await hasStored(probe, voters, writes.revision)) ? NONE : serving;
+  // The databases can be read while etcd cannot be asked.
+  const copies = relation === 'same' ? await readDatabasesOf(probe, voters) : [];
+  return copies.some(copy => 'value' in copy && copy.value.revision >= lastRevision) ? NONE : serving;
 }
 
 interface StoppedMember {
   readonly installation: Installation;
   readonly data: MemberData;
-  /** The voters that its database lists. */
-  readonly voterIds: readonly string[];
+  readonly database: Database;
+  /** The running voters that its database lists. */
+  readonly peers: readonly Peer[];
   readonly relation: HistoryRelation;
-  readonly writes: LastWrites;
+  /** The revision of its last client write. */
+  readonly lastRevision: number;
 }
 
 async function compareWithCluster(probe: Probe, member: StoppedMember, view: ClusterView): Promise<Peers> {
-  const { installation, data, voterIds, relation, writes } = member;
+  const { installation, data, database, relation } = member;
+  const voterIds = votersOf(database.members).map(({ id }) => id);
   const { id, members } = view.cluster;
   const listed = members.find(one => one.id === data.memberId);
   const voters = members.filter(one => voterIds.includes(one.id) && one.health === 'healthy');
@@ -99,15 +109,13 @@ async function compareWithCluster(probe: Probe, member: StoppedMember, view: Clu
   if (id !== data.clusterId || (!listed && voters.length < quorumOf(voterIds.length))) return NONE;
   const peers = { value: voters.map(voter => nodeOf(probe, voter) ?? displayName(voter)).toSorted() };
   if (relation === 'older' || (isUnstartedVoter(listed) && (await hasServed(probe, installation)))) return peers;
-  const lacks = await lacksWrites(view, writes);
+  const lacks = await lacksWrites(probe, member, view);
   if ('why' in lacks) return lacks;
   return lacks.value ? peers : NONE;
 }
 
-/** True if the database of one of these peers has reached the revision. That can be read while etcd cannot be asked. */
-async function hasStored(probe: Probe, peers: readonly Peer[], revision: number): Promise<boolean> {
-  const reads = peers.map(({ host, dataDir }) => readDatabaseOn(otherHost(probe, host), databaseIn(dataDir)));
-  return (await Promise.all(reads)).some(database => 'value' in database && database.value.revision >= revision);
+function readDatabasesOf(probe: Probe, peers: readonly Peer[]): Promise<readonly ValueOrReason<Database>[]> {
+  return Promise.all(peers.map(({ host, dataDir }) => readDatabaseOn(otherHost(probe, host), databaseIn(dataDir))));
 }
 
 /** True if the data with which the peers serve were accepted or verified in spite of this member's. */
@@ -153,41 +161,17 @@ function historyRelationOf({ historyMs, writtenMs = 0 }: MemberData, peers: read
   return peers.some(wasThere) ? 'same' : 'unknown';
 }
 
-interface LastWrites {
-  readonly revision: number;
-  /** The last put. It is left out within one history, where a member with other contents is the corrupt one. */
-  readonly put: StoredChange | undefined;
-}
-
-async function lastWritesIn(database: Database, relation: HistoryRelation): Promise<LastWrites | undefined> {
-  const last = await lastWriteIn(database);
-  const put = relation === 'unknown' ? await lastWriteIn(database, isPlainPut) : undefined;
-  return last && { revision: last.revision, put: put && isPlainPut(put) ? put : undefined };
-}
-
-/** Returns the revision at which the key was created, or 0 for a deletion. */
-const creationOf = ({ record }: StoredChange): number => Number(fieldsOf(record).numbers.get(2) ?? 0n);
-
-/** True for a put whose key can be an argument of etcdctl. */
-const isPlainPut = (change: StoredChange): boolean => /^(?!-)[ -~]+$/.test(change.key) && creationOf(change) > 0;
-
+/** Compares the databases. Within one history the revision decides, because a member with other contents is the corrupt one. */
 async function lacksWrites(
-  { client, cluster }: ClusterView,
-  { revision, put }: LastWrites,
+  probe: Probe,
+  member: StoppedMember,
+  { cluster }: ClusterView,
 ): Promise<ValueOrReason<boolean>> {
-  if (!put && revisionOf(cluster) >= revision) return { value: false };
-  const get = (...flags: readonly string[]) =>
-    readEtcdctl(client, ['get', put?.key ?? 'health', '--keys-only', ...flags], { timeoutS: 3 });
-  const historical = await get(`--rev=${put?.revision ?? 0}`);
-  if (historical.stderr.includes('future revision')) return { value: true };
-  const isCompacted = historical.stderr.includes('has been compacted');
-  const out = isCompacted ? await get() : historical;
-  const { header, kvs } = mapIn(parseEtcdJson(out.stdout));
-  if (out.code !== 0 || header === undefined) return { why: lastLine(out.stderr) };
-  if (numberIn(mapIn(header).revision) < revision) return { value: true };
-  if (!put) return { value: false };
-  const entry = mapIn(listIn(kvs)[0]);
-  const [created, modified] = [numberIn(entry.create_revision), numberIn(entry.mod_revision)];
-  const mayHaveBeenDeleted = isCompacted && (created === 0 || created > put.revision);
-  return { value: !mayHaveBeenDeleted && (created !== creationOf(put) || modified < put.revision) };
+  const copyRevision = revisionOf(cluster);
+  if (member.lastRevision > copyRevision) return { value: true };
+  if (member.relation === 'same') return { value: false };
+  const copies = await readDatabasesOf(probe, member.peers);
+  const copy = copies.find(one => 'value' in one) ?? copies[0] ?? { why: 'no host of a voter can be read' };
+  if ('why' in copy) return copy;
+  return { value: (await compareDatabases({ value: member.database }, copy, { copyRevision })).kind === 'some' };
 }

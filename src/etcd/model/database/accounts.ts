@@ -4,7 +4,6 @@ import type { Bucket } from './bolt.ts';
 export interface Accounts {
   /** etcd raises this number with every change of a user or a role. */
   readonly revision: number;
-  readonly isEnabled: boolean;
   /** The stored record of each, with its password or permissions, by a label such as `user alice`. */
   readonly records: ReadonlyMap<string, Buffer>;
 }
@@ -20,22 +19,30 @@ export async function readAccounts(openBucket: (name: string) => Promise<Bucket>
   for (const { key, value } of await entriesOf('authUsers')) records.set(`user ${key}`, value);
   for (const { key, value } of await entriesOf('authRoles'))
     if (!key.toString().startsWith(LOCK_ROLE_PREFIX)) records.set(`role ${key}`, value);
-  const revision = Number(setting('authRevision')?.readBigUInt64BE(0) ?? 0);
-  return { revision, isEnabled: setting('authEnabled')?.[0] === 1, records };
+  if (setting('authEnabled')?.[0] === 1) records.set('enabled authentication', Buffer.alloc(0));
+  return { revision: Number(setting('authRevision')?.readBigUInt64BE(0) ?? 0), records };
+}
+
+export interface AccountDifferences {
+  /** The labels of the users and roles whose last change is only in the data. */
+  readonly own: readonly string[];
+  /** The labels of those that differ, and that either side may have changed. */
+  readonly unexplained: readonly string[];
 }
 
 /**
- * Returns the labels of the users and roles that differ, if `data` has changed any since `copy` was made. The records
- * alone do not show that: with etcd 3.4, each member stores another hash of the same password.
+ * Compares the records. Each of two histories raises the revision by itself, so that counts only within one log. There it
+ * is needed, because with etcd 3.4 each member stores another hash of the same password.
  */
-export function newerAccounts(data: Accounts, copy: Accounts): readonly string[] {
-  if (data.revision < copy.revision) return [];
-  const switched = data.isEnabled === copy.isEnabled ? [] : ['whether authentication is on'];
-  if (data.revision === copy.revision) return switched;
-  const isSame = (label: string): boolean => {
+export function differingAccounts(data: Accounts, copy: Accounts, isSameLog: boolean): AccountDifferences {
+  if (isSameLog && data.revision < copy.revision) return { own: [], unexplained: [] };
+  const mayHashesDiffer = isSameLog && data.revision === copy.revision;
+  const differs = (label: string): boolean => {
     const [ofData, ofCopy] = [data.records.get(label), copy.records.get(label)];
-    return ofData !== undefined && ofCopy !== undefined && ofData.equals(ofCopy);
+    if (!ofData || !ofCopy) return true;
+    return !ofData.equals(ofCopy) && !(mayHashesDiffer && label.startsWith('user '));
   };
-  const labels = new Set([...data.records.keys(), ...copy.records.keys()]);
-  return [...[...labels].filter(label => !isSame(label)), ...switched];
+  const labels = [...new Set([...data.records.keys(), ...copy.records.keys()])].filter(differs);
+  const isOwn = (label: string): boolean => isSameLog || !copy.records.has(label);
+  return { own: labels.filter(isOwn), unexplained: labels.filter(label => !isOwn(label)) };
 }

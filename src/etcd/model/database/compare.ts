@@ -1,79 +1,148 @@
-// Determines from their contents alone whether one database holds everything that another does. Within one history, a
-// revision always denotes the same change. So if the later database still has a change from the time of the earlier
-// one, the earlier one must have it too. The write of the identity key is such a change; in a cluster without that key,
-// any other key will do.
-import { newerAccounts } from './accounts.ts';
+// Determines from their contents whether one database has the writes of another. Within one history, a revision always
+// denotes the same change.
+import { votersOf } from '../cluster.ts';
+import { REVISION_BUMP } from '../copies/relation.ts';
+import { differingAccounts } from './accounts.ts';
 import type { Database, StoredChange } from './database.ts';
 
-/** How the data in a database relate to a copy that is meant to replace them. */
-export type Coverage =
-  /** No client has written anything that is still stored. */
-  | { readonly kind: 'empty' }
-  /** The copy shares the database's history and is at least as new. */
-  | { readonly kind: 'covered' }
-  /** The copy has the same members and is at least as new, but no change is left by which to compare the two. */
-  | { readonly kind: 'unproven' }
-  /** The database is newer than the copy, or has a different history. `revision` is that of its last client write. */
-  | { readonly kind: 'newer' | 'other-history'; readonly revision: number };
-
-export interface KnownHistory {
-  /** The revision at which the identity key of the cluster was written. */
-  readonly identityRevision?: number | undefined;
-  /** True if a recorded restore explains why the two databases have different members. */
-  readonly isRestored?: boolean;
-}
-
-/**
- * Determines whether `copy` contains everything in `data`. Throws `RangeError` if a page of either database is damaged.
- */
-export async function coverageOf(data: Database, copy: Database, known: KnownHistory = {}): Promise<Coverage> {
-  const lastWrite = await lastWriteIn(data);
-  if (!lastWrite) return { kind: 'empty' };
-  const { revision } = lastWrite;
-  const agreements = await compareSamples(data, copy, known.identityRevision);
-  if (agreements.includes(false)) return { kind: 'other-history', revision };
-  if (revision > copy.revision) return { kind: 'newer', revision };
-  if (isSameChange(lastWrite, await lastWriteIn(copy))) return { kind: 'covered' };
-  // A staging copy shares the original's early history, but has different members.
-  const sharesMember = data.memberIds.some(id => copy.memberIds.includes(id));
-  if (!sharesMember && !known.isRestored) return { kind: 'other-history', revision };
-  return { kind: agreements.length > 0 ? 'covered' : 'unproven' };
-}
-
 /** The client writes in one database that another lacks. */
-export type MissingWrites =
+export type MissingWrites = (
   | { readonly kind: 'none' }
-  | { readonly kind: 'some'; readonly count: number; readonly isExact: boolean; readonly lastKey: string }
-  | { readonly kind: 'unknown'; readonly why: string };
+  | SomeWrites
+  | { readonly kind: 'unknown'; readonly why: string }
+) & {
+  /** True if the copy is neither an earlier nor a later state of the same cluster. It may still have all the writes. */
+  readonly isOtherHistory?: boolean;
+};
+
+export interface SomeWrites {
+  readonly kind: 'some';
+  readonly count: number;
+  readonly isExact: boolean;
+  /** The key of the last write. With `areAccounts`, it lists the users and roles instead. */
+  readonly lastKey: string;
+  readonly areAccounts?: true;
+}
+
+export interface Circumstances {
+  /** The revision that the etcd of the data reports, if it runs. It stores its latest writes with a short delay. */
+  readonly dataRevision?: number | undefined;
+  readonly copyRevision?: number | undefined;
+  /** Whether one database continues the other, if the record or the log of a restore shows that better than their members. */
+  readonly isSameCluster?: boolean | undefined;
+}
 
 /** The number of last writes that are compared. Each may take a read on both hosts. */
 const COMPARED_WRITES = 20;
 const LONGEST_KEY = 100;
 
-/**
- * Refines `coverageOf` for two databases that may both have been written since they parted. A common early change proves
- * nothing about later ones then, so `copy` must have the very last write of `data`. `copyRevision` is the revision that the
- * etcd of `copy` reports, if it runs.
- */
-export async function findMissingWrites(data: Database, copy: Database, copyRevision = 0): Promise<MissingWrites> {
+/** Finds the writes in `data` that `copy` lacks. Throws `RangeError` if a page of either database is damaged. */
+export async function findMissingWrites(
+  data: Database,
+  copy: Database,
+  { dataRevision = 0, copyRevision = 0, isSameCluster = keepsQuorumOf(data, copy) }: Circumstances = {},
+): Promise<MissingWrites> {
   const writes = await lastWritesIn(data);
+  const [lastWrite] = writes;
+  const lastRevision = lastWrite?.revision ?? 1;
+  const { missing, shared } = await lookUp(writes, copy, copyRevision);
+  const hasLastWrite = shared[0] === lastWrite;
+  const hasDiverged = !hasLastWrite && (await haveDiverged(data, copy, lastRevision));
+  // A copy for staging, or a cluster that was recovered by hand, has the writes of the original and goes on without it.
+  const isBranch = !isSameCluster && lastWrite && ((await lastWriteIn(copy))?.revision ?? 0) > lastRevision;
+  const isOtherHistory = hasDiverged || isBranch === true;
+
+  const lastMissing = missing[0] ?? (hasDiverged ? lastWrite : undefined);
+  if (lastMissing) {
+    const isExact = missing.length + shared.length === writes.length && missing.length < COMPARED_WRITES;
+    const lastKey = lastMissing.key.slice(0, LONGEST_KEY);
+    return { kind: 'some', count: Math.max(1, missing.length), isExact, lastKey, isOtherHistory };
+  }
+
+  const isSameLog = isSameCluster && (hasLastWrite || (await shareChange(data, copy)));
+  const accounts = differingAccounts(await data.accounts(), await copy.accounts(), isSameLog);
+  if (accounts.own.length > 0) {
+    const lastKey = accounts.own.join(', ').slice(0, LONGEST_KEY);
+    return { kind: 'some', count: accounts.own.length, isExact: false, lastKey, areAccounts: true, isOtherHistory };
+  }
+
+  const unknown = (why: string): MissingWrites => ({ kind: 'unknown', why, isOtherHistory });
+  if (accounts.unexplained.length > 0) return unknown('the users or roles differ');
+  if (!isSameLog && !hasLastWrite) return unknown('the other side no longer has the revisions of its last writes');
+  const commonRevision = isSameLog ? Math.max(endOf(copy), copyRevision, lastRevision) : lastRevision;
+  if ((await compactedBeforeBump(data)) > commonRevision)
+    return unknown('it was compacted after the last common change, which hides deletions');
+  if (dataRevision > Math.max(endOf(data), commonRevision)) return unknown('its latest writes are not stored yet');
+  return { kind: 'none', isOtherHistory };
+}
+
+/** True if the data need not be kept beside the copy. */
+export const isCovered = ({ kind, isOtherHistory }: MissingWrites): boolean => kind === 'none' && !isOtherHistory;
+
+/** A compaction can remove the last change, if that is a deletion. */
+const endOf = ({ revision, compactedRevision }: Database): number => Math.max(revision, compactedRevision);
+
+/** A restore marks the revisions that it skips as compacted, although nothing was written in them. */
+async function compactedBeforeBump(database: Database): Promise<number> {
+  const { compactedRevision } = database;
+  const isBump = compactedRevision >= REVISION_BUMP && (await database.changeUpTo(compactedRevision))?.key === '';
+  return isBump ? compactedRevision - REVISION_BUMP : compactedRevision;
+}
+
+/**
+ * True if the members of `later` follow from those of `earlier` by changes that had a quorum. `--force-new-cluster` keeps
+ * only one voter, which loses nothing if there were only two. A restore gives all members new IDs.
+ */
+export function keepsQuorumOf(earlier: Database, later: Pick<Database, 'members'>): boolean {
+  const voters = votersOf(earlier.members);
+  const isListed = (memberId: string): boolean => later.members.some(({ id }) => id === memberId);
+  const stayed = voters.filter(({ id }) => isListed(id));
+  return stayed.length >= (voters.length > 2 ? 2 : 1) && !earlier.removedIds.some(isListed);
+}
+
+/** Sorts writes by whether the copy has them. Those that it has compacted, or not yet stored, are in neither list. */
+async function lookUp(writes: readonly StoredChange[], copy: Database, reportedRevision: number) {
   const missing: StoredChange[] = [];
   const shared: StoredChange[] = [];
   for (const write of writes) {
     const counterpart = await counterpartIn(copy, write);
-    if (isSameChange(write, counterpart)) shared.push(write);
-    else if (counterpart || write.revision > Math.max(copy.revision, copyRevision)) missing.push(write);
+    const isCompacted = write.revision <= copy.compactedRevision;
+    const isPending = write.revision > copy.revision && write.revision <= reportedRevision;
+    if (counterpart?.record.equals(write.record)) shared.push(write);
+    else if (counterpart || !(isCompacted || isPending)) missing.push(write);
   }
-  const [last] = missing;
-  if (last) {
-    const isExact = missing.length + shared.length === writes.length && missing.length < COMPARED_WRITES;
-    return { kind: 'some', count: missing.length, isExact, lastKey: last.key.slice(0, LONGEST_KEY) };
+  return { missing, shared };
+}
+
+async function counterpartIn(database: Database, change: StoredChange): Promise<StoredChange | undefined> {
+  const found = await database.changeUpTo(change.revision, change.subRevision);
+  const isInItsPlace = found?.revision === change.revision && found.subRevision === change.subRevision;
+  return isInItsPlace && found.key !== '' ? found : undefined;
+}
+
+/** True if two databases disagree about the last change up to `revision` that both should still have. */
+export async function haveDiverged(a: Database, b: Database, revision = a.revision): Promise<boolean> {
+  for await (const agrees of compareSamples(a, b, revision)) return !agrees;
+  return false;
+}
+
+/** True if two databases have a change in common. */
+export async function shareChange(a: Database, b: Database): Promise<boolean> {
+  for await (const agrees of compareSamples(a, b, a.revision)) if (agrees) return true;
+  return false;
+}
+
+/**
+ * Yields whether two databases agree about a change, going back in halves. The samples come from the one that was compacted
+ * further, because within one history the other then has them too.
+ */
+async function* compareSamples(a: Database, b: Database, revision: number): AsyncGenerator<boolean> {
+  const [sampled, other] = a.compactedRevision >= b.compactedRevision ? [a, b] : [b, a];
+  let change = await sampled.changeUpTo(Math.min(revision, endOf(a), endOf(b)));
+  while (change && change.revision > 0) {
+    if (change.key !== '') yield (await counterpartIn(other, change))?.record.equals(change.record) === true;
+    change = await sampled.changeUpTo(Math.min(change.revision - 1, Math.ceil(change.revision / 2)));
   }
-  const accounts = newerAccounts(await data.accounts(), await copy.accounts());
-  const [account] = accounts;
-  if (account) return { kind: 'some', count: accounts.length, isExact: false, lastKey: account.slice(0, LONGEST_KEY) };
-  if (shared[0] === writes[0]) return { kind: 'none' };
-  return { kind: 'unknown', why: 'the other side no longer has the revisions of its last writes' };
 }
 
 /** Returns the last client writes, the newest first, with one change for each transaction. */
@@ -82,34 +151,9 @@ async function lastWritesIn(database: Database): Promise<readonly StoredChange[]
   let write = await lastWriteIn(database);
   while (write && writes.length < COMPARED_WRITES) {
     writes.push(write);
-    write = await lastWriteUpTo(database, write.revision - 1);
+    write = await lastWriteIn(database, write.revision - 1);
   }
   return writes;
-}
-
-/** Returns the change that a database has in the place of `change`, unless it is not there yet or has been compacted. */
-async function counterpartIn(database: Database, change: StoredChange): Promise<StoredChange | undefined> {
-  const found = await database.changeUpTo(change.revision, change.subRevision);
-  const isInItsPlace = found?.revision === change.revision && found.subRevision === change.subRevision;
-  return isInItsPlace && found.key !== '' ? found : undefined;
-}
-
-/** True if the later of two databases has another change in the place of the earlier one's last write. */
-export async function contradictsLastWrite(a: Database, b: Database): Promise<boolean> {
-  const [earlier, later] = a.revision <= b.revision ? [a, b] : [b, a];
-  const write = await lastWriteIn(earlier);
-  const counterpart = write && (await counterpartIn(later, write));
-  return write !== undefined && counterpart !== undefined && !isSameChange(write, counterpart);
-}
-
-/** True if two databases have a change in common. The search goes back in halves, because they may have parted at any time. */
-export async function shareChange(a: Database, b: Database): Promise<boolean> {
-  let change = await a.changeUpTo(Math.min(a.revision, b.revision));
-  while (change && change.revision > 0) {
-    if (change.key !== '' && isSameChange(change, await counterpartIn(b, change))) return true;
-    change = await a.changeUpTo(Math.min(change.revision - 1, Math.ceil(change.revision / 2)));
-  }
-  return false;
 }
 
 /** The prefix of the lock and the identity key. */
@@ -118,41 +162,11 @@ const OWN_KEYS = 'quorate/';
 /** The maximum number of quorate's own writes to skip. Each run that takes the lock adds two. */
 const MAX_OWN_CHANGES = 1000;
 
-/** Finds the last client write that is wanted, skipping the changes made by quorate itself or by a restore. */
-export function lastWriteIn(
-  database: Database,
-  isWanted?: (change: StoredChange) => boolean,
-): Promise<StoredChange | undefined> {
-  return lastWriteUpTo(database, database.revision, isWanted);
-}
-
-async function lastWriteUpTo(
-  database: Database,
-  revision: number,
-  isWanted: (change: StoredChange) => boolean = () => true,
-): Promise<StoredChange | undefined> {
+/** Finds the last client write up to a revision, skipping the changes made by quorate itself or by a restore. */
+export async function lastWriteIn(database: Database, revision = database.revision): Promise<StoredChange | undefined> {
   const isOwn = ({ key }: StoredChange): boolean => key === '' || key.startsWith(OWN_KEYS);
   let change = await database.changeUpTo(Math.max(0, revision));
-  for (let skipped = 0; change && (isOwn(change) || !isWanted(change)) && skipped < MAX_OWN_CHANGES; skipped += 1)
+  for (let skipped = 0; change && isOwn(change) && skipped < MAX_OWN_CHANGES; skipped += 1)
     change = await database.changeUpTo(Math.max(0, change.revision - 1));
   return change;
 }
-
-/**
- * Samples a few changes in the later database that date from the time of the earlier one, and returns whether the
- * earlier one has each.
- */
-async function compareSamples(a: Database, b: Database, identityRevision = 0): Promise<readonly boolean[]> {
-  const [earlier, later] = a.revision <= b.revision ? [a, b] : [b, a];
-  const end = earlier.revision;
-  const agreements: boolean[] = [];
-  for (const revision of new Set([end, Math.floor(end / 2), Math.min(identityRevision, end)])) {
-    const sample = await later.changeUpTo(revision);
-    if (sample?.key)
-      agreements.push(isSameChange(sample, await earlier.changeUpTo(sample.revision, sample.subRevision)));
-  }
-  return agreements;
-}
-
-const isSameChange = (a: StoredChange, b: StoredChange | undefined): boolean =>
-  a.revision === b?.revision && a.record.equals(b.record);

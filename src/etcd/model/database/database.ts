@@ -27,6 +27,8 @@ export interface Database extends DatabaseSummary {
   /** The members when the database was last written, without any whose record is damaged. */
   readonly members: readonly Member[];
   readonly removedIds: readonly string[];
+  /** The revision of the last compaction, or 0. Up to it, deletions and replaced values are no longer stored. */
+  readonly compactedRevision: number;
   /** Returns the last change at or before the given revision. This reads more pages from the file. */
   changeUpTo(revision: number, subRevision?: number): Promise<StoredChange | undefined>;
   /** Reads the users and roles. This reads more pages from the file. */
@@ -39,6 +41,7 @@ export async function readDatabase(readAt: ReadAt): Promise<Database> {
   const changes = await openBucket('key');
   const stored = await (await openBucket('members')).entries();
   const meta = await (await openBucket('meta')).entries();
+  const compaction = meta.find(({ key }) => key.toString() === 'scheduledCompactRev');
   const removedIds = idsOf(await (await openBucket('members_removed')).entries());
   // A restore clears the removals, and leaves raft's configuration as it was in the snapshot.
   const staleIds = removedIds.length > 0 ? droppedIds(idsOf(stored), meta) : [];
@@ -52,6 +55,7 @@ export async function readDatabase(readAt: ReadAt): Promise<Database> {
     memberIds: idsOf(members),
     members: withPromotions(members.flatMap(storedMember), meta),
     removedIds: [...removedIds, ...staleIds],
+    compactedRevision: Number(compaction?.value.readBigUInt64BE(0) ?? 0),
     changeUpTo,
     accounts: () => readAccounts(openBucket),
   };

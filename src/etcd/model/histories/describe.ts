@@ -1,5 +1,5 @@
 // The words for histories, which `status` and the errors of runs share.
-import type { MissingWrites } from '../database/compare.ts';
+import type { SomeWrites } from '../database/compare.ts';
 import type { History } from './decide.ts';
 
 export const listHosts = (histories: readonly History[]): string =>
@@ -18,6 +18,7 @@ export function describeHistory(history: History): string {
     case 'unknown':
       return `${subject} may have writes of its own: ${ownWrites.why}`;
     case 'some':
+      if (ownWrites.areAccounts) return `${subject} alone has ${JSON.stringify(ownWrites.lastKey)}`;
       return `${subject} alone has ${countOf(ownWrites)}, the last to ${JSON.stringify(ownWrites.lastKey)}`;
   }
 }
@@ -33,6 +34,6 @@ export function describeLoss(histories: readonly History[]): string | undefined 
   return losses.join(' and ') || undefined;
 }
 
-function countOf({ count, isExact }: Extract<MissingWrites, { kind: 'some' }>): string {
+function countOf({ count, isExact }: SomeWrites): string {
   return `${isExact ? '' : 'at least '}${count} ${count === 1 ? 'write' : 'writes'}`;
 }

@@ -1,7 +1,7 @@
 // Sorts the hosts that have data into sides, and recognizes two sides as histories of the same data: one was forced out of
 // the other, or restored from its snapshot.
 import { type Member, votersOf } from '../cluster.ts';
-import { contradictsLastWrite } from '../database/compare.ts';
+import { haveDiverged } from '../database/compare.ts';
 import type { Database } from '../database/database.ts';
 import { clusterIdOf } from '../initial-ids.ts';
 import { quorumOf } from '../quorum-status.ts';
@@ -54,7 +54,7 @@ async function belongsWith(holder: DataHolder, first: DataHolder): Promise<boole
   // Within one log, a member with other contents is corrupt. The hashes show that, as they do among members that serve.
   const sharesLog = holder.historyMs !== undefined && holder.historyMs === first.historyMs;
   if (sharesLog || holder.isServing || !holder.database || !first.database) return true;
-  return !(await contradictsLastWrite(holder.database, first.database));
+  return !(await haveDiverged(holder.database, first.database));
 }
 
 /** The members of one restore get their data within this time of each other. */

@@ -2,11 +2,12 @@
 
 import type { Probe } from '../../../core/host.ts';
 import { otherHost } from '../../../etcd/client/client.ts';
+import { readDataOn } from '../../../etcd/client/restart/next-start.ts';
 import { snapshotHolder } from '../../../etcd/client/snapshot/copy.ts';
-import { findSurplus, readDataOn } from '../../../etcd/client/snapshot/surplus.ts';
-import { isLeftByFailedJoin, readDatabaseOn } from '../../../etcd/client/stored-database.ts';
+import { compareDatabases, isLeftByFailedJoin, readDatabaseOn } from '../../../etcd/client/stored-database.ts';
+import type { MissingWrites } from '../../../etcd/model/database/compare.ts';
 import type { Database } from '../../../etcd/model/database/database.ts';
-import type { ValueOrReason } from '../../../etcd/model/value-or-reason.ts';
+import { type ValueOrReason, valueIfRead } from '../../../etcd/model/value-or-reason.ts';
 import { dataDirOf, type Params, type Result } from './restore-plan-schema.ts';
 
 type HeldData = Params['data'][number];
@@ -37,33 +38,22 @@ async function compareHost(
   const data = await readDataOn(host, dataDirOf(site, host.name));
   if ('why' in data && (await isLeftByFailedJoin(host, dataDirOf(site, host.name)))) return undefined;
   const copy = await readingCopy;
-  const atStake = (relation: string, revision: number): DataAtStake => {
-    const newer_data = `${revision > 0 ? `revision ${revision}, ` : ''}written ${held.written_at}`;
-    const sides = `${newer_data}${membersIn(data)}. The snapshot ends at revision ${snapshot.revision}${membersIn(copy)}`;
-    return { newer_node: host.name, newer_data, conflict: `${host.name} holds ${relation}: ${sides}` };
-  };
-  const isRestored = earlier.record.sha256 === snapshot.sha256 || earlier.record.fenced.includes(host.name);
-  const circumstances = { reportedRevision: held.revision, snapshotRevision: snapshot.revision, isRestored };
-  const answer = await findSurplus(host, data, copy, circumstances);
-  if ('why' in answer) return atStake(`data that may be newer than the snapshot (${answer.why})`, held.revision);
-  const surplus = answer.value;
-  switch (surplus.kind) {
-    case 'none':
-      return undefined;
-    case 'newer':
-      return atStake('newer data than the snapshot', surplus.revision);
-    case 'other-history':
-      return atStake('data of another history than the snapshot', surplus.revision);
-    case 'accounts':
-      return atStake(`newer users or roles than the snapshot (${firstFew(surplus.accounts)})`, surplus.revision);
-  }
+  // An interrupted restore has given the data of this snapshot other members.
+  const isSameCluster = earlier.record.sha256 === snapshot.sha256 || undefined;
+  const lacking = describeLacking(await compareDatabases(data, copy, { dataRevision: held.revision, isSameCluster }));
+  if (lacking === undefined) return undefined;
+  const revision = Math.max(held.revision, valueIfRead(data)?.revision ?? 0);
+  const newer_data = `${revision > 0 ? `revision ${revision}, ` : ''}written ${held.written_at}`;
+  const sides = `${newer_data}${membersIn(data)}. The snapshot ends at revision ${snapshot.revision}${membersIn(copy)}`;
+  return { newer_node: host.name, newer_data, conflict: `${host.name} holds ${lacking}: ${sides}` };
 }
 
-const MAX_NAMED = 8;
-
-function firstFew(labels: readonly string[]): string {
-  const named = labels.slice(0, MAX_NAMED).join(', ');
-  return labels.length > MAX_NAMED ? `${named} and ${labels.length - MAX_NAMED} more` : named;
+function describeLacking(missing: MissingWrites): string | undefined {
+  if (missing.isOtherHistory) return 'data of another history than the snapshot';
+  if (missing.kind === 'none') return undefined;
+  if (missing.kind === 'unknown') return `data that may be newer than the snapshot (${missing.why})`;
+  if (missing.areAccounts) return `newer users or roles than the snapshot (${missing.lastKey})`;
+  return 'newer data than the snapshot';
 }
 
 function membersIn(database: ValueOrReason<Database>): string {

@@ -4,15 +4,17 @@ import type { Probe } from '../../../core/host.ts';
 import { otherHost } from '../../../etcd/client/client.ts';
 import { snapshotHolder } from '../../../etcd/client/snapshot/copy.ts';
 import {
+  compareDatabases,
   databaseIn,
   isLeftByFailedJoin,
-  readCoverage,
   readDatabaseOn,
-  readNewerAccounts,
 } from '../../../etcd/client/stored-database.ts';
 import { readInstallation } from '../../../etcd/client/survey/member-data.ts';
-import { hasOwnWrites } from '../../../etcd/client/survey/own-writes.ts';
+import { readServing } from '../../../etcd/client/survey/serving.ts';
+import { revisionOf } from '../../../etcd/model/cluster.ts';
+import { isCovered, keepsQuorumOf } from '../../../etcd/model/database/compare.ts';
 import type { Database } from '../../../etcd/model/database/database.ts';
+import { EMPTY_REVISION } from '../../../etcd/model/survey/clusters.ts';
 import { valueIfRead } from '../../../etcd/model/value-or-reason.ts';
 import { readCommand } from '../../../host/read-command.ts';
 
@@ -72,18 +74,41 @@ async function readEndangered(host: Probe, dataDir: string, search: Search): Pro
   if (!leaving && threats.every(why => why === undefined)) return undefined;
   const [bytes = 0, modified = 0] = stdout.split(' ').map(Number);
   const database = valueIfRead(await readDatabaseOn(host, path));
-  if (!database && leaving) return undefined;
-  if ((await belongsTo(host, dataDir, clusterId)) && !(database && (await hasOwnWrites(host, database))))
-    return undefined;
+  if (database ? await holdsNothing(database) : leaving) return undefined;
+  if (await isCoveredByQuorum(host, dataDir, database, clusterId)) return undefined;
   if (!database && (await isLeftByFailedJoin(host, dataDir))) return undefined;
   const damagedName = database ? undefined : `damaged-${host.name}-${modified}`;
   return { copy: { host: host.name, dataDir, bytes, damagedName }, database };
 }
 
-async function belongsTo(host: Probe, dataDir: string, clusterId: string): Promise<boolean> {
+async function holdsNothing(database: Database): Promise<boolean> {
+  return database.revision <= EMPTY_REVISION && (await database.accounts()).records.size === 0;
+}
+
+/**
+ * True if the serving cluster has got rid of this member only with a quorum, or still has it. It then has every write that the
+ * member has acknowledged, unless the comparison shows that it has lost some since.
+ */
+async function isCoveredByQuorum(
+  host: Probe,
+  dataDir: string,
+  database: Database | undefined,
+  clusterId: string,
+): Promise<boolean> {
   if (clusterId === '') return false;
   const installation = await readInstallation(host, { dataDir, walDir: posix.join(dataDir, 'member/wal') });
-  return valueIfRead(installation)?.data?.clusterId === clusterId;
+  const owner = valueIfRead(installation)?.data;
+  if (owner?.clusterId !== clusterId) return false;
+  if (!database) return true;
+  const view = valueIfRead(await readServing(host, host.cluster.access));
+  if (!view) return false;
+  const hasRecordedRemoval = database.removedIds.includes(owner.memberId);
+  if (!hasRecordedRemoval && !keepsQuorumOf(database, view.cluster)) return false;
+  const serving = otherHost(host, view.client.probe.name);
+  const ofServing = await readInstallation(serving);
+  const copy = 'why' in ofServing ? ofServing : await readDatabaseOn(serving, databaseIn(ofServing.value.dataDir));
+  const missing = await compareDatabases({ value: database }, copy, { copyRevision: revisionOf(view.cluster) });
+  return hasRecordedRemoval ? missing.kind !== 'some' : missing.kind === 'none';
 }
 
 async function readSnapshot(probe: Probe, path: string): Promise<Database | undefined> {
@@ -107,6 +132,5 @@ async function hasCopy(
 }
 
 async function covers(copy: Database, data: Database): Promise<boolean> {
-  const kind = valueIfRead(await readCoverage(data, copy))?.kind;
-  return (kind === 'covered' || kind === 'empty') && valueIfRead(await readNewerAccounts(data, copy))?.length === 0;
+  return isCovered(await compareDatabases({ value: data }, { value: copy }));
 }
