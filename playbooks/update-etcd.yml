@@ -12,8 +12,7 @@
 # minor version.
 #
 # The new program must accept the members' flags, but a value that etcd rejects only later, such as `--logger=capnslog`,
-# is not found. Nor does the playbook check whether etcd's own authentication is on, with which etcd does not support a
-# rolling update from 3.4 to 3.5.
+# is not found. While several members go from 3.4 to 3.5, etcd's own authentication must be off.
 - name: Update the members of an etcd cluster
   hosts: headnode
   expect_hosts: 1

@@ -23,6 +23,9 @@
     data_dir: "{{ site.data_dirs[item] }}"
     peer_url: "{{ site.peer_urls[item] }}"
     db_size: "{{ plan.db_size }}"
+    versions: >-
+      {{ plan.members | selectattr('node', 'in', plan.healthy_voter_nodes)
+      | items2dict(key_name='node', value_name='version') }}
     peers: >-
       {{ plan.healthy_voter_nodes | intersect(site.nodes) | difference([item]) | map('extract', site.peer_urls)
       | list }}
@@ -30,6 +33,13 @@
   loop: "{{ plan.to_fill }}"
   loop_control: { parallel: true }
   register: node_checks
+
+- name: Name a newer version of etcd
+  debug:
+    msg: "{{ item.item }} would join with etcd {{ item.newer_version }}, which is newer than that of the members"
+    in_plan: true
+  loop: "{{ node_checks.results | selectattr('newer_version', 'defined') | list }}"
+  loop_control: { label: "{{ item.item }}" }
 
 # This is only a warning, because the platform or a step of the site may yet open the port.
 - name: Warn of closed peer ports

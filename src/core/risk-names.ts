@@ -121,6 +121,12 @@ export const risks = {
       'The installed etcd is not the one that is running, and etcd does not support that step. Install a version that fits, and use `update-etcd`.',
     page: 'maintenance.md#updating-etcd',
   },
+  'unplanned-update': {
+    summary: 'A run that is not an update would take a member of a healthy cluster to a new minor version of etcd.',
+    explanation:
+      'A newer etcd is installed than the one that is running, or another member already runs one. Once all members do, the cluster cannot go back. Use `update-etcd`, or install the former version again.',
+    page: 'maintenance.md#updating-etcd',
+  },
   'new-cluster': {
     summary: 'etcd would start with settings that bootstrap a new cluster.',
     explanation:

@@ -3,9 +3,13 @@ import type { X509Certificate } from 'node:crypto';
 import { commandFor, nameToRepeat } from '../core/commands/next-command.ts';
 import { Failure } from '../core/failure.ts';
 import type { Probe } from '../core/host.ts';
+import { orNothing } from '../core/limits/or-nothing.ts';
 import { onNode, shellCommand } from '../core/manual-steps.ts';
+import { otherHost } from '../etcd/client/client.ts';
 import { readSettings } from '../etcd/client/read-settings.ts';
+import { readInstalledVersion } from '../etcd/client/restart/version-change.ts';
 import type { CertificateFiles, HostSettings } from '../etcd/model/settings.ts';
+import { compareVersions, isNewerSeries } from '../etcd/model/version.ts';
 import { freeMegabytes } from '../host/disk-usage.ts';
 import { clusterNamed } from '../platforms/clusters.ts';
 import { findOutdatedAuthorities } from '../platforms/pki/present-authorities.ts';
@@ -21,13 +25,17 @@ export interface NewMember {
   readonly db_size: number;
   readonly etcd_cluster?: string | undefined;
   readonly unit?: string;
+  /** By node, the versions of etcd that the members run. */
+  readonly versions?: Readonly<Record<string, string>>;
 }
 
-/** Throws Failure `task-failed` if the host lacks the disk space or the software, or has an unusable certificate. */
+/** Throws Failure `task-failed` if the host lacks the disk space or a fitting etcd, or has an unusable certificate. */
 export async function checkNode(
   probe: Probe,
   given: NewMember,
-): Promise<Pick<HostSettings, 'unit' | 'nextStart'> & { readonly freeMb: number }> {
+): Promise<
+  Pick<HostSettings, 'unit' | 'nextStart'> & { readonly freeMb: number; readonly newerVersion: string | undefined }
+> {
   const freeMb = await freeMegabytes(probe, given.data_dir);
   const needed = megabytesFor(2 * given.db_size);
   if (freeMb < needed)
@@ -38,9 +46,11 @@ export async function checkNode(
         hint: `free some disk space: ssh ${probe.name} df -h ${given.data_dir}; then quorate status`,
       },
     );
-  const { unit, nextStart } = await readSettings(probe, given.unit);
+  const settings = await readSettings(probe, given.unit);
+  const { unit, nextStart } = settings;
   const platform = platformOf(clusterNamed(probe, given.etcd_cluster));
   await platform.checkInstallation?.(probe, nextStart?.program);
+  const newerVersion = await checkVersion(probe, settings, platform, given.versions ?? {});
   const peerHost = new URL(given.peer_url).hostname.replace(/^\[|\]$/g, '');
   const certificates = nextStart
     ? [
@@ -61,7 +71,34 @@ export async function checkNode(
       hint: renewed ? renew : howToReplace(platform, probe.name, files.cert ?? '', peerHost),
     });
   }
-  return { unit, nextStart, freeMb };
+  return { unit, nextStart, freeMb, newerVersion };
+}
+
+/**
+ * Throws Failure `version-refused` if the host's etcd has an older minor version than the cluster, which it could not
+ * join. Returns its version if that is a newer one than any member's.
+ */
+async function checkVersion(
+  probe: Probe,
+  own: HostSettings,
+  { advice, etcd, traits }: Platform,
+  versions: Readonly<Record<string, string>>,
+): Promise<string | undefined> {
+  const [member] = Object.keys(versions);
+  // A static pod gets the image of the cluster's configuration.
+  if (member === undefined || etcd.supervisor !== undefined) return undefined;
+  // Unless the host keeps a unit of its own, it gets one that starts the same program as those of the members.
+  const keepsUnit = own.nextStart !== undefined && !traits.writes_settings;
+  const installed = await orNothing(async () =>
+    readInstalledVersion(probe, keepsUnit ? own : await readSettings(otherHost(probe, member))),
+  );
+  if (installed === undefined) return undefined;
+  const running = Object.values(versions).toSorted(compareVersions);
+  if (running.every(version => isNewerSeries(version, installed))) {
+    const message = `${probe.name} has etcd ${installed}, which cannot join a cluster that runs ${running[0]}`;
+    throw new Failure('version-refused', message, { hint: advice.install([probe.name]) });
+  }
+  return running.every(version => isNewerSeries(installed, version)) ? installed : undefined;
 }
 
 /** Explains how a node that runs no member gets a new certificate instead of the one at `path`. */

@@ -64,6 +64,10 @@ export interface Database {
   readonly roles: readonly string[];
   /** The number of changes of `roles` so far. */
   readonly authRevision?: number;
+  /** It is only stored: the model checks no logins. */
+  readonly isAuthEnabled?: boolean;
+  /** The minor version that all members have reached, such as `3.5`. */
+  readonly clusterVersion?: string | undefined;
   /** The membership at the time of the last write. */
   readonly members?: readonly Member[];
   readonly removedIds?: readonly string[];

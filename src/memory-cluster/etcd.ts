@@ -351,6 +351,7 @@ export class Etcd {
     // Each starting member publishes its name and URLs in a log entry of its own.
     const index = log.index + group.filter(server => !server.isReady).length;
     const inUse = bytesInUse(database);
+    const clusterVersion = group.length === members.length ? oldestSeriesOf(group) : database.clusterVersion;
     for (const server of group) {
       const own = server.data;
       if (server.leader === leader && own.log.index === index) continue;
@@ -360,7 +361,7 @@ export class Etcd {
       const stored = { members: asStored(members, before, server.settings), removedIds: log.removedIds };
       const replicated: Data = {
         log: { ...log, index, members, memberId: idOf(server), firstRequestMs },
-        database: { ...database, fileBytes, flaw, ...stored },
+        database: { ...database, fileBytes, flaw, clusterVersion, ...stored },
       };
       const isOfOtherHistory = own.log.history !== undefined && own.log.history !== log.history;
       server.data = isOfOtherHistory ? inOtherHistory(server, replicated, before) : replicated;
@@ -404,4 +405,8 @@ function inOtherHistory({ data: own, leader }: Server, replicated: Data, before:
 export function leaderOf({ leader }: Server): Leader {
   if (!leader) throw new EtcdError('context deadline exceeded');
   return leader;
+}
+
+function oldestSeriesOf(servers: readonly Server[]): string | undefined {
+  return servers.map(({ settings }) => settings.version.split('.', 2).join('.')).toSorted()[0];
 }

@@ -21,6 +21,10 @@ const DETAILS: Readonly<Record<string, readonly string[]>> = {
   'version-change': [
     'For a stopped member, only the minor version is judged, because its data do not record the patch version.',
   ],
+  'unplanned-update': [
+    'A repair is not refused, and its plan names the versions. That is a restore, the start of a stopped member, and any run that begins with a learner, an alarm or a member that is down.',
+    'If a boot installs the new version, that shows only afterwards, and the next reboot is refused. In a cluster of one, the way back is then the snapshot.',
+  ],
   'new-cluster': [
     'The guard reads the unit with all its files, and the options of the role. It does so for handlers, reboots, a manifest that is put back, and the commands that it recognises. It cannot see flags that a wrapper script adds. After any other command, the run stops as soon as it finds a new cluster.',
   ],

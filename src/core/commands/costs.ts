@@ -33,6 +33,7 @@ const RISK_COSTS: Readonly<Record<string, string>> = {
   'shared-data': "may destroy another member's data",
   'newer-data': LOSES_LATER_WRITES,
   'has-quorum': LOSES_LATER_WRITES,
+  'unplanned-update': 'may update etcd for good',
   unfinishable: 'may stop halfway',
 };
 

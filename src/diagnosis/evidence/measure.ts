@@ -6,7 +6,7 @@ import { otherHost } from '../../etcd/client/client.ts';
 import type { Path } from '../../etcd/client/paths/follow.ts';
 import { attempt } from '../../etcd/client/reads.ts';
 import { readNextStart } from '../../etcd/client/restart/next-start.ts';
-import { readInstalledVersion, versionObstacles } from '../../etcd/client/restart/version-change.ts';
+import { obstaclesOfVersion, readInstalledVersion, readVersionStep } from '../../etcd/client/restart/version-change.ts';
 import { databaseIn } from '../../etcd/client/stored-database.ts';
 import { readDatabase } from '../../etcd/model/database/database.ts';
 import { findDamage } from '../../etcd/model/restart/wal-damage.ts';
@@ -53,10 +53,10 @@ export async function withNextStart(
     : undefined;
   if (!nextStart || installed === undefined) return { ...node, nextStart, damage };
   const running = members.find(member => member.node === name)?.status?.version;
-  const ofVersion = await orNothing(() =>
-    versionObstacles(there, host, { installed, running, readMembers: async () => members }),
+  const versionStep = await orNothing(() =>
+    readVersionStep(there, host, { installed, running, readMembers: async () => members }),
   );
-  const obstacles = [...(ofVersion ?? []), ...nextStart.obstacles];
+  const obstacles = [...obstaclesOfVersion(versionStep), ...nextStart.obstacles];
   return { ...node, nextStart: { ...nextStart, obstacles }, installedVersion: installed, damage };
 }
 

@@ -34,6 +34,9 @@ export async function checkSpares(
   const mayNeedSpare = voters === 1 || voters % 2 === 0 || nodes.some(({ report }) => !report);
   if (!mayNeedSpare) return { spares };
   const db_size = Math.max(0, ...cluster.members.map(({ status }) => status?.dbSizeBytes ?? 0));
+  const versions = Object.fromEntries(
+    cluster.members.flatMap(({ node, status }) => (node && status ? [[node, status.version]] : [])),
+  );
   const candidates = spares.slice(0, MAX_CHECKED);
   // On a large site, the platform may look up the addresses of only those nodes that it is asked for.
   const lacksUrls = candidates.some(node => description.peer_urls[node] === undefined);
@@ -42,7 +45,7 @@ export async function checkSpares(
   const check = async (node: string): Promise<void> => {
     const [data_dir, peer_url] = [data_dirs[node], peer_urls[node]];
     try {
-      if (data_dir && peer_url) await checkNode(otherHost(probe, node), { data_dir, peer_url, db_size });
+      if (data_dir && peer_url) await checkNode(otherHost(probe, node), { data_dir, peer_url, db_size, versions });
     } catch (error) {
       if (!(error instanceof Failure)) throw error;
       unfitSpares.set(node, error.message);

@@ -1,10 +1,14 @@
 // Finds problems that would prevent another etcd version from running on a member, without starting it.
 import type { Probe } from '../../core/host.ts';
+import { readerOn } from '../../host/read-bytes.ts';
 import { readCommand } from '../../host/read-command.ts';
 import { OLD_DATA } from '../../host/scripts/read-member-data.ts';
 import { displayName, type Member } from '../model/cluster.ts';
+import { AUTHENTICATION, readAccounts } from '../model/database/accounts.ts';
+import { openBolt } from '../model/database/bolt.ts';
 import type { EtcdSettings } from '../model/settings.ts';
 import { lastLine } from './client.ts';
+import { attemptToRead, databaseIn } from './stored-database.ts';
 
 /**
  * Returns the message with which `program` rejects the flags of these settings. With `--version` it only parses them.
@@ -31,6 +35,18 @@ export async function flagProblem(probe: Probe, program: string, settings: EtcdS
   const flag = name === undefined ? 'that flag' : `--${name}`;
   const place = probe.platform.placeOfSetting(file);
   return `the installed etcd would not start: ${complaint}. First remove or correct ${flag} in ${place}`;
+}
+
+/**
+ * Explains that etcd's own authentication is on, according to the data of this host's member. etcd 3.4 misreads the
+ * passwords that a member with 3.5 replicates.
+ */
+export async function authenticationProblemFor35(probe: Probe, dataDir: string): Promise<string | undefined> {
+  const path = databaseIn(dataDir);
+  const accounts = await attemptToRead(path, async () => await readAccounts(await openBolt(readerOn(probe, path))));
+  if ('why' in accounts) return `whether authentication is on cannot be checked for 3.5: ${accounts.why}`;
+  if (!accounts.value.records.has(AUTHENTICATION)) return undefined;
+  return 'authentication is on, with which etcd does not support a rolling update from 3.4 to 3.5. Switch it off with `etcdctl --user root auth disable`, and after the update on again with `etcdctl auth enable`. Users and roles are kept';
 }
 
 /** Explains why etcd 3.6 would fail on the data of this host's member. Returns undefined if no problem was found. */

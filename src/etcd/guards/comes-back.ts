@@ -8,50 +8,75 @@ import type { HostSettings } from '../../core/platform/settings.ts';
 import { isDisabled } from '../../host/boot.ts';
 import { otherHost } from '../client/client.ts';
 import { nodeOf } from '../client/find-member.ts';
-import { readCluster } from '../client/read-cluster.ts';
+import { type ClusterView, readCluster } from '../client/read-cluster.ts';
 import { readSettings } from '../client/read-settings.ts';
 import { attempt } from '../client/reads.ts';
 import { inspectStart, readNextStart } from '../client/restart/next-start.ts';
-import { readInstalledVersion, versionObstacles } from '../client/restart/version-change.ts';
+import {
+  obstaclesOfVersion,
+  readInstalledVersion,
+  readVersionStep,
+  type VersionStep,
+} from '../client/restart/version-change.ts';
 import { type Cluster, type ObservedMember, votersOf } from '../model/cluster.ts';
 import type { StartObstacle } from '../model/restart/obstacles.ts';
 import { valueIfRead } from '../model/value-or-reason.ts';
+import { isNewerSeries } from '../model/version.ts';
 import type { AssessedChange } from './explain-verdict.ts';
 import { unreadRefusals } from './hosts.ts';
 import { connectionRefusals } from './reconnects.ts';
-export type StartContext = Pick<GuardContext, 'probe' | 'hasSkippedChanges' | 'restoredClusters' | 'ownChanges'>;
+import { UNPLANNED_UPDATE, updateRefusals } from './unplanned-update.ts';
+
+export type StartContext = Pick<
+  GuardContext,
+  'probe' | 'hasSkippedChanges' | 'restoredClusters' | 'ownChanges' | 'warn'
+>;
+
+/** The cluster as it would be by the time of a change, and as it is now. */
+type Clusters = Pick<ClusterView, 'cluster' | 'asRead'>;
 
 /** Returns refusals for the healthy members that a change would stop or restart and that could not start again. */
 export async function comeBackRefusals(
   risk: ServiceRisk,
-  { cluster, step, assessment }: AssessedChange,
+  change: AssessedChange,
   context: GuardContext,
 ): Promise<readonly Refusal[]> {
+  const { step, assessment } = change;
   if (risk.keepsProcess || (step.kind !== 'stop' && step.kind !== 'restart')) return [];
   // A stop that loses the quorum already has its own refusal. A restore makes such a stop in order to replace the
   // members.
   if (step.kind === 'stop' && assessment.after.spareVoters < 0) return [];
-  return await refusalsOfVoters(step.ids, risk, cluster, context);
+  return await refusalsOfVoters(step.ids, risk, change, context);
 }
 
-/** Warns of the healthy voters that would not come back from a restart that is only possible. */
-export async function comeBackWarnings(
+/**
+ * In a dry run, checks the healthy voters whose restart is only possible. One that would not come back gets a warning,
+ * and an update is refused, because nothing could repair it.
+ */
+export async function possibleRestartRefusals(
   { mayRestart, access }: ServiceRisk,
-  cluster: Cluster,
+  clusters: Clusters,
   context: GuardContext,
-): Promise<readonly string[]> {
-  if (!mayRestart || context.probe.frozen) return [];
+): Promise<readonly Refusal[]> {
+  const { probe } = context;
+  if (!mayRestart || !probe.check || probe.frozen) return [];
   const { by, hosts } = mayRestart;
-  const ids = cluster.members.filter(member => hosts.includes(nodeOf(context.probe, member) ?? '')).map(({ id }) => id);
+  const ids = clusters.cluster.members
+    .filter(member => hosts.includes(nodeOf(probe, member) ?? ''))
+    .map(({ id }) => id);
   const restart: ServiceRisk = { kind: 'service', effect: 'restart', hosts, together: true, access };
-  const refusals = await refusalsOfVoters(ids, restart, cluster, context);
-  return refusals.map(({ reason, next }) => `${by} may restart the remaining voters, and ${reason}; ${next}`);
+  const refusals = (await refusalsOfVoters(ids, restart, clusters, context)).map(refusal => ({
+    ...refusal,
+    reason: `${by} may restart the remaining voters, and ${refusal.reason}`,
+  }));
+  for (const { name, reason, next } of refusals) if (name !== UNPLANNED_UPDATE) context.warn?.(`${reason}; ${next}`);
+  return refusals.filter(({ name }) => name === UNPLANNED_UPDATE);
 }
 
 async function refusalsOfVoters(
   ids: readonly string[],
   risk: ServiceRisk,
-  cluster: Cluster,
+  { cluster, asRead = cluster }: Clusters,
   context: GuardContext,
 ): Promise<readonly Refusal[]> {
   const { probe, hasSkippedChanges, leavingHosts } = context;
@@ -65,35 +90,41 @@ async function refusalsOfVoters(
     const [found, cutOff] = await Promise.all([
       attempt(async () => {
         const on = otherHost(probe, host);
-        return {
-          value: [...(await obstaclesOf(on, member, cluster)), ...(risk.reboots ? await bootObstacles(on) : [])],
-        };
+        const { obstacles, installed } = await readOutlook(on, member, cluster);
+        return { value: { installed, obstacles: [...obstacles, ...(risk.reboots ? await bootObstacles(on) : [])] } };
       }),
       connectionRefusals(risk, { host, peers }, context),
     ]);
+    const [from, to] = [member.status?.version, valueIfRead(found)?.installed];
+    const isUpdate =
+      from !== undefined && to !== undefined && isNewerSeries(to, from) && !context.mayHaveInstalled?.(host);
+    const refusalsOfUpdate = () =>
+      isUpdate ? updateRefusals(`${host} would go from etcd ${from} to ${to}`, asRead, context) : [];
     // A change that the dry run skipped might fix the problem, so leave the decision to the real run. The host is still
     // read, because `plan --simulate` reuses the dry run's answers.
-    if (hasSkippedChanges?.(host)) return [];
+    if (hasSkippedChanges?.(host)) return refusalsOfUpdate();
     if ('why' in found) return await unreadRefusals(probe, host, `etcd on ${host} would start again`, found);
     const isRewritten = risk.roleOptions?.[host] !== undefined;
     const cannotStart = refusalsFor(
       host,
-      found.value.filter(({ kind }) => !isRewritten || kind !== 'settings'),
+      found.value.obstacles.filter(({ kind }) => !isRewritten || kind !== 'settings'),
     );
-    return cannotStart.length > 0 ? cannotStart : cutOff;
+    return cannotStart.length > 0 ? cannotStart : [...cutOff, ...refusalsOfUpdate()];
   });
   return (await Promise.all(refusals)).flat();
 }
 
-async function obstaclesOf(
-  probe: Probe,
-  { status }: ObservedMember,
-  { members }: Cluster,
-): Promise<readonly StartObstacle[]> {
+interface Outlook {
+  readonly obstacles: readonly StartObstacle[];
+  /** The version of the installed etcd, if that is another program than the running one. */
+  readonly installed?: string;
+}
+
+async function readOutlook(probe: Probe, { status }: ObservedMember, { members }: Cluster): Promise<Outlook> {
   const host = await readSettings(probe);
-  if (!host.running) return [];
+  if (!host.running) return { obstacles: [] };
   const next = await readNextStart(probe, host);
-  if ('why' in next) return [];
+  if ('why' in next) return { obstacles: [] };
   const { facts, whyUntried } = next.value;
   if (whyUntried !== undefined) throw new Failure('unknown-state', whyUntried);
   const certificates = [host.running.serverCertificate, host.running.peerCertificate];
@@ -101,9 +132,9 @@ async function obstaclesOf(
   const obstacles = next.value.obstacles.filter(({ path }) => path === undefined || !reissued.includes(path));
   const installed =
     facts.hasOtherProgram && facts.crashing.length === 0 ? await readInstalledVersion(probe, host) : undefined;
-  if (installed === undefined) return obstacles;
+  if (installed === undefined) return { obstacles };
   const change = { installed, running: status?.version, readMembers: async () => members };
-  return [...obstacles, ...(await versionObstacles(probe, host, change))];
+  return { installed, obstacles: [...obstacles, ...obstaclesOfVersion(await readVersionStep(probe, host, change))] };
 }
 
 async function bootObstacles(probe: Probe): Promise<readonly StartObstacle[]> {
@@ -115,6 +146,7 @@ async function bootObstacles(probe: Probe): Promise<readonly StartObstacle[]> {
 
 /**
  * Returns any refusals for starting a stopped member with an etcd version that differs from the version of its data.
+ * A change that etcd supports is only named, because the start is a repair.
  */
 export async function versionRefusals(
   name: string,
@@ -123,20 +155,22 @@ export async function versionRefusals(
 ): Promise<readonly Refusal[]> {
   if (host.running || !host.nextStart || context.hasSkippedChanges?.(name) || context.restoredClusters?.size) return [];
   const probe = otherHost(context.probe, name);
-  const found = await attempt(async () => ({ value: await versionObstaclesOfStopped(probe, host) }));
+  const found = await attempt(async () => ({ value: await readVersionStepOfStopped(probe, host) }));
   if ('why' in found) return await unreadRefusals(context.probe, name, `the etcd on ${name} fits its data`, found);
-  return refusalsFor(name, found.value);
+  const step = found.value;
+  if (step && step.problem === undefined) context.warn?.(`${name} would go from etcd ${step.from} to ${step.to}`);
+  return refusalsFor(name, obstaclesOfVersion(step));
 }
 
-async function versionObstaclesOfStopped(probe: Probe, host: HostSettings): Promise<readonly StartObstacle[]> {
+async function readVersionStepOfStopped(probe: Probe, host: HostSettings): Promise<VersionStep | undefined> {
   const next = valueIfRead(await inspectStart(probe, host));
   const installed = next?.hasOtherProgram ? await readInstalledVersion(probe, host) : undefined;
-  if (installed === undefined) return [];
+  if (installed === undefined) return undefined;
   const readMembers = async (): Promise<readonly ObservedMember[]> => {
     const view = await attempt(async () => ({ value: await readCluster(probe, probe.cluster.access) }));
     return valueIfRead(view)?.cluster.members ?? [];
   };
-  return await versionObstacles(probe, host, { installed, running: undefined, readMembers });
+  return await readVersionStep(probe, host, { installed, running: undefined, readMembers });
 }
 
 function refusalsFor(host: string, obstacles: readonly StartObstacle[]): readonly Refusal[] {

@@ -23,7 +23,7 @@ import { watchMembers } from '../client/watch/watch.ts';
 import { type Cluster, fingerprint, type Member } from '../model/cluster.ts';
 import { assessChange } from '../model/quorum-impact.ts';
 import { quorumStatusOf } from '../model/quorum-status.ts';
-import { comeBackRefusals, comeBackWarnings } from './comes-back.ts';
+import { comeBackRefusals, possibleRestartRefusals } from './comes-back.ts';
 import { drift } from './drift.ts';
 import { filesOfEtcd } from './etcd-files.ts';
 import { examine } from './examine.ts';
@@ -43,6 +43,7 @@ import { quickRound } from './quick-round.ts';
 import { findRefusals, quorumElsewhere, restoredClusterRefusal } from './refusals.ts';
 import { startRefusals } from './start.ts';
 import { awaitStartingVoters, readLongestStartMs } from './starting-voters.ts';
+import { mixedVersionRefusals } from './unplanned-update.ts';
 import { hasVerifiedSnapshot } from './verified-snapshot.ts';
 import { viewOf } from './view.ts';
 import { connectedLongEnough } from './wait-for-members.ts';
@@ -133,9 +134,9 @@ const isUnreadable = (error: unknown): error is Failure => error instanceof Fail
 async function judgeOnCluster(risk: ClusterRisk, context: GuardContext): Promise<Judgement> {
   const { probe } = context;
   const current = await connectedLongEnough(risk, context, await readCluster(probe, risk.access));
-  const verdict = await verdictOn(risk, context, current);
-  if (probe.check && risk.kind === 'service' && risk.mayRestart)
-    return { verdict, warnings: await comeBackWarnings(risk, current.cluster, context) };
+  const own = await verdictOn(risk, context, current);
+  const ofOthers = risk.kind === 'service' ? await possibleRestartRefusals(risk, current, context) : [];
+  const verdict = ofOthers.length > 0 ? withRefusals(own, [...refusalsOf(own), ...ofOthers]) : own;
   // Skip the check for changes by others if changes are only assumed, because this view is then not the live cluster.
   if (probe.check || probe.assumed.length > 0) return { verdict };
   const seen = viewOf(current.cluster);
@@ -180,6 +181,7 @@ async function verdictOn(risk: ClusterRisk, context: GuardContext, view: Cluster
   const found = await Promise.all([
     findRefusals(risk, change, { probe, client }),
     risk.kind === 'service' ? comeBackRefusals(risk, change, context) : [],
+    mixedVersionRefusals(risk, change, context),
   ]);
   const memberRefusals = found.flat();
   const isNew = memberRefusals.length > 0 && context.restoredClusters?.has(cluster.id) === true;

@@ -180,6 +180,9 @@ export function isSameSeries(a: string, b: string): boolean {
   return x !== undefined && y !== undefined && seriesOf(x) === seriesOf(y);
 }
 
+/** True if `a` belongs to a later minor version than `b`. */
+export const isNewerSeries = (a: string, b: string): boolean => !isSameSeries(a, b) && compareVersions(a, b) > 0;
+
 /** Returns a message about an unfinished update if the members run different release series. */
 export function mixedSeries(versions: readonly string[]): string | undefined {
   const parsed = versions.map(parseVersion).filter(v => v !== undefined);

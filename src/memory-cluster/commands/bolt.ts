@@ -19,11 +19,16 @@ export function pagesOf(database: Database): Buffer {
   const authRoles = database.roles.toSorted().map((role): Entry => [Buffer.from(role), Buffer.from(role)]);
   const authRevision = Buffer.alloc(8);
   authRevision.writeBigUInt64BE(BigInt(database.authRevision ?? 0));
-  const auth: Entry[] = [[Buffer.from('authRevision'), authRevision]];
+  const auth: Entry[] = [
+    [Buffer.from('authEnabled'), Buffer.from([database.isAuthEnabled ? 1 : 0])],
+    [Buffer.from('authRevision'), authRevision],
+  ];
+  const cluster: Entry[] = [[Buffer.from('clusterVersion'), Buffer.from(`${database.clusterVersion ?? '3.0'}.0`)]];
   const buckets = {
     auth,
     authRoles,
     authUsers: [],
+    cluster,
     key: revisionsOf(database),
     members: membersOf(database),
     members_removed: removedMembersOf(database),

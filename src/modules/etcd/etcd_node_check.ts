@@ -3,6 +3,7 @@ import type { Probe } from '../../core/host.ts';
 import { observe } from '../../core/module.ts';
 import { isStopped } from '../../core/platform/service.ts';
 import { type Static, Type } from '../../core/schema.ts';
+import { withoutUndefined } from '../../core/without-undefined.ts';
 import { closedPeerUrls } from '../../etcd/client/paths/follow.ts';
 import { readSettings } from '../../etcd/client/read-settings.ts';
 import { ETCD_CLUSTER } from '../../etcd/client/schemas.ts';
@@ -29,6 +30,12 @@ const params = Type.Object(
         'The size in bytes of the database that the member will receive. The disk needs space for two copies and the logs.',
     }),
     peers: Type.Optional(Type.Array(Type.String(), { description: 'The peer URLs to which the member will connect.' })),
+    versions: Type.Optional(
+      Type.Record(Type.String(), Type.String(), {
+        description:
+          "By node, the versions that the members run. The node's etcd must not have an older minor version.",
+      }),
+    ),
     etcd_cluster: ETCD_CLUSTER,
     unit: Type.String({
       default: 'etcd',
@@ -44,6 +51,9 @@ const returns = Type.Object({
   free_mb: Type.Integer({ description: 'Free disk space for the data directory, in megabytes.' }),
   closed: Type.Optional(
     Type.Array(Type.String(), { description: 'With `peers`: those to which the node cannot connect.' }),
+  ),
+  newer_version: Type.Optional(
+    Type.String({ description: "With `versions`: that of the node's etcd, if it has a newer minor version." }),
   ),
   startable: Type.Boolean({
     description:
@@ -74,10 +84,10 @@ export const etcdNodeCheck = observe<typeof params, typeof returns>({
   ],
   answer: () => true, // A task whose name is a question shows "yes" if it succeeds.
   async observe(probe, given) {
-    const { unit, nextStart, freeMb } = await checkNode(probe, given);
+    const { unit, nextStart, freeMb, newerVersion } = await checkNode(probe, given);
     const walDir = separateWalDir(nextStart, given.data_dir) || posix.join(given.data_dir, 'member/wal');
     const startable = isStopped(unit.state) && (await isStartable(withoutReadCache(probe), given, walDir));
-    const result = { state: unit.state, free_mb: freeMb, startable };
+    const result = withoutUndefined({ state: unit.state, free_mb: freeMb, newer_version: newerVersion, startable });
     return given.peers ? { ...result, closed: [...(await closedPeerUrls(probe, given.peers))] } : result;
   },
 });

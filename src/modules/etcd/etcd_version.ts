@@ -8,7 +8,7 @@ import { lastLine } from '../../etcd/client/client.ts';
 import { readCluster } from '../../etcd/client/read-cluster.ts';
 import { readSettings } from '../../etcd/client/read-settings.ts';
 import { versionProblem } from '../../etcd/client/restart/version-change.ts';
-import { flagProblem } from '../../etcd/client/update-checks.ts';
+import { authenticationProblemFor35, flagProblem } from '../../etcd/client/update-checks.ts';
 import { isSameSeries, knownFaults } from '../../etcd/model/version.ts';
 import { readCommand } from '../../host/read-command.ts';
 import { platformOf } from '../../platforms/registry.ts';
@@ -37,7 +37,7 @@ export const etcdVersion = observe<typeof params, typeof returns>({
     '',
     'A member may go to a later release of its minor version or to the next one: to 3.6 from 3.5.32 on, to 3.7 from 3.6.11 on. It may go back only while',
     "another member still runs the former minor version. The installed program must accept the member's flags. Before 3.6, the data must have",
-    'nothing of the v2 API, and no present member among the removed ones.',
+    "nothing of the v2 API, and no present member among the removed ones. Before 3.5, etcd's own authentication must be off.",
   ].join('\n'),
   params,
   returns,
@@ -74,8 +74,14 @@ export async function checkInstalledVersion(probe: Probe, running: string): Prom
   const members = isSameSeries(running, installed)
     ? []
     : (await readCluster(probe, probe.cluster.access)).cluster.members;
+  // Only a mix of the two versions does harm, so a single member may go, and an update that has begun is finished.
+  const beginsMixWith35 =
+    isSameSeries(installed, '3.5') &&
+    members.length > 1 &&
+    members.every(({ status }) => !status || isSameSeries(status.version, '3.4'));
   const problem =
     (await versionProblem(probe, settings, { from: running, installed, members })) ??
+    (beginsMixWith35 ? await authenticationProblemFor35(probe, settings.dataDir) : undefined) ??
     (await flagProblem(probe, program, settings));
   const advice = completeCommands(problem ?? '', { ...probe.caller, cluster: probe.cluster });
   return { installed, differs: true, problem: advice, warnings: [...knownFaults(installed, 'server')] };

@@ -99,6 +99,7 @@ const returns = Type.Object({
   has_head_node: Type.Boolean({ description: 'True if a head node controls the cluster.' }),
   local_api_servers: Type.Boolean({ description: 'True if each API server uses only the member on its own node.' }),
   steps: clusterDescription.properties.steps,
+  is_update: Type.Boolean({ description: 'True for `update-etcd`, whose restarts may then change the minor version.' }),
   install_hint: Type.String({ description: 'How to install another version of etcd on the nodes of the members.' }),
   address_hints: Type.Record(Type.String(), Type.String(), {
     description: 'By node: how to correct the address in its certificate.',
@@ -115,6 +116,7 @@ export const etcdPreconditions = observe<typeof params, typeof returns>({
   foresees: true, // Also runs in check mode after skipped changes.
   members: 'judged', // Reads the members anew, and fails unless they are as expected.
   leavingHosts: ({ to_remove }) => to_remove,
+  updatesEtcd: ({ is_update }) => is_update,
   summary: 'Checks whether a shipped procedure can begin on the cluster as it is, and finds what is left for it to do.',
   description: [
     'Reads the cluster as `etcd_status` does. If a precondition does not hold, the task fails with the reason and with the complete commands that',
@@ -196,6 +198,7 @@ export const etcdPreconditions = observe<typeof params, typeof returns>({
       steps,
       has_head_node: traits.has_head_node,
       local_api_servers: traits.local_api_servers,
+      is_update: given.of === 'update-etcd',
       install_hint: advice.install(status.member_nodes.toSorted()),
       address_hints: Object.fromEntries(
         [...site.nodes, ...given.nodes].map(node => [

@@ -83,8 +83,19 @@ export const cases: readonly ModuleCase[] = [
   {
     name: 'reports that a newer version is installed than is running',
     params: { running: '3.4.23' },
-    hosts: node(PROGRAM, version('3.5.16')),
+    hosts: node(PROGRAM, version('3.5.16'), { versions: ['3.5.16', '3.4.23'] }),
     expect: { result: { installed: '3.5.16', differs: true, problem: '' } },
+  },
+  {
+    name: 'does not begin an update to 3.5 if the data do not show that authentication is off',
+    params: { running: '3.4.23' },
+    hosts: node(PROGRAM, version('3.5.16')),
+    expect: {
+      result: {
+        problem:
+          'whether authentication is on cannot be checked for 3.5: /var/lib/etcd/member/snap/db cannot be read: it has no header',
+      },
+    },
   },
   {
     name: 'reports no difference if the installed version is running',

@@ -145,3 +145,10 @@ export const outOfSpace: Event = cluster => {
   const leader = leadingServer(cluster);
   cluster.etcd.update(leader, database => ({ ...database, fullIds: [leader.data.log.memberId] }));
 };
+
+/** Returns the dangers that the guard names without refusing the change. */
+export async function warningsOn(risk: Risk, scene: Scene): Promise<readonly string[]> {
+  const warnings: string[] = [];
+  await judge(risk, { ...scene, context: { ...scene.context, warn: text => warnings.push(text) } });
+  return warnings;
+}

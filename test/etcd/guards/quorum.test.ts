@@ -20,6 +20,7 @@ import {
   stopped,
   verdictIs,
   verdictOn,
+  warningsOn,
 } from './in-memory.ts';
 
 const restart = service('restart', 'node003');
@@ -260,11 +261,10 @@ describe('a healthy voter whose peer port a firewall has closed since it connect
 
   test('gets a warning in the plan if BCM may restart it', async () => {
     const risk = service('stop', 'node002', { mayRestart: { by: 'BCM', hosts: ['node003'], withinMs: 1 } });
-    const { warnings } = (await judge(risk, { events: [withoutData], assumed: [] })).value;
-    expect(warnings).toEqual([
+    expect(await warningsOn(risk, { events: [withoutData], assumed: [] })).toEqual([
       expect.stringMatching(/^BCM may restart the remaining voters, and etcd on node003 would not start again/),
     ]);
-    expect((await judge(risk, { events: [withoutData] })).value.warnings).toBeUndefined();
+    expect(await warningsOn(risk, { events: [withoutData] })).toEqual([]);
   });
 });
 
@@ -292,7 +292,13 @@ describe('a member that would not start again', () => {
     ],
     ['may be stopped under BCM, which issues its certificate anew', stop, { ...broken, cluster: BCM }, 'fragile'],
     ['is not restarted two minor versions later', restart, { events: [upgradedTo('3.6.1')] }, 'version-change'],
-    ['may be restarted with the next minor version', restart, { events: [upgradedTo('3.5.31')] }, 'fragile'],
+    ['is not restarted with the next minor version', restart, { events: [upgradedTo('3.5.31')] }, 'unplanned-update'],
+    [
+      'may be restarted with the next minor version in an update',
+      restart,
+      { events: [upgradedTo('3.5.31')], context: { updatesEtcd: true } },
+      'fragile',
+    ],
     [
       'is not started if its version cannot be checked',
       start('node003'),

@@ -9,7 +9,6 @@ import { setFlags } from '../../../src/memory-cluster/platforms/installed.ts';
 import {
   type Event,
   fails,
-  judge,
   type Row,
   type Scene,
   service,
@@ -17,6 +16,7 @@ import {
   stopped,
   verdictIs,
   verdictOn,
+  warningsOn,
 } from './in-memory.ts';
 
 const restart = service('restart', 'node003');
@@ -153,5 +153,5 @@ test('a member whose new etcd crashes counts as unable to start, although its ve
 
 test('the plan has no warning about a broken member that the platform would not restart', async () => {
   const risk = service('stop', 'node002', { mayRestart: { by: 'BCM', hosts: ['node001'], withinMs: 1 } });
-  expect((await judge(risk, { events: [withoutData], assumed: [] })).value.warnings).toEqual([]);
+  expect(await warningsOn(risk, { events: [withoutData], assumed: [] })).toEqual([]);
 });

@@ -251,6 +251,14 @@ export const RISK_SCENES: Readonly<Record<keyof typeof risks, readonly Scene[] |
       playbook: service('node003', 'restarted'),
     },
   ],
+  'unplanned-update': [
+    {
+      name: 'restart with the next minor version',
+      site: { platform: 'systemd', version: '3.4.23' },
+      prepare: cluster => void Object.assign(cluster.machine('node003'), { installedVersion: '3.5.16' }),
+      playbook: service('node003', 'restarted'),
+    },
+  ],
   'new-cluster': [
     {
       name: 'empty start of an initial member',

@@ -36,29 +36,37 @@ interface VersionChange {
   readMembers(): Promise<readonly ObservedMember[]>;
 }
 
+export interface VersionStep {
+  readonly from: string;
+  readonly to: string;
+  /** Set if the rules of `update-etcd` forbid the step. */
+  readonly problem: string | undefined;
+}
+
 /**
- * Checks a version change against the rules of `update-etcd`. For a stopped member, only the minor version recorded in
- * its data is known.
+ * Returns the change of version that the next start would make, if any. For a stopped member, only the minor version
+ * recorded in its data is known.
  */
-export async function versionObstacles(
+export async function readVersionStep(
   probe: Probe,
   host: HostSettings,
   { installed, running, readMembers }: VersionChange,
-): Promise<readonly StartObstacle[]> {
+): Promise<VersionStep | undefined> {
   const paths = dataPathsIn(writtenSettings(host));
   const last = running ?? (await readStoredVersion(probe, databaseIn(paths.dataDir)));
-  if (last === undefined || last === installed || (running === undefined && isSameSeries(last, installed))) return [];
+  if (last === undefined || last === installed || (running === undefined && isSameSeries(last, installed)))
+    return undefined;
   const members = await readMembers();
   const others = members.flatMap(({ status }) => status?.version ?? []);
   const from = running ?? others.find(version => isSameSeries(version, last)) ?? last;
-  const problem = await versionProblem(probe, paths, { from, installed, members });
-  if (problem === undefined) return [];
+  return { from, to: installed, problem: await versionProblem(probe, paths, { from, installed, members }) };
+}
+
+export function obstaclesOfVersion(step: VersionStep | undefined): readonly StartObstacle[] {
+  if (step?.problem === undefined) return [];
+  const { from, to, problem } = step;
   return [
-    {
-      kind: 'version',
-      why: `etcd ${installed} is installed there: ${problem}`,
-      fix: `install etcd ${from} there again`,
-    },
+    { kind: 'version', why: `etcd ${to} is installed there: ${problem}`, fix: `install etcd ${from} there again` },
   ];
 }
 

@@ -11,6 +11,9 @@ export interface Accounts {
 /** The name prefix of the role that serves as quorate's lock during an alarm. */
 export const LOCK_ROLE_PREFIX = 'quorate-lock,';
 
+/** The label of the record that exists while authentication is on. */
+export const AUTHENTICATION = 'enabled authentication';
+
 export async function readAccounts(openBucket: (name: string) => Promise<Bucket>): Promise<Accounts> {
   const entriesOf = async (name: string) => await (await openBucket(name)).entries();
   const settings = await entriesOf('auth');
@@ -19,7 +22,7 @@ export async function readAccounts(openBucket: (name: string) => Promise<Bucket>
   for (const { key, value } of await entriesOf('authUsers')) records.set(`user ${key}`, value);
   for (const { key, value } of await entriesOf('authRoles'))
     if (!key.toString().startsWith(LOCK_ROLE_PREFIX)) records.set(`role ${key}`, value);
-  if (setting('authEnabled')?.[0] === 1) records.set('enabled authentication', Buffer.alloc(0));
+  if (setting('authEnabled')?.[0] === 1) records.set(AUTHENTICATION, Buffer.alloc(0));
   return { revision: Number(setting('authRevision')?.readBigUInt64BE(0) ?? 0), records };
 }
 

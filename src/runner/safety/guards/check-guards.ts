@@ -1,4 +1,4 @@
-import { executionKey } from '../../../core/event.ts';
+import { executionKey, isShippedStep } from '../../../core/event.ts';
 import { Failure } from '../../../core/failure.ts';
 import {
   type ClusterAccess,
@@ -156,7 +156,7 @@ export async function assessRisks(
       assumed: [...connectionOptions.assumed, ...assessed],
     });
     const hasSkippedChanges = (host: string): boolean => safety.dryRun.assumedAt.some(({ on }) => on === host);
-    const { restoredClusters, leavingHosts } = safety;
+    const { restoredClusters, leavingHosts, updatesEtcd } = safety;
     const context = {
       probe,
       evidence: attempt.probe.evidence ?? [],
@@ -164,11 +164,15 @@ export async function assessRisks(
       isUndo: attempt.isUndo === true,
       hasProvenConnections: (host: string) => hasProvenConnections(host, safety),
       hasSkippedChanges,
+      mayHaveInstalled: (host: string) => safety.dryRun.assumedAt.some(at => at.on === host && !isShippedStep(at)),
       stepThatStops: (host: string) => stepThatStops(host, safety.dryRun.plannedChanges),
       ownChanges: safety.history.changes,
       allows: (name: string) => safety.consent.allows(name),
       restoredClusters,
       leavingHosts,
+      updatesEtcd,
+      firstView: affectsCluster(risk) ? firstViewAt(risk.access, safety) : undefined,
+      warn: (text: string) => safety.dryRun.guardWarnings.add(text),
     };
     const known = affectsCluster(risk)
       ? { known: (now: MembershipView) => safety.history.known(risk.access, now) }
@@ -187,9 +191,13 @@ export async function assessRisks(
   return verdicts;
 }
 
+/** The dry run of a resume has no history of its own, so it takes the first reading from the journal. */
+function firstViewAt(access: ClusterAccess, { history, deps }: SafetyState): MembershipView | undefined {
+  return history.at(access)?.first ?? deps.recordedRun?.history?.find(event => event.type === 'seen')?.view;
+}
+
 /** Records the members that the guard saw, or the fact that it could not read them. */
-function recordReading(access: ClusterAccess, { verdict, seen, warnings = [] }: Judgement, safety: SafetyState): void {
-  for (const warning of warnings) safety.dryRun.guardWarnings.add(warning);
+function recordReading(access: ClusterAccess, { verdict, seen }: Judgement, safety: SafetyState): void {
   if (seen) reportMembers(safety, access, { before: safety.history.known(access, seen)?.view, view: seen });
   else if (verdict.kind === 'refused' && !verdict.before) reportView(safety, access, undefined);
 }

@@ -46,6 +46,16 @@ export async function checkFinalState(plan: Plan, safety: SafetyState): Promise<
     await compareVoters(plan, cluster, isPlanned && clusterKey(cluster.access) === clusterKey(target.access), safety);
   for (const access of history.examined) await compareChecks(access, safety);
   if (isPlanned) refuseDrift(target, safety);
+  if (!safety.updatesEtcd) for (const cluster of history.clusters) reportNewVersions(cluster, safety);
+}
+
+/** A boot or a new member can bring a version that no plan has named. */
+function reportNewVersions({ access, first }: ClusterRecord, safety: SafetyState): void {
+  const before = first?.versions ?? [];
+  const after = safety.history.lastReading(access)?.view?.versions ?? [];
+  if (before.length === 0 || after.every(version => before.includes(version))) return;
+  const message = `the members ran etcd ${before.join(' and ')}, and now run ${after.join(' and ')}`;
+  safety.emit({ type: 'warning', message });
 }
 
 /** `isJustRead` is true if the run has read the members for its summary. */
