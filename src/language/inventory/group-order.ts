@@ -1,4 +1,8 @@
+import type { Findings } from '../syntax/findings.ts';
 import type { ParsedInventory } from './parsed-inventory.ts';
+
+/** The maximum number of groups in a chain, each below the next. */
+const MAX_DEPTH = 100;
 
 /** A group with its own and its descendants' hosts, and the data that decides the precedence of its variables. */
 export interface Group {
@@ -13,11 +17,18 @@ export interface Group {
 
 /**
  * Returns the groups in Ansible's order: parents before children, then by ascending `ansible_group_priority`, then by
- * name. `all` contains every host, and `ungrouped` the hosts that are in no other group.
+ * name. `all` contains every host, and `ungrouped` the hosts that are in no other group. There are none if they are
+ * nested too deeply.
  */
-export function groupsInOrder(written: ParsedInventory): readonly Group[] {
+export function groupsInOrder(written: ParsedInventory, found: Findings): readonly Group[] {
   const { groups, hosts } = written;
   const depths = depthsOf(written);
+  const [tooDeep] = [...depths].find(([, depth]) => depth > MAX_DEPTH) ?? [];
+  if (tooDeep !== undefined) {
+    const message = `the group \`${tooDeep}\` is nested more than ${MAX_DEPTH} groups deep, or belongs to itself`;
+    found.report({ code: 'invalid-inventory', severity: 'error', message, hint: 'check the lists of children' });
+    return [];
+  }
   const grouped = new Set([...groups].flatMap(([name, group]) => (isApart(name) ? [] : [...group.hosts])));
   const ungrouped = [...hosts.keys()].filter(host => !grouped.has(host));
   const all: Group[] = [...groups.keys()]
@@ -68,25 +79,15 @@ function hostsBelow(names: readonly string[], { groups }: ParsedInventory): Read
   return hosts;
 }
 
-/** Computes each group's nesting depth. Every group is at least inside `all`. */
+/** Computes each group's nesting depth, up to one more than the limit. Every group is at least inside `all`. */
 function depthsOf({ groups }: ParsedInventory): ReadonlyMap<string, number> {
-  const parents = new Map<string, string[]>();
-  for (const [name, { children }] of groups) {
-    for (const child of isApart(name) ? [] : children) {
-      const known = parents.get(child);
-      if (known) known.push(name);
-      else parents.set(child, [name]);
-    }
-  }
   const depths = new Map<string, number>();
-  const depthOf = (name: string): number => {
-    const known = depths.get(name);
-    if (known !== undefined) return known;
-    const depth = 1 + (parents.get(name) ?? []).reduce((most, parent) => Math.max(most, depthOf(parent)), 0);
-    depths.set(name, depth);
-    return depth;
-  };
-  for (const name of groups.keys()) if (!isApart(name)) depthOf(name);
+  let level = [...groups.keys()].filter(name => !isApart(name));
+  for (let depth = 1; level.length > 0 && depth <= MAX_DEPTH + 1; depth += 1) {
+    for (const name of level) depths.set(name, depth);
+    const children = new Set(level.flatMap(name => [...(groups.get(name)?.children ?? [])]));
+    level = [...children].filter(name => !isApart(name));
+  }
   return depths;
 }
 

@@ -29,7 +29,7 @@ export function mergeVars(
   found: Findings,
   machine?: Machine,
 ): Inventory {
-  const groups = groupsInOrder(written);
+  const groups = groupsInOrder(written, found);
   const ofGroup = Map.groupBy(given, ({ of }) => ('group' in of ? of.group : ''));
   const ofHost = Map.groupBy(given, ({ of }) => ('host' in of ? of.host : ''));
   const layersOf = new Map(

@@ -75,6 +75,8 @@ export class InventoryBuilder implements ParsedInventory {
   readonly #found: Findings;
   #named = 0;
   #children = 0;
+  /** The groups that are below another. */
+  readonly #nested = new Set<string>();
 
   constructor(origin: string, found: Findings) {
     this.origin = origin;
@@ -125,14 +127,16 @@ export class InventoryBuilder implements ParsedInventory {
     }
     this.group(parent).children.add(child);
     this.group(child);
+    this.#nested.add(child);
     return true;
   }
 
-  #reaches(from: string, to: string, seen = new Set<string>()): boolean {
-    if (from === to) return true;
-    if (seen.has(from)) return false;
-    seen.add(from);
-    return [...(this.groups.get(from)?.children ?? [])].some(child => this.#reaches(child, to, seen));
+  #reaches(from: string, to: string): boolean {
+    if (!this.#nested.has(to)) return from === to;
+    const reached = new Set([from]);
+    // The loop also visits the groups that it adds.
+    for (const name of reached) for (const child of this.groups.get(name)?.children ?? []) reached.add(child);
+    return reached.has(to);
   }
 }
 

@@ -114,3 +114,13 @@ test('the inventory from BCM has groups for the head node, the categories and th
     'node002 ssh node002',
   ]);
 });
+
+test.each([
+  [100, []],
+  [101, ['the group `g0` is nested more than 100 groups deep, or belongs to itself']],
+  [4900, ['the group `g0` is nested more than 100 groups deep, or belongs to itself']],
+])('a chain of %i groups is read up to the limit', (length, messages) => {
+  const links = Array.from({ length: length - 1 }, (_, index) => `[g${index + 1}:children]\ng${index}\n`);
+  const source = { name: 'hosts', text: `[g0]\nnode001\n${links.join('')}` };
+  expect(readInventory(source, validators.inventory).diagnostics.map(({ message }) => message)).toEqual(messages);
+});
