@@ -1,6 +1,7 @@
 import { statSync } from 'node:fs';
-import { readdir, readFile, stat } from 'node:fs/promises';
+import { readdir, readFile, realpath, stat } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
 import { Failure } from '../core/failure.ts';
 import type { LocalFile } from '../core/host.ts';
 import type { Io } from '../io/io.ts';
@@ -33,9 +34,31 @@ export function kindOfLocal(io: Io): KindOf {
   };
 }
 
+/** Returns a `readLocalFile` that keeps one copy in memory of a file that many hosts get. */
+export function sharingReader(
+  io: Io,
+): (name: string, folders: readonly string[], decrypts: boolean) => Promise<LocalFile> {
+  const reading = new Map<string, Promise<LocalFile>>();
+  const inUse = new Map<string, WeakRef<LocalFile>>();
+  return (name, folders, decrypts) => {
+    const key = JSON.stringify([name, folders, decrypts]);
+    // A later host reads the file again, because a task may have changed it.
+    const read = async (): Promise<LocalFile> => {
+      const file = await readLocalFile(io, name, folders, decrypts).finally(() => reading.delete(key));
+      const shared = inUse.get(key)?.deref();
+      if (shared && isDeepStrictEqual(shared, file)) return shared;
+      inUse.set(key, new WeakRef(file));
+      return file;
+    };
+    const result = reading.get(key) ?? read();
+    reading.set(key, result);
+    return result;
+  };
+}
+
 /**
  * Reads the local file or directory that a module's parameter names, from the first folder that has it. Throws Failure
- * `file-not-found` if none has it, `invalid-value` if it is larger than 64 MiB, and `encrypted-value` if it must be
+ * `file-not-found` if none has it, `invalid-value` if it is larger than 64 MiB or has a circular link, and `encrypted-value` if it must be
  * decrypted and no given password fits.
  */
 export async function readLocalFile(
@@ -74,7 +97,7 @@ async function readPath(
 async function readEntries(directory: string): Promise<readonly LocalFile[]> {
   const entries: LocalFile[] = [];
   let size = 0;
-  for (const name of (await readdir(directory, { recursive: true })).toSorted()) {
+  for (const name of await pathsBelow(directory)) {
     const entry = await readPath(join(directory, name), name);
     if (!entry) continue;
     size += entry.file.bytes.length;
@@ -82,6 +105,27 @@ async function readEntries(directory: string): Promise<readonly LocalFile[]> {
     entries.push(entry.isDirectory ? { ...entry.file, entries: [] } : entry.file);
   }
   return entries;
+}
+
+/** Lists everything below a directory, sorted, and follows links. Throws Failure `invalid-value` for a circular one. */
+export async function pathsBelow(directory: string): Promise<readonly string[]> {
+  const found: string[] = [];
+  const enter = async (folder: string, around: readonly string[]): Promise<void> => {
+    const place = join(directory, folder);
+    const real = await realpath(place);
+    if (around.some(outer => `${outer}/`.startsWith(join(real, '/'))))
+      throw new Failure('invalid-value', `${place} is a link to a directory around it, so a copy would never end`, {
+        hint: 'remove that link, or name a directory without it',
+      });
+    for (const name of await readdir(place)) {
+      const path = join(folder, name);
+      found.push(path);
+      const target = await stat(join(directory, path)).catch(() => undefined);
+      if (target?.isDirectory()) await enter(path, [...around, real]);
+    }
+  };
+  await enter('', []);
+  return found.toSorted();
 }
 
 /** Decrypts an Ansible Vault file for sending to hosts. Any other file is returned unchanged. */

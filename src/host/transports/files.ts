@@ -59,7 +59,9 @@ export class Files {
   }
 
   async write(path: string, bytes: Uint8Array, mode: number, signal: AbortSignal): Promise<void> {
-    const out = await this.#script(WRITE, [absolute(path), mode.toString(8)], signal, Buffer.from(bytes));
+    // All hosts get the same bytes, so this is a view of them and not a copy.
+    const input = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
+    const out = await this.#script(WRITE, [absolute(path), mode.toString(8)], signal, input);
     if (out.code !== 0) throw this.#failure('write', path, out);
   }
 

@@ -1,11 +1,12 @@
 // Tasks read some files of this machine only when they run: a file to copy, a lookup, an include with a computed name.
 // The journal lacks their text, so a run that ends badly notes a stamp of each, which a resume compares.
 
-import { readdir, readFile, stat } from 'node:fs/promises';
+import { readFile, stat } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { digest } from '../../core/digest.ts';
 import type { Machine } from '../../core/template.ts';
 import type { RunDeps } from '../../runner/run-deps.ts';
+import { pathsBelow } from '../local-file.ts';
 
 type Stamps = Readonly<Record<string, string>>;
 
@@ -52,10 +53,10 @@ export async function changedAmong(stamps: Stamps): Promise<readonly string[]> {
 }
 
 async function stampOf(path: string): Promise<string | undefined> {
-  const names = await readdir(path, { recursive: true }).catch(() => undefined);
+  const names = await pathsBelow(path).catch(() => undefined);
   if (!names) return await stampOfFile(path);
   const entries: (string | undefined)[] = [];
-  for (const name of names.toSorted()) entries.push(name, await stampOfFile(join(path, name)));
+  for (const name of names) entries.push(name, await stampOfFile(join(path, name)));
   return hashOf(JSON.stringify(entries));
 }
 

@@ -30,7 +30,7 @@ import type { EventSink } from '../../runner/journal/event-sink.ts';
 import type { RunDeps } from '../../runner/run-deps.ts';
 import { withRunDefaults } from '../conventions.ts';
 import { loadInventory } from '../inventory/hosts.ts';
-import { localPath, readLocalFile } from '../local-file.ts';
+import { localPath, sharingReader } from '../local-file.ts';
 import { machineOf } from '../machine.ts';
 import { shippedOrCopied } from '../shipped-copies.ts';
 import { withCompleteHints } from './complete-hints.ts';
@@ -99,7 +99,7 @@ export function runDeps(io: Io, { id, plan, eventSink, interrupts, ...shared }: 
     }),
     identity: io.env.QUORATE_IDENTITY === 'off' ? undefined : identityWriter(io.random(16)),
     caller,
-    localFile: (name, folders, decrypts) => readLocalFile(io, name, folders, decrypts),
+    localFile: sharingReader(io),
     localPath: (path, folders) => localPath(io, path, folders),
     isShipped: shippedOrCopied(io),
     validate,
