@@ -115,6 +115,7 @@ export interface RunDeps {
    * Resolves when all events so far are on disk. Throws Failure `journal-failed`. It is absent if there is no journal.
    */
   readonly persisted?: () => Promise<void>;
+  readonly hasJournalFailed?: () => boolean;
   /** Returns how often the journal's storage has held the run up. */
   readonly countPauses?: () => number;
   /** Masks this value in all events from now on. */

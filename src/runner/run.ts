@@ -70,7 +70,10 @@ export async function run(plan: Plan, deps: RunDeps): Promise<RunOutcome> {
   } finally {
     ended.abort();
     await safety.locks.release(deps.recordedRun !== undefined && needsConfirmation(plan));
-    await pass.connections.close(resultParts.resumption.unsettledHosts);
+    // If the journal lacks the end of a command, the resume can learn it only from the host.
+    const isUnsettled = (host: string): boolean =>
+      deps.hasJournalFailed?.() === true || resultParts.resumption.unsettledHosts.has(host);
+    await pass.connections.close(isUnsettled);
   }
 }
 

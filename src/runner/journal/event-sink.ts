@@ -14,6 +14,7 @@ export interface EventSink {
   emit(event: RunEvent): void;
   /** Resolves when the journal has all events so far on disk. Throws Failure `journal-failed`. */
   persisted(): Promise<void>;
+  hasJournalFailed(): boolean;
   /** Returns how often the journal's storage has held the run up. */
   countPauses(): number;
   /** Masks this value in all events from now on. */
@@ -94,7 +95,7 @@ export function createEventSink(
 
   const fail = (cause: unknown): Failure => {
     journalFailure ??= new Failure('journal-failed', `the journal could not be written: ${messageOf(cause)}`, {
-      hint: 'free space on its file system or set QUORATE_STATE_DIR to another one, then run the playbook again',
+      hint: 'free space on its file system, or move the state directory and set QUORATE_STATE_DIR to its new place',
       cause,
     });
     return journalFailure;
@@ -110,6 +111,7 @@ export function createEventSink(
       });
       if (clock.now() - startMs >= PAUSE_MS) pauses += 1;
     },
+    hasJournalFailed: () => journalFailure !== undefined,
     countPauses: () => pauses,
     hide: secret => mask.add(secret),
     derived: (from, to) => mask.derive(from, to),

@@ -151,6 +151,21 @@ test('a change is not made if its intent cannot be written to the journal', asyn
   expect(state.value).toBe('a');
 });
 
+test.each([
+  ['keeps its job records if the journal has failed', 'ended', true],
+  ['removes its job records otherwise', 'none', false],
+])('a host %s', async (_, tooLarge, keepsRecords) => {
+  const event = ({ type }: RunEvent) => {
+    if (type === tooLarge) throw new Error('ENOSPC');
+  };
+  const { emit, hasJournalFailed } = createEventSink(fakeClock(), { event }, []);
+  const { deps } = world({ emit });
+  const close = vi.fn();
+  const connect: typeof deps.connect = async (host, signal) => ({ ...(await deps.connect(host, signal)), close });
+  await run(plan(play([task(actModule(host => host.run(['true'])))])), { ...deps, connect, hasJournalFailed });
+  expect(close).toHaveBeenCalledWith({ keepsRecords });
+});
+
 test('a change is not made if its intent cannot be synced to disk', async () => {
   const state = { value: 'a' };
   const persisted = () => Promise.reject(new Error('EIO'));

@@ -135,13 +135,13 @@ export class Connections {
 
   /**
    * Closes the established connections first, and cancels pending connection attempts last, because killing a running
-   * job may need a new connection. The hosts in `unsettled` keep their job records for the next resume.
+   * job may need a new connection. The unsettled hosts keep their job records for the next resume.
    */
-  async close(unsettled: ReadonlySet<string> = new Set()): Promise<void> {
+  async close(isUnsettled: (host: string) => boolean = () => false): Promise<void> {
     const closeEstablished = async () => {
       const all = [...this.#established];
       this.#established.clear();
-      await Promise.allSettled(all.map(async ([one, host]) => await one.close({ keepsRecords: unsettled.has(host) })));
+      await Promise.allSettled(all.map(async ([one, host]) => await one.close({ keepsRecords: isUnsettled(host) })));
     };
     await closeEstablished();
     this.#closing.abort();

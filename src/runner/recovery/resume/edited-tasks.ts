@@ -38,7 +38,7 @@ export async function replay({ plan, deps, edits, assemble }: EditedRun, run: Re
   const { pass } = assemble({ ...deps, recordedRun: run }, { kind, hosts: hostsOf(plan), connections, emit: () => {} });
   // The resume itself reports whatever stops this replay.
   await runPlays(plan, pass).catch(faultOf);
-  await connections.close(new Set());
+  await connections.close();
 
   const revisited = kind.revisited.map(one => ({ ...one, where: maskWhere(one.where, deps.mask) }));
   const repeated = repetitionsOf(run, deps.options);
