@@ -44,7 +44,7 @@
             fail_msg: "only a control plane of kubeadm can be renewed; leave out -e control_plane=true"
           when: control_plane
         - name: Check the certificate of {{ item }}
-          etcd_certificate: { address: "{{ hostvars[item].address }}", days: "{{ days }}" }
+          etcd_certificate: { address: "{{ hostvars[item].quorate_address }}", days: "{{ days }}" }
           delegate_to: "{{ item }}"
           loop: "{{ plan.leader_last }}"
           check_mode: false

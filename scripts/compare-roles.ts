@@ -120,7 +120,6 @@ async function outcomeOf({ host, program, changed }: Engine, playbook: string) {
   await onHost(host, 'touch /run/compare-mark');
   const env = {
     PATH,
-    QUORATE_SEMANTICS: 'ansible',
     QUORATE_STATE_DIR: join(folder, 'state'),
     ANSIBLE_PIPELINING: 'true',
   };

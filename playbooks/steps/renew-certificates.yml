@@ -17,7 +17,7 @@
       # etcd reads its authorities only when it starts.
       vars: { hanging: "{{ replaced | selectattr('outdated_authorities', '!=', []) | map(attribute='item') | list }}" }
     - name: Read the certificate of {{ item }}
-      etcd_certificate: { address: "{{ hostvars[item].address }}", days: 0 }
+      etcd_certificate: { address: "{{ hostvars[item].quorate_address }}", days: 0 }
       delegate_to: "{{ item }}"
       loop: "{{ nodes }}"
       register: renewed

@@ -1,6 +1,7 @@
 # Schedules snapshots of an etcd cluster on `host`, a head node or a member's host, and takes the first snapshot.
 - vars:
-    member_addresses: "{{ groups.etcd | map('extract', hostvars, 'address') | list if plan.has_head_node else [] }}"
+    member_addresses: >-
+      {{ groups.etcd | map('extract', hostvars, 'quorate_address') | list if plan.has_head_node else [] }}
   block:
     - name: Install the schedule
       block:

@@ -46,7 +46,7 @@ function describeRun({ run, playbook, inputs, user, host, outcome, begunAtMs }: 
   return lines.map(line => `    ${oneLine(line)}`).join('\n');
 }
 
-export function refuse(io: Io, why: string, hint: string): number {
+export function refuse(io: Io, why: string, hint: string, status: number = exit.usage): number {
   io.err.write(`quorate: ${why} [not-resumable]\n  → ${hint}\n`);
-  return exit.usage;
+  return status;
 }

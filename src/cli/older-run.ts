@@ -2,7 +2,7 @@
 import { introduce, writeChoice } from '../core/commands/choice.ts';
 import { isShippedName } from '../core/commands/next-command.ts';
 import { visibleLine } from '../core/visible.ts';
-import type { Io } from '../io/io.ts';
+import { exit, type Io } from '../io/io.ts';
 import { suggestionsFor } from '../project/run/suggestions.ts';
 import { LAST_TO_CONTINUE_OLDER_RUNS } from '../runner/journal/can-continue.ts';
 import type { Header } from '../runner/journal/format.ts';
@@ -13,8 +13,8 @@ export async function refuseOlderRun(io: Io, { run, about }: Header, command: 'r
     `the run ${run} was begun by quorate ${about.version}, and this version cannot ${command} it`,
   );
   if (command === 'undo' || !isShippedName(about.playbook))
-    return refuse(io, why, `${command} it with quorate ${LAST_TO_CONTINUE_OLDER_RUNS}`);
+    return refuse(io, why, `${command} it with quorate ${LAST_TO_CONTINUE_OLDER_RUNS}`, exit.refused);
   const { again } = await suggestionsFor(io, run, about, about.options);
   const choice = writeChoice({ purpose: 'To finish it, type its command again', command: again });
-  return refuse(io, why, `${introduce(choice)}:\n      ${visibleLine(choice.command)}`);
+  return refuse(io, why, `${introduce(choice)}:\n      ${visibleLine(choice.command)}`, exit.refused);
 }

@@ -1,4 +1,3 @@
-import type { Semantics } from './ansible/semantics.ts';
 import type { ArgumentSpecs } from './commands/secret-arguments.ts';
 import type { Inventory } from './inventory.ts';
 import type { Module } from './module.ts';
@@ -34,10 +33,6 @@ export interface Play {
   /** If `order` is set, this keeps the hosts in their original order for `ansible_play_hosts`. */
   readonly unordered?: readonly string[];
   /**
-   * Set if Ansible would select other hosts or another order. It holds Ansible's list and the location of the pattern.
-   */
-  readonly otherHosts?: { readonly hosts: readonly string[]; readonly span: Span };
-  /**
    * Resolves the play against the hosts that exist when it begins, or returns undefined if there are none. Present if
    * the playbook adds hosts or the play's keywords use `hostvars`. Throws Failure.
    */
@@ -46,8 +41,6 @@ export interface Play {
   readonly needsMembers?: boolean;
   /** Marks the first play of each later playbook on the command line. That playbook does not start after a failure. */
   readonly beginsPlaybook?: true;
-  /** Whether the play follows quorate's or Ansible's semantics. The default is quorate's. */
-  readonly semantics?: Semantics;
   /** Ansible's `hash_behaviour = merge`: a map is merged with those of the same name at lower levels. */
   readonly mergesMaps?: true;
   /**
@@ -257,8 +250,6 @@ export interface RoleScope {
 export interface RoleIdentity {
   /** The role's folder, its entry files, and the parameters, variables, conditions and tags that are written beside it. */
   readonly key: string;
-  /** The other keywords beside it, such as `become`. They do not count with Ansible's semantics. */
-  readonly keywords: string;
   readonly allowsDuplicates: boolean;
 }
 
@@ -381,10 +372,7 @@ export interface LateSteps {
   read(name: Value): readonly Step[];
 }
 
-/**
- * The step `meta: flush_handlers`, which runs the notified handlers now instead of at the end of the play. Its
- * conditions apply only with Ansible's semantics.
- */
+/** The step `meta: flush_handlers`, which runs the notified handlers now instead of at the end of the play. */
 export interface Flush extends StepBase {
   readonly kind: 'flush';
 }
@@ -447,16 +435,12 @@ export function* tasksOf(steps: readonly Step[]): Generator<Task> {
   }
 }
 
-/** Yields all steps, including nested ones, in written order, and whether each has its own or an inherited `when`. */
-export function* stepsOf(
-  steps: readonly Step[],
-  isParentConditional = false,
-): Generator<{ readonly step: Step; readonly isConditional: boolean }> {
+/** Yields all steps, including nested ones, in written order. */
+export function* stepsOf(steps: readonly Step[]): Generator<Step> {
   for (const step of steps) {
-    const isConditional = isParentConditional || step.when.length > 0;
-    yield { step, isConditional };
-    if (step.kind === 'block') yield* stepsOf(sectionsOf(step), isConditional);
-    if (step.kind === 'include') yield* stepsOf(step.body, isConditional);
+    yield step;
+    if (step.kind === 'block') yield* stepsOf(sectionsOf(step));
+    if (step.kind === 'include') yield* stepsOf(step.body);
   }
 }
 
@@ -468,7 +452,7 @@ export function keywordOf({ role, procedure }: Include): string {
 
 /** The calls of shipped procedures among the steps. */
 export function callsIn(steps: readonly Step[]): readonly { readonly span: Span; readonly procedure: Procedure }[] {
-  return [...stepsOf(steps)].flatMap(({ step }) =>
+  return [...stepsOf(steps)].flatMap(step =>
     step.kind === 'include' && step.procedure ? [{ span: step.span, procedure: step.procedure }] : [],
   );
 }

@@ -1,4 +1,3 @@
-import type { Semantics } from './ansible/semantics.ts';
 import type { Span } from './source.ts';
 import { mergedMaps, type Value, type ValueMap } from './value.ts';
 
@@ -30,8 +29,6 @@ export type DerivationListener = (from: Value, to: Value) => void;
  * directory. Lint does not provide it, so expressions read no files and run no commands there.
  */
 export interface Machine {
-  /** Whether expressions follow quorate's or Ansible's semantics. The default is quorate's. */
-  readonly semantics?: Semantics | undefined;
   /** Ansible's setting `ansible_managed`. */
   readonly managedText?: string | undefined;
   /** Ansible's setting `hash_behaviour = merge`. */

@@ -32,9 +32,9 @@ export class LostValue extends Unknown {
 export const OTHER_FIELDS = '\u0001other';
 
 /**
- * A number whose written form a JavaScript number would lose: an integer beyond 2^53, such as an etcd ID, or, with
- * Ansible's semantics, a float such as `8.0` or an octal such as `0644`. In JSON it becomes a string with its original
- * spelling, and `ansible/forms.ts` restores it.
+ * A number whose written form a JavaScript number would lose: an integer beyond 2^53, such as an etcd ID, a float
+ * such as `8.0`, or an octal such as `0644`. In JSON it becomes a string with its original spelling, and
+ * `ansible/forms.ts` restores it.
  */
 export class ExactNumber {
   readonly #written: string;
@@ -80,10 +80,7 @@ export function isMap(value: Value): value is ValueMap {
   return !(value instanceof Unknown) && !(value instanceof ExactNumber);
 }
 
-/**
- * Records which keys of each map are numbers rather than strings. Only maps created with Ansible's semantics have such
- * keys.
- */
+/** Records which keys of each map are numbers rather than strings. */
 const numberKeys = new WeakMap<object, ReadonlySet<string>>();
 
 /**

@@ -1,12 +1,9 @@
 // The types of the parts that are added to `Io` while a command loads its files.
-import type { Semantics } from '../core/ansible/semantics.ts';
 import type { RunSettings } from '../core/ansible/settings.ts';
 import type { ReadOptions } from '../language/analysis/analyze-playbook.ts';
 
-/** The settings for running a playbook, gathered from options, the environment, quorate.yml and ansible.cfg. */
+/** The settings for running a playbook, gathered from options, the environment and ansible.cfg. */
 export interface Conventions {
-  /** Absent if the user has not chosen. quorate's semantics then apply, with notices about differences from Ansible. */
-  readonly semantics?: Semantics | undefined;
   readonly settings: RunSettings;
   /** The password for `become`, typed at a prompt or read from a file. */
   readonly becomePassword?: string | undefined;

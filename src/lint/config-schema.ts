@@ -1,4 +1,3 @@
-import { semanticsNames } from '../core/ansible/semantics.ts';
 import { Type } from '../core/schema.ts';
 import { adjustableCodes } from './adjustable.ts';
 
@@ -40,11 +39,6 @@ export const configSchema = Type.Object(
     modules: Type.Optional(paths('Folders of custom modules, as with `--modules`.')),
     inventory: Type.Optional(
       Type.String({ minLength: 1, description: 'The inventory whose variables count as defined, as with `-i`.' }),
-    ),
-    semantics: Type.Optional(
-      Type.Enum([...semanticsNames], {
-        description: 'For `run` and `plan`: whose meaning holds where quorate and Ansible differ on purpose.',
-      }),
     ),
     strict: Type.Optional(
       Type.Boolean({

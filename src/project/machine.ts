@@ -22,9 +22,8 @@ export function machineOf(io: Io): Machine {
 function realMachine(io: Io): Machine {
   const whole = (path: string) => resolve(io.cwd, path);
   let seed: string | undefined;
-  const { semantics, settings } = io.conventions ?? {};
+  const { settings } = io.conventions ?? {};
   return {
-    semantics,
     managedText: settings?.ansible_managed,
     mergesMaps: settings?.hash_behaviour === 'merge',
     env: name => (Object.hasOwn(io.env, name) ? io.env[name] : undefined),

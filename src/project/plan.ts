@@ -1,6 +1,4 @@
-import { dirname } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
-import type { DifferenceName } from '../core/ansible/semantics.ts';
 import { isShippedName } from '../core/commands/next-command.ts';
 import { type Diagnostic, hasErrors, type Outcome } from '../core/diagnostic.ts';
 import type { Plan } from '../core/plan.ts';
@@ -10,7 +8,7 @@ import { playbookPath } from '../io/playbook-paths.ts';
 import { printDiagnostics } from '../io/print-diagnostics.ts';
 import { type Inputs, withNodeNames } from '../language/analysis/inputs.ts';
 import { withLocalhost } from '../language/inventory/localhost.ts';
-import { noticesOf } from '../language/plan/notices.ts';
+import { jsonStringNotices } from '../language/plan/json-strings.ts';
 import { resolve } from '../language/plan/resolve.ts';
 import { hidesNames } from '../language/syntax/vault.ts';
 import { inventoryForCluster } from '../platforms/clusters.ts';
@@ -21,7 +19,6 @@ import { promptForInputs } from './inputs/missing-inputs.ts';
 import { type LoadedInventory, loadInventory } from './inventory/hosts.ts';
 import { readLimit } from './inventory/limit.ts';
 import { otherVarsFolders } from './inventory/vars-folders.ts';
-import { machineOf } from './machine.ts';
 import { type LoadOptions, loadPlaybook } from './playbook.ts';
 import { checkTopology } from './run/connector.ts';
 import type { LoadedPlan } from './run/run-origin.ts';
@@ -55,7 +52,7 @@ export async function planFrom(
   const withImplicitHosts = loaded.value && !isShippedName(name) ? withLocalhost(loaded.value) : loaded.value;
   const inventory = withImplicitHosts && withRunDefaults(io, withImplicitHosts, options.via);
   const hosts = inventory ? { ...loaded, value: inventory } : loaded;
-  const { semantics, settings } = io.conventions ?? {};
+  const { settings } = io.conventions ?? {};
   const files = new Map<string, string>();
   const read = (given: Inputs | undefined) =>
     loadPlaybook(io, name, {
@@ -92,14 +89,13 @@ export async function planFrom(
           selection: { tags: options.tags ?? [], skip: options.skipTags ?? [] },
           startAt: options.startAtTask,
           folder: io.cwd,
-          semantics,
           alwaysSkipped: settings?.skip_tags?.split(',').map(tag => tag.trim()),
           mergesMaps: settings?.hash_behaviour === 'merge',
         })
       : undefined;
   const findings = [...diagnostics, ...(plan?.diagnostics ?? [])];
   const unread = plan?.value ? otherVarsFolders(io, plan.value, loaded.folders) : [];
-  await printDiagnostics(io, [...findings, ...unread, ...notices(io, plan?.value, files)]);
+  await printDiagnostics(io, [...findings, ...unread, ...notices(plan?.value, files)]);
   if (!plan?.value || !playbook.value || !hosts.value || !finalInputs) return statusOf(findings);
   return { plan: plan.value, playbook: playbook.value, inventory: hosts.value, inputs: finalInputs, files };
 }
@@ -113,15 +109,10 @@ function statusOf(findings: readonly Diagnostic[]): number {
   return errors.length > 0 && errors.every(({ code }) => code === 'unknown-node') ? exit.failed : exit.invalid;
 }
 
-/** Returns notices about differences from Ansible. A playbook that declares params was not written for it and gets none. */
-function notices(io: Io, plan: Plan | undefined, files: ReadonlyMap<string, string>): readonly Diagnostic[] {
-  const { conventions } = io;
-  if (!conventions || !plan?.plays.some(play => play.extraVars)) return [];
-  const sources = [...files].map(([name, text]) => ({ name, text }));
-  const { semantics, settings } = conventions;
-  const irrelevant: DifferenceName[] = settings.ansible_managed === undefined ? [] : ['managed'];
-  if (dirname(plan.source.name) === '.') irrelevant.push('command-lookups');
-  return noticesOf(plan.plays, sources, semantics, irrelevant, machineOf(io));
+/** Returns the notice about JSON in a variable. A playbook that declares params was not written for Ansible and gets none. */
+function notices(plan: Plan | undefined, files: ReadonlyMap<string, string>): readonly Diagnostic[] {
+  if (!plan?.plays.some(play => play.extraVars)) return [];
+  return jsonStringNotices([...files].map(([name, text]) => ({ name, text })));
 }
 
 /**

@@ -18,7 +18,6 @@ import type { RunMetadata } from '../runner/journal/format.ts';
 import { type AnsibleConfig, ansibleConfig, distrustedConfig, type GivenSetting } from './ansible/config.ts';
 import { withConventions } from './inputs/sudo-password.ts';
 import { withVault } from './inputs/vault.ts';
-import { chosenSemantics } from './semantics.ts';
 
 /** A command's `Io` and options after the configuration has been applied. */
 interface Prepared<Options> {
@@ -35,16 +34,14 @@ export async function prepareRun<Options extends RunCommandOptions>(
   playbook: string,
   given: Options,
 ): Promise<Prepared<Options> | undefined> {
-  const isShipped = isShippedName(playbook);
-  const chosen = isShipped ? { value: 'quorate' as const, diagnostics: [] } : await chosenSemantics(process);
-  const configured = isShipped ? { settings: {}, diagnostics: [] } : configuredSettings(process);
+  const configured = isShippedName(playbook) ? { settings: {}, diagnostics: [] } : configuredSettings(process);
   const flagged = settingsOfOptions(process, given);
-  const diagnostics = [...chosen.diagnostics, ...configured.diagnostics, ...flagged.diagnostics];
+  const diagnostics = [...configured.diagnostics, ...flagged.diagnostics];
   await printDiagnostics(process, diagnostics);
   if (hasErrors(diagnostics)) return undefined;
   const settings = { ...configured.settings, ...flagged.settings };
   const options = withConfigured(given, settings);
-  const conventions = { semantics: chosen.value, settings, modulePath: options.modulePath };
+  const conventions = { settings, modulePath: options.modulePath };
   const isListing = options.listHosts || options.listTasks || options.listTags || options.syntaxCheck;
   const io = isListing ? { ...process, conventions } : await withConventions(process, conventions);
   return io && { io: await withVault(io, options), options };
@@ -58,20 +55,14 @@ export async function withLogin(process: Io, options: LoginOptions): Promise<Io 
   const { settings, diagnostics } = settingsOfOptions(process, options);
   await printDiagnostics(process, diagnostics);
   if (hasErrors(diagnostics)) return undefined;
-  const io = await withConventions(process, { semantics: 'quorate', settings });
+  const io = await withConventions(process, { settings });
   const hasVault = options.vaultPasswordFile || options.vaultId || options.askVaultPass;
   return io && hasVault ? await withVault(io, options) : io;
 }
 
-/**
- * Adds the conventions with which a run began to `io`. If the journal records none, quorate's semantics apply, with no
- * settings.
- */
-export async function withConventionsOf(
-  io: Io,
-  { semantics = 'quorate', settings = {}, options }: RunMetadata,
-): Promise<Io | undefined> {
-  return await withConventions(io, { semantics, settings, modulePath: options.modulePath });
+/** Adds the conventions with which a run began to `io`. */
+export async function withConventionsOf(io: Io, { settings = {}, options }: RunMetadata): Promise<Io | undefined> {
+  return await withConventions(io, { settings, modulePath: options.modulePath });
 }
 
 interface ReadSettings {

@@ -3,6 +3,7 @@ import type { TSchema } from '../core/schema.ts';
 import type { Playbook } from '../language/analysis/analyze-playbook.ts';
 import type { Param } from '../language/analysis/checked-play.ts';
 import { scopeOf } from '../language/analysis/inputs.ts';
+import { plainJson } from '../language/runtime/numbers.ts';
 
 /** The parts of a JSON Schema that the reference uses. */
 export interface SchemaSummary {
@@ -116,6 +117,6 @@ function defaultInWords({ default: fallback }: Param): string {
     const { source, start, end } = fallback.span;
     return `\`${source.text.slice(start, end)}\``;
   }
-  const value = fallback.render(scopeOf(new Map()));
+  const value = plainJson(fallback.render(scopeOf(new Map())));
   return value === null ? '' : `\`${JSON.stringify(value)}\``;
 }

@@ -1,3 +1,4 @@
+import { ExactNumber } from '../core/value.ts';
 import type { LookupSpec } from '../language/runtime/lookups/lookup.ts';
 import type { Example, ParameterSpec } from '../language/runtime/signature.ts';
 import { describe, type Type } from '../language/types/types.ts';
@@ -36,7 +37,7 @@ export function callableReference(entry: Callable, heading: (signature: string) 
   const takes = entry.input && entry.input.kind !== 'any' ? ` Takes ${describe(entry.input)}.` : '';
   const examples = entry.examples.map(({ expression, value }) => {
     const shown = expression.replaceAll('\n', '\\n');
-    return `${shown}  →  ${JSON.stringify(value)}`;
+    return `${shown}  →  ${value instanceof ExactNumber ? value : JSON.stringify(value)}`;
   });
   const also = aliases === '' ? '' : ` Also ${aliases}.`;
   return `${heading(`\`${signature(entry)}\``)}\n\n${entry.summary}${takes}${also}\n\n\`\`\`\n${examples.join('\n')}\n\`\`\`\n`;

@@ -40,7 +40,7 @@ export async function endRun(
   const durationMs = deps.clock.now() - startMs;
   const leftFiles = await measureLeftFiles(pass);
   const localFiles = outcome !== 'done' && parts.resumption.hasBegun ? await deps.stampLocalFiles?.() : undefined;
-  const { left: waiting } = pass.notifiedHandlers;
+  const { left: waiting, dropped } = pass.notifiedHandlers;
   emit({
     type: 'run-ended',
     outcome,
@@ -52,6 +52,7 @@ export async function endRun(
     ...withoutUndefined({
       left: leftFiles.length === 0 ? undefined : leftFiles,
       waiting: waiting.length === 0 || pass.kind.predicts ? undefined : waiting,
+      dropped: dropped.length === 0 ? undefined : dropped,
       owed: outcome === 'done' && !deps.options.check ? stillOwed(parts) : undefined,
       localFiles: localFiles && Object.keys(localFiles).length > 0 ? localFiles : undefined,
     }),

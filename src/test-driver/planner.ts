@@ -16,7 +16,6 @@ import { machineOf } from '../project/machine.ts';
 import { planFrom } from '../project/plan.ts';
 import { configuredSettings } from '../project/read-conventions.ts';
 import type { LoadedPlan } from '../project/run/run-origin.ts';
-import { chosenSemantics } from '../project/semantics.ts';
 import type { Inputs } from '../stage/stage.ts';
 
 /** Thrown if `quorate run` would have ended before the first task. Carries the exit code and the output. */
@@ -72,13 +71,11 @@ async function plan(
   return { ...loaded, io, readInventory };
 }
 
-/** Applies quorate.yml and ansible.cfg. Unlike a run, it reads no password file, because that can be a program. */
+/** Applies ansible.cfg. Unlike a run, it reads no password file, because that can be a program. */
 async function withSettings(io: Io, playbook: string): Promise<Io | undefined> {
-  if (isShippedName(playbook)) return { ...io, conventions: { semantics: 'quorate', settings: {} } };
-  const [chosen, configured] = [await chosenSemantics(io), configuredSettings(io)];
-  const errors = [...chosen.diagnostics, ...configured.diagnostics].filter(({ severity }) => severity === 'error');
+  if (isShippedName(playbook)) return { ...io, conventions: { settings: {} } };
+  const { settings, diagnostics } = configuredSettings(io);
+  const errors = diagnostics.filter(({ severity }) => severity === 'error');
   await printDiagnostics(io, errors);
-  return errors.length > 0
-    ? undefined
-    : { ...io, conventions: { semantics: chosen.value, settings: configured.settings } };
+  return errors.length > 0 ? undefined : { ...io, conventions: { settings } };
 }

@@ -45,7 +45,6 @@ export function sandboxed(outer: Io, answers: Stubs): Sandboxed {
   };
   const machine = (real: Machine): Machine => ({
     // Each property is listed explicitly, so that a new one does not enter the sandbox unnoticed.
-    semantics: real.semantics,
     managedText: real.managedText,
     mergesMaps: real.mergesMaps === true,
     env: real.env,

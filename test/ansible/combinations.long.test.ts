@@ -13,7 +13,6 @@ async function runWithBoth(all: readonly object[], step: number) {
   const here = await siteWithFakeSsh({
     'site.yml': JSON.stringify([{ hosts: 'all', gather_facts: false, tasks }]),
     'hosts.ini': 'here ansible_connection=local ansible_python_interpreter=/usr/bin/python3\n',
-    'quorate.yml': 'semantics: ansible\n',
     'empty.yml': '[]\n',
     'keys/inner/key': 'text\n',
   });

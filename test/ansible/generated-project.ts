@@ -114,7 +114,6 @@ export function generatedProject(seed: number): Project {
       ...Object.fromEntries(varsFiles.map(varsFile)),
       'hosts.ini': inventoryOf(dice),
       'ansible.cfg': `[defaults]\nforks = 1\n${dice.chance(0.5) ? 'remote_user = configured\n' : ''}`,
-      'quorate.yml': 'semantics: ansible\n',
       'report.yml': yaml(reports(dice, 'include')),
       'roles/report/tasks/main.yml': yaml(reports(dice, 'role')),
       'site.yml': yaml([0, 1, 2].map(number => playOf(dice, number))),

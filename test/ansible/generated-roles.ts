@@ -79,7 +79,6 @@ export function generatedRoles(seed: number): Project {
     files: {
       ...Object.fromEntries(graphs.flatMap(({ files }) => files)),
       'hosts.ini': 'left ansible_connection=local\nright ansible_connection=local\n',
-      'quorate.yml': 'semantics: ansible\n',
       'site.yml': toYaml(graphs.map(({ play }) => play)),
     },
     args: ['site.yml', '-i', 'hosts.ini', ...dice.some(TAG_OPTIONS, 1, 1).flat()],

@@ -12,7 +12,6 @@ async function runWith(program: 'ansible' | 'quorate', plays: readonly object[])
   const here = await siteWithFakeSsh({
     'site.yml': JSON.stringify(plays, null, 1),
     'hosts.ini': `one ${LOCAL}\ntwo ${LOCAL}\n`,
-    'quorate.yml': 'semantics: ansible\n',
   });
   const words = ['site.yml', '-i', 'hosts.ini', '-e', `out=${here.folder}`];
   const { exitCode, said } = await (program === 'ansible'

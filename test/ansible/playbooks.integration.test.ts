@@ -1,7 +1,6 @@
 // Each playbook in playbooks/ asserts its own outcome. With QUORATE_ORACLE=1, ansible-playbook runs them too.
 import { cp } from 'node:fs/promises';
 import { describe, expect, test } from 'vitest';
-import { semanticDifferences } from '../../src/core/ansible/semantics.ts';
 import { ansiblePlaybook, siteWithFakeSsh } from '../support/ansible-site.ts';
 
 const PLAYBOOKS = ['hosts', 'settings', 'variables', 'values', 'files', 'units', 'facts', 'optional'];
@@ -121,34 +120,18 @@ test("a host without Python still has quorate's own facts", async () => {
   expect(stdout).toContain('<Linux>');
 });
 
-test('without `semantics`, each difference from Ansible gets a notice and keeps its released meaning', async () => {
-  const tasks = [
-    'file: { path: "{{ playbook_dir }}/out", state: directory, recurse: true }',
-    `debug: { msg: "<{{ ansible_play_hosts }} {{ format }} {{ mask }} {{ ('[13803658152347727308]' | from_json) }}>" }`,
-    'debug: { msg: "{{ hostvars.alpha.address }}" }',
-    'debug: { msg: "{{ unit.status.MainPID | default(\'\') }}" }',
-  ];
-  const { 'site.yml': text } = play(tasks.join('\n    - '), '  vars:\n    mask: 022\n');
-  const here = await project({ 'quorate.yml': '{}\n', 'site.yml': text.replace('alpha', 'a*') });
-  const { stdout, stderr } = await here.quorate('run', 'site.yml', '-e', 'format={{.ID}}');
-  expect(stdout).toContain("<['alpha'] {{.ID}} 22 ['13803658152347727308']>");
-  for (const name of ['hosts', 'extra-vars', 'numbers', 'filled-in', 'unit-status', 'modes'] as const)
-    expect(stderr).toContain(`here ${semanticDifferences[name].subject}`);
+test('a glob does not match the group `all`, and no variable replaces `quorate_address`', async () => {
+  const check = `assert: { that: ["ansible_play_hosts == ['alpha']", "hostvars.alpha.quorate_address == 'alpha'", "hostvars.alpha.address is undefined"] }`;
+  const { 'site.yml': text } = play(check);
+  const here = await project({ 'site.yml': text.replace('alpha', 'a*') });
+  const { exitCode, said } = await here.quorate('run', 'site.yml', '-e', 'quorate_address=elsewhere');
+  expect(exitCode, said).toBe(0);
 });
 
-test.each([
-  [
-    'warns if the playbook tests whether it is defined',
-    'got.dest is defined',
-    [expect.stringContaining('finds no file is empty')],
-  ],
-  ['does not warn if the playbook compares it', "got.dest == ''", []],
-])('without `semantics`, `fetch` of a missing file has an empty `dest`, and %s', async (_how, condition, warnings) => {
+test('`fetch` of a missing file has no `dest`', async () => {
   const fetch = '{ fetch: { src: /absent, dest: out, fail_on_missing: false }, register: got }';
-  const here = await project({ 'quorate.yml': '{}\n', ...play(`${fetch}\n    - assert: { that: "${condition}" }`) });
-  const { exitCode, stderr } = await here.quorate('run', 'site.yml');
-  expect(exitCode).toBe(0);
-  expect(stderr.match(/(?<=^warning: ).*/gm) ?? []).toEqual(warnings);
+  const here = await project(play(`${fetch}\n    - assert: { that: got.dest is undefined }`));
+  expect(await here.quorate('run', 'site.yml')).toMatchObject({ exitCode: 0, stderr: '' });
 });
 
 describe('a reference to something missing in a conditional task', () => {

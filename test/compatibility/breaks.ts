@@ -8,6 +8,8 @@ export const surfaceBreaks: readonly Break[] = [
   [/^module etcd_status returns: (standing|quorum_status\.margin)\b/, '`quorum_status.spare_voters`'],
   [/^event [\w-]+: .*\.(standing|margin)\b/, '`quorumStatus`, `spareVoters`'],
   [/^quorate\.yml rules: outside-link$/, '`outside-file`'],
+  [/^quorate\.yml: semantics=/, 'Delete `semantics` from'],
+  [/^module file: follow default true$/, '`follow: true`'],
   [/^module api_server_members: manifests default/, '`-e api_manifests=regenerate`'],
   [/^module rsync_dir: delete default/, '`delete: true`'],
 ];
@@ -21,7 +23,9 @@ export const outputBreaks: readonly Break[] = [
 ];
 
 /** The playbooks of the last release whose copies do not work any more. */
-export const playbookBreaks: readonly Break[] = [];
+export const playbookBreaks: readonly Break[] = [
+  [/^(renew-certificate on |schedule-snapshots on bcm$)/, '`hostvars[HOST].quorate_address`'],
+];
 
 export const unlisted = (names: readonly string[], breaks: readonly Break[]): readonly string[] =>
   names.filter(name => !breaks.some(([pattern]) => pattern.test(name)));

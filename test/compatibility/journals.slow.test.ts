@@ -62,13 +62,13 @@ test('the single refusal of format 2 is read as a list', async () => {
 });
 
 describe('a run that only an older version can continue', () => {
-  test.each(journals.filter(name => /^([2-9]|1[0-2])-extend-killed/.test(name)))(
+  test.each(journals.filter(name => /-extend-killed/.test(name)))(
     'is finished by its command if it is of a shipped playbook: %s',
     async name => {
       const here = await project({});
       const run = await addJournal(here, name);
       const { exitCode, stderr } = await here.quorate('resume', run);
-      expect(exitCode).toBe(2);
+      expect(exitCode).toBe(6);
       expect(stderr).toMatch(/\n +\S+ quorate run extend-to-three -e nodes=node001,node002,node003( --forks 50)?$/);
     },
   );
@@ -79,7 +79,7 @@ describe('a run that only an older version can continue', () => {
       const here = await project({});
       const run = await addJournal(here, '12-own-failed');
       const { exitCode, stderr } = await here.quorate(...words);
-      expect(exitCode).toBe(2);
+      expect(exitCode).toBe(6);
       expect(stderr).toBe(
         `quorate: the run ${run} was begun by quorate 0.13.0, and this version cannot resume it [not-resumable]\n  → resume it with quorate 0.14.0`,
       );
@@ -103,7 +103,7 @@ describe('a run that only an older version can continue', () => {
       () => `${[header, ...events.map(one => JSON.stringify(one))].join('\n')}\n`,
     );
     expect(await here.quorate('undo', run)).toMatchObject({
-      exitCode: 2,
+      exitCode: 6,
       stderr: expect.stringMatching(/cannot undo it \[not-resumable\]\n {2}→ undo it with quorate 0\.14\.0$/),
     });
   });

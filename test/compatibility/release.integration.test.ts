@@ -1,18 +1,19 @@
 // Uses the project and the recorded runs of the last release with today's program.
 
-import { cp, readFile, rm } from 'node:fs/promises';
+import { cp, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { beforeEach, expect, test } from 'vitest';
 import { planView } from '../../src/cli/output/plan.ts';
 import { memoryCluster } from '../../src/memory-cluster/cluster.ts';
+import { parseJournalHeader } from '../../src/runner/journal/read.ts';
 import { project } from '../playbook-tests/project.ts';
 import { operatorAt } from '../playbooks/midway/operator.ts';
 import { builtProgram } from '../support/built-program.ts';
 import type { Site } from '../support/cli.ts';
 import { runOn } from '../support/memory-cluster/runs.ts';
 import { outputBreaks, unlisted, unused } from './breaks.ts';
-import { addJournal, fixturePath, missingFields } from './fixtures.ts';
+import { addJournal, fixture, fixturePath, missingFields } from './fixtures.ts';
 
 let here: Site;
 
@@ -120,21 +121,26 @@ test('an edit of the playbook still has to be accepted', async () => {
   expect(stderr).toContain(`changed since the run began: ${here.folder}/site.yml [plan-changed]`);
 });
 
-test.each(['snapshot', '/opt/gone/playbooks/snapshot.yml'])(
-  'a run of the shipped playbook %s continues with the text in its journal',
-  async playbook => {
-    const asShipped = (text: string): string =>
-      text
-        .replace('"playbook":"site.yml","options":{', `"playbook":"${playbook}","options":{"modules":["modules"],`)
-        .replace('"/root/site/site.yml":', '"playbooks/snapshot.yml":')
-        // Only a playbook that is given by its path has the implicit names of this machine.
-        .replaceAll(/,\{"name":"[^"]+","address":"127\.0\.0\.1".*?\}\}/g, hosts =>
-          playbook === 'snapshot' ? '' : hosts,
-        );
-    const run = await addJournal(here, '13-own-failed', asShipped);
-    await rm(join(here.folder, 'site.yml'));
-    await here.write('gate', '');
-    expect(await quorate('resume', run)).toMatchObject(succeeds);
-    expect(await textOf('log')).toBe('last 0\n');
-  },
-);
+test.each([
+  ['`serial`', '- hosts: all\n', '- hosts: all\n  serial: 1\n'],
+  ['`run_once`', '      register: first\n', '      register: first\n      run_once: true\n'],
+])('a run with %s resumes only if it began with the meaning of Ansible', async (_, before, after) => {
+  const inJson = (text: string): string => JSON.stringify(text).slice(1, -1);
+  const begunWith = (semantics: string) => (journal: string) =>
+    journal.replace(inJson(before), inJson(after)).replace('"semantics":"quorate"', `"semantics":"${semantics}"`);
+  await here.write('site.yml', (await textOf('site.yml')).replace(before, after));
+  await here.write('gate', '');
+
+  const refused = await quorate('resume', await addJournal(here, '13-own-failed', begunWith('quorate')));
+  expect(refused).toMatchObject({ exitCode: 6, stdout: '', stderr: expect.stringContaining('with quorate 0.14.0') });
+  expect(await quorate('resume', await addJournal(here, '13-own-killed', begunWith('ansible')))).toMatchObject(
+    succeeds,
+  );
+});
+
+test("the shipped files in a run's journal read the address under its new name", () => {
+  const [line] = fixture('stored/journal/13-extend-killed.jsonl').split('\n');
+  const file = 'playbooks/platforms/bcm/update-member-lists.yml';
+  expect(JSON.parse(line).about.files[file]).toContain("hostvars, 'address'");
+  expect(parseJournalHeader(line, 'journal').about.files[file]).toContain("hostvars, 'quorate_address'");
+});

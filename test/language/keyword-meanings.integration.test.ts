@@ -10,12 +10,9 @@ async function expectSuccess(...given: Parameters<typeof runLocalPlay>) {
   return said;
 }
 
-describe.each(['quorate', 'ansible'])('with the semantics of %s', semantics => {
-  const isOwn = semantics === 'quorate';
-  // Without the setting, quorate's meanings apply, and the run gives notices.
-  const files = isOwn ? {} : { 'quorate.yml': 'semantics: ansible\n' };
+describe('failures', () => {
   const handlers = [{ name: 'Restart', debug: { msg: "{{ 'hand' ~ 'led' }}" } }];
-  const run = (...tasks: object[]) => expectSuccess({ tasks, handlers }, files);
+  const run = (...tasks: object[]) => expectSuccess({ tasks, handlers });
   const ignored = { ignore_errors: true, register: 'outcome' };
   const slow = { command: 'sleep 20', timeout: 0.05, ...ignored };
 
@@ -27,31 +24,18 @@ describe.each(['quorate', 'ansible'])('with the semantics of %s', semantics => {
     );
   });
 
-  test("a partly failed loop notifies its handler, with a notice, only under quorate's semantics", async () => {
+  test('a partly failed loop notifies no handler', async () => {
     const said = await run({ command: 'test {{ item }} = 1', loop: [1, 2], notify: 'Restart', ...ignored });
-    expect([said.includes('handled'), said.includes('here a loop in which')]).toEqual([isOwn, isOwn]);
+    expect(said).not.toContain('handled');
   });
 
-  test('`failed_when` never accepts a timeout in silence', async () => {
-    const said = await run({ ...slow, failed_when: false }, holds(`outcome.failed == ${!isOwn}`));
-    expect(said.includes('counts that as a success')).toBe(isOwn);
-  });
+  test('`failed_when` does not accept a timeout', () => run({ ...slow, failed_when: false }, holds('outcome.failed')));
 
-  test("a task that times out is retried, with a notice, only under quorate's semantics", async () => {
-    const said = await run(
-      { ...slow, retries: 1, delay: 0 },
-      holds(`outcome.attempts | default(1) == ${isOwn ? 2 : 1}`),
-    );
-    expect(said.includes('here a task that is ended')).toBe(isOwn);
-  });
+  test('a task that times out is not retried', () =>
+    run({ ...slow, retries: 1, delay: 0 }, holds('outcome.attempts is undefined')));
 
-  test("a false `until` with `retries: 0` fails, with a notice, only under quorate's semantics", async () => {
-    const said = await run(
-      { command: 'true', until: false, retries: 0, ...ignored },
-      holds(`outcome.failed == ${isOwn}`),
-    );
-    expect(said.includes('here `until` with')).toBe(isOwn);
-  });
+  test('a false `until` fails the task even with `retries: 0`', () =>
+    run({ command: 'true', until: false, retries: 0, ...ignored }, holds('outcome.failed')));
 });
 
 test.each([

@@ -5,19 +5,15 @@ import { project } from '../support/lint-project.ts';
 const HOSTS = 'one ansible_connection=local\n';
 const playOf = (play: object): string => JSON.stringify([{ hosts: 'one', gather_facts: false, ...play }]);
 
-test.each(['ansible', 'quorate'])(
-  'with the semantics %s, `include_vars` returns its variables although one cannot be evaluated yet',
-  async semantics => {
-    const that = ['loaded.ansible_facts.port == 2379'];
-    const here = await project({
-      hosts: HOSTS,
-      'quorate.yml': `semantics: ${semantics}\n`,
-      'plays/ports.yml': 'port: 2379\nurl: "{{ later.stdout }}"\n',
-      'plays/site.yml': playOf({ tasks: [{ include_vars: 'ports.yml', register: 'loaded' }, { assert: { that } }] }),
-    });
-    expect(await here.quorate('run', '-i', 'hosts', 'plays/site.yml')).toMatchObject({ exitCode: 0 });
-  },
-);
+test('`include_vars` returns its variables although one cannot be evaluated yet', async () => {
+  const that = ['loaded.ansible_facts.port == 2379'];
+  const here = await project({
+    hosts: HOSTS,
+    'plays/ports.yml': 'port: 2379\nurl: "{{ later.stdout }}"\n',
+    'plays/site.yml': playOf({ tasks: [{ include_vars: 'ports.yml', register: 'loaded' }, { assert: { that } }] }),
+  });
+  expect(await here.quorate('run', '-i', 'hosts', 'plays/site.yml')).toMatchObject({ exitCode: 0 });
+});
 
 test('a run names a variable that refers to itself', async () => {
   const tasks = [{ debug: { msg: '{{ port }}' }, ignore_errors: true }];

@@ -7,8 +7,7 @@ import { execa } from 'execa';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { builtProgram } from '../support/built-program.ts';
 
-const ANSIBLE = '/usr/bin/ansible-playbook';
-const lacksAnsible = !existsSync(ANSIBLE) && process.env.CI !== 'true';
+const lacksAnsible = !existsSync('/usr/bin/ansible-playbook') && process.env.CI !== 'true';
 
 let folder = '';
 beforeAll(async () => {
@@ -22,55 +21,44 @@ function inFolder(program: string, args: readonly string[], env: Record<string, 
   return execa(program, args, { ...options, env: { HOME: folder, LC_ALL: 'C.UTF-8', ...env } });
 }
 
-const quorate = (playbook: string, semantics = '') =>
+const quorate = (playbook: string) =>
   inFolder(process.execPath, [builtProgram, 'run', playbook, '-i', 'hosts.ini', '--yes'], {
-    QUORATE_SEMANTICS: semantics,
     XDG_STATE_HOME: folder,
   });
 
-const alike = ['values.yml', 'role/site.yml', 'parameters.yml', 'handlers.yml', 'versions.yml', 'durations.yml'];
-const differing = [
-  ['backslashes.yml', 'a backslash in a string'],
-  ['line-breaks.yml', 'a line break at the end'],
-  ['order.yml', 'the list of the hosts'],
-  ['keys.yml', 'a number'],
-  ['attempts.yml', '`attempts` of a task'],
-] as const;
-const all = [...alike, ...differing.map(([playbook]) => playbook)];
+const all = [
+  'values.yml',
+  'role/site.yml',
+  'parameters.yml',
+  'handlers.yml',
+  'versions.yml',
+  'durations.yml',
+  'backslashes.yml',
+  'line-breaks.yml',
+  'order.yml',
+  'keys.yml',
+  'attempts.yml',
+];
 
 test.skipIf(lacksAnsible).each([...all, 'json-string.yml'])(
   '%s passes its assertions with the real ansible-playbook',
   async playbook => {
-    const { exitCode, all: printed } = await inFolder(ANSIBLE, [playbook, '-i', 'hosts.ini']);
+    const { exitCode, all: printed } = await inFolder('ansible-playbook', [playbook, '-i', 'hosts.ini']);
     expect(exitCode, printed).toBe(0);
   },
 );
 
-test.each(all)('%s runs with `semantics: ansible`', async playbook => {
-  const { exitCode, all: printed } = await quorate(playbook, 'ansible');
+test.each(all)('%s passes its assertions with quorate', async playbook => {
+  const { exitCode, all: printed } = await quorate(playbook);
   expect(exitCode, printed).toBe(0);
   expect(printed).not.toContain('other-meaning');
 });
 
-test.each(alike)('%s runs with the default semantics', async playbook => {
-  const { exitCode, all: printed } = await quorate(playbook);
-  expect(exitCode, printed).toBe(0);
-});
-
-test.each(differing)('%s keeps its released meaning by default, with a notice', async (playbook, subject) => {
-  const { exitCode, all: printed } = await quorate(playbook);
-  expect(printed).toMatch(new RegExp(`here ${subject}.*\\[other-meaning\\]`));
+test('JSON in a variable stays a string, with a notice', async () => {
+  const { exitCode, all: printed } = await quorate('json-string.yml');
+  expect(printed).toMatch(/here `nodes` stays a string.*\[other-meaning\].*from_json/s);
   expect(exitCode).toBe(4);
 });
-
-test.each(['', 'ansible'])(
-  'JSON in a variable stays a string, with a notice, under the semantics "%s"',
-  async semantics => {
-    const { exitCode, all: printed } = await quorate('json-string.yml', semantics);
-    expect(printed).toMatch(/here `nodes` stays a string.*\[other-meaning\].*from_json/s);
-    expect(exitCode).toBe(4);
-  },
-);
 
 test('a duration keeps its parts in a variable', async () => {
   const { exitCode, all: printed } = await quorate('stored-duration.yml');

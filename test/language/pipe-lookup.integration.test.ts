@@ -5,16 +5,12 @@ import { project } from '../support/lint-project.ts';
 const HOSTS = 'one ansible_connection=local\n';
 const playOf = (play: object): string => JSON.stringify([{ hosts: 'one', gather_facts: false, ...play }]);
 
-test.each([
-  ['ansible', 'playbook'],
-  ['quorate', 'current'],
-])('with the semantics %s, the `pipe` lookup runs in the %s directory', async (semantics, word) => {
+test("the `pipe` lookup runs in the playbook's folder", async () => {
   const here = await project({
     hosts: HOSTS,
     word: 'current',
-    'quorate.yml': `semantics: ${semantics}\n`,
     'plays/word': 'playbook',
-    'plays/site.yml': playOf({ tasks: [{ assert: { that: [`lookup('pipe', 'cat word') == '${word}'`] } }] }),
+    'plays/site.yml': playOf({ tasks: [{ assert: { that: ["lookup('pipe', 'cat word') == 'playbook'"] } }] }),
   });
   expect(await here.quorate('run', '-i', 'hosts', 'plays/site.yml')).toMatchObject({ exitCode: 0 });
 });

@@ -177,12 +177,12 @@ describe('plays', () => {
     - show: { msg: "{{ [wipe, token] }}" }
 `;
 
-  test('have hosts in the order of the inventory, typed params, and forks', async () => {
+  test('have hosts in the order of the pattern, typed params, and forks', async () => {
     const { plays } = await planOf({ 'a.yml': text }, given({ nodes: 'node003,node001', wipe: 'yes', token: 'x' }));
     expect(plays[0]).toMatchObject({
       id: 'p0',
       name: "Look at ['node003', 'node001']",
-      hosts: ['node001', 'node003'],
+      hosts: ['node003', 'node001'],
       params: { nodes: ['node003', 'node001'], where: ['node003', 'node001'], token: 'x', wipe: true },
       secretParams: ['token'],
       forks: 2,

@@ -43,10 +43,14 @@ test.each([
   expect(parseFacts(`== virt\n${detected}\n`).virtualization_type).toBe(name);
 });
 
-test("`lsb` is what lsb_release prints; without that, only quorate's semantics fill it", () => {
+test('`lsb` is what lsb_release prints, and empty without that program', () => {
   const release = '== os-release\nNAME="Rocky Linux"\nVERSION_ID="9.5"\n';
   const printed = `${release}== lsb\nDistributor ID:\tRockyLinux\nRelease:\t9.5\n`;
   expect(parseFacts(printed).lsb).toEqual({ id: 'RockyLinux', release: '9.5', major_release: '9' });
-  expect(parseFacts(release).lsb).toMatchObject({ id: 'Rocky', release: '9.5' });
-  expect(parseFacts(release, 'ansible').lsb).toEqual({});
+  expect(parseFacts(release).lsb).toEqual({});
+});
+
+test('the version of CentOS has the minor number of its release file', () => {
+  const files = '== os-release\nID="centos"\nVERSION_ID="7"\n== redhat-release\nCentOS Linux release 7.9.2009 (Core)\n';
+  expect(parseFacts(files).distribution_version).toBe('7.9');
 });

@@ -27,9 +27,9 @@ describe('a task passes `quorate test` without a stub', () => {
     expect((await here.quorate('test', '--strict')).said).toContain('1 passed');
   });
 
-  test("a service, with Ansible's semantics", async () => {
+  test('a service, with all its properties', async () => {
     const playbook = playOf('node001', 'service: { name: agent, state: restarted, enabled: true }', 'tempfile: {}');
-    const here = await projectWith(playbook, GIVEN, { 'quorate.yml': 'semantics: ansible\n' });
+    const here = await projectWith(playbook, GIVEN);
     expect((await here.quorate('test')).said).toContain('1 passed');
   });
 });

@@ -161,53 +161,14 @@ describe('connection variables', () => {
   });
 });
 
-describe('semantics', () => {
-  const ONCE =
-    '- hosts: all\n  serial: 1\n  tasks:\n    - { debug: { msg: "once on {{ inventory_hostname }}" }, run_once: true }\n';
-
-  test('if `semantics` is unset, a notice names the setting and the run keeps the default behaviour', async () => {
-    const { exitCode, stdout, stderr } = await run(await project({ 'site.yml': ONCE }));
-    expect(exitCode).toBe(0);
-    expect(stdout.match(/once on \w+/g)).toEqual(['once on web1']);
-    expect(stderr).toMatch(
-      /`run_once` runs once for all batches.*\[other-meaning\]\n {2}site.yml:4:7.*semantics: ansible/s,
-    );
+test('a resume keeps the settings with which the run began', async () => {
+  const here = await project({
+    'site.yml': `- hosts: web1\n  tasks:\n    - command: test -e {{ playbook_dir }}/ready\n${play()}`,
+    'ansible.cfg': '[defaults]\nremote_user = alice\n',
   });
-
-  test.each([
-    ['quorate', ['once on web1']],
-    ['ansible', ['once on web1', 'once on web2']],
-  ])('`semantics: %s` selects that behaviour without a notice', async (semantics, lines) => {
-    const { stdout, stderr } = await run(
-      await project({ 'site.yml': ONCE, 'quorate.yml': `semantics: ${semantics}\n` }),
-    );
-    expect([stdout.match(/once on \w+/g), stderr]).toEqual([lines, '']);
-  });
-
-  const WAITS = '- hosts: web1\n  tasks:\n    - command: test -e {{ playbook_dir }}/ready\n';
-
-  test('a resume keeps the meaning and the settings with which the run began', async () => {
-    const here = await project({
-      'site.yml': `${WAITS}${ONCE}${play()}`,
-      'quorate.yml': 'semantics: ansible\n',
-      'ansible.cfg': '[defaults]\nremote_user = alice\n',
-    });
-    expect((await run(here)).exitCode).toBe(4);
-    await Promise.all([here.write('ready', ''), here.write('quorate.yml', ''), here.write('ansible.cfg', '')]);
-    const { exitCode, stdout } = await here.quorate('resume', (await journalOf(here)).id);
-    expect(exitCode).toBe(0);
-    expect(stdout).toMatch(/once on web1.*earlier +web2: debug.*at alice@web1/s);
-  });
-
-  test('a journal without semantics resumes with its groups in the order of the inventory', async () => {
-    const here = await project({
-      'hosts.ini': 'web1\nweb2\n[back]\nweb2\nweb1\n',
-      'site.yml': `${WAITS}    - debug: { msg: "first is {{ groups.back[0] }}" }\n`,
-    });
-    await run(here);
-    const { id, path, text } = await journalOf(here);
-    await here.write(path, text.replace('"semantics":"quorate",', '').replaceAll('["web2","web1"]', '["web1","web2"]'));
-    await here.write('ready', '');
-    expect((await here.quorate('resume', id)).stdout).toContain('first is web1');
-  });
+  expect((await run(here)).exitCode).toBe(4);
+  await Promise.all([here.write('ready', ''), here.write('ansible.cfg', '')]);
+  const { exitCode, stdout } = await here.quorate('resume', (await journalOf(here)).id);
+  expect(exitCode).toBe(0);
+  expect(stdout).toContain('at alice@web1');
 });

@@ -2,7 +2,9 @@ import type { Diagnostic, Outcome } from '../../src/core/diagnostic.ts';
 import type { Locate, Source } from '../../src/core/source.ts';
 import type { Scope } from '../../src/core/template.ts';
 import type { Value } from '../../src/core/value.ts';
+import { ExactNumber } from '../../src/core/value.ts';
 import { anyNames, type TypeScope } from '../../src/language/analysis/expressions/checked.ts';
+import { isFloat } from '../../src/language/runtime/numbers.ts';
 import type { TypedTemplate } from '../../src/language/templates/template.ts';
 import type { Type } from '../../src/language/types/types.ts';
 
@@ -38,4 +40,11 @@ export function findingsIn({ value, diagnostics }: Outcome<TypedTemplate>): read
 export function markSpan(text: string, span: { readonly start: number; readonly end: number } | undefined): string {
   if (!span) return text;
   return `${text.slice(0, span.start)}«${text.slice(span.start, span.end)}»${text.slice(span.end)}`;
+}
+
+/** Serializes a value as JSON in which a whole float is the number `3.0`, and not a string. */
+export function asJson(value: Value): string {
+  return JSON.stringify(value, function (key, inner) {
+    return this[key] instanceof ExactNumber && isFloat(this[key]) ? JSON.rawJSON(inner) : inner;
+  });
 }

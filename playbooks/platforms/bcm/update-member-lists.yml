@@ -15,7 +15,7 @@
           etcd_schedule: { hosts: ["{{ inventory_hostname }}"] }
           register: scheduled
         - name: Write the schedule's list of members
-          vars: { addresses: "{{ current.voter_nodes | sort | map('extract', hostvars, 'address') | list }}" }
+          vars: { addresses: "{{ current.voter_nodes | sort | map('extract', hostvars, 'quorate_address') | list }}" }
           copy:
             dest: "{{ scheduled.backup_dir }}/etcd-{{ scheduled.etcd_cluster }}.nodes"
             content: "{{ addresses | join('\n') }}\n"

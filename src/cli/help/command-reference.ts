@@ -22,7 +22,6 @@ export const environmentVariables = Object.entries({
     'the state directory, for journals and locks (default: `quorate` in XDG_STATE_HOME; for root with two head nodes, /cm/shared/quorate/state)',
   QUORATE_IDENTITY: '`off` keeps runs from writing the key `quorate/identity`',
   QUORATE_NOHUP: 'set by the launcher under `nohup`, so that a run goes on after a hang-up; do not set it yourself',
-  QUORATE_SEMANTICS: '`ansible` or `quorate`: whose meaning a playbook has where the two differ',
   QUORATE_ANSIBLE_PYTHON: 'the Python that has ansible-core (default: that of the command `ansible`, then python3)',
   QUORATE_UNLOCKED_KEY:
     'a decrypted key to use if that for off-site copies has a passphrase; quorate sets it after it has asked',

@@ -39,13 +39,21 @@ export function renderSummary(story: RunProgress, end: RunEnded, options: Partia
     ...(ending
       ? [renderEnding(ending, layout)]
       : [
-          labelledRows([...members(story, paint, isBrief), ...leftFileRows(end.left)], columns),
+          labelledRows([...members(story, paint, isBrief), ...leftFileRows(end.left), ...droppedRows(end)], columns),
           [...undoLines(end.undo, undefined, layout), ...wrap(lastLine(story, end, paint), columns)],
           owedLines(end, layout),
         ]),
   ];
   const texts = sections.filter(lines => lines.length > 0).map(lines => lines.join('\n'));
   return `${texts.join('\n\n')}\n`;
+}
+
+/** Names the handlers that were notified, and did not run because of `meta: end_host` or the like. */
+function droppedRows({ dropped = [] }: RunEnded): readonly (readonly [string, string])[] {
+  return dropped.map(({ handler, hosts }) => [
+    'dropped',
+    `the handler “${handler}” on ${hostList(hosts)}, where \`meta\` ended the play`,
+  ]);
 }
 
 /** Offers to run the handlers that an earlier run of the playbook still owes. */

@@ -314,6 +314,12 @@ export const events = {
     waiting: optional(
       list(object({ handler: text(), hosts }), 'Handlers that were notified and did not run. A resume runs them.'),
     ),
+    dropped: optional(
+      list(
+        object({ handler: text(), hosts }),
+        'Handlers that were notified and will not run, because `meta` ended the play there.',
+      ),
+    ),
     owed: optional(
       object({
         run: generatedText('An earlier run of the same playbook.'),

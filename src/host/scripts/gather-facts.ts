@@ -19,17 +19,24 @@ section debian-version; cat /etc/debian_version
 section redhat-release; cat /etc/redhat-release
 section lsb; lsb_release -a
 section lsb-release; cat /etc/lsb-release
-section fqdn; hostname -f
+section names; getent ahosts "$(uname -n)" | { read -r address _ && getent hosts "$address"; }
 section cpuinfo; cat /proc/cpuinfo
 section nproc; nproc
 section meminfo; cat /proc/meminfo
 section uptime; cat /proc/uptime
 section loadavg; cat /proc/loadavg
 section cmdline; tr '\0' ' ' < /proc/cmdline
-section links; ip -o link
+section links; ip -o -d link
+section link-details
+(
+  cd /sys/class/net || exit
+  grep -H '' */speed */bridge/bridge_id */bridge/stp_state */bonding/* */bonding_slave/perm_hwaddr
+  find */device */device/driver/module -maxdepth 0 -printf '%p:%l\n'
+)
 section addresses; ip -o address
-section route4; ip -4 route show default
-section route6; ip -6 route show default
+# These only consult the routing table, for the addresses that Ansible asks about.
+section route4; ip -4 route get 8.8.8.8
+section route6; ip -6 route get 2404:6800:400a:800::1012
 section resolv; cat /etc/resolv.conf
 section mounts; cat /proc/mounts
 section sizes
@@ -37,7 +44,7 @@ sed -En '/^(\/|\\|[^ ]*:\/)/ { s/^[^ ]* ([^ ]*).*/\1/; s/\\/\\0/g; p; }' /proc/m
   timeout 10 xargs -0 -r stat -f -c '%S %s %b %a %c %d %n'
 section uuids; lsblk --list --noheadings --paths --output NAME,UUID
 section binds; findmnt --raw --noheadings --output TARGET,SOURCE | grep '\]$'
-section date; date '+%Y %m %d %H %M %S %s %Z %z %A %w %W'; date -u '+%Y-%m-%dT%H:%M:%S'
+section date; date '+%Y %m %d %H %M %S %s %Z %z %A %w %W'; date -u '+%Y-%m-%dT%H:%M:%S %6N'
 section id; id -u; id -g; id -un
 section passwd; getent passwd "$(id -u)"
 section init; cat /proc/1/comm

@@ -283,9 +283,8 @@ class PlaybookAnalyzer {
     const analysis = this.#analysis;
     const module = analysis.modules.get(FACTS_MODULE);
     const { used, declaresParams, usedByHosts, gathering } = this.#state;
-    const isUnforeseen = analysis.machine?.semantics === 'ansible' || analysis.readsLater;
     const isNeeded =
-      (isUnforeseen && !declaresParams) ||
+      (analysis.readsLater && !declaresParams) ||
       [...used, ...usedByHosts].some(name => analysis.factType(name) !== undefined);
     return module && isNeeded
       ? this.#plays.map(play =>

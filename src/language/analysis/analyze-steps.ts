@@ -1,7 +1,7 @@
 import { posix } from 'node:path';
 import { type Block, type Include, type LateSteps, type Step, tasksOf } from '../../core/plan.ts';
 import { withoutUndefined } from '../../core/without-undefined.ts';
-import { entry, isEmpty } from '../syntax/document.ts';
+import { isEmpty } from '../syntax/document.ts';
 import { includedTasksPaths } from '../syntax/files.ts';
 import { MAX_INCLUDE_DEPTH, metaActions } from '../syntax/keywords.ts';
 import { type ParsedTree, stepsIn } from '../syntax/parsed-files.ts';
@@ -160,15 +160,6 @@ function analyzeMeta(context: Context, { map, values, action }: MetaSyntax, id: 
     case 'clear_host_errors':
       return { kind: 'clear', what: 'failures', ...base };
     case 'flush_handlers':
-      if (when.length > 0 && analysis.machine?.semantics !== 'ansible') {
-        const span = entry(map, 'when')?.keySpan ?? map.span;
-        analysis.warning('invalid-value', span, '`flush_handlers` has no conditions: it always runs', {
-          hint: 'remove it: which handlers are done, the tasks that notify them decide',
-          // Ansible honours a condition on `flush_handlers`. With its own semantics quorate does not, and reports that
-          // difference during a run.
-          isMinor: true,
-        });
-      }
       context.handlers.declareResults(names);
       return { kind: 'flush', ...base };
     case 'refresh_inventory':

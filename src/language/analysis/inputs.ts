@@ -7,6 +7,7 @@ import type { Scope } from '../../core/template.ts';
 import type { Json, Value } from '../../core/value.ts';
 import { didYouMean } from '../hints/did-you-mean.ts';
 import { howToWrite, type NodeOptions, nodesOf, type TypedValue } from '../inventory/node-inputs.ts';
+import { plainJson } from '../runtime/numbers.ts';
 import { faultOf, fromText, namesNodes } from '../schemas/param-schema.ts';
 import type { CheckedPlay, Param } from './checked-play.ts';
 
@@ -174,7 +175,7 @@ function fromDefault(param: Param, earlier: ReadonlyMap<string, Json>, inventory
   // The default depends on a missing input, which is already reported.
   if (param.default.uses().some(use => !use.tolerant && !earlier.has(use.name))) return {};
   try {
-    const value = param.default.render(scopeOf(earlier)) as Json;
+    const value = plainJson(param.default.render(scopeOf(earlier)));
     const fault = value === null ? undefined : faultOf(param.schema, value);
     if (!fault) return { value };
     return {

@@ -1,6 +1,7 @@
-// Ansible parses a variable whose value looks like JSON. In quorate it stays a string, with either semantics.
+// Ansible parses a variable whose value looks like JSON. In quorate it stays a string.
 import type { Diagnostic } from '../../core/diagnostic.ts';
-import type { WrittenString } from './written-strings.ts';
+import type { Source } from '../../core/source.ts';
+import { writtenStrings } from './written-strings.ts';
 
 /** Matches an expression whose value is text from elsewhere: a command's output, a page, a file or a lookup. */
 const READS_TEXT =
@@ -21,7 +22,8 @@ const USES_AS_COLLECTION = [
 ];
 
 /** Returns a notice for the first variable that gets such text, and is then used as if it had been parsed. */
-export function jsonStringNotices(strings: readonly WrittenString[]): readonly Diagnostic[] {
+export function jsonStringNotices(sources: readonly Source[]): readonly Diagnostic[] {
+  const strings = writtenStrings(sources);
   const candidates = strings.filter(({ text }) => readsText(text));
   if (candidates.length === 0) return [];
   const uses = strings.flatMap(({ text }) => USES_AS_COLLECTION.flatMap(pattern => [...text.matchAll(pattern)]));

@@ -1,5 +1,4 @@
 import { posix } from 'node:path';
-import type { Semantics } from '../../core/ansible/semantics.ts';
 import { type Diagnostic, hasErrors, type Outcome } from '../../core/diagnostic.ts';
 import { Failure } from '../../core/failure.ts';
 import { groupsVariable, type Inventory } from '../../core/inventory.ts';
@@ -23,6 +22,7 @@ import { type Inputs, inputsOf, scopeOf, undeclaredInputs, withoutSecrets } from
 import { ansibleValues, type PlayFacts } from '../analysis/names/ansible-names.ts';
 import { didYouMean } from '../hints/did-you-mean.ts';
 import { type Selected, selectHosts } from '../runtime/hosts/host-patterns.ts';
+import { plainJson } from '../runtime/numbers.ts';
 import { hostOrders } from '../syntax/keywords.ts';
 import { batchSizes, serialWanted } from '../syntax/serial.ts';
 import { inOrderOf, needsMembers, withMembers } from './members.ts';
@@ -40,7 +40,6 @@ export interface ResolveOptions {
   readonly startAt?: string | undefined;
   /** The working directory, to which relative paths refer. */
   readonly folder?: string;
-  readonly semantics?: Semantics | undefined;
   readonly mergesMaps?: boolean;
   /** The tags that the configuration skips in every playbook. They need not occur in this playbook. */
   readonly alwaysSkipped?: readonly string[] | undefined;
@@ -64,7 +63,7 @@ export function resolve(playbook: Playbook, given: ResolveOptions): Outcome<Plan
     }),
     ...emptyIncludes(allSteps, selection),
   ];
-  const limited = limit.length > 0 ? selectHosts(limit, inventory, options.semantics) : undefined;
+  const limited = limit.length > 0 ? selectHosts(limit, inventory) : undefined;
   diagnostics.push(
     ...noHosts(limited, inventory, '--limit', playbook.plays.some(isStrict) || limit.join().includes('!')),
   );
@@ -148,7 +147,7 @@ function paramsOf(play: CheckedPlay, { inputs, inventory }: ResolveOptions): Pla
 /** Resolves the parts of a play that do not depend on its hosts. */
 function playWithoutHosts(play: CheckedPlay, options: ResolveOptions): Play {
   const { id, name, span, vars, fileVars, lateFiles, extraVars, extraTemplates, handlers, inherited } = play;
-  const { semantics, mergesMaps, selection } = options;
+  const { mergesMaps, selection } = options;
   return withoutUndefined({
     id,
     name: name?.literal ? String(name.render(scopeOf(new Map()))) : 'hosts that are chosen during the run',
@@ -168,14 +167,13 @@ function playWithoutHosts(play: CheckedPlay, options: ResolveOptions): Play {
     extraVars,
     extraTemplates: extraTemplates.size > 0 ? extraTemplates : undefined,
     login: inherited.login,
-    semantics: semantics === 'ansible' ? semantics : undefined,
     mergesMaps: mergesMaps || undefined,
     beginsPlaybook: play.beginsPlaybook,
   });
 }
 
 function resolvePlay(play: CheckedPlay, options: ResolveOptions, diagnostics: Diagnostic[]): readonly Play[] {
-  const { inventory, inputs, selection, limit, semantics = 'quorate' } = options;
+  const { inventory, inputs, selection, limit } = options;
   const given = inputsOf(play, inputs, inventory);
   diagnostics.push(...given.diagnostics);
   if (given.diagnostics.length > 0) return [];
@@ -183,7 +181,7 @@ function resolvePlay(play: CheckedPlay, options: ResolveOptions, diagnostics: Di
   const render = (template: Template | undefined): Value | undefined => {
     if (!template) return undefined;
     try {
-      const value = template.render(scope);
+      const value = plainJson(template.render(scope));
       return value === OMIT || value === null ? undefined : value;
     } catch (e) {
       if (!(e instanceof Failure)) throw e;
@@ -196,21 +194,13 @@ function resolvePlay(play: CheckedPlay, options: ResolveOptions, diagnostics: Di
   const expected = render(play.expectHosts);
   const pattern = render(play.hosts);
   const patterns = (Array.isArray(pattern) ? pattern : [pattern]).flatMap(p => (typeof p === 'string' ? [p] : []));
-  const selected = selectHosts(patterns, inventory, semantics);
+  const selected = selectHosts(patterns, inventory);
   const problems = noHosts(selected, inventory, '`hosts`', isStrict(play)).map(d => ({ ...d, span: play.hosts.span }));
   diagnostics.push(...problems);
   const order = hostOrders.find(one => one === render(play.order));
-  const withinLimit = (all: readonly string[], meant: Semantics) => {
-    const allowed = new Set(limit.length > 0 ? selectHosts(limit, inventory, meant).hosts : all);
-    return all.filter(host => allowed.has(host));
-  };
-  const unordered = withinLimit(selected.hosts, semantics);
+  const allowed = new Set(limit.length > 0 ? selectHosts(limit, inventory).hosts : selected.hosts);
+  const unordered = selected.hosts.filter(host => allowed.has(host));
   const hosts = inOrder(unordered, order, options.members);
-  const asInAnsible = inOrder(
-    withinLimit(selectHosts(patterns, inventory, 'ansible').hosts, 'ansible'),
-    order,
-    options.members,
-  );
   const serial = serialOf(render(play.serial), play.serial, diagnostics);
   const maxFailPercentage = render(play.maxFailPercentage);
   const strategy = render(play.strategy) || 'linear';
@@ -242,7 +232,6 @@ function resolvePlay(play: CheckedPlay, options: ResolveOptions, diagnostics: Di
       name: typeof name === 'string' ? name : patterns.join(', '),
       hosts,
       unordered: order === undefined ? undefined : unordered,
-      otherHosts: hosts.join() === asInAnsible.join() ? undefined : { span: play.hosts.span, hosts: asInAnsible },
       forks: typeof forks === 'number' && forks > 0 ? forks : undefined,
       serial: serial.length > 0 ? serial : undefined,
       roleVars: play.roleVars.size > 0 ? play.roleVars : undefined,

@@ -3,7 +3,7 @@ import type { Node, ScalarNode } from '../syntax/document.ts';
 import { parseYaml } from '../syntax/yaml.ts';
 
 /** A string in a YAML file, which may have expressions. */
-export interface WrittenString {
+interface WrittenString {
   readonly text: string;
   readonly node: ScalarNode;
   /** The nearest key above the string, such as the name of its variable or parameter. */

@@ -16,7 +16,7 @@ import { impliedValue, lookUp, slice, undefinedMessage, whyMissing } from './acc
 import type { CompileTemplate } from './call.ts';
 import { CallEvaluator, type OwnFunctions } from './evaluate-calls.ts';
 import { type Evaluate, Missing, requireDefined, withOrigin } from './missing.ts';
-import { floatOf, integerOf, keepsTypes } from './numbers.ts';
+import { floatOf, integerOf, keyOf } from './numbers.ts';
 import { OperandError } from './operand-error.ts';
 import { arithmetic, compare } from './operators.ts';
 import { type Place, PlacedFailures } from './placed-failures.ts';
@@ -119,7 +119,7 @@ export class Evaluator {
         return scope => {
           const slot = requireDefined(of(scope));
           if (slot instanceof Unknown) return slot;
-          if (slot instanceof ExactNumber) return arithmetic(node.operator, 0, slot, scope);
+          if (slot instanceof ExactNumber) return arithmetic(node.operator, 0, slot);
           const value = typeof slot === 'boolean' ? Number(slot) : slot;
           if (typeof value === 'number') return node.operator === '-' && value !== 0 ? -value : value;
           throw this.#failures.of(node, new OperandError(`\`${node.operator}\` wants a number, not ${kindOf(value)}`));
@@ -141,7 +141,7 @@ export class Evaluator {
           const a = requireDefined(left(scope));
           const b = requireDefined(right(scope));
           if (a instanceof Unknown) return a;
-          return b instanceof Unknown ? b : this.#failures.at(node, () => arithmetic(node.operator, a, b, scope));
+          return b instanceof Unknown ? b : this.#failures.at(node, () => arithmetic(node.operator, a, b));
         };
       }
       case 'join': {
@@ -168,16 +168,13 @@ export class Evaluator {
         if (typeof key !== 'string' && !Number.isInteger(key)) {
           throw this.#failures.of(entry.node, new OperandError(`a key must be a string, not ${kindOf(key)}`));
         }
-        made.push([
-          typeof key === 'number' && keepsTypes(scope) ? key : String(key),
-          requireDefined(entry.value(scope)),
-        ]);
+        made.push([keyOf(key), requireDefined(entry.value(scope))]);
       }
       return mapFrom(made);
     };
   }
 
-  #access(node: AttributeNode | IndexNode, keyOf: (scope: Scope) => Value, place: Place): Evaluate {
+  #access(node: AttributeNode | IndexNode, evaluateKey: (scope: Scope) => Value, place: Place): Evaluate {
     const of = this.value(node.of);
     const written = () => {
       const { source, start, end } = this.#locate(node.start, node.end);
@@ -186,7 +183,7 @@ export class Evaluator {
     return scope => {
       const value = of(scope);
       if (value instanceof Missing) return value;
-      const key = keyOf(scope);
+      const key = evaluateKey(scope);
       const found = lookUp(value, key);
       if (found !== undefined) return found;
       return new Missing(() => this.#failures.ofUndefined(place, whyMissing(value, key, written())), {
@@ -245,10 +242,9 @@ export class Evaluator {
   }
 }
 
-function literal({ value, decimal, digits, verbatim }: Extract<Node, { kind: 'literal' }>): Evaluate {
-  if (verbatim !== undefined) return ({ machine }) => (machine?.semantics === 'ansible' ? verbatim : value);
+function literal({ value, decimal, digits }: Extract<Node, { kind: 'literal' }>): Evaluate {
   if (digits !== undefined) return () => integerOf(BigInt(digits));
-  return typeof value === 'number' && decimal ? scope => floatOf(value, scope) : () => value;
+  return typeof value === 'number' && decimal ? () => floatOf(value) : () => value;
 }
 
 function undefinedName(name: string, span: ReturnType<Locate>, scope: Scope): Failure {

@@ -1,4 +1,3 @@
-import type { Scope } from '../../core/template.ts';
 import { entriesOf, isList, isMap, mapFrom, type Value } from '../../core/value.ts';
 import {
   anyList,
@@ -20,12 +19,12 @@ import type { FunctionSpec } from './signature.ts';
 const longestRange = 100_000;
 
 /** Validates a list of key-value pairs. Throws `OperandError`. */
-export function pairsOf(items: readonly Value[], scope: Scope): readonly (readonly [string | number, Value])[] {
+export function pairsOf(items: readonly Value[]): readonly (readonly [string | number, Value])[] {
   return items.map(pair => {
     const [key = null, value] = isList(pair) ? pair : [];
     if (value === undefined || isList(key) || isMap(key))
       throw new OperandError('`dict` wants a map, or pairs of a key and a value');
-    return [keyOf(key, scope), value];
+    return [keyOf(key), value];
   });
 }
 
@@ -68,8 +67,7 @@ export const functions: readonly FunctionSpec[] = [
     returns: () => anyMap,
     apply: call => {
       const base = call.argument('map');
-      const entries =
-        base === null ? [] : isMap(base) ? entriesOf(base) : pairsOf(call.listArgument('map'), call.context.scope);
+      const entries = base === null ? [] : isMap(base) ? entriesOf(base) : pairsOf(call.listArgument('map'));
       return mapFrom([...entries, ...call.named()]);
     },
   },

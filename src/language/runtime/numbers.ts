@@ -1,22 +1,14 @@
-import type { Scope } from '../../core/template.ts';
-import { ExactNumber, type Value } from '../../core/value.ts';
+import { ExactNumber, isList, isMap, type Json, mapFrom, Unknown, type Value } from '../../core/value.ts';
 import { pythonText } from './text.ts';
 
-/** True under Ansible's semantics, in which whole floats stay floats and numeric map keys stay numbers. */
-export const keepsTypes = ({ machine }: Scope): boolean => machine?.semantics === 'ansible';
-
-/** Creates a float. With Ansible's semantics, a whole value keeps its decimal point, as in `8.0`. */
-export function floatOf(value: number, scope: Scope): number | ExactNumber {
-  return keepsTypes(scope) ? exactFloat(value) : value;
-}
-
-export function exactFloat(value: number): number | ExactNumber {
+/** Creates a float. A whole value keeps its decimal point, as in `8.0`. */
+export function floatOf(value: number): number | ExactNumber {
   return Number.isInteger(value) && Math.abs(value) < 1e16 ? new ExactNumber(`${value}.0`) : value;
 }
 
-/** Converts a value to a map key. With Ansible's semantics, a number is not converted to a string. */
-export function keyOf(value: Value, scope: Scope): string | number {
-  return typeof value === 'number' && keepsTypes(scope) ? value : pythonText(value);
+/** Converts a value to a map key. A number stays a number. */
+export function keyOf(value: Value): string | number {
+  return typeof value === 'number' ? value : pythonText(value);
 }
 
 export function integerOf(value: bigint): number | ExactNumber {
@@ -38,7 +30,7 @@ export function toBigInt(value: Value): bigint | undefined {
 }
 
 /**
- * Like `toBigInt`, for integers beyond 2^53. Also accepts digit strings, which is how facts and `from_json` represent
+ * Like `toBigInt`, for integers beyond 2^53. Also accepts digit strings, which is how modules return
  * them.
  */
 export function toLargeBigInt(value: Value): bigint | undefined {
@@ -53,4 +45,15 @@ export function plainFloat(value: Value): Value {
   return value instanceof ExactNumber && (value.whole === undefined || Number.isSafeInteger(Number(value)))
     ? Number(value)
     : value;
+}
+
+/**
+ * Converts a known value to JSON with ordinary numbers, for an input or a keyword of a play. `4.0` becomes 4 and `0644`
+ * becomes 644, as they do in `-e`. An integer beyond 2^53 becomes a string.
+ */
+export function plainJson(value: Value): Json {
+  if (value instanceof ExactNumber) return plainFloat(value) === value ? value.toJSON() : Number(value.toJSON());
+  if (isList(value)) return value.map(plainJson);
+  if (isMap(value)) return mapFrom(Object.entries(value).map(([key, inner]) => [key, plainJson(inner)]));
+  return value instanceof Unknown ? null : value;
 }

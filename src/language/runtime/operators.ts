@@ -1,4 +1,3 @@
-import type { Scope } from '../../core/template.ts';
 import { ExactNumber, isList, isMap, keysOfMap, Unknown, unknownIn, type Value } from '../../core/value.ts';
 import type { ArithmeticOperator, CompareOperator } from '../syntax/expressions/syntax.ts';
 import { listTooLong, MAX_LENGTH, textTooLong } from './limits.ts';
@@ -24,14 +23,14 @@ function filledIn(text: string, values: Value): string {
 }
 
 /** Arithmetic on known values. Throws `OperandError`. */
-export function arithmetic(operator: ArithmeticOperator, a: Value, b: Value, scope?: Scope): Value {
+export function arithmetic(operator: ArithmeticOperator, a: Value, b: Value): Value {
   if (operator === '%' && typeof a === 'string') return filledIn(a, b);
   const [left, right] = [asNumber(a), asNumber(b)];
   if (typeof left === 'number' && typeof right === 'number') {
     const result = ofNumbers(operator, left, right);
     const [x, y] = [toBigInt(a), toBigInt(b)];
     const isWhole = x !== undefined && y !== undefined && operator !== '/' && (operator !== '**' || y >= 0n);
-    if (!isWhole) return scope ? floatOf(result, scope) : result;
+    if (!isWhole) return floatOf(result);
     return [left, right, result].every(Number.isSafeInteger) ? result : integerOf(ofIntegers(operator, x, y));
   }
   if (operator === '-' && typeof left === 'string' && typeof right === 'string') {

@@ -18,10 +18,7 @@ export const templateNames: Readonly<Record<string, Describe>> = {
 
 /** Builds `ansible_managed`. The configured text can include the template's name and modification time. */
 function managedText(path: string, machine: Machine | undefined): string {
-  if (machine?.managedText === undefined)
-    return machine?.semantics === 'ansible'
-      ? 'Ansible managed'
-      : 'Managed by quorate: changes made here by hand will be overwritten.';
+  if (machine?.managedText === undefined) return 'Ansible managed';
   const text = machine.managedText.replaceAll(
     /\{(file|host|uid)\}/g,
     (_, part: string) => templateNames[`template_${part.replace('file', 'fullpath')}`]?.(path, machine) ?? '',

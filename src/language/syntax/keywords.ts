@@ -123,11 +123,13 @@ const boundKeywords = {
   ...everywhere,
   timeout: {
     shape: 'seconds',
-    about: 'Seconds that one attempt may take, not counting guards and proofs; 0 sets no limit.',
+    about:
+      'Seconds that one attempt may take, not counting guards and proofs. The task then fails without a retry. 0 sets no limit.',
   },
   run_once: {
     shape: 'boolean-or-expression',
-    about: 'Runs on the first host whose conditions are true; all hosts get its result.',
+    about:
+      'Runs on the first host of each batch, whose conditions decide for all. All hosts of the batch get its result.',
   },
   throttle: { shape: 'count', about: 'The maximum number of parallel hosts.' },
   any_errors_fatal: {
@@ -286,7 +288,7 @@ export const metaKeywords = {
   ...common,
   when: {
     shape: 'conditions',
-    about: 'Runs only if all these conditions are true. With `flush_handlers`, only under `semantics: ansible`.',
+    about: 'Runs only if all these conditions are true.',
   },
   meta: {
     shape: 'meta',

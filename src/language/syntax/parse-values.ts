@@ -2,7 +2,7 @@ import { parseAnsibleBoolean } from '../../core/ansible/connection-vars.ts';
 import { type Outcome, withDoubt } from '../../core/diagnostic.ts';
 import type { Machine, Scope } from '../../core/template.ts';
 import { ExactNumber } from '../../core/value.ts';
-import { floatOf, keepsTypes } from '../runtime/numbers.ts';
+import { floatOf } from '../runtime/numbers.ts';
 import {
   compileCondition,
   compileText,
@@ -99,11 +99,8 @@ function parseVaulted(parser: Parser, node: ScalarNode): TypedTemplate {
 
 function exactTemplate({ value, exact, span }: ScalarNode): TypedTemplate {
   if (exact === 'integer') return literalTemplate(new ExactNumber(String(value)), span);
-  const render = (scope: Scope) => {
-    if (exact === 'float') return floatOf(Number(value), scope);
-    return keepsTypes(scope) ? new ExactNumber(`0${value}`) : value;
-  };
-  return { ...literalTemplate(value, span), render };
+  const number = exact === 'float' ? floatOf(Number(value)) : new ExactNumber(`0${value}`);
+  return { ...literalTemplate(value, span), render: () => number };
 }
 
 /** Compiles a scalar to a template. A string may contain expressions. */

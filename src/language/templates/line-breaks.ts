@@ -1,15 +1,10 @@
-// The line breaks of a value without statements under Ansible's semantics. With quorate's, they stay as they are written.
-import type { Scope } from '../../core/template.ts';
 import { ExactNumber } from '../../core/value.ts';
 import { textOf } from '../runtime/text.ts';
 import { withBreaksOf } from './template-text.ts';
 import type { TypedTemplate } from './typed-template.ts';
 
-const hasAnsibleSemantics = ({ machine }: Scope): boolean => machine?.semantics === 'ansible';
-
 /** Jinja writes every line break of a template as `\n`. */
-export const plainText = (text: string, scope: Scope): string =>
-  hasAnsibleSemantics(scope) ? text.replace(/\r\n?/g, '\n') : text;
+export const plainText = (text: string): string => text.replace(/\r\n?/g, '\n');
 
 /**
  * Wraps a value whose `source` ends with a line break. Ansible renders it without that one, and then adds only as many
@@ -29,7 +24,6 @@ export function withAnsiblesBreaks(
     ...template,
     render: scope => {
       const value = template.render(scope);
-      if (!hasAnsibleSemantics(scope)) return value;
       if (typeof value === 'string') return withBreaksOf(source, isWritten ? value.slice(0, -1) : value);
       const isNumber = typeof value === 'number' || value instanceof ExactNumber;
       return isNumber && !isVariable ? withBreaksOf(source, textOf(value)) : value;

@@ -1,10 +1,8 @@
 import type { Diagnostic, Doubt, Outcome } from '../../core/diagnostic.ts';
 import { Failure } from '../../core/failure.ts';
 import type { Locate, Source } from '../../core/source.ts';
-import type { Scope } from '../../core/template.ts';
 import type { Value } from '../../core/value.ts';
 import { checkStatements } from '../analysis/expressions/check-statements.ts';
-import { keepsTypes } from '../runtime/numbers.ts';
 import { OperandError } from '../runtime/operand-error.ts';
 import { readLiteral } from '../runtime/python/literal.ts';
 import { Renderer } from '../runtime/statements/renderer.ts';
@@ -62,7 +60,7 @@ export function segmentsOfValue(text: string): readonly Segment[] {
   );
 }
 
-const asValue = (written: string, scope: Scope): Value => readLiteral(written, keepsTypes(scope)) ?? written;
+const asValue = (written: string): Value => readLiteral(written) ?? written;
 
 const breaksAtEnd = (text: string): number => /(?<!\n)\n*$/.exec(text.replaceAll('\r\n', '\n'))?.[0].length ?? 0;
 
@@ -151,7 +149,7 @@ function templateOf(parsed: ParsedTemplate, text: string, convert: typeof asValu
   const renderer = new Renderer(parsed, compileTemplate);
   return createTemplate({
     span,
-    render: scope => render(names => renderer.render(names, written => convert(written, scope)), scope, span),
+    render: scope => render(names => renderer.render(names, written => convert(written)), scope, span),
     check: types => checkStatements(parsed, types),
   });
 }

@@ -1,14 +1,13 @@
 import type { Outcome } from '../../core/diagnostic.ts';
 import { Failure } from '../../core/failure.ts';
 import type { Locate, Span } from '../../core/source.ts';
-import type { Scope, Template } from '../../core/template.ts';
+import type { Template } from '../../core/template.ts';
 import { mapFrom, OMIT, Unknown, unknownIn, type Value, type ValueMap } from '../../core/value.ts';
 import { check } from '../analysis/expressions/check.ts';
 import { runToCheck } from '../analysis/expressions/checked.ts';
 import { testedResults } from '../analysis/expressions/maybe-undefined.ts';
 import { Evaluator } from '../runtime/evaluate.ts';
 import { type Evaluate, requireDefinedInText } from '../runtime/missing.ts';
-import { keepsTypes } from '../runtime/numbers.ts';
 import { durationText, isDuration } from '../runtime/python/duration.ts';
 import { readLiteral } from '../runtime/python/literal.ts';
 import { textOf, truthy } from '../runtime/text.ts';
@@ -113,13 +112,13 @@ function mixedTemplate(parts: readonly (string | TypedTemplate)[], span: Span): 
   const evaluate: Evaluate = scope => {
     let text = '';
     for (const part of parts) {
-      const value = typeof part === 'string' ? plainText(part, scope) : part.render(scope);
+      const value = typeof part === 'string' ? plainText(part) : part.render(scope);
       const unknown = unknownIn(value);
       if (unknown) return unknown;
       if (value === OMIT) throw omittedInText(typeof part === 'string' ? span : part.span);
       text += textOf(value);
     }
-    return readLiteral(text, keepsTypes(scope)) ?? text;
+    return readLiteral(text) ?? text;
   };
   return createTemplate({
     span,
@@ -292,12 +291,12 @@ export function mapTemplate(
   span: Span,
   numberKeys?: ReadonlySet<string>,
 ): TypedTemplate {
-  const keyOf = (key: string, scope: Scope) => (numberKeys?.has(key) && keepsTypes(scope) ? Number(key) : key);
+  const keyOf = (key: string) => (numberKeys?.has(key) ? Number(key) : key);
   return createTemplate({
     span,
     entries,
     literal: entries.every(([, value]) => value.literal),
-    render: (scope): ValueMap => mapFrom(entries.map(([key, value]) => [keyOf(key, scope), value.render(scope)])),
+    render: (scope): ValueMap => mapFrom(entries.map(([key, value]) => [keyOf(key), value.render(scope)])),
     outline: (part): ValueMap =>
       Object.fromEntries(entries.map(([key, value]) => [key, replaceExpressions(value, part)])),
     check: types => {

@@ -197,7 +197,7 @@ export function itemsOf(type: Type): Type {
   if (isOpen(type)) return type;
   const items = alternatives(type).flatMap(t => {
     if (t.kind === 'list') return [t.items];
-    // Whether a key made of digits is a number or a string depends on the `semantics` setting.
+    // A key made of digits can be a number or a string.
     if (t.kind === 'map' && [...t.properties.keys()].some(key => /^\d+$/.test(key))) return [anything];
     return t.kind === 'map' || t.kind === 'string' ? [stringType] : [];
   });

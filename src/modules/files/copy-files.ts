@@ -1,4 +1,3 @@
-import { hasAnsibleSemantics } from '../../core/ansible/task-semantics.ts';
 import { Failure } from '../../core/failure.ts';
 import type { Risk } from '../../core/guard.ts';
 import { fileRisk } from '../../core/guard.ts';
@@ -85,11 +84,9 @@ export async function entriesOnHost(probe: Probe, directory: string): Promise<re
   );
 }
 
-/** Returns the mode of a directory that is copied. */
-function modeOfCopy(probe: Probe, { path, hostFile, mode }: Entry, wanted: FileToWrite): string | undefined {
-  if (hostFile === undefined) return directoryModeOf(wanted);
-  if (!hasAnsibleSemantics(probe)) return directoryModeOf(wanted) ?? mode;
-  return path === '' && wanted.mode !== 'preserve' ? (wanted.mode ?? mode) : mode;
+/** Returns the mode of a directory that is copied. Without `directory_mode`, one on the host keeps its own. */
+function modeOfCopy({ hostFile, mode }: Entry, wanted: FileToWrite): string | undefined {
+  return directoryModeOf(wanted) ?? (hostFile === undefined ? undefined : mode);
 }
 
 /** Compares a directory with the one at `dest`. `mode` is that of the files. */
@@ -103,7 +100,7 @@ export async function observeDirectory(
   const below = entries.filter(one => one.isDirectory);
   const modes = new Map([
     ...[...(await missingParents(probe, top)), top].map(path => [path, directoryModeOf(wanted)] as const),
-    ...below.map(one => [plainPath(`${top}/${one.path}`), modeOfCopy(probe, one, wanted)] as const),
+    ...below.map(one => [plainPath(`${top}/${one.path}`), modeOfCopy(one, wanted)] as const),
   ]);
   const newDirectories: NewDirectory[] = [];
   for (const [path, mode] of modes) {

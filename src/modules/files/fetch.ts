@@ -1,5 +1,4 @@
 import { posix } from 'node:path';
-import { hasAnsibleSemantics } from '../../core/ansible/task-semantics.ts';
 import { Failure } from '../../core/failure.ts';
 import { noRisks } from '../../core/guard.ts';
 import type { Probe } from '../../core/host.ts';
@@ -49,12 +48,11 @@ type Params = Static<typeof params>;
 const returns = Type.Object({
   dest: Type.Optional(
     Type.String({
-      description:
-        'The path on this machine. If the host has no such file, it is empty, or undefined with `semantics: ansible`.',
+      description: 'The path on this machine. It is undefined if the host has no such file.',
     }),
   ),
   file: Type.String({ description: 'The path on the host.' }),
-  checksum: Type.Optional(Type.String({ description: 'The SHA-1, in hex. Empty or undefined like `dest`.' })),
+  checksum: Type.Optional(Type.String({ description: 'The SHA-1, in hex. Undefined like `dest`.' })),
   remote_checksum: Type.Optional(Type.String({ description: 'The same.' })),
   msg: Type.Optional(Type.String({ description: 'Why nothing was fetched.' })),
 });
@@ -88,11 +86,11 @@ export const fetch = converge<typeof params, typeof returns, State>({
     const found = await fileStatus(probe, given.src, true);
     if (found === undefined) {
       if (given.fail_on_missing) throw new Failure('task-failed', `${probe.name} has no file ${given.src}`);
-      return nothingFetched(probe, given, 'the remote file does not exist');
+      return nothingFetched(given, 'the remote file does not exist');
     }
     if ('why' in found) return { kind: 'unknown', why: found.why };
     if (found.type === 'directory' && !given.fail_on_missing)
-      return nothingFetched(probe, given, 'remote file is a directory, fetch cannot work on directories');
+      return nothingFetched(given, 'remote file is a directory, fetch cannot work on directories');
     if (found.type !== 'file') {
       const hint = 'pack a directory first: community.general.archive';
       throw new Failure('task-failed', `${given.src} on ${probe.name} is not a file`, { hint });
@@ -125,9 +123,8 @@ function copyOf({ src, dest, flat }: Params, host: string): string {
 }
 
 /** The outcome with `fail_on_missing: false` if there is no file to fetch. The message is Ansible's. */
-function nothingFetched(probe: Probe, { src }: Params, reason: string): Same<State, Static<typeof returns>> {
-  const emptyFields = hasAnsibleSemantics(probe) ? {} : { dest: '', checksum: '', remote_checksum: '' };
-  const result = { ...emptyFields, file: src, msg: `${reason}, not transferring, ignored` };
+function nothingFetched({ src }: Params, reason: string): Same<State, Static<typeof returns>> {
+  const result = { file: src, msg: `${reason}, not transferring, ignored` };
   return { kind: 'same', state: { dest: '', mode: 0 }, result };
 }
 

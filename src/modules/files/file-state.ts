@@ -1,4 +1,3 @@
-import { hasAnsibleSemantics } from '../../core/ansible/task-semantics.ts';
 import { Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
 import { readCommand } from '../../host/read-command.ts';
@@ -14,7 +13,7 @@ interface Wanted extends WantedPermissions {
   readonly state?: string;
   readonly src?: string;
   readonly force: boolean;
-  readonly follow: boolean;
+  readonly follow?: boolean;
   readonly recurse: boolean;
 }
 
@@ -43,8 +42,8 @@ export interface PathState {
  * Reads the current state of the path. Throws Failure `task-failed` if it cannot be brought into the requested state.
  */
 export async function readPath(probe: Probe, given: Wanted): Promise<PathState | { why: string }> {
-  const { path, state } = given;
-  const itself = state === 'link' || state === 'absent' || !given.follow;
+  const { path, state, follow = true } = given;
+  const itself = state === 'link' || state === 'absent' || !follow;
   const status = await fileStatus(probe, itself ? plainPath(path) : path, !itself);
   if (status !== undefined && 'why' in status) return status;
   refuseOtherType(probe, given, status);
@@ -54,9 +53,10 @@ export async function readPath(probe: Probe, given: Wanted): Promise<PathState |
   const hasPermissions = (given.mode ?? given.owner ?? given.group) !== undefined;
   const isNew = state === 'directory' && status === undefined;
   const destination =
-    state === 'link' && given.follow && hasPermissions ? await fileStatus(probe, targetPath(given), true) : undefined;
+    state === 'link' && follow && hasPermissions ? await fileStatus(probe, targetPath(given), true) : undefined;
   if (destination !== undefined && 'why' in destination) return destination;
-  const followsLinks = given.follow && hasAnsibleSemantics(probe);
+  // The links below a directory can lead anywhere, so they are followed only on request.
+  const followsLinks = given.follow === true;
   return {
     destination,
     host: probe.name,
@@ -157,7 +157,7 @@ async function refuseLinksToSystem(probe: Probe, path: string): Promise<void> {
   const system = targets.split('\n').find(target => target !== '' && isSystemDirectory(target));
   if (system === undefined) return;
   throw new Failure('invalid-value', `a link in ${path} on ${probe.name} leads to the system directory ${system}`, {
-    hint: 'set `follow: false`',
+    hint: 'remove `follow: true`',
   });
 }
 

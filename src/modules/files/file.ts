@@ -45,7 +45,12 @@ const params = Type.Object(
       default: false,
       description: 'Let a link replace an existing file, and lead to a target that does not exist.',
     }),
-    follow: Type.Boolean({ default: true, description: 'Change what a symbolic link leads to, not the link itself.' }),
+    follow: Type.Optional(
+      Type.Boolean({
+        description:
+          'Change what a symbolic link leads to, not the link itself. By default, that holds for `path`, but not for the links that `recurse` finds in it.',
+      }),
+    ),
     recurse: Type.Boolean({
       default: false,
       description: 'With `state: directory`: also set mode and owner of everything in it.',
@@ -157,7 +162,7 @@ function commandsFor(written: Params, found: PathState): Commands {
 }
 
 function permissionsFor({ path, follow, state, mode, owner, group, recurse }: Params, found: PathState): Commands {
-  const isLink = (state === 'link' && !found.destination) || (!follow && found.status?.type === 'link');
+  const isLink = (state === 'link' && !found.destination) || (follow === false && found.status?.type === 'link');
   const type = state === 'directory' ? 'directory' : 'file';
   const wanted: WantedPermissions = {
     mode: mode === undefined ? undefined : modeArgument(mode, found.destination ?? found.status, type),

@@ -1,6 +1,5 @@
 // Writes a file to a host for `copy` and `template`. This is a single procedure, so it stays in one long file.
 
-import { hasAnsibleSemantics } from '../../core/ansible/task-semantics.ts';
 import { digest } from '../../core/digest.ts';
 import { Failure } from '../../core/failure.ts';
 import { fileRisk, type Risk } from '../../core/guard.ts';
@@ -285,7 +284,6 @@ async function defaultMode(
   { bytes, hostFile = '', isPrivate, sourceMode }: FileToWrite,
 ): Promise<string> {
   if (sourceMode !== undefined) return sourceMode.padStart(4, '0');
-  if (hasAnsibleSemantics(probe)) return '0644';
   if (bytes) {
     return isPrivate || (bytes.length <= MAX_TEXT_BYTES && holdsSecret(probe, bytes)) ? PRIVATE_MODE : '0644';
   }

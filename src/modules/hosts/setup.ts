@@ -1,4 +1,3 @@
-import { hasAnsibleSemantics } from '../../core/ansible/task-semantics.ts';
 import { globOf } from '../../core/ansible/wildcards.ts';
 import { Failure } from '../../core/failure.ts';
 import { observe } from '../../core/module.ts';
@@ -51,7 +50,7 @@ export const setup = observe<typeof params, typeof returns>({
     '`ansible_NAME`.',
     '',
     'The facts are named like those of Ansible, and are read by one shell command: the host needs no Python. Only if the playbook names a',
-    "fact that needs ansible-core does Ansible's `setup` run too. With `semantics: ansible` it runs instead, where it can.",
+    "fact that needs ansible-core does Ansible's `setup` run too.",
   ].join('\n'),
   params,
   returns,
@@ -78,7 +77,7 @@ export const setup = observe<typeof params, typeof returns>({
     const otherFolder = fact_path === FACTS_FOLDER ? [] : ['sh', fact_path];
     const { code, stdout, stderr } = await probe.read(readCommand(['sh', '-c', GATHER_FACTS, ...otherFolder]));
     if (code !== 0) throw new Failure('task-failed', `the facts of ${probe.name} cannot be read: ${stderr.trim()}`);
-    const facts = parseFacts(stdout, hasAnsibleSemantics(probe) ? 'ansible' : 'quorate');
+    const facts = parseFacts(stdout);
     return { ansible_facts: selected(facts, [filter].flat()) };
   },
 });

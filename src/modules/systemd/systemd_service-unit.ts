@@ -1,5 +1,4 @@
 // Reads the state of a unit for `systemd_service`.
-import { hasAnsibleSemantics } from '../../core/ansible/task-semantics.ts';
 import { Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
 import { readCommand } from '../../host/read-command.ts';
@@ -24,32 +23,6 @@ export interface Unit {
   readonly status: Readonly<Record<string, string>>;
 }
 
-const PROPERTIES = [
-  'LoadState',
-  'ActiveState',
-  'SubState',
-  'MainPID',
-  'UnitFileState',
-  'InvocationID',
-  'NeedDaemonReload',
-  'ExecStart',
-  'Id',
-  'Description',
-  'FragmentPath',
-  'UnitFilePreset',
-  'Type',
-  'Restart',
-  'NRestarts',
-  'Result',
-  'User',
-  'ExecMainPID',
-  'ExecMainCode',
-  'ExecMainStatus',
-  'ActiveEnterTimestamp',
-  'ExecMainStartTimestamp',
-  'DropInPaths',
-].join(',');
-
 /** The placeholder state for a task that names no unit. */
 export const NO_UNIT: Omit<Unit, 'host'> = {
   active: 'active',
@@ -66,14 +39,7 @@ export const scopeOption = ({ scope }: Pick<Params, 'scope'>): readonly string[]
   scope === 'system' ? [] : [`--${scope}`];
 
 export async function readUnit(probe: Probe, name: string, given: Params): Promise<Unit> {
-  const argv = [
-    'systemctl',
-    ...scopeOption(given),
-    'show',
-    ...(hasAnsibleSemantics(probe) ? [] : [`--property=${PROPERTIES}`]),
-    '--',
-    name,
-  ];
+  const argv = ['systemctl', ...scopeOption(given), 'show', '--', name];
   const out = await probe.read(readCommand(argv));
   if (out.code !== 0 || out.stdout === '') {
     throw new Failure(

@@ -1,4 +1,3 @@
-import { hasAnsibleSemantics } from '../../core/ansible/task-semantics.ts';
 import { Failure } from '../../core/failure.ts';
 import type { Risk, ServiceRisk } from '../../core/guard.ts';
 import type { Host } from '../../core/host.ts';
@@ -117,7 +116,7 @@ export const systemdService = converge<typeof params, typeof returns, Unit>({
     const isChange = commandsFor(unit, given).some(([verb]) => !verb?.startsWith('daemon-'));
     return withoutUndefined({
       changed: isChange ? undefined : false,
-      status: hasAnsibleSemantics(host) ? unit.status : undefined,
+      status: unit.status,
     });
   },
   byHand: (given, { host }, unit) =>
@@ -212,7 +211,6 @@ function hasTakenEffect(unit: Unit, applied: Unit, { state, no_block }: Params):
   if (no_block) return true;
   // A oneshot unit becomes inactive again after it has done its work.
   const hasEnded = unit.status.Type === 'oneshot' && unit.active === 'inactive' && unit.status.Result === 'success';
-  // `ConditionResult` is present only if the full status was read, as in Ansible.
   const isPassedOver = !unit.etcd && unit.active === 'inactive' && unit.status.ConditionResult === 'no';
   if ((hasEnded || isPassedOver) && completed.has(applied)) return true;
   if (state === 'restarted') return runs(unit) && unit.invocation !== applied.invocation;

@@ -1,4 +1,3 @@
-import { hasAnsibleSemantics } from '../../core/ansible/task-semantics.ts';
 import { Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
 import type { Module } from '../../core/module.ts';
@@ -12,8 +11,8 @@ const MENTION = new RegExp(`\\bansible_(?:facts(?:\\.|\\[["']|\\.get\\(["']))?($
 
 /**
  * Wraps a fact-gathering module so that Ansible's `setup` supplies the facts that `texts` mention and quorate does not
- * gather. With Ansible's semantics, `setup` supplies all facts. Other modules are returned unchanged. `texts` is called
- * when the module runs, because more files may have been read by then.
+ * gather. Other modules are returned unchanged. `texts` is called when the module runs, because more files may have been
+ * read by then.
  */
 export function withAnsibleFacts(
   module: Module,
@@ -31,17 +30,9 @@ export function withAnsibleFacts(
   };
   const observe: typeof module.observe = async (probe, params) => {
     const needed = namedFacts();
-    if (hasAnsibleSemantics(probe)) {
-      try {
-        return { ansible_facts: await factsFrom(await findSetup(), probe, resultMap(params), needed) };
-      } catch (error) {
-        // Fall back to quorate's own facts if this machine lacks ansible-core or the host lacks Python.
-        if (needed.length > 0 || !(error instanceof Failure) || error.code !== 'task-failed') throw error;
-      }
-    }
     const own = resultMap(await module.observe(probe, params));
     if (needed.length === 0) return own;
-    const theirs = await factsFrom(await findSetup(), probe, { filter: needed }, needed);
+    const theirs = await factsFrom(await findSetup(), probe, needed);
     return { ...own, ansible_facts: { ...resultMap(own.ansible_facts), ...theirs } };
   };
   return { ...module, observe };
@@ -51,14 +42,15 @@ export function withAnsibleFacts(
 async function factsFrom(
   setup: Awaited<ReturnType<FindModule>>,
   probe: Probe,
-  { filter = [], gather_subset = 'all', fact_path = FACTS_FOLDER }: ValueMap,
   needed: readonly string[],
 ): Promise<ValueMap> {
   if (!setup || 'why' in setup || setup.kind !== 'observe') {
     const message = `the playbook uses the fact \`${needed[0]}\`, which needs ansible-core on this machine`;
     throw new Failure('task-failed', message, setup && 'why' in setup ? { hint: setup.hint } : {});
   }
-  const { ansible_facts } = resultMap(await setup.observe(probe, { filter, gather_subset, fact_path }));
+  const { ansible_facts } = resultMap(
+    await setup.observe(probe, { filter: needed, gather_subset: 'all', fact_path: FACTS_FOLDER }),
+  );
   return Object.fromEntries(
     Object.entries(resultMap(ansible_facts)).map(([name, value]) => [name.replace(/^ansible_/, ''), value]),
   );

@@ -47,7 +47,6 @@ export async function journalHeaderOf(
     cwd: io.cwd,
     playbook,
     options: { ...recordedOptions(options), ...(options.note !== undefined && { note: mask.text(options.note) }) },
-    semantics: io.conventions?.semantics ?? 'quorate',
     ...(Object.keys(settings).length > 0 ? { settings } : {}),
     seed: io.seed?.(),
     inputs: Object.fromEntries(given.filter(([name]) => !secret.has(name))),

@@ -81,8 +81,6 @@ export interface ExecutionResult {
   readonly condition?: FalseCondition;
   /** For a loop, the variable scope of each item that was not skipped. */
   readonly itemNames?: readonly Scope[];
-  /** For a loop, true if an item has succeeded with a change, or may do so according to check mode. */
-  readonly hasChangedItem?: boolean;
 }
 
 /** Adds the fields that every result has to the module's own. */

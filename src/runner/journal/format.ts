@@ -1,4 +1,3 @@
-import type { Semantics } from '../../core/ansible/semantics.ts';
 import type { RecordedInventory } from '../../core/inventory.ts';
 import type { RecordedOptions } from '../../core/run-options.ts';
 import type { Json } from '../../core/value.ts';
@@ -26,11 +25,8 @@ export interface RunMetadata {
   readonly options: RecordedOptions;
   /** The seed of random values in expressions; absent in older journals. */
   readonly seed?: string | undefined;
-  /**
-   * Whether quorate's or Ansible's semantics apply. If absent, quorate's do, with each group's hosts in inventory
-   * order.
-   */
-  readonly semantics?: Semantics;
+  /** Only up to format 13: the run began with Ansible's meaning of a playbook, or with one of quorate's own. */
+  readonly semantics?: 'ansible' | 'quorate';
   /** The settings from Ansible's configuration and flags. */
   readonly settings?: { readonly [name: string]: string };
   /** The inputs, except secret ones. */

@@ -37,8 +37,10 @@ export class HandlerLog {
   }
 
   /** The end of a process has the exact list, which also covers a handler that has failed inside its include. */
-  #addEnd({ outcome, waiting }: Extract<RunEvent, { type: 'run-ended' }>): void {
+  #addEnd({ outcome, waiting, dropped }: Extract<RunEvent, { type: 'run-ended' }>): void {
     if (outcome === 'done') this.#pending.clear();
+    for (const { handler, hosts } of dropped ?? [])
+      for (const host of hosts) this.#pending.delete(keyOf({ handler, host }));
     for (const { handler, hosts } of waiting ?? []) this.#notify(handler, hosts);
   }
 

@@ -6,6 +6,7 @@ import type { Json } from '../../core/value.ts';
 import { type Header, JOURNAL_FILE, OLDEST_VERSION, VERSION } from './format.ts';
 import { factUnpacker, type JournalLine } from './growing-facts.ts';
 import { currentEvent } from './older-events.ts';
+import { currentHeader } from './older-header.ts';
 import { isJsonMap } from './patch.ts';
 
 /** The contents of a journal. */
@@ -76,7 +77,7 @@ function unreadableJournalFailure(run: string, path: string, cause: unknown): Fa
 export function parseJournalHeader(line: string, path: string): Header {
   const header: unknown = parse(line, path, 1);
   if (!isHeader(header)) throw new Failure('invalid-journal', `${path} is not a journal`);
-  if (header.journal >= OLDEST_VERSION && header.journal <= VERSION) return header;
+  if (header.journal >= OLDEST_VERSION && header.journal <= VERSION) return currentHeader(header);
   const hint =
     header.journal > VERSION ? 'use the version of quorate that wrote it, or a newer one' : 'run the playbook again';
   throw new Failure(

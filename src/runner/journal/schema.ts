@@ -1,4 +1,3 @@
-import { semanticsNames } from '../../core/ansible/semantics.ts';
 import { events } from '../../core/events/events.ts';
 import { anything, byName, enumOf, object, optional, texts, timestamp } from '../../core/events/shapes.ts';
 import { type RunOption, runOptions } from '../../core/run-options.ts';
@@ -37,7 +36,7 @@ const header = object(
       playbook: Type.String(),
       options: object(recordedOptions),
       seed: optional(Type.String()),
-      semantics: optional(enumOf(semanticsNames)),
+      semantics: optional(enumOf(['quorate', 'ansible'] as const)),
       settings: optional(Type.Record(Type.String(), Type.String())),
       inputs: byName(anything()),
       writtenInputs: optional(Type.Record(Type.String(), Type.String())),

@@ -29,7 +29,7 @@
     - shell: cd out; mkdir linking; touch outside; chmod 644 outside; ln -s ../outside ../tree linking
     - file: { path: "{{ out }}/linking", state: directory, recurse: true, follow: false, mode: go= }
     - { shell: cd out; stat -c %a outside tree/run, register: unfollowed }
-    - file: { path: "{{ out }}/linking", state: directory, recurse: true, mode: go= }
+    - file: { path: "{{ out }}/linking", state: directory, recurse: true, follow: true, mode: go= }
     - { shell: cd out; stat -c %a outside tree/run header, register: followed }
     - assert:
         that:

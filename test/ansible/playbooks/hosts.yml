@@ -47,8 +47,3 @@
     - assert: { that: reached.stdout | trim == 'carol@192.0.2.7:22' }
 
 - import_playbook: nested/folder.yml
-
-- name: A glob can match the group `all`
-  hosts: "a*"
-  tasks:
-    - { assert: { that: ansible_play_hosts | length == 5 }, run_once: true }

@@ -48,12 +48,12 @@ export const cases: readonly ModuleCase[] = [
     name: 'accepts a missing file with `fail_on_missing: false`',
     params: { src: '/etc/a', dest: '/play', fail_on_missing: false },
     hosts: { node001: { answers: { [ask]: gone } } },
-    expect: { changes: 'same', result: { dest: '', file: '/etc/a' } },
+    expect: { changes: 'same', result: { file: '/etc/a' } },
   },
   {
     name: 'accepts a directory with `fail_on_missing: false`, and fetches nothing',
     params: { src: '/etc/a', dest: '/play', fail_on_missing: false },
     hosts: { node001: { answers: { [ask]: status('755').replace('81a4', '41ed') } } },
-    expect: { changes: 'same', result: { dest: '', file: '/etc/a' } },
+    expect: { changes: 'same', result: { file: '/etc/a' } },
   },
 ];

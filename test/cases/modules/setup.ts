@@ -2,6 +2,8 @@ import type { Json } from '../../../src/core/value.ts';
 import { GATHER_FACTS } from '../../../src/host/scripts/gather-facts.ts';
 import type { ModuleCase } from '../../../src/sdk/testing/module-case.ts';
 
+const IB_ADDRESS = '00:00:10:49:fe:80:00:00:00:00:00:00:0c:42:a1:03:00:16:05:4c';
+
 const OUTPUT = `== uname
 Linux
 node001.cluster
@@ -14,8 +16,8 @@ VERSION="9.5 (Blue Onyx)"
 ID="rocky"
 ID_LIKE="rhel centos fedora"
 VERSION_ID="9.5"
-== fqdn
-node001.cluster
+== names
+10.141.0.1      node001 node001.cluster
 == cpuinfo
 processor	: 0
 vendor_id	: GenuineIntel
@@ -32,10 +34,20 @@ MemFree:         1024000 kB
 == links
 2: eth0: <BROADCAST,MULTICAST,UP,LOWER_UP> mtu 1500 qdisc mq state UP mode DEFAULT group default qlen 1000\\    link/ether 02:fc:00:00:00:01 brd ff:ff:ff:ff:ff:ff
 3: br-0: <BROADCAST> mtu 1500 qdisc noop state DOWN\\    link/ether 02:fc:00:00:00:02 brd ff:ff:ff:ff:ff:ff
+4: ib0: <BROADCAST,UP,LOWER_UP> mtu 2044 qdisc mq master bond0 state UP\\    link/infiniband ${IB_ADDRESS} brd 00:ff
+5: bond0: <BROADCAST,MASTER,UP> mtu 2044 qdisc noqueue state UP\\    link/infiniband ${IB_ADDRESS} brd 00:ff
+== link-details
+ib0/speed:100000
+bond0/bonding/lacp_rate:slow 0
+bond0/bonding/miimon:100
+bond0/bonding/mode:active-backup 1
+bond0/bonding/primary:
+ib0/device:../../../0000:3b:00.0
+ib0/device/driver/module:../../../../module/mlx5_core
 == addresses
 2: eth0    inet 10.141.0.1/16 brd 10.141.255.255 scope global eth0\\       valid_lft forever preferred_lft forever
 == route4
-default via 10.141.255.254 dev eth0 proto static
+8.8.8.8 via 10.141.255.254 dev eth0 src 10.141.0.1 uid 0
 == mounts
 /dev/vda1 /a\\040b xfs rw,relatime 0 0
 tmpfs /run tmpfs rw 0 0
@@ -113,6 +125,16 @@ export const cases: readonly ModuleCase[] = [
       alias: 'eth0',
     },
     br_0: { device: 'br-0', active: false, type: 'ether', mtu: 1500, promisc: false, macaddress: '02:fc:00:00:00:02' },
+  }),
+  selecting('reports a bond and its InfiniBand port', ['ib0', 'bond0'], {
+    ib0: {
+      ...{ device: 'ib0', active: true, type: 'infiniband', mtu: 2044, promisc: false, macaddress: IB_ADDRESS },
+      ...{ speed: 100000, pciid: '0000:3b:00.0', module: 'mlx5_core' },
+    },
+    bond0: {
+      ...{ device: 'bond0', active: true, type: 'bonding', mtu: 2044, promisc: false, macaddress: IB_ADDRESS },
+      ...{ slaves: ['ib0'], mode: 'active-backup', miimon: '100', lacp_rate: 'slow' },
+    },
   }),
   selecting('reads the lsb facts from their file', 'lsb', { lsb: { id: 'Rocky', release: '9.5', major_release: '9' } }),
   selecting('reports the mounts and the local facts', ['mounts', 'local'], {

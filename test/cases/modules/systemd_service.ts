@@ -1,12 +1,7 @@
 import type { Risk } from '../../../src/core/guard.ts';
 import type { Answer, ModuleCase } from '../../../src/sdk/testing/module-case.ts';
 
-const PROPERTIES = [
-  'LoadState,ActiveState,SubState,MainPID,UnitFileState,InvocationID,NeedDaemonReload,ExecStart',
-  'Id,Description,FragmentPath,UnitFilePreset,Type,Restart,NRestarts,Result,User',
-  'ExecMainPID,ExecMainCode,ExecMainStatus,ActiveEnterTimestamp,ExecMainStartTimestamp,DropInPaths',
-].join(',');
-const SHOW = (unit: string): string => `systemctl show --property=${PROPERTIES} -- ${unit}`;
+const SHOW = (unit: string): string => `systemctl show -- ${unit}`;
 
 const FIND_DROP_INS = `find -L ${['/etc', '/run', '/usr/local/lib', '/usr/lib', '/lib']
   .flatMap(folder => ['x.service', 'service'].map(name => `${folder}/systemd/system/${name}.d`))

@@ -1,4 +1,4 @@
-# Ends with 0 under ansible-playbook, and under quorate with `semantics: ansible`.
+# Ends with 0 under ansible-playbook and under quorate.
 - hosts: web1
   gather_facts: false
   vars: { ports: { 8080: a, 443: b } }

@@ -1,4 +1,4 @@
-# Ends with 0 under ansible-playbook, and under quorate with either semantics.
+# Ends with 0 under ansible-playbook and under quorate.
 - hosts: web1
   gather_facts: true
   vars_prompt:

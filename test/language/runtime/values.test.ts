@@ -4,11 +4,12 @@ import { describe, expect, test } from 'vitest';
 import { Failure } from '../../../src/core/failure.ts';
 import type { Value } from '../../../src/core/value.ts';
 import { compileExpression } from '../../../src/language/templates/template.ts';
-import { mustCompile, scopeOf } from '../../support/expression.ts';
+import { asJson, mustCompile, scopeOf } from '../../support/expression.ts';
 
 const variables: Readonly<Record<string, Value>> = {
   a: 1,
   s: 'abc',
+  lines: 'a\nb',
   l: [1, 2, 3],
   m: { x: { y: 'z' }, items2: 1 },
   t: true,
@@ -35,7 +36,7 @@ function rowsOf(file: string): readonly { expression: string; wanted: string }[]
 
 function outcomeOf(expression: string): string {
   try {
-    return JSON.stringify(mustCompile(compileExpression, expression).render(scopeOf(variables)));
+    return asJson(mustCompile(compileExpression, expression).render(scopeOf(variables)));
   } catch (error) {
     if (error instanceof Failure) return `! ${error.message}`;
     throw error;

@@ -16,7 +16,8 @@ describe.each(Object.entries(tables))('%s', (_, specs) => {
 
   test.each(examples)('the example $expression has its documented value and type', ({ expression, value }) => {
     const template = mustCompile(compileExpression, expression);
-    expect(template.render({ ...scopeOf({}), machine: machineWith() })).toEqual(value);
+    const rendered = template.render({ ...scopeOf({}), machine: machineWith() });
+    expect([rendered, String(rendered)]).toEqual([value, String(value)]);
     const { type, diagnostics } = template.check(typesOf({}));
     expect(diagnostics.filter(d => d.severity === 'error')).toEqual([]);
     expect(fits(typeOfValue(value), type)).toBe(true);

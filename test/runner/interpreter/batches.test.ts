@@ -144,29 +144,25 @@ describe('run_once', () => {
     });
 
   test.each([
-    ['without serial', {}],
-    ['with serial', { serial: [{ hosts: 1 }] }],
+    ['without serial', {}, ['a'], ['a from a', 'b from a', 'c from a', 'd from a']],
+    ['with serial', { serial: [{ hosts: 2 }] }, ['a', 'c'], ['a from a', 'b from a', 'c from c', 'd from c']],
   ])(
-    'runs the task on the first host whose condition holds, and registers the result on all hosts (%s)',
-    async (_, more) => {
+    'runs the task on the first host of each batch, and registers the result on all (%s)',
+    async (_, more, ...wanted) => {
       const log: string[] = [];
       const told: string[] = [];
       const steps = [
-        task(counting(log), { runOnce: lit(true), register: 'it', when: [onlyOn('b', 'c')] }),
-        task(tells(told), {
-          args: args({ of: ref('it.stdout') }),
-          when: [expr(scope => scope.get('inventory_hostname') !== 'a')],
-        }),
+        task(counting(log), { runOnce: lit(true), register: 'it' }),
+        task(tells(told), { args: args({ of: ref('it.stdout') }) }),
       ];
       expect((await runPlays(playOf(steps, more))).outcome).toBe('done');
-      expect(log).toEqual(['b']);
-      expect(told).toEqual(['b from b', 'c from b', 'd from b']);
+      expect([log, told]).toEqual(wanted);
     },
   );
 
-  test('skips the task on all hosts if its condition holds on none', async () => {
-    const { events } = await runPlays(playOf([task(counting([]), { runOnce: lit(true), when: [lit(false)] })]));
-    expect(ends(events)).toEqual(four.map(host => `acts@${host} skipped`));
+  test('skips the task if its condition is false on the first host', async () => {
+    const { events } = await runPlays(playOf([task(counting([]), { runOnce: lit(true), when: [onlyOn('b', 'c')] })]));
+    expect(ends(events)).toEqual(['acts@a skipped']);
   });
 
   test('if the task fails, it fails for all hosts', async () => {

@@ -22,7 +22,7 @@ test.each(['clear_facts', 'end_play', 'flush_handlers'])(
   async meta => {
     const play = { vars: { zero: 0 }, handlers: [handler('first')] };
     const tasks = [say('change', { notify: 'first' }), { meta, when: '1 / zero' }, say('never')];
-    const { words, end } = await runTasks(tasks, { play, semantics: 'ansible' });
+    const { words, end } = await runTasks(tasks, { play });
     expect([words, end.outcome]).toEqual(['one:change', 'failed']);
   },
 );
@@ -107,11 +107,10 @@ describe('an include', () => {
     expect((await failed.resume()).ends).toEqual(['raw changed']);
   });
 
-  test('with run_once is entered by the first host whose condition holds, and completes its role for all', async () => {
-    const roles = { 'roles/r/tasks/main.yml': [{ include_tasks: 'plain.yml', run_once: true, when: ON_TWO }] };
-    const once = { include_role: { name: 'r', allow_duplicates: false } };
-    const { words, ends } = await runTasks([once, once], { files: { ...files, ...roles }, play: BOTH });
-    expect([words, ends]).toEqual(['two:inside', ['raw changed']]);
+  test('with run_once is entered by the first host, whose condition decides for all', async () => {
+    const wordsOf = async (when: string) =>
+      (await runTasks([{ include_tasks: 'plain.yml', run_once: true, when }], { files, play: BOTH })).words;
+    expect([await wordsOf(ON_TWO), await wordsOf(`not (${ON_TWO})`)]).toEqual(['', 'one:inside']);
   });
 
   test('does not notify a handler again that has run for an item which is still listed', async () => {

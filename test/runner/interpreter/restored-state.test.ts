@@ -16,7 +16,7 @@ test('hosts and groups that tasks have added', async () => {
     GATE,
   ];
   const laterPlays = [{ hosts: 'added', order: 'sorted', tasks: [say("{{ ratio | default('none') }}")] }];
-  const { words } = await resumeAtGate(tasks, { laterPlays, play: { any_errors_fatal: true }, semantics: 'ansible' });
+  const { words } = await resumeAtGate(tasks, { laterPlays, play: { any_errors_fatal: true } });
   expect(words).toBe('one:gate one:none three:3.0');
 });
 
@@ -67,15 +67,15 @@ describe('a prompt', () => {
   const ask = (more = {}) => ({ pause: { prompt: 'Which?', ...more }, register: 'answer' });
   const USE = say('{{ answer.user_input }}');
 
-  test('is not asked again for the hosts of a later batch', async () => {
+  test('is not asked again by a resume, except for a later batch', async () => {
     const { questions, words } = await resumeAtGate([ask(), GATE, USE], { play: { hosts: 'one,two', serial: 1 } });
-    expect([questions, words]).toEqual([['Which?'], 'one:gate one:yes two:gate two:yes']);
+    expect([questions, words]).toEqual([['Which?', 'Which?'], 'one:gate one:yes two:gate two:yes']);
   });
 
-  test("is asked for each batch with Ansible's semantics, and for each item", async () => {
+  test('is asked for each batch, and for each item', async () => {
     const play = { hosts: 'one,two', serial: 1 };
-    expect((await runTasks([ask()], { play, semantics: 'ansible' })).questions).toHaveLength(2);
-    expect((await runTasks([{ ...ask(), loop: [1, 2, 3] }], { play })).questions).toHaveLength(3);
+    expect((await runTasks([ask()], { play })).questions).toHaveLength(2);
+    expect((await runTasks([{ ...ask(), loop: [1, 2, 3] }], { play })).questions).toHaveLength(6);
   });
 
   test('is asked again if its hidden answer is needed', async () => {
@@ -89,10 +89,10 @@ describe('a prompt', () => {
     expect((await runTasks(tasks)).words).toBe('one:yes');
   });
 
-  test('for a confirmation is asked once, and neither with --yes nor in check mode', async () => {
+  test('for a confirmation is asked once for each batch, and neither with --yes nor in check mode', async () => {
     const tasks = [ask({ confirm: true }), GATE];
     const play = { hosts: 'one,two', serial: 1 };
-    expect((await resumeAtGate(tasks, { play })).questions).toEqual(['Which? [y/N]']);
+    expect((await resumeAtGate(tasks, { play })).questions).toEqual(['Which? [y/N]', 'Which? [y/N]']);
     for (const options of [{ yes: true }, { check: true }])
       expect((await runTasks(tasks, options)).questions).toEqual([]);
   });

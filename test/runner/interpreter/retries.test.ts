@@ -131,7 +131,7 @@ describe('retries', () => {
     expect([outcome, clock.slept]).toEqual(['unreachable', []]);
   });
 
-  test('`timeout` ends an attempt, which counts as a failure and can be retried', async () => {
+  test('`timeout` ends an attempt, which fails the task without a retry', async () => {
     let tries = 0;
     const slow = observeModule(async probe => {
       tries += 1;
@@ -141,7 +141,7 @@ describe('retries', () => {
       return {};
     });
     const { events } = await runSteps([task(slow, { timeout: lit(7), retries: lit(1) })]);
-    expect(tries).toBe(2);
+    expect(tries).toBe(1);
     expect(eventsOf(events, 'ended')[0]?.error).toMatchObject({
       code: 'timed-out',
       message: "it did not finish within the task's timeout of 7 s",
@@ -273,12 +273,9 @@ describe('`until` after a failed attempt', () => {
   });
 });
 
-describe.each([
-  ['quorate', 3],
-  ['ansible', 2],
-] as const)('`attempts` in the result, with the semantics of %s', (semantics, whenExhausted) => {
+describe('`attempts` in the result', () => {
   const attemptsOf = async (module: Module, keywords: TaskOverrides): Promise<unknown> =>
-    resultOf(await runSteps([task(module, { register: 'r', ...keywords })], { play: { semantics } }))?.attempts;
+    resultOf(await runSteps([task(module, { register: 'r', ...keywords })]))?.attempts;
   const twice = { retries: lit(2) };
   const acceptsAll = { ...twice, until: [hasSucceeded], failedWhen: [lit(false)] };
   const runsOnce = (apply: ActModule['apply']): Module => actModule(apply, { repeat: () => 'never' });
@@ -292,9 +289,9 @@ describe.each([
     expect(await attemptsOf(inTurn(trouble(), trouble(), {}), twice)).toBe(3);
   });
 
-  test(`is ${whenExhausted} after two retries in vain`, async () => {
-    expect(await attemptsOf(inTurn(trouble(), trouble(), trouble()), twice)).toBe(whenExhausted);
-    expect(await attemptsOf(inTurn({ rc: 1 }, { rc: 1 }, { rc: 1 }), acceptsAll)).toBe(whenExhausted);
+  test('counts only the retries once they have run out', async () => {
+    expect(await attemptsOf(inTurn(trouble(), trouble(), trouble()), twice)).toBe(2);
+    expect(await attemptsOf(inTurn({ rc: 1 }, { rc: 1 }, { rc: 1 }), acceptsAll)).toBe(2);
   });
 
   test('counts all attempts if a failure of the last one satisfies `until`', async () => {
@@ -322,11 +319,11 @@ describe.each([
   });
 });
 
-test('with the semantics of Ansible, `timeout` fails a task at once, without a count of attempts', async () => {
+test('`timeout` fails a task at once, without a count of attempts', async () => {
   const hanging = observeModule(async ({ clock, signal }) => {
     for (;;) await clock.sleep(1000, signal);
   });
-  const run = await runSteps([task(hanging, { timeout: lit(7), retries: lit(2) })], { play: { semantics: 'ansible' } });
+  const run = await runSteps([task(hanging, { timeout: lit(7), retries: lit(2) })]);
   expect([run.outcome, eventsOf(run.events, 'retry')]).toEqual(['failed', []]);
   expect(resultOf(run)).not.toHaveProperty('attempts');
 });

@@ -80,7 +80,7 @@ describe('handlers', () => {
     expect(log).toEqual([]);
   });
 
-  test('are notified by one changed item of a loop, even if another item fails and is ignored', async () => {
+  test('are not notified by a loop with a failed item, even if the failure is ignored', async () => {
     const log: string[] = [];
     const each = actModule(async (_host, params) => {
       if (params.item === 2) throw new Failure('command-failed', 'rc 1');
@@ -88,7 +88,7 @@ describe('handlers', () => {
     });
     const loop = { loop: loopOver([1, 2, 3]), args: args({ item: ref('item') }), ignoreErrors: lit(true) };
     await runPlay([task(each, { notify: ['h0'], ...loop })], { hosts: ['node001'], handlers: noting(log, 'a') });
-    expect(log).toEqual(['a@node001']);
+    expect(log).toEqual([]);
   });
 
   test("run at a flush with the play's variables, and run again only if notified again", async () => {

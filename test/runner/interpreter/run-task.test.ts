@@ -51,7 +51,7 @@ describe('registered results', () => {
         ),
         task(debugModule, { args: args({ msg: ref('r.me') }) }),
         task(debugModule, { args: args({ msg: ref('hostvars.b.r.me') }) }),
-        task(debugModule, { args: args({ msg: ref('hostvars.b.address') }) }),
+        task(debugModule, { args: args({ msg: ref('hostvars.b.quorate_address') }) }),
       ],
       { hosts: ['a', 'b'] },
     );

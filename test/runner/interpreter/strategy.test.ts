@@ -33,7 +33,7 @@ async function logOf(
   const log: string[] = [];
   const outside = world({ hosts, options: { forks } });
   const { outcome } = await run(plan(play(steps(log), { hosts, ...more })), outside.deps);
-  return { log, outcome };
+  return { log, outcome, events: outside.events };
 }
 
 describe('strategy: free', () => {
@@ -76,7 +76,7 @@ describe('meta', () => {
     ['batch', 'node001', []],
     ['play', 'node001', []],
   ] as const)(
-    'end_%s with a condition that is true on %s skips the remaining tasks, but runs the handlers',
+    'end_%s with a condition that is true on %s skips the remaining tasks and the handlers, and names those at the end',
     async (of, host, wanted) => {
       const handled: string[] = [];
       const steps = (log: string[]) => [
@@ -87,9 +87,12 @@ describe('meta', () => {
         block([end(of, [onlyOn(host)])], { always: [] }),
         task(loggingModule(log, 'b')),
       ];
-      const { log, outcome } = await logOf(steps, { handlers: [task(loggingModule(handled, 'h'), { id: 'h0' })] }, 1);
+      const handlers = [task(loggingModule(handled, 'h'), { id: 'h0' })];
+      const { log, outcome, events } = await logOf(steps, { handlers }, 1);
       expect({ log, outcome }).toEqual({ log: wanted, outcome: 'done' });
-      expect(handled).toEqual(hosts.map(one => `h@${one}`));
+      expect(handled).toEqual(wanted.map(one => one.replace('b@', 'h@')));
+      const ended = hosts.filter(one => !log.includes(`b@${one}`));
+      expect(events.at(-1).dropped?.flatMap(dropped => dropped.hosts) ?? []).toEqual(ended);
     },
   );
 

@@ -1,5 +1,4 @@
 // Runs playbooks that are written as data, on the hosts one, two and three of ../meaning/trial.ts.
-import type { Semantics } from '../../../src/core/ansible/semantics.ts';
 import { planOf, type Trial, type TrialOptions, trial } from '../meaning/trial.ts';
 
 export { fail, handler, say } from '../like-ansible/scene.ts';
@@ -9,7 +8,6 @@ export interface Written extends TrialOptions {
   readonly play?: object;
   readonly files?: object;
   readonly laterPlays?: readonly object[];
-  readonly semantics?: Semantics;
 }
 
 export interface Ended extends Trial {
@@ -23,9 +21,9 @@ export interface Ended extends Trial {
 }
 
 export async function runTasks(tasks: readonly object[], written: Written = {}): Promise<Ended> {
-  const { play, files, laterPlays = [], semantics, ...options } = written;
+  const { play, files, laterPlays = [], ...options } = written;
   const plays = [{ tasks, ...play }, ...laterPlays].map(one => ({ hosts: 'one', gather_facts: false, ...one }));
-  const plan = await planOf({ 'site.yml': plays, ...files }, semantics);
+  const plan = await planOf({ 'site.yml': plays, ...files });
   const describe = (run: Trial, before?: Trial): Ended => {
     const events = run.journal.slice(before?.journal.length);
     const commands = run.changes.slice(before?.changes.length);

@@ -2,17 +2,16 @@
 // ansible.json true. docs/reference/ansible-differences.md explains the exceptions.
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import type { Semantics } from '../../../src/core/ansible/semantics.ts';
 import { planOf, trial } from '../meaning/trial.ts';
-import { OWN_MEANINGS, REMAINING_DIFFERENCES } from './differences.ts';
+import { REMAINING_DIFFERENCES } from './differences.ts';
 import { pairs } from './pairs.ts';
 import { describeRun, filesOf, type Scene } from './scene.ts';
 import { scenes } from './scenes.ts';
 
 const underAnsible = JSON.parse(readFileSync(new URL('ansible.json', import.meta.url), 'utf8'));
 
-async function expectRun(scene: Scene, semantics: Semantics, expected: string): Promise<void> {
-  const { changes, end } = await trial(await planOf(filesOf(scene), semantics), undefined, { forks: 1 });
+async function expectRun(scene: Scene, expected: string): Promise<void> {
+  const { changes, end } = await trial(await planOf(filesOf(scene)), undefined, { forks: 1 });
   const hostOf = (word: string): string => word.split(':')[0];
   const comparable = (run: string): readonly string[] =>
     scene.isUnordered ? run.split(' ').toSorted((a, b) => hostOf(a).localeCompare(hostOf(b))) : run.split(' ');
@@ -21,14 +20,9 @@ async function expectRun(scene: Scene, semantics: Semantics, expected: string): 
 
 const expectedOf = ({ name }: Scene): string => REMAINING_DIFFERENCES[name] ?? underAnsible[name];
 
-for (const scene of [...scenes, ...pairs])
-  test(`with Ansible's semantics: ${scene.name}`, () => expectRun(scene, 'ansible', expectedOf(scene)));
-
-for (const scene of [...scenes, ...pairs.filter(({ name }) => name in OWN_MEANINGS)])
-  test(`with quorate's semantics: ${scene.name}`, () =>
-    expectRun(scene, 'quorate', OWN_MEANINGS[scene.name] ?? expectedOf(scene)));
+for (const scene of [...scenes, ...pairs]) test(scene.name, () => expectRun(scene, expectedOf(scene)));
 
 test('each exception belongs to a scene, and differs from Ansible', () => {
-  for (const [name, run] of Object.entries({ ...OWN_MEANINGS, ...REMAINING_DIFFERENCES }))
+  for (const [name, run] of Object.entries(REMAINING_DIFFERENCES))
     expect([undefined, run], name).not.toContain(underAnsible[name]);
 });

@@ -71,7 +71,7 @@ export async function compareVariants(playbook: DrawnPlaybook, pick: number): Pr
       if (leak) note('leak', { leak });
     };
 
-    const plan = await planOf(files, playbook.semantics);
+    const plan = await planOf(files);
     let run = await trial(plan);
     plain ??= run;
     compare(name, run);

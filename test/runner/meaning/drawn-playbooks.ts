@@ -186,7 +186,6 @@ interface DrawnStep {
 }
 
 export interface DrawnPlaybook {
-  readonly semantics: 'quorate' | 'ansible';
   readonly keywords: readonly Yaml[];
   readonly isHidden: boolean;
   readonly section: string;
@@ -221,7 +220,6 @@ function stepsOf(depth: number, minLength: number, maxLength: number): fc.Arbitr
 
 export const playbooks: fc.Arbitrary<DrawnPlaybook> = fc.noBias(
   fc.record({
-    semantics: fc.constantFrom('quorate', 'ansible'),
     keywords: fc.subarray([...PLAY_KEYWORDS], { maxLength: 2 }),
     isHidden: fc.constantFrom(false, false, false, false, true),
     section: fc.constantFrom('post_tasks', 'pre_tasks', 'roles', 'play'),

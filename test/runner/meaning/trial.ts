@@ -3,7 +3,6 @@
 
 import { hash } from 'node:crypto';
 import { posix } from 'node:path';
-import type { Semantics } from '../../../src/core/ansible/semantics.ts';
 import { hasErrors } from '../../../src/core/diagnostic.ts';
 import type { StampedEvent } from '../../../src/core/event.ts';
 import { Failure } from '../../../src/core/failure.ts';
@@ -64,21 +63,14 @@ const write = converge({
 let draws = 0;
 const random = (bytes: number): string => hash('sha512', String(draws++)).slice(0, 2 * bytes);
 
-const ioWith = (semantics: Semantics) => ({
-  ...ioOf(fakeClock(Date.UTC(2026, 0))),
-  random,
-  conventions: { semantics, settings: {} },
-});
+const io = { ...ioOf(fakeClock(Date.UTC(2026, 0))), random, conventions: { settings: {} } };
 
 /** A plan keeps the machine with which it was read, so that machine has to follow the trials. */
 let currentState: State;
 /** The command of a lookup is the name of a host, and prints its list. */
-const machineWith = (semantics: Semantics) => ({
-  ...machineOf(ioWith(semantics)),
-  run: (host: string) => listOn(host, currentState.changes),
-});
+const machine = { ...machineOf(io), run: (host: string) => listOn(host, currentState.changes) };
 
-const builtIn = readOptions(ioWith('quorate'));
+const builtIn = readOptions(io);
 const modules = new Map([...builtIn.modules, ['read', read], ['write', write]]);
 const own = validatorsOf([read, write]);
 const validators = {
@@ -94,21 +86,21 @@ function validate(module: Module, params: Json): Json {
 }
 
 /** `files` has the data of site.yml and of the files that it includes. */
-export async function planOf(files: Record<string, unknown>, semantics: Semantics = 'quorate'): Promise<Plan> {
+export async function planOf(files: Record<string, unknown>): Promise<Plan> {
   const { inventory } = world({ hosts }).deps;
   const readFile = (name: string): string | undefined => JSON.stringify(files[posix.normalize(name)]);
   const options = {
-    ...readOptions(ioWith(semantics)),
+    ...readOptions(io),
     modules,
     validators,
     readFile,
     inventory,
-    machine: machineWith(semantics),
+    machine,
   };
   const found = await analyzePlaybook('site.yml', options);
   const inputs = { source: { name: '-e', text: '' }, values: {} };
   const selection = { tags: [], skip: [] };
-  const plan = found.value && resolve(found.value, { inventory, inputs, limit: [], selection, semantics });
+  const plan = found.value && resolve(found.value, { inventory, inputs, limit: [], selection });
   const diagnostics = [...found.diagnostics, ...(plan?.diagnostics ?? [])];
   if (plan?.value && !hasErrors(diagnostics)) return plan.value;
   throw new Error(diagnostics.find(({ severity }) => severity === 'error')?.message);
@@ -203,7 +195,6 @@ export async function trial(
   };
   const { emit, hide, mask } = createEventSink(clock, { event }, [], state.journal.length);
   currentState = state;
-  const machine = machineWith(plan.plays[0]?.semantics);
   await run(plan, { ...deps, emit, hide, mask, machine, resume: 'quorate resume r1' });
   return { ...state, kills, end: state.journal.findLast(last => last.type === 'run-ended') };
 }

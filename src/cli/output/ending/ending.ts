@@ -182,7 +182,8 @@ function detailsOf(story: RunProgress, end: RunEnded, ofCause: readonly Where[])
   const explained = new Set(ofCause);
   const others = failures.all.filter(({ where }) => !explained.has(where));
   const all = (label: string, texts: readonly string[], count = texts.length): Details => ({ label, texts, count });
-  const handlers = (end.waiting ?? []).map(({ handler, hosts }) => `${handler}, ${hostList(hosts)}`);
+  const handlersOf = (list: RunEnded['waiting'] = []) =>
+    list.map(({ handler, hosts }) => `${handler}, ${hostList(hosts)}`);
   const files = leftFileRows(end.left).map(([, text]) => text);
   // The list of the planned steps already shows how far a shipped procedure has come.
   const isListed = story.plan.made > 0 && changed.all.every(isShippedStep);
@@ -192,7 +193,8 @@ function detailsOf(story: RunProgress, end: RunEnded, ofCause: readonly Where[])
       'also failed',
       others.map(({ where, error }) => `${titleOf(where)}: ${error.message}`),
     ),
-    all('handlers to run', handlers),
+    all('handlers to run', handlersOf(end.waiting)),
+    all('handlers dropped', handlersOf(end.dropped)),
     all('left on disks', files),
     isListed ? all('changed', []) : all('changed', changed.all.map(titleOf), changed.size),
   ].filter(({ count }) => count > 0);

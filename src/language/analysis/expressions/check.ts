@@ -128,7 +128,6 @@ class Checker implements Walk {
     switch (node.kind) {
       case 'literal':
         if (typeof node.value === 'string') this.report.mayNameFact(node.value, node);
-        if (node.verbatim !== undefined) return stringType;
         return node.decimal ? numberType : typeOfValue(node.value);
       case 'name': {
         const type = nameType(this, node.name, node, view);

@@ -1,5 +1,5 @@
 import type { Json } from '../../../core/value.ts';
-import { holdsExpression, type Node } from '../../syntax/document.ts';
+import type { Node } from '../../syntax/document.ts';
 import { Findings } from '../../syntax/findings.ts';
 import { type Parser, parseTemplate } from '../../syntax/parse-values.ts';
 import { toJson } from '../../syntax/to-json.ts';
@@ -21,7 +21,6 @@ export function extraVarsOf(parser: Parser, inputs: Inputs | undefined): ExtraVa
     const node = parseYaml({ name: `-e ${name}`, text }).value;
     if (!node) continue;
     values[name] = toJson(node);
-    if (holdsExpression(node) && parser.machine?.semantics !== 'ansible') continue;
     const found = Object.assign(new Findings(), { machine: parser.machine });
     templates.set(name, parseTemplate(found, node));
     // Omit the source location, because its text may be a secret.

@@ -41,7 +41,7 @@ const magicTypes: Readonly<Record<(typeof magicNames)[number], Type>> = {
   play_hosts: listOf(stringType),
   hostvars: mapOf({
     kind: 'map',
-    properties: new Map([['address', { type: stringType, optional: false }]]),
+    properties: new Map([['quorate_address', { type: stringType, optional: false }]]),
     rest: anything,
   }),
   check_mode: booleanType,

@@ -12,17 +12,14 @@ export function identityOf(role: Role, { use, node, params, allowsDuplicates }: 
   const vars = writtenValue(node, 'vars') ?? {};
   // Only `include_role` and `import_role` decide on duplicates themselves. Their other keywords belong to the task.
   if (allowsDuplicates !== undefined)
-    return { key: canonicalText([role.dir, { ...use.from }, vars]), keywords: '', allowsDuplicates };
+    return { key: canonicalText([role.dir, { ...use.from }, vars]), allowsDuplicates };
 
-  const others =
-    node.kind === 'map' ? node.entries.map(({ key }) => key).filter(key => !NAMING_KEYS.includes(key)) : [];
-  const valuesOf = (keys: readonly string[]): Json =>
-    Object.fromEntries(keys.map(key => [key, writtenValue(node, key)]));
+  const keys = node.kind === 'map' ? node.entries.map(({ key }) => key) : [];
+  const parameterNames = keys.filter(key => params?.has(key) && !NAMING_KEYS.includes(key));
+  const parameters = Object.fromEntries(parameterNames.map(key => [key, writtenValue(node, key)]));
   const listOf = (key: string): Json => [writtenValue(node, key) ?? []].flat();
-  const parameters = valuesOf(others.filter(key => params?.has(key)));
   return {
     key: canonicalText([role.dir, parameters, vars, listOf('when'), listOf('tags')]),
-    keywords: canonicalText(valuesOf(others.filter(key => !params?.has(key)))),
     allowsDuplicates: role.meta?.tree?.allowsDuplicates === true,
   };
 }

@@ -156,7 +156,7 @@ export const collectionFilters: readonly FilterSpec[] = [
     input: anyList,
     parameters: [],
     returns: () => anyMap,
-    apply: call => mapFrom(pairsOf(call.items(), call.context.scope)),
+    apply: call => mapFrom(pairsOf(call.items())),
   },
   {
     name: 'dict_kv',

@@ -1,8 +1,7 @@
-import type { Scope } from '../../../core/template.ts';
 import { isList, isMap, mapFrom, type Value } from '../../../core/value.ts';
 import { anything, booleanType, integerType, nullType, stringType, union } from '../../types/types.ts';
 import type { Call } from '../call.ts';
-import { floatOf, integerOf, keepsTypes } from '../numbers.ts';
+import { floatOf, integerOf } from '../numbers.ts';
 import { OperandError } from '../operand-error.ts';
 import type { FilterSpec, ParameterSpec } from '../signature.ts';
 import { numberText } from '../text.ts';
@@ -67,23 +66,21 @@ const marked = (json: string): string =>
 export const MAX_JSON_DEPTH = 100;
 
 /** Converts parsed JSON, whose strings and numbers carry the type prefixes added by `marked`, to a runtime value. */
-function asValue(parsed: unknown, scope: Scope, depth = 0): Value {
+function asValue(parsed: unknown, depth = 0): Value {
   if (depth > MAX_JSON_DEPTH)
     throw new OperandError(`the JSON has more than ${MAX_JSON_DEPTH} lists and maps within each other`);
-  if (typeof parsed === 'string') return parsed.startsWith('t') ? parsed.slice(1) : numberOf(parsed.slice(1), scope);
+  if (typeof parsed === 'string') return parsed.startsWith('t') ? parsed.slice(1) : numberOf(parsed.slice(1));
   if (typeof parsed !== 'object' || parsed === null) return parsed === null ? null : parsed === true;
-  if (Array.isArray(parsed)) return parsed.map(item => asValue(item, scope, depth + 1));
-  return mapFrom(Object.entries(parsed).map(([key, inner]) => [key.slice(1), asValue(inner, scope, depth + 1)]));
+  if (Array.isArray(parsed)) return parsed.map(item => asValue(item, depth + 1));
+  return mapFrom(Object.entries(parsed).map(([key, inner]) => [key.slice(1), asValue(inner, depth + 1)]));
 }
 
-/** Parses a JSON number. With quorate's semantics, an integer beyond 2^53, such as an etcd ID, becomes a string. */
-function numberOf(written: string, scope: Scope): Value {
-  if (!/^-?\d+$/.test(written)) return floatOf(Number(written), scope);
-  const whole = integerOf(BigInt(written));
-  return typeof whole === 'number' || keepsTypes(scope) ? whole : written;
+/** Parses a JSON number. An integer beyond 2^53, such as an etcd ID, keeps all its digits. */
+function numberOf(written: string): Value {
+  return /^-?\d+$/.test(written) ? integerOf(BigInt(written)) : floatOf(Number(written));
 }
 
-function fromJson(text: string, scope: Scope): Value {
+function fromJson(text: string): Value {
   try {
     JSON.parse(text);
   } catch (error) {
@@ -94,7 +91,7 @@ function fromJson(text: string, scope: Scope): Value {
       `the string is not JSON${place === undefined ? '' : ` (from character ${Number(place) + 1} on)`}`,
     );
   }
-  return asValue(JSON.parse(marked(text)), scope);
+  return asValue(JSON.parse(marked(text)));
 }
 
 const layout = (indent: number | null, sorted: boolean, ascii: boolean): readonly ParameterSpec[] => [
@@ -126,14 +123,14 @@ export const jsonFilters: readonly FilterSpec[] = [
   },
   {
     name: 'from_json',
-    summary: 'The value parsed from a JSON string. Integers beyond 2^53 become strings, so that they stay exact.',
+    summary: 'The value parsed from a JSON string. Integers of any size stay exact.',
     examples: [
       { expression: `'{"a": [1, true]}' | from_json`, value: { a: [1, true] } },
-      { expression: `'{"ID": 13803658152347727308}' | from_json`, value: { ID: '13803658152347727308' } },
+      { expression: `'{"ID": 13803658152347727308}' | from_json | to_json`, value: '{"ID": 13803658152347727308}' },
     ],
     input: stringType,
     parameters: [],
     returns: () => anything,
-    apply: call => fromJson(call.text(), call.context.scope),
+    apply: call => fromJson(call.text()),
   },
 ];

@@ -53,7 +53,7 @@ function sum(call: Call): Value {
   const path = call.argument('attribute');
   return call.items().reduce<Value>((total, item) => {
     const value = path === null ? item : requireDefined(followPath(item, path));
-    return arithmetic('+', total, value, call.context.scope);
+    return arithmetic('+', total, value);
   }, call.argument('start'));
 }
 

@@ -77,7 +77,7 @@ function toMap(call: Call): Value {
     if (k === undefined || v === undefined)
       throw new OperandError(`an item of \`items2dict\` has no \`${k === undefined ? key : value}\``);
     if (isList(k) || isMap(k)) throw new OperandError(`a key must be a string, not ${kindOf(k)}`);
-    return [keyOf(k, call.context.scope), v];
+    return [keyOf(k), v];
   });
   return mapFrom(entries);
 }

@@ -76,8 +76,7 @@ function round(value: number, digits: number, method: string): number {
 }
 
 /** Returns the result as a float if the input was a float. */
-const withKindOf = (call: Call, value: number): Value =>
-  isFloat(call.exactInput) ? floatOf(value, call.context.scope) : value;
+const withKindOf = (call: Call, value: number): Value => (isFloat(call.exactInput) ? floatOf(value) : value);
 
 export const numberFilters: readonly FilterSpec[] = [
   {
@@ -110,7 +109,7 @@ export const numberFilters: readonly FilterSpec[] = [
       const isNumber = typeof input === 'boolean' || input instanceof ExactNumber;
       const read = typeof input === 'string' ? readDecimal(input) : input;
       const value = isNumber ? Number(input) : read;
-      return typeof value === 'number' ? floatOf(value, call.context.scope) : call.argument('default');
+      return typeof value === 'number' ? floatOf(value) : call.argument('default');
     },
   },
   {
@@ -141,7 +140,7 @@ export const numberFilters: readonly FilterSpec[] = [
       'The number rounded to the given number of decimal places; `method` is common (halves to even), ceil or floor.',
     examples: [
       { expression: '2.567 | round(1)', value: 2.6 },
-      { expression: "2.1 | round(method='ceil')", value: 3 },
+      { expression: "2.1 | round(method='ceil')", value: floatOf(3) },
     ],
     input: numberType,
     parameters: [
@@ -152,7 +151,7 @@ export const numberFilters: readonly FilterSpec[] = [
     apply: call => {
       const method = call.textArgument('method');
       const rounded = round(call.number(), call.wholeArgument('precision'), method);
-      return method === 'common' ? withKindOf(call, rounded) : floatOf(rounded, call.context.scope);
+      return method === 'common' ? withKindOf(call, rounded) : floatOf(rounded);
     },
   },
 ];

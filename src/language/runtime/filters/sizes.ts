@@ -56,43 +56,37 @@ export const sizeFilters: readonly FilterSpec[] = [
   {
     name: 'pow',
     summary: 'The number to the power of another one.',
-    examples: [{ expression: '2 | pow(10)', value: 1024 }],
+    examples: [{ expression: '2 | pow(10)', value: floatOf(1024) }],
     input: numberType,
     parameters: [{ name: 'y', type: numberType }],
     returns: () => numberType,
-    apply: call => floatOf(Number(arithmetic('**', call.number(), call.numberArgument('y'))), call.context.scope),
+    apply: call => floatOf(Number(arithmetic('**', call.number(), call.numberArgument('y')))),
   },
   {
     name: 'root',
     summary: 'The square root of the number, or its root of the given degree.',
-    examples: [{ expression: '9 | root', value: 3 }],
+    examples: [{ expression: '9 | root', value: floatOf(3) }],
     input: numberType,
     parameters: [{ name: 'base', type: numberType, default: 2 }],
     returns: () => numberType,
     apply: call => {
       const base = call.numberArgument('base');
-      return floatOf(
-        finite(base === 2 ? Math.sqrt(call.number()) : call.number() ** (1 / base), 'root'),
-        call.context.scope,
-      );
+      return floatOf(finite(base === 2 ? Math.sqrt(call.number()) : call.number() ** (1 / base), 'root'));
     },
   },
   {
     name: 'log',
     summary: 'The natural logarithm of the number, or its logarithm to the given base.',
-    examples: [{ expression: '8 | log(2)', value: 3 }],
+    examples: [{ expression: '8 | log(2)', value: floatOf(3) }],
     input: numberType,
     parameters: [{ name: 'base', type: union(numberType, nullType), default: null }],
     returns: () => numberType,
     apply: call => {
       const value = call.number();
       const base = call.argument('base') === null ? undefined : call.numberArgument('base');
-      if (base === 10) return floatOf(finite(Math.log10(value), 'log'), call.context.scope);
-      if (base === 2) return floatOf(finite(Math.log2(value), 'log'), call.context.scope);
-      return floatOf(
-        finite(base === undefined ? Math.log(value) : Math.log(value) / Math.log(base), 'log'),
-        call.context.scope,
-      );
+      if (base === 10) return floatOf(finite(Math.log10(value), 'log'));
+      if (base === 2) return floatOf(finite(Math.log2(value), 'log'));
+      return floatOf(finite(base === undefined ? Math.log(value) : Math.log(value) / Math.log(base), 'log'));
     },
   },
   {

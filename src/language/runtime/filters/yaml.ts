@@ -13,7 +13,7 @@ import {
 } from '../../types/types.ts';
 import type { Call } from '../call.ts';
 import { MAX_LENGTH, textTooLong } from '../limits.ts';
-import { exactFloat, integerOf, keepsTypes } from '../numbers.ts';
+import { floatOf, integerOf } from '../numbers.ts';
 import { OperandError } from '../operand-error.ts';
 import { booleanWord, plainNumber } from '../python/plain-scalars.ts';
 import { pythonYaml } from '../python/yaml.ts';
@@ -56,7 +56,6 @@ function write(call: Call, compact: boolean): string {
 /** Parses the YAML documents in a string as PyYAML does, so `no` is false. */
 function read(call: Call): readonly Value[] {
   const text = call.text();
-  const isTyped = keepsTypes(call.context.scope);
   const why = whyUnreadable({ name: '', text });
   if (why) throw new OperandError(`the string cannot be read as YAML: ${why.message}`);
   const documents = parseAllDocuments(text, { version: '1.2', merge: true, intAsBigInt: true, prettyErrors: false });
@@ -70,11 +69,11 @@ function read(call: Call): readonly Value[] {
         const { source, type, tag } = node;
         if (type === 'PLAIN' && tag === undefined && source !== undefined)
           node.value = booleanWord(source) ?? plainNumber(source) ?? node.value;
-        if (isTyped && typeof node.value === 'number' && source?.includes('.')) node.value = exactFloat(node.value);
+        if (typeof node.value === 'number' && source?.includes('.')) node.value = floatOf(node.value);
       },
     });
     try {
-      return asValue(document.toJS({ mapAsMap: true, maxAliasCount: 100 }), isTyped);
+      return asValue(document.toJS({ mapAsMap: true, maxAliasCount: 100 }));
     } catch (thrown) {
       if (thrown instanceof OperandError) throw thrown;
       throw new OperandError('the YAML has aliases to nothing, or too many of them');
@@ -87,26 +86,21 @@ function notYaml(error: unknown): OperandError {
   return new OperandError(`the string is not YAML${place}`);
 }
 
-function asValue(parsed: unknown, isTyped: boolean, depth = 0): Value {
+function asValue(parsed: unknown, depth = 0): Value {
   if (depth > MAX_JSON_DEPTH)
     throw new OperandError(`the YAML has more than ${MAX_JSON_DEPTH} lists and maps within each other`);
   if (parsed === null || parsed === undefined) return null;
-  if (typeof parsed === 'bigint') {
-    const whole = integerOf(parsed);
-    return typeof whole === 'number' || isTyped ? whole : String(parsed);
-  }
+  if (typeof parsed === 'bigint') return integerOf(parsed);
   if (parsed instanceof ExactNumber) return parsed;
   if (typeof parsed === 'boolean' || typeof parsed === 'number' || typeof parsed === 'string') return parsed;
-  if (Array.isArray(parsed)) return parsed.map(item => asValue(item, isTyped, depth + 1));
+  if (Array.isArray(parsed)) return parsed.map(item => asValue(item, depth + 1));
   if (!(parsed instanceof Map)) throw new OperandError('the YAML has a value that cannot stand here');
-  return mapFrom(
-    [...parsed].map(([key, inner]) => [keyOf(asValue(key, isTyped), isTyped), asValue(inner, isTyped, depth + 1)]),
-  );
+  return mapFrom([...parsed].map(([key, inner]) => [keyOf(asValue(key)), asValue(inner, depth + 1)]));
 }
 
-function keyOf(key: Value, isTyped: boolean): string | number {
+function keyOf(key: Value): string | number {
   if (isList(key) || isMap(key)) throw new OperandError(`a key of the YAML is ${kindOf(key)}`);
-  return isTyped && typeof key === 'number' ? key : String(key);
+  return typeof key === 'number' ? key : String(key);
 }
 
 export const yamlFilters: readonly FilterSpec[] = [

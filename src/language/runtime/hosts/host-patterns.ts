@@ -1,4 +1,3 @@
-import type { Semantics } from '../../../core/ansible/semantics.ts';
 import { globOf } from '../../../core/ansible/wildcards.ts';
 import type { Inventory, InventoryHost } from '../../../core/inventory.ts';
 import { didYouMean } from '../../hints/did-you-mean.ts';
@@ -28,20 +27,15 @@ interface Unmatched {
  * `*`, a glob, a `~` regular expression, a range, `group[0]` or `group[1:3]`. `:&group` intersects with a group, and
  * `:!group` excludes it. Any part that matches nothing is reported, even an exclusion.
  *
- * With Ansible's semantics, hosts are ordered by the parts and their groups instead of by the inventory, and a glob or
- * regular expression can match the group `all`.
+ * The hosts have the order of the parts and their groups. Unlike in Ansible, a glob or a regular expression never
+ * matches the group `all`, so that `a*` does not select every host.
  */
-export function selectHosts(
-  patterns: readonly string[],
-  inventory: Selectable,
-  semantics: Semantics = 'quorate',
-  order: 'pattern' | 'inventory' = semantics === 'ansible' ? 'pattern' : 'inventory',
-): Selected {
+export function selectHosts(patterns: readonly string[], inventory: Selectable): Selected {
   const parts = patterns.flatMap(text => (inventory.hosts.has(text.trim()) ? [text.trim()] : splitPattern(text)));
   const unmatched: Unmatched[] = [];
   const matching = (part: string): ReadonlySet<string> => {
     try {
-      const hosts = matchOne(part, inventory, semantics);
+      const hosts = matchOne(part, inventory);
       if (
         hosts.length === 0 &&
         !inventory.groups.has(part) &&
@@ -66,8 +60,7 @@ export function selectHosts(
   const isKept = (host: string) =>
     inventory.hosts.has(host) && kept.every(s => s.has(host)) && !away.some(s => s.has(host));
   const found = new Set(sets.flatMap(set => [...set]).filter(isKept));
-  const ordered = order === 'pattern' ? found : inventory.hosts.keys();
-  return { hosts: [...ordered].filter(host => found.has(host)), unmatched };
+  return { hosts: [...found], unmatched };
 }
 
 /** Splits a host pattern at commas, colons and whitespace, except inside brackets or the parentheses of a `~` regex. */
@@ -102,7 +95,7 @@ export function splitPattern(pattern: string): readonly string[] {
 const lacksHeadNode = ({ clusters = [] }: Selectable): boolean =>
   clusters.some(({ access }) => access.group !== undefined);
 
-function matchOne(part: string, inventory: Selectable, semantics: Semantics): readonly string[] {
+function matchOne(part: string, inventory: Selectable): readonly string[] {
   const { hosts, groups } = inventory;
   if (part === 'all' || part === '*') return groups.get('all') ?? [...hosts.keys()];
   const group = groups.get(part);
@@ -110,23 +103,18 @@ function matchOne(part: string, inventory: Selectable, semantics: Semantics): re
   if (hosts.has(part)) return [part];
   // Procedures run on the head node. Platforms other than BCM have none, and use the local machine instead.
   if (part === 'headnode' && lacksHeadNode(inventory)) return ['localhost'];
-  if (part.startsWith('~')) return matchedBy(startingWith(part.slice(1)), inventory, semantics);
+  if (part.startsWith('~')) return matchedBy(startingWith(part.slice(1)), inventory);
   const [, base = '', index = ''] = /^(.+)\[(-?\d+|\d+[:-]\d*)\]$/.exec(part) ?? [];
   // Brackets are a subscript only after a group or glob. After a host name, they are a range.
-  if (base === 'all' || groups.has(base) || /[*?]/.test(base))
-    return chosen(matchOne(base, inventory, semantics), index);
+  if (base === 'all' || groups.has(base) || /[*?]/.test(base)) return chosen(matchOne(base, inventory), index);
   const names = expandRange(part);
-  if (/[*?]/.test(part) || (part.includes('[') && !names)) return matchedBy(globOf(part), inventory, semantics);
+  if (/[*?]/.test(part) || (part.includes('[') && !names)) return matchedBy(globOf(part), inventory);
   return names?.every(name => hosts.has(name)) ? names : [];
 }
 
 /** Returns the hosts whose names match, and the hosts of all groups whose names match. */
-function matchedBy(
-  matches: (name: string) => boolean,
-  { hosts, groups }: Selectable,
-  semantics: Semantics,
-): readonly string[] {
-  const some = [...groups].filter(([name]) => (name !== 'all' || semantics === 'ansible') && matches(name));
+function matchedBy(matches: (name: string) => boolean, { hosts, groups }: Selectable): readonly string[] {
+  const some = [...groups].filter(([name]) => name !== 'all' && matches(name));
   const named = [...hosts.values()].flatMap(({ name, isImplicit }) => (!isImplicit && matches(name) ? name : []));
   return [...new Set([...some.flatMap(([, inside]) => inside), ...named])];
 }

@@ -8,7 +8,6 @@ import { anyMap, anything, booleanType, stringType } from '../../types/types.ts'
 import type { Call, CallContext } from '../call.ts';
 import { expandHome } from '../filters/local-files.ts';
 import { Missing, type Slot } from '../missing.ts';
-import { keepsTypes } from '../numbers.ts';
 import { NotFound, OperandError } from '../operand-error.ts';
 import { matchWithTimeout, readPattern } from '../pattern.ts';
 import { readLiteral } from '../python/literal.ts';
@@ -83,7 +82,7 @@ function rendered(call: Call, name: string): Slot {
     );
   const written = value.render(withVars(call.context.scope, call.argument('template_vars'), source.name));
   if (typeof written !== 'string') return written;
-  const literal = call.flag('convert_data') ? readLiteral(written, keepsTypes(call.context.scope)) : undefined;
+  const literal = call.flag('convert_data') ? readLiteral(written) : undefined;
   // As in Ansible, the text ends with at least as many line breaks as the file.
   return literal ?? written + '\n'.repeat(Math.max(0, breaksAtEnd(source.text) - breaksAtEnd(written)));
 }

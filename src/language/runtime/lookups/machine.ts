@@ -157,5 +157,5 @@ export const machineLookups: readonly LookupSpec[] = [
 
 function outputOf(command: string, call: Call): string {
   const machine = call.machine();
-  return machine.run(command, machine.semantics === 'ansible' ? besidePlaybook('.', call.context) : undefined);
+  return machine.run(command, besidePlaybook('.', call.context));
 }

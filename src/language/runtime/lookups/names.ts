@@ -17,8 +17,7 @@ function hostsOf(call: Call): readonly Value[] {
     entries.map(([name, hosts]) => [name, isList(hosts) ? hosts.map(host => pythonText(host)) : []]),
   );
   const inventory = { groups, hosts: new Map([...groups.values()].flat().map(name => [name, { name }])) };
-  // With either semantics, the result has the order of the pattern's parts.
-  return selectHosts(textTerms(call), inventory, scope.machine?.semantics, 'pattern').hosts;
+  return selectHosts(textTerms(call), inventory).hosts;
 }
 
 const notAName = (term: Value): OperandError =>

@@ -1,7 +1,7 @@
 // Parses Python literals: numbers, quoted strings, `True`, `False`, `None`, and lists, tuples and maps of these.
 import { mapFrom, type Value } from '../../../core/value.ts';
 import { unquoted } from '../../syntax/expressions/tokens.ts';
-import { exactFloat, integerOf } from '../numbers.ts';
+import { floatOf, integerOf } from '../numbers.ts';
 
 /** A generous nesting limit that prevents stack overflow. */
 const DEEPEST = 100;
@@ -18,17 +18,17 @@ const QUOTED = /"(?:\\[\s\S]|[^"\\])*"|'(?:\\[\s\S]|[^'\\])*'/y;
  * `true`, `yes`, `0644` or `10.141.0.1`, which then remains a string.
  */
 export function readIniLiteral(text: string): Value | undefined {
-  return new Reader(text, PYTHON_WORDS, true).commaSeparated();
+  return new Reader(text, PYTHON_WORDS).commaSeparated();
 }
 
 /**
  * Parses a list, map or boolean in Python or JSON notation, or returns undefined. Ansible converts the output of
  * multi-part templates this way.
  */
-export function readLiteral(text: string, keepsTypes = false): Value | undefined {
+export function readLiteral(text: string): Value | undefined {
   if (text === 'True' || text === 'False') return text === 'True';
   if (!/^[[{]/.test(text)) return undefined;
-  const reader = new Reader(text, ALL_WORDS, keepsTypes);
+  const reader = new Reader(text, ALL_WORDS);
   const value = reader.value(0);
   return reader.atEnd() ? value : undefined;
 }
@@ -37,14 +37,11 @@ export function readLiteral(text: string, keepsTypes = false): Value | undefined
 class Reader {
   readonly #text: string;
   readonly #words: ReadonlyMap<string, boolean | null>;
-  /** True if whole floats such as `8.0` stay floats, and numeric map keys stay numbers. */
-  readonly #keepsTypes: boolean;
   #at = 0;
 
-  constructor(text: string, words: Record<string, boolean | null>, keepsTypes: boolean) {
+  constructor(text: string, words: Record<string, boolean | null>) {
     this.#text = text;
     this.#words = new Map(Object.entries(words));
-    this.#keepsTypes = keepsTypes;
   }
 
   /** Parses the whole input as one value, or as a tuple of comma-separated values. A comment may follow. */
@@ -87,7 +84,7 @@ class Reader {
     const isInteger = /^(0[xob]|\d+$)/i.test(digits);
     if (isInteger && !Number.isSafeInteger(size)) return integerOf(isNegative ? -BigInt(digits) : BigInt(digits));
     const value = isNegative ? -size : size;
-    return isInteger || !this.#keepsTypes ? value : exactFloat(value);
+    return isInteger ? value : floatOf(value);
   }
 
   /** Reads adjacent string literals as one string. */
@@ -124,7 +121,7 @@ class Reader {
       const key = this.value(depth);
       if (key === undefined || typeof key === 'object' || !this.#take(/:/y)) return undefined;
       const value = this.value(depth);
-      return value === undefined ? undefined : [typeof key === 'number' && this.#keepsTypes ? key : String(key), value];
+      return value === undefined ? undefined : [typeof key === 'number' ? key : String(key), value];
     });
     return entries && mapFrom(entries);
   }

@@ -266,16 +266,13 @@ class Parser {
   #strings(): Node {
     const { start } = this.#token;
     let value = '';
-    let verbatim = '';
     for (;;) {
       const token = this.#token;
       if (token.kind !== 'string') break;
       value += token.value;
-      verbatim += token.verbatim ?? token.value;
       this.#at += 1;
     }
-    const literal: Node = { kind: 'literal', value, decimal: false, start, end: this.#lastEnd };
-    return verbatim === value ? literal : { ...literal, verbatim };
+    return { kind: 'literal', value, decimal: false, start, end: this.#lastEnd };
   }
 
   /** Parses a parenthesized value or a tuple. A tuple is represented as a list. */

@@ -35,8 +35,6 @@ type LiteralNode = Base & {
   readonly decimal: boolean;
   /** The digits of an integer that `value` cannot hold exactly. */
   readonly digits?: string;
-  /** The string with its backslashes as written, if Ansible reads it that way. */
-  readonly verbatim?: string;
 };
 type NameNode = Base & { readonly kind: 'name'; readonly name: string };
 type ListNode = Base & { readonly kind: 'list'; readonly items: readonly Node[] };

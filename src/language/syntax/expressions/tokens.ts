@@ -11,7 +11,7 @@ export type Token = Place &
     | { readonly kind: 'name'; readonly text: string }
     | { readonly kind: 'operator'; readonly text: string }
     | { readonly kind: 'number'; readonly text: string; readonly value: number; readonly whole: boolean }
-    | { readonly kind: 'string'; readonly text: string; readonly value: string; readonly verbatim?: string }
+    | { readonly kind: 'string'; readonly text: string; readonly value: string }
     | { readonly kind: 'end'; readonly text: string }
   );
 
@@ -193,17 +193,14 @@ export function unquoted(body: string): string {
 }
 
 /**
- * Adds a `verbatim` value, with backslashes kept, to each string token whose escapes change it. Ansible does not
- * process escapes inside a `{{ … }}` in a YAML value, because YAML has already done so. An escaped quote still becomes
- * a quote.
+ * Keeps the backslashes in the string tokens. Ansible does not process escapes inside a `{{ … }}` in a YAML value,
+ * because YAML has already done so. An escaped quote still becomes a quote.
  */
 export function withVerbatimStrings(tokens: readonly Token[]): readonly Token[] {
   return tokens.map(token => {
     if (token.kind !== 'string' || !token.text.includes('\\')) return token;
     const [quote] = token.text;
-    const verbatim = token.text
-      .slice(1, -1)
-      .replace(/\\([\s\S])/g, (all, next: string) => (next === quote ? next : all));
-    return verbatim === token.value ? token : { ...token, verbatim };
+    const value = token.text.slice(1, -1).replace(/\\([\s\S])/g, (all, next: string) => (next === quote ? next : all));
+    return { ...token, value };
   });
 }

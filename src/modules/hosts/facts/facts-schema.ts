@@ -53,7 +53,9 @@ export const factsSchema = Type.Object(
     fips: Type.Optional(Type.Boolean()),
     fqdn: text(),
     hostname: text('The name without its domain.'),
-    interfaces: texts('The names of the network interfaces; each is a fact of its own, with `-` as `_`.'),
+    interfaces: texts(
+      'The names of the network interfaces; each is a fact of its own, with `-` as `_`, and without the `features` and time stamping that ethtool reports.',
+    ),
     kernel: text(),
     kernel_version: text(),
     loadavg: map('`1m`, `5m` and `15m`.'),

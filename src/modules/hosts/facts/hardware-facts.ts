@@ -57,6 +57,8 @@ export function hardwareFacts(section: Sections): Facts {
       'bios_date',
       'bios_vendor',
       'bios_version',
+      'board_name',
+      'board_vendor',
       'product_name',
       'product_serial',
       'product_uuid',

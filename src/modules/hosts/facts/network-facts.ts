@@ -1,58 +1,73 @@
 import type { Static } from '../../../core/schema.ts';
-import { isMap, type Json } from '../../../core/value.ts';
+import type { Json } from '../../../core/value.ts';
 import { withoutUndefined } from '../../../core/without-undefined.ts';
 import type { Facts, ipv4 } from './facts-schema.ts';
+import { type Link, linksOf } from './link-facts.ts';
 import { linesOf, type Sections } from './sections.ts';
 
-interface Interface {
-  readonly [key: string]: Json | Static<typeof ipv4>;
+type Fields = Readonly<Record<string, Json>>;
+
+/** A line of `ip -o address`. */
+interface Address {
+  readonly device: string;
+  /** The name of an alias such as `eth0:1`, or else that of the device. */
+  readonly label: string;
+  readonly isV4: boolean;
+  readonly isSecondary: boolean;
+  readonly facts: Fields & { readonly address: string };
 }
 
 export function networkFacts(section: Sections): Facts {
-  const interfaces = new Map<string, Interface>();
-  for (const line of linesOf(section('links'))) {
-    const [, name = '', flags = '', rest = ''] = /^\d+: ([^:@]+)(?:@\S+)?: <([^>]*)>(.*)$/.exec(line) ?? [];
-    const [, mtu] = /\bmtu (\d+)/.exec(rest) ?? [];
-    const [, kind = '', macaddress] = /\blink\/(\S+)(?: ([0-9a-f:]{17}))?/.exec(rest) ?? [];
-    if (name === '') continue;
-    interfaces.set(name, {
-      device: name,
-      active: /\bUP\b/.test(flags),
-      type: kind,
-      mtu: Number(mtu),
-      promisc: /\bPROMISC\b/.test(flags),
-      ...(macaddress === undefined || kind === 'loopback' ? {} : { macaddress }),
-    });
-  }
-  const [v4, v6]: [string[], string[]] = [[], []];
-  for (const line of linesOf(section('addresses'))) {
-    const [, name = '', family, address = '', prefix = '32'] =
-      /^\d+: (\S+)\s+(inet6?) ([^/ ]+)(?:\/(\d+))?/.exec(line) ?? [];
-    const [, scope = ''] = /\bscope (\S+)/.exec(line) ?? [];
-    const known = interfaces.get(name);
-    if (!known) continue;
-    if (family === 'inet') {
-      const [, broadcast = ''] = /\bbrd (\S+)/.exec(line) ?? [];
-      if (scope !== 'host') v4.push(address);
-      if (!('ipv4' in known)) interfaces.set(name, { ...known, ipv4: subnet(address, Number(prefix), broadcast) });
-    } else {
-      if (scope !== 'host') v6.push(address);
-      const before = Array.isArray(known.ipv6) ? known.ipv6 : [];
-      interfaces.set(name, {
-        ...known,
-        ipv6: [...before, { address, prefix, scope: scope === 'link' ? 'link' : scope }],
-      });
-    }
-  }
+  const links = linksOf(section);
+  const addresses = linesOf(section('addresses')).flatMap(line => addressOf(line) ?? []);
+  const names = [...new Set([...links.keys(), ...addresses.map(({ label }) => label)])];
+  const outward = addresses.filter(({ facts }) => !/^(127\.|::1$)/.test(facts.address));
   return {
-    all_ipv4_addresses: v4,
-    all_ipv6_addresses: v6,
-    interfaces: [...interfaces.keys()],
-    default_ipv4: defaultRoute(section('route4'), interfaces, 'ipv4'),
-    default_ipv6: defaultRoute(section('route6'), interfaces, 'ipv6'),
+    all_ipv4_addresses: outward.filter(({ isV4 }) => isV4).map(({ facts }) => facts.address),
+    all_ipv6_addresses: outward.filter(({ isV4 }) => !isV4).map(({ facts }) => facts.address),
+    interfaces: names.map(name => name.replaceAll(':', '_')),
+    default_ipv4: defaultRoute(section('route4'), links, addresses),
+    default_ipv6: defaultRoute(section('route6'), links, addresses),
     dns: dnsOf(section('resolv')),
-    ...Object.fromEntries([...interfaces].map(([name, facts]) => [name.replaceAll('-', '_'), facts])),
+    ...Object.fromEntries(
+      names.map(name => [name.replaceAll(/[-:]/g, '_'), { ...links.get(name), ...addressFacts(name, addresses) }]),
+    ),
   };
+}
+
+function addressOf(line: string): Address | undefined {
+  const [, device, family, address = '', prefix = '32'] =
+    /^\d+: (\S+)\s+(inet6?) ([^/ ]+)(?:\/(\d+))?/.exec(line) ?? [];
+  if (device === undefined) return undefined;
+  const isSecondary = /\bsecondary\b/.test(line);
+  if (family === 'inet6') {
+    const facts = { address, prefix, scope: wordAfter('scope', line) ?? '' };
+    return { device, label: device, isV4: false, isSecondary, facts };
+  }
+  const [, label = device] = /(\S+)\\/.exec(line) ?? [];
+  return {
+    device,
+    label,
+    isV4: true,
+    isSecondary,
+    facts: subnet(address, Number(prefix), wordAfter('brd', line) ?? ''),
+  };
+}
+
+const wordAfter = (keyword: string, text: string): string | undefined =>
+  new RegExp(`\\b${keyword} (\\S+)`).exec(text)?.[1];
+
+/** Returns the addresses of a device or an alias. The secondary addresses of an alias also count for its device. */
+function addressFacts(name: string, addresses: readonly Address[]): Fields {
+  const own = addresses.filter(({ label, device, isSecondary }) => label === name || (isSecondary && device === name));
+  const main = own.find(({ isV4, isSecondary }) => isV4 && !isSecondary);
+  const secondaries = own.filter(one => one.isV4 && one !== main).map(({ facts }) => facts);
+  const ipv6 = own.filter(({ isV4 }) => !isV4).map(({ facts }) => facts);
+  return withoutUndefined({
+    ipv4: main?.facts,
+    ipv4_secondaries: secondaries.length > 0 ? secondaries : undefined,
+    ipv6: ipv6.length > 0 ? ipv6 : undefined,
+  });
 }
 
 function subnet(address: string, prefix: number, broadcast: string): Static<typeof ipv4> {
@@ -68,29 +83,35 @@ function subnet(address: string, prefix: number, broadcast: string): Static<type
   };
 }
 
-function defaultRoute(
-  text: string,
-  interfaces: ReadonlyMap<string, Interface>,
-  family: 'ipv4' | 'ipv6',
-): Readonly<Record<string, Json>> {
-  const [, gateway] = /\bvia (\S+)/.exec(text) ?? [];
-  const [, name = ''] = /\bdev (\S+)/.exec(text) ?? [];
-  const device = interfaces.get(name);
-  const addresses = device?.[family];
-  const address = Array.isArray(addresses) ? addresses[0] : addresses;
-  if (!device || address === undefined || !isMap(address)) return {};
-  const { macaddress = null, mtu = null, type = null } = device;
-  const facts = { ...(address as Readonly<Record<string, Json>>), interface: name, macaddress, mtu, type };
-  return { ...facts, ...withoutUndefined({ gateway, alias: family === 'ipv4' ? name : undefined }) };
+/** Describes the route that `ip route get` has printed, with its source address. */
+function defaultRoute(route: string, links: ReadonlyMap<string, Link>, addresses: readonly Address[]): Fields {
+  const source = addresses.find(({ facts }) => facts.address === wordAfter('src', route));
+  if (!source) return {};
+  const { macaddress, mtu, type } = links.get(source.device) ?? {};
+  return withoutUndefined({
+    ...source.facts,
+    interface: wordAfter('dev', route),
+    gateway: wordAfter('via', route),
+    macaddress,
+    mtu,
+    type,
+    alias: source.isV4 ? source.label : undefined,
+  });
 }
 
-function dnsOf(text: string): Readonly<Record<string, Json>> {
+/** Parses resolv.conf. Name servers add up, and of the other keywords the last line counts. */
+function dnsOf(text: string): Fields {
   const entries = linesOf(text).map(line => line.trim().split(/\s+/));
-  const all = (keyword: string) => entries.filter(([first]) => first === keyword).flatMap(([, ...rest]) => rest);
-  const [domain] = all('domain');
-  const search = all('search');
-  return {
-    nameservers: all('nameserver'),
-    ...withoutUndefined({ search: search.length > 0 ? search : undefined, domain }),
-  };
+  const valuesOf = (keyword: string) => entries.filter(([first]) => first === keyword).map(([, ...rest]) => rest);
+  const nameservers = valuesOf('nameserver').flat();
+  const options = valuesOf('options')
+    .at(-1)
+    ?.map(option => option.split(':'));
+  return withoutUndefined({
+    nameservers: nameservers.length > 0 ? nameservers : undefined,
+    domain: valuesOf('domain').at(-1)?.[0],
+    search: valuesOf('search').at(-1),
+    sortlist: valuesOf('sortlist').at(-1),
+    options: options && Object.fromEntries(options.map(([name, value]) => [name, value || true])),
+  });
 }

@@ -1,4 +1,3 @@
-import type { Semantics } from '../../../core/ansible/semantics.ts';
 import type { Json } from '../../../core/value.ts';
 import type { Facts } from './facts-schema.ts';
 import { hardwareFacts, memoryFacts, mountsOf, processorFacts } from './hardware-facts.ts';
@@ -6,7 +5,7 @@ import { networkFacts } from './network-facts.ts';
 import { linesOf, pairOf, type Sections, settings } from './sections.ts';
 
 /** Parses the output of `GATHER_FACTS`. Facts that the host does not report are omitted. */
-export function parseFacts(output: string, semantics: Semantics = 'quorate'): Facts {
+export function parseFacts(output: string): Facts {
   const sections = new Map(
     output.split(/^== /m).map(part => {
       const end = part.indexOf('\n');
@@ -16,7 +15,7 @@ export function parseFacts(output: string, semantics: Semantics = 'quorate'): Fa
   const section: Sections = name => sections.get(name) ?? '';
   const facts = {
     ...systemFacts(section),
-    ...distributionFacts(section, semantics),
+    ...distributionFacts(section),
     ...processorFacts(section),
     ...memoryFacts(section),
     ...networkFacts(section),
@@ -31,7 +30,9 @@ export function parseFacts(output: string, semantics: Semantics = 'quorate'): Fa
 
 function systemFacts(section: Sections): Facts {
   const [system = '', nodename = '', kernel = '', kernel_version = '', machine = ''] = linesOf(section('uname'));
-  const fqdn = section('fqdn') || nodename;
+  // As in Python, it is the first name of the host's address that has a domain.
+  const [, ...names] = linesOf(section('names'))[0]?.split(/\s+/) ?? [];
+  const fqdn = names.find(name => name.includes('.')) ?? names[0] ?? nodename;
   const [pythonPath = '', pythonVersion = ''] = linesOf(section('python'));
   const python_version = pythonVersion.replace(/^Python /, '');
   const numbers = python_version.split('.').map(Number);
@@ -121,22 +122,16 @@ const distributions: Readonly<Record<string, string>> = {
 
 const managers: Readonly<Record<string, string>> = { 'apt-get': 'apt', dnf5: 'dnf5' };
 
-function distributionFacts(section: Sections, semantics: Semantics): Facts {
+function distributionFacts(section: Sections): Facts {
   const release = settings(section('os-release'));
   const { ID = '', ID_LIKE = '', NAME = '', VERSION = '', VERSION_CODENAME = '' } = release;
   const [, code = ''] = /\(([^()]+)\)/.exec(VERSION) ?? [];
-  // Debian's minor version is not in os-release, but in a separate file.
-  const exact = ID === 'debian' ? section('debian-version') : '';
-  const version = /^\d/.test(exact) ? exact : (release.VERSION_ID ?? '');
-  const [major = '', minor] = version.split('.');
+  // The minor versions of Debian and CentOS are in files of their own. As in Ansible, only CentOS has it in its version.
+  const numberIn = (file: string) => /\d+\.\d+/.exec(section(file))?.[0];
+  const version = (ID === 'centos' ? numberIn('redhat-release') : undefined) ?? release.VERSION_ID ?? '';
+  const [major = ''] = version.split('.');
+  const [, minor] = ((ID === 'debian' ? numberIn('debian-version') : undefined) ?? version).split('.');
   const manager = section('managers').split('\n')[0]?.replace(/^.*\//, '') ?? '';
-  const likeLsb = {
-    id: NAME.replace(/ .*/, ''),
-    codename: VERSION_CODENAME || code,
-    description: release.PRETTY_NAME ?? NAME,
-    release: release.VERSION_ID ?? '',
-    major_release: major,
-  };
   return {
     distribution: distributions[ID] ?? NAME,
     distribution_version: version,
@@ -145,7 +140,7 @@ function distributionFacts(section: Sections, semantics: Semantics): Facts {
     distribution_release: VERSION_CODENAME || code,
     os_family: [ID, ...ID_LIKE.split(' ')].map(id => families[id]).find(family => family !== undefined) ?? NAME,
     pkg_mgr: managers[manager] ?? manager,
-    lsb: lsbOf(section) ?? (semantics === 'ansible' ? {} : likeLsb),
+    lsb: lsbOf(section),
   };
 }
 
@@ -154,7 +149,7 @@ function distributionFacts(section: Sections, semantics: Semantics): Facts {
  */
 const lsbLabels = { id: 'Distributor ID', description: 'Description', release: 'Release', codename: 'Codename' };
 
-function lsbOf(section: Sections): Readonly<Record<string, string>> | undefined {
+function lsbOf(section: Sections): Readonly<Record<string, string>> {
   const printed = new Map(linesOf(section('lsb')).map(line => pairOf(line, ':')));
   const written = settings(section('lsb-release'));
   const parts = Object.entries(lsbLabels).flatMap(([name, label]) => {
@@ -162,11 +157,12 @@ function lsbOf(section: Sections): Readonly<Record<string, string>> | undefined 
     if (value === undefined) return [];
     return [[name, value], ...(name === 'release' ? [['major_release', value.replace(/\..*/, '')]] : [])];
   });
-  return parts.length > 0 ? Object.fromEntries(parts) : undefined;
+  return Object.fromEntries(parts);
 }
 
 function dateFacts(section: Sections): Facts {
-  const [local = '', utc = ''] = linesOf(section('date'));
+  const [local = '', universal = ''] = linesOf(section('date'));
+  const [utc = '', micro = '000000'] = universal.split(' ');
   const words = local.split(' ');
   const [year = '', month = '', day = '', hour = '', minute = '', second = ''] = words;
   const [epoch = '', tz = '', tz_offset = '', weekday = '', weekday_number = '', weeknumber = ''] = words.slice(6);
@@ -190,8 +186,8 @@ function dateFacts(section: Sections): Facts {
       weekday_number,
       weeknumber,
       iso8601: `${utc}Z`,
-      iso8601_micro: `${utc}.000000Z`,
-      iso8601_basic: `${year}${month}${day}T${hour}${minute}${second}000000`,
+      iso8601_micro: `${utc}.${micro}Z`,
+      iso8601_basic: `${year}${month}${day}T${hour}${minute}${second}${micro}`,
       iso8601_basic_short: `${year}${month}${day}T${hour}${minute}${second}`,
     },
   };

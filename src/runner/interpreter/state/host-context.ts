@@ -135,13 +135,12 @@ function scopeOf(state: PlayState, host: string, hostvars: Record<string, Value>
     ['inventory_hostname', () => host],
     ['groups', () => groupsVariable(inventory)],
     ['group_names', () => groupsOf(host, inventory)],
-    ['play_hosts', () => (play.semantics === 'ansible' ? activeInBatch() : play.hosts)],
+    ['play_hosts', activeInBatch],
     ['hostvars', () => hostvarsOf(state, hostvars)],
     ['check_mode', () => pass.prediction.checkMode()],
     ['allowed_risks', () => pass.dryRun.allowed],
     ['repeated_run', () => pass.deps.repeated === true || pass.deps.recordedRun !== undefined],
     ['omit', () => OMIT],
-    ['quorate_semantics', () => play.semantics ?? 'quorate'],
     [CURRENT_FACTS, () => pass.variables.hasCurrentFacts(host)],
   ]);
   const { diff = false, verbose = 0, limit } = pass.deps.options;
@@ -245,7 +244,6 @@ function variablesOf(name: string, names: (host: string) => VariableScope, { pla
     inventory_hostname_short: name.replace(/\..*/, ''),
     group_names: groupsOf(name, inventory),
     groups: groupsVariable(inventory),
-    ...(play.semantics === 'ansible' ? {} : { address: host.address }),
     ...inventory.valuesOf(host),
   };
   for (const [name, template] of [...(host.templates ?? []), ...pass.variables.includedVarsOf(host.name)]) {
@@ -256,11 +254,11 @@ function variablesOf(name: string, names: (host: string) => VariableScope, { pla
     });
   }
   for (const [name, value] of pass.variables.factsOf(host.name)) all[name] ??= value;
-  // Playbooks with params put the address into certificates and URLs, so no variable may replace it there.
-  const highest = Object.entries(play.extraVars ?? { address: host.address });
+  const highest = Object.entries(play.extraVars ?? {});
   for (const [name, value] of [...pass.variables.hostVarsOf(host.name), ...highest])
     Object.defineProperty(all, name, { enumerable: true, configurable: true, value });
   for (const [name, template] of play.extraTemplates ?? [])
     Object.defineProperty(all, name, { get: () => template.render(names(host.name)) });
-  return all;
+  // The shipped playbooks put the address into certificates and URLs, so no variable may replace it.
+  return Object.defineProperty(all, 'quorate_address', { enumerable: false, value: host.address });
 }

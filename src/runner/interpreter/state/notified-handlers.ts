@@ -15,6 +15,7 @@ export class NotifiedHandlers {
   readonly #names = new Map<Handler, string>();
   /** Hosts where the notification came from this process, not from an earlier one. */
   readonly #notifiedLive = new Map<Handler, Set<string>>();
+  readonly #dropped = new Map<Handler, readonly string[]>();
   readonly #failed = new Map<Handler, Set<string>>();
 
   /**
@@ -54,6 +55,17 @@ export class NotifiedHandlers {
   done(handler: Handler, host: string): void {
     this.#notifiedLive.get(handler)?.delete(host);
     this.#hosts.get(handler)?.delete(host);
+  }
+
+  /** Gives up the handler on a host whose play has ended early, if it is notified there. */
+  drop(handler: Handler, host: string): void {
+    if (this.runsOf(handler, host).length === 0) return;
+    this.#dropped.set(handler, [...(this.#dropped.get(handler) ?? []), host]);
+    this.done(handler, host);
+  }
+
+  get dropped(): readonly PendingHandler[] {
+    return [...this.#dropped].map(([handler, hosts]) => ({ handler: this.#names.get(handler) ?? '', hosts }));
   }
 
   get left(): readonly PendingHandler[] {

@@ -3,10 +3,8 @@ import type { Value } from '../../../core/value.ts';
 import type { TaskFault } from '../fault.ts';
 import type { Semaphore } from '../parallel.ts';
 import type { InterpreterHooks } from '../parts.ts';
-import type { ExecutionResult } from '../result.ts';
 import type { RunContext } from '../run-context.ts';
 import { Variables } from '../variables/variables.ts';
-import type { Batch } from './batch.ts';
 import { DetachedJobs } from './detached-jobs.ts';
 import { FormerResults } from './former-results.ts';
 import type { HiddenTasks } from './no-log.ts';
@@ -21,10 +19,8 @@ const DEFAULT_FORKS = 50;
 
 /** Coordinates the hosts of a pass in work that runs only once, or on a limited number of hosts at a time. */
 interface SharedState {
-  /** The results of tasks with `run_once`, by task and items, and the batch in which each ran. */
-  readonly runOnceResults: Map<string, { readonly result: ExecutionResult; readonly batch: Batch }>;
   readonly roleRuns: RoleRuns;
-  /** The user's answers to prompts, by task and items. */
+  /** The user's answers to prompts, by task, items and batch. */
   readonly promptAnswers: Map<string, Promise<string>>;
   /** The answers that the user has given to earlier processes of the run, under the same keys. */
   readonly recordedAnswers: Map<string, Value>;
@@ -70,7 +66,6 @@ export function newPass(passDeps: PassDeps, hosts: Iterable<string>): Pass {
     jobs: new DetachedJobs(),
     readAhead: new ReadAhead(),
     shared: {
-      runOnceResults: new Map(),
       roleRuns: new RoleRuns(),
       promptAnswers: new Map(),
       recordedAnswers: new Map(),

@@ -15,8 +15,8 @@ export class RoleRuns {
   readonly #runs = new Map<string, RoleRun>();
 
   /** Returns the record for a use of a role. As in Ansible, each item of a loop makes a different use. */
-  of(play: Play, { key, keywords, allowsDuplicates }: RoleIdentity, item: Json): RoleRun {
-    const name = JSON.stringify([play.id, key, play.semantics === 'ansible' ? '' : keywords, item]);
+  of(play: Play, { key, allowsDuplicates }: RoleIdentity, item: Json): RoleRun {
+    const name = JSON.stringify([play.id, key, item]);
     const run = this.#runs.get(name) ?? { started: new Set(), completed: new Set(), allowsDuplicates };
     this.#runs.set(name, run);
     return { ...run, allowsDuplicates };

@@ -8,7 +8,7 @@ import { isBlind, waiterOf } from '../run-context.ts';
 import type { HostContext, RunSteps, StepContext } from '../state/host-context.ts';
 import { hidesItems } from '../state/no-log.ts';
 import type { Pass } from '../state/pass.ts';
-import { enteringHosts, isOnce } from '../tasks/once.ts';
+import { isOnce, onceHost } from '../tasks/once.ts';
 import { phaseOf } from '../tasks/phase.ts';
 import { keepDecisionOfInclude } from '../tasks/resumed/earlier-decisions.ts';
 import { type Iteration, iterationsOf } from '../variables/loop.ts';
@@ -72,10 +72,8 @@ export async function runInclude(
 ): Promise<Faults> {
   const faults: Faults = new Map();
   const once = isOnce(include.runOnce, hosts, outer);
-  const contexts = once ? enteringHosts(include, hosts, outer) : hosts;
+  const contexts = once ? onceHost(include, hosts, outer) : hosts;
   const stepContext = once ? { ...outer, onceFor: outer.onceFor ?? hosts.map(({ host }) => host) } : outer;
-  // With `run_once`, one host enters for all, so the role around the include has then run for the others too.
-  const entersForAllHosts = contexts.length < hosts.length && stepContext.play.semantics !== 'ansible';
   const iterationsByHost = new Map<string, readonly Iteration[]>();
   const registers = new Map<string, Value[]>();
   const fail = (context: HostContext, error: unknown) => {
@@ -119,7 +117,7 @@ export async function runInclude(
           withItem(include.register === undefined ? {} : registerOf(include, inner), iteration),
         ]);
         if (!inner) continue;
-        for (const { host } of entersForAllHosts ? hosts : [context]) stepContext.roleRun?.started.add(host);
+        stepContext.roleRun?.started.add(context.host);
         const late = include.late ? lateSteps(include.late, inner.names, known) : chosenSteps(include, inner.names);
         if (late instanceof Unknown) reportSkipped(include, inner, stepContext, late, iteration.label);
         else entries.push({ context: inner, iteration, late });

@@ -70,13 +70,13 @@ const describesHost = (variable: string): boolean => /^(?:ansible|quorate|etcd)_
  * host have the lowest precedence, and those that describe that host are left out.
  */
 function playOn(host: string, nested: Nested, outer: Play, caller: VariableScope): Play {
-  const { id, name, span, semantics = 'quorate', extraVars } = outer;
+  const { id, name, span, extraVars } = outer;
   const template = (render: () => Value): Template => ({ span, literal: false, uses: () => [], render });
   const fromCaller = (names: Iterable<string>) =>
     [...names].map(variable => [variable, template(() => caller.get(variable) ?? null)] as const);
   const callerVariables = [...caller.names()].filter(variable => !describesHost(variable));
   return {
-    ...{ id, name, span, semantics, extraVars, params: extraVars ?? {}, secretParams: [] },
+    ...{ id, name, span, extraVars, params: extraVars ?? {}, secretParams: [] },
     hosts: [host],
     tasks: nested.tasks,
     handlers: nested.handlers,

@@ -90,17 +90,18 @@ async function runFree(contexts: readonly HostContext[], stepContext: StepContex
 
 /**
  * Runs the remaining handlers at the end of a batch. With `force_handlers`, also on hosts where a task failed, and even
- * if the run ends because too many hosts failed.
+ * if the run ends because too many hosts failed. They are dropped on hosts where `meta` has ended the play.
  */
 async function runFinalHandlers(hosts: readonly string[], faults: Faults, stepContext: StepContext): Promise<Faults> {
-  const forced = stepContext.play.forceHandlers === true;
-  const halted = stepContext.pass.halted(false);
+  const { batch, play, pass } = stepContext;
+  const forced = play.forceHandlers === true;
+  const halted = pass.halted(false);
   if (halted && !(forced && halted.failure.code === 'too-many-failed')) return new Map();
   const isRemaining = (fault: TaskFault | undefined) => fault === undefined || (forced && isCatchable(fault));
-  const isDiscarded = (host: string) => stepContext.play.semantics === 'ansible' && stepContext.batch.isOver(host);
-  for (const host of hosts.filter(isDiscarded))
-    for (const handler of stepContext.play.handlers) stepContext.pass.notifiedHandlers.done(handler, host);
-  const remaining = hosts.filter(host => isRemaining(faults.get(host)) && !isDiscarded(host));
+  const standing = hosts.filter(host => isRemaining(faults.get(host)));
+  for (const host of standing.filter(one => batch.isOver(one)))
+    for (const handler of play.handlers) pass.notifiedHandlers.drop(handler, host);
+  const remaining = standing.filter(host => !batch.isOver(host));
   const inside = { ...stepContext, cleaning: halted !== undefined };
   const first = await runHandlers(remaining, inside, runStep);
   // As in Ansible, a second round runs the handlers that were notified by a later handler.

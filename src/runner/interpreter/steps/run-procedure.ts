@@ -55,11 +55,11 @@ export async function runIsolated(
 
 /** Returns a play that does what the call does. Its params are the variables that the procedure does not set itself. */
 function playOfCall({ id, span, body, procedure }: Include, contexts: readonly HostContext[], caller: Play): Play {
-  const { name, login, semantics = 'quorate' } = caller;
+  const { name, login } = caller;
   const vars = procedure?.vars ?? new Map();
   const names = contexts[0]?.names;
   const inputs = [...(names?.namesOfPlaybook() ?? [])].filter(variable => !vars.has(variable));
   const params = Object.fromEntries(inputs.map(input => [input, jsonOf(names?.get(input) ?? null)]));
   const hosts = contexts.map(({ host }) => host);
-  return { id, name, span, login, semantics, hosts, params, secretParams: [], vars, tasks: body, handlers: [] };
+  return { id, name, span, login, hosts, params, secretParams: [], vars, tasks: body, handlers: [] };
 }

@@ -82,15 +82,12 @@ function isDue(
   return allHold([...conditions, ...when], names.with(...varsLayer('task', vars)));
 }
 
-/**
- * Runs the notified handlers for `meta: flush_handlers`. The step's conditions apply only with Ansible's semantics, and
- * an unknown condition counts as true.
- */
+/** Runs the notified handlers for `meta: flush_handlers`. An unknown condition counts as true. */
 async function runFlush(step: Flush, contexts: readonly HostContext[], stepContext: StepContext): Promise<Faults> {
   const faults: Faults = new Map();
   const due = contexts.filter(context => {
     try {
-      return stepContext.play.semantics !== 'ansible' || isDue(step, context, stepContext) !== false;
+      return isDue(step, context, stepContext) !== false;
     } catch (error) {
       faults.set(context.host, faultOf(error));
       return false;

@@ -89,7 +89,7 @@ function failedPartway({ task, pass, where }: Execution, { fault, register }: Ex
     return false;
   if (task.module.kind !== 'act') return true;
   if (declaresReadOnly(task)) return false;
-  // With Ansible's semantics, a command that was ended at its timeout is not `changed`, whatever it has done.
+  // As in Ansible, a command that was ended at its timeout is not `changed`, whatever it has done.
   const wasCutShort = fault.failure.code === 'timed-out';
   return wasCutShort || neverReportsChange(task) || (isMap(register) && register.changed === true);
 }

@@ -3,7 +3,7 @@ import type { Task } from '../../../core/plan.ts';
 import type { Template } from '../../../core/template.ts';
 import { Unknown } from '../../../core/value.ts';
 import { type CompletedOutcome, commonFields, type UnevaluatedConditions } from '../result.ts';
-import { allHold, jsonFields, numberIfKnown, valueIfKnown, withRegister } from '../variables/values.ts';
+import { allHold, jsonFields, valueIfKnown, withRegister } from '../variables/values.ts';
 import type { OnceOnly } from './attempt-context.ts';
 import type { Execution } from './execution.ts';
 
@@ -17,7 +17,7 @@ export function evaluateConditions(execution: Execution, outcome: CompletedOutco
   const hasFailed = failedWhen && !outcome.isAccepted && evaluateFor('failed_when_result', failedWhen, execution, done);
   const judged = typeof hasFailed === 'boolean' ? withVerdict(done, hasFailed) : done;
   if (failedWhen && hasFailed === true) throw conditionFailure('its failed_when is true', failedWhen, judged);
-  const stops = ignoresUntil(execution) || evaluate(task.until, execution, judged);
+  const stops = evaluate(task.until, execution, judged);
   // As in Ansible, `failed_when` alone decides after the last attempt.
   if (stops === false && failedWhen && once.isLast()) return { ...judged, isExhausted: true };
   if (stops === false) {
@@ -26,11 +26,6 @@ export function evaluateConditions(execution: Execution, outcome: CompletedOutco
   }
   const open = unevaluatedConditions({ changes, hasFailed, stops });
   return open ? { ...judged, open } : judged;
-}
-
-/** Ansible evaluates `until` only for a task that it may retry. */
-function ignoresUntil({ task, names, play }: Execution): boolean {
-  return play.semantics === 'ansible' && numberIfKnown(task.retries, names, 'retries') === 0;
 }
 
 /** Adds `failed_when_result` to the result, as Ansible does. */

@@ -1,4 +1,4 @@
-import type { Handler, Play, Task } from '../../../core/plan.ts';
+import type { Handler, Task } from '../../../core/plan.ts';
 import type { Scope } from '../../../core/template.ts';
 import { isList, isMap, OMIT, Unknown } from '../../../core/value.ts';
 import type { ExecutionResult } from '../result.ts';
@@ -17,7 +17,7 @@ export function notifiedBy(
   { play }: StepContext,
   names: Scope,
 ): readonly Handler[] {
-  if (notify.length + notifyLate.length === 0 || !notifies(result, play)) return [];
+  if (notify.length + notifyLate.length === 0 || !notifies(result)) return [];
   const { itemNames } = result;
   // As in Ansible, if one item of a loop makes a change, all items that ran notify their handlers.
   const scopes = itemNames ?? [names];
@@ -37,9 +37,9 @@ export function notifiedBy(
   return play.handlers.filter(handler => ids.has(handler.id));
 }
 
-/** A failure notifies nothing, even if it is ignored or rescued. In Ansible, one failed item silences its whole loop. */
-function notifies({ register, fault, status, hasChangedItem = false }: ExecutionResult, { semantics }: Play): boolean {
-  if (fault || status === 'ignored') return hasChangedItem && semantics !== 'ansible';
+/** A failure notifies nothing, even if it is ignored or rescued. As in Ansible, one failed item silences its whole loop. */
+function notifies({ register, fault, status }: ExecutionResult): boolean {
+  if (fault || status === 'ignored') return false;
   return register instanceof Unknown || (isMap(register) && isTrueOrUnknown(register.changed));
 }
 

@@ -57,7 +57,7 @@ const PASSWORD_NAMES = Object.keys(connectionVarNames).filter(name => connection
 /** Returns the sudo passwords that are set in the variables of a play and its steps. */
 function writtenPasswords(play: Play): readonly Json[] {
   const playVars = [play.roleDefaults, play.vars, play.fileVars, play.roleVars].flatMap(vars => vars ?? []);
-  const stepVars = [...stepsOf([...play.tasks, ...play.handlers])].map(({ step }) => step.vars);
+  const stepVars = [...stepsOf([...play.tasks, ...play.handlers])].map(step => step.vars);
   const templates = [...playVars, ...stepVars].flatMap(vars => PASSWORD_NAMES.flatMap(name => vars.get(name) ?? []));
   const names = new VariableScope(new Map(), [
     ...playVars.flatMap(vars => varsLayer('play', vars)),

@@ -15,7 +15,7 @@ export class InvalidStart extends Failure {
 export function namedSteps({ plays }: Plan): readonly Pick<Where, 'task' | 'name'>[] {
   return plays.flatMap(({ id, name, tasks, handlers }) => [
     { task: id, name },
-    ...stepsOf([...tasks, ...handlers]).map(({ step }) => ({ task: step.id, name: literalName(step) })),
+    ...stepsOf([...tasks, ...handlers]).map(step => ({ task: step.id, name: literalName(step) })),
   ]);
 }
 

@@ -48,9 +48,7 @@ export function savedReadings(
   from: string,
   { failedAt, changed, onlyRead }: StopPoint,
 ): readonly SavedReading[] {
-  const steps = plays.flatMap(play =>
-    [...stepsOf([...play.tasks, ...play.handlers])].map(({ step }) => ({ step, play })),
-  );
+  const steps = plays.flatMap(play => [...stepsOf([...play.tasks, ...play.handlers])].map(step => ({ step, play })));
   const isAfter = (task: string, other: string): boolean => task !== other && isAtOrAfter({ task }, other);
   const isRemaining = ({ step: { id } }: PlacedStep): boolean =>
     isInHandler({ task: id }) || failedAt.every(failed => isAfter(id, failed));

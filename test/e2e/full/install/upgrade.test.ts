@@ -46,7 +46,7 @@ describeOnLab(`a run that ${RELEASE} began`, () => {
   const json = async (...words: string[]): Promise<object> =>
     JSON.parse((await lab.exec('headnode', ['quorate', ...words, '--json'])).stdout);
 
-  test('is resumed to three healthy voters, without a question about the shipped playbooks', async () => {
+  test('is finished by its command, which the resume prints', async () => {
     await lab.must('headnode', ['sh', '-c', UNPACK], archive);
     // As in the fixtures, a later `status` then has remarks on what has changed since this one.
     await lab.exec('headnode', ['/opt/old/bin/quorate', 'status']);
@@ -55,7 +55,10 @@ describeOnLab(`a run that ${RELEASE} began`, () => {
     await mustKillAtOutput(lab, extend, '"type":"changing".*"name":"[^"]*Move node002');
     await lab.must('headnode', ['rm', '-r', '/opt/old']);
 
-    const { stdout, stderr } = succeeded(await lab.exec('headnode', ['quorate', 'resume', '--yes']));
+    const refused = await lab.exec('headnode', ['quorate', 'resume', '--yes']);
+    expect(refused.exitCode).toBe(6);
+    const again = refused.stderr.split('\n').at(-1);
+    const { stdout, stderr } = succeeded(await lab.exec('headnode', ['sh', '-c', `${again} --yes`]));
     expect(stderr).toBe('');
     expect(stdout).toContain('3 voters, 0 learners; quorum 2; fault tolerance 1');
     expect(stdout.split('\n').slice(-8).join('\n')).not.toContain('unknown');
@@ -65,10 +68,7 @@ describeOnLab(`a run that ${RELEASE} began`, () => {
     const written = JSON.parse((await lab.lab('writer', 'check', '--json')).stdout);
     expect(written).toMatchObject({ lost: 0, hashesEqual: true });
 
-    const { run, outcome } = await newestRun(lab);
-    expect(outcome).toBe('done');
-    const shown = await lab.must('headnode', ['quorate', 'runs', 'show', run]);
-    expect(shown.match(/ changed .* Add node00\d as a learner/g)).toHaveLength(2);
+    expect((await newestRun(lab)).outcome).toBe('done');
   });
 
   test('plan, status and inventory lack only the JSON fields that the list of breaks names', async () => {

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import type { Value } from '../../../../src/core/value.ts';
 import { compileCondition, compileText } from '../../../../src/language/templates/template.ts';
-import { mustCompile, scopeOf } from '../../../support/expression.ts';
+import { asJson, mustCompile, scopeOf } from '../../../support/expression.ts';
 
 const read = (name: string): string => readFileSync(join(import.meta.dirname, name), 'utf8');
 const variables: Readonly<Record<string, Value>> = JSON.parse(read('variables.json'));
@@ -19,5 +19,5 @@ test.each(rows)('$given evaluates as in Ansible', ({ given, wanted }) => {
   const isCondition = given.startsWith('when ');
   const text: string = JSON.parse(isCondition ? given.slice(5) : given);
   const template = mustCompile(isCondition ? compileCondition : compileText, text);
-  expect(JSON.stringify(template.render(scopeOf(variables)))).toBe(wanted);
+  expect(asJson(template.render(scopeOf(variables)))).toBe(wanted);
 });

@@ -35,5 +35,5 @@ export function startTaskTimeout(execution: Execution): Timeout {
 
 /** True if `timeout` has ended the task for good. Ansible then neither retries it nor evaluates its conditions. */
 export function isFinalTimeout(execution: Execution, error: unknown): boolean {
-  return error instanceof TimedOut && execution.play.semantics === 'ansible' && asyncLimitS(execution) === undefined;
+  return error instanceof TimedOut && asyncLimitS(execution) === undefined;
 }

@@ -81,7 +81,6 @@ async function runIterations(
     changes: results.flatMap(result => result.changes),
     register: loopResult(results.map(result => result.register)),
     itemNames: iterations.filter((_, i) => results[i] && results[i].status !== 'skipped').map(({ names }) => names),
-    hasChangedItem: results.some(({ status }) => status === 'changed' || status === 'unknown'),
     ...(fault === undefined ? {} : { fault }),
   };
 }
@@ -122,13 +121,9 @@ async function runInOrder(
   return { results, halted: undefined };
 }
 
-/** In Ansible, an item finds the result of the one before it in the task's register. */
-function withLastResult(
-  { task, play }: Execution,
-  iteration: Iteration,
-  results: readonly ExecutionResult[],
-): Iteration {
-  if (play.semantics !== 'ansible' || task.register === undefined) return iteration;
+/** As in Ansible, an item finds the result of the one before it in the task's register. */
+function withLastResult({ task }: Execution, iteration: Iteration, results: readonly ExecutionResult[]): Iteration {
+  if (task.register === undefined) return iteration;
   const last = results.findLast(({ status, notMade }) => status !== 'skipped' || notMade);
   if (!last) return iteration;
   return { ...iteration, names: iteration.names.with(valuesLayer('handed', { [task.register]: last.register })) };

@@ -1,4 +1,3 @@
-import { semanticDifferences } from '../src/core/ansible/semantics.ts';
 import {
   readingSettings,
   refusedSettings,
@@ -10,13 +9,6 @@ import { markdownTable } from './markdown-table.ts';
 
 const code = (names: readonly string[]): string => names.map(name => `\`${name}\``).join(', ');
 const keysOf = ({ keys }: Pick<SettingPlaces, 'keys'>): string => code(keys.map(key => key.replace(/^defaults\./, '')));
-
-/** Fills the table of the two meanings in docs/reference/ansible-differences.md. */
-export function ansiblePage(text: string): string {
-  const rows = Object.values(semanticDifferences).map(({ subject, quorate, ansible }) => [subject, quorate, ansible]);
-  const table = markdownTable(['', 'quorate', 'ansible'], rows);
-  return text.replace(/<!-- meanings -->[\s\S]*?<!-- end -->/, () => `<!-- meanings -->\n\n${table}\n<!-- end -->`);
-}
 
 export function ansibleSettingsPage(notice: string): string {
   const honoured = [...Object.values(readingSettings), ...Object.values(runSettings)].map(keysOf).join(', ');
