@@ -14,29 +14,45 @@ import { oneLine } from './output/text/format.ts';
  * it if no other can be meant. Throws `Cancelled` if the answer is no.
  */
 export async function chooseRun(io: Io, state: string, options: ResumeCommandOptions): Promise<string | number> {
-  const runs = await unfinishedRuns(state);
-  const [newest] = runs;
-  if (!newest) {
-    await printIfPassive(io);
-    return refuse(io, 'there is no run to resume', 'quorate runs lists all runs');
-  }
-  const [offered, ...earlier] = runs.filter(({ isDeclined }) => !isDeclined);
+  const runs = unfinishedRuns(state);
+  const passedOver: OpenRun[] = [];
+  const next = async (isWanted: (run: OpenRun) => boolean): Promise<OpenRun | undefined> => {
+    for (let step = await runs.next(); !step.done; step = await runs.next()) {
+      const { run, outcome, isDeclined } = step.value;
+      if (outcome === 'unreadable') warnOfUnreadable(io, run);
+      else if (!isDeclined && isWanted(step.value)) return step.value;
+      passedOver.push(step.value);
+    }
+    return undefined;
+  };
+  const offered = await next(() => true);
   if (!offered) {
-    const hint = `a run that was not confirmed is resumed only by its name. The latest one:\n${describeRun(newest)}`;
+    const declined = passedOver.find(({ isDeclined }) => isDeclined);
+    if (!declined) await printIfPassive(io);
+    const hint = declined
+      ? `a run that was not confirmed is resumed only by its name. The latest one:\n${describeRun(declined)}`
+      : 'quorate runs lists all runs';
     return refuse(io, 'there is no run to resume', hint);
   }
   // The resume of such a run is refused, so there is nothing to confirm.
   if (offered.isOutdated) return offered.run;
-  const others = earlier.filter(({ isOutdated }) => !isOutdated);
   const about = `The latest unfinished run:\n${describeRun(offered)}\n`;
   const answer = await askYesNo(forConfirmation(io, options), `${about}Resume it?`);
   if (answer === false) throw new Cancelled('another run is meant');
-  if (answer === true || (options.yes && offered === newest && others.length === 0)) return offered.run;
+  if (answer === true) return offered.run;
+  const isNewest = passedOver.length === 0;
+  const other = await next(({ isOutdated }) => !isOutdated);
+  if (options.yes && isNewest && !other) return offered.run;
   io.err.write(about);
-  const several = others.length === 0 ? '' : `${others.length + 1} runs are unfinished; `;
+  const several = other ? 'several runs are unfinished; ' : '';
   const command = commandLine(io, ['resume', offered.run], options, resumeOptions);
   const hint = `to resume the latest unfinished run: ${command}`;
   return refuse(io, `${several}without a terminal, resume needs the name of the run`, hint);
+}
+
+function warnOfUnreadable(io: Io, run: string): void {
+  io.err.write(`quorate: warning: the journal of the run ${oneLine(run)} cannot be read\n`);
+  io.err.write(`  → to see why: ${oneLine(commandLine(io, ['runs', 'show', run]))}\n`);
 }
 
 function describeRun({ run, playbook, inputs, user, host, outcome, begunAtMs }: OpenRun): string {

@@ -103,7 +103,7 @@ test('of two unfinished runs, --yes resumes neither', async () => {
   const latest = await addJournal(here, '13-own-killed');
   const { exitCode, stderr } = await quorate('resume', '--yes');
   expect(exitCode).toBe(2);
-  expect(stderr).toMatch(new RegExp(`2 runs are unfinished.*\\n.*quorate resume ${latest}$`));
+  expect(stderr).toMatch(new RegExp(`several runs are unfinished.*\\n.*quorate resume ${latest}$`));
 });
 
 test('an earlier run that this version cannot resume does not keep --yes from resuming the latest one', async () => {

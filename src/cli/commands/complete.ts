@@ -95,7 +95,7 @@ async function argumentOf(io: Io, command: CommandUnknownOpts, given: readonly s
     case 'undo run':
     case 'report run':
     case 'show run': {
-      const { listRecordedRuns: pastRuns } = await import('../../history/recorded-runs.ts');
+      const { listRecordedRuns: pastRuns } = await import('../../history/run-summaries.ts');
       const { stateDirectory } = await import('../../history/state.ts');
       const runs = await pastRuns(stateDirectory(io));
       return named(runs.map(({ run }) => run));

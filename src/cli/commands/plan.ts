@@ -3,7 +3,8 @@ import type { Plan } from '../../core/plan.ts';
 import type { PlaybookOptions, RunCommandOptions } from '../../core/run-options.ts';
 import { withoutUndefined } from '../../core/without-undefined.ts';
 import { runId } from '../../history/new-run.ts';
-import { earlierRuns, listRecordedRuns } from '../../history/recorded-runs.ts';
+import { earlierRuns } from '../../history/recorded-runs.ts';
+import { recentRuns } from '../../history/records.ts';
 import { stateDirectory } from '../../history/state.ts';
 import { exit, type Io, wantsColour } from '../../io/io.ts';
 import { isShippedFile } from '../../io/playbook-paths.ts';
@@ -16,8 +17,6 @@ import { journalHeaderOf, maskOf } from '../../project/run/run-origin.ts';
 import { suggestionsFor } from '../../project/run/suggestions.ts';
 import { exitCode, simulationExitCode } from '../../runner/exit-code.ts';
 import { createEventSink } from '../../runner/journal/event-sink.ts';
-import { withShortOutput } from '../../runner/journal/long-output.ts';
-import { readJournal } from '../../runner/journal/read.ts';
 import { type StepTimes, stepTimes } from '../../runner/journal/step-times.ts';
 import { isRepeated } from '../../runner/recovery/earlier-runs/repeated-run.ts';
 import { CachingConnections } from '../../runner/recovery/simulation/caching-connections.ts';
@@ -107,17 +106,7 @@ async function runAndSimulate(io: Io, plan: Plan, deps: RunDeps, { kills, seed }
 const RUNS_MEASURED = 20;
 
 async function earlierTimes(io: Io, { hosts }: Inventory): Promise<StepTimes> {
-  const state = stateDirectory(io);
-  const runs = (await listRecordedRuns(state))
-    .filter(({ outcome }) => outcome !== 'unreadable')
-    .slice(0, RUNS_MEASURED);
-  const journals = await Promise.all(
-    runs.map(({ run }) => readJournal(state, run, withShortOutput).catch(() => undefined)),
-  );
-  return stepTimes(
-    journals.filter(journal => journal !== undefined),
-    hosts.keys(),
-  );
+  return stepTimes(await recentRuns(stateDirectory(io), RUNS_MEASURED), hosts.keys());
 }
 
 const CONTROL_MODULES = modules.filter(({ kind }) => kind === 'control').map(({ name }) => name);

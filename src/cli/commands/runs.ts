@@ -1,7 +1,8 @@
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { countOf } from '../../core/units/count-of.ts';
-import { journalOf, listRecordedRuns, type RecordedRunSummary } from '../../history/recorded-runs.ts';
+import { journalOf } from '../../history/recorded-runs.ts';
+import { listRecordedRuns, type RecordedRunSummary } from '../../history/run-summaries.ts';
 import { isLocked, trustedStateDirectory } from '../../history/state.ts';
 import { exit, type Io, wantsColour } from '../../io/io.ts';
 import { printIfPassive } from '../../project/inventory/passive-head.ts';
