@@ -3,7 +3,7 @@ import type { RecordedOptions } from '../../core/run-options.ts';
 import type { Json } from '../../core/value.ts';
 
 /** The version of the format in which journals are written. */
-export const VERSION = 13;
+export const VERSION = 14;
 
 /** The journal format of the first release. This and all later formats can be read, through `older-events.ts`. */
 export const OLDEST_VERSION = 2;
