@@ -1,6 +1,6 @@
 # Takes and verifies a snapshot of each healthy voter, all at the same time, on storage that is not tied to a node.
 # Reports the voters that are left out because they are not healthy. Fails without quorum, because a snapshot may then
-# miss the last writes.
+# miss the last writes. If the data have two histories, each that serves is saved, unless you have given it up.
 #
 #   quorate run snapshot -e keep=7
 #
@@ -25,3 +25,6 @@
         - name: Report the voters that are not healthy
           debug: { msg: "no snapshot of {{ saved.left_out | join(', ') }}: not healthy" }
           when: saved.left_out != []
+        - name: Report that the data have two histories
+          debug: { msg: "the data have two histories. To see them", next: status }
+          when: saved.is_split

@@ -8,6 +8,7 @@ import { runningLosers } from '../etcd/model/histories/decide.ts';
 import { SnapshotChecks } from '../facts/snapshots/snapshot-checks.ts';
 import { healthyStateOf, listedAt } from './checks/clues/changes.ts';
 import { nextMismatchRecord } from './checks/data.ts';
+import { isLeftOut } from './checks/membership.ts';
 import { isSplitOpen } from './checks/split/histories.ts';
 import { hasFoundersData } from './checks/started-empty.ts';
 import type { SiteInputs } from './commands.ts';
@@ -105,6 +106,7 @@ async function lookOnce(
     firstSeen: diagnosis.findings.map(({ kind, node, sinceMs = askedMs }) => ({ kind, node, atMs: sinceMs })),
     onset: isHealthy ? undefined : (memory.onset ?? present),
     splitHosts: hostsOfOpenSplit(situation),
+    unsavedHosts: hostsToSave(situation),
   };
   const unsettled = { ...course, emptyStart: emptyStartIn(situation) ?? memory.emptyStart };
   // After a data loss, keep the record of the original data, however often the damaged cluster is checked.
@@ -124,6 +126,12 @@ function hostsOfOpenSplit(situation: Situation): readonly string[] | undefined {
   const { histories = [] } = situation;
   const isOpen = isSplitOpen(situation) || runningLosers(histories).length > 0;
   return isOpen ? histories.flatMap(({ cluster }) => cluster.hosts) : undefined;
+}
+
+function hostsToSave(situation: Situation): readonly string[] | undefined {
+  const leftOut = situation.nodes.filter(node => isLeftOut(node, situation)).map(({ name }) => name);
+  const hosts = [...new Set([...(situation.unsavedHosts ?? []), ...leftOut])];
+  return hosts.length > 0 ? hosts : undefined;
 }
 
 function emptyStartIn({ cluster, olderData }: Situation): EmptyStart | undefined {

@@ -18,7 +18,7 @@ import { withOperatorMistakes } from './checks/node-states.ts';
 import { presumedCluster } from './checks/presumed.ts';
 import { reinstalledControlPlane } from './checks/reinstalled.ts';
 import { NO_LEADER, overloadFindings } from './checks/service/performance.ts';
-import { withoutCoveredPast, withSplitOffData } from './checks/split/histories.ts';
+import { withSplitOffData } from './checks/split/histories.ts';
 import { withoutFoundersData, withSurvivor } from './checks/started-empty.ts';
 import type { SiteInputs } from './commands.ts';
 import { describeUnread, keysOf } from './facts.ts';
@@ -101,7 +101,6 @@ export function evidenceOf(situation: Situation, given: SiteInputs, nowMs: numbe
   const cluster = situation.cluster ?? presumedCluster(nodes, situation);
   return {
     ...situation,
-    ...withoutCoveredPast(situation),
     nodes,
     cluster,
     isPresumed: !situation.cluster,

@@ -46,6 +46,8 @@ export const CLUSTER_FACTS: Readonly<Record<ClusterFact, string>> = {
   identity: 'the identity of the data',
   backups: 'the snapshots',
   survivorSnapshots: 'the snapshots of the old data',
+  unsavedHosts: 'the hosts whose data no quorum has removed',
+  unsavedNodes: 'the old data that the next boot deletes',
   silentHosts: 'the hosts that do not answer',
   snapshotSchedule: 'the schedule of snapshots',
   overlay: 'the overlay',

@@ -123,6 +123,7 @@ export const KINDS = {
   'cluster-reset': error('restore the cluster, or accept its data'),
   'addresses-changed': error('restore the cluster at its new addresses', { costsQuorum }),
   'majority-lost': error('restore the cluster'),
+  'former-member-away': warning('bring NODES back', { effect: 'away', rulesOutNode }),
   'removed-member-runs': warning('stop etcd on NODES for good'),
   'learner-unwanted': warning('remove the learner'),
   'voter-never-started': error('remove the voter that never started', { effect: 'lost' }),

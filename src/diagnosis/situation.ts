@@ -321,6 +321,10 @@ export interface Situation {
   readonly backups?: Backups | undefined;
   /** Maps each node to the snapshot that holds its old data, after the cluster was founded again. */
   readonly survivorSnapshots?: ReadonlyMap<string, Snapshot> | undefined;
+  /** The recorded hosts whose data no quorum has removed, unless these data are gone. */
+  readonly unsavedHosts?: readonly string[] | undefined;
+  /** Those of them that answer and lack the role, so that their next boot deletes their data. */
+  readonly unsavedNodes?: readonly string[] | undefined;
   /**
    * The unreachable hosts that have no member but may run an API server. A restore requires them to be declared as off.
    */

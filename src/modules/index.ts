@@ -88,9 +88,11 @@ import { apiServerStatus } from './kubernetes/api_server_status.ts';
 import { kubernetesExport } from './kubernetes/kubernetes_export.ts';
 import { etcdOptionsCheck } from './maintenance/etcd_options_check.ts';
 import { etcdRestartCheck } from './maintenance/etcd_restart_check.ts';
+import { etcdOldMembers } from './procedure/etcd_old_members.ts';
 import { etcdPostconditions } from './procedure/etcd_postconditions.ts';
 import { etcdPreconditions } from './procedure/etcd_preconditions.ts';
 import { etcdSnapshots } from './procedure/etcd_snapshots.ts';
+import { etcdUnsavedData } from './procedure/etcd_unsaved_data.ts';
 import { rsyncDir } from './rsync_dir/rsync_dir.ts';
 import { etcdIssueCertificates } from './systemd/etcd_issue_certificates.ts';
 import { etcdStopUnits } from './systemd/etcd_stop_units.ts';
@@ -190,6 +192,8 @@ const internal: readonly Module[] = [
   etcdRestoreRecord,
   etcdRevertCertificates,
   etcdSaveData,
+  etcdOldMembers,
+  etcdUnsavedData,
   etcdSchedule,
   etcdSchedulePlan,
   etcdServedCertificates,

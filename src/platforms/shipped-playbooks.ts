@@ -186,6 +186,13 @@ const table = {
     goal: SAME_CLUSTER,
     page: 'lost-quorum.md',
   },
+  'stop-old-members': {
+    group: 'recovery',
+    platforms: CHANGEABLE,
+    purpose: 'stops a history that you have given up, and saves it',
+    goal: 'etcd is stopped on the nodes, and a host that stays has their data',
+    page: 'lost-quorum.md#if-old-members-return-after-a-recovery-by-hand',
+  },
   'rebuild-control-plane': {
     group: 'recovery',
     platforms: ['kubeadm'],

@@ -169,18 +169,20 @@ export const causeCases: readonly CauseCase[] = [
   },
   {
     cause: 'history-unsaved',
-    edit: facts({
-      histories: [
-        { cluster: clusterOn('node001'), newestHost: 'node001', ownWrites: { kind: 'none' }, fate: 'kept' },
-        {
-          cluster: { ...clusterOn('node004'), isRunning: true },
-          newestHost: 'node004',
-          ownWrites: { kind: 'some', count: 1, isExact: true, lastKey: 'a' },
-          fate: 'given-up',
-        },
+    edit: facts({ unsavedNodes: ['node004'] }),
+    command: 'quorate run stop-old-members -e nodes=node004',
+  },
+  {
+    cause: 'former-member-away',
+    edit: situation => ({
+      ...situation,
+      unsavedHosts: ['node004'],
+      nodes: [
+        ...situation.nodes,
+        { name: 'node004', address: '10.141.0.4', clockOffsetMs: 0, role: situation.nodes[0].role },
       ],
     }),
-    command: 'quorate run snapshot-without-quorum -e node=node004 -e backup_dir=/cm/shared/backup/etcd/replaced',
+    command: null,
   },
   {
     cause: 'cluster-undecided',

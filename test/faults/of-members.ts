@@ -159,7 +159,8 @@ export const ofMembers: LabFaults = {
       // A busy member soon pushes its start out of the part of the log that is read.
       await stage.sh(node, 'journalctl --rotate; rm /var/log/journal/*/*@*');
     },
-    advice: /^cmsh .*removefrom nodes node002/m,
+    advice: /^quorate run snapshot-without-quorum -e node=node00[12]$/m,
+    repair: stage => ({ shownAs: ['histories-differ'], apply: () => stage.type('quorate status --accept node001') }),
   },
   'started with --force-new-cluster, after which both sides have writes of their own': {
     platforms: BCM,

@@ -291,7 +291,8 @@ cp -a /root/data /srv/disk/etcd; mount --bind /srv/disk/etcd ${DATA}; fallocate 
 chown -R etcd: ${DATA}; systemctl start etcd`,
       );
     },
-    advice: /^ssh node002 systemctl disable --now etcd\nquorate run replace-failed-member -e node=node002/,
+    advice: /^quorate run snapshot-without-quorum -e node=node00[123]$/m,
+    repair: stage => ({ shownAs: ['histories-differ'], apply: () => stage.type('quorate status --accept node001') }),
   },
   'that has started without its data disk, like another': {
     ...onSystemd,

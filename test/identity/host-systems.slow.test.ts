@@ -103,13 +103,13 @@ test('if nothing shows that it was a restore by hand, the user decides, and can 
   expect(cluster.healthyVoters.map(({ data }) => data.database.keys.has('mistake'))).toEqual([false, false, false]);
 });
 
-test('after a restore by hand, status leads to the member that has every write, but the user can keep the restored data', async () => {
+test('after a restore by hand, status has both histories saved, and the user can keep the restored data', async () => {
   const cluster = await clusterWithout(RHEL_7);
   await restoreByHand(cluster);
   await expectRefusals(cluster);
-  const { advice } = await statusOn(cluster);
-  expect(advice.command).toBe(OTHERS.map(node => `ssh ${node} systemctl disable --now etcd`).join(' && '));
-  expect(advice.reason).toContain('(gives up 2 writes on node001): quorate status --accept node002');
+  const { advice, causes } = await statusOn(cluster);
+  expect(advice.run.playbook).toBe('snapshot-without-quorum');
+  expect(causes[0].hint).toContain('(gives up 2 writes on node001): quorate status --accept node002');
 
   await acceptOn(cluster, 'node002');
   const { report } = await followAdvice(cluster, undefined, { isOpen: ({ kind }) => kind !== 'backup-missing' });

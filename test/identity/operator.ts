@@ -2,6 +2,7 @@
 
 import type { StatusReport } from '../../src/diagnosis/report.ts';
 import { LOCK_TTL_S } from '../../src/etcd/client/lock/key.ts';
+import { MANIFEST } from '../../src/lab/standin/kubernetes/manifest.ts';
 import type { MemoryCluster } from '../../src/memory-cluster/cluster.ts';
 import { execute } from '../../src/memory-cluster/connection.ts';
 import { bringBack } from '../../src/memory-cluster/events.ts';
@@ -28,6 +29,8 @@ interface Habits {
   readonly isOpen?: (cause: StatusReport['causes'][number]) => boolean;
   /** True if the person knows that the old data are gone, and accepts the new cluster when `status` reports that. */
   readonly acceptsLoss?: boolean;
+  /** True if the person takes the nodes that are off for lost, and so follows the plan under "Only if". */
+  readonly givesUpNodes?: boolean;
   readonly onReport?: (report: StatusReport) => void;
 }
 
@@ -35,19 +38,27 @@ interface Habits {
 export async function followAdvice(
   cluster: MemoryCluster,
   afterStep: (step: Step) => void = () => {},
-  { isOpen = ({ severity }) => severity === 'error', onReport, acceptsLoss }: Habits = {},
+  { isOpen = ({ severity }) => severity === 'error', onReport, acceptsLoss, givesUpNodes }: Habits = {},
 ) {
   const typed: string[] = [];
   for (;;) {
     const found = await statusOn(cluster);
     const report = acceptsLoss && found.causes[0]?.kind === 'cluster-reset' ? await acceptOn(cluster) : found;
     onReport?.(report);
-    const step = typed.length < MOST_STEPS && report.causes.some(isOpen) && (await takeStep(cluster, report));
+    const advised = givesUpNodes ? withFallback(report) : report;
+    const step = typed.length < MOST_STEPS && report.causes.some(isOpen) && (await takeStep(cluster, advised));
     if (!step) return { report, typed, isCircle: typed.length === MOST_STEPS };
     typed.push(step.run ? `${step.typed} → ${step.run.outcome} ${step.run.error?.message ?? ''}`.trim() : step.typed);
     await cluster.pass(SETTLE_S);
     afterStep(step);
   }
+}
+
+function withFallback(report: StatusReport): StatusReport {
+  const { plan } = report.fallback ?? report;
+  const { command = null, run } = plan[0] ?? {};
+  const causes = report.causes.filter(({ kind }) => !ABSENCES.includes(kind));
+  return { ...report, causes, plan, advice: { ...report.advice, command, run } };
 }
 
 async function takeStep(cluster: MemoryCluster, report: StatusReport): Promise<Step | undefined> {
@@ -60,6 +71,7 @@ async function takeStep(cluster: MemoryCluster, report: StatusReport): Promise<S
     return { typed: command };
   }
   if (cause && WAITS.includes(cause.kind)) return { typed: `wait: ${cause.text}` };
+  if (cause?.kind === 'api-server-cut-off') return correctApiServers(cluster, cause.hint);
   const absent = cluster.nodes.filter(({ name }) => cause?.text.includes(name));
   if (!cause || !ABSENCES.includes(cause.kind) || absent.length === 0) return undefined;
   // Provisioning would delete the data of a node that has lost its role, unless the hint is followed.
@@ -67,6 +79,14 @@ async function takeStep(cluster: MemoryCluster, report: StatusReport): Promise<S
     for (const [line] of hint.matchAll(/cmsh -c '[^']*'/g)) await typeInShell(cluster, line);
   bringBack(cluster, ...absent.map(({ name }) => name));
   return { typed: `bring back: ${cause.text}` };
+}
+
+/** Edits the manifests of the API servers, for which `status` has no command while none of them works. */
+function correctApiServers({ machines }: MemoryCluster, hint: string): Step {
+  const [, urls] = /the members are at (\S+)/.exec(hint);
+  for (const { disk } of machines.filter(machine => machine.disk.find(MANIFEST)))
+    disk.writeText(MANIFEST, disk.text(MANIFEST).replace(/(?<=--etcd-servers=)[^\s"']+/, urls));
+  return { typed: hint };
 }
 
 /** In memory, a run cannot see that the process of an earlier one has ended, so it waits until that one's lock expires. */

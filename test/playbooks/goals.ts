@@ -19,6 +19,7 @@ const PROVEN_BY: Readonly<Record<string, string>> = {
   // These modules end by verifying the files that they have made.
   snapshot: 'etcd_snapshots',
   'snapshot-without-quorum': 'etcd_snapshot',
+  'stop-old-members': 'etcd_save_data',
 };
 
 /** A command announces a change before it is known whether it makes one. */

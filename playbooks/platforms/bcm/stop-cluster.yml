@@ -1,3 +1,7 @@
+- include_tasks: spare-disks.yml
+  vars: { silent_nodes: "{{ plan.silent | intersect(site.nodes) }}" }
+  when: plan.silent | intersect(site.nodes) != []
+
 # BCM stops only what it has started, so an etcd that was started by hand on a node without the role would keep running.
 # It is stopped first, because the guard can no longer read the cluster once the others have stopped.
 - name: Stop etcd where BCM does not run it

@@ -56,6 +56,7 @@ const MEMBERSHIP_PLAYBOOKS = [
   'restore-cluster',
   'start-api-servers',
   'start-cluster',
+  'stop-old-members',
   'update-api-servers',
   'update-peer-url',
 ];

@@ -41,6 +41,8 @@ export interface KnownCluster {
   readonly givenUpIds?: readonly string[] | undefined;
   /** The hosts of all histories, as long as the user has to choose between them, or one that has lost still runs. */
   readonly splitHosts?: readonly string[] | undefined;
+  /** The hosts whose data no quorum has removed, until a run has saved these. BCM may no longer list such a host. */
+  readonly unsavedHosts?: readonly string[] | undefined;
   /** When all voters were last proven to hold the same data. */
   readonly verifiedMs?: number | undefined;
   readonly identity?: DataIdentity | undefined;

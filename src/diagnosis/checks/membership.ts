@@ -1,8 +1,9 @@
 // Compares the actual members of the cluster with the members that it should have.
 
+import { mayBeLeftOut } from '../../etcd/model/histories/sides.ts';
 import { isLeftOver } from '../../facts/host/node-report.ts';
 import type { Finding } from '../finding.ts';
-import type { NodeState, PlacedMember } from '../situation.ts';
+import type { NodeState, PlacedMember, Situation } from '../situation.ts';
 import { type ClusterEvidence, possibleHosts } from './check.ts';
 import { describeState, stateOf } from './node-states.ts';
 import { describeLosingNode } from './split/histories.ts';
@@ -13,14 +14,24 @@ export function leftOverNodes(evidence: ClusterEvidence): readonly Finding[] {
   return nodes
     .filter(node => !cluster.members.some(member => member.node === node.name) && !possible.includes(node))
     .filter(({ role, report }) => role || (report && isLeftOver(report, cluster)))
-    .map(node => withUncomparedData(aboutLeftOver(node, evidence), node));
+    .map(node => (isLeftOut(node, evidence) ? aboutLeftOut(node) : aboutLeftOver(node, evidence)));
 }
 
-/** After a recovery by hand, a former member that is off may have the only copy of some writes. */
-function withUncomparedData(finding: Finding, { name, role, report }: NodeState): Finding {
-  if (report || !role) return finding;
-  const warning = `${name} does not answer, and without its role its next boot deletes its data. If the cluster was recovered without it, bring it back first if you can: it may have writes that the cluster lacks`;
-  return { ...finding, evidence: [warning, ...(finding.evidence ?? [])] };
+/** True for a node that has the role and does not answer, if it may have a former member that no quorum has removed. */
+export function isLeftOut({ name, role, report }: NodeState, { cluster, nodes, unsavedHosts }: Situation): boolean {
+  if (report || !role || !cluster?.linearizable || cluster.members.some(({ node }) => node === name)) return false;
+  const isRestored = nodes.some(
+    node => node.report?.data.isRestored && node.report.data.owner?.clusterId === cluster.id,
+  );
+  return unsavedHosts?.includes(name) === true || mayBeLeftOut(cluster, isRestored);
+}
+
+function aboutLeftOut({ name }: NodeState): Finding {
+  const shared = (nodes: readonly string[]) => ({
+    text: `${nodes.join(', ')} ${nodes.length > 1 ? 'do' : 'does'} not answer, and may have writes that the cluster lacks, if that was recovered by hand`,
+    hint: `Bring ${nodes.length > 1 ? 'them' : 'it'} back, so that quorate status can compare the data`,
+  });
+  return { kind: 'former-member-away', node: name, ...shared([name]), shared, isLast: true };
 }
 
 function aboutLeftOver(node: NodeState, evidence: ClusterEvidence): Finding {

@@ -4,7 +4,7 @@ import { losingHistories, undecidedHistories } from '../../etcd/model/histories/
 import { describeCluster, isEmpty } from '../../etcd/model/survey/clusters.ts';
 import { isDefaultPeerUrl } from '../../etcd/model/survey/host.ts';
 import { manualSteps, onNode } from '../commands.ts';
-import type { Finding } from '../finding.ts';
+import { type Finding, subjectsOf } from '../finding.ts';
 import type { ForeignCluster, NodeState } from '../situation.ts';
 import { sentence } from '../words.ts';
 import type { ClusterEvidence } from './check.ts';
@@ -22,11 +22,16 @@ export function undecidedCluster({ undecided, histories, site }: ClusterEvidence
 
 export function separateClusters(evidence: ClusterEvidence): readonly Finding[] {
   const { strangers = [], nodes } = evidence;
-  const findings = strangers.flatMap(stranger =>
-    stranger.nodes.map(node => withOwner(aboutStranger(node, stranger, evidence), node)),
-  );
+  const findings = strangers.flatMap(stranger => {
+    const history = losingHistories(evidence.histories).find(({ cluster }) =>
+      stranger.nodes.some(({ name }) => cluster.hosts.includes(name)),
+    );
+    const stop = history && aboutLosingHistory(history, evidence);
+    if (stop) return [stranger.nodes.reduce(withOwner, stop)];
+    return stranger.nodes.map(node => withOwner(aboutStranger(node, stranger, evidence), node));
+  });
   const founder = runningLoneFounder(nodes);
-  const isReported = findings.some(({ node }) => node === founder?.name);
+  const isReported = subjectsOf(findings).some(node => node === founder?.name);
   return founder && !isReported ? [...findings, aboutLoneFounder(founder, evidence)] : findings;
 }
 
@@ -63,8 +68,6 @@ const RESTORED_ALONE =
 
 function aboutStranger(node: NodeState, { cluster }: ForeignCluster, evidence: ClusterEvidence): Finding {
   const common = separateMember(node, evidence);
-  const history = losingHistories(evidence.histories).find(one => one.cluster.hosts.includes(node.name));
-  if (history) return aboutLosingHistory(common, history, evidence);
   // The default peer URL may also come from the data, although the process has the settings of a member.
   const listening = node.report?.host?.running?.values.get('listen-peer-urls')?.value;
   if (cluster.isUnconfigured && (listening === undefined || isDefaultPeerUrl(listening)))

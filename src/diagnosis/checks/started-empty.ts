@@ -55,7 +55,7 @@ function isStrayFounder({ name, report }: NodeState, evidence: ClusterEvidence):
   if (!report?.data.isFounder) return false;
   if (memberOn(name, evidence)?.role === 'learner') return true;
   const { owner, createdMs = 0 } = report.data;
-  if (!cluster.linearizable || owner?.clusterId === cluster.id) return false;
+  if (!cluster.linearizable || (owner?.clusterId === cluster.id && memberOn(name, evidence))) return false;
   const serving = nodes.filter(node => memberOn(node.name, evidence)?.health === 'healthy');
   return serving.some(node => (node.report?.data.createdMs ?? 0) < createdMs);
 }

@@ -2,6 +2,7 @@ import { Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
 import { otherHost } from '../../etcd/client/client.ts';
 import { databaseIn, readDatabaseOn } from '../../etcd/client/stored-database.ts';
+import { readKnownCluster } from '../../etcd/client/survey/evidence.ts';
 import { isUnstartedVoter } from '../../etcd/client/survey/last-write.ts';
 import { howToChoose, type Survey, surveyCluster } from '../../etcd/client/survey/survey.ts';
 import { undecidedHistories } from '../../etcd/model/histories/decide.ts';
@@ -18,8 +19,14 @@ export async function acceptCluster(probe: Probe, host?: string): Promise<Memory
   const survey = await surveyCluster(probe, probe.cluster.access);
   const cluster = host === undefined ? onlyServing(survey, probe) : clusterOn(host, survey);
   const atMs = probe.clock.now();
-  if (!cluster) return acceptedAt(atMs);
-  const accepted = { ...acceptedAt(atMs), givenUpIds: await givenUpFor(cluster, survey, probe) };
+  const { unsavedHosts = [] } = await readKnownCluster(probe, probe.cluster.access);
+  if (!cluster) return { ...acceptedAt(atMs), unsavedHosts };
+  const isKept = (name: string): boolean => survey.histories.length > 0 && cluster.hosts.includes(name);
+  const accepted = {
+    ...acceptedAt(atMs),
+    givenUpIds: await givenUpFor(cluster, survey, probe),
+    unsavedHosts: [...new Set([...unsavedHosts, ...rivalHostsOf(cluster, survey)])].filter(name => !isKept(name)),
+  };
   if (host === undefined && survey.histories.length === 0) return accepted;
   return {
     ...accepted,
@@ -49,12 +56,16 @@ function onlyServing({ clusters, histories }: Survey, probe: Probe): FoundCluste
   });
 }
 
+const rivalHostsOf = (cluster: FoundCluster, { histories }: Survey): readonly string[] =>
+  histories.flatMap(history => (history.cluster === cluster ? [] : history.cluster.hosts));
+
 /**
  * Returns the members whose data lose to the accepted cluster: those of the other histories, and those that may still return.
  * `--force-new-cluster` has recorded the latter as removed, and after a restore they are listed but have never started.
  */
-async function givenUpFor(cluster: FoundCluster, { hosts, histories }: Survey, probe: Probe): Promise<string[]> {
-  const rivalHosts = histories.flatMap(history => (history.cluster === cluster ? [] : history.cluster.hosts));
+async function givenUpFor(cluster: FoundCluster, survey: Survey, probe: Probe): Promise<string[]> {
+  const { hosts } = survey;
+  const rivalHosts = rivalHostsOf(cluster, survey);
   const rivalIds = hosts.filter(({ name }) => rivalHosts.includes(name)).flatMap(host => ownerOn(host)?.memberId ?? []);
   const serving = hosts.find(({ name }) => cluster.servingHosts.includes(name));
   if (!serving) return rivalIds;

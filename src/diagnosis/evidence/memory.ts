@@ -13,10 +13,11 @@ import type { Sample } from './metrics.ts';
  * `restore` and `loss`; version 3 lacks `lastHealthy`; version 4 lacks the `pastTroubles` of the samples;
  * version 5 lacks the `surroundings` of the hosts and the `delays` of the samples; version 6 lacks their `pastKeys`;
  * version 7 lacks `inventory`, `onset` and `firstSeen`, and has labels instead of the keys of properties; version 8
- * lacks `listedMs`; version 9 lacks `emptyStart`; and version 10 lacks `givenUpIds` and `splitHosts`.
+ * lacks `listedMs`; version 9 lacks `emptyStart`; version 10 lacks `givenUpIds` and `splitHosts`; and version 11
+ * lacks `unsavedHosts`.
  */
-const FORMAT = 11;
-const READABLE_FORMATS: readonly unknown[] = [1, 2, 3, 4, 5, 6, 7, 8, 9, 10, FORMAT];
+const FORMAT = 12;
+const READABLE_FORMATS: readonly unknown[] = [1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, FORMAT];
 
 /** A cluster that `status` has found to have begun empty while older data lay outside it. */
 export interface EmptyStart {
@@ -65,6 +66,7 @@ export function parseMemory(text: string): Memory {
     acceptedMs: numberIn(fields.acceptedMs),
     givenUpIds: fields.givenUpIds === undefined ? undefined : textsIn(fields.givenUpIds),
     splitHosts: fields.splitHosts === undefined ? undefined : textsIn(fields.splitHosts),
+    unsavedHosts: fields.unsavedHosts === undefined ? undefined : textsIn(fields.unsavedHosts),
     hosts: listIn(fields.hosts).map(host => ({ name: textIn(mapIn(host).name), address: textIn(mapIn(host).address) })),
     samples: listIn(fields.samples).map(sampleIn),
     dispute: memberIds === undefined ? undefined : { memberIds: textsIn(memberIds), soundIds: textsIn(soundIds) },

@@ -64,6 +64,7 @@ import {
 import { checkSpares, withAbsentNodes } from './spares.ts';
 import { findHangingStorage } from './storage.ts';
 import {
+  findUnsavedData,
   formerMembersWithData,
   hasSeveralSides,
   hostsOfFormerSides,
@@ -279,6 +280,7 @@ export async function readSituation(
     memberCopies,
     ...history,
     silentHosts: neededHosts.filter(host => !names.includes(host) && !isReachable(host)),
+    ...(platform.traits.has_head_node && findUnsavedData(others.nodes, cluster, memory)),
     lastHealthy: memory.lastHealthy,
     onset: memory.onset,
     firstSeen: memory.firstSeen,
@@ -302,7 +304,7 @@ export async function readSituation(
   };
   const situation = await withStoppedCompared(probe, gathered, nodes.databases, quorate);
   const [survivorSnapshots, withData, olderData, spares, awaitingRun] = await Promise.all([
-    readSurvivorSnapshots(probe, situation),
+    readSurvivorSnapshots(probe, situation, others.nodes),
     withSurplus(probe, situation),
     readOlderData(probe, situation, site),
     checkSpares(probe, situation, LIMITS.description.ms + extraMs, wanted =>

@@ -118,14 +118,14 @@ export function installationOf({ name, report, clockOffsetMs }: NodeState): read
 }
 
 /**
- * Returns the hosts of the last check that may have another history: those of a split that is still open, and all of them if
- * the cluster has lost half of its members at once. The platform may no longer list them.
+ * Returns the hosts of the last check that may have another history: those of a split that is still open, those whose data
+ * are still to be saved, and all of them if the cluster has lost half of its members at once. The platform may no longer list them.
  */
 export function hostsOfFormerSides(memory: Memory, cluster: PlacedCluster | undefined): readonly string[] {
-  const { splitHosts = [], hosts, memberIds } = memory;
+  const { splitHosts = [], unsavedHosts = [], hosts, memberIds } = memory;
   const remaining = memberIds.filter(id => cluster?.members.some(member => member.id === id));
   const isRecovered = remaining.length * 2 <= memberIds.length;
-  return [...splitHosts, ...(isRecovered ? hosts.map(({ name }) => name) : [])];
+  return [...splitHosts, ...unsavedHosts, ...(isRecovered ? hosts.map(({ name }) => name) : [])];
 }
 
 /** Returns the hosts that would start a history which has lost at their next boot. */
@@ -149,4 +149,19 @@ export function withoutForeignNodes(
 export function formerMembersWithData(nodes: readonly NodeState[], { hosts }: Memory): readonly string[] {
   const holders = nodes.filter(({ name, report }) => report?.data.owner && hosts.some(host => host.name === name));
   return holders.map(({ name }) => name);
+}
+
+/** Finds out which of the hosts that are recorded as unsaved still are, and which of these the next boot would empty. */
+export function findUnsavedData(
+  nodes: readonly NodeState[],
+  cluster: PlacedCluster | undefined,
+  { unsavedHosts = [] }: Memory,
+): Pick<Situation, 'unsavedHosts' | 'unsavedNodes'> {
+  const serves = (name: string): boolean =>
+    cluster?.members.some(({ node, health }) => node === name && health === 'healthy') === true;
+  const unsaved = nodes
+    .filter(({ name }) => unsavedHosts.includes(name) && !serves(name))
+    .filter(({ report }) => !report || report.data.owner);
+  const endangered = unsaved.filter(({ role, report }) => role === null && report && !report.unit.hasProcess);
+  return { unsavedHosts: unsaved.map(({ name }) => name), unsavedNodes: endangered.map(({ name }) => name) };
 }

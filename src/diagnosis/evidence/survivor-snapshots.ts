@@ -9,10 +9,17 @@ import { EMPTY_REVISION } from '../../etcd/model/survey/clusters.ts';
 import { ownerInName, type Snapshot } from '../../facts/snapshots/choose.ts';
 import { refoundingIn } from '../checks/started-empty.ts';
 import { evidenceOf } from '../diagnose.ts';
-import type { Situation } from '../situation.ts';
+import type { NodeState, Situation } from '../situation.ts';
 
 /** Each comparison reads some pages of a snapshot, so only those with the nearest revisions are tried. */
 const MAX_COMPARED = 6;
+
+interface Source {
+  readonly node: string;
+  /** The hosts that have the same history. */
+  readonly hosts: readonly string[];
+  readonly sinceMs: number | undefined;
+}
 
 /**
  * Finds a snapshot of each member that still has its old data after the cluster was founded again, and of the newest
@@ -21,39 +28,47 @@ const MAX_COMPARED = 6;
 export async function readSurvivorSnapshots(
   probe: Probe,
   situation: Situation,
+  surveyed: readonly NodeState[],
 ): Promise<ReadonlyMap<string, Snapshot>> {
   const refounding = refoundingIn(evidenceOf(situation, { cluster: probe.cluster }, probe.clock.now()));
   const splitSeenMs = situation.firstSeen?.find(({ kind }) => kind === 'histories-differ')?.atMs;
-  const wanted = new Map([
-    ...(refounding?.survivors ?? []).map(node => [node, refounding?.foundedMs] as const),
-    ...(situation.histories ?? []).map(({ newestHost }) => [newestHost, splitSeenMs] as const),
-  ]);
+  const sources: readonly Source[] = [
+    ...(refounding?.survivors ?? []).map(node => ({ node, hosts: [node], sinceMs: refounding?.foundedMs })),
+    ...(situation.histories ?? []).map(({ newestHost, cluster }) => ({
+      node: newestHost,
+      hosts: cluster.hosts,
+      sinceMs: splitSeenMs,
+    })),
+  ];
   const found = new Map<string, Snapshot>();
-  for (const [node, sinceMs] of wanted) {
-    const snapshot = await orNothing(() => findCopy(otherHost(probe, node), situation, sinceMs));
-    if (snapshot) found.set(node, snapshot);
+  for (const source of sources) {
+    const directory = surveyed.find(({ name }) => name === source.node)?.report?.data.directory;
+    const snapshot =
+      directory && (await orNothing(() => findCopy(otherHost(probe, source.node), directory, source, situation)));
+    if (snapshot) found.set(source.node, snapshot);
   }
   return found;
 }
 
-/** Returns a snapshot that has all the data on a host, or else one that was taken of them since `sinceMs`. */
+/** Returns a snapshot that has exactly the data on a host, or else one that was taken of them lately. */
 async function findCopy(
   host: Probe,
-  { nodes, strangers = [], backups }: Situation,
-  sinceMs = Number.POSITIVE_INFINITY,
+  directory: string,
+  { hosts, sinceMs = Number.POSITIVE_INFINITY }: Source,
+  { backups }: Situation,
 ): Promise<Snapshot | undefined> {
-  const { report } = [...nodes, ...strangers.flatMap(one => one.nodes)].find(({ name }) => name === host.name) ?? {};
-  if (!report) return undefined;
   const snapshots = [...(backups?.all ?? []), ...(backups?.allReplaced ?? [])];
-  const isRecent = ({ takenMs, revision }: Snapshot): boolean => takenMs >= sinceMs && revision > EMPTY_REVISION;
-  const data = await readDatabaseOn(host, databaseIn(report.data.directory));
-  if ('why' in data) return snapshots.find(one => isRecent(one) && ownerInName(one.path) === host.name);
+  const isRecent = ({ takenMs, revision, path }: Snapshot): boolean =>
+    takenMs >= sinceMs && revision > EMPTY_REVISION && hosts.includes(ownerInName(path) ?? '');
+  const data = await readDatabaseOn(host, databaseIn(directory));
+  if ('why' in data) return snapshots.find(isRecent);
   const distance = ({ revision }: Snapshot): number => Math.abs(revision - data.value.revision);
   const holders = snapshotHosts(host).filter(name => !host.clusterCache.unresponsive.has(name));
   for (const snapshot of snapshots.toSorted((a, b) => distance(a) - distance(b)).slice(0, MAX_COMPARED)) {
     const copy = await readDatabaseOn(await snapshotHolder(host, snapshot.path, holders), snapshot.path);
-    if (isCovered(await compareDatabases(data, copy))) return snapshot;
-    if (isRecent(snapshot) && isCovered(await compareDatabases(copy, data))) return snapshot;
+    // A snapshot with more than these data is of the other history, which has gone on from them.
+    if (!isCovered(await compareDatabases(copy, data))) continue;
+    if (isRecent(snapshot) || isCovered(await compareDatabases(data, copy))) return snapshot;
   }
   return undefined;
 }

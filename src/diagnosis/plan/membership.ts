@@ -152,7 +152,7 @@ const cancelAdd: Remedy = {
 };
 
 const finishRemoval: Remedy = {
-  cures: ['removed-member-runs'],
+  cures: ['removed-member-runs', 'former-member-away'],
   propose(finding, _state, { nodes }) {
     const freed = nodes.filter(node => node.name === finding.node && isExamined(node)).map(({ name }) => name);
     return {

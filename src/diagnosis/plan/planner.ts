@@ -103,7 +103,7 @@ function proposalsFor(finding: Finding, state: PlanState, evidence: ClusterEvide
   const isUnwanted = blockersOf(state, member?.id).some(({ kind }) => kind === 'voter-never-started');
   // Its node is not needed for its removal.
   if (isUnwanted && effectOf(finding) === 'away') return [];
-  const isGivenUp = member !== undefined && state.givesUp && isLost(state, member);
+  const isGivenUp = state.givesUp && (member ? isLost(state, member) : finding.kind === 'former-member-away');
   const remedies = REMEDIES.filter(one => one.cures.includes(finding.kind) && one.isAvailable?.(evidence) !== false);
   const isByHand = remedies.length === 0 || finding.command !== undefined || effectOf(finding) === 'away';
   // Once its fault is removed, a new voter can join, so the plan must not go on to remove it.

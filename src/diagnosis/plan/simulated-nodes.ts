@@ -41,6 +41,7 @@ const ROLE_AFTER: Partial<Record<FindingKind, NodeFacts['role']>> = {
   'cluster-apart': 'none',
   'stray-etcd': 'none',
   'removed-member-runs': 'none',
+  'former-member-away': 'none',
   'overlay-emptied': 'members',
   'outside-overlay': 'members',
   'awaits-restore': 'members',

@@ -1,4 +1,4 @@
-// Before 0.14.0, `status` did not compare two histories, so its recordings show only that the members have split.
+// Reads the splits in older recordings. Before 0.14.0, `status` did not compare two histories, so those show only the members.
 import type { History } from '../../etcd/model/histories/decide.ts';
 import { type DataHolder, hasDropped, lackedQuorum, type Side } from '../../etcd/model/histories/sides.ts';
 import { splitByMembership } from '../../etcd/model/survey/split.ts';
@@ -19,6 +19,12 @@ export function uncomparedHistories(nodes: readonly NodeState[]): readonly Histo
     side[0].clusterId === by[0].clusterId && hasDropped(by, side) && lackedQuorum(by, side);
   const rivals = sides.filter(side => sides.some(other => isForcedOut(side, other) || isForcedOut(other, side)));
   return rivals.length > 0 ? rivals.map(historyOf) : undefined;
+}
+
+/** 0.14.0 kept the history that seemed to have every write, and recorded the others as `covered`. */
+export function withoutChoiceByData(histories: readonly History[]): readonly History[] {
+  if (!histories.some(({ fate }) => String(fate) === 'covered')) return histories;
+  return histories.map(history => (history.fate === 'given-up' ? history : { ...history, fate: 'undecided' }));
 }
 
 function historyOf(side: Side<RecordedHolder>): History {

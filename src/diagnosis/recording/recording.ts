@@ -11,7 +11,7 @@ import { CLUSTER_FACTS, keysOf, NODE_FACTS } from '../facts.ts';
 import type { StatusReport } from '../report-schema.ts';
 import type { NodeState, Situation } from '../situation.ts';
 import { decode, encode } from './encoding.ts';
-import { uncomparedHistories } from './former-split.ts';
+import { uncomparedHistories, withoutChoiceByData } from './former-split.ts';
 
 const KIND = 'quorate status';
 const FORMAT = 1;
@@ -86,7 +86,9 @@ export function parseRecording(text: string): ValueOrReason<Recording> {
   if (hosts.length > MAX_HOSTS) return { why: `it has more than ${MAX_HOSTS} hosts` };
   const { values, unread } = valuesIn<Situation>()(fieldsIn(file.cluster), keysOf(CLUSTER_FACTS));
   const nodes = hosts.map(nodeIn);
-  const histories = unread.includes('histories') ? uncomparedHistories(nodes) : values.histories;
+  const histories = unread.includes('histories')
+    ? uncomparedHistories(nodes)
+    : values.histories && withoutChoiceByData(values.histories);
   const situation = withoutAdvice({ ...values, spares: values.spares ?? [], nodes, histories, unread });
   return {
     value: { situation, site, atMs, failure: failure === 'unreachable' || failure === 'failed' ? failure : undefined },

@@ -16,7 +16,7 @@ import { isHalfRestored, separateClusters, undecidedCluster } from '../checks/ot
 import { allAddressesChanged } from '../checks/peer-url.ts';
 import { deletedKeys } from '../checks/service/deleted-keys.ts';
 import { heldPages } from '../checks/service/usage.ts';
-import { choiceOfHistory, isSplitOpen, unsavedLosers } from '../checks/split/histories.ts';
+import { choiceOfHistory, isSplitOpen, unsavedOldData } from '../checks/split/histories.ts';
 import { runningLoneFounder } from '../checks/split/lone-founder.ts';
 import { unfinishedRun } from '../unfinished-run.ts';
 import { learnerFindings } from './learners.ts';
@@ -51,7 +51,7 @@ export const OVERRIDING_RULES: readonly ClusterRule[] = [
     check: 'other-clusters',
     finds: {
       'histories-differ':
-        'The data have two histories, as after `--force-new-cluster` or a restore by hand. Each has writes that the other lacks, or they could not be compared.',
+        'The data have two histories, as after `--force-new-cluster` or a restore by hand. Only you can choose between them.',
       'history-unsaved': 'The data have two histories, and no snapshot has one of them yet.',
     },
     needs: ['database'],
@@ -63,17 +63,17 @@ export const OVERRIDING_RULES: readonly ClusterRule[] = [
     check: 'other-clusters',
     finds: {
       'history-unsaved':
-        'Under BCM, a history that was given up with `--accept` still runs, and no snapshot has its writes.',
+        'Under BCM, a node that has lost its role is back with data that no quorum has removed, and that no run has saved.',
     },
-    needs: ['database', 'survivorSnapshots'],
-    find: unsavedLosers,
+    needs: [],
+    find: unsavedOldData,
   },
   {
     id: 'clusters/in-its-place',
     check: 'other-clusters',
     finds: {
       'cluster-apart':
-        'A member runs in place of the cluster: it has begun empty and alone, or has a history of the data that loses to another.',
+        'A member runs in place of the cluster: it has begun empty and alone, or has a history of the data that you have given up.',
     },
     needs: ['database'],
     explains: { allBut: ['run-active', 'platform-down'], anywhere: true },
@@ -249,7 +249,11 @@ const STATE: readonly ClusterRule[] = [
   {
     id: 'membership/left-over',
     check: 'membership',
-    finds: { 'removed-member-runs': 'A node that is not a member runs etcd, or would start it at the next boot.' },
+    finds: {
+      'removed-member-runs': 'A node that is not a member runs etcd, or would start it at the next boot.',
+      'former-member-away':
+        'Under BCM, such a node does not answer, and the cluster may have been recovered without it. It may have writes that the cluster lacks.',
+    },
     needs: ['role'],
     applies: withQuorum,
     find: leftOverNodes,

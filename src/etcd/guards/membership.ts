@@ -37,7 +37,7 @@ import {
   clustersBootstrappedSince,
   conflictingClusters,
   foreignClusterRefusals,
-  touchesOnlyEmptyStrays,
+  touchesOnlyStrays,
 } from './other-clusters.ts';
 import { quickRound } from './quick-round.ts';
 import { findRefusals, quorumElsewhere, restoredClusterRefusal } from './refusals.ts';
@@ -124,7 +124,7 @@ async function membership(probe: Probe, access: ClusterAccess): Promise<Membersh
   }
 }
 
-const ONLY_EMPTY_STRAYS = 'the change only affects an empty etcd that is not a member';
+const ONLY_STRAYS = 'the change only affects an etcd outside the cluster, whose data are empty or were given up';
 
 type ClusterRisk = MembershipRisk | ServiceRisk;
 
@@ -158,8 +158,8 @@ async function verdictOn(risk: ClusterRisk, context: GuardContext, view: Cluster
   const { probe } = context;
   if (risk.kind === 'membership' && risk.answers)
     return unaffectedVerdict(risk, cluster, 'the member answers at its new URL');
-  if (risk.kind === 'service' && !cluster.linearizable && (await touchesOnlyEmptyStrays(risk, probe)))
-    return unaffectedVerdict(risk, cluster, ONLY_EMPTY_STRAYS);
+  if (risk.kind === 'service' && !cluster.linearizable && (await touchesOnlyStrays(risk, probe)))
+    return unaffectedVerdict(risk, cluster, ONLY_STRAYS);
   const { step, otherHosts } = await memberChangeOf(risk, probe, cluster);
   const hostRefusals = await Promise.all([
     dataRefusals(risk, probe, { cluster, step }),
@@ -200,8 +200,8 @@ async function verdictWithoutCluster(risk: ClusterRisk, probe: Probe, error: Fai
     const safe = { kind: 'safe', risk, reason: `there is no quorum: ${error.message}`, ...numbers } as const;
     return withRefusals(safe, await quorumElsewhere(probe, risk));
   }
-  if (hasNoQuorum && risk.kind === 'service' && (await touchesOnlyEmptyStrays(risk, probe)))
-    return { kind: 'safe', risk, reason: ONLY_EMPTY_STRAYS };
+  if (hasNoQuorum && risk.kind === 'service' && (await touchesOnlyStrays(risk, probe)))
+    return { kind: 'safe', risk, reason: ONLY_STRAYS };
   const next = error.hint ?? 'to see the state of the cluster: quorate status';
   return refusedVerdict({ risk, ...numbers }, [
     { name: 'unseen', reason: `the state of the cluster cannot be read: ${error.message}`, next },

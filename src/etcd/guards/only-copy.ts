@@ -148,7 +148,7 @@ async function lossRefusals(probe: Probe, change: Change): Promise<readonly Refu
   return refusals.length > 0 && (await haveLosingHistory(probe, change)) ? [] : refusals;
 }
 
-/** True if another history has all writes of these hosts, or the user has chosen it. */
+/** True if the user has chosen another history than that of these hosts. */
 async function haveLosingHistory(probe: Probe, { hosts, access }: Change): Promise<boolean> {
   const surveyed = [...new Set([...etcdctlHosts(probe, access), ...hosts])];
   const { histories } = await surveyCluster(probe, access, { hosts: surveyed });

@@ -11,6 +11,7 @@ import { attempt } from '../client/reads.ts';
 import { readKnownCluster, readSplitHosts } from '../client/survey/evidence.ts';
 import { chosenCluster, savedHosts, surveyCluster, surveyHosts } from '../client/survey/survey.ts';
 import { type Cluster, hasPeerUrl } from '../model/cluster.ts';
+import { losingHosts } from '../model/histories/decide.ts';
 import { initialMember } from '../model/initial-ids.ts';
 import type { EtcdSettings } from '../model/settings.ts';
 import { describeCluster, groupClusters, isEmpty } from '../model/survey/clusters.ts';
@@ -70,16 +71,17 @@ async function emptyStrays(probe: Probe, access: ClusterAccess, hosts: readonly 
 }
 
 /**
- * True if a change stops or wipes only empty clusters: one of a single member, or one that has formed beside the user's.
- * That is safe even if the user's cluster has no quorum.
+ * True if a change stops or wipes only empty clusters: one of a single member, or one that has formed beside the user's. So
+ * it is for the stop of a history that the user has given up. That is safe even if the user's cluster has no quorum.
  */
-export async function touchesOnlyEmptyStrays(risk: ServiceRisk, probe: Probe): Promise<boolean> {
+export async function touchesOnlyStrays(risk: ServiceRisk, probe: Probe): Promise<boolean> {
   const { effect, hosts, anyHost, access } = risk;
   if ((effect !== 'stop' && effect !== 'wipe') || anyHost || hosts.length === 0) return false;
   if (effect === 'stop' && (await emptyStrays(probe, access, hosts)).length === hosts.length) return true;
   const survey = await surveyCluster(probe, access, {
-    hosts: [...new Set([...etcdctlHosts(probe, access), ...hosts])],
+    hosts: [...new Set([...etcdctlHosts(probe, access), ...(await readSplitHosts(probe, access)), ...hosts])],
   });
+  if (effect === 'stop' && hosts.every(host => losingHosts(survey.histories).includes(host))) return true;
   const target = chosenCluster(survey);
   const strays = survey.clusters.filter(cluster => cluster.id !== target?.id && isEmpty(cluster));
   return target !== undefined && hosts.every(host => strays.some(stray => stray.hosts.includes(host)));
@@ -88,9 +90,6 @@ export async function touchesOnlyEmptyStrays(risk: ServiceRisk, probe: Probe): P
 /**
  * Describes the clusters that clients could mistake for the one last read through `access`, because they serve on its
  * hosts and are reachable from outside. Only hosts that are already suspect are queried.
- *
- * `status` has a history of the data saved before it has that history stopped. So the run that saves one is expected to leave
- * it serving.
  */
 export async function conflictingClusters(probe: Probe, access: ClusterAccess): Promise<readonly string[]> {
   const target = probe.clusterCache.members.get(cacheKey(access));
@@ -100,10 +99,9 @@ export async function conflictingClusters(probe: Probe, access: ClusterAccess): 
   const isTarget = ({ id, memberIds }: (typeof clusters)[number]): boolean =>
     id === target.clusterId && memberIds.length === target.memberIds.length;
   const saved = storeIn(probe.clusterCache, savedHosts);
-  const savedHistories = (await readSplitHosts(probe, access)).filter(host => saved.has(host));
   return clusters
     .filter(one => one.servingHosts.length > 0 && !one.isUnconfigured && !isTarget(one))
-    .filter(one => !one.hosts.some(host => savedHistories.includes(host)))
+    .filter(one => !one.hosts.some(host => saved.has(host)))
     .map(describeCluster);
 }
 

@@ -17,6 +17,7 @@ import { readCluster } from '../../etcd/client/read-cluster.ts';
 import { readStatus } from '../../etcd/client/reads.ts';
 import { saveSnapshot } from '../../etcd/client/snapshot/save.ts';
 import { databaseIn } from '../../etcd/client/stored-database.ts';
+import { readSplitHosts } from '../../etcd/client/survey/evidence.ts';
 import { savedHosts } from '../../etcd/client/survey/survey.ts';
 import { type Cluster, displayName, fingerprint, type ObservedMember, votersOf } from '../../etcd/model/cluster.ts';
 import { StorageHangs } from '../../host/storage.ts';
@@ -214,7 +215,7 @@ async function takeAlone(host: Host, { member = host.name, ...p }: Static<typeof
     directory: p.directory,
     name: `etcd-${member}-${stampOf(takenAtMs)}`,
   });
-  storeIn(host.clusterCache, savedHosts).add(on.name);
+  for (const name of await readSplitHosts(host, host.cluster.access)) storeIn(host.clusterCache, savedHosts).add(name);
   const [member_id, cluster_id] = 'value' in status ? [status.value.memberId, status.value.clusterId] : ['', ''];
   const source = { member, member_id, host: on.name, cluster_id, membership: '' };
   return { ...saved, ...source, taken_at_ms: takenAtMs, may_lack_writes: 'database' in from };

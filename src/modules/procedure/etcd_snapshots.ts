@@ -1,9 +1,13 @@
 import { noRisks } from '../../core/guard.ts';
+import type { Host } from '../../core/host.ts';
 import { act } from '../../core/module.ts';
-import { Type } from '../../core/schema.ts';
+import { type Static, Type } from '../../core/schema.ts';
+import { storeIn } from '../../core/survey/cluster-cache.ts';
+import { savedHosts } from '../../etcd/client/survey/survey.ts';
 import { snapshotParams, snapshotResult, snapshotWarning, takeSnapshot } from '../etcd/etcd_snapshot.ts';
 import { readStatus } from '../etcd/etcd_status.ts';
 import { predictUnmounted, snapshotNodes } from '../etcd/snapshots/snapshot-place.ts';
+import { readServingHistories } from './serving-histories.ts';
 
 const { directory, keep } = snapshotParams.properties;
 const params = Type.Object({ directory, keep }, { additionalProperties: false });
@@ -11,6 +15,9 @@ const params = Type.Object({ directory, keep }, { additionalProperties: false })
 const returns = Type.Object({
   snapshots: Type.Array(snapshotResult, { description: 'Each as `etcd_snapshot` returns it.' }),
   left_out: Type.Array(Type.String(), { description: 'The voters that are not healthy.' }),
+  is_split: Type.Boolean({
+    description: 'True if the data have two histories. Each that serves is then saved, unless it was given up.',
+  }),
 });
 
 export const etcdSnapshots = act<typeof params, typeof returns>({
@@ -35,17 +42,19 @@ export const etcdSnapshots = act<typeof params, typeof returns>({
     return undefined;
   },
   async apply(host, given) {
-    const { members } = await readStatus(host, { without_quorum: 'fail' });
-    const voters = members.filter(({ role }) => role === 'voter');
-    const common = { ...given, without_quorum: false, reuse: false, data_dir: '', environment_module: '' };
-    const taking = voters
-      .filter(({ health }) => health === 'healthy')
-      .map(voter => takeSnapshot(host, { ...common, member: voter.peer_url }));
-    await Promise.allSettled(taking);
-    const left_out = voters
-      .filter(({ health }) => health !== 'healthy')
-      .map(({ node, name, peer_url }) => node || name || peer_url);
-    return { snapshots: await Promise.all(taking), left_out };
+    const histories = await readServingHistories(host);
+    for (const name of histories.flatMap(({ cluster }) => cluster.hosts))
+      storeIn(host.clusterCache, savedHosts).add(name);
+    // A snapshot of a history that was given up could be taken for the newest backup.
+    const wanted = histories.filter(({ fate }) => fate !== 'given-up');
+    const routes = wanted.length > 0 ? wanted.map(({ cluster }) => ({ via: [...cluster.servingHosts] })) : [{}];
+    const results = [];
+    for (const route of routes) results.push(await saveVoters(host, { ...given, ...route }));
+    return {
+      snapshots: results.flatMap(({ snapshots }) => snapshots),
+      left_out: results.flatMap(({ left_out }) => left_out),
+      is_split: histories.length > 0,
+    };
   },
   // Later guards count this snapshot as evidence.
   proves: ({ snapshots }) =>
@@ -57,3 +66,17 @@ export const etcdSnapshots = act<typeof params, typeof returns>({
       membership,
     })),
 });
+
+async function saveVoters(host: Host, given: Static<typeof params> & { readonly via?: string[] }) {
+  const { members } = await readStatus(host, { via: given.via, without_quorum: 'fail' });
+  const voters = members.filter(({ role }) => role === 'voter');
+  const common = { ...given, without_quorum: false, reuse: false, data_dir: '', environment_module: '' };
+  const taking = voters
+    .filter(({ health }) => health === 'healthy')
+    .map(voter => takeSnapshot(host, { ...common, member: voter.peer_url }));
+  await Promise.allSettled(taking);
+  const left_out = voters
+    .filter(({ health }) => health !== 'healthy')
+    .map(({ node, name, peer_url }) => node || name || peer_url);
+  return { snapshots: await Promise.all(taking), left_out };
+}

@@ -6,6 +6,7 @@ import type { Procedure, ProcedureInputs } from '../../etcd/model/preconditions/
 import type { Inputs } from '../../etcd/model/preconditions/situation.ts';
 import { DEFAULT_DATA_DIRECTORY } from '../../host/shell-analysis/data-directory.ts';
 import { hostsWithData } from '../etcd/restore/hosts-with-data.ts';
+import { readServingHistories } from './serving-histories.ts';
 import type { SiteParameter } from './situation.ts';
 
 /** The ID of each node's current boot. It is empty for a node that does not answer. */
@@ -60,6 +61,10 @@ const finders = {
   }),
   'replace-online-member': ({ node }, probe) => ({ askNodes: () => readBootIds(probe, [node]) }),
   'restore-cluster': forRestore,
+  async snapshot(_given, probe) {
+    const history = (await readServingHistories(probe)).find(({ fate }) => fate !== 'given-up');
+    return history ? { via: history.cluster.servingHosts } : {};
+  },
   'start-cluster': ({ nodes }) => ({ via: nodes }),
   'start-member': ({ nodes }, _probe, site) =>
     nodes.every(node => site.nodes.includes(node)) ? {} : { via: [...new Set([...site.nodes, ...nodes])] },

@@ -3,11 +3,13 @@ import { readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
 import { describe, expect, test } from 'vitest';
 import { renderStatus } from '../../../src/cli/status/status-report.ts';
+import type { StampedEvent } from '../../../src/core/event.ts';
 import { anonymizeRecording } from '../../../src/diagnosis/recording/anonymize.ts';
 import { recordingText } from '../../../src/diagnosis/recording/recording.ts';
 import { etcdServersOn } from '../../../src/memory-cluster/api-server.ts';
 import { leadingServer } from '../../../src/memory-cluster/by-hand.ts';
 import { type MemoryCluster, memoryCluster } from '../../../src/memory-cluster/cluster.ts';
+import { execute } from '../../../src/memory-cluster/connection.ts';
 import { withKey, withRoles } from '../../../src/memory-cluster/database.ts';
 import { bringBack, emptyDisk, takeAway } from '../../../src/memory-cluster/events.ts';
 import { removeMember } from '../../../src/memory-cluster/membership.ts';
@@ -16,8 +18,8 @@ import { checkStatusOn, statusOn } from '../../../src/memory-cluster/status.ts';
 import { reportOfText } from '../../diagnosis/recordings.ts';
 import { addLearner, addVoter, memberOn, removeNode, stopForGood } from '../../support/changes-by-hand.ts';
 import { acceptOn, forgetCluster } from '../../support/memory-cluster/record.ts';
-import { runOn } from '../../support/memory-cluster/runs.ts';
-import { copiesIn, copiesOfKey } from '../../support/whereabouts.ts';
+import { type MemoryRun, runOn } from '../../support/memory-cluster/runs.ts';
+import { copiesIn, copiesOfKey, servingClusters } from '../../support/whereabouts.ts';
 import { compact, put } from '../lost-majority.ts';
 import { errorsIn, followAdvice } from '../operator.ts';
 import { forceNewCluster, restoreByHand, type Scene, stageScene } from './scenes.ts';
@@ -29,6 +31,8 @@ const BOTH_WROTE: Scene = {
   writers: 'both',
   returning: 'all',
   old: 'running',
+  compacted: 'neither',
+  clients: 'idle',
   recovered: 'running',
   keeps: 'new',
 };
@@ -126,13 +130,32 @@ describe('status leaves the choice to the administrator', () => {
     expect(await errorKinds(cluster)).toEqual(['histories-differ']);
   });
 
-  test('if the side that had nothing of its own takes a write before it is stopped', async () => {
-    const { cluster } = await staged({ writers: 'old' });
-    const { advice } = await statusOn(cluster);
-    expect(advice.command).toContain('removefrom nodes node001');
-    cluster.write('node001');
-    await cluster.platform.retire(cluster, cluster.machine('node001'));
-    await cluster.pass(120);
+  test.each(['nobody', 'old', 'new'])('even if one side has every write (written by %s)', async writers => {
+    const { cluster } = await staged({ writers });
+    expect(await errorKinds(cluster)).toEqual(['histories-differ']);
+  });
+
+  test('if a compaction has left a restored member no change in common with the old ones', async () => {
+    const { cluster } = await staged({ recovery: 'restored', writers: 'new', compacted: 'new' });
+    expect(await errorKinds(cluster)).toEqual(['histories-differ']);
+  });
+
+  test('if the forced cluster has kept a learner', async () => {
+    const cluster = await memoryCluster({ voters: 3, platform: 'systemd', version: '3.5.16' });
+    put(cluster, 'lease');
+    await addLearner(cluster, 'node004');
+    const learner = memberOn(cluster, 'node004');
+    takeAway(cluster, 'node002', 'node003', 'node004');
+    forceNewCluster(cluster, 'node001');
+    await cluster.pass(30);
+    const machine = cluster.machine('node001');
+    machine.stop();
+    const { log, database } = machine.data;
+    const members = [...log.members.filter(({ isLearner }) => !isLearner), learner];
+    machine.save({ log: { ...log, members }, database: { ...database, members } });
+    machine.start();
+    bringBack(cluster, 'node002', 'node003');
+    await cluster.pass(60);
     expect(await errorKinds(cluster)).toEqual(['histories-differ']);
   });
 
@@ -149,34 +172,119 @@ describe('status leaves the choice to the administrator', () => {
     expect(await errorKinds(cluster)).toEqual(['histories-differ']);
   });
 
-  test('in the recording of a release that did not compare the histories', () => {
-    const file = new URL('../../compatibility/recordings/forced-member.json.gz', import.meta.url);
+  test.each([
+    ['did not compare the histories', 'forced-member'],
+    ['chose between them', 'covered-history'],
+  ])('in the recording of a release that %s', (_, name) => {
+    const file = new URL(`../../compatibility/recordings/${name}.json.gz`, import.meta.url);
     const { causes, advice } = reportOfText(gunzipSync(readFileSync(file)).toString());
     expect(causes.map(({ kind }) => kind)).toEqual(['histories-differ']);
     expect(advice.run?.playbook).toBe('snapshot-without-quorum');
   });
 });
 
-describe('under BCM, if a history that was given up still serves', () => {
-  async function stagedAndSeen(): Promise<MemoryCluster> {
-    const { cluster } = await staged({ recovery: 'restored', past: 'accepted' });
-    expect(await errorKinds(cluster)).toContain('history-unsaved');
-    return cluster;
-  }
+describe.each(['bcm', 'systemd', 'kubeadm'] as const)('on %s, if two histories serve', platform => {
+  const bothServing = async () => (await staged({ platform, recovery: 'restored' })).cluster;
+  const savedNodes = ({ events }: MemoryRun) =>
+    events.flatMap(event => (event.type === 'run-ended' ? event.left.map(({ host }) => host) : [])).toSorted();
 
-  test('the run that saves it succeeds', async () => {
-    const cluster = await stagedAndSeen();
-    expect((await runOn(cluster, 'snapshot-without-quorum', { node: 'node002' })).error).toBeUndefined();
+  test('snapshot saves both before the choice, and only the one that is kept after it', async () => {
+    const cluster = await bothServing();
+    await statusOn(cluster);
+    const before = await runOn(cluster, 'snapshot');
+    expect([before.error, savedNodes(before)]).toEqual([undefined, ['node001', 'node002', 'node003']]);
+    await acceptOn(cluster, 'node001');
+    const after = await runOn(cluster, 'snapshot');
+    expect([after.error, savedNodes(after)]).toEqual([undefined, ['node001']]);
   });
 
-  test.each([
-    ['snapshot', {}],
-    ['snapshot-without-quorum', { node: 'node001' }],
-  ])('%s of the history that is kept fails, because clients may reach the other', async (playbook, inputs) => {
-    const cluster = await stagedAndSeen();
-    expect((await runOn(cluster, playbook, inputs)).error).toMatchObject({ code: 'wrong-cluster' });
+  test('stop-old-members stops only the one that was given up', async () => {
+    const cluster = await bothServing();
+    const stop = async (nodes: string) => (await runOn(cluster, 'stop-old-members', { nodes })).error?.message;
+    expect(await stop('node002,node003')).toContain('two histories');
+    await acceptOn(cluster, 'node001');
+    expect(await stop('node001')).toBe('node001 has a member of the cluster');
+    expect(servingClusters(cluster)).toHaveLength(2);
+    expect(await stop('node002,node003')).toBeUndefined();
+    expect(servingClusters(cluster)).toMatchObject([{ nodes: ['node001'] }]);
+  });
+
+  test('a write that arrives just before the stop is saved on a host that stays', async () => {
+    const cluster = await bothServing();
+    await followAdvice(cluster);
+    const { run } = (await acceptOn(cluster, 'node001')).advice;
+    const at = (event: StampedEvent) => void (event.type === 'changing' && cluster.write('node002'));
+    expect((await runOn(cluster, run.playbook, run.inputs, { at })).error).toBeUndefined();
+    const holders = copiesOfKey(cluster, cluster.acknowledged.at(-1)).map(({ host }) => host);
+    expect(holders).toContain(platform === 'bcm' ? 'headnode' : 'node001');
   });
 });
+
+describe('under BCM, a node that is off', () => {
+  const nextModeOf = async (cluster: MemoryCluster, node: string) =>
+    (
+      await execute(cluster, cluster.machine('headnode'), {
+        argv: ['cmsh', '-c', `device; use ${node}; get nextinstallmode`],
+      })
+    ).stdout.trim();
+
+  test('is removed only under "Only if" after a recovery by hand, and the plan names NOSYNC', async () => {
+    const { cluster } = await staged({ writers: 'new', old: 'off' });
+    const { advice, fallback } = await statusOn(cluster);
+    expect(advice).toMatchObject({ command: null, instead: expect.stringContaining('bring node002, node003 back') });
+    expect(fallback.plan[0].command).toBe('quorate run remove-member -e node=node002');
+    const { events } = await runOn(cluster, 'remove-member', { node: 'node002' });
+    expect(JSON.stringify(events.filter(({ type }) => type === 'warning'))).toContain(
+      'nextinstallmode is set to NOSYNC',
+    );
+    expect(await nextModeOf(cluster, 'node002')).toBe('NOSYNC');
+  });
+
+  test('keeps its writes after a restore with `lost`, and status has them saved when it is back', async () => {
+    const cluster = await memoryCluster({ voters: 3 });
+    cluster.write();
+    cluster.machine('node001').stop();
+    await cluster.pass(10);
+    cluster.write('node002');
+    takeAway(cluster, 'node002', 'node003');
+    await cluster.pass(60);
+    await followAdvice(cluster, undefined, { givesUpNodes: true });
+    expect(servingClusters(cluster)).toMatchObject([{ missing: [cluster.acknowledged[1]] }]);
+    bringBack(cluster, 'node002');
+    await cluster.pass(120);
+    expect((await followAdvice(cluster)).typed).toEqual(['quorate run stop-old-members -e nodes=node002 → done']);
+    expect(copiesOfKey(cluster, cluster.acknowledged[1]).map(({ kind }) => kind)).toContain('snapshot');
+  });
+
+  test.each([false, true])('gets no NOSYNC if a quorum removes it (by hand: %s)', async isByHand => {
+    const cluster = await memoryCluster({ voters: 3 });
+    cluster.write();
+    takeAway(cluster, 'node003');
+    await cluster.pass(60);
+    if (isByHand) removeMember(cluster.etcd, leadingServer(cluster), memberOn(cluster, 'node003').id);
+    const { plan, fallback } = await statusOn(cluster);
+    const [{ run }] = isByHand ? plan : fallback.plan;
+    expect((await runOn(cluster, run.playbook, run.inputs, run)).error).toBeUndefined();
+    expect(await nextModeOf(cluster, 'node003')).toBe('');
+  });
+});
+
+test.each(['bcm', 'systemd', 'kubeadm'] as const)(
+  'on %s, an old node that returns empty does not make status replace the forced cluster',
+  async platform => {
+    const { cluster } = await staged({ platform, writers: 'new', old: 'off' });
+    const { clusterId } = leadingServer(cluster).data.log;
+    emptyDisk(cluster, 'node002');
+    bringBack(cluster, 'node002');
+    await cluster.pass(120);
+    const { report, typed } = await followAdvice(cluster, undefined, {
+      givesUpNodes: true,
+      isOpen: ({ kind }) => kind !== 'backup-missing',
+    });
+    expect(errorsIn(report), typed.join('\n')).toEqual([]);
+    expect(servingClusters(cluster), typed.join('\n')).toMatchObject([{ clusterId, nodes: { length: 3 } }]);
+  },
+);
 
 test.each(['forced', 'restored'])(
   'before any old member returns, status does not advise restoring a later snapshot over the writes of a %s survivor',
@@ -215,28 +323,24 @@ test('under BCM, the advice takes --force-new-cluster out of the role, and not o
 
 test('under BCM, a node joins again although the unit of its former member still has --force-new-cluster', async () => {
   const { cluster } = await staged({ writers: 'new', old: 'retired' });
+  await acceptOn(cluster, 'node001');
   setFlags(cluster.machine('node002'), { 'force-new-cluster': 'true' });
   expect((await runOn(cluster, 'extend-to-three', { nodes: 'node001,node002,node003' })).error).toBeUndefined();
 });
 
 test('under BCM 11, two former members that still have the role are removed one after the other', async () => {
   const { cluster } = await staged({ recovery: 'forced, with a stale database', writers: 'new' });
+  await acceptOn(cluster, 'node001');
   for (const node of ['node002', 'node003'])
     expect((await runOn(cluster, 'remove-member', { node })).error).toBeUndefined();
   expect(etcdServersOn(cluster.apiHost)).toEqual(['https://10.141.0.1:2379']);
-});
-
-test('under BCM, status says that a former member which is off loses its data with its role', async () => {
-  const { cluster } = await staged({ writers: 'new', returning: 'one' });
-  const { evidence } = (await statusOn(cluster)).causes.find(({ text }) => text.startsWith('node003'));
-  expect(evidence[0]).toContain('its next boot deletes its data');
 });
 
 test('the old history is restored from its own data if it is chosen and its majority never returns', async () => {
   const { cluster, old } = await staged({ returning: 'one' });
   await followAdvice(cluster);
   await acceptOn(cluster, 'node002');
-  await cluster.platform.retire(cluster, cluster.machine('node001'));
+  await runOn(cluster, 'stop-old-members', { nodes: 'node001' });
   await cluster.pass(120);
   const { run } = (await statusOn(cluster)).fallback.plan.find(step => step.run);
   expect((await runOn(cluster, run.playbook, run.inputs, run)).error).toBeUndefined();
@@ -280,7 +384,7 @@ describe.each(['bcm', 'systemd', 'kubeadm'] as const)('on %s', platform => {
     await acceptOn(cluster, kept);
     const { error, events } = await runOn(cluster, playbook, inputs);
     expect(error).toBeUndefined();
-    const [file] = savedFiles(cluster);
+    const file = savedFiles(cluster).find(({ host }) => host !== inputs.node);
     expect(copiesOfKey(cluster, sides[lost].ownKeys.at(-1))).toContainEqual(file);
     const eventsOf = (type: string): string => JSON.stringify(events.filter(event => event.type === type));
     expect(eventsOf('warning')).toContain(`/replaced/etcd-${inputs.node}-TIME`);
@@ -325,6 +429,15 @@ describe.each(['bcm', 'systemd'] as const)('on %s, the data of a regular removal
       voters: 3,
       async remove(cluster) {
         for (const node of ['node003', 'node002']) await removeNode(cluster, node);
+      },
+    },
+    'two of three voters with a replacement in between, of which only the second has recorded its removal': {
+      voters: 3,
+      async remove(cluster) {
+        await stopAndRemove(cluster, 'node003');
+        await cluster.platform.retire(cluster, cluster.machine('node003'));
+        await addVoter(cluster, 'node004');
+        await removeNode(cluster, 'node002');
       },
     },
     'three of five voters, of which only the first has data left': {

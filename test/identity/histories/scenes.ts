@@ -2,12 +2,13 @@
 import type { PlatformName } from '../../../src/core/cluster.ts';
 import { leadingServer, peerUrlOf } from '../../../src/memory-cluster/by-hand.ts';
 import { type MemoryCluster, memoryCluster } from '../../../src/memory-cluster/cluster.ts';
-import { type Database, foundingLog } from '../../../src/memory-cluster/database.ts';
+import { compacted, type Database, foundingLog, withKey, withoutKeys } from '../../../src/memory-cluster/database.ts';
 import { bringBack, emptyDisk, takeAway } from '../../../src/memory-cluster/events.ts';
 import { writeData } from '../../../src/memory-cluster/settings.ts';
 import { statusOn } from '../../../src/memory-cluster/status.ts';
 import { addVoter } from '../../support/changes-by-hand.ts';
 import { acceptOn } from '../../support/memory-cluster/record.ts';
+import { put } from '../lost-majority.ts';
 
 export const SURVIVOR = 'node001';
 const OTHERS = ['node002', 'node003'];
@@ -81,8 +82,12 @@ const VARIANTS = {
   past: ['no status', 'status before', 'status before and after', 'accepted'],
   writers: ['nobody', 'old', 'new', 'both'],
   returning: ['one', 'all'],
-  /** The state in which the old members are when `status` is typed. */
-  old: ['running', 'stopped', 'retired'],
+  /** The state in which the old members are when `status` is typed. If they are off, they boot after its advice is typed. */
+  old: ['running', 'stopped', 'retired', 'off'],
+  /** The old side deletes a key before its compaction, and the new side rewrites all keys before its own. */
+  compacted: ['neither', 'old', 'new'],
+  /** Busy clients write to each cluster that serves, between any two commands. */
+  clients: ['idle', 'busy'],
   recovered: ['running', 'stopped'],
   /** The side that the administrator keeps, if `status` asks. */
   keeps: ['old', 'new'],
@@ -92,9 +97,9 @@ export type Scene = { readonly platform: PlatformName } & {
   readonly [Key in keyof typeof VARIANTS]: (typeof VARIANTS)[Key][number];
 };
 
-function isDistinct({ platform, recovery, past, writers, returning, old, keeps }: Scene): boolean {
-  const hasChoice = writers === 'both' && past !== 'accepted';
-  if (keeps === 'old' && !hasChoice) return false;
+function isDistinct({ platform, recovery, past, returning, old, recovered, keeps }: Scene): boolean {
+  if (keeps === 'old' && past === 'accepted') return false;
+  if (old === 'off' && recovered === 'stopped') return false;
   if (returning === 'one' && RECOVERIES[recovery].away.length === 1) return false;
   // With the IDs of the restored cluster, a running member joins it, and etcd itself mixes the two histories. BCM starts
   // a stopped member again with the next change of its overlay.
@@ -105,7 +110,7 @@ function isDistinct({ platform, recovery, past, writers, returning, old, keeps }
   // BCM deletes the data of a node without the role, and `status` examines such a node only if its last check saw a member there.
   if (platform === 'bcm' && old === 'retired' && past !== 'status before') return false;
   // The hosts of `local` are folders, which never boot.
-  return platform !== 'local' || old !== 'retired';
+  return platform !== 'local' || (old !== 'retired' && old !== 'off');
 }
 
 export function scenesOn(platform: PlatformName): readonly Scene[] {
@@ -115,8 +120,11 @@ export function scenesOn(platform: PlatformName): readonly Scene[] {
   return scenes.filter(isDistinct);
 }
 
-export const titleOf = ({ platform, recovery, past, writers, returning, old, recovered, keeps }: Scene): string =>
-  `${platform}, ${recovery}, ${past}, written by ${writers}, ${returning} back and ${old}, recovered side ${recovered}, keeps ${keeps}`;
+export function titleOf(scene: Scene): string {
+  const { platform, recovery, past, writers, compacted, clients, returning, old, recovered, keeps } = scene;
+  const writes = `written by ${writers}, ${compacted} compacted, ${clients}`;
+  return `${platform}, ${recovery}, ${past}, ${writes}, ${returning} back and ${old}, recovered side ${recovered}, keeps ${keeps}`;
+}
 
 export interface Side {
   readonly nodes: readonly string[];
@@ -135,10 +143,30 @@ function releasesOf({ platform, recovery }: Scene) {
   return recovery.includes('stale') ? { version: '3.5.16', bcm: '11' } : { version: '3.4.23' };
 }
 
-export async function stageScene(scene: Scene): Promise<{ cluster: MemoryCluster; old: Side; new: Side }> {
+/** A key that is not among the acknowledged writes, because the old side may delete it. */
+export const REVOKED_KEY = '/tokens/revoked';
+
+function changeAndCompact(cluster: MemoryCluster, node: string, change: (database: Database) => Database): void {
+  const { server } = cluster.machine(node);
+  cluster.etcd.write(server, change);
+  cluster.etcd.update(server, database => compacted(database, database.revision));
+}
+
+const withAllKeysRewritten = (database: Database): Database =>
+  [...database.keys].reduce((now, [key, { value }]) => withKey(now, key, value), database);
+
+interface Staged {
+  readonly cluster: MemoryCluster;
+  readonly old: Side;
+  readonly new: Side;
+  readonly returning: readonly string[];
+}
+
+export async function stageScene(scene: Scene): Promise<Staged> {
   const { platform, past, writers } = scene;
   const { away, recover }: Recovery = RECOVERIES[scene.recovery];
   const cluster = await memoryCluster({ voters: 3, platform, ...releasesOf(scene) });
+  if (scene.compacted === 'old') put(cluster, REVOKED_KEY);
   writeTo(cluster, SURVIVOR, 5);
   if (past !== 'no status') await statusOn(cluster);
   await cluster.pass(60);
@@ -147,6 +175,8 @@ export async function stageScene(scene: Scene): Promise<{ cluster: MemoryCluster
   // The survivor misses the last writes of the old cluster, and so does the snapshot.
   cluster.machine(SURVIVOR).stop();
   const oldKeys = writeTo(cluster, 'node003', ['old', 'both'].includes(writers) ? 4 : 0);
+  if (scene.compacted === 'old')
+    changeAndCompact(cluster, 'node003', database => withoutKeys(database, key => key === REVOKED_KEY));
   takeAway(cluster, ...away);
   cluster.machine(SURVIVOR).start();
   await cluster.pass(30);
@@ -154,11 +184,19 @@ export async function stageScene(scene: Scene): Promise<{ cluster: MemoryCluster
   await cluster.pass(60);
   const recovered = cluster.healthyVoters.map(({ host }) => host.name);
   const newKeys = writeTo(cluster, SURVIVOR, ['new', 'both'].includes(writers) ? 3 : 0);
+  if (scene.compacted === 'new') changeAndCompact(cluster, SURVIVOR, withAllKeysRewritten);
   if (past === 'status before and after') await statusOn(cluster);
   if (past === 'accepted') await acceptOn(cluster, platform === 'bcm' ? undefined : SURVIVOR);
   await cluster.pass(60);
 
   const returning = scene.returning === 'one' ? away.slice(0, 1) : away;
+  const staged = {
+    cluster,
+    old: { nodes: away, ownKeys: oldKeys },
+    new: { nodes: recovered, ownKeys: newKeys },
+    returning,
+  };
+  if (scene.old === 'off') return staged;
   const stopped = [...(scene.recovered === 'stopped' ? recovered : []), ...(scene.old === 'running' ? [] : returning)];
   await returnWith(cluster, returning, stopped);
   if (scene.old === 'retired')
@@ -166,7 +204,7 @@ export async function stageScene(scene: Scene): Promise<{ cluster: MemoryCluster
   await cluster.pass(60);
   const isOldServing = cluster.healthyVoters.some(({ host }) => host.name === away[0]);
   if (isOldServing && oldKeys.length > 0) oldKeys.push(...writeTo(cluster, away[0], 1));
-  return { cluster, old: { nodes: away, ownKeys: oldKeys }, new: { nodes: recovered, ownKeys: newKeys } };
+  return staged;
 }
 
 /** Brings nodes back, and keeps etcd from running on the nodes in `stopped`. */

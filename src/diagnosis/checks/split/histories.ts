@@ -1,5 +1,4 @@
-// The findings about two histories of the same data. The survey has decided between them, or has left that to the user.
-import { posix } from 'node:path';
+// The findings about two histories of the same data. Only the user chooses between them.
 import type { Choice } from '../../../core/commands/choice.ts';
 import { STATUS } from '../../../core/commands/next-command.ts';
 import {
@@ -7,16 +6,12 @@ import {
   keptHistory,
   losingHistories,
   losingHosts,
-  runningLosers,
   undecidedHistories,
 } from '../../../etcd/model/histories/decide.ts';
 import { describeHistory, describeLoss, listHosts, serves } from '../../../etcd/model/histories/describe.ts';
-import { REPLACED } from '../../../facts/snapshots/choose.ts';
-import { platformOf } from '../../../platforms/registry.ts';
 import { choiceParts, hintFrom } from '../../commands.ts';
 import type { Finding } from '../../finding.ts';
 import type { NodeState, Situation } from '../../situation.ts';
-import { sentence } from '../../words.ts';
 import type { ClusterEvidence } from '../check.ts';
 import { findLoneFounder } from './lone-founder.ts';
 
@@ -24,9 +19,7 @@ import { findLoneFounder } from './lone-founder.ts';
 export function choiceOfHistory(evidence: ClusterEvidence): readonly Finding[] {
   const undecided = undecidedHistories(evidence.histories);
   if (undecided.length === 0) return [];
-  const saves = undecided
-    .filter(history => !isSaved(history, evidence))
-    .map((history): Finding => ({ ...saveHistory(history), isImplied: true }));
+  const saves = undecided.filter(history => !isSaved(history, evidence)).map(saveHistory);
   const choices = undecided.map(history => keepChoice(history, undecided));
   const first = {
     text: saves.length > 0 ? 'Save each history, and then choose' : 'Each history is saved',
@@ -47,29 +40,25 @@ export function choiceOfHistory(evidence: ClusterEvidence): readonly Finding[] {
 const isSaved = ({ newestHost }: History, { survivorSnapshots }: Situation): boolean =>
   survivorSnapshots?.has(newestHost) === true;
 
-/**
- * A cluster may have been accepted before the old members returned, so that nobody has seen or saved their writes. To stop
- * them, BCM takes their role away, and their next boot then deletes their data. Their snapshot goes into the folder for replaced
- * data, where no restore takes it for the cluster's.
- */
-export function unsavedLosers(evidence: ClusterEvidence): readonly Finding[] {
-  const { histories, site, backups } = evidence;
-  const [folder] = backups?.folders ?? [];
-  if (folder === undefined || !platformOf(site.cluster).traits.has_head_node) return [];
-  return runningLosers(histories)
-    .filter(history => history.ownWrites.kind !== 'none' && !isSaved(history, evidence))
-    .map(history => ({
-      ...saveHistory(history, posix.join(folder, REPLACED)),
-      hint: 'Save it before it is stopped, because BCM deletes the data of a node without the role',
-    }));
-}
-
-function saveHistory({ newestHost: node }: History, directory?: string): Finding {
+function saveHistory({ newestHost: node }: History): Finding {
   return {
     kind: 'history-unsaved',
     node,
     text: `no snapshot has the history on ${node}`,
-    command: { playbook: 'snapshot-without-quorum', inputs: { node, backup_dir: directory } },
+    command: { playbook: 'snapshot-without-quorum', inputs: { node } },
+    isImplied: true,
+  };
+}
+
+/** Reports the nodes that are back without the role, and with data that no quorum has removed and no run has saved. */
+export function unsavedOldData({ unsavedNodes: nodes = [] }: ClusterEvidence): Finding | undefined {
+  if (nodes.length === 0) return undefined;
+  return {
+    kind: 'history-unsaved',
+    concerns: nodes,
+    text: `the old data on ${nodes.join(', ')} may have writes that exist nowhere else`,
+    command: { playbook: 'stop-old-members', inputs: { nodes } },
+    hint: 'Save them now, because the next boot deletes the data of a node without the role',
   };
 }
 
@@ -99,7 +88,6 @@ export function isSplitOpen({ histories, cluster }: Pick<Situation, 'histories' 
 }
 
 function whyItLoses(history: History, kept: History): string {
-  if (history.fate === 'covered') return `the cluster on ${listHosts([kept])} has all its writes`;
   const loss = describeLoss([history]);
   return `you have chosen the cluster on ${listHosts([kept])}${loss ? `, which gives up ${loss}` : ''}`;
 }
@@ -111,22 +99,25 @@ export function describeLosingNode(node: string, { histories }: Situation): stri
   return kept && history && `${node} has another history of the data, but ${whyItLoses(history, kept)}`;
 }
 
-/** Explains why the etcd on a node of a history that has lost is to stop, and what that costs. */
-export function aboutLosingHistory(stop: Finding, history: History, evidence: ClusterEvidence): Finding {
+/** Has a history that was given up stopped. A run does that, because clients may write to it until then. */
+export function aboutLosingHistory(history: History, evidence: ClusterEvidence): Finding | undefined {
   const { histories = [], site } = evidence;
   const kept = keptHistory(histories);
-  if (!kept) return stop;
+  if (!kept) return undefined;
+  const nodes = history.cluster.hosts;
   const outage = serves(history) && !serves(kept) ? '. Clients cannot write until that has a quorum again' : '';
   const instead = keepChoice(history, histories, 'Only to keep');
   return {
-    ...stop,
-    text: `etcd on ${stop.node} runs with another history of the data than the cluster on ${listHosts([kept])}`,
+    kind: 'cluster-apart',
+    concerns: nodes,
+    text: `etcd on ${listHosts([history])} runs with another history of the data than the cluster on ${listHosts([kept])}`,
     evidence: histories.map(describeHistory),
+    command: { playbook: 'stop-old-members', inputs: { nodes } },
     ...hintFrom([
-      { text: `Stop it. ${sentence(whyItLoses(history, kept))}${outage}`, commands: [] },
+      { text: `Stop it, and save its data: ${whyItLoses(history, kept)}${outage}`, commands: [] },
       ...choiceParts([instead], site),
     ]),
-    ...(isSplitOpen(evidence) && { isLast: true }),
+    isLast: true,
   };
 }
 
@@ -146,16 +137,4 @@ export function withSplitOffData({ nodes, histories }: Situation): readonly Node
     const data = { ...report.data, wasTurnedAway: report.signs.has('removed') };
     return { ...node, report: { ...report, signs, data } };
   });
-}
-
-/**
- * Leaves out the records that make a change of history look like a loss, although the data show that nothing is lost. Any
- * loss that remains is found again from the other observations.
- */
-export function withoutCoveredPast({ histories, sightings, loss }: Situation): Pick<Situation, 'sightings' | 'loss'> {
-  const covered = losingHistories(histories).filter(({ fate }) => fate === 'covered');
-  if (covered.length === 0) return { sightings, loss };
-  const isCovered = ({ clusterId, revision }: NonNullable<Situation['sightings']>[number]): boolean =>
-    covered.some(({ cluster }) => cluster.id === (clusterId ?? cluster.id) && revision <= (cluster.revision ?? 0));
-  return { sightings: sightings?.filter(sighting => !isCovered(sighting)), loss: undefined };
 }

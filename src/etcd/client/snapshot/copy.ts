@@ -32,8 +32,13 @@ export async function snapshotHolder(probe: Probe, path: string, hosts = snapsho
 const PART_BYTES = 16 * 2 ** 20;
 
 /** Copies the file to the same path on `host`, unless it is there already. */
-export async function fetchSnapshot(host: Host, path: string, size: number): Promise<void> {
-  const holder = otherHost(host, (await snapshotHolder(host, path)).name);
+export async function fetchSnapshot(
+  host: Host,
+  path: string,
+  size: number,
+  hosts = snapshotHosts(host),
+): Promise<void> {
+  const holder = otherHost(host, (await snapshotHolder(host, path, hosts)).name);
   if (holder.name !== host.name) await copySnapshot({ host: holder, path }, { host, path }, size);
 }
 

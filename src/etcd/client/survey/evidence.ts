@@ -88,3 +88,14 @@ async function readRestoreRecord(host: Probe, path: string): Promise<readonly Re
 export async function recordRestore(probe: Probe, access: ClusterAccess, clusterId: string): Promise<void> {
   await memoryOf(probe, access)?.update({ restore: { clusterId, atMs: probe.clock.now() } });
 }
+
+/** Updates the list of hosts whose data `status` has saved when they are back. */
+export async function noteUnsavedHosts(
+  probe: Probe,
+  { unsaved = [], saved = [] }: Partial<Record<'unsaved' | 'saved', readonly string[]>>,
+): Promise<void> {
+  const { access } = probe.cluster;
+  const { unsavedHosts: before = [] } = await readKnownCluster(probe, access);
+  const unsavedHosts = [...new Set([...before, ...unsaved])].filter(host => !saved.includes(host));
+  if (unsavedHosts.length !== before.length) await memoryOf(probe, access)?.update({ unsavedHosts });
+}

@@ -2,7 +2,6 @@
 import type { Probe } from '../../../core/host.ts';
 import { LIMITS } from '../../../core/limits/site-limits.ts';
 import { within } from '../../../core/limits/within.ts';
-import { votersOf } from '../../model/cluster.ts';
 import { type MissingWrites, shareChange } from '../../model/database/compare.ts';
 import { type Acceptance, type Candidate, decideBetween, type History } from '../../model/histories/decide.ts';
 import {
@@ -47,15 +46,13 @@ export async function readHistories(
   const sides = valueIfRead(await attemptToRead('a database', () => groupSides(holders))) ?? [];
 
   const pairs = sides.flatMap((a, at) => sides.slice(at + 1).map(b => [a, b] as const));
-  const comparisons: Comparison[] = [];
   const splits: Comparison[] = [];
   for (const [a, b] of pairs) {
     const comparison = await compare(a, b);
-    comparisons.push(comparison);
     if (!isRecordedRestore(a, b, restores) && (await areTwoHistories(comparison))) splits.push(comparison);
   }
   const rivals = sides.filter(side => splits.some(({ a, b }) => a === side || b === side));
-  const candidates = rivals.map(side => candidateOf(side, hostsOfSide(side, rivals, hosts), comparisons));
+  const candidates = rivals.map(side => candidateOf(side, hostsOfSide(side, rivals, hosts), splits));
   return decideBetween(candidates, acceptance);
 }
 
@@ -135,9 +132,10 @@ async function areTwoHistories({ a, b, onlyInA, onlyInB }: Comparison): Promise<
 
 const isRestoreWithOldIds = ([a]: Side, [b]: Side): boolean => wasRestoredWithout(a, b) || wasRestoredWithout(b, a);
 
-/** A member that was removed with a quorum cannot have a write that the others lack. */
-function wasForcedOut(side: Side, ownWrites: MissingWrites, by: Side): boolean {
-  return hasDropped(by, side) && (ownWrites.kind === 'some' || lackedQuorum(by, side));
+/** A member that was removed with a quorum cannot have a write or a revision that the others lack. */
+function wasForcedOut(side: Side<Holder>, ownWrites: MissingWrites, by: Side<Holder>): boolean {
+  const isAhead = (clusterOf(side).revision ?? 0) > (clusterOf(by).revision ?? Number.POSITIVE_INFINITY);
+  return hasDropped(by, side) && (ownWrites.kind === 'some' || isAhead || lackedQuorum(by, side));
 }
 
 async function haveCommonPast(a: Side<Holder>, b: Side<Holder>): Promise<boolean> {
@@ -156,8 +154,7 @@ async function haveCommonPast(a: Side<Holder>, b: Side<Holder>): Promise<boolean
   if (mayHaveBegunAnew(a, b) || mayHaveBegunAnew(b, a)) return false;
   // Members that begin empty with their old settings get the old IDs too, but they drop nobody.
   if (hasOneId) return hasDropped(a, b) || hasDropped(b, a) || isRestoreWithOldIds(a, b);
-  const sharesAddress = clusterOf(a).peerUrls?.some(url => clusterOf(b).peerUrls?.includes(url)) === true;
-  return !(ofA && ofB) && sharesAddress;
+  return clusterOf(a).peerUrls?.some(url => clusterOf(b).peerUrls?.includes(url)) === true;
 }
 
 /** Returns the hosts of a side, with those of its cluster that take part in no split, such as a follower that is behind. */
@@ -175,22 +172,15 @@ function hostsOfSide(
   });
 }
 
-function candidateOf(
-  side: Side<Holder>,
-  hosts: readonly SurveyedHost[],
-  comparisons: readonly Comparison[],
-): Candidate {
-  const missingFrom = new Map<string, MissingWrites>();
-  for (const { a, b, onlyInA, onlyInB } of comparisons) {
-    if (a === side) missingFrom.set(b[0].name, onlyInA);
-    if (b === side) missingFrom.set(a[0].name, onlyInB);
-  }
-  const [newest] = side;
+function candidateOf(side: Side<Holder>, hosts: readonly SurveyedHost[], splits: readonly Comparison[]): Candidate {
+  const missing = splits
+    .flatMap(({ a, b, onlyInA, onlyInB }) => [a === side ? onlyInA : [], b === side ? onlyInB : []])
+    .flat();
+  const ofKind = (wanted: MissingWrites['kind']) => missing.find(({ kind }) => kind === wanted);
   return {
     cluster: summarize(hosts),
-    newestHost: newest.name,
+    newestHost: side[0].name,
     ownerIds: side.map(({ memberId }) => memberId),
-    voters: votersOf(newest.members).length,
-    missingFrom,
+    ownWrites: ofKind('some') ?? ofKind('unknown') ?? { kind: 'none' },
   };
 }

@@ -90,7 +90,7 @@ async function countKeys(client: Client): Promise<number | undefined> {
   return out?.code === 0 ? numberIn(mapIn(parseEtcdJson(out.stdout)).count) : undefined;
 }
 
-/** The hosts whose own data the run has saved, to whichever cluster they belong. */
+/** The hosts of two histories that the run has only saved, and so is expected to leave serving. */
 export const savedHosts: Store<Set<string>> = () => new Set();
 
 export function noteConflictingHosts({ clusterCache }: Probe, access: ClusterAccess, hosts: readonly string[]): void {

@@ -1,7 +1,6 @@
-// Decides between two histories of the same data. `status`, the preconditions and the guards all get this decision from
-// the survey.
+// Only the administrator chooses between two histories of the same data. `status`, the preconditions and the guards all
+// learn of that choice from the survey.
 import type { MissingWrites } from '../database/compare.ts';
-import { quorumOf } from '../quorum-status.ts';
 import type { FoundCluster } from '../survey/clusters.ts';
 
 /** One of several clusters that have the same past. */
@@ -9,24 +8,14 @@ export interface History {
   readonly cluster: FoundCluster;
   /** The host with its newest data. */
   readonly newestHost: string;
-  /** The writes that would be lost with it. */
+  /** The writes that would be lost with it. They describe it, and decide nothing. */
   readonly ownWrites: MissingWrites;
-  /**
-   * - `kept`: it has every write of the others, or the administrator has chosen it.
-   * - `covered`: the history that is kept has all its writes.
-   * - `given-up`: the administrator has chosen another.
-   * - `undecided`: only the administrator can choose.
-   */
-  readonly fate: 'kept' | 'covered' | 'given-up' | 'undecided';
+  readonly fate: 'kept' | 'given-up' | 'undecided';
 }
 
-export interface Candidate extends Pick<History, 'cluster' | 'newestHost'> {
+export interface Candidate extends Omit<History, 'fate'> {
   /** The members whose data were found. */
   readonly ownerIds: readonly string[];
-  /** The number of voters that it lists. */
-  readonly voters: number;
-  /** Its writes that each other candidate lacks, by the `newestHost` of that candidate. */
-  readonly missingFrom: ReadonlyMap<string, MissingWrites>;
 }
 
 /** The administrator's last use of `status --accept`. */
@@ -36,31 +25,17 @@ export interface Acceptance {
   readonly givenUpIds: readonly string[];
 }
 
-const NONE: MissingWrites = { kind: 'none' };
-
 export function decideBetween(candidates: readonly Candidate[], acceptance: Acceptance | undefined): History[] {
   const wanted = candidates.filter(one => !acceptance || !isGivenUp(one, candidates, acceptance));
-  const open = wanted.length > 0 ? wanted : candidates;
-  const complete = open.filter(copy => open.every(data => missingFrom(copy, data).kind === 'none'));
-  const [kept] = complete.toSorted(leastDisruptiveFirst);
-
+  const fateOf = (candidate: Candidate): History['fate'] => {
+    if (!wanted.includes(candidate)) return wanted.length > 0 ? 'given-up' : 'undecided';
+    return wanted.length === 1 ? 'kept' : 'undecided';
+  };
   return candidates.map(candidate => {
-    const { cluster, newestHost } = candidate;
-    const rivals = kept && kept !== candidate ? [kept] : candidates;
-    const ownWrites = mostCertain(rivals.map(rival => missingFrom(rival, candidate)));
-    const fate = (): History['fate'] => {
-      if (candidate === kept) return 'kept';
-      if (!open.includes(candidate)) return 'given-up';
-      return kept ? 'covered' : 'undecided';
-    };
-    return { cluster, newestHost, ownWrites, fate: fate() };
+    const { cluster, newestHost, ownWrites } = candidate;
+    return { cluster, newestHost, ownWrites, fate: fateOf(candidate) };
   });
 }
-
-const missingFrom = (copy: Candidate, data: Candidate): MissingWrites => data.missingFrom.get(copy.newestHost) ?? NONE;
-
-const mostCertain = (results: readonly MissingWrites[]): MissingWrites =>
-  results.find(({ kind }) => kind === 'some') ?? results.find(({ kind }) => kind === 'unknown') ?? NONE;
 
 /** A choice covers only what existed when it was made. An `--accept` of last year says nothing about today's recovery. */
 function isGivenUp(candidate: Candidate, all: readonly Candidate[], acceptance: Acceptance): boolean {
@@ -70,13 +45,6 @@ function isGivenUp(candidate: Candidate, all: readonly Candidate[], acceptance: 
   // The members of another cluster may have been off when this one was accepted.
   const isAcceptedThere = all.some(({ cluster }) => cluster.id === acceptance.clusterId);
   return isAcceptedThere && id !== acceptance.clusterId && createdMs !== undefined;
-}
-
-/** Among histories with the same writes, the one that serves stays, or else one that could. */
-function leastDisruptiveFirst(a: Candidate, b: Candidate): number {
-  const serves = ({ cluster }: Candidate): number => Math.sign(cluster.servingHosts.length);
-  const couldServe = ({ ownerIds, voters }: Candidate): number => Number(ownerIds.length >= quorumOf(voters));
-  return serves(b) - serves(a) || couldServe(b) - couldServe(a) || b.ownerIds.length - a.ownerIds.length;
 }
 
 export const keptHistory = (histories: readonly History[] = []): History | undefined =>

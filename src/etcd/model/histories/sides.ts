@@ -1,6 +1,6 @@
 // Sorts the hosts that have data into sides, and recognizes two sides as histories of the same data: one was forced out of
 // the other, or restored from its snapshot.
-import { type Member, votersOf } from '../cluster.ts';
+import { type Cluster, type Member, votersOf } from '../cluster.ts';
 import { haveDiverged } from '../database/compare.ts';
 import type { Database } from '../database/database.ts';
 import { clusterIdOf } from '../initial-ids.ts';
@@ -72,28 +72,35 @@ export function wasRestoredWithout(restored: DataHolder, other: DataHolder): boo
 export function hasDropped([first]: Side, other: Side): boolean {
   const missing = other.filter(holder => !lists(first, holder));
   if (!knowsItsPeers(first) || missing.length === 0) return false;
-  if (first.isServing || first.members.length === 1) return true;
+  if (first.isServing || votersOf(first.members).length === 1) return true;
   return missing.some(({ memberId }) => first.database?.removedIds.includes(memberId));
 }
 
 /**
  * True if `side` cannot have dropped `dropped` with a quorum, and so has used `--force-new-cluster`. One of a majority
  * would have recorded a regular removal. If the majority is not there to be read, what is left shows it: less than a quorum of
- * three or more voters, and nobody else.
+ * three or more voters, and no other voter. Learners do not count, because older releases of etcd keep them.
  */
 export function lackedQuorum([first]: Side, dropped: Side): boolean {
-  const [{ members }] = dropped;
-  if (members.length === 0) return dropped.length > first.members.length;
-  if (wasRemovedRegularly(dropped[0], first)) return false;
-  const voterIds = votersOf(members).map(({ id }) => id);
+  const remaining = votersOf(first.members).map(({ id }) => id);
+  const voterIds = votersOf(dropped[0].members).map(({ id }) => id);
+  if (voterIds.length === 0) return dropped.length > remaining.length;
+  const stayed = remaining.filter(id => voterIds.includes(id));
+  // `--force-new-cluster` keeps only one voter, and the others never learn of their removal.
+  if (stayed.length > 1 || dropped.some(hasRecordedRemoval)) return false;
   const quorum = quorumOf(voterIds.length);
   if (dropped.filter(({ memberId }) => voterIds.includes(memberId)).length >= quorum) return true;
-  const isRemainder = first.members.every(({ id }) => voterIds.includes(id));
-  return isRemainder && voterIds.length >= 3 && first.members.length < quorum;
+  return stayed.length === remaining.length && voterIds.length >= 3 && remaining.length < quorum;
 }
 
-/** `--force-new-cluster` keeps only one member, and the others never learn of their removal. */
-function wasRemovedRegularly(dropped: DataHolder, by: DataHolder): boolean {
-  const stayed = by.members.filter(({ id }) => dropped.members.some(member => member.id === id));
-  return stayed.length > 1 || dropped.database?.removedIds.includes(dropped.memberId) === true;
+const hasRecordedRemoval = ({ database, memberId }: DataHolder): boolean =>
+  database?.removedIds.includes(memberId) === true;
+
+/**
+ * True if a node that is set up to run etcd, but has no member that has served in this cluster, may have been left out by a
+ * recovery and not by a quorum. `--force-new-cluster` leaves one voter, and a restore only the members that it has named.
+ */
+export function mayBeLeftOut({ id, members }: Pick<Cluster, 'id' | 'members'>, isRestored: boolean): boolean {
+  const hasOnlyFounders = clusterIdOf(members.map(member => member.id)) === id;
+  return votersOf(members).length === 1 || (isRestored && hasOnlyFounders);
 }

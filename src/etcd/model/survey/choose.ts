@@ -34,7 +34,7 @@ export type Choice =
   | { readonly kind: 'none' }
   | { readonly kind: 'undecided'; readonly candidates: readonly FoundCluster[] };
 
-/** Between histories of the user's data, their own decision counts, whichever of them was seen last. */
+/** Between histories of the user's data, only the administrator's choice counts, whichever of them was seen last. */
 export function chooseCluster(found: readonly FoundCluster[], evidence: ChoiceEvidence): Choice {
   const { histories = [] } = evidence;
   const choice = chooseByRecords(found, evidence);

@@ -7,8 +7,10 @@ import { type Static, Type } from '../../../core/schema.ts';
 import { describeFailure, otherHost } from '../../../etcd/client/client.ts';
 import { readSettings } from '../../../etcd/client/read-settings.ts';
 import { readStatus } from '../../../etcd/client/reads.ts';
+import { fetchSnapshot } from '../../../etcd/client/snapshot/copy.ts';
 import { saveSnapshot } from '../../../etcd/client/snapshot/save.ts';
 import { databaseIn } from '../../../etcd/client/stored-database.ts';
+import { noteUnsavedHosts } from '../../../etcd/client/survey/evidence.ts';
 import { openClientOrSpare } from '../../../etcd/client/survey/spare-client.ts';
 import { freeMegabytes } from '../../../host/disk-usage.ts';
 import { fileTimestamp, PATH, plainPath } from '../../common/paths.ts';
@@ -27,6 +29,11 @@ const params = Type.Object(
       description:
         'Whether the members of these hosts are being removed. Their data are then saved on every platform, but not if they cannot be read.',
     }),
+    staying: Type.Array(Type.String(), {
+      default: [],
+      description:
+        'With `leaving`: hosts that stay. The first gets each file too, unless `directory` is shared with it.',
+    }),
     required: Type.Boolean({ default: true, description: 'Whether to fail if no copy can be made.' }),
   },
   { additionalProperties: false },
@@ -42,6 +49,7 @@ const returns = Type.Object({
 });
 
 type Params = Static<typeof params>;
+type Saved = Static<typeof returns>['saved'][number];
 
 interface State {
   readonly copies: readonly OnlyCopy[];
@@ -74,20 +82,22 @@ export const etcdSaveData = converge<typeof params, typeof returns, State>({
   guarded: false,
   async observe(probe, given, applied) {
     // A running etcd may have newer data again by now, and each snapshot was verified when it was saved.
-    if (applied) return { kind: 'same', state: applied, result: resultOf(applied, given) };
-    const state = await plan(probe, given);
-    if (state.copies.length === 0) return { kind: 'same', state, result: resultOf(state, given) };
+    const state = applied ?? (await plan(probe, given));
+    if (applied || state.copies.length === 0) {
+      if (given.leaving && !probe.check) await noteUnsavedHosts(probe, { saved: given.hosts });
+      return { kind: 'same', state, result: resultOf(state, given) };
+    }
     const after = `saved in ${given.directory}`;
     const changes = state.copies.map(({ host, dataDir }) => ({ what: `${dataDir} on ${host}`, after }));
     return { kind: 'differs', state, changes, foreseen: resultOf(state, given) };
   },
   risks: noRisks,
   async apply(probe, given, state) {
-    const saved: Static<typeof returns>['saved'] = [];
+    const saved: Saved[] = [];
     const unsaved = [...state.unsaved];
     for (const copy of state.copies) {
       try {
-        saved.push({ host: copy.host, path: await save(otherHost(probe, copy.host), copy, given.directory) });
+        saved.push(await save(otherHost(probe, copy.host), copy, given));
       } catch (error) {
         unsaved.push(acceptLoss(copy, describeFailure(error), given));
       }
@@ -100,19 +110,22 @@ export const etcdSaveData = converge<typeof params, typeof returns, State>({
 function resultOf({ copies, unsaved }: State, { directory }: Params): Static<typeof returns> {
   const hosts = copies.map(({ host }) => host);
   const files = copies.map(({ host, damagedName }) => posix.join(directory, damagedName ?? `etcd-${host}-TIME`));
-  const saving = `the old data of ${hosts.join(', ')} exist nowhere else, so they are first saved as ${files.join(', ')}`;
+  const saving = `the old data of ${hosts.join(', ')} may exist nowhere else, so they are saved as ${files.join(', ')}`;
   const notes = hosts.length > 0 ? [saving, ...unsaved] : unsaved;
   return { hosts, saved: [], unsaved: [...unsaved], summary: notes.join('; ') };
 }
+
+const keeperOf = ({ leaving, staying }: Params): string | undefined => (leaving ? staying[0] : undefined);
 
 async function plan(probe: Probe, given: Params): Promise<State> {
   const { hosts, data_dirs, directory, snapshot, cluster_id: clusterId, leaving } = given;
   const dataDirs = new Map(
     Object.entries(data_dirs).flatMap(([host, path]) => (hosts.includes(host) ? [[host, plainPath(path)]] : [])),
   );
+  const keeper = keeperOf(given);
   const copies: OnlyCopy[] = [];
   const unsaved: string[] = [];
-  for (const copy of await findOnlyCopies(probe, { dataDirs, directory, snapshot, clusterId, leaving })) {
+  for (const copy of await findOnlyCopies(probe, { dataDirs, directory, snapshot, clusterId, leaving, keeper })) {
     const why = await whyUnfit(otherHost(probe, copy.host), directory, copy.bytes);
     if (why === undefined) copies.push(copy);
     else unsaved.push(acceptLoss(copy, why, given));
@@ -137,14 +150,19 @@ function acceptLoss({ host, dataDir }: OnlyCopy, why: string, { required }: Para
   });
 }
 
-async function save(host: Host, { dataDir, bytes, damagedName }: OnlyCopy, directory: string): Promise<string> {
-  if (damagedName !== undefined) return await copyDirectory(host, dataDir, posix.join(directory, damagedName));
+async function save(host: Host, { dataDir, bytes, damagedName }: OnlyCopy, given: Params): Promise<Saved> {
+  const { directory } = given;
+  if (damagedName !== undefined)
+    return { host: host.name, path: await copyDirectory(host, dataDir, posix.join(directory, damagedName)) };
   const client = await openClientOrSpare(host, host.cluster.access);
   const [endpoint = ''] = client.endpoints;
   const answers = (await readSettings(host)).running && 'value' in (await readStatus(client, [endpoint]));
   const from = answers ? { endpoint } : { database: databaseIn(dataDir) };
   const name = `etcd-${host.name}-${fileTimestamp(host.clock.now())}`;
-  return (await saveSnapshot(host, client, { from, bytes, directory, name })).path;
+  const { path, size } = await saveSnapshot(host, client, { from, bytes, directory, name });
+  const keeper = otherHost(host, keeperOf(given) ?? host.name);
+  await fetchSnapshot(keeper, path, size, [keeper.name, host.name]);
+  return { host: keeper.name, path };
 }
 
 async function copyDirectory(host: Host, dataDir: string, path: string): Promise<string> {

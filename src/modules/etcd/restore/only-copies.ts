@@ -36,6 +36,8 @@ export interface Search {
   readonly clusterId: string;
   /** True if the members on these hosts are being removed. That must not depend on a disk that cannot be read. */
   readonly leaving: boolean;
+  /** A host that stays. If there is one, only the earlier copies that it has count. */
+  readonly keeper: string | undefined;
 }
 
 /** Only the latest copies are compared, because older ones belong to earlier restores. */
@@ -50,7 +52,8 @@ export async function findOnlyCopies(probe: Probe, search: Search): Promise<read
   const chosen: Endangered[] = [];
   for (const data of endangered.toSorted((a, b) => (b.database?.revision ?? 0) - (a.database?.revision ?? 0))) {
     const others = [snapshot, ...chosen.map(({ database }) => database)];
-    if (!(await hasCopy(otherHost(probe, data.copy.host), data, others, search.directory))) chosen.push(data);
+    if (!(await hasCopy(otherHost(probe, search.keeper ?? data.copy.host), data, others, search.directory)))
+      chosen.push(data);
   }
   return chosen.map(({ copy }) => copy);
 }
