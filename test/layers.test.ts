@@ -418,7 +418,6 @@ describe('platforms', () => {
             'mark-restored-nodes.yml',
             'read-before-restore.yml',
             'set-cluster-options.yml',
-            'spare-disks.yml',
           ];
       const present = new Set([
         ...(await readdir(join(folder, 'platforms', steps))),

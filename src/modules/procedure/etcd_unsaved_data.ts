@@ -23,6 +23,7 @@ const params = Type.Object(
 
 const returns = Type.Object({
   nodes: Type.Array(Type.String(), { description: 'Those of `nodes` that may have writes which the cluster lacks.' }),
+  summary: Type.String({ description: 'What becomes of their data, for the plan.' }),
 });
 
 export const etcdUnsavedData = observe<typeof params, typeof returns>({
@@ -37,7 +38,8 @@ export const etcdUnsavedData = observe<typeof params, typeof returns>({
   async observe(probe, given) {
     const nodes = given.restoring ? given.nodes : await findLeftOut(probe, given.nodes);
     if (!probe.check) await noteUnsavedHosts(probe, { unsaved: nodes });
-    return { nodes };
+    const summary = `${nodes.join(', ')}: nextinstallmode is set to NOSYNC, so that the old data survive one boot. To have them saved after that boot`;
+    return { nodes, summary };
   },
 });
 
