@@ -71,8 +71,8 @@
     rclone_config:
       description: >-
         The absolute path of a configuration of rclone on this machine, which the hosts get; by default as before, or
-        root's own on each host. The hosts get all its remotes, but none of your environment, so set a proxy with
-        `systemctl edit`. With the storage service Box, each host needs a token of its own
+        root's own on each host. The hosts get only the remotes that `remote` needs, and none of your environment, so
+        set a proxy with `systemctl edit`. With the storage service Box, each host needs a token of its own
       type: string
       pattern: "^(/.*)?$"
       default: ""

@@ -1,19 +1,29 @@
 # Writes the files with which the `script` of a `schedule` sends copies off the site.
-- name: Write the script that sends a copy
-  copy: { src: etcd-offsite.sh, dest: "{{ script }}.offsite", mode: "0644" }
 - name: Read the configuration of rclone
   slurp: { src: "{{ script }}.rclone.conf" }
   delegate_to: "{{ schedule.rclone_config_on }}"
   register: present_config
   no_log: true
   when: rclone_config | default('') == '' and schedule.rclone_config_on != ''
-- name: Write the configuration of rclone
-  copy:
-    dest: "{{ script }}.rclone.conf"
-    content: >-
-      {{ lookup('file', rclone_config | default('')) ~ '
-
-      ' if present_config is skipped else present_config.content | b64decode }}
-    mode: "0600"
-  no_log: true
-  when: rclone_config | default('') != '' or schedule.rclone_config_on != ''
+- when: rclone_config | default('') != '' or schedule.rclone_config_on != ''
+  block:
+    - name: Leave out the remotes that the copies do not need
+      rclone_remote:
+        configuration: >-
+          {{ lookup('file', rclone_config | default(''), rstrip=false) if present_config is skipped
+          else present_config.content | b64decode }}
+        remote: "{{ schedule.options.remote }}"
+      register: needed_config
+      no_log: true
+    - name: Check that the configuration has the remote
+      assert:
+        that: needed_config.problem == ''
+        fail_msg: >-
+          {{ rclone_config | default('') }} {{ needed_config.problem }}. Give rclone_config a file that has the remote
+          of {{ schedule.options.remote }} without encryption
+      when: rclone_config | default('') != ''
+    - name: Write the configuration of rclone
+      copy: { dest: "{{ script }}.rclone.conf", content: "{{ needed_config.configuration }}", mode: "0600" }
+      no_log: true
+- name: Write the script that sends a copy
+  copy: { src: etcd-offsite.sh, dest: "{{ script }}.offsite", mode: "0644" }

@@ -56,6 +56,7 @@ import { etcdOffsiteFetch } from './etcd/snapshots/etcd_offsite_fetch.ts';
 import { etcdSchedule } from './etcd/snapshots/etcd_schedule.ts';
 import { etcdSchedulePlan } from './etcd/snapshots/etcd_schedule_plan.ts';
 import { etcdctlEnvironment } from './etcd/snapshots/etcdctl_environment.ts';
+import { rcloneRemote } from './etcd/snapshots/rclone_remote.ts';
 import { waitForEtcd } from './etcd/wait_for_etcd.ts';
 import { waitForMember } from './etcd/wait_for_member.ts';
 import { etcdctlMember } from './etcdctl_member/etcdctl_member.ts';
@@ -196,6 +197,7 @@ const internal: readonly Module[] = [
   etcdUnsavedData,
   etcdSchedule,
   etcdSchedulePlan,
+  rcloneRemote,
   etcdServedCertificates,
   etcdSettings,
   etcdSpace,
