@@ -337,11 +337,11 @@ async function withContent(
   return after ? withTexts(change, status && (await probe.readFile(path)), after) : change;
 }
 
-function changesFrom({ path, status, same, wanted, lines, mode }: FileState, given: FileToWrite): readonly Change[] {
+function changesFrom({ path, status, same, lines, mode }: FileState, given: FileToWrite): readonly Change[] {
   const isPrivate = status === undefined && (given.mode ?? given.sourceMode) === undefined && mode === PRIVATE_MODE;
   const summary = lines === '' ? '' : ` (${lines})`;
   const more = isPrivate ? ' (readable only to its owner, because it is secret)' : summary;
-  const after = `SHA-256 ${wanted.slice(0, 12)}…${more}`;
+  const after = `written${more}`;
   let before: string;
   if (status === undefined) before = 'absent';
   else if (status.type === 'link') before = 'a link';

@@ -38,7 +38,7 @@ export const cases: readonly ModuleCase[] = [
       'chmod 0644 -- /a': '',
     }),
     expect: {
-      changes: [{ what: '/a: content', before: 'absent', after: 'SHA-256 5891b5b522d5…' }],
+      changes: [{ what: '/a: content', before: 'absent', after: 'written' }],
       risks: [fileRisk('node001', ['/a'])],
       writes: { 'node001: /a': 'hello\n' },
       runs: ['node001: chmod 0644 -- /a'],
@@ -57,7 +57,7 @@ export const cases: readonly ModuleCase[] = [
         {
           what: '/a: content',
           before: 'absent',
-          after: `SHA-256 ${key.slice(0, 12)}… (readable only to its owner, because it is secret)`,
+          after: 'written (readable only to its owner, because it is secret)',
         },
       ],
       writes: { 'node001: /a': '-----BEGIN RSA PRIVATE KEY-----\n' },
@@ -82,7 +82,7 @@ export const cases: readonly ModuleCase[] = [
         {
           what: '/a: content',
           before: 'absent',
-          after: 'SHA-256 aaaaaaaaaaaa… (readable only to its owner, because it is secret)',
+          after: 'written (readable only to its owner, because it is secret)',
         },
       ],
       runs: ['node001: install -m 0600 -T -- /s /a.new', 'node001: mv -T -- /a.new /a', 'node001: chmod 0600 -- /a'],
@@ -100,7 +100,7 @@ export const cases: readonly ModuleCase[] = [
       'chmod 640 -- /a': '',
     }),
     expect: {
-      changes: [{ what: '/a: content', before: '5 bytes', after: 'SHA-256 5891b5b522d5…' }],
+      changes: [{ what: '/a: content', before: '5 bytes', after: 'written' }],
       byHand: [
         'cp -p -- /a /a.$$.$(date -u +%F@%T)~',
         "printf %s 'hello\n' > /a",
@@ -130,7 +130,7 @@ export const cases: readonly ModuleCase[] = [
       'chmod 0644 -- /var/lib/etcd/x': '',
     }),
     expect: {
-      changes: [{ what: '/var/lib/etcd/x: content', before: 'absent', after: 'SHA-256 aaaaaaaaaaaa…' }],
+      changes: [{ what: '/var/lib/etcd/x: content', before: 'absent', after: 'written' }],
       risks: [
         {
           kind: 'service',
@@ -177,7 +177,7 @@ export const cases: readonly ModuleCase[] = [
     },
     expect: {
       changes: [
-        { what: '/a: content', before: '5 bytes', after: 'SHA-256 5891b5b522d5… (0 lines added, 2 removed)' },
+        { what: '/a: content', before: '5 bytes', after: 'written (0 lines added, 2 removed)' },
         { what: '/a: mode', before: '640', after: '600' },
       ],
       byHand: [],
@@ -205,7 +205,7 @@ export const cases: readonly ModuleCase[] = [
         {
           what: '/a: content',
           before: '5 bytes',
-          after: 'SHA-256 5891b5b522d5… (1 line added, 1 removed)',
+          after: 'written (1 line added, 1 removed)',
           texts: { before: 'old\n', after: 'hello\n' },
         },
       ],
@@ -233,7 +233,7 @@ export const cases: readonly ModuleCase[] = [
       },
     },
     expect: {
-      changes: [{ what: '/a: content', before: 'absent', after: 'SHA-256 5891b5b522d5…' }],
+      changes: [{ what: '/a: content', before: 'absent', after: 'written' }],
       runs: ['node001: install -m 0600 -T -- /s /a.new', 'node001: mv -T -- /a.new /a', 'node001: chmod 0644 -- /a'],
     },
   },
@@ -266,7 +266,7 @@ export const cases: readonly ModuleCase[] = [
     }),
     expect: {
       changes: [
-        { what: '/d/a.conf: content', before: 'absent', after: 'SHA-256 5891b5b522d5…' },
+        { what: '/d/a.conf: content', before: 'absent', after: 'written' },
         { what: '/d/a.conf: mode', after: '644' },
       ],
       writes: { 'node001: /d/a.conf': 'hello\n' },
@@ -289,7 +289,7 @@ export const cases: readonly ModuleCase[] = [
       'chmod 0644 -- /a': '',
     }),
     expect: {
-      changes: [{ what: '/a: content', before: 'a link', after: 'SHA-256 f9d86028c6e0…' }],
+      changes: [{ what: '/a: content', before: 'a link', after: 'written' }],
       writes: { 'node001: /a': '{"a": 1}' },
       runs: ['node001: chmod 0644 -- /a'],
     },
@@ -302,7 +302,7 @@ export const cases: readonly ModuleCase[] = [
       'visudo -cf @input <<< bad\n': { code: 1, stderr: 'syntax error\n' },
     }),
     expect: {
-      changes: [{ what: '/etc/sudoers.d/x: content', before: 'absent', after: 'SHA-256 1d7a363ce124…' }],
+      changes: [{ what: '/etc/sudoers.d/x: content', before: 'absent', after: 'written' }],
       runs: ['node001: visudo -cf @input <<< bad\n'],
       failure: { code: 'command-failed', message: /^failed to validate: syntax error$/ },
       result: { exit_status: 1, changed: false },
@@ -331,7 +331,7 @@ export const cases: readonly ModuleCase[] = [
       changes: [
         { what: '/srv/d', before: 'absent', after: 'a directory' },
         { what: '/srv/d/sub', before: 'absent', after: 'a directory' },
-        { what: '/srv/d/sub/a: content', before: 'absent', after: 'SHA-256 5891b5b522d5…' },
+        { what: '/srv/d/sub/a: content', before: 'absent', after: 'written' },
         { what: '/srv/d/sub/a: mode', after: '600' },
       ],
       risks: [fileRisk('node001', ['/srv/d/sub/a'])],
@@ -392,7 +392,7 @@ export const cases: readonly ModuleCase[] = [
     }),
     expect: {
       changes: [
-        { what: '/srv/key: content', before: '5 bytes', after: 'SHA-256 5891b5b522d5…' },
+        { what: '/srv/key: content', before: '5 bytes', after: 'written' },
         { what: '/srv/key: mode', before: '644', after: '600' },
       ],
       runs: [

@@ -30,7 +30,7 @@ export const cases: readonly ModuleCase[] = [
       'chmod 0644 -- /a': '',
     }),
     expect: {
-      changes: [{ what: '/a: content', before: 'absent', after: 'SHA-256 5891b5b522d5…' }],
+      changes: [{ what: '/a: content', before: 'absent', after: 'written' }],
       risks: [fileRisk('node001', ['/a'])],
       byHand: ["printf %s 'hello\n' > /a", 'chmod 0644 -- /a'].map(command => ({ host: 'node001', command })),
       writes: { 'node001: /a': 'hello\n' },
@@ -50,7 +50,7 @@ export const cases: readonly ModuleCase[] = [
       'chmod 640 -- /a': '',
     }),
     expect: {
-      changes: [{ what: '/a: content', before: '5 bytes', after: 'SHA-256 5891b5b522d5…' }],
+      changes: [{ what: '/a: content', before: '5 bytes', after: 'written' }],
       writes: { 'node001: /a': 'hello\n' },
       runs: [
         'node001: cp -p -- /a /a.0.2026-04-01@08:30:00~',
@@ -69,7 +69,7 @@ export const cases: readonly ModuleCase[] = [
       'chmod 0644 -- /var/lib/etcd/x': '',
     }),
     expect: {
-      changes: [{ what: '/var/lib/etcd/x: content', before: 'absent', after: 'SHA-256 5891b5b522d5…' }],
+      changes: [{ what: '/var/lib/etcd/x: content', before: 'absent', after: 'written' }],
       risks: [
         {
           kind: 'service',
@@ -101,7 +101,7 @@ export const cases: readonly ModuleCase[] = [
       'chmod 0644 -- /a': '',
     }),
     expect: {
-      changes: [{ what: '/a: content', before: 'absent', after: 'SHA-256 cd2eca353574…' }],
+      changes: [{ what: '/a: content', before: 'absent', after: 'written' }],
       writes: { 'node001: /a': 'hello\r\n' },
       runs: ['node001: chmod 0644 -- /a'],
     },
