@@ -8,8 +8,9 @@ import { commandLine } from '../io/command-line.ts';
 import type { Io } from '../io/io.ts';
 import { machineOf } from '../project/machine.ts';
 import { acceptanceOf, changesSinceStart, editsOf } from '../project/run/changed-files.ts';
+import { hasFixedInputs, type Recorded } from '../project/run/inputs-again.ts';
 import { changedAmong } from '../project/run/local-files.ts';
-import { asBegunIn, hasFixedInputs, type Recorded, type Replanned } from '../project/run/plan-again.ts';
+import { asBegunIn, type Replanned } from '../project/run/plan-again.ts';
 import { inventoryReader, type RunParts, runDeps } from '../project/run/run-deps.ts';
 import { assemble } from '../runner/assemble.ts';
 import { createEventSink } from '../runner/journal/event-sink.ts';
@@ -20,7 +21,7 @@ import type { Answers, RunDeps } from '../runner/run-deps.ts';
 import { confirmEdits } from './edited-run.ts';
 
 /** A recorded run that this process continues. */
-export interface ContinuedRun extends Recorded, Pick<RunParts, 'suggestions' | 'interrupts'> {
+export interface ContinuedRun extends Recorded, Pick<RunParts, 'suggestions' | 'interrupts' | 'shownInputs'> {
   readonly options: ResumeCommandOptions;
   readonly loaded: Replanned;
   readonly recordedRun: RecordedRun;
@@ -29,7 +30,7 @@ export interface ContinuedRun extends Recorded, Pick<RunParts, 'suggestions' | '
 /** Builds the runner's dependencies for a process with these answers. Throws `InvalidStart`. */
 export function depsOf(
   io: Io,
-  { id, about, command, options, loaded, recordedRun, suggestions, interrupts }: ContinuedRun,
+  { id, about, command, options, loaded, recordedRun, suggestions, interrupts, shownInputs }: ContinuedRun,
   answers: Answers,
   parts: Pick<RunParts, 'eventSink' | 'prompts' | 'acceptedEdits' | 'owedHandlers'>,
 ): RunDeps {
@@ -42,6 +43,7 @@ export function depsOf(
     interrupts,
     options: { ...about.options, ...options, ...answers, allow: options.allow ?? [] },
     suggestions,
+    shownInputs,
     resume: commandLine(io, ['resume', id], options, resumeOptions),
     undoCommand: commandLine(io, ['undo', id]),
     recordedRun: startingAt(recordedRun, plan, answers),
@@ -58,21 +60,21 @@ export async function decideStart(
   recorded: JournalContents,
 ): Promise<(Pick<RunDeps, 'acceptedEdits'> & { readonly answers: Answers }) | undefined> {
   const { id, about, command, options, loaded, interrupts } = continued;
-  const differences = changesSinceStart(io, about, loaded, loaded.givenInputs);
+  const differences = changesSinceStart(io, continued, loaded);
   const localFiles =
-    command === 'resume' && about.host === hostname() ? await changedAmong(localFileStamps(recorded)) : [];
+    command === 'resume' && about.host === hostname() ? await changedAmong(localFileStamps(recorded), id) : [];
   const given = { ...options, correctedInputs: loaded.inputWords };
   // This also checks `--from` before anything is shown.
   const silent = depsOf(io, continued, given, { eventSink: createEventSink(io.clock, undefined, []), prompts: {} });
   if (differences.length + localFiles.length === 0) return { answers: given };
 
-  const edits = editsOf(io, about, loaded, differences, localFiles);
+  const edits = editsOf(io, about, differences, localFiles);
   const hasTasksLeft = command === 'resume' && options.from !== HANDLERS;
   const reach = hasTasksLeft ? await reachOfEdits({ plan: loaded.plan, deps: silent, edits, assemble }) : undefined;
   // A file that only the remaining tasks read may change like anything else in the world.
   if (differences.length === 0 && !reach && !options.acceptChanges) return { answers: given };
   const line = commandLine(io, [command, id], options, resumeOptions);
   const answers = await confirmEdits(io, { command, line, given, differences, localFiles, reach }, interrupts.stop);
-  const acceptedEdits = command === 'resume' ? await acceptanceOf(io, about, loaded, differences) : undefined;
+  const acceptedEdits = command === 'resume' ? await acceptanceOf(io, continued, loaded, differences) : undefined;
   return answers && { answers, acceptedEdits };
 }

@@ -5,7 +5,7 @@ import { Cancelled } from '../core/failure.ts';
 import { visibleLine, visibleText } from '../core/visible.ts';
 import { askYesNo } from '../io/ask-yes-no.ts';
 import type { Io } from '../io/io.ts';
-import { type Difference, patchOf, titleOf } from '../project/run/changed-files.ts';
+import { type Difference, detailsOf, titleOf } from '../project/run/changed-files.ts';
 import type { Reach } from '../runner/recovery/resume/advice/after-edits.ts';
 import { choiceOf, noteOnKeeping, type Way } from '../runner/recovery/resume/advice/way.ts';
 import { InvalidStart } from '../runner/recovery/resume/named-steps.ts';
@@ -69,7 +69,7 @@ export async function confirmEdits(io: Io, run: FoundEdits, stop: AbortSignal): 
 function printDifferences(io: Io, { differences, localFiles }: FoundEdits): void {
   const names = [...differences.map(titleOf), ...localFiles].join(', ');
   io.err.write(`quorate: changed since the run began: ${visibleLine(names)} [plan-changed]\n`);
-  for (const difference of differences) io.err.write(`${visibleText(patchOf(difference)).trimEnd()}\n`);
+  for (const difference of differences) io.err.write(visibleText(detailsOf(difference)));
 }
 
 function questionOf(way: Way, { command, reach }: FoundEdits): string {

@@ -3,8 +3,9 @@ import type { View } from '../core/event.ts';
 import type { PlannedChange } from '../core/guard.ts';
 import type { RunCommandOptions } from '../core/run-options.ts';
 import { type Interrupts, type Io, type Terminal, wantsColour } from '../io/io.ts';
-import type { LoadedPlan } from '../project/run/run-origin.ts';
+import type { LoadedPlan } from '../project/run/loaded-plan.ts';
 import { shippedOrCopied } from '../project/shipped-copies.ts';
+import { shownEvent } from '../runner/journal/user-values.ts';
 import { besideOutput } from './beside-output.ts';
 import type { Detail } from './output/detail.ts';
 import type { TerminalOptions } from './output/terminal/terminal.ts';
@@ -34,7 +35,13 @@ export async function viewsOfRun(
   const detail = { ...detailOf(io, options, loaded), ...patch };
   const main = await chooseView(io, options, { ...detail, stop: interrupts.stop });
   const beside = besideOutput(io, interrupts, { ...detail, isLive: io.out.isTTY && !options.json });
-  return { views: [main, beside], quiet: main.quiet, changesToConfirm: beside.changesToConfirm };
+  const views = [main, beside].map(view => showing(view, options.verbose));
+  return { views, quiet: main.quiet, changesToConfirm: beside.changesToConfirm };
+}
+
+/** Gives a view the values of the user's tasks only with `-v`. */
+export function showing(view: View, verbose = 0): View {
+  return { event: event => view.event(shownEvent(event, verbose > 0)), close: async () => await view.close?.() };
 }
 
 /** Chooses live progress at a terminal, plain lines elsewhere, and JSON lines with `--json`. */

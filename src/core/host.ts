@@ -72,6 +72,8 @@ export interface Clock {
 
 /** A live description of what a module is waiting for, such as "node002 is 812 revisions behind". */
 export interface Progress {
+  /** True if the text is a line that a command has printed. */
+  readonly isOutput?: true;
   readonly text: string;
   /** The completed fraction, from 0 to 1; absent if unknown. */
   readonly fraction?: number;

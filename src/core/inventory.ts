@@ -97,6 +97,8 @@ export interface Inventory {
   readonly origin: string;
   /** Set if the inventory was read from several files. */
   readonly sources?: readonly InventorySource[] | undefined;
+  /** The texts of the files in `group_vars` and `host_vars`, by path. */
+  readonly varsFiles?: ReadonlyMap<string, string>;
   /** The hosts by name, in inventory order. */
   readonly hosts: ReadonlyMap<string, InventoryHost>;
   /** Maps each group to its host names, in order. The group `all` is always present. */
@@ -138,9 +140,13 @@ export function groupsVariable({ groups }: Pick<Inventory, 'groups'>): Readonly<
   return { all: [], ungrouped: [], ...Object.fromEntries(groups) };
 }
 
-/** The hosts and groups, as a journal has them. */
+/** The hosts and groups, as a journal has them. Only those before format 14 have `vars`. */
 export interface RecordedInventory {
   readonly origin: string;
-  readonly hosts: readonly { readonly name: string; readonly address: string; readonly [field: string]: Json }[];
+  readonly hosts: readonly {
+    readonly name: string;
+    readonly address: string;
+    readonly vars?: Readonly<Record<string, Json>>;
+  }[];
   readonly groups: { readonly [name: string]: readonly string[] };
 }

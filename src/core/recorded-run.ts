@@ -33,7 +33,7 @@ export interface RecordedResult {
   readonly notifiers?: readonly string[];
   /** The names of the handlers that the task has notified. */
   readonly notified?: readonly string[];
-  /** A hash of the task's parameters. It is absent if they are secret, and in journals before format 13. */
+  /** A digest of the task's parameters. Format 13 has none for a task with `no_log` or a secret. */
   readonly digest?: string;
   /** `check_mode` prevented the change: only the difference was determined. */
   readonly notMade?: true;
@@ -45,6 +45,9 @@ export interface RecordedResult {
    */
   readonly proved?: readonly SnapshotEvidence[] | undefined;
 }
+
+/** Compares a recorded digest with the present parameters of a task. Returns undefined if either is unknown. */
+export type HasDigest = (digest: string | undefined) => boolean | undefined;
 
 /** A result that a resume has set aside when it went back. */
 export interface FormerResult extends RecordedResult {
@@ -93,6 +96,9 @@ export interface HandlerOnHost {
   readonly handler: string;
   readonly host: string;
 }
+
+/** The names of a run's variables, and salted digests of their values. */
+export type RecordedVariables = NonNullable<Extract<RunEvent, { type: 'edits-accepted' }>['variables']>;
 
 /** The point to which `--from` takes a run back. */
 export type Rewind = Omit<Extract<RunEvent, { type: 'rewound' }>, 'type'>;

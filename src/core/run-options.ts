@@ -278,7 +278,7 @@ export const runOptions = {
   },
   verbose: {
     flags: '-v, --verbose',
-    help: 'show every task of shipped playbooks, and the output of commands; -vv also shows results',
+    help: 'show every task of shipped playbooks, and the values and output of commands; -vv also shows results',
     type: 'level',
     recorded: false,
     suggested: 'short',

@@ -106,6 +106,8 @@ export interface Template {
   readonly span: Span;
   /** True if the template contains no expression, so that `render` needs no scope. */
   readonly literal: boolean;
+  /** A string as the playbook has it, with its expressions and without YAML's quotes. */
+  readonly written?: string;
   /** Lists the variable names that the template uses, for checks of the whole plan. */
   uses(): readonly NameUse[];
   /** Returns the native value. Throws `Failure` with code `evaluation-failed` or `undefined-name`, and the span. */

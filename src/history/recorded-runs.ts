@@ -7,7 +7,7 @@ import { canContinue } from '../runner/journal/can-continue.ts';
 import type { Header } from '../runner/journal/format.ts';
 import { withShortOutput } from '../runner/journal/long-output.ts';
 import { type Abridge, type JournalContents, readJournal } from '../runner/journal/read.ts';
-import type { EarlierRun, EarlierRuns } from '../runner/recovery/earlier-runs/earlier-run.ts';
+import { type EarlierRun, type EarlierRuns, listedInputs } from '../runner/recovery/earlier-runs/earlier-run.ts';
 import { isDeclined, stateByOutcome, stateOfRun } from '../runner/recovery/earlier-runs/run-state.ts';
 import { journalPath, type RecordedRunSummary, runNames, runSummaries } from './run-summaries.ts';
 
@@ -101,7 +101,7 @@ export async function* unfinishedRuns(state: string): AsyncGenerator<OpenRun> {
     if (found === 'taken back' || found === 'completed later' || found === 'obsolete') continue;
     const open = {
       ...summary,
-      inputs: journal?.header.about.inputs ?? {},
+      inputs: journal ? listedInputs(journal) : {},
       isDeclined: isDeclined(journal?.events ?? []),
       isOutdated: journal !== undefined && !canContinue(journal.header),
     };

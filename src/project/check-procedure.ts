@@ -3,7 +3,7 @@ import type { PlaybookOptions } from '../core/run-options.ts';
 import type { Io } from '../io/io.ts';
 import { printDiagnostics } from '../io/print-diagnostics.ts';
 import { needsConfirmation } from '../runner/dry-run/guarded-tasks.ts';
-import type { LoadedPlan } from './run/run-origin.ts';
+import type { LoadedPlan } from './run/loaded-plan.ts';
 
 /**
  * Before a dry run, prints the problems that lint finds by tracing the playbook's steps. The dry run alone would miss

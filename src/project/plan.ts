@@ -21,7 +21,7 @@ import { readLimit } from './inventory/limit.ts';
 import { otherVarsFolders } from './inventory/vars-folders.ts';
 import { type LoadOptions, loadPlaybook } from './playbook.ts';
 import { checkTopology } from './run/connector.ts';
-import type { LoadedPlan } from './run/run-origin.ts';
+import type { LoadedPlan } from './run/loaded-plan.ts';
 
 /** The options that determine the plan. With `json`, the user is never prompted. */
 type PlanOptions = Partial<PlaybookOptions> & Pick<RunCommandOptions, 'json' | 'yes'> & Pick<LoadOptions, 'texts'>;

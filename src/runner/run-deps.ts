@@ -139,6 +139,8 @@ export interface RunDeps {
   /** Checks the local machine for a problem that may have caused a failure, such as a full disk. Never throws. */
   readonly findLocalProblem?: () => Promise<Trouble | undefined>;
   readonly suggestions: Suggestions;
+  /** The inputs as the first event has them. By default, it has all values. */
+  readonly shownInputs?: Readonly<Record<string, Json>> | undefined;
   /** The options that all other suggested commands repeat. */
   readonly caller?: Caller | undefined;
   /** The command that resumes this run; absent if there is no journal. */

@@ -164,7 +164,8 @@ function startRun(plan: Plan, deps: RunDeps, startMs: number): PassParts {
   const check = deps.options.check === true;
   const prompts = withCacheInvalidation(deps.prompts, connections.clusterCache);
   const parts = assemble({ ...deps, prompts }, { kind: kindOf(deps), hosts, connections, emit: deps.emit });
-  const inputs: Readonly<Record<string, Json>> = Object.assign({}, ...plan.plays.map(play => play.params));
+  const inputs: Readonly<Record<string, Json>> =
+    deps.shownInputs ?? Object.assign({}, ...plan.plays.map(play => play.params));
   const about = { run: deps.run, playbook: plan.source.name, inputs, hosts };
   parts.pass.emit(
     deps.recordedRun ? resumedEvent(about, deps.recordedRun, deps.options) : { type: 'run-started', check, ...about },

@@ -15,7 +15,7 @@ import { varsFolders } from '../project/inventory/vars-folders.ts';
 import { machineOf } from '../project/machine.ts';
 import { planFrom } from '../project/plan.ts';
 import { configuredSettings } from '../project/read-conventions.ts';
-import type { LoadedPlan } from '../project/run/run-origin.ts';
+import type { LoadedPlan } from '../project/run/loaded-plan.ts';
 import type { Inputs } from '../stage/stage.ts';
 
 /** Thrown if `quorate run` would have ended before the first task. Carries the exit code and the output. */

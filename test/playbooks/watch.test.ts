@@ -143,7 +143,7 @@ test.each(['bcm', 'systemd'] as const)('on %s, a member that is still starting i
   for (const node of NODES) cluster.machine(node).stop(ETCD_UNIT);
   // Without a quorum, etcd opens its port and never becomes ready.
   cluster.machine('node001').start(ETCD_UNIT);
-  const { events } = await runOn(cluster, playbook('etcd_status: { without_quorum: tell }'));
+  const { events } = await runOn(cluster, playbook('{ etcd_status: { without_quorum: tell }, register: found }'));
   const { result, durationMs } = events.findLast(event => event.type === 'ended');
   expect(result.unseen).toContain('node001: it is still starting');
   expect(durationMs).toBeLessThan(1000);

@@ -6,10 +6,10 @@ const inventory = { origin: 'cmsh', hosts: new Map(), groups: new Map() };
 
 /** Returns the changes of a run that had read `path` besides its playbook, and that does not read it any more. */
 function changesWithout(path) {
-  const files = { '/root/site.yml': 'a', [path]: 'b' };
-  const about = { cwd: '/root', options: {}, files, inventory: { origin: 'cmsh', hosts: [], groups: {} } };
-  const loaded = { plan: { plays: [] }, inventory, files: new Map([['site.yml', 'a']]) };
-  return changesSinceStart(io, about, loaded).map(({ name }) => name);
+  const files = { '/root/site.yml': '- a', [path]: '- b' };
+  const about = { cwd: '/root', options: {}, inputs: {}, files, inventory: { origin: 'cmsh', hosts: [], groups: {} } };
+  const loaded = { plan: { plays: [] }, inventory, inputs: { values: {} }, files: new Map([['site.yml', '- a']]) };
+  return changesSinceStart(io, { id: 'r1', about }, loaded).map(({ name }) => name);
 }
 
 test('a resume does not report platform steps that this version no longer reads as changed', () => {

@@ -12,13 +12,13 @@ import { modules } from '../../modules/index.ts';
 import { checkProcedure } from '../../project/check-procedure.ts';
 import { planOf } from '../../project/plan.ts';
 import { prepareRun } from '../../project/read-conventions.ts';
+import { recordedInputsOf, shownInputsOf } from '../../project/run/recorded-inputs.ts';
 import { runDeps } from '../../project/run/run-deps.ts';
-import { journalHeaderOf, maskOf } from '../../project/run/run-origin.ts';
 import { suggestionsFor } from '../../project/run/suggestions.ts';
 import { exitCode, simulationExitCode } from '../../runner/exit-code.ts';
 import { createEventSink } from '../../runner/journal/event-sink.ts';
 import { type StepTimes, stepTimes } from '../../runner/journal/step-times.ts';
-import { isRepeated } from '../../runner/recovery/earlier-runs/repeated-run.ts';
+import { comparableInputs, isRepeated } from '../../runner/recovery/earlier-runs/repeated-run.ts';
 import { CachingConnections } from '../../runner/recovery/simulation/caching-connections.ts';
 import { maskSimulation } from '../../runner/recovery/simulation/mask-simulation.ts';
 import { run } from '../../runner/run.ts';
@@ -33,7 +33,7 @@ import { fitLines } from '../output/text/columns.ts';
 import { painter } from '../output/text/paint.ts';
 import { withVisibleText } from '../output/text/visible-events.ts';
 import { warnOfUnknownRisks } from '../unknown-risks.ts';
-import { detailOf, planProgress } from '../views.ts';
+import { detailOf, planProgress, showing } from '../views.ts';
 
 export interface PlanCommandOptions extends PlaybookOptions, Pick<RunCommandOptions, 'json' | 'verbose'> {
   readonly commands?: true;
@@ -59,8 +59,16 @@ export async function planCommand(process: Io, name: string, given: PlanCommandO
   const { plan, inventory } = loaded;
   const id = runId(io, plan);
   const view = planView();
+  // Commands that a person is to type need their values.
+  const verbose = options.verbose ?? Number(options.commands === true);
   const earlier = earlierTimes(io, inventory);
-  const eventSink = createEventSink(io.clock, undefined, [view, ...(await planProgress(io, options))]);
+  const eventSink = createEventSink(
+    io.clock,
+    undefined,
+    [view, ...(await planProgress(io, options))].map(one => showing(one, verbose)),
+  );
+  const recordedInputs = await recordedInputsOf(io, loaded);
+  const shownInputs = await shownInputsOf(io, loaded);
   const deps = runDeps(io, {
     id,
     plan,
@@ -68,10 +76,16 @@ export async function planCommand(process: Io, name: string, given: PlanCommandO
     eventSink,
     interrupts: io.catchInterrupts(),
     prompts: {},
-    options: { ...options, check: true },
-    suggestions: await suggestionsFor(io, id, await journalHeaderOf(io, name, options, loaded), options),
+    options: { ...options, check: true, verbose },
+    shownInputs,
+    suggestions: await suggestionsFor(io, id, { ...recordedInputs, playbook: name, options }, options),
     repeated: await isRepeated(
-      { plan, cwd: io.cwd, isShipped: isShippedFile(io, plan.source.name), mask: maskOf(loaded) },
+      {
+        plan,
+        cwd: io.cwd,
+        isShipped: isShippedFile(io, plan.source.name),
+        inputs: comparableInputs(shownInputs, recordedInputs),
+      },
       earlierRuns(stateDirectory(io)),
     ),
   });

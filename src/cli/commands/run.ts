@@ -13,13 +13,14 @@ import { prepareRun } from '../../project/read-conventions.ts';
 import { withOpenedConnections } from '../../project/run/left-records.ts';
 import { withStampedFiles } from '../../project/run/local-files.ts';
 import { owedHandlersOf } from '../../project/run/owed-handlers.ts';
+import { shownInputsOf } from '../../project/run/recorded-inputs.ts';
 import { runDeps } from '../../project/run/run-deps.ts';
-import { journalHeaderOf, maskOf } from '../../project/run/run-origin.ts';
+import { journalHeaderOf } from '../../project/run/run-origin.ts';
 import { suggestionsFor } from '../../project/run/suggestions.ts';
 import { exitCode } from '../../runner/exit-code.ts';
 import { createEventSink } from '../../runner/journal/event-sink.ts';
 import { openJournal } from '../../runner/journal/write.ts';
-import { isRepeated } from '../../runner/recovery/earlier-runs/repeated-run.ts';
+import { comparableInputs, isRepeated } from '../../runner/recovery/earlier-runs/repeated-run.ts';
 import { run } from '../../runner/run.ts';
 import { withUnlockedKey } from '../../snapshots/unlock-key.ts';
 import { terminalPrompts } from '../terminal-prompts.ts';
@@ -40,7 +41,8 @@ export async function runCommand(process: Io, name: string, given: RunCommandOpt
   const unlocked = withUnlockedKey(io, loaded.inputs.values.offsite_key);
   const state = trustedStateDirectory(io);
   const id = runId(io, plan);
-  const about = await journalHeaderOf(io, name, options, loaded);
+  const about = await journalHeaderOf(io, { id, playbook: name }, options, loaded);
+  const shownInputs = await shownInputsOf(io, loaded);
   const locks = await withStateDirectory(state, () => takeRunLocks(io, state, id, options.check ? undefined : plan));
   if (!locks) return exit.locked;
   try {
@@ -58,9 +60,15 @@ export async function runCommand(process: Io, name: string, given: RunCommandOpt
       interrupts,
       options,
       prompts: terminalPrompts(io, shown, { options, interrupts }),
+      shownInputs,
       suggestions: await suggestionsFor(io, id, about, given),
       repeated: await isRepeated(
-        { plan, cwd: io.cwd, isShipped: isShippedFile(io, plan.source.name), mask: maskOf(loaded) },
+        {
+          plan,
+          cwd: io.cwd,
+          isShipped: isShippedFile(io, plan.source.name),
+          inputs: comparableInputs(shownInputs, about),
+        },
         earlierRuns(state),
       ),
       resume: journal && commandLine(io, ['resume', id]),

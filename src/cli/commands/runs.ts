@@ -6,6 +6,7 @@ import { listRecordedRuns, type RecordedRunSummary } from '../../history/run-sum
 import { isLocked, trustedStateDirectory } from '../../history/state.ts';
 import { exit, type Io, wantsColour } from '../../io/io.ts';
 import { printIfPassive } from '../../project/inventory/passive-head.ts';
+import { listedInputs } from '../../runner/recovery/earlier-runs/earlier-run.ts';
 import { stateByOutcome } from '../../runner/recovery/earlier-runs/run-state.ts';
 import { recordedEnding } from '../output/ending/ending.ts';
 import { historyOf } from '../output/history.ts';
@@ -43,7 +44,8 @@ export async function showRun(
   if (!journal) return exit.invalid;
   const { run, header, events, torn } = journal;
   const running = await isLocked(join(state, 'runs', run));
-  const { version, user, host, playbook, inputs, options } = header.about;
+  const { version, user, host, playbook, options } = header.about;
+  const inputs = listedInputs(journal);
   const { note } = options;
   const history = { run, playbook, user, host, version, note, inputs, running, torn, ...historyOf(events) };
   if (json) {

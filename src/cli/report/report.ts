@@ -3,9 +3,9 @@ import type { WrittenChoice } from '../../core/commands/choice.ts';
 import type { RunResult, StampedEvent } from '../../core/event.ts';
 import { refusalsOf } from '../../core/guard.ts';
 import { isMap } from '../../core/value.ts';
-import type { Header } from '../../runner/journal/format.ts';
 import { MASK } from '../../runner/journal/masking/mask.ts';
 import type { JournalContents } from '../../runner/journal/read.ts';
+import { listedInputs } from '../../runner/recovery/earlier-runs/earlier-run.ts';
 import { recordedEnding } from '../output/ending/ending.ts';
 import { memberNames, quorumLine } from '../output/membership.ts';
 import { formatDuration } from '../output/text/format.ts';
@@ -52,7 +52,8 @@ interface Snapshot {
 }
 
 /** Builds the report from a journal. The journal holds no secrets, so neither does the report. */
-export function reportOf({ header, events }: JournalContents, isRunning: boolean): RunReport {
+export function reportOf(journal: JournalContents, isRunning: boolean): RunReport {
+  const { header, events } = journal;
   const last = events.at(-1);
   const end = last?.type === 'run-ended' && !isRunning ? last : undefined;
   const changes = changesOf(events);
@@ -63,7 +64,7 @@ export function reportOf({ header, events }: JournalContents, isRunning: boolean
     outcome: end?.outcome ?? (isRunning ? 'running' : 'killed'),
     ...(end?.error && { message: end.error.message }),
     choices: (end && recordedEnding(events))?.suggestions.filter(one => typeof one !== 'string') ?? [],
-    facts: factsOf(header, events, end !== undefined),
+    facts: factsOf(journal, end !== undefined),
     membership: membershipOf(events, changes, header.about.inventory.hosts),
     timeline: [...timelineOf(events), ...(isRunning ? [] : killedAt(last))],
     changes,
@@ -79,10 +80,14 @@ export function dateAndTime(atMs: number): string {
   return `${new Date(atMs).toISOString().slice(0, 19).replace('T', ' ')} UTC`;
 }
 
-function factsOf({ run, about }: Header, events: readonly StampedEvent[], hasEnded: boolean): RunReport['facts'] {
+function factsOf(journal: JournalContents, hasEnded: boolean): RunReport['facts'] {
+  const {
+    header: { run, about },
+    events,
+  } = journal;
   const [first, last] = [events[0], events.at(-1)];
   const inputs = [
-    ...Object.entries(about.inputs).map(
+    ...Object.entries(listedInputs(journal)).map(
       ([name, value]) => `${name}=${typeof value === 'string' ? value : JSON.stringify(value)}`,
     ),
     ...about.secrets.map(name => `${name}=${MASK}`),

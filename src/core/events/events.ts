@@ -16,6 +16,7 @@ import {
   manualSteps,
   manualTask,
   phase,
+  recordedVariables,
   runResult,
   status,
   undoableBlock,
@@ -77,10 +78,12 @@ export const events = {
   'edits-accepted': {
     files: byName(text(), 'The new text of each file that has changed. It is empty for a file that is no longer read.'),
     inventory: optional(anything<RecordedInventory>('The hosts and groups, if they have changed.')),
-    inputs: optional(byName(anything(), 'The inputs that were corrected.')),
+    variables: optional(recordedVariables),
+    inputs: optional(byName(anything(), 'The inputs, as in the first line. Format 13 has only the corrected ones.')),
     writtenInputs: optional(byName(text(), 'The YAML source of these inputs.')),
-    secrets: optional(texts('The corrected inputs that hold a secret, and that each resume asks for.')),
-    overridden: optional(texts('The inputs that now differ from their value in a file given with `-e @FILE`.')),
+    inputFiles: optional(texts('The files of `-e @FILE`, which each resume reads again.')),
+    secrets: optional(texts('The inputs that each resume asks for.')),
+    overridden: optional(texts('Only in format 13: the inputs that now differ from their value in a file.')),
   },
   /** Reports the progress of the dry run that precedes a membership change. */
   'dry-run': {
@@ -154,6 +157,7 @@ export const events = {
     where,
     progress: objectFor<Progress>({
       text: text(),
+      isOutput: optionalTrue('The text is a line that a command has printed.'),
       fraction: optional(Type.Number()),
       limitMs: optional(ms('The longest time that the task waits for this')),
     }),
@@ -226,7 +230,10 @@ export const events = {
     status,
     durationMs: ms('The duration'),
     changes,
-    result: anything('The registered result. With `no_log`, it has only the flags that the status does not imply.'),
+    result: anything(
+      'The registered result, with `cmd` as written. A task of yours without `register` has only its flags, unless it fails. `-v` prints all of it. With `no_log`, it has only the flags that the status does not imply.',
+    ),
+    kept: optional(anything('Only inside quorate: the journal has it as `result`.')),
     facts: optional(byName(anything(), 'The facts that the task set.')),
     factsForm: optional(
       anything<Form>(
@@ -253,7 +260,7 @@ export const events = {
     ),
     notified: optional(texts('The handlers that the task notified.')),
     digest: optional(
-      generatedText('A hash of the parameters, by which a resume finds the tasks that an edit has changed.'),
+      generatedText('A digest of the parameters, by which a resume finds the tasks that an edit has changed.'),
     ),
     connected: optional(
       list(

@@ -62,6 +62,7 @@ export const where = object(
 export const changes = list(
   objectFor<Change>({
     what: text(),
+    withValues: optional(text('Only inside quorate: with `-v`, the output has it as `what`.')),
     before: optional(text()),
     after: optional(text()),
     texts: optional(
@@ -102,7 +103,7 @@ export const falseCondition = object(
     place: text('`FILE:LINE:COLUMN`.'),
     values: byName(
       anything(),
-      'The short values in it. They are separate from the source, so that secrets are masked.',
+      'The short values in it. Without `-v`, and in a journal, those of your own tasks are only the booleans.',
     ),
   },
   'The false condition that skipped the task.',
@@ -155,3 +156,11 @@ export const undoSummary = object({
 });
 
 export const unprovenMember = object({ on: text(), cause: text('The name of the last task that touched it.') });
+
+export const recordedVariables = object(
+  {
+    sources: list(object({ source: generatedText('A path, `inventory` or `inputs`.'), names: list(generatedText()) })),
+    digests: list(generatedText()),
+  },
+  'The names of the variables, and salted digests of their values.',
+);

@@ -20,6 +20,12 @@ export interface Inputs {
    * playbooks without params use it.
    */
   readonly written?: Readonly<Record<string, string>>;
+  /** The values of `-e` that name a file, with their `@`. */
+  readonly files?: readonly string[];
+  /** For each input that comes from one of these files, that file. */
+  readonly fileOf?: Readonly<Record<string, string>>;
+  /** The inputs that were typed at a prompt without an echo. */
+  readonly hiddenAnswers?: readonly string[];
   /** True if the inputs come from a journal. A node that has since left the inventory must not prevent the resume. */
   readonly isRecorded?: true;
 }

@@ -188,6 +188,11 @@ function joinedType(parts: readonly (readonly string[] | undefined)[]): Type {
  * template's check. Never throws.
  */
 export function compileText(text: string, locate: Locate): Outcome<TypedTemplate> {
+  const compiled = compilePieces(text, locate);
+  return compiled.value ? { ...compiled, value: { ...compiled.value, written: text } } : compiled;
+}
+
+function compilePieces(text: string, locate: Locate): Outcome<TypedTemplate> {
   const span = locate(0, text.length);
   if (!hasExpressions(text)) return { value: literalTemplate(text, span), diagnostics: [] };
   try {

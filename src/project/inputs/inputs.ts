@@ -19,6 +19,7 @@ import { parseYaml } from '../../language/syntax/yaml.ts';
 export async function readInputs(io: Pick<Io, 'cwd' | 'vault'>, given: readonly string[]): Promise<Outcome<Inputs>> {
   const values: Record<string, Json> = {};
   const written = new Map<string, string>();
+  const fileOf = new Map<string, string>();
   const texts: string[] = [];
   const diagnostics: Diagnostic[] = [];
   for (const text of given) {
@@ -32,15 +33,20 @@ export async function readInputs(io: Pick<Io, 'cwd' | 'vault'>, given: readonly 
       });
     } else {
       Object.assign(values, read.values);
-      for (const name of Object.keys(read.values)) written.delete(name);
+      for (const name of Object.keys(read.values)) {
+        written.delete(name);
+        if (text.startsWith('@')) fileOf.set(name, text);
+        else fileOf.delete(name);
+      }
       for (const [name, yaml] of writtenIn(io, read)) written.set(name, yaml);
       texts.push(read.text);
       if (text.startsWith('@')) diagnostics.push(...misreadSpaces(text.slice(1), read.text));
     }
   }
   const source = { name: '-e', text: texts.join('\n') };
+  const origins = { files: given.filter(text => text.startsWith('@')), fileOf: Object.fromEntries(fileOf) };
   return {
-    value: { source, values, ...(written.size > 0 ? { written: Object.fromEntries(written) } : {}) },
+    value: { source, values, ...origins, ...(written.size > 0 ? { written: Object.fromEntries(written) } : {}) },
     diagnostics,
   };
 }

@@ -103,6 +103,7 @@ function vaultOf(passwords: readonly string[]): Vault {
       const opened = unlock(text);
       return opened && withEncryptedTexts(opened.plain.toString(), { password: opened.password, salt: text });
     },
+    peek: text => unlock(text)?.plain.toString(),
     hasOpened: text => secrets.has(text),
     listen(hide) {
       for (const secret of secrets) hide(secret);

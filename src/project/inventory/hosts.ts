@@ -37,9 +37,27 @@ export type Roles = ReadonlyMap<string, readonly EffectiveRole[]>;
  * those variables.
  */
 export async function loadInventory(io: Io, file: string | undefined, playbook?: string): Promise<LoadedInventory> {
+  const varsFiles = new Map<string, string>();
+  const loaded = await readHosts(io, file, playbook, varsFiles);
+  return loaded.value ? { ...loaded, value: { ...loaded.value, varsFiles } } : loaded;
+}
+
+/** Adds the text of each file of variables to `varsFiles`. */
+async function readHosts(
+  io: Io,
+  file: string | undefined,
+  playbook: string | undefined,
+  varsFiles: Map<string, string>,
+): Promise<LoadedInventory> {
   const found = new Findings();
   const folders = varsFolders(io);
-  const given = playbook === undefined ? [] : varsBeside(posix.dirname(playbook), 'playbook', folders, found);
+  const readFile = (path: string): string | undefined => {
+    const text = folders.readFile(path);
+    if (text !== undefined) varsFiles.set(path, text);
+    return text;
+  };
+  const noting = { ...folders, readFile };
+  const given = playbook === undefined ? [] : varsBeside(posix.dirname(playbook), 'playbook', noting, found);
   if (file !== undefined) {
     const { readInventories } = await import('../../language/inventory/inventory.ts');
     const { validators } = await import('../../generated/validators.js');
@@ -52,7 +70,7 @@ export async function loadInventory(io: Io, file: string | undefined, playbook?:
     const besides = [...new Set(sources.map(({ name }) => posix.dirname(name)))];
     const strange = besides.flatMap(folder => untrustedNeighbours(io, folder));
     if (strange.length > 0) return { diagnostics: strange };
-    given.unshift(...besides.flatMap(folder => varsBeside(folder, 'inventory', folders, found)));
+    given.unshift(...besides.flatMap(folder => varsBeside(folder, 'inventory', noting, found)));
     const { value, diagnostics } = readInventories(sources, validators.inventory, given, machineOf(io));
     const located = value && (await withPlatform(io, value));
     const all = [...diagnostics, ...found.diagnostics, ...(located?.diagnostics ?? [])];
@@ -76,7 +94,7 @@ export async function loadInventory(io: Io, file: string | undefined, playbook?:
     return { ...outcome(inventory, [...diagnostics, ...found.diagnostics]), roles };
   }
   const configured = ansibleConfig(io).reading('inventory');
-  if (configured !== undefined) return await loadInventory(io, configured, playbook);
+  if (configured !== undefined) return await readHosts(io, configured, playbook, varsFiles);
   if (playbook !== undefined && runsOnlyHere(playbook, folders.readFile)) {
     return outcome(mergeVars(emptyInventory, given, found, machineOf(io)), found.diagnostics);
   }

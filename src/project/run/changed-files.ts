@@ -1,107 +1,140 @@
-import { isDeepStrictEqual } from 'node:util';
-import { createPatch } from 'diff';
+import { createPatch, structuredPatch } from 'diff';
 import type { RunEvent } from '../../core/event.ts';
-import type { Json } from '../../core/value.ts';
 import { SHIPPED } from '../../history/recorded-files.ts';
 import type { Io } from '../../io/io.ts';
 import type { Edits } from '../../runner/interpreter/run-context.ts';
 import type { RunMetadata } from '../../runner/journal/format.ts';
-import { overriddenInputs } from './input-files.ts';
-import { inventoryOf, type LoadedPlan, maskOf, portablePath } from './run-origin.ts';
+import { changedVariables, recordVariables, type Variable } from '../../runner/journal/variable-digests.ts';
+import { type LoadedPlan, maskOf } from './loaded-plan.ts';
+import { recordedInputsOf } from './recorded-inputs.ts';
+import { inventoryOf, maskedFilesOf, portablePath, variablesOf } from './run-origin.ts';
+import { INPUTS, INVENTORY, isPlaybookText, variablesIn, WHOLE_FILE } from './run-variables.ts';
 
-/** A change since the run began, or since the last edit that a resume has accepted. */
-export interface Difference {
-  readonly kind: 'file' | 'hosts' | 'input';
-  /** The path of the file, the origin of the hosts, or the name of the input. */
+/** A run, as it began or as the last resume that accepted an edit has left it. */
+interface Origin {
+  readonly id: string;
+  readonly about: RunMetadata;
+}
+
+interface ChangedText {
+  readonly kind: 'file' | 'hosts';
+  /** The path of the file, or the origin of the hosts. */
   readonly name: string;
-  /** The text, with its secrets masked. It is empty if there is no such file or input. */
+  /** The text, with its secrets masked. It is empty if there is no such file. */
   readonly before: string;
   readonly after: string;
 }
 
-/** Compares the playbook, its files, the hosts and the inputs with those that the run has used so far. */
-export function changesSinceStart(
-  io: Io,
-  about: RunMetadata,
-  { plan, inventory, files }: LoadedPlan,
-  givenInputs: Readonly<Record<string, Json>> = {},
-): readonly Difference[] {
-  const mask = maskOf({ plan, inventory }, io);
-  const now = new Map(
-    [...files].map(([path, text]) => [portablePath({ ...io, cwd: about.cwd }, path), mask.apply(text)]),
-  );
-  // Shipped files come from the journal, so they cannot have changed.
-  const ofUser = Object.keys(about.files).filter(path => !path.startsWith(SHIPPED));
-  const paths = new Set([...ofUser, ...now.keys()]);
-  const texts = [...paths].map(
-    (path): Difference => ({ kind: 'file', name: path, before: about.files[path] ?? '', after: now.get(path) ?? '' }),
-  );
+interface ChangedValues {
+  readonly kind: 'variables';
+  /** The path of their file, the origin of the hosts, or `-e`. */
+  readonly name: string;
+  /** There are none for a file without variables, such as a template. */
+  readonly variables: readonly string[];
+}
+
+export type Difference = ChangedText | ChangedValues;
+
+/** Compares the playbook, the hosts and the variables with those that the run has used so far. */
+export function changesSinceStart(io: Io, origin: Origin, loaded: LoadedPlan): readonly Difference[] {
+  const { about } = origin;
   const own = about.options.inventory !== undefined;
-  const hosts: Difference = {
+  const hosts: ChangedText = {
     kind: 'hosts',
     name: about.inventory.origin,
     before: hostLines(about.inventory, own),
-    after: hostLines(mask.apply(inventoryOf(inventory)), own),
+    after: hostLines(maskOf(loaded, io).apply(inventoryOf(loaded.inventory)), own),
   };
-  const textOf = (value: Json | undefined): string =>
-    value === undefined ? '' : `${JSON.stringify(mask.apply(value))}\n`;
-  const inputs = Object.entries(givenInputs)
-    .filter(([name]) => !about.secrets.includes(name))
-    .map(
-      ([name, value]): Difference => ({
-        kind: 'input',
-        name,
-        before: textOf(about.inputs[name]),
-        after: textOf(value),
-      }),
-    );
-  return [...texts, hosts, ...inputs].filter(({ before, after }) => before !== after);
+  const texts = [...playbookTexts(io, about, loaded), hosts].filter(({ before, after }) => before !== after);
+  return [...texts, ...bySource(variablesChangedSince(io, origin, loaded), loaded)];
 }
 
-/**
- * Lists the hosts, one per line. Their connection is left out, because this may be the other head node. Groups are
- * compared only if they come from a file.
- */
+function playbookTexts(io: Io, about: RunMetadata, loaded: LoadedPlan): readonly ChangedText[] {
+  const ownTexts = (files: readonly (readonly [string, string])[]) =>
+    new Map(files.filter(file => isPlaybookText(...file)));
+  const before = ownTexts(Object.entries(about.files));
+  const now = ownTexts(maskedFilesOf({ ...io, cwd: about.cwd }, loaded));
+  // Shipped files come from the journal, so they cannot have changed.
+  const paths = new Set([...before.keys().filter(path => !path.startsWith(SHIPPED)), ...now.keys()]);
+  return [...paths].map(name => ({ kind: 'file', name, before: before.get(name) ?? '', after: now.get(name) ?? '' }));
+}
+
+/** Lists the hosts, one per line. Groups are compared only if they come from a file. */
 function hostLines({ hosts, groups }: RunMetadata['inventory'], withGroups: boolean): string {
-  const lines = hosts.map(({ connection: _connection, ...host }) => JSON.stringify(host));
+  const lines = hosts.map(({ name, address }) => (address === name ? name : `${name} at ${address}`));
   const named = withGroups ? Object.entries(groups).map(([name, members]) => `[${name}] ${members.join(' ')}`) : [];
   return [...lines, ...named, ''].join('\n');
 }
 
-export const titleOf = ({ kind, name }: Difference): string =>
-  ({ file: name, hosts: `hosts (${name})`, input: `the input ${name}` })[kind];
+export function variablesChangedSince(io: Io, { id, about }: Origin, loaded: LoadedPlan): readonly Variable[] {
+  const there = { ...io, cwd: about.cwd };
+  if (about.variables) return changedVariables(about.variables, variablesOf(there, loaded), id);
 
-/** Returns a difference in the format of `diff -u`. A new or deleted file is shown only by name. */
-export function patchOf(difference: Difference): string {
-  const { before, after } = difference;
+  // A journal of format 13 has the values themselves, apart from the secrets.
+  const mask = maskOf(loaded, io);
+  const recorded = variablesIn({
+    files: Object.entries(about.files).filter(([, text]) => text !== ''),
+    hosts: about.inventory.hosts,
+    inputs: about.inputs,
+  });
+  const inputs = Object.entries(loaded.inputs.values).filter(([name]) => !about.secrets.includes(name));
+  const present = variablesIn({
+    files: maskedFilesOf(there, loaded).filter(([, text]) => text !== ''),
+    hosts: mask.apply([...loaded.inventory.hosts.values()].map(({ name, vars }) => ({ name, vars }))),
+    inputs: mask.apply(Object.fromEntries(inputs)),
+  });
+  return changedVariables(recordVariables(recorded, id), present, id);
+}
+
+function bySource(changed: readonly Variable[], { inputs, inventory }: LoadedPlan): readonly ChangedValues[] {
+  const inFiles = new Set(
+    changed.filter(({ source }) => source !== INVENTORY && source !== INPUTS).map(({ name }) => name),
+  );
+  // The variables of the hosts include those of `group_vars` and `host_vars`.
+  const distinct = changed.filter(({ source, name }) => source !== INVENTORY || !inFiles.has(name));
+  const placeOf = ({ source, name }: Variable): string => {
+    if (source === INPUTS) return inputs.fileOf?.[name]?.slice(1) ?? '-e';
+    return source === INVENTORY ? inventory.origin : source;
+  };
+  return [...Map.groupBy(distinct, placeOf)].map(([name, all]) => ({
+    kind: 'variables',
+    name,
+    variables: all.map(variable => variable.name).filter(variable => variable !== WHOLE_FILE),
+  }));
+}
+
+export const titleOf = ({ kind, name }: Difference): string => (kind === 'hosts' ? `hosts (${name})` : name);
+
+/**
+ * Names the variables that have changed, or shows a text in the format of `diff -u`. The lines around an edit are left
+ * out, because one of them may have a password.
+ */
+export function detailsOf(difference: Difference): string {
   const what = titleOf(difference);
+  if (difference.kind === 'variables')
+    return difference.variables.length === 0 ? '' : `${what}: ${difference.variables.join(', ')}\n`;
+  const { before, after } = difference;
   if (before === '') return `+++ ${what}: did not exist\n`;
   if (after === '') return `--- ${what}: no longer exists\n`;
-  const [, , ...lines] = createPatch(what, before, after, 'when the run began', 'now', { context: 2 }).split('\n');
+  const [, , ...lines] = createPatch(what, before, after, 'when the run began', 'now', { context: 0 }).split('\n');
   return lines.join('\n');
 }
 
-/** Returns the event that makes the present files, hosts and inputs those of the run. */
+/** Returns the event that makes the present files, hosts and variables those of the run. */
 export async function acceptanceOf(
   io: Io,
-  about: RunMetadata,
+  { id, about }: Origin,
   loaded: LoadedPlan,
   differences: readonly Difference[],
 ): Promise<Extract<RunEvent, { type: 'edits-accepted' }>> {
-  const of = (kind: Difference['kind']): readonly Difference[] => differences.filter(one => one.kind === kind);
-  const mask = maskOf(loaded, io);
-  const { values, written = {} } = loaded.inputs;
-  const names = of('input').map(({ name }) => name);
-  const secrets = names.filter(name => !isDeepStrictEqual(mask.apply(values[name]), values[name]));
-  const corrected = <T>(all: Readonly<Record<string, T>>): Record<string, T> =>
-    Object.fromEntries(Object.entries(all).filter(([name]) => names.includes(name) && !secrets.includes(name)));
-  const overridden = await overriddenInputs({ ...io, cwd: about.cwd }, about.inputFiles ?? [], values);
-  const inventory = { ...mask.apply(inventoryOf(loaded.inventory)), origin: about.inventory.origin };
+  const there = { ...io, cwd: about.cwd };
+  const inventory = { ...maskOf(loaded, io).apply(inventoryOf(loaded.inventory)), origin: about.inventory.origin };
   return {
     type: 'edits-accepted',
-    files: Object.fromEntries(of('file').map(({ name, after }) => [name, after])),
-    ...(of('hosts').length > 0 && { inventory }),
-    ...(names.length > 0 && { inputs: corrected(values), writtenInputs: corrected(written), secrets, overridden }),
+    files: Object.fromEntries(differences.flatMap(one => (one.kind === 'file' ? [[one.name, one.after]] : []))),
+    ...(differences.some(({ kind }) => kind === 'hosts') && { inventory }),
+    ...(await recordedInputsOf(there, loaded)),
+    variables: recordVariables(variablesOf(there, loaded), id),
   };
 }
 
@@ -109,29 +142,39 @@ export async function acceptanceOf(
 export function editsOf(
   io: Io,
   about: RunMetadata,
-  loaded: LoadedPlan,
   differences: readonly Difference[],
   localFiles: readonly string[],
 ): Edits {
-  const mask = maskOf(loaded, io);
   const pathOf = (name: string): string => portablePath({ ...io, cwd: about.cwd }, name);
-  const files = new Map(differences.filter(({ kind }) => kind === 'file').map(({ name, before }) => [name, before]));
+  const texts = differences.flatMap(one => (one.kind === 'file' ? [one] : []));
+  const values = differences.filter(one => one.kind === 'variables');
+  const hunks = new Map(
+    texts.map(({ name, before, after }) => [
+      name,
+      structuredPatch('', '', before, after, '', '', { context: 0 }).hunks,
+    ]),
+  );
+  const otherFiles = [
+    ...values.filter(({ variables }) => variables.length === 0).map(({ name }) => name),
+    ...localFiles,
+  ];
+  const changedFiles = new Set([...differences.map(({ name }) => name), ...localFiles]);
+  const changedNames = new Set(values.flatMap(({ variables }) => variables));
   const hasOtherHosts = differences.some(({ kind }) => kind === 'hosts');
-  const inputs = new Set(differences.filter(({ kind }) => kind === 'input').map(({ name }) => name));
-  const hasOtherText = [...files.keys(), ...localFiles].some(path => !/\.ya?ml$/.test(path));
   return {
-    isChangedFile: path => files.has(pathOf(path)) || localFiles.includes(pathOf(path)),
+    isChangedFile: path => changedFiles.has(pathOf(path)),
     isNewText({ source: { name, text }, start, end }) {
-      const before = files.get(pathOf(name));
-      if (before === undefined) return localFiles.includes(pathOf(name));
-      const lineEnd = text.indexOf('\n', Math.max(start, end - 1));
-      const lines = text.slice(text.lastIndexOf('\n', start) + 1, lineEnd < 0 ? undefined : lineEnd);
-      return !`\n${before}\n`.includes(`\n${mask.text(lines)}\n`);
+      const lineAt = (offset: number): number => text.slice(0, offset).split('\n').length;
+      const [first, last] = [lineAt(start), lineAt(Math.max(start, end - 1))];
+      // Lines that were removed just behind a text may have been its end.
+      const touches = ({ newStart, newLines }: { newStart: number; newLines: number }): boolean =>
+        newStart <= last + Number(newLines === 0) && newStart + newLines > first;
+      return hunks.get(pathOf(name))?.some(touches) ?? otherFiles.includes(pathOf(name));
     },
     // A template can include other files.
     mayReach: ({ module }, variables) =>
       (hasOtherHosts && variables.size > 0) ||
-      !inputs.isDisjointFrom(variables) ||
-      (hasOtherText && module.rendered !== undefined),
+      !changedNames.isDisjointFrom(variables) ||
+      (otherFiles.length > 0 && module.rendered !== undefined),
   };
 }

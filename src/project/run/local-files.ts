@@ -1,10 +1,10 @@
 // Tasks read some files of this machine only when they run: a file to copy, a lookup, an include with a computed name.
-// The journal lacks their text, so a run that ends badly notes a stamp of each, which a resume compares.
+// The journal lacks their text, so a run that ends badly notes a salted digest of each, which a resume compares.
 
 import { readFile, stat } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
-import { digest } from '../../core/digest.ts';
 import type { Machine } from '../../core/template.ts';
+import { plainDigest, saltedDigest } from '../../runner/journal/salted-digest.ts';
 import type { RunDeps } from '../../runner/run-deps.ts';
 import { pathsBelow } from '../local-file.ts';
 
@@ -41,15 +41,20 @@ export function withStampedFiles(
     async stampLocalFiles() {
       const paths = [...read, ...loaded.keys().filter(path => !atStart.has(path))].map(path => resolve(cwd, path));
       const stamps = await Promise.all(paths.map(async path => [path, await stampOf(path)] as const));
-      return Object.fromEntries(stamps.flatMap(([path, stamp]) => (stamp === undefined ? [] : [[path, stamp]])));
+      return Object.fromEntries(
+        stamps.flatMap(([path, stamp]) => (stamp ? [[path, saltedDigest(stamp, deps.run)]] : [])),
+      );
     },
   };
 }
 
-/** Returns the files that have changed since they were stamped. One that is gone does not count. */
-export async function changedAmong(stamps: Stamps): Promise<readonly string[]> {
+/** Returns the files that have changed since the run stamped them. One that is gone does not count. */
+export async function changedAmong(stamps: Stamps, run: string): Promise<readonly string[]> {
   const now = await Promise.all(Object.keys(stamps).map(async path => [path, await stampOf(path)] as const));
-  return now.filter(([path, stamp]) => stamp !== undefined && stamp !== stamps[path]).map(([path]) => path);
+  // A journal of format 13 has the stamps themselves.
+  const isSame = (path: string, stamp: string): boolean =>
+    [stamp, saltedDigest(stamp, run)].includes(stamps[path] ?? '');
+  return now.filter(([path, stamp]) => stamp !== undefined && !isSame(path, stamp)).map(([path]) => path);
 }
 
 async function stampOf(path: string): Promise<string | undefined> {
@@ -57,18 +62,16 @@ async function stampOf(path: string): Promise<string | undefined> {
   if (!names) return await stampOfFile(path);
   const entries: (string | undefined)[] = [];
   for (const name of names) entries.push(name, await stampOfFile(join(path, name)));
-  return hashOf(JSON.stringify(entries));
+  return plainDigest(JSON.stringify(entries));
 }
 
-/** A file that not everybody may read is known by its size and time, because its hash could give a password away. */
+/** A file that not everybody may read is known by its size and time, so that its content cannot be guessed at all. */
 async function stampOfFile(path: string): Promise<string | undefined> {
   const found = await stat(path).catch(() => undefined);
   if (!found?.isFile() || isVolatile(path)) return undefined;
   if ((found.mode & 0o004) === 0) return `${found.size}@${found.mtimeMs}`;
-  return await readFile(path).then(hashOf, () => undefined);
+  return await readFile(path).then(plainDigest, () => undefined);
 }
-
-const hashOf = (data: string | Uint8Array): string => digest('sha256', data).toString('hex');
 
 /** True for a path such as /dev/stdin or /proc/uptime, which has another content at each reading. */
 export const isVolatile = (path: string): boolean => /^\/(?:dev|proc|sys)\/(?!shm\/)/.test(path);

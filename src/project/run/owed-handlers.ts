@@ -6,7 +6,7 @@ import { withAnswers } from '../../runner/recovery/resume/advice/way.ts';
 import { HANDLERS } from '../../runner/recovery/resume/starting-point.ts';
 import type { OwedHandlers } from '../../runner/run-deps.ts';
 import { changesSinceStart } from './changed-files.ts';
-import type { LoadedPlan } from './run-origin.ts';
+import type { LoadedPlan } from './loaded-plan.ts';
 
 /** Returns the handlers that an earlier run of this playbook still owes, with the command that runs nothing but them. */
 export async function owedHandlersOf(
@@ -18,7 +18,8 @@ export async function owedHandlersOf(
   const found = await runWithPendingHandlers({ state, cwd: io.cwd, own }, loaded.plan);
   if (!found) return undefined;
   const { journal, pending } = found;
-  const acceptChanges = changesSinceStart(io, withAcceptedEdits(journal), loaded).length > 0;
+  const acceptChanges =
+    changesSinceStart(io, { id: journal.run, about: withAcceptedEdits(journal) }, loaded).length > 0;
   const command = withAnswers(commandLine(io, ['resume', journal.run]), { from: HANDLERS, acceptChanges });
   return { run: journal.run, pending, command };
 }

@@ -1,33 +1,29 @@
 // Rebuilds the plan of a recorded run.
 
+import { existsSync } from 'node:fs';
+import { isAbsolute, resolve } from 'node:path';
 import { type Diagnostic, hasErrors, type Outcome } from '../../core/diagnostic.ts';
 import type { Inventory } from '../../core/inventory.ts';
-import type { ResumeCommandOptions } from '../../core/run-options.ts';
-import type { Json } from '../../core/value.ts';
-import { recordedPlaybook, recordedShippedFiles, usesShippedPlaybook } from '../../history/recorded-files.ts';
-import { ask } from '../../io/ask.ts';
+import { type ResumeCommandOptions, resumeOptions } from '../../core/run-options.ts';
+import { visibleLine } from '../../core/visible.ts';
+import { recordedPlaybook, recordedShippedFiles } from '../../history/recorded-files.ts';
 import { commandLine } from '../../io/command-line.ts';
 import { exit, type Io } from '../../io/io.ts';
 import { playbookPath } from '../../io/playbook-paths.ts';
 import { printDiagnostics } from '../../io/print-diagnostics.ts';
-import type { Inputs } from '../../language/analysis/inputs.ts';
 import type { RunMetadata } from '../../runner/journal/format.ts';
+import { withAnswers } from '../../runner/recovery/resume/advice/way.ts';
 import { readInputs } from '../inputs/inputs.ts';
 import { loadInventory } from '../inventory/hosts.ts';
 import { planFrom } from '../plan.ts';
-import { editedInputs } from './input-files.ts';
-import { type LoadedPlan, maskOf } from './run-origin.ts';
+import { variablesChangedSince } from './changed-files.ts';
+import { hasFixedInputs, inputsAgain, type Recorded } from './inputs-again.ts';
+import type { LoadedPlan } from './loaded-plan.ts';
+import { recordedInputsOf, secretInputsOf } from './recorded-inputs.ts';
+import { INPUTS } from './run-variables.ts';
 import { inputWords } from './suggestions.ts';
 
-export interface Recorded {
-  readonly id: string;
-  readonly about: RunMetadata;
-  readonly command: 'resume' | 'undo';
-}
-
 export interface Replanned extends LoadedPlan {
-  /** The inputs on this command line, and those that were edited in their files. */
-  readonly givenInputs: Readonly<Record<string, Json>>;
   /** The values of `-e` that give those of the command line again, without the secret ones. */
   readonly inputWords: readonly string[];
 }
@@ -46,18 +42,13 @@ export const asBegunIn = (io: Io, { cwd, seed }: RunMetadata): Io => ({
 export async function planAgain(
   io: Io,
   recorded: Recorded,
-  { extraVars = [] }: ResumeCommandOptions,
+  options: ResumeCommandOptions,
 ): Promise<Replanned | number> {
   const { about } = recorded;
+  const { extraVars = [] } = options;
+  if (!options.acceptChanges && printMissingFiles(io, recorded, options)) return exit.refused;
   const there = asBegunIn(io, about);
-  const typed = await readInputs(io, extraVars);
-  const edited = hasFixedInputs(recorded) ? { values: {} } : await editedInputs(there, about);
-  const changed = typed.value && {
-    ...typed.value,
-    values: { ...edited.values, ...typed.value.values },
-    written: { ...withoutKeys(edited.written, typed.value.values), ...typed.value.written },
-  };
-  const inputs = await inputsAgain(io, recorded, changed ? { ...typed, value: changed } : typed);
+  const inputs = await inputsAgain(io, recorded, extraVars);
   if (!inputs.value || hasErrors(inputs.diagnostics)) {
     await printDiagnostics(io, inputs.diagnostics);
     return exit.invalid;
@@ -68,17 +59,61 @@ export async function planAgain(
   const texts = recordedShippedFiles(there, about);
   const loaded = await planFrom(there, playbook, { ...about.options, texts }, hosts, inputs);
   if (typeof loaded === 'number') return loaded;
-  const mask = maskOf(loaded, io);
-  const words = await inputWords(io, extraVars, typed.value?.values ?? {}, about.secrets);
-  return { ...loaded, givenInputs: changed?.values ?? {}, inputWords: words.filter(word => mask.text(word) === word) };
+  const forbidden = hasFixedInputs(recorded) ? forbiddenChanges(io, recorded, loaded) : [];
+  if (forbidden.length > 0) {
+    await printDiagnostics(io, forbidden);
+    return exit.invalid;
+  }
+  const { inputs: kept } = await recordedInputsOf(there, loaded);
+  const typed =
+    (
+      await readInputs(
+        io,
+        extraVars.filter(word => !word.startsWith('@')),
+      )
+    ).value?.values ?? {};
+  const corrected = Object.entries(kept).filter(([name]) => Object.hasOwn(typed, name));
+  return { ...loaded, inputWords: await inputWords(io, extraVars, Object.fromEntries(corrected)) };
 }
 
-/** The inputs of a shipped playbook name the members on which its completed steps have worked. */
-export const hasFixedInputs = ({ about, command }: Recorded): boolean =>
-  command === 'undo' || usesShippedPlaybook(about);
+/**
+ * Returns true, and says so, if files of variables are gone, as they may be on the other head node. The run would go on
+ * with other values, or with none.
+ */
+function printMissingFiles(io: Io, { id, about, command }: Recorded, options: ResumeCommandOptions): boolean {
+  if (!about.variables) return false;
+  const paths = [
+    ...about.variables.sources.map(({ source }) => source).filter(isAbsolute),
+    ...(about.inputFiles ?? []).map(word => resolve(about.cwd, word.slice(1))),
+  ];
+  const missing = paths.filter(path => !existsSync(path));
+  if (missing.length === 0) return false;
+  const without = withAnswers(commandLine(io, [command, id], options, resumeOptions), options, { acceptChanges: true });
+  const lines = [
+    `quorate: the run has read files that are gone: ${missing.join(', ')} [plan-changed]`,
+    `The journal does not have their values. Put them back, and ${command} again.`,
+    'If you have removed them on purpose:',
+    `  ${without}`,
+  ];
+  io.err.write(`${lines.map(line => visibleLine(line)).join('\n')}\n`);
+  return true;
+}
 
-const withoutKeys = (texts: Readonly<Record<string, string>> = {}, others: object): Record<string, string> =>
-  Object.fromEntries(Object.entries(texts).filter(([name]) => !Object.hasOwn(others, name)));
+function forbiddenChanges(io: Io, recorded: Recorded, loaded: LoadedPlan): readonly Diagnostic[] {
+  const secrets = new Set([...secretInputsOf(io, loaded), ...recorded.about.secrets]);
+  const changed = variablesChangedSince(io, recorded, loaded).filter(
+    ({ source, name }) => source === INPUTS && !secrets.has(name),
+  );
+  return changed.map(({ name }) => {
+    const file = loaded.inputs.fileOf?.[name];
+    return {
+      code: 'unknown-input',
+      severity: 'error',
+      message: `the input \`${name}\` cannot be changed in this ${recorded.command}, which accepts only secret inputs`,
+      hint: file ? `give it its earlier value in ${file.slice(1)}` : 'leave it as it was when the run began',
+    };
+  });
+}
 
 /** The inventory groups of the active and the passive head node. */
 const HEAD_GROUPS = ['headnode', 'passive_headnode'] as const;
@@ -96,41 +131,4 @@ function asBegun(now: Outcome<Inventory>, { options, inventory }: RunMetadata): 
     if (heads) groups.set(name, heads);
   }
   return { ...now, value: { ...now.value, groups } };
-}
-
-/** Returns the inputs from the journal, with the corrected and the secret ones from the command line or the terminal. */
-async function inputsAgain(
-  io: Io,
-  { id, about, command }: Recorded,
-  { value: typed, diagnostics }: Outcome<Inputs>,
-): Promise<Outcome<Inputs>> {
-  const values: Record<string, Json> = { ...typed?.values };
-  const problems: Diagnostic[] = [...diagnostics];
-  const areFixed = hasFixedInputs({ id, about, command });
-  for (const name of Object.keys(values).filter(one => areFixed && !about.secrets.includes(one))) {
-    problems.push({
-      code: 'unknown-input',
-      severity: 'error',
-      message: `the input \`${name}\` cannot be changed in this ${command}, which accepts only secret inputs`,
-      hint: about.secrets.length > 0 ? `these: ${about.secrets.join(', ')}` : 'this run has none',
-    });
-  }
-  for (const name of about.secrets.filter(one => !Object.hasOwn(values, one))) {
-    const answer = await ask(io, `${name} (secret, not kept in the journal): `, { secret: true });
-    if (answer !== undefined) values[name] = answer;
-    else {
-      problems.push({
-        code: 'missing-input',
-        severity: 'error',
-        message: `the input \`${name}\` is secret, so the journal does not keep it`,
-        hint: `give the input again: ${commandLine(io, ['resume', id])} -e ${name}=…`,
-      });
-    }
-  }
-  const text = typed?.source.text ?? '';
-  const written = { ...withoutKeys(about.writtenInputs, values), ...typed?.written };
-  return {
-    value: { source: { name: '-e', text }, values: { ...about.inputs, ...values }, written, isRecorded: true },
-    diagnostics: problems,
-  };
 }

@@ -42,6 +42,7 @@ type Shared =
   | 'options'
   | 'prompts'
   | 'suggestions'
+  | 'shownInputs'
   | 'resume'
   | 'undoCommand'
   | 'recordedRun'

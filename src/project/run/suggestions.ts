@@ -6,7 +6,7 @@ import type { Io } from '../../io/io.ts';
 import type { RunMetadata } from '../../runner/journal/format.ts';
 import type { Suggestions } from '../../runner/run-deps.ts';
 import { readInputs } from '../inputs/inputs.ts';
-import { inputFilesAmong } from './input-files.ts';
+import { inputFilesAmong } from './recorded-inputs.ts';
 
 /**
  * Returns the commands to suggest for the run `id`, with its original options. They contain no secrets, because secret
@@ -15,10 +15,10 @@ import { inputFilesAmong } from './input-files.ts';
 export async function suggestionsFor(
   io: Pick<Io, 'env' | 'cwd'>,
   id: string,
-  { playbook, options, inputs, secrets }: Pick<RunMetadata, 'playbook' | 'options' | 'inputs' | 'secrets'>,
+  { playbook, options, inputs, inputFiles = [] }: Pick<RunMetadata, 'playbook' | 'options' | 'inputs' | 'inputFiles'>,
   asked: RunCommandOptions,
 ): Promise<Suggestions> {
-  const extraVars = await inputWords(io, asked.extraVars ?? [], inputs, secrets);
+  const extraVars = await inputWords(io, asked.extraVars ?? inputFiles, inputs);
   const site = { etcd_cluster: typeof inputs.etcd_cluster === 'string' ? inputs.etcd_cluster : '' };
   return {
     again: commandLine(io, ['run', playbook], { ...asked, extraVars }, runOptions),
@@ -36,13 +36,10 @@ export async function inputWords(
   io: Pick<Io, 'env' | 'cwd'>,
   given: readonly string[],
   inputs: RunMetadata['inputs'],
-  secrets: readonly string[],
 ): Promise<readonly string[]> {
   const files = await inputFilesAmong(io, given);
   const inFiles = (await readInputs(io, files)).value?.values ?? {};
-  const others = Object.entries(inputs).filter(
-    ([name, value]) => !secrets.includes(name) && !isDeepStrictEqual(inFiles[name], value),
-  );
+  const others = Object.entries(inputs).filter(([name, value]) => !isDeepStrictEqual(inFiles[name], value));
   return [
     ...files,
     ...others.map(([name, value]) =>

@@ -1,6 +1,6 @@
 import type { RunEvent, Where } from '../../core/event.ts';
 import type { Task } from '../../core/plan.ts';
-import type { RecordedResult } from '../../core/recorded-run.ts';
+import type { HasDigest, RecordedResult } from '../../core/recorded-run.ts';
 import type { Span } from '../../core/source.ts';
 import type { Waiter } from '../../host/retry.ts';
 import { isInHandler } from '../journal/positions.ts';
@@ -24,8 +24,7 @@ export interface Revisited {
   readonly where: Where;
   /** Absent if the journal has no completed task in its place. */
   readonly record: RecordedResult | undefined;
-  /** The hash of its present parameters, if they can be compared. */
-  readonly digest: string | undefined;
+  readonly hasDigest: HasDigest;
   /** True if it may do something else than it did. */
   readonly isEdited: boolean;
 }

@@ -7,6 +7,7 @@ import type { Json } from '../../core/value.ts';
 import { withShortOutput } from './long-output.ts';
 import { Mask } from './masking/mask.ts';
 import { maskEvent } from './masking/mask-event.ts';
+import { recordedEvent } from './user-values.ts';
 
 /** The single channel through which a run emits events. */
 export interface EventSink {
@@ -81,7 +82,8 @@ export function createEventSink(
     let failure: Failure | undefined;
     if (journal && !journalFailure) {
       try {
-        journal.event(withoutTexts('cutInJournal' in stamped ? withShortOutput(stamped) : stamped));
+        const recorded = recordedEvent(stamped);
+        journal.event('cutInJournal' in recorded ? withShortOutput(recorded) : recorded);
         if (clock.now() - stamped.atMs >= PAUSE_MS) pauses += 1;
       } catch (error) {
         failure = fail(error);
@@ -127,17 +129,11 @@ export function createEventSink(
 function withoutSecrets(event: RunEvent, mask: Mask): RunEvent {
   const masked = maskEvent(event, mask);
   if (event.type !== 'ended' || masked.type !== 'ended' || masked === event) return masked;
-  const whole = isDeepStrictEqual([event.result, event.facts], [masked.result, masked.facts]);
+  const whole = isDeepStrictEqual(
+    [event.kept ?? event.result, event.facts],
+    [masked.kept ?? masked.result, masked.facts],
+  );
   return whole ? masked : { ...masked, withheld: true };
-}
-
-/**
- * Removes the file contents of `--diff` from an event. They are shown only on the terminal, because a file may contain
- * undeclared secrets.
- */
-function withoutTexts(event: StampedEvent): StampedEvent {
-  if (!('changes' in event)) return event;
-  return { ...event, changes: event.changes.map(({ texts: _, ...change }) => change) };
 }
 
 function messageOf(error: unknown): string {

@@ -1,4 +1,5 @@
 import type { RecordedInventory } from '../../core/inventory.ts';
+import type { RecordedVariables } from '../../core/recorded-run.ts';
 import type { RecordedOptions } from '../../core/run-options.ts';
 import type { Json } from '../../core/value.ts';
 
@@ -10,6 +11,9 @@ export const OLDEST_VERSION = 2;
 
 /** The name of the journal in the folder of its run. */
 export const JOURNAL_FILE = 'journal.jsonl';
+
+/** Among the inputs of an event, this key lists the files of `-e @FILE`. */
+export const INPUT_FILES = '@files';
 
 /** How a run was started: enough to rebuild its plan. Contains no secrets. */
 export interface RunMetadata {
@@ -29,22 +33,25 @@ export interface RunMetadata {
   readonly semantics?: 'ansible' | 'quorate';
   /** The settings from Ansible's configuration and flags. */
   readonly settings?: { readonly [name: string]: string };
-  /** The inputs, except secret ones. */
+  /** The inputs, except secret ones. Since format 14, only a shipped playbook has those of `-e @FILE` here. */
   readonly inputs: { readonly [name: string]: Json };
-  /** The YAML source of the non-secret inputs (see `Inputs.written`). */
+  /** The YAML source of these inputs (see `Inputs.written`). */
   readonly writtenInputs?: { readonly [name: string]: string };
-  /** The values of `-e` that name a file, with their `@`. Absent if there are none, and before format 13. */
+  /** The values of `-e` that name a file which a resume reads again, with their `@`. */
   readonly inputFiles?: readonly string[];
-  /** The inputs whose value does not come from these files, although they have one. */
+  /** Only in format 13: the inputs whose value does not come from these files, although they have one. */
   readonly overridden?: readonly string[];
-  /** The names of the secret inputs, for which a resume asks again. */
+  /** The names of the other inputs, for which a resume asks again. */
   readonly secrets: readonly string[];
   /**
-   * The contents of the playbook and all included files, by path. The paths of shipped files begin with `playbooks/`.
+   * The text of the playbook and its tasks, by path. The paths of shipped files begin with `playbooks/`. Before
+   * format 14, the files of variables are here too.
    */
   readonly files: { readonly [path: string]: string };
   /** The hosts and groups at the start of the run. */
   readonly inventory: RecordedInventory;
+  /** Absent before format 14, whose journals have the values themselves. */
+  readonly variables?: RecordedVariables;
 }
 
 /** The first line of a journal; every other line is an event. */

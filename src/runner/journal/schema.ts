@@ -1,4 +1,5 @@
 import { events } from '../../core/events/events.ts';
+import { recordedVariables } from '../../core/events/parts.ts';
 import { anything, byName, enumOf, object, optional, texts, timestamp } from '../../core/events/shapes.ts';
 import { type RunOption, runOptions } from '../../core/run-options.ts';
 import { Type } from '../../core/schema.ts';
@@ -40,7 +41,9 @@ const header = object(
       settings: optional(Type.Record(Type.String(), Type.String())),
       inputs: byName(anything()),
       writtenInputs: optional(Type.Record(Type.String(), Type.String())),
+      inputFiles: optional(texts()),
       secrets: texts(),
+      variables: optional(recordedVariables),
       files: Type.Record(Type.String(), Type.String()),
       inventory: object({
         origin: Type.String(),

@@ -54,7 +54,7 @@ export function testRuns(module: Module, runs: readonly ModuleRun[]): void {
     test(name, async () => {
       const cluster = await memoryCluster(options);
       await row.prepare?.(cluster);
-      const playbook = `${JSON.stringify([{ hosts: on, tasks: [...after, { [module.name]: row.params }] }])}\n`;
+      const playbook = `${JSON.stringify([{ hosts: on, tasks: [...after, { [module.name]: row.params, register: 'result' }] }])}\n`;
       const run = await runOn(cluster, playbook, {}, { check, allow });
       const progress = eventsOf(run.events, 'progress').map(event => event.progress.text);
       await row.verify({ cluster, run, task: eventsOf(run.events, 'ended').at(-1), progress });

@@ -12,10 +12,8 @@ const atGate = { fails: (line: string) => line.includes('gate') };
 test('a skipped task names its false condition, with the short values in it', async () => {
   const vars = { site: { size: 3 }, long: 'x'.repeat(41), short: 'x'.repeat(40), list: [1], nothing: null };
   const when = 'site.size > 3 or long == short or list == [] or nothing or site.absent is defined';
-  const [{ condition }] = endsOf(
-    await runTasks([say('a', { name: 'A', when: ['true', when] })], { play: { vars } }),
-    'A',
-  );
+  const { shown } = await runTasks([say('a', { name: 'A', when: ['true', when] })], { play: { vars } });
+  const [{ condition }] = endsOf({ journal: shown }, 'A');
   expect(condition.text).toBe(when);
   expect(condition.values).toEqual({ 'site.size': 3, short: vars.short, nothing: null });
 });

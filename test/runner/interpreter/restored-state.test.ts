@@ -108,11 +108,11 @@ describe('a long loop of set_fact', () => {
     journal.findLast(({ type, where }) => type === 'ended' && where.module === 'set_fact').result.results;
 
   test('reports the facts of only its first fifty items, except with --json', async () => {
-    const results = reported(await runTasks([counting()]));
+    const results = reported(await runTasks([counting({ register: 'all' })]));
     expect(results[49]).toMatchObject({ count: 49, ansible_facts: { count: 49 } });
     expect(Object.keys(results[50])).not.toEqual(expect.arrayContaining([expect.stringMatching(/count|facts/)]));
     expect(results[50]).toMatchObject({ item: 50, changed: false, failed: false });
-    expect(reported(await runTasks([counting()], { json: true }))[50]).toMatchObject({ count: 50 });
+    expect(reported(await runTasks([counting({ register: 'all' })], { json: true }))[50]).toMatchObject({ count: 50 });
   });
 
   test('keeps all of them for its register', async () => {

@@ -48,8 +48,8 @@ describe('the event sink', () => {
   });
 
   test.each([
-    ['is cut in the journal', undefined, /^a{32768}\n\[34467 characters are left out\]\na{32765}end$/],
-    ['is kept if a task registers it', 'out', /^a{100000}end$/],
+    ['is left out of the journal', undefined, undefined],
+    ['is kept if a task registers it', 'out', `${'a'.repeat(100_000)}end`],
   ])('long output %s, and views get all of it', async (_, register, kept) => {
     const [journal, view] = [collector(), collector()];
     const stdout = `${'a'.repeat(100_000)}end`;
@@ -67,8 +67,8 @@ describe('the event sink', () => {
       { ...deps, emit },
     );
     const [recorded, shown] = [journal, view].map(({ events }) => events.find(({ type }) => type === 'ended').result);
-    expect(recorded.stdout).toMatch(kept);
-    expect(recorded.stdout_lines.join('\n')).toBe(recorded.stdout);
+    expect(recorded.stdout).toBe(kept);
+    expect(recorded.stdout_lines?.join('\n')).toBe(recorded.stdout);
     expect(shown.stdout).toBe(stdout);
   });
 

@@ -114,6 +114,8 @@ export interface State {
 }
 
 export interface Trial extends State {
+  /** The events of the last process as `-v` gets them, with the values that the journal lacks. */
+  readonly shown: readonly StampedEvent[];
   readonly end: Extract<StampedEvent, { type: 'run-ended' }>;
   /** The states between two tasks, up to the first failure or undo, whose tasks a resume repeats by design. */
   readonly kills: readonly State[];
@@ -193,10 +195,16 @@ export async function trial(
     state.journal.push(next);
     if (interrupts?.(next)) stop.abort();
   };
-  const { emit, hide, mask } = createEventSink(clock, { event }, [], state.journal.length);
+  const shown: StampedEvent[] = [];
+  const { emit, hide, mask } = createEventSink(
+    clock,
+    { event },
+    [{ event: one => shown.push(one) }],
+    state.journal.length,
+  );
   currentState = state;
   await run(plan, { ...deps, emit, hide, mask, machine, resume: 'quorate resume r1' });
-  return { ...state, kills, end: state.journal.findLast(last => last.type === 'run-ended') };
+  return { ...state, shown, kills, end: state.journal.findLast(last => last.type === 'run-ended') };
 }
 
 export const isUndecided = ({ end }: Trial): boolean => end.error?.code === 'outcome-unknown';

@@ -8,7 +8,6 @@ import type { Risk } from '../../../src/core/guard.ts';
 import type { Json } from '../../../src/core/value.ts';
 import { earlierRuns } from '../../../src/history/recorded-runs.ts';
 import { JOURNAL_FILE, type RunMetadata, VERSION } from '../../../src/runner/journal/format.ts';
-import { Mask } from '../../../src/runner/journal/masking/mask.ts';
 import { isRepeated } from '../../../src/runner/recovery/earlier-runs/repeated-run.ts';
 import { fixturePath } from '../../compatibility/fixtures.ts';
 import { checkOn } from '../../support/memory-cluster/runs.ts';
@@ -60,7 +59,7 @@ async function remember(
 
 async function repeated(inputs: Record<string, Json> = MOVE) {
   const { plan } = await checkOn(await clusterOf('one'), 'migrate-member', inputs);
-  return await isRepeated({ plan, cwd, isShipped: true, mask: new Mask() }, earlierRuns(state));
+  return await isRepeated({ plan, cwd, isShipped: true, inputs: plan.plays[0].params }, earlierRuns(state));
 }
 
 test('a run counts as a repetition if playbook and inputs match, and no other run has changed the membership since', async () => {
@@ -89,7 +88,7 @@ test.each(['2-extend-killed', '2-extend-killed-by-a-later-build', '13-extend-kil
     await cp(journal, join(state, 'runs', 'r1', JOURNAL_FILE));
     const repeats = async (inputs: Record<string, Json>, isShipped = true) => {
       const { plan } = await checkOn(await clusterOf('one'), 'extend-to-three', inputs);
-      return await isRepeated({ plan, cwd, isShipped, mask: new Mask() }, earlierRuns(state));
+      return await isRepeated({ plan, cwd, isShipped, inputs: plan.plays[0].params }, earlierRuns(state));
     };
     const nodes = ['node001', 'node002', 'node003'];
     expect(await repeats({ nodes })).toBe(true);

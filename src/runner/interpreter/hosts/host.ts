@@ -171,7 +171,9 @@ export function hostOf(name: string, connectionOptions: ConnectionOptions): Host
           argv,
           id: connectionOptions.jobId ?? connections.nextJob(name, connectionOptions.task, true),
           signal: stop || cleansUp ? AbortSignal.any(signals) : signal,
-          onOutput: options.showsOutput ? (text: string) => connectionOptions.progress({ text }) : undefined,
+          onOutput: options.showsOutput
+            ? (text: string) => connectionOptions.progress({ text, isOutput: true })
+            : undefined,
         });
       // A clean-up must not depend on the verdict on the change that it follows.
       const { beforeSending: _, ...unguarded } = connectionOptions;

@@ -2,7 +2,7 @@
 // say what the run owes: a task that changed something counts as changed, and its handlers stay notified.
 
 import { executionKey, isInside, isShippedStep, type Where } from '../../../core/event.ts';
-import { type FormerResult, isFinal } from '../../../core/recorded-run.ts';
+import { type FormerResult, type HasDigest, isFinal } from '../../../core/recorded-run.ts';
 import { maskWhere } from '../../journal/masking/mask-event.ts';
 import { playNumber } from '../../journal/positions.ts';
 import { recordsOfTask } from '../../journal/same-task.ts';
@@ -52,7 +52,7 @@ export class FormerResults {
   }
 
   /** Consumes the result that is kept for this execution. */
-  takeKept(where: Where, digestOf: () => string | undefined): FormerResult | undefined {
+  takeKept(where: Where, digestOf: () => HasDigest): FormerResult | undefined {
     const masked = maskWhere(where, this.#deps.mask);
     const kept = this.#kept.get(masked.host) ?? [];
     const movable = kept.filter(({ isKept }) => isKept === 'anywhere');

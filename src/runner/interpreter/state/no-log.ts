@@ -62,7 +62,7 @@ function withoutDetails(event: RunEvent): RunEvent | undefined {
       return { ...rest, changes: [{ what: HIDDEN }] };
     }
     case 'ended': {
-      const { text: _text, facts: _facts, factsForm: _form, answer: _answer, condition, ...rest } = event;
+      const { text: _text, facts: _facts, factsForm: _form, answer: _answer, kept: _kept, condition, ...rest } = event;
       const why = condition ? { condition: { ...condition, values: {} } } : {};
       return { ...rest, ...why, changes: [], result: flagsOf(event), withheld: true };
     }

@@ -12,6 +12,7 @@ import { type ExecutionResult, failedRegister, skippedRegister, statusOf, withRe
 import { hiddenFault } from '../state/no-log.ts';
 import { reportTaskEnd } from '../state/report.ts';
 import { isSurelyTrue, jsonFields, jsonOf, throwIfLost } from '../variables/values.ts';
+import { resultToKeep } from './as-written.ts';
 import { describeResult } from './attempt-context.ts';
 import { describeCondition } from './condition.ts';
 import type { Execution } from './execution.ts';
@@ -20,6 +21,7 @@ import { countsAsChange, hasActed } from './failures/failed-attempt.ts';
 import { forgetIncludedVars } from './included-vars.ts';
 import { recordLeftFiles } from './left-files.ts';
 import { handlerName, notifiedBy } from './notify.ts';
+import { withoutOwnEnvironment } from './own-environment.ts';
 
 /** Emits the `ended` event for an execution that began at `startMs`, and adds it to the host's totals. */
 export function reportEnd(execution: Execution, result: ExecutionResult, startMs: number): void {
@@ -46,13 +48,17 @@ export function reportEnd(execution: Execution, result: ExecutionResult, startMs
   if (fault?.kind !== 'interrupted' && fault?.failure.code !== 'answer-lost') pass.progress.endChange(where);
   if (!fault) pass.resume.settled(where);
   const mayNotify = text !== undefined && status === 'unknown';
+  const place = { ...where, on, ...(as ? { as } : {}) };
+  const whole = register instanceof Unknown ? {} : jsonOf(register);
+  const kept = resultToKeep(execution, whole, fault !== undefined);
   const endedDetails = withoutUndefined({
-    where: { ...where, on, ...(as ? { as } : {}) },
+    where: place,
     status,
     durationMs: pass.deps.clock.now() - startMs,
     changes,
-    result: register instanceof Unknown ? {} : jsonOf(register),
-    ...(facts === undefined ? {} : recordedFacts(facts)),
+    result: whole,
+    kept,
+    ...(facts === undefined ? {} : recordedFacts(withoutOwnEnvironment(facts, place, pass))),
     answer,
     text: mayNotify ? text + describeNotified(execution, result) : text,
     notMade,
@@ -63,7 +69,7 @@ export function reportEnd(execution: Execution, result: ExecutionResult, startMs
     error: fault && reportOf(fault.failure, task.span),
     ...(status === 'changed' ? notifiedNames(execution, result) : {}),
   });
-  const isCut = task.register === undefined && hasLongOutput(endedDetails.result);
+  const isCut = task.register === undefined && hasLongOutput(kept ?? whole);
   reportTaskEnd(isCut ? { ...endedDetails, cutInJournal: true } : endedDetails, pass, register);
 }
 

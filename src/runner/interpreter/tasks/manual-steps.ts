@@ -3,11 +3,14 @@
 import { type ManualStep, shellCommand } from '../../../core/manual-steps.ts';
 import type { ConnectionOptions } from '../hosts/host.ts';
 import type { ByHand } from '../parts.ts';
+import { withoutValues } from './as-written.ts';
 import type { Execution } from './execution.ts';
 
-/** Notes the commands for a task, unless it has `no_log`. */
-export function noteManualSteps({ task, where, pass }: Execution, byHand: ByHand): void {
-  if (!task.noLog) pass.dryRun.noteManualSteps(where, byHand);
+/** Notes the commands for a task, unless it has `no_log`. They have values only on request, and never for a journal. */
+export function noteManualSteps(execution: Execution, byHand: ByHand): void {
+  const { task, where, pass } = execution;
+  const { check, verbose } = pass.deps.options;
+  if (!task.noLog) pass.dryRun.noteManualSteps(where, check && verbose ? byHand : withoutValues(byHand, execution));
 }
 
 /**

@@ -59,8 +59,10 @@ async function applyInTime(
   const timeout = startTaskTimeout(execution);
   let outcome: ModuleOutcome;
   let read: AttemptContext | undefined;
+  let sendsSecret = false;
   try {
     const attempt = { ...(await attemptContext(execution, { ...inputs, mode }, timeout.signal, once.begin)), timeout };
+    sendsSecret = hasSecretInput(attempt);
     read = onlyReads(attempt) ? attempt : undefined;
     if (read && task.noLog) pass.hiddenTasks.noteRead(read);
     outcome = await applyModule(attempt).catch(
@@ -74,8 +76,18 @@ async function applyInTime(
   if (outcome.kind === 'unknown' || outcome.assumed) return outcome;
   const done = { ...outcome, result: { ...outcome.result, ...count } };
   for (const secret of secretsOf(task.module, done.result)) pass.deps.hide(jsonOf(secret));
+  if (sendsSecret) for (const name of CHECKSUMS) pass.deps.hide(jsonOf(outcome.result[name] ?? null));
   if (read) endRead(read, done);
   return done;
+}
+
+/** The fields in which `copy`, `template` and Ansible's modules return a hash of a file. */
+const CHECKSUMS = ['checksum', 'checksum_src', 'checksum_dest', 'md5sum'];
+
+/** Whoever has the checksum of a file with a secret can try passwords against it, so that is a secret too. */
+function hasSecretInput({ task, params, probe, pass: { deps } }: AttemptContext): boolean {
+  const files = [...probe.files.values()];
+  return task.noLog === true || files.some(file => file.private) || !isDeepStrictEqual(params, deps.mask(params));
 }
 
 function endRead(attempt: AttemptContext, { result }: CompletedOutcome): void {

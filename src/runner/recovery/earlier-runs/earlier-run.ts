@@ -1,4 +1,7 @@
 import type { RunResult } from '../../../core/event.ts';
+import type { Json } from '../../../core/value.ts';
+import { INPUT_FILES } from '../../journal/format.ts';
+import { MASK } from '../../journal/masking/mask.ts';
 import type { JournalContents } from '../../journal/read.ts';
 
 /** A recorded run with a readable journal. The outcome `unfinished` means that the run was killed. */
@@ -34,8 +37,20 @@ export function nodesOf(run: EarlierRun): readonly string[] {
 export function givenInputs({ header, events }: EarlierRun): Readonly<Record<string, unknown>> {
   const resolved = events.find(event => event.type === 'run-started')?.inputs;
   return Object.fromEntries(
-    Object.entries(header.about.inputs).map(([name, value]) => [name, resolved?.[name] ?? value]),
+    Object.entries(header.about.inputs).map(([name, value]) => [
+      name,
+      resolved?.[name] === MASK ? value : (resolved?.[name] ?? value),
+    ]),
   );
+}
+
+/** Returns the inputs that the user gave, with no more values than the run has shown. */
+export function listedInputs({ header, events }: JournalContents): Readonly<Record<string, Json>> {
+  const shown = events.find(event => event.type === 'run-started')?.inputs ?? {};
+  const hidden = Object.entries(shown).filter(
+    ([name, value]) => name === INPUT_FILES || (value === MASK && Object.hasOwn(header.about.inputs, name)),
+  );
+  return { ...header.about.inputs, ...Object.fromEntries(hidden) };
 }
 
 function namesIn(value: unknown): readonly string[] {

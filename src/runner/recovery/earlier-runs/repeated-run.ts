@@ -5,7 +5,8 @@ import type { Risk } from '../../../core/guard.ts';
 import type { Plan } from '../../../core/plan.ts';
 import type { Json } from '../../../core/value.ts';
 import { needsConfirmation } from '../../dry-run/guarded-tasks.ts';
-import type { Mask } from '../../journal/masking/mask.ts';
+import { INPUT_FILES } from '../../journal/format.ts';
+import { MASK } from '../../journal/masking/mask.ts';
 import type { JournalContents } from '../../journal/read.ts';
 import { wasUndoneOnRequest } from '../../journal/undo-state.ts';
 import type { EarlierRuns } from './earlier-run.ts';
@@ -16,8 +17,8 @@ interface NewRun {
   readonly cwd: string;
   /** True for a playbook of quorate's own, which an update may have moved to another folder. */
   readonly isShipped: boolean;
-  /** Masks the inputs so that they can be compared with the masked ones in journals. */
-  readonly mask: Mask;
+  /** The result of `comparableInputs`. */
+  readonly inputs: Inputs;
 }
 
 /**
@@ -25,7 +26,7 @@ interface NewRun {
  * succeeded or not, and no other run has changed a membership since. Its unfinished changes are then not mistaken for
  * those of somebody else.
  */
-export async function isRepeated({ plan, cwd, isShipped, mask }: NewRun, runs: EarlierRuns): Promise<boolean> {
+export async function isRepeated({ plan, cwd, isShipped, inputs }: NewRun, runs: EarlierRuns): Promise<boolean> {
   if (!needsConfirmation(plan)) return false;
   const name = basename(plan.source.name, '.yml');
   for await (const { outcome, header, events } of runs) {
@@ -36,9 +37,7 @@ export async function isRepeated({ plan, cwd, isShipped, mask }: NewRun, runs: E
     const wasShipped = about.playbook === name && startEvent.playbook.endsWith(`/playbooks/${name}.yml`);
     const isSamePlaybook =
       (isShipped && wasShipped) || resolve(about.cwd, startEvent.playbook) === resolve(cwd, plan.source.name);
-    const isSame =
-      isSamePlaybook &&
-      plan.plays.every(({ params }) => isSameJob(startEvent.inputs, about.inputs, mask.apply(params)));
+    const isSame = isSamePlaybook && isSameJob(startEvent.inputs, about.inputs, inputs);
     if (isSame || risks.includes('membership')) return isSame;
   }
   return false;
@@ -59,7 +58,11 @@ export function completesRun({ header, events }: JournalContents, recorded: Jour
   if (!startEvent || !start || end?.type !== 'run-ended' || end.outcome !== 'done' || wasUndoneOnRequest(end))
     return false;
   const isSame = isDeepStrictEqual(jobOf(header), jobOf(recorded.header));
-  return isSame && isSameJob(startEvent.inputs, recorded.header.about.inputs, start.inputs) && end.atMs > lastAtMs;
+  return (
+    isSame &&
+    isSameJob(startEvent.inputs, recorded.header.about.inputs, comparableInputs(start.inputs, header.about)) &&
+    end.atMs > lastAtMs
+  );
 }
 
 /**
@@ -76,12 +79,19 @@ type Inputs = Readonly<Record<string, Json>>;
 /** The inputs that choose how the work is done, and not which work. */
 const METHODS = ['api_manifests'];
 
+/** Completes the inputs of a run's first event with the values that only the header of its journal has. */
+export function comparableInputs(shown: Inputs, { inputs }: { readonly inputs: Inputs }): Inputs {
+  return { ...shown, ...Object.fromEntries(Object.entries(inputs).filter(([name]) => shown[name] === MASK)) };
+}
+
 /**
  * True if an earlier run's inputs ask for the same work as the current ones. `given` holds the inputs that the user
  * passed explicitly to the earlier run. Numbers are ignored, because they are only time limits. Earlier releases lacked
  * some inputs, and had defaults for others that are now left empty and discovered.
  */
-function isSameJob(before: Inputs, given: Inputs, now: Inputs): boolean {
+function isSameJob(shown: Inputs, given: Inputs, now: Inputs): boolean {
+  const before = comparableInputs(shown, { inputs: given });
+  if (!isDeepStrictEqual(before[INPUT_FILES], now[INPUT_FILES])) return false;
   return Object.entries(now).every(([name, value]) => {
     if (typeof value === 'number' || METHODS.includes(name) || !Object.hasOwn(before, name)) return true;
     return (value === '' && !Object.hasOwn(given, name)) || isDeepStrictEqual(before[name], value);

@@ -63,10 +63,11 @@ function displacedAmong(revisited: readonly Revisited[], run: RecordedRun): read
 }
 
 /** True if the journal has this task at another position, and not at its own. */
-function hasMoved({ where, record, digest }: Revisited, records: readonly RecordedResult[]): boolean {
-  const isUnchanged = record?.where.name === where.name && (where.name !== where.module || record.digest === digest);
+function hasMoved({ where, record, hasDigest }: Revisited, records: readonly RecordedResult[]): boolean {
+  const isUnchanged =
+    record?.where.name === where.name && (where.name !== where.module || hasDigest(record.digest) !== false);
   if (isUnchanged || isShippedStep(where)) return false;
-  const own = recordsOfTask(records, where, () => digest);
+  const own = recordsOfTask(records, where, () => hasDigest);
   // The failed task may move without harm, as long as it gets no result of another.
   return own.every(other => other.where.task !== where.task) && own.some(other => record || isFinal(other.status));
 }

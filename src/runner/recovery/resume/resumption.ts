@@ -2,7 +2,12 @@ import { executionKey, isPartOf, isShippedStep, type Where } from '../../../core
 import type { Out } from '../../../core/host.ts';
 import { LIMITS } from '../../../core/limits/site-limits.ts';
 import { neverReportsChange, type Step, type Task } from '../../../core/plan.ts';
-import { type InterruptedChange, isCompleted, type RecordedResult } from '../../../core/recorded-run.ts';
+import {
+  type HasDigest,
+  type InterruptedChange,
+  isCompleted,
+  type RecordedResult,
+} from '../../../core/recorded-run.ts';
 import { storeIn } from '../../../core/survey/cluster-cache.ts';
 import type { ValueMap } from '../../../core/value.ts';
 import type { Attempt, RecalledResult, Resume } from '../../interpreter/parts.ts';
@@ -105,7 +110,7 @@ export class Resumption extends ResumeState implements Resume {
     return { record, runsAgain };
   }
 
-  isDoneByHand(where: Where, digestOf: () => string | undefined): boolean {
+  isDoneByHand(where: Where, digestOf: () => HasDigest): boolean {
     if (this.#doneByHand.size === 0) return false;
     const { mask, acceptedEdits } = this.#run.deps;
     const masked = maskWhere(where, mask);

@@ -201,8 +201,7 @@ describe('--accept-changes after an edit that moves completed tasks', () => {
   test('does not give a new task the result of a hidden one without a name', async () => {
     const hidden = playOn('web', ['{ command: wall hidden, no_log: true }', GATE, LAST]);
     const { type } = await editedRun({ 'site.yml': hidden }, [['site.yml', 'tasks: [', `tasks: [${NEW}, `]]);
-    expect((await type('resume RUN')).said).toContain('(repeats “command” on node005 if that is still in');
-    expect(announced(await type('resume RUN --accept-changes'))).toContain('new');
+    expect(announced(await type('resume RUN --accept-changes'))).toEqual(['new', 'last']);
   });
 
   test('does not repeat a hidden task without a name that has got another module', async () => {

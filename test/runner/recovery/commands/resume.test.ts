@@ -77,7 +77,7 @@ describe('inputs', () => {
     return project;
   }
 
-  test('a secret one must be given again, and another value of any other is an edit', async () => {
+  test('a secret one must be given again, and another value of any is an edit', async () => {
     const { type } = await failedRun();
     expect(await type('resume RUN')).toMatchObject({
       exitCode: exit.invalid,
@@ -86,15 +86,15 @@ describe('inputs', () => {
     expect(await type('resume RUN -e token=second-secret -e word=other')).toMatchObject({
       exitCode: exit.refused,
       said: expect.stringMatching(
-        /the input word \[plan-changed\].*quorate resume \S+ -e word=other --accept-changes\n$/s,
+        /\[plan-changed\]\n-e: word, token\n.*quorate resume \S+ -e word=other --accept-changes\n$/s,
       ),
     });
-    expect(announced(await type('resume RUN -e token=second-secret'))).toEqual(['last-0644-second-secret']);
+    expect(announced(await type('resume RUN -e token=first-secret'))).toEqual(['last-0644-first-secret']);
   });
 
   test('a terminal asks for a secret one, and does not show it', async () => {
     const { type } = await failedRun();
-    const resumed = await type('resume RUN', { answers: ['typed-secret'] });
+    const resumed = await type('resume RUN', { answers: ['typed-secret', 'yes'] });
     expect(announced(resumed)).toEqual(['last-0644-typed-secret']);
     expect(resumed.said).not.toContain('typed-secret');
   });

@@ -6,6 +6,7 @@ import { withoutUndefined } from '../../../../core/without-undefined.ts';
 import { type ConnectionOptions, withoutGateways } from '../../hosts/host.ts';
 import type { GuardedChange } from '../../parts.ts';
 import { touchedBy } from '../../state/touched.ts';
+import { commandAsWritten, withoutValues } from '../as-written.ts';
 import type { AttemptContext } from '../attempt-context.ts';
 import { onlyReads } from '../mode.ts';
 
@@ -20,12 +21,14 @@ export async function guardChange(risks: readonly Risk[], attempt: AttemptContex
       release?.();
     }
   };
-  const change = await untimed(() => pass.safety.beforeChange(risks, attempt));
+  const command = commandAsWritten(attempt);
+  const shownRisks = risks.map(risk => (risk.kind === 'opaque' && command ? { ...risk, command } : risk));
+  const change = await untimed(() => pass.safety.beforeChange(shownRisks, attempt));
   return {
     ...change,
     predict: () => untimed(change.predict),
     async permit(byHand) {
-      const details = await untimed(() => change.permit(byHand));
+      const details = await untimed(() => change.permit(withoutValues(byHand, attempt)));
       const outdates = onlyReads(attempt) ? [] : pass.hiddenTasks.takeReadsOutdatedBy(attempt, change.risks);
       const touches = isShippedStep(attempt.where) ? undefined : touchedBy(attempt);
       return { ...details, ...withoutUndefined({ outdates: outdates.length === 0 ? undefined : outdates, touches }) };

@@ -1,31 +1,40 @@
-// The journal has a hash of each task's parameters. After an edit, a replay computes the parameters again, from the same
+// The journal has a digest of each task's parameters. After an edit, a replay computes the parameters again, from the same
 // results, and so finds the completed tasks that would now do something else.
 
-import { digest as hash } from '../../../../core/digest.ts';
 import { isShippedStep } from '../../../../core/event.ts';
 import { Failure } from '../../../../core/failure.ts';
 import type { Task } from '../../../../core/plan.ts';
-import type { RecordedResult } from '../../../../core/recorded-run.ts';
+import type { HasDigest, RecordedResult } from '../../../../core/recorded-run.ts';
 import type { Template } from '../../../../core/template.ts';
 import { Unknown } from '../../../../core/value.ts';
+import { isDigestOf, plainDigest, saltedDigest } from '../../../journal/salted-digest.ts';
 import type { Edits, Revisited } from '../../run-context.ts';
+import { isDerived } from '../../state/result-flow.ts';
 import { allHold, jsonOf } from '../../variables/values.ts';
 import { type KnownParameters, renderTask, validParams } from '../attempt-context.ts';
 import { conditionsOf, type Execution } from '../execution.ts';
 import { delegateOf } from '../target.ts';
 
-const DIGEST_LENGTH = 16;
+const PLAIN_DIGEST_LENGTH = 16;
 
-/** Returns the hash of a task's parameters. There is none if it could give a secret away, or if no resume needs it. */
-export function parameterDigest(execution: Execution, { args, variables }: KnownParameters): string | undefined {
+/** Returns the digest of a task's parameters. There is none if no resume needs it. */
+export function parameterDigest(execution: Execution, parameters: KnownParameters): string | undefined {
+  const { task, pass } = execution;
+  const text = comparedText(execution, parameters);
+  if (text === undefined) return undefined;
+  // The journal has the text of the playbook and the facts that it sets, so their hash gives nothing away.
+  const isRecorded = isDerived(task) || [task.args, ...(task.environment ?? [])].every(({ literal }) => literal);
+  const isHidden = task.noLog || pass.deps.mask(text) !== text;
+  return isRecorded && !isHidden ? plainDigest(text).slice(0, PLAIN_DIGEST_LENGTH) : saltedDigest(text, pass.deps.run);
+}
+
+function comparedText(execution: Execution, { args, variables }: KnownParameters): string | undefined {
   const { task, names, where, play, pass } = execution;
-  if (task.noLog || isShippedStep(where) || !hasEffect(task) || pass.deps.resume === undefined) return undefined;
+  if (isShippedStep(where) || !hasEffect(task) || pass.deps.resume === undefined) return undefined;
   const notified = play.handlers.filter(({ id }) => task.notify.includes(id)).map(({ name }) => name && textOf(name));
   const keywords = keywordsOf(task).map(textOf);
-  const parameters = [task.module.name, jsonOf(args), variables, String(delegateOf(task, names)), notified, keywords];
-  const text = JSON.stringify(parameters);
-  if (JSON.stringify(pass.deps.mask(parameters)) !== text) return undefined;
-  return hash('sha256', text).toString('hex').slice(0, DIGEST_LENGTH);
+  const delegate = String(delegateOf(task, names));
+  return JSON.stringify([task.module.name, jsonOf(args), variables, delegate, notified, keywords]);
 }
 
 /** A completed message, pause or check leaves nothing behind that an edit would have to correct. */
@@ -46,8 +55,17 @@ function presentParameters(execution: Execution): KnownParameters | undefined {
   return rendered?.unknown ? undefined : rendered;
 }
 
-export function presentDigest(execution: Execution, parameters = presentParameters(execution)): string | undefined {
-  return parameters && known(() => parameterDigest(withoutChance(execution), parameters));
+/** The same parameters, validated and with their defaults. */
+export function presentParams(execution: Execution): ReturnType<typeof validParams> | undefined {
+  const parameters = presentParameters(execution);
+  return parameters && known(() => validParams(execution, parameters.args));
+}
+
+/** Returns the comparison of recorded digests with the parameters that a task has now. */
+export function presentDigest(execution: Execution, parameters = presentParameters(execution)): HasDigest {
+  const text = parameters && known(() => comparedText(withoutChance(execution), parameters));
+  const salt = execution.pass.deps.run;
+  return digest => (digest === undefined || text === undefined ? undefined : isDigestOf(digest, text, salt));
 }
 
 /** Compares an execution of the edited playbook with the record in its place. */
@@ -55,8 +73,8 @@ export function revisit(execution: Execution, record: RecordedResult | undefined
   const { task, where } = execution;
   const isDue = known(() => allHold(conditionsOf(execution), withoutChance(execution).names));
   const parameters = presentParameters(execution);
-  const digest = parameters && presentDigest(execution, parameters);
-  const found = { where, record, digest };
+  const hasDigest = presentDigest(execution, parameters);
+  const found = { where, record, hasDigest };
   if (!record || isShippedStep(where) || !hasEffect(task)) return { ...found, isEdited: false };
 
   const wasSkipped = record.status === 'skipped' && !record.notMade;
@@ -66,9 +84,9 @@ export function revisit(execution: Execution, record: RecordedResult | undefined
   if (hasOtherCondition && (wasSkipped || !execution.pass.former.of(where))) return { ...found, isEdited: true };
   if (wasSkipped) return { ...found, isEdited: false };
 
-  const isComparable = digest !== undefined && record.digest !== undefined;
+  const isSame = hasDigest(record.digest);
   const templates = [task.args, ...(task.environment ?? []), ...keywordsOf(task)];
-  const hasOtherParameters = isComparable ? digest !== record.digest : usesNewText(execution, templates, edits);
+  const hasOtherParameters = isSame === undefined ? usesNewText(execution, templates, edits) : !isSame;
   const isOtherTask = record.where.module !== where.module;
   return { ...found, isEdited: isOtherTask || hasOtherParameters || usesChangedFile(execution, parameters, edits) };
 }

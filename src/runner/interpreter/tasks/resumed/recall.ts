@@ -31,7 +31,7 @@ export function recall(execution: Execution, live: boolean): RecalledResult | un
 
 function unlessEdited(record: FormerResult | undefined, execution: Execution): FormerResult | undefined {
   if (record?.digest === undefined) return record;
-  return (presentDigest(execution) ?? record.digest) === record.digest ? record : undefined;
+  return presentDigest(execution)(record.digest) === false ? undefined : record;
 }
 
 /** A task that runs again has still made its change. A check that the user repeats reports what it finds now. */

@@ -8,12 +8,15 @@ import { type ExecutionResult, skippedRegister, withReachability } from '../../r
 import type { Pass } from '../../state/pass.ts';
 import { reportRecalledResult } from '../../state/report.ts';
 import { jsonFields } from '../../variables/values.ts';
+import { commandAsWritten } from '../as-written.ts';
 import type { Execution } from '../execution.ts';
 import { factsHost } from '../facts.ts';
 import { restoreInventoryAddition } from '../grow-inventory.ts';
 import { restoreIncludedVars } from '../included-vars.ts';
 import { restoreAnswer } from '../kinds/control.ts';
+import { withOwnEnvironment } from '../own-environment.ts';
 import { jobAt } from '../run-detached.ts';
+import { presentParams } from './edited-task.ts';
 import { withHiddenValues } from './hidden-result.ts';
 
 /** Restores a recorded result, with its facts and evidence. Returns undefined if the task must run again. */
@@ -25,8 +28,8 @@ export async function restoreResult(
   const { record, runsAgain } = await fillInHiddenValues(recalled, execution);
   reportRecalledResult({ ...recalled, record, runsAgain }, where, pass);
   if (runsAgain) return undefined;
-  for (const [name, value] of Object.entries(record.facts))
-    pass.variables.setFact(factsHost(task, record.where), name, value);
+  const facts = withOwnEnvironment(record.facts, pass);
+  for (const [name, value] of Object.entries(facts)) pass.variables.setFact(factsHost(task, record.where), name, value);
   if (isCompleted(record)) restoreIncludedVars(execution, factsHost(task, record.where), record.result);
   if (task.poll) restoreJob(where, record.result, pass);
   if (task.module.kind === 'control' && task.module.addsHosts)
@@ -35,16 +38,26 @@ export async function restoreResult(
     pass.evidence.push(...(record.proved ?? task.module.proves(record.result, record.endedAtMs)));
   }
   if (record.status !== 'skipped') restoreAnswer(execution, record.result);
-  const fault = recordedFault(record);
+  const result = withCommandValues(record.result, execution);
+  const fault = recordedFault({ ...record, result });
   const isSkippedByCondition = record.status === 'skipped' && !record.notMade;
   return {
     status: record.status,
     on: record.where.on,
     changes: record.changes,
-    ...(record.error ? {} : { facts: record.facts }),
-    register: isSkippedByCondition ? withReachability(task, skippedRegister(), false) : record.result,
+    ...(record.error ? {} : { facts }),
+    register: isSkippedByCondition ? withReachability(task, skippedRegister(), false) : result,
     ...(fault === undefined ? {} : { fault }),
   };
+}
+
+/** The journal has the field `cmd` of a result as written, so its values are computed again. */
+function withCommandValues(result: Value, execution: Execution): Value {
+  const { module } = execution.task;
+  const isAsWritten = isMap(result) && result.cmd !== undefined && result.cmd === commandAsWritten(execution);
+  if (!isAsWritten || module.kind !== 'act') return result;
+  const params = presentParams(execution);
+  return params ? { ...result, cmd: module.heldBack?.(params).cmd ?? params.cmd ?? null } : result;
 }
 
 async function fillInHiddenValues(recalled: RecalledResult, execution: Execution): Promise<RecalledResult> {

@@ -1,0 +1,94 @@
+// No output of quorate, and no file that it writes for itself, has a value that ansible-playbook would keep to itself.
+import { globSync, readFileSync, statSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { exit } from '../../../src/io/io.ts';
+import type { Site } from '../../support/cli.ts';
+import { ENVIRONMENT, groupVars, marker, OPTIONS, SOURCES, sourcesIn } from './marked-project.ts';
+import { stagedProject } from './staged-project.ts';
+
+/** Answers the prompt where there is no terminal. */
+const PROMPTED = ['-e', `of_prompt=${marker('of_prompt')}`];
+/** The failed task needs a hidden result, which the journal does not have. */
+const READ_AGAIN = ['--repeat', 'Read a key'];
+const USED = SOURCES.filter(source => source !== 'unused' && source !== 'after_edit');
+
+/** Types commands in a project, and collects the sources that each place gives away. */
+function watch(project: Site) {
+  const leaks = new Map<string, readonly string[]>();
+  const typed = new Set<string>();
+  const withoutTyped = (line: string): string => [...typed].reduce((rest, value) => rest.replace(value, ''), line);
+  const search = (place: string, text: string): void => {
+    if (sourcesIn(text).length > 0) leaks.set(place, sourcesIn(text));
+  };
+  const type = async (place: string, words: readonly string[], isAtTerminal = true) => {
+    const answer = isAtTerminal
+      ? (prompt: string) => (prompt.includes('of_prompt') ? marker('of_prompt') : 'no')
+      : undefined;
+    if (words[0] === 'run')
+      for (const word of words) for (const value of /^\w+=(.+)/.exec(word)?.slice(1) ?? []) typed.add(value);
+    const result = await project.quorateWith({ env: ENVIRONMENT, answer }, ...words);
+    search(place, result.said);
+    return result;
+  };
+  const searchRecords = async () => {
+    const commands = ['report last', 'report last --output state/report.html', 'runs', 'runs show last -vv'];
+    for (const command of [...commands, 'runs show last --json'])
+      expect((await type(command, command.split(' '))).exitCode).toBe(exit.done);
+    for (const path of globSync(join(project.folder, 'state/**')).filter(one => statSync(one).isFile())) {
+      const text = readFileSync(path, 'utf8');
+      // A resume has no other source for the values on the command line of the run.
+      const lines = text
+        .split('\n')
+        .map(line => (/^\{"(?:journal"|type":"edits-accepted)/.test(line) ? withoutTyped(line) : line));
+      search(path.replace(/.*\//, ''), lines.join('\n'));
+    }
+    return Object.fromEntries(leaks);
+  };
+  return { type, searchRecords };
+}
+
+const noted = ({ folder }: Site): readonly string[] => sourcesIn(readFileSync(join(folder, 'out/noted'), 'utf8'));
+
+test('a run that succeeds, its plan and its check mode give no value away', { timeout: 300_000 }, async () => {
+  const project = await stagedProject(443);
+  const { type, searchRecords } = watch(project);
+  for (const line of ['plan', 'plan --json', 'run --check', 'run --check --json', 'run', 'run --json']) {
+    const { exitCode, said } = await type(line, [...line.split(' '), ...OPTIONS, ...PROMPTED], false);
+    expect(exitCode, said).toBe(exit.done);
+  }
+  expect(noted(project)).toEqual(USED);
+  expect(await searchRecords()).toEqual({});
+});
+
+test('a run that fails and is resumed after an edit gives no value away', { timeout: 300_000 }, async () => {
+  const project = await stagedProject(80);
+  const { type, searchRecords } = watch(project);
+  const failed = await type('run', ['run', ...OPTIONS]);
+  expect(failed.exitCode, failed.said).toBe(exit.failed);
+  expect((await type('resume', ['resume', 'last', ...READ_AGAIN])).exitCode).toBe(exit.failed);
+
+  await project.write('group_vars/all.yml', groupVars(443, 'after_edit'));
+  const refused = await type('resume after the edit', ['resume', 'last', ...PROMPTED], false);
+  expect(refused.exitCode, refused.said).toBe(exit.refused);
+  const words = ['resume', 'last', '--accept-changes', '--from', 'Use the edited value', ...READ_AGAIN];
+  const resumed = await type('resume that goes back', words);
+  expect(resumed.exitCode, resumed.said).toBe(exit.done);
+
+  expect(await searchRecords()).toEqual({});
+  expect(noted(project)).toEqual([...USED, 'after_edit']);
+  expect(refused.said).toMatch(/group_vars\/all\.yml: port, edited$/m);
+});
+
+test.each([['run -v'], ['plan --commands']])(
+  '`%s` shows the values of commands except for declared secrets, and records none',
+  { timeout: 300_000 },
+  async line => {
+    const project = await stagedProject(443);
+    const { type, searchRecords } = watch(project);
+    const { said } = await type(line, [...line.split(' '), ...OPTIONS]);
+    expect(sourcesIn(said)).toEqual(expect.arrayContaining(['of_group_vars', 'of_option_file', 'env', 'file']));
+    expect(sourcesIn(said).filter(source => source.includes('vault'))).toEqual([]);
+    if (line === 'run -v') expect(Object.keys(await searchRecords())).toEqual([line]);
+  },
+);
