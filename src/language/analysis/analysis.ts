@@ -98,8 +98,8 @@ export class Analysis extends Findings {
   mayStayUnread = false;
   /** The names of the files and roles whose tasks are only known during the run. */
   readonly unfollowed: Span[] = [];
-  /** True while the default of a secret param is analyzed. */
-  inSecret = false;
+  /** True while the default of an input without `secret` is read. Each run prints that value. */
+  isInShownDefault = false;
   #handled = notHandled;
   readonly #brokenModules: CustomModules['broken'];
   readonly #isOutside: IsOutside;
@@ -277,7 +277,8 @@ export class Analysis extends Findings {
           mayBeSkipped: this.mayBeSkipped,
         });
       }
-      if (plugin !== 'env' || this.inSecret || !isSecretName(term) || /_(?:id|name|file|path)$/i.test(term)) continue;
+      if (plugin !== 'env' || !this.isInShownDefault || !isSecretName(term) || /_(?:id|name|file|path)$/i.test(term))
+        continue;
       this.warning('unmasked-secret', span, `what ${term} holds would be shown wherever it turns up`, {
         hint: 'put this value into the default of an input with `secret: true`, which is masked',
       });

@@ -81,9 +81,9 @@ function readParam(
   } else {
     const outer = [{ level: 'params' as const, names: new Map(earlier.map(p => [p.name, p.type])) }];
     const names = new Names(analysis, { outer, results: noResults, registers: new Map(), used, isOpen: false });
-    analysis.inSecret = secret;
+    analysis.isInShownDefault = !secret;
     const found = names.check(template);
-    analysis.inSecret = false;
+    analysis.isInShownDefault = false;
     if (!fits(found, type)) {
       const message = `the default of \`${name}\` must be ${describeType(type)}${secret ? '' : `; this is ${describeType(found)}`}`;
       analysis.error('type-mismatch', given.span, message);
