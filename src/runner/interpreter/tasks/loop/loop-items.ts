@@ -14,7 +14,7 @@ import { allHold, firstFailing, numberIfKnown, withRegister } from '../../variab
 import { failedResult, reportEnd, skippedResult, unknownResult } from '../end-execution.ts';
 import { conditionsOf, type Execution, isLive } from '../execution.ts';
 import { runTaskOnHost } from '../run-task-on-host.ts';
-import { itemResultToKeep, loopResultToReport } from './loop-facts.ts';
+import { itemResultToKeep, loopResultToReport } from './loop-results.ts';
 
 /**
  * Runs a task for all items of its loop. Never throws. Only the items are restored from an earlier process,
@@ -115,7 +115,7 @@ async function runInOrder(
     const halted = pass.halted(cleaning);
     if (halted) return { results, halted };
     const result = await runTaskOnHost(itemExecution(execution, iteration), live);
-    results.push(withItemOf(iteration, itemResultToKeep(execution, index, result)));
+    results.push(withItemOf(iteration, itemResultToKeep(execution, result)));
     if (breaksAfter(execution, iteration, result) || endsLoop(result)) break;
   }
   return { results, halted: undefined };
@@ -134,12 +134,12 @@ async function runInParallel(execution: Execution, iterations: readonly Iteratio
   const live = isLive(execution);
   let halted: TaskFault | undefined;
   let isEnded = false;
-  const results = await new Semaphore(forks).map(iterations, async (iteration, index) => {
+  const results = await new Semaphore(forks).map(iterations, async iteration => {
     if (!isEnded) halted ??= pass.halted(cleaning);
     if (isEnded || halted) return [];
     const result = await runTaskOnHost(itemExecution(execution, iteration), live);
     isEnded ||= endsLoop(result);
-    return [withItemOf(iteration, itemResultToKeep(execution, index, result))];
+    return [withItemOf(iteration, itemResultToKeep(execution, result))];
   });
   return { results: results.flat(), halted };
 }
