@@ -4,8 +4,8 @@
 #
 #   quorate run schedule-snapshots -e every=12
 #
-# Running it again changes only the inputs that are given. To send an encrypted copy of each snapshot off the site;
-# while that fails, no snapshot is deleted:
+# Running it again changes only the inputs that are given. They are tried first, and a failure changes nothing. To send
+# an encrypted copy of each snapshot off the site; while that fails, no snapshot is deleted:
 #
 #   quorate run schedule-snapshots -e remote=offsite:etcd -e recipient=age1… -e rclone_config=/root/rclone.conf
 #

@@ -54,9 +54,9 @@
             fail_msg: >-
               different versions are installed: {{ versions | join(', ') }}. To get the same one everywhere,
               {{ plan.install_hint }}
-        - name: Check that {{ item.item.node }} can be updated to that version
+        - name: Check that the members can be updated to that version
           assert: { that: item.problem == '', fail_msg: "{{ item.item.node }}: {{ item.problem }}" }
-          loop: "{{ found.results }}"
+          loop: "{{ found.results | unique(attribute='problem') | list }}"
           loop_control: { label: "{{ item.item.node }}" }
         - name: Warn about known defects of that version
           debug: { msg: "{{ item }}" }

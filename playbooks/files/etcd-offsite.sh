@@ -3,7 +3,9 @@
 #
 # The copy is SNAPSHOT-HOST.tar.gz.age. Its archive has the file `snapshot`, and may have the files of Kubernetes below `files`. The side
 # file SNAPSHOT-HOST.history is not encrypted. It is sent last, so it shows that the copy is complete.
-[ ! -e "$0.rclone.conf" ] || export RCLONE_CONFIG="$0.rclone.conf"
+for config in "${0%.trial}.rclone.conf" "$0.rclone.conf"; do
+  [ ! -e "$config" ] || export RCLONE_CONFIG="$config"
+done
 # systemd sets no HOME.
 export HOME="${HOME:-/root}"
 
@@ -112,6 +114,11 @@ copy_off_site() (
   done
   label=$name-$(uname -n | tr -cd 'A-Za-z0-9_.-')
   send "$label" || exit
+  if [ -n "$trial" ]; then
+    # The credentials may allow only uploads.
+    for file in "$label.history" "$label.tar.gz.age"; do transfer deletefile --retries 1 -- "$folder$file" 2> /dev/null; done
+    exit 0
+  fi
   echo "sent_to=$(option remote)" >> "$directory/$name.history"
   echo "$folder$label.tar.gz.age is its copy"
   [ "$(option remote_keep)" = 0 ] || prune_remote "$label"

@@ -8,7 +8,7 @@
       etcd_schedule: { hosts: "{{ (holders + heirs) | unique }}" }
       register: inherited
     - include_tasks: { file: install-schedule.yml, apply: { delegate_to: "{{ heir }}" } }
-      vars: { schedule: "{{ inherited }}", member_addresses: [] }
+      vars: { schedule: "{{ inherited }}", member_addresses: [], is_trial: false }
       loop: "{{ heirs | difference(inherited.hosts) if inherited.hosts else [] }}"
       loop_control: { loop_var: heir }
     - name: Report that the new hosts need the schedule's command

@@ -1,6 +1,6 @@
-# Writes the files with which the `script` of a `schedule` sends copies off the site.
+# Sets `schedule_rclone_config`, with which a `schedule` sends copies off the site, unless it uses root's own.
 - name: Read the configuration of rclone
-  slurp: { src: "{{ script }}.rclone.conf" }
+  slurp: { src: "/usr/local/sbin/etcd-snapshot-{{ schedule.etcd_cluster }}.rclone.conf" }
   delegate_to: "{{ schedule.rclone_config_on }}"
   register: present_config
   no_log: true
@@ -22,8 +22,6 @@
           {{ rclone_config | default('') }} {{ needed_config.problem }}. Give rclone_config a file that has the remote
           of {{ schedule.options.remote }} without encryption
       when: rclone_config | default('') != ''
-    - name: Write the configuration of rclone
-      copy: { dest: "{{ script }}.rclone.conf", content: "{{ needed_config.configuration }}", mode: "0600" }
+    - name: Choose the configuration of rclone
+      set_fact: { schedule_rclone_config: "{{ needed_config.configuration }}" }
       no_log: true
-- name: Write the script that sends a copy
-  copy: { src: etcd-offsite.sh, dest: "{{ script }}.offsite", mode: "0644" }

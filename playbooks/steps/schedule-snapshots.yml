@@ -3,7 +3,7 @@
     member_addresses: >-
       {{ groups.etcd | map('extract', hostvars, 'quorate_address') | list if plan.has_head_node else [] }}
   block:
-    - name: Install the schedule
+    - name: "{{ 'Try' if is_trial else 'Install' }} the schedule"
       block:
         - name: Look for the command
           stat: { path: "{{ command }}", follow: true, get_checksum: false }
@@ -22,7 +22,7 @@
             schedule: "{{ wanted | combine({'etcd_cluster': plan.etcd_cluster, 'command': command}) }}"
 
     - name: Take the first snapshot
-      when: host in takers
+      when: host in takers and not is_trial
       block:
         - name: Look for a recent snapshot
           command: { argv: "{{ find_recent }}" }
@@ -34,12 +34,9 @@
           stat: { path: "{{ prefix }}.failed", get_checksum: false }
           register: failure
         # Another cluster may use the directory, so a new schedule leaves it to the script to judge the snapshots there.
-        # The service takes it, because a login has other variables, such as a proxy, and would prove nothing.
         - name: Take a snapshot
           systemd_service: { name: "{{ unit }}.service", state: started }
-          when: >-
-            recent.stdout == '' or failure.stat.exists or command_set is changed or options_set is changed
-            or rclone_config != '' or service_written is changed
+          when: recent.stdout == '' or failure.stat.exists or installed.needs_snapshot
           register: first
           ignore_errors: true
         # The other hosts still get their schedule.

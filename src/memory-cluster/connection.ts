@@ -15,7 +15,7 @@ import { filePrograms } from './commands/files.ts';
 import { curl, getent, ssh } from './commands/network.ts';
 import { openssl } from './commands/openssl.ts';
 import { type Exit, failed, type Program, type Shell, succeedsIf, UnknownOption, unknown } from './commands/program.ts';
-import { scheduledSnapshot } from './commands/schedule.ts';
+import { scheduledSnapshot, trialSnapshot } from './commands/schedule.ts';
 import { sh } from './commands/scripts.ts';
 import { etcdutl } from './commands/snapshots.ts';
 import { testPort } from './commands/sshd.ts';
@@ -60,6 +60,8 @@ const programs: Readonly<Record<string, Program>> = {
   date: (_, { cluster }) => `${Math.floor(cluster.clock.now() / 1000)}\n`,
   'etcd-snapshot-kube-default': scheduledSnapshot,
   'etcd-snapshot-etcd': scheduledSnapshot,
+  'etcd-snapshot-kube-default.trial': trialSnapshot,
+  'etcd-snapshot-etcd.trial': trialSnapshot,
   true: () => '',
   whoami: () => 'root\n',
   pwd: (_, { cwd }) => `${cwd}\n`,

@@ -54,6 +54,7 @@ import { etcdSaveData } from './etcd/restore/etcd_save_data.ts';
 import { etcdTestRestore } from './etcd/restore/etcd_test_restore.ts';
 import { etcdOffsiteFetch } from './etcd/snapshots/etcd_offsite_fetch.ts';
 import { etcdSchedule } from './etcd/snapshots/etcd_schedule.ts';
+import { etcdScheduleInstall } from './etcd/snapshots/etcd_schedule_install.ts';
 import { etcdSchedulePlan } from './etcd/snapshots/etcd_schedule_plan.ts';
 import { etcdctlEnvironment } from './etcd/snapshots/etcdctl_environment.ts';
 import { rcloneRemote } from './etcd/snapshots/rclone_remote.ts';
@@ -196,6 +197,7 @@ const internal: readonly Module[] = [
   etcdOldMembers,
   etcdUnsavedData,
   etcdSchedule,
+  etcdScheduleInstall,
   etcdSchedulePlan,
   rcloneRemote,
   etcdServedCertificates,

@@ -51,14 +51,18 @@ async function leave(name: string, history?: string): Promise<string> {
 const historyOf = ({ IDENTITY, CLUSTER_ID, REVISION }: typeof CLUSTER) =>
   `identity=${IDENTITY}\ncluster_id=${CLUSTER_ID}\nrevision=${REVISION}\n`;
 
-function runScript(variables: Readonly<Record<string, string>> = {}, wrapper: readonly string[] = []) {
+function runScript(
+  variables: Readonly<Record<string, string>> = {},
+  wrapper: readonly string[] = [],
+  script = 'script',
+) {
   const env = {
     ...CLUSTER,
     ...variables,
     SNAPSHOT: join(folder, 'source'),
     PATH: `${join(folder, 'bin')}:${SYSTEM_PATH}`,
   };
-  const [program = '', ...words] = [...wrapper, 'sh', join(folder, 'script'), 'etcd', directory, '1'];
+  const [program = '', ...words] = [...wrapper, 'sh', join(folder, script), 'etcd', directory, '1'];
   return execa(program, words, { env, reject: false });
 }
 
@@ -210,4 +214,20 @@ describe.skipIf(process.getuid?.() !== 0)("as root, when the host's etcdctl is g
       stderr: expect.stringContaining('no etcdctl beside'),
     });
   });
+});
+
+test.each([
+  ['succeeds', '/bin/true', 0],
+  ['fails', '/bin/false', 1],
+])('a trial whose command %s prunes nothing, and leaves no file', async (_, command, exitCode) => {
+  await leave('etcd-etcd-20200101000000', historyOf({ ...CLUSTER, REVISION: '10' }));
+  const before = await readdir(directory);
+  for (const suffix of ['', '.env'])
+    await copyFile(join(folder, `script${suffix}`), join(folder, `script.trial${suffix}`));
+  await writeFile(join(folder, 'script.trial.command'), `${command}\n`);
+  expect(await runScript({}, [], 'script.trial')).toMatchObject({
+    exitCode,
+    stdout: expect.stringContaining('complete'),
+  });
+  expect(await readdir(directory)).toEqual(before);
 });

@@ -60,6 +60,13 @@ test('a snapshot schedule that was edited by hand is not copied to new hosts, an
   expect(JSON.stringify(run.events)).toContain('node002 may take no scheduled snapshots');
 });
 
+test('a member that is down does not keep the hosts from getting a new schedule', async () => {
+  const cluster = await scheduledCluster({ voters: 3, platform: 'systemd' });
+  cluster.machine('node003').stop();
+  expect((await runOn(cluster, 'schedule-snapshots', { keep: 9 })).error).toBeUndefined();
+  expect(scheduleOn(cluster, 'node003').files.join()).toContain('/srv/etcd 9');
+});
+
 describe('on a head node', () => {
   async function singleMember(): Promise<MemoryCluster> {
     const cluster = await memoryCluster({ voters: 1 });
@@ -135,15 +142,28 @@ describe.each(['bcm', 'systemd', 'kubeadm'] as const)('on %s, running schedule-s
     expect(options()).toMatch(/^keep_days=30$.*^remote=$/ms);
   });
 
-  test('takes a snapshot through the systemd service, and fails if the service does', async () => {
+  test('keeps the schedule if the new one fails its trial, and leaves no file', async () => {
     const { cluster } = await withFiveSnapshots();
+    const { disk } = cluster.machine(host);
+    const files = () => disk.allFiles().filter(({ path }) => /etcd-snapshot|^\/srv\//.test(path));
+    const before = files();
     const at: AtMoment = moment => {
-      if ('job' in moment && moment.job.argv.some(word => word.endsWith('.failed'))) cluster.machine('node001').stop();
+      if ('job' in moment && moment.job.argv.includes('daemon-reload')) cluster.machine('node001').stop();
       return undefined;
     };
-    const { error, commands } = await runOn(cluster, 'schedule-snapshots', { keep: 300 }, { at });
-    expect(commands).toContainEqual(expect.stringContaining(`systemctl start -- etcd-snapshot-${name}.service`));
-    expect(error?.message).toContain('no snapshot from any node');
+    const { error } = await runOn(cluster, 'schedule-snapshots', { keep: 2, backup_dir: '/srv/other' }, { at });
+    expect(error?.message).toMatch(/the schedule was not changed.*no snapshot from any node/);
+    expect(files()).toEqual(before);
+  });
+
+  test('takes a snapshot through the new service, but none for a new interval', async () => {
+    const { cluster } = await withFiveSnapshots();
+    const starts = async (inputs: Readonly<Record<string, string | number>>) =>
+      (await runOn(cluster, 'schedule-snapshots', inputs)).commands.flatMap(
+        command => /systemctl start -- etcd-snapshot-[\w-]+(.*service)/.exec(command)?.[1] ?? [],
+      );
+    expect(await starts({ keep: 300 })).toEqual(['.trial.service', '.service']);
+    expect(await starts({ every: '24' })).toEqual([]);
   });
 
   test('asks before it deletes snapshots', async () => {

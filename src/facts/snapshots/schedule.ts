@@ -130,7 +130,7 @@ export function parseSchedule(output: string, etcdCluster: string): ScheduleFoun
 }
 
 /** Under systemd, rclone begins its lines with a level for the journal, such as `<3>ERROR : `. */
-const withoutLogLevel = (line: string): string => line.replace(/<\d>(?:[A-Z]+ *: )?/, '');
+export const withoutLogLevel = (line: string): string => line.replace(/<\d>(?:[A-Z]+ *: )?/, '');
 
 /** True if a snapshot is more than an hour overdue. */
 export const isLate = ({ everyHours, last, installedMs = 0 }: SnapshotSchedule, nowMs: number): boolean =>

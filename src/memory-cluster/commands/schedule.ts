@@ -40,3 +40,7 @@ export const scheduledSnapshot: Program = ([name, directory = '', , ...given], {
   if (given.length > 0) disk.writeText(list, lines(members));
   return '';
 };
+
+/** Simulates the trial of a schedule, which leaves no snapshot. */
+export const trialSnapshot: Program = (_, { cluster }) =>
+  cluster.healthyVoters.length > 0 ? '' : failed(1, 'no snapshot from any node');

@@ -1,9 +1,10 @@
 import { Failure } from '../../../core/failure.ts';
+import type { Probe } from '../../../core/host.ts';
 import { shellCommand } from '../../../core/manual-steps.ts';
 import { converge } from '../../../core/module.ts';
 import { Type } from '../../../core/schema.ts';
 import { accessOf } from '../../../etcd/client/access.ts';
-import { type Client, openClient } from '../../../etcd/client/client.ts';
+import { openClient } from '../../../etcd/client/client.ts';
 import { PATH } from '../../common/paths.ts';
 import { risksOfWriting } from '../../files/write-file.ts';
 
@@ -29,11 +30,10 @@ export const etcdctlEnvironment = converge<
   guarded: false,
   ofHost: true,
   async observe(probe, { dest }) {
-    const client = await openClient(probe, accessOf(probe));
-    if (client.endpoints.length === 0) throw new Failure('task-failed', `${probe.name} has no etcd`);
-    const state = { host: probe.name, text: textFor(client) };
+    const { text, endpoint } = await etcdctlVariables(probe);
+    const state = { host: probe.name, text };
     if (new TextDecoder().decode(await probe.readFile(dest)) === state.text) return { kind: 'same', state, result: {} };
-    return { kind: 'differs', state, changes: [{ what: dest, after: `etcdctl reaches ${client.endpoints[0]}` }] };
+    return { kind: 'differs', state, changes: [{ what: dest, after: `etcdctl reaches ${endpoint}` }] };
   },
   risks: ({ dest }, { host }) => risksOfWriting({}, { host, path: dest, same: false }),
   async apply(host, { dest }, { text }) {
@@ -44,7 +44,10 @@ export const etcdctlEnvironment = converge<
 });
 
 /** Returns the file's content. It names only one endpoint, because etcdctl requires that for a snapshot. */
-function textFor({ etcdctl, endpoints: [endpoint], tls, login }: Client): string {
+export async function etcdctlVariables(probe: Probe): Promise<{ readonly text: string; readonly endpoint: string }> {
+  const { etcdctl, endpoints, tls, login } = await openClient(probe, accessOf(probe));
+  const [endpoint] = endpoints;
+  if (endpoint === undefined) throw new Failure('task-failed', `${probe.name} has no etcd`);
   const variables = {
     ETCDCTL_API: '3',
     ETCDCTL_ENDPOINTS: endpoint,
@@ -56,5 +59,5 @@ function textFor({ etcdctl, endpoints: [endpoint], tls, login }: Client): string
   const exports = Object.entries(variables).flatMap(([name, value]) =>
     value === undefined ? [] : [`export ${name}=${shellCommand([value])}\n`],
   );
-  return `etcdctl=${shellCommand([etcdctl])}\n${exports.join('')}`;
+  return { text: `etcdctl=${shellCommand([etcdctl])}\n${exports.join('')}`, endpoint };
 }
