@@ -135,8 +135,16 @@ export interface ActModule<P extends TObject = TObject, R extends TSchema = TSch
    * completed.
    */
   repeat(params: Static<P>): 'safe' | 'never';
-  /** Returns the risks of the action. `host` is the task's host, or the host that the task is delegated to. */
-  risks(params: Static<P>, host: string, files: LocalFiles): readonly Risk[];
+  /**
+   * Returns the risks of the action. `host` is the task's host, or the host that the task is delegated to. `environment`
+   * has the variables that the task sets for its commands, as far as they are known.
+   */
+  risks(
+    params: Static<P>,
+    host: string,
+    files: LocalFiles,
+    environment?: Readonly<Record<string, string>>,
+  ): readonly Risk[];
   /** `changed: false` in the result means that nothing was changed after all. */
   apply(host: Host, params: Static<P>): Promise<Static<R>>;
 }

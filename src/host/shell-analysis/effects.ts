@@ -62,6 +62,8 @@ export interface Call {
   readonly folder?: string | undefined;
   /** The standard input, if it is known. */
   readonly input?: string | undefined;
+  /** The environment variables that are known to be set. */
+  readonly environment?: Readonly<Record<string, string>> | undefined;
 }
 
 /** A function that classifies a call of one program by its arguments. */

@@ -21,7 +21,10 @@ export interface CommandLine {
   readonly opaque: boolean;
 }
 
+type Environment = Readonly<Record<string, string>>;
+
 interface Context {
+  readonly environment?: Environment | undefined;
   readonly folder?: string | undefined;
   readonly hosts?: Hosts;
   readonly input?: string | undefined;
@@ -41,26 +44,35 @@ const NOTHING: CommandLine = { commands: [], effects: [], isReadOnly: true, chan
 /** Analyses an argv. Anything that cannot be understood counts as a possible change, never as read-only. */
 export function readCommandLine(
   argv: readonly string[],
-  place: Pick<Context, 'folder' | 'input'> & {
-    readonly environment?: Readonly<Record<string, string>> | undefined;
-  } = {},
+  place: Pick<Context, 'folder' | 'input' | 'environment'> = {},
 ): CommandLine {
-  const { environment = {}, ...context } = place;
-  const line = readWords(argv, { ...context, depth: 0 });
-  return Object.keys(environment).every(isHarmlessVariable) ? line : { ...line, isReadOnly: false };
+  const line = readWords(argv, { ...place, depth: 0 });
+  return Object.keys(place.environment ?? {}).every(isHarmlessVariable) ? line : { ...line, isReadOnly: false };
 }
 
 const SHELLS = /^(ba|da|z|k|a|mk)?sh$/;
 
 function readWords(argv: readonly string[], context: Context): CommandLine {
   const first = argv.findIndex(word => !ASSIGNMENT.test(word));
-  const variables = argv.slice(0, first < 0 ? undefined : first).map(word => word.slice(0, word.indexOf('=')));
+  const assigned = assignmentsIn(argv.slice(0, first < 0 ? undefined : first));
   const words = first < 0 ? [] : argv.slice(first);
-  const line = words.length === 0 ? { ...NOTHING, commands: [argv] } : readProgram(words, context);
-  return variables.every(isHarmlessVariable) ? line : { ...line, isReadOnly: false };
+  const inside = { ...context, environment: { ...context.environment, ...assigned } };
+  const line = words.length === 0 ? { ...NOTHING, commands: [argv] } : readProgram(words, inside);
+  return Object.keys(assigned).every(isHarmlessVariable) ? line : { ...line, isReadOnly: false };
 }
 
 const ASSIGNMENT = /^[A-Za-z_]\w*\+?=/;
+
+function assignmentsIn(words: readonly string[]): Environment {
+  const assignments = words.filter(word => ASSIGNMENT.test(word));
+  return Object.fromEntries(assignments.map(word => [word.split('=', 1)[0], word.slice(word.indexOf('=') + 1)]));
+}
+
+/** Returns the variables that are known after a command of a script. A file that it loads may replace any of them. */
+function environmentAfter([program = '', ...args]: readonly string[], before: Environment = {}): Environment {
+  if (program === 'export') return { ...before, ...assignmentsIn(args) };
+  return ['.', 'source', 'module', 'eval', 'unset'].includes(program) ? {} : before;
+}
 
 function readProgram(words: readonly string[], context: Context): CommandLine {
   const [path = ''] = words;
@@ -88,12 +100,8 @@ function readWrapped(words: readonly string[], context: Context): CommandLine | 
 
 function readCall(words: readonly string[], context: Context): CommandLine {
   const [path = '', ...args] = words;
-  const { folder, input } = context;
-  const classification = classifyCall(path, {
-    args,
-    folder,
-    input,
-  });
+  const { folder, input, environment } = context;
+  const classification = classifyCall(path, { args, folder, input, environment });
   return classification === undefined ? opaqueLine(words, context) : classifiedLine(words, classification, context);
 }
 
@@ -102,7 +110,7 @@ function readInner({ words, text, hosts, folder, transparent }: WrappedCommand, 
   const homeFolder = remote ? { folder: '/root' } : {};
   const inside: Context = {
     ...context,
-    ...(remote && hosts ? { hosts } : {}),
+    ...(remote && hosts ? { hosts, environment: {} } : {}),
     // A remote command starts in its user's home directory.
     ...(folder === undefined ? homeFolder : { folder }),
   };
@@ -130,16 +138,19 @@ function readText(text: string, context: Context, parameters: readonly string[] 
   const { input: outer, folder: start, pipe: _pipe, ...others } = context;
   const variables = Object.fromEntries(parameters.map((value, at) => [String(at), value]));
   const script = readScript(text, { variables, folder: start });
+  let { environment } = context;
   const lines = script.commands.map(command => {
     const { words, writes, folder, pipedFrom } = command;
     const input = inputOf(command) ?? (pipedFrom ? undefined : outer);
     const inside: Context = {
       ...others,
+      environment,
       folder,
       input,
       pipe: pipedFrom ? command : undefined,
     };
     const line = words.length === 0 ? NOTHING : readWords(words, inside);
+    environment = environmentAfter(words, environment);
     const written = writes.map(path => readWrite(path, inside));
     const commands = writes.length > 0 && line.commands.length === 1 ? [[...words, '>', ...writes]] : line.commands;
     return mergeLines([{ ...line, commands }, ...written]);

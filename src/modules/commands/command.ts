@@ -172,7 +172,7 @@ export const command = act({
     if (isReadOnly) return 'no';
     return changes ? 'yes' : 'unknown';
   },
-  risks: risksOf,
+  risks: (given, host, _files, ofTask) => risksOf({ ...given, environment: { ...ofTask, ...given.environment } }, host),
   commands: given => analyzeCommand(given).commands,
   isOneJob: true, // A resume finds the outcome in the host's record of the command.
   async apply(host, given) {

@@ -37,7 +37,7 @@ export const raw = act<typeof params, typeof shell.returns>({
   lint: given => shell.lint?.(given) ?? [],
   changes: given => shell.changes?.(asShell(given)) ?? 'yes',
   repeat: given => shell.repeat(asShell(given)),
-  risks: (given, host, files) => shell.risks(asShell(given), host, files),
+  risks: (given, ...place) => shell.risks(asShell(given), ...place),
   commands: given => shell.commands?.(asShell(given)) ?? [],
   byHand: (given, place) => shell.byHand?.(asShell(given), place) ?? [],
   isOneJob: true, // A resume finds the outcome in the host's record of the command.

@@ -87,8 +87,8 @@ export const script = act<typeof params, typeof command.returns>({
     return result && { ...result, cmd: [...wordsOf(given)], skipped: true };
   },
   heldBack: given => ('creates' in given || 'removes' in given ? { changed: true, msg: '' } : {}),
-  risks(given, host, files): readonly Risk[] {
-    const line = readCommandLine(['sh', '-c', textOf(fileOf(given, files))]);
+  risks(given, host, files, environment): readonly Risk[] {
+    const line = readCommandLine(['sh', '-c', textOf(fileOf(given, files))], { environment });
     return commandRisks({ ...line, opaque: true }, `script ${given.cmd}`, host);
   },
   isOneJob: true, // A resume finds the outcome in the host's record of the command.

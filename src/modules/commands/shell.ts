@@ -58,7 +58,7 @@ export const shell = act<typeof params, typeof command.returns>({
     return result && { ...result, cmd: given.cmd };
   },
   heldBack: given => ({ ...command.heldBack?.(asCommand(given)), cmd: given.cmd }),
-  risks: (given, host, files) => command.risks(asCommand(given), host, files),
+  risks: (given, ...place) => command.risks(asCommand(given), ...place),
   commands: given => command.commands?.(asCommand(given)) ?? [],
   byHand: (given, place) => command.byHand?.(asCommand(given), place) ?? [],
   isOneJob: true, // A resume finds the outcome in the host's record of the command.

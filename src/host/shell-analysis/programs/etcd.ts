@@ -23,8 +23,8 @@ const CHANGES =
   rm|rmdir|update|updatedir|import|backup|elect|lock`.split(/\|\s*/);
 
 /** Analyses a call of etcdctl or etcdutl. */
-export const etcdctl: Classifier = ({ args, folder }) => {
-  const options = readOptions(args, OPTIONS, 'anywhere');
+export const etcdctl: Classifier = ({ args, folder, environment = {} }) => {
+  const options = readOptions([...optionsSetBy(environment), ...args], OPTIONS, 'anywhere');
   const { operands, given, understood } = options;
   const [noun, verb, ...rest] = operands;
   const starts = (verbs: readonly string[]) => verbs.some(words => `${operands.join(' ')} `.startsWith(`${words} `));
@@ -41,6 +41,16 @@ export const etcdctl: Classifier = ({ args, folder }) => {
   if (noun === undefined || starts(READ_ONLY_VERBS)) return understood ? 'read-only' : undefined;
   return starts(CHANGES) ? 'changes' : undefined;
 };
+
+const ACCESS_OPTIONS = ['endpoints', 'cacert', 'cert', 'key'] as const;
+
+/** etcdctl also takes each option from a variable, such as ETCDCTL_ENDPOINTS. */
+function optionsSetBy(environment: Readonly<Record<string, string>>): readonly string[] {
+  return ACCESS_OPTIONS.flatMap(name => {
+    const value = environment[`ETCDCTL_${name.toUpperCase()}`];
+    return value && !isDynamic(value) ? `--${name}=${value}` : [];
+  });
+}
 
 export const kubeadm: Classifier = ({ args }) => {
   const [verb, step, ...others] = args.filter(word => !word.startsWith('-'));
@@ -86,7 +96,7 @@ function defragments({ given }: Options): readonly Effect[] {
 }
 
 function accessFrom({ given }: Options): MembershipEffect['access'] {
-  const access: MembershipEffect['access'][] = (['endpoints', 'cacert', 'cert', 'key'] as const).map(name => {
+  const access: MembershipEffect['access'][] = ACCESS_OPTIONS.map(name => {
     const value = given.get(`--${name}`)?.at(-1);
     return value === undefined ? {} : { [name]: value };
   });
