@@ -163,6 +163,12 @@ export const risks = {
       "The node's name may be mistyped, or clients may have written to that cluster by mistake. Its data are kept, but its keys do not get into your cluster. `quorate status` shows both clusters.",
     page: 'members.md#if-you-started-by-hand',
   },
+  'api-server-differs': {
+    summary: 'kubeadm would set up an API server without an option that all the others have.',
+    explanation:
+      'Their manifests were edited by hand, so clients could be let in or audited differently on the new node. Add the option to `apiServer.extraArgs` in `kubeadm-config`. The replacement of a failed member is not refused for this.',
+    page: 'platforms.md#kubeadm',
+  },
   'unknown-clients': {
     summary:
       'Clients that quorate does not know are connected, and the members would get certificates of a new authority.',

@@ -8,9 +8,13 @@ import { readCommonLimits } from './stored-options.ts';
  * Describes how a new node will differ from the others, or from what the inventory says. Throws Failure `task-failed`
  * for a difference that rules out the join.
  */
-export async function findDifferences(probe: Probe, join: Join): Promise<string[]> {
+export async function findDifferences(
+  probe: Probe,
+  join: Join,
+): Promise<{ differences: string[]; lacking_options: string[] }> {
   const carriedOver = Object.keys(await readCommonLimits(probe));
-  return [...unusedMemberName(probe, join), ...(await compareWithOthers(probe, join, carriedOver))];
+  const { differences, lacking_options } = await compareWithOthers(probe, join, carriedOver);
+  return { differences: [...unusedMemberName(probe, join), ...differences], lacking_options: [...lacking_options] };
 }
 
 /** kubeadm names the member after the Node. kubespray's inventories give members other names, which must not rename it. */

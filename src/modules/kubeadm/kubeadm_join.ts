@@ -91,7 +91,7 @@ export const kubeadmJoin = converge<typeof kubeadmJoinParams, typeof returns, St
         after: 'a control-plane node with a voter of etcd',
       },
       { what: `the manifests in ${MANIFESTS}`, before: 'absent', after: 'written by kubeadm join' },
-      ...(await findDifferences(probe, join)).map(what => ({ what })),
+      ...(await findDifferences(probe, join)).differences.map(what => ({ what })),
     ];
     return { kind: 'differs', state: { host, join, record, leftover: member, isToJoin: true, limits }, changes };
   },

@@ -3,7 +3,7 @@ import { INPUT_FILE, type Probe } from '../../core/host.ts';
 import { act } from '../../core/module.ts';
 import { Type } from '../../core/schema.ts';
 import { joinConfiguration } from '../../platforms/kubeadm/join/configuration.ts';
-import { checkNodeIsEmpty, type Join, planJoin, type WantedJoin } from '../../platforms/kubeadm/join/prerequisites.ts';
+import { checkNodeIsEmpty, planJoin, type WantedJoin } from '../../platforms/kubeadm/join/prerequisites.ts';
 import { kubeadmError, Secrets } from '../../platforms/kubeadm/join/secrets.ts';
 import { readPod } from '../../platforms/kubeadm/read-pod.ts';
 import { findDifferences } from './join-differences.ts';
@@ -14,9 +14,13 @@ const returns = Type.Object({
   changed: Type.Boolean(),
   joins: Type.Boolean({ description: 'False if the host is a control-plane node already, or has begun to join.' }),
   differences: Type.Array(Type.String(), { description: 'How the host will differ from the other nodes, for people.' }),
+  lacking_options: Type.Array(Type.String(), {
+    description:
+      'The options that all other API servers agree on, and that the new one would not have with that value.',
+  }),
 });
 
-const NO_JOIN = { changed: false, joins: false, differences: [] };
+const NO_JOIN = { changed: false, joins: false, differences: [], lacking_options: [] };
 
 export const kubeadmPreflight = act<typeof kubeadmJoinParams, typeof returns>({
   name: 'kubeadm_preflight',
@@ -43,16 +47,16 @@ export const kubeadmPreflight = act<typeof kubeadmJoinParams, typeof returns>({
   async foresee(probe, given) {
     if (await needsNoChecks(probe)) return NO_JOIN;
     // The checks of kubeadm are left for the real run.
-    return { changed: false, joins: true, differences: (await checkJoin(probe, given)).differences };
+    return { changed: false, joins: true, ...(await checkJoin(probe, given)).found };
   },
   async apply(host, given) {
-    const { join, differences } = await checkJoin(host, given);
+    const { join, found } = await checkJoin(host, given);
     const secrets = new Secrets(host, join);
     try {
       const input = joinConfiguration(join, await secrets.create(host.name));
       const argv = ['kubeadm', 'join', 'phase', 'preflight', '--config', INPUT_FILE];
       const { code, stderr } = await host.run(argv, { input, showsOutput: true });
-      if (code === 0) return { changed: false, joins: true, differences };
+      if (code === 0) return { changed: false, joins: true, ...found };
       throw new Failure('task-failed', `${host.name} fails the checks of kubeadm: ${kubeadmError(stderr)}`, {
         hint: 'correct that, or list the check under nodeRegistration.ignorePreflightErrors in your own configuration: -e join_config=FILE',
       });
@@ -62,10 +66,10 @@ export const kubeadmPreflight = act<typeof kubeadmJoinParams, typeof returns>({
   },
 });
 
-async function checkJoin(probe: Probe, given: WantedJoin): Promise<{ join: Join; differences: string[] }> {
+async function checkJoin(probe: Probe, given: WantedJoin) {
   const join = await planJoin(probe, given);
   await checkNodeIsEmpty(probe, join);
-  return { join, differences: await findDifferences(probe, join) };
+  return { join, found: await findDifferences(probe, join) };
 }
 
 const needsNoChecks = async (probe: Probe): Promise<boolean> =>

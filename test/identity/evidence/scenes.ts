@@ -335,6 +335,7 @@ export const RISK_SCENES: Readonly<Record<keyof typeof risks, readonly Scene[] |
   ],
   'voter-down': '`voters-down` replaces it, and rests on the same reading.',
   'no-quorum': '`quorum-lost` or `unseen` replaces it, and rests on the same reading.',
+  'api-server-differs': 'A join fails unless the manifests of one other node are read, and fewer nodes agree on more.',
   'no-leader': 'An election takes no time in memory. A leader that was not read counts as none.',
   'not-in-sync': 'No learner lags in memory. Only a measured progress permits a promotion.',
   'restored-cluster': 'It is only added to another refusal, and reads nothing.',

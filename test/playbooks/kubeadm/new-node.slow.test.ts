@@ -74,7 +74,7 @@ describe("a difference between the new node's API server and the others that aff
 
 describe('the plan of a join', () => {
   const differences = async (cluster: MemoryCluster) =>
-    warningsOf(await migrate(cluster)).filter(text => text.includes('node004'));
+    warningsOf(await migrate(cluster, { allow: ['api-server-differs'] })).filter(text => text.includes('node004'));
 
   test('lists no differences on a stock control plane', async () => {
     expect(await differences(await controlPlane(3))).toEqual([]);
@@ -88,6 +88,29 @@ describe('the plan of a join', () => {
       'node004 will differ from node001, node002, node003 in --oidc-client-id of kube-apiserver.yaml',
       'node004 will differ from node002 in the static pod kube-vip.yaml, which kubeadm does not copy',
     ]);
+  });
+});
+
+describe('an option that only the manifests of the other API servers have', () => {
+  async function withOption(): Promise<MemoryCluster> {
+    const cluster = await controlPlane(3);
+    await editApiServers(cluster, { 'oidc-client-id': 'private' });
+    return cluster;
+  }
+
+  test('prevents a join, until it is stored', async () => {
+    const cluster = await withOption();
+    await expectRefusal(cluster, 'the other API servers have --oidc-client-id');
+    storeFlags(cluster, { 'oidc-client-id': 'private' });
+    expect(said(await migrate(cluster))).toBe('');
+  });
+
+  test('does not prevent the replacement of a failed member', async () => {
+    const cluster = await withOption();
+    cluster.machine('node003').powerOff();
+    const run = await runOn(cluster, 'replace-failed-member', { node: 'node003', replacement: 'node004' });
+    expect(said(run)).toBe('');
+    expect(warningsOf(run).join()).toContain('--oidc-client-id');
   });
 });
 

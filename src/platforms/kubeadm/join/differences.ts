@@ -41,6 +41,13 @@ const OUTPUT_OPTION = /-log-path$|^--log-file$/;
 const CREATED_FILE =
   /\/(ca|sa|front-proxy-(ca|client)|apiserver(-(etcd|kubelet)-client)?|etcd\/(server|peer))\.(crt|key|pub)$|\/(controller-manager|scheduler)\.conf$/;
 
+export interface JoinDifferences {
+  /** For people. */
+  readonly differences: readonly string[];
+  /** The options that all other API servers agree on, and that the new one would not have with that value. */
+  readonly lacking_options: readonly string[];
+}
+
 /**
  * Returns the ways in which the probe's host would differ from the other control-plane nodes. Throws Failure
  * `task-failed` if a difference affects the stored data, or would keep a component from starting. `carriedOver` names
@@ -50,7 +57,7 @@ export async function compareWithOthers(
   probe: Probe,
   join: Join,
   carriedOver: readonly string[],
-): Promise<readonly string[]> {
+): Promise<JoinDifferences> {
   const [planned, present, others] = await Promise.all([
     previewManifests(probe, join),
     readManifests(probe),
@@ -67,7 +74,17 @@ export async function compareWithOthers(
   const ofManifests = [...Map.groupBy(found, ({ what }) => what)].map(
     ([what, places]) => `${probe.name} will differ from ${places.map(({ host }) => host).join(', ')} in ${what}`,
   );
-  return [...ofManifests, ...ofFiles.flat()];
+  return { differences: [...ofManifests, ...ofFiles.flat()], lacking_options: lackingOptions(planned, others) };
+}
+
+function lackingOptions(planned: Manifests, others: ReadonlyMap<string, Manifests>): readonly string[] {
+  const optionsOf = (manifests: Manifests) => optionsIn(manifests.get(API_SERVER) ?? '');
+  const own = optionsOf(planned);
+  const theirs = [...others.values()].map(optionsOf);
+  const common = [...(theirs[0] ?? [])].filter(([name, value]) => theirs.every(one => one.get(name) === value));
+  // The options about storage are judged by their defaults, and addresses belong to one node.
+  const isCompared = (name: string): boolean => !STORAGE_OPTIONS.has(name) && !/-address$|^--etcd-servers$/.test(name);
+  return common.filter(([name, value]) => isCompared(name) && own.get(name) !== value).map(([name]) => name);
 }
 
 const manifestsIn = (output: string): Manifests => new Map(parseSections(output).map(({ name, text }) => [name, text]));

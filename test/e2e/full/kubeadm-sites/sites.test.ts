@@ -201,6 +201,7 @@ describeWithKubernetes('kubeadm as sites run it', () => {
       ...inputs('join_config=/root/join.yml'),
       '-i',
       'kubespray.ini',
+      '--allow=api-server-differs',
       '--yes',
     ]);
     expect(output).toContain('node002 will differ from node001 in --profiling of kube-apiserver.yaml');
