@@ -18,4 +18,5 @@
       fail:
         msg: >-
           {{ replaced | map(attribute='item') | join(', ') }}: BCM issued no new certificate within {{ start_timeout }}
-          s. For the cause, see BCM's events: cmsh -c 'events 50'. If BCM has given up on etcd there, reboot the node
+          s. For the cause, see BCM's events: cmsh -c 'events 50'. They end after ten failed starts. To have BCM try
+          again at once, and report it: cmsh -c 'device; use {{ replaced[0].item }}; services; reset etcd'

@@ -49,7 +49,7 @@ export interface Faults {
   certificateNeverIssued: boolean;
   /** The node whose etcd stays down when all peers are restarted together, or '' for none. */
   peerStaysDown: string;
-  /** CMDaemon gives up on an exited etcd immediately, instead of after ten failed starts. */
+  /** CMDaemon leaves an exited etcd down, which the real one never does. This keeps a member stopped for an exercise. */
   givesUp: boolean;
   /** A commit reports success and drops the change of its first property. */
   commitLosesChange: boolean;
@@ -80,6 +80,8 @@ export interface BootRecord {
 
 export interface State {
   format: 1;
+  /** The nodes on which cmsh has asked for a reset of the service etcd. */
+  resets?: string[];
   /** True once CMDaemon has started the etcd clusters for the first time. */
   bootstrapped: boolean;
   site: SiteTraits;

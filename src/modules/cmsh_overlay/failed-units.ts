@@ -1,4 +1,4 @@
-// BCM gives up on a unit that keeps failing, and tries again only after another commit.
+// Without a commit, a unit that has failed waits for BCM's next attempt, and systemd may refuse that one.
 
 import type { Probe } from '../../core/host.ts';
 import { orNothing } from '../../core/limits/or-nothing.ts';

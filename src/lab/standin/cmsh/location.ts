@@ -9,16 +9,16 @@ export interface Location {
   /** True inside the object's `roles` submode. */
   readonly roles?: true;
   readonly role?: string;
-  /** True inside a device's `interfaces` submode. */
-  readonly interfaces?: true;
+  /** The submode of a device, other than `roles`. */
+  readonly submode?: 'interfaces' | 'services';
 }
 
-export type Level = 'main' | 'mode' | 'object' | 'interfaces' | 'roles' | 'role';
+export type Level = 'main' | 'mode' | 'object' | 'interfaces' | 'services' | 'roles' | 'role';
 
 export function levelOf(location: Location): Level {
   if (location.mode === undefined) return 'main';
   if (location.object === undefined) return 'mode';
-  if (location.interfaces) return 'interfaces';
+  if (location.submode) return location.submode;
   if (location.roles === undefined) return 'object';
   return location.role === undefined ? 'roles' : 'role';
 }
@@ -33,6 +33,7 @@ export function parentOf(location: Location): Location {
     case 'object':
       return mode === undefined ? {} : { mode };
     case 'interfaces':
+    case 'services':
     case 'roles':
       return mode === undefined || object === undefined ? {} : { mode, object };
     case 'role':
@@ -54,7 +55,7 @@ export function formatPrompt(headNode: string, location: Location, drafts: Draft
     text += `[${object}${star(draft !== undefined)}]`;
     const isDirty = (name: string): boolean => draft !== undefined && isRoleDirty(draft, name);
     const anyDirty = draft !== undefined && (isDirty('') || [...draft.touched].some(key => key.startsWith('roles/')));
-    if (location.interfaces) text += '->interfaces';
+    if (location.submode) text += `->${location.submode}`;
     if (roles) text += `->roles${star(anyDirty)}`;
     if (role !== undefined) text += `[${role}${star(isDirty(role))}]`;
   }

@@ -255,18 +255,21 @@ describe('after a failure, the simulated CMDaemon', () => {
     expect(log()).toEqual([...DIED.map(text => `0 node001: ${text}`), '8 node001: Service etcd was restarted']);
   });
 
-  it('gives up after ten attempts, until the role changes', async () => {
+  it('goes on starting a failing etcd without events after ten attempts, until a reset', async () => {
     const { node, log, reconciler, commit } = await running(['node001']);
+    const deaths = () => log().filter(line => line.includes('died')).length;
+    const attempts = () => node('node001').done.filter(what => what === 'start in vain').length;
     Object.assign(node('node001'), { running: false, broken: true });
     for (const _ of [1, 2]) await reconciler.heard('node001', 'stopped');
     await vi.advanceTimersByTimeAsync(600_000);
-    expect(node('node001').done.filter(what => what === 'start in vain')).toHaveLength(10);
+    const before = attempts();
+    expect(before).toBeGreaterThan(50);
+    expect(deaths()).toBe(11);
+
+    await commit(state => Object.assign(state, { resets: ['node001'] }));
+    await vi.advanceTimersByTimeAsync(100);
+    expect([attempts(), deaths()]).toEqual([before + 1, 12]);
     node('node001').broken = false;
-    await commit(state => {
-      for (const { roles } of state.objects.configurationoverlay) {
-        for (const role of roles) role.values.snapshotcount = 1000;
-      }
-    });
     await vi.advanceTimersByTimeAsync(10_000);
     expect(log().at(-1)).toContain('was restarted');
   });

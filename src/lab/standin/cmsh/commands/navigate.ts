@@ -49,7 +49,18 @@ export const navigationCommands: readonly CommandDescription[] = [
     levels: ['object'],
     modes: ['device'],
     run: session => {
-      session.location = { ...session.location, interfaces: true };
+      session.location = { ...session.location, submode: 'interfaces' };
+      return success();
+    },
+  },
+  {
+    names: ['services'],
+    usage: 'services',
+    summary: "Enter the device's services, which can only be reset",
+    levels: ['object'],
+    modes: ['device'],
+    run: session => {
+      session.location = { ...session.location, submode: 'services' };
       return success();
     },
   },

@@ -1,4 +1,4 @@
-// The cmsh commands that act on nodes rather than on objects: rebooting and provisioning them.
+// The cmsh commands that act on nodes rather than on objects: rebooting and provisioning them, and resetting a service.
 
 import { parseNodeList } from '../../../../host/node-list.ts';
 import { excludeListOf } from '../../cmdaemon/exclude-lists.ts';
@@ -34,6 +34,20 @@ export const powerCommands: readonly CommandDescription[] = [
       if ('failed' in nodes) return nodes;
       await wantBoots(session, nodes.names, 'reset');
       return success(nodes.names.map(name => `custom ${'.'.repeat(17)} [  RESET   ] ${name}`).join('\n'));
+    },
+  },
+  {
+    names: ['reset'],
+    usage: 'reset etcd',
+    summary: 'Clear the count of failed starts, and start the service at once',
+    levels: ['services'],
+    run: async ({ store, location: { object: node = '' } }, words) => {
+      if (texts(words).join(' ') !== 'etcd') return failure('Usage: reset etcd');
+      await store.update(state => {
+        state.resets = [...(state.resets ?? []), node];
+        return true;
+      });
+      return success();
     },
   },
   {
