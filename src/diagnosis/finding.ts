@@ -49,6 +49,7 @@ const costsQuorum = true;
  */
 export const KINDS = {
   'run-active': warning('wait for the other run'),
+  'own-disk-full': error('free disk space on this machine', { outlastsRestore }),
   'platform-down': error('bring the platform back'),
   'cluster-undecided': error('choose the right cluster', { costsQuorum }),
   'history-unsaved': error('save the history on NODES', { costsQuorum }),
@@ -62,6 +63,7 @@ export const KINDS = {
   'loopback-down': error('bring up the loopback interface of NODES', { effect: 'stops', outlastsRestore }),
   'members-unknown': error('find out why no member can be asked'),
   'wrong-machine': error('give NODES the right address', { effect: 'stops', outlastsRestore, rulesOutNode }),
+  'installer-waits': error('answer the installer of NODES', { effect: 'stops', rulesOutNode }),
   'node-starting': error('wait for NODES to come up', { effect: 'stops', rulesOutNode }),
   'etcd-starting': error('wait for etcd on NODES', { effect: 'stops' }),
   'no-leader': error('find out why no leader is elected', { isSymptom, mayBeNetwork }),

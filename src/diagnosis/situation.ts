@@ -63,6 +63,8 @@ export interface NodeState {
   readonly clockOffsetMs: number;
   /** The node's status in BCM, such as `UP`, `DOWN` or `INSTALLING`. Absent if BCM was not asked. */
   readonly deviceStatus?: string | undefined;
+  /** True if BCM's installer waits for a person to confirm that it may wipe the node's disk. */
+  readonly awaitsConfirmation?: true | undefined;
   /**
    * The source of the node's etcd role in BCM. It is null if the node has no such role, and absent if that is unknown.
    */
@@ -232,6 +234,8 @@ export interface ApiServerReport {
 export interface Situation {
   /** The storage that does not answer. An entry without a node is about this machine. */
   readonly hangingStorage?: readonly { readonly path: string; readonly node?: string }[] | undefined;
+  /** The folders of this machine that a run writes to, if their file systems are full. */
+  readonly fullPlaces?: readonly string[] | undefined;
   readonly lateReads?: readonly LateRead[] | undefined;
   readonly failedScripts?: readonly FailedScript[] | undefined;
   /** The live cluster. Absent if no member returned a member list. */

@@ -20,6 +20,7 @@ import { isDead } from './lock-owner.ts';
 import { earlierRuns } from './recorded-runs.ts';
 import { snapshotStore } from './snapshot-store.ts';
 import { isAbandoned, runningRun, stateDirectory } from './state.ts';
+import { findFullPlaces } from './storage/full-places.ts';
 import type { LocalStorage } from './storage/local-storage.ts';
 
 const RECENT_RUNS = 10;
@@ -73,6 +74,7 @@ export async function readRecords(
   const [lastRun] = runs;
   return {
     memory,
+    fullPlaces: await findFullPlaces(state, storage),
     failedRun: lastRun && failedRunIn(lastRun, io.clock.now()),
     exposedKeys: await foldersWithKeys(copies),
     storage,

@@ -39,6 +39,8 @@ export interface ManualSteps {
   spareDiskAtBoot?(node: ManualNode): string;
   /** Explains how to find out why an installation has failed, and how to begin it again. */
   repairInstallation?(node: ManualNode): string;
+  /** Answers an installer that asks whether it may wipe the node's disk. */
+  answerInstaller?(node: ManualNode, answer: 'confirm' | 'deny'): string;
   restoreUnit(node: ManualNode): ManualRepair;
   correctOptions(node: ManualNode): ManualRepair;
   /** Returns the command that takes an option out of the node's role, on platforms that write the unit from it. */

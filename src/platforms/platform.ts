@@ -115,6 +115,8 @@ export interface PlatformNodes {
   readonly version?: string;
   /** The status of each node, such as `UP`, `DOWN` or `INSTALLING`. */
   readonly statuses: ReadonlyMap<string, string>;
+  /** The nodes whose installer waits for a person to confirm that it may wipe the disk. */
+  readonly awaitingConfirmation?: readonly string[];
   /** The source of each node's etcd role, or null if the platform does not run etcd on that node. */
   readonly roles: ReadonlyMap<string, EtcdRoleSource | null>;
   /** Maps each node that has a member to the name of its etcd cluster. */

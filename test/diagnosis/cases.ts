@@ -167,6 +167,12 @@ export const causeCases: readonly CauseCase[] = [
     ]),
     command: null,
   },
+  { cause: 'own-disk-full', edit: facts({ fullPlaces: ['/var'] }), command: null },
+  {
+    cause: 'installer-waits',
+    edit: all(silenced(NODE), unexamined([NODE], { deviceStatus: 'INSTALLING', awaitsConfirmation: true })),
+    command: null,
+  },
   {
     cause: 'history-unsaved',
     edit: facts({ unsavedNodes: ['node004'] }),

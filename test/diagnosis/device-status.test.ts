@@ -1,4 +1,6 @@
 import { expect, test } from 'vitest';
+import { memoryCluster } from '../../src/memory-cluster/cluster.ts';
+import { statusOn } from '../../src/memory-cluster/status.ts';
 import { silenced, statusAfter, unexamined } from './edits.ts';
 
 test.each([
@@ -16,4 +18,16 @@ test.each([
 ])('status reports a silent node that BCM lists as %s as %s', (deviceStatus, kind, text) => {
   const { causes } = statusAfter(silenced('node003'), unexamined(['node003'], { deviceStatus }));
   expect(causes[0]).toMatchObject({ kind, text: expect.stringContaining(text) });
+});
+
+test('status offers both answers to an installer that waits, and the node boots after the one that keeps its disk', async () => {
+  const cluster = await memoryCluster({ voters: 3 });
+  await cluster.cmsh('device; use node003; set datanode yes; set nextinstallmode FULL; commit; reboot');
+  await cluster.pass(120);
+  const [{ kind, hintParts }] = (await statusOn(cluster)).causes;
+  expect(kind).toBe('installer-waits');
+  expect(hintParts.map(({ text }) => text)).toEqual(['To keep its disk', expect.stringContaining('wipes its disk')]);
+  await cluster.cmsh(/cmsh -c '(.*)'/.exec(hintParts[0].commands[0])[1]);
+  await cluster.pass(120);
+  expect(cluster.healthyVoters).toHaveLength(3);
 });

@@ -51,6 +51,10 @@ describe.each(names)('%s', name => {
     }
   });
 
+  fixedTest('a single fault has a first step', () => {
+    if (!SEVERAL_CAUSES.test(name)) expect(report.plan[0]?.hint ?? '').not.toContain('No playbook can fix this');
+  });
+
   fixedTest('the first line does not contradict a finding', () => {
     const has = (...kinds) => report.causes.some(({ kind }) => kinds.includes(kind));
     if (has('alarm-raised', 'majority-lost', 'no-leader', 'addresses-changed'))

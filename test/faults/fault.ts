@@ -11,6 +11,7 @@ export const SITES = {
   'BCM 11': [...THREE, '--bcm', '11', '--etcd', '3.5'],
   'one member': ['--nodes', '3', '--members', '1'],
   systemd: [...THREE, '--platform', 'systemd', '--etcd', '3.5'],
+  'systemd alone': ['--nodes', '1', '--members', '1', '--platform', 'systemd'],
   kubeadm: [...THREE, '--platform', 'kubeadm'],
 } as const;
 

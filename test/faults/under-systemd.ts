@@ -40,7 +40,7 @@ async function renumber(stage: LabStage): Promise<void> {
     String.raw`for file in /etc/ansible/hosts /etc/hosts; do
       text=$(sed -E 's/10[.]141[.]0[.]([123])\b/10.141.1.\1/' $file); echo "$text" > $file
     done
-    for last in 1 2 3; do ssh -o StrictHostKeyChecking=accept-new 10.141.1.$last true; done`,
+    for last in ${stage.members.map(node => node.at(-1)).join(' ')}; do ssh -o StrictHostKeyChecking=accept-new 10.141.1.$last true; done`,
   );
   await stage.pause(8);
 }
@@ -77,6 +77,10 @@ export const underSystemd: LabFaults = {
   },
   'all nodes have new addresses': {
     site: 'systemd',
+    strike: renumber,
+  },
+  'the only member has a new address': {
+    site: 'systemd alone',
     strike: renumber,
   },
   'a client revokes leases that have ended': {

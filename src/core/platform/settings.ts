@@ -11,6 +11,8 @@ export interface SourcedValue {
 
 export interface Setting extends SourcedValue {
   readonly form: 'flag' | 'variable' | 'config-file';
+  /** A flag that is on, as it is written, unless that is just `--NAME`. cmsh removes an option only by its exact text. */
+  readonly word?: string;
 }
 
 export interface ShadowedVariable {

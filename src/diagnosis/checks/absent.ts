@@ -4,7 +4,7 @@ import { isStarted } from '../../etcd/model/cluster.ts';
 import type { LoginProblem } from '../../facts/host/examine.ts';
 import { deviceStatusOf } from '../../platforms/device-status.ts';
 import { platformOf } from '../../platforms/registry.ts';
-import { manualSteps, onNode } from '../commands.ts';
+import { choiceParts, hintFrom, manualSteps, onNode, type SiteInputs } from '../commands.ts';
 import { HOST_FACTS, lateFacts } from '../facts.ts';
 import type { Finding } from '../finding.ts';
 import type { HostFact, NodeState, PlacedMember } from '../situation.ts';
@@ -56,6 +56,7 @@ export function whyUnexamined(node: NodeState, { site, cluster, unfinishedRun: r
       text: `the installation of ${name} has failed (its status is ${deviceStatus})`,
       hint: manualSteps(site).repairInstallation?.(node),
     };
+  if (node.awaitsConfirmation) return installerWaits(node, site);
   const unread = isInInstaller(node) ? undefined : partlyExamined(node);
   if (unread) return unread;
   if (status?.meaning === 'in-transition')
@@ -87,6 +88,24 @@ export function whyUnexamined(node: NodeState, { site, cluster, unfinishedRun: r
     kind: absence.kind,
     text: absence.text,
     hint: `It lacks the role that runs etcd, so an ordinary boot would delete any data that it has. Prevent that first: ${spareDisk}. ${absence.hint}`,
+  };
+}
+
+function installerWaits(node: NodeState, site: SiteInputs): Finding {
+  const { answerInstaller } = manualSteps(site);
+  const choices = answerInstaller && [
+    { purpose: 'To keep its disk', command: answerInstaller(node, 'deny') },
+    {
+      purpose: 'To install it anew',
+      command: answerInstaller(node, 'confirm'),
+      consequence: "wipes its disk, with etcd's data",
+    },
+  ];
+  return {
+    kind: 'installer-waits',
+    text: `the installer of ${node.name} waits for a person to confirm its FULL install`,
+    ...hintFrom(choiceParts(choices ?? [], site)),
+    isLast: true,
   };
 }
 

@@ -70,6 +70,15 @@ export function storageHangs({ hangingStorage = [] }: ClusterEvidence): Finding 
   };
 }
 
+export function ownDiskFull({ fullPlaces = [] }: ClusterEvidence): Finding | undefined {
+  if (fullPlaces.length === 0) return undefined;
+  return {
+    kind: 'own-disk-full',
+    text: `this machine has no room left in ${fullPlaces.join(', ')}, which every run writes to`,
+    hint: `Free space there. To see whether blocks or inodes are lacking: ${shellCommand(['df', '--output=target,pcent,ipcent', ...fullPlaces])}`,
+  };
+}
+
 /**
  * Reports nodes on which the shared storage is not mounted. Such a node writes its snapshots to its own disk, under the
  * mount point.

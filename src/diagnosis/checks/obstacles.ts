@@ -102,7 +102,8 @@ export function forcedCluster(node: ExaminedNode, { site, overlay }: ClusterEvid
   if (!forcesNewCluster) return undefined;
   // A platform that writes the unit would put the option back.
   const isInUnit = forcesNewCluster.form === 'flag' && forcesNewCluster.file === report.host?.unit.file;
-  const inRole = isInUnit ? manualSteps(site, overlay).removeOption?.(node, '--force-new-cluster') : undefined;
+  const option = forcesNewCluster.word ?? '--force-new-cluster';
+  const inRole = isInUnit ? manualSteps(site, overlay).removeOption?.(node, option) : undefined;
   const fromRole = `remove it from the options of its role, which restarts etcd on the nodes with that role: ${inRole}`;
   return {
     kind: 'new-cluster-forced',

@@ -18,7 +18,7 @@ export interface RecordedView {
 }
 
 /** The records kept on the machine that runs quorate. */
-export interface Records extends Pick<Situation, 'failedRun' | 'exposedKeys'> {
+export interface Records extends Pick<Situation, 'failedRun' | 'exposedKeys' | 'fullPlaces'> {
   readonly memory: Memory;
   /** The storage of this machine. `use` leaves out the folders that do not answer, and `hanging` has their mounts. */
   readonly storage?: {

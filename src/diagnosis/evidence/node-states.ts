@@ -14,7 +14,7 @@ export function nodeState(
   name: string,
   { hosts, groups }: Inventory,
   examinations: readonly Examination[],
-  { statuses, roles, isOff }: PlatformNodes & { readonly isOff: boolean },
+  { statuses, roles, isOff, awaitingConfirmation }: PlatformNodes & { readonly isOff: boolean },
 ): NodeState {
   const found = examinations.map(one => one.found.get(name)).find(one => one !== undefined);
   const deviceStatus = statuses.get(name);
@@ -33,6 +33,7 @@ export function nodeState(
     isSlow: isSlow || undefined,
     loginProblem,
     deviceStatus,
+    awaitsConfirmation: awaitingConfirmation?.includes(name) || undefined,
     role,
   };
 }

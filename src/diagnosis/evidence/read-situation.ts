@@ -286,6 +286,7 @@ export async function readSituation(
     firstSeen: memory.firstSeen,
     failedRun: records.failedRun,
     exposedKeys: records.exposedKeys,
+    fullPlaces: records.fullPlaces,
     bcmVersion: site.version,
     otherClusters: probe.clusters.slice(1).map(other => other.name),
     lastHosts: records.memory.hosts.map(host => host.name),

@@ -48,7 +48,7 @@ export function afterResume(state: PlanState, { unfinishedRun: run }: ClusterEvi
  * the installer may need its confirmation, so nobody must wait before that.
  */
 export const isAwaitedByResume = ({ kind, node }: Finding, { unfinishedRun: run }: ClusterEvidence): boolean =>
-  kind === 'node-starting' && isReinstalling(run, node);
+  (kind === 'node-starting' || kind === 'installer-waits') && isReinstalling(run, node);
 
 /** True if the plan has changed the members, which ends an unfinished run. */
 export function isRunSuperseded({ cluster }: PlanState, evidence: ClusterEvidence): boolean {

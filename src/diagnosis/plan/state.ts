@@ -31,9 +31,13 @@ export interface PlanState {
   readonly areApiServersStopped?: true;
 }
 
-/** Returns the open findings that prevent a member from serving. */
-export const blockersOf = ({ open }: Pick<PlanState, 'open'>, memberId: string | undefined): readonly Finding[] =>
-  open.filter(finding => finding.memberId === memberId && effectOf(finding) !== undefined);
+/** Returns the open findings that prevent a member from serving. The only member needs no peer URL for that. */
+export function blockersOf({ open, cluster }: PlanState, memberId: string | undefined): readonly Finding[] {
+  const isHarmless = ({ kind }: Finding): boolean => kind === 'peer-url-wrong' && cluster.members.length === 1;
+  return open.filter(
+    finding => finding.memberId === memberId && effectOf(finding) !== undefined && !isHarmless(finding),
+  );
+}
 
 export const memberOf = ({ cluster }: PlanState, { memberId }: Finding): PlacedMember | undefined =>
   cluster.members.find(({ id }) => id === memberId);

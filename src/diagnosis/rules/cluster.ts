@@ -157,6 +157,8 @@ export const OVERRIDING_RULES: readonly ClusterRule[] = [
     finds: {
       'installation-failed':
         'BCM lists a node that an unfinished run is to make a member as INSTALLER_FAILED or INSTALLER_UNREACHABLE.',
+      'installer-waits':
+        'A node that an unfinished run is to make a member waits for the confirmation of a FULL install.',
       'node-starting': 'A node that an unfinished run is to make a member is booting or being installed.',
       'node-slow': 'A node that an unfinished run is to make a member is up, but too slow to be examined.',
       'login-fails': 'The login fails on a node that an unfinished run is to make a member.',
@@ -375,6 +377,13 @@ const UPKEEP: readonly ClusterRule[] = [
     needs: ['snapshotSchedule'],
     explains: { kinds: ['backup-missing'], anywhere: true },
     find: backups.scheduleFindings,
+  },
+  {
+    id: 'runs/own-disk',
+    check: 'runs',
+    finds: { 'own-disk-full': 'The state directory, `/var`, `/run` or the shared storage is full on this machine.' },
+    needs: [],
+    find: backups.ownDiskFull,
   },
   {
     id: 'backups/hanging-storage',

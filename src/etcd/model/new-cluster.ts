@@ -1,4 +1,4 @@
-import type { HostSettings, Setting } from './settings.ts';
+import type { HostSettings, Setting } from '../../core/platform/settings.ts';
 
 /** True for the strings that Go's flag parser reads as true. */
 export const isTrue = (value: string | undefined): boolean => /^(1|t|T|true|TRUE|True)$/.test(value ?? '');

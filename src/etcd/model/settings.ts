@@ -8,6 +8,7 @@ import type {
   ShadowedVariable,
   SourcedValue,
 } from '../../core/platform/settings.ts';
+import { isTrue } from './new-cluster.ts';
 
 export type { CertificateFiles, EtcdSettings, HostSettings, Setting, SourcedValue as Sourced };
 
@@ -151,7 +152,9 @@ function flagsIn(words: readonly SourcedValue[]): readonly Entry[] {
     if (name === undefined) return [];
     const next = words[at + 1]?.value;
     const separate = next === undefined || FLAG.test(next) ? 'true' : next;
-    return [[name, { value: attached ?? separate, file, form: 'flag' }]];
+    const value = attached ?? separate;
+    const isSpeltOut = isTrue(value) && word !== `--${name}`;
+    return [[name, { value, file, form: 'flag', ...(isSpeltOut && { word }) }]];
   });
 }
 

@@ -20,6 +20,7 @@ export function bcmSteps(overlay = 'OVERLAY'): ManualSteps {
     },
     unmask: node => onNode(node, 'systemctl unmask etcd'),
     spareDiskAtBoot: node => cmsh(`device; use ${node.name}; set nextinstallmode NOSYNC; commit`),
+    answerInstaller: (node, answer) => cmsh(`device; installerinteractions -w -n ${node.name} --${answer}`),
     repairInstallation: node =>
       `Its console and /var/log/node-installer on the head node show why. When that is fixed, boot it again: ${cmsh(`device; power -n ${node.name} reset`)}`,
     restoreUnit: node => ({

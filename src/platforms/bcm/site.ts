@@ -63,9 +63,13 @@ export async function readBcmSite(
   });
   const version = await versionAsked;
   const apiHosts = await nodesWithApiServer(roles ?? new Map(), ask);
+  const statuses = (await asked) ?? new Map<string, string>();
+  const installing = [...statuses].flatMap(([node, status]) => (status.startsWith('INSTALL') ? [node] : []));
+  const awaitingConfirmation = installing.length > 0 ? await ask(openQuestionsOf(installing)) : undefined;
   return {
+    ...(awaitingConfirmation && { awaitingConfirmation }),
     ...(version === undefined ? {} : { version }),
-    statuses: (await asked) ?? new Map(),
+    statuses,
     roles: new Map(sources),
     clusters: new Map((await Promise.all(clusters)).flat()),
     apiHosts,
@@ -73,6 +77,12 @@ export async function readBcmSite(
     ...(isIncomplete ? { isIncomplete } : {}),
   };
 }
+
+/** Queries which of these nodes wait for a confirmation. No source shows the output, so only their names are looked for. */
+const openQuestionsOf = (nodes: readonly string[]): CmshQuery<readonly string[]> => ({
+  commands: ['device', 'installerinteractions'],
+  parse: stdout => nodes.filter(node => stdout.split(/[\s:,]+/).includes(node)),
+});
 
 /** Queries the etcd cluster to which the role of `source` belongs. */
 function clusterQuestion(source: EtcdRoleSource): CmshQuery<string> {

@@ -1,3 +1,4 @@
 import { describeRecordings } from '../../support/stage/record.ts';
 
 describeRecordings('systemd');
+describeRecordings('systemd alone');

@@ -308,18 +308,21 @@ test.each(['forced', 'restored'])(
   },
 );
 
-test('under BCM, the advice takes --force-new-cluster out of the role, and not out of the unit', async () => {
-  const cluster = await memoryCluster({ voters: 1 });
-  await cluster.cmsh(
-    'configurationoverlay; use kube-default-etcd; roles; use etcd::host; append options --force-new-cluster; commit',
-  );
-  await cluster.pass(120);
-  const [{ kind, hint }] = (await statusOn(cluster)).causes;
-  expect(kind).toBe('new-cluster-forced');
-  await cluster.cmsh(/cmsh -c '(.*)'/.exec(hint)[1]);
-  await cluster.pass(120);
-  expect(await errorKinds(cluster)).toEqual([]);
-});
+test.each(['--force-new-cluster', '--force-new-cluster=true', '-force-new-cluster=1'])(
+  'under BCM, the advice takes %s out of the role, and not out of the unit',
+  async option => {
+    const cluster = await memoryCluster({ voters: 1 });
+    await cluster.cmsh(
+      `configurationoverlay; use kube-default-etcd; roles; use etcd::host; append options ${option}; commit`,
+    );
+    await cluster.pass(120);
+    const [{ kind, hint }] = (await statusOn(cluster)).causes;
+    expect(kind).toBe('new-cluster-forced');
+    await cluster.cmsh(/cmsh -c '(.*)'/.exec(hint)[1]);
+    await cluster.pass(120);
+    expect(await errorKinds(cluster)).toEqual([]);
+  },
+);
 
 test('under BCM, a node joins again although the unit of its former member still has --force-new-cluster', async () => {
   const { cluster } = await staged({ writers: 'new', old: 'retired' });

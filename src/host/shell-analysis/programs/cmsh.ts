@@ -48,7 +48,8 @@ function readLines(script: string): Lines {
     // Edits that are never committed are dropped.
     if (verb === 'commit') effects.push(...edits.splice(0));
     // A submode such as `interfaces` may be followed by any command of its own, but none has an effect without a commit.
-    isReadOnly &&= READ_ONLY_VERBS.test(verb) && !words.includes('commit');
+    const listsQuestions = verb === 'installerinteractions' && words.length === 0;
+    isReadOnly &&= (READ_ONLY_VERBS.test(verb) || listsQuestions) && !words.includes('commit');
   }
   return { effects, isReadOnly };
 }
@@ -64,7 +65,7 @@ function effectOf(verb: string, words: readonly string[], at: readonly string[])
   if (verb === 'shutdown') return on(stopsHost, nodes);
   if (words[0] !== 'etcd') return undefined;
   if (verb === 'stop') return on(stops, nodes);
-  if (verb === 'start') return [{ kind: 'start', hosts: readHosts(nodes) }];
+  if (verb === 'start' || verb === 'reset') return [{ kind: 'start', hosts: readHosts(nodes) }];
   return verb === 'restart' ? on(restarts, nodes) : undefined;
 }
 
