@@ -17,7 +17,7 @@ const namesOf = jobs => jobs.map(({ name }) => name);
 test('every file of test/e2e/full belongs to a part', () => {
   const files = globSync('test/e2e/full/**/*.test.ts');
   expect(namesOf(Object.keys(PARTS).flatMap(jobsOf))).toEqual(expect.arrayContaining(files));
-  expect(jobsOf('kubeadm').map(({ places }) => places)).toEqual([2, 2, 2]);
+  expect(jobsOf('kubeadm').map(({ places }) => places)).toEqual([2, 2, 2, 2]);
 });
 
 test('dueJobs selects the jobs that have not run or were skipped, but not those that failed', () => {
