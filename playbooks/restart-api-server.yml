@@ -51,15 +51,15 @@
           assert:
             that: stranded == []
             fail_msg: >-
-              the API server on {{ stranded | join(', ') }} cannot be ready while the member on its node is down. To see
-              why
+              the API server on {{ stranded | join(', ') }} cannot be ready while the member on its node is down
+            purpose: To see why
             next: status
           when: not check_mode
         - name: Check that every host with an API server has answered
           assert:
             that: api.unreachable == []
             fail_msg: >-
-              no answer from {{ api.unreachable | join(', ') }}, so an API server there may still not be ready. To see
-              why
+              no answer from {{ api.unreachable | join(', ') }}, so an API server there may still not be ready
+            purpose: To see why
             next: status
           when: not check_mode

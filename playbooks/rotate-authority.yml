@@ -73,7 +73,8 @@
         - name: Check that clients could prepare for the end of the old authority
           assert:
             that: not drop_old or (rotation.begun and not extend)
-            fail_msg: no replacement of the authority is under way, so there is no old one to drop. To begin one
+            fail_msg: no replacement of the authority is under way, so there is no old one to drop
+            purpose: To begin one
             next: { playbook: rotate-authority, inputs: { authority: "{{ same_authority }}" } }
         - name: List the known clients
           debug:

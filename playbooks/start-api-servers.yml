@@ -27,7 +27,7 @@
           assert:
             that: api.unreachable == []
             fail_msg: >-
-              no answer from {{ api.unreachable | join(', ') }}, so an API server there may still be stopped. Run this
-              again when those hosts are back, or name only the hosts that answer
+              no answer from {{ api.unreachable | join(', ') }}, so an API server there may still be stopped
+            purpose: Run this again when those hosts are back, or name only the hosts that answer
             next: { playbook: start-api-servers, inputs: { api_hosts: "{{ api.hosts }}" } }
           when: not check_mode

@@ -13,15 +13,17 @@
       assert:
         that: checked_api.not_ready == []
         fail_msg: "the API server on {{ checked_api.not_ready | join(', ') }} is not ready"
+        purpose: To restart it
         next: { playbook: restart-api-server }
     - name: Check that every API server knows every voter
       assert:
         that: checked_api.outdated == []
         fail_msg: >-
-          the API server on {{ checked_api.outdated | join(', ') }} does not know every voter.
-          {{ 'Add the others to its --etcd-servers' if not site.traits.updates_api_servers
-          else 'To update its list' if is_updatable
-          else 'BCM writes its list: check the overlays, then restart it with: systemctl restart kube-apiserver' }}
+          the API server on {{ checked_api.outdated | join(', ') }} does not know every voter{{
+          '. Add the others to its --etcd-servers' if not site.traits.updates_api_servers
+          else '' if is_updatable
+          else '. BCM writes its list: check the overlays, and then restart the unit kube-apiserver' }}
+        purpose: To update its list
         next: "{{ {'playbook': 'update-api-servers'} if is_updatable else omit }}"
       vars:
         is_updatable: >-

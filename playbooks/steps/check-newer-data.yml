@@ -6,7 +6,8 @@
     that: "'newer-data' in allowed_risks"
     fail_msg: >-
       {{ restore.conflict }}. Its cluster has a quorum. A restore would discard these data, which takes --allow
-      newer-data; restore-keys brings single keys back without that. To see whether the cluster needs anything
+      newer-data; restore-keys brings single keys back without that
+    purpose: To see whether the cluster needs anything
     next: status
   when: plan.has_quorum and restore.newer_node in plan.healthy_voter_nodes
 # A surviving node may hold writes that were acknowledged after the snapshot, and the snapshot may be of another
@@ -15,6 +16,6 @@
   assert:
     that: restore.newer_node == '' or 'newer-data' in allowed_risks
     fail_msg: >-
-      {{ restore.conflict }}. To discard the data of {{ restore.newer_node }}: --allow newer-data. To restore the data
-      of {{ restore.newer_node }} instead
+      {{ restore.conflict }}. To discard the data of {{ restore.newer_node }}: --allow newer-data
+    purpose: "To restore the data of {{ restore.newer_node }} instead"
     next: { playbook: snapshot-without-quorum, inputs: { node: "{{ restore.newer_node }}", nodes: "{{ nodes }}" } }

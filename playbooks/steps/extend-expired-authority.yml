@@ -6,8 +6,8 @@
       assert:
         that: extend
         fail_msg: >-
-          the authority expired on {{ rotation.expires }}, so no client can connect. Extend it first, which keeps all
-          certificates valid
+          the authority expired on {{ rotation.expires }}, so no client can connect
+        purpose: Extend it first, which keeps all certificates valid
         next: { playbook: rotate-authority, inputs: { extend: true, authority: "{{ same_authority }}" } }
     - name: Check that all members may restart
       assert:

@@ -17,7 +17,8 @@
         that: seen.cluster_id == restore.record.cluster_id and seen.voters == restore.voters | length
         fail_msg: >-
           the cluster {{ seen.cluster_id }} of {{ seen.voter_names | sort | join(', ') }} is not the one restored on
-          {{ restore.voters | sort | join(', ') }}. To see the current members
+          {{ restore.voters | sort | join(', ') }}
+        purpose: To see the current members
         next: status
     - name: Check that exactly these nodes are voters
       etcd_postconditions:

@@ -35,7 +35,8 @@
         fail_msg: >-
           nothing was restored, and the old cluster runs again, because it accepted writes before it was stopped:
           {{ compared.conflict }}. A restore would discard them, which takes --allow newer-data; restore-keys brings
-          single keys back without that. To see whether the cluster needs anything
+          single keys back without that
+        purpose: To see whether the cluster needs anything
         # Neither a resume nor the same command would get further.
         again_with: ""
         next: status

@@ -14,6 +14,7 @@
       assert:
         that: check_mode or after.percent < 100
         fail_msg: "the data alone fills the quota: {{ more_room }}"
+        purpose: To raise the quota
         next: { playbook: raise-quota }
     - name: Check that every member has freed its unused space
       etcd_postconditions:

@@ -27,7 +27,8 @@
         that: silent == []
         fail_msg: >-
           etcd runs on {{ node | join(', ') }}, but waits for a quorum, and there is no answer from
-          {{ silent | join(', ') }}. To see what to do
+          {{ silent | join(', ') }}
+        purpose: To see what to do
         next: status
       when: answers is not skipped
     - name: Check that there is a quorum
@@ -35,7 +36,8 @@
         that: waited.results[0].healthy
         fail_msg: >-
           etcd runs on {{ node | join(', ') }}, but waits for a quorum, because it is stopped on
-          {{ waited.results[0].stopped | join(', ') }}. To start it there
+          {{ waited.results[0].stopped | join(', ') }}
+        purpose: To start it there
         next: { playbook: start-member, inputs: { node: "{{ waited.results[0].stopped }}" } }
       when: not check_mode
     # A member that founds a cluster of its own is healthy too, and can keep the ID of the old one. A learner cannot

@@ -7,6 +7,7 @@
 - name: Check that the API server on {{ node }} is ready
   assert:
     that: restarted_api_server.not_ready == []
-    fail_msg: the API server on {{ node }} is not ready after its restart. To see why
+    fail_msg: the API server on {{ node }} is not ready after its restart
+    purpose: To see why
     next: status
   when: not check_mode

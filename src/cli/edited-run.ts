@@ -10,7 +10,7 @@ import type { Reach } from '../runner/recovery/resume/advice/after-edits.ts';
 import { choiceOf, noteOnKeeping, type Way } from '../runner/recovery/resume/advice/way.ts';
 import { InvalidStart } from '../runner/recovery/resume/named-steps.ts';
 import type { Answers } from '../runner/run-deps.ts';
-import { suggestionLines } from './output/ending/suggestions.ts';
+import { adviceLines } from './output/ending/advice-lines.ts';
 import { wrap } from './output/text/columns.ts';
 import { unpainted } from './output/text/paint.ts';
 
@@ -47,7 +47,7 @@ export async function confirmEdits(io: Io, run: FoundEdits, stop: AbortSignal): 
     return { ...given, ...keep.answers };
   }
   if (reach?.back instanceof InvalidStart)
-    io.err.write(`${wrapped(`quorate: the resume cannot go back: ${reach.back.message}`)}\n  → ${reach.back.hint}\n`);
+    io.err.write(`${wrapped(`quorate: the resume cannot go back: ${reach.back.message}`)}\n  → ${reach.back.note}\n`);
   const offered = reach ? [back, keep ?? []].flat() : [{ purpose: `To ${run.command} with the edit`, answers: {} }];
   if (offered.length === 0) return undefined;
   const ways = offered.map(way => ({ ...way, answers: { ...way.answers, acceptChanges: true } }));
@@ -56,9 +56,7 @@ export async function confirmEdits(io: Io, run: FoundEdits, stop: AbortSignal): 
     if (answer === true) return withMoreAnswers(given, way.answers);
     if (answer === undefined) {
       const choices = ways.map(one => writeChoice(choiceOf(one, run.line, given)));
-      const lines = [...choices, noteOnKeeping(ways) ?? []]
-        .flat()
-        .flatMap(choice => suggestionLines(choice, unpainted, Number.POSITIVE_INFINITY));
+      const lines = adviceLines({ note: noteOnKeeping(ways), choices }, unpainted, Number.POSITIVE_INFINITY);
       io.err.write(`${lines.join('\n')}\n`);
       return undefined;
     }
@@ -75,9 +73,9 @@ function printDifferences(io: Io, { differences, localFiles }: FoundEdits): void
 function questionOf(way: Way, { command, reach }: FoundEdits): string {
   if (command === 'undo') return 'Undo with the current version?';
   if (!reach) return 'The edit changes no completed task. Resume with it?';
-  const { consequence } = choiceOf(way, '');
+  const { cost } = choiceOf(way, '');
   const question = way.answers.from === undefined ? 'Resume, and leave the completed tasks as they are' : way.purpose;
-  return consequence ? `${question}? That ${consequence}.` : `${question}?`;
+  return cost ? `${question}? That ${cost}.` : `${question}?`;
 }
 
 function withMoreAnswers(given: Answers, more: Answers): Answers {

@@ -1,5 +1,5 @@
 // Refuses to continue a run that only an older version can finish.
-import { introduce, writeChoice } from '../core/commands/choice.ts';
+import { introduce, runAgain, writeChoice } from '../core/commands/choice.ts';
 import { isShippedName } from '../core/commands/next-command.ts';
 import { visibleLine } from '../core/visible.ts';
 import { exit, type Io } from '../io/io.ts';
@@ -14,7 +14,10 @@ export async function refuseOlderRun(io: Io, { run, about }: Header, command: 'r
   );
   if (command === 'undo' || !isShippedName(about.playbook))
     return refuse(io, why, `${command} it with quorate ${LAST_TO_CONTINUE_OLDER_RUNS}`, exit.refused);
-  const { again } = await suggestionsFor(io, run, about, about.options);
-  const choice = writeChoice({ purpose: 'To finish it, type its command again', command: again });
+  const { again, run: repeated } = await suggestionsFor(io, run, about, about.options);
+  const choice = writeChoice(
+    { ...runAgain(), purpose: 'To finish it, type its command again' },
+    { run: { ...repeated, line: again } },
+  );
   return refuse(io, why, `${introduce(choice)}:\n      ${visibleLine(choice.command)}`, exit.refused);
 }

@@ -62,8 +62,7 @@ export function terminalPrompts(
 /** With `use_pty`, sudo starts a piped command in the background of its own terminal, where no answer arrives. */
 async function refuseUnderSudo(): Promise<never> {
   throw new Failure('not-confirmed', 'the run cannot ask, because sudo keeps the terminal from a command in a pipe', {
-    hint: "put the pipe inside sudo: sudo sh -c 'quorate … | tee FILE'",
-    next: [],
+    choices: [{ purpose: 'Put the pipe inside sudo', command: "sudo sh -c 'quorate … | tee FILE'", replacesRun: true }],
   });
 }
 

@@ -1,59 +1,47 @@
 import type { Code } from './codes.ts';
+import { type Advice, hintOf } from './commands/advice.ts';
 import type { Choice } from './commands/choice.ts';
-import type { NextCommand } from './commands/next-command.ts';
 import type { Span } from './source.ts';
 import type { Json, LostValue } from './value.ts';
 
-/** The contents of a hint as data, from which the end of a run is printed. */
-export interface Advice {
-  /** The part of the hint that offers no command. */
-  readonly note?: string | undefined;
-  readonly choices?: readonly Choice[];
+interface Details extends Advice {
+  /** The name under which a custom module gives the note. */
+  readonly hint?: string | undefined;
+  readonly span?: Span | undefined;
+  readonly result?: { readonly [key: string]: Json };
+  readonly cause?: unknown;
 }
 
 /**
  * Why a task failed: thrown by modules, guards, transports and expressions. It carries what a user needs at three in
  * the morning: the cause, and the next command to type. Any other exception is a bug in quorate.
  */
-export class Failure extends Error {
+export class Failure extends Error implements Advice {
   readonly code: Code;
-  readonly hint: string | undefined;
-  readonly advice: Advice | undefined;
+  readonly note: string | undefined;
+  readonly choices: readonly Choice[];
   readonly span: Span | undefined;
   /** The data that is available despite the failure. It becomes part of the registered result. */
   readonly result: { readonly [key: string]: Json };
-  /**
-   * The commands to type next, if neither a resume nor the same run again would help. A string is a line for a shell.
-   */
-  readonly next: readonly (NextCommand | string)[] | undefined;
-  /**
-   * The options with which the same command would get past this failure, such as `-e lost=node003`. It is empty if a
-   * new run needs none, but a resume would not help.
-   */
-  readonly againWith: string | undefined;
 
-  constructor(
-    code: Code,
-    message: string,
-    more: {
-      hint?: string | undefined;
-      advice?: Advice | undefined;
-      span?: Span | undefined;
-      result?: { readonly [key: string]: Json };
-      next?: readonly (NextCommand | string)[] | undefined;
-      againWith?: string | undefined;
-      cause?: unknown;
-    } = {},
-  ) {
-    super(message, more.cause === undefined ? undefined : { cause: more.cause });
+  constructor(code: Code, message: string, details: Details = {}) {
+    super(message, details.cause === undefined ? undefined : { cause: details.cause });
     this.name = 'Failure';
     this.code = code;
-    this.hint = more.hint;
-    this.advice = more.advice;
-    this.span = more.span;
-    this.result = more.result ?? {};
-    this.next = more.next;
-    this.againWith = more.againWith;
+    this.note = details.note ?? details.hint;
+    this.choices = details.choices ?? [];
+    this.span = details.span;
+    this.result = details.result ?? {};
+  }
+
+  /** The note and the choices, for a failure or a refusal that passes them on. */
+  get advice(): Advice {
+    return { note: this.note, choices: this.choices };
+  }
+
+  /** The advice in one line, for a command that has no site to add to it. */
+  get hint(): string | undefined {
+    return hintOf(this);
   }
 
   /** Returns a copy with more fields in its result. It keeps the class, the cause and the advice. */
@@ -73,7 +61,7 @@ export class ValueLost extends Failure {
   readonly lost: LostValue;
   constructor(lost: LostValue) {
     super('outcome-unknown', `${lost.dependsOn} is hidden, and was lost when the run was interrupted`, {
-      hint: `a resume with --repeat ${lost.origin.task} runs that task again. Like a new run, it gets the present value, which may not be the earlier one`,
+      note: `a resume with --repeat ${lost.origin.task} runs that task again. Like a new run, it gets the present value, which may not be the earlier one`,
     });
     this.lost = lost;
   }
@@ -96,8 +84,8 @@ export class Unreachable extends Failure {
   readonly host: string;
   readonly why: string;
   readonly presence: Presence;
-  constructor(host: string, why: string, hint?: string, presence: Presence = 'unknown') {
-    super('unreachable', `${host} ${host.includes(', ') ? 'are' : 'is'} unreachable: ${why}`, { hint });
+  constructor(host: string, why: string, advice?: Advice, presence: Presence = 'unknown') {
+    super('unreachable', `${host} ${host.includes(', ') ? 'are' : 'is'} unreachable: ${why}`, advice);
     this.name = 'Unreachable';
     this.host = host;
     this.why = why;
@@ -112,7 +100,7 @@ export class AnswerLost extends Failure {
   readonly host: string;
   constructor(host: string, what: string, why: string) {
     super('answer-lost', `${host}: the answer to ${what} was lost (${why}); its outcome is unknown`, {
-      hint: 'run the playbook again: it checks the current state before it changes anything',
+      note: 'run the playbook again: it checks the current state before it changes anything',
     });
     this.name = 'AnswerLost';
     this.host = host;
@@ -123,14 +111,8 @@ export class AnswerLost extends Failure {
 export class Refused extends Failure {
   /** The names for `--allow` that accept the change; empty if the playbook does not permit that. */
   readonly acceptedBy: readonly string[];
-  constructor(
-    why: string,
-    hint: string | undefined,
-    acceptedBy: readonly string[],
-    next?: Failure['next'],
-    advice?: Advice,
-  ) {
-    super('guard-refused', why, { hint, next, advice });
+  constructor(why: string, advice: Advice, acceptedBy: readonly string[] = []) {
+    super('guard-refused', why, advice);
     this.name = 'Refused';
     this.acceptedBy = acceptedBy;
   }
@@ -145,8 +127,7 @@ export class Cancelled extends Failure {
 }
 
 /** A problem and the command that helps to investigate it. */
-export interface Trouble {
+export interface Trouble extends Advice {
   /** The problem, as a clause. */
   readonly why: string;
-  readonly hint: string;
 }

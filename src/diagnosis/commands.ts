@@ -1,12 +1,13 @@
 // Builds the commands that `quorate status` suggests, with all the options that the examined site needs.
+
 import type { EtcdCluster } from '../core/cluster.ts';
-import { type Choice, introduce, writeChoice } from '../core/commands/choice.ts';
+import { type Advice, asSentence, hintOf, writeAdvice } from '../core/commands/advice.ts';
 import { type Caller, formatCommand, type NextInputs, STATUS } from '../core/commands/next-command.ts';
 import { onNode } from '../core/manual-steps.ts';
 import type { ServiceCommands } from '../core/platform/service.ts';
 import type { ManualSteps } from '../platforms/manual-steps.ts';
 import { platformOf } from '../platforms/registry.ts';
-import type { Finding, HintPart } from './finding.ts';
+import type { Finding } from './finding.ts';
 
 /** The options with which `status` was called. Every suggested command repeats them. */
 export interface SiteInputs extends Caller {
@@ -25,16 +26,11 @@ export const runCommand = (
 export const commandText = (command: Finding['command'], site: SiteInputs): string | undefined =>
   typeof command === 'object' ? formatCommand(command, site) : command;
 
-/** Writes a hint as one line, and keeps its parts for the screen. */
-export function hintFrom(hintParts: readonly HintPart[]): Pick<Finding, 'hint' | 'hintParts'> {
-  const sentences = hintParts.map(({ text, commands }) => [text, commands.join(' && ')].filter(Boolean).join(': '));
-  return hintParts.length === 0 ? {} : { hint: sentences.join('. '), hintParts };
-}
-
-/** Returns the parts of a hint that offer these choices. Each has its cost, and its command on a line of its own. */
-export function choiceParts(choices: readonly Choice[], site: SiteInputs): readonly HintPart[] {
-  const written = choices.map(choice => writeChoice(choice, site));
-  return written.map(choice => ({ text: introduce(choice), commands: [choice.command] }));
+/** Returns the fields of a finding for advice that offers commands. */
+export function advising(given: Advice, site: SiteInputs): Pick<Finding, 'hint' | 'advice'> {
+  const advice = writeAdvice(given, site);
+  const hint = hintOf(advice);
+  return hint === undefined ? {} : { hint: asSentence(hint), advice };
 }
 
 export const statusCommand = (site: SiteInputs, ...options: readonly string[]): string =>

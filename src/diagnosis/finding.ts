@@ -1,3 +1,4 @@
+import type { WrittenAdvice } from '../core/commands/advice.ts';
 import type { NextRun } from '../core/commands/next-command.ts';
 import { compareTexts } from '../core/value.ts';
 
@@ -188,11 +189,6 @@ export const KINDS = {
 
 export type FindingKind = keyof typeof KINDS;
 
-export interface HintPart {
-  readonly text: string;
-  readonly commands: string[];
-}
-
 /** A problem found by a check. If no remedy exists for its kind, `command` and `hint` tell the user what to do. */
 export interface Finding {
   readonly kind: FindingKind;
@@ -209,8 +205,8 @@ export interface Finding {
   /** The command that fixes the problem: a shipped playbook or a shell command line. */
   readonly command?: NextRun | string | undefined;
   readonly hint?: string | undefined;
-  /** The parts of `hint`, if it offers commands that are to be shown on lines of their own. */
-  readonly hintParts?: readonly HintPart[] | undefined;
+  /** The contents of `hint`, if it offers commands that are to be shown on lines of their own. */
+  readonly advice?: WrittenAdvice | undefined;
   /** Supporting details for the user: log lines, and differences from the healthy members. */
   readonly evidence?: readonly string[] | undefined;
   /**

@@ -1,6 +1,7 @@
 // Finds out why a wait for a member makes no progress, and ends it early if the member cannot become healthy without a repair.
 
 import type { Code } from '../core/codes.ts';
+import { seeStatus } from '../core/commands/choice.ts';
 import { Failure } from '../core/failure.ts';
 import type { Probe } from '../core/host.ts';
 import { orNothing } from '../core/limits/or-nothing.ts';
@@ -76,7 +77,7 @@ export function watchForObstacles(probe: Probe, code: Code = 'stalled'): FindCau
     else graceBeganMs.set(graceMs, beganMs);
     if (problem && examinedMs - beganMs >= graceMs)
       throw new Failure(code, `${host.name} cannot become healthy: ${problem.why}`, {
-        hint: problem.repair ?? 'to see the cause and what to do: quorate status',
+        choices: [problem.repair ?? seeStatus('To see the cause and what to do')],
         ...(result && { result }),
       });
     cause = causeOn(host, problem) ?? (starts.starting.length > 0 ? await findFailedPeer(host) : undefined);
@@ -143,7 +144,7 @@ async function whyNotRunning(
   const obstacle = obstacles.find(({ path }) => !writes_settings || !path || path.startsWith(report.data.directory));
   const why = obstacle?.why ?? (portTaken(node)[0] ?? storageFault(node))?.text;
   const keepsFailing = lastFailure !== undefined && report.recentFailures >= MANY_FAILURES && !isRepairedSince(report);
-  const repair = obstacle?.command && `${obstacle.fix}: ${onNode(host, obstacle.command)}`;
+  const repair = obstacle?.command ? { purpose: obstacle.fix, command: onNode(host, obstacle.command) } : undefined;
   if (!toleratesFailures && !writes_settings && obstacle) return { why: obstacle.why, repair };
   const text = why ?? (keepsFailing || unit.state === 'failed' ? lastFailure : undefined);
   if (text === undefined) return undefined;

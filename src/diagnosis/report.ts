@@ -1,4 +1,6 @@
-import { completeCommands, inputTexts, type NextRun } from '../core/commands/next-command.ts';
+import type { WrittenAdvice } from '../core/commands/advice.ts';
+import { introduce } from '../core/commands/choice.ts';
+import { inputTexts, type NextRun } from '../core/commands/next-command.ts';
 import { withoutUndefined } from '../core/without-undefined.ts';
 import { viewOf } from '../etcd/guards/view.ts';
 import { faultTolerance } from '../etcd/model/quorum-status.ts';
@@ -37,7 +39,7 @@ export function reportOf(diagnosis: Diagnosis, situation: Situation, site: SiteI
   const report: StatusReport = {
     cluster: site.cluster?.name ?? '',
     impact,
-    advice: adviceOf(diagnosis, cluster, site),
+    advice: adviceOf(diagnosis, cluster),
     causes: causesOf(diagnosis, site),
     plan: steps.map(shown),
     ...(fallback && { fallback: { nodes: [...fallback.nodes], plan: fallback.steps.map(shown) } }),
@@ -51,7 +53,7 @@ export function reportOf(diagnosis: Diagnosis, situation: Situation, site: SiteI
     }),
     remarks: diagnosis.notes.map(({ text }) => text),
     relevantRemarks: diagnosis.notes.filter(({ isRelevant }) => isRelevant).map(({ text }) => text),
-    notes: cluster ? aboutVersions(cluster).map(note => completeCommands(note, site)) : [],
+    notes: cluster ? aboutVersions(cluster) : [],
     ...(bcmVersion !== undefined && { bcmVersion }),
     otherClusters: [...otherClusters],
     exposedKeys: [...exposedKeys],
@@ -74,7 +76,7 @@ function instructions({ command, hint }: Pick<Finding, 'command' | 'hint'>, site
   const shown: Instructions = {};
   const typed = commandText(command, site);
   if (typed !== undefined) shown.command = typed;
-  if (hint !== undefined) shown.hint = completeCommands(hint, site);
+  if (hint !== undefined) shown.hint = hint;
   return shown;
 }
 
@@ -94,23 +96,28 @@ function causesOf(diagnosis: Diagnosis, site: SiteInputs): StatusReport['causes'
       parts.includes(step.finding) || parts.some(part => step.cures.includes(part));
     const at = steps.findIndex(isFor);
     const step = steps[at];
-    const { hintParts } = step && step.hint !== finding.hint ? step : finding;
-    return { finding, step, hintParts, at: at < 0 ? steps.length : at };
+    const { advice } = step && step.hint !== finding.hint ? step : finding;
+    return { finding, step, advice, at: at < 0 ? steps.length : at };
   });
   return causes
     .toSorted((a, b) => a.at - b.at || Number(b.finding === b.step?.finding) - Number(a.finding === a.step?.finding))
-    .map(({ finding, step, hintParts }) => ({
+    .map(({ finding, step, advice }) => ({
       kind: finding.kind,
       severity: severityOf(finding),
       text: finding.text,
-      ...withoutUndefined({ sinceMs: finding.sinceMs, hintParts: hintParts?.slice() }),
+      ...withoutUndefined({ sinceMs: finding.sinceMs, hintParts: advice && partsOf(advice) }),
       ...(finding.evidence && { evidence: [...finding.evidence] }),
       ...instructions(step ?? finding, site),
       ...markIfWaiting(finding, diagnosis),
     }));
 }
 
-function adviceOf(diagnosis: Diagnosis, cluster: PlacedCluster | undefined, site: SiteInputs): StatusReport['advice'] {
+function partsOf({ note, choices }: WrittenAdvice): StatusReport['causes'][number]['hintParts'] {
+  const offers = choices.map(choice => ({ text: introduce(choice), commands: [choice.command] }));
+  return note === undefined ? offers : [{ text: note, commands: [] }, ...offers];
+}
+
+function adviceOf(diagnosis: Diagnosis, cluster: PlacedCluster | undefined): StatusReport['advice'] {
   const { steps, fallback, checks } = diagnosis;
   const [first] = steps;
   if (!first) {
@@ -121,8 +128,8 @@ function adviceOf(diagnosis: Diagnosis, cluster: PlacedCluster | undefined, site
   const [cause = first.finding] = [...listed(diagnosis)].find(([, parts]) => parts.includes(first.finding)) ?? [];
   const [instead] = effectOf(first.finding) === 'away' ? (fallback?.steps ?? []) : [];
   const otherwise = instead && `${ifNeverBack(fallback?.nodes ?? [])}: ${instead.command ?? instead.hint}`;
-  const reason = completeCommands([cause.text, first.hint, otherwise].filter(Boolean).join('. '), site);
-  if (first.command === undefined) return { command: null, reason, instead: completeCommands(whatToDo(first), site) };
+  const reason = [cause.text, first.hint, otherwise].filter(Boolean).join('. ');
+  if (first.command === undefined) return { command: null, reason, instead: whatToDo(first) };
   return first.run ? { command: first.command, reason, run: runAsJson(first.run) } : { command: first.command, reason };
 }
 

@@ -10,7 +10,7 @@ import type { UnfinishedRun } from '../core/survey/unfinished-run.ts';
 import { learnersOf, votersOf } from '../etcd/model/cluster.ts';
 import { type ClusterEvidence, nodeOfMember } from './checks/check.ts';
 import { MANY_FAILURES } from './checks/threats.ts';
-import { choiceParts, hintFrom } from './commands.ts';
+import { advising } from './commands.ts';
 import { type Finding, nodesOf } from './finding.ts';
 import type { PlacedMember, Situation } from './situation.ts';
 
@@ -82,7 +82,7 @@ export function unfinishedRun(evidence: ClusterEvidence): Finding | undefined {
   };
   const { on, back } = waysOf(run, evidence);
   const onward = (purpose: string): readonly Choice[] => (on === undefined ? [] : [{ purpose, command: on }]);
-  const offering = (choices: readonly Choice[]) => hintFrom(choiceParts(choices, site));
+  const offering = (choices: readonly Choice[]) => advising({ choices }, site);
   // If a voter is down, the run's own change is the likely cause, so taking it back comes first.
   if (run.canUndo && !isWhole(evidence) && awaitsResume(evidence)) {
     const command = shellCommand(['quorate', 'undo', run.run]);

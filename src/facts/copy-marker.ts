@@ -2,6 +2,7 @@
 // that the member has acknowledged since. If the leader has changed, etcd does not notice: the members differ although
 // their terms and indexes are equal, and the check when etcd starts passes. So a copy is restored only if it is proven
 // not to be stale.
+import { seeStatus } from '../core/commands/choice.ts';
 import { Failure } from '../core/failure.ts';
 import type { Probe } from '../core/host.ts';
 import { readProgress } from '../etcd/client/progress.ts';
@@ -31,7 +32,7 @@ function noLeaderFailure(members: readonly ObservedMember[], own: ObservedMember
   const who = silent.length === 0 ? '' : `; these voters do not answer: ${silent.map(displayName).join(', ')}`;
   const message = `etcd has no leader, so it is unknown whether the copy of ${displayName(own)} is stale${who}`;
   return new Failure('no-quorum', message, {
-    hint: 'recover the voters that do not answer, then continue: quorate status',
+    choices: [seeStatus('Recover the voters that do not answer, then continue')],
   });
 }
 

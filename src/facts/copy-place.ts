@@ -41,10 +41,10 @@ export async function readCopyPlace(host: Probe, { directory, sources, snapshot 
 export function notMountedFailure(host: Probe, directory: string, mountPoint: string): Failure {
   const message = `${mountPoint} is not mounted on ${host.name}, so the copy in ${directory} would be on that node's own disk, and be lost with it`;
   if (host.group('passive_headnode').includes(host.name))
-    return new Failure('task-failed', message, { hint: passiveHeadAdvice(host.name, mountPoint) });
+    return new Failure('task-failed', message, { note: passiveHeadAdvice(host.name, mountPoint) });
   const command = onNode(host, shellCommand(['mount', mountPoint]));
   const choices = [{ purpose: 'To mount it', command }];
-  return new Failure('task-failed', message, { hint: `mount it: ${command}`, advice: { choices } });
+  return new Failure('task-failed', message, { choices });
 }
 
 /** BCM mounts the head nodes' common storage only on the active one. */

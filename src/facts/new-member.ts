@@ -1,6 +1,8 @@
 // Checks whether a node can take a member. The playbooks do that before any change, and `status` before it advises them.
+
 import type { X509Certificate } from 'node:crypto';
-import { commandFor, nameToRepeat } from '../core/commands/next-command.ts';
+import type { Advice } from '../core/commands/advice.ts';
+import { nameToRepeat } from '../core/commands/next-command.ts';
 import { Failure } from '../core/failure.ts';
 import type { Probe } from '../core/host.ts';
 import { orNothing } from '../core/limits/or-nothing.ts';
@@ -43,7 +45,7 @@ export async function checkNode(
       'task-failed',
       `${probe.name} has ${freeMb} MB free for ${given.data_dir}, but needs ${needed} MB`,
       {
-        hint: `free some disk space: ssh ${probe.name} df -h ${given.data_dir}; then quorate status`,
+        choices: [{ purpose: 'Free some disk space', command: `ssh ${probe.name} df -h ${given.data_dir}` }],
       },
     );
   const settings = await readSettings(probe, given.unit);
@@ -66,10 +68,15 @@ export async function checkNode(
     if (fault === undefined) continue;
     const renewed = unit.state !== 'inactive' && !fault.foreign;
     const site = { etcd_cluster: nameToRepeat(clusterNamed(probe, given.etcd_cluster)) };
-    const renew = commandFor(probe, { playbook: 'renew-certificate', inputs: { node: probe.name }, site });
-    throw new Failure('task-failed', `the certificate of etcd on ${probe.name} ${fault.why}`, {
-      hint: renewed ? renew : howToReplace(platform, probe.name, files.cert ?? '', peerHost),
-    });
+    const renew = {
+      purpose: 'To renew it',
+      command: { playbook: 'renew-certificate', inputs: { node: probe.name }, site },
+    };
+    throw new Failure(
+      'task-failed',
+      `the certificate of etcd on ${probe.name} ${fault.why}`,
+      renewed ? { choices: [renew] } : howToReplace(platform, probe.name, files.cert ?? '', peerHost),
+    );
   }
   return { unit, nextStart, freeMb, newerVersion };
 }
@@ -96,18 +103,19 @@ async function checkVersion(
   const running = Object.values(versions).toSorted(compareVersions);
   if (running.every(version => isNewerSeries(version, installed))) {
     const message = `${probe.name} has etcd ${installed}, which cannot join a cluster that runs ${running[0]}`;
-    throw new Failure('version-refused', message, { hint: advice.install([probe.name]) });
+    throw new Failure('version-refused', message, advice.install([probe.name]));
   }
   return running.every(version => isNewerSeries(installed, version)) ? installed : undefined;
 }
 
 /** Explains how a node that runs no member gets a new certificate instead of the one at `path`. */
-function howToReplace({ advice, reissuesCertificates }: Platform, name: string, path: string, address: string): string {
+function howToReplace({ advice, reissuesCertificates }: Platform, name: string, path: string, address: string): Advice {
   const create = advice.createCertificate?.(path, address);
-  if (create) return `create a new one: ${onNode({ name }, create)}`;
+  if (create) return { choices: [{ purpose: 'To create a new one', command: onNode({ name }, create) }] };
   const moveAside = shellCommand(['ssh', name, 'mv', '--backup=numbered', path, `${path}.old`]);
-  if (advice.createCertificate) return `have a new one issued, and put it at ${path} on ${name}`;
-  return `move it aside, so that ${reissuesCertificates ? 'BCM' : 'quorate'} issues a new one: ${moveAside}`;
+  if (advice.createCertificate) return { note: `have a new one issued, and put it at ${path} on ${name}` };
+  const purpose = `Move it aside, so that ${reissuesCertificates ? 'BCM' : 'quorate'} issues a new one`;
+  return { choices: [{ purpose, command: moveAside }] };
 }
 
 /**

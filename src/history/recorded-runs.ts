@@ -25,7 +25,7 @@ async function readTrusted(state: string, run: string, abridge?: Abridge): Promi
   const why = whyDistrusted(journalPath(state, run));
   if (why === undefined) return await readJournal(state, run, abridge);
   throw new Failure('untrusted-file', `the journal of the run ${run} is not read, because ${why}`, {
-    hint: 'the user who started the run can resume it; or run its playbook',
+    note: 'the user who started the run can resume it; or run its playbook',
   });
 }
 
@@ -44,7 +44,7 @@ async function runNamed(state: string, name: string): Promise<string> {
   const [meant = name, ...others] = await Array.fromAsync(runSummaries(state, matching), ({ run }) => run);
   if (others.length === 0) return meant;
   throw new Failure('invalid-value', `the names of ${others.length + 1} runs end in ${name}`, {
-    hint: `type more of the name; the latest two are ${meant} and ${others[0]}`,
+    note: `type more of the name; the latest two are ${meant} and ${others[0]}`,
   });
 }
 

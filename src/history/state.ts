@@ -60,7 +60,7 @@ export function trustedStateDirectory(io: Pick<Io, 'env'>): string {
   const why = whyDistrusted(resolve(state), 'folder');
   if (why === undefined) return state;
   throw new Failure('untrusted-file', `the state directory ${state} is not used, because ${why}`, {
-    hint: 'set QUORATE_STATE_DIR to a directory of your own, or use `sudo -H`, because sudo may keep the HOME of another user',
+    note: 'set QUORATE_STATE_DIR to a directory of your own, or use `sudo -H`, because sudo may keep the HOME of another user',
   });
 }
 
@@ -77,7 +77,7 @@ export async function withStateDirectory<T>(state: string, work: () => Promise<T
       'journal-failed',
       `the run cannot be recorded in ${state}, so nothing was started: ${error.message}`,
       {
-        hint: isFull
+        note: isFull
           ? 'make room on its file system, or set QUORATE_STATE_DIR to a directory on another one'
           : 'set QUORATE_STATE_DIR to a directory that you can write to',
         cause: error,

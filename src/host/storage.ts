@@ -1,4 +1,5 @@
 // Storage whose server is gone blocks every access for ever, so a second command has to find out that it hangs.
+import { runAgain } from '../core/commands/choice.ts';
 import { Failure } from '../core/failure.ts';
 import type { Probe } from '../core/host.ts';
 import { rethrowUnlessFailure } from '../core/limits/or-nothing.ts';
@@ -25,12 +26,13 @@ export interface StorageFolder {
 
 export class StorageHangs extends Failure {
   constructor(host: string, { path, input, avoidedBy }: StorageFolder) {
-    const check = `check its server and its mount: ${shellCommand(['ssh', host, 'findmnt'])}`;
+    const check = { purpose: 'Check its server and its mount', command: shellCommand(['ssh', host, 'findmnt']) };
     const local = `give ${input} a directory on the nodes' own disks, and copy its files elsewhere afterwards`;
     const remedy = avoidedBy === undefined ? local : `use ${avoidedBy}`;
+    const options = input && (avoidedBy ?? `-e ${input}=${LOCAL_PARENT}/${input.replace(/_dir$/, '')}`);
     super('stalled', `the storage of ${path} does not answer on ${host}`, {
-      hint: input === undefined ? check : `${check}. To go on without it, ${remedy}`,
-      againWith: input && (avoidedBy ?? `-e ${input}=${LOCAL_PARENT}/${input.replace(/_dir$/, '')}`),
+      note: options && `to go on without it, ${remedy}`,
+      choices: options ? [check, runAgain(options)] : [check],
     });
   }
 }

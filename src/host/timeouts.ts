@@ -11,7 +11,7 @@ export class NotMeasured extends Failure {
   constructor(reads: readonly { readonly host: string; readonly why: string }[]) {
     const whys = reads.map(({ host, why }) => `${host}: ${why}`).join('; ');
     super('unknown-state', `etcd could not be asked in time, so its state is not known: ${whys}`, {
-      hint: `find out what is slow there: time ssh ${reads[0]?.host} bash -lc uptime`,
+      choices: [{ purpose: 'Find out what is slow there', command: `time ssh ${reads[0]?.host} bash -lc uptime` }],
     });
   }
 }

@@ -52,7 +52,7 @@ export async function watchTransfer<T>(
     if (!(stalled.signal.aborted && error instanceof Failure)) throw error;
     if (stalled.signal.reason instanceof Failure) throw stalled.signal.reason;
     throw new Failure('stalled', `${transfer.what} has made no progress for ${LIMITS.stall.ms / 1000} s`, {
-      hint: `check the storage and the network of ${probe.name}, then run the playbook again`,
+      note: `check the storage and the network of ${probe.name}, then run the playbook again`,
     });
   } finally {
     ended.abort();

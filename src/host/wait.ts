@@ -1,6 +1,7 @@
 // The polling loop that modules, guards and the runner share. The caller supplies a read, and a test of its result. The
 // loop handles time limits, reads that time out (gaps), slow starts, progress and the search for a cause.
 
+import type { Choice } from '../core/commands/choice.ts';
 import { Failure } from '../core/failure.ts';
 import type { Probe, Progress } from '../core/host.ts';
 import { orNothing } from '../core/limits/or-nothing.ts';
@@ -19,7 +20,7 @@ const NOT_YET = new Error('the awaited state is not reached yet');
 export interface Cause {
   readonly text: string;
   /** Says how to remove the cause, if one command does. */
-  readonly repair?: string | undefined;
+  readonly repair?: Choice | undefined;
 }
 
 /**
@@ -77,8 +78,8 @@ export interface WaitResult<Reading> {
   readonly waitedMs: number;
   /** Completes a message with the cause of the wait, and with the starts that have not ended. */
   explain(message: string): string;
-  /** Says how to remove that cause, for the hint. */
-  readonly repair: string | undefined;
+  /** The command that removes that cause. */
+  readonly repair: Choice | undefined;
 }
 
 /** Repeats a reading until it is the awaited one, or a limit has passed. */

@@ -131,12 +131,12 @@ export async function execute(
 export async function connect(cluster: MemoryCluster, host: string): Promise<Connection> {
   const machine = cluster.machine(host);
   const unreachable = (stderr: string): Unreachable => {
-    const { why, hint, presence } = explainSshFailure(stderr, {
+    const { why, presence, ...advice } = explainSshFailure(stderr, {
       name: host,
       address: machine.address,
       command: `ssh ${host} true`,
     });
-    return new Unreachable(host, why, hint, presence);
+    return new Unreachable(host, why, advice, presence);
   };
   const reach = async (): Promise<void> => {
     if (!machine.isReachable) {

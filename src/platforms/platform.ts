@@ -1,4 +1,5 @@
 import type { EtcdCluster, PlatformName } from '../core/cluster.ts';
+import type { Advice } from '../core/commands/advice.ts';
 import type { MemberPlatform, Probe } from '../core/host.ts';
 import type { Inventory } from '../core/inventory.ts';
 import type { EffectiveRole } from './bcm/devices.ts';
@@ -71,7 +72,7 @@ export interface ApiServerUpdater {
   readonly path: string;
   readonly howToInstall: string;
   isInstalled(probe: Probe): Promise<boolean>;
-  /** Throws Failure `task-failed` if the host lacks it. `otherwise` is appended to the hint. */
+  /** Throws Failure `task-failed` if the host lacks it. `otherwise` is appended to the note. */
   check(probe: Probe, otherwise?: string): Promise<void>;
   /** Returns the command that writes the manifest of a host's API server anew. */
   rewriteArgv(etcdCluster: string, host: string): readonly string[];
@@ -88,7 +89,7 @@ export interface SeenService {
 /** The platform's own wording for hints, such as how to install another version of etcd. */
 export interface PlatformAdvice {
   /** How to install another version of etcd on these nodes. */
-  install(nodes: readonly string[]): string;
+  install(nodes: readonly string[]): Advice;
   /** How to correct the address for which the certificate of a node is issued. */
   correctAddress(node: string, address: string): string;
   /** Returns the shell command that creates a member's certificate, if a renewal needs the old one on this platform. */

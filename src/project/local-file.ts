@@ -75,8 +75,8 @@ export async function readLocalFile(
     if (!found.isDirectory) return opened(found.file);
     return { ...found.file, entries: (await readEntries(resolve(io.cwd, path))).map(opened) };
   }
-  const { message = `${name} cannot be read on this machine`, ...hint } = why ?? {};
-  throw new Failure('file-not-found', message, hint);
+  const { message = `${name} cannot be read on this machine`, hint } = why ?? {};
+  throw new Failure('file-not-found', message, { note: hint });
 }
 
 /** Reads a local file or directory, and names the result `path`. Returns undefined if it cannot be read. */
@@ -115,7 +115,7 @@ export async function pathsBelow(directory: string): Promise<readonly string[]> 
     const real = await realpath(place);
     if (around.some(outer => `${outer}/`.startsWith(join(real, '/'))))
       throw new Failure('invalid-value', `${place} is a link to a directory around it, so a copy would never end`, {
-        hint: 'remove that link, or name a directory without it',
+        note: 'remove that link, or name a directory without it',
       });
     for (const name of await readdir(place)) {
       const path = join(folder, name);
@@ -135,12 +135,12 @@ function decrypted({ vault }: Io, file: LocalFile): LocalFile {
   const bytes = vault?.openBytes(Buffer.from(file.bytes).toString('latin1'));
   if (bytes) return { ...file, bytes, private: true };
   throw new Failure('encrypted-value', `${file.path} is encrypted with Ansible Vault, and no given password opens it`, {
-    hint: 'give the password with --vault-password-file FILE, or send the file as it is with `decrypt: false`',
+    note: 'give the password with --vault-password-file FILE, or send the file as it is with `decrypt: false`',
   });
 }
 
 function tooLarge(path: string): Failure {
   return new Failure('invalid-value', `${path} is larger than 64 MiB, the limit for files to send`, {
-    hint: 'put it where the host can read it, such as /cm/shared, and use remote_src or rsync_dir',
+    note: 'put it where the host can read it, such as /cm/shared, and use remote_src or rsync_dir',
   });
 }

@@ -128,6 +128,6 @@ function decoded(bytes: Uint8Array, path: string): string {
   try {
     return new TextDecoder('utf-8', { fatal: true }).decode(bytes);
   } catch {
-    throw new Failure('invalid-value', `${path} is not UTF-8 text`, { hint: 'to send a file unchanged, use `copy`' });
+    throw new Failure('invalid-value', `${path} is not UTF-8 text`, { note: 'to send a file unchanged, use `copy`' });
   }
 }

@@ -1,9 +1,11 @@
+import { hintOf, joinAdvice, writeAdvice } from '../core/commands/advice.ts';
 import { withoutRepeats } from '../core/commands/choice.ts';
 import type { ManualTask, RunResult, UndoSummary } from '../core/event.ts';
+import type { Trouble } from '../core/failure.ts';
 import type { Plan } from '../core/plan.ts';
 import { describeHalfDone, findWayBack, type HalfDone } from '../core/survey/half-done.ts';
 import { withoutUndefined } from '../core/without-undefined.ts';
-import type { TaskFault } from './interpreter/fault.ts';
+import { type TaskFault, withAcceptance } from './interpreter/fault.ts';
 import type { Pass } from './interpreter/state/pass.ts';
 import { canBeCausedByMachine, type RunSummary, withLocalProblem } from './interpreter/summarize-result.ts';
 import { measureLeftFiles } from './interpreter/tasks/left-files.ts';
@@ -12,7 +14,7 @@ import type { PassParts } from './recovery/pass-parts.ts';
 import { resumeChoices } from './recovery/resume/advice/resume-choices.ts';
 import { withAnswers } from './recovery/resume/advice/way.ts';
 import { summarizeUndo } from './recovery/undo/take-back.ts';
-import type { RunOutcome } from './run-deps.ts';
+import { callerOfRun, type RunOutcome } from './run-deps.ts';
 import { withQuorumLossCause } from './safety/quorum-loss-cause.ts';
 import type { SafetyState } from './safety/safety-state.ts';
 
@@ -32,9 +34,9 @@ export async function endRun(
   const { deps, emit } = parts.pass;
   const { pass } = resultParts;
   const undo = summarizeUndo(summary.outcome, parts);
-  const { outcome, fault, error: cause } = await addLikelyCause(summary, parts.safety);
+  const { outcome, fault, error: cause, localProblem } = await addLikelyCause(summary, parts.safety);
   const { hint, ...advised } = fault
-    ? adviceAfter(fault, cause?.hint, { plan, parts, pass, undo })
+    ? adviceAfter(fault, localProblem, { plan, parts, pass, undo })
     : { next: [], hint: '' };
   const error = cause && hint ? { ...cause, hint } : cause;
   const durationMs = deps.clock.now() - startMs;
@@ -63,7 +65,7 @@ export async function endRun(
 /** Returns the advice as data, and in the fields that had it before there was `advice`. */
 function adviceAfter(
   fault: TaskFault,
-  causeHint: string | undefined,
+  localProblem: Trouble | undefined,
   {
     plan,
     parts,
@@ -76,21 +78,20 @@ function adviceAfter(
   const hasQuorum = !record || (record.latest?.quorumStatus.spareVoters ?? -1) >= 0;
   const resume = pass.deps.resume && withAnswers(pass.deps.resume, parts.resumption.openAnswers);
   const { ofFailure, back, ...found } = nextChoices(fault, pass, { undo, halfDone, hasQuorum, resume });
-  const { next, others, choices, hint } = resumeChoices(found.next, fault, parts, { plan, result: pass });
+  const { next, others, choices, note } = resumeChoices(found.next, fault, parts, { plan, result: pass });
   const leftOver = back.length > 0 ? halfDone : [];
-  const { advice, hint: ownHint } = fault.failure;
-  // A likely cause on this machine has added to the hint, so the failure's own advice is no longer all of it.
-  const note = advice && causeHint === ownHint ? advice.note : causeHint;
+  const ofCause = joinAdvice(localProblem, fault.failure);
   // The members show an addition, but not why a service is down.
   const stopped = describeHalfDone(leftOver.filter(({ member }) => member === undefined));
+  const hint = withAcceptance(hintOf(ofCause, callerOfRun(pass.deps)), fault.failure);
   return {
-    hint: [causeHint, describeHalfDone(leftOver), hint].filter(Boolean).join('; '),
+    hint: [hint, describeHalfDone(leftOver), note].filter(Boolean).join('; '),
     next: next.map(({ command }) => command),
     choices,
     back: back.length === 0 ? undefined : back.map(({ command }) => command),
     advice: withoutUndefined({
-      note: [note, stopped, hint].filter(Boolean).join('. ') || undefined,
-      choices: withoutRepeats([...ofFailure, ...next, ...others, ...back]),
+      note: joinAdvice(ofCause, { note: stopped }, { note }).note,
+      choices: withoutRepeats([...writeAdvice({ ...localProblem }).choices, ...ofFailure, ...next, ...others, ...back]),
     }),
   };
 }

@@ -119,6 +119,6 @@ async function refuseIfChangedMeanwhile(safety: SafetyState): Promise<void> {
   for (const { access } of history.clusters) await readAndRecordMembership(safety, clusterAt(access, safety));
   const differences = history.differences.filter(difference => !atPrompt.includes(difference));
   if (differences.length === 0 || safety.consent.allows(CLUSTER_CHANGED)) return;
-  const hint = 'the same command plans the changes again, for the cluster as it is now';
-  throw new Refused(describeDifferences(differences), hint, []);
+  const note = 'the same command plans the changes again, for the cluster as it is now';
+  throw new Refused(describeDifferences(differences), { note });
 }

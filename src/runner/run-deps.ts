@@ -1,5 +1,5 @@
 import type { Clusters } from '../core/cluster.ts';
-import type { Caller } from '../core/commands/next-command.ts';
+import type { Caller, NextRun } from '../core/commands/next-command.ts';
 import type { RunEvent, RunResult, Where } from '../core/event.ts';
 import type { Trouble } from '../core/failure.ts';
 import type { ClusterAccess, Guard, PlannedChange } from '../core/guard.ts';
@@ -49,7 +49,8 @@ export interface Prompts {
 export interface Suggestions {
   /** The command that runs the same playbook again, such as `quorate run extend-to-three -e …`. */
   readonly again: string;
-  readonly status: string;
+  /** The same as data, from which its cost follows. */
+  readonly run?: NextRun;
   /** The command that shows all details of the run. */
   readonly details: string;
   /** The assignment that makes another command use the run's state directory. It ends with a space. */
@@ -166,4 +167,13 @@ export interface RunDeps {
 /** The result of a run; `exitCode` maps it to an exit status. */
 export interface RunOutcome {
   readonly outcome: RunResult;
+}
+
+/** Returns what a suggested command has to repeat to reach the hosts and the cluster of the run. */
+export function callerOfRun({
+  caller,
+  clusters: [cluster],
+  suggestions,
+}: Pick<RunDeps, 'caller' | 'clusters' | 'suggestions'>): Caller {
+  return { ...caller, cluster, run: { ...suggestions.run, line: suggestions.again } };
 }

@@ -105,7 +105,7 @@ export function depsOf(running: RunProcess, begun: BegunRun, given: ProcessOptio
         yes: given.prompts === undefined,
         allow: isResumed ? (given.allow ?? []) : allow,
       },
-      suggestions: { again: 'quorate run', status: 'quorate status', details: `quorate runs show ${id}` },
+      suggestions: { again: 'quorate run', details: `quorate runs show ${id}` },
       resume: `quorate resume ${id}`,
       undoCommand: `quorate undo ${id}`,
       repeated: given.repeated === true,

@@ -1,10 +1,8 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
-import { completeCommands, formatCommand, SITE_INPUTS, STATUS } from '../../src/core/commands/next-command.ts';
-import type { RunEvent } from '../../src/core/event.ts';
+import { formatCommand, SITE_INPUTS, STATUS } from '../../src/core/commands/next-command.ts';
 import { callerOf } from '../../src/io/command-line.ts';
-import { withCompleteHints } from '../../src/project/run/complete-hints.ts';
 
 const caller = {
   ...callerOf({ inventory: 'my hosts.ini', user: 'admin', become: true, vaultId: ['prod@prompt'] }),
@@ -55,47 +53,12 @@ test('no shipped playbook writes a command into a message itself', () => {
   expect(lines.filter(line => /^\s*[^#\s].*quorate (run|status|snapshots)\b/.test(line))).toEqual([]);
 });
 
-test.each([
-  ['see: quorate status; then go on', 'see: quorate status -i h; then go on'],
-  ['quorate run snapshot, then quorate snapshots.', 'quorate run snapshot -i h, then quorate snapshots -i h.'],
-  ['quorate run move-leader', 'quorate run move-leader -i h'],
-  ['quorate run add-member -i h -e node=a', 'quorate run add-member -i h -e node=a'],
-  ['quorate run site.yml', 'quorate run site.yml'],
-  ['quorate run my-plays/site', 'quorate run my-plays/site'],
-  ['quorate runs show r1', 'quorate runs show r1'],
-])('a command in the hint “%s” gets the inventory option at most once', (hint, completed) => {
-  expect(completeCommands(hint, { inventory: 'h' })).toBe(completed);
-  expect(completeCommands(completed, { inventory: 'h' })).toBe(completed);
-});
-
-test("a guard's advice and a module's hint are completed, and a message is left alone", () => {
-  const where = { task: 't', name: 't', module: 'm', host: 'a', on: 'a', within: [] };
-  const refusal = { name: 'unseen', reason: 'r', next: 'see: quorate status' };
-  const judged: RunEvent = {
-    type: 'judged',
-    where,
-    verdict: {
-      kind: 'refused',
-      risk: { kind: 'opaque', command: '' },
-      reason: 'r',
-      next: refusal.next,
-      refusals: [refusal],
-    },
-  };
-  const next = 'see: quorate status -i h';
-  expect(withCompleteHints(judged, { inventory: 'h' })).toMatchObject({ verdict: { next, refusals: [{ next }] } });
-
-  const error = { code: 'task-failed', message: 'quorate status', hint: refusal.next } as const;
-  const ended: RunEvent = { type: 'ended', where, status: 'failed', durationMs: 1, changes: [], result: {}, error };
-  expect(withCompleteHints(ended, { inventory: 'h' })).toMatchObject({ error: { ...error, hint: next } });
-});
-
-test('no hint in the source spells out a command with options, which would lose the inventory and the cluster', () => {
+test('no hint in the source spells out a command, which would lose the inventory and the cluster', () => {
   const files = readdirSync('src', { recursive: true, encoding: 'utf8' }).filter(name =>
     /^(modules|etcd|platforms|runner|host|facts|diagnosis\/(checks|plan))\/.*\.ts$/.test(name),
   );
   const lines = files.flatMap(name => readFileSync(`src/${name}`, 'utf8').split('\n'));
-  // A command in backticks is only mentioned.
-  const spelledOut = /^\s*[^\s/*].*[ ']quorate (status|snapshots|run [a-z-]+) -/;
+  // A command in backticks is only mentioned, and so is `status` in its own findings.
+  const spelledOut = /^\s*[^\s/*].*((?<!# Written by): |')quorate (status|snapshots|run [a-z-]+)\b/;
   expect(lines.filter(line => spelledOut.test(line))).toEqual([]);
 });

@@ -28,8 +28,8 @@ test.each([
   ['has failed to remove it', [removal, addition], [member, learner], 'To take its changes back instead', undefined],
   ['cannot read the member that it added', [addition, stop], undefined, 'To give up instead', 'node004 stays a member'],
 ])('a command is called a way back only if it restores the members: the run %s', (_, changes, members, ...expected) => {
-  const [{ purpose, consequence }] = choicesToUndo(findHalfDone(changes, members && { members }, locator));
-  expect([purpose, consequence]).toEqual(expected);
+  const [{ purpose, cost }] = choicesToUndo(findHalfDone(changes, members && { members }, locator));
+  expect([purpose, cost]).toEqual(expected);
 });
 
 const voter = { ...learner, role: 'voter' };

@@ -36,14 +36,8 @@ describe('the command that is suggested at the end of a run', () => {
     expect(suggested).toEqual({
       again: `quorate run site.yml -e @more.yml -e nodes=a -e etcd_cluster=second -e '{"size":3}'`,
       prefix: '',
-      status: 'quorate status --etcd-cluster second',
+      run: expect.objectContaining({ playbook: 'site.yml' }),
       details: 'quorate runs show r1',
     });
-  });
-
-  test('targets the same site as the run', async () => {
-    const options = { inventory: 'hosts.yml' };
-    const { status } = await suggestionsFor(outside(), 'r1', { ...begun, inputs: {}, options }, options);
-    expect(status).toBe('quorate status -i hosts.yml');
   });
 });

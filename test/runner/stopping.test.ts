@@ -228,7 +228,7 @@ describe('waiting for a change to take effect', () => {
 });
 
 describe('a problem of the control machine, such as a full disk,', () => {
-  const trouble = { why: 'the disk of headnode is full (/var)', hint: 'make room on headnode first: df -h /var' };
+  const trouble = { why: 'the disk of headnode is full (/var)', note: 'make room on headnode first' };
   const end = async (failure: Failure | undefined) => {
     const outside = world();
     let asked = 0;
@@ -245,10 +245,10 @@ describe('a problem of the control machine, such as a full disk,', () => {
   };
 
   test('is added to the error of a failed run, and its remedy comes first in the hint', async () => {
-    const { error } = await end(new Failure('timed-out', 'etcd on node003 is not active', { hint: 'look there' }));
+    const { error } = await end(new Failure('timed-out', 'etcd on node003 is not active', { note: 'look there' }));
     expect(error).toMatchObject({
       message: 'etcd on node003 is not active; the disk of headnode is full (/var), which may be the cause',
-      hint: 'make room on headnode first: df -h /var; then look there',
+      hint: 'make room on headnode first. Look there',
     });
   });
 

@@ -98,7 +98,7 @@ async function play(folder: string, scratch: string, transport: Transport, recal
     interrupts: io.catchInterrupts(),
     prompts: {},
     options: { check: words.includes('--check'), forks: Number(after(words, '--forks')[0] ?? 1) },
-    suggestions: { again: 'quorate run playbook.yml', status: 'quorate status', details: 'quorate runs show r1' },
+    suggestions: { again: 'quorate run playbook.yml', details: 'quorate runs show r1' },
     ...(recall ? { recordedRun: recall } : {}),
   });
   const connect = (host: InventoryHost, signal: AbortSignal) =>

@@ -211,7 +211,7 @@ export function guardOf(
       contexts.push({ ...context, evidence: [...context.evidence] });
       const kind = typeof judge === 'string' ? judge : judge(risk, context.probe.assumed);
       const reason = `it is ${kind}`;
-      const refusal = { name: 'lost-quorum', reason, next: 'wait until it is healthy' };
+      const refusal = { name: 'lost-quorum', reason, note: 'wait until it is healthy' };
       return { verdict: kind === 'refused' ? refusedVerdict({ risk }, [refusal]) : { kind, risk, reason } };
     },
     membership: async () => view?.(),
@@ -346,7 +346,7 @@ export function world(more: WorldOptions = {}): World {
       ...(more.prompt && { prompt: async (text: string) => more.prompt?.(text) ?? '' }),
     },
     options: { check: false, forks: 10, allow: [], yes: false, ...more.options },
-    suggestions: { again: 'quorate run site.yml', status: 'quorate status', details: 'quorate runs show r1' },
+    suggestions: { again: 'quorate run site.yml', details: 'quorate runs show r1' },
   };
   return { events, jobs, clock, stop, abort, asked, hidden, closed, deps };
 }

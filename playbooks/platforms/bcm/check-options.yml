@@ -7,8 +7,8 @@
       assert:
         that: site.joining_nodes == []
         fail_msg: >-
-          {{ site.joining_nodes | join(', ') }} is still in {{ site.learners_overlay }}, and would not get the options.
-          To see how to go on
+          {{ site.joining_nodes | join(', ') }} is still in {{ site.learners_overlay }}, and would not get the options
+        purpose: To see how to go on
         next: status
     - name: Read the overlays
       cmsh_overlay:

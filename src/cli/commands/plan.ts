@@ -78,7 +78,7 @@ export async function planCommand(process: Io, name: string, given: PlanCommandO
     prompts: {},
     options: { ...options, check: true, verbose },
     shownInputs,
-    suggestions: await suggestionsFor(io, id, { ...recordedInputs, playbook: name, options }, options),
+    suggestions: await suggestionsFor(io, id, { ...recordedInputs, playbook: name }, options),
     repeated: await isRepeated(
       {
         plan,

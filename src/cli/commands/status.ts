@@ -1,6 +1,6 @@
 import { resolve } from 'node:path/posix';
 import { isDeepStrictEqual } from 'node:util';
-import { commandFor, STATUS } from '../../core/commands/next-command.ts';
+import { seeStatus } from '../../core/commands/choice.ts';
 import { Cancelled, Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
 import { checkStatus, type StatusCheck, type StatusCheckOptions } from '../../diagnosis/check-status.ts';
@@ -212,7 +212,7 @@ async function look(
       'journal-failed',
       'the cluster was not accepted: it has no quorum, or the state directory cannot be written',
       {
-        hint: `see what is wrong: ${commandFor(probe, STATUS)}`,
+        choices: [seeStatus('See what is wrong')],
       },
     );
   return await withActiveRun(io, looked);

@@ -1,7 +1,8 @@
+import { adviceIn } from '../../core/commands/advice.ts';
 import { IDENTITY_ANNOUNCEMENT } from '../../core/event.ts';
 import { countOf } from '../../core/units/count-of.ts';
 import { type Detail, foldedInto, isChange, type Layout, needsAttention, shownInputs } from './detail.ts';
-import { suggestionLines, suggestionsIn } from './ending/suggestions.ts';
+import { adviceLines } from './ending/advice-lines.ts';
 import { quorumLine, renderMembers } from './membership.ts';
 import type { PlanReport } from './plan.ts';
 import { conditionSuffix, renderPlannedChanges } from './planned-changes.ts';
@@ -159,7 +160,7 @@ function ending(
     const allow = yes.allow.map(name => `--allow ${name}`).join(' ');
     return [
       ...report.message.map((line, i) => paint('red', i === 0 ? line : `  ${line}`)),
-      ...suggestionsIn(report.hint ?? '').flatMap(suggestion => suggestionLines(suggestion, paint, columns)),
+      ...(error ? adviceLines(adviceIn(error), paint, columns) : []),
       ...(outcome === 'refused' && allow !== '' ? [`to accept the risk: ${allow}`] : []),
     ];
   }

@@ -4,9 +4,9 @@ import { countOf } from '../../core/units/count-of.ts';
 import { hostRanges } from '../../core/units/node-ranges.ts';
 import { describeChanges } from './changes.ts';
 import type { Layout } from './detail.ts';
+import { choiceLines } from './ending/advice-lines.ts';
 import { endingOf } from './ending/ending.ts';
 import { renderEnding, undoLines } from './ending/render.ts';
-import { suggestionLines } from './ending/suggestions.ts';
 import { leftFileRows } from './left-files.ts';
 import { memberRows } from './membership.ts';
 import type { RunEnded, RunProgress } from './run-progress.ts';
@@ -62,7 +62,7 @@ function owedLines({ owed }: RunEnded, { paint, columns, rows }: Layout): readon
   const handlers = owed.handlers.map(({ handler, hosts }) => `“${handler}” on ${hostList(hosts)}`).join('; ');
   const purpose = `An earlier run still owes the handler ${handlers}. To run only that, and end that run`;
   // A log has no width.
-  return suggestionLines(
+  return choiceLines(
     { purpose, command: owed.command },
     paint,
     rows === undefined ? Number.POSITIVE_INFINITY : columns,

@@ -63,7 +63,7 @@ export function reportOf(journal: JournalContents, isRunning: boolean): RunRepor
     playbook: header.about.playbook,
     outcome: end?.outcome ?? (isRunning ? 'running' : 'killed'),
     ...(end?.error && { message: end.error.message }),
-    choices: (end && recordedEnding(events))?.suggestions.filter(one => typeof one !== 'string') ?? [],
+    choices: (end && recordedEnding(events))?.advice.choices ?? [],
     facts: factsOf(journal, end !== undefined),
     membership: membershipOf(events, changes, header.about.inventory.hosts),
     timeline: [...timelineOf(events), ...(isRunning ? [] : killedAt(last))],

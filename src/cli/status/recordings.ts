@@ -36,7 +36,7 @@ export async function writeRecording(
     await writeFile(resolve(io.cwd, file), hosts ? anonymizeRecording(text, hosts) : text, { mode: 0o600 });
   } catch (error) {
     throw new Failure('journal-failed', `the recording was not written to ${file}: ${reasonOf(error)}`, {
-      hint: 'give --record a file in a folder that exists, and in which you may write',
+      note: 'give --record a file in a folder that exists, and in which you may write',
     });
   }
 }

@@ -1,6 +1,6 @@
 // Renders the report of `quorate status` as human-readable text.
 
-import { introduce, writeChoice } from '../../core/commands/choice.ts';
+import { introduce } from '../../core/commands/choice.ts';
 import { costOf } from '../../core/commands/costs.ts';
 import { type Caller, formatCommand, STATUS } from '../../core/commands/next-command.ts';
 import { NO_QUORUM } from '../../diagnosis/impact.ts';
@@ -70,9 +70,9 @@ export function renderVerdict(
 }
 
 /** Names the cost of the next command, unless the steps of the plan already have. */
-function costLine({ advice: { command }, plan }: StatusReport, paint: Paint): readonly Line[] {
+function costLine({ advice: { run }, plan }: StatusReport, paint: Paint): readonly Line[] {
   const isListed = plan.filter(({ canWait }) => !canWait).length > 1;
-  const cost = command === null || isListed ? undefined : costOf(command);
+  const cost = run && !isListed ? costOf(run) : undefined;
   return cost === undefined ? [] : [paint('yellow', `the next command ${oneLine(cost)}`)];
 }
 
@@ -132,8 +132,8 @@ function causeLines(cause: StatusReport['causes'][number], paint: Paint, details
 }
 
 function stepLines(steps: StatusReport['plan'], withHints = false): readonly Line[] {
-  const shown = steps.map(({ action, command, hint }) => ({
-    action: introduce(writeChoice({ purpose: action, command: command ?? '' })),
+  const shown = steps.map(({ action, command, run, hint }) => ({
+    action: introduce({ purpose: action, cost: run && costOf(run) }),
     isCommand: command !== undefined,
     instruction: command ?? (withHints ? hint : undefined),
   }));

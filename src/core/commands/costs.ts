@@ -1,5 +1,5 @@
 // The cost of each command that quorate may suggest. It is printed beside the command, whoever suggests that.
-import { inputTexts, type NextCommand, type NextRun } from './next-command.ts';
+import { inputTexts, type NextCommand } from './next-command.ts';
 
 type Inputs = Readonly<Record<string, string | undefined>>;
 
@@ -39,24 +39,10 @@ const RISK_COSTS: Readonly<Record<string, string>> = {
 };
 
 /** Returns the cost of a command, such as "wipes the disks of node003", or undefined if it has none worth naming. */
-export function costOf(command: NextCommand | string, member?: string): string | undefined {
-  const run = typeof command === 'string' ? runOnLine(command) : command;
-  if (run === undefined || 'report' in run) return undefined;
+export function costOf(run: NextCommand, member?: string): string | undefined {
+  if ('report' in run) return undefined;
   const inputs = { node: member, ...Object.fromEntries(inputTexts(run.inputs ?? {})) };
   const ofPlaybook = Object.hasOwn(PLAYBOOK_COSTS, run.playbook) ? PLAYBOOK_COSTS[run.playbook]?.(inputs) : undefined;
   const ofRisks = Object.entries(RISK_COSTS).flatMap(([risk, cost]) => (run.allow?.includes(risk) ? cost : []));
   return [...new Set([ofPlaybook ?? [], ofRisks].flat())].join('; ') || undefined;
-}
-
-/** True if the line runs a shipped playbook that has a cost of its own. */
-export const isCostlyPlaybook = (line: string): boolean =>
-  Object.hasOwn(PLAYBOOK_COSTS, runOnLine(line)?.playbook ?? '');
-
-/** Reads a command that exists only as a line: the user's own, or one from a custom module or an old journal. */
-function runOnLine(line: string): NextRun | undefined {
-  const [, verb, name = ''] = /\bquorate (run|resume|undo) (\S+)/.exec(line) ?? [];
-  if (verb === undefined) return undefined;
-  const inputs = [...line.matchAll(/ -e '?(\w+)=([^\s']+)/g)].map(([, input, value]) => [input, value]);
-  const allow = [...line.matchAll(/ --allow (\S+)/g)].flatMap(([, risks = '']) => risks.split(','));
-  return { playbook: verb === 'run' ? name : '', inputs: Object.fromEntries(inputs), allow };
 }

@@ -41,6 +41,8 @@ export interface Caller {
   /** The login options as they were typed, such as `['--user', 'admin']`. */
   readonly login?: readonly string[] | undefined;
   readonly cluster?: Pick<EtcdCluster, 'name' | 'isDefault'> | undefined;
+  /** The run that is under way, and the line that starts it again. */
+  readonly run?: (Partial<NextRun> & { readonly line: string }) | undefined;
 }
 
 const MEMBERSHIP_PLAYBOOKS = [
@@ -108,23 +110,13 @@ export function inputTexts(inputs: NextInputs): readonly (readonly [name: string
     .filter(([, text]) => text !== '');
 }
 
+interface OnCluster {
+  readonly caller?: Caller | undefined;
+  readonly cluster: EtcdCluster;
+}
+
+/** Returns the caller of a probe, with the cluster that it works on. */
+export const callerOn = ({ caller, cluster }: OnCluster): Caller => ({ ...caller, cluster });
+
 /** Formats a suggested command with the inventory, login options and cluster of the current invocation. */
-export function commandFor(
-  { caller, cluster }: { readonly caller?: Caller | undefined; readonly cluster: EtcdCluster },
-  next: NextCommand,
-): string {
-  return formatCommand(next, { ...caller, cluster });
-}
-
-/** Matches a quorate command without options. The name of a shipped playbook contains no dot or slash. */
-const BARE_COMMAND = /\bquorate (?:(status|snapshots)|run ([a-z][a-z-]*))(?![\w/-]|\.\w| -)/g;
-
-/**
- * Adds the caller's options to each bare command in a hint, such as `quorate status`. This lets code suggest a command
- * without access to the caller. For a command with inputs, use `formatCommand`.
- */
-export function completeCommands(hint: string, caller: Caller): string {
-  return hint.replace(BARE_COMMAND, (_, report: NextReport['report'] | undefined, playbook: string) =>
-    formatCommand(report === undefined ? { playbook } : { report }, caller),
-  );
-}
+export const commandFor = (probe: OnCluster, next: NextCommand): string => formatCommand(next, callerOn(probe));

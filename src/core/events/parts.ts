@@ -78,24 +78,27 @@ export const status = enumOf(
 
 export const runResult = enumOf(['done', 'failed', 'unreachable', 'refused', 'locked', 'interrupted', 'defect']);
 
-export const errorReport = object({
-  code: Type.Unsafe<Code>(enumOf(Object.keys(codes))),
-  message: text(),
-  hint: optional(text()),
-  place: optional(text('`FILE:LINE:COLUMN`.')),
-});
-
 const choice = objectFor<WrittenChoice>({
   purpose: text('The goal or the condition, as the beginning of a sentence.'),
   command: text(),
   cost: optional(text('What the command destroys or interrupts, and what it leaves as it is.')),
   continuesRun: optionalTrue('The command resumes or repeats the run, and so makes the planned changes that remain.'),
+  costCoversPlan: optionalTrue('`cost` has all that those changes destroy.'),
 });
 
 export const advice = object(
   { note: optional(text('The advice that is not among the choices.')), choices: list(choice) },
-  'The contents of `error.hint`, `next`, `choices` and `back`, with the purpose and the cost of each command.',
+  'What to do, with the purpose and the cost of each command.',
 );
+
+export const errorReport = object({
+  code: Type.Unsafe<Code>(enumOf(Object.keys(codes))),
+  message: text(),
+  hint: optional(text('What to do, in one line.')),
+  /** Present if the hint offers commands. */
+  advice: optional(advice),
+  place: optional(text('`FILE:LINE:COLUMN`.')),
+});
 
 export const falseCondition = object(
   {

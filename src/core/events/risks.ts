@@ -1,5 +1,7 @@
 // The risks that a change can have, and the guard's verdict on them.
+
 import { Type } from '../schema.ts';
+import { advice } from './parts.ts';
 import {
   access,
   anything,
@@ -154,7 +156,9 @@ export const refusal = object(
   {
     name: generatedText('The name by which `--allow` accepts this risk, and no other.'),
     reason: text(),
-    next: text('What to type or do instead.'),
+    next: text('What to type or do instead, in one line.'),
+    /** Absent before journal 14. */
+    advice: optional(advice),
   },
   'One reason to refuse a change.',
 );

@@ -1,3 +1,4 @@
+import type { Choice } from '../commands/choice.ts';
 import type { NextCommand } from '../commands/next-command.ts';
 import type { Json } from '../value.ts';
 
@@ -43,11 +44,9 @@ export type RunEffect =
       readonly kind: 'check';
       readonly that: boolean;
       readonly message: string;
+      /** What to do, in words. */
       readonly hint?: string;
-      /** This field has the same meaning as `againWith` in `Failure`. */
-      readonly againWith?: string | undefined;
-      /** A command to show after the message, and to suggest at the end of the run. */
-      readonly next?: NextCommand | undefined;
+      readonly choices?: readonly Choice[] | undefined;
       /** Fields to add to the result if the condition is false. */
       readonly fields?: Readonly<Record<string, Json>>;
     };

@@ -21,11 +21,11 @@ export function choicesToUndo(steps: readonly HalfDone[], hasQuorum = true): rea
   const stays = steps.find(step => step.stays)?.stays;
   return steps.map(({ playbook, inputs, member }, index) => {
     const needs = member !== undefined && !hasQuorum ? 'needs a quorum' : undefined;
-    const step = { command: { playbook, inputs }, member, consequence: needs };
+    const step = { command: { playbook, inputs }, member, cost: needs };
     if (index > 0) return { ...step, purpose: 'And after that' };
     if (stays === undefined) return { ...step, purpose: 'To take its changes back instead' };
     const purpose = playbook === 'cancel-add' ? `To give up on ${inputs.node ?? member} instead` : 'To give up instead';
-    return { ...step, purpose, consequence: [stays, needs].filter(Boolean).join('; ') };
+    return { ...step, purpose, cost: [stays, needs].filter(Boolean).join('; ') };
   });
 }
 

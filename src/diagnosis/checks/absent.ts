@@ -4,7 +4,7 @@ import { isStarted } from '../../etcd/model/cluster.ts';
 import type { LoginProblem } from '../../facts/host/examine.ts';
 import { deviceStatusOf } from '../../platforms/device-status.ts';
 import { platformOf } from '../../platforms/registry.ts';
-import { choiceParts, hintFrom, manualSteps, onNode, type SiteInputs } from '../commands.ts';
+import { advising, manualSteps, onNode, type SiteInputs } from '../commands.ts';
 import { HOST_FACTS, lateFacts } from '../facts.ts';
 import type { Finding } from '../finding.ts';
 import type { HostFact, NodeState, PlacedMember } from '../situation.ts';
@@ -98,13 +98,13 @@ function installerWaits(node: NodeState, site: SiteInputs): Finding {
     {
       purpose: 'To install it anew',
       command: answerInstaller(node, 'confirm'),
-      consequence: "wipes its disk, with etcd's data",
+      cost: "wipes its disk, with etcd's data",
     },
   ];
   return {
     kind: 'installer-waits',
     text: `the installer of ${node.name} waits for a person to confirm its FULL install`,
-    ...hintFrom(choiceParts(choices ?? [], site)),
+    ...advising({ choices }, site),
     isLast: true,
   };
 }

@@ -1,5 +1,6 @@
 // Checks whether the API servers of Kubernetes can work with the cluster.
 
+import { hintOf } from '../../core/commands/advice.ts';
 import { MANIFEST } from '../../host/scripts/find-api-server.ts';
 import { howToRebuild } from '../../platforms/kubernetes/serving.ts';
 import { platformOf } from '../../platforms/registry.ts';
@@ -113,7 +114,7 @@ export function missingApiServers(evidence: ClusterEvidence): readonly Finding[]
     kind: 'api-server-missing',
     node,
     text: `${node} belongs to the control plane, but no API server of Kubernetes runs there, and none would be started`,
-    hint: `${howToRebuild(evidence.site.cluster, node)}. If it ran as a unit: ${onNode({ name: node }, 'systemctl status kube-apiserver')}`,
+    hint: `${hintOf(howToRebuild(evidence.site.cluster, node))}. If it ran as a unit: ${onNode({ name: node }, 'systemctl status kube-apiserver')}`,
   }));
 }
 

@@ -1,5 +1,6 @@
 // Reports differences between members that serve: as a warning if etcd needs them to agree, and otherwise as a note.
 
+import { hintOf } from '../../core/commands/advice.ts';
 import { MUST_AGREE } from '../../etcd/model/must-agree.ts';
 import { isTrue } from '../../etcd/model/new-cluster.ts';
 import { effectiveSettings } from '../../etcd/model/settings.ts';
@@ -176,7 +177,7 @@ export function mixedVersions({ cluster, site }: ClusterEvidence): readonly Find
   const running = (version: string): readonly string[] =>
     nodesOf(cluster.members.filter(({ status }) => status?.version === version)).toSorted();
   const { advice } = platformOf(site.cluster);
-  const install = `To finish the update to ${versions.at(-1)}, ${advice.install(versions.slice(0, -1).flatMap(running))}`;
+  const install = `To finish the update to ${versions.at(-1)}, ${hintOf(advice.install(versions.slice(0, -1).flatMap(running)))}`;
   return [
     {
       kind: 'versions-differ',
@@ -196,7 +197,7 @@ export function oldVersion({ cluster, site }: ClusterEvidence): readonly Finding
     : 'with which quorate can do nothing but the update';
   const nodes = nodesOf(cluster.members).toSorted();
   const newest = isSupported ? `etcd ${OLDEST_FOR_ADDITIONS} or newer` : `the latest etcd ${OLDEST_SUPPORTED}`;
-  const install = `To get ${newest}, ${platformOf(site.cluster).advice.install(nodes)}`;
+  const install = `To get ${newest}, ${hintOf(platformOf(site.cluster).advice.install(nodes))}`;
   return [
     {
       kind: 'version-old',

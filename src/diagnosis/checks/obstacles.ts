@@ -1,6 +1,7 @@
 // Finds problems that prevent etcd from running on a node, regardless of its data. They are measured directly; the log
 // is used only if nothing has changed since it was written.
 
+import { hintOf } from '../../core/commands/advice.ts';
 import { shellCommand } from '../../core/manual-steps.ts';
 import { formatBytes } from '../../core/units/bytes.ts';
 import { describeForcing, removeForcing } from '../../etcd/model/new-cluster.ts';
@@ -108,7 +109,7 @@ export function forcedCluster(node: ExaminedNode, { site, overlay }: ClusterEvid
   return {
     kind: 'new-cluster-forced',
     text: `at its next start, etcd on ${name} would bootstrap a new cluster, because of ${describeForcing(forcesNewCluster)}`,
-    hint: `Before anything starts it, ${inRole === undefined ? removeForcing(name, forcesNewCluster) : fromRole}`,
+    hint: `Before anything starts it, ${inRole === undefined ? hintOf({ choices: [removeForcing(name, forcesNewCluster)] }) : fromRole}`,
   };
 }
 

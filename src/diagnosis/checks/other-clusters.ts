@@ -1,5 +1,8 @@
 // Finds etcd processes on the cluster's hosts that are not members. Clients that reach one see different data.
-import { acceptCommand, describeCandidates, howToChoose } from '../../etcd/client/survey/survey.ts';
+
+import { hintOf } from '../../core/commands/advice.ts';
+import { writeChoice } from '../../core/commands/choice.ts';
+import { acceptChoice, describeCandidates, howToChoose } from '../../etcd/client/survey/survey.ts';
 import { losingHistories, undecidedHistories } from '../../etcd/model/histories/decide.ts';
 import { describeCluster, isEmpty } from '../../etcd/model/survey/clusters.ts';
 import { isDefaultPeerUrl } from '../../etcd/model/survey/host.ts';
@@ -16,7 +19,7 @@ export function undecidedCluster({ undecided, histories, site }: ClusterEvidence
   return {
     kind: 'cluster-undecided',
     text: describeCandidates(undecided),
-    hint: sentence(howToChoose(undecided, site)),
+    hint: sentence(hintOf(howToChoose(undecided), site) ?? ''),
   };
 }
 
@@ -50,7 +53,7 @@ function withOwner(finding: Finding, node: NodeState): Finding {
   const pid = node.report?.host?.conditions?.pid;
   if (!pid || node.report?.unit.state !== 'inactive') return finding;
   const owner = `The unit of etcd does not run it. To see what does: ${onNode(node, `systemctl status ${pid}`)}`;
-  return { ...finding, command: undefined, hint: `${finding.hint}. ${owner}`, hintParts: undefined };
+  return { ...finding, command: undefined, hint: `${finding.hint}. ${owner}`, advice: undefined };
 }
 
 function aboutLoneFounder(node: NodeState, evidence: ClusterEvidence): Finding {
@@ -83,7 +86,7 @@ function aboutStranger(node: NodeState, { cluster }: ForeignCluster, evidence: C
     ...common,
     text,
     evidence: cluster.isUnconfigured ? [RESTORED_ALONE] : undefined,
-    hint: `${common.hint}. If that is the right cluster instead: ${acceptCommand(cluster, evidence.site)}`,
+    hint: `${common.hint}. If that is the right cluster instead: ${writeChoice(acceptChoice(cluster), evidence.site).command}`,
   };
 }
 

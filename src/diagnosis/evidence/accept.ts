@@ -17,7 +17,7 @@ import { acceptedAt, type Memory } from './memory.ts';
  */
 export async function acceptCluster(probe: Probe, host?: string): Promise<Memory> {
   const survey = await surveyCluster(probe, probe.cluster.access);
-  const cluster = host === undefined ? onlyServing(survey, probe) : clusterOn(host, survey);
+  const cluster = host === undefined ? onlyServing(survey) : clusterOn(host, survey);
   const atMs = probe.clock.now();
   const { unsavedHosts = [] } = await readKnownCluster(probe, probe.cluster.access);
   if (!cluster) return { ...acceptedAt(atMs), unsavedHosts };
@@ -41,19 +41,21 @@ function clusterOn(host: string, { clusters }: Survey): FoundCluster {
   if (cluster) return cluster;
   const found = clusters.map(describeCluster).join('; ') || 'none';
   throw new Failure('no-hosts', `--accept: no member of a cluster was found on ${host}`, {
-    hint: `name a host of one of the clusters that were found: ${found}`,
+    note: `name a host of one of the clusters that were found: ${found}`,
   });
 }
 
-function onlyServing({ clusters, histories }: Survey, probe: Probe): FoundCluster | undefined {
+function onlyServing({ clusters, histories }: Survey): FoundCluster | undefined {
   const serving = clusters.filter(({ servingHosts, isUnconfigured }) => servingHosts.length > 0 && !isUnconfigured);
   const isClear = serving.length === 1 && undecidedHistories(histories).length === 0;
   if (isClear) return serving[0];
   if (histories.length === 0) return undefined;
   const candidates = histories.map(({ cluster }) => cluster);
-  throw new Failure('no-hosts', '--accept: the data have two histories, so it is not clear which one you mean', {
-    hint: howToChoose(candidates, { ...probe.caller, cluster: probe.cluster }),
-  });
+  throw new Failure(
+    'no-hosts',
+    '--accept: the data have two histories, so it is not clear which one you mean',
+    howToChoose(candidates),
+  );
 }
 
 const rivalHostsOf = (cluster: FoundCluster, { histories }: Survey): readonly string[] =>

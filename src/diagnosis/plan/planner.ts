@@ -1,11 +1,12 @@
 // Plans the repair of a cluster. It repeatedly picks the cheapest step that would not be refused and simulates its
 // effect. No step removes what a cheaper one needs, so a destructive step is chosen only as a last resort.
 
+import { joinAdvice } from '../../core/commands/advice.ts';
 import type { NextRun } from '../../core/commands/next-command.ts';
 import { platformOf } from '../../platforms/registry.ts';
 import { isAbsentNode } from '../checks/absent.ts';
 import type { ClusterEvidence } from '../checks/check.ts';
-import { choiceParts, commandText, hintFrom } from '../commands.ts';
+import { advising, commandText } from '../commands.ts';
 import {
   actionFor,
   canWaitForQuorum,
@@ -36,7 +37,7 @@ export interface RepairStep {
   /** The command as data, if it runs a shipped playbook. */
   readonly run?: NextRun | undefined;
   readonly hint?: string | undefined;
-  readonly hintParts?: Finding['hintParts'];
+  readonly advice?: Finding['advice'];
   /** The finding for which this step was chosen. */
   readonly finding: Finding;
   readonly cures: readonly Finding[];
@@ -141,6 +142,6 @@ function unresolved(finding: Finding, state: PlanState, evidence: ClusterEvidenc
   const step = { action: actionFor(finding.kind, subjectsOf([finding])), hint, finding, cures: [finding] };
   if (finding.kind !== 'run-unfinished' || why === undefined) return step;
   const { command } = finding;
-  const onward = command ? choiceParts([{ purpose: 'To finish it after that', command }], evidence.site) : [];
-  return { ...step, ...hintFrom([{ text: hint, commands: [] }, ...onward, ...(finding.hintParts ?? [])]) };
+  const onward = command ? [{ purpose: 'To finish it after that', command }] : [];
+  return { ...step, ...advising(joinAdvice({ note: hint, choices: onward }, finding.advice), evidence.site) };
 }

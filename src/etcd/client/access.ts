@@ -46,6 +46,6 @@ export function clusterAt(
 export function undecidedCluster({ clusters }: Pick<Probe, 'clusters'>): Failure {
   const names = clusters.flatMap(({ name }) => name || []);
   return new Failure('wrong-cluster', `this site has several etcd clusters: ${names.join(', ')}`, {
-    hint: `name the one that you mean: -e ${shellCommand([`etcd_cluster=${names[0]}`])}`,
+    note: `name the one that you mean: -e ${shellCommand([`etcd_cluster=${names[0]}`])}`,
   });
 }

@@ -1,3 +1,4 @@
+import { seeStatus } from '../../core/commands/choice.ts';
 import { AnswerLost, ChangeNotMade, Failure } from '../../core/failure.ts';
 import type { ClusterAccess } from '../../core/guard.ts';
 import type { Host } from '../../core/host.ts';
@@ -39,10 +40,11 @@ export type ChangeResult =
 export function failureOfChange(
   what: string,
   { kind, why }: Exclude<ChangeResult, { kind: 'done' }>,
-  hint = 'to see the state of the cluster: quorate status',
+  note?: string,
 ): Failure {
   const isTransient = kind === 'unknown' || /unhealthy cluster|leader changed/.test(why);
-  return new (isTransient ? ChangeNotMade : Failure)('task-failed', `${what}: ${why}`, { hint });
+  const choices = [seeStatus('To see the state of the cluster')];
+  return new (isTransient ? ChangeNotMade : Failure)('task-failed', `${what}: ${why}`, { note, choices });
 }
 
 /**
@@ -65,12 +67,12 @@ export async function addLearner(
   const words = ['member', 'add', name, '--learner', `--peer-urls=${[peerUrl, ...otherPeerUrls].join(',')}`];
   const outcome = await runChange(host, client, words, leaderEndpoints(cluster));
   if (outcome.kind === 'done' || (await membersAfter(host, access)).some(m => hasPeerUrl(m, peerUrl))) return;
-  throw failureOfChange(`etcd did not add ${peerUrl}`, outcome, hintForRefusedAdd(outcome.why));
+  throw failureOfChange(`etcd did not add ${peerUrl}`, outcome, noteOnRefusedAdd(outcome.why));
 }
 
-function hintForRefusedAdd(why: string): string | undefined {
-  if (/too many learner/.test(why)) return 'promote or remove the existing learner first: quorate status';
-  return /unhealthy cluster/.test(why) ? 'every voter must have been connected for 5 s: quorate status' : undefined;
+function noteOnRefusedAdd(why: string): string | undefined {
+  if (/too many learner/.test(why)) return 'promote or remove the existing learner first';
+  return /unhealthy cluster/.test(why) ? 'every voter must have been connected for 5 s' : undefined;
 }
 
 /**

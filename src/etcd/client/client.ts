@@ -1,5 +1,6 @@
 import { posix } from 'node:path';
 import { ETCD_GROUP } from '../../core/cluster.ts';
+import type { Advice } from '../../core/commands/advice.ts';
 import { Failure, Unreachable } from '../../core/failure.ts';
 import type { ClusterAccess } from '../../core/guard.ts';
 import type { Host, Out, Probe } from '../../core/host.ts';
@@ -132,9 +133,11 @@ function fromEnvironment(
 }
 
 function noModule(host: string, module: string, why: string): Failure {
-  return new Failure('task-failed', `${host}: the environment module ${module} cannot be used: ${why}`, {
-    hint: `to list the modules: ssh ${host} bash -lc 'module avail etcd'; or give endpoints, cacert, cert and key`,
-  });
+  return new Failure(
+    'task-failed',
+    `${host}: the environment module ${module} cannot be used: ${why}`,
+    howToFindEtcdctl(host),
+  );
 }
 
 /** Returns the flags of etcdctl for the TLS files that are set. */
@@ -244,4 +247,11 @@ export function describeFailure(error: unknown): string {
 export function lastLine(text: string): string {
   const lines = text.split('\n').map(line => line.trim());
   return (lines.filter(Boolean).at(-1) ?? 'no output').replace(/^Error: /, '');
+}
+
+export function howToFindEtcdctl(host: string): Advice {
+  return {
+    note: 'name an environment module of etcd, or give endpoints, cacert, cert and key',
+    choices: [{ purpose: 'To list the modules', command: `ssh ${host} bash -lc 'module avail etcd'` }],
+  };
 }

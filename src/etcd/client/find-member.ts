@@ -91,6 +91,6 @@ function ambiguousMemberFailure(name: string, members: readonly Member[], parame
   const places = members.map(({ id, peerUrls }) => `${peerUrls.join(', ')} (ID ${id})`);
   const choices = members.map(({ peerUrls: [url = ''] }) => `${parameter}: ${url}`);
   return new Failure('ambiguous-member', `${members.length} members have the name ${name}: ${places.join('; ')}`, {
-    hint: `choose one by its peer URL: ${choices.join('  or  ')}`,
+    note: `choose one by its peer URL: ${choices.join('  or  ')}`,
   });
 }

@@ -54,7 +54,7 @@ export async function comparableHashes(client: Client, voters: readonly Observed
     why = comparison.why;
   }
   throw new Failure('task-failed', `the data of the voters cannot be compared: ${why}`, {
-    hint: 'run the playbook again',
+    note: 'run the playbook again',
   });
 }
 
@@ -181,6 +181,6 @@ async function hashAt(revision: number, client: Client, { clientUrls }: Voter): 
 function hashMismatchFailure(hashes: readonly NamedHash[], revision: number): Failure {
   const each = hashes.map(h => `${h.name} ${h.hash.toString(16)}`).join(', ');
   return new Failure('task-failed', `the data of the voters differs at revision ${revision}: ${each}`, {
-    hint: 'one of them has lost or corrupted data: find out which, remove that member and add it again with an empty directory',
+    note: 'one of them has lost or corrupted data: find out which, remove that member and add it again with an empty directory',
   });
 }

@@ -65,7 +65,7 @@ export const endsWithProcess = (path: string): boolean => path.startsWith('/proc
 
 export function notPermitted(host: string, files: readonly string[]): Failure {
   return new Failure('task-failed', `${host}: the user may not read the settings of etcd in ${files.join(', ')}`, {
-    hint: 'log in as root, or set ansible_become=true for the hosts of etcd in the inventory',
+    note: 'log in as root, or set ansible_become=true for the hosts of etcd in the inventory',
   });
 }
 

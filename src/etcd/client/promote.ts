@@ -1,3 +1,4 @@
+import { seeStatus } from '../../core/commands/choice.ts';
 import { Failure } from '../../core/failure.ts';
 import type { ClusterAccess } from '../../core/guard.ts';
 import type { Host } from '../../core/host.ts';
@@ -24,12 +25,12 @@ const SYNC_CHECKS = 3;
 export async function promote(host: Host, access: ClusterAccess, id: string): Promise<void> {
   const { client, cluster } = await readCluster(host, access);
   const learner = cluster.members.find(m => m.id === id);
-  if (!learner) throw new Failure('task-failed', `there is no member ${id} any more`, { hint: 'quorate status' });
+  if (!learner) throw new Failure('task-failed', `there is no member ${id} any more`, { choices: [seeStatus()] });
   if (learner.role === 'voter') return;
   const objection = await whyNotPromotable(client, cluster, learner);
   if (objection !== undefined)
     throw new Failure('task-failed', `${displayName(learner)} is not in sync, so it is not promoted: ${objection}`, {
-      hint: 'wait for it with the module wait_for_learner first',
+      note: 'wait for it with the module wait_for_learner first',
     });
   // Never --write-out=json: etcdctl 3.4.23 and 3.5.16 crash then, after the promotion was made.
   const outcome = await runChange(host, client, ['member', 'promote', id], leaderEndpoints(cluster));
@@ -74,7 +75,7 @@ async function waitUntilVoter(host: Host, access: ClusterAccess, member: Member)
   });
   if (objection === undefined) return;
   throw new Failure('not-settled', `${displayName(member)} was promoted, but ${objection}`, {
-    hint: 'to see the state of the cluster: quorate status',
+    choices: [seeStatus('To see the state of the cluster')],
   });
 }
 

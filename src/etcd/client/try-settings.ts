@@ -1,5 +1,7 @@
 // Validates settings with the installed etcd before a member is restarted with them.
+
 import { closestMatch } from 'leven';
+import type { Advice } from '../../core/commands/advice.ts';
 import { Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
 import { readCommand } from '../../host/read-command.ts';
@@ -24,15 +26,21 @@ export async function checkOptions(
   const complaint = await trialStartError(probe, program, settings, options);
   if (complaint === undefined) return;
   const isDurationError = /time\.Duration/.test(complaint);
-  throw new Failure('invalid-value', `etcd on ${probe.name} would not start with these options: ${complaint}`, {
-    hint: isDurationError
-      ? 'a configuration file of etcd has this duration in nanoseconds, without a unit'
-      : helpHint(probe, program),
-  });
+  throw new Failure(
+    'invalid-value',
+    `etcd on ${probe.name} would not start with these options: ${complaint}`,
+    noteOrHelp(
+      isDurationError ? 'a configuration file of etcd has this duration in nanoseconds, without a unit' : undefined,
+      probe,
+      program,
+    ),
+  );
 }
 
-const helpHint = ({ name }: Probe, program: string): string =>
-  `to see the flags and their values, on ${name}: ${program} --help`;
+function noteOrHelp(note: string | undefined, { name }: Probe, program: string): Advice {
+  if (note !== undefined) return { note };
+  return { choices: [{ purpose: `To see the flags and their values, on ${name}`, command: `${program} --help` }] };
+}
 
 /**
  * Checks that etcd accepts an option by passing it as a flag, because etcd ignores unknown environment variables and
@@ -52,18 +60,22 @@ async function checkFlag(
   // A configuration file uses a different syntax for some values, so the trial start of a scratch etcd validates those.
   if (out.code === 0 || value === null || values.has('config-file')) return;
   const [complaint = `status ${out.code}`] = out.stderr.split('\n').filter(line => line.trim() !== '');
-  throw new Failure('invalid-value', `etcd on ${probe.name} does not accept --${name}=${value}: ${complaint}`, {
-    hint: (await readFlags(probe, program)).get(name) ?? helpHint(probe, program),
-  });
+  throw new Failure(
+    'invalid-value',
+    `etcd on ${probe.name} does not accept --${name}=${value}: ${complaint}`,
+    noteOrHelp((await readFlags(probe, program)).get(name), probe, program),
+  );
 }
 
 async function unknownFlag(probe: Probe, program: string, name: string): Promise<Failure> {
   const names = [...(await readFlags(probe, program)).keys()];
   const renamed = names.find(known => known === `experimental-${name}` || `experimental-${known}` === name);
   const meant = renamed ?? closestMatch(name, names, { maxDistance: Math.ceil(name.length / 3) });
-  return new Failure('invalid-value', `etcd on ${probe.name} has no flag --${name}`, {
-    hint: meant === undefined ? helpHint(probe, program) : `did you mean ${meant}?`,
-  });
+  return new Failure(
+    'invalid-value',
+    `etcd on ${probe.name} has no flag --${name}`,
+    noteOrHelp(meant && `did you mean ${meant}?`, probe, program),
+  );
 }
 
 /** Returns the flags that etcd's help lists, each with its default and its description. */

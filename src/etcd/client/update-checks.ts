@@ -61,7 +61,7 @@ export async function dataProblemFor36(
   const lines = out.stdout.split('\n');
   const removed = members.filter(({ id }) => lines.includes(`removed ${id}`)).map(displayName);
   if (removed.length > 0)
-    return `its database has ${removed.join(', ')} among the removed members, so 3.6 would reject them and lose the quorum. Restore the cluster from a new snapshot first: quorate run snapshot, then quorate run restore-cluster`;
+    return `its database has ${removed.join(', ')} among the removed members, so 3.6 would reject them and lose the quorum. Restore the cluster from a new snapshot first, with the playbooks snapshot and restore-cluster`;
   if (lines.includes('v2-keys'))
     return 'it has keys of the v2 API, with which 3.6 does not start. Delete them with the v2 API, then restart each member once with --snapshot-count=1';
   if (lastV2Write(out.stdout) > snapshotIndex(out.stdout))

@@ -1,4 +1,5 @@
 import type { ClusterAccess } from '../../core/cluster.ts';
+import { seeStatus } from '../../core/commands/choice.ts';
 import { Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
 import { wait } from '../../host/wait.ts';
@@ -42,7 +43,8 @@ async function failWithoutQuorum(probe: Probe, access: ClusterAccess, signal: Ab
     whyWait: async (isLost, { heldMs }) => (isLost && (await heldMs(isLost)) > 0 ? undefined : {}),
   });
   throw new Failure('no-quorum', `the cluster has lost its quorum while etcd on ${probe.name} was restarting`, {
-    hint: 'restart no other member; to see why the others do not answer: quorate status',
+    note: 'restart no other member',
+    choices: [seeStatus('To see why the others do not answer')],
   });
 }
 

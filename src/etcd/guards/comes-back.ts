@@ -1,6 +1,9 @@
 // Refuses to stop a healthy member that could not start again, and to start a member with a version change that etcd
 // does not support. A login that may not inspect a host's files causes no refusal, but an inspection that fails does.
 
+import { hintOf } from '../../core/commands/advice.ts';
+import { seeStatus } from '../../core/commands/choice.ts';
+import { callerOn } from '../../core/commands/next-command.ts';
 import { Failure } from '../../core/failure.ts';
 import type { GuardContext, Refusal, ServiceRisk } from '../../core/guard.ts';
 import type { Probe } from '../../core/host.ts';
@@ -69,7 +72,8 @@ export async function possibleRestartRefusals(
     ...refusal,
     reason: `${by} may restart the remaining voters, and ${refusal.reason}`,
   }));
-  for (const { name, reason, next } of refusals) if (name !== UNPLANNED_UPDATE) context.warn?.(`${reason}; ${next}`);
+  for (const refusal of refusals.filter(({ name }) => name !== UNPLANNED_UPDATE))
+    context.warn?.(`${refusal.reason}; ${hintOf(refusal, callerOn(context.probe))}`);
   return refusals.filter(({ name }) => name === UNPLANNED_UPDATE);
 }
 
@@ -175,9 +179,9 @@ async function readVersionStepOfStopped(probe: Probe, host: HostSettings): Promi
 
 function refusalsFor(host: string, obstacles: readonly StartObstacle[]): readonly Refusal[] {
   return obstacles.map(({ kind, why, fix }) => {
-    const next = `first ${fix}. To see how: quorate status`;
+    const advice = { note: `first ${fix}`, choices: [seeStatus('To see how')] };
     if (kind === 'version')
-      return { name: 'version-change', reason: `etcd on ${host} must not be started, because ${why}`, next };
-    return { name: 'cannot-start', reason: `etcd on ${host} would not start again, because ${why}`, next };
+      return { name: 'version-change', reason: `etcd on ${host} must not be started, because ${why}`, ...advice };
+    return { name: 'cannot-start', reason: `etcd on ${host} would not start again, because ${why}`, ...advice };
   });
 }

@@ -1,3 +1,5 @@
+import type { Advice } from '../../core/commands/advice.ts';
+import { seeStatus } from '../../core/commands/choice.ts';
 import { type Cluster, displayName, type Member, votersOf } from '../model/cluster.ts';
 import type { Assessment, MemberChange, Reason, RefusalReason } from '../model/quorum-impact.ts';
 import { faultTolerance, observedQuorumStatus, type QuorumStatus } from '../model/quorum-status.ts';
@@ -78,7 +80,7 @@ export function explainReason(reason: Reason, change: AssessedChange): string {
 }
 
 /** Returns advice on what to do instead of a refused change. */
-export function adviseInstead(reason: RefusalReason, change: AssessedChange): string {
+export function adviseInstead(reason: RefusalReason, change: AssessedChange): Advice {
   const { step } = change;
   const { now, later } = missingVoters(change);
   const down = namesOf(now);
@@ -87,30 +89,40 @@ export function adviseInstead(reason: RefusalReason, change: AssessedChange): st
   // A platform restarts the others together when a member gets its role back.
   const mayBringBack = reason === 'voters-down' && step.kind === 'restart' && step.together && step.ids.length > 1;
   if (isOnlyPredicted && mayBringBack)
-    return `let the playbook start ${namesOf(later)} before this step, or use \`--allow voters-down\` if this task is what starts it`;
+    return {
+      note: `let the playbook start ${namesOf(later)} before this step, or use \`--allow voters-down\` if this task is what starts it`,
+    };
   if (isOnlyPredicted)
-    return `let the playbook start ${namesOf(later)} before this step. With \`serial: 1\`, a play takes one member at a time`;
+    return {
+      note: `let the playbook start ${namesOf(later)} before this step. With \`serial: 1\`, a play takes one member at a time`,
+    };
+  const first = (note: string): Advice => ({ note, choices: [seeStatus('To see how')] });
   switch (reason) {
     case 'no-snapshot':
-      return 'take a snapshot with the etcd_snapshot module right before the restart';
+      return { note: 'take a snapshot with the etcd_snapshot module right before the restart' };
     case 'voters-down':
       if (mayBringBack)
-        return `bring ${down} back first, or use \`--allow voters-down\` if this task is what brings it back: quorate status`;
+        return first(`bring ${down} back first, or use \`--allow voters-down\` if this task is what brings it back`);
       return step.kind === 'add-learner' || step.kind === 'add-voter'
-        ? `bring ${down} back, or remove it before you add another: quorate status`
-        : `bring ${down} back first: quorate status`;
+        ? first(`bring ${down} back, or remove it before you add another`)
+        : first(`bring ${down} back first`);
     case 'learner-down':
-      return 'start etcd on the learner, then wait with wait_for_learner';
+      return { note: 'start etcd on the learner, then wait with wait_for_learner' };
     case 'quorum-lost':
-      return down === ''
-        ? 'add or bring back a voter first: quorate status'
-        : `bring ${down} back first: quorate status`;
+      return down === '' ? first('add or bring back a voter first') : first(`bring ${down} back first`);
     case 'last-voter':
-      return 'add another member first';
+      return { note: 'add another member first' };
     case 'has-quorum':
-      return 'replace the member, so that it gets its data from the others: quorate run replace-failed-member';
+      return {
+        choices: [
+          {
+            purpose: 'Replace the member, so that it gets its data from the others',
+            command: { playbook: 'replace-failed-member' },
+          },
+        ],
+      };
     case 'only-copy':
-      return 'leave the data where they are, and bring the voters back first: quorate status';
+      return first('leave the data where they are, and bring the voters back first');
   }
 }
 

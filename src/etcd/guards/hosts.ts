@@ -1,3 +1,4 @@
+import { seeStatus } from '../../core/commands/choice.ts';
 import { Failure } from '../../core/failure.ts';
 import type { ClusterAccess, Refusal } from '../../core/guard.ts';
 import type { Probe } from '../../core/host.ts';
@@ -31,7 +32,7 @@ export async function membersOn(
   if (placedThere().length > 0 || unplaced.length === 0 || !silent.includes(known)) return placedThere();
   const who = unplaced.map(({ name, peerUrls }) => `${name} (${peerUrls.join(', ')})`).join(', ');
   throw new Failure('unknown-state', `cannot determine whether ${host} runs ${who}, because the host does not answer`, {
-    hint: `bring ${host} back, or set its address in the inventory to the one that its member uses`,
+    note: `bring ${host} back, or set its address in the inventory to the one that its member uses`,
   });
 }
 
@@ -60,7 +61,7 @@ async function membersAt(
     'unknown-state',
     `cannot determine whether ${host} runs a member: ${probe.name} cannot resolve that host name`,
     {
-      hint: 'use the name that the host has in the inventory',
+      note: 'use the name that the host has in the inventory',
     },
   );
 }
@@ -98,5 +99,5 @@ export async function unreadRefusals(
 
 export function unseenRefusal(question: string, { why }: ReadFailure): Refusal {
   const reason = `cannot determine whether ${question}: ${why}`;
-  return { name: 'unseen', reason, next: 'to see what is wrong with that host: quorate status' };
+  return { name: 'unseen', reason, choices: [seeStatus('To see what is wrong with that host')] };
 }

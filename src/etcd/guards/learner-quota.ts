@@ -42,7 +42,7 @@ function refusalsIn(
     {
       name: 'small-quota',
       reason: `etcd on ${host} would start with a quota of ${quotaBytes} bytes, but the database has ${sizeBytes}, so it would stop all writes to the cluster`,
-      next: `give it the ${QUOTA} of the voters, as the shipped playbook add-member does`,
+      note: `give it the ${QUOTA} of the voters, as the shipped playbook add-member does`,
     },
   ];
 }

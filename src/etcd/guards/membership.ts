@@ -1,3 +1,6 @@
+import { joinAdvice } from '../../core/commands/advice.ts';
+import { seeStatus } from '../../core/commands/choice.ts';
+import { callerOn } from '../../core/commands/next-command.ts';
 import { Failure } from '../../core/failure.ts';
 import {
   type ClusterAccess,
@@ -96,7 +99,8 @@ async function withStartRefusals({ verdict, ...rest }: Judgement, context: Guard
   const refusals = await startRefusals(verdict, context);
   return {
     ...rest,
-    verdict: refusals.length > 0 ? withRefusals(verdict, [...refusals, ...refusalsOf(verdict)]) : verdict,
+    verdict:
+      refusals.length > 0 ? withRefusals(verdict, [...refusals, ...refusalsOf(verdict)], context.probe) : verdict,
   };
 }
 
@@ -136,7 +140,7 @@ async function judgeOnCluster(risk: ClusterRisk, context: GuardContext): Promise
   const current = await connectedLongEnough(risk, context, await readCluster(probe, risk.access));
   const own = await verdictOn(risk, context, current);
   const ofOthers = risk.kind === 'service' ? await possibleRestartRefusals(risk, current, context) : [];
-  const verdict = ofOthers.length > 0 ? withRefusals(own, [...refusalsOf(own), ...ofOthers]) : own;
+  const verdict = ofOthers.length > 0 ? withRefusals(own, [...refusalsOf(own), ...ofOthers], probe) : own;
   // Skip the check for changes by others if changes are only assumed, because this view is then not the live cluster.
   if (probe.check || probe.assumed.length > 0) return { verdict };
   const seen = viewOf(current.cluster);
@@ -144,8 +148,14 @@ async function judgeOnCluster(risk: ClusterRisk, context: GuardContext): Promise
   const foreign = known ? drift(known, seen) : [];
   if (foreign.length === 0) return { verdict, seen };
   const reason = describeDrift(foreign);
-  const next = 'find out who made the change, and check the cluster: quorate status; then run the playbook again';
-  return { verdict: withRefusals(verdict, [{ name: 'cluster-changed', reason, next }, ...refusalsOf(verdict)]), seen };
+  const advice = {
+    note: 'find out who made the change, and then run the playbook again',
+    choices: [seeStatus('To check the cluster')],
+  };
+  return {
+    verdict: withRefusals(verdict, [{ name: 'cluster-changed', reason, ...advice }, ...refusalsOf(verdict)], probe),
+    seen,
+  };
 }
 
 function whyUntouched(risk: ClusterRisk): string {
@@ -166,7 +176,7 @@ async function verdictOn(risk: ClusterRisk, context: GuardContext, view: Cluster
     foreignClusterRefusals(otherHosts, probe, { cluster, access: risk.access }),
   ]);
   if (step === undefined)
-    return withRefusals(unaffectedVerdict(risk, cluster, whyUntouched(risk)), hostRefusals.flat());
+    return withRefusals(unaffectedVerdict(risk, cluster, whyUntouched(risk)), hostRefusals.flat(), probe);
   // Check mode assumes that a learner has started and caught up. The real run checks it again.
   const members = probe.check ? cluster.members.map(startedLearner) : cluster.members;
   const snapshotFresh = hasVerifiedSnapshot(context, fingerprint(cluster.members));
@@ -185,11 +195,11 @@ async function verdictOn(risk: ClusterRisk, context: GuardContext, view: Cluster
   ]);
   const memberRefusals = found.flat();
   const isNew = memberRefusals.length > 0 && context.restoredClusters?.has(cluster.id) === true;
-  return withRefusals(verdict, [
-    ...hostRefusals.flat(),
-    ...memberRefusals,
-    ...(isNew ? [restoredClusterRefusal(cluster)] : []),
-  ]);
+  return withRefusals(
+    verdict,
+    [...hostRefusals.flat(), ...memberRefusals, ...(isNew ? [restoredClusterRefusal(cluster)] : [])],
+    probe,
+  );
 }
 
 async function verdictWithoutCluster(risk: ClusterRisk, probe: Probe, error: Failure): Promise<Verdict> {
@@ -198,14 +208,13 @@ async function verdictWithoutCluster(risk: ClusterRisk, probe: Probe, error: Fai
   // If no host reports a quorum, a restore cannot destroy one.
   if (hasNoQuorum && risk.kind === 'service' && risk.effect === 'restore') {
     const safe = { kind: 'safe', risk, reason: `there is no quorum: ${error.message}`, ...numbers } as const;
-    return withRefusals(safe, await quorumElsewhere(probe, risk));
+    return withRefusals(safe, await quorumElsewhere(probe, risk), probe);
   }
   if (hasNoQuorum && risk.kind === 'service' && (await touchesOnlyStrays(risk, probe)))
     return { kind: 'safe', risk, reason: ONLY_STRAYS };
-  const next = error.hint ?? 'to see the state of the cluster: quorate status';
-  return refusedVerdict({ risk, ...numbers }, [
-    { name: 'unseen', reason: `the state of the cluster cannot be read: ${error.message}`, next },
-  ]);
+  const advice = joinAdvice(error, { choices: [seeStatus('To see the state of the cluster')] });
+  const reason = `the state of the cluster cannot be read: ${error.message}`;
+  return refusedVerdict({ risk, ...numbers }, [{ name: 'unseen', reason, ...advice }], callerOn(probe));
 }
 
 /**
@@ -220,8 +229,8 @@ async function storedNumbers(risk: ClusterRisk, probe: Probe): Promise<Pick<Verd
   return { before: statusAfter(probe.assumed), after: statusAfter([...probe.assumed, risk]) };
 }
 
-function withRefusals(verdict: Verdict, [first, ...others]: readonly Refusal[]): Verdict {
-  return first ? refusedVerdict(verdict, [first, ...others]) : verdict;
+function withRefusals(verdict: Verdict, [first, ...others]: readonly Refusal[], probe: Probe): Verdict {
+  return first ? refusedVerdict(verdict, [first, ...others], callerOn(probe)) : verdict;
 }
 
 function unaffectedVerdict(risk: ClusterRisk, cluster: Cluster, reason: string): Verdict {

@@ -1,5 +1,8 @@
 // Protects data that exist nowhere else: those of a member that survived a data loss, and a data directory that is
 // shared with another host.
+
+import type { Advice } from '../../core/commands/advice.ts';
+import { seeStatus } from '../../core/commands/choice.ts';
 import type { ClusterAccess, MembershipRisk, Refusal, ServiceRisk } from '../../core/guard.ts';
 import type { Probe } from '../../core/host.ts';
 import { assumedData } from '../client/assumed.ts';
@@ -20,7 +23,10 @@ import { describeUndated, isOfRefounding } from '../model/survey/refounding.ts';
 import { mayBeOff } from '../model/value-or-reason.ts';
 import { unreadRefusals, unseenRefusal } from './hosts.ts';
 
-const NEXT = 'to see how to recover the earlier data: quorate status. Only if you accept losing it: --allow only-copy';
+const ADVICE: Advice = {
+  note: 'only if you accept losing the earlier data, add --allow only-copy',
+  choices: [seeStatus('To see how to recover them')],
+};
 
 /** The effect of each change on the only copy. */
 const HARMS = {
@@ -49,7 +55,7 @@ async function refusalsFor(
       ? describeUndated(refounding)
       : `${founders.join(', ')} started without data and bootstrapped the cluster again`;
   const reason = `${endangered.join(', ')} may have the only copy of the earlier data, because ${cause}; ${HARMS[change.kind]}`;
-  return [{ name: 'only-copy', reason, next: NEXT }];
+  return [{ name: 'only-copy', reason, ...ADVICE }];
 }
 
 /**
@@ -109,7 +115,7 @@ export async function survivorStartRefusals(probe: Probe, hosts: readonly string
   if (founders.length > 0 && mayOverwrite) {
     const comes = founders.some(host => unread.includes(host)) ? 'cannot be read, may come' : 'comes';
     const reason = `the data on ${founders.join(', ')} ${comes} from a cluster that was bootstrapped again, and could overwrite the only copy of the earlier data`;
-    return [{ name: 'only-copy', reason, next: NEXT }];
+    return [{ name: 'only-copy', reason, ...ADVICE }];
   }
   const proven = { refounding: refounding?.isProven ? refounding : undefined, uncompared };
   return await refusalsFor(probe, { kind: 'start', hosts: hostsToStart, access }, proven);
@@ -169,6 +175,6 @@ async function sharingRefusals(
   const ownersHost = owner && nodeOf(probe, owner);
   if (!owner || ownersHost === undefined || ownersHost === host) return [];
   const reason = `${found.dataDir} on ${host} holds the data of the member ${displayName(owner)} on ${ownersHost}, so both hosts seem to share that directory`;
-  const next = `give each member a data directory on its own disk. Only if this directory is just a copy: --allow shared-data`;
-  return [{ name: 'shared-data', reason, next }];
+  const note = `give each member a data directory on its own disk. Only if this directory is just a copy: --allow shared-data`;
+  return [{ name: 'shared-data', reason, note }];
 }

@@ -42,9 +42,9 @@ export async function foreignClusterRefusals(
   const foreignWithData = foreign.filter(host => !empty.includes(host));
   if (foreignWithData.length === 0) return unread;
   const reason = `etcd runs on ${foreignWithData.join(', ')} but is not a member of the cluster ${cluster.id}, so its own cluster cannot be checked`;
-  const next =
+  const note =
     'list the hosts of that cluster as the group etcd_NAME in the inventory, or name it with environment_module';
-  return [{ name: 'unseen', reason, next }, ...unread];
+  return [{ name: 'unseen', reason, note }, ...unread];
 }
 
 /** Reads the settings of the etcd that runs on a host. If that fails, it is enough to know that no etcd runs there. */

@@ -1,4 +1,5 @@
 // Refuses to stop a healthy voter that holds connections which it could not make again.
+import { seeStatus } from '../../core/commands/choice.ts';
 import type { GuardContext, Refusal, ServiceRisk } from '../../core/guard.ts';
 import type { Probe } from '../../core/host.ts';
 import { orNothing } from '../../core/limits/or-nothing.ts';
@@ -35,7 +36,7 @@ export async function connectionRefusals(
   const [first] = broken.filter(({ end }) => !(isReissued && end.endsWith('-rejected')));
   if (!first || (await orNothing(() => wouldStartDifferently(otherHost(probe, host))))) return [];
   const reason = `etcd on ${host} would not get its connections back, because ${first.why}`;
-  return [{ name: 'cannot-start', reason, next: 'first repair that connection. To see how: quorate status' }];
+  return [{ name: 'cannot-start', reason, note: 'first repair that connection', choices: [seeStatus('To see how')] }];
 }
 
 async function readConnections(probe: Probe, { access }: ServiceRisk): Promise<readonly Connection[]> {

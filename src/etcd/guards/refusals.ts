@@ -1,4 +1,5 @@
 import type { ClusterAccess } from '../../core/cluster.ts';
+import { seeStatus } from '../../core/commands/choice.ts';
 import type { MembershipRisk, Refusal, ServiceRisk } from '../../core/guard.ts';
 import type { Probe } from '../../core/host.ts';
 import { reachableHosts } from '../client/ask-hosts.ts';
@@ -46,7 +47,7 @@ export async function findRefusals(
 }
 
 function quorumRefusal(name: RefusalReason, change: AssessedChange): Refusal {
-  return { name, reason: explainReason(name, change), next: adviseInstead(name, change) };
+  return { name, reason: explainReason(name, change), ...adviseInstead(name, change) };
 }
 
 /**
@@ -57,7 +58,7 @@ export function restoredClusterRefusal({ id }: Cluster): Refusal {
   return {
     name: 'restored-cluster',
     reason: `${id} is the restored cluster, and an --allow given for the old cluster does not apply to it`,
-    next: 'only if you accept this risk for the new cluster too: --allow restored-cluster',
+    note: 'only if you accept this risk for the new cluster too: --allow restored-cluster',
   };
 }
 
@@ -69,7 +70,8 @@ function tooFewSeen(cluster: Cluster): Refusal {
   return {
     name: 'unseen',
     reason: `there is a quorum, but too few voters can be reached from here; no answer from ${downVoters(cluster).join(', ')}`,
-    next: 'make the etcd nodes reachable from this machine, or run quorate on one that can reach them. To check: quorate status',
+    note: 'make the etcd nodes reachable from this machine, or run quorate on one that can reach them',
+    choices: [seeStatus('To check')],
   };
 }
 
@@ -83,7 +85,7 @@ export async function quorumElsewhere(probe: Probe, { access, lost = [] }: Servi
   // Skip this in a dry run with assumed changes, because earlier steps would have stopped these members.
   if (probe.assumed.length === 0 && (await haveQuorum(probe, { ...anyHost, via: returned }))) {
     const reason = `nodes that were declared lost have a quorum again and are serving clients: ${returned.join(', ')}`;
-    return [{ name: 'has-quorum', reason, next: 'to see the state of the cluster: quorate status' }];
+    return [{ name: 'has-quorum', reason, choices: [seeStatus('To see the state of the cluster')] }];
   }
   const hosts = [...new Set([...etcdctlHosts(probe, anyHost), ...via])];
   const silent = await unreachableAmong(
@@ -93,8 +95,8 @@ export async function quorumElsewhere(probe: Probe, { access, lost = [] }: Servi
   if (silent.length < quorumOf(hosts.length)) return [];
   const names = silent.join(', ');
   const reason = `${names} cannot be reached: if they are only cut off, they may still have a quorum and serve clients`;
-  const next = `restore the connection first; if they are powered off or their data are lost, confirm that with lost: [${names}]`;
-  return [{ name: 'unseen', reason, next }];
+  const note = `restore the connection first; if they are powered off or their data are lost, confirm that with lost: [${names}]`;
+  return [{ name: 'unseen', reason, note }];
 }
 
 async function haveQuorum(probe: Probe, access: ClusterAccess): Promise<boolean> {
@@ -123,7 +125,7 @@ function problemRefusals(change: AssessedChange): readonly Refusal[] {
     name,
     reason:
       isPredicted && WITH_VOTERS_DOWN.has(name) ? describeMissing(change) : ofKind.map(({ text }) => text).join(', '),
-    next: 'to see the cause and what to do: quorate status',
+    choices: [seeStatus('To see the cause and what to do')],
   }));
 }
 
@@ -144,7 +146,8 @@ async function lagRefusals({ cluster, step, assessment }: AssessedChange, client
     {
       name: 'not-in-sync',
       reason,
-      next: 'wait for the learner with wait_for_learner; to see its state: quorate status',
+      note: 'wait for the learner with wait_for_learner',
+      choices: [seeStatus('To see its state')],
     },
   ];
 }
@@ -162,6 +165,6 @@ function leaderRefusals({ cluster, asRead, step, assessment }: AssessedChange): 
   if (!hasSuccessor || isMoot) return [];
   const name = displayName(leader);
   const reason = `${name} ${leader.id === asRead.leaderId ? 'is' : 'would be'} the leader: stopping it pauses writes for 2 s or more, but for only 0.1 s if leadership is moved first`;
-  const next = `move leadership first: etcd_move_leader with away_from: ${name}, or the playbook move-leader`;
-  return [{ name: 'leader', reason, next }];
+  const note = `move leadership first: etcd_move_leader with away_from: ${name}, or the playbook move-leader`;
+  return [{ name: 'leader', reason, note }];
 }

@@ -2,6 +2,8 @@
 // copy of the data.
 
 import { posix } from 'node:path';
+import { type Advice, joinAdvice } from '../../core/commands/advice.ts';
+import { seeStatus } from '../../core/commands/choice.ts';
 import type { Refusal, Risk, Verdict } from '../../core/guard.ts';
 import type { Probe } from '../../core/host.ts';
 import { orNothing } from '../../core/limits/or-nothing.ts';
@@ -89,21 +91,23 @@ async function staysDownAtBoot(host: string, { probe, ownChanges = [] }: StartCo
 async function refusalsOn(context: StartContext, start: Start): Promise<readonly Refusal[]> {
   const { probe } = context;
   const { host, roleOptions } = start;
-  const refusal = (why: string, next: string): readonly Refusal[] => [
+  const refusal = (why: string, advice: Advice): readonly Refusal[] => [
     {
       name: NEW_CLUSTER,
       reason: `etcd on ${host} would bootstrap a new cluster, because ${why}`,
-      next: `${next}. ${DELIBERATE}`,
+      ...joinAdvice(advice, { note: DELIBERATE }),
     },
   ];
   if (isTrue(parseOptions(roleOptions ?? []).get('force-new-cluster')))
-    return refusal('its role has the option --force-new-cluster', 'remove it from the options of the role');
+    return refusal('its role has the option --force-new-cluster', { note: 'remove it from the options of the role' });
   if (
     roleOptions &&
     awaitsFirstStart(probe, host) &&
     parseOptions(roleOptions).get('initial-cluster-state') !== 'existing'
   )
-    return refusal('its role lacks --initial-cluster-state=existing', 'add that option to the role of the learner');
+    return refusal('its role lacks --initial-cluster-state=existing', {
+      note: 'add that option to the role of the learner',
+    });
   // A host that appears only in a command, and not in the inventory, cannot be queried.
   if (probe.hostAt(host) !== host) return [];
 
@@ -111,7 +115,7 @@ async function refusalsOn(context: StartContext, start: Start): Promise<readonly
     {
       name: 'unseen',
       reason: `cannot determine which settings and data etcd would start with on ${host}: ${why}`,
-      next: 'to see what is wrong with that host: quorate status',
+      choices: [seeStatus('To see what is wrong with that host')],
     },
   ];
   const result = await attempt(async () => ({ value: await readSettings(otherHost(probe, host)) }));
@@ -122,7 +126,7 @@ async function refusalsOn(context: StartContext, start: Start): Promise<readonly
   const hasNewUnit = probe.platform.provisioner !== undefined && assumedData(probe, host) === true;
   const isRewritten = roleOptions !== undefined || hasNewUnit;
   const forcing = forcingSettings(settings).find(one => !isRewritten || !isWrittenByBcm(one, settings));
-  if (forcing) return refusal(`of ${describeForcing(forcing)}`, removeForcing(host, forcing));
+  if (forcing) return refusal(`of ${describeForcing(forcing)}`, { choices: [removeForcing(host, forcing)] });
   const smallQuotaRefusals = (await mayBeJoining(context, start, settings))
     ? await quotaRefusals(probe, host, optionAt(start, settings, 'quota-backend-bytes'))
     : [];
@@ -135,10 +139,9 @@ async function refusalsOn(context: StartContext, start: Start): Promise<readonly
   const existing = data ? undefined : await existingCluster(probe, host, startSettings(settings));
   if (existing === undefined) return await versionRefusals(host, settings, context);
   const cause = unmounted === undefined ? '' : ` (${unmounted} is not mounted)`;
-  return refusal(
-    `${dataDir} has no data${cause}, although ${existing}`,
-    'to see how to recover this member or create a new cluster: quorate status',
-  );
+  return refusal(`${dataDir} has no data${cause}, although ${existing}`, {
+    choices: [seeStatus('To see how to recover this member or create a new cluster')],
+  });
 }
 
 /** True for a setting in the files that BCM writes. */

@@ -20,8 +20,10 @@ export function updateRefusals(effect: string, asRead: Cluster, context: GuardCo
     return [];
   }
   const reason = `${effect}, and once all members run a new minor version, the cluster cannot go back`;
-  const next = 'install the former version again, or update etcd first: quorate run update-etcd';
-  return [{ name: UNPLANNED_UPDATE, reason, next }];
+  const choices = [
+    { purpose: 'Install the former version again, or update etcd first', command: { playbook: 'update-etcd' } },
+  ];
+  return [{ name: UNPLANNED_UPDATE, reason, choices }];
 }
 
 /** True unless the cluster is known to need a repair, before which `update-etcd` would not accept it. */

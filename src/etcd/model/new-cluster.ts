@@ -1,3 +1,4 @@
+import type { Choice } from '../../core/commands/choice.ts';
 import type { HostSettings, Setting } from '../../core/platform/settings.ts';
 
 /** True for the strings that Go's flag parser reads as true. */
@@ -22,9 +23,8 @@ export function describeForcing({ form, file }: Setting): string {
 }
 
 /** Returns instructions for removing the `--force-new-cluster` setting. */
-export function removeForcing(host: string, { file }: Setting): string {
-  const reload = `ssh ${host} systemctl daemon-reload`;
-  return file === undefined
-    ? `it is no longer in the unit files, so reload them: ${reload}`
-    : `remove it from that file, then: ${reload}`;
+export function removeForcing(host: string, { file }: Setting): Choice {
+  const purpose =
+    file === undefined ? 'It is no longer in the unit files, so reload them' : 'Remove it from that file, then';
+  return { purpose, command: `ssh ${host} systemctl daemon-reload` };
 }

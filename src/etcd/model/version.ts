@@ -188,7 +188,7 @@ export function mixedSeries(versions: readonly string[]): string | undefined {
   const parsed = versions.map(parseVersion).filter(v => v !== undefined);
   const series = [...new Set(parsed.map(seriesOf))];
   if (series.length < 2) return undefined;
-  return `the members run a mix of ${series.join(' and ')}; finish that update before you change the membership: quorate run update-etcd`;
+  return `the members run a mix of ${series.join(' and ')}; finish that update with the playbook update-etcd before you change the membership`;
 }
 
 const seriesOf = ([major, minor]: Version): string => `${major}.${minor}`;

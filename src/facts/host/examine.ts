@@ -106,10 +106,10 @@ export async function examineNode(probe: Probe, ...needs: readonly ReportFact[])
 export async function examineOrFail(probe: Probe, needed: ReportFact, code: Failure['code']): Promise<TimedNodeReport> {
   const examined = await tryToExamine(probe);
   const problem = `${probe.name} does not report how etcd is started`;
-  if (examined instanceof Failure) throw new Failure(code, `${problem}: ${examined.message}`, { hint: examined.hint });
+  if (examined instanceof Failure) throw new Failure(code, `${problem}: ${examined.message}`, examined.advice);
   if (!examined.unread.includes(needed)) return examined;
   throw new Failure(code, `${problem}: it did not deliver its ${needed} in time`, {
-    hint: `check the load and the disks of ${probe.name}, and try again`,
+    note: `check the load and the disks of ${probe.name}, and try again`,
   });
 }
 

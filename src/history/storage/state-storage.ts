@@ -1,5 +1,7 @@
 // Decides what a command does if the storage of the state directory hangs.
+
 import { resolve } from 'node:path';
+import { type Choice, seeStatus } from '../../core/commands/choice.ts';
 import { Failure } from '../../core/failure.ts';
 import { withStateDirectory } from '../../io/command-line.ts';
 import type { Io } from '../../io/io.ts';
@@ -29,16 +31,16 @@ export async function runWithState<T>(io: Io, again: string | undefined, command
   try {
     if (await useState(io, storage)) return await command({ ...io, outlastStorage: () => storage.outlastHangs() });
     const message = `the storage ${storage.hanging.join(', ')} does not answer, and the records of runs may be there, so nothing was started`;
-    throw new Failure('journal-failed', message, { hint: withoutStorage(io, again) });
+    throw new Failure('journal-failed', message, { note: 'check its server', choices: [withoutStorage(io, again)] });
   } finally {
     storage.close();
   }
 }
 
-function withoutStorage(io: Io, again: string | undefined): string {
-  if (again === undefined) return 'check its server. To see meanwhile what the cluster needs: quorate status';
+function withoutStorage(io: Io, again: string | undefined): Choice {
+  if (again === undefined) return seeStatus('To see meanwhile what the cluster needs');
   const own = ownStateDirectory(io);
   const local = remoteMountOf(own) === undefined ? own : `/var/tmp/quorate-state-${io.random(4)}`;
   const command = withStateDirectory({ env: { QUORATE_STATE_DIR: local } }, again);
-  return `check its server, or go on with a local state directory, which may not know of earlier runs: ${command}`;
+  return { purpose: 'To go on with a local state directory, which may not know of earlier runs', command };
 }

@@ -26,8 +26,9 @@ const END_LIMIT_MS = 3_000;
  */
 export async function connectionFolder(host: string, opener: Opener | undefined, parent = PARENT): Promise<string> {
   const folder = await mkdtemp(join(parent, PREFIX)).catch((error: Error) => {
-    const hint = `ssh keeps its sockets there: make room, or see that you may write there: df -h ${parent}; ls -ld ${parent}`;
-    throw new Unreachable(host, `nothing can be written to ${parent} on this machine (${error.message})`, hint);
+    const purpose = 'ssh keeps its sockets there. Make room, or see that you may write there';
+    const choices = [{ purpose, command: `df -h ${parent}; ls -ld ${parent}` }];
+    throw new Unreachable(host, `nothing can be written to ${parent} on this machine (${error.message})`, { choices });
   });
   // Ignore a failure to write this file. Its only purpose is to let a later process recognize the folder as abandoned.
   if (opener) await writeFile(join(folder, 'opener'), opener.process, { mode: 0o600 }).catch(() => {});

@@ -56,7 +56,7 @@ export function shellAs({ become, becomePassword }: BecomeSettings, command: str
 interface KnownError {
   readonly sign: RegExp;
   readonly why: (host: string, user: string) => string;
-  readonly hint: (user: string) => string;
+  readonly note: (user: string) => string;
 }
 
 // Known error messages from sudo (plugins/sudoers, 1.9), and from shells for a missing program.
@@ -64,23 +64,23 @@ const KNOWN_ERRORS: readonly KnownError[] = [
   {
     sign: /incorrect password|try again/i,
     why: host => `sudo on ${host} does not accept the password`,
-    hint: () => 'give that of the login user: -K, --become-password-file FILE or `ansible_become_password`',
+    note: () => 'give that of the login user: -K, --become-password-file FILE or `ansible_become_password`',
   },
   {
     sign: /password is required|terminal is required|askpass/i,
     why: (host, user) => `sudo on ${host} wants a password before it becomes ${user}`,
-    hint: user =>
+    note: user =>
       `give it with -K, or allow it without one: LOGIN ALL=(${user}) NOPASSWD: ALL in sudoers; or log in as ${user}`,
   },
   {
     sign: /unknown user/i,
     why: (host, user) => `there is no user ${user} on ${host}`,
-    hint: () => 'check the spelling of become_user',
+    note: () => 'check the spelling of become_user',
   },
   {
     sign: /sudo: (not found|command not found)|sudo: No such file/i,
     why: host => `there is no sudo on ${host}`,
-    hint: user => `install it; a playbook that logs in as ${user} can also do without \`become\``,
+    note: user => `install it; a playbook that logs in as ${user} can also do without \`become\``,
   },
 ];
 
@@ -90,11 +90,11 @@ export function becomeFailure(
   { stderr }: NoDriver,
 ): Failure | undefined {
   if (!become || !/\bsudo\b/.test(stderr)) return undefined;
-  for (const { sign, why, hint } of KNOWN_ERRORS) {
-    if (sign.test(stderr)) return new Failure('become-failed', why(name, become.user), { hint: hint(become.user) });
+  for (const { sign, why, note } of KNOWN_ERRORS) {
+    if (sign.test(stderr)) return new Failure('become-failed', why(name, become.user), { note: note(become.user) });
   }
   const last = stderr.trim().split('\n').at(-1) ?? '';
   return new Failure('become-failed', `${name}: cannot become ${become.user}: ${last}`, {
-    hint: `see what is allowed there: ssh ${name} sudo -l`,
+    choices: [{ purpose: 'See what is allowed there', command: `ssh ${name} sudo -l` }],
   });
 }

@@ -280,6 +280,6 @@ export const MAX_OUTPUT_MIB = 16;
 
 export function tooMuchOutput(): Failure {
   return new Failure('command-failed', `a command printed more than ${MAX_OUTPUT_MIB} MiB, the limit for its output`, {
-    hint: 'have it print to a file, and read what is needed of that',
+    note: 'have it print to a file, and read what is needed of that',
   });
 }

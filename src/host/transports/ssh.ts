@@ -168,8 +168,8 @@ class Master {
     const { name, address, user, ...others } = this.#host;
     const target = `${user === undefined ? '' : `${user}@`}${address}`;
     const command = shellCommand(['ssh', ...optionsOf(others), target, 'true']);
-    const { why, hint, presence } = explainSshFailure(stderr, { name, address, command });
-    return new Unreachable(name, why, hint, presence);
+    const { why, presence, ...advice } = explainSshFailure(stderr, { name, address, command });
+    return new Unreachable(name, why, advice, presence);
   }
 
   /** Stops the ssh master and removes its folder. Never throws. */

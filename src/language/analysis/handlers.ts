@@ -194,7 +194,7 @@ export class Handlers {
     const idsOf = (name: string, scope: Scope): readonly string[] => {
       const ids = this.#find(name, scope, here);
       if (ids.length > 0 || this.#isOpen || !needsHandlers) return ids;
-      throw new Failure('unknown-handler', missing(name), { hint: this.#hintFor(name) });
+      throw new Failure('unknown-handler', missing(name), { note: this.#hintFor(name) });
     };
     return templates.map(template => ({ names: template, idsOf }));
   }

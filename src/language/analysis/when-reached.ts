@@ -13,7 +13,7 @@ export function analyzeAtRunTime<T>(analysis: Analysis, read: (analysis: Analysi
   if (!error) return value;
   const { code, message, hint, span } = error;
   throw new Failure(code, message, {
-    hint,
+    note: hint,
     span,
   });
 }

@@ -98,7 +98,7 @@ export function mergeVars(
       const findings = new Findings();
       const host = hostOf(name, ofGroups, findings, added);
       const [error] = findings.diagnostics.filter(({ severity }) => severity === 'error');
-      if (error) throw new Failure(error.code, error.message, error.hint === undefined ? {} : { hint: error.hint });
+      if (error) throw new Failure(error.code, error.message, error.hint === undefined ? {} : { note: error.hint });
       return host;
     },
   };

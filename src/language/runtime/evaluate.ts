@@ -251,5 +251,5 @@ function undefinedName(name: string, span: ReturnType<Locate>, scope: Scope): Fa
   const hint = knownReplacement(name);
   const result = { msg: undefinedMessage(`'${name}' is undefined`) };
   const why = scope.isEvaluating?.(name) ? 'has no value, because it refers to itself' : 'is not defined';
-  return new Undefined('undefined-name', `\`${name}\` ${why}`, { span, result, hint });
+  return new Undefined('undefined-name', `\`${name}\` ${why}`, { span, result, note: hint });
 }

@@ -32,7 +32,7 @@ export class PlacedFailures {
   }
 
   #details({ start, end }: Place, { hint, msg }: OperandError): ConstructorParameters<typeof Failure>[2] {
-    return { span: this.#locate(start, end), hint, ...(msg ? { result: { msg } } : {}) };
+    return { span: this.#locate(start, end), note: hint, ...(msg ? { result: { msg } } : {}) };
   }
 
   at<T>(place: Place, work: () => T): T {

@@ -33,7 +33,7 @@ export function refusingEmpty(template: TypedTemplate, keyword: string): TypedTe
       if (value !== null && value !== '') return value;
       throw new Failure('invalid-value', `the value of \`${keyword}\` is empty`, {
         span: template.span,
-        hint: 'if the keyword is then to have no effect, add `| default(omit, true)`',
+        note: 'if the keyword is then to have no effect, add `| default(omit, true)`',
       });
     },
   };

@@ -84,7 +84,7 @@ function termsOf(name: string, value: Value, span: Span): readonly Value[] {
   const msg = `with_${name} expects a list`;
   throw new Failure('evaluation-failed', `${msg}, not a map`, {
     span,
-    hint: 'with_dict goes through a map',
+    note: 'with_dict goes through a map',
     result: { msg },
   });
 }

@@ -99,7 +99,7 @@ function conjunctsOf(node: Node, text: string): readonly Conjunct[] {
 function omittedInText(span: Span): Failure {
   return new Failure('evaluation-failed', '`omit` leaves out a whole parameter; within a string it has no meaning', {
     span,
-    hint: "give the text another value there: default('…')",
+    note: "give the text another value there: default('…')",
   });
 }
 

@@ -108,6 +108,6 @@ async function findManager(probe: Probe, isKnown: (module: string) => boolean): 
     if (code === 0) return module;
   }
   throw new Failure('task-failed', `${probe.name} has no package manager for this module`, {
-    hint: 'name its module in `use`',
+    note: 'name its module in `use`',
   });
 }

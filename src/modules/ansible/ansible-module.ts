@@ -165,8 +165,11 @@ async function pack({ name, bridge }: AnsibleModuleInfo, module: string): Promis
     return await bridge.pack(module);
   } catch (error) {
     if (!(error instanceof BridgeError)) throw error;
-    const hint = `its collection may be broken or incomplete; try: ansible-doc ${module}`;
-    throw new Failure('task-failed', `Ansible's module ${module} cannot be packed: ${error.message}`, { hint });
+    const advice = {
+      note: 'its collection may be broken or incomplete',
+      choices: [{ purpose: 'To check it', command: `ansible-doc ${module}` }],
+    };
+    throw new Failure('task-failed', `Ansible's module ${module} cannot be packed: ${error.message}`, advice);
   }
 }
 

@@ -55,7 +55,7 @@ export async function runPacked(
   const result = out.code === NO_PROGRAM ? await run(head + program) : out;
   if (result.code === NO_PYTHON && python !== '') {
     throw new Failure('task-failed', `${host.name} has no ${python}, which ansible_python_interpreter names`, {
-      hint: 'correct the variable, or remove it: quorate then finds Python by itself',
+      note: 'correct the variable, or remove it: quorate then finds Python by itself',
     });
   }
   return resultOf(result, name, host.name);
@@ -64,7 +64,12 @@ export async function runPacked(
 function resultOf(out: Out, name: string, host: string): ModuleResult {
   if (out.code === NO_PYTHON) {
     throw new Failure('task-failed', `${host} has no Python, which ${name} needs`, {
-      hint: `install it there (\`command: dnf install -y python3\`), or use a module of quorate's own: quorate doc`,
+      choices: [
+        {
+          purpose: "Install it there (`command: dnf install -y python3`), or use a module of quorate's own",
+          command: 'quorate doc',
+        },
+      ],
     });
   }
   const result = parseResult(out);
@@ -75,16 +80,19 @@ function resultOf(out: Out, name: string, host: string): ModuleResult {
       'task-failed',
       `${name} ended with status ${status} and without a result${last ? `: ${last}` : ''}`,
       {
-        hint: out.code === KILLED ? `did it need too much memory? on ${host}: journalctl -k -n 50` : undefined,
+        choices:
+          out.code === KILLED
+            ? [{ purpose: `To see on ${host} whether it needed too much memory`, command: 'journalctl -k -n 50' }]
+            : [],
         result: { rc: out.code, stdout: out.stdout, stderr: out.stderr },
       },
     );
   }
   if (!hasFailed(result)) return result;
   const why = messageOf(result);
-  const hint =
+  const note =
     'name a newer Python of the host in `ansible_python_interpreter`, or run quorate with an older ansible-core';
-  throw new Failure('task-failed', `${name} failed${why}`, { result, hint: OLD_PYTHON.test(why) ? hint : undefined });
+  throw new Failure('task-failed', `${name} failed${why}`, { result, note: OLD_PYTHON.test(why) ? note : undefined });
 }
 
 function messageOf({ msg, exception }: ModuleResult): string {

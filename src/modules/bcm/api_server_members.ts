@@ -1,4 +1,4 @@
-import { commandFor } from '../../core/commands/next-command.ts';
+import { seeStatus } from '../../core/commands/choice.ts';
 import { Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
 import { shellCommand } from '../../core/manual-steps.ts';
@@ -23,7 +23,7 @@ import {
   PREVIOUS,
   refuseUncomparedLoss,
   regenerateManifest,
-  updateCommand,
+  UPDATE,
   waitUntilReady,
 } from './update-manifest.ts';
 
@@ -101,7 +101,7 @@ export const apiServerMembers = converge<typeof params, typeof returns, State>({
     const pods = [...found].filter(([, { runsAs }]) => runsAs === 'static pod');
     if (pods.length > 0 && Object.keys(members).length === 0)
       throw new Failure('invalid-value', '`members` is empty, which would leave the API servers without etcd', {
-        hint: 'to see on which hosts the members are found: quorate status',
+        choices: [seeStatus('To see on which hosts the members are found')],
       });
     await Promise.all(pods.map(([host]) => refuseUncomparedLoss(probe.peer(host))));
     const outdated = pods.filter(([, server]) => !listsExactly(etcdServersOf(server), members));
@@ -136,12 +136,15 @@ export const apiServerMembers = converge<typeof params, typeof returns, State>({
     outdated.map(host => ({ of: 'the API server', effect: 'restart', host })),
   async apply(host, { members, manifests, timeout }, { kubeCluster, hosts, outdated }) {
     // The configuration is changed through an API server; after a change of members they may need a moment.
-    const next = `${commandFor(host, { playbook: 'restart-api-server' })}, and then: ${updateCommand(host)}`;
-    await waitUntilReady(host, timeout, 'the API server of Kubernetes', next, async () => {
+    const choices = [
+      { purpose: 'To restart it', command: { playbook: 'restart-api-server' } },
+      { purpose: 'And after that', command: UPDATE },
+    ];
+    await waitUntilReady(host, timeout, 'the API server of Kubernetes', choices, async () => {
       const readiness = await Promise.all(hosts.map(node => isReadyAfterRestart(host.peer(node), undefined)));
       return readiness.includes(true);
     });
-    await runKubeadmManage(host, kubeCluster, ['update_configmap'], updateCommand(host));
+    await runKubeadmManage(host, kubeCluster, ['update_configmap'], UPDATE);
     const update = manifests === 'edit' ? editManifest : regenerateManifest;
     for (const node of outdated)
       await update(host, node, { kubeCluster, etcdServers: Object.values(members), timeoutS: timeout });

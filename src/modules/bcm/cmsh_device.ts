@@ -87,7 +87,7 @@ export const cmshDevice = converge<typeof params, typeof returns, State>({
         'invalid-value',
         'provision needs gone or other_than_boot, to detect whether it has already been done',
         {
-          hint: 'gone: [/var/lib/etcd/member], or the boot_id of an earlier cmsh_device as other_than_boot',
+          note: 'gone: [/var/lib/etcd/member], or the boot_id of an earlier cmsh_device as other_than_boot',
         },
       );
     }
@@ -218,7 +218,7 @@ async function read(probe: Probe, given: Params): Promise<Provisioning> {
   if (awaitsBoot && device?.status === 'INSTALLER_FAILED') throw installerFailed(given.node);
   if (device !== undefined) return device;
   throw new Failure('bcm-refused', `BCM on ${probe.name} has no node ${given.node}`, {
-    hint: 'to list the nodes: cmsh -c "device; list"',
+    choices: [{ purpose: 'To list the nodes', command: 'cmsh -c "device; list"' }],
   });
 }
 
@@ -227,7 +227,11 @@ function installerFailed(node: string): Failure {
     'task-failed',
     `BCM reports that the installation of ${node} has failed: its status is INSTALLER_FAILED`,
     {
-      hint: `its console and /var/log/node-installer on the head node show why. When that is fixed, boot it again: cmsh -c "device; power -n ${node} reset". If its installer asks: cmsh -c "device; ${confirmation(node)}". Continue the run when ${node} is up`,
+      note: `its console and /var/log/node-installer on the head node show why. Continue the run when ${node} is up`,
+      choices: [
+        { purpose: 'When that is fixed, boot it again', command: `cmsh -c "device; power -n ${node} reset"` },
+        { purpose: 'If its installer asks', command: `cmsh -c "device; ${confirmation(node)}"` },
+      ],
     },
   );
 }
@@ -243,8 +247,8 @@ async function waitForStatus(probe: Probe, given: Params): Promise<Provisioning>
     whyWait: device => (wanted && device.status !== wanted ? { progress: { text: describe(device) } } : undefined),
   });
   if (!expired) return reading;
-  const hint = `cmsh -c "device; status -n ${given.node}"`;
-  throw new Failure('timed-out', `${describe(reading)} after ${given.timeout} s, not ${wanted}`, { hint });
+  const choices = [{ purpose: 'To see its state', command: `cmsh -c "device; status -n ${given.node}"` }];
+  throw new Failure('timed-out', `${describe(reading)} after ${given.timeout} s, not ${wanted}`, { choices });
 }
 
 /**
@@ -265,7 +269,7 @@ async function readNode(
     return { bootId: boot === undefined ? '' : new TextDecoder().decode(boot).trim(), left };
   } catch (error) {
     if (hasBooted && error instanceof Unreachable && error.presence === 'locked')
-      throw new EffectFailed('task-failed', `${given.node} is up, but ${error.why}`, { hint: error.hint });
+      throw new EffectFailed('task-failed', `${given.node} is up, but ${error.why}`, error.advice);
     const silent = error instanceof Failure && /^(unreachable|timed-out|answer-lost)$/.test(error.code);
     const foreign = error instanceof Failure && error.code === 'no-hosts' && !asked;
     if (silent || foreign) return { bootId: '', left: undefined };
@@ -309,7 +313,7 @@ async function verifyInstallMode(host: Host, given: Params): Promise<void> {
     'bcm-refused',
     `the next install mode of ${given.node} was set to ${given.provision}, but is ${shown}`,
     {
-      hint: 'the node was not rebooted; check it in cmsh, then run the playbook again',
+      note: 'the node was not rebooted; check it in cmsh, then run the playbook again',
     },
   );
 }
@@ -324,7 +328,8 @@ async function confirmInstall(host: Host, given: Params): Promise<void> {
   let refusal = '';
   const failure = (): Failure =>
     new Failure('timed-out', `the FULL install of ${given.node} has not finished within ${given.timeout} s${refusal}`, {
-      hint: `cmsh -c "device; status -n ${given.node}"; the node's console shows what it is waiting for`,
+      note: "the node's console shows what it is waiting for",
+      choices: [{ purpose: 'To see its state', command: `cmsh -c "device; status -n ${given.node}"` }],
     });
   await waitUntil(host, { everyMs: POLL_MS, timeoutS: given.timeout, failure }, async () => {
     const { status, nextInstallMode } = await read(host, given);

@@ -93,7 +93,7 @@ function settingOf(flag: string, given: string | number | boolean | null) {
   const property = CLUSTER_FLAGS.get(flag);
   if (property === undefined)
     throw new Failure('invalid-value', `BCM does not keep --${flag} for the whole cluster`, {
-      hint: 'set it in the options of the role: quorate doc set-options',
+      choices: [{ purpose: 'Set it in the options of the role', command: 'quorate doc set-options' }],
     });
   const value = String(given ?? DEFAULTS[flag]);
   if (!/^[1-9]\d{0,8}$/.test(value))

@@ -1,6 +1,7 @@
 // Updates the list of etcd servers of one API server, and preserves the rest of its manifest.
 
-import { commandFor } from '../../core/commands/next-command.ts';
+import type { Choice } from '../../core/commands/choice.ts';
+import type { NextRun } from '../../core/commands/next-command.ts';
 import { Failure } from '../../core/failure.ts';
 import type { Host, Probe } from '../../core/host.ts';
 import { shellCommand } from '../../core/manual-steps.ts';
@@ -25,7 +26,7 @@ export interface ManifestUpdate {
   readonly timeoutS: number;
 }
 
-export const updateCommand = (probe: Probe): string => commandFor(probe, { playbook: 'update-api-servers' });
+export const UPDATE: NextRun = { playbook: 'update-api-servers' };
 
 /**
  * Makes BCM regenerate the API server manifest of `node`. If that drops a setting, restores the old manifest with the
@@ -36,7 +37,7 @@ export async function regenerateManifest(head: Host, node: string, update: Manif
   const before = await readManifest(host);
   const oldPid = (await readApiServer(host))?.pid;
   await writeText(host, UNCOMPARED, before);
-  await runKubeadmManage(head, update.kubeCluster, ['update_apiserver', node], updateCommand(head));
+  await runKubeadmManage(head, update.kubeCluster, ['update_apiserver', node], UPDATE);
   // Wait until the API server is ready or a setting is lost. The script may return before the file is written, and an
   // API server that has lost a setting may never become ready.
   const lostByNow = async () => lostSettings(before, (await readText(host, MANIFEST)) ?? before);
@@ -52,7 +53,7 @@ export async function regenerateManifest(head: Host, node: string, update: Manif
   throw new Failure(
     'task-failed',
     `cm-kubeadm-manage dropped ${lost.join(', ')} from the manifest of the API server on ${node}. The old manifest is back, with the new list of etcd servers`,
-    { hint: `to change only that list on the other hosts too: ${updateCommand(head)}` },
+    { choices: [{ purpose: 'To change only that list on the other hosts too', command: UPDATE }] },
   );
 }
 
@@ -88,7 +89,11 @@ export async function refuseUncomparedLoss(probe: Probe): Promise<void> {
     'task-failed',
     `an interrupted update has dropped ${lost.join(', ')} from the manifest of the API server on ${probe.name}`,
     {
-      hint: `put the old one back: ssh ${probe.name} mv ${UNCOMPARED} ${MANIFEST}; then: ${updateCommand(probe)}. If the manifest is right as it is: ssh ${probe.name} rm ${UNCOMPARED}`,
+      choices: [
+        { purpose: 'Put the old one back', command: `ssh ${probe.name} mv ${UNCOMPARED} ${MANIFEST}` },
+        { purpose: 'Then', command: UPDATE },
+        { purpose: 'If the manifest is right as it is', command: `ssh ${probe.name} rm ${UNCOMPARED}` },
+      ],
     },
   );
 }
@@ -111,20 +116,20 @@ function waitForApiServer(host: Host, { timeoutS }: ManifestUpdate, isDone: () =
     host,
     timeoutS,
     `the API server on ${host.name}`,
-    `ssh ${host.name} crictl ps -a --name kube-apiserver`,
+    [{ purpose: 'To see its containers', command: `ssh ${host.name} crictl ps -a --name kube-apiserver` }],
     isDone,
   );
 }
 
-/** Polls until `isReady` returns true. The timeout error names `who`, and suggests the command `next`. */
+/** Polls until `isReady` returns true. The timeout error names `who`, and offers `choices`. */
 export async function waitUntilReady(
   host: Host,
   timeoutS: number,
   who: string,
-  next: string,
+  choices: readonly Choice[],
   isReady: () => Promise<boolean>,
 ): Promise<void> {
-  const failure = (): Failure => new Failure('timed-out', `${who} is not ready after ${timeoutS} s`, { hint: next });
+  const failure = (): Failure => new Failure('timed-out', `${who} is not ready after ${timeoutS} s`, { choices });
   const findObstacle = async () => ((await isReady()) ? undefined : `${who} is not ready yet`);
   await waitUntil(host, { everyMs: POLL_MS, timeoutS, failure }, findObstacle);
 }
@@ -133,7 +138,7 @@ async function readManifest(probe: Probe): Promise<string> {
   const text = await readText(probe, MANIFEST);
   if (text !== undefined) return text;
   throw new Failure('task-failed', `the API server on ${probe.name} is stopped: there is no ${MANIFEST}`, {
-    hint: commandFor(probe, { playbook: 'start-api-servers' }),
+    choices: [{ purpose: 'To start it', command: { playbook: 'start-api-servers' } }],
   });
 }
 

@@ -1,5 +1,7 @@
 // The changes of files that make up each stage of a rotation, and those that take the first two stages back.
+
 import type { X509Certificate } from 'node:crypto';
+import { seeStatus } from '../../core/commands/choice.ts';
 import { Failure } from '../../core/failure.ts';
 import type { Host } from '../../core/host.ts';
 import { otherHost } from '../../etcd/client/client.ts';
@@ -181,7 +183,7 @@ async function extended(host: Host, { old, home, holders }: Rotation, days: numb
       throw new Failure(
         'task-failed',
         `the clock of ${probe.name} is ${behindMs / 1000} s behind that of ${host.name}, so it would reject the authority`,
-        { hint: 'correct the clock that is wrong: quorate status' },
+        { choices: [seeStatus('Correct the clock that is wrong')] },
       );
     if (behindMs > 0) await pause(host, behindMs);
   }

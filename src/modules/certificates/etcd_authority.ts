@@ -93,12 +93,12 @@ function stageOf(rotation: Rotation, given: Params, isCheck: boolean): readonly 
 function reversalOf(rotation: Rotation, { state, extend }: Params, nowMs: number): readonly FileStep[] {
   if (state !== 'created' && state !== 'trusted')
     throw new Failure('invalid-value', `the stage \`${state}\` cannot be taken back with this module`, {
-      hint: 'etcd_revert_certificates puts earlier certificates back',
+      note: 'etcd_revert_certificates puts earlier certificates back',
     });
   const [used] = extend ? [] : issuedByNext(rotation);
   const stays = (why: string): Failure =>
     new Failure('task-failed', `the new authority stays, because ${why}`, {
-      hint: 'run rotate-authority again: it does what is left',
+      note: 'run rotate-authority again: it does what is left',
     });
   if (used) throw stays(`${used.path} on ${used.probe.name} was issued by it`);
   if (rotation.next && Date.parse(rotation.old.validTo) < nowMs) throw stays('the old one has expired');
@@ -112,7 +112,7 @@ function reversalOf(rotation: Rotation, { state, extend }: Params, nowMs: number
 async function checkEarlierStages(rotation: Rotation, { state, extend }: Params): Promise<void> {
   const refuse = (why: string): Failure =>
     new Failure('task-failed', `the authority cannot be ${state} yet, because ${why}`, {
-      hint: 'run rotate-authority again: it does what is left',
+      note: 'run rotate-authority again: it does what is left',
     });
   if (state === 'created' || (state === 'finished' && !rotation.next)) return;
   if (!rotation.next) throw refuse('no new one has been created');

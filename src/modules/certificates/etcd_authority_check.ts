@@ -40,7 +40,7 @@ export const etcdAuthorityCheck = observe({
   checksSetup: () => true, // Reads only files and settings, so it may use cached reads.
   async observe(probe, given) {
     const rotation = await readRotation(probe, given);
-    const hint = 'run rotate-authority again: it does what is left';
+    const note = 'run rotate-authority again: it does what is left';
     if (!rotation.next) throw new Failure('task-failed', 'no change of the authority is under way');
     for (const { probe: member, settings } of rotation.holders) {
       if (!settings || !given.members.includes(member.name)) continue;
@@ -49,7 +49,7 @@ export const etcdAuthorityCheck = observe({
         const fault = isMeant && faultOf(handshake, rotation, given.state);
         if (fault)
           throw new Failure('task-failed', `for ${handshake.side}, etcd on ${member.name} ${fault}`, {
-            hint: `check that it reads ${handshake.files.cert} and ${handshake.files.authority}, and restart it; then ${hint}`,
+            note: `check that it reads ${handshake.files.cert} and ${handshake.files.authority}, and restart it; then ${note}`,
           });
       }
     }
@@ -58,7 +58,7 @@ export const etcdAuthorityCheck = observe({
       ...members.filter(name => given.members.includes(name)).map(name => `etcd on ${name}`),
       ...apiServers.map(name => `the API server on ${name}`),
     ];
-    if (stale) throw new Failure('task-failed', `${stale} has not loaded its present authorities`, { hint });
+    if (stale) throw new Failure('task-failed', `${stale} has not loaded its present authorities`, { note });
     return {};
   },
 });

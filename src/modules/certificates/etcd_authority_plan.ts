@@ -1,5 +1,5 @@
 import type { X509Certificate } from 'node:crypto';
-import { commandFor } from '../../core/commands/next-command.ts';
+import type { NextRun } from '../../core/commands/next-command.ts';
 import { Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
 import { observe } from '../../core/module.ts';
@@ -77,15 +77,14 @@ export const etcdAuthorityPlan = observe({
   async observe(probe, given) {
     const { members, authority, extend, days } = given;
     const rotation = await readRotation(probe, given);
-    const command = (extend: boolean): string =>
-      commandFor(probe, {
-        playbook: 'rotate-authority',
-        inputs: authority === 'both' ? { extend } : { authority, extend },
-      });
+    const command = (extend: boolean): NextRun => ({
+      playbook: 'rotate-authority',
+      inputs: authority === 'both' ? { extend } : { authority, extend },
+    });
     const { trustFile, next, old, home, unread } = rotation;
     if (next && isExtension(rotation) !== extend)
       throw new Failure('task-failed', `an earlier run has begun to ${extend ? 'replace' : 'extend'} the authority`, {
-        hint: `finish that first: ${command(!extend)}`,
+        choices: [{ purpose: 'Finish that first', command: command(!extend) }],
       });
     if (extend && !next && days !== undefined) refuseShortening(old, days, probe.clock.now());
     if (!extend) await refuseSharedAuthority(rotation, command(true));
@@ -93,7 +92,7 @@ export const etcdAuthorityPlan = observe({
     const needed = keyless.find(({ user }) => user !== undefined);
     if (needed)
       throw new Failure('task-failed', `${needed.path} on ${needed.probe.name} has no key in a file of its own`, {
-        hint: `give ${needed.user} separate files for its certificate and its key`,
+        note: `give ${needed.user} separate files for its certificate and its key`,
       });
     const toIssue = extend ? [] : issuedByOld(rotation).filter(isRenewable);
     for (const file of toIssue) checkCopyable(file.probe.name, file.path, file.certificates[0]);
@@ -136,7 +135,7 @@ function refuseShortening(old: X509Certificate, days: number, nowMs: number): vo
   throw new Failure(
     'task-failed',
     `the authority is valid until ${dayOf(endMs)}, so a lifetime of ${days} days from today would shorten it`,
-    { hint: `to extend it, set days to more than ${Math.ceil((endMs - nowMs) / DAY_MS)}` },
+    { note: `to extend it, set days to more than ${Math.ceil((endMs - nowMs) / DAY_MS)}` },
   );
 }
 
@@ -148,7 +147,7 @@ function clientsOf({ holders, old, next }: Rotation): string[] {
   );
 }
 
-async function refuseSharedAuthority({ holders, old }: Rotation, toExtend: string): Promise<void> {
+async function refuseSharedAuthority({ holders, old }: Rotation, toExtend: NextRun): Promise<void> {
   for (const { probe, apiServer } of holders) {
     const [file] = await listCertificates(probe, [apiServer?.options.get('client-ca-file') ?? []].flat());
     if (!file || !includes(file, old)) continue;
@@ -156,7 +155,7 @@ async function refuseSharedAuthority({ holders, old }: Rotation, toExtend: strin
       'task-failed',
       `Kubernetes has the same authority as etcd (${file.path} on ${probe.name}), so its users and nodes would be locked out`,
       {
-        hint: `to keep its key and only make it last longer: ${toExtend}`,
+        choices: [{ purpose: 'To keep its key and only make it last longer', command: toExtend }],
       },
     );
   }

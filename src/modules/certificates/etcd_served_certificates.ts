@@ -40,12 +40,18 @@ export const etcdServedCertificates = observe({
       const [file] = await listCertificates(probe, [files.cert ?? '']);
       if (!file || !includes(file, certificate))
         throw new Failure('task-failed', `${presents}, and not the one in ${files.cert}`, {
-          next: [{ playbook: 'rolling-restart', inputs: { nodes: probe.name } }],
-          hint: 'it may see an older file, as in a container; a restart makes it read the present one',
+          note: 'it may see an older file, as in a container',
+          choices: [
+            {
+              purpose: 'A restart makes it read the present one',
+              command: { playbook: 'rolling-restart', inputs: { nodes: probe.name } },
+              replacesRun: true,
+            },
+          ],
         });
       if (expiresWithin(period, days, probe.clock.now()))
         throw new Failure('task-failed', `${presents}, which is less than ${days} days from now`, {
-          hint: 'its issuer gives it too short a lifetime',
+          note: 'its issuer gives it too short a lifetime',
         });
       ends.push(period.validToMs);
     }

@@ -23,7 +23,7 @@ const USAGES: ReadonlyMap<string, string> = new Map([
 
 const notRenewed = (host: string, path: string, why: string): Failure =>
   new Failure('task-failed', `${path} on ${host} is not renewed, because ${why}`, {
-    hint: 'have it issued with the tool that made it',
+    note: 'have it issued with the tool that made it',
   });
 
 /** Throws Failure `task-failed` if it is known in advance that a new certificate would differ from the old one. */

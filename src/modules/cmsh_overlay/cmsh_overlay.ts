@@ -72,7 +72,7 @@ export const cmshOverlay = converge<typeof params, typeof returns, State>({
   async observe(probe, given, applied) {
     const contradiction = contradictions(given.overlays)[0];
     if (contradiction !== undefined) {
-      throw new Mismatch(PARAMETERS, 'invalid-value', contradiction.message, { hint: contradiction.hint });
+      throw new Mismatch(PARAMETERS, 'invalid-value', contradiction.message, { note: contradiction.hint });
     }
     try {
       // A start is attempted only once. If etcd fails again, the task that waits for it says why.

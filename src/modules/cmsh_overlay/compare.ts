@@ -73,7 +73,14 @@ export async function compareOverlays(probe: Probe, given: Params) {
       SETUP,
       'bcm-refused',
       `${shadow.node} has ${given.etcd_role} from ${shadow.by}, which has a higher priority than the overlay ${shadow.overlay}`,
-      { hint: `to see where its roles come from: cmsh -c "device use ${shadow.node}; roles; list -p"` },
+      {
+        choices: [
+          {
+            purpose: 'To see where its roles come from',
+            command: `cmsh -c "device use ${shadow.node}; roles; list -p"`,
+          },
+        ],
+      },
     );
   }
   if (currentRoles) refuseUnknownNodes(steps, started, currentRoles);
@@ -137,7 +144,8 @@ function stepOf(entry: DesiredOverlay, found: KnownOverlays, probe: Probe): Over
   }
   if (clone_from === undefined) {
     throw new Mismatch(SETUP, 'bcm-refused', `BCM on ${probe.name} has no configuration overlay ${name}`, {
-      hint: 'to list the overlays: cmsh -c "configurationoverlay; list"; to create it, add clone_from',
+      note: 'to create it, add clone_from',
+      choices: [{ purpose: 'To list the overlays', command: 'cmsh -c "configurationoverlay; list"' }],
     });
   }
   const cloned = found.get(clone_from);
@@ -147,7 +155,7 @@ function stepOf(entry: DesiredOverlay, found: KnownOverlays, probe: Probe): Over
       'bcm-refused',
       `BCM on ${probe.name} has no configuration overlay ${clone_from} to clone`,
       {
-        hint: 'to list the overlays: cmsh -c "configurationoverlay; list"',
+        choices: [{ purpose: 'To list the overlays', command: 'cmsh -c "configurationoverlay; list"' }],
       },
     );
   }
@@ -172,8 +180,8 @@ function refuseUnknownNodes(steps: readonly OverlayStep[], started: readonly str
   const check = (nodes: readonly string[], consequence: string): void => {
     const unknown = nodes.find(node => !known.includes(node));
     if (unknown === undefined) return;
-    const hint = `the known nodes: ${known.join(', ')}`;
-    throw new Mismatch(SETUP, 'bcm-refused', `BCM has no node ${unknown}, so ${consequence}`, { hint });
+    const note = `the known nodes: ${known.join(', ')}`;
+    throw new Mismatch(SETUP, 'bcm-refused', `BCM has no node ${unknown}, so ${consequence}`, { note });
   };
   for (const { name, before, after } of steps) {
     const added = (after?.nodes ?? []).filter(node => !(before?.nodes ?? []).includes(node));

@@ -36,10 +36,10 @@ export async function reportedAs<R>(
     return { ...(await run()), cmd };
   } catch (error) {
     if (!(error instanceof Failure) || error.code !== 'command-failed') throw error;
-    const { code, message, hint, result } = error;
+    const { code, message, advice, result } = error;
     throw new Failure(code, program === undefined ? message : message.replace(/^\S+ ended/, `${program} ended`), {
       result: { ...result, cmd },
-      hint,
+      ...advice,
     });
   }
 }

@@ -189,13 +189,12 @@ export const command = act({
     });
     const result = { ...resultOf(argv, out, given), ...timesOf(startMs, out) };
     if (out.code === 0) return result;
-    const hint = hintFor(argv, out, host.cluster.access);
-    const more = { hint };
+    const note = noteOnEtcdctl(argv, out, host.cluster.access);
     const notStarted = whyNotStarted(words, out);
     if (notStarted !== undefined)
-      throw new Failure('command-failed', notStarted.msg, { result: { ...result, ...notStarted }, ...more });
+      throw new Failure('command-failed', notStarted.msg, { result: { ...result, ...notStarted }, note });
     const message = `${argv[0]} ended with status ${out.code}${lastOutputLine(result)}`;
-    throw new Failure('command-failed', message, { result: { ...result, msg: 'non-zero return code' }, ...more });
+    throw new Failure('command-failed', message, { result: { ...result, msg: 'non-zero return code' }, note });
   },
 });
 
@@ -230,7 +229,7 @@ async function expandWords(
         'invalid-value',
         `${word} is a secret, and every user of the host could read it as an argument`,
         {
-          hint: 'use `shell`, or a program that reads the variable itself, with `expand_argument_vars: false`',
+          note: 'use `shell`, or a program that reads the variable itself, with `expand_argument_vars: false`',
         },
       );
     }
@@ -265,10 +264,10 @@ function wordsOf({ cmd, argv }: Params): readonly string[] {
 }
 
 /**
- * Returns a hint if etcdctl was not found. Under BCM, it is on the PATH only after its environment module is loaded,
+ * Returns a note if etcdctl was not found. Under BCM, it is on the PATH only after its environment module is loaded,
  * which needs a login shell.
  */
-function hintFor(argv: readonly string[], { code, stderr }: Out, { module }: ClusterAccess): string | undefined {
+function noteOnEtcdctl(argv: readonly string[], { code, stderr }: Out, { module }: ClusterAccess): string | undefined {
   if (code !== 127 || module === undefined) return undefined;
   const line = /^(\S*\/)?(ba|da)?sh$/.test(argv[0] ?? '') ? (argv.at(-1) ?? '') : shellCommand(argv);
   if (!/\betcdctl\b/.test(line) && !/\bmodule: (command )?not found/.test(stderr)) return undefined;

@@ -126,7 +126,7 @@ function textOf({ path, bytes }: LocalFile): string {
     'invalid-value',
     `${path} is ${text === undefined ? 'not a text file' : 'empty'}, so it is not a script`,
     {
-      hint: 'copy a program with `copy`, and run it with `command`',
+      note: 'copy a program with `copy`, and run it with `command`',
     },
   );
 }

@@ -19,7 +19,7 @@ export function mayBeNamedLater(
 }
 
 export function notAMember(message: string, mayAppear: boolean): Failure {
-  const advice = { hint: 'add it as a learner first: etcdctl_member with state: learner' };
+  const advice = { note: 'add it as a learner first: etcdctl_member with state: learner' };
   return mayAppear
     ? new Failure('task-failed', message, advice)
     : new Mismatch(MEMBERS, 'task-failed', message, advice);

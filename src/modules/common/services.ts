@@ -1,3 +1,4 @@
+import type { Advice } from '../../core/commands/advice.ts';
 import { Failure } from '../../core/failure.ts';
 import type { Probe, Service } from '../../core/host.ts';
 import { Mismatch } from '../../core/modules/mismatch.ts';
@@ -15,7 +16,7 @@ export const serviceNamed = (probe: Probe, name: string): Service =>
   isEtcdUnit(name) ? platformOf(probe.cluster).etcd : systemdUnit(name);
 
 /** Returns the failure of a task that needs a service to be stopped. A dry run predicts the stops of etcd only. */
-export function stillRunning(probe: Probe, name: string, message: string, advice: { readonly hint: string }): Failure {
+export function stillRunning(probe: Probe, name: string, message: string, advice: Advice): Failure {
   if (!isEtcdUnit(name)) return new Failure('task-failed', message, advice);
   return new Mismatch({ kind: 'process', host: probe.name }, 'task-failed', message, advice);
 }

@@ -1,6 +1,7 @@
+import { type Choice, runAgain, seeStatus } from '../../core/commands/choice.ts';
 import { control } from '../../core/module.ts';
 import type { RunEffect } from '../../core/modules/run-effect.ts';
-import { Type } from '../../core/schema.ts';
+import { type Static, Type } from '../../core/schema.ts';
 import { withoutUndefined } from '../../core/without-undefined.ts';
 import { nextCommandOf, nextParam } from './next-param.ts';
 
@@ -44,6 +45,7 @@ export const assert = control({
         }),
       ),
       next: Type.Optional(nextParam),
+      purpose: Type.Optional(Type.String({ description: 'The reason to type `next`, such as "To start it".' })),
       quiet: Type.Boolean({ default: false, description: 'Do not show `success_msg`.' }),
     },
     { additionalProperties: false },
@@ -67,7 +69,7 @@ export const assert = control({
     },
   ],
   isInstant: true, // Never waits, so the runner may read ahead.
-  control({ that, written = [], fail_msg, success_msg, again_with, next, quiet }): readonly RunEffect[] {
+  control({ that, written = [], fail_msg, success_msg, quiet, ...advice }): readonly RunEffect[] {
     const conditions = typeof that === 'boolean' ? [that] : that;
     const failed = conditions.indexOf(false);
     if (failed < 0) {
@@ -77,13 +79,29 @@ export const assert = control({
     }
     const which = conditions.length === 1 ? undefined : `condition ${failed + 1} of ${conditions.length} is false`;
     const text = fail_msg === undefined ? undefined : textOf(fail_msg);
-    // The condition's number goes in parentheses, because `fail_msg` often ends with a command to copy.
     let message = text ?? which ?? 'the condition is false';
     if (text !== undefined && which) message = `${text} (${which})`;
+    const choices = choicesOf(advice);
     const assertion = [written].flat()[failed];
     const fields = withoutUndefined({ msg: text ?? 'Assertion failed', evaluated_to: false, assertion });
-    return [{ kind: 'check', that: false, message, fields, againWith: again_with, next: nextCommandOf(next) }];
+    return [{ kind: 'check', that: false, message, fields, ...(choices.length > 0 && { choices }) }];
   },
 });
+
+interface GivenAdvice {
+  readonly again_with?: string;
+  readonly next?: Static<typeof nextParam>;
+  readonly purpose?: string;
+}
+
+function choicesOf({ again_with: options, next, purpose }: GivenAdvice): readonly Choice[] {
+  const command = nextCommandOf(next);
+  const allow = [...(options ?? '').matchAll(/--allow[ =](\S+)/g)].flatMap(([, risks = '']) => risks.split(','));
+  const again = options === undefined ? [] : [runAgain(options, allow)];
+  if (!command) return again;
+  const choice = { purpose: purpose ?? (next === 'status' ? seeStatus().purpose : 'Next'), command };
+  if (options === '') return [{ ...choice, replacesRun: 'always' }];
+  return options === undefined ? [{ ...choice, replacesRun: true }] : [choice, ...again];
+}
 
 const textOf = (lines: string | readonly string[]): string => (typeof lines === 'string' ? lines : lines.join('\n'));

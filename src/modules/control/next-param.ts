@@ -21,7 +21,7 @@ const run = Type.Object(
 /** The parameter with which `assert` and `debug` suggest a command. */
 export const nextParam = Type.Union([Type.Literal('status'), run], {
   description:
-    'A command to show after the message and a colon: `status`, or a run with `playbook`, `inputs` and `allow`. It gets the inventory, the cluster and the login options of this run.',
+    'A command to suggest after the message: `status`, or a run with `playbook`, `inputs` and `allow`. It gets the inventory, the cluster and the login options of this run.',
 });
 
 export const nextCommandOf = (next: Static<typeof nextParam> | undefined): NextCommand | undefined =>

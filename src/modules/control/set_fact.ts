@@ -55,7 +55,7 @@ export const setFact = control({
     // The names are checked at run time because they can come from expressions.
     const wrong = Object.keys(facts).find(name => !NAME.test(name));
     if (wrong !== undefined)
-      throw new Failure('invalid-value', `\`${wrong}\` is not a valid name for a variable`, { hint: HINT });
+      throw new Failure('invalid-value', `\`${wrong}\` is not a valid name for a variable`, { note: HINT });
     return [
       {
         kind: 'set-facts',

@@ -96,7 +96,12 @@ export const etcdCertificate = observe<typeof params, typeof returns>({
     const [shown] = wrong.length > 0 ? worst : results.toSorted((a, b) => compareTexts(a.expires, b.expires));
     if (!shown)
       throw new Failure('task-failed', `etcd on ${probe.name} is started without a certificate`, {
-        hint: `to see its unit: ssh ${probe.name} ${platformOf(probe.cluster).etcd.commands.settings}`,
+        choices: [
+          {
+            purpose: 'To see its unit',
+            command: `ssh ${probe.name} ${platformOf(probe.cluster).etcd.commands.settings}`,
+          },
+        ],
       });
     const files = [...new Set(wrong.flatMap(one => [one.pair.certificate, one.pair.key]))];
     return {
@@ -128,7 +133,14 @@ function judge(
     throw new Failure(
       'task-failed',
       `the clock of ${probe.name} is wrong, or that of this machine: they differ by ${Math.round(Math.abs(clockOffsetMs) / 1000)} s, and the certificate is valid by only one of them`,
-      { hint: `correct it first, because a new certificate would not help: ssh ${probe.name} chronyc makestep` },
+      {
+        choices: [
+          {
+            purpose: 'Correct it first, because a new certificate would not help',
+            command: `ssh ${probe.name} chronyc makestep`,
+          },
+        ],
+      },
     );
   const soon = expiresWithin(own, days, nowMs) ? `expires on ${expires}` : '';
   return { problem: problemNow ?? soon, expires, isAccepted: problemNow === undefined };

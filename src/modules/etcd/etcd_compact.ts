@@ -1,3 +1,4 @@
+import { seeStatus } from '../../core/commands/choice.ts';
 import { AnswerLost, Failure } from '../../core/failure.ts';
 import { converge } from '../../core/module.ts';
 import { Type } from '../../core/schema.ts';
@@ -85,7 +86,7 @@ export const etcdCompact = converge<typeof params, typeof returns, History>({
     if (/timed out|deadline exceeded/.test(out.stderr))
       throw new AnswerLost(client.probe.name, 'etcdctl compact', lastLine(out.stderr));
     throw new Failure('command-failed', `etcd did not compact its history: ${lastLine(out.stderr)}`, {
-      hint: 'to see the state of the cluster: quorate status',
+      choices: [seeStatus('To see the state of the cluster')],
     });
   },
   byHand(p, { cluster, etcdHosts: [first = ''] }, { revision }) {

@@ -1,3 +1,4 @@
+import { seeStatus } from '../../core/commands/choice.ts';
 import { AnswerLost, Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
 import { converge } from '../../core/module.ts';
@@ -95,7 +96,9 @@ export const etcdDefragment = converge<typeof params, typeof returns, MemberData
     const member = cluster.members.find(({ clientUrls }) => clientUrls.some(url => urls.includes(url)));
     const node = (member && nodeOf(host, member)) ?? p.member;
     throw new Failure('command-failed', `${p.member} was not defragmented: ${why}`, {
-      hint: `check that there is space for a second copy of its database: ssh ${node} df -h`,
+      choices: [
+        { purpose: 'Check that there is space for a second copy of its database', command: `ssh ${node} df -h` },
+      ],
     });
   },
   byHand(p, { cluster, etcdHosts: [first = ''] }, { urls }) {
@@ -125,14 +128,14 @@ async function checkRoom(probe: Probe, member: ObservedMember, { inUse }: Space)
   throw new Failure(
     'task-failed',
     `${dataDir} on ${node} has ${inMib(free)} free, and a defragmentation needs ${inMib(needed)} for a second copy of the data`,
-    { hint: `free space on that disk first: ssh ${node} df -h ${dataDir}` },
+    { choices: [{ purpose: 'Free space on that disk first', command: `ssh ${node} df -h ${dataDir}` }] },
   );
 }
 
 function memberNamed({ cluster, client }: ClusterView, name: string): ObservedMember {
   const member = findMemberOrNode(client.probe, cluster.members, name, 'member');
   if (member) return member;
-  throw new Failure('task-failed', `${name} is not a member`, { hint: 'to see the members: quorate status' });
+  throw new Failure('task-failed', `${name} is not a member`, { choices: [seeStatus('To see the members')] });
 }
 
 const changeOf = (member: string, { size, inUse }: Space) => ({

@@ -1,3 +1,4 @@
+import { seeStatus } from '../../core/commands/choice.ts';
 import { Failure } from '../../core/failure.ts';
 import { noRisks } from '../../core/guard.ts';
 import { converge } from '../../core/module.ts';
@@ -38,7 +39,7 @@ export const etcdDisarm = converge<typeof params, typeof returns, undefined>({
         'task-failed',
         `${who(other.memberId)} has raised the alarm ${other.kind}, so no alarm was cleared`,
         {
-          hint: 'find the cause first: quorate status',
+          choices: [seeStatus('Find the cause first')],
         },
       );
     if (alarms.length === 0) return { kind: 'same', state: undefined, result: { alarms: 0 } };
@@ -51,7 +52,7 @@ export const etcdDisarm = converge<typeof params, typeof returns, undefined>({
     const { client, cluster } = await readCluster(host, accessOf(host, p));
     const outcome = await runChange(host, client, ['alarm', 'disarm'], leaderEndpoints(cluster));
     if (outcome.kind !== 'refused') return undefined;
-    throw new Failure('command-failed', `etcd did not clear the alarm: ${outcome.why}`, { hint: 'quorate status' });
+    throw new Failure('command-failed', `etcd did not clear the alarm: ${outcome.why}`, { choices: [seeStatus()] });
   },
   byHand: (p, { cluster, etcdHosts: [first = ''] }) => [
     { host: first, command: etcdctlLine(accessOf({ cluster }, p), 'alarm disarm'), until: 'alarm list prints nothing' },

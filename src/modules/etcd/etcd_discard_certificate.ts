@@ -69,7 +69,7 @@ export const etcdDiscardCertificate = act<typeof params, typeof returns>({
   async apply(host, given) {
     const paths = pathsOf(given);
     if (paths.length === 0)
-      throw new Failure('invalid-value', 'the task names no certificate', { hint: 'set `files`' });
+      throw new Failure('invalid-value', 'the task names no certificate', { note: 'set `files`' });
     const moved: string[] = [];
     for (const path of paths) {
       if ((await host.read(readCommand(['test', '-e', path]))).code !== 0) continue;

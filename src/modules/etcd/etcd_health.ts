@@ -1,3 +1,4 @@
+import { seeStatus } from '../../core/commands/choice.ts';
 import { Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
 import { observe } from '../../core/module.ts';
@@ -153,8 +154,8 @@ export const etcdHealth = observe<typeof params, typeof returns>({
       },
     });
     if (reading.error) {
-      const { code, message, hint, next } = reading.error;
-      throw new Failure(code, explain(message), { hint, next });
+      const { code, message, advice } = reading.error;
+      throw new Failure(code, explain(message), advice);
     }
     if (expired) throw elections();
     return await resultOf(reading.seen, p);
@@ -201,7 +202,7 @@ function findHealthProblem(cluster: Cluster, p: Params): Unhealthy | undefined {
   const [problem] = problemsOf({ ...cluster, alarms: cluster.alarms.filter(alarm => !isKnown(alarm)) });
   if (problem) {
     const code = problem.kind === 'no-quorum' || problem.kind === 'wrong-cluster' ? problem.kind : 'task-failed';
-    const error = new Failure(code, describeAlone(problem, cluster), { hint: 'to see what to do: quorate status' });
+    const error = new Failure(code, describeAlone(problem, cluster), { choices: [seeStatus('To see what to do')] });
     return { error, final: problem.kind === 'alarm' || problem.kind === 'wrong-cluster' };
   }
   const { voters, learners } = quorumStatusOf(cluster.members);
@@ -215,10 +216,10 @@ const namesOf = (members: readonly ObservedMember[]): string =>
   members.length === 0 ? '' : `: ${members.map(displayName).join(', ')}`;
 
 const elections = (): Failure =>
-  new Failure('task-failed', 'the voters keep electing a new leader', { hint: 'to see why: quorate status' });
+  new Failure('task-failed', 'the voters keep electing a new leader', { choices: [seeStatus('To see why')] });
 
 const retryable = (message: string): Unhealthy => ({
-  error: new Mismatch(MEMBERS, 'task-failed', message, { hint: 'to see the members: quorate status' }),
+  error: new Mismatch(MEMBERS, 'task-failed', message, { choices: [seeStatus('To see the members')] }),
   final: false,
 });
 

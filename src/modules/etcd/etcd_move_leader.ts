@@ -1,3 +1,4 @@
+import { seeStatus } from '../../core/commands/choice.ts';
 import { Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
 import { shellCommand } from '../../core/manual-steps.ts';
@@ -74,7 +75,7 @@ export const etcdMoveLeader = converge<typeof params, typeof returns, Move>({
   },
   async observe(probe, p) {
     if (p.to === undefined && p.away_from === undefined)
-      throw new Failure('invalid-value', 'etcd_move_leader needs to or away_from', { hint: 'add one of them' });
+      throw new Failure('invalid-value', 'etcd_move_leader needs to or away_from', { note: 'add one of them' });
     const { cluster } = await readCluster(probe, accessOf(probe, p));
     const leader = cluster.members.find(m => m.id === cluster.leaderId);
     if (!leader) return { kind: 'unknown', why: 'the members do not agree on a leader' };
@@ -143,5 +144,5 @@ function successor(probe: Probe, { members }: Cluster, { to, away_from = '' }: P
   if (to === undefined) why = `there is no healthy voter except ${away_from}`;
   else if (wanted === undefined) why = `${to} is not a member`;
   else why = `${displayName(wanted)} cannot lead: it is ${wanted.role === 'learner' ? 'a learner' : 'not healthy'}`;
-  throw new Failure('task-failed', why, { hint: 'to see the members: quorate status' });
+  throw new Failure('task-failed', why, { choices: [seeStatus('To see the members')] });
 }

@@ -1,4 +1,4 @@
-import { commandFor } from '../../core/commands/next-command.ts';
+import { seeStatus } from '../../core/commands/choice.ts';
 import { Failure } from '../../core/failure.ts';
 import { shellCommand } from '../../core/manual-steps.ts';
 import type { Change } from '../../core/module.ts';
@@ -57,7 +57,7 @@ export const etcdPeerUrl = converge<typeof params, typeof returns, Member>({
     const { cluster, client } = await readCluster(probe, accessOf(probe, p));
     const member = findMemberOrNode(probe, cluster.members, p.name, 'name');
     if (!member)
-      throw new Failure('task-failed', `${p.name} is not a member`, { hint: 'to see the members: quorate status' });
+      throw new Failure('task-failed', `${p.name} is not a member`, { choices: [seeStatus('To see the members')] });
     const { id, peerUrls } = member;
     const urls = p.peer_url.split(',');
     if (peerUrls.length === urls.length && urls.every(url => hasPeerUrl(member, url)))
@@ -65,7 +65,12 @@ export const etcdPeerUrl = converge<typeof params, typeof returns, Member>({
     // Before 3.5.31, a learner would count as a voter after this change (etcd-io/etcd #21694).
     if (member.role === 'learner')
       throw new Failure('task-failed', `${p.name} is a learner, and etcd may treat it as a voter after such a change`, {
-        hint: `cancel its addition, then add it again: ${commandFor(probe, { playbook: 'cancel-add', inputs: { node: p.name } })}`,
+        choices: [
+          {
+            purpose: 'Cancel its addition, then add it again',
+            command: { playbook: 'cancel-add', inputs: { node: p.name } },
+          },
+        ],
       });
     const other = cluster.members.find(one => one !== member && urls.some(url => hasPeerUrl(one, url)));
     if (other) throw new Failure('task-failed', `${p.peer_url} is the peer URL of ${displayName(other)}`);
@@ -125,6 +130,6 @@ async function mustAnswer(client: Client, url: string): Promise<void> {
   const { code, stderr } = first.code === 2 ? await get() : first;
   if (code === 0) return;
   throw new Failure('task-failed', `no member answers at ${url}: ${lastLine(stderr)}`, {
-    hint: 'check where the member listens: --listen-peer-urls of its etcd; then quorate status',
+    note: 'check where the member listens: --listen-peer-urls of its etcd',
   });
 }

@@ -1,4 +1,5 @@
 import { posix } from 'node:path';
+import { seeStatus } from '../../core/commands/choice.ts';
 import { AnswerLost, Failure, Unreachable } from '../../core/failure.ts';
 import { noRisks, type SnapshotEvidence } from '../../core/guard.ts';
 import type { Host, Probe } from '../../core/host.ts';
@@ -268,7 +269,7 @@ function selectMember(
     .map(displayName);
   const why = silent.length === 0 ? '' : `; these voters do not answer: ${silent.join(', ')}`;
   throw new Failure('task-failed', `${who} to take a snapshot from${why}`, {
-    hint: 'to see the state of the cluster: quorate status',
+    choices: [seeStatus('To see the state of the cluster')],
   });
 }
 

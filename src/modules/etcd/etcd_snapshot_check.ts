@@ -90,13 +90,13 @@ export const etcdSnapshotCheck = observe<typeof params, typeof returns>({
     const hosts = other_hosts || !platformOf(asked.cluster).traits.has_head_node ? snapshotHosts(asked) : [asked.name];
     if (path === '')
       throw new Failure('invalid-value', 'no snapshot is given', {
-        hint: await newestSnapshots(asked, hosts, directory),
+        note: await newestSnapshots(asked, hosts, directory),
       });
     const probe = await snapshotHolder(asked, path, hosts);
     const there = await probe.read(readCommand(['test', '-f', path]));
     if (there.code !== 0)
       throw new Failure('task-failed', `there is no snapshot ${path} on ${hosts.join(', ')}`, {
-        hint: await newestSnapshots(probe, hosts, directory),
+        note: await newestSnapshots(probe, hosts, directory),
       });
     const { size, sha256, hasChecksum } = await checkOnAllHosts(probe, also_on, path, without_checksum);
     const client = await orNothing(() => openClientOrSpare(probe, accessOf(probe, { environment_module })));
@@ -105,7 +105,7 @@ export const etcdSnapshotCheck = observe<typeof params, typeof returns>({
       : await contentsWithoutTools(probe, path);
     if (!hasChecksum && (needed === 0 || needed > size))
       throw new Failure('task-failed', `${path} is truncated, damaged, or not an etcd database`, {
-        hint: "use another member's copy, or a snapshot",
+        note: "use another member's copy, or a snapshot",
       });
     const written_at = await modifiedAt(probe, path);
     return {
@@ -122,7 +122,7 @@ export const etcdSnapshotCheck = observe<typeof params, typeof returns>({
   },
 });
 
-/** Lists the latest snapshots, by modification time, as a hint. */
+/** Lists the latest snapshots, by modification time, as a note. */
 async function newestSnapshots(probe: Probe, hosts: readonly string[], directory: string): Promise<string> {
   const list = (host: string) => otherHost(probe, host).read(readCommand(['ls', '-t', '-1', '--', directory]));
   const outs = await Promise.all(hosts.map(host => list(host).then(({ stdout }) => stdout, describeFailure)));

@@ -1,3 +1,4 @@
+import { seeStatus } from '../../core/commands/choice.ts';
 import { Failure } from '../../core/failure.ts';
 import { observe } from '../../core/module.ts';
 import type { Static } from '../../core/schema.ts';
@@ -60,7 +61,7 @@ export const etcdSpace = observe<typeof params, typeof returns>({
     if (spaces.length === 0) {
       const why = answers.flatMap(answer => ('why' in answer ? [answer.why] : []))[0] ?? 'no member answers';
       throw new Failure('task-failed', `no member reports the size of its database: ${why}`, {
-        hint: 'quorate status',
+        choices: [seeStatus()],
       });
     }
     const nospace = cluster.alarms.some(alarm => alarm.kind === 'NOSPACE');

@@ -1,3 +1,4 @@
+import { seeStatus } from '../../core/commands/choice.ts';
 import { Failure } from '../../core/failure.ts';
 import { observe } from '../../core/module.ts';
 import { Type } from '../../core/schema.ts';
@@ -62,14 +63,17 @@ export const etcdUnitCheck = observe<typeof params, typeof returns>({
     const cause = whatHidesData({ name: probe.name, report }, wanted, manualSteps({ cluster: probe.cluster }));
     if (cause && (unit_required || cause.kind !== 'unit-missing')) {
       const { text, command, hint } = cause;
-      throw new Failure('task-failed', text, { hint: [command, hint].filter(step => step !== undefined).join('. ') });
+      throw new Failure('task-failed', text, {
+        note: hint,
+        choices: command ? [{ purpose: 'To repair that', command }] : [],
+      });
     }
     if (unit_required && unit.masked && !data.owner)
       throw new Failure(
         'task-failed',
         `etcd on ${probe.name} is masked, and ${data.directory} does not contain the data of a member`,
         {
-          hint: 'to see what is wrong: quorate status',
+          choices: [seeStatus('To see what is wrong')],
         },
       );
     const [owner] = data.owner ? [data.owner] : data.elsewhere.values();

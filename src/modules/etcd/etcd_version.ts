@@ -1,4 +1,3 @@
-import { completeCommands } from '../../core/commands/next-command.ts';
 import { Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
 import { onNode } from '../../core/manual-steps.ts';
@@ -57,7 +56,7 @@ export async function checkInstalledVersion(probe: Probe, running: string): Prom
   const program = await platform.findEtcd(probe, host);
   if (!settings || program === undefined)
     throw new Failure('task-failed', `${probe.name} has no unit that starts etcd`, {
-      hint: `to see how it is set up: ${onNode(probe, platform.etcd.commands.settings)}`,
+      choices: [{ purpose: 'To see how it is set up', command: onNode(probe, platform.etcd.commands.settings) }],
     });
   const out = await probe.read(readCommand([program, '--version']));
   const installed = /^etcd Version: (\S+)/m.exec(out.stdout)?.[1];
@@ -66,7 +65,9 @@ export async function checkInstalledVersion(probe: Probe, running: string): Prom
       'task-failed',
       `${program} on ${probe.name} does not report its version: ${lastLine(out.stderr)}`,
       {
-        hint: `check that the package is fully installed: ssh ${probe.name} ls -l ${program}`,
+        choices: [
+          { purpose: 'Check that the package is fully installed', command: `ssh ${probe.name} ls -l ${program}` },
+        ],
       },
     );
   if (installed === running) return { installed, differs: false, problem: '', warnings: [] };
@@ -83,6 +84,5 @@ export async function checkInstalledVersion(probe: Probe, running: string): Prom
     (await versionProblem(probe, settings, { from: running, installed, members })) ??
     (beginsMixWith35 ? await authenticationProblemFor35(probe, settings.dataDir) : undefined) ??
     (await flagProblem(probe, program, settings));
-  const advice = completeCommands(problem ?? '', { ...probe.caller, cluster: probe.cluster });
-  return { installed, differs: true, problem: advice, warnings: [...knownFaults(installed, 'server')] };
+  return { installed, differs: true, problem: problem ?? '', warnings: [...knownFaults(installed, 'server')] };
 }

@@ -1,5 +1,6 @@
 // The flags with which a member that has no data joins its cluster instead of founding another.
 
+import { seeStatus } from '../../core/commands/choice.ts';
 import type { Probe } from '../../core/host.ts';
 import { MEMBERS, Mismatch } from '../../core/modules/mismatch.ts';
 import { Type } from '../../core/schema.ts';
@@ -55,14 +56,14 @@ function membersWith(probe: Probe, cluster: Cluster, own: EtcdSettings): readonl
       'task-failed',
       `another member has the name ${own.name}, which etcd on ${probe.name} would get`,
       {
-        hint: `change --name on ${probe.name}, or its variable etcd_member_name in the inventory`,
+        note: `change --name on ${probe.name}, or its variable etcd_member_name in the inventory`,
       },
     );
   // Validate member names and URLs before writing them to files, because any etcd client can choose them.
   const odd = others.flatMap(({ peerUrls }) => peerUrls).find(url => !/^https?:\/\/[\w.:[\]-]+$/.test(url));
   if (odd !== undefined)
     throw new Mismatch(MEMBERS, 'task-failed', `a member has the peer URL ${odd}, which is not a plain address`, {
-      hint: 'to see the members: quorate status',
+      choices: [seeStatus('To see the members')],
     });
   const safeName = ({ name, id }: (typeof others)[number]): string => (/^[\w.-]+$/.test(name) ? name : id);
   return [

@@ -1,4 +1,5 @@
-import { commandFor, nameToRepeat } from '../../core/commands/next-command.ts';
+import { seeStatus } from '../../core/commands/choice.ts';
+import { type NextRun, nameToRepeat } from '../../core/commands/next-command.ts';
 import { Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
 import { orNothing, rethrowUnlessFailure } from '../../core/limits/or-nothing.ts';
@@ -139,7 +140,7 @@ export const waitForMember = observe<typeof params, typeof returns>({
     const { member, runs, stopped } = reading;
     if (!expired) return { healthy: member !== undefined, role: member?.role ?? 'unknown', stopped: [...stopped] };
     throw new Failure('task-failed', explain(await describeUnhealthy(probe, p, runs)), {
-      hint: repair ?? 'to see the cause and what to do: quorate status',
+      choices: [repair ?? seeStatus('To see the cause and what to do')],
     });
   },
 });
@@ -163,7 +164,7 @@ async function readMember(
     const member = onHost.length === 1 ? onHost[0] : findMemberOrNode(probe, cluster.members, p.name, 'peer_url');
     if (member === undefined && cluster.linearizable)
       throw new Failure('task-failed', `${p.name} is not a member`, {
-        hint: `to add it: ${addCommand(probe, p)}`,
+        choices: [{ purpose: 'To add it', command: addCommand(probe, p) }],
       });
     return cluster.linearizable && member ? { member, members: cluster.members, dbSize: leaderBytes(cluster) } : {};
   } catch (error) {
@@ -209,9 +210,9 @@ async function nodesMissingForQuorum(probe: Probe, p: Params): Promise<readonly 
   return running.length >= quorumOf(voters.length) ? [] : stopped.filter(host => voters.includes(host));
 }
 
-function addCommand(probe: Probe, p: Params): string {
+function addCommand(probe: Probe, p: Params): NextRun {
   const site = { etcd_cluster: nameToRepeat(clusterAt(probe, accessOf(probe, p)) ?? probe.cluster) };
-  return commandFor(probe, { playbook: 'add-member', inputs: { node: p.name }, site });
+  return { playbook: 'add-member', inputs: { node: p.name }, site };
 }
 
 async function describeUnhealthy(probe: Probe, { name, timeout }: Params, runs: boolean): Promise<string> {

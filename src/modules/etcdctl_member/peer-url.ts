@@ -45,7 +45,7 @@ export async function checkPeerUrl(
       'invalid-value',
       `etcd on ${node} would have the peer URL ${nodeUrls.join(', ')}, so it could not join as ${peerUrl}`,
       {
-        hint: 'correct `peer_url`; `etcd_site` returns that of each node in `peer_urls`',
+        note: 'correct `peer_url`; `etcd_site` returns that of each node in `peer_urls`',
       },
     );
 }

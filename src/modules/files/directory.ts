@@ -253,7 +253,8 @@ async function refuseWhileActive(probe: Probe, { path, unless_active }: Params):
     unless_active,
     `${unless_active} on ${probe.name} is ${state}, so ${path} was not changed`,
     {
-      hint: `stop it first (under BCM, take the node out of its configuration overlay); to see it, on ${probe.name}: ${service.commands.status}`,
+      note: 'stop it first (under BCM, take the node out of its configuration overlay)',
+      choices: [{ purpose: `To see it, on ${probe.name}`, command: service.commands.status }],
     },
   );
 }

@@ -92,8 +92,8 @@ export const fetch = converge<typeof params, typeof returns, State>({
     if (found.type === 'directory' && !given.fail_on_missing)
       return nothingFetched(given, 'remote file is a directory, fetch cannot work on directories');
     if (found.type !== 'file') {
-      const hint = 'pack a directory first: community.general.archive';
-      throw new Failure('task-failed', `${given.src} on ${probe.name} is not a file`, { hint });
+      const note = 'pack a directory first: community.general.archive';
+      throw new Failure('task-failed', `${given.src} on ${probe.name} is not a file`, { note });
     }
     const here = probe.peer(THIS_MACHINE);
     const dest = await absolutePath(copyOf(given, probe.taskHost?.name ?? probe.name), here);

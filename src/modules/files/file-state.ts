@@ -96,7 +96,7 @@ async function refuseMissingTarget(probe: Probe, given: Wanted): Promise<void> {
   const { code } = await probe.read(readCommand(['test', '-e', target]));
   if (code === 0) return;
   throw new Failure('task-failed', `${target} on ${probe.name} does not exist, so ${path} would lead nowhere`, {
-    hint: 'if it will exist later, set `force: true`',
+    note: 'if it will exist later, set `force: true`',
   });
 }
 
@@ -157,7 +157,7 @@ async function refuseLinksToSystem(probe: Probe, path: string): Promise<void> {
   const system = targets.split('\n').find(target => target !== '' && isSystemDirectory(target));
   if (system === undefined) return;
   throw new Failure('invalid-value', `a link in ${path} on ${probe.name} leads to the system directory ${system}`, {
-    hint: 'remove `follow: true`',
+    note: 'remove `follow: true`',
   });
 }
 

@@ -107,7 +107,7 @@ export const file = converge<typeof params, typeof returns, PathState>({
   async observe(probe, written, applied) {
     const given = withState(written);
     const wrong = findings(given).find(({ severity }) => severity === 'error');
-    if (wrong !== undefined) throw new Failure('invalid-value', wrong.message, wrong.hint ? { hint: wrong.hint } : {});
+    if (wrong !== undefined) throw new Failure('invalid-value', wrong.message, wrong.hint ? { note: wrong.hint } : {});
     const found = await readPath(probe, given);
     if ('why' in found) return { kind: 'unknown', why: found.why };
     if (given.state !== written.state && found.status?.type !== 'link')

@@ -180,7 +180,7 @@ function limitedMatch(text: string, regex: string): RegExpExecArray | null {
   } catch (error) {
     if (!(error instanceof OutOfTime)) throw error;
     throw new Failure('task-failed', `${regex} takes too long to match against the file`, {
-      hint: 'write a simpler pattern, with fewer `*` and `+`',
+      note: 'write a simpler pattern, with fewer `*` and `+`',
     });
   }
 }

@@ -1,3 +1,4 @@
+import { seeStatus } from '../../core/commands/choice.ts';
 import { Failure } from '../../core/failure.ts';
 import type { Host, Probe } from '../../core/host.ts';
 import { shellCommand } from '../../core/manual-steps.ts';
@@ -140,7 +141,7 @@ async function checkSigningKeys(probe: Probe, renewals: readonly ManagedCertific
   for (const key of new Set(renewals.flatMap(({ signingKey }) => signingKey ?? []))) {
     if ((await probe.read(readCommand(['test', '-s', key]))).code === 0) continue;
     throw new Failure('task-failed', `${probe.name} has no ${key}, so kubeadm cannot renew the certificates there`, {
-      hint: 'have your authority sign new ones; `kubeadm certs generate-csr` writes the requests',
+      note: 'have your authority sign new ones; `kubeadm certs generate-csr` writes the requests',
     });
   }
 }
@@ -176,8 +177,11 @@ async function awaitComponent(
   timeoutS: number,
   findObstacle: () => Promise<string | undefined>,
 ): Promise<void> {
-  const hint = 'the old certificates are kept beside the new ones, as FILE.~N~. To see what is wrong: quorate status';
+  const advice = {
+    note: 'the old certificates are kept beside the new ones, as FILE.~N~',
+    choices: [seeStatus('To see what is wrong')],
+  };
   const failure = (why: string): Failure =>
-    new Failure('timed-out', `waited ${timeoutS} s in vain until ${goal} on ${host.name}: ${why}`, { hint });
+    new Failure('timed-out', `waited ${timeoutS} s in vain until ${goal} on ${host.name}: ${why}`, advice);
   await waitUntil(host, { everyMs: 1000, timeoutS, goal: `${goal} on ${host.name}`, failure }, findObstacle);
 }

@@ -1,4 +1,3 @@
-import { commandFor } from '../../core/commands/next-command.ts';
 import { Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
 import { shellCommand } from '../../core/manual-steps.ts';
@@ -208,7 +207,7 @@ async function wantedManifest(
   const parsed = manifest && parsePod(manifest);
   if (!manifest || !parsed)
     throw new Failure('task-failed', `${ETCD_MANIFEST} on ${probe.name} is ${manifest ? 'malformed' : 'missing'}`, {
-      hint: 'put it back as it was, or copy that of another member and replace the name and the address',
+      note: 'put it back as it was, or copy that of another member and replace the name and the address',
     });
   const joining: Flags = pod.running
     ? {}
@@ -220,9 +219,14 @@ function notSetUp(probe: Probe): Failure {
   const { name, cluster } = probe;
   if (cluster.platform !== 'kubeadm-external')
     return new Failure('task-failed', `${name} is not a control-plane node`, {
-      hint: `a node becomes one when it is added to a cluster that has a quorum: ${commandFor(probe, { playbook: 'add-member', inputs: { node: name } })}`,
+      choices: [
+        {
+          purpose: 'A node becomes one when it is added to a cluster that has a quorum',
+          command: { playbook: 'add-member', inputs: { node: name } },
+        },
+      ],
     });
   return new Failure('task-failed', `${name} has no manifest of etcd`, {
-    hint: `give it a kubelet and certificates as in kubeadm's guide "Set up a High Availability etcd Cluster", and put the manifest from \`kubeadm init phase etcd local --dry-run\` at ${STOPPED_ETCD_MANIFEST}, where etcd stays stopped`,
+    note: `give it a kubelet and certificates as in kubeadm's guide "Set up a High Availability etcd Cluster", and put the manifest from \`kubeadm init phase etcd local --dry-run\` at ${STOPPED_ETCD_MANIFEST}, where etcd stays stopped`,
   });
 }

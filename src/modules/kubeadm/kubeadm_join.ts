@@ -1,3 +1,5 @@
+import type { Advice } from '../../core/commands/advice.ts';
+import { seeStatus } from '../../core/commands/choice.ts';
 import { Failure } from '../../core/failure.ts';
 import type { MembershipRisk } from '../../core/guard.ts';
 import { type Host, INPUT_FILE, type Out, type Probe } from '../../core/host.ts';
@@ -183,13 +185,16 @@ interface FailedJoin {
  */
 async function undoJoin(host: Host, join: Join, { secrets, peerUrl, stderr }: FailedJoin): Promise<Failure> {
   const sentences = [`kubeadm join failed on ${host.name}: ${kubeadmError(stderr)}`];
-  const failure = (hint: string): Failure => new Failure('task-failed', sentences.join('. '), { hint });
+  const failure = (advice: Advice): Failure => new Failure('task-failed', sentences.join('. '), advice);
   const succeeds = async (otherwise: string, step: () => Promise<unknown>): Promise<boolean> => {
     const why = await step().then(() => undefined, describeFailure);
     if (why !== undefined) sentences.push(`${otherwise}: ${why}`);
     return why === undefined;
   };
-  const unfinished = 'the next run of the playbook completes the clean-up. First check the cluster: quorate status';
+  const unfinished = {
+    note: 'the next run of the playbook completes the clean-up',
+    choices: [seeStatus('First check the cluster')],
+  };
 
   const isRevoked = await succeeds('Its token expires within two hours, but could not be revoked', () =>
     secrets.revoke(),
@@ -202,9 +207,15 @@ async function undoJoin(host: Host, join: Join, { secrets, peerUrl, stderr }: Fa
   if (member?.role === 'voter' && isStarted(member)) {
     await writeJoinRecord(host, { secrets: isRevoked ? { tokens: [] } : secrets.created, hasJoined: true });
     sentences.push('Its member is a voter already, so the node was left as it is');
-    return failure(
-      'if its API server works, complete the join there: kubeadm join phase control-plane-join mark-control-plane. To check etcd: quorate status',
-    );
+    return failure({
+      choices: [
+        {
+          purpose: 'If its API server works, complete the join there',
+          command: 'kubeadm join phase control-plane-join mark-control-plane',
+        },
+        seeStatus('To check etcd'),
+      ],
+    });
   }
   const lastWords = (await orNothing(() => etcdPodService.readLog(host, { lines: 1 })))?.trim();
   if (lastWords) sentences.push(`etcd's log ended with: ${lastWords}`);
@@ -213,9 +224,9 @@ async function undoJoin(host: Host, join: Join, { secrets, peerUrl, stderr }: Fa
     (await succeeds('The node was reset, but its member could not be removed', () => removeLeftover(host, peerUrl)));
   if (!isUndone || !isRevoked) return failure(unfinished);
   await runChecked(host, ['rm', '-f', '--', JOIN_RECORD]);
-  return failure(
-    `${host.name} was reset, and etcd has its earlier members. Remove the cause and any Node object of ${host.name}, and run the playbook again`,
-  );
+  return failure({
+    note: `${host.name} was reset, and etcd has its earlier members. Remove the cause and any Node object of ${host.name}, and run the playbook again`,
+  });
 }
 
 /**

@@ -58,7 +58,7 @@ export const kubeadmPreflight = act<typeof kubeadmJoinParams, typeof returns>({
       const { code, stderr } = await host.run(argv, { input, showsOutput: true });
       if (code === 0) return { changed: false, joins: true, ...found };
       throw new Failure('task-failed', `${host.name} fails the checks of kubeadm: ${kubeadmError(stderr)}`, {
-        hint: 'correct that, or list the check under nodeRegistration.ignorePreflightErrors in your own configuration: -e join_config=FILE',
+        note: 'correct that, or list the check under nodeRegistration.ignorePreflightErrors in your own configuration: -e join_config=FILE',
       });
     } finally {
       await secrets.revoke();

@@ -1,4 +1,5 @@
 import { posix } from 'node:path';
+import { runAgain, seeStatus } from '../../core/commands/choice.ts';
 import { Failure } from '../../core/failure.ts';
 import { noRisks } from '../../core/guard.ts';
 import { type Host, INPUT_FILE } from '../../core/host.ts';
@@ -61,7 +62,9 @@ export const kubeadmRebuild = act<typeof params, typeof returns>({
   async apply(host, given) {
     const rebuild = await withRebuild(host, given, async (planned, copy) => {
       if (planned.digest !== given.digest)
-        throw new Failure('task-failed', `${copy.name} or ${host.name} has changed since the plan`, { againWith: '' });
+        throw new Failure('task-failed', `${copy.name} or ${host.name} has changed since the plan`, {
+          choices: [runAgain()],
+        });
       await prepareNode(host, planned);
       await restoreData(host, planned, copy, given.scratch_dir);
       return planned;
@@ -96,7 +99,7 @@ async function runPhase(host: Host, { configuration }: Rebuild, ...phase: readon
   const errors = out.stderr.split('\n').filter(line => /\berror\b/i.test(line) && !line.includes('stack trace'));
   const why = errors.map(line => line.trim()).join('; ') || lastLine(out.stderr);
   throw new Failure('command-failed', `kubeadm's phase ${phase[0]} has failed on ${host.name}: ${why}`, {
-    hint: 'correct that, and run the playbook again',
+    note: 'correct that, and run the playbook again',
   });
 }
 
@@ -158,9 +161,12 @@ async function markNode(host: Host, rebuild: Rebuild): Promise<void> {
 
 /** Waits until the kubelet has registered the node, as seen through the address that clients use. */
 async function waitForNode(host: Host, { old, node }: Rebuild, timeoutS: number): Promise<void> {
-  const hint = `make sure that ${old.server.host} leads to ${node.address}, and run the playbook again. For other causes: quorate status`;
+  const advice = {
+    note: `make sure that ${old.server.host} leads to ${node.address}, and run the playbook again`,
+    choices: [seeStatus('For other causes')],
+  };
   const failure = (why: string): Failure =>
-    new Failure('timed-out', `Kubernetes does not show ${node.name} after ${timeoutS} s: ${why}`, { hint });
+    new Failure('timed-out', `Kubernetes does not show ${node.name} after ${timeoutS} s: ${why}`, advice);
   const goal = `Kubernetes shows ${node.name}`;
   await waitUntil(host, { everyMs: 2000, isEager: true, timeoutS, goal, failure }, async () => {
     const { code, stderr } = await host.run([...KUBECTL, 'get', 'node', node.name], { environment: WITHOUT_PROXY });

@@ -28,7 +28,7 @@ export async function withRebuild<T>(
   const unsupported = whyUnsupported('rebuild-control-plane', host.cluster.platform);
   if (unsupported !== undefined)
     throw new Failure('task-failed', unsupported, {
-      hint: 'list the fresh nodes in the group kube_control_plane, and none in the group etcd. On other platforms, set etcd up again, and run restore-cluster with the copy',
+      note: 'list the fresh nodes in the group kube_control_plane, and none in the group etcd. On other platforms, set etcd up again, and run restore-cluster with the copy',
     });
   return await withCopy(host, given, async copy => {
     const { members } = await unlessDamaged(copy.name, () => readDatabase(readerOn(copy.host, copy.path)));

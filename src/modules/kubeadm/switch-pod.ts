@@ -1,6 +1,5 @@
 // Stops and starts etcd's static pod by moving its manifest. The API server of the node must be stopped meanwhile.
 
-import { commandFor } from '../../core/commands/next-command.ts';
 import { Failure, Unreachable } from '../../core/failure.ts';
 import type { Host, Probe } from '../../core/host.ts';
 import { watchForObstacles } from '../../diagnosis/hopeless-wait.ts';
@@ -25,7 +24,7 @@ export async function checkKubelet(probe: Probe, { hasKubelet, copies }: PodStat
   checkNoCopies(probe, await readApiServer(probe));
   if (!hasKubelet)
     throw new Failure('task-failed', `the kubelet does not run on ${name}, so nothing would start or stop etcd there`, {
-      hint: `start it: ssh ${name} systemctl start kubelet`,
+      choices: [{ purpose: 'Start it', command: `ssh ${name} systemctl start kubelet` }],
     });
 }
 
@@ -48,7 +47,14 @@ export async function withoutApiServer(host: Host, timeoutS: number, work: () =>
       error.code,
       `${error.message}. The manifests of etcd and of the API server there are moved away`,
       {
-        hint: `${error.hint ?? 'remove the cause'}. To start both again: ${commandFor(host, { playbook: 'start-member', inputs: { node: host.name } })}`,
+        note: error.note,
+        choices: [
+          ...error.choices,
+          {
+            purpose: 'When the cause is removed, start both again',
+            command: { playbook: 'start-member', inputs: { node: host.name } },
+          },
+        ],
       },
     );
   }
@@ -95,6 +101,6 @@ async function waitForKubelet(
   });
   if (expired)
     throw new Failure('timed-out', explain(`the kubelet on ${host.name} did not ${verb} etcd within ${timeoutS} s`), {
-      hint: `to see why: ssh ${host.name} journalctl -u kubelet -n 50`,
+      choices: [{ purpose: 'To see why', command: `ssh ${host.name} journalctl -u kubelet -n 50` }],
     });
 }

@@ -1,4 +1,4 @@
-import { STATUS } from '../../core/commands/next-command.ts';
+import { ONLY_STATUS } from '../../core/commands/choice.ts';
 import { Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
 import { observe } from '../../core/module.ts';
@@ -103,7 +103,7 @@ export const apiServerStatus = observe<typeof params, typeof returns>({
     const { found, others, unreachable } = await findApiServers(probe, hosts, other_urls);
     if (required && hosts.length > 0 && found.size + others.length === 0)
       throw new Failure('task-failed', `no Kubernetes API server was found on ${hosts.join(', ')}`, {
-        hint: 'there is neither a systemd unit kube-apiserver nor a static pod of that name. Name the hosts that have one: -e api_hosts=HOST,… If Kubernetes does not use this etcd: -e api_hosts=none',
+        note: 'there is neither a systemd unit kube-apiserver nor a static pod of that name. Name the hosts that have one: -e api_hosts=HOST,… If Kubernetes does not use this etcd: -e api_hosts=none',
       });
     if (updatable && [...found.values()].some(({ runsAs }) => runsAs === 'static pod'))
       await platformOf(await confirmPlatform(probe, probe.cluster)).apiServerUpdater?.check(probe);
@@ -116,7 +116,7 @@ export const apiServerStatus = observe<typeof params, typeof returns>({
       throw new Failure(
         'condition-not-met',
         `the API server on ${not_ready.join(', ')} has not come back from its restart`,
-        { next: [STATUS] },
+        { choices: [ONLY_STATUS] },
       );
     const mustListAll = !platformOf(probe.cluster).traits.local_api_servers;
     return {

@@ -1,4 +1,5 @@
 import { posix } from 'node:path';
+import type { Advice } from '../../core/commands/advice.ts';
 import { Failure } from '../../core/failure.ts';
 import { noRisks } from '../../core/guard.ts';
 import type { Host } from '../../core/host.ts';
@@ -87,12 +88,12 @@ export const kubernetesExport = act<typeof params, typeof returns>({
   async apply(from, given) {
     if (given.namespace === '' && given.kinds.length === 0)
       throw new Failure('invalid-value', 'nothing is chosen for the export', {
-        hint: 'name a namespace, kinds, or both: -e namespace=NAME -e kinds=secrets,deployments',
+        note: 'name a namespace, kinds, or both: -e namespace=NAME -e kinds=secrets,deployments',
       });
     const here = controlHostOf(from);
     const dest = plainPath(await absolutePath(given.dest, here));
     if ((await here.read(readCommand(['test', '-e', dest]))).code === 0)
-      throw new Failure('task-failed', `${dest} exists already`, { hint: 'name a new directory: -e dest=DIRECTORY' });
+      throw new Failure('task-failed', `${dest} exists already`, { note: 'name a new directory: -e dest=DIRECTORY' });
     const { snapshot, read } = await readObjects(from, given);
     const exported = exportOf(read, given);
     if (exported.objectCount === 0) throw nothingFound(snapshot.name, read, exported);
@@ -139,17 +140,19 @@ async function readObjects(from: Host, given: Params): Promise<{ snapshot: OpenS
 }
 
 function nothingFound(snapshot: string, read: ReadObjects, { errors, leftOut }: Export): Failure {
-  const hint =
-    'if it was taken after the deletion, name an earlier one with -e snapshot=NAME. To list them: quorate snapshots';
+  const advice: Advice = {
+    note: 'if it was taken after the deletion, name an earlier one with -e snapshot=NAME',
+    choices: [{ purpose: 'To list them', command: { report: 'snapshots' }, replacesRun: true }],
+  };
   if (errors.length > 0)
     return new Failure('task-failed', `nothing was exported from ${snapshot}: ${errors.join('; ')}`, {
-      hint: read.errors.length === 0 ? hint : undefined,
+      ...(read.errors.length === 0 && advice),
     });
   if (leftOut.length > 0)
     return new Failure('task-failed', `nothing was exported, because all is left out: ${leftOut.join('; ')}`, {
-      hint: 'to export an object all the same, name it: -e names=NAME',
+      note: 'to export an object all the same, name it: -e names=NAME',
     });
-  return new Failure('task-failed', `${snapshot} has no such objects`, { hint, next: [{ report: 'snapshots' }] });
+  return new Failure('task-failed', `${snapshot} has no such objects`, advice);
 }
 
 /** The directory appears only when it is complete. */

@@ -53,7 +53,8 @@ export async function findScratchApiServer(
     'task-failed',
     `no host can run a scratch API server: ${reasons.join('; ') || 'none was found with an API server'}`,
     {
-      hint: 'name a host with kube-apiserver, kubectl and the programs of etcd: -e node=HOST. For keys that are not those of Kubernetes: quorate run restore-keys',
+      note: 'name a host with kube-apiserver, kubectl and the programs of etcd: -e node=HOST',
+      choices: [{ purpose: 'For keys that are not those of Kubernetes', command: { playbook: 'restore-keys' } }],
     },
   );
 }

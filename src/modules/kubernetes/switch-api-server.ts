@@ -27,9 +27,12 @@ export function checkNoCopies({ name }: Probe, server: ApiServer | undefined): v
 export async function stopApiServer(host: Host, timeoutS: number): Promise<void> {
   const startMs = host.clock.now();
   const mayKill = platformOf(host.cluster).traits.local_api_servers;
-  const hint = 'it is no longer set to run. To start it again: quorate run start-api-servers';
+  const advice = {
+    note: 'it is no longer set to run',
+    choices: [{ purpose: 'To start it again', command: { playbook: 'start-api-servers' } }],
+  };
   const failure = (): Failure =>
-    new Failure('timed-out', `the API server on ${host.name} still runs after ${timeoutS} s`, { hint });
+    new Failure('timed-out', `the API server on ${host.name} still runs after ${timeoutS} s`, advice);
   await waitUntil(host, { everyMs: POLL_MS, timeoutS, failure }, async () => {
     const server = await readApiServer(host);
     if (server === undefined) return undefined;

@@ -1,3 +1,4 @@
+import { seeStatus } from '../../core/commands/choice.ts';
 import { Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
 import { observe } from '../../core/module.ts';
@@ -82,7 +83,7 @@ export const etcdOptionsCheck = observe<typeof params, typeof returns>({
     const settings = host.afterReload ?? host.nextStart;
     if (!settings)
       throw new Failure('task-failed', `${probe.name} is not set up to run etcd`, {
-        hint: 'to see why: quorate status',
+        choices: [seeStatus('To see why')],
       });
     refuseHarmful(probe, settings, given);
     if (role !== undefined) refuseShadowing(probe, settings, options);
@@ -122,11 +123,11 @@ function refuseHarmful(probe: Probe, { values }: EtcdSettings, { options, db_siz
     const fixed = whyFixed(name);
     if (fixed)
       throw new Failure('invalid-value', `--${name} cannot be set for a whole cluster, because it ${fixed.reason}`, {
-        hint: fixed.instead,
+        note: fixed.instead,
       });
     if (file !== undefined && hasOtherNameInFile(name))
       throw new Failure('invalid-value', `--${name} has another name, or none, in ${file} on ${probe.name}`, {
-        hint: 'edit that file on each member, then: quorate run rolling-restart',
+        choices: [{ purpose: 'Edit that file on each member, then', command: { playbook: 'rolling-restart' } }],
       });
   }
   const given = options['quota-backend-bytes'];
@@ -135,7 +136,7 @@ function refuseHarmful(probe: Probe, { values }: EtcdSettings, { options, db_siz
   throw new Failure(
     'invalid-value',
     `a quota of ${quota} bytes leaves no room for a write beside the largest database (${inMib(db_size)}), so etcd would stop accepting writes`,
-    { hint: 'give a larger one, or first free space: quorate run defragment' },
+    { choices: [{ purpose: 'Give a larger one, or first free space', command: { playbook: 'defragment' } }] },
   );
 }
 
@@ -148,7 +149,7 @@ function refuseShadowing(probe: Probe, { values, flags }: EtcdSettings, options:
     if (value === null || setting?.form !== 'variable') continue;
     const variable = `${variableOf(name)} in ${setting.file ?? 'its unit'}`;
     throw new Failure('invalid-value', `etcd on ${probe.name} would not start with both --${name} and ${variable}`, {
-      hint: 'remove that variable on each member that has it, run `systemctl daemon-reload` there, and run the playbook again',
+      note: 'remove that variable on each member that has it, run `systemctl daemon-reload` there, and run the playbook again',
     });
   }
 }
@@ -171,7 +172,7 @@ async function checkListenUrls(
   const obstacle = facts && findStartObstacles(changed, facts).find(({ kind }) => kind === 'settings');
   if (obstacle)
     throw new Failure('invalid-value', `etcd on ${probe.name} would not start with these options: ${obstacle.why}`, {
-      hint: obstacle.fix,
+      note: obstacle.fix,
     });
 }
 

@@ -1,4 +1,3 @@
-import { commandFor } from '../../core/commands/next-command.ts';
 import { Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
 import { onNode } from '../../core/manual-steps.ts';
@@ -73,18 +72,19 @@ async function checkNextStart(probe: Probe, running: string): Promise<void> {
   const complaint = await trialStartError(probe, program, settings);
   if (complaint === undefined) return;
   throw new Failure('task-failed', `etcd on ${probe.name} would not start again: ${complaint}`, {
-    hint: `correct its settings first. To see them: ${onNode(probe, platformOf(probe.cluster).etcd.commands.settings)}`,
+    note: 'correct its settings first',
+    choices: [{ purpose: 'To see them', command: onNode(probe, platformOf(probe.cluster).etcd.commands.settings) }],
   });
 }
 
 async function checkReboot(probe: Probe): Promise<void> {
   if (probe.setting('quorate_folder') !== undefined)
     throw new Failure('task-failed', `${probe.name} is a folder on this machine, so it cannot be rebooted`, {
-      hint: 'restart only etcd: quorate run rolling-restart',
+      choices: [{ purpose: 'Restart only etcd', command: { playbook: 'rolling-restart' } }],
     });
   const { etcd, traits } = platformOf(probe.cluster);
   if (traits.writes_settings || (await etcd.readProcess(probe)).isEnabled) return;
   throw new Failure('task-failed', `etcd on ${probe.name} is not set to start at boot, so it would stay down`, {
-    hint: `to enable it: ${commandFor(probe, { playbook: 'start-member', inputs: { node: probe.name } })}`,
+    choices: [{ purpose: 'To enable it', command: { playbook: 'start-member', inputs: { node: probe.name } } }],
   });
 }

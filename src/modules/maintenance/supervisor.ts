@@ -14,7 +14,9 @@ export async function checkSupervisor(probe: Probe, before: 'restart' | 'reboot'
   const { exists, state, isEnabled } = await systemdUnit(unit).readProcess(probe);
   if (!exists) return;
   const refusal = (message: string, verb: string): Failure =>
-    new Failure('task-failed', message, { hint: `to ${verb} it: ${onNode(probe, `systemctl ${verb} ${unit}`)}` });
+    new Failure('task-failed', message, {
+      choices: [{ purpose: `To ${verb} it`, command: onNode(probe, `systemctl ${verb} ${unit}`) }],
+    });
   if (before === 'restart' && state !== 'active')
     throw refusal(`the ${unit} does not run on ${probe.name}, so nothing would restart etcd there`, 'start');
   if (before === 'reboot' && !isEnabled)

@@ -1,4 +1,4 @@
-import { STATUS } from '../../core/commands/next-command.ts';
+import { ONLY_STATUS } from '../../core/commands/choice.ts';
 import { Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
 import { readSettings } from '../../etcd/client/read-settings.ts';
@@ -12,7 +12,7 @@ export async function requireFilesInPlace(host: Probe): Promise<void> {
   const [deletion] = deletedData(facts.value);
   if (!deletion) return;
   throw new Failure('condition-not-met', `etcd on ${host.name} would not start again, because ${deletion.why}`, {
-    hint: 'do not stop it, because it may have the only copy of its data open',
-    next: [STATUS],
+    note: 'do not stop it, because it may have the only copy of its data open',
+    choices: [ONLY_STATUS],
   });
 }

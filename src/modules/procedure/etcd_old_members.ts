@@ -31,7 +31,7 @@ export const etcdOldMembers = observe<typeof params, typeof returns>({
     const { access } = probe.cluster;
     const hosts = [...new Set([...etcdctlHosts(probe, access), ...(await readSplitHosts(probe, access)), ...nodes])];
     const survey = await surveyCluster(probe, access, { hosts });
-    const undecided = twoHistoriesFailure(survey, { ...probe.caller, cluster: probe.cluster });
+    const undecided = twoHistoriesFailure(survey);
     if (undecided) throw undecided;
     const { hosts: ownHosts = [], servingHosts = [], memberIds = [] } = chosenCluster(survey) ?? {};
     const objectionTo = (host: SurveyedHost): string | undefined => {
@@ -46,7 +46,7 @@ export const etcdOldMembers = observe<typeof params, typeof returns>({
     const objection = named.map(objectionTo).find(Boolean);
     if (objection !== undefined)
       throw new Failure('condition-not-met', objection, {
-        advice: { choices: [{ purpose: 'To see what it needs', command: STATUS }] },
+        choices: [{ purpose: 'To see what it needs', command: STATUS }],
       });
     return {
       running_nodes: named.filter(runsEtcd).map(({ name }) => name),

@@ -1,4 +1,4 @@
-import { STATUS } from '../../core/commands/next-command.ts';
+import { ONLY_STATUS, runAgain } from '../../core/commands/choice.ts';
 import { Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
 import { observe } from '../../core/module.ts';
@@ -77,7 +77,7 @@ export const etcdPostconditions = observe<typeof params, typeof returns>({
     const expected = probe.check ? { ...site, configured_nodes, disabled_nodes: [] } : site;
     const shortfall = shortfallOf({ voters, gone, settled }, situationOf(status, expected));
     if (shortfall) {
-      const failure = failureOf(probe, shortfall, site);
+      const failure = failureOf(shortfall, site);
       // Where etcd is set up can be predicted only if the platform decides that.
       const isPredicted = site.traits?.writes_settings === true && status.has_quorum;
       throw isPredicted ? new Mismatch(SETUP, failure.code, failure.message, failure) : failure;
@@ -85,7 +85,7 @@ export const etcdPostconditions = observe<typeof params, typeof returns>({
     if (hasMeasuredGoals(measured)) {
       const missed = await missedGoals(measured, await readCluster(probe, accessOf(probe, { via })));
       // A resume would take the changes for done, so only a new run can reach the goal. Different data need a diagnosis.
-      const advice = measured.same_data ? { next: [STATUS] } : { againWith: '' };
+      const advice = { choices: [measured.same_data ? ONLY_STATUS : runAgain()] };
       if (missed.length > 0)
         throw new Failure('condition-not-met', `the goal is not reached: ${missed.join('; ')}`, advice);
     }

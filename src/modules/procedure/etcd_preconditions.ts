@@ -1,3 +1,4 @@
+import { hintOf } from '../../core/commands/advice.ts';
 import { Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
 import { observe } from '../../core/module.ts';
@@ -156,7 +157,9 @@ export const etcdPreconditions = observe<typeof params, typeof returns>({
         'condition-not-met',
         `this playbook needs a head node, which the platform ${site.platform} does not have`,
         {
-          hint: 'use the shipped playbook, or copy it again: quorate run schedule-snapshots',
+          choices: [
+            { purpose: 'Use the shipped playbook, or copy it again', command: { playbook: 'schedule-snapshots' } },
+          ],
         },
       );
     const { askNodes, via } = await findHostsToRead(given.of, given, probe, site);
@@ -173,7 +176,7 @@ export const etcdPreconditions = observe<typeof params, typeof returns>({
       ...storedData(given),
     };
     const refusal = await findRefusal(probe, given, situation, site);
-    if (refusal) throw failureOf(probe, refusal, site);
+    if (refusal) throw failureOf(refusal, site);
     // A member that serves counts as restored, so its copy is not put back.
     if (given.of === 'restore-member' && probe.assumed.length === 0 && isHealthyVoter(given.node, situation))
       await requireFilesInPlace(otherHost(probe, given.node));
@@ -199,7 +202,7 @@ export const etcdPreconditions = observe<typeof params, typeof returns>({
       has_head_node: traits.has_head_node,
       local_api_servers: traits.local_api_servers,
       is_update: given.of === 'update-etcd',
-      install_hint: advice.install(status.member_nodes.toSorted()),
+      install_hint: hintOf(advice.install(status.member_nodes.toSorted())) ?? '',
       address_hints: Object.fromEntries(
         [...site.nodes, ...given.nodes].map(node => [
           node,

@@ -1,6 +1,7 @@
 // Keeps a procedure from working on a cluster that has started empty in place of the user's.
 
-import { commandFor, STATUS } from '../../core/commands/next-command.ts';
+import { ONLY_STATUS } from '../../core/commands/choice.ts';
+import { STATUS } from '../../core/commands/next-command.ts';
 import { Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
 import { readKnownCluster } from '../../etcd/client/survey/evidence.ts';
@@ -32,9 +33,11 @@ export async function requireNoOlderData(probe: Probe, status: ClusterStatus): P
   const older = newest
     ? describeOlderData(newest)
     : `the data directory on ${suspect} holds another one, which could not be read`;
-  const accept = commandFor(probe, { ...STATUS, options: ['--accept'] });
+  const accept = { ...STATUS, options: ['--accept'] };
   throw new Failure('condition-not-met', `the cluster began empty, but ${older}`, {
-    hint: `To get those data back: ${commandFor(probe, STATUS)}. If the new cluster is the one that you want: ${accept}`,
-    next: [STATUS],
+    choices: [
+      { ...ONLY_STATUS, purpose: 'To get those data back' },
+      { purpose: 'If the new cluster is the one that you want', command: accept },
+    ],
   });
 }

@@ -33,13 +33,14 @@ export async function requireCopyPlace(probe: Probe, copy: Copy, site: SiteParam
   if (isOnOwnDisk && wipedBoot !== undefined) {
     const reason = `${copiesDir} is on the own disks of ${node}, so the reinstallation would wipe the copy. Give shared storage with -e copies_dir=DIRECTORY`;
     const withoutCopy = run('To reinstall it without a copy', 'replace-online-member', { node, boot: wipedBoot });
-    throw failureOf(probe, refusal(reason, withoutCopy), site);
+    throw failureOf(refusal(reason, withoutCopy), site);
   }
   // The copy of a member that an earlier run has stopped may be complete already.
   if (lackOfRoom !== undefined && site.configured_nodes.includes(node)) {
     const usage = onNode(host, shellCommand(['df', '-h']));
     throw new Failure('task-failed', `the data of ${node} cannot be copied, because ${lackOfRoom}`, {
-      hint: `free some space there, or ${OTHER_STORAGE}. To see the file systems: ${usage}`,
+      note: `free some space there, or ${OTHER_STORAGE}`,
+      choices: [{ purpose: 'To see the file systems', command: usage }],
     });
   }
 }

@@ -1,6 +1,6 @@
 // Converts between module results and the pure rules in src/etcd/model/preconditions.
 
-import { choicesAsHint, writeChoice } from '../../core/commands/choice.ts';
+import type { Choice } from '../../core/commands/choice.ts';
 import { commandFor, type NextCommand, STATUS } from '../../core/commands/next-command.ts';
 import { Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
@@ -104,13 +104,12 @@ export function findingsOf(probe: Probe, { quorum_status, alarms, members }: Clu
   };
 }
 
-/** Converts an unmet precondition to a Failure whose hint lists the commands to run next. */
-export function failureOf(probe: Probe, { reason, remedies }: UnmetPrecondition, site: SiteParameter): Failure {
-  if (remedies.length === 0) return new Failure('condition-not-met', reason);
-  const choices = remedies.map(({ purpose, command }) => ({ purpose, command: nextCommand(command, site) }));
-  const hint = choicesAsHint(choices.map(choice => writeChoice(choice, { ...probe.caller, cluster: probe.cluster })));
-  const next = choices.map(({ command }) => command);
-  return new Failure('condition-not-met', reason, { hint, next, advice: { choices } });
+/** Converts an unmet precondition to a Failure that offers its remedies. */
+export function failureOf({ reason, remedies }: UnmetPrecondition, site: SiteParameter): Failure {
+  const choices = remedies.map(
+    ({ purpose, command }): Choice => ({ purpose, command: nextCommand(command, site), replacesRun: true }),
+  );
+  return new Failure('condition-not-met', reason, { choices });
 }
 
 /** These playbooks call their list of nodes `node`. */

@@ -58,7 +58,7 @@ async function compare(probe: Probe, transfer: Transfer, exact: boolean): Promis
       'unknown-state',
       `rsync on ${probe.name} cannot compare ${from} and ${to}: ${out.stderr.trim()}`,
       {
-        hint: `check that rsync is installed: ssh ${probe.name} rsync --version`,
+        choices: [{ purpose: 'Check that rsync is installed', command: `ssh ${probe.name} rsync --version` }],
       },
     );
   }

@@ -73,6 +73,6 @@ async function deleteExtraFiles(host: Host, transfer: Transfer): Promise<void> {
 
 function failure(host: Host, { from, to }: Transfer, why: string): Failure {
   return new Failure('command-failed', `rsync on ${host.name} from ${from} to ${to}: ${why}`, {
-    hint: `check that there is enough disk space: ssh ${host.name} df -h ${to}`,
+    choices: [{ purpose: 'Check that there is enough disk space', command: `ssh ${host.name} df -h ${to}` }],
   });
 }

@@ -1,5 +1,5 @@
 import { posix } from 'node:path';
-import { commandFor, STATUS } from '../../core/commands/next-command.ts';
+import { ONLY_STATUS } from '../../core/commands/choice.ts';
 import { Failure } from '../../core/failure.ts';
 import { fileRisk } from '../../core/guard.ts';
 import type { Host, Probe } from '../../core/host.ts';
@@ -229,9 +229,15 @@ function transfersOf({ marker }: Params, paths: Pick<State, 'src' | 'dest' | 'wa
 function staleCopy(probe: Probe, src: string, why: string): Failure {
   const replace = { playbook: 'replace-failed-member', inputs: { node: probe.name, despite_data: true } };
   return new Failure('task-failed', `the copy ${src} must not be restored on ${probe.name}: ${why}`, {
-    hint: `unless the member can start with the data that it has, replace it, so that it gets its data from the others: ${commandFor(probe, replace)}`,
-    // Only a check of the whole cluster shows whether the member can start, and whether the others have a quorum.
-    next: [STATUS],
+    choices: [
+      {
+        purpose:
+          'Unless the member can start with the data that it has, replace it, so that it gets its data from the others',
+        command: replace,
+      },
+      // Only a check of the whole cluster shows whether the member can start, and whether the others have a quorum.
+      ONLY_STATUS,
+    ],
     result: { stale: why },
   });
 }
@@ -259,7 +265,13 @@ async function backUp(host: Host, given: Params, { src, dest, walDir, copied }: 
     const [first] = await differences(host, transfers, true);
     if (first !== undefined) {
       throw new Failure('task-failed', `${src} on ${host.name} changed while it was copied: ${first}`, {
-        hint: `something is writing to it; check ${onNode(host, serviceNamed(host, given.unless_active).commands.status)}`,
+        note: 'something is writing to it',
+        choices: [
+          {
+            purpose: 'To see whether that service runs',
+            command: onNode(host, serviceNamed(host, given.unless_active).commands.status),
+          },
+        ],
       });
     }
     await runChecked(host, ['sh', '-c', REPLACE_COPY, 'sh', dest]);

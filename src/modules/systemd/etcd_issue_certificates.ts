@@ -167,7 +167,7 @@ async function neededAuthorities({ host: { probe }, unit }: PlannedUnit): Promis
     const certificates = certificatesIn((template && original && (await readText(template.probe, original))) || '');
     if (certificates.length === 0)
       throw new Failure('task-failed', `${probe.name} has no ${path}, and no other member that answers has it`, {
-        hint: 'put the certificate of the authority there',
+        note: 'put the certificate of the authority there',
       });
     needed.set(path, { text: certificates.join(''), isMissing: true });
   }
@@ -257,7 +257,7 @@ async function withAuthorities(probe: Probe, faulty: readonly Faulty[]): Promise
     'task-failed',
     `${first.cert} on ${probe.name} ${first.fault}, and no authority can issue it: ${why}`,
     {
-      hint: `put on ${probe.name}, for server and client use: ${files.join('; ')}. Or name the authority's key in the inventory: etcd_ca_host, etcd_ca_key`,
+      note: `put on ${probe.name}, for server and client use: ${files.join('; ')}. Or name the authority's key in the inventory: etcd_ca_host, etcd_ca_key`,
     },
   );
 }

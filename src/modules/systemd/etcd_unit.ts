@@ -160,11 +160,11 @@ async function wantedOptions(probe: Probe, given: Params, own: EtcdSettings): Pr
 async function checkInstallation({ host: { probe, etcd }, origin }: PlannedUnit, { program }: EtcdSettings) {
   if (etcd.unit.load === 'masked')
     throw new Failure('task-failed', `the unit etcd is masked on ${probe.name}`, {
-      hint: `if it is to run a member: ssh ${probe.name} systemctl unmask etcd`,
+      choices: [{ purpose: 'If it is to run a member', command: `ssh ${probe.name} systemctl unmask etcd` }],
     });
   if (!program?.startsWith('/') || (await probe.read(readCommand(['test', '-x', program]))).code === 0) return;
   throw new Failure('task-failed', `etcd is not installed on ${probe.name}: there is no ${program}`, {
-    hint: `install etcd and etcdctl there${origin ? ` as on ${origin.host.probe.name}, in the same version` : ''}`,
+    note: `install etcd and etcdctl there${origin ? ` as on ${origin.host.probe.name}, in the same version` : ''}`,
   });
 }
 

@@ -57,7 +57,7 @@ export async function readUnit(probe: Probe, name: string, given: Params): Promi
   const shown = (property: string): string => status[property] ?? '';
   if (shown('LoadState') === 'not-found' && (given.state ?? given.enabled ?? given.masked) !== undefined) {
     throw new Failure('task-failed', `there is no unit ${name} on ${probe.name}`, {
-      hint: `on ${probe.name}: systemctl list-unit-files`,
+      choices: [{ purpose: `On ${probe.name}`, command: 'systemctl list-unit-files' }],
       // Playbooks match on Ansible's message.
       result: { msg: `Could not find the requested service ${name}: host` },
     });

@@ -222,10 +222,15 @@ async function systemctl(host: Host, given: Params, words: readonly string[]): P
   if (out.code === 0) return;
   const why = out.stderr.trim().split('\n')[0] || `status ${out.code}`;
   throw new Failure('command-failed', `systemctl ${words[0]} on ${host.name}: ${why}`, {
-    hint:
+    choices:
       given.name === undefined
-        ? undefined
-        : `to see why: ${onNode(host, shellCommand(['journalctl', '-u', given.name, '-n', '50']))}`,
+        ? []
+        : [
+            {
+              purpose: 'To see why',
+              command: onNode(host, shellCommand(['journalctl', '-u', given.name, '-n', '50'])),
+            },
+          ],
     result: { rc: out.code },
   });
 }

@@ -1,5 +1,6 @@
 // The messages of `systemd_check`: its progress, its failure, and the equivalent manual step.
 
+import type { Choice } from '../../core/commands/choice.ts';
 import { Failure } from '../../core/failure.ts';
 import type { Probe, Progress, Service } from '../../core/host.ts';
 import { type ManualStep, type ManualStepContext, onNode } from '../../core/manual-steps.ts';
@@ -42,7 +43,7 @@ function describeFailed({ cluster }: Probe, { unit, db_size }: Params): string {
 interface Expiry {
   readonly code: 'task-failed' | 'timed-out';
   readonly missing: string | undefined;
-  readonly repair: string | undefined;
+  readonly repair: Choice | undefined;
   readonly result: Result;
 }
 
@@ -56,8 +57,8 @@ export function stateNotReachedFailure(
   const why = missing ?? `was not ${given.state} for ${given.stable_for} s without interruption`;
   const wanted = given.enabled === undefined ? given.state : `${given.state} and ${given.enabled ? '' : 'not '}enabled`;
   const text = `${given.unit} on ${host.name} is not ${wanted}${waited > 0 ? ` after ${waited} s` : ''}: the unit ${why}`;
-  const hint = repair ?? `to see why: ${onNode(host, commands.log)}`;
-  return new Failure(code, text, { hint, result });
+  const choices = [repair ?? { purpose: 'To see why', command: onNode(host, commands.log) }];
+  return new Failure(code, text, { choices, result });
 }
 
 export function waitByHand(

@@ -1,5 +1,6 @@
 import { posix } from 'node:path';
 import type { EtcdCluster } from '../../core/cluster.ts';
+import type { Choice } from '../../core/commands/choice.ts';
 import { Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
 import { parseOptions } from '../../etcd/model/settings.ts';
@@ -26,6 +27,8 @@ import { roleHint } from './roles/role-hint.ts';
 import type { RolesByDevice } from './roles/site-roles.ts';
 import { readDevices, readEffectiveRoles, readEtcdRoleOf, readInterfaces, readOverlayNames } from './session.ts';
 
+const SEE_OVERLAYS: Choice = { purpose: 'To see the overlays', command: 'cmsh -c "configurationoverlay; list"' };
+
 type Params = Required<Overrides>;
 
 const NO_OVERRIDES = {
@@ -49,7 +52,7 @@ export async function describeOverlays(probe: Probe, cluster: EtcdCluster, overr
   } catch (error) {
     if (!(error instanceof Unreadable)) throw error;
     throw new Failure('bcm-refused', error.message, {
-      hint: 'to see the overlays: cmsh -c "configurationoverlay; list"',
+      choices: [SEE_OVERLAYS],
     });
   }
 }
@@ -236,7 +239,7 @@ async function findOverlay(given: Params, members: readonly NodeRole[], cmsh: Cm
     'bcm-refused',
     `several overlays start members of the etcd cluster ${cluster}: ${names.join(', ')}`,
     {
-      hint: `choose the one for new members: -e overlay=${first}`,
+      note: `choose the one for new members: -e overlay=${first}`,
     },
   );
 }
@@ -256,7 +259,7 @@ async function noOverlay(
     why = `the overlay ${overlay} starts members of the etcd cluster ${role.etcdCluster}, not of ${etcd_cluster}`;
   const say = fitting ? `-e overlay=${fitting.name}` : `-e etcd_cluster=${others[0]?.role.etcdCluster}`;
   return new Failure('bcm-refused', `${why}; overlays with etcd: ${shown || 'none'}`, {
-    hint: others.length === 0 ? 'to see the overlays: cmsh -c "configurationoverlay; list"' : `use ${say}`,
+    ...(others.length === 0 ? { choices: [SEE_OVERLAYS] } : { note: `use ${say}` }),
   });
 }
 
@@ -272,6 +275,11 @@ function refuseOtherSettings(learners: string, role: EtcdRole | undefined, of: {
       role.advertisePeerUrls.join() === of.role.advertisePeerUrls.join());
   if (same) return;
   throw new Failure('bcm-refused', `the overlay ${learners} would start etcd with other settings than ${of.name}`, {
-    hint: `remove it, so that quorate clones it again: cmsh -c "configurationoverlay; remove ${learners}; commit"`,
+    choices: [
+      {
+        purpose: 'Remove it, so that quorate clones it again',
+        command: `cmsh -c "configurationoverlay; remove ${learners}; commit"`,
+      },
+    ],
   });
 }

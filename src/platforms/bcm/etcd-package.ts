@@ -21,6 +21,11 @@ export async function hasEtcdPackage(probe: Probe, program?: string): Promise<bo
 export async function requireEtcdPackage(probe: Probe, program?: string): Promise<void> {
   if (await hasEtcdPackage(probe, program)) return;
   throw new Failure('task-failed', `${probe.name} lacks the package cm-etcd: there is no ${PROGRAMS[0]}`, {
-    hint: `install cm-etcd in its software image (on a head node: on the host itself), then: cmsh -c "device; imageupdate -w -n ${probe.name}"`,
+    choices: [
+      {
+        purpose: 'Install cm-etcd in its software image (on a head node: on the host itself), then',
+        command: `cmsh -c "device; imageupdate -w -n ${probe.name}"`,
+      },
+    ],
   });
 }

@@ -1,4 +1,5 @@
 // Runs BCM's control-plane script, its only tool for updating the etcd member list of API servers in static pods.
+import type { NextRun } from '../../core/commands/next-command.ts';
 import { Failure } from '../../core/failure.ts';
 import type { Host, Probe } from '../../core/host.ts';
 import { readCommand } from '../../host/read-command.ts';
@@ -15,7 +16,7 @@ const isInstalled = async (probe: Probe): Promise<boolean> =>
 
 /**
  * Throws Failure `task-failed` if the host lacks `cm-kubeadm-manage`. `otherwise` describes an alternative, and is
- * appended to the hint.
+ * appended to the note.
  */
 export async function requireKubeadmManage(probe: Probe, otherwise = ''): Promise<void> {
   if (await isInstalled(probe)) return;
@@ -23,7 +24,7 @@ export async function requireKubeadmManage(probe: Probe, otherwise = ''): Promis
     'task-failed',
     `${probe.name} has no ${KUBEADM_MANAGE}, which updates the API servers' list of members`,
     {
-      hint: HOW_TO_INSTALL + otherwise,
+      note: HOW_TO_INSTALL + otherwise,
     },
   );
 }
@@ -46,14 +47,14 @@ export async function runKubeadmManage(
   host: Host,
   kubeCluster: string,
   words: readonly string[],
-  next: string,
+  next: NextRun,
 ): Promise<void> {
   const argv = kubeadmManageArgv(kubeCluster, words);
   const { code, stdout, stderr } = await host.run(argv);
   if (code === 0) return;
   const said = `${stderr}\n${stdout}`.trim().split('\n').at(-1) || `status ${code}`;
   throw new Failure('command-failed', `cm-kubeadm-manage ${words.join(' ')}: ${said}`, {
-    hint: `once that is solved: ${next}`,
+    choices: [{ purpose: 'Once that is solved', command: next }],
     result: { cmd: [...argv], rc: code },
   });
 }

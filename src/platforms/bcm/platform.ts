@@ -76,8 +76,10 @@ export const bcm: Platform = {
   apiServerUpdater: kubeadmManage,
   manualSteps: bcmSteps,
   advice: {
-    install: nodes =>
-      `update the package cm-etcd in the software image of the nodes, then: cmsh -c "device; imageupdate -w -n ${nodes.join(',')}"`,
+    install: nodes => ({
+      note: 'update the package cm-etcd in the software image of the nodes',
+      choices: [{ purpose: 'Then', command: `cmsh -c "device; imageupdate -w -n ${nodes.join(',')}"` }],
+    }),
     correctAddress: node =>
       `BCM takes the address from the role etcd::host and the device, so correct it there: cmsh -c "device; use ${node}; interfaces; list"`,
     onAllNodes: line => `pdsh -a ${line}`,

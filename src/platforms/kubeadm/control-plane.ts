@@ -1,5 +1,7 @@
 // Reads the configuration that kubeadm keeps in Kubernetes, through a control-plane node whose API server works.
+
 import { parse } from 'yaml';
+import { seeStatus } from '../../core/commands/choice.ts';
 import { Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
 import { reachableHosts } from '../../etcd/client/ask-hosts.ts';
@@ -51,7 +53,8 @@ export async function findControlPlane(probe: Probe, except?: string): Promise<C
   }
   const why = reasons.join('; ') || 'none is running';
   throw new Failure('task-failed', `no API server returns the configuration of kubeadm: ${why}`, {
-    hint: `a control-plane node needs kubectl, a valid ${ADMIN_CONF}, and an API server that is ready. To check the cluster: quorate status`,
+    note: `a control-plane node needs kubectl, a valid ${ADMIN_CONF}, and an API server that is ready`,
+    choices: [seeStatus('To check the cluster')],
   });
 }
 

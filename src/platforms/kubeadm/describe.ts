@@ -73,6 +73,6 @@ function noManifest(probe: Probe, hosts: readonly string[]): Failure {
       ? `. Were the nodes reinstalled? ${wayBack(run => commandFor(probe, run))}`
       : '';
   return new Failure('task-failed', `none of ${hosts.join(', ')} has the manifest of etcd, ${ETCD_MANIFEST}`, {
-    hint: `if it was moved away, move it to ${STOPPED_ETCD_MANIFEST}, where etcd stays stopped. If Kubernetes uses an external etcd, list its hosts in the group etcd${afterReinstallation}`,
+    note: `if it was moved away, move it to ${STOPPED_ETCD_MANIFEST}, where etcd stays stopped. If Kubernetes uses an external etcd, list its hosts in the group etcd${afterReinstallation}`,
   });
 }

@@ -33,7 +33,7 @@ export const kubeadmExternal: Platform = {
   traits: systemd.traits,
   advice: {
     ...systemd.advice,
-    install: nodes => `change the image in the manifest of etcd on ${nodes.join(',')}`,
+    install: nodes => ({ note: `change the image in the manifest of etcd on ${nodes.join(',')}` }),
     correctAddress: () => RENEW,
   },
 };

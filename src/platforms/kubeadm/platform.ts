@@ -61,7 +61,7 @@ export const kubeadm: Platform = {
   placeOfSetting: file => file ?? ETCD_MANIFEST,
   manualSteps: () => kubeadmSteps,
   advice: {
-    install: nodes => `run kubeadm upgrade on ${nodes.join(',')}`,
+    install: nodes => ({ note: `run kubeadm upgrade on ${nodes.join(',')}` }),
     correctAddress: (name, address) =>
       `kubeadm renews a certificate with the names that it had. For other names: ${onNode({ name }, createCertificates(['server', 'peer'], address))}`,
     createCertificate(path, address) {

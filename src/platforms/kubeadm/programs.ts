@@ -33,7 +33,8 @@ export async function findEtcd(host: Probe): Promise<string | undefined> {
   const path = await findImageProgram(host, 'etcd');
   if (path !== undefined || (!pod && !running)) return path;
   throw new Failure('task-failed', `etcd of the image ${pod?.image ?? ''} cannot be found on ${host.name}`, {
-    hint: 'check that containerd runs there and has that image: ctr -n k8s.io images ls. With another runtime, start the member first',
+    note: 'with another runtime than containerd, start the member first',
+    choices: [{ purpose: 'Check that containerd runs there and has that image', command: 'ctr -n k8s.io images ls' }],
   });
 }
 

@@ -66,7 +66,7 @@ function podStateIn(out: Out, host: Probe): PodState {
   const state = parsePodState(scriptOutput(out, `the settings of etcd on ${host.name}`));
   if (state) return state;
   throw new Failure('unknown-state', `${host.name} does not report how etcd is started`, {
-    hint: `on ${host.name}: cat ${ETCD_MANIFEST}`,
+    choices: [{ purpose: `On ${host.name}`, command: `cat ${ETCD_MANIFEST}` }],
   });
 }
 

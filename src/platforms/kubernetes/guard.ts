@@ -1,4 +1,7 @@
 // Extends the guard of etcd to the API servers of Kubernetes, which often run on the members' nodes.
+
+import { seeStatus } from '../../core/commands/choice.ts';
+import { callerOn } from '../../core/commands/next-command.ts';
 import { type Guard, refusalsOf, refusedVerdict, type Verdict } from '../../core/guard.ts';
 import type { Probe } from '../../core/host.ts';
 import type { ApiServerReading } from '../../core/survey/checks.ts';
@@ -20,7 +23,7 @@ export function withApiServers(guard: Guard): Guard {
       // This may wait, so it comes first, and the verdict on the members is fresh.
       const losses = await readLosses(context.probe, node);
       const judgement = await guard.judge(risk, context);
-      return { ...judgement, verdict: withLosses(judgement.verdict, losses) };
+      return { ...judgement, verdict: withLosses(judgement.verdict, losses, context.probe) };
     },
     apiServers: { findHosts: findApiHosts, read: readApiServers, isStoppedOnPurpose, howToRebuild },
   };
@@ -57,16 +60,18 @@ async function readLosses(probe: Probe, node: string): Promise<Losses> {
   return { node, roles, ...reading };
 }
 
-function withLosses(verdict: Verdict, losses: Losses): Verdict {
+function withLosses(verdict: Verdict, losses: Losses, probe: Probe): Verdict {
   const { node, apiServer, remaining } = losses;
   const clauses = [describeApiServer(losses), describeRoles(losses)].filter(clause => clause !== undefined);
   const mayBeLast = remaining.length === 0 && (apiServer === 'ready' || apiServer === 'unknown');
   if (!mayBeLast) return { ...verdict, reason: [verdict.reason, ...clauses].join('; ') };
-  const next = `first make an API server ready on another node than ${node}; to see their state: quorate status`;
-  return refusedVerdict(verdict, [
-    { name: 'last-api-server', reason: clauses.join('; '), next },
-    ...refusalsOf(verdict),
-  ]);
+  const refusal = {
+    name: 'last-api-server',
+    reason: clauses.join('; '),
+    note: `first make an API server ready on another node than ${node}`,
+    choices: [seeStatus('To see their state')],
+  };
+  return refusedVerdict(verdict, [refusal, ...refusalsOf(verdict)], callerOn(probe));
 }
 
 function describeApiServer({ node, apiServer, remaining }: Losses): string | undefined {

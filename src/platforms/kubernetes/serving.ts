@@ -1,6 +1,7 @@
 // Measures which of a cluster's API servers serve, for the checks that every run makes by itself.
 
 import type { EtcdCluster } from '../../core/cluster.ts';
+import type { Advice } from '../../core/commands/advice.ts';
 import type { OwnChange } from '../../core/guard.ts';
 import type { Probe } from '../../core/host.ts';
 import { rethrowUnlessFailure } from '../../core/limits/or-nothing.ts';
@@ -42,9 +43,14 @@ export function isStoppedOnPurpose(host: Probe, changes: readonly OwnChange[], h
 }
 
 /** Says how to get an API server back of which nothing is left on its host. */
-export function howToRebuild(cluster: Pick<EtcdCluster, 'name' | 'platform'> | undefined, host: string): string {
+export function howToRebuild(cluster: Pick<EtcdCluster, 'name' | 'platform'> | undefined, host: string): Advice {
   const { apiServerUpdater, starter } = platformOf(cluster);
-  if (!apiServerUpdater) return `If it ran as a static pod, put its manifest back as ${MANIFEST}`;
+  if (!apiServerUpdater) return { note: `If it ran as a static pod, put its manifest back as ${MANIFEST}` };
   const rewrite = shellCommand(apiServerUpdater.rewriteArgv(cluster?.name ?? 'default', host));
-  return `If ${host} was reinstalled and ${starter} does not set its control plane up again, have it join Kubernetes anew by the vendor's procedure, and reinstall no other node until then. If only the manifest is gone, put it back as ${MANIFEST}, or write it anew: ${rewrite}`;
+  return {
+    note: `If ${host} was reinstalled and ${starter} does not set its control plane up again, have it join Kubernetes anew by the vendor's procedure, and reinstall no other node until then`,
+    choices: [
+      { purpose: `If only the manifest is gone, put it back as ${MANIFEST}, or write it anew`, command: rewrite },
+    ],
+  };
 }

@@ -27,7 +27,12 @@ export function refuseCopies(host: string, pod: string, copies: readonly string[
     'task-failed',
     `the kubelet on ${host} may run ${pod} from ${copies.join(' or ')}, which is a copy of its manifest`,
     {
-      hint: `move the copy out of ${MANIFESTS}: ${shellCommand(['ssh', host, 'mv', ...copies, '/root/'])}`,
+      choices: [
+        {
+          purpose: `Move the copy out of ${MANIFESTS}`,
+          command: shellCommand(['ssh', host, 'mv', ...copies, '/root/']),
+        },
+      ],
     },
   );
 }

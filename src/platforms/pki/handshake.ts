@@ -1,5 +1,7 @@
 // Asks a running member which certificate it presents and which authorities it has loaded. Its files cannot tell that.
+
 import type { X509Certificate } from 'node:crypto';
+import { seeStatus } from '../../core/commands/choice.ts';
 import { Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
 import type { CertificateFiles, EtcdSettings } from '../../etcd/model/settings.ts';
@@ -54,14 +56,14 @@ async function connect(probe: Probe, urls: readonly URL[], { cert = '', key = ''
     const { code, stdout } = await probe.read(readCommand(['sh', '-c', READ_HANDSHAKE, 'connect', address, cert, key]));
     if (code === NO_OPENSSL)
       throw new Failure('unknown-state', `the certificate that etcd on ${probe.name} presents cannot be checked`, {
-        hint: `install openssl on ${probe.name}`,
+        note: `install openssl on ${probe.name}`,
       });
     const [certificate] = certificatesIn(stdout);
     const [, names = ''] = stdout.split('Acceptable client certificate CA names\n');
     if (certificate) return { certificate, accepted: names.split('\n').filter(line => line.includes('=')) };
   }
   const message = `etcd on ${probe.name} presents no certificate to a new connection at ${addresses.join(' or ')}`;
-  throw new Failure('task-failed', message, { hint: 'to see why: quorate status' });
+  throw new Failure('task-failed', message, { choices: [seeStatus('To see why')] });
 }
 
 /** True if the member has named this authority among those that it accepts. */

@@ -1,5 +1,7 @@
 // Determines the state of a CA rotation from the hosts' files alone, so that any later run can finish the rotation.
+
 import type { X509Certificate } from 'node:crypto';
+import type { Choice } from '../../core/commands/choice.ts';
 import { Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
 import { hasChangedSinceStart } from '../../host/read-file.ts';
@@ -53,7 +55,8 @@ export interface CertificateOnHost extends CertificateFile {
   readonly probe: Probe;
 }
 
-const refusal = (message: string, hint: string): Failure => new Failure('task-failed', message, { hint });
+const refusal = (message: string, note?: string, ...choices: Choice[]): Failure =>
+  new Failure('task-failed', message, { note, choices });
 
 export interface RotationScope {
   readonly members: readonly string[];
@@ -74,8 +77,7 @@ export async function readRotation(
   const filesOf = ({ sides }: Holder) => (side === 'both' ? [...sides.peers, ...sides.clients] : sides[side]);
   const [first] = ofMembers;
   const [path] = ofMembers.flatMap(filesOf).flatMap(({ authority }) => authority ?? []);
-  if (!first || path === undefined)
-    throw refusal('etcd trusts no certificate authority, so there is none to change', 'quorate status');
+  if (!first || path === undefined) throw refusal('etcd trusts no certificate authority, so there is none to change');
   const pathsOf = (holder: Holder) =>
     filesOf(holder).flatMap(({ authority, cert }) => [authority ?? [], cert ?? []].flat());
   const used = ofMembers.flatMap(holder => holder.filesAt(pathsOf(holder)));

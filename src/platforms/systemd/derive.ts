@@ -36,7 +36,7 @@ export function deriveUnit(template: UnitFiles, from: HostIdentity, to: HostIden
   const same = [...peerUrls, ...clientUrls].find(url => taken.includes(url));
   if (same === undefined) return { unit, renaming };
   throw new Failure('task-failed', `cannot tell which address of ${to.node} corresponds to ${same} of ${from.node}`, {
-    hint: `name it in the inventory: ${to.node} etcd_address=ADDRESS`,
+    note: `name it in the inventory: ${to.node} etcd_address=ADDRESS`,
   });
 }
 
@@ -48,7 +48,7 @@ function refuseSpecifiers({ dataDir, walDir, peerUrls }: EtcdSettings, node: str
   const unresolved = [dataDir, walDir, ...peerUrls].find(value => /%[A-Za-z]/.test(value));
   if (unresolved === undefined) return;
   throw new Failure('task-failed', `cannot tell what systemd makes of ${unresolved} on ${node}`, {
-    hint: `install the unit etcd with its settings on ${node} yourself, and run the same command again`,
+    note: `install the unit etcd with its settings on ${node} yourself, and run the same command again`,
   });
 }
 
@@ -68,7 +68,7 @@ export function withOptions(unit: UnitFiles, options: Options, node: string): Un
   const refuse = (name: string, verb: string, byHand: string): never => {
     const place = settingsOf(unit).values.get(name)?.file ?? posix.basename(unit.files[0]?.path ?? 'the unit');
     throw new Failure('task-failed', `--${name} of etcd on ${node} cannot be ${verb} in ${place}`, {
-      hint: `${byHand}, and run the same command again`,
+      note: `${byHand}, and run the same command again`,
     });
   };
   let edited = unit;

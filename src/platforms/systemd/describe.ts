@@ -125,7 +125,7 @@ export function isRunByOthers(services: readonly SeenService[]): boolean {
 function refuseBcm({ isPlatformAssumed, managedElsewhere }: EtcdCluster, hosts: readonly EtcdHost[]): void {
   const runsProgramOfBcm = hosts.some(({ member }) => member?.program?.startsWith('/cm/'));
   if (managedElsewhere || (isPlatformAssumed && runsProgramOfBcm))
-    throw new Failure('task-failed', WITHOUT_CMSH.message, { hint: WITHOUT_CMSH.hint });
+    throw new Failure('task-failed', WITHOUT_CMSH.message, { note: WITHOUT_CMSH.hint });
 }
 
 function noEtcd({ group }: EtcdCluster, hosts: Hosts): Failure {
@@ -135,11 +135,11 @@ function noEtcd({ group }: EtcdCluster, hosts: Hosts): Failure {
       'task-failed',
       `no host that answers has the settings of a member; no answer from ${silent.join(', ')}`,
       {
-        hint: 'switch one of these on. If all are lost, install the unit, the settings and the certificates of a member on a new host, without starting etcd there',
+        note: 'switch one of these on. If all are lost, install the unit, the settings and the certificates of a member on a new host, without starting etcd there',
       },
     );
   return new Failure('task-failed', `no host of the group ${group} runs etcd: ${[...hosts.keys()].join(', ')}`, {
-    hint: 'list the hosts of the members there; for an etcd elsewhere, set etcdctl_endpoints in the inventory',
+    note: 'list the hosts of the members there; for an etcd elsewhere, set etcdctl_endpoints in the inventory',
   });
 }
 

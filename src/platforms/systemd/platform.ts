@@ -34,7 +34,7 @@ export const systemd: Platform = {
   spareEtcdctl: 'etcdctl',
   manualSteps: () => systemdSteps,
   advice: {
-    install: nodes => `install it on ${nodes.join(',')}, without restarting etcd`,
+    install: nodes => ({ note: `install it on ${nodes.join(',')}, without restarting etcd` }),
     correctAddress: () => 'correct the URLs that its etcd advertises',
     onAllNodes: line => `${line}  # on every node`,
   },

@@ -26,7 +26,7 @@ export async function readUnitSettings(probe: Probe, unit = 'etcd', isStartedByU
   const settings = parseSettings(scriptOutput(out, `the settings of etcd on ${probe.name}`), unit, isStartedByUnit);
   if (settings) return settings;
   throw new Failure('unknown-state', `${probe.name} does not report how etcd is started`, {
-    hint: `on ${probe.name}: systemctl cat ${unit}`,
+    choices: [{ purpose: `On ${probe.name}`, command: `systemctl cat ${unit}` }],
   });
 }
 

@@ -79,7 +79,7 @@ export function noTemplate(group: string): Failure {
     'task-failed',
     `no host of the group ${group} has a unit etcd that advertises an address to peers`,
     {
-      hint: 'list the hosts of the members in that group; a single member must advertise another address than localhost before it can get peers',
+      note: 'list the hosts of the members in that group; a single member must advertise another address than localhost before it can get peers',
     },
   );
 }

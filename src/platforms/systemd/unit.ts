@@ -41,7 +41,7 @@ export const etcdAsUnit = {
     // Whatever its arguments, the launcher would start a second container with the member's name and data.
     const message = `${containerLauncher} on ${host.name} starts etcd in a container, so quorate cannot run the program etcd there by itself`;
     throw new Failure('task-failed', message, {
-      hint: 'update etcd with the tool that has installed it, such as kubespray. To test a snapshot, set `node` to a host that has the programs etcd and etcdctl',
+      note: 'update etcd with the tool that has installed it, such as kubespray. To test a snapshot, set `node` to a host that has the programs etcd and etcdctl',
     });
   },
 } satisfies Partial<Platform>;

@@ -46,7 +46,7 @@ async function factsFrom(
 ): Promise<ValueMap> {
   if (!setup || 'why' in setup || setup.kind !== 'observe') {
     const message = `the playbook uses the fact \`${needed[0]}\`, which needs ansible-core on this machine`;
-    throw new Failure('task-failed', message, setup && 'why' in setup ? { hint: setup.hint } : {});
+    throw new Failure('task-failed', message, setup && 'why' in setup ? { note: setup.hint } : {});
   }
   const { ansible_facts } = resultMap(
     await setup.observe(probe, { filter: needed, gather_subset: 'all', fact_path: FACTS_FOLDER }),

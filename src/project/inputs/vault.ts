@@ -61,7 +61,7 @@ export function passwordIn(io: Io, file: string, option = '--vault-password-file
     return text.trim();
   } catch (error) {
     throw new Failure('encrypted-value', `the password file ${file} can't be used`, {
-      hint: `name a file with the password, or an executable one that prints it: ${option} FILE`,
+      note: `name a file with the password, or an executable one that prints it: ${option} FILE`,
       cause: error,
     });
   }

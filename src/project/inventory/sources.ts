@@ -100,7 +100,7 @@ export async function listedBy(io: Io, path: string): Promise<string> {
     ? stderr.trim().split('\n').at(-1) || shortMessage
     : 'it prints no `_meta` with the variables of its hosts';
   throw new Failure('invalid-inventory', `the inventory ${path} can't be used: ${why}`, {
-    hint: `check the output of the program: ${path} --list`,
+    choices: [{ purpose: 'Check the output of the program', command: `${path} --list` }],
   });
 }
 

@@ -22,7 +22,12 @@ export async function fullDisk(state: string, clock: Clock): Promise<Trouble | u
   if (found.length === 0) return undefined;
   return {
     why: `the disk of ${hostname()} is full (${found.join(', ')})`,
-    hint: `make room on ${hostname()} first: df -h ${found.join(' ')}; df -i ${found.join(' ')}`,
+    choices: [
+      {
+        purpose: `Make room on ${hostname()} first. To see what is full`,
+        command: `df -h ${found.join(' ')}; df -i ${found.join(' ')}`,
+      },
+    ],
   };
 }
 

@@ -33,7 +33,6 @@ import { loadInventory } from '../inventory/hosts.ts';
 import { localPath, sharingReader } from '../local-file.ts';
 import { machineOf } from '../machine.ts';
 import { shippedOrCopied } from '../shipped-copies.ts';
-import { withCompleteHints } from './complete-hints.ts';
 import { connector } from './connector.ts';
 import { fullDisk } from './full-disk.ts';
 
@@ -104,7 +103,7 @@ export function runDeps(io: Io, { id, plan, eventSink, interrupts, ...shared }: 
     localPath: (path, folders) => localPath(io, path, folders),
     isShipped: shippedOrCopied(io),
     validate,
-    emit: event => emit(withCompleteHints(event, caller)),
+    emit,
     // A run waits for its journal just before each change.
     persisted: () => persisted().then(io.outlastStorage),
     hasJournalFailed,
@@ -128,7 +127,7 @@ export function inventoryReader(
     if (value) return withRunDefaults(io, withLocalhost(inventoryForCluster(value, clusterIn(plan))), via);
     const error = diagnostics.find(({ severity }) => severity === 'error');
     throw new Failure(error?.code ?? 'invalid-inventory', error?.message ?? 'the inventory cannot be read', {
-      hint: error?.hint,
+      note: error?.hint,
     });
   };
 }
@@ -167,7 +166,9 @@ function validate(module: Module, params: Json): Readonly<Record<string, Json>> 
   const [error] = paramsValidator(module, validators)(filled);
   if (error && !module.checksItself) {
     const place = error.path.length > 0 ? `${module.name}: ${error.path.join('.')}` : module.name;
-    throw new Failure('invalid-value', `${place} ${error.message}`, { hint: `quorate doc ${module.name}` });
+    throw new Failure('invalid-value', `${place} ${error.message}`, {
+      choices: [{ purpose: 'To see its parameters', command: `quorate doc ${module.name}` }],
+    });
   }
   // The cast is safe, because the value matches the module's schema, which describes an object.
   return filled as Readonly<Record<string, Json>>;

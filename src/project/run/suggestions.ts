@@ -1,7 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
-import { formatCommand, STATUS } from '../../core/commands/next-command.ts';
 import { type RunCommandOptions, runOptions } from '../../core/run-options.ts';
-import { callerOf, commandLine, withStateDirectory } from '../../io/command-line.ts';
+import { commandLine, withStateDirectory } from '../../io/command-line.ts';
 import type { Io } from '../../io/io.ts';
 import type { RunMetadata } from '../../runner/journal/format.ts';
 import type { Suggestions } from '../../runner/run-deps.ts';
@@ -15,14 +14,17 @@ import { inputFilesAmong } from './recorded-inputs.ts';
 export async function suggestionsFor(
   io: Pick<Io, 'env' | 'cwd'>,
   id: string,
-  { playbook, options, inputs, inputFiles = [] }: Pick<RunMetadata, 'playbook' | 'options' | 'inputs' | 'inputFiles'>,
+  { playbook, inputs, inputFiles = [] }: Pick<RunMetadata, 'playbook' | 'inputs' | 'inputFiles'>,
   asked: RunCommandOptions,
 ): Promise<Suggestions> {
   const extraVars = await inputWords(io, asked.extraVars ?? inputFiles, inputs);
-  const site = { etcd_cluster: typeof inputs.etcd_cluster === 'string' ? inputs.etcd_cluster : '' };
   return {
     again: commandLine(io, ['run', playbook], { ...asked, extraVars }, runOptions),
-    status: withStateDirectory(io, formatCommand({ ...STATUS, site }, callerOf(options))),
+    run: {
+      playbook,
+      inputs: Object.fromEntries(Object.entries(inputs).map(([name, value]) => [name, `${value}`])),
+      allow: asked.allow,
+    },
     details: commandLine(io, ['runs', 'show', id]),
     prefix: withStateDirectory(io, ''),
   };

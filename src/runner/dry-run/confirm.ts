@@ -1,5 +1,6 @@
 // A confirmation and an `--allow` cover the state of the cluster for which they were given, and no other.
 
+import { joinAdvice } from '../../core/commands/advice.ts';
 import { costOf } from '../../core/commands/costs.ts';
 import { describeLosses } from '../../core/events/losses.ts';
 import { Cancelled, Failure, Refused } from '../../core/failure.ts';
@@ -83,9 +84,9 @@ export function describeDifferences(differences: readonly string[]): string {
 
 function unconfirmedChangeFailure({ name, verdict }: PlannedChange, differences: readonly string[]): Failure {
   const now = `“${name}” is ${verdict.kind} now: ${verdict.reason}`;
-  const hint = '--yes and --allow cover the planned changes only; a resume plans the rest again';
-  if (differences.length === 0) return new Failure('not-confirmed', `unlike in the plan, ${now}`, { hint });
-  return new Refused(`${describeDifferences(differences)}. ${now}`, hint, []);
+  const note = '--yes and --allow cover the planned changes only; a resume plans the rest again';
+  if (differences.length === 0) return new Failure('not-confirmed', `unlike in the plan, ${now}`, { note });
+  return new Refused(`${describeDifferences(differences)}. ${now}`, { note });
 }
 
 async function ask(
@@ -101,7 +102,7 @@ async function ask(
       'not-confirmed',
       `there is no terminal to confirm ${subject}${reason}${losses && `, which would ${losses}`}`,
       {
-        hint: 'run it at a terminal, or add --yes to accept the planned changes',
+        note: 'run it at a terminal, or add --yes to accept the planned changes',
       },
     );
   }
@@ -134,10 +135,8 @@ export function showPlannedChanges(
   const host = changes.some(other => other.host !== change.host) ? ` on ${change.host}` : '';
   const step = `step ${changes.indexOf(change) + 1}, “${[change.name, ...items].join(', ')}”${host}`;
   const refused = refusals.map(one => one.change);
-  const note = [failure.advice?.note, !isAcceptable && howToAccept(refused, consent.allowed)]
-    .filter(Boolean)
-    .join('. ');
-  throw new Refused(`${step}: ${failure.message}`, failure.hint, acceptedBy, undefined, { note });
+  const note = isAcceptable ? undefined : howToAccept(refused, consent.allowed);
+  throw new Refused(`${step}: ${failure.message}`, joinAdvice(failure, { note }), acceptedBy);
 }
 
 /** A risk that the playbook does not expect can be accepted too, but no command with it is offered for pasting. */

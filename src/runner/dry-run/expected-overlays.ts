@@ -27,7 +27,7 @@ export class ExpectedOverlays {
       throw new Failure(
         'guard-refused',
         `somebody else is changing the overlay ${name}: the plan was ${plannedState}, but it would now become ${currentState}`,
-        { hint: 'find out who is changing it; then run the playbook again to see the new planned changes' },
+        { note: 'find out who is changing it; then run the playbook again to see the new planned changes' },
       );
     }
   }

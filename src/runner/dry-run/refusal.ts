@@ -1,3 +1,4 @@
+import { joinAdvice } from '../../core/commands/advice.ts';
 import { Refused } from '../../core/failure.ts';
 import { refusalsOf, type Verdict } from '../../core/guard.ts';
 
@@ -11,14 +12,12 @@ const OF_ANY_TASK: readonly string[] = [UNKNOWN_EFFECT, REVERTED_STOP];
 
 /**
  * Builds the failure for the refused risks that are not in `allowed`. If the task lists them all in its `allow` keyword
- * (`listed`), the hint explains how to accept them.
+ * (`listed`), the end of the run offers to accept them.
  */
 export function refusalFailure(verdict: Verdict, listed: readonly string[], allowed: readonly string[] = []): Refused {
   const unaccepted = refusalsOf(verdict).filter(({ name }) => !allowed.includes(name));
   const names = unaccepted.map(({ name }) => name);
   const acceptedBy = names.every(name => OF_ANY_TASK.includes(name) || listed.includes(name)) ? names : [];
-  const note = [...new Set(unaccepted.map(({ next }) => next))].join('; ');
-  const hint = acceptedBy.length === 0 ? note : `${note}; --allow ${acceptedBy.join(',')} accepts it`;
   const reasons = [...new Set(unaccepted.map(({ reason }) => reason))].join('; ');
-  return new Refused(`${reasons} (${names.join(', ')})`, hint, acceptedBy, undefined, { note });
+  return new Refused(`${reasons} (${names.join(', ')})`, joinAdvice(...unaccepted), acceptedBy);
 }

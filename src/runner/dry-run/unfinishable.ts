@@ -30,11 +30,11 @@ interface FailedDryRun {
 export async function refusalIfUnfinishable(failed: FailedDryRun): Promise<Refused | undefined> {
   const { dryRun, recordedRun, fault } = failed;
   if (dryRun.allowed.includes(UNFINISHABLE) || hasBegun(recordedRun) || !(await isConclusive(failed))) return undefined;
-  const { message, hint, span, advice } = fault.failure;
+  const { message, span, advice } = fault.failure;
   const place = span ? ` (${formatSpan(span)})` : '';
   const step = fault.task === undefined ? 'A step' : `“${fault.task}”`;
   const why = `the run could not be finished (${UNFINISHABLE}). ${step}${place} would fail: ${message}`;
-  return new Refused(why, hint, [UNFINISHABLE], undefined, advice);
+  return new Refused(why, advice, [UNFINISHABLE]);
 }
 
 /** True for a resume after changes. Its remaining steps may be those that start a stopped cluster again. */

@@ -1,5 +1,7 @@
+import { hintOf, writeAdvice } from '../../core/commands/advice.ts';
+import type { Caller } from '../../core/commands/next-command.ts';
 import type { ErrorReport, Where } from '../../core/event.ts';
-import { Failure } from '../../core/failure.ts';
+import { Failure, Refused } from '../../core/failure.ts';
 import { positionOf, type Span } from '../../core/source.ts';
 import type { Value, ValueMap } from '../../core/value.ts';
 import { withoutUndefined } from '../../core/without-undefined.ts';
@@ -72,14 +74,22 @@ export function haltsRun(fault: TaskFault): boolean {
 /**
  * Converts a failure to the error report that events contain. `span` is used if the failure has no location of its own.
  */
-export function reportOf(failure: Failure, span?: Span): ErrorReport {
+export function reportOf(failure: Failure, caller: Caller, span?: Span): ErrorReport {
   const at = failure.span ?? span;
+  const advice = writeAdvice(failure, caller);
   return withoutUndefined({
     code: failure.code,
     message: failure.message,
-    hint: failure.hint,
+    hint: withAcceptance(hintOf(advice), failure),
+    advice: advice.choices.length > 0 ? advice : undefined,
     place: at && formatSpan(at),
   });
+}
+
+/** Adds the option that accepts a refusal to its hint. The end of a run offers it as a choice of its own. */
+export function withAcceptance(hint: string | undefined, failure: Failure): string | undefined {
+  if (!(failure instanceof Refused) || failure.acceptedBy.length === 0) return hint;
+  return [hint, `--allow ${failure.acceptedBy.join(',')} accepts it`].filter(Boolean).join('; ');
 }
 
 export function formatSpan(span: Span): string {

@@ -1,5 +1,6 @@
 import type { ErrorReport, RunResult, Where } from '../../core/event.ts';
 import type { Trouble } from '../../core/failure.ts';
+import { callerOfRun } from '../run-deps.ts';
 import { reportOf, type TaskFault, worstOf } from './fault.ts';
 import type { Pass } from './state/pass.ts';
 import type { Progress } from './state/progress.ts';
@@ -9,6 +10,8 @@ export interface RunSummary {
   readonly outcome: RunResult;
   readonly error?: ErrorReport;
   readonly fault?: TaskFault;
+  /** A problem on this machine that may be the cause. */
+  readonly localProblem?: Trouble;
 }
 
 /** Summarizes a pass. The worst fault determines the result. */
@@ -19,7 +22,7 @@ export function summarizeResult(pass: Pass, startFault?: TaskFault): RunSummary 
   if (!fault) return { outcome: 'done' };
   const { kind } = fault;
 
-  const report = reportOf(fault.failure);
+  const report = reportOf(fault.failure, callerOfRun(pass.deps));
   const error =
     kind === 'interrupted' ? { ...report, message: `${report.message}; ${describeProgress(pass.progress)}` } : report;
   return { outcome: kind, error, fault };
@@ -33,14 +36,11 @@ export function canBeCausedByMachine(outcome: RunResult): boolean {
  * Adds a problem on the local machine to the error as a possible cause, unless the error already mentions it. Errors on
  * the nodes do not reveal such a problem; for example, BCM simply fails to start anything there.
  */
-export function withLocalProblem(summary: RunSummary, { why, hint }: Trouble): RunSummary {
+export function withLocalProblem(summary: RunSummary, localProblem: Trouble): RunSummary {
   const { error } = summary;
   if (!error || NO_SPACE.test(error.message)) return summary;
-  const combinedHint = error.hint === undefined ? hint : `${hint}; then ${error.hint}`;
-  return {
-    ...summary,
-    error: { ...error, message: `${error.message}; ${why}, which may be the cause`, hint: combinedHint },
-  };
+  const message = `${error.message}; ${localProblem.why}, which may be the cause`;
+  return { ...summary, error: { ...error, message }, localProblem };
 }
 
 /** The C library's message for ENOSPC. */

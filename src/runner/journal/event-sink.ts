@@ -97,7 +97,7 @@ export function createEventSink(
 
   const fail = (cause: unknown): Failure => {
     journalFailure ??= new Failure('journal-failed', `the journal could not be written: ${messageOf(cause)}`, {
-      hint: 'free space on its file system, or move the state directory and set QUORATE_STATE_DIR to its new place',
+      note: 'free space on its file system, or move the state directory and set QUORATE_STATE_DIR to its new place',
       cause,
     });
     return journalFailure;

@@ -1,5 +1,6 @@
 import { createReadStream } from 'node:fs';
 import { join } from 'node:path';
+import { seeStatus } from '../../core/commands/choice.ts';
 import type { StampedEvent } from '../../core/event.ts';
 import { Failure } from '../../core/failure.ts';
 import type { Json } from '../../core/value.ts';
@@ -68,7 +69,7 @@ function unreadableJournalFailure(run: string, path: string, cause: unknown): Fa
   if (!/^(ENOENT|ENOTDIR|EACCES)\b/.test(why))
     return new Failure('invalid-journal', `${path} cannot be read: ${why}`, { cause });
   return new Failure('file-not-found', `there is no journal of run ${run} (${path})`, {
-    hint: 'quorate runs lists all runs',
+    choices: [{ purpose: 'To list all runs', command: 'quorate runs' }],
     cause,
   });
 }
@@ -78,12 +79,12 @@ export function parseJournalHeader(line: string, path: string): Header {
   const header: unknown = parse(line, path, 1);
   if (!isHeader(header)) throw new Failure('invalid-journal', `${path} is not a journal`);
   if (header.journal >= OLDEST_VERSION && header.journal <= VERSION) return currentHeader(header);
-  const hint =
+  const note =
     header.journal > VERSION ? 'use the version of quorate that wrote it, or a newer one' : 'run the playbook again';
   throw new Failure(
     'invalid-journal',
     `${path} has format ${header.journal}; this version of quorate reads format ${VERSION}`,
-    { hint },
+    { note },
   );
 }
 
@@ -105,7 +106,8 @@ function parse(line: string, path: string, number: number): Json {
 /** Builds the error for a corrupt journal line. A kill can only damage the last line, so it cannot be the cause. */
 function corruptLineFailure(path: string, line: number, why: string): Failure {
   return new Failure('invalid-journal', `${path}:${line} is damaged: ${why}`, {
-    hint: 'check the cluster with quorate status; then run the playbook again: it checks the current state before it changes anything',
+    note: 'check the cluster, and run the playbook again: it checks the current state before it changes anything',
+    choices: [seeStatus()],
   });
 }
 

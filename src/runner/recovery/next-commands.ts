@@ -1,20 +1,24 @@
 // Chooses the commands that the end of a run offers for continuing or rolling back.
 
-import { type Choice, type WrittenChoice, writeChoice } from '../../core/commands/choice.ts';
-import { hostOptions, type NextCommand } from '../../core/commands/next-command.ts';
+import {
+  type Choice,
+  isRunAgain,
+  runAgain,
+  seeStatus,
+  type WrittenChoice,
+  writeChoice,
+} from '../../core/commands/choice.ts';
+import { costOf } from '../../core/commands/costs.ts';
 import type { UndoSummary } from '../../core/event.ts';
 import { Refused } from '../../core/failure.ts';
-import { shellCommand } from '../../core/manual-steps.ts';
 import type { HalfDone } from '../../core/survey/half-done.ts';
 import { recoveryCommands } from '../../core/survey/recovery-commands.ts';
 import type { TaskFault } from '../interpreter/fault.ts';
 import type { Pass } from '../interpreter/state/pass.ts';
 import { canChange } from '../interpreter/state/result-flow.ts';
 import { rescuingBlocks } from '../journal/positions.ts';
-import type { RunDeps } from '../run-deps.ts';
+import { callerOfRun, type RunDeps } from '../run-deps.ts';
 import { choicesBeforeBoot } from '../safety/before-boot.ts';
-
-type Command = NextCommand | string;
 
 interface Leftovers {
   readonly undo: UndoSummary | undefined;
@@ -39,28 +43,20 @@ export function nextChoices(fault: TaskFault, pass: Pass, { undo, resume, ...lef
   const { deps } = pass;
   const { failure } = fault;
   const canResume = hasChanged(pass) || hasTriedOwnAction(pass) || deps.recordedRun !== undefined;
-  const recovery = recoveryCommands({
-    resume: canResume ? resume : undefined,
-    again: deps.suggestions.again,
-    undo: undo?.command,
-    // This failure asks for other inputs, or for a new look at everything.
-    wouldResumeFail: failure.againWith !== undefined,
-    ...leftovers,
-  });
-  const onward = choicesToContinue(fault, recovery.on ?? deps.suggestions.again, pass);
-  const next = write(undo ? afterUndo(undo, fault, onward, deps) : onward, deps);
+  const recovery = recoveryCommands({ resume: canResume ? resume : undefined, undo: undo?.command, ...leftovers });
+  const onward = choicesToContinue(fault, recovery.on, pass);
+  const next = write(undo ? afterUndo(undo, fault, onward) : onward, deps);
   const back = write(recovery.back, deps);
-  // The message of a failed `assert` ends with its command, whatever the run has changed.
-  const asserted = write(failure.next?.map(command => offer(command, deps)) ?? [], deps).filter(({ command }) =>
-    failure.message.endsWith(`: ${command.slice(deps.suggestions.prefix?.length)}`),
-  );
   const needsStatus = fault.kind === 'interrupted' && canResume && !leftovers.hasQuorum;
   return {
-    ofFailure: [
-      ...write(choicesBeforeBoot(leftovers.halfDone, failure, pass), deps),
-      ...write(failure.advice?.choices ?? (needsStatus ? [seeStatus(deps)] : []), deps),
-      ...asserted,
-    ],
+    ofFailure: write(
+      [
+        ...choicesBeforeBoot(leftovers.halfDone, failure, pass),
+        ...failure.choices,
+        ...(needsStatus ? [seeStatus()] : []),
+      ],
+      deps,
+    ),
     next,
     back: back.some(step => next.some(({ command }) => command.startsWith(step.command))) ? [] : back,
   };
@@ -89,54 +85,47 @@ function restsOnResults({ where }: TaskFault, { resultFlow }: Pass): boolean {
 }
 
 /**
- * Adds the options that `continueCommand` needs to get past the failure, or omits the command if it would only fail
- * again.
+ * Offers `resume`, or else a new run, with the options that it needs to get past the failure. Offers neither if it would
+ * only fail again.
  */
-function choicesToContinue(fault: TaskFault, continueCommand: string, pass: Pass): readonly Choice[] {
+function choicesToContinue(fault: TaskFault, resume: string | undefined, pass: Pass): readonly Choice[] {
   const { kind, failure } = fault;
-  const { deps } = pass;
-  const { recordedRun, options } = deps;
-  const status = seeStatus(deps);
-  const action = continueCommand === deps.suggestions.again ? 'run it again' : 'continue the run';
-  const onward = (purpose: string, ...words: readonly string[]): Choice => ({
-    purpose,
-    command: [continueCommand, ...words].join(' ').trimEnd(),
-    continuesRun: true,
-  });
-  const afterRepair = onward(`When the cause is repaired, ${action}`);
+  const { recordedRun, options } = pass.deps;
+  const status = seeStatus();
+  const action = resume === undefined ? 'run it again' : 'continue the run';
+  const onward = (purpose: string, words = '', allow: readonly string[] = []): Choice => {
+    if (resume === undefined) return { ...runAgain(words, allow), purpose };
+    return {
+      purpose,
+      command: `${resume} ${words}`.trimEnd(),
+      cost: costOf({ playbook: '', allow }),
+      continuesRun: true,
+    };
+  };
   const isUnchanged = !hasChanged(pass);
   if (kind === 'defect') return [status];
   // The user knows why the run was stopped, so without changes there is nothing to suggest.
   if (kind === 'interrupted') return isUnchanged && !recordedRun ? [] : [onward(`To ${action}`)];
-  if (kind === 'refused' && failure.next) return failure.next.map(command => offer(command, deps));
-  if (failure.next && (failure.againWith === undefined ? isUnchanged : failure.againWith === ''))
-    return failure.next.map(command => offer(withHostOptions(command, deps), deps));
-  if (failure.againWith === '') return [status, afterRepair];
-  if (failure.againWith) return [status, onward(`If ${failure.againWith} is right, ${action}`, failure.againWith)];
+
+  const isOver = kind === 'refused' || isUnchanged;
+  const instead = failure.choices.filter(({ replacesRun }) => replacesRun === 'always' || (replacesRun && isOver));
+  // Only the user can choose among the answers to a question of a resume.
+  if (instead.length > 0 || failure.code === 'outcome-unknown') return instead;
+  const newRun = failure.choices.find(({ command }) => isRunAgain(command));
+  if (newRun) return [status, newRun];
+
   const isSameCommand = isUnchanged || recordedRun !== undefined;
   if (failure.code === 'not-confirmed' && !(options.yes && isSameCommand))
     return [onward('To accept the planned changes without a question', '--yes')];
-  if (failure instanceof Refused && failure.acceptedBy.length > 0)
-    return [status, onward('Only if you accept the risk', ...failure.acceptedBy.map(name => `--allow ${name}`))];
+  if (failure instanceof Refused && failure.acceptedBy.length > 0) {
+    const words = failure.acceptedBy.map(name => `--allow ${name}`).join(' ');
+    return [status, onward('Only if you accept the risk', words, failure.acceptedBy)];
+  }
   if (kind === 'refused' && isSameCommand) return [status];
   // An initial check that failed will fail again, unless the user sets other inputs or follows the advice of `status`.
   const isInitialCheck = isUnchanged && INPUT_CODES.has(failure.code) && !recordedRun?.rewind;
-  return isInitialCheck && !hasTriedOwnAction(pass) && !restsOnResults(fault, pass) ? [status] : [status, afterRepair];
-}
-
-const seeStatus = ({ suggestions }: RunDeps): Choice => ({
-  purpose: 'To see what the cluster needs',
-  command: suggestions.status,
-});
-
-/** Finds a purpose for a command that a failure names without one. */
-function offer(command: Command, deps: RunDeps): Choice {
-  const report = typeof command === 'object' && 'report' in command ? command.report : undefined;
-  if (report === 'status' || command === deps.suggestions.status) return { ...seeStatus(deps), command };
-  if (report === 'snapshots') return { purpose: 'To list the snapshots', command };
-  if (command === deps.resume)
-    return { purpose: 'When the cause is repaired, continue the run', command, continuesRun: true };
-  return { purpose: 'Next', command };
+  if (isInitialCheck && !hasTriedOwnAction(pass) && !restsOnResults(fault, pass)) return [status];
+  return [status, onward(`When the cause is repaired, ${action}`)];
 }
 
 /** A run that has been taken back is not resumed, because it would fail in the same way. */
@@ -144,27 +133,20 @@ function afterUndo(
   { done, command }: UndoSummary,
   { kind, failure }: TaskFault,
   onward: readonly Choice[],
-  deps: RunDeps,
 ): readonly Choice[] {
-  const status = seeStatus(deps);
+  const status = seeStatus();
   const namesUndo = onward.some(one => command && typeof one.command === 'string' && one.command.startsWith(command));
   if (kind === 'defect' || kind === 'locked' || namesUndo) return onward;
-  if (failure.code === 'outcome-unknown' && failure.next) return onward;
+  if (failure.code === 'outcome-unknown') return onward;
   if (kind === 'interrupted') return done.length > 0 ? [status, ...onward] : onward;
   return command === undefined ? [status] : [status, { purpose: 'To take back what is still in effect', command }];
 }
 
-/** A custom module cannot know the options with which the run reaches its hosts. */
-function withHostOptions(next: Command, { caller = {} }: RunDeps): Command {
-  if (typeof next !== 'string' || !next.startsWith('quorate ')) return next;
-  return `${next} ${shellCommand(hostOptions(caller))}`.trimEnd();
-}
-
 /** Writes choices with the options and the state directory of this run. */
-function write(choices: readonly Choice[], { caller, clusters: [cluster], suggestions }: RunDeps): WrittenChoice[] {
+function write(choices: readonly Choice[], deps: RunDeps): WrittenChoice[] {
   return choices.map(choice => {
-    const written = writeChoice(choice, { ...caller, cluster });
-    const prefix = written.command.startsWith('quorate ') ? (suggestions.prefix ?? '') : '';
+    const written = writeChoice(choice, callerOfRun(deps));
+    const prefix = written.command.startsWith('quorate ') ? (deps.suggestions.prefix ?? '') : '';
     return { ...written, command: prefix + written.command };
   });
 }

@@ -1,5 +1,5 @@
 // Under BCM, a node that a run has left without its etcd role loses its data when it boots.
-import type { Choice } from '../../core/commands/choice.ts';
+import { type Choice, seeStatus } from '../../core/commands/choice.ts';
 import { type Failure, Unreachable } from '../../core/failure.ts';
 import type { HalfDone } from '../../core/survey/half-done.ts';
 import { isDown } from '../../host/down-hosts.ts';
@@ -9,12 +9,12 @@ import type { RunContext } from '../interpreter/run-context.ts';
 export function choicesBeforeBoot(
   halfDone: readonly HalfDone[],
   failure: Failure,
-  { connections, deps }: RunContext,
+  { connections }: RunContext,
 ): readonly Choice[] {
   const silent = failure instanceof Unreachable && failure.presence === 'unknown' ? failure.host.split(', ') : [];
   const withoutRole = halfDone.flatMap(step => step.withoutRole ?? []);
   const off = withoutRole.filter(host => silent.includes(host) || isDown(connections, host));
   if (off.length === 0) return [];
   const purpose = `Before you switch ${off.join(', ')} on, see how to keep BCM from deleting etcd's data`;
-  return [{ purpose, command: deps.suggestions.status }];
+  return [seeStatus(purpose)];
 }

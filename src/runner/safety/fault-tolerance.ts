@@ -42,7 +42,7 @@ export async function checkPlannedFaultTolerance(
     return step === undefined ? 'would not be running' : `would stay stopped after step ${step}`;
   };
   throw new Failure('fault-tolerance-lost', `the run would lower ${describeLoss(before, after, predict)}`, {
-    hint: 'the playbook remove-member takes a member out; a playbook that is meant to lower the fault tolerance declares `lowers_fault_tolerance: true`',
+    note: 'the playbook remove-member takes a member out; a playbook that is meant to lower the fault tolerance declares `lowers_fault_tolerance: true`',
   });
 }
 

@@ -1,3 +1,4 @@
+import { seeStatus } from '../../core/commands/choice.ts';
 import { Failure } from '../../core/failure.ts';
 import { rethrowUnlessFailure } from '../../core/limits/or-nothing.ts';
 import type { Play } from '../../core/plan.ts';
@@ -11,18 +12,18 @@ import type { SafetyState } from './safety-state.ts';
  * no host in the inventory.
  */
 export async function readMemberHosts({ id, name }: Play, safety: SafetyState): Promise<readonly string[]> {
-  const hint = `to see why: ${safety.deps.suggestions.status}`;
+  const choices = [seeStatus('To see why')];
   const view = await readMembership(safety, safety.kind.predicts ? safety.dryRun.assumed : undefined);
   if (!view) {
     const message = `the play ${name} needs the members of etcd, which cannot be read`;
     const refusal = await becomeRefusal(safety);
-    if (refusal) throw new Failure(refusal.code, `${message}: ${refusal.message}`, { hint: refusal.hint });
-    throw new Failure('no-quorum', message, { hint });
+    if (refusal) throw new Failure(refusal.code, `${message}: ${refusal.message}`, refusal.advice);
+    throw new Failure('no-quorum', message, { choices });
   }
   const memberHosts = view.members.map(member => {
     const host = hostOfViewMember(safety.connections, member);
     if (host !== undefined) return { host, leader: member.leader };
-    throw new Failure('no-hosts', `the host of the member at ${member.peerUrl} is not in the inventory`, { hint });
+    throw new Failure('no-hosts', `the host of the member at ${member.peerUrl} is not in the inventory`, { choices });
   });
   const leader = memberHosts.filter(one => one.leader).map(({ host }) => host);
   const others = memberHosts.filter(one => !one.leader).map(({ host }) => host);

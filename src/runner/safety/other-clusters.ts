@@ -1,5 +1,7 @@
 // A run must not continue or report success while clients may reach a cluster other than the user's.
+
 import type { ClusterHosts } from '../../core/cluster.ts';
+import { type Choice, ONLY_STATUS } from '../../core/commands/choice.ts';
 import { Failure } from '../../core/failure.ts';
 import type { MembershipView } from '../../core/guard.ts';
 import { faultOf } from '../interpreter/fault.ts';
@@ -8,7 +10,10 @@ import type { ClusterContext } from './cluster-context.ts';
 import { memberOn, probeForRun, targetCluster } from './membership.ts';
 
 const NEW_CLUSTER = 'new-cluster';
-const HINT = 'to see which cluster has the data, and how to stop the other: quorate status';
+const SEE_CLUSTERS: Choice = {
+  ...ONLY_STATUS,
+  purpose: 'To see which cluster has the data, and how to stop the other',
+};
 
 /** Commands of unknown effect that have just run. */
 interface Commands {
@@ -42,8 +47,8 @@ export async function haltIfClusterBootstrapped(
   );
   if (newClusters.length === 0) return;
   const message = `${name} started etcd without data, which has bootstrapped a new cluster: ${newClusters.join('; ')}`;
-  const hint = `${HINT}. Only to bootstrap a new cluster on purpose: --allow ${NEW_CLUSTER}`;
-  safety.halt(faultOf(new Failure('guard-refused', message, { hint })));
+  const note = `only to bootstrap a new cluster on purpose, add --allow ${NEW_CLUSTER}`;
+  safety.halt(faultOf(new Failure('guard-refused', message, { note, choices: [SEE_CLUSTERS] })));
 }
 
 /**
@@ -75,5 +80,5 @@ export async function refuseConflictingClusters(safety: ClusterContext, pass: Ru
   const conflicts = await safety.deps.guard.conflictingClusters(probeForRun(first, safety), access);
   if (conflicts.length === 0) return;
   const message = `all tasks were done on the right cluster, but clients may also reach ${conflicts.join('; ')}`;
-  throw new Failure('wrong-cluster', message, { hint: HINT, next: [safety.deps.suggestions.status] });
+  throw new Failure('wrong-cluster', message, { choices: [SEE_CLUSTERS] });
 }

@@ -14,7 +14,7 @@ export function wrapCustomModule(module: Module, file: string, checkParams: Vali
     const why = whyWrongValue(module.kind, name, value);
     if (why === undefined) return value;
     throw new Failure('invalid-module', `${file}: ${why}`, {
-      hint: 'docs/writing-a-module.md shows what each function returns',
+      note: 'docs/writing-a-module.md shows what each function returns',
     });
   };
   const sync = <A extends readonly unknown[], T>(name: ModuleFunction, call: (...args: A) => T) => {
@@ -75,7 +75,7 @@ function asModuleFailure(error: unknown, file: string): unknown {
   if (error instanceof Failure) return error;
   const why = error instanceof Error ? `${error.name}: ${error.message}` : String(error);
   return new Failure('task-failed', `${file} threw ${why}${placeIn(error, file)}`, {
-    hint: 'throw a `Failure` with the cause where it is not a mistake of the module',
+    note: 'throw a `Failure` with the cause where it is not a mistake of the module',
     cause: error,
   });
 }

@@ -15,7 +15,10 @@ export async function unlessInUse<T>(file: DatabaseFile, origin: Origin, read: R
     'task-failed',
     `${origin.name} is being written by a running etcd, so it cannot be read as a file`,
     {
-      hint: 'inspect a snapshot of it instead: quorate inspect live. Without an inventory, save one with: etcdctl snapshot save FILE',
+      choices: [
+        { purpose: 'Inspect a snapshot of it instead', command: 'quorate inspect live' },
+        { purpose: 'Without an inventory, save one with', command: 'etcdctl snapshot save FILE' },
+      ],
     },
   );
 }

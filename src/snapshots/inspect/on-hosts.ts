@@ -1,5 +1,7 @@
 // Reads a snapshot that lies on a host of the cluster, or takes one for the purpose. It is not copied to this machine.
+
 import { posix } from 'node:path';
+import { seeStatus } from '../../core/commands/choice.ts';
 import { Failure } from '../../core/failure.ts';
 import type { Host, Probe } from '../../core/host.ts';
 import { openClient, otherHost } from '../../etcd/client/client.ts';
@@ -42,7 +44,7 @@ export function readOnHost<T>(
       return await withUnpacked(otherHost(from, host.name), { path, parent }, readAt);
     }
     throw new Failure('file-not-found', `there is no snapshot ${name} here or on ${snapshotHosts(from).join(', ')}`, {
-      hint: 'to list the snapshots: quorate snapshots',
+      choices: [{ purpose: 'To list the snapshots', command: { report: 'snapshots' } }],
     });
   });
 }
@@ -73,7 +75,7 @@ async function chooseMember(probe: Probe) {
   const member = healthy.find(({ id }) => id !== leaderId) ?? healthy[0];
   if (!member)
     throw new Failure('no-quorum', 'no voter is healthy, so there is no live cluster to inspect', {
-      hint: 'name a snapshot instead, or find the cause: quorate status',
+      choices: [seeStatus('Name a snapshot instead, or find the cause')],
     });
   const node = (access.endpoints ? undefined : nodeOf(probe, member)) ?? view.client.probe.name;
   const client = await openClient(otherHost(probe, node), access);

@@ -2,7 +2,8 @@
 
 import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { type Caller, completeCommands } from '../../core/commands/next-command.ts';
+import { writeAdvice } from '../../core/commands/advice.ts';
+import type { Caller } from '../../core/commands/next-command.ts';
 import { Cancelled, Failure } from '../../core/failure.ts';
 import { visibleLine } from '../../core/visible.ts';
 import { REMOTE } from '../../etcd/client/offsite/copies.ts';
@@ -55,7 +56,7 @@ export class Sources {
     } catch (error) {
       if (!(error instanceof Failure) || error instanceof Cancelled || error.hint === undefined) throw error;
       if (error.code === 'file-not-found' && REMOTE.test(source)) throw mayBeRemote(source);
-      throw new Failure(error.code, error.message, { hint: completeCommands(error.hint, this.caller) });
+      throw new Failure(error.code, error.message, writeAdvice(error, this.caller));
     }
   }
 
@@ -105,7 +106,7 @@ export class Sources {
     const { site, diagnostics } = await loadSite(this.#io, this.#options, this.#watcher.stop);
     if (!site && source !== LIVE && this.#options.inventory === undefined)
       throw new Failure('file-not-found', `there is no file ${source} on this machine`, {
-        hint: 'to look for it on the hosts of a cluster, name an inventory with -i FILE',
+        note: 'to look for it on the hosts of a cluster, name an inventory with -i FILE',
       });
     await printDiagnostics(this.#io, diagnostics);
     if (!site) throw new NoSite();

@@ -34,7 +34,9 @@ function node(state: string, answers: Readonly<Record<string, string | Answer>>,
 
 const refused = (name: string, member: string, message: RegExp, more: Partial<ModuleCase> = {}): ModuleCase => ({
   ...{ name, params, nowMs, hosts: node('failed', {}, member), ...more },
-  expect: { failure: { code: 'task-failed', message, hint: /^quorate run renew-certificate -e node=node004$/ } },
+  expect: {
+    failure: { code: 'task-failed', message, hint: /^to renew it: quorate run renew-certificate -e node=node004$/ },
+  },
 });
 
 export const cases: readonly ModuleCase[] = [

@@ -144,7 +144,7 @@ export const cases: readonly ModuleCase[] = [
   planning(
     'refuses to restore a cluster that has a quorum',
     healthy,
-    fails(/^3 of 3 voters are healthy/, /^To see what is wrong/),
+    fails(/^3 of 3 voters are healthy/, /despite_quorum=true\. To see what the cluster needs/),
   ),
   planning(
     'with a quorum, advises starting an API server that was left stopped',
@@ -174,7 +174,7 @@ export const cases: readonly ModuleCase[] = [
   planning(
     'refuses to restore the same snapshot again without despite_quorum',
     { ...healthy, earlier: earlier({}) },
-    fails(/^nothing was restored/, /despite_quorum=true$/),
+    fails(/^nothing was restored/, /again, type the same command with -e despite_quorum=true/),
   ),
   planning(
     'does not restore again if nothing was written since the last restore',

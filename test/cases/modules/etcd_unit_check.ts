@@ -89,6 +89,6 @@ export const cases: readonly ModuleCase[] = [
     'fails if the data directory is not mounted',
     { data: ['unmounted=/var/lib/etcd'] },
     /because \/var\/lib\/etcd is not mounted$/,
-    /^ssh node003 mount \/var\/lib\/etcd\. If mounting it fails/,
+    /^If mounting it fails.*: ssh node003 mount \/var\/lib\/etcd$/,
   ),
 ];

@@ -130,7 +130,7 @@ export const cases: readonly ModuleCase[] = [
     hosts: hosts([1, { members: [NODE1, { id: 'abc', name: '', learner: true }] }]),
     expect: {
       progress: [/^https:\/\/10\.141\.0\.3:2380 has not started yet$/],
-      failure: { code: 'stalled', hint: /on its host, journalctl .*cancel-add -e id=abc/ },
+      failure: { code: 'stalled', hint: /on its host: journalctl .*cancel-add -e id=abc/ },
     },
   },
   {

@@ -1,7 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { recordedEnding } from '../../../src/cli/output/ending/ending.ts';
 import { renderEnding } from '../../../src/cli/output/ending/render.ts';
-import { suggestionsIn } from '../../../src/cli/output/ending/suggestions.ts';
 import { historyOf } from '../../../src/cli/output/history.ts';
 import { renderHistory } from '../../../src/cli/output/runs.ts';
 import { unpainted } from '../../../src/cli/output/text/paint.ts';
@@ -71,33 +70,16 @@ describe('the ending on a terminal of 80 by 24', () => {
   });
 });
 
-test('the commands of a journal before format 13 get their cost too', () => {
+test('the hint of a journal before format 13 is shown as it is, beside its commands', () => {
   const command = 'quorate run replace-online-member -e node=node003 -e boot=1';
   const error = { code: 'condition-not-met', message: 'it is healthy', hint: `To reinstall it: ${command}` };
-  const { suggestions } = recordedEnding(failedRun({ end: { advice: undefined, error, next: [command] } }));
-  expect(suggestions).toEqual([{ purpose: 'To reinstall it', command, cost: expect.stringMatching(/^wipes/) }]);
+  const { advice } = recordedEnding(failedRun({ end: { advice: undefined, error, next: [command] } }));
+  expect(advice).toEqual({ note: error.hint, choices: [{ purpose: 'Next', command }] });
 });
 
 test('a command in the message of a task is not offered, because a host may have written it', () => {
-  const { suggestions } = recordedEnding(failedRun({ message: 'To repair it: quorate run remove-member -e node=a' }));
-  expect(suggestions).toEqual(CHOICES);
-});
-
-test.each([
-  ['bring it back first: quorate status', [['bring it back first', 'quorate status']]],
-  [
-    'to see why: ssh a journalctl -u etcd -n 50; the run has added a',
-    [['to see why', 'ssh a journalctl -u etcd -n 50'], 'the run has added a'],
-  ],
-  [
-    'check it: systemctl status cmd; cmsh -c "device; list"',
-    [['check it', 'systemctl status cmd; cmsh -c "device; list"']],
-  ],
-  ['quorate runs lists them', ['quorate runs lists them']],
-  ["stop it; the node's data stay", ["stop it; the node's data stay"]],
-])('the hint %j is split into its prose and its commands', (hint, expected) => {
-  const found = suggestionsIn(hint).map(one => (typeof one === 'string' ? one : [one.purpose, one.command]));
-  expect(found).toEqual(expected);
+  const { advice } = recordedEnding(failedRun({ message: 'To repair it: quorate run remove-member -e node=a' }));
+  expect(advice.choices).toEqual(CHOICES);
 });
 
 describe('a recorded run that has failed', () => {

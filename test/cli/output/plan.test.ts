@@ -116,9 +116,7 @@ test('the plan as manual commands shows the ssh hops, the waits, and the steps w
 });
 
 test('the plan shows a refusal with the --allow that would override it', () => {
-  const refused: Verdict = refusedVerdict({ risk: promote }, [
-    { name: 'voter-down', reason: 'a voter is down', next: '' },
-  ]);
+  const refused: Verdict = refusedVerdict({ risk: promote }, [{ name: 'voter-down', reason: 'a voter is down' }]);
   const report = reportOf([
     judged('promote', refused),
     { type: 'ended', where: where('promote'), status: 'changed', changes: [{ what: 'x' }], ...rest },

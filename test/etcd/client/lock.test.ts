@@ -131,7 +131,7 @@ describe('the lock on a membership', () => {
     await expect(etcdLock(owner('second')).take(host, access)).rejects.toMatchObject({
       code: 'locked',
       message: 'another run is changing this cluster: first, by root on headnode, since 2026-11-26T03:00:00.000Z',
-      hint: 'wait until it ends, or see its step and how to stop it with `quorate status` on its host; if that run is dead, its lock expires in 87 s',
+      hint: 'wait until it ends. If that run is dead, its lock expires in 87 s. To see its step and how to stop it, on its host: quorate status',
     });
     expect(etcd.leases.size).toBe(1);
     await held.release();
@@ -189,7 +189,7 @@ describe('the lock on a membership', () => {
         await expect(etcdLock(owner('second')).take(host, access)).rejects.toMatchObject({
           code: 'locked',
           message: expect.stringMatching(/changing this cluster: first, by root on headnode, since 2026-11-26T03/),
-          hint: `wait until it ends, or see its step and how to stop it with \`quorate status\` on its host; if that run is dead, remove its lock: ssh node001 "bash -lc 'module load etcd/kube-default; etcdctl role delete ${role}'"`,
+          hint: `wait until it ends. To see its step and how to stop it, on its host: quorate status. If that run is dead, remove its lock: ssh node001 "bash -lc 'module load etcd/kube-default; etcdctl role delete ${role}'"`,
         });
       }
       expect([...etcd.roles]).toEqual([role]);

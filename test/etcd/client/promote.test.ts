@@ -44,7 +44,7 @@ describe('before a promotion', () => {
   test('a member that is gone is an error', async () => {
     await expect(ask({}, host => promote(host, host.cluster.access, 'abc'))).rejects.toMatchObject({
       code: 'task-failed',
-      hint: 'quorate status',
+      hint: 'to see what the cluster needs: quorate status',
     });
   });
 

@@ -91,7 +91,7 @@ describe('after node002 and node003 have founded the cluster again without the d
   test('the refusal names the founders, the copy, and how to accept its loss', async () => {
     expect((await judge(service('wipe', 'node001'), refounded)).value.verdict).toMatchObject({
       reason: expect.stringMatching(/^node001 may have the only copy .* node002, node003 started without data/),
-      next: expect.stringMatching(/--allow only-copy$/),
+      next: expect.stringMatching(/add --allow only-copy\. /),
     });
   });
 });

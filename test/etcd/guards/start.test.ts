@@ -57,7 +57,8 @@ test.each<[string, Risk, ScriptedHost, string]>([
     {
       name: 'new-cluster',
       reason: expect.stringContaining(cause),
-      next: expect.stringMatching(/--allow new-cluster$/),
+      note: expect.stringMatching(/--allow new-cluster$/),
+      choices: expect.any(Array),
     },
   ]);
 });

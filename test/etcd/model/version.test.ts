@@ -117,6 +117,6 @@ describe('known faults of etcdctl', () => {
 test('a mix of minor versions is reported, but a mix of patch versions is not', () => {
   expect(mixedSeries(['3.4.23', '3.4.30'])).toBeUndefined();
   expect(mixedSeries(['3.4.23', '3.5.16'])).toBe(
-    'the members run a mix of 3.4 and 3.5; finish that update before you change the membership: quorate run update-etcd',
+    'the members run a mix of 3.4 and 3.5; finish that update with the playbook update-etcd before you change the membership',
   );
 });

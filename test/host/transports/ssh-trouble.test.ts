@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { hintOf } from '../../../src/core/commands/advice.ts';
 import { explainSshFailure } from '../../../src/host/transports/ssh-trouble.ts';
 
 const target = { name: 'node002', address: '10.141.0.2', command: 'ssh root@10.141.0.2 true' };
@@ -25,12 +26,12 @@ test.each([
   [
     'jobs cannot be recorded in /run/quorate/r1/node002 there\nsh: 9: echo: echo: I/O error',
     'jobs cannot be recorded in /run/quorate/r1/node002 there',
-    'is its file system full? ssh root@10.141.0.2 df -h /run /tmp',
+    'its file system is full: ssh root@10.141.0.2 df -h /run /tmp',
   ],
   ['first\nsomething new', 'something new', 'ssh root@10.141.0.2 true'],
   ['', 'without saying why', 'ssh root@10.141.0.2 true'],
 ])('the ssh error %j gets an explanation and a hint', (stderr, why, hint) => {
   const trouble = explainSshFailure(stderr, target);
   expect(trouble.why).toContain(why);
-  expect(trouble.hint).toContain(hint);
+  expect(hintOf(trouble)).toContain(hint);
 });

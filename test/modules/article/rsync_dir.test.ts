@@ -107,7 +107,7 @@ test('the refusal of a stale copy advises a check of the cluster, and then a rep
   await expect(
     rsyncDir.observe(...argumentsOfCase('refuses to restore the copy of a member: no marker')),
   ).rejects.toMatchObject({
-    next: [{ report: 'status' }],
+    choices: [{ command: { playbook: 'replace-failed-member' } }, { command: { report: 'status' }, replacesRun: true }],
     hint: expect.stringContaining('despite_data=true'),
   });
 });

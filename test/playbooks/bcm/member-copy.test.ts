@@ -31,7 +31,7 @@ describe.each([
     const refused = await run(cluster);
     expect(refused.error).toMatchObject({
       message: expect.stringContaining('/cm/shared is not mounted on node002'),
-      hint: 'mount it: ssh node002 mount /cm/shared',
+      hint: 'to mount it: ssh node002 mount /cm/shared',
     });
     expectNoChange(refused);
   });

@@ -3,8 +3,8 @@ import { refusedVerdict } from '../../../src/core/guard.ts';
 import { convergeModule, guardOf, promote, runSteps, task } from '../../support/world.ts';
 
 const refusals = [
-  { name: 'alarm', reason: 'there is an alarm', next: 'disarm it' },
-  { name: 'not-in-sync', reason: 'the learner is behind', next: 'wait for it' },
+  { name: 'alarm', reason: 'there is an alarm', note: 'disarm it' },
+  { name: 'not-in-sync', reason: 'the learner is behind', note: 'wait for it' },
 ];
 const guard = { ...guardOf('safe'), judge: async risk => ({ verdict: refusedVerdict({ risk }, refusals) }) };
 

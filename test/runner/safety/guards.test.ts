@@ -3,6 +3,7 @@ import { Failure, Unreachable } from '../../../src/core/failure.ts';
 import type { MembershipView, Risk } from '../../../src/core/guard.ts';
 import type { Task } from '../../../src/core/plan.ts';
 import { refusalFailure } from '../../../src/runner/dry-run/refusal.ts';
+import { reportOf } from '../../../src/runner/interpreter/fault.ts';
 import {
   actModule,
   args,
@@ -38,7 +39,7 @@ function guarded(risks: readonly Risk[] = [promote], more: TaskOverrides = {}): 
 
 test('a refusal names the risk, and the option that accepts it', () => {
   const standing = { voters: 3, healthy: 2, learners: 0, quorum: 2, spareVoters: 0 };
-  const { message, hint } = refusalFailure(
+  const failure = refusalFailure(
     {
       kind: 'refused',
       risk: remove,
@@ -56,6 +57,7 @@ test('a refusal names the risk, and the option that accepts it', () => {
     },
     ['voters-down'],
   );
+  const { message, hint } = reportOf(failure, {});
   expect(message).toBe('every voter must be healthy before this, and node002 is not (voters-down)');
   expect(hint).toBe('bring node002 back first: quorate status; --allow voters-down accepts it');
 });
@@ -227,7 +229,7 @@ describe('refusals', () => {
       error: {
         code: 'guard-refused',
         message: 'step 1, “promote”: it is refused (lost-quorum)',
-        hint: 'wait until it is healthy',
+        hint: 'wait until it is healthy. Only if you accept the risk, add --allow lost-quorum',
       },
     });
   });

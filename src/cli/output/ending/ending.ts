@@ -1,6 +1,5 @@
 // The end of a run that did not succeed, as a value. The terminal, the log, `runs show` and the report all print it.
-import { type WrittenChoice, withoutRepeats, writeChoice } from '../../../core/commands/choice.ts';
-import { isCostlyPlaybook } from '../../../core/commands/costs.ts';
+import type { WrittenChoice } from '../../../core/commands/choice.ts';
 import {
   type ErrorReport,
   isShippedStep,
@@ -17,7 +16,7 @@ import { leftFileRows } from '../left-files.ts';
 import { type RunEnded, RunProgress } from '../run-progress.ts';
 import { titleOf } from '../text/format.ts';
 import { hostList } from '../text/host-ranges.ts';
-import { type Suggestion, suggestionsIn } from './suggestions.ts';
+import type { ShownAdvice } from './advice-lines.ts';
 
 export interface Ending {
   readonly outcome: Exclude<RunResult, 'done'> | 'declined';
@@ -32,7 +31,7 @@ export interface Ending {
   readonly undo: UndoSummary | undefined;
   /** Absent if the run has nothing to do with the members. */
   readonly cluster: ClusterNow | 'unknown' | undefined;
-  readonly suggestions: readonly Suggestion[];
+  readonly advice: ShownAdvice;
   /** The command that shows the whole run. */
   readonly showAll: WrittenChoice | undefined;
   /** The most important ones come first. */
@@ -74,7 +73,9 @@ export function endingOf(story: RunProgress, end: RunEnded): Ending | undefined 
   const { outcome, durationMs, undo, details, remaining = [] } = end;
   if (outcome === 'done') return undefined;
   const { plan, changedNothing, failures } = story;
-  const { cause, suggestions } = withSuggestions(causeOf(story, end), story, end);
+  const cause = causeOf(story, end);
+  const { note, choices } = end.advice ?? adviceOfOldJournal(end);
+  const losses = describeLosses(plan.remaining);
   const purpose = `To see every task${remaining.length > 0 ? ', and the remaining ones as commands' : ''}`;
   return {
     outcome: outcome === 'interrupted' && story.isDeclined ? 'declined' : outcome,
@@ -85,7 +86,7 @@ export function endingOf(story: RunProgress, end: RunEnded): Ending | undefined 
     cause,
     undo,
     cluster: clusterOf(story, outcome),
-    suggestions,
+    advice: { note, choices: choices.map(choice => withLosses(choice, losses)) },
     showAll: details === undefined || story.check ? undefined : { purpose, command: details },
     details: detailsOf(story, end, cause?.executions ?? []),
   };
@@ -106,37 +107,9 @@ export function causeOf({ failures }: RunProgress, { error }: RunEnded): Cause |
   return { error: isQuoted ? first.error : { ...first.error, ...error }, executions: alike.map(({ where }) => where) };
 }
 
-/** Collects the advice. A message that ends with one of the commands gives its last sentence to that choice. */
-function withSuggestions(cause: Cause | undefined, story: RunProgress, end: RunEnded) {
-  const { note, choices } = end.advice ?? adviceOfOldJournal(end);
-  const losses = describeLosses(story.plan.remaining);
-  let message = cause?.error.message ?? '';
-  const offered = choices.map((choice): WrittenChoice => {
-    const ending = `: ${choice.command.slice(choice.command.indexOf('quorate '))}`;
-    if (!message.endsWith(ending)) return withLosses(choice, losses);
-    const text = message.slice(0, -ending.length);
-    const lastSentence = text.lastIndexOf('. ');
-    message = lastSentence < 0 ? text : text.slice(0, lastSentence);
-    return lastSentence < 0 ? choice : { ...choice, purpose: text.slice(lastSentence + 2) };
-  });
-  return { cause: cause && { ...cause, error: { ...cause.error, message } }, suggestions: merged(note, offered) };
-}
-
-/** Puts the note before the choices. If both have a command, the note has the more specific purpose. */
-function merged(note: string | undefined, choices: readonly WrittenChoice[]): readonly Suggestion[] {
-  const ofNote = suggestionsIn(note ?? '').map(suggestion => {
-    if (typeof suggestion === 'string') return suggestion;
-    const same = choices.find(({ command }) => command.endsWith(suggestion.command));
-    return same ? { ...same, purpose: suggestion.purpose === 'Next' ? same.purpose : suggestion.purpose } : suggestion;
-  });
-  const all = [...ofNote, ...choices];
-  const kept = withoutRepeats(all.filter(one => typeof one !== 'string'));
-  return all.filter(one => typeof one === 'string' || kept.includes(one));
-}
-
 /** The table of costs knows neither a user's playbook nor how far a run has come, but the plan does. */
 function withLosses(choice: WrittenChoice, losses: string): WrittenChoice {
-  if (!choice.continuesRun || losses === '' || isCostlyPlaybook(choice.command)) return choice;
+  if (!choice.continuesRun || losses === '' || choice.costCoversPlan) return choice;
   return { ...choice, cost: [`goes on to ${losses}`, choice.cost].filter(Boolean).join('; ') };
 }
 
@@ -147,7 +120,7 @@ function adviceOfOldJournal({ error, next, choices = [], back = [] }: RunEnded):
     ...choices.map(({ condition, command }) => ({ purpose: condition, command })),
     ...back.map((command, index) => ({ purpose: index === 0 ? 'To give up instead' : 'And after that', command })),
   ];
-  return { note: error?.hint ?? '', choices: all.map(choice => writeChoice(choice)) };
+  return { note: error?.hint ?? '', choices: all };
 }
 
 function clusterOf({ before, now, plan }: RunProgress, outcome: RunResult): Ending['cluster'] {

@@ -9,8 +9,8 @@ import { cut, labelledRows, width, wrap } from '../text/columns.ts';
 import { errorLines, formatDuration, oneLine, titleOf, withTitle } from '../text/format.ts';
 import { hostList } from '../text/host-ranges.ts';
 import type { Paint } from '../text/paint.ts';
+import { adviceLines, choiceLines } from './advice-lines.ts';
 import type { Details, Ending } from './ending.ts';
-import { suggestionLines } from './suggestions.ts';
 
 type Row = readonly [label: string, text: string];
 
@@ -33,8 +33,8 @@ const MIN_CAUSE_LINES = 2;
 export function renderEnding(ending: Ending, given: Layout): readonly string[] {
   const layout = given.rows === undefined ? { ...given, columns: Number.POSITIVE_INFINITY } : given;
   const { paint, columns, rows = Number.POSITIVE_INFINITY } = layout;
-  const { suggestions, showAll } = ending;
-  const choices = suggestions.flatMap(suggestion => suggestionLines(suggestion, paint, columns));
+  const { advice, showAll } = ending;
+  const choices = adviceLines(advice, paint, columns);
   if (ending.isUneventful) {
     const changes = ending.changes.replace(/^./, letter => letter.toUpperCase());
     return paragraphs([`${paint('yellow', `${OUTCOMES[ending.outcome]}.`)} ${changes}.`], choices);
@@ -58,7 +58,7 @@ export function renderEnding(ending: Ending, given: Layout): readonly string[] {
     // The whole message goes above the ending, where it scrolls out of sight.
     return [...(isCut ? [...wholeCause, ''] : []), ...(spareLines(lines) < 0 ? lines.filter(Boolean) : lines)];
   }
-  const pointer = showAll ? suggestionLines(showAll, paint, columns) : [];
+  const pointer = showAll ? choiceLines(showAll, paint, columns) : [];
   const more = spareLines(compose(wholeCause, [], pointer)) >= 0 ? pointer : [];
   let shown: readonly Row[] = [];
   for (const details of ending.details) {

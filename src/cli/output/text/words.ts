@@ -23,19 +23,3 @@ const WORD = new RegExp(`(?:${COLOUR}|[(\`])?(?:${OWN_COMMAND}|${OTHER_COMMAND})
 export function wordsOf(line: string): readonly string[] {
   return line.match(WORD) ?? [];
 }
-
-/** A clause ends at a full stop or a semicolon, unless that is inside quotes or the next command of a line follows. */
-const CLAUSE = new RegExp(`(?:(?<=[ =])(?:${QUOTED})|(?!\\. |; (?!${PROGRAM} )).)+(?:[.;] )?`, 'g');
-const ENDING_COMMAND = new RegExp(`^(?:(.*?): )?(${OWN_COMMAND}|${OTHER_COMMAND})$`);
-
-/** Returns the clauses of a hint, each with the punctuation and the space after it. */
-export const clausesOf = (hint: string): readonly string[] => hint.match(CLAUSE) ?? [];
-
-/** Splits a clause that ends with a colon and a command, or that is nothing but a command. */
-export function endingCommand(clause: string): { readonly before: string; readonly command: string } | undefined {
-  const text = clause.replace(/[.;] $/, '');
-  const [, before = '', command] = ENDING_COMMAND.exec(text) ?? [];
-  // A sentence can begin with the name of a program too, as in "quorate runs lists them".
-  const isSentence = before === '' && !/^(ssh |quorate \S+( -| \S+$|$))/.test(text);
-  return command === undefined || isSentence ? undefined : { before, command };
-}

@@ -9,7 +9,7 @@ import {
   undecidedHistories,
 } from '../../../etcd/model/histories/decide.ts';
 import { describeHistory, describeLoss, listHosts, serves } from '../../../etcd/model/histories/describe.ts';
-import { choiceParts, hintFrom } from '../../commands.ts';
+import { advising } from '../../commands.ts';
 import type { Finding } from '../../finding.ts';
 import type { NodeState, Situation } from '../../situation.ts';
 import type { ClusterEvidence } from '../check.ts';
@@ -21,17 +21,14 @@ export function choiceOfHistory(evidence: ClusterEvidence): readonly Finding[] {
   if (undecided.length === 0) return [];
   const saves = undecided.filter(history => !isSaved(history, evidence)).map(saveHistory);
   const choices = undecided.map(history => keepChoice(history, undecided));
-  const first = {
-    text: saves.length > 0 ? 'Save each history, and then choose' : 'Each history is saved',
-    commands: [],
-  };
+  const note = saves.length > 0 ? 'Save each history, and then choose' : 'Each history is saved';
   return [
     ...saves,
     {
       kind: 'histories-differ',
       text: `the data have ${undecided.length === 2 ? 'two' : undecided.length} histories, as after a recovery by hand, and only you can choose between them`,
       evidence: undecided.map(describeHistory),
-      ...hintFrom([first, ...choiceParts(choices, evidence.site)]),
+      ...advising({ note, choices }, evidence.site),
       isLast: true,
     },
   ];
@@ -73,7 +70,7 @@ function keepChoice(history: History, all: readonly History[], purpose = 'To kee
   return {
     purpose: `${purpose} the history on ${listHosts([history])}`,
     command: { ...STATUS, options: ['--accept', history.newestHost] },
-    consequence: consequences.filter(Boolean).join('; ') || undefined,
+    cost: consequences.filter(Boolean).join('; ') || undefined,
   };
 }
 
@@ -113,10 +110,10 @@ export function aboutLosingHistory(history: History, evidence: ClusterEvidence):
     text: `etcd on ${listHosts([history])} runs with another history of the data than the cluster on ${listHosts([kept])}`,
     evidence: histories.map(describeHistory),
     command: { playbook: 'stop-old-members', inputs: { nodes } },
-    ...hintFrom([
-      { text: `Stop it, and save its data: ${whyItLoses(history, kept)}${outage}`, commands: [] },
-      ...choiceParts([instead], site),
-    ]),
+    ...advising(
+      { note: `Stop it, and save its data: ${whyItLoses(history, kept)}${outage}`, choices: [instead] },
+      site,
+    ),
     isLast: true,
   };
 }

@@ -1,4 +1,5 @@
 // Puts keys into the live cluster, each only if nobody has written it meanwhile.
+import { seeStatus } from '../../../core/commands/choice.ts';
 import { Failure } from '../../../core/failure.ts';
 import type { Host } from '../../../core/host.ts';
 import { orNothing } from '../../../core/limits/or-nothing.ts';
@@ -99,6 +100,7 @@ async function transact(
   if (out.code === 0) return mapIn(parseEtcdJson(out.stdout)).succeeded === true ? 'written' : 'changed';
   if (/too many operations|request is too large|message larger than max/.test(out.stderr)) return 'too large';
   throw new Failure('command-failed', `etcd did not accept the keys: ${lastLine(out.stderr)}`, {
-    hint: 'the keys before them are restored. To see the state of the cluster: quorate status',
+    note: 'the keys before them are restored',
+    choices: [seeStatus('To see the state of the cluster')],
   });
 }

@@ -1,6 +1,7 @@
 // Reads the keys below a prefix from the live cluster. Keys are strings with one byte to a character (Latin-1).
 
 import { isUtf8 } from 'node:buffer';
+import { runAgain } from '../../../core/commands/choice.ts';
 import { Failure } from '../../../core/failure.ts';
 import { readCommand } from '../../../host/read-command.ts';
 import { type Client, etcdctlArgv, lastLine } from '../client.ts';
@@ -76,8 +77,8 @@ async function readPage(client: Client, start: string, options: readonly string[
   if (!out) return undefined;
   if (out.code !== 0)
     throw new Failure('command-failed', `the keys cannot be read from etcd: ${lastLine(out.stderr)}`, {
-      hint: /compacted/.test(out.stderr) ? 'the plan is too old; run the playbook again' : 'quorate status',
-      againWith: '',
+      note: /compacted/.test(out.stderr) ? 'the plan is too old' : undefined,
+      choices: [runAgain()],
     });
   const { header, kvs, more } = mapIn(parseEtcdJson(out.stdout));
   const entries = listIn(kvs)

@@ -1,3 +1,4 @@
+import { seeStatus } from '../../../core/commands/choice.ts';
 import { Failure } from '../../../core/failure.ts';
 import type { ClusterAccess } from '../../../core/guard.ts';
 import type { Host, Out, Probe } from '../../../core/host.ts';
@@ -155,6 +156,6 @@ export function runEtcdctl(host: Host, client: Client, words: readonly string[],
 
 function unreadableLockFailure(out: Out): Failure {
   return new Failure('unknown-state', `cannot read who holds the membership lock: ${lastLine(out.stderr)}`, {
-    hint: 'to see the state of the cluster: quorate status',
+    choices: [seeStatus('To see the state of the cluster')],
   });
 }

@@ -1,3 +1,5 @@
+import { type Advice, joinAdvice } from '../../../core/commands/advice.ts';
+import { seeStatus } from '../../../core/commands/choice.ts';
 import { Failure } from '../../../core/failure.ts';
 import type { ClusterAccess } from '../../../core/guard.ts';
 import type { Host } from '../../../core/host.ts';
@@ -187,7 +189,7 @@ async function takeOver(host: Host, access: ClusterAccess, owner: LockOwner, vie
   if ('role' in kept)
     throw new Failure('no-space', 'etcd accepts no writes, because its database has reached its quota');
   throw new Failure('unknown-state', 'the membership lock could not be taken, although no run appears to hold it', {
-    hint: 'check the cluster, then run the playbook again: quorate status',
+    choices: [seeStatus('Check the cluster, then run the playbook again')],
   });
 }
 
@@ -220,27 +222,37 @@ async function requireLocksFree(
   if (entry && !entry.holder) throw notALock(etcdctlOverSsh(client, access, `del ${LOCK_KEY}`));
   if (entry?.holder && !isFree(entry.holder)) {
     const ttlS = await readTtl(client, entry.lease);
-    throw lockedFailure(entry.holder, ttlS === undefined ? '' : `; if that run is dead, its lock expires in ${ttlS} s`);
+    throw lockedFailure(entry.holder, {
+      note: ttlS === undefined ? undefined : `If that run is dead, its lock expires in ${ttlS} s`,
+    });
   }
   const role = roles.find(({ holder }) => !isFree(holder));
   if (role) {
     const remove = etcdctlOverSsh(client, access, `role delete ${role.role}`);
-    throw lockedFailure(role.holder, `; if that run is dead, remove its lock: ${remove}`);
+    throw lockedFailure(role.holder, {
+      choices: [{ purpose: 'If that run is dead, remove its lock', command: remove }],
+    });
   }
   return locks;
 }
 
-function lockedFailure({ run, who, sinceMs }: ClusterLockHolder, ifDead: string): Failure {
+function lockedFailure({ run, who, sinceMs }: ClusterLockHolder, ifDead: Advice): Failure {
   const since = new Date(sinceMs).toISOString();
-  return new Failure('locked', `another run is changing this cluster: ${run}, by ${who}, since ${since}`, {
-    hint: `wait until it ends, or see its step and how to stop it with \`quorate status\` on its host${ifDead}`,
-  });
+  const waiting = {
+    note: 'wait until it ends',
+    choices: [seeStatus('To see its step and how to stop it, on its host')],
+  };
+  return new Failure(
+    'locked',
+    `another run is changing this cluster: ${run}, by ${who}, since ${since}`,
+    joinAdvice(waiting, ifDead),
+  );
 }
 
 /** The error for an invalid lock key, which has no known owner and would block every run forever. */
 function notALock(remove: string): Failure {
   const what = `the key ${LOCK_KEY} in etcd is not a lock of quorate: it has no lease, or a value that quorate does not write`;
   return new Failure('locked', what, {
-    hint: `make sure that nobody is changing this cluster, then remove it: ${remove}`,
+    choices: [{ purpose: 'Make sure that nobody is changing this cluster, then remove it', command: remove }],
   });
 }

@@ -42,13 +42,13 @@ export async function listCopies(
   { configuration = '', only }: { readonly configuration?: string; readonly only?: string } = {},
 ): Promise<readonly OffsiteCopy[]> {
   if (!REMOTE.test(remote))
-    throw new Failure('invalid-value', `${remote} is not a remote of rclone`, { hint: 'write it as NAME:PATH' });
+    throw new Failure('invalid-value', `${remote} is not a remote of rclone`, { note: 'write it as NAME:PATH' });
   if (only !== undefined && !NAME.test(only)) return [];
   const argv = ['sh', '-c', LIST_COPIES, 'sh', remote, configuration, only?.slice(0, -COPY_ENDING.length) ?? '*'];
   const { code, stdout, stderr } = await host.read(readCommand(argv, { timeoutMs: LIMIT_MS }));
   if (code === 0) return parseCopies(remote, stdout);
   throw new Failure('command-failed', `${remote} cannot be listed on ${host.name}: ${withoutTime(lastLine(stderr))}`, {
-    hint: `rclone must be installed there, and know that remote: rclone lsf ${remote}`,
+    choices: [{ purpose: 'rclone must be installed there, and know that remote', command: `rclone lsf ${remote}` }],
   });
 }
 

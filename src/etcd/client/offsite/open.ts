@@ -1,6 +1,7 @@
 // Fetches and decrypts an off-site copy. age does not prove who made a copy, so nothing in it is trusted.
+
 import { posix } from 'node:path';
-import { formatCommand } from '../../../core/commands/next-command.ts';
+import type { Advice } from '../../../core/commands/advice.ts';
 import { Failure } from '../../../core/failure.ts';
 import type { Host } from '../../../core/host.ts';
 import { shellCommand } from '../../../core/manual-steps.ts';
@@ -41,7 +42,7 @@ export async function findCopy(here: Shell, snapshot: string): Promise<FoundCopy
   const remote = snapshot.slice(0, Math.max(snapshot.indexOf(':'), snapshot.lastIndexOf('/')) + 1);
   if (remote === '')
     throw new Failure('invalid-value', `${snapshot} is neither on a remote nor an absolute path`, {
-      hint: 'write it as REMOTE:PATH/NAME',
+      note: 'write it as REMOTE:PATH/NAME',
     });
   const copies = await listCopies(here, remote, { only: snapshot.slice(remote.length) });
   if (copies.some(({ path }) => path === snapshot)) return { path: snapshot };
@@ -71,7 +72,7 @@ function describeUnreadCopy(copies: readonly OffsiteCopy[], chosenMs: number): s
 /** A remote is listed without an inventory, and for all clusters. */
 const notChosen = (message: string, remote: string): Failure =>
   new Failure('task-failed', message, {
-    hint: `to list the copies there: ${formatCommand({ report: 'snapshots', options: ['--remote', remote] }, {})}`,
+    choices: [{ purpose: 'To list the copies there', command: { report: 'snapshots', options: ['--remote', remote] } }],
   });
 
 /** The failure for a name that no snapshot has, and that looks like a remote. */
@@ -80,7 +81,7 @@ export const mayBeRemote = (name: string): Failure =>
 
 const keyIsMissing = (cause: string): Failure =>
   new Failure('invalid-value', `${cause}, and no key is given`, {
-    hint: 'name the file that age-keygen has made: -e offsite_key=FILE, or for inspect --offsite-key FILE',
+    note: 'name the file that age-keygen has made: -e offsite_key=FILE, or for inspect --offsite-key FILE',
   });
 
 /** The name that the snapshot in a copy gets on a disk. */
@@ -94,13 +95,13 @@ export async function openCopy(here: Shell, copy: string, key: string, dest: str
   if (key === '') throw keyIsMissing(`${copy} is encrypted`);
   here.progress({ text: `fetching and decrypting ${copy}` });
   const out = await here.run(['bash', '-c', OPEN_COPY, 'bash', copy, key, dest, TAKE_FROM_COPY]);
-  const unusable = (why: string, hint?: string): Failure =>
-    new Failure('task-failed', `${copy} cannot be opened on ${here.name}: ${why}`, { hint });
+  const unusable = (why: string, advice?: Advice): Failure =>
+    new Failure('task-failed', `${copy} cannot be opened on ${here.name}: ${why}`, advice);
   if (out.code !== 0) {
     const why = withoutTime(
       out.stderr.split('\n').find(line => !line.includes('Removing leading')) || `status ${out.code}`,
     );
-    throw unusable(why, hintAboutKey(why, key));
+    throw unusable(why, adviceAboutKey(why, key));
   }
   if ((await here.read(readCommand(['test', '-f', dest]))).code !== 0) throw unusable('it contains no snapshot');
   const files = new Map<string, CopiedFile>();
@@ -114,8 +115,13 @@ export async function openCopy(here: Shell, copy: string, key: string, dest: str
   return files;
 }
 
-function hintAboutKey(why: string, key: string): string | undefined {
-  if (/passphrase/.test(why))
-    return `quorate asks for the passphrase of a key of age only at a terminal of the machine that has the file. Otherwise give it a decrypted key, and delete that afterwards: age --decrypt --output /dev/shm/key ${shellCommand([key])}`;
-  return /identit/.test(why) ? `${key} must be the private key of the schedule's recipient` : undefined;
+function adviceAboutKey(why: string, key: string): Advice {
+  if (/passphrase/.test(why)) {
+    const command = `age --decrypt --output /dev/shm/key ${shellCommand([key])}`;
+    return {
+      note: 'quorate asks for the passphrase of a key of age only at a terminal of the machine that has the file',
+      choices: [{ purpose: 'Otherwise give it a decrypted key, and delete that afterwards', command }],
+    };
+  }
+  return /identit/.test(why) ? { note: `${key} must be the private key of the schedule's recipient` } : {};
 }

@@ -22,10 +22,10 @@ export interface SnapshotSums {
 }
 
 /** Parses the output of SNAPSHOT_SUMS. Throws Failure `task-failed` if the file is not a complete snapshot. */
-export function parseSnapshotSums(path: string, sums: string, hint: string): SnapshotSums {
+export function parseSnapshotSums(path: string, sums: string, note: string): SnapshotSums {
   const [bytes = '', sum = '', end = ''] = sums.trim().split(' ');
   const size = Number(bytes);
-  const broken = (why: string) => new Failure('task-failed', `${path} is not a complete snapshot: ${why}`, { hint });
+  const broken = (why: string) => new Failure('task-failed', `${path} is not a complete snapshot: ${why}`, { note });
   // A database's size is a multiple of 512 bytes, and etcd appends its 32-byte SHA-256.
   if (size % 512 !== 32) throw broken(`its size, ${size} bytes, is not that of a database and a checksum`);
   if (sum !== end) throw broken(`the checksum at its end, ${end}, is not that of its content, ${sum}`);
@@ -59,7 +59,9 @@ export async function checkSnapshot(probe: Probe, path: string, withoutChecksum:
     if (out.code === 0) return out.stdout;
     const why = out.stderr.trim().split('\n')[0] || `status ${out.code}`;
     throw new Failure('task-failed', `the snapshot ${path} cannot be read on ${probe.name}: ${why}`, {
-      hint: `check that the shared storage is mounted there: ssh ${probe.name} ls -l ${path}`,
+      choices: [
+        { purpose: 'Check that the shared storage is mounted there', command: `ssh ${probe.name} ls -l ${path}` },
+      ],
     });
   };
   const sums = await read(['sh', '-c', SNAPSHOT_SUMS, 'sh', path]);
@@ -74,7 +76,7 @@ export async function checkSnapshot(probe: Probe, path: string, withoutChecksum:
       'task-failed',
       `${path} is not a complete snapshot: it has no checksum, like a copy of a database (member/snap/db) or a truncated file`,
       {
-        hint: 'such a copy may lack the last writes, and damage may go unnoticed. If there is no snapshot: -e without_checksum=true',
+        note: 'such a copy may lack the last writes, and damage may go unnoticed. If there is no snapshot: -e without_checksum=true',
       },
     );
   const [sha256 = ''] = /[0-9a-f]{64}/.exec(await read(['sha256sum', '--', path])) ?? [];
@@ -93,7 +95,7 @@ export async function checkSameSnapshot(
   const found = await checkSnapshot(await snapshotHolder(probe, path), path, withoutChecksum);
   if (sha256 === undefined || sha256 === found.sha256) return found;
   throw new Failure('task-failed', `${path} is a different file on ${probe.name}: its SHA-256 is ${found.sha256}`, {
-    hint: 'restore all members from the same file; check that the same storage is mounted there',
+    note: 'restore all members from the same file; check that the same storage is mounted there',
   });
 }
 

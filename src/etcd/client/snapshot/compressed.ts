@@ -16,7 +16,12 @@ export const isCompressed = (start: Buffer): boolean => /^(1f8b08|504b0304)/.tes
 export class CompressedSnapshot extends Failure {
   constructor(path: string, host: string) {
     super('task-failed', `${path} is compressed`, {
-      hint: `unpack it on ${host}, and name the new file: gzip -dc < ${shellCommand([path])} > ${shellCommand([`${path}.db`])}`,
+      choices: [
+        {
+          purpose: `Unpack it on ${host}, and name the new file`,
+          command: `gzip -dc < ${shellCommand([path])} > ${shellCommand([`${path}.db`])}`,
+        },
+      ],
     });
   }
 }
@@ -36,7 +41,7 @@ export function withUnpacked<T>(
     const out = await host.run(['sh', '-c', UNPACK_SNAPSHOT, 'sh', path, unpacked, String(MAX_UNPACKED_BYTES)]);
     if (out.code === 0) return await work(unpacked);
     throw new Failure('task-failed', `${path} cannot be unpacked on ${host.name}: ${lastLine(out.stderr)}`, {
-      hint: 'unpack it yourself, and name the snapshot in it',
+      note: 'unpack it yourself, and name the snapshot in it',
     });
   });
 }

@@ -60,7 +60,7 @@ export async function copySnapshot(
       'command-failed',
       `${path} cannot be copied from ${holder.name} to ${host.name}: ${lastLine(out.stderr)}`,
       {
-        hint: `copy it there yourself, or free space on ${on.name}, and run the same command again`,
+        note: `copy it there yourself, or free space on ${on.name}, and run the same command again`,
       },
     );
   };

@@ -29,5 +29,5 @@ export async function unlessDamaged<T>(name: string, read: () => Promise<T>): Pr
 
 export const damagedSnapshot = (name: string, why: string): Failure =>
   new Failure('task-failed', `${name} is not a complete snapshot: ${why}`, {
-    hint: 'use another snapshot, such as the previous one',
+    note: 'use another snapshot, such as the previous one',
   });

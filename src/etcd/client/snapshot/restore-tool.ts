@@ -50,10 +50,10 @@ export async function findLastingRestoreTool(probe: Probe, access: ClusterAccess
 }
 
 function missingTool({ platform }: Probe, message: string, name: string): Failure {
-  const hint =
+  const note =
     platform.imagePrograms?.howToProvide(name) ??
     `install ${name} beside the other programs of etcd; it is part of every release`;
-  return new Failure('task-failed', message, { hint });
+  return new Failure('task-failed', message, { note });
 }
 
 /**

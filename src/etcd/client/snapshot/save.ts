@@ -1,4 +1,3 @@
-import { commandFor } from '../../../core/commands/next-command.ts';
 import { Failure } from '../../../core/failure.ts';
 import type { Host } from '../../../core/host.ts';
 import { WITHOUT_PROXY } from '../../../host/read-command.ts';
@@ -62,7 +61,13 @@ export async function saveSnapshot(
   const [sums = '', path = '', point = ''] = out.stdout.split('\n');
   if (out.code !== 0)
     throw new Failure('command-failed', `no snapshot could be taken on ${host.name}: ${lastLine(out.stderr)}`, {
-      hint: `check that ${directory} exists, is writable and has free space: ssh ${host.name} df -h ${directory}; or give another one with -e backup_dir=DIRECTORY`,
+      note: 'you can give another directory with -e backup_dir=DIRECTORY',
+      choices: [
+        {
+          purpose: `Check that ${directory} exists, is writable and has free space`,
+          command: `ssh ${host.name} df -h ${directory}`,
+        },
+      ],
     });
   const measured = parseSnapshotSums(
     `${directory}/${options.name}`,
@@ -83,8 +88,8 @@ async function failureIfDeleted(host: Host): Promise<Failure | undefined> {
     'task-failed',
     `etcd on ${host.name} cannot send a snapshot, because its database ${path} was deleted`,
     {
-      hint: `do not stop etcd, which has the only copy open. Save that file: ${commandFor(host, next)}`,
-      next: [next],
+      note: 'do not stop etcd, which has the only copy open',
+      choices: [{ purpose: 'Save that file', command: next, replacesRun: true }],
     },
   );
 }

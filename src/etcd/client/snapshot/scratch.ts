@@ -17,7 +17,7 @@ export async function withScratch<T>(
   const made = await host.run(['sh', '-c', MAKE_SCRATCH, 'sh', parent, String(bytes)]);
   if (made.code !== 0)
     throw new Failure('task-failed', `${parent} on ${host.name} cannot hold a snapshot: ${lastLine(made.stderr)}`, {
-      hint: 'name another directory: -e scratch_dir=DIRECTORY, or for inspect --scratch-dir DIRECTORY',
+      note: 'name another directory: -e scratch_dir=DIRECTORY, or for inspect --scratch-dir DIRECTORY',
     });
   const directory = made.stdout.trim();
   try {

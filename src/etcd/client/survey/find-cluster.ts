@@ -1,6 +1,8 @@
 // Finds the user's cluster among the etcd servers that answer. The result never depends on the order of their answers.
 
 import type { ClusterAccess } from '../../../core/cluster.ts';
+import type { Advice } from '../../../core/commands/advice.ts';
+import { seeStatus } from '../../../core/commands/choice.ts';
 import { Failure, Unreachable } from '../../../core/failure.ts';
 import type { Probe } from '../../../core/host.ts';
 import { onNode } from '../../../core/manual-steps.ts';
@@ -20,7 +22,7 @@ import {
   type SuccessfulAttempt,
   settleWithin,
 } from '../ask-hosts.ts';
-import { type Client, etcdctlHosts, otherHost } from '../client.ts';
+import { type Client, etcdctlHosts, howToFindEtcdctl, otherHost } from '../client.ts';
 import { nodeOf } from '../find-member.ts';
 import { listMembers } from '../reads.ts';
 import { readEarlierReading, readKnownCluster, readSplitHosts } from './evidence.ts';
@@ -158,7 +160,7 @@ async function findWithoutQuorum(probe: Probe, access: ClusterAccess, attempts: 
     return await readChosen(probe, access, await surveyCluster(probe, access, { attempts }), attempts);
   const view = await observeWithoutQuorum(outcomes);
   if (view) return view;
-  throw noResponseFailure(probe, outcomes, accessHint(probe, access));
+  throw noResponseFailure(probe, outcomes, accessAdvice(probe, access));
 }
 
 /** Throws `NotMeasured` if the members that were not measured outnumber those that have failed to serve. */
@@ -181,8 +183,7 @@ async function readChosen(
   if (survey.choice.kind === 'undecided') {
     const { candidates } = survey.choice;
     if (await isHalfRestored(probe, access, candidates)) throw withForeignClusters(undefined, []);
-    const caller = { ...probe.caller, cluster: probe.cluster };
-    throw twoHistoriesFailure(survey, caller) ?? undecidedFailure(candidates, caller);
+    throw twoHistoriesFailure(survey) ?? undecidedFailure(candidates);
   }
   const hosts = chosenCluster(survey)?.hosts ?? [];
   const foreignClusters = runningForeignClusters(survey);
@@ -197,7 +198,7 @@ async function readChosen(
     ({ host }) => !foreignClusters.some(foreignCluster => foreignCluster.hosts.includes(host)),
   );
   throw withForeignClusters(
-    others.length > 0 ? noResponseFailure(probe, others, accessHint(probe, access)) : undefined,
+    others.length > 0 ? noResponseFailure(probe, others, accessAdvice(probe, access)) : undefined,
     foreignClusters,
   );
 }
@@ -221,7 +222,7 @@ function withForeignClusters(failure: Failure | undefined, foreignClusters: read
     foreignCluster => `${describeCluster(foreignCluster)} is not the one that is meant`,
   );
   const message = [failure?.message ?? 'no member of etcd answers', ...found].join('; ');
-  return new Failure('no-quorum', message, { hint: 'to see the state of these clusters: quorate status' });
+  return new Failure('no-quorum', message, { choices: [seeStatus('To see the state of these clusters')] });
 }
 
 /** The timeout for `member list` on a member without a leader, which answers within milliseconds or not at all. */
@@ -253,7 +254,7 @@ async function listWithoutQuorum(client: Client, status: MemberStatus | undefine
   return list;
 }
 
-function noResponseFailure(probe: Probe, attempts: readonly Attempt[], hint: string): Failure {
+function noResponseFailure(probe: Probe, attempts: readonly Attempt[], advice: Advice): Failure {
   const hosts = attempts.map(a => a.host);
   const whys = attempts.map(a => (a.kind === 'answers' ? '' : `${a.host}: ${a.why}`)).join('; ');
   if (attempts.every(a => a.kind === 'no-client' && a.unreachable)) {
@@ -262,20 +263,27 @@ function noResponseFailure(probe: Probe, attempts: readonly Attempt[], hint: str
   }
   if (NEEDS_LOGIN.test(whys))
     return new Failure('task-failed', `etcd does not accept the login: ${whys}`, {
-      hint: 'set etcdctl_user and etcdctl_password for the group etcd in the inventory',
+      note: 'set etcdctl_user and etcdctl_password for the group etcd in the inventory',
     });
   if (attempts.every(a => a.kind === 'no-client'))
-    return new Failure('task-failed', `etcdctl cannot be used: ${whys}`, { hint });
+    return new Failure('task-failed', `etcdctl cannot be used: ${whys}`, advice);
   return new Failure('no-quorum', `no member of etcd answers: ${whys}`, {
-    hint: `check etcd on its nodes: ${onNode(otherHost(probe, hosts[0] ?? probe.name), probe.platform.etcd.commands.status)}`,
+    choices: [
+      {
+        purpose: 'Check etcd on its nodes',
+        command: onNode(otherHost(probe, hosts[0] ?? probe.name), probe.platform.etcd.commands.status),
+      },
+    ],
   });
 }
 
-function accessHint(probe: Probe, access: ClusterAccess): string {
+function accessAdvice(probe: Probe, access: ClusterAccess): Advice {
   const [first] = etcdctlHosts(probe, access);
   if (access.group !== undefined)
-    return `list the hosts of the members in the group ${access.group}; the inventory variables etcdctl_path and etcdctl_endpoints replace what is discovered`;
+    return {
+      note: `list the hosts of the members in the group ${access.group}; the inventory variables etcdctl_path and etcdctl_endpoints replace what is discovered`,
+    };
   if (!access.via && !access.endpoints && probe.group('etcd').length === 0)
-    return `only ${first} was asked: name the nodes of etcd as the group etcd in the inventory, or in via`;
-  return `to list the modules: ssh ${first} bash -lc 'module avail etcd'; or give endpoints, cacert, cert and key`;
+    return { note: `only ${first} was asked: name the nodes of etcd as the group etcd in the inventory, or in via` };
+  return howToFindEtcdctl(first ?? probe.name);
 }

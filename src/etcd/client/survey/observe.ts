@@ -1,5 +1,6 @@
 // Reads the state of whichever cluster a given client is connected to.
 
+import { seeStatus } from '../../../core/commands/choice.ts';
 import { Failure } from '../../../core/failure.ts';
 import type { Alarm, Cluster, Health, Member, MemberStatus, ObservedMember } from '../../model/cluster.ts';
 import { isStarted, votersOf } from '../../model/cluster.ts';
@@ -28,7 +29,7 @@ export async function observeCluster(client: Client, own?: MemberStatus): Promis
       own ? 'unknown-state' : 'no-quorum',
       `${client.probe.name}: the members of etcd cannot be listed: ${listed.why}`,
       {
-        hint: 'bring the voters that do not answer back first',
+        note: 'bring the voters that do not answer back first',
       },
     );
   return await observeListed(client, listed.value, { own, linearizable: own !== undefined });
@@ -63,7 +64,7 @@ async function requireAlarms(client: Client): Promise<readonly Alarm[]> {
   const alarms = await readAlarms(client);
   if ('value' in alarms) return alarms.value;
   throw new Failure('unknown-state', `${client.probe.name}: the alarms of etcd cannot be read: ${alarms.why}`, {
-    hint: 'to see the state of the cluster: quorate status',
+    choices: [seeStatus('To see the state of the cluster')],
   });
 }
 

@@ -2,7 +2,10 @@
 // of the clusters that it found is the user's.
 
 import type { ClusterAccess } from '../../../core/cluster.ts';
-import { type Caller, formatCommand, STATUS } from '../../../core/commands/next-command.ts';
+import type { Advice } from '../../../core/commands/advice.ts';
+import { seeStatus } from '../../../core/commands/choice.ts';
+import type { NextReport } from '../../../core/commands/next-command.ts';
+import { STATUS } from '../../../core/commands/next-command.ts';
 import { Failure } from '../../../core/failure.ts';
 import type { Probe } from '../../../core/host.ts';
 import { orNothing } from '../../../core/limits/or-nothing.ts';
@@ -177,16 +180,16 @@ export function runningForeignClusters(survey: Survey): readonly FoundCluster[] 
 }
 
 /** Builds the error for the case that several clusters were found and it is unclear which is the user's. */
-export function undecidedFailure(candidates: readonly FoundCluster[], caller: Caller): Failure {
-  return new Failure('wrong-cluster', describeCandidates(candidates), { hint: howToChoose(candidates, caller) });
+export function undecidedFailure(candidates: readonly FoundCluster[]): Failure {
+  return new Failure('wrong-cluster', describeCandidates(candidates), howToChoose(candidates));
 }
 
 /** Builds the error for two histories between which the user has not chosen yet. `status` has both saved before it asks. */
-export function twoHistoriesFailure({ histories }: Survey, caller: Caller): Failure | undefined {
+export function twoHistoriesFailure({ histories }: Survey): Failure | undefined {
   const undecided = undecidedHistories(histories);
   if (undecided.length === 0) return undefined;
   return new Failure('wrong-cluster', `the data have two histories: ${undecided.map(describeHistory).join('; ')}`, {
-    hint: `to save both, and then choose one: ${formatCommand(STATUS, caller)}`,
+    choices: [seeStatus('To save both, and then choose one')],
   });
 }
 
@@ -194,11 +197,11 @@ export function describeCandidates(candidates: readonly FoundCluster[]): string 
   return `nothing shows which of these clusters is the right one: ${candidates.map(describeCandidate).join('; ')}`;
 }
 
-export function howToChoose(candidates: readonly FoundCluster[], caller: Caller): string {
-  const commands = candidates.map(cluster => acceptCommand(cluster, caller));
-  return `choose one by naming one of its hosts: ${commands.join('  or  ')}`;
+export function howToChoose(candidates: readonly FoundCluster[]): Advice {
+  return { note: 'choose one by naming one of its hosts', choices: candidates.map(acceptChoice) };
 }
 
-export function acceptCommand({ servingHosts, hosts }: FoundCluster, caller: Caller): string {
-  return formatCommand({ ...STATUS, options: ['--accept', servingHosts[0] ?? hosts[0] ?? ''] }, caller);
+export function acceptChoice({ servingHosts, hosts }: FoundCluster): { purpose: string; command: NextReport } {
+  const host = servingHosts[0] ?? hosts[0] ?? '';
+  return { purpose: `To choose the cluster on ${host}`, command: { ...STATUS, options: ['--accept', host] } };
 }

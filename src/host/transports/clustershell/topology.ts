@@ -46,7 +46,7 @@ export async function readTopology(environment: Environment): Promise<Topology> 
   const firstHops = new Set(routes.filter(({ from }) => from.includes(root)).flatMap(({ to }) => to));
   if (firstHops.size === 0) {
     throw new Failure('invalid-inventory', `${file} has no route from this machine, ${root}`, {
-      hint: `add one below [routes], such as ${root}: GATEWAYS`,
+      note: `add one below [routes], such as ${root}: GATEWAYS`,
     });
   }
   const gatewaysOf = new Map<string, string[]>();
@@ -92,7 +92,7 @@ async function findTopology(environment: Environment): Promise<{ readonly file: 
     if (text !== undefined) return { file, text };
   }
   throw new Failure('invalid-inventory', 'ClusterShell has no topology.conf, which names the gateways', {
-    hint: `write ${files[0]} (man topology.conf), or leave out --via`,
+    note: `write ${files[0]} (man topology.conf), or leave out --via`,
   });
 }
 
@@ -117,7 +117,7 @@ async function expand(nodes: string, environment: Environment, file: string): Pr
   if (exitCode === 0) return stdout.split('\n').filter(Boolean);
   if (code === 'ENOENT') {
     throw new Failure('invalid-inventory', 'there is no ClusterShell on this machine', {
-      hint: 'install it (apt-get install clustershell), or leave out --via',
+      note: 'install it (apt-get install clustershell), or leave out --via',
     });
   }
   throw new Failure('invalid-inventory', `${file}: ClusterShell cannot read ${nodes}: ${stderr.trim()}`);

@@ -115,7 +115,7 @@ function withComputedArgs(
       if (early !== undefined)
         throw new Failure('unsupported', `\`${early}\` of ${module.name} cannot come from an expression in \`args\``, {
           span: more.span,
-          hint: 'write it below the name of the module',
+          note: 'write it below the name of the module',
         });
       const maps = [byDefault?.render(scope) ?? {}, Object.fromEntries(added), written.template.render(scope)];
       return maps.find(one => !isMap(one)) ?? Object.assign({}, ...maps);

@@ -51,7 +51,7 @@ export function absentModule({ name, message }: MissingDependency, hint: string 
     returns: open,
     examples: [],
     control() {
-      throw new Failure('unknown-module', message, { hint });
+      throw new Failure('unknown-module', message, { note: hint });
     },
   });
   return { ...module, freeForm: '_raw_params', checkParams: () => [] };

@@ -41,7 +41,7 @@ export function analyzeInputs(
       const found = inputsOf({ params }, inputs, inventory);
       const [wrong] = found.diagnostics;
       if (!wrong) return Object.fromEntries(found.values);
-      throw new Failure(wrong.code, `${procedure.value}: ${wrong.message}`, { span: procedure.span, hint: wrong.hint });
+      throw new Failure(wrong.code, `${procedure.value}: ${wrong.message}`, { span: procedure.span, note: wrong.hint });
     },
   };
 }

@@ -246,7 +246,7 @@ export class Writer implements OwnFunctions {
     } catch (error) {
       if (!(error instanceof OperandError)) throw error;
       const span = this.#locate(node.start, node.end);
-      throw new Failure('evaluation-failed', error.message, error.hint ? { span, hint: error.hint } : { span });
+      throw new Failure('evaluation-failed', error.message, error.hint ? { span, note: error.hint } : { span });
     }
   }
 

@@ -1,3 +1,4 @@
+import { ONLY_STATUS, runAgain } from '../../../core/commands/choice.ts';
 import { Failure } from '../../../core/failure.ts';
 import { noRisks } from '../../../core/guard.ts';
 import { act } from '../../../core/module.ts';
@@ -55,7 +56,7 @@ export const etcdRestoreKeys = act<typeof params, typeof returns>({
   async apply(host, given) {
     const stored = await readStoredKeys(host, given);
     if (stored.sha256 !== given.sha256)
-      throw new Failure('task-failed', `${stored.name} is another file than in the plan`, { againWith: '' });
+      throw new Failure('task-failed', `${stored.name} is another file than in the plan`, { choices: [runAgain()] });
     const view = await readCluster(host, accessOf(host));
     const { puts, tooLarge } = await planKeys(view, stored, given);
     const readNow = async (withValues: boolean) =>
@@ -83,9 +84,9 @@ export const etcdRestoreKeys = act<typeof params, typeof returns>({
       'task-failed',
       `${countOf(result.restored_count, 'key is', 'keys are')} restored${changed}, but these are too large to be written: ${missing.map(withSize).join(', ')}`,
       {
-        hint: "a request may have at most etcd's --max-request-bytes, and etcdctl sends at most 2 MiB. Restore the snapshot into a separate etcd, and copy these keys with the client that wrote them",
+        note: "a request may have at most etcd's --max-request-bytes, and etcdctl sends at most 2 MiB. Restore the snapshot into a separate etcd, and copy these keys with the client that wrote them",
         result,
-        next: [],
+        choices: [{ ...ONLY_STATUS, replacesRun: 'always' }],
       },
     );
   },

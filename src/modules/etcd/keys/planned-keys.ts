@@ -1,8 +1,8 @@
 // Decides which keys of a snapshot `restore-keys` puts back.
 
-import { commandFor } from '../../../core/commands/next-command.ts';
+import { seeStatus } from '../../../core/commands/choice.ts';
 import { Failure } from '../../../core/failure.ts';
-import type { Host, Probe } from '../../../core/host.ts';
+import type { Host } from '../../../core/host.ts';
 import { Type } from '../../../core/schema.ts';
 import { formatBytes } from '../../../core/units/bytes.ts';
 import { type GuardedPut, largestRequestBytes, requestBytes } from '../../../etcd/client/keys/put.ts';
@@ -41,7 +41,7 @@ export interface StoredKeys extends Values, Pick<OpenSnapshot, 'name' | 'sha256'
 /** Reads the keys below the prefix. Throws Failure `task-failed` if there are none, or if they are those of Kubernetes. */
 export async function readStoredKeys(from: Host, wanted: Wanted): Promise<StoredKeys> {
   const prefix = keyOfText(wanted.prefix);
-  if (prefix.startsWith(KUBERNETES_PREFIX)) throw ofKubernetes(from, wanted);
+  if (prefix.startsWith(KUBERNETES_PREFIX)) throw ofKubernetes(wanted);
   const stored = await withSnapshot(from, wanted, snapshotHosts(from), async snapshot => {
     const { host, name, path, size, sha256, time, passedOver } = snapshot;
     const read = () => unlessDamaged(name, () => readValues(fileOn(host, path, size), prefix));
@@ -55,21 +55,21 @@ export async function readStoredKeys(from: Host, wanted: Wanted): Promise<Stored
   });
   if (stored.values.size === 0)
     throw new Failure('task-failed', `${stored.name} has no keys that begin with ${wanted.prefix}`, {
-      hint: 'if it was taken after the deletion, name an earlier one with -e snapshot=NAME. To list them: quorate snapshots',
-      next: [{ report: 'snapshots' }],
+      note: 'if it was taken after the deletion, name an earlier one with -e snapshot=NAME',
+      choices: [{ purpose: 'To list them', command: { report: 'snapshots' }, replacesRun: true }],
     });
   for (const [key, { value }] of stored.values)
     if (objectPlaceOf(key, stored.kubernetesPrefixes) || /^k8s(\0|:enc:)/.test(value.toString('latin1', 0, 8)))
-      throw ofKubernetes(from, wanted);
+      throw ofKubernetes(wanted);
   return stored;
 }
 
-function ofKubernetes(probe: Probe, { prefix, snapshot, offsite_key }: Wanted): Failure {
+function ofKubernetes({ prefix, snapshot, offsite_key }: Wanted): Failure {
   const next = { playbook: 'export-objects', inputs: { namespace: 'NAMESPACE', snapshot, offsite_key } };
   return new Failure(
     'task-failed',
     `${prefix} covers objects of Kubernetes, which must be created through its API: raw keys would bypass its checks and bring back old UIDs`,
-    { hint: `export them instead: ${commandFor(probe, next)}`, next: [next] },
+    { choices: [{ purpose: 'Export them instead', command: next, replacesRun: true }] },
   );
 }
 
@@ -112,17 +112,23 @@ const bytesNeeded = (puts: readonly GuardedPut[]): number =>
 /** Throws Failure `task-failed` unless the puts are known to fit below the quota of every member that answers. */
 export async function checkQuota({ client, cluster }: ClusterView, puts: readonly GuardedPut[]): Promise<void> {
   if (puts.length === 0) return;
-  const hint = 'make room with `quorate run defragment` or `quorate run raise-quota`, or restore a longer prefix';
+  const advice = {
+    note: 'make room, or restore a longer prefix',
+    choices: [
+      { purpose: 'To free unused space', command: { playbook: 'defragment' } },
+      { purpose: 'To raise the quota', command: { playbook: 'raise-quota' } },
+    ],
+  };
   if (cluster.alarms.length > 0)
     throw new Failure('task-failed', `etcd accepts no writes (alarm ${cluster.alarms[0]?.kind})`, {
-      hint: 'quorate status',
+      choices: [seeStatus()],
     });
   const needed = bytesNeeded(puts);
   for (const member of cluster.members.filter(({ health }) => health === 'healthy')) {
     const space = await readSpace(client, member);
     if ('why' in space)
       throw new Failure('task-failed', `the quota of ${member.name} cannot be checked: ${space.why}`, {
-        hint: 'quorate status',
+        choices: [seeStatus()],
       });
     const { size, inUse, quota } = space.value;
     if (quota < 0 || Math.max(size, inUse + needed) < quota) continue;
@@ -130,7 +136,7 @@ export async function checkQuota({ client, cluster }: ClusterView, puts: readonl
     throw new Failure(
       'task-failed',
       `the keys need up to ${wanted}, and ${member.name} uses ${used} of its quota of ${limit}; at the quota, etcd accepts no more writes`,
-      { hint },
+      advice,
     );
   }
 }

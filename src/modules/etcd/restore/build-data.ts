@@ -1,5 +1,6 @@
 // Builds the data of a new member in a temporary directory inside its data directory. An etcd that runs there ignores
 // it.
+import { seeStatus } from '../../../core/commands/choice.ts';
 import { Failure } from '../../../core/failure.ts';
 import type { Host, Probe } from '../../../core/host.ts';
 import { accessOf } from '../../../etcd/client/access.ts';
@@ -36,7 +37,7 @@ export async function checkSource(probe: Probe, given: NewMember): Promise<Resto
   const tool = await findRestoreTool(probe, accessOf(probe, given));
   if (given.bump_revision > 0 && !tool.canBump)
     throw new Failure('task-failed', `etcd ${tool.version} on ${probe.name} cannot bump the revision`, {
-      hint: `only ${BUMP_VERSIONS} can; leave out bump_revision for all members, and restart the watchers afterwards`,
+      note: `only ${BUMP_VERSIONS} can; leave out bump_revision for all members, and restart the watchers afterwards`,
     });
   return { ...checked, tool: tool.path };
 }
@@ -68,14 +69,16 @@ export async function buildData(
     await discardData(host, dest);
     const why = restored.stderr.trim().split('\n').at(-1) || `status ${restored.code}`;
     throw new Failure('command-failed', `the snapshot could not be restored on ${host.name}: ${why}`, {
-      hint: `check the disk space: ssh ${host.name} df -h ${dest}; the old data were not changed`,
+      note: 'the old data were not changed',
+      choices: [{ purpose: 'Check the disk space', command: `ssh ${host.name} df -h ${dest}` }],
     });
   }
   const made = await identityIn(host, fresh, await list(host, fresh), undefined);
   if (made?.clusterId !== ids.cluster || made.memberId !== ids.member) {
     const what = made ? `it is ${made.memberId} of ${made.clusterId}` : 'its log cannot be read';
     throw new Failure('task-failed', `the restored data on ${host.name} have an unexpected identity: ${what}`, {
-      hint: 'the old data were not changed; check the version of etcdctl: quorate status',
+      note: 'the old data were not changed',
+      choices: [seeStatus('Check the version of etcdctl')],
     });
   }
 }

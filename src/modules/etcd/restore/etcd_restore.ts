@@ -104,7 +104,7 @@ export const etcdRestore = converge<typeof params, typeof returns, State>({
       : await whyInUse(probe, dest, data, given.unless_active);
     if (used !== undefined) {
       throw new Failure('task-failed', `${used}, so ${dest} was not changed`, {
-        hint: 'take the node out of its configuration overlay first, which stops etcd',
+        note: 'take the node out of its configuration overlay first, which stops etcd',
       });
     }
     if (!probe.check) invalidateLastReadings(probe);

@@ -1,4 +1,6 @@
-import { commandFor, type NextRun, STATUS } from '../../../core/commands/next-command.ts';
+import type { Advice } from '../../../core/commands/advice.ts';
+import { type Choice, ONLY_STATUS } from '../../../core/commands/choice.ts';
+import type { NextRun } from '../../../core/commands/next-command.ts';
 import { Failure } from '../../../core/failure.ts';
 import type { Probe } from '../../../core/host.ts';
 import { observe } from '../../../core/module.ts';
@@ -89,7 +91,7 @@ export const etcdRestorePlan = observe<typeof params, typeof returns>({
       const noRestore = { restores: false, starts: isPartlyStarted(given), bump_revision: 0, revision_note: '' };
       return { ...resultWith(record), ...NOTHING_AT_STAKE, ...STOP_FIRST, ...noRestore, voters };
     }
-    if (cluster.quorum_status.spare_voters >= 0 && !given.despite_quorum) throw hasQuorum(probe, given);
+    if (cluster.quorum_status.spare_voters >= 0 && !given.despite_quorum) throw hasQuorum(given);
     refuseOtherRoles(given);
     await checkApiServers(probe, given);
 
@@ -173,31 +175,41 @@ function isOnlyToBeCompleted(given: Params, nowMs: number): boolean {
   return isUnwritten || data.some(({ host, written_at }) => stillFenced(given).includes(host) && written_at !== '');
 }
 
-function hasQuorum(probe: Probe, given: Params): Failure {
+function hasQuorum(given: Params): Failure {
   const { healthy, voters } = given.cluster.quorum_status;
   const state = `${healthy} of ${voters} voters are healthy, so the cluster has a quorum, and its data are newer than the snapshot`;
-  if (isRestoredCluster(given))
-    return new Failure('task-failed', `nothing was restored: ${state}, from which it was restored before`, {
-      hint: `${undoHint(probe, given)}To restore the snapshot again, type the same command with -e despite_quorum=true`,
-      next: [STATUS],
-    });
-  return new Failure('task-failed', state, {
-    hint: `${undoHint(probe, given)}To see what is wrong: quorate status. To restore the snapshot anyway, type the same command with -e despite_quorum=true`,
-    next: [STATUS],
+  const advice = (how: string): Advice => ({
+    note: `to restore the snapshot ${how}, type the same command with -e despite_quorum=true`,
+    choices: [...leftoversToUndo(given), ONLY_STATUS],
   });
+  if (isRestoredCluster(given))
+    return new Failure(
+      'task-failed',
+      `nothing was restored: ${state}, from which it was restored before`,
+      advice('again'),
+    );
+  return new Failure('task-failed', state, advice('anyway'));
 }
 
-/** Explains how to undo the leftovers of an interrupted restore in a cluster that has recovered by itself. */
-function undoHint(probe: Probe, { cluster, site, api_servers }: Params): string {
-  const undo = (run: NextRun): string =>
-    `as after an interrupted restore. To undo that: ${commandFor(probe, { ...run, site: site.given_inputs })}. `;
+/** Offers to undo the leftovers of an interrupted restore in a cluster that has recovered by itself. */
+function leftoversToUndo({ cluster, site, api_servers }: Params): readonly Choice[] {
+  const undo = (state: string, run: NextRun): readonly Choice[] => [
+    {
+      purpose: `${state}, as after an interrupted restore. To undo that`,
+      command: { ...run, site: site.given_inputs },
+    },
+  ];
   const nodes = cluster.members.flatMap(({ node }) => node || []).sort();
   const outside = nodes.filter(node => !site.nodes.includes(node));
   if (outside.length > 0)
-    return `etcd is not set up to run on ${outside.join(', ')}, ${undo({ playbook: 'start-cluster', inputs: { nodes }, allow: ['voters-down'] })}`;
+    return undo(`etcd is not set up to run on ${outside.join(', ')}`, {
+      playbook: 'start-cluster',
+      inputs: { nodes },
+      allow: ['voters-down'],
+    });
   const stopped = api_servers.filter(({ running }) => !running).map(({ host }) => host);
-  if (stopped.length === 0) return '';
-  return `The API server on ${stopped.join(', ')} is stopped, ${undo({ playbook: 'start-api-servers' })}`;
+  if (stopped.length === 0) return [];
+  return undo(`The API server on ${stopped.join(', ')} is stopped`, { playbook: 'start-api-servers' });
 }
 
 function refuseOtherRoles({ site: { other_role_nodes: nodes, overlay, role_hint } }: Params): void {
@@ -206,10 +218,16 @@ function refuseOtherRoles({ site: { other_role_nodes: nodes, overlay, role_hint 
   throw new Failure(
     'bcm-refused',
     `BCM would not stop etcd on ${nodes.join(', ')}: the role Etcd::Host also comes from elsewhere than ${overlay}`,
-    {
-      hint:
-        role_hint ?? `unassign it there. To see where it comes from: cmsh -c "device; use ${first}; roles; list -p"`,
-    },
+    role_hint
+      ? { note: role_hint }
+      : {
+          choices: [
+            {
+              purpose: 'Unassign it there. To see where it comes from',
+              command: `cmsh -c "device; use ${first}; roles; list -p"`,
+            },
+          ],
+        },
   );
 }
 
@@ -236,7 +254,7 @@ async function checkNode(node: Probe, { snapshot, site, environment_module }: Pa
       'task-failed',
       `etcd on ${node.name} would start with ${nextStart.dataDir}, not with ${dataDir}`,
       {
-        hint: `correct ${file || 'its unit'}; if all nodes use that directory: -e spool=${nextStart.dataDir}`,
+        note: `correct ${file || 'its unit'}; if all nodes use that directory: -e spool=${nextStart.dataDir}`,
       },
     );
   await checkSameSnapshot(node, snapshot.path, { sha256: snapshot.sha256, withoutChecksum: !snapshot.has_checksum });

@@ -146,7 +146,7 @@ function acceptLoss({ host, dataDir }: OnlyCopy, why: string, { required }: Para
   const message = `${dataDir} on ${host} may hold the only copy of some data, which the next boot may delete, and no copy can be made: ${why}`;
   if (!required) return message;
   throw new Failure('task-failed', message, {
-    hint: 'name a directory on shared storage with -e backup_dir=DIRECTORY. Only if you accept losing these data: --allow only-copy',
+    note: 'name a directory on shared storage with -e backup_dir=DIRECTORY. Only if you accept losing these data: --allow only-copy',
   });
 }
 

@@ -52,7 +52,7 @@ export async function hostsWithData(
       'unknown-state',
       `cannot determine whether the database on ${name} has newer data: ${answer.why}`,
       {
-        hint: `try again when ${name} can be read, or switch it off if you do not need its data`,
+        note: `try again when ${name} can be read, or switch it off if you do not need its data`,
       },
     );
   });

@@ -1,6 +1,7 @@
 // The record that a restore leaves beside the snapshots, so that a later run can finish or undo it. Format 1 had no
 // `format` field, only `cluster_id`, `snapshot`, `sha256`, `nodes` and `fenced`. Before the data were restored, it had
 // only `fenced`.
+import type { Advice } from '../../../core/commands/advice.ts';
 import { Failure } from '../../../core/failure.ts';
 import { type Static, Type } from '../../../core/schema.ts';
 
@@ -33,11 +34,14 @@ export type RestoreRecord = Static<typeof recordSchema>;
  */
 export function parseRecord(text: string, path: string): RestoreRecord {
   const fields = fieldsOf(text.trim() || '{}');
-  const unusable = (why: string, hint: string) => new Failure('task-failed', `${path} ${why}`, { hint });
-  if (!fields) throw unusable('is not the record of a restore', `move it away: mv ${path} ${path}.damaged`);
+  const unusable = (why: string, advice: Advice) => new Failure('task-failed', `${path} ${why}`, advice);
+  if (!fields)
+    throw unusable('is not the record of a restore', {
+      choices: [{ purpose: 'Move it away', command: `mv ${path} ${path}.damaged` }],
+    });
   const format = fields.get('format') ?? 1;
   if (format !== 1 && format !== RECORD_FORMAT)
-    throw unusable(`has format ${format}, which a later quorate wrote`, 'use that version of quorate');
+    throw unusable(`has format ${format}, which a later quorate wrote`, { note: 'use that version of quorate' });
   const string = (name: string): string => String(fields.get(name) ?? '');
   const list = (name: string): string[] => [fields.get(name) ?? []].flat().map(String);
   return {

@@ -48,6 +48,6 @@ const contentsOf = ({ entries }: Listing): readonly string[] =>
 
 function foreignContents(probe: Probe, problem: string, entries: readonly string[]): Failure {
   return new Failure('task-failed', `${problem}, but ${entries.slice(0, 3).join(', ')}`, {
-    hint: `name the directory that etcd uses on ${probe.name}, or move its contents away`,
+    note: `name the directory that etcd uses on ${probe.name}, or move its contents away`,
   });
 }

@@ -57,10 +57,10 @@ export async function runOnScratchEtcd({ host, name, path, size }: OpenSnapshot,
   const why = lastLine(out.stderr);
   if (out.code === SNAPSHOT_FAILS)
     throw unusableSnapshotFailure(name, `${name} cannot be restored on ${host.name}: ${why}`);
-  throw new Failure('task-failed', `${name} could not be ${job.done} on ${host.name}: ${why}`, { hint: hintFor(why) });
+  throw new Failure('task-failed', `${name} could not be ${job.done} on ${host.name}: ${why}`, { note: noteFor(why) });
 }
 
-function hintFor(why: string): string {
+function noteFor(why: string): string {
   if (NEEDS_LOGIN.test(why)) return 'set etcdctl_user and etcdctl_password for the group etcd in the inventory';
   return 'for another place, set `node` or `scratch_dir`';
 }

@@ -1,7 +1,8 @@
 // Chooses the snapshot that a module reads, and finds a host that has it.
 
 import { posix } from 'node:path';
-import { commandFor } from '../../../core/commands/next-command.ts';
+import type { Advice } from '../../../core/commands/advice.ts';
+import { seeStatus } from '../../../core/commands/choice.ts';
 import { Failure } from '../../../core/failure.ts';
 import type { Probe } from '../../../core/host.ts';
 import { undecidedCluster } from '../../../etcd/client/access.ts';
@@ -50,18 +51,23 @@ export async function chooseSnapshot(
   const takeOne = { playbook: 'snapshot' };
   if (damaged && damaged.takenMs >= (chosen?.takenMs ?? 0))
     throw new Failure('task-failed', `the newest snapshot, ${damaged.path}, cannot be restored: ${damaged.damage}`, {
-      hint: `take another one: ${commandFor(probe, takeOne)}; or name an older one in \`snapshot\``,
-      next: [takeOne],
+      note: 'take another one, or name an older one in `snapshot`',
+      choices: [{ purpose: 'To take one', command: takeOne, replacesRun: true }],
     });
   if (doubt !== undefined)
     throw new Failure('task-failed', `you must name a snapshot in ${directory}: ${doubt}`, {
-      hint: `add -e snapshot=NAME. To list them: quorate snapshots. If the earlier data were given up on purpose: ${commandFor(probe, { report: 'status', options: ['--accept'] })}`,
-      next: [{ report: 'snapshots' }],
+      note: 'add -e snapshot=NAME',
+      choices: [
+        { purpose: 'To list them', command: { report: 'snapshots' }, replacesRun: true },
+        {
+          purpose: 'If the earlier data were given up on purpose',
+          command: { report: 'status', options: ['--accept'] },
+        },
+      ],
     });
   if (chosen) return { path: chosen.path, node: chosen.hosts[0] ?? probe.name, passedOver };
   throw notFound(`no snapshot of this cluster in ${directory}`, hosts, unasked, {
-    hint: `take one: ${commandFor(probe, takeOne)}`,
-    next: [takeOne],
+    choices: [{ purpose: 'To take one', command: takeOne, replacesRun: true }],
   });
 }
 
@@ -102,7 +108,7 @@ export async function firstReachable(probe: Probe, hosts: readonly string[]): Pr
       unasked.set(node, describeFailure(error));
     }
   }
-  throw notFound('no host', hosts, unasked, { hint: 'quorate status', next: undefined });
+  throw notFound('no host', hosts, unasked, { choices: [seeStatus()] });
 }
 
 async function whereIs(probe: Probe, { snapshot, directory }: Wanted, hosts: readonly string[]): Promise<Choice> {
@@ -117,8 +123,8 @@ async function whereIs(probe: Probe, { snapshot, directory }: Wanted, hosts: rea
   }
   if (REMOTE.test(snapshot)) throw mayBeRemote(snapshot);
   throw notFound(`no file ${path}`, hosts, unasked, {
-    hint: 'copy it to one of these hosts; to list the snapshots: quorate snapshots',
-    next: [{ report: 'snapshots' }],
+    note: 'copy it to one of these hosts',
+    choices: [{ purpose: 'To list the snapshots', command: { report: 'snapshots' }, replacesRun: true }],
   });
 }
 
@@ -126,11 +132,11 @@ function notFound(
   what: string,
   hosts: readonly string[],
   unasked: ReadonlyMap<string, string>,
-  advice: { readonly hint: string; readonly next: Failure['next'] },
+  advice: Advice,
 ): Failure {
   const asked = hosts.filter(host => !unasked.has(host));
   const problems = [...unasked].map(([host, why]) => `${host} cannot be asked: ${why}`);
-  if (asked.length === 0) return new Failure('task-failed', problems.join('; '), { hint: 'quorate status' });
+  if (asked.length === 0) return new Failure('task-failed', problems.join('; '), { choices: [seeStatus()] });
   return new Failure(
     'task-failed',
     [`there is ${what} on ${asked.toSorted().join(', ')}`, ...problems].join('; '),

@@ -75,7 +75,7 @@ async function readInputs(host: Probe, { unit, everyHours, keep, directory }: Sn
       'task-failed',
       `the schedule of snapshots on ${host.name} has settings that quorate does not write`,
       {
-        hint: 'install it again: quorate run schedule-snapshots',
+        choices: [{ purpose: 'Install it again', command: { playbook: 'schedule-snapshots' } }],
       },
     );
   return {

@@ -87,7 +87,7 @@ export function completeOptions(given: Readonly<Record<string, string>>, present
       'invalid-value',
       'a remote needs a recipient, because snapshots never leave the site unencrypted',
       {
-        hint: 'make a key with `age-keygen -o FILE`, and give the public key that it prints: -e recipient=age1…',
+        note: 'make a key with `age-keygen -o FILE`, and give the public key that it prints: -e recipient=age1…',
       },
     );
   const needsRemote = (['recipient', 'remote_keep', 'kubernetes_files'] as const).find(
@@ -95,7 +95,7 @@ export function completeOptions(given: Readonly<Record<string, string>>, present
   );
   if (options.remote === '' && needsRemote)
     throw new Failure('invalid-value', `${needsRemote} is about copies off the site, and the schedule makes none`, {
-      hint: 'name their place: -e remote=NAME:PATH',
+      note: 'name their place: -e remote=NAME:PATH',
     });
   return options;
 }

@@ -1,5 +1,6 @@
 // Proves a schedule of snapshots before it replaces one that works. A service makes the trial, because a login has other
 // variables, such as a proxy, and would prove nothing.
+import { runAgain } from '../../../core/commands/choice.ts';
 import { Failure } from '../../../core/failure.ts';
 import type { Host } from '../../../core/host.ts';
 import { LIMITS } from '../../../core/limits/site-limits.ts';
@@ -52,5 +53,5 @@ async function trialFailure(host: Host, trial: string, stderr: string): Promise<
   const log = await host.run(['journalctl', `--unit=${trial}`, `--identifier=${trial}`, '--lines=1', '--output=cat']);
   const why = withoutLogLevel(log.stdout.trim()) || lastLine(stderr);
   const message = `the schedule was not changed, because the new one fails on ${host.name}: ${why}`;
-  return new Failure('task-failed', message, { againWith: '' });
+  return new Failure('task-failed', message, { choices: [runAgain()] });
 }

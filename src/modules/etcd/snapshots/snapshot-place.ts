@@ -22,8 +22,8 @@ export async function failureIfUnmounted(host: Probe, directory: string): Promis
     ? [{ purpose: 'To mount it', command: onNode(host, shellCommand(['mount', unmounted])) }]
     : [];
   return new Mismatch(filesOn(host.name, unmounted), 'task-failed', message, {
-    hint: `${mayMount ? 'mount it, or give' : 'give'} another directory with -e backup_dir=DIRECTORY`,
-    advice: { choices },
+    note: `${mayMount ? 'mount it, or give' : 'give'} another directory with -e backup_dir=DIRECTORY`,
+    choices,
     result: { unmounted },
   });
 }

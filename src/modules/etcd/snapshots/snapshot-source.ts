@@ -116,8 +116,7 @@ async function verified(place: Omit<OpenSnapshot, keyof CheckedSnapshot | 'time'
  */
 export function unusableSnapshotFailure(path: string, message: string): Failure {
   return new Failure('task-failed', message, {
-    hint: 'to see the other snapshots: quorate snapshots',
-    next: [{ report: 'snapshots' }],
+    choices: [{ purpose: 'To see the other snapshots', command: { report: 'snapshots' }, replacesRun: true }],
     result: { path },
   });
 }

@@ -94,7 +94,7 @@ export async function change(host: Host, cmsh: string, commands: readonly string
   const problem = problemIn(out);
   if (problem === undefined) return;
   throw new Failure('bcm-refused', complaint(host.name, problem), {
-    hint: 'nothing was committed; check the object in cmsh, then run the playbook again',
+    note: 'nothing was committed; check the object in cmsh, then run the playbook again',
     result: { commands: [...commands] },
   });
 }

@@ -19,7 +19,7 @@ export async function readReactionMs(head: Probe): Promise<number> {
     'invalid-value',
     `${PACE_FILE} on ${head.name} must hold a number above 0 and up to ${SLOWEST_PACE}`,
     {
-      hint: `write 2 into it if BCM needs twice the usual ${REACTION_MS / 1000} s to act on a commit, or remove the file`,
+      note: `write 2 into it if BCM needs twice the usual ${REACTION_MS / 1000} s to act on a commit, or remove the file`,
     },
   );
 }

@@ -103,7 +103,7 @@ async function previewManifests(probe: Probe, join: Join): Promise<Manifests> {
     'task-failed',
     `kubeadm on ${probe.name} cannot write the manifests of a control plane: ${kubeadmError(stderr)}`,
     {
-      hint: 'correct that on the node, in the join configuration, or in kubeadm-config',
+      note: 'correct that on the node, in the join configuration, or in kubeadm-config',
     },
   );
 }
@@ -133,7 +133,7 @@ function checkStorageOptions(node: string, planned: Manifests, others: ReadonlyM
       'task-failed',
       `the API server on ${host} has ${describe(valueIn(manifests))}, but kubeadm would give the one on ${node} ${describe(valueIn(planned))}, so they would disagree about the stored objects`,
       {
-        hint: `make apiServer.extraArgs and apiServer.extraVolumes agree with that manifest, using kubectl edit configmap kubeadm-config --namespace=kube-system, and copy any file that the option names to ${node}`,
+        note: `make apiServer.extraArgs and apiServer.extraVolumes agree with that manifest, using kubectl edit configmap kubeadm-config --namespace=kube-system, and copy any file that the option names to ${node}`,
       },
     );
   }
@@ -173,7 +173,7 @@ async function compareFiles(
       'task-failed',
       `${probe.name} has no ${path}, without which ${posix.basename(manifest.path, '.yaml')} cannot start`,
       {
-        hint: `kubeadm does not copy that. Copy it from ${model.name}, with its owner and its mode`,
+        note: `kubeadm does not copy that. Copy it from ${model.name}, with its owner and its mode`,
       },
     );
   for (const path of requiredHostPaths(manifest.text))
@@ -191,7 +191,7 @@ async function compareFiles(
         'task-failed',
         `${path} on ${probe.name} differs from that on ${model.name}, so their API servers may not be able to read each other's Secrets`,
         {
-          hint: `copy it from ${model.name}`,
+          note: `copy it from ${model.name}`,
         },
       );
     differences.push(`${probe.name} differs from ${model.name} in the contents of ${path}`);

@@ -2,6 +2,7 @@
 
 import { posix } from 'node:path';
 import { parseDocument } from 'yaml';
+import type { Choice } from '../../../core/commands/choice.ts';
 import { Failure } from '../../../core/failure.ts';
 import type { Probe } from '../../../core/host.ts';
 import { otherHost } from '../../../etcd/client/client.ts';
@@ -34,7 +35,8 @@ export interface Join {
   readonly siteConfiguration: object;
 }
 
-const refusal = (message: string, hint: string): Failure => new Failure('task-failed', message, { hint });
+const refusal = (message: string, note?: string, ...choices: Choice[]): Failure =>
+  new Failure('task-failed', message, { note, choices });
 
 /**
  * Throws Failure `task-failed` for the first prerequisite that the cluster, kubeadm or the configuration does not meet.
@@ -77,7 +79,8 @@ export async function checkNodeIsEmpty(probe: Probe, { dataDir }: Pick<Join, 'da
   if (isNode || manifest)
     throw refusal(
       `${name} already belongs to a cluster of Kubernetes: it has ${manifest?.path ?? KUBELET_CONF}`,
-      `quorate never resets such a node. If it is free, drain it, delete its Node object, and run there: kubeadm reset`,
+      'quorate never resets such a node',
+      { purpose: 'If it is free, drain it, delete its Node object, and run there', command: 'kubeadm reset' },
     );
   const { stdout } = await probe.read(readCommand(['ls', '-A', '--', dataDir]));
   if (stdout.trim() !== '')

@@ -64,7 +64,8 @@ export function readOldNode(copy: string, copied: CopiedFiles): OldNode {
   }
   const unusable = (why: string): Failure =>
     new Failure('task-failed', `no control plane can be rebuilt from ${copy}: ${why}`, {
-      hint: 'use a copy that a control-plane node of kubeadm made with kubernetes_files=true; `quorate snapshots --remote` shows which have files',
+      note: 'use a copy that a control-plane node of kubeadm made with kubernetes_files=true',
+      choices: [{ purpose: 'To see which copies have files', command: { report: 'snapshots', options: ['--remote'] } }],
     });
   const need = (...paths: readonly string[]): void => {
     const lacking = paths.filter(path => !files.has(path));

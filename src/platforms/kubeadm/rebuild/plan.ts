@@ -1,6 +1,7 @@
 // Checks, without changing anything, that a control plane is gone and that a node can take its place.
+
 import { posix } from 'node:path';
-import { commandFor } from '../../../core/commands/next-command.ts';
+import { type Choice, runAgain, seeStatus } from '../../../core/commands/choice.ts';
 import { digest } from '../../../core/digest.ts';
 import { Failure, Unreachable } from '../../../core/failure.ts';
 import type { Probe } from '../../../core/host.ts';
@@ -39,7 +40,8 @@ interface Copy {
   readonly files?: CopiedFiles | undefined;
 }
 
-const refusal = (message: string, hint: string): Failure => new Failure('task-failed', message, { hint });
+const refusal = (message: string, note?: string, ...choices: Choice[]): Failure =>
+  new Failure('task-failed', message, { note, choices });
 
 /** Throws Failure `task-failed` for the first prerequisite that is not met. `lost` are hosts that are known to be off. */
 export async function planRebuild(host: Probe, copy: Copy, lost: readonly string[]): Promise<Rebuild> {
@@ -73,7 +75,8 @@ async function checkOthersAreGone(host: Probe, { etcd }: OldNode, lost: readonly
   if (survivors.length > 0)
     throw refusal(
       `the control plane is not gone: etcd or its data are still on ${survivors.join(', ')}, and may be newer than the copy`,
-      `recover from there instead: ${commandFor(host, { report: 'status' })}`,
+      'recover from there instead',
+      seeStatus(),
     );
   const silent = others.filter((_, i) => states[i] === 'silent');
   if (silent.every(name => lost.includes(name))) return;
@@ -82,8 +85,7 @@ async function checkOthersAreGone(host: Probe, { etcd }: OldNode, lost: readonly
     'task-failed',
     `no answer from ${silent.join(', ')}. If they are only cut off, they may still serve clients`,
     {
-      hint: `if they are off, or their data are lost, confirm it: ${againWith}`,
-      againWith,
+      choices: [{ ...runAgain(againWith), purpose: 'If they are off, or their data are lost, confirm it' }],
     },
   );
 }

@@ -1,6 +1,8 @@
 // Asks the addresses in a copy whether the old control plane still serves. In a drill it does, although the inventory
 // does not list it, and the new node would register there with valid certificates.
+
 import type { X509Certificate } from 'node:crypto';
+import { seeStatus } from '../../../core/commands/choice.ts';
 import { Failure } from '../../../core/failure.ts';
 import type { Probe } from '../../../core/host.ts';
 import type { Member } from '../../../etcd/model/cluster.ts';
@@ -50,7 +52,8 @@ export async function checkNothingServes(
     'task-failed',
     `the control plane is not gone: ${host.name} still reaches it at ${serving.join(', ')}`,
     {
-      hint: 'if it is only damaged, recover it with its own inventory: quorate status. For a drill, use a network from which the old nodes and the old endpoint cannot be reached',
+      note: 'for a drill, use a network from which the old nodes and the old endpoint cannot be reached',
+      choices: [seeStatus('If it is only damaged, recover it with its own inventory')],
     },
   );
 }
@@ -59,7 +62,7 @@ async function certificateAt(host: NewHost, address: string): Promise<X509Certif
   const { code, stdout } = await host.read(readCommand(['sh', '-c', READ_HANDSHAKE, 'connect', address, '', '']));
   if (code !== NO_OPENSSL) return certificateIn(stdout);
   throw new Failure('unknown-state', `${host.name} cannot check whether the old control plane still serves`, {
-    hint: `install openssl on ${host.name}`,
+    note: `install openssl on ${host.name}`,
   });
 }
 

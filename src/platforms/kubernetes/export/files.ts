@@ -109,7 +109,7 @@ const typeDefinedBy = ({ body }: KubernetesObject): string =>
 function aboutDeletion({ name, body }: KubernetesObject): string | undefined {
   const time = textAt(body, 'metadata', 'deletionTimestamp');
   if (time === '') return undefined;
-  return `the namespace ${name} was already being deleted, so the snapshot may lack most of its objects. Name one from before ${time} with -e snapshot=NAME. To list them: quorate snapshots`;
+  return `the namespace ${name} was already being deleted, so the snapshot may lack most of its objects. Name one from before ${time} with -e snapshot=NAME`;
 }
 
 /** Lists the objects for each reason. Those that a controller makes again can be thousands, so only some are named. */

@@ -85,7 +85,7 @@ export class Connections {
     const host = this.#added.get(name) ?? this.inventory.hosts.get(name);
     if (host) return host;
     throw new Failure('no-hosts', `${name} is not in the inventory (${this.inventory.origin})`, {
-      hint: '`quorate inventory` lists its hosts',
+      choices: [{ purpose: 'To list its hosts', command: 'quorate inventory' }],
     });
   }
 

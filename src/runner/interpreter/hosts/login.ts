@@ -96,7 +96,7 @@ function withVariables(
     if (value instanceof Unknown) return value;
     if (value === undefined || value === null || value === OMIT) continue;
     const read = readConnectionVar(name, value);
-    if ('wanted' in read) throw new Failure('invalid-value', `\`${name}\` must be ${read.wanted}`, { hint: read.hint });
+    if ('wanted' in read) throw new Failure('invalid-value', `\`${name}\` must be ${read.wanted}`, { note: read.hint });
     // `ansible_host` defaults to the host's name.
     const written = host.vars[name] ?? (name === 'ansible_host' ? (implicitAddress(host) ?? host.name) : undefined);
     const isFromInventory = host.templates?.has(name)

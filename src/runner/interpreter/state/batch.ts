@@ -103,7 +103,6 @@ export class Batch {
     const { kind, failure } = worstOf(faults) ?? { kind: 'failed' as const, failure: undefined };
     const hosts = [...this.#faults.keys()].join(', ');
     const message = `${hosts}: ${this.#faults.size} of ${this.hosts.length} hosts failed, and ${why}: ${failure?.message ?? ''}`;
-    const hint = failure?.hint;
-    return { kind, failure: new Failure('too-many-failed', message, { hint }) };
+    return { kind, failure: new Failure('too-many-failed', message, failure?.advice) };
   }
 }

@@ -43,7 +43,7 @@ export class DetachedJobs {
     const job = this.#jobs.get(id);
     if (!job) {
       throw new Failure('outcome-unknown', `there is no job \`${id}\`, or it was interrupted together with the run`, {
-        hint: 'check on the host whether it has ended',
+        note: 'check on the host whether it has ended',
       });
     }
     const common = { ansible_job_id: id, started: 1, finished: job.result ? 1 : 0, results_file: '' };

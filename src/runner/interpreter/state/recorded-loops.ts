@@ -1,5 +1,6 @@
 // A resume evaluates the lists of loops and the files of includes again, so they may no longer fit the recorded results.
 
+import { adviceIn } from '../../../core/commands/advice.ts';
 import { executionKey, isInside, isNamedIn, isShippedStep, type Where } from '../../../core/event.ts';
 import { Failure } from '../../../core/failure.ts';
 import { isCompleted, isFinal, type RecordedResult } from '../../../core/recorded-run.ts';
@@ -17,8 +18,8 @@ export class LoopChanged extends Failure {
 
   constructor(loop: Where, difference: string, canAssumeDone: boolean) {
     const message = `the hidden loop of “${loop.name}” on ${loop.host} ${difference}, so the resume cannot tell which are done`;
-    const hint = `make the list what it was, and resume. To run the loop for its present items, add --from ${loop.task}`;
-    super('outcome-unknown', message, { hint, next: [] });
+    const note = `make the list what it was, and resume. To run the loop for its present items, add --from ${loop.task}`;
+    super('outcome-unknown', message, { note });
     this.loop = loop;
     this.canAssumeDone = canAssumeDone;
   }
@@ -44,7 +45,7 @@ export class RecordedLoops {
   rethrowIfRescued(where: Where): void {
     if (this.#run.resume.isLive(where.host)) return;
     const { error } = this.#rescued.get(this.#keyOf(where)) ?? {};
-    if (error && !this.#hasResultsIn(where)) throw new Failure(error.code, error.message, { hint: error.hint });
+    if (error && !this.#hasResultsIn(where)) throw new Failure(error.code, error.message, adviceIn(error));
   }
 
   /**

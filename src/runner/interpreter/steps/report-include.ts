@@ -3,6 +3,7 @@
 import type { Where } from '../../../core/event.ts';
 import { type Include, keywordOf, tasksOf } from '../../../core/plan.ts';
 import type { Unknown } from '../../../core/value.ts';
+import { callerOfRun } from '../../run-deps.ts';
 import { faultOf, isCatchable, reportOf, type TaskFault } from '../fault.ts';
 import { skippedRegister, statusOf } from '../result.ts';
 import type { HostContext, StepContext } from '../state/host-context.ts';
@@ -67,7 +68,7 @@ export function reportFailure(
       status: statusOf(fault, { ignored: isIgnored, rescued: stepContext.rescued }),
       durationMs: 0,
       result: {},
-      error: reportOf(fault.failure, include.span),
+      error: reportOf(fault.failure, callerOfRun(pass.deps), include.span),
     },
     pass,
   );

@@ -211,7 +211,7 @@ function chosenSteps({ choice, body }: Include, names: VariableScope): ResolvedI
   if (steps.length > 0) return { name, steps };
   const [step = '', platform] = name.split('/').toReversed();
   throw new Failure('file-not-found', `the platform ${platform} has no step ${step.replace(/\.yml$/, '')}`, {
-    hint: 'this procedure cannot be run on it',
+    note: 'this procedure cannot be run on it',
   });
 }
 

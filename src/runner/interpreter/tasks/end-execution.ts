@@ -7,6 +7,7 @@ import type { Template } from '../../../core/template.ts';
 import { isMap, Unknown, type ValueMap } from '../../../core/value.ts';
 import { withoutUndefined } from '../../../core/without-undefined.ts';
 import { hasLongOutput } from '../../journal/long-output.ts';
+import { callerOfRun } from '../../run-deps.ts';
 import { faultOf, isCatchable, reportOf } from '../fault.ts';
 import { type ExecutionResult, failedRegister, skippedRegister, statusOf, withReachability } from '../result.ts';
 import { hiddenFault } from '../state/no-log.ts';
@@ -66,7 +67,7 @@ export function reportEnd(execution: Execution, result: ExecutionResult, startMs
     digest,
     halfWay: isPartial ? true : undefined,
     madeChange: isImplied ? undefined : madeChange,
-    error: fault && reportOf(fault.failure, task.span),
+    error: fault && reportOf(fault.failure, callerOfRun(pass.deps), task.span),
     ...(status === 'changed' ? notifiedNames(execution, result) : {}),
   });
   const isCut = task.register === undefined && hasLongOutput(kept ?? whole);

@@ -31,7 +31,7 @@ export function iterationsOf(loop: Loop, names: VariableScope, isHidden = false)
   if (!isList(list)) {
     throw new Failure('type-mismatch', `a loop needs a list, not ${textOf(list)}`, {
       span: loop.list.span,
-      hint:
+      note:
         typeof list === 'string'
           ? "`| split(',')` turns a string of several items into a list"
           : 'write `[…]` around it',
@@ -66,7 +66,7 @@ function variableOf({ variable, computedVariable }: Loop, names: VariableScope):
   if (name instanceof Unknown || (typeof name === 'string' && VARIABLE_NAME.test(name))) return name;
   throw new Failure('invalid-value', `\`loop_var\` must be the name of a variable, not ${textOf(name)}`, {
     span: computedVariable.span,
-    hint: 'use letters, digits and _, no digit first',
+    note: 'use letters, digits and _, no digit first',
   });
 }
 

@@ -133,7 +133,7 @@ function holds(value: Value, span: Span): boolean {
   if (typeof value === 'string') {
     throw new Failure('type-mismatch', `the condition is a string (${JSON.stringify(value)}), not true or false`, {
       span,
-      hint: 'compare it with a value, or add `| bool` or `| length > 0`',
+      note: 'compare it with a value, or add `| bool` or `| length > 0`',
     });
   }
   if (isList(value)) return value.length > 0;

@@ -31,11 +31,10 @@ export function refuseOpenDoubts(deps: RunDeps): void {
   const doubts = openDoubts(deps.recordedRun?.changes, answers);
   if (doubts.length === 0) return;
   throw new ChangesInDoubt('outcome-unknown', describeDoubts(doubts), {
-    hint:
+    note:
       mistyped === undefined
         ? 'check what still holds: the resume needs --repeat or --assume-done for each task'
         : `--repeat ${mistyped} names no task that has run`,
-    next: [],
   });
 }
 

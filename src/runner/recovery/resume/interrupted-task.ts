@@ -1,3 +1,4 @@
+import { ONLY_STATUS } from '../../../core/commands/choice.ts';
 import { executionKey, isNamedIn, type Where } from '../../../core/event.ts';
 import { Failure } from '../../../core/failure.ts';
 import type { InterruptedChange } from '../../../core/recorded-run.ts';
@@ -55,6 +56,11 @@ async function askForDecision(
   if (answer === 'done' || answer === 'again') return { decision: answer, how: 'typed' };
   const command = withAnswers(resume ?? 'quorate resume', options);
   throw new Failure('outcome-unknown', message, {
-    hint: `check whether it was completed; then run ${command} --assume-done ${where.task} if it was, or ${command} --repeat ${where.task} if not`,
+    note: 'check whether it was completed',
+    choices: [
+      { purpose: 'If it was', command: `${command} --assume-done ${where.task}`, continuesRun: true },
+      { purpose: 'If it was not', command: `${command} --repeat ${where.task}`, continuesRun: true },
+      ONLY_STATUS,
+    ],
   });
 }

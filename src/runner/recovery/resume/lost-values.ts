@@ -1,7 +1,7 @@
 // Finds out, before a resume changes anything, whether its remaining tasks need a hidden value that is lost. A blind
 // pass restores the recorded results, and then evaluates the expressions of each step that may still run.
 
-import { type Choice, choicesAsHint, writeChoice } from '../../../core/commands/choice.ts';
+import type { Choice } from '../../../core/commands/choice.ts';
 import { isNamedIn } from '../../../core/event.ts';
 import { Failure, ValueLost } from '../../../core/failure.ts';
 import { hostsOf, type Plan } from '../../../core/plan.ts';
@@ -49,7 +49,7 @@ export async function planRepeatsForLostValues(plan: Plan, parts: PassParts, ass
   if (needed.some(({ outdatedBy }) => outdatedBy !== undefined)) {
     const note =
       'the journal keeps no secrets, and the task would now see the present value. If the remaining tasks need the earlier one, finish their work by hand';
-    throw lostValue(message, note, [{ ...repeating, purpose: 'Only if the present one is right for them' }], []);
+    throw lostValue(message, note, [{ ...repeating, purpose: 'Only if the present one is right for them' }]);
   }
   const [first = { task: '' }] = needed.map(({ origin }) => origin).toSorted((a, b) => byPosition(a.task, b.task));
   const back = goingBackIn(recordedRun, first.task);
@@ -59,9 +59,9 @@ export async function planRepeatsForLostValues(plan: Plan, parts: PassParts, ass
       resume,
       options,
     ),
-    { ...repeating, purpose: 'If they may keep the old one' },
+    { ...repeating, purpose: 'If they may keep the old one', replacesRun: true as const },
   ];
-  throw lostValue(message, 'the journal keeps no secrets', choices, [command]);
+  throw lostValue(message, 'the journal keeps no secrets', choices);
 }
 
 /** Before the first task, the choices for a hidden loop can be complete commands with their cost. */
@@ -75,12 +75,11 @@ function withChoices(
   if (canAssumeDone)
     ways.push({ purpose: 'If it has no work left on any host', answers: { assumeDone: [loop.task] }, drawback });
   const choices = ways.map(way => choiceOf(way, resume, options));
-  return lostValue(message, 'a plain resume works if you make the list what it was', choices, []);
+  return lostValue(message, 'a plain resume works if you make the list what it was', choices);
 }
 
-function lostValue(message: string, note: string, choices: readonly Choice[], next: readonly string[]): Failure {
-  const hint = `${note}. ${choicesAsHint(choices.map(choice => writeChoice(choice)))}`;
-  return new Failure('outcome-unknown', message, { hint, next, advice: { note, choices } });
+function lostValue(message: string, note: string, choices: readonly Choice[]): Failure {
+  return new Failure('outcome-unknown', message, { note, choices });
 }
 
 async function findNeededValue(plan: Plan, parts: PassParts, assemble: Assemble): Promise<LostValue | undefined> {

@@ -7,8 +7,8 @@ import type { Rewind } from '../../../core/recorded-run.ts';
 
 /** `--from` cannot be applied to this run. */
 export class InvalidStart extends Failure {
-  constructor(message: string, hint: string) {
-    super('invalid-value', message, { hint });
+  constructor(message: string, note: string) {
+    super('invalid-value', message, { note });
   }
 }
 

@@ -1,6 +1,6 @@
 // A recorded result shows what was done, but not that the next change is still right. If somebody else has changed the
 // cluster, a resumed run continues only with changes that a fresh run would make too.
-import { type Choice, choicesAsHint, writeChoice } from '../../../core/commands/choice.ts';
+import { type Choice, ONLY_STATUS, runAgain } from '../../../core/commands/choice.ts';
 import { executionKey, type RunEvent, type Where } from '../../../core/event.ts';
 import { Refused } from '../../../core/failure.ts';
 import { hostsOf, type Plan } from '../../../core/plan.ts';
@@ -155,17 +155,13 @@ const itemsOf = ({ within, item }: Where): readonly string[] => (item === undefi
 
 function refusal(differences: readonly string[], { reason, canRunAgain }: Objection, safety: SafetyState): Refused {
   const { deps, history } = safety;
-  const { again, status } = deps.suggestions;
   const halfDone = findHalfDone(history.changes, history.at(deps.clusters[0].access)?.latest, safety.connections)
     // After changes by others, the cluster may depend on a voter that the run has added.
     .filter(({ playbook }) => playbook !== 'remove-member');
-  const note = describeHalfDone(halfDone);
-  const anew: Choice[] = canRunAgain ? [{ purpose: 'To decide on the cluster as it is now', command: again }] : [];
+  const anew = canRunAgain ? [{ ...runAgain(), purpose: 'To decide on the cluster as it is now' }] : [];
+  const back = choicesToUndo(halfDone).map((choice): Choice => ({ ...choice, replacesRun: true }));
   return new Refused(
     `the cluster has changed since the run was interrupted: ${differences.join('; ')}. The run is not resumed, because ${reason}`,
-    [note, choicesAsHint(anew.map(choice => writeChoice(choice)))].filter(Boolean).join('. ') || undefined,
-    [],
-    [...halfDone, status],
-    { note, choices: [...anew, ...choicesToUndo(halfDone)] },
+    { note: describeHalfDone(halfDone), choices: [...anew, ...back, ONLY_STATUS] },
   );
 }

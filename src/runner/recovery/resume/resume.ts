@@ -53,7 +53,7 @@ export async function settleInterruptedChanges({ deps, connections }: RunContext
           'unreachable',
           `${error.message}; “${what}” was interrupted there, so no other task is started`,
           {
-            hint: 'start the host; if it is gone for good, run the playbook again instead of resuming',
+            note: 'start the host; if it is gone for good, run the playbook again instead of resuming',
             cause: error,
           },
         );

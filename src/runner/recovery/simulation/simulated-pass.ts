@@ -11,6 +11,7 @@ import { runPlays } from '../../interpreter/steps/run-plays.ts';
 import { summarizeResult } from '../../interpreter/summarize-result.ts';
 import { maskWhere } from '../../journal/masking/mask-event.ts';
 import type { RunDeps } from '../../run-deps.ts';
+import { callerOfRun } from '../../run-deps.ts';
 import { readMembership } from '../../safety/membership.ts';
 import type { Assemble } from '../pass-parts.ts';
 import type { CachingConnections } from './caching-connections.ts';
@@ -94,7 +95,9 @@ function touchesMembers({ kind }: Risk): boolean {
 function endOf({ pass, dryRun }: CheckPass): Pick<SimulatedPass, 'outcome' | 'message' | 'hint'> {
   const { outcome, error } = summarizeResult(pass);
   const [refused] = outcome === 'done' ? refusedChanges(dryRun.plannedChanges, dryRun.allowed) : [];
-  const report = refused ? reportOf(refusalFailure(refused.verdict, [], dryRun.allowed)) : error;
+  const report = refused
+    ? reportOf(refusalFailure(refused.verdict, [], dryRun.allowed), callerOfRun(pass.deps))
+    : error;
   const where = refused ? `${refused.name}: ` : taskOf(pass);
   return {
     outcome: refused ? 'refused' : outcome,

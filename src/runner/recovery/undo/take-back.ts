@@ -1,11 +1,13 @@
 // Takes back the changes of a run that did not succeed.
 
+import { ONLY_STATUS } from '../../../core/commands/choice.ts';
 import type { RunResult, UndoSummary } from '../../../core/event.ts';
 import { Failure, Refused } from '../../../core/failure.ts';
 import { withoutUndefined } from '../../../core/without-undefined.ts';
 import { CLUSTER_CHANGED } from '../../dry-run/confirm.ts';
 import { haltsRun, reportOf } from '../../interpreter/fault.ts';
 import type { PassKind } from '../../interpreter/run-context.ts';
+import { callerOfRun } from '../../run-deps.ts';
 import type { SafetyState } from '../../safety/safety-state.ts';
 import type { Undoable, UndoLog } from './undo-log.ts';
 
@@ -74,14 +76,14 @@ export async function undoRecordedRun(
   const [left] = undo.armed;
   if (!left && undo.takenBack.length < wanted)
     throw new Failure('condition-not-met', 'the playbook does not take these changes back, and has said why above', {
-      next: [safety.deps.suggestions.status],
+      choices: [ONLY_STATUS],
     });
   if (left && !safety.halted(false))
     throw new Failure(
       'not-resumable',
       `“${left.name}” cannot be taken back, because the journal lacks results that it needs`,
       {
-        hint: 'make the opposite change with a new run',
+        note: 'make the opposite change with a new run',
       },
     );
 }
@@ -92,7 +94,8 @@ function refuseIfMembersChanged({ history, consent, deps }: SafetyState): void {
   if (differences.length === 0 || consent.allows(CLUSTER_CHANGED)) return;
   const command = `${deps.undoCommand} --allow ${CLUSTER_CHANGED}`;
   const message = `the cluster has changed since the run: ${differences.join('; ')}; nothing was taken back`;
-  throw new Refused(message, `to take the changes back on the members that remain: ${command}`, [], [command]);
+  const purpose = 'To take the changes back on the members that remain';
+  throw new Refused(message, { choices: [{ purpose, command, replacesRun: true }] });
 }
 
 /** Summarizes the undo for the last event of a run. A run that succeeded has nothing to take back. */
@@ -100,7 +103,7 @@ export function summarizeUndo(outcome: RunResult, { undo, safety: { deps } }: Un
   const done = undo.takenBack.map(({ name }) => name);
   const left = outcome === 'done' ? [] : undo.armed.map(({ name }) => name);
   if (done.length + left.length === 0) return undefined;
-  const error = undo.fault && reportOf(undo.fault.failure);
+  const error = undo.fault && reportOf(undo.fault.failure, callerOfRun(deps));
   return withoutUndefined({
     done,
     left,

@@ -1,3 +1,4 @@
+import { seeStatus } from '../../../core/commands/choice.ts';
 import { executionKey, isShippedStep } from '../../../core/event.ts';
 import { Failure } from '../../../core/failure.ts';
 import {
@@ -229,7 +230,7 @@ export async function recordMembership(risks: readonly Risk[], attempt: GuardedA
     if (drift.length > 0)
       safety.halt(
         faultOf(
-          new Failure('guard-refused', describeDrift(drift), { hint: 'find out who changed it: quorate status' }),
+          new Failure('guard-refused', describeDrift(drift), { choices: [seeStatus('Find out who changed it')] }),
         ),
       );
   }

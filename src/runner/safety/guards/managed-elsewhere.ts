@@ -15,7 +15,7 @@ export async function refuseIfManagedElsewhere(risk: Risk, probe: Probe): Promis
   if (!isAffected) return;
   const taskHost = probe.peer(probe.taskHost?.name ?? probe.name);
   if ((await taskHost.read(readCommand(['test', '-x', managedElsewhere.client]))).code === 0) return;
-  throw new Failure('guard-refused', managedElsewhere.message, { hint: managedElsewhere.hint });
+  throw new Failure('guard-refused', managedElsewhere.message, { note: managedElsewhere.hint });
 }
 
 function hostsWhoseUnitChanges(risk: Risk, members: readonly string[]): readonly string[] {

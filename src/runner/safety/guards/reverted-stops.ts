@@ -1,5 +1,6 @@
 // BCM starts a stopped etcd again within seconds, so work that follows the stop would be done beside a running member.
 
+import { callerOn } from '../../../core/commands/next-command.ts';
 import { isShippedStep } from '../../../core/event.ts';
 import { type Risk, refusedVerdict, type Verdict } from '../../../core/guard.ts';
 import { hostsOfRevertedStop } from '../../../core/platform/reverted-stop.ts';
@@ -37,7 +38,7 @@ export class RevertedStops {
 
     const reason = `“${stop}” stops etcd on ${host}, but ${revertsStops.effect}, so “${where.name}” would be done while it runs`;
     const risk = { kind: 'opaque', command: where.name } as const;
-    return refusedVerdict({ risk }, [{ name: REVERTED_STOP, reason, next: revertsStops.advice }]);
+    return refusedVerdict({ risk }, [{ name: REVERTED_STOP, reason, note: revertsStops.advice }], callerOn(probe));
   }
 }
 

@@ -1,5 +1,6 @@
 // A run that changes the members must leave every API server of Kubernetes ready that was ready before.
 
+import { seeStatus } from '../../../core/commands/choice.ts';
 import { Failure } from '../../../core/failure.ts';
 import type { Risk } from '../../../core/guard.ts';
 import { LIMITS } from '../../../core/limits/site-limits.ts';
@@ -84,11 +85,13 @@ export async function compareApiServers(safety: SafetyState): Promise<void> {
   });
   if (lost.length === 0) return;
   const gone = lost.find(({ state }) => state === 'missing');
-  throw new Failure('api-server-lost', `all tasks are done, but ${describeAll(lost)}, unlike before the run`, {
-    hint: gone
+  throw new Failure(
+    'api-server-lost',
+    `all tasks are done, but ${describeAll(lost)}, unlike before the run`,
+    gone
       ? apiServers.howToRebuild(probe.cluster, gone.host)
-      : 'to see the cause and the next command: quorate status',
-  });
+      : { choices: [seeStatus('To see the cause and the next command')] },
+  );
 }
 
 /** True for the head node on which the run began, if it was resumed on the other one. The run has not caused that loss. */

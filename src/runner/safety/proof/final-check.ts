@@ -1,6 +1,7 @@
 // Compares each cluster that a run has changed with how the run found it. Exit code 0 depends on this.
 
 import { type ClusterHosts, clusterKey } from '../../../core/cluster.ts';
+import { seeStatus } from '../../../core/commands/choice.ts';
 import { Failure, Refused } from '../../../core/failure.ts';
 import type { ClusterAccess } from '../../../core/guard.ts';
 import { LIMITS } from '../../../core/limits/site-limits.ts';
@@ -27,7 +28,7 @@ import { allowsVotersDown, MEMBER_HARMED } from './prove-members.ts';
 
 const QUORUM_LOST = 'quorum-lost';
 const NO_QUORUM = 'the cluster has no quorum, or cannot be read';
-const HINT = 'to see the cause and the next command: quorate status';
+const SEE_CAUSE = seeStatus('To see the cause and the next command');
 
 /**
  * Throws Failure `fault-tolerance-lost` if a voter that should serve does not, or the fault tolerance is lower, and
@@ -81,24 +82,27 @@ async function compareVoters(
   const read = () => readAndRecordMembership(safety, cluster).then(findLoss);
   const { reading: loss, explain } = await awaitCluster(cluster, safety, { limitMs, read, isSettled: found => !found });
   if (loss)
-    throw new Failure('fault-tolerance-lost', explain(`all tasks are done, but ${loss.what}`), { hint: loss.hint });
+    throw new Failure('fault-tolerance-lost', explain(`all tasks are done, but ${loss.what}`), {
+      note: loss.note,
+      choices: [SEE_CAUSE],
+    });
 }
 
 interface Loss {
   readonly what: string;
-  readonly hint: string;
+  readonly note: string | undefined;
 }
 
 /** Returns the loss of the quorum, of a voter or of fault tolerance that the user has not accepted. */
 function lossIn(cluster: ClusterRecord, plan: Plan, safety: SafetyState): Loss | undefined {
   const { first, latest, members } = cluster;
   const lowered = first && latest && hasLowerFaultTolerance(latest, first) ? describeLoss(first, latest) : undefined;
-  const loss = (otherwise: string, hint = HINT): Loss => ({
+  const loss = (otherwise: string, note?: string): Loss => ({
     what: lowered === undefined ? otherwise : `the run has lowered ${lowered}`,
-    hint,
+    note,
   });
   if (!hasQuorum(latest) && shouldHaveQuorum(cluster) && !safety.consent.allows(QUORUM_LOST))
-    return loss(NO_QUORUM, `${HINT}. A run that is meant to stop the cluster needs --allow ${QUORUM_LOST}`);
+    return loss(NO_QUORUM, `a run that is meant to stop the cluster needs --allow ${QUORUM_LOST}`);
 
   // If the run has stopped or removed a member, `lowers_fault_tolerance` is about that one, and excuses no other.
   const isDeclared = mayLowerFaultTolerance(plan) && !members.some(isOutOfService);
@@ -112,7 +116,7 @@ function lossIn(cluster: ClusterRecord, plan: Plan, safety: SafetyState): Loss |
     .map(({ host }) => host);
   if (stopped.length > 0) {
     const declare = `a play that is meant to leave ${stopped.join(', ')} stopped needs \`lowers_fault_tolerance: true\``;
-    return loss(`etcd is still stopped on ${stopped.join(', ')}`, `${declare}. Otherwise, ${HINT}`);
+    return loss(`etcd is still stopped on ${stopped.join(', ')}`, declare);
   }
 
   const wasGivenUp = (id: string): boolean =>
@@ -153,13 +157,13 @@ async function compareChecks(access: ClusterAccess, safety: SafetyState): Promis
   const [regression] = reading;
   if (regression)
     throw new Failure('cluster-harmed', `all tasks are done, but ${regression.why}, unlike before the run`, {
-      hint: HINT,
+      choices: [SEE_CAUSE],
     });
 }
 
-function refuseDrift({ access }: ClusterHosts, { history, consent, deps }: SafetyState): void {
+function refuseDrift({ access }: ClusterHosts, { history, consent }: SafetyState): void {
   const drift = history.at(access)?.first ? history.memberDifferencesAt(access) : [];
   if (drift.length === 0 || consent.allows(CLUSTER_CHANGED)) return;
   const message = `all tasks are done, but the cluster has changed since the run's last change: ${drift.join('; ')}`;
-  throw new Refused(message, HINT, [], [deps.suggestions.status]);
+  throw new Refused(message, { choices: [{ ...SEE_CAUSE, replacesRun: true }] });
 }

@@ -128,11 +128,10 @@ export async function awaitStops(
   for (const host of pending()) {
     timedOutWaits.set(host, lastStopOrRestart(host, safety));
     if (!dryRun.assumedReturns.has(host)) continue;
-    const hint = 'wait for the stop with `wait_for_etcd`, or restart etcd in a task of its own';
+    const note = 'wait for the stop with `wait_for_etcd`, or restart etcd in a task of its own';
     throw new Refused(
       `a task counts as a stop of etcd on ${host}, but the member was not seen to stop and start again`,
-      hint,
-      [],
+      { note },
     );
   }
 }

@@ -1,8 +1,11 @@
+import { hintOf } from '../../../core/commands/advice.ts';
+import { type Choice, ONLY_STATUS } from '../../../core/commands/choice.ts';
 import { Failure, Refused, Unreachable } from '../../../core/failure.ts';
 import type { ClusterAccess } from '../../../core/guard.ts';
 import { LIMITS } from '../../../core/limits/site-limits.ts';
 import type { Measurement } from '../../../core/survey/checks.ts';
 import { readCommand } from '../../../host/read-command.ts';
+import { callerOfRun } from '../../run-deps.ts';
 import { awaitCluster } from '../await-cluster.ts';
 import { areQuorum, expectedVoters, touchedHosts } from '../life-cycle/cluster-record.ts';
 import { clusterAt, hostForRun } from '../membership.ts';
@@ -64,7 +67,8 @@ export async function proveBeforeStopping(safety: SafetyState): Promise<void> {
     await proveTouchedMembers(safety);
   } catch (error) {
     if (!(error instanceof Failure)) throw error;
-    if (error.code !== 'interrupted') safety.emit({ type: 'warning', message: `${error.message}; ${error.hint}` });
+    if (error.code !== 'interrupted')
+      safety.emit({ type: 'warning', message: `${error.message}; ${hintOf(error, callerOfRun(safety.deps))}` });
   }
 }
 
@@ -143,7 +147,9 @@ function refuseUnlessAllowed(
     safety.emit({ type: 'warning', message: `${message}. The run goes on because of --allow ${MEMBER_HARMED}` });
     return;
   }
-  const hint = `repair ${harmed} before any other member is changed. For more: quorate doc ${MEMBER_HARMED}`;
-  const { suggestions, resume = [] } = safety.deps;
-  throw new Refused(`${message} (${MEMBER_HARMED})`, hint, [], [suggestions.status, resume].flat());
+  const note = `repair ${harmed} before any other member is changed`;
+  const { resume } = safety.deps;
+  const purpose = 'When the cause is repaired, continue the run';
+  const onward: Choice[] = resume ? [{ purpose, command: resume, continuesRun: true, replacesRun: true }] : [];
+  throw new Refused(`${message} (${MEMBER_HARMED})`, { note, choices: [ONLY_STATUS, ...onward] });
 }

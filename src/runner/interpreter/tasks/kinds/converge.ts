@@ -217,7 +217,7 @@ async function settle(
   const message = `the change was made, but its effect was not seen within ${limitMs / 1000} s: ${still}`;
   throw new Failure('not-settled', message, {
     cause,
-    hint: 'run the playbook again: it checks the current state before it changes anything',
+    note: 'run the playbook again: it checks the current state before it changes anything',
   });
 }
 

@@ -2,6 +2,7 @@
 // verdict, whether the journal's storage or a stalled host has caused it.
 
 import { isDeepStrictEqual } from 'node:util';
+import { seeStatus } from '../../../../core/commands/choice.ts';
 import { Failure } from '../../../../core/failure.ts';
 import type { Risk } from '../../../../core/guard.ts';
 import type { Host } from '../../../../core/host.ts';
@@ -148,7 +149,7 @@ class Permission {
     for (let verdicts = 1; !(await this.#change.guarded.isStillPermitted(hasBegun)); verdicts += 1) {
       if (verdicts === MAX_VERDICTS)
         throw new Failure('unknown-state', 'the state of the cluster has changed after each check of this step', {
-          hint: 'find out which member is unstable: quorate status',
+          choices: [seeStatus('Find out which member is unstable')],
         });
       await this.#change.judgeAndRecord();
     }

@@ -1,3 +1,4 @@
+import { adviceIn } from '../../../../core/commands/advice.ts';
 import type { Where } from '../../../../core/event.ts';
 import { Failure } from '../../../../core/failure.ts';
 import { isCompleted, type RecordedResult } from '../../../../core/recorded-run.ts';
@@ -82,8 +83,8 @@ function restoreJob(where: Where, started: Value, pass: Pass): void {
 /** The recorded failure, if it was ignored or rescued. */
 function recordedFault({ error, result, where, withheld }: RecordedResult): TaskFault | undefined {
   if (!error) return undefined;
-  const { code, message, hint } = error;
-  const failure = new Failure(code, message, { result: isMap(result) ? jsonFields(result) : {}, hint });
+  const { code, message } = error;
+  const failure = new Failure(code, message, { result: isMap(result) ? jsonFields(result) : {}, ...adviceIn(error) });
   const fault = { kind: 'failed', failure, task: where.name, module: where.module } as const;
   if (!withheld || !isMap(result)) return fault;
   return { ...fault, hidden: { message: result[OTHER_FIELDS] ?? result.message ?? message, result } };

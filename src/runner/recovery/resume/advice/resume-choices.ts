@@ -20,7 +20,7 @@ export interface ResumeChoices {
   readonly others: readonly WrittenChoice[];
   /** Set if a plain resume would stop at changes in doubt: the ways that settle them. */
   readonly choices?: Extract<RunEvent, { type: 'run-ended' }>['choices'] | undefined;
-  readonly hint?: string | undefined;
+  readonly note?: string | undefined;
 }
 
 const CORRECT_INPUT = 'To correct an input, add -e NAME=VALUE to the resume';
@@ -62,13 +62,13 @@ export function resumeChoices(
     });
     const ways = written(waysAfterDoubts({ ...stopped, changes: kept }, {}).map(withUsualCost), first.command);
     const rest = next.filter(choice => choice !== plain);
-    return { next: rest, others: [...ways, ...others], choices: asData(ways), hint: describeDoubts(doubts) };
+    return { next: rest, others: [...ways, ...others], choices: asData(ways), note: describeDoubts(doubts) };
   }
   const notes = usual ? [noteOnKeeping([usual, ...rarer]), deps.hasCorrectableInputs && CORRECT_INPUT] : [];
   return {
     next: next.map(choice => (choice === plain ? first : choice)),
     others,
-    hint: notes.filter(Boolean).join('. ') || undefined,
+    note: notes.filter(Boolean).join('. ') || undefined,
   };
 }
 

@@ -47,8 +47,8 @@ export function choiceOf(
   given: Answers = {},
 ): Choice {
   const repetition = repeats.length > 0 && `repeats ${describeTasks(repeats, purpose)}`;
-  const consequence = [repetition, drawback].filter(Boolean).join('; ');
-  return { purpose, command: withAnswers(resume, given, answers), consequence, continuesRun: true };
+  const cost = [repetition, drawback].filter(Boolean).join('; ');
+  return { purpose, command: withAnswers(resume, given, answers), cost, continuesRun: true };
 }
 
 /**

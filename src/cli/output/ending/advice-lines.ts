@@ -1,0 +1,23 @@
+import { asSentence } from '../../../core/commands/advice.ts';
+import { introduce, type WrittenChoice } from '../../../core/commands/choice.ts';
+import { wrap } from '../text/columns.ts';
+import { oneLine } from '../text/format.ts';
+import type { Paint } from '../text/paint.ts';
+
+export interface ShownAdvice {
+  readonly note?: string | undefined;
+  readonly choices: readonly WrittenChoice[];
+}
+
+/** Renders the note, and then each choice. */
+export function adviceLines({ note, choices }: ShownAdvice, paint: Paint, columns: number): readonly string[] {
+  const ofNote = note ? sentence(note.endsWith('.') ? note : `${note}.`, columns) : [];
+  return [...ofNote, ...choices.flatMap(choice => choiceLines(choice, paint, columns))];
+}
+
+/** Renders a choice. Its command stands alone on its line, and is never broken, so that it can be pasted. */
+export function choiceLines(choice: WrittenChoice, paint: Paint, columns: number): readonly string[] {
+  return [...sentence(`${introduce(choice)}:`, columns), `  ${paint('bold', oneLine(choice.command))}`];
+}
+
+const sentence = (text: string, columns: number): readonly string[] => wrap(asSentence(oneLine(text)), columns);

@@ -1,0 +1,51 @@
+// What to do after a failure or a refusal: a note in words, and commands to choose from.
+import { withoutUndefined } from '../without-undefined.ts';
+import { type Choice, introduce, type WrittenChoice, withoutRepeats, writeChoice } from './choice.ts';
+import type { Caller } from './next-command.ts';
+
+export interface Advice {
+  /** The advice that offers no command. It is shown as it is. */
+  readonly note?: string | undefined;
+  /** The most likely one comes first. */
+  readonly choices?: readonly Choice[] | undefined;
+}
+
+/** Advice as events and views have it. */
+export interface WrittenAdvice {
+  readonly note?: string;
+  readonly choices: readonly WrittenChoice[];
+}
+
+/** Combines the advice of several sources, in their order. */
+export function joinAdvice(...all: readonly (Advice | undefined)[]): Advice {
+  const notes = [...new Set(all.flatMap(advice => advice?.note || []))];
+  return {
+    note: notes.map((note, index) => (index === 0 ? note : asSentence(note))).join('. ') || undefined,
+    choices: all.flatMap(advice => advice?.choices ?? []),
+  };
+}
+
+export function writeAdvice({ note, choices = [] }: Advice, caller?: Caller): WrittenAdvice {
+  const written = withoutRepeats(choices.map(choice => writeChoice(choice, caller)));
+  return withoutUndefined({ note: note || undefined, choices: written });
+}
+
+/** Writes advice as one line, for the field `hint` of the JSON and for logs. It is undefined if there is no advice. */
+export function hintOf(advice: Advice, caller?: Caller): string | undefined {
+  const { note, choices } = writeAdvice(advice, caller);
+  const offers = choices.map(choice => `${introduce(choice)}: ${choice.command}`).join('. ');
+  if (offers === '') return note;
+  // Like a message, a hint begins in lower case.
+  return note === undefined ? offers.replace(/^./, letter => letter.toLowerCase()) : `${note}. ${offers}`;
+}
+
+/** Returns the advice of an error in an event. A hint that offers no command, or is from an old journal, is the note. */
+export function adviceIn({ advice, hint }: { readonly advice?: WrittenAdvice; readonly hint?: string }): WrittenAdvice {
+  return advice ?? withoutUndefined({ note: hint, choices: [] });
+}
+
+/** Begins a text with a capital letter. The names of programs, hosts and options keep their spelling. */
+export function asSentence(text: string): string {
+  if (/^(etcd|quorate|cmsh|ssh|kube|systemd|sudo|rsync)/.test(text)) return text;
+  return text.replace(/^[a-z](?=[a-z]*[ :,])/, letter => letter.toUpperCase());
+}
