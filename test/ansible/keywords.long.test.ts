@@ -20,13 +20,18 @@ async function runWith(program: 'ansible' | 'quorate', plays: readonly object[])
   return { exitCode, said, reports: [...new Set(said.match(/(?<=<<)[^<>{]+(?=>>)/g))] };
 }
 
+/** With `retries: 0`, Ansible does not evaluate `until`, and quorate fails if it is false, as the manual says. */
+const WITHOUT_RETRIES = /until never without retries|^retries (`\( )?0\b/;
+
 const BATCH = 24;
 const starts = Array.from({ length: exhaustive ? Math.ceil(outcomePlays.length / BATCH) : 1 }, (_, i) => i * BATCH);
 
 test.each(starts)('tasks end, retry and notify as in Ansible, from combination %i on', async start => {
   const plays = outcomePlays.slice(start, start + BATCH);
   const runs = await Promise.all([runWith('ansible', plays), runWith('quorate', plays)]);
-  const [theirs, ours] = runs.map(({ reports }) => reports.filter(report => !OVERLOOKED_TIMEOUT.test(report)));
+  const [theirs, ours] = runs.map(({ reports }) =>
+    reports.filter(report => !OVERLOOKED_TIMEOUT.test(report) && !WITHOUT_RETRIES.test(report)),
+  );
   expect(runs.map(({ exitCode }) => exitCode)).toEqual([0, 0]);
   expect(theirs.join()).toContain('runs=1');
   expect(ours).toEqual(theirs);
@@ -53,7 +58,8 @@ test.each(byKeyword.filter(([keyword]) => exhaustive || ['timeout', 'retries'].i
       const expected = reports.filter(report => report.startsWith(`${name}: changed=`));
       if (expected.length === 0) continue;
       const ours = await runWith('quorate', [play]);
-      expect(ours.reports, ours.said).toEqual(REFUSED.test(name) ? [] : expected);
+      const ofQuorate = WITHOUT_RETRIES.test(name) ? [`${name}: rescued`] : expected;
+      expect(ours.reports, ours.said).toEqual(REFUSED.test(name) ? [] : ofQuorate);
     }
   },
 );

@@ -1,10 +1,12 @@
 // Playbooks that check themselves with `assert`. The real ansible-playbook runs each of them too, as the reference.
+
 import { existsSync } from 'node:fs';
 import { cp, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { ANSIBLE_PLAYBOOK } from '../support/ansible-site.ts';
 import { builtProgram } from '../support/built-program.ts';
 
 const lacksAnsible = !existsSync('/usr/bin/ansible-playbook') && process.env.CI !== 'true';
@@ -43,7 +45,7 @@ const all = [
 test.skipIf(lacksAnsible).each([...all, 'json-string.yml'])(
   '%s passes its assertions with the real ansible-playbook',
   async playbook => {
-    const { exitCode, all: printed } = await inFolder('ansible-playbook', [playbook, '-i', 'hosts.ini']);
+    const { exitCode, all: printed } = await inFolder(ANSIBLE_PLAYBOOK, [playbook, '-i', 'hosts.ini']);
     expect(exitCode, printed).toBe(0);
   },
 );

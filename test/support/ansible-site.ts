@@ -5,6 +5,9 @@ import { onTestFinished } from 'vitest';
 import { type Site, site } from './cli.ts';
 import { SYSTEM_PATH } from './system-path.ts';
 
+/** The Ansible with which quorate is compared. The variable names another one than that of the system. */
+export const ANSIBLE_PLAYBOOK = process.env.QUORATE_OTHER_ANSIBLE ?? 'ansible-playbook';
+
 /** A folder for one test, in which `ssh` is test/support/fake-ssh.sh. */
 export async function siteWithFakeSsh(files: Readonly<Record<string, string>>): Promise<Site> {
   const here = await site({ ...files, 'bin/ssh': await readFile('test/support/fake-ssh.sh', 'utf8') });
@@ -16,7 +19,7 @@ export async function siteWithFakeSsh(files: Readonly<Record<string, string>>): 
 /** Runs ansible-playbook in the folder, as `Site.quorate` runs quorate. */
 export async function ansiblePlaybook({ folder }: Site, ...words: readonly string[]) {
   const env = { PATH: `${join(folder, 'bin')}:${SYSTEM_PATH}`, HOME: folder, LC_ALL: 'C.UTF-8' };
-  const { exitCode, all } = await execa('ansible-playbook', words, {
+  const { exitCode, all } = await execa(ANSIBLE_PLAYBOOK, words, {
     cwd: folder,
     env,
     extendEnv: false,

@@ -1,10 +1,12 @@
 // Compares all facts with those that the real Ansible's `setup` reports about the same host.
+
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { factsOfAnsible } from '../../../../src/modules/hosts/facts/facts-schema.ts';
+import { ANSIBLE_PLAYBOOK } from '../../../support/ansible-site.ts';
 import { describeOnLab, projectRoot, withLab } from '../../../support/lab.ts';
 import { accessLab, inventoryLine, type LabAccess } from '../../../support/lab-access.ts';
 
@@ -84,7 +86,7 @@ describeOnLab("the facts equal those of Ansible's `setup`", () => {
     ['with several names, addresses and interfaces', SITE],
   ])('%s', async (_, script) => {
     await lab.must('node001', ['sh', '-ec', script]);
-    const expected = await factsFrom('ansible-playbook');
+    const expected = await factsFrom(ANSIBLE_PLAYBOOK);
     expect(Object.keys(expected).length).toBeGreaterThan(100);
     // In quorate, `ansible_local` also has a name without the prefix.
     expect(await factsFrom(join(projectRoot, 'bin/quorate'), 'run', '--yes')).toEqual({ ...expected, local: {} });

@@ -19,7 +19,7 @@ type Kinds = {
 
 const small = fc.integer({ min: 0, max: 9 }).map(String);
 const quoted = fc.constantFrom(
-  ...["''", "'a'", "'b c'", "'node001'", "'Ä ö'", "'x,y'", "'A-b_c'", "' pad '", "'3'", "'a\\nb'", '"it\'s"'],
+  ...["''", "'a'", "'b c'", "'node001'", "'Ä ö'", "'x,y'", "'A-b_c'", "' pad '", "'3'", "'a\nb'", '"it\'s"'],
 );
 
 /** `depth` bounds how deep they are nested. */

@@ -2,7 +2,7 @@ import { Failure } from '../../../../src/core/failure.ts';
 import type { Value } from '../../../../src/core/value.ts';
 import { compileExpression } from '../../../../src/language/templates/template.ts';
 import { compileTemplate } from '../../../../src/language/templates/template-text.ts';
-import { locateIn, scopeOf } from '../../../support/expression.ts';
+import { asJson, locateIn, scopeOf } from '../../../support/expression.ts';
 import type { JinjaCase, Outcome } from './python.ts';
 import { variables } from './variables.ts';
 
@@ -17,7 +17,7 @@ export function here({ kind, text, trim, lstrip }: JinjaCase): Outcome {
   const [wrong] = diagnostics;
   if (!value || wrong) return { error: wrong?.message ?? 'it cannot be compiled' };
   try {
-    return { value: value.render(scope) };
+    return { value: JSON.parse(asJson(value.render(scope))) };
   } catch (error) {
     if (error instanceof Failure) return { error: error.message };
     throw error;

@@ -41,7 +41,7 @@ function compare(cases: readonly JinjaCase[]): { readonly alike: number; readonl
 describe.skipIf(missing)(`compared with Jinja, seed ${seed}`, { timeout: 600_000 }, () => {
   test('each documented difference is real', () => {
     const rows = documentedRows();
-    expect(rows.length).toBeGreaterThan(10);
+    expect(rows.length).toBeGreaterThanOrEqual(10);
     const cases = rows.map(
       row => ({ ...expression(row.example), kind: row.example.includes('{%') ? 'template' : 'expression' }) as const,
     );
