@@ -149,7 +149,7 @@ describeOnLab('etcd under BCM', () => {
       const newer = await run(...asking, '--allow', 'quorum-lost');
       expect(newer.exitCode).toBe(4);
       expect(said(newer)).toMatch(
-        /holds newer data than the snapshot: revision \d+, written .*Its cluster has a quorum.*quorate status/,
+        /holds newer data than the snapshot: revision \d+, written .*Its cluster has a quorum.*quorate status/s,
       );
 
       const insisting = [...asking, '--allow', 'newer-data'];

@@ -254,7 +254,7 @@ describe('two clusters with data', () => {
       message: expect.stringMatching(
         /on node001 \(serves clients, revision 6\).*on node004 \(serves clients, revision 2\)/,
       ),
-      hint: expect.stringContaining('quorate status --accept node001  or  quorate status --accept node004'),
+      hint: expect.stringMatching(/quorate status --accept node001\. .*: quorate status --accept node004$/),
     });
     expect(copiesIn(cluster).filter(({ kind }) => kind === 'snapshot')).toEqual([]);
     expect(await kindsOn(cluster)).toEqual(['cluster-undecided']);

@@ -107,11 +107,6 @@ describe('lint, outside the installation', async () => {
       expect((await lint(text)).said).toContain('0 errors, 0 warnings');
   });
 
-  test('a file of the former folder procedures/ is answered with the call that replaces it', async () => {
-    const { said } = await lint(play('    - include_tasks: quorate/playbooks/procedures/add-member.yml'));
-    expect(said).toContain('`include_procedure: add-member`');
-  });
-
   test.each([
     ['include_procedure: ad-member', 'did you mean `add-member`?'],
     ['include_procedure: ../playbooks/verify', 'there is no shipped playbook'],

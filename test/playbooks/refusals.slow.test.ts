@@ -127,7 +127,7 @@ test('start-member fails while there is no quorum, and names the members that ar
   const cluster = await memoryCluster({ voters: 3 });
   for (const node of ['node001', 'node002', 'node003']) await stopForGood(cluster, node);
   const { outcome, error } = await typed(cluster, 'start-member -e node=node001');
-  const [next = ''] = /quorate run .*/.exec(error?.message ?? '') ?? [];
+  const next = error?.advice?.choices[0].command;
   expect([outcome, next]).toEqual(['failed', 'quorate run start-member -e node=node002,node003']);
   expect((await typed(cluster, next)).error).toBeUndefined();
   expect(cluster.healthyVoters).toHaveLength(3);

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { leadingServer, peerUrlOf } from '../../src/memory-cluster/by-hand.ts';
 import { type MemoryCluster, memoryCluster } from '../../src/memory-cluster/cluster.ts';
 import { addMember } from '../../src/memory-cluster/membership.ts';
-import { removalCommand } from '../../src/modules/common/removal-command.ts';
+import { removalOf } from '../../src/modules/common/removal-command.ts';
 import { runOn } from '../support/memory-cluster/runs.ts';
 
 async function hintOf(cluster: MemoryCluster, task: object): Promise<string | undefined> {
@@ -39,5 +39,5 @@ test.each([
 
 test('on a platform without these playbooks, the advice is etcdctl', () => {
   const probe = { cluster: { platform: 'external' } };
-  expect(removalCommand(probe, { id: 'abc', role: 'learner' })).toBe('etcdctl member remove abc');
+  expect(removalOf(probe, { id: 'abc', role: 'learner' }).command).toBe('etcdctl member remove abc');
 });

@@ -96,20 +96,20 @@ export function adviseInstead(reason: RefusalReason, change: AssessedChange): Ad
     return {
       note: `let the playbook start ${namesOf(later)} before this step. With \`serial: 1\`, a play takes one member at a time`,
     };
-  const first = (note: string): Advice => ({ note, choices: [seeStatus('To see how')] });
+  const first = (purpose: string): Advice => ({ choices: [seeStatus(purpose)] });
   switch (reason) {
     case 'no-snapshot':
       return { note: 'take a snapshot with the etcd_snapshot module right before the restart' };
     case 'voters-down':
       if (mayBringBack)
-        return first(`bring ${down} back first, or use \`--allow voters-down\` if this task is what brings it back`);
+        return first(`Bring ${down} back first, or use \`--allow voters-down\` if this task is what brings it back`);
       return step.kind === 'add-learner' || step.kind === 'add-voter'
-        ? first(`bring ${down} back, or remove it before you add another`)
-        : first(`bring ${down} back first`);
+        ? first(`Bring ${down} back, or remove it before you add another`)
+        : first(`Bring ${down} back first`);
     case 'learner-down':
       return { note: 'start etcd on the learner, then wait with wait_for_learner' };
     case 'quorum-lost':
-      return down === '' ? first('add or bring back a voter first') : first(`bring ${down} back first`);
+      return down === '' ? first('Add or bring back a voter first') : first(`Bring ${down} back first`);
     case 'last-voter':
       return { note: 'add another member first' };
     case 'has-quorum':
@@ -122,7 +122,7 @@ export function adviseInstead(reason: RefusalReason, change: AssessedChange): Ad
         ],
       };
     case 'only-copy':
-      return first('leave the data where they are, and bring the voters back first');
+      return first('Leave the data where they are, and bring the voters back first');
   }
 }
 

@@ -40,7 +40,7 @@ export function variablesIn({ files, hosts, inputs }: VariableSources): Variable
 const isYaml = (path: string): boolean => ['', '.yml', '.yaml', '.json'].includes(extname(path));
 
 /** Matches YAML whose first value is a list. */
-const LIST = /^\uFEFF?(?:[^\S\n]*(?:(?:#|%|---)[^\n]*)?\n)*\s*(?:-\s|\[)/;
+const LIST = /^\uFEFF?(?:[^\S\n]*(?:(?:#|%|---)[^\n]*)?\n)*[^\S\n]*(?:-\s|\[)/;
 
 /** True for a list of plays or tasks, a custom module and a shipped file. The journal has their text. */
 export function isPlaybookText(path: string, text: string): boolean {

@@ -19,7 +19,7 @@ test.each<[string, Risk, Scene, string, RegExp]>([
     service('restart', 'node003'),
     oneOfThreeDown,
     'voters-down',
-    /^bring etcd2 back first\. /,
+    /^bring etcd2 back first: /,
   ],
   [
     'the missing voter may be removed before a learner is added',

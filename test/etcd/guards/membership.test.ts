@@ -195,7 +195,7 @@ describe("the guard's verdict: adding a member", () => {
     const risk = { ...add, member: { name: 'node004', peerUrl: 'https://10.141.0.4:2380' } };
     const { verdict } = await judge({ risk, phases: [[1, oneDown]] });
     expect(verdict).toMatchObject({ kind: 'refused', allowName: 'voters-down' });
-    expect(verdict.next).toBe('bring node003 back, or remove it before you add another. To see how: quorate status');
+    expect(verdict.next).toBe('bring node003 back, or remove it before you add another: quorate status');
   });
 
   test('is refused during an alarm', async () => {
@@ -290,7 +290,7 @@ describe("the guard's verdict: a stop", () => {
     const { verdict } = await judge({ risk: service('stop', 'node001'), phases: [[1, oneDown]] });
     expect(verdict).toMatchObject({ kind: 'refused', allowName: 'quorum-lost' });
     expect(verdict.reason).toBe('1 of 3 voters would be healthy, but the quorum is 2, because node003 is down');
-    expect(verdict.next).toBe('bring node003 back first. To see how: quorate status');
+    expect(verdict.next).toBe('bring node003 back first: quorate status');
   });
 
   test.each([

@@ -47,7 +47,7 @@ test.each(MANAGED)('on %s, start-member does not list spare hosts as missing for
   const cluster = await memoryCluster({ platform, voters: 3 });
   await stageOn(cluster).stop('node001', 'node002', 'node003');
   const run = await runOn(cluster, 'start-member', { node: 'node001' });
-  expect(said(run)).toContain('because it is stopped on node002, node003.');
+  expect(run.error.message).toMatch(/because it is stopped on node002, node003$/);
 });
 
 test.each(MANAGED)('under %s, start-member starts a learner and leaves it a learner', async platform => {

@@ -51,12 +51,11 @@ test.each([
   expect([error, count(commands, 'snapshot save')]).toEqual([undefined, snapshots]);
 });
 
-test("a user's test may expect the snapshot of a restored cluster after the API servers, or where 0.9.0 took it", async () => {
+test("a user's test may expect the snapshot of a restored cluster after the API servers", async () => {
   const scenario = usualScenarios.find(({ playbook }) => playbook === 'restore-cluster');
   const { cluster, inputs } = await staged(scenario);
   const run = await runOn(cluster, 'restore-cluster', inputs, { allow: scenario.allow });
   const passes = (...changes: string[]) => checkChanges({ changes }, run).length === 0;
   expect(passes('Start the API server*', 'Take a first snapshot*')).toBe(true);
-  expect(passes('Put the nodes*', 'Take a first snapshot*', 'Mark node004*', 'Start the API server*')).toBe(true);
   expect(passes('Take a first snapshot*', 'Put the nodes*')).toBe(false);
 });

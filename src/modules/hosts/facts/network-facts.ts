@@ -44,7 +44,7 @@ function addressOf(line: string): Address | undefined {
     const facts = { address, prefix, scope: wordAfter('scope', line) ?? '' };
     return { device, label: device, isV4: false, isSecondary, facts };
   }
-  const [, label = device] = /(\S+)\\/.exec(line) ?? [];
+  const label = line.split('\\')[0]?.split(' ').at(-1) || device;
   return {
     device,
     label,

@@ -184,7 +184,9 @@ fixedTest('a playbook with handlers and `serial` does each change once, wherever
   expect(told(findings)).toEqual([]);
   expect(new Set(asks.map(({ where }) => `${where?.name} ${where?.host}`))).toEqual(
     new Set(
-      ['change', 'tell'].flatMap(name => [1, 2, 3].map(number => `${name} node00${number}`)).concat('once node001'),
+      ['change', 'tell']
+        .flatMap(name => [1, 2, 3].map(number => `${name} node00${number}`))
+        .concat('once node001', 'once node003'),
     ),
   );
   expect(states).toBeGreaterThan(15);
