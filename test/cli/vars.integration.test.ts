@@ -167,10 +167,10 @@ describe('a resume notices a change of', () => {
   });
 
   test.each([
-    ['a file of vars_files', 'settings.yml', 'port: 2\n', /settings\.yml \[plan-changed\][\s\S]*-port: 1\n\+port: 2/],
-    ['the file that is found first', 'vars/settings.yml', 'port: 1\n', /vars\/settings\.yml: did not exist/],
-    ['vars beside the playbook', 'group_vars/all.yml', 'rack: b\n', /hosts \(hosts\) \[plan-changed\]/],
-    ['the inventory', 'hosts', 'here ansible_connection=local x=1\n', /hosts \(hosts\) \[plan-changed\]/],
+    ['a file of vars_files', 'settings.yml', 'port: 2\n', /settings\.yml \[plan-changed\]\n\S*settings\.yml: port$/m],
+    ['the file that is found first', 'vars/settings.yml', 'port: 1\n', /vars\/settings\.yml: port$/m],
+    ['vars beside the playbook', 'group_vars/all.yml', 'rack: b\n', /group_vars\/all\.yml: rack$/m],
+    ['the inventory', 'hosts', 'here ansible_connection=local x=1\n', /^hosts: x$/m],
     ['a file of a limit', 'limit', 'all\n', /limit \[plan-changed\]/],
   ])('%s', async (_what, path, text, says) => {
     await write({ [path]: text });

@@ -15,6 +15,7 @@ import { planFrom } from '../../src/project/plan.ts';
 import { runDeps } from '../../src/project/run/run-deps.ts';
 import { createEventSink } from '../../src/runner/journal/event-sink.ts';
 import { recordedRunOf } from '../../src/runner/journal/recorded-run.ts';
+import { shownEvent } from '../../src/runner/journal/user-values.ts';
 import { run } from '../../src/runner/run.ts';
 import { realClock } from './real-clock.ts';
 
@@ -90,7 +91,7 @@ async function play(folder: string, scratch: string, transport: Transport, recal
   const found = output.join('').split('\n').filter(Boolean);
   const events: StampedEvent[] = [];
   if (!planned) return { found, events };
-  const eventSink = createEventSink(realClock, undefined, [{ event: event => events.push(event) }]);
+  const eventSink = createEventSink(realClock, undefined, [{ event: event => events.push(shownEvent(event, true)) }]);
   const deps = runDeps(io, {
     ...planned,
     id: `language-${process.pid}-${scratch.slice(-6)}`,
@@ -108,7 +109,7 @@ async function play(folder: string, scratch: string, transport: Transport, recal
       signal,
       ...(transport.sshArgs ? { sshArgs: transport.sshArgs } : {}),
     });
-  await run(planned.plan, { ...deps, connect });
+  await run(planned.plan, { ...deps, options: { ...deps.options, verbose: 1 }, connect });
   await eventSink.close();
   return { found, events };
 }

@@ -46,7 +46,7 @@ export async function inputsAgain(io: Io, recorded: Recorded, extraVars: readonl
       diagnostics.push({
         code: 'missing-input',
         severity: 'error',
-        message: `the input \`${name}\` is secret, so the journal does not keep it`,
+        message: `the input \`${name}\` is secret or came from a pipe, so the journal does not keep it`,
         hint: `give the input again: ${commandLine(io, ['resume', id])} -e ${name}=…`,
       });
     }

@@ -165,7 +165,7 @@ describe('a non-repeatable task that was interrupted on a host that has lost its
         send('SIGKILL');
       }, 20);
     };
-    await disturbed(/changing[\s\S]*changing[^\n]*\n[^\n]*echo two/, midway, ...RUN);
+    await disturbed(/changing[\s\S]*changing[^\n]*\n[^\n]*echo \{\{ item/, midway, ...RUN);
     await loseRecords();
     const [{ run, outcome } = { run: '', outcome: '' }] = await runs();
     expect(outcome).toBe('unfinished');
@@ -176,7 +176,7 @@ describe('a non-repeatable task that was interrupted on a host that has lost its
     });
     expect(await resume('-e', 'who=you', '-e', `token=${SECRET}`)).toMatchObject({
       exitCode: 6,
-      stderr: expect.stringMatching(/the input who \[plan-changed\].* -e who=you --accept-changes$/s),
+      stderr: expect.stringMatching(/\[plan-changed\]\n-e: who\n.* -e who=you --accept-changes$/s),
     });
 
     const refused = await resume('-e', `token=${SECRET}`);
@@ -202,7 +202,7 @@ describe('a non-repeatable task that was interrupted on a host that has lost its
 
   test('runs again with --repeat, but not if --repeat names another task', async () => {
     await once();
-    await disturbed(/echo one/, kill, ...RUN);
+    await disturbed(/echo \{\{ item/, kill, ...RUN);
     await loseRecords();
     expect(await resume('-e', `token=${SECRET}`, '--repeat', 'other')).toMatchObject({ exitCode: 6 });
     expect(await resume('-e', `token=${SECRET}`, '--repeat', 'p0.t0')).toMatchObject({ exitCode: 0 });
@@ -213,7 +213,7 @@ describe('a non-repeatable task that was interrupted on a host that has lost its
 describe('stopping a run', () => {
   test('with one Ctrl-C finishes the current task, and the resume continues after it', async () => {
     await once();
-    const stopped = await disturbed(/echo one/, send => send('SIGINT'), ...RUN);
+    const stopped = await disturbed(/echo \{\{ item/, send => send('SIGINT'), ...RUN);
     expect(stopped.exitCode).toBe(130);
     const { run } = await journal();
     expect(stopped.stdout).toContain(`To continue the run:\n  ${again(run)}\n`);
@@ -236,7 +236,7 @@ describe('stopping a run', () => {
     ['a closed output pipe', (_, closeOutput) => closeOutput()],
   ])('by %s acts like one Ctrl-C', async (_, disturbance) => {
     await once();
-    expect(await disturbed(/echo one/, disturbance, ...RUN)).toMatchObject({ exitCode: 130 });
+    expect(await disturbed(/echo \{\{ item/, disturbance, ...RUN)).toMatchObject({ exitCode: 130 });
     expect(await logged()).toMatch(/^one\n(?:two\n)?$/);
     expect((await runs())[0]?.outcome).toBe('interrupted');
     expect(await resume('-e', `token=${SECRET}`)).toMatchObject({ exitCode: 0 });
@@ -320,7 +320,7 @@ test('`resume` reports changed hosts, a run that is still active, and a damaged 
   const changed = await resume();
   expect(changed).toMatchObject({
     exitCode: 6,
-    stderr: expect.stringContaining('+{"name":"here","address":"here","vars":{"a":1}}'),
+    stderr: expect.stringContaining('hosts.yml: a\n'),
   });
 
   const [{ run: newest } = { run: '' }] = await runs();
@@ -372,7 +372,7 @@ test('a run does not start if the state directory cannot be written, and names t
   expect(await logged()).toBe('');
 });
 
-test('inputs from a pipe are read only once, so that neither the run nor its resume waits for more', async () => {
+test('inputs from a pipe are read only once, and a resume asks for them instead of waiting for more', async () => {
   await playbook(`
 - hosts: here
   tasks:
@@ -383,7 +383,8 @@ test('inputs from a pipe are read only once, so that neither the run nor its res
   await writeFile(join(folder, 'inputs'), 'word: piped');
   expect((await running).exitCode).toBe(4);
   await writeFile(join(folder, 'ok'), '');
-  expect((await start('resume', 'last')).exitCode).toBe(0);
+  expect(await start('resume', 'last')).toMatchObject({ exitCode: 3, stderr: expect.stringContaining('-e word=…') });
+  expect((await start('resume', 'last', '-e', 'word=piped')).exitCode).toBe(0);
   expect(await logged()).toBe('piped\n');
 });
 

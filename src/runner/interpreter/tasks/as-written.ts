@@ -1,6 +1,7 @@
 // As under Ansible, the values in a user's task are not shown or recorded. The playbook's own text stands for them.
 
 import { isShippedStep } from '../../../core/event.ts';
+import { shellCommand } from '../../../core/manual-steps.ts';
 import type { Task } from '../../../core/plan.ts';
 import type { Template } from '../../../core/template.ts';
 import { isMap, type Json } from '../../../core/value.ts';
@@ -15,7 +16,7 @@ export function commandAsWritten({ task: { module, args }, where }: Execution): 
 }
 
 function asWritten({ written, items, span }: Template): string {
-  return written ?? items?.map(asWritten).join(' ') ?? span.source.text.slice(span.start, span.end);
+  return written ?? (items && shellCommand(items.map(asWritten))) ?? span.source.text.slice(span.start, span.end);
 }
 
 /** Replaces the commands that do a task by hand if they would have values, such as its input or a file's content. */
