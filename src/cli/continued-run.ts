@@ -3,7 +3,7 @@
 import { hostname } from 'node:os';
 import type { RecordedRun } from '../core/recorded-run.ts';
 import { type ResumeCommandOptions, resumeOptions } from '../core/run-options.ts';
-import { localFileStamps } from '../history/accepted-edits.ts';
+import { acceptedTasks, localFileStamps } from '../history/accepted-edits.ts';
 import { commandLine } from '../io/command-line.ts';
 import type { Io } from '../io/io.ts';
 import { machineOf } from '../project/machine.ts';
@@ -19,6 +19,7 @@ import { reachOfEdits } from '../runner/recovery/resume/advice/after-edits.ts';
 import { HANDLERS, startingAt } from '../runner/recovery/resume/starting-point.ts';
 import type { Answers, RunDeps } from '../runner/run-deps.ts';
 import { confirmEdits } from './edited-run.ts';
+import { printOpenReadings } from './open-readings.ts';
 
 /** A recorded run that this process continues. */
 export interface ContinuedRun extends Recorded, Pick<RunParts, 'suggestions' | 'interrupts' | 'shownInputs'> {
@@ -53,7 +54,7 @@ export function depsOf(
   return { ...deps, machine: machineOf(there), readInventory: inventoryReader(there, plan, about.options) };
 }
 
-/** Returns the user's answers, with those about any edits. Returns undefined if one is missing. */
+/** Returns the user's answers, with those about any edits and readings. Returns undefined if one is missing. */
 export async function decideStart(
   io: Io,
   continued: ContinuedRun,
@@ -66,15 +67,18 @@ export async function decideStart(
   const given = { ...options, correctedInputs: loaded.inputWords };
   // This also checks `--from` before anything is shown.
   const silent = depsOf(io, continued, given, { eventSink: createEventSink(io.clock, undefined, []), prompts: {} });
-  if (differences.length + localFiles.length === 0) return { answers: given };
 
-  const edits = editsOf(io, about, differences, localFiles);
+  const edits = { ...editsOf(io, about, differences, localFiles), accepted: acceptedTasks(recorded) };
   const hasTasksLeft = command === 'resume' && options.from !== HANDLERS;
   const reach = hasTasksLeft ? await reachOfEdits({ plan: loaded.plan, deps: silent, edits, assemble }) : undefined;
-  // A file that only the remaining tasks read may change like anything else in the world.
-  if (differences.length === 0 && !reach && !options.acceptChanges) return { answers: given };
   const line = commandLine(io, [command, id], options, resumeOptions);
-  const answers = await confirmEdits(io, { command, line, given, differences, localFiles, reach }, interrupts.stop);
-  const acceptedEdits = command === 'resume' ? await acceptanceOf(io, continued, loaded, differences) : undefined;
-  return answers && { answers, acceptedEdits };
+  // A file that only the remaining tasks read may change like anything else in the world.
+  const isEdited = differences.length > 0 || reach !== undefined || (options.acceptChanges && localFiles.length > 0);
+  const found = { command, line, given, differences, localFiles, reach };
+  const answers = isEdited ? await confirmEdits(io, found, interrupts.stop) : given;
+  if (!answers || printOpenReadings(io, line, startingAt(continued.recordedRun, loaded.plan, answers), answers))
+    return undefined;
+  if (!isEdited || command === 'undo') return { answers };
+  const acceptance = await acceptanceOf(io, continued, loaded, differences);
+  return { answers, acceptedEdits: { ...acceptance, ...(reach && { tasks: reach.accepted }) } };
 }

@@ -65,7 +65,7 @@ export async function confirmEdits(io: Io, run: FoundEdits, stop: AbortSignal): 
 }
 
 function printDifferences(io: Io, { differences, localFiles }: FoundEdits): void {
-  const names = [...differences.map(titleOf), ...localFiles].join(', ');
+  const names = [...differences.map(titleOf), ...localFiles].join(', ') || 'a value from the environment or a lookup';
   io.err.write(`quorate: changed since the run began: ${visibleLine(names)} [plan-changed]\n`);
   for (const difference of differences) io.err.write(visibleText(detailsOf(difference)));
 }

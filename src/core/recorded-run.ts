@@ -116,10 +116,10 @@ export interface RecordedRun {
   readonly changes?: readonly CompletedChange[];
   /** The results that `--from` has set aside, in this process or an earlier one. The oldest come first. */
   readonly former?: readonly FormerResult[];
-  /** The positions that `--from` has named so far. */
-  readonly restartedAt?: readonly string[];
   /** Set if this process goes back. The other fields already reflect that, but the journal does not yet. */
   readonly rewind?: Rewind;
+  /** The readings that this process goes back past, and that a change had followed. */
+  readonly readings?: readonly Where[];
   /** The handlers that were notified, and have not run since. */
   readonly pendingHandlers?: readonly HandlerOnHost[];
   /** True if this process leaves out all remaining tasks, and runs only these handlers. */

@@ -347,7 +347,7 @@ export const resumeOptions = {
   },
   assumeDone: {
     flags: '--assume-done <task>',
-    help: 'treat this task as completed: a failed or interrupted one, one that may have been reversed, or a hidden loop whose list has changed',
+    help: 'treat this task as completed: a failed or interrupted one, one that may have been reversed, a reading that --from passes, or a hidden loop whose list has changed',
     type: 'texts',
     recorded: false,
     suggested: 'never',

@@ -8,7 +8,7 @@ import type { JournalContents } from '../runner/journal/read.ts';
 import { readableJournal } from './recorded-runs.ts';
 import { isLocked } from './state.ts';
 
-/** The number of earlier runs of the playbook to check. */
+/** The number of earlier runs of the playbook to check. An older one counts if one of these has named it as owing. */
 const RECENT = 5;
 
 /** Returns the part of a run's ID that names the playbook. */
@@ -44,7 +44,8 @@ export async function runWithPendingHandlers(
       .map(run => readableJournal(state, run)),
   );
   const later: HandlerLog[] = [];
-  for (const journal of latestFirst(journals.filter(one => one !== undefined))) {
+  const recent = latestFirst(journals.filter(one => one !== undefined));
+  for (const journal of recent) {
     const { run } = journal.header;
     const begun = journal.events.find(event => event.type === 'run-started');
     if (!begun || resolve(journal.header.about.cwd, begun.playbook) !== resolve(cwd, plan.source.name)) continue;
@@ -55,7 +56,17 @@ export async function runWithPendingHandlers(
       return { journal: { ...journal, run }, pending };
     later.push(log);
   }
-  return undefined;
+  const owed = recent
+    .flatMap(({ events }) => events.flatMap(event => (event.type === 'run-ended' && event.owed) || []))
+    .at(0);
+  if (!owed || owed.run === own || recent.some(({ header }) => header.run === owed.run)) return undefined;
+  const journal = await readableJournal(state, owed.run);
+  const isNamed = ({ handler, host }: HandlerOnHost): boolean =>
+    owed.handlers.some(one => one.handler === handler && one.hosts.includes(host));
+  const pending = HandlerLog.of(journal?.events ?? []).pending.filter(
+    one => isNamed(one) && !later.some(log => log.hasRun(one)),
+  );
+  return journal && pending.length > 0 ? { journal: { ...journal, run: owed.run }, pending } : undefined;
 }
 
 /** A resume can end after a run that began later. */

@@ -67,7 +67,7 @@ export function assemble(deps: RunDeps, options: PassOptions): PassParts {
     if (isReplaying(run)) return;
     if (!kind.predicts) {
       resumption.changeLog.add('where' in event ? { ...event, where: maskWhere(event.where, deps.mask) } : event);
-      if (deps.owedHandlers) resumption.handlerLog.add(event);
+      if (deps.owedHandlers || deps.recordedRun) resumption.handlerLog.add(event);
       safety.history.add(event);
       safety.possibleRestarts.add(event, deps.clock.now());
     }

@@ -13,6 +13,7 @@ import { nextChoices } from './recovery/next-commands.ts';
 import type { PassParts } from './recovery/pass-parts.ts';
 import { resumeChoices } from './recovery/resume/advice/resume-choices.ts';
 import { withAnswers } from './recovery/resume/advice/way.ts';
+import { stillOwed, unrunHandlers } from './recovery/resume/unrun-handlers.ts';
 import { summarizeUndo } from './recovery/undo/take-back.ts';
 import { callerOfRun, type RunOutcome } from './run-deps.ts';
 import { withQuorumLossCause } from './safety/quorum-loss-cause.ts';
@@ -35,14 +36,14 @@ export async function endRun(
   const { pass } = resultParts;
   const undo = summarizeUndo(summary.outcome, parts);
   const { outcome, fault, error: cause, localProblem } = await addLikelyCause(summary, parts.safety);
-  const { hint, ...advised } = fault
-    ? adviceAfter(fault, localProblem, { plan, parts, pass, undo })
-    : { next: [], hint: '' };
+  const { hint, ...advised } = fault ? adviceAfter(fault, localProblem, { parts, pass, undo }) : { next: [], hint: '' };
   const error = cause && hint ? { ...cause, hint } : cause;
   const durationMs = deps.clock.now() - startMs;
   const leftFiles = await measureLeftFiles(pass);
   const localFiles = outcome !== 'done' && parts.resumption.hasBegun ? await deps.stampLocalFiles?.() : undefined;
-  const { left: waiting, dropped } = pass.notifiedHandlers;
+  const { left, dropped } = pass.notifiedHandlers;
+  const unrun = outcome === 'done' ? unrunHandlers(plan, parts, pass) : [];
+  const waiting = unrun.length > 0 || pass.kind.predicts ? unrun : left;
   emit({
     type: 'run-ended',
     outcome,
@@ -53,9 +54,9 @@ export async function endRun(
     ...(undo && outcome !== 'interrupted' ? {} : remainingAfter(outcome, resultParts)),
     ...withoutUndefined({
       left: leftFiles.length === 0 ? undefined : leftFiles,
-      waiting: waiting.length === 0 || pass.kind.predicts ? undefined : waiting,
+      waiting: waiting.length === 0 ? undefined : waiting,
       dropped: dropped.length === 0 ? undefined : dropped,
-      owed: outcome === 'done' && !deps.options.check ? stillOwed(parts) : undefined,
+      owed: outcome === 'done' && !deps.options.check ? stillOwed(parts, unrun) : undefined,
       localFiles: localFiles && Object.keys(localFiles).length > 0 ? localFiles : undefined,
     }),
   });
@@ -66,19 +67,14 @@ export async function endRun(
 function adviceAfter(
   fault: TaskFault,
   localProblem: Trouble | undefined,
-  {
-    plan,
-    parts,
-    pass,
-    undo,
-  }: { readonly plan: Plan; readonly parts: PassParts; readonly pass: Pass; readonly undo: UndoSummary | undefined },
+  { parts, pass, undo }: { readonly parts: PassParts; readonly pass: Pass; readonly undo: UndoSummary | undefined },
 ) {
   const halfDone = undo ? [] : halfDoneBy(parts.safety);
   const record = parts.safety.history.at(pass.deps.clusters[0].access);
   const hasQuorum = !record || (record.latest?.quorumStatus.spareVoters ?? -1) >= 0;
   const resume = pass.deps.resume && withAnswers(pass.deps.resume, parts.resumption.openAnswers);
   const { ofFailure, back, ...found } = nextChoices(fault, pass, { undo, halfDone, hasQuorum, resume });
-  const { next, others, choices, note } = resumeChoices(found.next, fault, parts, { plan, result: pass });
+  const { next, others, choices, note } = resumeChoices(found.next, fault, parts, pass);
   const leftOver = back.length > 0 ? halfDone : [];
   const ofCause = joinAdvice(localProblem, fault.failure);
   // The members show an addition, but not why a service is down.
@@ -103,18 +99,6 @@ function halfDoneBy({ deps, history, connections }: SafetyState): readonly HalfD
   // The members that a run has stopped may be the reason why the cluster cannot be read any more.
   const views = [history.at(access)?.latest, history.lastView(access)];
   return views.map(view => findWayBack(history.changes, view, connections)).find(steps => steps.length > 0) ?? [];
-}
-
-/** Returns the handlers of an earlier run that this one has not run either, although it has done the rest of the work. */
-function stillOwed({ pass: { deps }, resumption }: PassParts) {
-  if (!deps.owedHandlers) return undefined;
-  const { run, pending, command } = deps.owedHandlers;
-  const left = Map.groupBy(
-    pending.filter(handler => !resumption.handlerLog.hasRun(handler)),
-    ({ handler }) => handler,
-  );
-  const handlers = [...left].map(([handler, all]) => ({ handler, hosts: all.map(({ host }) => host) }));
-  return handlers.length === 0 ? undefined : { run, handlers, command };
 }
 
 async function addLikelyCause(summary: RunSummary, { deps, history }: SafetyState): Promise<RunSummary> {

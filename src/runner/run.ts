@@ -23,6 +23,7 @@ import { refuseOpenDoubts, warnOfLaterPlays } from './recovery/resume/doubted-ch
 import { planRepeatsForLostValues } from './recovery/resume/lost-values.ts';
 import { findDifferences } from './recovery/resume/recheck.ts';
 import { resumedEvent, settleInterruptedChanges } from './recovery/resume/resume.ts';
+import { requireAllHandlers } from './recovery/resume/unrun-handlers.ts';
 import { takeBackAfter, type UndoKind, undoRecordedRun } from './recovery/undo/take-back.ts';
 import type { RunDeps, RunOutcome } from './run-deps.ts';
 import { announceIdentity } from './safety/announce-identity.ts';
@@ -88,6 +89,7 @@ async function runPhases(plan: Plan, parts: PassParts): Promise<PassParts> {
   await checkResult(plan, parts, worker, start);
   await refuseConflictingClusters(safety, worker.pass);
   await checkApiServers(safety, worker.pass);
+  requireAllHandlers(plan, parts, worker.pass);
   return worker;
 }
 

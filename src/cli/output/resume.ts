@@ -30,16 +30,9 @@ export function decisionText({ where, decision, how }: RunEvent & { readonly typ
   return `${title} ${decision === 'done' ? 'was completed and will not run again' : 'will run again'} (${how})`;
 }
 
-export function rewindText({
-  name,
-  hosts,
-  keeps = [],
-  saved = {},
-  realigns,
-}: RunEvent & { readonly type: 'rewound' }): string {
+export function rewindText({ name, hosts, keeps = [], realigns }: RunEvent & { readonly type: 'rewound' }): string {
   if (realigns) return 'the edit has moved tasks; the completed ones are recognised by their names or parameters';
-  const kept = [...new Set([...keeps, ...Object.keys(saved)])];
-  return `going back to ${oneLine(name)}${hosts ? ` on ${hostRanges(hosts.toSorted())}` : ''}; it and everything after it run again${kept.length > 0 ? `, except ${kept.join(', ')}` : ''}`;
+  return `going back to ${oneLine(name)}${hosts ? ` on ${hostRanges(hosts.toSorted())}` : ''}; it and everything after it run again${keeps.length > 0 ? `, except ${keeps.join(', ')}` : ''}`;
 }
 
 /** Describes in one line the result of rechecking the cluster when a run is resumed. */

@@ -57,10 +57,12 @@ function droppedRows({ dropped = [] }: RunEnded): readonly (readonly [string, st
 }
 
 /** Offers to run the handlers that an earlier run of the playbook still owes. */
-function owedLines({ owed }: RunEnded, { paint, columns, rows }: Layout): readonly string[] {
+function owedLines({ owed, waiting }: RunEnded, { paint, columns, rows }: Layout): readonly string[] {
   if (!owed) return [];
   const handlers = owed.handlers.map(({ handler, hosts }) => `“${handler}” on ${hostList(hosts)}`).join('; ');
-  const purpose = `An earlier run still owes the handler ${handlers}. To run only that, and end that run`;
+  const purpose = waiting
+    ? `This run still owes the handler ${handlers}. To run it when the inventory has that host again`
+    : `An earlier run still owes the handler ${handlers}. To run only that, and end that run`;
   // A log has no width.
   return choiceLines(
     { purpose, command: owed.command },

@@ -67,9 +67,7 @@ export const events = {
     name: text(),
     hosts: optional(texts('With `--only-failed`: the hosts that go back.')),
     keeps: optional(texts('The positions of later tasks whose results still count, because of `--assume-done`.')),
-    saved: optional(
-      byName(texts('The hosts that keep its result.'), 'The later readings that are not made again, by position.'),
-    ),
+    saved: optional(byName(texts(), 'Only in format 13: the readings that were kept, with their hosts.')),
     realigns: optionalTrue(
       'An edit has added or moved tasks. All results still count, each for its task at the new position.',
     ),
@@ -79,6 +77,7 @@ export const events = {
     files: byName(text(), 'The new text of each file that has changed. It is empty for a file that is no longer read.'),
     inventory: optional(anything<RecordedInventory>('The hosts and groups, if they have changed.')),
     variables: optional(recordedVariables),
+    tasks: optional(list(generatedText(), 'A digest of each completed task that would now do something else.')),
     inputs: optional(byName(anything(), 'The inputs, as in the first line. Format 13 has only the corrected ones.')),
     writtenInputs: optional(byName(text(), 'The YAML source of these inputs.')),
     inputFiles: optional(texts('The files of `-e @FILE`, which each resume reads again.')),
@@ -329,7 +328,7 @@ export const events = {
     ),
     owed: optional(
       object({
-        run: generatedText('An earlier run of the same playbook.'),
+        run: generatedText('This run if it has `waiting` handlers, or else an earlier one of the same playbook.'),
         handlers: list(
           object({ handler: text(), hosts }),
           'Handlers that it has notified, and that neither run has run.',

@@ -144,7 +144,7 @@ export function editsOf(
   about: RunMetadata,
   differences: readonly Difference[],
   localFiles: readonly string[],
-): Edits {
+): Omit<Edits, 'accepted'> {
   const pathOf = (name: string): string => portablePath({ ...io, cwd: about.cwd }, name);
   const texts = differences.flatMap(one => (one.kind === 'file' ? [one] : []));
   const values = differences.filter(one => one.kind === 'variables');
@@ -162,6 +162,7 @@ export function editsOf(
   const changedNames = new Set(values.flatMap(({ variables }) => variables));
   const hasOtherHosts = differences.some(({ kind }) => kind === 'hosts');
   return {
+    hasAny: changedFiles.size > 0,
     isChangedFile: path => changedFiles.has(pathOf(path)),
     isNewText({ source: { name, text }, start, end }) {
       const lineAt = (offset: number): number => text.slice(0, offset).split('\n').length;

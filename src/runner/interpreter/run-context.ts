@@ -11,8 +11,12 @@ import type { RunInventory } from './variables/run-inventory.ts';
 
 /** The edits that the user has made since a run stopped. */
 export interface Edits {
+  /** False if the user has changed nothing, so that only values from the environment or a lookup can differ. */
+  readonly hasAny: boolean;
   /** True if this text of the playbook, or of a file that it reads, is new. */
   isNewText(span: Span): boolean;
+  /** The values of `editDigest` that earlier resumes have accepted. */
+  readonly accepted: ReadonlySet<string>;
   /** True if this local file or directory has changed. */
   isChangedFile(path: string): boolean;
   /** True if a task whose parameters cannot be compared may be affected, although its own text is unchanged. */
@@ -27,6 +31,8 @@ export interface Revisited {
   readonly hasDigest: HasDigest;
   /** True if it may do something else than it did. */
   readonly isEdited: boolean;
+  /** For an edited one: a digest of what it would do now. */
+  readonly editDigest?: string;
 }
 
 /** The reason for a pass over a plan. One that `predicts` is in check mode, and changes nothing. */

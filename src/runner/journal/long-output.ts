@@ -1,6 +1,5 @@
 // Output that no task reads later is kept only in part: a few hosts that print their logs would fill the disk.
 import type { StampedEvent } from '../../core/event.ts';
-import { type Plan, tasksOfPlay } from '../../core/plan.ts';
 import { isMap, type Json } from '../../core/value.ts';
 
 /** The number of characters kept of each of stdout and stderr, half from the start and half from the end. */
@@ -30,16 +29,6 @@ export function withShortOutput(event: StampedEvent): StampedEvent {
 export function withoutOutput(event: StampedEvent): StampedEvent {
   const hasSucceeded = event.type === 'ended' && (event.status === 'ok' || event.status === 'changed');
   return hasSucceeded ? { ...event, result: clearOutput(event.result) } : withShortOutput(event);
-}
-
-/**
- * Returns a filter that drops the output of tasks without `register`, which a resume does not need. Earlier releases
- * wrote all output to the journal.
- */
-export function withoutUnregisteredOutput({ plays }: Plan): (event: StampedEvent) => StampedEvent {
-  const tasks = plays.flatMap(play => [...tasksOfPlay(play)]);
-  const unregistered = new Set(tasks.filter(({ register }) => register === undefined).map(({ id }) => id));
-  return event => (event.type === 'ended' && unregistered.has(event.where.task) ? withoutOutput(event) : event);
 }
 
 function clearOutput(result: Json): Json {

@@ -24,8 +24,14 @@ export function currentEvent(line: JsonMap): JsonMap {
   if (isJsonMap(totals)) event.totals = withStoppedCounts(totals);
   if (isJsonMap(view)) event.view = currentView(view);
   if (isJsonMap(verdict)) event.verdict = currentVerdict(verdict);
+  if (type === 'rewound') return withKeptReadings(event);
   if (Array.isArray(steps)) event.steps = steps.map(step => (isJsonMap(step) ? currentEvent(step) : step));
   return event;
+}
+
+/** Format 13 lists the readings that a resume kept by itself apart from the tasks that the user kept. */
+function withKeptReadings({ saved, ...event }: JsonMap): JsonMap {
+  return isJsonMap(saved) ? { ...event, keeps: [event.keeps ?? [], Object.keys(saved)].flat() } : event;
 }
 
 /** The first release counted stopped tasks as failed. */

@@ -30,7 +30,8 @@ export class HandlerLog {
     if (event.type === 'run-ended') this.#addEnd(event);
     if (event.type !== 'ended') return;
     const { where, status, notified = [] } = event;
-    const served = this.#begun.get(where.task);
+    // An include that its condition skips has not begun.
+    const served = this.#begun.get(where.task) ?? (isHandler(where.task) ? [] : undefined);
     // The items of a loop end before the task does.
     if (served && where.item === undefined && isFinal(status)) this.#complete(where.name, [where.host, ...served]);
     for (const handler of notified) this.#notify(handler, [where.host]);

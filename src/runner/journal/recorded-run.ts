@@ -57,7 +57,6 @@ export function recordedRunOf(
     changes: results.changeLog.changes,
     pendingHandlers: HandlerLog.of(onActive).pending,
     former: results.former,
-    restartedAt: results.restartedAt,
     loopLengths: results.loopLengths,
     history: events.filter(({ type }) => type !== 'ended' && type !== 'progress'),
     allowed: events.some(({ type }) => type === 'cluster-changed' || type === 'rewound') ? [] : allow,
@@ -88,7 +87,6 @@ function onActiveHead(event: StampedEvent, { active, others }: HeadNodes): Stamp
 class RecordedResults {
   changeLog = new ChangeLog();
   former: readonly FormerResult[] = [];
-  restartedAt: readonly string[] = [];
   loopLengths = new Map<string, readonly number[]>();
   /** How often the current process has begun each hidden loop. */
   readonly #loopCounts = new Map<string, number>();
@@ -231,17 +229,13 @@ class RecordedResults {
 
   /** A process goes back before it restores any result. */
   #rewind(rewind: Rewind): void {
-    const { ended, interrupted, former, restartedAt, loopLengths, changeLog } = this;
-    const after = afterRewind(
-      { ended, interrupted, former, restartedAt, loopLengths, changes: changeLog.changes },
-      rewind,
-    );
+    const { ended, interrupted, former, loopLengths, changeLog } = this;
+    const after = afterRewind({ ended, interrupted, former, loopLengths, changes: changeLog.changes }, rewind);
     this.#earlier = [...after.ended];
     this.#current = [];
     for (const change of after.interrupted) this.#interrupted.set(executionKey(change.where), change);
     this.changeLog = new ChangeLog(after.changes);
     this.former = after.former;
-    this.restartedAt = after.restartedAt;
     this.loopLengths = new Map(after.loopLengths);
   }
 

@@ -50,13 +50,11 @@ function currentItems(executions: readonly Located[], step: string): readonly st
 const isEarlierJob = ({ where }: Located, from: string): boolean =>
   where.item !== undefined && where.within.length === 0 && !isInHandler(where) && !isAtOrAfter(where, from);
 
-type Results = Required<
-  Pick<RecordedRun, 'ended' | 'interrupted' | 'changes' | 'former' | 'restartedAt' | 'loopLengths'>
->;
+type Results = Required<Pick<RecordedRun, 'ended' | 'interrupted' | 'changes' | 'former' | 'loopLengths'>>;
 
 /** Returns the recorded results of a run as they are after a rewind. */
 export function afterRewind(run: Pick<RecordedRun, keyof Results>, rewind: Rewind): Results {
-  const { ended, interrupted, changes = [], former = [], restartedAt = [], loopLengths = new Map() } = run;
+  const { ended, interrupted, changes = [], former = [], loopLengths = new Map() } = run;
   const rewound = new Set(rewoundAmong<Located>([...ended, ...interrupted], rewind));
   const keys = new Set(rewound.values().map(({ where }) => executionKey(where)));
   const changed = new Set(changes.map(({ where }) => executionKey(where)));
@@ -73,7 +71,6 @@ export function afterRewind(run: Pick<RecordedRun, keyof Results>, rewind: Rewin
     changes: changes.filter(({ where }) => !keys.has(executionKey(where))),
     // A result that an earlier resume was to keep, and has not reached, counts as it would for any other.
     former: [...former.map(record => (record.isKept ? keptAgain(record, rewind) : record)), ...setAside],
-    restartedAt: [...restartedAt, rewind.from],
     loopLengths: new Map([...loopLengths].filter(([key]) => !isRewoundLoop(key, rewind))),
   };
 }
@@ -84,14 +81,10 @@ function isRewoundLoop(key: string, { from, hosts }: Rewind): boolean {
   return isAtOrAfter({ task }, from) && (hosts?.includes(host) ?? true);
 }
 
-function keeping(
-  { where, status, mustRunAgain }: RecordedResult,
-  { keeps, saved, realigns }: Rewind,
-): FormerResult['isKept'] {
+function keeping({ where, status, mustRunAgain }: RecordedResult, { keeps, realigns }: Rewind): FormerResult['isKept'] {
   if (!isFinal(status) || mustRunAgain) return undefined;
   if (realigns) return 'anywhere';
-  const isKept = keeps?.includes(where.task) || saved?.[where.task]?.includes(where.host);
-  return status !== 'rescued' && isKept ? 'in-place' : undefined;
+  return status !== 'rescued' && keeps?.includes(where.task) ? 'in-place' : undefined;
 }
 
 const keptAgain = (record: FormerResult, rewind: Rewind): FormerResult =>

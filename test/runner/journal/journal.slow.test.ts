@@ -7,7 +7,7 @@ import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test, vi 
 import type { RunEvent, StampedEvent } from '../../../src/core/event.ts';
 import { Failure } from '../../../src/core/failure.ts';
 import type { RunMetadata } from '../../../src/runner/journal/format.ts';
-import { withoutUnregisteredOutput, withShortOutput } from '../../../src/runner/journal/long-output.ts';
+import { withShortOutput } from '../../../src/runner/journal/long-output.ts';
 import { readJournal } from '../../../src/runner/journal/read.ts';
 import { continueJournal, openJournal } from '../../../src/runner/journal/write.ts';
 
@@ -73,33 +73,6 @@ test('journal lines longer than the read buffer are read whole, and a long torn 
   await continueJournal(state, 'r1').close?.();
   const { events, torn } = await readJournal(state, 'r1', withShortOutput);
   expect([torn, events[0].result.stdout.length < 70_000]).toEqual([false, true]);
-});
-
-test('a resume keeps only the output that a later task can read', async () => {
-  const tasks = [
-    { kind: 'task', id: 'plain' },
-    { kind: 'task', id: 'registered', register: 'out' },
-  ];
-  const ends = [
-    ['plain', 'changed'],
-    ['plain', 'failed'],
-    ['registered', 'ok'],
-    ['included later', 'ok'],
-  ];
-  const journal = openJournal(state, 'r1', about);
-  for (const [i, [task, status]] of ends.entries())
-    journal.event({
-      type: 'ended',
-      where: { ...at, task },
-      status,
-      changes: [],
-      result: { stdout: 'x' },
-      sequence: i + 1,
-      atMs: 1,
-    });
-  await journal.close?.();
-  const { events } = await readJournal(state, 'r1', withoutUnregisteredOutput({ plays: [{ tasks, handlers: [] }] }));
-  expect(events.map(({ result }) => result.stdout)).toEqual(['', 'x', 'x', 'x']);
 });
 
 test('a journal is readable only by its owner', async () => {

@@ -115,6 +115,7 @@ describe('a reading that the run has outdated itself', () => {
   const RAN = { when: "'value-x' in before.stdout" };
   const STOP = { name: 'stop', command: '/opt/take stop one value-x' };
   const START = change('start', RAN);
+  const KEEPING = { from: 'fetch', assumeDone: ['note'] };
 
   test.each<[string, object[]]>([
     ['a task', [{ ...STOP, ...RAN }, UNPACK, START]],
@@ -122,38 +123,31 @@ describe('a reading that the run has outdated itself', () => {
       'a fact',
       [{ set_fact: { ran: `{{ ${RAN.when} }}` } }, { ...STOP, when: 'ran' }, UNPACK, change('start', { when: 'ran' })],
     ],
-    ['a block', [{ block: [STOP, change('once'), UNPACK, change('start')], ...RAN }]],
+    ['a block', [{ block: [STOP, UNPACK, change('start')], ...RAN }]],
     ['an include', [{ include_tasks: 'cold.yml', ...RAN }]],
-  ])('still decides the remaining work of %s, also in a further resume', async (_, tasks) => {
-    const plan = await playOf(
-      [FETCH, NOTE, ...tasks],
-      {},
-      { 'cold.yml': [STOP, change('once'), UNPACK, change('start')] },
-    );
+  ])('still decides the work of %s if it is kept, also in a further resume', async (_, tasks) => {
+    const plan = await playOf([FETCH, NOTE, ...tasks], {}, { 'cold.yml': [STOP, UNPACK, change('start')] });
     const failed = await failAtUnpack(plan);
-    expect(since(failed, await trial(plan, failed, { from: 'fetch' }))).toBe('fetch unpack start');
-    const again = await trial(plan, failed, { from: 'fetch', ...AT_UNPACK });
+    expect(since(failed, await trial(plan, failed, KEEPING))).toBe('fetch stop unpack start');
+    const again = await trial(plan, failed, { ...KEEPING, ...AT_UNPACK });
     expect(since(again, await trial(plan, again))).toBe('unpack start');
-    expect(since(again, await trial(plan, again, { from: 'fetch' }))).toBe('fetch unpack start');
+    expect(since(again, await trial(plan, again, KEEPING))).toBe('fetch stop unpack start');
   });
 
   const RESTORE = { command: '/opt/change restore{{ before.stdout_lines | length }}' };
 
-  test.each<[string, object[], object, string]>([
-    ['is kept if only the remaining tasks use it', [UNPACK, RESTORE], {}, 'restore3'],
-    ['is renewed if --repeat names it', [UNPACK, RESTORE], { repeat: ['note'] }, 'restore2'],
-    ['is renewed if the failed task uses it', [change('unpack', { when: 'before.rc == 0' }), RESTORE], {}, 'restore2'],
-  ])('%s', async (_, tasks, options, expected) => {
-    const plan = await playOf([FETCH, NOTE, STOP, ...tasks]);
-    expect(await workAfter(plan, { from: 'fetch', ...options })).toBe(`fetch stop unpack ${expected}`);
+  test.each<[string, object, string]>([
+    ['is kept if --assume-done names it', KEEPING, 'restore3'],
+    ['is renewed if --repeat names it', { from: 'fetch', repeat: ['note'] }, 'restore2'],
+  ])('%s', async (_, options, expected) => {
+    const plan = await playOf([FETCH, NOTE, STOP, UNPACK, RESTORE]);
+    expect(await workAfter(plan, options)).toBe(`fetch stop unpack ${expected}`);
   });
 
-  test('is named by the choice that keeps it', async () => {
+  test('is still kept by a second --from, if the first has failed before it', async () => {
     const plan = await playOf([FETCH, NOTE, STOP, UNPACK, RESTORE]);
-    const again = await trial(plan, await failAtUnpack(plan), AT_UNPACK);
-    expect(waysOf(again)[2]).toContain(
-      '(repeats it and “stop” on one; keeps the earlier result of “note” unless you add --repeat p0.t1): --from p0.t0',
-    );
+    const again = await trial(plan, await failAtUnpack(plan), { ...KEEPING, ...failing(/fetch/) });
+    expect(since(again, await trial(plan, again, KEEPING))).toBe('fetch stop unpack restore3');
   });
 
   test('is renewed if --from names it', async () => {

@@ -12,6 +12,7 @@ const NOT_DRAWN = {
   'is settled before the run': `tags collections module_defaults args vars_files params common_params vars_prompt
     expect_hosts import_playbook dependencies argument_specs galaxy_info tasks_from handlers_from vars_from defaults_from
     rolespec_validate private default unsafe encrypt salt salt_size`,
+  'only computes a text for a shipped playbook': 'rclone_remote',
   'only decides which variables an item gets': 'loop_var extended_allitems',
   'concerns logins, which these hosts do not have':
     'become become_user become_method become_flags remote_user port connection ignore_unreachable',

@@ -27,6 +27,8 @@ export interface Typing {
   readonly cwd?: string;
   /** The seed that the process draws for random values in expressions. */
   readonly seed?: string;
+  /** More environment variables. */
+  readonly env?: Readonly<Record<string, string>>;
 }
 
 export interface Typed {
@@ -97,7 +99,7 @@ export async function projectOn(cluster: MemoryCluster, files: Readonly<Record<s
 
   async function type(
     line: string,
-    { killAfter, stopAfter, answers, cwd = '.', seed = 'usual' }: Typing = {},
+    { killAfter, stopAfter, answers, cwd = '.', seed = 'usual', env }: Typing = {},
   ): Promise<Typed> {
     const running = new RunProcess(cluster, ({ host, job }) => {
       const command = `${host}: ${job.argv.join(' ')}`;
@@ -118,7 +120,7 @@ export async function projectOn(cluster: MemoryCluster, files: Readonly<Record<s
       out: { isTTY, columns: 200, write },
       err: { isTTY: false, columns: 200, write },
       input,
-      env: { HOME: here.folder, QUORATE_STATE_DIR: state, TERM: 'dumb' },
+      env: { HOME: here.folder, QUORATE_STATE_DIR: state, TERM: 'dumb', ...env },
       cwd: join(here.folder, cwd),
       seed: () => seed,
       connect: ({ name }) => running.connect(name, () => connectWithRecords(cluster, name, records)),

@@ -1,7 +1,7 @@
 // After `--from`, tasks run a second time, and find what they did the first time. The results of that first time still
 // say what the run owes: a task that changed something counts as changed, and its handlers stay notified.
 
-import { executionKey, isInside, isShippedStep, type Where } from '../../../core/event.ts';
+import { executionKey, isShippedStep, type Where } from '../../../core/event.ts';
 import { type FormerResult, type HasDigest, isFinal } from '../../../core/recorded-run.ts';
 import { maskWhere } from '../../journal/masking/mask-event.ts';
 import { playNumber } from '../../journal/positions.ts';
@@ -24,8 +24,6 @@ export class FormerResults {
   readonly #notifiers: Map<string, FormerResult[]>;
   /** The results that are kept and have not been restored yet, by host. */
   readonly #kept: Map<string, FormerResult[]>;
-  /** For each host, the tasks whose former results apply again. */
-  readonly #keptReads = new Map<string, Set<string>>();
 
   constructor(deps: RunDeps) {
     this.#deps = deps;
@@ -56,8 +54,10 @@ export class FormerResults {
     const masked = maskWhere(where, this.#deps.mask);
     const kept = this.#kept.get(masked.host) ?? [];
     const movable = kept.filter(({ isKept }) => isKept === 'anywhere');
+    const inPlace = kept.filter(({ isKept }) => isKept === 'in-place');
     const found =
-      kept.find(record => record.isKept === 'in-place' && positionKey(record.where) === positionKey(masked)) ??
+      inPlace.find(record => positionKey(record.where) === positionKey(masked)) ??
+      inPlace.find(record => this.#deps.acceptedEdits && nameKey(record.where) === nameKey(masked)) ??
       recordsOfTask(movable, masked, digestOf)[0];
     if (found) kept.splice(kept.indexOf(found), 1);
     return found;
@@ -66,36 +66,6 @@ export class FormerResults {
   /** The changes that were to be kept, and for which the pass has found no task. */
   get unclaimedChanges(): readonly Where[] {
     return [...this.#kept.values()].flat().flatMap(({ where, madeChange }) => (madeChange ? [where] : []));
-  }
-
-  /** True if a task inside this include had changed something. */
-  hadChangedIn(include: Where): boolean {
-    const step = { ...maskWhere(include, this.#deps.mask), step: include.task };
-    return this.#all.some(({ where, status }) => status === 'changed' && isInside(where, step));
-  }
-
-  /**
-   * Returns the first result of the task at `position` that `user` could see, and notes that it applies again. There is
-   * none for a task that `--from` has named, because the user wants its new result.
-   */
-  keepRead(position: string, user: Where): FormerResult | undefined {
-    if (this.#deps.recordedRun?.restartedAt?.includes(position)) return undefined;
-    const { host, within } = maskWhere(user, this.#deps.mask);
-    const ofTask = this.#all.filter(
-      ({ where, withheld }) =>
-        where.task === position &&
-        where.item === undefined &&
-        !withheld &&
-        where.within.every((item, depth) => within[depth] === item),
-    );
-    // The result of a task with `run_once` is recorded on one host.
-    const record = ofTask.find(({ where }) => where.host === host) ?? ofTask[0];
-    if (record) this.#keptReads.set(user.host, (this.#keptReads.get(user.host) ?? new Set()).add(position));
-    return record;
-  }
-
-  keptReadsOf(host: string): ReadonlySet<string> | undefined {
-    return this.#keptReads.get(host);
   }
 
   /** Returns the names of the handlers that former changes on a host have notified. Each change counts only once. */

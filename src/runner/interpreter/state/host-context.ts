@@ -137,7 +137,8 @@ function scopeOf(state: PlayState, host: string, hostvars: Record<string, Value>
     ['group_names', () => groupsOf(host, inventory)],
     ['play_hosts', activeInBatch],
     ['hostvars', () => hostvarsOf(state, hostvars)],
-    ['check_mode', () => pass.prediction.checkMode()],
+    // The search for edits must see the values that the real run has seen.
+    ['check_mode', () => pass.kind.name !== 'edits' && pass.prediction.checkMode()],
     ['allowed_risks', () => pass.dryRun.allowed],
     ['repeated_run', () => pass.deps.repeated === true || pass.deps.recordedRun !== undefined],
     ['omit', () => OMIT],

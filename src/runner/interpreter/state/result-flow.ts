@@ -1,5 +1,4 @@
-// Knows which tasks use the results of which others. A resume needs that to read again what a failed check rests on,
-// and to keep what the run has read before it changed something.
+// Knows which tasks use the results of which others. A resume needs that to read again what a failed check rests on.
 
 import { isPartOf, type Status, type Where } from '../../../core/event.ts';
 import { declaresReadOnly, type Task } from '../../../core/plan.ts';

@@ -2,11 +2,12 @@
 // does not replay.
 
 import { isInside, isPartOf, type Where } from '../../../core/event.ts';
-import type { Flush, Include, Step } from '../../../core/plan.ts';
+import { type Flush, type Handler, type Include, type Step, type Task, tasksOf } from '../../../core/plan.ts';
 import { isFinal } from '../../../core/recorded-run.ts';
 import { byPosition, isInHandler } from '../../journal/positions.ts';
 import { isLeftOut } from '../run-context.ts';
 import type { HostContext, StepContext } from '../state/host-context.ts';
+import { isDerived } from '../state/result-flow.ts';
 import { handlerName } from '../tasks/notify.ts';
 import type { Iteration } from '../variables/loop.ts';
 
@@ -83,4 +84,17 @@ export function leaveOut(step: Step, context: HostContext, stepContext: StepCont
   const hasResult = ended.some(({ where, status }) => isFinal(status) && isInside(where, place));
   if (!hasResult) notifyByName(pendingOn(context.host, stepContext), context, stepContext);
   return !hasResult;
+}
+
+/** For `--from handlers`: returns true if the handler's condition uses a result of a task that is left out on this host. */
+export function lacksResultFor(handler: Handler, { host, names }: HostContext, { pass, play }: StepContext): boolean {
+  const { onlyHandlers, ended = [] } = pass.deps.recordedRun ?? {};
+  if (!onlyHandlers) return false;
+  const { results } = names.dependenciesOf(handler.when);
+  const isNeeded = (task: Task): boolean =>
+    results.has(task.register ?? '') ||
+    (isDerived(task) && task.args.entries?.some(([name]) => results.has(name)) === true);
+  const hasResult = ({ id, runOnce }: Task): boolean =>
+    ended.some(({ where, status }) => where.task === id && isFinal(status) && (where.host === host || runOnce));
+  return tasksOf(play.tasks).some(task => isNeeded(task) && !hasResult(task));
 }

@@ -10,7 +10,6 @@ import { hidesItems } from '../state/no-log.ts';
 import type { Pass } from '../state/pass.ts';
 import { isOnce, onceHost } from '../tasks/once.ts';
 import { phaseOf } from '../tasks/phase.ts';
-import { keepDecisionOfInclude } from '../tasks/resumed/earlier-decisions.ts';
 import { type Iteration, iterationsOf } from '../variables/loop.ts';
 import { enterRole } from '../variables/role-secrets.ts';
 import { type VariableScope, valuesLayer, varsLayer } from '../variables/scope.ts';
@@ -259,8 +258,6 @@ function enteredContext(
   stepContext: StepContext,
 ): HostContext | undefined {
   const names = iteration.names.with(...varsLayer('handed', include.vars));
-  if (!stepContext.pass.former.isEmpty)
-    keepDecisionOfInclude(include, whereOf(include, context, stepContext, iteration.label), names, stepContext);
   const holds = allHold([...stepContext.conditions, ...include.when], names);
   if (holds !== true) {
     reportSkipped(include, { ...context, names }, stepContext, holds, iteration.label);

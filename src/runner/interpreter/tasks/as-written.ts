@@ -43,7 +43,7 @@ export function resultToKeep(execution: Execution, result: Json, hasFailed: bool
   return command === undefined ? undefined : withCommand(result, command);
 }
 
-const STATUS_FIELDS: ReadonlySet<string> = new Set(['changed', 'failed', 'skipped', 'unreachable', 'rc']);
+export const STATUS_FIELDS: ReadonlySet<string> = new Set(['changed', 'failed', 'skipped', 'unreachable', 'rc']);
 
 export const statusFieldsOf = <T>(result: Readonly<Record<string, T>>): Record<string, T> =>
   Object.fromEntries(Object.entries(result).filter(([name]) => STATUS_FIELDS.has(name)));

@@ -29,6 +29,10 @@ export interface Replay {
   readonly edited: readonly Where[];
   /** The places at which the recorded results and the tasks no longer fit together. */
   readonly displaced: readonly Where[];
+  /** Digests of the edited executions as they are now. */
+  readonly accepted: readonly string[];
+  /** True if two tasks without a name could both be the one that has completed. */
+  readonly isAmbiguous: boolean;
 }
 
 export async function replay({ plan, deps, edits, assemble }: EditedRun, run: RecordedRun): Promise<Replay> {
@@ -45,7 +49,25 @@ export async function replay({ plan, deps, edits, assemble }: EditedRun, run: Re
   const edited = revisited.flatMap(({ where, isEdited }) =>
     isEdited && !repeated.has(executionKey(where)) ? [where] : [],
   );
-  return { pass, edited, displaced: displacedAmong(revisited, run) };
+  // Without an edit, no task can have moved.
+  const displaced = edits.hasAny ? displacedAmong(revisited, run) : [];
+  const accepted = revisited.flatMap(({ editDigest }) => editDigest ?? []);
+  return { pass, edited, displaced, accepted, isAmbiguous: displaced.length === 0 && hasRivals(revisited, run) };
+}
+
+const isUnnamed = ({ name, module }: Where): boolean => name === module;
+
+/** True if a completed task without a name has other parameters, and the journal does not know the next one either. */
+function hasRivals(revisited: readonly Revisited[], { ended }: RecordedRun): boolean {
+  const edited = revisited.filter(({ where, isEdited }) => isEdited && isUnnamed(where));
+  const isRival = ({ where, record, hasDigest }: Revisited): boolean =>
+    !record &&
+    isUnnamed(where) &&
+    edited.some(
+      one => one.where.host === where.host && one.where.module === where.module && one.where.task !== where.task,
+    ) &&
+    !ended.some(other => executionKey(other.where) === executionKey(where) && hasDigest(other.digest) !== false);
+  return edited.length > 0 && revisited.some(isRival);
 }
 
 function displacedAmong(revisited: readonly Revisited[], run: RecordedRun): readonly Where[] {
@@ -72,10 +94,9 @@ function hasMoved({ where, record, hasDigest }: Revisited, records: readonly Rec
   return own.every(other => other.where.task !== where.task) && own.some(other => record || isFinal(other.status));
 }
 
-/** A record without a name or a hash cannot be found elsewhere. A new task with a name must not get it. */
+/** A task with a name and other parameters must not get the record of one without a name. It may be new. */
 function hasForeignRecord({ where, record, isEdited }: Revisited): boolean {
-  if (!record || record.digest !== undefined || !isEdited) return false;
-  return record.where.name === record.where.module && where.name !== where.module;
+  return record !== undefined && isEdited && isUnnamed(record.where) && !isUnnamed(where);
 }
 
 /** True for a new task or item. A resume runs everything after it, also the tasks that it would otherwise restore. */
@@ -87,12 +108,12 @@ function isAddedAmongCompleted({ where, record }: Revisited, records: readonly R
   );
 }
 
-/** True if a task stands where a loop with another name has completed some of its items. */
+/** True if a task stands where a loop without a name, or with another, has completed some of its items. */
 function displacesLoop({ where, record }: Revisited, records: readonly RecordedResult[]): boolean {
   if (record || where.item !== undefined) return false;
-  return records.some(
-    ({ where: other, status }) =>
-      other.task === where.task && other.item !== undefined && other.name !== where.name && status === 'changed',
+  const items = records.filter(({ where: other }) => other.task === where.task && other.item !== undefined);
+  return items.some(
+    ({ where: other, status }) => status === 'changed' && (isUnnamed(other) || other.name !== where.name),
   );
 }
 

@@ -2,11 +2,17 @@
 
 import { isNamedIn, isPartOf, isShippedStep, type Where } from '../../../core/event.ts';
 import type { Plan } from '../../../core/plan.ts';
-import { isFinal, type RecordedResult, type RecordedRun, type Rewind } from '../../../core/recorded-run.ts';
+import {
+  type FormerResult,
+  isFinal,
+  type RecordedResult,
+  type RecordedRun,
+  type Rewind,
+} from '../../../core/recorded-run.ts';
 import { afterRewind, isAtOrAfter } from '../../journal/rewind.ts';
 import type { Answers } from '../../run-deps.ts';
 import { findStep, InvalidStart, namedSteps } from './named-steps.ts';
-import { hostsKeeping, savedReadings, stopPointOf } from './saved-readings.ts';
+import { passedReadings } from './passed-readings.ts';
 
 /** The value of `--from` that stands for the handlers which are still notified. */
 export const HANDLERS = 'handlers';
@@ -26,30 +32,19 @@ export function startingAt(run: RecordedRun, plan: Plan, answers: Answers): Reco
   const started = [...run.ended, ...run.interrupted].map(({ where }) => where);
   const start = findStep(from, plan, started);
   const keeps = keptTasks(run, plan, answers);
-  const saved = keptReadings(run, plan, start.from, answers);
   const rewind = {
     ...start,
     ...(onlyFailed && { hosts: failedHostsOf(run) }),
     ...(keeps.length > 0 && { keeps }),
-    ...(saved.length > 0 && { saved: Object.fromEntries(saved) }),
   };
   refuseUnlessPossible(rewind, run, started);
-  return rewinding(run, rewind);
+  const rewound = rewinding(run, rewind);
+  const setAside = [...stillKept(run), ...(rewound.former ?? []).slice(run.former?.length)];
+  return { ...rewound, readings: passedReadings(plan, rewound, setAside) };
 }
 
-/** Returns the position of each saved reading that `--repeat` does not name, with the hosts that keep it. */
-function keptReadings(
-  run: RecordedRun,
-  plan: Plan,
-  from: string,
-  { repeat }: Answers,
-): readonly (readonly [string, readonly string[]])[] {
-  const isKept = (id: string): boolean =>
-    run.ended.some(({ where }) => where.task === id && !isShippedStep(where) && !isNamedIn(repeat, where));
-  return savedReadings(plan, from, stopPointOf(run))
-    .map(reading => [reading.id, hostsKeeping(reading, run)] as const)
-    .filter(([id, hosts]) => hosts.length > 0 && isKept(id));
-}
+/** Returns the results that an earlier resume was to keep, and has not reached. */
+const stillKept = ({ former = [] }: RecordedRun): readonly FormerResult[] => former.filter(({ isKept }) => isKept);
 
 /**
  * Returns the positions of all tasks of the steps that `--assume-done` names. Throws `InvalidStart` for a shipped playbook
@@ -59,7 +54,7 @@ function keptTasks(run: RecordedRun, plan: Plan, { assumeDone }: Answers): reado
   const steps = namedSteps(plan).filter(step => step.task.includes('.') && isNamedIn(assumeDone, step));
   const isAssumed = (where: Where): boolean =>
     (isNamedIn(assumeDone, where) && !isShippedStep(where)) || steps.some(({ task }) => isPartOf(where.task, task));
-  const kept = run.ended.map(({ where }) => where).filter(isAssumed);
+  const kept = [...run.ended, ...stillKept(run)].map(({ where }) => where).filter(isAssumed);
   if (kept.some(isShippedStep) && isInsideShippedPlaybook(run))
     throw new InvalidStart(
       '--assume-done cannot keep a shipped playbook while the run has stopped inside one',

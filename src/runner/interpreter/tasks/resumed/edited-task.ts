@@ -1,7 +1,7 @@
-// The journal has a digest of each task's parameters. After an edit, a replay computes the parameters again, from the same
+// The journal has a digest of each task's parameters. Before each resume, a replay computes them again from the same
 // results, and so finds the completed tasks that would now do something else.
 
-import { isShippedStep } from '../../../../core/event.ts';
+import { executionKey, isShippedStep } from '../../../../core/event.ts';
 import { Failure } from '../../../../core/failure.ts';
 import type { Task } from '../../../../core/plan.ts';
 import type { HasDigest, RecordedResult } from '../../../../core/recorded-run.ts';
@@ -70,7 +70,7 @@ export function presentDigest(execution: Execution, parameters = presentParamete
 
 /** Compares an execution of the edited playbook with the record in its place. */
 export function revisit(execution: Execution, record: RecordedResult | undefined, edits: Edits): Revisited {
-  const { task, where } = execution;
+  const { task, where, pass } = execution;
   const isDue = known(() => allHold(conditionsOf(execution), withoutChance(execution).names));
   const parameters = presentParameters(execution);
   const hasDigest = presentDigest(execution, parameters);
@@ -78,19 +78,33 @@ export function revisit(execution: Execution, record: RecordedResult | undefined
   if (!record || isShippedStep(where) || !hasEffect(task)) return { ...found, isEdited: false };
 
   const wasSkipped = record.status === 'skipped' && !record.notMade;
-  const hasOtherCondition =
-    isDue === undefined ? usesNewText(execution, conditionsOf(execution), edits) : isDue === wasSkipped;
+  const isSame = wasSkipped || hasDigest(record.digest);
   // After `--from`, a change can stand although its condition is false now.
-  if (hasOtherCondition && (wasSkipped || !execution.pass.former.of(where))) return { ...found, isEdited: true };
-  if (wasSkipped) return { ...found, isEdited: false };
+  const countsCondition = wasSkipped || !pass.former.of(where);
+  const hasOtherValues = (countsCondition && isDue === wasSkipped) || isSame === false;
+  const present = (): string =>
+    JSON.stringify([
+      executionKey(where),
+      isDue,
+      parameters && known(() => comparedText(withoutChance(execution), parameters)),
+    ]);
+  const editDigest = hasOtherValues ? saltedDigest(present(), pass.deps.run) : undefined;
+  if (editDigest !== undefined && !edits.accepted.has(editDigest)) return { ...found, isEdited: true, editDigest };
 
-  const isSame = hasDigest(record.digest);
   const templates = [task.args, ...(task.environment ?? []), ...keywordsOf(task)];
-  const hasOtherParameters = isSame === undefined ? usesNewText(execution, templates, edits) : !isSame;
-  const isOtherTask = record.where.module !== where.module;
-  return { ...found, isEdited: isOtherTask || hasOtherParameters || usesChangedFile(execution, parameters, edits) };
+  const incomparable = [
+    ...(countsCondition && isDue === undefined ? [conditionsOf(execution)] : []),
+    ...(isSame === undefined ? [templates] : []),
+  ];
+  const isOtherTask = !wasSkipped && record.where.module !== where.module && isSame === undefined;
+  const sendsOtherFile = !wasSkipped && usesChangedFile(execution, parameters, edits);
+  return {
+    ...found,
+    isEdited: isOtherTask || sendsOtherFile || incomparable.some(some => usesNewText(execution, some, edits)),
+  };
 }
 
+/** Where values cannot be compared, as with one from the clock, an edit of any definition behind them counts. */
 function usesNewText({ task, names, play }: Execution, templates: readonly Template[], edits: Edits): boolean {
   const { definitions } = names.dependenciesOf([...templates, ...(task.loop ? [task.loop.list] : [])]);
   const variables = new Set(definitions.values().flatMap(template => template.uses().map(({ name }) => name)));

@@ -8,13 +8,11 @@ import type { RecalledResult } from '../../parts.ts';
 import type { ExecutionResult } from '../../result.ts';
 import type { Execution } from '../execution.ts';
 import { hasNewNotifier } from '../once.ts';
-import { keepDecisionOfTask, resultUnderKeptDecision } from './earlier-decisions.ts';
 import { presentDigest, revisit } from './edited-task.ts';
 
 /** Consumes the recorded result of an execution. See `Resume.recall` for `live`. */
 export function recall(execution: Execution, live: boolean): RecalledResult | undefined {
   const { task, where, pass } = execution;
-  keepDecisionOfTask(execution);
   const recalled = pass.resume.recall(where, task, live);
   if (pass.kind.name === 'edits') pass.kind.revisited.push(revisit(execution, recalled?.record, pass.kind.edits));
   if (recalled) return { ...recalled, runsAgain: recalled.runsAgain || hasNewNotifier(recalled.record, execution) };
@@ -23,7 +21,7 @@ export function recall(execution: Execution, live: boolean): RecalledResult | un
   const named = pass.former.takeKept(where, () => presentDigest(execution));
   // A reading is kept only for its result, so an edit of it counts.
   const isDemanded = named?.madeChange || named?.isKept === 'anywhere';
-  const kept = isDemanded ? named : unlessEdited(named ?? resultUnderKeptDecision(execution), execution);
+  const kept = isDemanded ? named : unlessEdited(named, execution);
   if (!kept) return undefined;
   const former = { task: kept.where.task, madeChange: kept.madeChange, notified: kept.notified ?? [] };
   return { record: { ...kept, where: { ...where, on: kept.where.on } }, runsAgain: false, former };

@@ -6,9 +6,10 @@ import { canChange, isDerived, type ReachedTask, type ResultFlow } from '../../.
 import { byPosition, isInHandler } from '../../../journal/positions.ts';
 import { type EditedRun, replay } from '../edited-tasks.ts';
 import { InvalidStart } from '../named-steps.ts';
-import { hostsKeeping, stopPointOf } from '../saved-readings.ts';
+import { openReadings } from '../passed-readings.ts';
 import { failedHostsOf, isInsideShippedPlaybook, startingAt } from '../starting-point.ts';
-import { describeTasks, goingBackIn, keepingReadings, listNames, readingsKeptBy, type Way } from './way.ts';
+import { waysPastReadings } from './after-readings.ts';
+import { describeTasks, goingBackIn, type Way } from './way.ts';
 
 /** The effect of an edit on the completed part of a run. */
 export interface Reach {
@@ -18,16 +19,17 @@ export interface Reach {
   readonly back: readonly Way[] | InvalidStart;
   /** The way that leaves them as they are. After tasks have moved, there may be none. */
   readonly keep: Way | undefined;
+  /** Digests of the differing tasks as they are now, so that a later resume does not ask about them again. */
+  readonly accepted: readonly string[];
 }
 
 const KEEP = 'If the completed tasks can stay as they were before the edit';
 
 /** Returns undefined if the edit changes no completed task. */
 export async function reachOfEdits(editedRun: EditedRun): Promise<Reach | undefined> {
-  const { plan, deps } = editedRun;
-  const { recordedRun: run } = deps;
+  const { recordedRun: run } = editedRun.deps;
   if (!run || run.ended.every(({ where }) => isShippedStep(where))) return undefined;
-  const { pass, edited, displaced } = await replay(editedRun, run);
+  const { pass, edited, displaced, accepted, isAmbiguous } = await replay(editedRun, run);
   // A handler comes last, because it runs again with the tasks that notify it.
   const [first] = [...edited, ...displaced].sort(
     (a, b) => Number(isInHandler(a)) - Number(isInHandler(b)) || byPosition(a.task, b.task),
@@ -39,24 +41,18 @@ export async function reachOfEdits(editedRun: EditedRun): Promise<Reach | undefi
   const purpose = hasMoved
     ? `Go back to “${first.name}”, if the completed tasks must run again after the edit`
     : `Go back to “${first.name}”, so that the edit takes effect`;
-  const way = { purpose, ...start };
-  const readings = readingsKeptBy(way, plan, stopPointOf(run), pass.resultFlow).filter(
-    reading => hostsKeeping(reading, run).length > 0,
-  );
-  // Only the user knows whether a reading describes the repeated work, or saves a state that a later task has changed.
-  const renewing = {
-    ...start,
-    purpose: `If ${listNames(readings.map(({ name }) => name))} must describe the new work rather than an earlier state, go back to “${first.name}” and read that again`,
-    answers: { ...start.answers, repeat: readings.map(({ id }) => id) },
-    drawback: 'the new reading also sees the later changes of the run',
-  };
-  const ways = readings.length === 0 ? [way] : [renewing, keepingReadings(way, readings)];
+  const back = waysBack({ purpose, ...start }, editedRun, run);
+  if (isAmbiguous) {
+    const description = `after the edit, it is unclear which “${first.name}” has completed; give the tasks names, and resume again`;
+    return { description, back, keep: undefined, accepted };
+  }
   return {
     description: hasMoved
       ? `the edit has added, moved or removed work among the completed tasks, from “${first.name}” on`
       : `the edit may have changed completed tasks: ${describeTasks(edited)}`,
-    back: whyImpossible(way, editedRun, run) ?? ways,
+    back,
     keep: hasMoved ? await realigning(first, editedRun, run) : { purpose: KEEP, answers: {} },
+    accepted,
   };
 }
 
@@ -74,11 +70,11 @@ function toEdited(
   return { answers: { ...answers, assumeDone }, repeats: repeats.filter(({ task }) => !assumeDone.includes(task)) };
 }
 
-function whyImpossible({ answers }: Way, { plan }: EditedRun, run: RecordedRun): InvalidStart | undefined {
-  if (answers.from === run.rewind?.from) return undefined;
+function waysBack(way: Way, { plan, deps }: EditedRun, run: RecordedRun): Reach['back'] {
+  const { answers } = way;
+  if (answers.from === run.rewind?.from) return waysPastReadings(way, openReadings(run, deps.options));
   try {
-    startingAt(run, plan, answers);
-    return undefined;
+    return waysPastReadings(way, openReadings(startingAt(run, plan, answers), deps.options));
   } catch (error) {
     if (error instanceof InvalidStart) return error;
     throw error;

@@ -2,7 +2,6 @@
 // know the cause, so each way names the case in which it is right.
 
 import { isPartOf, isShippedStep, type Where } from '../../../../core/event.ts';
-import type { Plan } from '../../../../core/plan.ts';
 import { isCatchable, type TaskFault } from '../../../interpreter/fault.ts';
 import type { Pass } from '../../../interpreter/state/pass.ts';
 import { canChange, isDerived, type ReachedTask } from '../../../interpreter/state/result-flow.ts';
@@ -10,7 +9,7 @@ import type { ChangeLog } from '../../../journal/change-log.ts';
 import { maskWhere } from '../../../journal/masking/mask-event.ts';
 import { byPosition, isInHandler, rescuingBlocks } from '../../../journal/positions.ts';
 import { type CompletedWork, readingsOf, writtenReadings } from './readings.ts';
-import { completedChanges, goingBack, keepingReadings, listNames, readingsKeptBy, type Way } from './way.ts';
+import { completedChanges, goingBack, listNames, type Way } from './way.ts';
 
 /** Up to this number of completed changes, each gets a way of its own. */
 const MAX_WAYS_BACK = 3;
@@ -32,7 +31,7 @@ interface Stop extends CompletedWork {
 }
 
 /** Returns the ways to go on, the most usual one first. There are none unless a task of the user's has failed. */
-export function waysAfterFailure(plan: Plan, pass: Pass, changeLog: ChangeLog): readonly Way[] {
+export function waysAfterFailure(pass: Pass, changeLog: ChangeLog): readonly Way[] {
   const failures = [...new Set(pass.failedHosts.values())].flatMap(fault => failedTaskOf(fault, pass) ?? []);
   const [first] = failures;
   if (!first) return [];
@@ -46,19 +45,13 @@ export function waysAfterFailure(plan: Plan, pass: Pass, changeLog: ChangeLog): 
   const isRepeated = failures.some(failure => hasFailedBefore(failure, pass));
   // For a task that is in doubt, `--assume-done` answers only that doubt.
   const isInDoubt = logged.some(({ where, doubts }) => doubts && where.task === first.cause.task);
-  const ways = [
+  return [
     usualWay(stop),
     ...waysInsideBlock(first, stop),
     ...waysFromSources(first, stop, isRepeated),
     ...(isRepeated ? waysBack(first, stop) : []),
     ...(isInDoubt ? [] : waysByHand(first, stop, isRepeated)),
   ];
-  const stopPoint = {
-    failedAt: failures.map(({ where }) => where.task),
-    changed: [...changing],
-    onlyRead: reported.filter(where => !isChange(where)).map(({ task }) => task),
-  };
-  return ways.map(way => keepingReadings(way, readingsKeptBy(way, plan, stopPoint, pass.resultFlow)));
 }
 
 function failedTaskOf(fault: TaskFault, pass: Pass): FailedTask | undefined {

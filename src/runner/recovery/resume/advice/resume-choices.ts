@@ -2,7 +2,6 @@
 
 import { type WrittenChoice, withoutRepeats, writeChoice } from '../../../../core/commands/choice.ts';
 import type { RunEvent, Where } from '../../../../core/event.ts';
-import type { Plan } from '../../../../core/plan.ts';
 import type { CompletedChange, Rewind } from '../../../../core/recorded-run.ts';
 import type { TaskFault } from '../../../interpreter/fault.ts';
 import type { Pass } from '../../../interpreter/state/pass.ts';
@@ -30,7 +29,7 @@ export function resumeChoices(
   next: readonly WrittenChoice[],
   fault: TaskFault,
   parts: PassParts,
-  { plan, result }: { readonly plan: Plan; readonly result: Pass },
+  result: Pass,
 ): ResumeChoices {
   const { pass, resumption } = parts;
   const { deps } = pass;
@@ -48,7 +47,7 @@ export function resumeChoices(
   if (!plain || fault.failure.code === 'outcome-unknown') return { next, others: [] };
 
   const isOwnFailure = fault.kind === 'failed' && !deps.recordedRun?.onlyHandlers;
-  const [usual, ...rarer] = isOwnFailure ? waysAfterFailure(plan, result, resumption.changeLog) : [];
+  const [usual, ...rarer] = isOwnFailure ? waysAfterFailure(result, resumption.changeLog) : [];
   const [first = plain, ...others] = usual ? written([usual, ...rarer], plain.command) : [];
   const { from, onlyFailed } = usual?.answers ?? {};
   const hosts = onlyFailed ? { hosts: [...result.failedHosts.keys()] } : {};

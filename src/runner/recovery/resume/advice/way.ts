@@ -3,15 +3,12 @@
 import type { Choice } from '../../../../core/commands/choice.ts';
 import { executionKey, isShippedStep, type Where } from '../../../../core/event.ts';
 import { shellCommand } from '../../../../core/manual-steps.ts';
-import type { Plan } from '../../../../core/plan.ts';
 import type { RecordedResult, RecordedRun, Rewind } from '../../../../core/recorded-run.ts';
 import { joinWithAnd } from '../../../../core/units/lists.ts';
 import { hostRanges } from '../../../../core/units/node-ranges.ts';
-import type { ResultFlow } from '../../../interpreter/state/result-flow.ts';
 import { rescuingBlocks } from '../../../journal/positions.ts';
 import { isAtOrAfter, rewoundAmong } from '../../../journal/rewind.ts';
 import type { Answers } from '../../../run-deps.ts';
-import { type SavedReading, type StopPoint, savedReadings } from '../saved-readings.ts';
 
 export interface Way {
   readonly purpose: string;
@@ -86,33 +83,6 @@ export function goingBackIn(
     ...completedChanges(run),
     ...setAside,
   ]);
-}
-
-interface NamedReading extends SavedReading {
-  readonly name: string;
-}
-
-/** Returns the readings that a way which goes back does not make again. */
-export function readingsKeptBy(
-  { answers }: Way,
-  plan: Plan,
-  stopPoint: StopPoint,
-  resultFlow: ResultFlow,
-): readonly NamedReading[] {
-  const { from, repeat = [] } = answers;
-  if (from === undefined) return [];
-  return savedReadings(plan, from, stopPoint).flatMap(reading => {
-    const name = resultFlow.taskAt(reading.id)?.name;
-    return name === undefined || repeat.includes(reading.id) ? [] : [{ ...reading, name }];
-  });
-}
-
-/** Adds the readings that a way keeps to its cost. */
-export function keepingReadings(way: Way, readings: readonly NamedReading[]): Way {
-  if (readings.length === 0) return way;
-  const renewal = withAnswers('unless you add', { repeat: readings.map(({ id }) => id) });
-  const kept = `keeps the earlier result of ${listNames(readings.map(({ name }) => name))} ${renewal}`;
-  return { ...way, drawback: [way.drawback, kept].filter(Boolean).join('; ') };
 }
 
 /** Returns the note that goes with ways which repeat several tasks. */
