@@ -139,7 +139,7 @@ function withEncryptedTexts(plain: string, { password, salt }: { password: strin
       const { value } = node;
       if (key === 'key') return;
       if (typeof value === 'number' && Math.abs(value) > LARGEST_PLAIN) {
-        const text = encrypted(String(value)).trim().replaceAll(/\s+/g, '\\n');
+        const text = encrypted(String(value)).trim().replaceAll(/\s+/g, '\n');
         node.value = `{{ lookup('vaulted', '${text}') | ${Number.isInteger(value) ? 'int' : 'float'} }}`;
         node.type = 'QUOTE_DOUBLE';
       }
