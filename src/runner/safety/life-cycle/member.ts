@@ -93,7 +93,9 @@ export function nextRow(row: MemberRow, transition: Transition): MemberRow {
       return { ...row, touchedBy, serves, mayStop: true, mayStart: true };
     }
     case 'examined':
-      return isOutOfService(row) ? row : withTouch({ ...row, passed: transition.passed }, transition.touchedBy);
+      if (!isOutOfService(row)) return withTouch({ ...row, passed: transition.passed }, transition.touchedBy);
+      // The files are first measured just before they are written, when a deletion already counts as a stop.
+      return row.serves ? { ...row, passed: [...new Set([...row.passed, ...transition.passed])] } : row;
     case 'read':
       return afterReading(row, transition);
     case 'begin': {
