@@ -23,7 +23,7 @@ const AIMED = {
   directory: { path: '{{ path | dirname }}', state: 'empty' },
   etcdctl_environment: { dest: '{{ path }}' },
   file: { path: '{{ path }}', state: 'absent' },
-  rsync_dir: { src: '/srv/copy', dest: '{{ path | dirname }}' },
+  rsync_dir: { src: '/srv/copy', dest: '{{ path | dirname }}', delete: true },
   template: { src: EMPTY_FILE, dest: '{{ path }}' },
 };
 
