@@ -10,6 +10,9 @@ const playbookOf = play => `- ${JSON.stringify(play)}\n`;
 const inTurn = tasks => playbookOf({ hosts: 'etcd_members', order: 'leader_last', serial: 1, tasks });
 const script = (effect, host) => ({ name: 'Tune', command: `${TUNE} ${effect}`, delegate_to: host });
 
+/** Under BCM, work on a stopped member is refused before the checks that these tests are about. */
+const ON_STOPPED = { allow: ['reverted-stop'] };
+
 async function site(platform, voters = 3) {
   const cluster = await memoryCluster({ platform, voters });
   const [stop, start] = ['stopped', 'started'].map(state =>
@@ -25,7 +28,12 @@ describe.each(MACHINES)('on %s', platform => {
     ['after the start', 2],
   ])('the run stops after one member for a harmful script %s', async (_, place) => {
     const { cluster, effects, stop, start } = await site(platform);
-    const run = await runOn(cluster, inTurn([stop, start].toSpliced(place, 0, script('blocks-clients'))));
+    const run = await runOn(
+      cluster,
+      inTurn([stop, start].toSpliced(place, 0, script('blocks-clients'))),
+      {},
+      ON_STOPPED,
+    );
     expect([run.outcome, effects.ranOn]).toEqual(['refused', ['node002']]);
     expect(said(run)).toMatch(/since “Tune” on node002.*\(member-harmed\)/);
   });
@@ -39,7 +47,9 @@ describe.each(MACHINES)('on %s', platform => {
   test('a stop and a start need no task that waits or that moves leadership', async () => {
     const { cluster, stop, start } = await site(platform);
     const watched = watch(cluster);
-    expect(said(await runOn(cluster, inTurn([stop, script('harmless'), start]), {}, watched))).toBe('');
+    expect(
+      said(await runOn(cluster, inTurn([stop, script('harmless'), start]), {}, { ...watched, ...ON_STOPPED })),
+    ).toBe('');
     expect(watched).toMatchObject({ starts: ['node002', 'node003', 'node001'], fewestVoters: 2 });
     expect(watched.leaders).toHaveLength(2);
   });

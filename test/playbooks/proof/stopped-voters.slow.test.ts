@@ -15,7 +15,11 @@ async function site(platform, options = {}) {
   const [stop, start] = ['stopped', 'started'].map(state =>
     platform === 'kubeadm' ? { etcd_pod: { state } } : { systemd_service: { name: 'etcd', state } },
   );
-  const run = (play, how) => runOn(cluster, `- ${JSON.stringify({ hosts: 'node003', ...play })}\n`, {}, how);
+  // Under BCM, work on a stopped member is refused before the checks that these tests are about.
+  const run = (play, how = {}) => {
+    const allow = [...(how.allow ?? []), ...(platform === 'bcm' ? ['reverted-stop'] : [])];
+    return runOn(cluster, `- ${JSON.stringify({ hosts: 'node003', ...play })}\n`, {}, { ...how, allow });
+  };
   return { cluster, effects, stop, start, run };
 }
 

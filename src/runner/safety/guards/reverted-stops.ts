@@ -24,7 +24,9 @@ export class RevertedStops {
     this.#isPlatformDisarmed ||= revertsStops.disarmedBy.test(command);
     // The platform does not revert a stop that it is asked for.
     const isOwnStop = this.#isPlatformDisarmed || revertsStops.exceptCommand.test(command);
-    const stopped = isOwnStop ? [] : verdicts.flatMap(verdict => hostsOfRevertedStop(probe.platform, where, verdict));
+    const reverted = isOwnStop ? [] : verdicts.flatMap(verdict => hostsOfRevertedStop(probe.platform, where, verdict));
+    // The platform does not watch a member that was started by hand, on a node without the role.
+    const stopped = reverted.filter(host => probe.clusters.some(({ group }) => probe.group(group).includes(host)));
     const started = risks.flatMap(risk => (risk.kind === 'start' ? risk.hosts : []));
 
     // A single script may stop the member, do its work, and start it again.
