@@ -10,6 +10,7 @@ const INNER_WORDS =
   /defect|internal error|only look|\(none\)|\((?:is )?answered\)|\(typed\)|in-memory cluster (?:lacks|cannot)|Cannot read prop/;
 
 const LOCAL_FILES: Readonly<Record<string, ModuleCase['params']>> = {
+  etcd_schedule_install: { script: 'file', offsite_script: 'file' },
   script: { cmd: 'file' },
   template: { src: 'file' },
 };
