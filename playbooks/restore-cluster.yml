@@ -79,9 +79,8 @@
       vars: { old_nodes: "{{ restore.record.fenced | difference(plan.silent) }}" }
       when: not site.traits.fences_absent_nodes and not restore.restores
 
-    # Check mode still sees the old cluster, so it cannot verify the new one.
     - include_tasks: steps/finish-restore.yml
-      when: not (restore.starts and check_mode)
+      vars: { is_foreseen: "{{ restore.starts and check_mode }}" }
 
     - name: Show what else to restart
       debug: { msg: "{{ restore.watchers }}" }

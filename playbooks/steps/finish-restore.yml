@@ -1,4 +1,5 @@
-# Runs the final steps of restore-cluster, once the new cluster is up.
+# Runs the final steps of restore-cluster, once the new cluster is up. If that `is_foreseen`, a dry run still sees the
+# old cluster, so it only plans the changes.
 - name: Check the restored cluster
   block:
     - import_tasks: read-site.yml
@@ -12,6 +13,7 @@
         count_proven: true
         timeout: "{{ start_timeout }}"
       register: seen
+      when: not is_foreseen
     - name: Check that this is the restored cluster
       assert:
         that: seen.cluster_id == restore.record.cluster_id and seen.voters == restore.voters | length
@@ -20,15 +22,18 @@
           {{ restore.voters | sort | join(', ') }}
         purpose: To see the current members
         next: status
+      when: seen is not skipped
     - name: Check that exactly these nodes are voters
       etcd_postconditions:
         voters: "{{ restore.voters }}"
         settled: true
         via: "{{ restore.voters }}"
         site: "{{ site }}"
+      when: not is_foreseen
 
 # Old members must never run with their old data again. For nodes that do not answer now, run this playbook again later.
 - name: Move old data aside
+  vars: { answering: "{{ fenced.results | select('reachable') | map(attribute='item') | list }}" }
   block:
     - name: Find out whether {{ item }} answers
       ping:
@@ -37,7 +42,13 @@
       loop_control: { parallel: true }
       ignore_unreachable: true
       register: fenced
-    - vars: { answering: "{{ fenced.results | select('reachable') | map(attribute='item') | list }}" }
+    - name: Announce that old data are moved aside
+      debug:
+        msg: once the new cluster serves, the old data of {{ answering | join(', ') }} are moved aside on their disks
+        in_plan: true
+      when: is_foreseen and answering != []
+    # The guard permits this only when the new cluster serves.
+    - when: not is_foreseen
       block:
         - import_tasks: save-old-data.yml
           vars: { holders: "{{ answering }}" }
@@ -54,7 +65,7 @@
     # This takes as long as the database is large, so Kubernetes does not wait for it.
     - import_tasks: take-first-snapshot.yml
       vars: { via: "{{ restore.voters }}" }
-      when: (restore.starts or not restore.record.finished) and not check_mode
+      when: restore.starts or not restore.record.finished
     # With several etcd clusters, the other hosts have the API servers of those.
     - name: Report API servers that have lost their manifest
       vars: { lacking: "{{ site.api_hosts | difference(api.hosts + api.unreachable + [inventory_hostname]) }}" }
@@ -68,22 +79,24 @@
         and lacking != []
     # The snapshot may hold an older list of members.
     - include_tasks: platforms/{{ site.steps }}/update-member-lists.yml
+      when: site.traits.updates_api_servers or not is_foreseen
     - name: Record that the restore is finished
       copy:
         dest: "{{ record }}"
         content: >
-          {{ restore.record | combine({'finished': true, 'revision': seen.members | map(attribute='revision') | max})
-          | to_json }}
+          {{ restore.record | combine({'finished': true, 'revision': revision}) | to_json }}
+      vars: { revision: "{{ 0 if seen is skipped else seen.members | map(attribute='revision') | max }}" }
       delegate_to: "{{ item }}"
       loop: "{{ record_hosts }}"
       when: not restore.record.finished
     - import_tasks: check-api-servers.yml
-      when: not check_mode
+      when: seen is not skipped and not check_mode
 
 - import_tasks: inherit-schedule.yml
   vars: { heirs: "{{ restore.voters }}", holders: "{{ plan.answering }}" }
 
 - name: Verify
+  when: not is_foreseen
   block:
     - name: Check that the restored members are still healthy
       etcd_postconditions: { healthy: "{{ restore.voters }}", via: "{{ restore.voters }}" }

@@ -2,7 +2,7 @@
 # in `holders` to those in `heirs`. The members are healthy by now, so a failure here is reported and does not fail the
 # run.
 - name: Pass on the schedule of snapshots
-  when: not site.traits.has_head_node and not check_mode
+  when: not site.traits.has_head_node
   block:
     - name: Look for a schedule of snapshots
       etcd_schedule: { hosts: "{{ (holders + heirs) | unique }}" }

@@ -44,7 +44,7 @@ function excerpt(text: string, pattern: RegExp): string {
 export async function extendToThree(): Promise<Extension> {
   const terminal = await Terminal.start('quorate run extend-to-three -e nodes=node001..node003');
   await terminal.answer('yes');
-  await terminal.waitFor(/Step 6 of 8[\s\S]* [23]\ds\n.*at most \w+/);
+  await terminal.waitFor(/Step 9 of 11[\s\S]* [23]\ds\n.*at most \w+/);
   const withColours = await terminal.withColours();
   const text = await terminal.finish();
   const report = await lab('exec', 'headnode', '--', 'quorate', 'report', 'last', '--format', 'html');
@@ -75,7 +75,7 @@ export async function failReplacement(): Promise<Transcripts> {
   const inputs = '-e node=node003 -e replacement=node004 -e start_timeout=30';
   const terminal = await Terminal.start(`quorate run replace-failed-member ${inputs}`);
   await terminal.answer('yes');
-  return { failure: excerpt(await terminal.finish(FAILED), /^ *\d of \d steps done[\s\S]*/m) };
+  return { failure: excerpt(await terminal.finish(FAILED), /^ *\d+ of \d+ steps done[\s\S]*/m) };
 }
 
 /** After the first command, this types only what the previous one has printed. */

@@ -94,6 +94,7 @@ export interface ConvergeModule<P extends TObject = TObject, R extends TSchema =
     can.ShowsRisksToLint,
     can.ChangeKeepsFiles<P, S>,
     can.IsStepOfPlan<P>,
+    can.DeletesOlderFiles<P>,
     can.InterruptsServices<P, S>,
     can.ListsWrites<P, S>,
     can.AssumesState<P, S>,
@@ -125,6 +126,7 @@ export interface ActModule<P extends TObject = TObject, R extends TSchema = TSch
     can.IsOfAnsible,
     can.PredictsAction<P, R>,
     can.ActionKeepsFiles<P>,
+    can.DeletesOlderFiles<P>,
     can.DoneByHand<P>,
     can.GivesEvidence<R>,
     can.ResumesAction<P, R> {

@@ -309,6 +309,7 @@ test('the plan of a restore shows the numbers of voters even if the cluster has 
   const { events } = await runOn(cluster, 'restore-cluster', { nodes: THREE.join(), snapshot }, options);
   const verdicts = events
     .flatMap(event => (event.type === 'planned-changes' ? event.steps : []))
+    .filter(({ verdict }) => verdict.risk.kind !== 'file')
     .map(step => step.verdict);
   expect(verdicts[0]).toMatchObject({ before: { voters: 3, healthy: 1 }, after: { voters: 3, healthy: 0 } });
   expect(verdicts.filter(({ before }) => before === undefined)).toEqual([]);

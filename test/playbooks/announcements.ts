@@ -1,21 +1,21 @@
 // Compares the stops, restarts and wipes that the in-memory cluster undergoes with what the plan above the prompt names.
 import { expect } from 'vitest';
-import { renderPlannedChanges } from '../../src/cli/output/planned-changes.ts';
 import { runOn } from '../support/memory-cluster/runs.ts';
+import { announcementIn } from './differences.ts';
 
 /** The process or the boot of each thing that a run can interrupt, by the words that would announce it. */
 function identities(cluster) {
   return new Map(
     [cluster.machine('headnode'), ...cluster.nodes].flatMap(({ name, pids, etcdUnit, bootId, server }) => [
       [
-        `(stop|restart)s? (etcd|everything) on [\\w, ]*${name}|${name}[\\w, ]* restarts?\\b`,
+        `(stop|restart)s? (and disable )?(etcd|etcd and the API server|everything) on [\\w, ]*${name}|Reboot ${name}|${name}[\\w, ]* restarts?\\b`,
         server?.isReady ? pids.get(etcdUnit) : undefined,
       ],
       [
-        `(stop|restart)s? (the API server( of Kubernetes)?|everything) on [\\w, ]*${name}|disks of ${name} would be wiped`,
+        `(stop|start)s? (etcd and )?(the API server( of Kubernetes)?|everything) on [\\w, ]*${name}|Reboot ${name}|disks of ${name} would be wiped`,
         pids.get('kube-apiserver.service'),
       ],
-      [`disks of ${name} would be wiped|restart everything on [\\w, ]*${name}`, bootId],
+      [`disks of ${name} would be wiped|restart everything on [\\w, ]*${name}|Reboot ${name}`, bootId],
     ]),
   );
 }
@@ -24,17 +24,8 @@ function identities(cluster) {
 export async function runAsAnnounced(cluster, playbook, inputs, options) {
   const before = identities(cluster);
   const run = await runOn(cluster, playbook, inputs, options);
-  const confirmedAt = run.events.findIndex(({ type }) => type === 'confirmed');
-  if (confirmedAt === -1) return run;
-  const shown = run.events
-    .slice(0, confirmedAt)
-    .map(event => {
-      if (event.type === 'warning') return event.message;
-      return event.type === 'planned-changes'
-        ? renderPlannedChanges(event.steps, { ...event, isBrief: true, columns: 999 })
-        : '';
-    })
-    .join('\n');
+  const shown = announcementIn(run.events);
+  if (shown === undefined) return run;
   const after = identities(cluster);
   for (const [words, identity] of before)
     if (identity !== undefined && after.get(words) !== identity) expect(shown).toMatch(new RegExp(words, 'i'));

@@ -63,7 +63,8 @@ describe.each(['bcm', 'systemd', 'kubeadm'] as const)('on %s', platform => {
       const run = await runOn(cluster, 'restore-cluster', inputs, { ...ALLOW, at: watchBuilds(cluster, seen) });
       expect(endOf(run)).toBe('done');
       expect(seen.filter(one => !one.endsWith(' 0'))).toEqual([]);
-      expect(run.events.find(event => event.type === 'planned-changes')?.steps.at(-1)?.name).toMatch(
+      const { steps } = run.events.find(event => event.type === 'planned-changes');
+      expect(steps.findLast(({ verdict }) => verdict.risk.effect === 'restore').name).toMatch(
         /^Restore the snapshot; etcd stops before the new data are built, because node002 has 200 of \d+ MB free$/,
       );
     },

@@ -24,6 +24,9 @@
 
 - name: Set the options of the cluster
   block:
+    - import_tasks: ../../steps/announce-options.yml
+      vars: { old_options: "{{ site.cluster_options }}", new_options: "{{ shared_options }}" }
+      when: compared is changed
     - import_tasks: commit-cluster-options.yml
       vars: { wanted: "{{ shared_options }}" }
   undo:

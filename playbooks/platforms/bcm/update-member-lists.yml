@@ -1,21 +1,21 @@
 # Tells the API servers of Kubernetes who the members are now, one after the other. BCM 9 does this itself. The schedule
 # of snapshots is told too.
 - name: Update the API servers
+  vars: { voter_nodes: "{{ restore.voters | default([]) if current is skipped else current.voter_nodes }}" }
   block:
-    # After a restore onto other nodes, the group of the inventory has none of the members.
     - name: Read the voters
-      etcd_status: { via: "{{ restore.voters | default(omit) }}" }
+      etcd_status:
       register: current
+      when: restore is not defined
     # By itself, the schedule learns of new members only from one that it knows already. A failure here does not stop
     # the run.
     - name: Update the schedule of snapshots
-      when: not check_mode
       block:
         - name: Look for a schedule of snapshots
           etcd_schedule: { hosts: ["{{ inventory_hostname }}"] }
           register: scheduled
         - name: Write the schedule's list of members
-          vars: { addresses: "{{ current.voter_nodes | sort | map('extract', hostvars, 'quorate_address') | list }}" }
+          vars: { addresses: "{{ voter_nodes | sort | map('extract', hostvars, 'quorate_address') | list }}" }
           copy:
             dest: "{{ scheduled.backup_dir }}/etcd-{{ scheduled.etcd_cluster }}.nodes"
             content: "{{ addresses | join('\n') }}\n"
@@ -33,7 +33,7 @@
         hosts: "{{ site.api_hosts }}"
         other_urls: "{{ site.taken_urls }}"
         members: >-
-          {{ site.client_urls | dict2items | selectattr('key', 'in', current.voter_nodes) | list | items2dict }}
+          {{ site.client_urls | dict2items | selectattr('key', 'in', voter_nodes) | list | items2dict }}
         manifests: "{{ api_manifests }}"
       register: told
     - name: Report API servers that must be updated later

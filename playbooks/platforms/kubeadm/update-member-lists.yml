@@ -18,6 +18,11 @@
 # vote.
 - name: Start the API servers of the voters
   when: site.traits.local_api_servers
+  vars:
+    # A dry run has stopped none, so it plans restarts. `kubeadm join` starts the API server of a new node by itself.
+    stopped: >-
+      {{ preflight.results | default([]) | rejectattr('skipped') | rejectattr('joins') | map(attribute='item') | list
+      if check_mode else own.not_ready }}
   block:
     - name: Read the voters
       etcd_status:
@@ -27,9 +32,10 @@
       register: own
     - include_tasks: ../../steps/start-api-servers.yml
       vars:
-        api: { hosts: "{{ own.not_ready }}" }
-        serving_nodes: "{{ serving.healthy_voter_nodes }}"
+        api: { hosts: "{{ stopped }}" }
+        serving_nodes: "{{ serving.healthy_voter_nodes | union(stopped) }}"
+        forget_cache: "{{ check_mode }}"
         start_timeout: 120
-      when: not check_mode and own.not_ready != []
+      when: stopped != []
 
 - import_tasks: ../../steps/check-api-server-lists.yml

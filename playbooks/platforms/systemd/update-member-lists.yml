@@ -4,15 +4,14 @@
   when: new_voters is defined
   block:
     # The member that founded the cluster may still name only itself in --initial-cluster, and would found another
-    # cluster if it ever started without its data. The new settings count from the next start on. A dry run leaves out
-    # new members, whose files it has not written.
+    # cluster if it ever started without its data. The new settings count from the next start on.
     - name: Read the voters
       etcd_status:
       register: listed
     - name: Have etcd on {{ item }} join the others at its next start
       etcd_unit: { joins: true }
       delegate_to: "{{ item }}"
-      loop: "{{ listed.voter_nodes | intersect(site.nodes) if check_mode else listed.voter_nodes }}"
+      loop: "{{ listed.voter_nodes }}"
       when: listed.voters > 1
       # `status` warns of settings that could not be changed.
       ignore_errors: true

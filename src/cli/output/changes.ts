@@ -8,7 +8,7 @@ export const COMMANDS: ReadonlySet<string> = new Set(['command', 'shell', 'scrip
 export function describeChanges({
   check,
   resumed,
-  changed,
+  changeCount,
   partialChanges,
   unknown,
   interrupted,
@@ -16,14 +16,14 @@ export function describeChanges({
   if (check) {
     const depends = unknown.size === 1 ? 'depends' : 'depend';
     const open = unknown.size === 0 ? [] : [`${countOf(unknown.size, 'step')} ${depends} on what was not run`];
-    const known = open.length === 0 || changed.size > 0 ? [`${countOf(changed.size, 'change')} would be made`] : [];
+    const known = open.length === 0 || changeCount > 0 ? [`${countOf(changeCount, 'change')} would be made`] : [];
     return [...known, ...open].join('; ');
   }
-  const were = changed.size === 1 ? 'was' : 'were';
+  const were = changeCount === 1 ? 'was' : 'were';
   const what = partialChanges.every(({ module }) => COMMANDS.has(module)) ? 'command' : 'task';
   const did = partialChanges.length === 1 ? 'it' : 'they';
   const parts = [
-    ...(changed.size === 0 ? [] : [`${countOf(changed.size, 'change')} ${were} made`]),
+    ...(changeCount === 0 ? [] : [`${countOf(changeCount, 'change')} ${were} made`]),
     ...(partialChanges.length === 0
       ? []
       : [`${countOf(partialChanges.length, what)} failed partway; what ${did} did is unknown`]),

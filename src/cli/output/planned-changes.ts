@@ -4,7 +4,8 @@ import { describeDestruction } from './destruction.ts';
 import type { Detail, Layout } from './detail.ts';
 import { describePossibleRestart } from './plan-costs.ts';
 import { fittedTable, width, wrap } from './text/columns.ts';
-import { oneLine, shownVerdict, titleWithItem, verdictStyle } from './text/format.ts';
+import { changeLine, oneLine, shownVerdict, titleWithItem, verdictStyle } from './text/format.ts';
+import { hostList } from './text/host-ranges.ts';
 import { unpainted } from './text/paint.ts';
 
 interface Options extends Partial<Layout>, Detail {
@@ -13,6 +14,8 @@ interface Options extends Partial<Layout>, Detail {
   readonly notes?: readonly PlanNote[] | undefined;
   /** The cluster as the run has read it. */
   readonly now?: QuorumStatus | undefined;
+  /** If these are given, the table has them and its title in its first rows, which saves three lines of the screen. */
+  readonly members?: string | undefined;
 }
 
 /**
@@ -28,45 +31,66 @@ export function renderPlannedChanges(steps: readonly PlannedChange[], options: O
   const refusedAt = steps.findIndex(step => isRefused(step, allowed));
   const reached = refusedAt < 0 ? steps : steps.slice(0, refusedAt + 1);
   // The host column is left out if there is only one host.
-  const hosts = new Set(steps.map(step => step.host));
+  const hosts = new Set(steps.filter(hasRow).map(step => step.host));
   const host = (name: string) => (hosts.size > 1 ? [name] : []);
   const room = Math.max(24, columns - BESIDE_STEP - (hosts.size > 1 ? 2 + Math.max(...[...hosts].map(width)) : 0));
 
-  const head = ['', 'STEP', ...host('HOST'), 'VOTERS', 'LEARNERS', 'QUORUM', 'TOLERANCE', 'VERDICT'];
+  const head = [
+    ' '.repeat(String(reached.length).length + 1),
+    options.members === undefined ? 'STEP' : 'Planned changes',
+    ...host('HOST'),
+    'VOTERS',
+    'LEARNERS',
+    'QUORUM',
+    'TOLERANCE',
+    'VERDICT',
+  ];
   const rows: string[][] = [head.map(title => paint('dim', title))];
+  /** By row, the lines that follow it, up to the next row. */
   const below = new Map<number, string[]>();
-  const headings = new Map<number, string>();
-  if (now) rows.push(['', 'now', ...host(''), ...numbers(now), '']);
+  const append = (lines: readonly string[]) =>
+    below.set(rows.length - 1, [...(below.get(rows.length - 1) ?? []), ...lines]);
+  const digits = String(reached.length).length;
+  const indent = ' '.repeat(digits + 5);
+  const noteLines = (note: string) =>
+    wrap(note, Math.max(30, columns - indent.length)).map(line => paint('dim', indent + line));
+  const repeated = new Set(steps.map(({ name }) => name).filter((name, i, all) => all.indexOf(name) !== i));
+  const said = new Set<string>();
+  const isNews = (text: string): boolean => !said.has(text) && said.add(text).size > 0;
+  const [present = '', ...morePresent] = wrap(options.members === undefined ? 'now' : `now: ${options.members}`, room);
+  if (now) rows.push(['', present, ...host(''), ...numbers(now), ''], ...morePresent.map(line => ['', line]));
   const states = now ? [now] : [];
   let lasting = now;
   for (const [i, step] of reached.entries()) {
+    if (step.onlyIf !== undefined && step.onlyIf !== steps[i - 1]?.onlyIf)
+      append(wrap(`Only if ${oneLine(step.onlyIf)}:`, columns));
+    const number = `${i + 1}.`.padStart(digits + 1);
+    if (!hasRow(step)) {
+      const [first, ...more] = wrap(
+        shortLine(step, notesAt(i + 1), isBrief, repeated.has(step.name)),
+        Math.max(30, columns - indent.length),
+      );
+      append([`${number}  ${first}`, ...more.map(line => indent + line)]);
+      continue;
+    }
     const { risk, before } = step.verdict;
     const { kind } = shownVerdict(step.verdict, allowed);
     // A safe change whose verdict has no quorum status shows what the earlier ones have left. A restart leaves nothing.
     const after = step.verdict.after ?? (kind === 'safe' ? lasting : undefined);
     lasting = risk.kind === 'service' && risk.effect === 'restart' ? before : after;
     if (after) states.push(after);
-    if (step.onlyIf !== undefined && step.onlyIf !== steps[i - 1]?.onlyIf)
-      headings.set(rows.length, `Only if ${oneLine(step.onlyIf)}:`);
     const [title = '', ...rest] = wrap(distinctTitle(steps, step), room);
-    rows.push([`${i + 1}.`, title, ...host(step.host), ...numbers(after), paint(verdictStyle[kind], kind)]);
+    rows.push([number, title, ...host(step.host), ...numbers(after), paint(verdictStyle[kind], kind)]);
     for (const more of rest) rows.push(['', more]);
-    const explanation = i === refusedAt || (isBrief && isRoutine(step)) ? [] : explain(step);
-    below.set(
-      rows.length - 1,
-      [describeDestruction(risk) ?? [], explanation, describePossibleRestart(risk) ?? [], notesAt(i + 1)].flat(),
-    );
+    const isExplained = i !== refusedAt && !(isBrief && isRoutine(step));
+    // The same fall of the fault tolerance is explained only once.
+    const explanation = isExplained ? explain(step).filter(text => kind !== 'fragile' || isNews(text)) : [];
+    const remarks = [describeDestruction(risk) ?? [], explanation, describePossibleRestart(risk) ?? [], notesAt(i + 1)];
+    append(remarks.flat().flatMap(noteLines));
   }
-  const right = ['', 'VOTERS', 'LEARNERS', 'QUORUM', 'TOLERANCE'].map(title => head.indexOf(title));
+  const right = ['VOTERS', 'LEARNERS', 'QUORUM', 'TOLERANCE'].map(title => head.indexOf(title));
   const optional = ['QUORUM', 'LEARNERS'].map(title => head.indexOf(title));
-  const indent = ' '.repeat(String(steps.length).length + 5);
-  const noteLines = (note: string) =>
-    wrap(note, Math.max(30, columns - indent.length)).map(line => paint('dim', indent + line));
-  const lines = fittedTable(rows, { columns, right, optional }).flatMap((line, i) => [
-    ...wrap(headings.get(i) ?? '', columns).filter(Boolean),
-    line,
-    ...(below.get(i) ?? []).flatMap(noteLines),
-  ]);
+  const lines = fittedTable(rows, { columns, right, optional }).flatMap((line, i) => [line, ...(below.get(i) ?? [])]);
   const later = steps.length - reached.length;
   if (later > 0) lines.push(paint('dim', `    and ${countOf(later, 'later step')}`));
   const footnotes = legendOf(states);
@@ -75,6 +99,22 @@ export function renderPlannedChanges(steps: readonly PlannedChange[], options: O
   const footer = footnotes.flatMap(note => wrap(note, columns)).map(line => paint('dim', line));
   const notes = refusedAt < 0 ? notesAt().flatMap(note => wrap(note, columns)) : [];
   return `${[...lines, ...notes, ...footer].join('\n')}\n`;
+}
+
+/** True for a step that concerns the quorum. The others get a short line without numbers. */
+function hasRow({ verdict: { kind, risk } }: PlannedChange): boolean {
+  return kind !== 'safe' || (risk.kind !== 'file' && risk.kind !== 'compaction');
+}
+
+function shortLine(step: PlannedChange, notes: readonly string[], isBrief: boolean, isRepeated: boolean): string {
+  const { name, within, unjudged, verdict } = step;
+  const title = titleWithItem(name, isBrief && !isRepeated ? [] : within);
+  const changes = unjudged?.changes.map(changeLine) ?? [];
+  // A shipped step names its host if that matters.
+  const isPlaced = (isBrief && changes.length === 0) || unjudged?.on.every(host => title.includes(host)) !== false;
+  const reason = isBrief && verdict.risk.kind === 'file' ? [] : explain(step);
+  const details = [...reason, ...changes, ...notes].join('; ');
+  return `${title}${isPlaced ? '' : ` (${hostList(unjudged?.on ?? [])})`}${details && `: ${details}`}`;
 }
 
 export const isRefused = ({ verdict }: PlannedChange, allowed: readonly string[] | undefined): boolean =>
@@ -108,10 +148,11 @@ function legendOf(states: readonly QuorumStatus[]): string[] {
 export function distinctTitle(steps: readonly PlannedChange[], step: PlannedChange): string {
   const titleOf = ({ name, within }: PlannedChange): string => titleWithItem(name, within);
   const { risk } = step.verdict;
+  if (risk.kind !== 'membership') return titleOf(step);
   const isShared = steps.some(
     other => other !== step && other.task === step.task && other.host === step.host && titleOf(other) === titleOf(step),
   );
-  return isShared && risk.kind === 'membership' ? `${titleOf(step)}: ${risk.change.replace('-', ' ')}` : titleOf(step);
+  return isShared ? `${titleOf(step)}: ${risk.change.replace('-', ' ')}` : titleOf(step);
 }
 
 /** Returns the words that follow the title of a step that may not be made, in a list without headings. */

@@ -42,10 +42,16 @@ export class RunProgress {
   readonly interrupted = new Executions();
   /** Unhandled failures, which ended the run on a host. */
   readonly failures = new Executions<{ readonly where: Where; readonly error: ErrorReport }>();
+  #unplannedCount = 0;
   #access: ClusterAccess | undefined;
 
   constructor(plan = new PlanTracker()) {
     this.plan = plan;
+  }
+
+  /** Counts the changes as the plan does: its steps that were made, and each other execution that has changed something. */
+  get changeCount(): number {
+    return this.check ? this.changed.size : this.plan.made + this.#unplannedCount;
   }
 
   get changedNothing(): boolean {
@@ -65,7 +71,7 @@ export class RunProgress {
         for (const where of event.underWay) this.interrupted.add(where, where);
         return;
       case 'recalled':
-        if (event.status === 'changed') this.changed.add(event.where, event.where);
+        if (event.status === 'changed') this.#addChange(event.where);
         return;
       case 'membership':
         if (event.moment === 'between') return;
@@ -130,10 +136,16 @@ export class RunProgress {
     if (view === undefined || this.now !== undefined) this.now = view ?? 'unknown';
   }
 
+  #addChange(where: Where): void {
+    const before = this.changed.size;
+    this.changed.add(where, where);
+    if (!this.plan.covers(where)) this.#unplannedCount += this.changed.size - before;
+  }
+
   #end({ where, status, error, halfWay }: StampedEvent & { type: 'ended' }): void {
     if (error === undefined || !inconclusive.has(error.code)) this.interrupted.delete(where);
     if (status === 'changed' && !this.check) this.now &&= 'unknown';
-    if (status === 'changed') this.changed.add(where, where);
+    if (status === 'changed') this.#addChange(where);
     if (status === 'unknown') this.unknown.add(where, where);
     if ((status === 'failed' || status === 'unreachable') && error) this.failures.add(where, { where, error });
     if (halfWay) this.partialChanges.push(where);

@@ -1,6 +1,5 @@
 import type { HostTotals } from '../../core/event.ts';
 import type { MembershipView } from '../../core/guard.ts';
-import { countOf } from '../../core/units/count-of.ts';
 import { hostRanges } from '../../core/units/node-ranges.ts';
 import { describeChanges } from './changes.ts';
 import type { Layout } from './detail.ts';
@@ -116,20 +115,5 @@ function members(
 }
 
 function lastLine(story: RunProgress, { durationMs }: RunEnded, paint: Paint): string {
-  return `${paint('green', 'done')} after ${formatDuration(durationMs)}: ${describeWork(story)}`;
-}
-
-/** Relates the changes to the plan, which lists only the steps that affect etcd. One task can make several of those. */
-function describeWork(story: RunProgress): string {
-  const { check, changed, partialChanges, plan } = story;
-  const { made } = plan;
-  const all = plan.planned.length;
-  if (check || made === 0 || (made === all && made === changed.size)) return describeChanges(story);
-  // A step that has failed was needed, although it was not made.
-  if (partialChanges.length > 0) return describeChanges(story);
-  const planned = `the ${countOf(all, 'planned step')}`;
-  const steps = made === all ? planned : `${made} of ${planned}`;
-  const rest = made === all ? '' : ' (no more were needed)';
-  if (made < changed.size) return `${describeChanges(story)}, including ${steps}${rest}`;
-  return `${steps} ${made === 1 ? 'was' : 'were'} made${rest}`;
+  return `${paint('green', 'done')} after ${formatDuration(durationMs)}: ${describeChanges(story)}`;
 }

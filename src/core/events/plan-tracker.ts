@@ -31,6 +31,8 @@ export class PlanTracker {
   latest: PlanStep | undefined;
   readonly #onState: (step: PlanStep, state: StepState) => void;
   #byExecution = new Map<string, PlanStep[]>();
+  /** The steps that no guard has judged. Each has all items of its loop. */
+  #byTask = new Map<string, PlanStep>();
   #pending = new Set<PlanStep>();
   /** The steps that have begun, and have not ended well. */
   readonly #unfinished = new Set<PlanStep>();
@@ -74,6 +76,11 @@ export class PlanTracker {
     if (event.type === 'ended') this.#end(event.where, STATE_AT_END[event.status]);
   }
 
+  /** True if the plan has a step for this execution. */
+  covers(where: Where): boolean {
+    return this.#stepsOf(where).some(({ number }) => number !== undefined);
+  }
+
   /** Returns `step 3 of 8` for the execution that makes this step. */
   labelOf(where: Where | PlanStep): string | undefined {
     const steps = this.#stepsOf(where);
@@ -91,12 +98,18 @@ export class PlanTracker {
 
   #adopt(changes: readonly PlannedChange[]): void {
     this.planned = changes.map((change, index) => ({ ...change, number: index + 1 }));
-    this.#byExecution = Map.groupBy(this.planned, keyOf);
+    const judged = this.planned.filter(({ unjudged }) => !unjudged);
+    this.#byExecution = Map.groupBy(judged, keyOf);
+    this.#byTask = new Map(
+      this.planned.flatMap(step => step.unjudged?.hosts.map(host => [keyOf({ ...step, host }), step] as const) ?? []),
+    );
     this.#pending = new Set(this.planned);
   }
 
   #stepsOf(where: Where | PlanStep): readonly PlanStep[] {
-    return this.#byExecution.get(keyOf(where)) ?? [];
+    const { task, host, within } = where;
+    const unjudged = this.#byTask.get(keyOf({ task, host, within }));
+    return this.#byExecution.get(keyOf(where)) ?? (unjudged ? [unjudged] : []);
   }
 
   #addIfUnplanned(where: Where, verdict: Verdict): void {
@@ -153,6 +166,8 @@ export class PlanTracker {
 
   #report(where: Where | PlanStep, state: StepState): void {
     for (const step of this.#stepsOf(where)) {
+      // Another host or item of the step has made its change.
+      if (state === 'skipped' && this.#made.has(step)) continue;
       this.#pending.delete(step);
       if (state === 'done' || state === 'skipped') this.#unfinished.delete(step);
       else this.#unfinished.add(step);

@@ -185,6 +185,19 @@ export const plannedChange = object({
   host: text(),
   verdict,
   onlyIf: optional(text('The condition under which the change is made, such as "the copy is stale".')),
+  unjudged: optional(
+    object(
+      {
+        hosts: texts('The hosts of the play for which the task makes a change. The step has all of them.'),
+        on: texts('The hosts on which it makes them.'),
+        changes: list(
+          object({ what: text(), before: optional(text()), after: optional(text()) }),
+          "The first changes of a user's own task.",
+        ),
+      },
+      'Set for a change that is no risk to the quorum, so that no guard has judged it. Its verdict is `safe`.',
+    ),
+  ),
 });
 
 export const planNote = object({

@@ -4,7 +4,6 @@ import type { Probe } from '../../core/host.ts';
 import { shellCommand } from '../../core/manual-steps.ts';
 import { converge } from '../../core/module.ts';
 import { Type } from '../../core/schema.ts';
-import { MANIFEST } from '../../host/scripts/find-api-server.ts';
 import { kubeadmManageArgv, requireKubeadmManage, runKubeadmManage } from '../../platforms/bcm/kubeadm-manage.ts';
 import {
   type ApiServer,
@@ -128,9 +127,7 @@ export const apiServerMembers = converge<typeof params, typeof returns, State>({
   },
   risks: () => [],
   asStep: ({ manifests }) =>
-    manifests === 'regenerate'
-      ? { paths: [MANIFEST], text: `each API server gets a new manifest, and loses ${DISCARDED}` }
-      : undefined,
+    manifests === 'regenerate' ? { text: `each API server gets a new manifest, and loses ${DISCARDED}` } : undefined,
   // The plan names these stops and restarts.
   interrupts: (_given, _host, { outdated }) =>
     outdated.map(host => ({ of: 'the API server', effect: 'restart', host })),

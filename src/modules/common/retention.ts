@@ -1,7 +1,7 @@
 // Implements the `keep` parameter. An older snapshot or data directory is deleted only if a newer one provably
 // continues its history.
 import { posix } from 'node:path';
-import type { Host } from '../../core/host.ts';
+import type { Host, Probe } from '../../core/host.ts';
 import { shellCommand } from '../../core/manual-steps.ts';
 import { type Static, Type } from '../../core/schema.ts';
 import { formatBytes } from '../../core/units/bytes.ts';
@@ -70,8 +70,31 @@ export async function applyRetention(host: Host, series: Series): Promise<Retent
   };
 }
 
+/** Lists the entries in `directory` that `keep` may delete once `added` new ones are there, the oldest first. */
+export async function findSurplus(
+  host: Probe,
+  directory: string,
+  { keep, prefix, added }: Pick<Series, 'keep' | 'prefix'> & { readonly added: number },
+): Promise<readonly string[]> {
+  if (keep === 0) return [];
+  const older = await olderEntries(host, { fresh: posix.join(directory, 'new'), prefix });
+  return older.slice(Math.max(0, keep - added)).toReversed();
+}
+
+/** Names the entries of several series for a plan. Returns undefined if there are none. */
+export function describeSurplus(directory: string, series: readonly (readonly string[])[]): string | undefined {
+  const ranges = series.flatMap(paths => {
+    const names = paths.map(path => posix.basename(path));
+    return names.length > 2 ? `the ${names.length} from ${names[0]} to ${names.at(-1)}` : names;
+  });
+  return ranges.length === 0 ? undefined : `\`keep\` may delete in ${directory}: ${ranges.join(', ')}`;
+}
+
 /** Lists the earlier entries of a series, newest first. */
-async function olderEntries(host: Host, { fresh, prefix }: Series): Promise<readonly string[]> {
+async function olderEntries(
+  host: Probe,
+  { fresh, prefix }: Pick<Series, 'fresh' | 'prefix'>,
+): Promise<readonly string[]> {
   const directory = posix.dirname(fresh);
   const { stdout } = await host.read(readCommand(['ls', '-A', '-1', '--', directory]));
   return stdout

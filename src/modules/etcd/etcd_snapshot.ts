@@ -25,7 +25,12 @@ import { StorageHangs } from '../../host/storage.ts';
 import { bytesIn } from '../../host/transfer.ts';
 import { applyRetention, describeRetention, NOTHING_DELETED, type Retention } from '../common/retention.ts';
 import { runChecked } from '../common/run-checked.ts';
-import { failureIfUnmounted, predictUnmounted, snapshotNodes } from './snapshots/snapshot-place.ts';
+import {
+  describeOldSnapshots,
+  failureIfUnmounted,
+  predictUnmounted,
+  snapshotNodes,
+} from './snapshots/snapshot-place.ts';
 import { params, returns } from './snapshots/snapshot-schema.ts';
 import { locateDatabase } from './written-at.ts';
 
@@ -74,6 +79,7 @@ export const etcdSnapshot = act<typeof params, typeof returns>({
     if (failure) throw failure;
     return undefined;
   },
+  describeDeletions: (probe, p) => describeOldSnapshots(probe, accessOf(probe, p), p),
   apply: takeSnapshot,
   byHand(p, { cluster, etcdHosts }) {
     const [first = ''] = [...etcdHosts.filter(host => host !== p.not_from), ...etcdHosts];

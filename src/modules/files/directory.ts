@@ -12,7 +12,15 @@ import { isAssumedEmpty, isAssumedStopped } from '../../etcd/client/assumed.ts';
 import { accessParams, ENVIRONMENT_MODULE } from '../../etcd/client/schemas.ts';
 import { readCommand } from '../../host/read-command.ts';
 import { fileTimestamp, MODE, OWNER, octal, PATH, pathRefusal, plainPath } from '../common/paths.ts';
-import { applyRetention, describeRetention, keepParam, NOTHING_DELETED, retentionFields } from '../common/retention.ts';
+import {
+  applyRetention,
+  describeRetention,
+  describeSurplus,
+  findSurplus,
+  keepParam,
+  NOTHING_DELETED,
+  retentionFields,
+} from '../common/retention.ts';
 import { runChecked } from '../common/run-checked.ts';
 import { isEtcdUnit, serviceNamed, stillRunning } from '../common/services.ts';
 
@@ -133,6 +141,10 @@ export const directory = converge<typeof params, typeof returns, DirectoryState>
   keeps(given, host, found) {
     const moves = found ? movesContents(found, given) : given.state === 'empty';
     return moves ? [{ host, path: `${asideOf(given)}/`, what: 'the old data' }] : [];
+  },
+  async describeDeletions(probe, given) {
+    const series = { keep: given.state === 'empty' ? given.keep : 0, prefix: '', added: 1 };
+    return describeSurplus(asideOf(given), [await findSurplus(probe, asideOf(given), series)]);
   },
   async apply(host, given, found) {
     const { path } = given;

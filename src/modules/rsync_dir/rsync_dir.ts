@@ -72,7 +72,7 @@ export const rsyncDir = converge<typeof params, typeof returns, State>({
     marker === 'write' ? [{ host, path: `${dest}/`, what: "the copy of the member's data" }] : [],
   asStep({ marker, src, dest }) {
     if (marker === 'none') return undefined;
-    return { paths: [dest], text: marker === 'write' ? `to ${dest}` : `from ${src}, unless that copy is stale` };
+    return { text: marker === 'write' ? `to ${dest}` : `from ${src}, unless that copy is stale` };
   },
   // The only paths that a dry run must assume to have changed.
   writes: ({ dest, wal_dir }) =>

@@ -29,7 +29,8 @@ export interface ConfirmationContext extends Pick<RunContext, 'deps' | 'emit'> {
 export async function confirmChanges(changes: readonly PlannedChange[], context: ConfirmationContext): Promise<void> {
   const how = context.deps.options.yes ? '--yes' : 'typed';
   if (how === 'typed') await ask(changes, context);
-  for (const change of changes) context.consent.confirm(change);
+  // If a guard finds a risk in one of the others after all, that is news.
+  for (const change of changes) if (!change.unjudged) context.consent.confirm(change);
   context.emit({ type: 'confirmed', how, to: changes.map(describeChange) });
 }
 
@@ -114,13 +115,13 @@ async function ask(
 /** Shows the planned changes, and throws `Refused` if a guard refuses one of them. */
 export function showPlannedChanges(
   plan: Plan,
-  { plannedChanges: changes, notes }: Pick<DryRunState, 'plannedChanges' | 'notes'>,
+  { plannedChanges: changes, notes, hasJudgedChanges }: DryRunState,
   { emit, consent }: ConfirmationContext,
   leavesStopped: readonly string[] = [],
 ): void {
   const ifAny = <T>(list: readonly T[]): readonly T[] | undefined => (list.length > 0 ? list : undefined);
   const more = { notes: ifAny(notes), allowed: ifAny(consent.allowed), leavesStopped: ifAny(leavesStopped) };
-  if (changes.length > 0) emit({ type: 'planned-changes', steps: changes, ...withoutUndefined(more) });
+  if (hasJudgedChanges) emit({ type: 'planned-changes', steps: changes, ...withoutUndefined(more) });
   const tasks = plan.plays.flatMap(play => [...tasksOfPlay(play)]);
   const refusals = refusedChanges(changes, consent.allowed).map(change => {
     const listed = tasks.find(({ id }) => id === change.task)?.allow ?? [];
@@ -132,7 +133,7 @@ export function showPlannedChanges(
   const acceptedBy = isAcceptable ? [...new Set(refusals.flatMap(({ failure }) => failure.acceptedBy))] : [];
   const { change, failure } = first;
   const items = change.within.filter(item => !change.name.split(' ').includes(item));
-  const host = changes.some(other => other.host !== change.host) ? ` on ${change.host}` : '';
+  const host = changes.some(other => !other.unjudged && other.host !== change.host) ? ` on ${change.host}` : '';
   const step = `step ${changes.indexOf(change) + 1}, “${[change.name, ...items].join(', ')}”${host}`;
   const refused = refusals.map(one => one.change);
   const note = isAcceptable ? undefined : howToAccept(refused, consent.allowed);

@@ -1,4 +1,4 @@
-// Sums up what a run stops and restarts, because the name of a step need not say so, and API servers have no step.
+// Sums up what a run stops and restarts, unless the name of a step says so.
 import type { PlannedChange } from '../../core/guard.ts';
 import type { Interruption } from '../../core/modules/abilities.ts';
 
@@ -12,7 +12,9 @@ export function describeInterruptions(
     ({ verdict: { risk } }) => risk.kind === 'membership' && risk.change === 'add-learner',
   );
   const disruptive = addsLearner ? changes.filter(change => !restartsOnlyLearner(change)) : changes;
-  const all = [...disruptive.flatMap(interruptionsOfEtcd), ...others];
+  const all = [...disruptive.flatMap(interruptionsOfEtcd), ...others].filter(
+    interruption => !changes.some(({ name }) => isInTitle(interruption, name)),
+  );
   const clauses = [...Map.groupBy(all, ({ effect, of }) => `${effect} ${of}`)].map(
     ([action, group]) => `${action} on ${[...new Set(group.map(({ host }) => host))].toSorted().join(', ')}`,
   );
@@ -27,15 +29,24 @@ export function stepThatStops(host: string, changes: readonly PlannedChange[]): 
   return index < 0 ? undefined : index + 1;
 }
 
+/** True for a title such as "Stop and disable etcd on node003", which needs no repetition. */
+function isInTitle({ of, effect, host }: Interruption, title: string): boolean {
+  const action =
+    of === 'everything' ? 'reboot' : `${effect === 'restart' && of !== 'etcd' ? '(re)?start' : effect}\\b.* ${of}`;
+  return new RegExp(`^${action} `, 'i').test(title) && title.split(/,? /).includes(host);
+}
+
 function restartsOnlyLearner({ verdict: { risk, before, after } }: PlannedChange): boolean {
   if (risk.kind !== 'service' || risk.effect !== 'restart' || !before) return false;
   return before.learners > 0 && before.healthy === after?.healthy;
 }
 
-function interruptionsOfEtcd({ verdict: { kind, risk } }: PlannedChange): readonly Interruption[] {
+function interruptionsOfEtcd({ verdict: { kind, risk, before, after } }: PlannedChange): readonly Interruption[] {
   // The reason of the verdict `interrupts` names the members that restart.
   if (kind === 'interrupts' || risk.kind !== 'service' || risk.keepsProcess || risk.ifRunning) return [];
   const { effect, hosts, reboots } = risk;
   if (effect !== 'stop' && effect !== 'restart') return [];
-  return hosts.map(host => ({ of: reboots ? 'everything' : 'etcd', effect, host }));
+  const isDownAlready =
+    effect === 'stop' && before?.learners === 0 && before.healthy < before.voters && before.healthy === after?.healthy;
+  return isDownAlready ? [] : hosts.map(host => ({ of: reboots ? 'everything' : 'etcd', effect, host }));
 }

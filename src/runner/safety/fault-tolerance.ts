@@ -21,7 +21,7 @@ export async function checkPlannedFaultTolerance(
   if (
     !before ||
     mayLowerFaultTolerance(plan) ||
-    safety.dryRun.plannedChanges.length === 0 ||
+    !safety.dryRun.hasJudgedChanges ||
     safety.halted(false) ||
     safety.failedHosts.size > 0
   )

@@ -62,13 +62,13 @@ test('the plan explains its notation for a pause of the quorum', async () => {
 
 test('the summary accounts for the steps that were confirmed', async () => {
   const lines = await linesOf(events);
-  expect(lines).toContain('confirmed by --yes: 8 steps');
-  expect(lines.at(-1)).toMatch(/: 11 changes were made, including the 8 planned steps$/);
+  expect(lines).toContain('confirmed by --yes: 11 steps');
+  expect(lines.at(-1)).toMatch(/: 11 changes were made$/);
 });
 
 test('the summary does not claim a planned step that changed nothing', async () => {
   const last = events.findLast(event => event.type === 'ended' && event.where.name === 'Promote node003');
-  expect((await linesOf(events.filter(event => event !== last))).join(' ')).toContain('7 of the 8 planned steps');
+  expect((await linesOf(events.filter(event => event !== last))).join(' ')).toContain(': 10 changes were made');
 });
 
 test('the summary does not call a planned step needless if its failure was ignored', async () => {
@@ -83,7 +83,7 @@ test('the identity key is announced below the plan, and not as a warning', async
   const view = plainView(text => (log += text), { brief });
   for (const event of events) view.event(event);
   for (const text of [log, (await linesOf(events)).join('\n')]) {
-    expect(text).toMatch(/8\. {2}Promote node003.*writes the key quorate\/identity.*confirmed/s);
+    expect(text).toMatch(/11\. {2}Promote node003.*writes the key quorate\/identity.*confirmed/s);
     expect(text).not.toMatch(/warning.*identity/);
   }
 });

@@ -87,7 +87,8 @@ describeOnLab('extend-to-three, cmsh strict', () => {
     const checked = await lab.exec('headnode', [...RUN, '--check', '--json']);
     expect(checked.exitCode).toBe(0);
     const { steps } = lastOf(eventsOf(checked.stdout), 'planned-changes');
-    expect(steps.map(step => [step.name.split(' ')[0], ...step.within, step.verdict.kind].join(' '))).toEqual([
+    const judged = steps.filter(step => !step.unjudged);
+    expect(judged.map(step => [step.name.split(' ')[0], ...step.within, step.verdict.kind].join(' '))).toEqual([
       'Add node002 safe',
       'Start node002 interrupts',
       'Move node002 safe',

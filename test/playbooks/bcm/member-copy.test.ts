@@ -101,11 +101,15 @@ describe('the plan of way=rsync', async () => {
 
   test('has the copy and its return, and marks the steps for a stale copy', () => {
     expect(report.plannedChanges.map(({ name, onlyIf }) => [name, onlyIf])).toEqual([
+      ['Create the directory for the copy of node002', undefined],
+      ['Take a snapshot before node002 is stopped', undefined],
       ['Take node002 out of the overlays', undefined],
       ['Copy the data of node002', undefined],
       ['Reinstall node002', undefined],
       ['Restore the data of node002', undefined],
+      ['Take a snapshot before the start', undefined],
       ['Put node002 into the overlay', undefined],
+      ['Take a snapshot before the removal', 'the copy is stale or gone'],
       ['Remove node002', 'the copy is stale or gone'],
       ['Move the data of node002 aside', 'the copy is stale or gone'],
       ['Add node002 as a learner', 'the copy is stale or gone'],
@@ -117,7 +121,7 @@ describe('the plan of way=rsync', async () => {
 
   test('shows the condition in its table and among its costs, and that writes pause for a restart', () => {
     const text = renderPlan(report, { columns: 200, allowed: report.yes.allow });
-    expect(text).toMatch(/^Only if the copy is stale or gone:\n 6\. {2}Remove node002/m);
+    expect(text).toMatch(/^Only if the copy is stale or gone:\n 9\. {2}Take a snapshot.*\n10\. {2}Remove node002/m);
     expect(text).toContain(
       'Remove node002 (only if the copy is stale or gone): node002 can only come back as a new member',
     );
@@ -132,8 +136,8 @@ describe('the plan of way=rsync', async () => {
 });
 
 test.each([
-  ['is good', [], [1, 2, 3, 4, 5]],
-  ['is stale', ['removal-restarts'], [1, 2, 3, 6, 8, 9, 10, 11]],
+  ['is good', [], [1, 2, 3, 4, 5, 6, 7, 8]],
+  ['is stale', ['removal-restarts'], [1, 2, 3, 4, 5, 9, 10, 12, 13, 14, 15]],
 ])('if the copy %s, the run makes only steps that its plan has listed', async (_, site, numbers) => {
   const cluster = await memoryCluster({ voters: 3, site });
   const { error, events } = await reinstall(cluster);
@@ -166,7 +170,7 @@ test.each([
   const { error, events } = await run.resume();
   expect([error, cluster.healthyVoters.length]).toEqual([undefined, 3]);
   const { steps } = events.find(({ type }) => type === 'planned-changes');
-  expect(steps[0].name).toBe('Remove node002');
+  expect(steps.slice(0, 2).map(({ name }) => name)).toEqual(['Take a snapshot before the removal', 'Remove node002']);
   expect(steps.filter(({ onlyIf }) => onlyIf)).toEqual([]);
 });
 

@@ -76,7 +76,7 @@ const SITUATIONS: Readonly<Record<string, Situation>> = {
       head.reloadUnits();
     },
     skips: ['Wait until the restarted API servers'],
-    reports: ['Say with which options the learner starts'],
+    reports: ["Announce the learners' overlay", 'Say with which options the learner starts'],
   },
   'under BCM, a wrong attempt is cleaned up first, and the restart of the API servers is announced once': {
     procedure: 'extend-to-three',
@@ -89,7 +89,7 @@ const SITUATIONS: Readonly<Record<string, Situation>> = {
     voters: [1, 2, 3],
     runs: ['Remove the unfinished member of node002', 'Wait until the voters are healthy'],
     skips: ['Take a snapshot before the removal', 'Stop the etcd that was started by hand'],
-    reports: ['Say why node002 is cleaned up', API_RESTART],
+    reports: ['Say why node002 is cleaned up', "Announce the learners' overlay", API_RESTART],
   },
   'under systemd, a learner that was started by hand is enabled, and not set up again': {
     ...ADDITION,

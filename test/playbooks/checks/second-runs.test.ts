@@ -31,7 +31,12 @@ const SITUATIONS: Readonly<Record<string, Situation>> = {
     meanwhile: cluster => cluster.platform.enlist(cluster, cluster.machine('node003')),
     runs: ['Remove the unfinished member of node003', 'Promote'],
     skips: ['Take a snapshot before the removal'],
-    reports: [NOT_AGAIN, 'Say why node003 is cleaned up', 'Announce the restart of the API servers'],
+    reports: [
+      NOT_AGAIN,
+      'Say why node003 is cleaned up',
+      "Announce the learners' overlay",
+      'Announce the restart of the API servers',
+    ],
   },
   'a voter that was stopped for its copy is replaced, if the run is told to add it as a learner': {
     ...ALL,
@@ -39,7 +44,7 @@ const SITUATIONS: Readonly<Record<string, Situation>> = {
     prepare: async cluster => void (await runOn(cluster, 'backup-member', { node: 'node003' })),
     runs: ['Add node003 as'],
     skips: ['Check that all voters are healthy', 'Restore the data'],
-    reports: ['Announce the restart of the API servers'],
+    reports: ["Announce the learners' overlay", 'Announce the restart of the API servers'],
   },
   'a member that runs again keeps its data, and is only verified': {
     ...ALL,

@@ -7,6 +7,7 @@ import { setFlags } from '../../../src/memory-cluster/platforms/installed.ts';
 import type { AtMoment } from '../../../src/memory-cluster/process.ts';
 import { MANAGED } from '../../../src/stage/stage.ts';
 import { type MemoryRun, type ProcessOptions, runOn } from '../../support/memory-cluster/runs.ts';
+import { announcementIn } from '../differences.ts';
 import { said, watch } from './watch.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'quorate-tasks-'));
@@ -44,6 +45,14 @@ describe("the user's tasks in rolling-restart", () => {
       ...['node003: wall node003', 'node003: systemctl reboot'],
       ...['node001: wall node001', 'node001: systemctl reboot'],
     ]);
+  });
+
+  test('are in the plan for each node', async () => {
+    const tasks = tasksFile('upgrade.yml', '- name: Upgrade all packages\n  command: wall upgrade\n');
+    const { events } = await runOn(await threeUnits(), 'rolling-restart', { tasks, nodes: ['node002', 'node003'] });
+    expect(announcementIn(events)).toMatch(
+      /Upgrade all packages.*node002.*wall upgrade.*Restart etcd on node002.*Upgrade all/s,
+    );
   });
 
   test('stop the run before the restart if they install an etcd that the member must not run', async () => {

@@ -206,7 +206,7 @@ describe('handlers', () => {
       { hosts: ['node001'], handlers },
       { options: { check: true } },
     );
-    expect(eventsOf(events, 'planned-changes')[0]?.steps.map(({ name }) => name)).toEqual(['promote']);
+    expect(eventsOf(events, 'planned-changes')[0]?.steps.map(({ name }) => name)).toEqual(['acts', 'promote']);
     expect(ends(events)).toEqual(['acts@node001 unknown', 'promote@node001 changed']);
     expect(eventsOf(events, 'run-ended')[0]).not.toHaveProperty('waiting');
   });

@@ -228,7 +228,7 @@ describe('refusals', () => {
     expect(eventsOf(events, 'run-ended')[0]).toMatchObject({
       error: {
         code: 'guard-refused',
-        message: 'step 1, “promote”: it is refused (lost-quorum)',
+        message: 'step 2, “promote”: it is refused (lost-quorum)',
         hint: 'wait until it is healthy. Only if you accept the risk, add --allow lost-quorum',
       },
     });

@@ -3,6 +3,7 @@ import type { PlanStep, StepState } from '../../../core/events/plan-tracker.ts';
 import { countOf } from '../../../core/units/count-of.ts';
 import { conditionSuffix, distinctTitle } from '../planned-changes.ts';
 import { cut } from '../text/columns.ts';
+import { hostList } from '../text/host-ranges.ts';
 import type { Frame, Place, Screen } from './screen.ts';
 import { spinner, type TaskStyle } from './task-lines.ts';
 import { TaskList } from './task-list.ts';
@@ -88,7 +89,7 @@ export class PlanList extends TaskList {
 
   #addStep(step: PlanStep, index: number): Row {
     // The host comes first, because a title may end with the name of another node.
-    const host = this.#hasSeveralHosts ? `${step.host}: ` : '';
+    const host = this.#hasSeveralHosts ? `${hostList(step.unjudged?.hosts ?? [step.host])}: ` : '';
     const name = host + distinctTitle(this.#planned, step) + conditionSuffix(step);
     const number = String(step.number).padStart(String(this.#planned.length).length);
     const title = step.number === undefined ? `not in the plan: ${name}` : `${number}. ${name}`;

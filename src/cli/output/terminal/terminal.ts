@@ -6,7 +6,7 @@ import { countOf } from '../../../core/units/count-of.ts';
 import type { Json } from '../../../core/value.ts';
 import { type Detail, shownInputs } from '../detail.ts';
 import { causeOf } from '../ending/ending.ts';
-import { renderMembers } from '../membership.ts';
+import { memberNames, renderMembers } from '../membership.ts';
 import { isRefused, renderPlannedChanges } from '../planned-changes.ts';
 import { decisionText, recheckText, resumedLines, rewindText, undoText } from '../resume.ts';
 import { RunProgress } from '../run-progress.ts';
@@ -80,9 +80,24 @@ export function terminalView(out: Output, options: TerminalOptions): TerminalVie
   let members: MembershipView | undefined;
   let hasReadMembers = false;
   const showMembers = (): void => {
-    // The brief form saves a line, so that a usual plan fits on 24 lines with its prompt.
     if (members) screen.say(`${brief ? '' : '\n'}${renderMembers(members, layout())}`);
     members = undefined;
+  };
+
+  const showPlan = (event: StampedEvent & { type: 'planned-changes' }): void => {
+    tree.closePhase();
+    if (story.check && story.failures.size > 0) members = undefined;
+    const options = { ...layout(), ...event, now: story.before?.quorumStatus };
+    const isAccepted = !event.steps.some(step => isRefused(step, event.allowed ?? detail.allowed));
+    const hasPresentRow = event.steps.some(({ verdict }) => verdict.before);
+    // A usual plan then fits on 24 lines with its prompt.
+    if (brief && !story.check && isAccepted && members && members.alarms === undefined && hasPresentRow) {
+      screen.say(renderPlannedChanges(event.steps, { ...options, members: memberNames(members) }));
+      members = undefined;
+      return;
+    }
+    if (isAccepted) showMembers();
+    screen.say(`\n${paint('bold', 'Planned changes')}\n${renderPlannedChanges(event.steps, options)}`);
   };
 
   const show = (event: StampedEvent): void => {
@@ -117,12 +132,7 @@ export function terminalView(out: Output, options: TerminalOptions): TerminalVie
         hasReadMembers = true;
         break;
       case 'planned-changes':
-        tree.closePhase();
-        if (story.check && story.failures.size > 0) members = undefined;
-        if (!event.steps.some(step => isRefused(step, event.allowed ?? detail.allowed))) showMembers();
-        screen.say(
-          `\n${paint('bold', 'Planned changes')}\n${renderPlannedChanges(event.steps, { ...layout(), ...event, now: story.before?.quorumStatus })}`,
-        );
+        showPlan(event);
         break;
       case 'confirmed':
         if (event.how !== 'typed') screen.say(`confirmed by ${event.how}: ${countOf(event.to.length, 'step')}\n`);

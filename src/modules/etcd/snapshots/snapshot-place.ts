@@ -10,6 +10,7 @@ import { nodeOf } from '../../../etcd/client/find-member.ts';
 import { readCluster } from '../../../etcd/client/read-cluster.ts';
 import { votersOf } from '../../../etcd/model/cluster.ts';
 import { readCopyPlace } from '../../../facts/copy-place.ts';
+import { describeSurplus, findSurplus } from '../../common/retention.ts';
 
 /** Returns the failure of a snapshot on this host if the storage of `directory` is not mounted there. */
 export async function failureIfUnmounted(host: Probe, directory: string): Promise<Mismatch | undefined> {
@@ -38,4 +39,24 @@ export async function snapshotNodes(probe: Probe, access: ClusterAccess): Promis
   const healthy = votersOf(members).filter(({ health }) => health === 'healthy');
   const nodes = healthy.flatMap(member => nodeOf(probe, member) ?? []);
   return nodes.filter(node => etcdctlHosts(probe, access).includes(node));
+}
+
+/** Names the older snapshots that `keep` may delete. Any voter may be the one that takes the new snapshot. */
+export async function describeOldSnapshots(
+  probe: Probe,
+  access: ClusterAccess,
+  { directory, keep }: { readonly directory: string; readonly keep: number },
+): Promise<string | undefined> {
+  if (keep === 0) return undefined;
+  // The snapshots that the dry run has skipped count too.
+  const added = 1 + (probe.evidence ?? []).filter(({ assumedAfter }) => assumedAfter !== undefined).length;
+  const voters = votersOf((await readCluster(probe, access)).cluster.members);
+  const series = voters.map(member => {
+    const host = otherHost(probe, nodeOf(probe, member) ?? probe.name);
+    return orNothing(() => findSurplus(host, directory, { keep, added, prefix: `etcd-${member.name}-` }));
+  });
+  return describeSurplus(
+    directory,
+    (await Promise.all(series)).map(paths => paths ?? []),
+  );
 }

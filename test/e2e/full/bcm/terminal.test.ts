@@ -26,13 +26,13 @@ describeOnLab('at a terminal', () => {
   test('a confirmed extension ends with three voters, although the terminal is closed', async () => {
     const { person, sees } = await askedBy('quorate run extend-to-three -e nodes=node001..node003 -e stable_for=1');
     person.answer('yes');
-    await sees(/Step 3 of 8/);
+    await sees(/Step 5 of 11/);
     await lab.must('headnode', ['sh', '-c', 'kill -KILL "$(cat /root/terminal.pid)"']);
 
     const { stdout: status } = await lab.exec('headnode', ['quorate', 'status']);
-    expect(status).toMatch(/it has reached step \d of 8.*--follow.*to stop it .*: kill \d+/s);
+    expect(status).toMatch(/it has reached step \d+ of 11.*--follow.*to stop it .*: kill \d+/s);
     expect(status).not.toContain('quorate run ');
-    expect(await follow()).toMatchObject({ exitCode: 0, stdout: expect.stringContaining('step 8 of 8') });
+    expect(await follow()).toMatchObject({ exitCode: 0, stdout: expect.stringContaining('step 11 of 11') });
     expect(await memberList(lab, 'node001')).toEqual(NODES);
   });
 

@@ -27,7 +27,7 @@ describeOnLab('the main job in a terminal of 80 × 24', () => {
       person.answer('quorate run extend-to-three -e nodes=node001..node003');
       const asking = await person.waitFor(text => text.includes('Type yes or no:'), 'the prompt', 120_000);
       expect(screenAfter(asking)).toMatch(
-        /^extend-to-three [\s\S]*^members [\s\S]*^Planned changes$[\s\S]*^1\. [\s\S]*these 8 steps/m,
+        /^extend-to-three [\s\S]*Planned changes[\s\S]*now: node001[\s\S]*^ 1\. [\s\S]*these 11 steps/m,
       );
       person.answer('yes');
       const ending = await person.waitFor(text => /after .*\n[\s\S]*\]# $/.test(text), 'the end', 500_000);
