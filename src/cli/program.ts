@@ -1,4 +1,4 @@
-import { Argument, Command, CommanderError, Option } from '@commander-js/extra-typings';
+import { Argument, Command, CommanderError, InvalidArgumentError, Option } from '@commander-js/extra-typings';
 import { loginOptions, playbookOptions, resumeOptions, runOptions, undoOptions } from '../core/run-options.ts';
 import { exit, type Io } from '../io/io.ts';
 import { packageVersion } from '../io/package.ts';
@@ -15,6 +15,14 @@ const shells = ['bash', 'zsh', 'fish'] as const;
 /** Parses a whole number that may be 0, as in `--keep 0`. */
 function nonNegativeInteger(text: string): number {
   return text === '0' ? 0 : positiveInteger(text);
+}
+
+/** Parses a date, and returns its beginning in ms. */
+function startOfDay(text: string): number {
+  const startMs = Date.parse(`${text}T00:00:00Z`);
+  // `Date` takes 30 February for 2 March.
+  if (new Date(startMs).toJSON()?.startsWith(`${text}T`)) return startMs;
+  throw new InvalidArgumentError('It must be a date such as 2027-01-31.');
 }
 
 const lintFormats = ['human', 'line', 'json', 'sarif', 'junit', 'github', 'gitlab'] as const;
@@ -141,7 +149,13 @@ export function createProgram(argv: readonly string[], io: Io) {
     .description('list past runs; `runs show RUN` shows one in detail, `runs prune` deletes old ones');
   runs
     .command('list', { isDefault: true })
-    .description('list past runs, newest first')
+    .description('list past runs, newest first; a terminal gets as many as fit on it')
+    .option('--playbook <name>', 'only the runs of this playbook')
+    .option('--node <name>', 'only the runs that name this node, or have changed it')
+    .option('--note <text>', 'only the runs whose note has this text')
+    .option('--since <date>', 'only the runs that began on this day or later, in UTC', startOfDay)
+    .option('--until <date>', 'only the runs that began on this day or earlier, in UTC', startOfDay)
+    .option('--all', 'list all runs, even if they do not fit on the terminal')
     .option('--json', 'print JSON')
     .action(async options => {
       const { listRuns } = await import('./commands/runs.ts');

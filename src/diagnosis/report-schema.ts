@@ -70,6 +70,7 @@ const schedule = Type.Object({
   directory: Type.String(),
   isActive: Type.Boolean(),
   isOutdated: Type.Optional(Type.Boolean({ description: 'Its script is that of an earlier release.' })),
+  nextMs: Type.Optional(Type.Number({ description: 'When its timer will take the next snapshot.' })),
   last: Type.Optional(Type.Object({ path: Type.String(), takenMs: Type.Number() })),
   installedMs: Type.Optional(Type.Number({ description: 'When its timer was written, if there is no snapshot yet.' })),
   failure: Type.Optional(Type.Object({ atMs: Type.Number(), why: Type.String() })),

@@ -2,11 +2,13 @@
 
 import { type FileHandle, open, readdir } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
+import { isShippedName } from '../core/commands/next-command.ts';
 import type { RunResult, StampedEvent } from '../core/event.ts';
 import { whyDistrusted } from '../io/trust.ts';
 import { JOURNAL_FILE } from '../runner/journal/format.ts';
 import { parseJournalHeader } from '../runner/journal/read.ts';
 import { wasUndoneOnRequest } from '../runner/journal/undo-state.ts';
+import { namesIn } from '../runner/recovery/earlier-runs/earlier-run.ts';
 import { isLocked } from './state.ts';
 
 /**
@@ -24,6 +26,9 @@ export interface RecordedRunSummary {
   readonly host: string;
   readonly begunAtMs: number;
   readonly lastAtMs: number;
+  /** The nodes that the inputs of a shipped playbook name, or the hosts of another playbook. */
+  readonly nodes: readonly string[];
+  readonly note?: string | undefined;
 }
 
 export const journalPath = (state: string, run: string): string => resolve(state, 'runs', run, JOURNAL_FILE);
@@ -69,9 +74,12 @@ async function summaryOf(state: string, run: string): Promise<RecordedRunSummary
     // The run is about to begin, or has just been deleted.
     if (error.code === 'ENOENT' || error.code === 'ENOTDIR') return undefined;
     const atMs = timeInName(run);
-    return { run, outcome: 'unreadable', playbook: '', user: '', host: '', begunAtMs: atMs, lastAtMs: atMs };
+    return { run, outcome: 'unreadable', playbook: '', user: '', host: '', begunAtMs: atMs, lastAtMs: atMs, nodes: [] };
   }
 }
+
+/** The inputs with which the shipped playbooks take nodes. */
+const NODE_INPUTS = ['node', 'nodes', 'from', 'away_from', 'to', 'replacement'];
 
 /** Throws the file system's error, or Failure `invalid-journal`. */
 async function readSummary(state: string, run: string): Promise<RecordedRunSummary> {
@@ -83,13 +91,16 @@ async function readSummary(state: string, run: string): Promise<RecordedRunSumma
     const head: string[] = [];
     for await (const line of lines) if (head.push(line) === 2) break;
     const last = await lastLine(file, size);
-    const { playbook, user, host } = parseJournalHeader(head[0] ?? '', path).about;
+    const { playbook, user, host, options } = parseJournalHeader(head[0] ?? '', path).about;
     const ended = last === undefined ? undefined : eventIn(last);
     const recordedOutcome = ended?.type === 'run-ended' ? ended.outcome : 'unfinished';
     const endedAs = wasUndoneOnRequest(ended) ? 'undone' : recordedOutcome;
     const outcome = (await isLocked(join(state, 'runs', run))) ? 'running' : endedAs;
-    const begunAtMs = eventIn(head[1] ?? '')?.atMs ?? birthtimeMs;
-    return { run, outcome, playbook, user, host, begunAtMs, lastAtMs: ended?.atMs ?? mtimeMs };
+    const first = eventIn(head[1] ?? '');
+    const times = { begunAtMs: first?.atMs ?? birthtimeMs, lastAtMs: ended?.atMs ?? mtimeMs };
+    const { hosts = [], inputs = {} } = first?.type === 'run-started' ? first : {};
+    const nodes = isShippedName(playbook) ? [...new Set(NODE_INPUTS.flatMap(name => namesIn(inputs[name])))] : hosts;
+    return { run, outcome, playbook, user, host, ...times, nodes, note: options.note };
   } finally {
     await file.close();
   }

@@ -1,6 +1,7 @@
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { countOf } from '../../core/units/count-of.ts';
+import { findRuns, type RunFilter } from '../../history/find-runs.ts';
 import { journalOf } from '../../history/recorded-runs.ts';
 import { listRecordedRuns, type RecordedRunSummary } from '../../history/run-summaries.ts';
 import { isLocked, trustedStateDirectory } from '../../history/state.ts';
@@ -18,18 +19,22 @@ interface AsJson {
   readonly json?: true;
 }
 
-/** Implements `quorate runs`. */
-export async function listRuns(io: Io, { json }: AsJson): Promise<number> {
+interface ListOptions extends AsJson, RunFilter {
+  readonly all?: true;
+}
+
+/** Implements `quorate runs`. A terminal gets the newest runs that fit on it, and anything else gets all. */
+export async function listRuns(io: Io, { json, all, ...filter }: ListOptions): Promise<number> {
   const state = trustedStateDirectory(io);
-  const runs = await listRecordedRuns(state);
+  const columns = io.out.isTTY ? io.out.columns || 80 : undefined;
+  const rows = io.out.isTTY && !json && !all ? io.out.rows || 24 : undefined;
+  const runs: RecordedRunSummary[] = [];
+  for await (const run of findRuns(state, filter)) if (runs.push(run) === rows) break;
   if (json) io.out.write(`${JSON.stringify(runs, undefined, 2)}\n`);
   else if (runs.length === 0) {
     await printIfPassive(io);
-    io.out.write(`there are no runs in ${state}\n`);
-  } else {
-    const columns = io.out.isTTY ? io.out.columns : undefined;
-    io.out.write(renderRuns(withVisibleText(runs), painter(wantsColour(io.out, io.env)), columns));
-  }
+    io.out.write(`there are no ${Object.keys(filter).length > 0 ? 'such ' : ''}runs in ${state}\n`);
+  } else io.out.write(renderRuns(withVisibleText(runs), painter(wantsColour(io.out, io.env)), columns, rows));
   return exit.done;
 }
 

@@ -7,15 +7,16 @@ import { readLineage } from '../../facts/snapshots/lineage.ts';
 import { snapshotsOn, whyChecksumFailsOn } from '../../facts/snapshots/on-hosts.ts';
 import { exit, type Io } from '../../io/io.ts';
 import { printDiagnostics, printFailure } from '../../io/print-diagnostics.ts';
-import { platformOf } from '../../platforms/registry.ts';
+import { platformOf, supports } from '../../platforms/registry.ts';
 import { withLogin } from '../../project/read-conventions.ts';
 import { loadSite, type SiteOptions, withProbe } from '../../project/site.ts';
 import { runsAboutSnapshots, usualFolders } from '../../snapshots/folders.ts';
 import { type ListedSnapshot, listSnapshots, recordedChecks } from '../../snapshots/listing.ts';
 import { scheduledCopies } from '../../snapshots/offsite.ts';
+import { findSchedule } from '../../snapshots/schedule.ts';
 import { withVisibleText } from '../output/text/visible-events.ts';
 import { listRemote } from '../snapshots/list-remote.ts';
-import { renderCopies, renderSnapshots, styleFor } from '../snapshots/render-listing.ts';
+import { renderCopies, renderSchedule, renderSnapshots, styleFor } from '../snapshots/render-listing.ts';
 
 export interface SnapshotsOptions extends SiteOptions {
   readonly directory?: string;
@@ -67,11 +68,14 @@ async function list(io: Io, probe: Probe, options: SnapshotsOptions): Promise<nu
   // The JSON is a list of files on hosts, so the copies have their own, with `--remote`.
   const showsCopies = !options.json && options.directory === undefined;
   const answering = [...hosts].filter(host => !unasked.has(host));
-  const copies = showsCopies ? await scheduledCopies(probe, answering, unasked) : [];
+  const schedule = showsCopies ? await findSchedule(probe, answering) : undefined;
+  const copies = schedule ? await scheduledCopies(probe, schedule, unasked) : [];
 
   const style = styleFor(io);
   const take = commandFor(probe, { playbook: 'snapshot', inputs: { backup_dir: options.directory && folders[0] } });
   const none = `there is no snapshot in ${folders.join(', ')}; to take one: ${take}`;
+  if (schedule) io.out.write(`${renderSchedule(withVisibleText(schedule), style)}\n`);
+  else if (showsCopies && answering.length > 0) io.out.write(`${describeNoSchedule(probe, unasked.size > 0)}\n\n`);
   if (options.json) io.out.write(`${JSON.stringify(listed, undefined, 2)}\n`);
   else if (listed.length > 0) io.out.write(renderSnapshots(withVisibleText(listed), style));
   else if (answering.length > 0) io.out.write(`${withVisibleText(none)}\n`);
@@ -80,6 +84,12 @@ async function list(io: Io, probe: Probe, options: SnapshotsOptions): Promise<nu
     io.err.write(`quorate: ${withVisibleText(`${host} could not be asked: ${why}`)}\n`);
   if (listed.some(({ damage, lastCheck }) => damage !== null || lastCheck?.passed === false)) return exit.failed;
   return unasked.size > 0 ? exit.unreachable : exit.done;
+}
+
+function describeNoSchedule(probe: Probe, hasSilentHosts: boolean): string {
+  if (hasSilentHosts) return 'schedule  none on the hosts that answer';
+  if (!supports(probe.cluster, 'schedule-snapshots')) return 'schedule  none';
+  return `schedule  none; to set one up: ${commandFor(probe, { playbook: 'schedule-snapshots' })}`;
 }
 
 /** Verifies the checksum of a snapshot. A host that cannot read the file is added to `unasked`. */

@@ -1,4 +1,5 @@
 import { countOf } from '../../core/units/count-of.ts';
+import { hostRanges } from '../../core/units/node-ranges.ts';
 import type { Json } from '../../core/value.ts';
 import type { Layout } from './detail.ts';
 import type { Ending } from './ending/ending.ts';
@@ -7,7 +8,7 @@ import type { History, HistoryStep } from './history.ts';
 import { leftFileLines } from './left-files.ts';
 import { manualStepLines } from './manual-steps.ts';
 import { memberNames, quorumLine } from './membership.ts';
-import { fittedTable, table } from './text/columns.ts';
+import { cut, fittedTable, table, width } from './text/columns.ts';
 import {
   changeLine,
   conditionLine,
@@ -28,24 +29,53 @@ interface Row {
   readonly host: string;
   readonly begunAtMs: number;
   readonly lastAtMs: number;
+  readonly nodes?: readonly string[];
+  readonly note?: string | undefined;
 }
 
 const styles: Readonly<Record<string, Style>> = { done: 'green', running: 'cyan', failed: 'red', defect: 'red' };
 
+/** The lines of a screen that are not for runs: the command, the heading, the hint and the next prompt. */
+const OTHER_LINES = 4;
+const WIDEST_NODES = 24;
+
 /**
- * Renders one line for each recorded run, with times in UTC. In a narrow terminal the start time is dropped first,
- * because the run's name contains it.
+ * Renders the runs, with times in UTC. In a narrow terminal the start time is dropped first, because the run's name
+ * contains it, and a note gets a line of its own. With `screenRows`, the list ends where the screen does.
  */
-export function renderRuns(runs: readonly Row[], paint: Paint = unpainted, columns = Number.POSITIVE_INFINITY): string {
-  const head = ['RUN', 'BEGUN (UTC)', 'TOOK', 'WHO', 'OUTCOME'].map(title => paint('dim', title));
-  const rows = runs.map(({ run, begunAtMs, lastAtMs, user, host, outcome }) => [
+export function renderRuns(
+  runs: readonly Row[],
+  paint: Paint = unpainted,
+  columns = Number.POSITIVE_INFINITY,
+  screenRows = Number.POSITIVE_INFINITY,
+): string {
+  const isNarrow = Number.isFinite(columns);
+  const ifAny = (title: string, has: (run: Row) => unknown): string => (runs.some(has) ? title : '');
+  const head = ['RUN', 'BEGUN (UTC)', 'TOOK', 'WHO', 'OUTCOME', ifAny('NODES', ({ nodes }) => nodes?.length)];
+  const cells = runs.map(({ run, begunAtMs, lastAtMs, user, host, outcome, nodes = [] }) => [
     run,
     timeOf(begunAtMs),
     durationColumn(Math.max(0, lastAtMs - begunAtMs)),
     user === '' ? '' : `${user} on ${host}`,
     paint(styles[outcome] ?? 'yellow', outcome),
+    isNarrow ? cut(hostRanges(nodes), WIDEST_NODES) : hostRanges(nodes),
   ]);
-  return `${fittedTable([head, ...rows], { columns, right: [2], optional: [1, 3, 2] }).join('\n')}\n`;
+  const titles = head.map(title => title && paint('dim', title));
+  const [heading = '', ...lines] = fittedTable([titles, ...cells], { columns, right: [2], optional: [1, 3, 2] });
+  const tableWidth = lines.reduce((widest, line) => Math.max(widest, width(line)), width(heading));
+  const entries = lines.map((line, i) => {
+    const note = oneLine(runs[i]?.note ?? '');
+    if (note === '') return [line];
+    if (tableWidth + 2 + width(note) > columns) return [line, paint('dim', cut(`  ${note}`, columns))];
+    return [`${line}${' '.repeat(tableWidth + 2 - width(line))}${paint('dim', note)}`];
+  });
+  let room = Math.max(2, screenRows - OTHER_LINES);
+  const shown = entries.filter(entry => {
+    room -= entry.length;
+    return room >= 0;
+  });
+  const hint = shown.length < entries.length ? [paint('dim', 'There are older runs; --all lists them too.')] : [];
+  return `${[heading, ...shown.flat(), ...hint].join('\n')}\n`;
 }
 
 /** A run with its history. */

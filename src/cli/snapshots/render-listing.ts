@@ -1,10 +1,11 @@
 import { basename, dirname } from 'node:path/posix';
 import { formatBytes } from '../../core/units/bytes.ts';
-import { ageOf } from '../../diagnosis/words.ts';
+import { ageOf, timeOf } from '../../diagnosis/words.ts';
 import type { OffsiteCopy } from '../../etcd/client/offsite/copies.ts';
 import { type Io, wantsColour } from '../../io/io.ts';
 import type { ListedSnapshot } from '../../snapshots/listing.ts';
-import { fitLines, fittedTable, table, width } from '../output/text/columns.ts';
+import type { ListedSchedule } from '../../snapshots/schedule.ts';
+import { fitLines, fittedTable, labelledRows, table, width } from '../output/text/columns.ts';
 import { type Paint, painter } from '../output/text/paint.ts';
 
 const SIZE_COLUMN = 3;
@@ -20,6 +21,23 @@ export const styleFor = ({ out, env, clock }: Io): Style => ({
   columns: out.isTTY ? out.columns || 80 : Number.POSITIVE_INFINITY,
   nowMs: clock.now(),
 });
+
+/** Renders the interval, the retention, the remote and the next time of a schedule. Ends with a newline. */
+export function renderSchedule(schedule: ListedSchedule, { paint, columns, nowMs }: Style): string {
+  const { everyHours, keep, directory, isActive, nextMs, failure, options } = schedule;
+  const { keep_days = '0', remote = '', remote_keep = '0' } = options;
+  const daily = keep_days === '0' ? '' : `, and the last of each of ${keep_days} days`;
+  const copies = remote_keep === '0' ? 'all copies' : `the newest ${remote_keep}${daily}`;
+  const due = nextMs === undefined ? 'not known' : `${timeOf(nextMs)}, in ${ageOf(Math.max(0, nextMs - nowMs))}`;
+  const rows: (readonly [string, string])[] = [
+    ['schedule', `every ${everyHours} h, into ${directory}`],
+    ['keeps', `the newest ${keep}${daily}`],
+    ['remote', remote === '' ? 'none' : `${remote}, which keeps ${copies}`],
+    ['next', isActive ? due : paint('red', 'never, because the timer is stopped')],
+  ];
+  if (failure) rows.push(['last', paint('red', `failed at ${timeOf(failure.atMs)}: ${failure.why}`)]);
+  return `${labelledRows(rows, columns).join('\n')}\n`;
+}
 
 /** Renders a table of off-site copies. Ends with a newline. */
 export function renderCopies(copies: readonly OffsiteCopy[], { paint, columns, nowMs }: Style): string {

@@ -31,6 +31,8 @@ export interface SnapshotSchedule {
   readonly isActive: boolean;
   /** True if the snapshot script comes from an earlier release. */
   readonly isOutdated?: true;
+  /** When the timer will take the next snapshot. */
+  readonly nextMs?: number;
   /** The newest complete snapshot. */
   readonly last?: { readonly path: string; readonly takenMs: number };
   /** When the timer was written. It is set only if there is no snapshot yet. */
@@ -123,6 +125,7 @@ export function parseSchedule(output: string, etcdCluster: string): ScheduleFoun
     addresses: fields.has('addresses') ? [...new Set(text('addresses').match(/\S+/g))] : undefined,
     isActive: text('ActiveState') === 'active',
     last: takenMs === undefined ? undefined : { path: `${directory}/${text('last')}`, takenMs },
+    nextMs: Number(text('next')) * 1000 || undefined,
     installedMs: (takenMs === undefined && Number(text('installedAt')) * 1000) || undefined,
     isOutdated: Number(fields.get('scriptFormat')) < SCRIPT_FORMAT ? true : undefined,
     failure: failure || undefined,

@@ -16,6 +16,8 @@ sed -n 's|^OnCalendar=|calendar=|p' "$units/$unit.timer"
 stat --format=installedAt=%Y -- "$units/$unit.timer"
 echo "scriptFormat=$(sed -n 's/^# format: //p' "/usr/local/sbin/$unit")"
 systemctl show "$unit.timer" --property=ActiveState
+next=$(systemctl show "$unit.timer" --property=NextElapseUSecRealtime) next=${next#*=}
+[ -z "$next" ] || date --date="$next" +next=%s 2> /dev/null
 systemctl show "$unit.service" --property=Result,ExecMainExitTimestampMonotonic
 set -f; set -- "$1" $(sed -n 's/^ExecStart=//p' "$units/$unit.service")
 printf 'directory=%s\nkeep=%s\n' "$4" "$5"

@@ -13,6 +13,7 @@ export const readSchedule: Program = ([name], { cluster, machine }) => {
     `clock=${Math.floor(cluster.clock.now() / 1000)}`,
     `calendar=${/^OnCalendar=(.*)/m.exec(timer)?.[1]}`,
     showUnit(machine, `${unit}.timer`, 'ActiveState'),
+    `next=${nextElapse(timer, cluster.clock.now())}`,
     showUnit(machine, `${unit}.service`, 'Result'),
     `directory=${directory}`,
     `keep=${keep}`,
@@ -22,6 +23,12 @@ export const readSchedule: Program = ([name], { cluster, machine }) => {
       : []),
   ]);
 };
+
+/** Returns the next time of a timer in seconds. The hosts of the model use UTC. */
+function nextElapse(timer: string, nowMs: number): number {
+  const intervalS = 3600 * Number(/ 00\/(\d+):/.exec(timer)?.[1] ?? 24);
+  return (Math.floor(nowMs / 1000 / intervalS) + 1) * intervalS;
+}
 
 const listedIn = (text = ''): readonly string[] => text.match(/\S+/g) ?? [];
 

@@ -53,7 +53,8 @@ export function listedInputs({ header, events }: JournalContents): Readonly<Reco
   return { ...header.about.inputs, ...Object.fromEntries(hidden) };
 }
 
-function namesIn(value: unknown): readonly string[] {
+/** Returns the names in an input, which may be a list or a string with commas. */
+export function namesIn(value: unknown): readonly string[] {
   if (typeof value === 'string') return value.split(',').map(name => name.trim());
   return Array.isArray(value) ? value.flatMap(one => namesIn(one)) : [];
 }
