@@ -28,7 +28,7 @@ const BUDGETS: Readonly<Record<string, Readonly<Record<string, number>>>> = {
   'replace-failed-member': { commands: 455, cmsh: 19, passes: 7 },
   'replace-online-member': { commands: 710, cmsh: 68, passes: 8 },
   'restart-api-server': { commands: 55, cmsh: 3, passes: 0 },
-  'restore-cluster': { commands: 835, cmsh: 26, passes: 9 },
+  'restore-cluster': { commands: 835, cmsh: 27, passes: 9 },
   'restore-keys': { commands: 70, cmsh: 0, passes: 0 },
   'restore-member': { commands: 300, cmsh: 10, passes: 7 },
   'rolling-restart': { commands: 290, cmsh: 2, passes: 2 },
