@@ -49,6 +49,11 @@ export async function planFrom(
   loaded: LoadedInventory,
   inputs: Outcome<Inputs>,
 ): Promise<LoadedPlan | number> {
+  // Without all inputs, the playbook would seem to have errors that it does not have.
+  if (hasErrors(inputs.diagnostics)) {
+    await printDiagnostics(io, inputs.diagnostics);
+    return exit.invalid;
+  }
   const withImplicitHosts = loaded.value && !isShippedName(name) ? withLocalhost(loaded.value) : loaded.value;
   const inventory = withImplicitHosts && withRunDefaults(io, withImplicitHosts, options.via);
   const hosts = inventory ? { ...loaded, value: inventory } : loaded;

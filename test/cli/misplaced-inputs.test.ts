@@ -10,6 +10,8 @@ const here = await site({
     token: { type: string, secret: true, default: null }
   tasks: []
 `,
+  'plain.yml': '- hosts: all\n  tasks:\n    - debug: { msg: "{{ greeting }}" }\n',
+  'broken.yml': 'greeting: [hello\n',
 });
 afterAll(() => here.remove());
 
@@ -46,3 +48,9 @@ test.each(['run site.yml site.yml -e nodes=a', 'run site.yml verify', 'run site.
     expect(exitCode).toBe(3);
   },
 );
+
+test('a broken file of inputs is the only error, although the playbook then lacks a variable', async () => {
+  const { exitCode, stderr } = await here.quorate('run', 'plain.yml', '-i', 'a,', '-e', '@broken.yml');
+  expect(exitCode).toBe(3);
+  expect(stderr.match(/^error: .*/gm)).toEqual([expect.stringContaining('broken.yml cannot be read')]);
+});

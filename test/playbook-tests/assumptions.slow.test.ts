@@ -124,3 +124,14 @@ describe('`expect` checks files, keys and settings', () => {
     expect([exitCode === 0, said]).toEqual([output === '1 passed', expect.stringContaining(output)]);
   });
 });
+
+test('an answer that only check mode asks for counts as used', async () => {
+  const playbook = playOf('node001', '{ file: { path: /a/b/c, state: file }, check_mode: true }');
+  expect((await (await projectWith(playbook)).quorate('test')).exitCode).toBe(4);
+
+  const here = await projectWith(playbook, 'answers: [module: file]');
+  expect(await here.quorate('test', '--strict')).toMatchObject({
+    exitCode: 0,
+    stdout: expect.stringContaining('answered: the module file on node001'),
+  });
+});

@@ -59,9 +59,14 @@ export class Stubs {
     return this.#answers.some(({ module }) => module !== undefined && shortName(module) === shortName(name));
   }
 
-  /** True if an answer fits this task, even if it is used up. */
+  /**
+   * True if an answer fits this task, even if it is used up. That answer counts as used, because it keeps the real
+   * module from running, also in check mode, where its result is never asked for.
+   */
   fitsTask(host: string, name: string, given: Params): boolean {
-    return this.#answers.some(answer => isForTask(answer, name, given) && isForHost(answer, host));
+    const answer = this.#answers.find(one => isForTask(one, name, given) && isForHost(one, host));
+    if (answer) this.#noteUse(answer, host);
+    return answer !== undefined;
   }
 
   /** Finds the stubbed answer for a command. `forms` are the alternative spellings of that command. */
@@ -91,13 +96,17 @@ export class Stubs {
     throw this.missing;
   }
 
+  #noteUse(answer: WrittenStub, host: string): void {
+    this.#used.set(answer, new Set(this.#used.get(answer)).add(host));
+  }
+
   #take(host: string, question: string, fits: (answer: WrittenStub) => boolean): WrittenStub | undefined {
     const fitting = [...this.#answers.entries()].filter(([, one]) => fits(one) && isForHost(one, host));
     for (const [index, answer] of fitting) {
       const uses = this.#uses.get(`${index} ${host}`) ?? 0;
       if (uses === answer.times) continue;
       this.#uses.set(`${index} ${host}`, uses + 1);
-      this.#used.set(answer, new Set(this.#used.get(answer)).add(host));
+      this.#noteUse(answer, host);
       return answer;
     }
     if (fitting.length === 0) return undefined;

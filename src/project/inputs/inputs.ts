@@ -29,7 +29,9 @@ export async function readInputs(io: Pick<Io, 'cwd' | 'vault'>, given: readonly 
         code: 'invalid-input',
         severity: 'error',
         message: read,
-        hint: 'write -e name=value or -e @file.yml',
+        hint: text.startsWith('@')
+          ? 'after -e @, name a YAML or JSON file that maps names to values'
+          : 'write -e name=value or -e @file.yml',
       });
     } else {
       Object.assign(values, read.values);
