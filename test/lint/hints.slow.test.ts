@@ -89,7 +89,7 @@ const CASES = [
   ['refused-change', '--allow voters-down', 'leave awaitStop save snapshot -rejoin +rejoinAllowed'],
   ['refused-change', 'before this task, and run it', 'leave awaitStop save -rejoin +snapshot +rejoinAllowed'],
   ['live-data', '`state: inactive`', 'snapshot leave +awaitStop save remove'],
-  ['unchecked-delete', 'marker: write', 'stop -saveUnmarked +save startAgain'],
+  ['unchecked-delete', 'marker: write', 'snapshot leave awaitStop -saveUnmarked +save remove'],
   ['unusable-copy', '/cm/shared/backup/etcd', '-snapshotToTmp +snapshotToShare'],
   ['wrong-node', 'delegate_to: "node003"', 'snapshot leave -awaitStopHere +awaitStop remove'],
   ['unguarded-stop', '`systemd_service` with `delegate_to`', '-stopWithPdsh +stop startAgain'],

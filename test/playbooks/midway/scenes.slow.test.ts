@@ -122,7 +122,7 @@ test.each(['bcm', 'systemd', 'kubeadm'])(
     const { cluster, status, type } = await scene(3, platform);
     const stop = after('Wait until etcd has stopped on node003', () => 'stop');
     const { events } = await type('quorate run migrate-member -e from=node003 -e to=node004', stop);
-    expect(recordedEnding(events).suggestions.slice(-3)).toMatchObject([
+    expect(recordedEnding(events).advice.choices.slice(-3)).toMatchObject([
       { purpose: 'To continue the run', command: expect.stringMatching(/^quorate resume \S+$/) },
       { purpose: 'To take its changes back instead', command: 'quorate run start-member -e node=node003' },
       { cost: 'removes node004 for good', command: expect.stringMatching(/^quorate run remove-member -e id=\w+$/) },

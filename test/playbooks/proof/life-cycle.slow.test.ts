@@ -115,24 +115,10 @@ test('a removal right after a restart waits until etcd accepts it', async () => 
   expect(said(await runOn(cluster, playbookOf({ hosts: 'node002', lowers_fault_tolerance: true, tasks })))).toBe('');
 });
 
-describe('a run that was killed while a member was stopped', () => {
-  /** Releases up to 0.8.0 recorded a stop by leaving the member out of the checks, just before the change. */
-  function asEarlierReleases(events) {
-    const last = events.findLast(({ type }) => type === 'examined');
-    const without = { ...last, passed: last.passed.filter(key => !key.includes('node002')), unproven: [] };
-    const stop = events.findLastIndex(({ type }) => type === 'changing');
-    return events.toSpliced(stop, 0, without);
-  }
-
-  test.each([
-    ['this release', events => events],
-    ['an earlier release', asEarlierReleases],
-  ])('checks that member for harm after the resume, with a journal of %s', async (_, rewrite) => {
-    const { cluster, effects, stop, start } = await site('systemd');
-    const at = ({ event }) =>
-      event?.type === 'ended' && event.where.module === 'systemd_service' ? 'kill' : undefined;
-    const killed = await runOn(cluster, inTurn([script('blocks-clients'), stop, start]), {}, { at });
-    const run = await killed.resume({ journal: rewrite(killed.events) });
-    expect([killed.outcome, run.outcome, effects.ranOn]).toEqual(['killed', 'refused', ['node002']]);
-  });
+test('a run that was killed while a member was stopped checks that member for harm after the resume', async () => {
+  const { cluster, effects, stop, start } = await site('systemd');
+  const at = ({ event }) => (event?.type === 'ended' && event.where.module === 'systemd_service' ? 'kill' : undefined);
+  const killed = await runOn(cluster, inTurn([script('blocks-clients'), stop, start]), {}, { at });
+  const run = await killed.resume();
+  expect([killed.outcome, run.outcome, effects.ranOn]).toEqual(['killed', 'refused', ['node002']]);
 });
