@@ -89,13 +89,9 @@ function printMissingFiles(io: Io, { id, about, command }: Recorded, options: Re
   const missing = paths.filter(path => !existsSync(path));
   if (missing.length === 0) return false;
   const without = withAnswers(commandLine(io, [command, id], options, resumeOptions), options, { acceptChanges: true });
-  const lines = [
-    `quorate: the run has read files that are gone: ${missing.join(', ')} [plan-changed]`,
-    `The journal does not have their values. Put them back, and ${command} again.`,
-    'If you have removed them on purpose:',
-    `  ${without}`,
-  ];
-  io.err.write(`${lines.map(line => visibleLine(line)).join('\n')}\n`);
+  io.err.write(`quorate: the run has read files that are gone: ${visibleLine(missing.join(', '))} [plan-changed]\n`);
+  io.err.write(`The journal does not have their values. Put them back, and ${command} again.\n`);
+  io.err.write(`If you have removed them on purpose:\n  ${visibleLine(without)}\n`);
   return true;
 }
 

@@ -55,6 +55,9 @@ function variablesOfFile(path: string, text: string): ReadonlyMap<string, string
   return new Map(root.entries.map(({ key, value }) => [key, flowYaml(value, encrypted => encrypted)]));
 }
 
+/** Matches an encrypted value in JSON. It changes with each edit of its file, whose own digests show what is new. */
+const ENCRYPTED = /\$ANSIBLE_VAULT;[^"']*/g;
+
 /** A variable counts once for all hosts. If they share its value, it does not change when one of them leaves. */
 function variablesOfHosts(hosts: VariableSources['hosts']): ReadonlyMap<string, string> {
   const names = new Set(hosts.values().flatMap(({ vars = {} }) => Object.keys(vars)));
@@ -66,5 +69,5 @@ function variablesOfHosts(hosts: VariableSources['hosts']): ReadonlyMap<string, 
       ? first
       : JSON.stringify(owners.map(host => [host.name, host.vars?.[name]]));
   };
-  return new Map(names.values().map(name => [name, textOf(name)]));
+  return new Map(names.values().map(name => [name, textOf(name).replaceAll(ENCRYPTED, '')]));
 }

@@ -3,7 +3,8 @@ import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { exit } from '../../../../src/io/io.ts';
-import { announce, announced, GATE, playOn, projectWith, RUN } from './project.ts';
+import { encryptVault } from '../../../../src/language/runtime/vault.ts';
+import { announce, announced, GATE, playOn, printedOptions, projectWith, RUN } from './project.ts';
 
 async function failedRun(files: Readonly<Record<string, string>>, options = '') {
   const project = await projectWith(playOn('web', [announce('first'), GATE, announce('last-{{ word }}')]), files);
@@ -37,12 +38,23 @@ describe.each([
   test('stops the resume if it is gone', async () => {
     const { type, folder } = await failedRun(files, options);
     await rm(join(folder, file));
-    expect(await type('resume RUN')).toMatchObject({
+    const refused = await type('resume RUN');
+    expect(printedOptions(refused)).toEqual(['--accept-changes']);
+    expect(refused).toMatchObject({
       exitCode: exit.refused,
       said: expect.stringMatching(`files that are gone: \\S+/${file} `),
       commands: [],
     });
   });
+});
+
+test('after an edit of an encrypted file, only the variable with another value is named', async () => {
+  const encrypted = (word: string, salt: number): string =>
+    encryptVault(`word: ${word}\nlogin: hunter2\npin: 7351294\n`, 'sesame', Buffer.alloc(32, salt));
+  const files = { 'group_vars/web.yml': encrypted('older', 1), password: 'sesame' };
+  const { type, write } = await failedRun(files, '--vault-password-file password');
+  await write('group_vars/web.yml', encrypted('newer', 2));
+  expect((await type('resume RUN')).said).toMatch(/\[plan-changed\]\n\S+web\.yml: word\nTo resume/);
 });
 
 test('a value of -e still overrides its file if the resume is given that file again', async () => {
