@@ -14,7 +14,16 @@ export interface PhaseOptions {
 }
 
 /** The statuses from least to most important. A phase shows the most important status of its steps. */
-const WEIGHT: readonly Ended['status'][] = ['skipped', 'ok', 'changed', 'rescued', 'stopped', 'unreachable', 'failed'];
+const WEIGHT: readonly Ended['status'][] = [
+  'skipped',
+  'ok',
+  'changed',
+  'ignored',
+  'rescued',
+  'stopped',
+  'unreachable',
+  'failed',
+];
 
 /** A phase of a shipped procedure: the current step while it runs, and one line when it has ended. */
 export class PhaseBoard extends Board {
@@ -37,7 +46,10 @@ export class PhaseBoard extends Board {
     return this.isOpen ? 'below text' : 'in order';
   }
 
-  override end(host: string, on: string, ended: Ended): void {
+  override end(host: string, on: string, given: Ended): void {
+    // Shipped steps find out whether a host answers by ignoring that it does not, which is no failure.
+    const isAnswer = given.status === 'ignored' && given.error?.code === 'unreachable';
+    const ended: Ended = isAnswer ? { ...given, status: 'ok' } : given;
     // Omit an error that ends the run, because the summary shows it a few lines further down.
     super.end(host, on, ended.status === 'rescued' ? ended : { ...ended, error: undefined });
   }
@@ -109,7 +121,7 @@ export class PhaseBoard extends Board {
   }
 }
 
-/** Returns the status that a step contributes to its phase. Ignored failures and yes/no checks count as `ok`. */
+/** Returns the status that a step contributes to its phase. Yes/no checks count as `ok`. */
 function statusInPhase(ended: Ended): Ended['status'] {
   if (isChange(ended)) return 'changed';
   return WEIGHT.includes(ended.status) ? ended.status : 'ok';

@@ -103,3 +103,11 @@ test('a command in a warning keeps a line of its own', async () => {
   const message = "To delete them:\n  ssh node001 'rm -r -- /old'\nthese stay on node002";
   expect(await screenAfter(planOf(['Add']), { type: 'warning', message })).toMatch(/^ +ssh node001 'rm -r -- \/old'$/m);
 });
+
+test.each([
+  ['task-failed', '! Add the nodes'],
+  ['unreachable', '✔ Add the nodes'],
+])('a phase with an ignored error %s is shown as "%s"', async (code, line) => {
+  const ignored = { ...ended('Take a snapshot', 'ignored'), error: { code, message: 'it has failed' } };
+  expect(await screenAfter(planOf([])[1], started('Take a snapshot'), ignored, runEnded('done'))).toContain(line);
+});
