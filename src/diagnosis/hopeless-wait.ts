@@ -58,8 +58,9 @@ export function watchForObstacles(probe: Probe, code: Code = 'stalled'): FindCau
   let cause: Cause | undefined;
   return async (suspect, starts, hasExpired) => {
     const { host, result } = suspect;
-    // The limit for a failed unit can pass before the first examination.
-    if (hasExpired) return suspect.toleratesFailures ? causeOn(host, await lastingProblem(suspect), true) : undefined;
+    // A limit can pass before the first examination, and a host is not examined while its platform is to act.
+    const isUnexamined = suspect.toleratesFailures || suspect.awaitsPlatform;
+    if (hasExpired) return isUnexamined ? causeOn(host, await lastingProblem(suspect), true) : undefined;
     if (suspect.awaitsPlatform && starts.waitedMs < ACTING_MS) return undefined;
     if (clock.now() - examinedMs < EXAMINE_EVERY_MS) return cause;
     examinedMs = clock.now();
@@ -135,8 +136,10 @@ async function whyNotRunning(
   const { unit, lastFailure } = report;
   // The other errors of a supervisor may pass, such as that of an image that is being pulled.
   if (unit.starterSays?.startsWith(REFUSES_POD)) return { why: unit.starterSays };
-  const measured = lastFailure === undefined ? undefined : await measuredObstacle(suspect, node);
-  if (measured) return measured;
+  // A full disk may keep the platform from even trying, so that etcd logs no failure.
+  if (isFull(report.disk)) return { why: 'no space left on device' };
+  const cutOff = lastFailure !== undefined && hasFoundNoPeer(node) ? await failedConnection(suspect, node) : undefined;
+  if (cutOff && cutOff.graceMs !== Infinity) return cutOff;
 
   const { writes_settings } = platformOf(host.cluster).traits;
   const { obstacles = [] } = valueIfRead(await attempt(() => readNextStart(host, settings))) ?? {};
@@ -151,13 +154,6 @@ async function whyNotRunning(
   const problem = { why: text, repair, namesHost: !obstacle && why !== undefined, mayBeUsual: why === undefined };
   if (toleratesFailures || !keepsFailing) return { ...problem, graceMs: Infinity };
   return writes_settings ? { ...problem, graceMs: WRITING_MS } : { ...problem, mayBeUsual: false };
-}
-
-/** Finds what makes every start fail, however often the platform tries. */
-async function measuredObstacle(suspect: Suspect, node: ExaminedNode): Promise<Problem | undefined> {
-  if (isFull(node.report.disk)) return { why: 'no space left on device' };
-  const problem = hasFoundNoPeer(node) ? await failedConnection(suspect, node) : undefined;
-  return problem?.graceMs === Infinity ? undefined : problem;
 }
 
 async function failedConnection({ host, members, needs }: Suspect, node: ExaminedNode): Promise<Problem | undefined> {

@@ -1,4 +1,5 @@
 import type { Answer, ModuleCase } from '../../../src/sdk/testing/module-case.ts';
+import { examinationStubs } from '../../support/examination-stubs.ts';
 import { SETTINGS_COMMAND, settingsPrinted } from '../../support/settings-printed.ts';
 
 const SHOW = 'systemctl show --property=LoadState,ActiveState,SubState,MainPID,NRestarts,UnitFileState,Result -- etcd';
@@ -39,7 +40,13 @@ export function polledUnit(unit: string, first: string, ...later: readonly strin
 function notRestarted(runsWith: string, configured: string): NonNullable<ModuleCase['hosts']> {
   const [unit, process] = [configured, runsWith].map(flag => settingsPrinted({ flags: [flag] }).split('== arguments'));
   return {
-    node003: { answers: { [SHOW]: running(7), [SETTINGS_COMMAND]: `${unit?.[0]}== arguments${process?.[1]}` } },
+    node003: {
+      answers: {
+        ...examinationStubs({}),
+        [SHOW]: running(7),
+        [SETTINGS_COMMAND]: `${unit?.[0]}== arguments${process?.[1]}`,
+      },
+    },
   };
 }
 

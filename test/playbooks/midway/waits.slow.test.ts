@@ -47,6 +47,13 @@ test("the runner's own wait for a restarted member names a full disk", async () 
   expect(named.atMs - events.findLast(({ type }) => type === 'changing').atMs).toBeLessThan(30_000);
 });
 
+test('a wait that expires names a full disk, although no start has failed', async () => {
+  const cluster = await memoryCluster({ voters: 3 });
+  fillDisk(cluster.machine('node004'));
+  const { error } = await runOn(cluster, play('{ systemd_check: { unit: etcd, timeout: 20 }, delegate_to: node004 }'));
+  expect(error.message).toContain('no space left on device');
+});
+
 test.each([
   ['disk-full', fillDisk, null],
   ['node-unreachable', machine => machine.powerOff(), 'quorate run remove-member -e node=node004'],
