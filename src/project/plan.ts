@@ -24,7 +24,12 @@ import { checkTopology } from './run/connector.ts';
 import type { LoadedPlan } from './run/loaded-plan.ts';
 
 /** The options that determine the plan. With `json`, the user is never prompted. */
-type PlanOptions = Partial<PlaybookOptions> & Pick<RunCommandOptions, 'json' | 'yes'> & Pick<LoadOptions, 'texts'>;
+type PlanOptions = Partial<PlaybookOptions> &
+  Pick<RunCommandOptions, 'json' | 'yes'> &
+  Pick<LoadOptions, 'texts'> & {
+    /** Reports that BCM gave no inventory, in place of the finding. */
+    readonly onBcmError?: (message: string) => void;
+  };
 
 /**
  * Builds the plan from the inventory, inputs and playbook, and prints any findings. Returns the exit status instead if
@@ -35,6 +40,11 @@ export async function planOf(io: Io, name: string, options: PlanOptions): Promis
     loadInventory(io, options.inventory, playbookPath(io, name)),
     readInputs(io, options.extraVars ?? []),
   ]);
+  const bcmError = hosts.value ? undefined : hosts.diagnostics.find(({ code }) => code === 'bcm-refused');
+  if (bcmError && options.onBcmError) {
+    options.onBcmError(bcmError.message);
+    return statusOf([bcmError]);
+  }
   const cluster = inputs.value?.values.etcd_cluster;
   const clusterInventory =
     hosts.value && inventoryForCluster(hosts.value, typeof cluster === 'string' ? cluster : undefined);

@@ -26,6 +26,7 @@ import { withUnlockedKey } from '../../snapshots/unlock-key.ts';
 import { terminalPrompts } from '../terminal-prompts.ts';
 import { warnOfUnknownRisks } from '../unknown-risks.ts';
 import { viewsOfRun } from '../views.ts';
+import { printEndingWithoutInventory } from '../without-inventory.ts';
 
 /** Implements `quorate run`. */
 export async function runCommand(process: Io, name: string, given: RunCommandOptions): Promise<number> {
@@ -33,7 +34,9 @@ export async function runCommand(process: Io, name: string, given: RunCommandOpt
   if (!prepared) return exit.invalid;
   const { io, options } = prepared;
   warnOfUnknownRisks(io, options.allow);
-  const loaded = await planOf(io, name, options);
+  const startMs = io.clock.now();
+  const onBcmError = (message: string) => printEndingWithoutInventory(io, message, io.clock.now() - startMs);
+  const loaded = await planOf(io, name, { ...options, onBcmError });
   if (typeof loaded === 'number') return loaded;
   if (!(await checkProcedure(io, loaded, options))) return exit.invalid;
   const { plan, inventory } = loaded;
