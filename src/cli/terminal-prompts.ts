@@ -49,7 +49,7 @@ export function terminalPrompts(
       if (isConfirmed) interrupts.outliveTerminal?.();
       return isConfirmed === true;
     },
-    prompt: text => question(`${text} (press Enter to continue): `),
+    prompt: (text, needsAnswer) => question(needsAnswer ? `${text}: ` : `${text} (press Enter to continue): `),
     async decide(what) {
       for (;;) {
         const answer = (await question(`${what}.\nWas it completed? Type done, again or stop: `)).trim().toLowerCase();

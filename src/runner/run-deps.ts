@@ -39,8 +39,8 @@ export interface OwedHandlers {
 export interface Prompts {
   /** Shows the changes and asks for confirmation. */
   ask?(steps: readonly PlannedChange[]): Promise<boolean>;
-  /** Shows a prompt and returns the line that the user types. */
-  prompt?(text: string): Promise<string>;
+  /** Shows a prompt and returns the line that the user types. With `needsAnswer`, Enter alone does not continue the run. */
+  prompt?(text: string, needsAnswer?: boolean): Promise<string>;
   /** Asks whether an interrupted task that must run only once was completed. */
   decide?(what: string, where: Where): Promise<'done' | 'again' | 'stop'>;
 }

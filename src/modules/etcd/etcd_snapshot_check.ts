@@ -95,7 +95,7 @@ export const etcdSnapshotCheck = observe<typeof params, typeof returns>({
     const probe = await snapshotHolder(asked, path, hosts);
     const there = await probe.read(readCommand(['test', '-f', path]));
     if (there.code !== 0)
-      throw new Failure('task-failed', `there is no snapshot ${path} on ${hosts.join(', ')}`, {
+      throw new Failure('invalid-value', `there is no snapshot ${path} on ${hosts.join(', ')}`, {
         note: await newestSnapshots(probe, hosts, directory),
       });
     const { size, sha256, hasChecksum } = await checkOnAllHosts(probe, also_on, path, without_checksum);

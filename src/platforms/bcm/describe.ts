@@ -1,6 +1,6 @@
 import { posix } from 'node:path';
 import type { EtcdCluster } from '../../core/cluster.ts';
-import type { Choice } from '../../core/commands/choice.ts';
+import { type Choice, runAgain } from '../../core/commands/choice.ts';
 import { Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
 import { parseOptions } from '../../etcd/model/settings.ts';
@@ -259,7 +259,7 @@ async function noOverlay(
     why = `the overlay ${overlay} starts members of the etcd cluster ${role.etcdCluster}, not of ${etcd_cluster}`;
   const say = fitting ? `-e overlay=${fitting.name}` : `-e etcd_cluster=${others[0]?.role.etcdCluster}`;
   return new Failure('bcm-refused', `${why}; overlays with etcd: ${shown || 'none'}`, {
-    ...(others.length === 0 ? { choices: [SEE_OVERLAYS] } : { note: `use ${say}` }),
+    choices: [others.length === 0 ? SEE_OVERLAYS : runAgain(say)],
   });
 }
 

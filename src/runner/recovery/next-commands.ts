@@ -9,6 +9,7 @@ import {
   writeChoice,
 } from '../../core/commands/choice.ts';
 import { costOf } from '../../core/commands/costs.ts';
+import { isShippedName, STATUS } from '../../core/commands/next-command.ts';
 import type { UndoSummary } from '../../core/event.ts';
 import { Refused } from '../../core/failure.ts';
 import type { HalfDone } from '../../core/survey/half-done.ts';
@@ -45,7 +46,8 @@ export function nextChoices(fault: TaskFault, pass: Pass, { undo, resume, ...lef
   const canResume = hasChanged(pass) || hasTriedOwnAction(pass) || deps.recordedRun !== undefined;
   const recovery = recoveryCommands({ resume: canResume ? resume : undefined, undo: undo?.command, ...leftovers });
   const onward = choicesToContinue(fault, recovery.on, pass);
-  const next = write(undo ? afterUndo(undo, fault, onward) : onward, deps);
+  const offered = undo ? afterUndo(undo, fault, onward) : onward;
+  const next = write(hasEtcd(deps) ? offered : offered.filter(({ command }) => command !== STATUS), deps);
   const back = write(recovery.back, deps);
   const needsStatus = fault.kind === 'interrupted' && canResume && !leftovers.hasQuorum;
   return {
@@ -60,6 +62,17 @@ export function nextChoices(fault: TaskFault, pass: Pass, { undo, resume, ...lef
     next,
     back: back.some(step => next.some(({ command }) => command.startsWith(step.command))) ? [] : back,
   };
+}
+
+/** Under BCM, a cluster also exists while no node has its role. */
+const hasEtcd = ({ inventory: { groups }, clusters }: RunDeps): boolean =>
+  ['headnode', ...clusters.map(({ group }) => group)].some(group => (groups.get(group)?.length ?? 0) > 0);
+
+/** A check of a shipped playbook that offers no command of its own has found a wrong input. */
+function seeInputs({ suggestions }: RunDeps): readonly Choice[] {
+  const playbook = suggestions.run?.playbook ?? '';
+  if (playbook === '' || !isShippedName(playbook)) return [];
+  return [{ purpose: 'Correct the command. To see its inputs', command: `quorate doc ${playbook}` }];
 }
 
 function hasChanged({ deps, progress }: Pass): boolean {
@@ -124,7 +137,8 @@ function choicesToContinue(fault: TaskFault, resume: string | undefined, pass: P
   if (kind === 'refused' && isSameCommand) return [status];
   // An initial check that failed will fail again, unless the user sets other inputs or follows the advice of `status`.
   const isInitialCheck = isUnchanged && INPUT_CODES.has(failure.code) && !recordedRun?.rewind;
-  if (isInitialCheck && !hasTriedOwnAction(pass) && !restsOnResults(fault, pass)) return [status];
+  if (isInitialCheck && !hasTriedOwnAction(pass) && !restsOnResults(fault, pass))
+    return failure.choices.length > 0 ? [status] : [...seeInputs(pass.deps), status];
   return [status, onward(`When the cause is repaired, ${action}`)];
 }
 

@@ -114,7 +114,7 @@ export const cases: readonly ModuleCase[] = [
     ...on({ [there]: { code: 1 }, [newest]: `${listed.join('\n')}\n` }),
     expect: {
       failure: {
-        code: 'task-failed',
+        code: 'invalid-value',
         message: /^there is no snapshot .* on node001$/,
         hint: /^the newest snapshots, latest first: \S+etcd-node003-20260401083002, \S+etcd-node001-7$/,
       },

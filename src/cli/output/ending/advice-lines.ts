@@ -11,7 +11,7 @@ export interface ShownAdvice {
 
 /** Renders the note, and then each choice. */
 export function adviceLines({ note, choices }: ShownAdvice, paint: Paint, columns: number): readonly string[] {
-  const ofNote = note ? sentence(note.endsWith('.') ? note : `${note}.`, columns) : [];
+  const ofNote = note ? sentence(/[.?]$/.test(note) ? note : `${note}.`, columns) : [];
   return [...ofNote, ...choices.flatMap(choice => choiceLines(choice, paint, columns))];
 }
 

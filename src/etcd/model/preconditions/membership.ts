@@ -126,10 +126,10 @@ function* needsOneMember(playbook: string, inputs: MemberInputs, situation: Star
   yield* needsQuorum(situation);
   const matches = targetMembers(inputs, situation);
   if (id !== '' && matches.length === 0 && !situation.isRepeated)
-    yield refusal(
-      `no member has the ID ${id}; members are ${listOf(situation.members.map(member => member.id))}`,
-      SEE_STATUS,
-    );
+    yield refusal(`no member has the ID ${id}; members are ${listOf(situation.members.map(member => member.id))}`, {
+      ...SEE_STATUS,
+      purpose: 'To list the nodes and IDs',
+    });
   const isElsewhere = (member: PlacedMember): boolean =>
     id === '' && (nodeOfMember(member, situation) ?? node) !== node;
   if (matches.length > 1 || matches.some(isElsewhere))
