@@ -15,7 +15,7 @@
       default: ""
   common_params:
     [overlay, learners_overlay, etcd_cluster, spool, api_manifests, backup_dir, keep, start_timeout, stop_timeout,
-     settle_timeout]
+     settle_timeout, unmark]
   tasks:
     - name: Check the cluster
       block:

@@ -418,6 +418,7 @@ describe('platforms', () => {
             'mark-restored-nodes.yml',
             'read-before-restore.yml',
             'set-cluster-options.yml',
+            'unmark-nodes.yml',
           ];
       const present = new Set([
         ...(await readdir(join(folder, 'platforms', steps))),

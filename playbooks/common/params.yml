@@ -89,3 +89,7 @@ scratch_dir:
   description: The directory below which a snapshot is kept or restored while it is read
   type: string
   default: /var/tmp
+unmark:
+  description: Under BCM, also take the node's mark as a data node off, which otherwise stays
+  type: boolean
+  default: false

@@ -5,6 +5,9 @@
   loop_control: { loop_var: node }
   vars: { steps: "{{ plan.node_steps[node] }}" }
 
+- include_tasks: platforms/{{ site.steps }}/unmark-nodes.yml
+  when: unmark and site.traits.has_head_node
+
 - name: Remove the member {{ id }}
   when: plan.unplaced_url != ''
   block:

@@ -49,3 +49,31 @@ test.each([
     playbooks,
   );
 });
+
+const mark = {
+  module: 'cmsh_device',
+  on: 'head',
+  changes: [{ what: 'node004: datanode', before: 'no', after: 'yes' }],
+  starts: [],
+  risks: [],
+};
+
+test.each([
+  ['has set it', [mark, addition], { id: 'd4', unmark: 'true' }],
+  ['has found it', [addition], { id: 'd4' }],
+])('the way back takes the mark of a data node off only if it is its own: the run %s', (_, changes, inputs) => {
+  expect(findHalfDone(changes, { members: [member, learner] }, locator)).toMatchObject([{ inputs }]);
+});
+
+test('a mark that no step takes off is said to stay', () => {
+  const [{ cost }] = choicesToUndo(findHalfDone([mark, stop], { members: [{ ...member, health: 'down' }] }, locator));
+  expect(cost).toBe('node004 stays a data node');
+});
+
+test('a removal that the guard would refuse beside a voter that is down says so', () => {
+  const members = [
+    { ...member, health: 'unhealthy' },
+    { ...voter, health: 'healthy' },
+  ];
+  expect(choicesToUndo(findHalfDone([addition], { members }, locator))[0].cost).toBe('needs node003 back first');
+});

@@ -10,7 +10,9 @@ export interface HalfDone {
   readonly inputs: Readonly<Record<string, string>>;
   /** The name of the member that the playbook removes, if the inputs have only its ID. */
   readonly member?: string | undefined;
-  /** The changes of the members that none of the steps undoes, such as "node003 stays removed". */
+  /** The voters that are down, beside which the guard would refuse the step. */
+  readonly awaits?: readonly string[] | undefined;
+  /** The changes that none of the steps undoes, such as "node003 stays removed". */
   readonly stays?: string | undefined;
   /** The hosts that have lost their etcd role. BCM deletes their data at their next boot. */
   readonly withoutRole?: readonly string[] | undefined;
@@ -19,13 +21,15 @@ export interface HalfDone {
 /** Offers the steps in their order. They are called a way back only if the members would then be those of before. */
 export function choicesToUndo(steps: readonly HalfDone[], hasQuorum = true): readonly Choice[] {
   const stays = steps.find(step => step.stays)?.stays;
-  return steps.map(({ playbook, inputs, member }, index) => {
-    const needs = member !== undefined && !hasQuorum ? 'needs a quorum' : undefined;
-    const step = { command: { playbook, inputs }, member, cost: needs };
+  return steps.map(({ playbook, inputs, member, awaits = [] }, index) => {
+    const needsVoters = awaits.length > 0 ? `needs ${awaits.join(', ')} back first` : undefined;
+    const needs = member !== undefined && !hasQuorum ? 'needs a quorum' : needsVoters;
+    const cost = [inputs.unmark && 'takes off its mark as a data node', needs].filter(Boolean).join('; ');
+    const step = { command: { playbook, inputs }, member, cost: cost || undefined };
     if (index > 0) return { ...step, purpose: 'And after that' };
     if (stays === undefined) return { ...step, purpose: 'To take its changes back instead' };
     const purpose = playbook === 'cancel-add' ? `To give up on ${inputs.node ?? member} instead` : 'To give up instead';
-    return { ...step, purpose, cost: [stays, needs].filter(Boolean).join('; ') };
+    return { ...step, purpose, cost: [stays, cost].filter(Boolean).join('; ') };
   });
 }
 
@@ -42,7 +46,10 @@ export function findHalfDone(
     ...addedMembers(changes, now, locator),
     ...stoppedApiServers(changes),
   ];
-  const stays = lastingChanges(changes, now, steps).join(', and ');
+  const marked = markedNodes(changes).filter(node => !steps.some(({ member }) => member === node));
+  const isMember = (node: string): boolean => now?.members.some(member => hostOf(member, locator) === node) === true;
+  const marks = marked.filter(node => !isMember(node)).map(node => `${node} stays a data node`);
+  const stays = [...lastingChanges(changes, now, steps), ...marks].join(', and ');
   return stays === '' ? steps : steps.map(step => ({ ...step, stays }));
 }
 
@@ -101,7 +108,12 @@ function stoppedMembers(
   const [playbook, input] = isMinority ? ['start-member', 'node'] : ['start-cluster', 'nodes'];
   const lostRoles = halfDoneOn(outOfOverlay, 'the run has taken the etcd role from', playbook, input);
   return [
-    ...lostRoles.map(step => ({ ...step, withoutRole: outOfOverlay })),
+    // BCM restarts the other voters when a node gets its role back.
+    ...lostRoles.map(step => ({
+      ...step,
+      withoutRole: outOfOverlay,
+      awaits: isMinority ? downVoters(now, locator, outOfOverlay) : undefined,
+    })),
     ...halfDoneOn(stopped, 'the run has stopped etcd on', 'start-member', 'node'),
   ];
 }
@@ -118,13 +130,27 @@ function addedMembers(
     made.filter(({ change }) => change.startsWith('add-')).map(({ member }) => [member.peerUrl, member.name]),
   );
   return [...added].toReversed().flatMap(([peerUrl, name]) => {
-    const { id = '', role } = now?.members.find(member => member.peerUrl === peerUrl) ?? {};
+    const { id = '', role, health } = now?.members.find(member => member.peerUrl === peerUrl) ?? {};
     if (!/^[0-9a-f]+$/.test(id) || (role === 'voter' && replaces)) return [];
     const playbook = role === 'learner' ? 'cancel-add' : 'remove-member';
-    return [
-      { what: `the run has added ${name ?? peerUrl} as a ${role}`, playbook, inputs: { id }, member: name ?? peerUrl },
-    ];
+    const member = name ?? peerUrl ?? '';
+    const inputs = markedNodes(changes).includes(member) ? { id, unmark: 'true' } : { id };
+    const awaits = role === 'voter' && health === 'healthy' ? downVoters(now, locator) : undefined;
+    return [{ what: `the run has added ${member} as a ${role}`, playbook, inputs, member, awaits }];
   });
+}
+
+/** Returns the hosts of the voters that are down, or undefined if there is none. */
+function downVoters(now: MembershipView | undefined, locator: MemberLocator, except: readonly string[] = []) {
+  const down = (now?.members ?? []).filter(({ role, health }) => role === 'voter' && health !== 'healthy');
+  const hosts = down.map(member => hostOf(member, locator)).filter(host => !except.includes(host));
+  return hosts.length > 0 ? hosts : undefined;
+}
+
+/** Returns the nodes that the run has made data nodes of BCM. */
+function markedNodes(changes: readonly OwnChange[]): readonly string[] {
+  const settings = changes.filter(({ module }) => module === 'cmsh_device').flatMap(change => change.changes);
+  return settings.flatMap(({ what, after }) => (after === 'yes' ? (/^(.+): datanode$/.exec(what)?.[1] ?? []) : []));
 }
 
 /** True if a voter has lost its etcd role while it was down. It cannot return, because BCM then deletes its data. */

@@ -163,10 +163,11 @@ export class ClusterHistory {
   #addChange(event: Extract<RunEvent, { type: 'changing' }>): void {
     const change = ownChangeOf(event, verdictsAt(this.#record, event.where));
     const { risks, starts, changes } = change;
-    // Keep only changes that affect members or services, since a run may have millions of others.
+    // Keep only changes that affect members, services or BCM's devices, since a run may have millions of others.
     if (
       risks.length > 0 ||
       starts.length > 0 ||
+      change.module === 'cmsh_device' ||
       changes.some(({ after }) => after === 'stopped' || after === 'started' || after === 'restarted')
     )
       this.#changes.push(change);
