@@ -54,6 +54,8 @@
             fail_msg: >-
               different versions are installed: {{ versions | join(', ') }}. To get the same one everywhere,
               {{ plan.install_hint }}
+            next: { shell: "{{ plan.install_command }}" }
+            purpose: To update the nodes from their image
         - name: Check that the members can be updated to that version
           assert: { that: item.problem == '', fail_msg: "{{ item.item.node }}: {{ item.problem }}" }
           loop: "{{ found.results | unique(attribute='problem') | list }}"
@@ -62,7 +64,9 @@
           debug: { msg: "{{ item }}" }
           loop: "{{ found.results | map(attribute='warnings') | flatten | unique | list }}"
         - name: Show how to get a newer version
-          debug: { msg: "all members run the installed version. To get a newer one, {{ plan.install_hint }}" }
+          debug:
+            msg: all members run the installed version. To get a newer one, {{ plan.install_hint }}
+            next: { shell: "{{ plan.install_command }}" }
           when: outdated == []
 
     - name: Take a snapshot

@@ -26,7 +26,7 @@ export type RunEffect =
       readonly text: string;
       readonly inPlan?: 'warning' | 'note' | 'condition';
       readonly verbosity?: number;
-      readonly next?: NextCommand | undefined;
+      readonly next?: NextCommand | string | undefined;
     }
   /** Adds fields to the result. */
   | { readonly kind: 'result'; readonly fields: Readonly<Record<string, Json>> }

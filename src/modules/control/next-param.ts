@@ -18,11 +18,18 @@ const run = Type.Object(
   { additionalProperties: false },
 );
 
+const line = Type.Object(
+  { shell: Type.String({ description: 'A line for a shell. If it is empty, nothing is suggested.' }) },
+  { additionalProperties: false },
+);
+
 /** The parameter with which `assert` and `debug` suggest a command. */
-export const nextParam = Type.Union([Type.Literal('status'), run], {
+export const nextParam = Type.Union([Type.Literal('status'), run, line], {
   description:
-    'A command to suggest after the message: `status`, or a run with `playbook`, `inputs` and `allow`. It gets the inventory, the cluster and the login options of this run.',
+    'A command to suggest after the message: `status`, a run with `playbook`, `inputs` and `allow`, or a line as `shell`. A command of quorate gets the inventory, the cluster and the login options of this run.',
 });
 
-export const nextCommandOf = (next: Static<typeof nextParam> | undefined): NextCommand | undefined =>
-  next === 'status' ? STATUS : next;
+export function nextCommandOf(next: Static<typeof nextParam> | undefined): NextCommand | string | undefined {
+  if (next === 'status') return STATUS;
+  return next && 'shell' in next ? next.shell || undefined : next;
+}

@@ -1,4 +1,3 @@
-import { hintOf } from '../../core/commands/advice.ts';
 import { Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
 import { observe } from '../../core/module.ts';
@@ -102,6 +101,7 @@ const returns = Type.Object({
   steps: clusterDescription.properties.steps,
   is_update: Type.Boolean({ description: 'True for `update-etcd`, whose restarts may then change the minor version.' }),
   install_hint: Type.String({ description: 'How to install another version of etcd on the nodes of the members.' }),
+  install_command: Type.String({ description: 'The command that completes that; empty if there is none.' }),
   address_hints: Type.Record(Type.String(), Type.String(), {
     description: 'By node: how to correct the address in its certificate.',
   }),
@@ -186,6 +186,7 @@ export const etcdPreconditions = observe<typeof params, typeof returns>({
       const wipedBoot = given.of === 'replace-online-member' ? given.boot : undefined;
       await requireCopyPlace(probe, { node, copiesDir, backupDir, databaseBytes: db_size, wipedBoot }, site);
     }
+    const install = advice.install(status.member_nodes.toSorted());
     return {
       ...status,
       ...findingsOf(probe, status, site),
@@ -202,7 +203,8 @@ export const etcdPreconditions = observe<typeof params, typeof returns>({
       has_head_node: traits.has_head_node,
       local_api_servers: traits.local_api_servers,
       is_update: given.of === 'update-etcd',
-      install_hint: hintOf(advice.install(status.member_nodes.toSorted())) ?? '',
+      install_hint: install.note,
+      install_command: install.command ?? '',
       address_hints: Object.fromEntries(
         [...site.nodes, ...given.nodes].map(node => [
           node,

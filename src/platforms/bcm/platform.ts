@@ -77,8 +77,8 @@ export const bcm: Platform = {
   manualSteps: bcmSteps,
   advice: {
     install: nodes => ({
-      note: 'update the package cm-etcd in the software image of the nodes',
-      choices: [{ purpose: 'Then', command: `cmsh -c "device; imageupdate -w -n ${nodes.join(',')}"` }],
+      note: 'update the package cm-etcd in the software image, and then the nodes',
+      command: `cmsh -c "device; imageupdate -w -n ${nodes.join(',')}"`,
     }),
     correctAddress: node =>
       `BCM takes the address from the role etcd::host and the device, so correct it there: cmsh -c "device; use ${node}; interfaces; list"`,
