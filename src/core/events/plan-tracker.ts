@@ -39,7 +39,7 @@ export class PlanTracker {
   readonly #made = new Set<PlanStep>();
   /** In a shipped procedure, a step includes the waits that follow its change, up to the next change or phase. */
   #settling: Where | undefined;
-  /** A step with a failed wait that a `rescue` section has caught. That section may yet fail the run. */
+  /** A step with a failed wait that was rescued or ignored. A later task may yet report it, and fail the run. */
   #rescued: Where | undefined;
 
   constructor(onState: (step: PlanStep, state: StepState) => void = () => {}) {
@@ -147,7 +147,7 @@ export class PlanTracker {
   /** Lets a step share the fate of a wait that belongs to it. */
   #endWait(where: Where, status: Status): void {
     if (!this.#settling || this.#stepsOf(where).length > 0) return;
-    if (status === 'rescued') this.#rescued = this.#settling;
+    if (status === 'rescued' || status === 'ignored') this.#rescued = this.#settling;
     if (status === 'failed' || status === 'unreachable' || status === 'stopped') this.#stop(status === 'stopped');
   }
 
