@@ -283,7 +283,7 @@ export function world(more: WorldOptions = {}): World {
     hosts: new Map(
       hosts.map(name => [name, { name, connection: 'ssh', address: `10.0.0.${name}`, vars: more.hostVars ?? {} }]),
     ),
-    groups: new Map(Object.entries({ all: hosts, ...more.groups })),
+    groups: new Map(Object.entries({ all: hosts, headnode: [], ...more.groups })),
   };
   const events: RunEvent[] = [];
   const jobs: World['jobs'] = [];

@@ -22,7 +22,8 @@ export interface HalfDone {
 export function choicesToUndo(steps: readonly HalfDone[], hasQuorum = true): readonly Choice[] {
   const stays = steps.find(step => step.stays)?.stays;
   return steps.map(({ playbook, inputs, member, awaits = [] }, index) => {
-    const needsVoters = awaits.length > 0 ? `needs ${awaits.join(', ')} back first` : undefined;
+    // Before a later step, the earlier ones have started what the run had stopped.
+    const needsVoters = index === 0 && awaits.length > 0 ? `needs ${awaits.join(', ')} back first` : undefined;
     const needs = member !== undefined && !hasQuorum ? 'needs a quorum' : needsVoters;
     const cost = [inputs.unmark && 'takes off its mark as a data node', needs].filter(Boolean).join('; ');
     const step = { command: { playbook, inputs }, member, cost: cost || undefined };

@@ -66,7 +66,7 @@ export function nextChoices(fault: TaskFault, pass: Pass, { undo, resume, ...lef
 
 /** Under BCM, a cluster also exists while no node has its role. */
 const hasEtcd = ({ inventory: { groups }, clusters }: RunDeps): boolean =>
-  ['headnode', ...clusters.map(({ group }) => group)].some(group => (groups.get(group)?.length ?? 0) > 0);
+  groups.has('headnode') || clusters.some(({ group }) => (groups.get(group)?.length ?? 0) > 0);
 
 /** A check of a shipped playbook that offers no command of its own has found a wrong input. */
 function seeInputs({ suggestions }: RunDeps): readonly Choice[] {

@@ -131,14 +131,14 @@ it.each<[string, (state: State) => void, Partial<typeof given>, RegExp, string]>
     () => {},
     { overlay: 'other' },
     /no overlay other .*overlays with etcd: kube-default-etcd/,
-    'use -e overlay=kube-default-etcd',
+    expect.stringMatching(/^if -e overlay=kube-default-etcd is right, run it again/),
   ],
   [
     'another etcd cluster',
     () => {},
     { etcd_cluster: 'prod' },
     /no overlay .*etcd cluster prod; overlays with etcd/,
-    'use -e etcd_cluster=kube-default',
+    expect.stringMatching(/^if -e etcd_cluster=kube-default is right, run it again/),
   ],
   [
     'several overlays',

@@ -125,7 +125,10 @@ test.each(['bcm', 'systemd', 'kubeadm'])(
     expect(recordedEnding(events).advice.choices.slice(-3)).toMatchObject([
       { purpose: 'To continue the run', command: expect.stringMatching(/^quorate resume \S+$/) },
       { purpose: 'To take its changes back instead', command: 'quorate run start-member -e node=node003' },
-      { cost: 'removes node004 for good', command: expect.stringMatching(/^quorate run remove-member -e id=\w+$/) },
+      {
+        cost: `removes node004 for good${platform === 'bcm' ? '; takes off its mark as a data node' : ''}`,
+        command: expect.stringMatching(/^quorate run remove-member -e id=\w+( -e unmark=true)?$/),
+      },
     ]);
     await cluster.pass(90);
     const back = ['quorate run start-member -e node=node003', 'quorate run remove-member -e node=node004'];

@@ -116,7 +116,7 @@ describe('the interrupted addition of a member', () => {
     const resumed = await run.resume();
     expect([resumed.outcome, changesOf(resumed)]).toEqual(['refused', []]);
     expect(resumed.error.message).toMatch(/node002 no longer answers/);
-    expect(nextOf(resumed)[0]).toMatch(/^quorate run cancel-add -e id=[0-9a-f]+$/);
+    expect(nextOf(resumed)[0]).toMatch(/^quorate run cancel-add -e id=[0-9a-f]+ -e unmark=true$/);
   });
 
   test('is not resumed if somebody has replaced its learner by another', async () => {
