@@ -186,7 +186,7 @@ describe('a non-repeatable task that was interrupted on a host that has lost its
       /“count \(two\)” on here must run only once; it was started at \S+Z, and its outcome is unknown/,
     );
     expect(refused.stdout).toContain(
-      `${again(run)} --assume-done p0.t0 if it was, or ${again(run)} --repeat p0.t0 if not`,
+      `If it was:\n  ${again(run)} --assume-done p0.t0\nIf it was not:\n  ${again(run)} --repeat p0.t0`,
     );
     expect(await logged()).toBe('one\ntwo\n');
 

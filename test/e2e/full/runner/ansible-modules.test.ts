@@ -90,7 +90,17 @@ describeOnLab('modules of Ansible', () => {
 
   /** The result of each task. */
   async function run(playbook: string, ...words: readonly string[]) {
-    const command = [join(projectRoot, 'bin/quorate'), 'run', playbook, '-i', 'hosts', '--yes', '--json', ...words];
+    const command = [
+      join(projectRoot, 'bin/quorate'),
+      'run',
+      playbook,
+      '-i',
+      'hosts',
+      '--yes',
+      '--json',
+      '-v',
+      ...words,
+    ];
     const [program = '', ...args] = [...access.inNetwork, ...command];
     const env = { PATH: access.PATH, QUORATE_STATE_DIR: join(folder, 'state') };
     const { stdout, stderr } = await execa(program, args, { cwd: folder, env, reject: false, stdin: 'ignore' });
