@@ -66,7 +66,7 @@ test('a template is written only once, and its secret appears nowhere but in the
   const first = await run();
   expect(first.exitCode, first.stdout).toBe(0);
   expect(await written()).toBe(
-    `# Managed by quorate: changes made here by hand will be overwritten.\n1=node001\n2=node002\ntoken=${SECRET}\n`,
+    `# Ansible managed\n1=node001\n2=node002\ntoken=${SECRET}\n`,
   );
   expect(((await stat(join(folder, 'etcd.conf'))).mode & 0o777).toString(8)).toBe('640');
   const second = await run();

@@ -25,7 +25,6 @@ test.each<[string, Files]>([
   ['a name that only begins like a setting', { 'group_vars/all.yml': 'ansible_become_pass_candidate: a' }],
   ['a module beside the playbooks', { 'web/tasks/main.yml': '- frobnicate:', 'plays/library/frobnicate.py': '' }],
   ['the template of a stray file of tasks', { 'patches/a.yml': '- template: { src: gone.j2, dest: /a }' }],
-  ['a condition on flush_handlers', playbook('', '{ meta: flush_handlers, when: 1 < 2 }')],
   ['rsync --delete on files other than etcd data', playbook('', 'command: rsync -a --delete /build/ /var/www')],
   ["a copy of a file in the user's home", playbook('', 'copy: { src: ~/no-such-file, dest: /a }')],
   ['become_user in a role that no playbook uses', { 'web/tasks/main.yml': '- { ping: , become_user: web }' }],

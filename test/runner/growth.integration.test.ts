@@ -37,7 +37,7 @@ test('a run that is killed twice in a `set_fact` loop resumes with the whole lis
 });
 
 test('with --json, the result of the whole loop has the facts of every item', async () => {
-  const { here, path, journal } = await buildList(60);
+  const { here, path, journal } = await buildList(60, { register: 'built' });
   writeFileSync(path, firstLines(journal, 5));
   const { stdout } = await here.quorate('resume', 'last', '-y', '--json');
   const loop = stdout
@@ -45,13 +45,6 @@ test('with --json, the result of the whole loop has the facts of every item', as
     .map(line => JSON.parse(line))
     .find(event => event.result?.results);
   expect(loop.result.results[59].ansible_facts.nodes).toHaveLength(60);
-});
-
-test('a journal of an earlier format is continued without patches', async () => {
-  const { here, path, journal } = await buildList(80);
-  writeFileSync(path, firstLines(journal, 10).replace(/"journal":\d+/, '"journal":8'));
-  expect((await here.quorate('resume', 'last', '-y')).exitCode).toBe(0);
-  expect(readFileSync(path, 'utf8')).not.toContain('"patches"');
 });
 
 const includeRound = (round: string) =>

@@ -12,7 +12,7 @@
     - debug: { msg: who is left }
   handlers:
     - name: woken
-      debug: { msg: a handler is done all the same }
+      debug: { msg: only on a host that goes on }
 - name: end_batch
   hosts: [node001, node002, node003]
   serial: 2

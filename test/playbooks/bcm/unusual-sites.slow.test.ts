@@ -20,7 +20,7 @@ test('without an environment module, the commands of a plan set what the module 
 test('all members are found if `foreach -l` selects only the one that has the role on its device', async () => {
   const cluster = await memoryCluster({ voters: 3, site: ['foreach-own-roles', 'device-role'] });
   await addIdleNodes(cluster, 20);
-  const { events } = await runOn(cluster, '- hosts: headnode\n  tasks:\n    - etcd_site:\n');
+  const { events } = await runOn(cluster, '- hosts: headnode\n  tasks:\n    - { etcd_site: , register: site }\n');
   expect(events.find(event => event.type === 'ended').result.nodes).toEqual(['node001', 'node002', 'node003']);
 });
 

@@ -56,6 +56,13 @@ describe('the plan of status', () => {
     await stageOn(cluster).takeAway('node005');
     await cluster.cmsh(`${OVERLAY}; append nodes node005; commit`);
     await cluster.pass(SETTLE_S);
+    // Beside a single voter, such a node cannot be told from a member that a recovery by hand has left out.
+    const { plan, advice } = await statusOn(cluster);
+    const removal = 'quorate run remove-member -e node=node005';
+    expect(plan.map(({ action }) => action)).toEqual(['bring node005 back']);
+    expect(advice.reason).toContain(`Only if node005 never comes back: ${removal}`);
+
+    expect(await stageOn(cluster).type(removal)).toMatchObject({ exitCode: 0 });
     await followPlan(cluster);
     expect(votersOf(cluster)).toEqual(THREE);
   });

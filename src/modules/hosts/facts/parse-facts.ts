@@ -127,7 +127,7 @@ function distributionFacts(section: Sections): Facts {
   const { ID = '', ID_LIKE = '', NAME = '', VERSION = '', VERSION_CODENAME = '' } = release;
   const [, code = ''] = /\(([^()]+)\)/.exec(VERSION) ?? [];
   // The minor versions of Debian and CentOS are in files of their own. As in Ansible, only CentOS has it in its version.
-  const numberIn = (file: string) => /\d+\.\d+/.exec(section(file))?.[0];
+  const numberIn = (file: string) => /\b\d+\.\d+/.exec(section(file))?.[0];
   const version = (ID === 'centos' ? numberIn('redhat-release') : undefined) ?? release.VERSION_ID ?? '';
   const [major = ''] = version.split('.');
   const [, minor] = ((ID === 'debian' ? numberIn('debian-version') : undefined) ?? version).split('.');
