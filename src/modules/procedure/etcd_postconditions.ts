@@ -1,4 +1,4 @@
-import { ONLY_STATUS, runAgain } from '../../core/commands/choice.ts';
+import { ONLY_STATUS, runAgain, seeStatus } from '../../core/commands/choice.ts';
 import { Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
 import { observe } from '../../core/module.ts';
@@ -85,7 +85,7 @@ export const etcdPostconditions = observe<typeof params, typeof returns>({
     if (hasMeasuredGoals(measured)) {
       const missed = await missedGoals(measured, await readCluster(probe, accessOf(probe, { via })));
       // A resume would take the changes for done, so only a new run can reach the goal. Different data need a diagnosis.
-      const advice = { choices: [measured.same_data ? ONLY_STATUS : runAgain()] };
+      const advice = { choices: measured.same_data ? [ONLY_STATUS] : [seeStatus(), runAgain()] };
       if (missed.length > 0)
         throw new Failure('condition-not-met', `the goal is not reached: ${missed.join('; ')}`, advice);
     }

@@ -86,7 +86,9 @@ const returns = Type.Object({
   ...statusProperties,
   ...findings,
   ...workSchema.properties,
-  leader_last: nodes('`nodes`, or else the nodes of all members, with the leader last.'),
+  leader_last: nodes(
+    '`nodes`, or else the nodes of all members except a learner that never started, with the leader last.',
+  ),
   db_size: Type.Integer({ description: 'The size of the largest database, in bytes.' }),
   revision: Type.Integer({ description: 'The newest revision.' }),
   boot_id: Type.String({
@@ -258,7 +260,8 @@ function leaderLast(
   { members, member_nodes }: ClusterStatus,
   site: SiteParameter,
 ): string[] {
-  const all = of === 'renew-certificate' ? site.nodes : member_nodes.toSorted();
+  const unstarted = members.filter(({ role, started }) => role === 'learner' && !started).map(({ node }) => node);
+  const all = of === 'renew-certificate' ? site.nodes : member_nodes.filter(node => !unstarted.includes(node)).sort();
   const leader = members.find(member => member.leader)?.node;
   return (wanted.length > 0 ? wanted : all).toSorted((a, b) => Number(a === leader) - Number(b === leader));
 }

@@ -145,5 +145,5 @@ function howToAccept(refused: readonly PlannedChange[], allowed: readonly string
   const names = refused.flatMap(({ verdict }) => refusalsOf(verdict)).map(({ name }) => name);
   const allow = [...new Set(names)].filter(name => !allowed.includes(name));
   const cost = costOf({ playbook: '', allow });
-  return `Only if you accept the risk, add --allow ${allow.join(',')}${cost ? ` (${cost})` : ''}`;
+  return `The last resort, only if you accept the risk, is --allow ${allow.join(',')}${cost ? ` (${cost})` : ''}`;
 }

@@ -6,6 +6,7 @@ import { type MemoryCluster, memoryCluster } from '../../../src/memory-cluster/c
 import { setFlags } from '../../../src/memory-cluster/platforms/installed.ts';
 import type { AtMoment } from '../../../src/memory-cluster/process.ts';
 import { MANAGED } from '../../../src/stage/stage.ts';
+import { announceLearner } from '../../support/changes-by-hand.ts';
 import { type MemoryRun, type ProcessOptions, runOn } from '../../support/memory-cluster/runs.ts';
 import { announcementIn } from '../differences.ts';
 import { said, watch } from './watch.ts';
@@ -219,4 +220,12 @@ describe('a reboot by rolling-restart', () => {
     expect((await killed.resume(watched)).outcome).toBe('done');
     expect(watched.starts).toEqual(['node003', 'node001', 'node002']);
   });
+});
+
+test.each(MANAGED)('on %s, rolling-restart passes over a learner that has never started', async platform => {
+  const cluster = await memoryCluster({ voters: 3, platform });
+  announceLearner(cluster, 'node004');
+  const watched = watch(cluster);
+  expect(said(await runOn(cluster, 'rolling-restart', {}, watched))).toBe('');
+  expect(watched.starts).toEqual(['node002', 'node003', 'node001']);
 });

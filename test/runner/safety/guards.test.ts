@@ -229,7 +229,7 @@ describe('refusals', () => {
       error: {
         code: 'guard-refused',
         message: 'step 2, “promote”: it is refused (lost-quorum)',
-        hint: 'wait until it is healthy. Only if you accept the risk, add --allow lost-quorum',
+        hint: 'wait until it is healthy. The last resort, only if you accept the risk, is --allow lost-quorum',
       },
     });
   });

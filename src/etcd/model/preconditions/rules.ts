@@ -28,9 +28,10 @@ import {
 
 export function* needsQuorum(situation: StartingState): Refusals {
   const { healthy, voters, quorum, spareVoters } = observedQuorumStatus(situation);
+  const down = votersOf(situation.members).filter(({ health }) => health !== 'healthy');
   if (spareVoters < 0)
     yield refusal(
-      `there is no quorum: ${healthy} of ${voters} voters are healthy, but the quorum is ${quorum}`,
+      `there is no quorum: ${healthy} of ${voters} voters are healthy, but the quorum is ${quorum}; down: ${listOf(down.map(displayName))}`,
       SEE_STATUS,
     );
 }
