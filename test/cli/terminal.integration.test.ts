@@ -25,7 +25,7 @@ const PLAY = `- hosts: localhost
     - command: touch finished
 `;
 const RUN = 'quorate run play.yml -i hosts.yml --allow unseen -e ticket=CHG-7';
-const QUESTION = 'Go ahead with this step? Type yes or no:';
+const QUESTION = /Go ahead with (this step|these \d steps)\? Type yes or no:/;
 const PATIENCE = { timeout: 120_000 };
 
 let here: Site;
