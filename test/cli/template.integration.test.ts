@@ -65,9 +65,7 @@ const written = async () => await readFile(join(folder, 'etcd.conf'), 'utf8');
 test('a template is written only once, and its secret appears nowhere but in the target file', async () => {
   const first = await run();
   expect(first.exitCode, first.stdout).toBe(0);
-  expect(await written()).toBe(
-    `# Ansible managed\n1=node001\n2=node002\ntoken=${SECRET}\n`,
-  );
+  expect(await written()).toBe(`# Ansible managed\n1=node001\n2=node002\ntoken=${SECRET}\n`);
   expect(((await stat(join(folder, 'etcd.conf'))).mode & 0o777).toString(8)).toBe('640');
   const second = await run();
   expect(second.stdout).toContain('nothing was changed');
