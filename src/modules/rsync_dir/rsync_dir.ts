@@ -7,7 +7,7 @@ import { onNode, shellCommand } from '../../core/manual-steps.ts';
 import { type Change, converge } from '../../core/module.ts';
 import type { Static } from '../../core/schema.ts';
 import { accessOf, givenAccess } from '../../etcd/client/access.ts';
-import { isAssumedStopped } from '../../etcd/client/assumed.ts';
+import { assumedData, isAssumedStopped } from '../../etcd/client/assumed.ts';
 import { readWalDir } from '../../etcd/client/read-settings.ts';
 import { type Marker, markerPath, readMarker } from '../../facts/copy-marker.ts';
 import { REPLACE_COPY } from '../../host/scripts/move-data.ts';
@@ -120,7 +120,9 @@ export const rsyncDir = converge<typeof params, typeof returns, State>({
     const stale = given.marker === 'check' ? await whyStale(probe, src, source, accessOf(probe, given)) : undefined;
     if (stale !== undefined && given.on_stale === 'fail') throw staleCopy(probe, src, stale);
     const hasLog = !log || (given.marker === 'write' ? isMemberData(target) : log.exists);
-    const isComparable = target.exists && hasLog && stale === undefined;
+    // In a dry run, the member's data are still there although an earlier task would have wiped them.
+    const isWiped = given.marker === 'check' && probe.check && assumedData(probe, probe.name) === false;
+    const isComparable = target.exists && hasLog && !isWiped && stale === undefined;
     // A source that is in use may have changed again since it was copied.
     const isDone = applied !== undefined && copiedStates.has(applied);
     const lines =
