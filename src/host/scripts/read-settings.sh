@@ -48,10 +48,13 @@ for name in $names; do [ "$name" = "$unit.service" ] || aliases="$aliases $name"
 process() {
   read -r name <"/proc/$1/comm" && [ "$name" = etcd ] || return
   [ "$1" = "$main" ] || ! grep -qsaP "$PROXY_COMMAND" "/proc/$1/cmdline" || return
+  # The arguments are read last. If a failing etcd ends meanwhile, they are empty, and the process is passed over.
+  its_directory=$(readlink "/proc/$1/cwd")
+  its_environment=$(tr '\0' '\n' <"/proc/$1/environ"); denied=$?
   section "arguments $1" "$(tr '\0' '\n' <"/proc/$1/cmdline")"
   while read -r line; do case $line in */"$unit.service") section in-unit; break; esac; done <"/proc/$1/cgroup"
-  section directory "$(readlink "/proc/$1/cwd")"
-  if [ -r "/proc/$1/environ" ]; then section environment "$(tr '\0' '\n' <"/proc/$1/environ")" ETCD_
+  section directory "$its_directory"
+  if [ "$denied" = 0 ]; then section environment "$its_environment" ETCD_
   else section "unreadable-environment /proc/$1/environ"; fi
 }
 
