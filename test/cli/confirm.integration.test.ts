@@ -48,7 +48,7 @@ test.each<[string, string, Answers]>([
   expect(shown.endsWith(`\n${word}. Nothing was changed.\n`)).toBe(true);
   expect(shown.match(/^Planned changes$/gm)).toHaveLength(1);
   expect(exitCode).toBe(130);
-  expect((await here.quorate('runs')).stdout.split('\n')[1]).toMatch(/interrupted$/);
+  expect((await here.quorate('runs')).stdout.split('\n')[1]).toMatch(/interrupted +localhost$/);
 });
 
 test('the answer yes makes the change, also after invalid answers', async () => {

@@ -266,9 +266,7 @@ test('a resume retries only the failed task, and needs --accept-changes if the p
   const failed = await quorate('run', 'site.yml', '-i', 'hosts.yml');
   expect(failed).toMatchObject({
     exitCode: 4,
-    stdout: expect.stringMatching(
-      /:\n {2}\S+ quorate status -i hosts\.yml\n.*:\n {2}\S+ quorate resume \S+-site-\w+\n/,
-    ),
+    stdout: expect.stringMatching(/continue the run:\n {2}\S+ quorate resume \S+-site-\w+\n/),
   });
   expect(await resume()).toMatchObject({
     exitCode: 4,
@@ -342,7 +340,7 @@ test('`runs` lists, shows and prunes runs, and prunes unfinished ones only with 
   const [failed, done] = await runs();
   expect([failed?.outcome, done?.outcome]).toEqual(['failed', 'done']);
   expect((await quorate('runs')).stdout).toMatch(
-    /^RUN +BEGUN \(UTC\) +TOOK +WHO +OUTCOME\n\S+-site-\w+ .* failed\n\S+ .* done$/,
+    /^RUN +BEGUN \(UTC\) +TOOK +WHO +OUTCOME +NODES\n\S+-site-\w+ .* failed +here\n\S+ .* done +here$/,
   );
   const shown = await quorate('runs', 'show', done?.run ?? '');
   expect(shown.stdout).toMatch(/outcome +done\n\n\d\d:\d\d:\d\d +changed +\S+ +count, here\n +sh -c 'echo x/);
