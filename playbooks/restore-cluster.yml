@@ -80,7 +80,7 @@
       when: not site.traits.fences_absent_nodes and not restore.restores
 
     - include_tasks: steps/finish-restore.yml
-      vars: { is_foreseen: "{{ restore.starts and check_mode }}" }
+      vars: { is_foreseen: "{{ restore.starts and new_quorum is skipped }}" }
 
     - name: Show what else to restart
       debug: { msg: "{{ restore.watchers }}" }

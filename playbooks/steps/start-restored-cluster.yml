@@ -27,3 +27,4 @@
         stable_for: 0
         timeout: "{{ start_timeout }}"
       when: not check_mode
+      register: new_quorum

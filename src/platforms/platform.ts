@@ -1,4 +1,5 @@
 import type { EtcdCluster, PlatformName } from '../core/cluster.ts';
+import type { Advice } from '../core/commands/advice.ts';
 import type { MemberPlatform, Probe } from '../core/host.ts';
 import type { Inventory } from '../core/inventory.ts';
 import type { EffectiveRole } from './bcm/devices.ts';
@@ -88,7 +89,7 @@ export interface SeenService {
 /** The platform's own wording for hints, such as how to install another version of etcd. */
 export interface PlatformAdvice {
   /** How to install another version of etcd on these nodes. */
-  install(nodes: readonly string[]): { readonly note: string; readonly command?: string };
+  install(nodes: readonly string[]): Advice;
   /** How to correct the address for which the certificate of a node is issued. */
   correctAddress(node: string, address: string): string;
   /** Returns the shell command that creates a member's certificate, if a renewal needs the old one on this platform. */

@@ -176,7 +176,7 @@ test('a second person learns where the run is, follows it, and stops it as advis
   expect(exitCode).toBe(7);
   expect(stderr).toContain('it has reached step 1 of 2, and is at: Stop etcd');
   const follower = atTerminal(/to follow it: (.*)/.exec(stderr)[1]);
-  await follower.sees(/Step 1 of 1.*the run goes on/s);
+  await follower.sees(/Step 1 of 2.*the run goes on/s);
   expect(await atTerminal(/to stop it.*: (.*)/.exec(stderr)[1]).exitCode).toBe(0);
   await finishChange();
   await follower.sees('Interrupted after');

@@ -1,3 +1,4 @@
+import { writeAdvice } from '../../core/commands/advice.ts';
 import { Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
 import { observe } from '../../core/module.ts';
@@ -188,7 +189,7 @@ export const etcdPreconditions = observe<typeof params, typeof returns>({
       const wipedBoot = given.of === 'replace-online-member' ? given.boot : undefined;
       await requireCopyPlace(probe, { node, copiesDir, backupDir, databaseBytes: db_size, wipedBoot }, site);
     }
-    const install = advice.install(status.member_nodes.toSorted());
+    const install = writeAdvice(advice.install(status.member_nodes.toSorted()));
     return {
       ...status,
       ...findingsOf(probe, status, site),
@@ -205,8 +206,8 @@ export const etcdPreconditions = observe<typeof params, typeof returns>({
       has_head_node: traits.has_head_node,
       local_api_servers: traits.local_api_servers,
       is_update: given.of === 'update-etcd',
-      install_hint: install.note,
-      install_command: install.command ?? '',
+      install_hint: install.note ?? '',
+      install_command: install.choices[0]?.command ?? '',
       address_hints: Object.fromEntries(
         [...site.nodes, ...given.nodes].map(node => [
           node,

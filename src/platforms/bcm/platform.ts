@@ -78,7 +78,7 @@ export const bcm: Platform = {
   advice: {
     install: nodes => ({
       note: 'update the package cm-etcd in the software image, and then the nodes',
-      command: `cmsh -c "device; imageupdate -w -n ${nodes.join(',')}"`,
+      choices: [{ purpose: 'To update the nodes', command: `cmsh -c "device; imageupdate -w -n ${nodes.join(',')}"` }],
     }),
     correctAddress: node =>
       `BCM takes the address from the role etcd::host and the device, so correct it there: cmsh -c "device; use ${node}; interfaces; list"`,

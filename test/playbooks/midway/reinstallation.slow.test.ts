@@ -68,7 +68,7 @@ describe.each(['learner', 'rsync'])('a reinstallation with way=%s', way => {
     await scene.cluster.pass(120);
     expect(scene.cluster.machine('node002').isSshdDown).toBe(true);
     expect((await scene.status()).causes[0].text).toBe(
-      'node002 is booting or being installed (its status is INSTALLING)',
+      'the installer of node002 waits for a person to confirm its FULL install',
     );
     await expectResumeToFinish(scene);
   });
