@@ -100,7 +100,7 @@ async function readSummary(state: string, run: string): Promise<RecordedRunSumma
     const times = { begunAtMs: first?.atMs ?? birthtimeMs, lastAtMs: ended?.atMs ?? mtimeMs };
     const { hosts = [], inputs = {} } = first?.type === 'run-started' ? first : {};
     const nodes = isShippedName(playbook) ? [...new Set(NODE_INPUTS.flatMap(name => namesIn(inputs[name])))] : hosts;
-    return { run, outcome, playbook, user, host, ...times, nodes, note: options.note };
+    return { run, outcome, playbook, user, host, ...times, nodes, note: options?.note };
   } finally {
     await file.close();
   }

@@ -89,9 +89,23 @@ test('the JSON output lacks only the fields that the list of breaks names', asyn
   expect(unused(outputBreaks, missing)).toEqual([]);
 });
 
+/** The tasks of these runs name their folder, so their digests do not hold in the folder of a test. */
+const addMovedRun = (name: string, edit = (text: string) => text): Promise<string> =>
+  addJournal(here, name, text => edit(text).replaceAll(/"digest":"\w+",/g, ''));
+
+test('the digests of the completed tasks still tell the same value from another', async () => {
+  // The escaped slashes keep the input as it was recorded.
+  const keepFolder = (text: string) => text.replace('"folder":"/root/site"', '"folder":"\\/root\\/site"');
+  const same = await quorate('resume', await addJournal(here, '13-own-failed', keepFolder), '--yes');
+  expect(same).toMatchObject({ exitCode: 4, stderr: '', stdout: expect.stringContaining('test ended with status 1') });
+
+  const other = await quorate('resume', await addJournal(here, '13-own-failed'), '--yes');
+  expect(other).toMatchObject({ exitCode: 6, stderr: expect.stringContaining('“First” and “Greet”') });
+});
+
 test.each(['13-own-failed', '13-own-killed'])('the only unfinished run, %s, resumes with --yes alone', async name => {
-  await addJournal(here, '13-own-finished');
-  await addJournal(here, name);
+  await addMovedRun('13-own-finished');
+  await addMovedRun(name);
   await here.write('gate', '');
   expect(await quorate('resume')).toMatchObject({ exitCode: 2 });
   expect(await quorate('resume', '--yes')).toMatchObject(succeeds);
@@ -99,22 +113,22 @@ test.each(['13-own-failed', '13-own-killed'])('the only unfinished run, %s, resu
 });
 
 test('of two unfinished runs, --yes resumes neither', async () => {
-  await addJournal(here, '13-own-failed');
-  const latest = await addJournal(here, '13-own-killed');
+  await addMovedRun('13-own-failed');
+  const latest = await addMovedRun('13-own-killed');
   const { exitCode, stderr } = await quorate('resume', '--yes');
   expect(exitCode).toBe(2);
   expect(stderr).toMatch(new RegExp(`several runs are unfinished.*\\n.*quorate resume ${latest}$`));
 });
 
 test('an earlier run that this version cannot resume does not keep --yes from resuming the latest one', async () => {
-  await addJournal(here, '12-own-failed');
-  await addJournal(here, '13-own-killed');
+  await addMovedRun('12-own-failed');
+  await addMovedRun('13-own-killed');
   await here.write('gate', '');
   expect(await quorate('resume', '--yes')).toMatchObject(succeeds);
 });
 
 test('an edit of the playbook still has to be accepted', async () => {
-  const run = await addJournal(here, '13-own-failed');
+  const run = await addMovedRun('13-own-failed');
   await here.write('site.yml', (await textOf('site.yml')).replace('echo last', 'echo final'));
   const { exitCode, stderr } = await quorate('resume', run);
   expect(exitCode).toBe(6);
@@ -131,11 +145,9 @@ test.each([
   await here.write('site.yml', (await textOf('site.yml')).replace(before, after));
   await here.write('gate', '');
 
-  const refused = await quorate('resume', await addJournal(here, '13-own-failed', begunWith('quorate')));
+  const refused = await quorate('resume', await addMovedRun('13-own-failed', begunWith('quorate')));
   expect(refused).toMatchObject({ exitCode: 6, stdout: '', stderr: expect.stringContaining('with quorate 0.14.0') });
-  expect(await quorate('resume', await addJournal(here, '13-own-killed', begunWith('ansible')))).toMatchObject(
-    succeeds,
-  );
+  expect(await quorate('resume', await addMovedRun('13-own-killed', begunWith('ansible')))).toMatchObject(succeeds);
 });
 
 test("the shipped files in a run's journal read the address under its new name", () => {
