@@ -327,7 +327,7 @@ export interface Situation {
   readonly survivorSnapshots?: ReadonlyMap<string, Snapshot> | undefined;
   /** The recorded hosts whose data no quorum has removed, unless these data are gone. */
   readonly unsavedHosts?: readonly string[] | undefined;
-  /** Those of them that answer and lack the role, so that their next boot deletes their data. */
+  /** The `unsavedHosts` that are reachable and have no etcd role, so that their next boot deletes their data. */
   readonly unsavedNodes?: readonly string[] | undefined;
   /**
    * The unreachable hosts that have no member but may run an API server. A restore requires them to be declared as off.

@@ -44,7 +44,7 @@ export type RunEffect =
       readonly kind: 'check';
       readonly that: boolean;
       readonly message: string;
-      /** What to do, in words. */
+      /** Advice for the user if the condition is false. Commands belong in `choices`. */
       readonly hint?: string;
       readonly choices?: readonly Choice[] | undefined;
       /** Fields to add to the result if the condition is false. */

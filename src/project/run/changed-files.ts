@@ -106,8 +106,8 @@ function bySource(changed: readonly Variable[], { inputs, inventory }: LoadedPla
 export const titleOf = ({ kind, name }: Difference): string => (kind === 'hosts' ? `hosts (${name})` : name);
 
 /**
- * Names the variables that have changed, or shows a text in the format of `diff -u`. The lines around an edit are left
- * out, because one of them may have a password.
+ * Describes how a file has changed: by the names of the changed variables, or as a unified diff. The diff has no
+ * context lines, because they may contain a password.
  */
 export function detailsOf(difference: Difference): string {
   const what = titleOf(difference);
@@ -167,7 +167,7 @@ export function editsOf(
     isNewText({ source: { name, text }, start, end }) {
       const lineAt = (offset: number): number => text.slice(0, offset).split('\n').length;
       const [first, last] = [lineAt(start), lineAt(Math.max(start, end - 1))];
-      // Lines that were removed just behind a text may have been its end.
+      // A deletion right after the last line counts too, because it may have removed the end of the value.
       const touches = ({ newStart, newLines }: { newStart: number; newLines: number }): boolean =>
         newStart <= last + Number(newLines === 0) && newStart + newLines > first;
       return hunks.get(pathOf(name))?.some(touches) ?? otherFiles.includes(pathOf(name));

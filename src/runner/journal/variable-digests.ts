@@ -8,7 +8,7 @@ import { digest } from '../../core/digest.ts';
 import type { RecordedVariables } from '../../core/recorded-run.ts';
 import { saltedDigest } from './salted-digest.ts';
 
-/** For each source, such as a file, a text for the value of each variable. */
+/** The values of variables as text, keyed by their source, such as a file, and then by their name. */
 export type Variables = ReadonlyMap<string, ReadonlyMap<string, string>>;
 
 export interface Variable {
