@@ -85,8 +85,8 @@ async function lookOnce(
   const first = diagnose(gathered, site, atMs);
   const isHealthy = !first.findings.some(isMalfunction);
   const isBrief = isHealthy && !isThorough && isUnchanged(gathered, askedMs);
-  const needsUpdater = [...first.steps, ...(first.fallback?.steps ?? [])].some(({ run }) =>
-    updatesApiServers(run, gathered),
+  const needsUpdater = [...first.steps, ...(first.fallback?.steps ?? [])].some(
+    ({ command }) => typeof command === 'object' && updatesApiServers(command, gathered),
   );
   const [nodes, closerLooks, lacksUpdater] = await Promise.all([
     isBrief ? gathered.nodes : withSurroundings(probe, gathered.nodes),

@@ -2,12 +2,17 @@
 
 import type { EtcdCluster } from '../core/cluster.ts';
 import { type Advice, asSentence, hintOf, writeAdvice } from '../core/commands/advice.ts';
-import { type Caller, formatCommand, type NextInputs, STATUS } from '../core/commands/next-command.ts';
+import type { Choice } from '../core/commands/choice.ts';
+import { introduce, offer } from '../core/commands/choice.ts';
+import type { NextReport } from '../core/commands/next-command.ts';
+import { type Caller, STATUS } from '../core/commands/next-command.ts';
+import type { AdvisedNode } from '../core/manual-steps.ts';
 import { onNode } from '../core/manual-steps.ts';
 import type { ServiceCommands } from '../core/platform/service.ts';
-import type { ManualSteps } from '../platforms/manual-steps.ts';
+import type { ManualNode, ManualSteps } from '../platforms/manual-steps.ts';
 import { platformOf } from '../platforms/registry.ts';
-import type { Finding } from './finding.ts';
+import type { StatusReport } from './report-schema.ts';
+import type { Situation } from './situation.ts';
 
 /** The options with which `status` was called. Every suggested command repeats them. */
 export interface SiteInputs extends Caller {
@@ -15,26 +20,19 @@ export interface SiteInputs extends Caller {
   readonly cluster?: EtcdCluster;
 }
 
-/** Formats the command that runs a shipped playbook, for use in a hint. */
-export const runCommand = (
-  site: SiteInputs,
-  playbook: string,
-  inputs?: NextInputs,
-  allow?: readonly string[],
-): string => formatCommand({ playbook, inputs, allow }, site);
-
-export const commandText = (command: Finding['command'], site: SiteInputs): string | undefined =>
-  typeof command === 'object' ? formatCommand(command, site) : command;
-
-/** Returns the fields of a finding for advice that offers commands. */
-export function advising(given: Advice, site: SiteInputs): Pick<Finding, 'hint' | 'advice'> {
-  const advice = writeAdvice(given, site);
-  const hint = hintOf(advice);
-  return hint === undefined ? {} : { hint: asSentence(hint), advice };
+/** Writes advice as the report has it: in one line, and in parts if it offers commands. */
+export function hintFields(advice: Advice, site: SiteInputs): Pick<StatusReport['plan'][number], 'hint' | 'hintParts'> {
+  const written = writeAdvice(advice, site);
+  const hint = hintOf(written);
+  if (hint === undefined) return {};
+  const note = written.note === undefined ? [] : [{ text: asSentence(written.note), commands: [] }];
+  const offers = written.choices.map(choice => ({ text: introduce(choice), commands: [choice.command] }));
+  return { hint: asSentence(hint), ...(offers.length > 0 && { hintParts: [...note, ...offers] }) };
 }
 
-export const statusCommand = (site: SiteInputs, ...options: readonly string[]): string =>
-  formatCommand({ ...STATUS, options }, site);
+export const ACCEPT: NextReport = { ...STATUS, options: ['--accept'] };
+
+export const THEN_RESTART: Choice = offer('Then', { playbook: 'rolling-restart' });
 
 export { type ManualSteps, onNode };
 
@@ -44,6 +42,27 @@ export const manualSteps = ({ cluster }: SiteInputs, overlay?: string): ManualSt
 /** Returns the platform's shell commands for inspecting or restarting etcd on a node. */
 export const etcdCommands = ({ cluster }: SiteInputs): ServiceCommands => platformOf(cluster).etcd.commands;
 
+export const thenReload = (node: AdvisedNode): Choice => offer('Then', onNode(node, 'systemctl daemon-reload'));
+
+export const seeLog = (node: AdvisedNode, site: SiteInputs, purpose = 'Its log has more'): Choice =>
+  offer(purpose, onNode(node, etcdCommands(site).log));
+
+export const seeSettings = (node: AdvisedNode, site: SiteInputs, purpose = 'To see the settings of etcd'): Choice =>
+  offer(purpose, onNode(node, etcdCommands(site).settings));
+
+/** Says where the settings of a member are, and how a change of them takes effect. */
+export const whereSettingsAre = (
+  node: ManualNode,
+  { site, overlay }: Pick<Situation, 'overlay'> & { readonly site: SiteInputs },
+): Advice => manualSteps(site, overlay).correctOptions(node);
+
 /** Says what to do after the kubelet has refused a static pod. */
-export const afterRefusal = (node: Parameters<typeof onNode>[0]): string =>
-  `Give the node what the pod lacks, which the kubelet's settings may limit, or have the pod ask for less. The kubelet tries again only after a change of the manifest, or after this: ${onNode(node, 'systemctl restart kubelet')}`;
+export const afterRefusal = (node: AdvisedNode): Advice => ({
+  note: "Give the node what the pod lacks, which the kubelet's settings may limit, or have the pod ask for less",
+  choices: [
+    offer(
+      'The kubelet tries again only after a change of the manifest, or after this',
+      onNode(node, 'systemctl restart kubelet'),
+    ),
+  ],
+});

@@ -152,7 +152,7 @@ function whyNoQuorum(evidence: ClusterEvidence): Finding {
     return {
       kind: 'members-unknown',
       text: cannotAsk ?? 'no member of etcd answers, and no node has the data of one',
-      hint: 'Check that the hosts are those of the cluster, and that etcdctl works on them',
+      note: 'Check that the hosts are those of the cluster, and that etcdctl works on them',
     };
   if (allFollowOneLeader(cluster)) return overloadFindings(evidence);
   const lines = examinedMembers(evidence).flatMap(({ node }) => [

@@ -1,4 +1,7 @@
+import { offer } from '../core/commands/choice.ts';
 import { inputTexts, type NextRun } from '../core/commands/next-command.ts';
+import type { SiteInputs } from './commands.ts';
+import { hintFields } from './commands.ts';
 import type { StatusReport } from './report-schema.ts';
 import type { FailedRun } from './situation.ts';
 
@@ -6,15 +9,20 @@ import type { FailedRun } from './situation.ts';
  * If the suggested command has just failed without changing anything, the report says why instead of suggesting it
  * again.
  */
-export function withoutRepeatedAdvice(report: StatusReport, failed: FailedRun | undefined): StatusReport {
-  const { command, run } = report.advice;
+export function withoutRepeatedAdvice(
+  report: StatusReport,
+  failed: FailedRun | undefined,
+  site: SiteInputs,
+): StatusReport {
+  const { run } = report.advice;
   const [first, ...others] = report.causes;
   if (!run || !first || !failed || !repeatsFailedRun(run, failed)) return report;
   const { command: _, ...cause } = first;
-  const hint = `The command that fixes this has just failed: ${failed.why}. When you have fixed that, type: ${command}`;
+  const note = `The command that fixes this has just failed: ${failed.why}`;
+  const { hint = note, ...parts } = hintFields({ note, choices: [offer('When you have fixed that, type', run)] }, site);
   return {
     ...report,
-    causes: [{ ...cause, hint }, ...others],
+    causes: [{ ...cause, hint, ...parts }, ...others],
     advice: { command: null, reason: `${cause.text}. ${hint}`, instead: hint },
   };
 }

@@ -1,4 +1,5 @@
-import type { WrittenAdvice } from '../core/commands/advice.ts';
+import type { Advice } from '../core/commands/advice.ts';
+import { hintOf } from '../core/commands/advice.ts';
 import type { NextRun } from '../core/commands/next-command.ts';
 import { compareTexts } from '../core/value.ts';
 
@@ -189,8 +190,8 @@ export const KINDS = {
 
 export type FindingKind = keyof typeof KINDS;
 
-/** A problem found by a check. If no remedy exists for its kind, `command` and `hint` tell the user what to do. */
-export interface Finding {
+/** A problem found by a check. If no remedy exists for its kind, `command` and the advice tell the user what to do. */
+export interface Finding extends Advice {
   readonly kind: FindingKind;
   /** Set if the severity depends on more than the kind. Read it through `severityOf`. */
   readonly severity?: Severity;
@@ -204,9 +205,6 @@ export interface Finding {
   readonly node?: string | undefined;
   /** The command that fixes the problem: a shipped playbook or a shell command line. */
   readonly command?: NextRun | string | undefined;
-  readonly hint?: string | undefined;
-  /** The contents of `hint`, if it offers commands that are to be shown on lines of their own. */
-  readonly advice?: WrittenAdvice | undefined;
   /** Supporting details for the user: log lines, and differences from the healthy members. */
   readonly evidence?: readonly string[] | undefined;
   /**
@@ -228,10 +226,10 @@ export interface Finding {
   /** True if the plan ends with its manual step, because that changes what is known about the cluster. */
   readonly isLast?: true;
   /**
-   * Returns the combined text and hint if several nodes have this finding. It is needed if their texts differ in more
+   * Returns the combined text and note if several nodes have this finding. It is needed if their texts differ in more
    * than the node name.
    */
-  readonly shared?: (nodes: readonly string[]) => Pick<Finding, 'text' | 'hint'>;
+  readonly shared?: (nodes: readonly string[]) => Pick<Finding, 'text' | 'note'>;
 }
 
 export const effectOf = ({ kind }: Finding): Effect | undefined => KINDS[kind].effect;
@@ -309,12 +307,20 @@ function combined(first: Finding, parts: readonly Finding[]): Finding {
   const nodes = nodesOf(parts);
   if (first.shared) return { ...first, ...first.shared(nodes) };
   const commands = new Set(parts.flatMap(({ command }) => (typeof command === 'string' ? [command] : [])));
-  const isOneHint = parts.every(({ hint }) => hint === first.hint);
+  const isSameAdvice = parts.every(part => hintOf(part) === hintOf(first));
   return {
     ...first,
     text: withNodes(first, nodes),
     evidence: [...new Set(parts.flatMap(({ evidence = [] }) => evidence))],
     command: [...commands].join(' && ') || undefined,
-    hint: isOneHint ? first.hint : `${first.hint} (and likewise for ${nodes.slice(1).join(', ')})`,
+    ...(isSameAdvice ? {} : likewise(first, nodes.slice(1))),
   };
+}
+
+/** Extends the advice for one node to the others, without repeating its commands for each. */
+function likewise({ note, choices = [] }: Advice, others: readonly string[]): Advice {
+  const remark = `(and likewise for ${others.join(', ')})`;
+  const last = choices.at(-1);
+  if (!last) return { note: note && `${note} ${remark}` };
+  return { choices: choices.with(-1, { ...last, purpose: `${last.purpose} ${remark}` }) };
 }

@@ -22,11 +22,18 @@ const canWait = Type.Optional(
   }),
 );
 
+const hintParts = Type.Optional(
+  Type.Array(Type.Object({ text: Type.String(), commands: Type.Array(Type.String()) }), {
+    description: 'The hint, split into its sentences and their commands. Absent if it has no command.',
+  }),
+);
+
 const step = Type.Object({
   action: Type.String(),
   command: Type.Optional(text('Absent if a person has to act, or if it depends on the result of an earlier step.')),
   run: Type.Optional(run),
   hint: Type.Optional(text('What to do or wait for, or what to know before typing the command.')),
+  hintParts,
   canWait,
 });
 
@@ -34,11 +41,7 @@ const cause = Type.Object({
   kind: Type.String({ description: 'Stable. Later releases may add kinds.', examples: Object.keys(KINDS) }),
   severity: Type.Enum(['error', 'warning'], { description: 'A warning affects neither redundancy nor service yet.' }),
   text: Type.String(),
-  hintParts: Type.Optional(
-    Type.Array(Type.Object({ text: Type.String(), commands: Type.Array(Type.String()) }), {
-      description: 'The hint, split into its sentences and their commands.',
-    }),
-  ),
+  hintParts,
   sinceMs: Type.Optional(Type.Number({ description: 'The first check that had it. Absent if that is this one.' })),
   evidence: Type.Optional(Type.Array(text('A line of the log, or a difference from the healthy members.'))),
   command: Type.Optional(text('That of the step which cures it. Earlier steps may have to come first.')),

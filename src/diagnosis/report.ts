@@ -1,6 +1,4 @@
-import type { WrittenAdvice } from '../core/commands/advice.ts';
-import { introduce } from '../core/commands/choice.ts';
-import { inputTexts, type NextRun } from '../core/commands/next-command.ts';
+import { formatCommand, inputTexts, type NextRun } from '../core/commands/next-command.ts';
 import { withoutUndefined } from '../core/without-undefined.ts';
 import { viewOf } from '../etcd/guards/view.ts';
 import { faultTolerance } from '../etcd/model/quorum-status.ts';
@@ -8,7 +6,7 @@ import { knownFaults, mixedSeries, versionsOf } from '../etcd/model/version.ts';
 import { daysLeft } from '../facts/certificate.ts';
 import { storedMembers } from './checks/presumed.ts';
 import { isSplitOpen } from './checks/split/histories.ts';
-import { commandText, type SiteInputs } from './commands.ts';
+import { hintFields, type SiteInputs } from './commands.ts';
 import { type Diagnosis, diagnose } from './diagnose.ts';
 import { withoutRepeatedAdvice } from './failed-advice.ts';
 import { canWaitForQuorum, effectOf, type Finding, inOrder, mergeFindings, severityOf } from './finding.ts';
@@ -30,16 +28,11 @@ export function reportOf(diagnosis: Diagnosis, situation: Situation, site: SiteI
   const tabulated = isSplitOpen(situation) ? undefined : (cluster ?? storedMembers(situation));
   const { impact, checks, steps, fallback } = diagnosis;
   const backup = backups?.newest;
-  const shown = (step: RepairStep): StatusReport['plan'][number] => ({
-    action: step.action,
-    ...instructions(step, site),
-    ...(step.run && { run: runAsJson(step.run) }),
-    ...markIfWaiting(step.finding, diagnosis),
-  });
+  const shown = (step: RepairStep): Step => ({ ...asJson(step, site), ...markIfWaiting(step.finding, diagnosis) });
   const report: StatusReport = {
     cluster: site.cluster?.name ?? '',
     impact,
-    advice: adviceOf(diagnosis, cluster),
+    advice: adviceOf(diagnosis, cluster, site),
     causes: causesOf(diagnosis, site),
     plan: steps.map(shown),
     ...(fallback && { fallback: { nodes: [...fallback.nodes], plan: fallback.steps.map(shown) } }),
@@ -58,7 +51,7 @@ export function reportOf(diagnosis: Diagnosis, situation: Situation, site: SiteI
     otherClusters: [...otherClusters],
     exposedKeys: [...exposedKeys],
   };
-  return withoutRepeatedAdvice(report, situation.failedRun);
+  return withoutRepeatedAdvice(report, situation.failedRun, site);
 }
 
 /** The first part of a status report: the impact, the members and the quorum. */
@@ -70,14 +63,16 @@ export const overviewOf = (cluster: PlacedCluster): Overview => ({
   ...membersOf(cluster, []),
 });
 
-type Instructions = Omit<StatusReport['plan'][number], 'action'>;
+type Step = StatusReport['plan'][number];
 
-function instructions({ command, hint }: Pick<Finding, 'command' | 'hint'>, site: SiteInputs): Instructions {
-  const shown: Instructions = {};
-  const typed = commandText(command, site);
-  if (typed !== undefined) shown.command = typed;
-  if (hint !== undefined) shown.hint = hint;
-  return shown;
+function instructions({ command, ...advice }: Finding | RepairStep, site: SiteInputs): Omit<Step, 'action'> {
+  const typed = typeof command === 'object' ? formatCommand(command, site) : command;
+  return withoutUndefined({ command: typed, ...hintFields(advice, site) });
+}
+
+function asJson(step: RepairStep, site: SiteInputs): Step {
+  const run = typeof step.command === 'object' ? runAsJson(step.command) : undefined;
+  return { action: step.action, ...instructions(step, site), ...withoutUndefined({ run }) };
 }
 
 /** If it is unknown whether there is a quorum, a warning may be all that there is to say. */
@@ -95,29 +90,21 @@ function causesOf(diagnosis: Diagnosis, site: SiteInputs): StatusReport['causes'
     const isFor = (step: RepairStep): boolean =>
       parts.includes(step.finding) || parts.some(part => step.cures.includes(part));
     const at = steps.findIndex(isFor);
-    const step = steps[at];
-    const { advice } = step && step.hint !== finding.hint ? step : finding;
-    return { finding, step, advice, at: at < 0 ? steps.length : at };
+    return { finding, step: steps[at], at: at < 0 ? steps.length : at };
   });
   return causes
     .toSorted((a, b) => a.at - b.at || Number(b.finding === b.step?.finding) - Number(a.finding === a.step?.finding))
-    .map(({ finding, step, advice }) => ({
+    .map(({ finding, step }) => ({
       kind: finding.kind,
       severity: severityOf(finding),
       text: finding.text,
-      ...withoutUndefined({ sinceMs: finding.sinceMs, hintParts: advice && partsOf(advice) }),
-      ...(finding.evidence && { evidence: [...finding.evidence] }),
+      ...withoutUndefined({ sinceMs: finding.sinceMs, evidence: finding.evidence && [...finding.evidence] }),
       ...instructions(step ?? finding, site),
       ...markIfWaiting(finding, diagnosis),
     }));
 }
 
-function partsOf({ note, choices }: WrittenAdvice): StatusReport['causes'][number]['hintParts'] {
-  const offers = choices.map(choice => ({ text: introduce(choice), commands: [choice.command] }));
-  return note === undefined ? offers : [{ text: note, commands: [] }, ...offers];
-}
-
-function adviceOf(diagnosis: Diagnosis, cluster: PlacedCluster | undefined): StatusReport['advice'] {
+function adviceOf(diagnosis: Diagnosis, cluster: PlacedCluster | undefined, site: SiteInputs): StatusReport['advice'] {
   const { steps, fallback, checks } = diagnosis;
   const [first] = steps;
   if (!first) {
@@ -126,18 +113,19 @@ function adviceOf(diagnosis: Diagnosis, cluster: PlacedCluster | undefined): Sta
     return { command: null, reason: `${verdict}: ${voters} healthy voters, of which ${spareVoters} may fail` };
   }
   const [cause = first.finding] = [...listed(diagnosis)].find(([, parts]) => parts.includes(first.finding)) ?? [];
-  const [instead] = effectOf(first.finding) === 'away' ? (fallback?.steps ?? []) : [];
+  const step = asJson(first, site);
+  const [instead] = effectOf(first.finding) === 'away' ? (fallback?.steps.map(one => asJson(one, site)) ?? []) : [];
   const otherwise = instead && `${ifNeverBack(fallback?.nodes ?? [])}: ${instead.command ?? instead.hint}`;
-  const reason = [cause.text, first.hint, otherwise].filter(Boolean).join('. ');
-  if (first.command === undefined) return { command: null, reason, instead: whatToDo(first) };
-  return first.run ? { command: first.command, reason, run: runAsJson(first.run) } : { command: first.command, reason };
+  const reason = [cause.text, step.hint, otherwise].filter(Boolean).join('. ');
+  if (step.command === undefined) return { command: null, reason, instead: whatToDo(step, first) };
+  return withoutUndefined({ command: step.command, reason, run: step.run });
 }
 
 /**
  * Describes a manual step. If the user has to make a decision, the hint is not repeated, because it may contain a
  * command that discards data.
  */
-function whatToDo({ action, hint, isLast }: RepairStep): string {
+function whatToDo({ action, hint }: Step, { isLast }: RepairStep): string {
   if (isLast) return `${action}, as described above`;
   const repeatsAction = hint !== undefined && hint.length <= action.length;
   return hint === undefined || repeatsAction ? action : `${action}. ${hint}`;

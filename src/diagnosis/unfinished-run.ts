@@ -10,7 +10,6 @@ import type { UnfinishedRun } from '../core/survey/unfinished-run.ts';
 import { learnersOf, votersOf } from '../etcd/model/cluster.ts';
 import { type ClusterEvidence, nodeOfMember } from './checks/check.ts';
 import { MANY_FAILURES } from './checks/threats.ts';
-import { advising } from './commands.ts';
 import { type Finding, nodesOf } from './finding.ts';
 import type { PlacedMember, Situation } from './situation.ts';
 
@@ -70,7 +69,7 @@ export function awaitsResume({ unfinishedRun: run, nodes, spares, silentHosts = 
 }
 
 export function unfinishedRun(evidence: ClusterEvidence): Finding | undefined {
-  const { unfinishedRun: run, site } = evidence;
+  const { unfinishedRun: run } = evidence;
   if (!run) return undefined;
   // Nobody is at work on this run any more, so a voter that it has left stopped is as bad as any other.
   const hasVoterDown = votersOf(evidence.cluster.members).some(({ health }) => health === 'unhealthy');
@@ -82,18 +81,16 @@ export function unfinishedRun(evidence: ClusterEvidence): Finding | undefined {
   };
   const { on, back } = waysOf(run, evidence);
   const onward = (purpose: string): readonly Choice[] => (on === undefined ? [] : [{ purpose, command: on }]);
-  const offering = (choices: readonly Choice[]) => advising({ choices }, site);
   // If a voter is down, the run's own change is the likely cause, so taking it back comes first.
   if (run.canUndo && !isWhole(evidence) && awaitsResume(evidence)) {
     const command = shellCommand(['quorate', 'undo', run.run]);
-    return { ...finding, concerns: run.nodes, command, ...offering(onward('To continue it instead')) };
+    return { ...finding, concerns: run.nodes, command, choices: onward('To continue it instead') };
   }
-  if (awaitsResume(evidence))
-    return { ...finding, concerns: nodesInHand(run, evidence), command: on, ...offering(back) };
-  if (run.needsVersion && on === undefined) return { ...finding, ...offering(back) };
+  if (awaitsResume(evidence)) return { ...finding, concerns: nodesInHand(run, evidence), command: on, choices: back };
+  if (run.needsVersion && on === undefined) return { ...finding, choices: back };
   if (run.setback !== 'declined' && !isHalfway(run, evidence)) return undefined;
   const when = run.setback === 'declined' ? 'after all' : 'once the cause is gone';
-  return { ...finding, ...offering([...onward(`To finish it ${when}`), ...back]) };
+  return { ...finding, choices: [...onward(`To finish it ${when}`), ...back] };
 }
 
 /** Leaves out the voters whose etcd has failed, because only the resume of a restore would start those. */

@@ -1,3 +1,4 @@
+import type { Advice } from '../core/commands/advice.ts';
 import type { AdvisedNode } from '../core/manual-steps.ts';
 
 /** The part of a platform's configuration that makes it run etcd on a node. */
@@ -20,17 +21,12 @@ export interface ManualNode extends AdvisedNode {
   readonly role?: EtcdRoleSource | null | undefined;
 }
 
-interface ManualRepair {
-  readonly command?: string;
-  readonly hint?: string;
-}
-
 /** The repairs that `status` leaves to a person, and that differ by platform. */
 export interface ManualSteps {
   /** The wording that explains that the platform is not configured to run etcd on a node. */
   readonly notConfigured: string;
   /** The daemon that must be running for the platform to answer queries, and how to bring it back. */
-  readonly daemon?: ManualRepair & { readonly name: string };
+  readonly daemon?: Advice & { readonly name: string; readonly command: string };
   /** Returns the command that stops etcd and keeps it from being restarted. */
   stop(node: ManualNode): string;
   /** Returns the command that removes the mask of etcd's unit, on platforms that have one. */
@@ -38,14 +34,14 @@ export interface ManualSteps {
   /** Returns the command that makes the next boot leave the disk alone, on platforms that provision their nodes. */
   spareDiskAtBoot?(node: ManualNode): string;
   /** Explains how to find out why an installation has failed, and how to begin it again. */
-  repairInstallation?(node: ManualNode): string;
+  repairInstallation?(node: ManualNode): Advice;
   /** Answers an installer that asks whether it may wipe the node's disk. */
   answerInstaller?(node: ManualNode, answer: 'confirm' | 'deny'): string;
-  restoreUnit(node: ManualNode): ManualRepair;
-  correctOptions(node: ManualNode): ManualRepair;
+  restoreUnit(node: ManualNode): Advice;
+  correctOptions(node: ManualNode): Advice;
   /** Returns the command that takes an option out of the node's role, on platforms that write the unit from it. */
   removeOption?(node: ManualNode, option: string): string | undefined;
-  correctDataDirectory(directory: string): ManualRepair;
+  correctDataDirectory(directory: string): Advice;
   /** Returns instructions for starting a member that was added and has no data yet. On BCM, `start-member` does that. */
-  join?(node: string): ManualRepair;
+  join?(node: string): Advice;
 }

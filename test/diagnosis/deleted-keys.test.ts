@@ -38,7 +38,7 @@ function adviceWith(...snapshots) {
 
 test('a snapshot since the last healthy check is offered as uncertain, and the older one is named', () => {
   const reason = adviceWith(['/backup/nightly', 30_000], ['/backup/old', 120_000]);
-  expect(reason).toMatch(/is not known: quorate inspect \/backup\/nightly live.*older ones.*\/backup\/old/);
+  expect(reason).toMatch(/is not known .*older ones.*\/backup\/old\): quorate inspect \/backup\/nightly live/);
   expect(reason).not.toContain('snapshot=/backup/old');
 });
 

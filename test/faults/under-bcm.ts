@@ -211,7 +211,7 @@ export const underBcm: LabFaults = {
       for (const node of THREE) await stage.fault('power-off', node);
       for (const node of THREE) await stage.fault('power-on', node);
     },
-    says: /node003 has the newest data/,
+    says: /The newest data are on node003/,
     steps: /^quorate run snapshot-without-quorum -e node=node003 .*\nquorate run restore-cluster .*etcd-node003-/,
   },
   'the shared storage is not mounted, and a log is damaged': {

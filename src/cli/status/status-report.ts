@@ -1,5 +1,6 @@
 // Renders the report of `quorate status` as human-readable text.
 
+import { isDeepStrictEqual } from 'node:util';
 import { introduce } from '../../core/commands/choice.ts';
 import { costOf } from '../../core/commands/costs.ts';
 import { type Caller, formatCommand, STATUS } from '../../core/commands/next-command.ts';
@@ -51,7 +52,7 @@ export function renderStatus(
       ? [paint('bold', `${ifNeverBack(fallback.nodes)}:`), ...stepLines(fallback.plan.filter(isShown), true)]
       : []),
     ...costLine(report, paint),
-    lastLine(report, paint),
+    ...lastLines(report, paint),
   ];
   return renderVerdict(report, paint, details, columns) + layOut(lines, columns);
 }
@@ -80,13 +81,17 @@ function costLine({ advice: { run }, plan }: StatusReport, paint: Paint): readon
  * Renders the next action as one command or one sentence. It is never a step of the fallback plan for permanently lost
  * nodes, because a tired operator will type whatever the last line says.
  */
-function lastLine({ advice: { command, instead }, plan: [step], causes }: StatusReport, paint: Paint): Line {
-  if (command !== null) return { command: `${paint('bold', 'type next:')} ${command}` };
-  if (instead === undefined) return 'nothing to do';
-  const isDescribed = causes.some(({ hint }) => hint !== undefined && hint === step?.hint);
-  if (!step || step.command !== undefined)
-    return `${paint('bold', 'do next:')} remove the cause of that failure, as described above`;
-  return `${paint('bold', 'do next:')} ${oneLine(isDescribed ? `${step.action}, as described above` : instead)}`;
+function lastLines(
+  { advice: { command, instead }, plan: [step], causes }: StatusReport,
+  paint: Paint,
+): readonly Line[] {
+  if (command !== null) return [{ command: `${paint('bold', 'type next:')} ${command}` }];
+  if (instead === undefined) return ['nothing to do'];
+  const doNext = (text: string): Line => `${paint('bold', 'do next:')} ${oneLine(text)}`;
+  if (!step || step.command !== undefined) return [doNext('remove the cause of that failure, as described above')];
+  const asDescribed = doNext(`${step.action}, as described above`);
+  if (causes.some(({ hint }) => hint !== undefined && hint === step.hint)) return [asDescribed];
+  return step.hintParts ? [...hintLines(step, '  → '), asDescribed] : [doNext(instead)];
 }
 
 /** Renders the impact and the member table, which are the first lines of the status report. */
@@ -118,35 +123,36 @@ function withoutRepeatedHints(causes: StatusReport['causes']): StatusReport['cau
 }
 
 function causeLines(cause: StatusReport['causes'][number], paint: Paint, details: boolean): readonly Line[] {
-  const { kind, severity, text, sinceMs, evidence = [], hint } = cause;
-  const parts = hint === undefined ? [] : (cause.hintParts ?? [{ text: hint, commands: [] }]);
+  const { kind, severity, text, sinceMs, evidence = [] } = cause;
   const tag = `[${kind}, ${sinceMs === undefined ? 'new' : `since ${timeOf(sinceMs)}`}]`;
   return [
     `${paint(severity === 'error' ? 'red' : 'yellow', severity)}: ${oneLine(text)} ${paint('dim', tag)}`,
     ...(details ? evidence : evidence.slice(0, MAX_EVIDENCE)).map(line => `    ${line}`),
-    ...parts.flatMap(({ text: sentence, commands }) => [
-      `  → ${oneLine(sentence)}${commands.length > 0 ? ':' : ''}`,
-      ...commands.map(command => ({ command: `      ${command}` })),
-    ]),
+    ...hintLines(cause, '  → '),
   ];
 }
 
+/** Renders each sentence of a hint after `lead`, and its commands on lines of their own. */
+function hintLines(
+  { hint, hintParts }: Pick<StatusReport['plan'][number], 'hint' | 'hintParts'>,
+  lead: string,
+): readonly Line[] {
+  if (hint === undefined) return [];
+  return (hintParts ?? [{ text: hint, commands: [] }]).flatMap(({ text, commands }) => [
+    `${lead}${oneLine(text)}${commands.length > 0 ? ':' : ''}`,
+    ...commands.map(command => ({ command: `${' '.repeat(lead.length + 2)}${oneLine(command)}` })),
+  ]);
+}
+
 function stepLines(steps: StatusReport['plan'], withHints = false): readonly Line[] {
-  const shown = steps.map(({ action, command, run, hint }) => ({
-    action: introduce({ purpose: action, cost: run && costOf(run) }),
-    isCommand: command !== undefined,
-    instruction: command ?? (withHints ? hint : undefined),
+  const shown = steps.map(({ action, command, run, ...hint }) => ({
+    title: oneLine(introduce({ purpose: action, cost: run && costOf(run) })),
+    below:
+      command === undefined ? hintLines(withHints ? hint : {}, '     ') : [{ command: `     ${oneLine(command)}` }],
   }));
   // Two causes can have steps that read the same.
-  const distinct = shown.filter(
-    ({ action, instruction }, i) => action !== shown[i - 1]?.action || instruction !== shown[i - 1]?.instruction,
-  );
-  return distinct.flatMap(({ action, instruction, isCommand }, i) => {
-    const title = `  ${i + 1}. ${oneLine(action)}`;
-    if (instruction === undefined) return [title];
-    const text = `     ${oneLine(instruction)}`;
-    return [title, isCommand ? { command: text } : text];
-  });
+  const distinct = shown.filter((step, i) => !isDeepStrictEqual(step, shown[i - 1]));
+  return distinct.flatMap(({ title, below }, i) => [`  ${i + 1}. ${title}`, ...below]);
 }
 
 const detailLines = (report: StatusReport): readonly string[] => [

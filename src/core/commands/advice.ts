@@ -16,8 +16,9 @@ export interface WrittenAdvice {
   readonly choices: readonly WrittenChoice[];
 }
 
-/** Combines the advice of several sources, in their order. */
-export function joinAdvice(...all: readonly (Advice | undefined)[]): Advice {
+/** Combines the advice of several sources, in their order. A string is a note. */
+export function joinAdvice(...parts: readonly (Advice | string | undefined)[]): Advice {
+  const all = parts.map(part => (typeof part === 'string' ? { note: part } : part));
   const notes = [...new Set(all.flatMap(advice => advice?.note || []))];
   return {
     note: notes.map((note, index) => (index === 0 ? note : asSentence(note))).join('. ') || undefined,

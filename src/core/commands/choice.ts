@@ -1,6 +1,8 @@
 // A suggested command as data. The end of a run, `status`, `undo`, `runs show` and the report all offer choices.
+
 import { withoutUndefined } from '../without-undefined.ts';
 import { costOf } from './costs.ts';
+import type { NextRun } from './next-command.ts';
 import { type Caller, formatCommand, type NextCommand, STATUS } from './next-command.ts';
 
 /** A command that the user may type, and the reason to do so. */
@@ -41,7 +43,9 @@ export interface WrittenChoice {
   readonly costCoversPlan?: true;
 }
 
-export const seeStatus = (purpose = 'To see what the cluster needs'): Choice => ({ purpose, command: STATUS });
+export const offer = (purpose: string, command: Choice['command']): Choice => ({ purpose, command });
+
+export const seeStatus = (purpose = 'To see what the cluster needs'): Choice => offer(purpose, STATUS);
 
 /** Offers `status` in place of another attempt. */
 export const ONLY_STATUS: Choice = { ...seeStatus(), replacesRun: true };
@@ -54,6 +58,10 @@ export function runAgain(againWith = '', allow?: readonly string[]): Choice {
 
 export const isRunAgain = (command: Choice['command']): command is RunAgain =>
   typeof command === 'object' && 'againWith' in command;
+
+/** Returns the run of a shipped playbook that a command is, if it is one. */
+export const runIn = (command: Choice['command'] | undefined): NextRun | undefined =>
+  typeof command === 'object' && 'playbook' in command ? command : undefined;
 
 /** Writes the command for the caller's shell, and looks up its cost. */
 export function writeChoice(choice: Choice, caller: Caller = {}): WrittenChoice {

@@ -1,15 +1,16 @@
 // Reports the members and future members that cannot be examined, because their host is unknown or not up.
 
+import type { Advice } from '../../core/commands/advice.ts';
+import { offer } from '../../core/commands/choice.ts';
 import { isStarted } from '../../etcd/model/cluster.ts';
 import type { LoginProblem } from '../../facts/host/examine.ts';
 import { deviceStatusOf } from '../../platforms/device-status.ts';
 import { platformOf } from '../../platforms/registry.ts';
-import { advising, manualSteps, onNode, type SiteInputs } from '../commands.ts';
+import { manualSteps, onNode, type SiteInputs } from '../commands.ts';
 import { HOST_FACTS, lateFacts } from '../facts.ts';
 import type { Finding } from '../finding.ts';
 import type { HostFact, NodeState, PlacedMember } from '../situation.ts';
 import { isReinstalling } from '../unfinished-run.ts';
-import { sentence } from '../words.ts';
 import { type ClusterEvidence, isExamined, labelOf, memberReference, nodeOfMember, possibleHosts } from './check.ts';
 
 /**
@@ -24,14 +25,14 @@ export function hostUnknown({ name, peerUrls }: PlacedMember, evidence: ClusterE
     return {
       kind: 'host-unknown',
       text: `${reinstalled} has come back from its installation without the address of its member, ${peerUrls.join(', ')}`,
-      hint: 'Give it that address again. If it is to keep its new one, follow the steps under "Only if"',
+      note: 'Give it that address again. If it is to keep its new one, follow the steps under "Only if"',
     };
   if (silent.length === 0)
-    return { kind: 'host-unknown', text, hint: 'Check etcd on that host, or add the host to the inventory' };
+    return { kind: 'host-unknown', text, note: 'Check etcd on that host, or add the host to the inventory' };
   return {
     kind: 'host-unknown',
     text: `${text}. It may be on ${silent.join(' or ')}, which can't be asked`,
-    hint: `Check the power, the network and the ssh login of ${silent.join(' and ')}`,
+    note: `Check the power, the network and the ssh login of ${silent.join(' and ')}`,
   };
 }
 
@@ -54,7 +55,7 @@ export function whyUnexamined(node: NodeState, { site, cluster, unfinishedRun: r
     return {
       kind: 'installation-failed',
       text: `the installation of ${name} has failed (its status is ${deviceStatus})`,
-      hint: manualSteps(site).repairInstallation?.(node),
+      ...manualSteps(site).repairInstallation?.(node),
     };
   if (node.awaitsConfirmation) return installerWaits(node, site);
   const unread = isInInstaller(node) ? undefined : partlyExamined(node);
@@ -63,20 +64,21 @@ export function whyUnexamined(node: NodeState, { site, cluster, unfinishedRun: r
     return {
       kind: 'node-starting',
       text: `${name} ${status.text} (its status is ${deviceStatus})`,
-      hint:
+      note:
         deviceStatus === 'GOING_DOWN' ? 'Wait until it is up. If it stays off, switch it on' : 'Wait until it is up',
     };
   if (isSlow)
     return {
       kind: 'node-slow',
       text: `${name} is up, but too slow to be examined`,
-      hint: `Wait, then run quorate status again. If it stays slow, find out why: ${onNode(node, 'top')}`,
+      note: 'Wait, then check again',
+      choices: [offer('If it stays slow, find out why', onNode(node, 'top'))],
     };
   if (loginProblem)
     return {
       kind: 'login-fails',
       text: `etcd on ${name} can't be examined, because ${describeProblem(loginProblem)}`,
-      hint: sentence(loginProblem.fix),
+      note: loginProblem.fix,
     };
   const absence = whyAway(node);
   const neverStarted = cluster.members.some(member => member.node === name && !isStarted(member));
@@ -87,7 +89,8 @@ export function whyUnexamined(node: NodeState, { site, cluster, unfinishedRun: r
   return {
     kind: absence.kind,
     text: absence.text,
-    hint: `It lacks the role that runs etcd, so an ordinary boot would delete any data that it has. Prevent that first: ${spareDisk}. ${absence.hint}`,
+    note: `It lacks the role that runs etcd, so an ordinary boot would delete any data that it has. Prevent that first, with the command below. ${absence.note}`,
+    choices: [offer('To keep its data', spareDisk)],
   };
 }
 
@@ -104,7 +107,7 @@ function installerWaits(node: NodeState, site: SiteInputs): Finding {
   return {
     kind: 'installer-waits',
     text: `the installer of ${node.name} waits for a person to confirm its FULL install`,
-    ...advising({ choices }, site),
+    choices,
     isLast: true,
   };
 }
@@ -113,12 +116,15 @@ function describeProblem({ why, lacksRights, isOfScript }: LoginProblem): string
   return isOfScript ? why : `the login ${lacksRights ? 'lacks rights' : 'fails'}: ${why}`;
 }
 
-function failingLog(node: NodeState): { why: string; hint: string } | undefined {
+/** The reason why a host was not examined, and what to do about it. */
+type Obstacle = Advice & { readonly why: string };
+
+function failingLog(node: NodeState): Obstacle | undefined {
   const error = node.report?.unit.logError;
   if (error === undefined) return undefined;
   return {
     why: `its log could not be read: ${error}`,
-    hint: `Find out why this fails: ${onNode(node, 'journalctl --unit=etcd')}`,
+    choices: [offer('Find out why this fails', onNode(node, 'journalctl --unit=etcd'))],
   };
 }
 
@@ -128,15 +134,15 @@ function whyAway({ name, deviceStatus }: NodeState): Finding {
     return {
       kind: 'node-unreachable',
       text: `${name} does not answer over ssh${status?.meaning === 'unwatched' ? `, and ${status.text}` : ''}`,
-      hint: 'Check its power and its network',
+      note: 'Check its power and its network',
     };
   return {
     kind: 'node-off',
     text: `${name} is off, or has lost its network`,
-    hint: 'Switch it on. If it is on, check its address and its link at its console',
+    note: 'Switch it on. If it is on, check its address and its link at its console',
     shared: nodes => ({
       text: `${nodes.join(', ')} are off, or have lost their network`,
-      hint: 'Switch them on. If they are on, check their addresses and links at their consoles',
+      note: 'Switch them on. If they are on, check their addresses and links at their consoles',
     }),
   };
 }
@@ -165,11 +171,12 @@ export function partlyExamined(node: NodeState): Finding | undefined {
   const unread = [...lateFacts(node), ...TELLING_FACTS.filter(fact => node.unread?.includes(fact))];
   if (unread.length === 0) return undefined;
   const log = failingLog(node);
-  if (log) return { kind: 'login-fails', text: `etcd on ${name} does not answer, and ${log.why}`, hint: log.hint };
+  if (log)
+    return { kind: 'login-fails', text: `etcd on ${name} does not answer, and ${log.why}`, choices: log.choices };
   return {
     kind: 'node-slow',
     text: `etcd on ${name} does not answer, and these were not read there: ${describeFacts(unread)}`,
-    hint: 'Run quorate status again. If they stay unread, look at the load and the disks of that host',
+    note: 'Check again. If they stay unread, look at the load and the disks of that host',
   };
 }
 
@@ -185,25 +192,28 @@ export function servingUnexamined(evidence: ClusterEvidence): readonly Finding[]
     const node = nodeOfMember(evidence, member);
     const late = node ? lateFacts(node) : [];
     if (member.health !== 'healthy' || (isExamined(node) && late.length === 0) || !(node || needsHosts)) return [];
-    const { why, hint } = node ? obstacleToExamination(node, late) : HOST_UNKNOWN;
+    const { why, ...advice } = node ? obstacleToExamination(node, late) : HOST_UNKNOWN;
     const text = `etcd on ${labelOf(member)} serves, but its host was not ${node?.report ? 'fully ' : ''}examined: ${why}`;
-    return [{ kind: 'not-examined', ...memberReference(member), text, hint }];
+    return [{ kind: 'not-examined', ...memberReference(member), text, ...advice }];
   });
 }
 
 const HOST_UNKNOWN = {
   why: 'no host that answers has its address',
-  hint: 'Add its host to the inventory. If it is there, check the ssh login',
+  note: 'Add its host to the inventory. If it is there, check the ssh login',
 };
 
-function obstacleToExamination(node: NodeState, late: readonly HostFact[]): { why: string; hint: string } {
-  if (node.loginProblem) return { why: node.loginProblem.why, hint: sentence(node.loginProblem.fix) };
+function obstacleToExamination(node: NodeState, late: readonly HostFact[]): Obstacle {
+  if (node.loginProblem) return { why: node.loginProblem.why, note: node.loginProblem.fix };
   const log = failingLog(node);
   if (log) return log;
   if (node.isSlow || late.length > 0)
     return {
       why: node.isSlow ? 'it is too slow' : `${describeFacts(late)} could not be read in time`,
-      hint: `Run quorate status again. If the host stays slow, look at its load and its disks: ${onNode(node, 'top -b -n 1 | head; df -h')}`,
+      note: 'Check again',
+      choices: [
+        offer('If the host stays slow, look at its load and its disks', onNode(node, 'top -b -n 1 | head; df -h')),
+      ],
     };
-  return { why: 'it does not answer over ssh', hint: `Find out why this fails: ${onNode(node, 'true')}` };
+  return { why: 'it does not answer over ssh', choices: [offer('Find out why this fails', onNode(node, 'true'))] };
 }

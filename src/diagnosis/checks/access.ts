@@ -1,5 +1,6 @@
 // Checks whether quorate can run playbooks on the cluster.
 
+import { offer } from '../../core/commands/choice.ts';
 import type { Finding } from '../finding.ts';
 import type { ClusterEvidence } from './check.ts';
 
@@ -9,7 +10,7 @@ export function deniedAccess(evidence: ClusterEvidence): Finding | undefined {
     kind: 'access-denied',
     text: 'authentication is on in etcd, and the certificate of etcdctl does not belong to a user who may read keys',
     evidence: certificatesOfEtcdctl(evidence),
-    hint: "As etcd's user root, add a user with the common name of that certificate, and grant it the role root",
+    note: "As etcd's user root, add a user with the common name of that certificate, and grant it the role root",
   };
 }
 
@@ -17,8 +18,8 @@ export function lockFindings({ lock, brokenLock }: ClusterEvidence): readonly Fi
   const broken = brokenLock ? [lockBroken(brokenLock)] : [];
   if (!lock) return broken;
   const text = `${lock.who} has been changing this cluster since ${new Date(lock.sinceMs).toISOString()}, in the run ${lock.run}`;
-  const hint = `Wait until it has ended${lock.remove === undefined ? '' : `. Only if it is dead, remove its lock: ${lock.remove}`}`;
-  return [{ kind: 'run-active', text, hint, isLast: true }, ...broken];
+  const choices = lock.remove === undefined ? [] : [offer('Only if it is dead, remove its lock', lock.remove)];
+  return [{ kind: 'run-active', text, note: 'Wait until it has ended', choices, isLast: true }, ...broken];
 }
 
 /** The certificates of members are not among those of the clients, although etcdctl may use them. */
@@ -34,6 +35,6 @@ function certificatesOfEtcdctl({ clientCertificates = [], nodes }: ClusterEviden
 function lockBroken({ remove, expiresS }: NonNullable<ClusterEvidence['brokenLock']>): Finding {
   const text = 'the key that locks the membership in etcd was not written by quorate, and blocks every run';
   if (expiresS === undefined) return { kind: 'lock-broken', text, command: remove };
-  const hint = `It expires in ${expiresS} s unless somebody renews it. If it stays, find out who writes it, or remove it: ${remove}`;
-  return { kind: 'lock-broken', text, hint };
+  const choices = [offer('If it stays, find out who writes it, or remove it', remove)];
+  return { kind: 'lock-broken', text, note: `It expires in ${expiresS} s unless somebody renews it`, choices };
 }

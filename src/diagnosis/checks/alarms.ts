@@ -1,9 +1,9 @@
 // Checks etcd's alarms and the space left in its databases.
+import { offer } from '../../core/commands/choice.ts';
 import { formatCommand } from '../../core/commands/next-command.ts';
 import { formatBytes } from '../../core/units/bytes.ts';
 import { type ObservedMember, revisionOf } from '../../etcd/model/cluster.ts';
 import { supports } from '../../platforms/registry.ts';
-import { runCommand } from '../commands.ts';
 import type { Finding } from '../finding.ts';
 import type { NodeState, PlacedMember } from '../situation.ts';
 import { type Check, type ClusterEvidence, nodeOfMember, WITHOUT_QUORUM } from './check.ts';
@@ -90,12 +90,13 @@ export function growingHistory({
     /[1-9]/.test(report?.traits.get('--auto-compaction-retention') ?? '');
   if (apiServers.length > 0 || nodes.some(retains)) return [];
   const options = '{"auto-compaction-retention":"1h"}';
-  const canSet = supports(site.cluster, 'set-options');
+  const setting = offer('To set it', { playbook: 'set-options', inputs: { options } });
   return [
     {
       kind: 'history-grows',
       text: `nothing compacts the history of etcd: ${revisionOf(cluster)} revisions of ${history.keys} keys take ${formatBytes(inUseBytes, ' ')}, and every write adds to that`,
-      hint: `Unless a client needs all old revisions, set --auto-compaction-retention on all members${canSet ? `: ${runCommand(site, 'set-options', { options })}` : ''}`,
+      note: 'Unless a client needs all old revisions, set --auto-compaction-retention on all members',
+      choices: supports(site.cluster, 'set-options') ? [setting] : [],
     },
   ];
 }
@@ -105,7 +106,7 @@ function mostlyEmpty({ cluster, nodes, site }: ClusterEvidence): readonly string
   const freeBytes = sizeBytes - inUseBytes;
   if (freeBytes < Math.max(LARGE_BYTES, inUseBytes)) return [];
   return [
-    `${formatBytes(freeBytes, ' ')} of the largest database are unused. To give that space back: ${runCommand(site, 'defragment')}`,
+    `${formatBytes(freeBytes, ' ')} of the largest database are unused. To give that space back: ${formatCommand({ playbook: 'defragment' }, site)}`,
   ];
 }
 
@@ -117,7 +118,8 @@ export function largeV2Store({ nodes }: ClusterEvidence): readonly Finding[] {
     {
       kind: 'v2-store-large',
       text: `the keys of the v2 API take ${formatBytes(bytes, ' ')}; etcd copies them all in memory at each Raft snapshot, which delays it`,
-      hint: 'Keep --enable-v2 until you have deleted those keys or moved them to v3. To list them: `ETCDCTL_API=2 etcdctl ls --recursive`. This warning ends with the next Raft snapshot after that',
+      note: 'Keep --enable-v2 until you have deleted those keys or moved them to v3. This warning ends with the next Raft snapshot after that',
+      choices: [offer('To list them', 'ETCDCTL_API=2 etcdctl ls --recursive')],
     },
   ];
 }

@@ -1,6 +1,7 @@
 // Checks whether the API servers of Kubernetes can work with the cluster.
 
-import { hintOf } from '../../core/commands/advice.ts';
+import { joinAdvice } from '../../core/commands/advice.ts';
+import { offer } from '../../core/commands/choice.ts';
 import { MANIFEST } from '../../host/scripts/find-api-server.ts';
 import { howToRebuild } from '../../platforms/kubernetes/serving.ts';
 import { platformOf } from '../../platforms/registry.ts';
@@ -81,7 +82,8 @@ function noneRuns(stopped: readonly ApiServerReport[], evidence: ClusterEvidence
     {
       kind: 'api-server-starting',
       text: `etcd answers, but no API server of Kubernetes runs on ${hosts.join(', ')}`,
-      hint: `After a change of its manifest, that can take a minute. If it lasts, see why: ${onNode({ name: hosts[0] ?? '' }, 'journalctl -u kubelet -n 50')}`,
+      note: 'After a change of its manifest, that can take a minute',
+      choices: [offer('If it lasts, see why', onNode({ name: hosts[0] ?? '' }, 'journalctl -u kubelet -n 50'))],
     },
   ];
 }
@@ -114,7 +116,9 @@ export function missingApiServers(evidence: ClusterEvidence): readonly Finding[]
     kind: 'api-server-missing',
     node,
     text: `${node} belongs to the control plane, but no API server of Kubernetes runs there, and none would be started`,
-    hint: `${hintOf(howToRebuild(evidence.site.cluster, node))}. If it ran as a unit: ${onNode({ name: node }, 'systemctl status kube-apiserver')}`,
+    ...joinAdvice(howToRebuild(evidence.site.cluster, node), {
+      choices: [offer('If it ran as a unit', onNode({ name: node }, 'systemctl status kube-apiserver'))],
+    }),
   }));
 }
 
@@ -137,7 +141,8 @@ function whyNotReady(hanging: readonly string[], evidence: ClusterEvidence): rea
             ({ node, certificate }) =>
               `the API server on ${node} logs in as ${certificate.subject} (${certificate.file})`,
           ),
-        hint: 'Its user in etcd, which is the common name of its --etcd-certfile, is missing or may not use all keys. To see its roles: `etcdctl user get NAME`. Add that user if it is missing, and grant it the role root. Kubernetes also works with authentication off',
+        note: 'Its user in etcd, which is the common name of its --etcd-certfile, is missing or may not use all keys. Add that user if it is missing, and grant it the role root. Kubernetes also works with authentication off',
+        choices: [offer('To see its roles', 'etcdctl user get NAME')],
       },
     ];
   const [reason, ...others] = hosts.map(host => whyJustStarted(host, evidence));
@@ -146,7 +151,7 @@ function whyNotReady(hanging: readonly string[], evidence: ClusterEvidence): rea
       {
         kind: 'api-server-starting',
         text: `${server} is not ready yet, because ${reason}`,
-        hint: 'It should be ready within a minute',
+        note: 'It should be ready within a minute',
       },
     ];
   return [
@@ -155,7 +160,7 @@ function whyNotReady(hanging: readonly string[], evidence: ClusterEvidence): rea
       text: `etcd answers, but ${server} does not`,
       guess: 'it still waits for a member that is gone',
       evidence: apiServers.filter(({ host }) => hosts.includes(host)).flatMap(quote),
-      hint: 'If etcd has only just come back, give the API server a minute. If a restart does not help, its own log has the cause',
+      note: 'If etcd has only just come back, give the API server a minute. If a restart does not help, its own log has the cause',
     },
   ];
 }
@@ -170,7 +175,7 @@ function whyJustStarted(host: string, { nodes, site, apiServers }: ClusterEviden
   return usesOwnMember && isRecent(report?.unit.sinceMs) ? 'its member of etcd has only just started' : undefined;
 }
 
-interface Agreement extends Pick<Finding, 'kind' | 'text' | 'hint'> {
+interface Agreement extends Pick<Finding, 'kind' | 'text' | 'note'> {
   readonly read: (server: ApiServerReport) => string | undefined;
 }
 
@@ -180,21 +185,21 @@ const AGREEMENTS: readonly Agreement[] = [
     kind: 'prefixes-differ',
     read: ({ prefix }) => prefix,
     text: 'the API servers see different objects, because their --etcd-prefix differs',
-    hint: 'Unless they belong to different Kubernetes clusters, give all of them the prefix that holds your objects',
+    note: 'Unless they belong to different Kubernetes clusters, give all of them the prefix that holds your objects',
   },
   {
     kind: 'encryption-differs',
     read: ({ options }) => options && (options.has('encryption-provider-config') ? 'set' : 'not set'),
     text: 'some API servers cannot read what the others encrypt, because their --encryption-provider-config differs',
-    hint: 'Give the others the same option and a copy of its file. Do not remove it where it is set, because the objects that were written with it could not be read again',
+    note: 'Give the others the same option and a copy of its file. Do not remove it where it is set, because the objects that were written with it could not be read again',
   },
 ];
 
 export function disagreements({ apiServers = [] }: ClusterEvidence): readonly Finding[] {
-  const found = AGREEMENTS.flatMap(({ kind, read, text, hint }) => {
+  const found = AGREEMENTS.flatMap(({ kind, read, text, note }) => {
     const groups = [...Map.groupBy(apiServers, read)].filter(([value]) => value !== undefined);
     const uses = groups.map(([value, servers]) => `${value} on ${servers.map(({ host }) => host).join(', ')}`);
-    return groups.length > 1 ? [{ kind, text: `${text}: ${uses.join('; ')}`, hint }] : [];
+    return groups.length > 1 ? [{ kind, text: `${text}: ${uses.join('; ')}`, note }] : [];
   });
   // API servers with different prefixes share no object, so the other options need not agree.
   return found.slice(0, 1);

@@ -1,9 +1,11 @@
+import type { Choice } from '../../core/commands/choice.ts';
+import { offer } from '../../core/commands/choice.ts';
 import { shellCommand } from '../../core/manual-steps.ts';
 import { passiveHeadAdvice } from '../../facts/copy-place.ts';
 import { isLate, type SnapshotSchedule } from '../../facts/snapshots/schedule.ts';
 import { describeLateRead } from '../../host/timeouts.ts';
 import { platformOf, supports } from '../../platforms/registry.ts';
-import { onNode, runCommand } from '../commands.ts';
+import { onNode } from '../commands.ts';
 import type { Finding } from '../finding.ts';
 import type { NodeState } from '../situation.ts';
 import { ageOf, timeOf } from '../words.ts';
@@ -48,12 +50,12 @@ export function lackOfSnapshot(evidence: ClusterEvidence): Finding | undefined {
   const text = newest
     ? `the newest snapshot, ${newest.path}, is ${ageOf(evidence.nowMs - newest.takenMs)} old`
     : `there is no snapshot of this cluster in ${folders.join(' or ')}`;
-  return { kind: 'backup-missing', text, hint: howToTake(evidence) };
+  return { kind: 'backup-missing', text, choices: [howToTake(evidence)] };
 }
 
-function howToTake({ site }: ClusterEvidence): string {
-  if (!supports(site.cluster, 'schedule-snapshots')) return `To take one: ${runCommand(site, 'snapshot')}`;
-  return `To take them regularly: ${runCommand(site, 'schedule-snapshots')}`;
+function howToTake({ site }: ClusterEvidence): Choice {
+  if (!supports(site.cluster, 'schedule-snapshots')) return offer('To take one', { playbook: 'snapshot' });
+  return offer('To take them regularly', { playbook: 'schedule-snapshots' });
 }
 
 export function storageHangs({ hangingStorage = [] }: ClusterEvidence): Finding | undefined {
@@ -66,7 +68,7 @@ export function storageHangs({ hangingStorage = [] }: ClusterEvidence): Finding 
   return {
     kind: 'storage-hangs',
     text: `the storage of ${places.join(', and ')}${isHere ? ', so no snapshots and no records were read there' : ''}`,
-    hint: 'Check its server and its mount. A run that needs it stops, and prints a command that works without it',
+    note: 'Check its server and its mount. A run that needs it stops, and prints a command that works without it',
   };
 }
 
@@ -75,7 +77,13 @@ export function ownDiskFull({ fullPlaces = [] }: ClusterEvidence): Finding | und
   return {
     kind: 'own-disk-full',
     text: `this machine has no room left in ${fullPlaces.join(', ')}, which every run writes to`,
-    hint: `Free space there. To see whether blocks or inodes are lacking: ${shellCommand(['df', '--output=target,pcent,ipcent', ...fullPlaces])}`,
+    note: 'Free space there',
+    choices: [
+      offer(
+        'To see whether blocks or inodes are lacking',
+        shellCommand(['df', '--output=target,pcent,ipcent', ...fullPlaces]),
+      ),
+    ],
   };
 }
 
@@ -93,7 +101,7 @@ export function notShared(evidence: ClusterEvidence): readonly Finding[] {
     {
       kind: 'storage-not-shared',
       text: `${storage} is not mounted on ${lacking.map(({ name }) => name).join(', ')}: a snapshot taken there lands on the local disk, and is lost with the node`,
-      hint: `Mount it on each of them: ${onNode(first, shellCommand(['mount', storage]))}`,
+      choices: [offer('Mount it on each of them', onNode(first, shellCommand(['mount', storage])))],
     },
   ];
 }
@@ -122,7 +130,7 @@ export function scheduleFindings({ snapshotSchedule: schedule, nowMs, nodes }: C
         kind: 'snapshot-missed',
         text: 'snapshots were scheduled, but this head node does not take any',
         command: { playbook: 'schedule-snapshots' },
-        hint: 'Add the inputs that you gave the first time, such as -e every=12',
+        note: 'Add the inputs that you gave the first time, such as -e every=12',
       },
     ];
   const { failure, isActive, unit, everyHours } = schedule;
@@ -145,7 +153,8 @@ export function scheduleFindings({ snapshotSchedule: schedule, nowMs, nodes }: C
         kind: 'snapshot-failed',
         text: `the scheduled snapshot of ${timeOf(failure.atMs)} failed: ${failure.why}. ${lastSnapshot(schedule)}`,
         command,
-        hint: `Take one now. If that fails again, see why: ${onKeeper('journalctl', '-u', unit)}`,
+        note: 'Take one now',
+        choices: [offer('If that fails again, see why', onKeeper('journalctl', '-u', unit))],
       },
     ];
   if (!isActive)
@@ -162,7 +171,7 @@ export function scheduleFindings({ snapshotSchedule: schedule, nowMs, nodes }: C
         kind: 'snapshot-missed',
         text: `snapshots are scheduled, but not on ${schedule.missingOn.join(', ')}`,
         command: scheduleAgain(schedule),
-        hint: 'If the schedule runs a program with each snapshot, add -e command=PROGRAM',
+        note: 'If the schedule runs a program with each snapshot, add -e command=PROGRAM',
       },
     ];
   if (!isLate(schedule, nowMs)) return [];

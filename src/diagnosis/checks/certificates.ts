@@ -1,5 +1,7 @@
 // Checks the certificates of the members, their authorities and the clients.
 
+import { joinAdvice } from '../../core/commands/advice.ts';
+import { offer } from '../../core/commands/choice.ts';
 import { onNode, shellCommand, shellQuote } from '../../core/manual-steps.ts';
 import { CLOCK_LIMIT_MS } from '../../etcd/client/survey/member-data.ts';
 import {
@@ -12,7 +14,7 @@ import {
 } from '../../facts/certificate.ts';
 import { hostsOf, type NodeReport } from '../../facts/host/node-report.ts';
 import { platformOf, supports } from '../../platforms/registry.ts';
-import { manualSteps, runCommand } from '../commands.ts';
+import { whereSettingsAre } from '../commands.ts';
 import type { Finding } from '../finding.ts';
 import type { ClientCertificate, NodeState } from '../situation.ts';
 import { awaitsResume } from '../unfinished-run.ts';
@@ -99,7 +101,7 @@ function withOtherNames(
   const address = hostsOf(node, node.report).find(host => !isValidFor(certificate, host));
   const create = address && platformOf(site.cluster).advice.createCertificates?.(address);
   if (!create) return undefined;
-  return { kind: 'cannot-start', text, command: onNode(node, create), hint: 'A renewal would keep the old names' };
+  return { kind: 'cannot-start', text, command: onNode(node, create), note: 'A renewal would keep the old names' };
 }
 
 /**
@@ -122,7 +124,7 @@ function distrustsItself({ name, report }: ExaminedNode, { cluster }: ClusterEvi
     {
       kind: 'clients-blocked',
       text: `etcd on ${name} trusts only ${report.certificate?.wanted} for clients, so it refuses its own certificate, which its gateway and quorate's etcdctl use`,
-      hint: `Append ${report.peerCertificate?.authorityFile} to ${report.certificate?.authorityFile} and restart etcd, on one member at a time; or give quorate a client's certificate with etcdctl_cert and etcdctl_key`,
+      note: `Append ${report.peerCertificate?.authorityFile} to ${report.certificate?.authorityFile} and restart etcd, on one member at a time; or give quorate a client's certificate with etcdctl_cert and etcdctl_key`,
     },
   ];
 }
@@ -137,9 +139,9 @@ function wrongFileSetting(text: string, node: ExaminedNode, evidence: ClusterEvi
   const odd = compareWithOthers(node, evidence).filter(({ agreeing }) => agreeing > 1);
   const suspect = [...changedTraits(node, evidence), ...odd].find(({ trait }) => FILE_FLAG.test(trait));
   if (!suspect) return undefined;
-  const where = manualSteps(evidence.site, evidence.overlay).correctOptions(node).hint;
-  const hint = `Unless you meant that file and can put the right one there, correct this setting first: ${suspect.text}. ${where}`;
-  return { kind: 'option-wrong', text, evidence: differencesOf(node, evidence), hint };
+  const note = `Unless you meant that file and can put the right one there, correct this setting first: ${suspect.text}`;
+  const advice = joinAdvice(note, whereSettingsAre(node, evidence));
+  return { kind: 'option-wrong', text, evidence: differencesOf(node, evidence), ...advice };
 }
 
 function missingCertificate({ label, flag }: Shown, node: ExaminedNode, evidence: ClusterEvidence): Finding {
@@ -150,7 +152,7 @@ function missingCertificate({ label, flag }: Shown, node: ExaminedNode, evidence
     address,
   );
   const byPlatform: Finding = create
-    ? { kind: 'cannot-start', text, command: onNode(node, create), hint: 'If you have a copy, put that back instead' }
+    ? { kind: 'cannot-start', text, command: onNode(node, create), note: 'If you have a copy, put that back instead' }
     : { kind: 'certificate-wrong', text };
   return wrongFileSetting(text, node, evidence) ?? byPlatform;
 }
@@ -172,29 +174,32 @@ function foreignAuthority(node: ExaminedNode, evidence: ClusterEvidence): Findin
       text: `${file} on ${node.name} does not have the certificate authority of the other members`,
       evidence: [node, model].map(one => `${one.name} trusts ${trustedOn(one).join(', ') || 'nobody'}`),
       command: `${onNode(model, shellCommand(['cat', source]))} | ${onNode(node, replace)}`,
-      hint: `Copy that file from ${model.name}. The old one is kept as ${file}~`,
+      note: `Copy that file from ${model.name}. The old one is kept as ${file}~`,
     };
   }
   return undefined;
 }
 
 export function unfinishedRotation(evidence: ClusterEvidence): readonly Finding[] {
-  const { rotation, lock, site } = evidence;
+  const { rotation, lock } = evidence;
   if (!rotation || lock || awaitsResume(evidence)) return [];
   const text = `a change of the certificate authority was begun and not completed: ${rotation.host} still has ${rotation.path}`;
   const { inputs } = rotation;
   const playbook = 'rotate-authority';
   if (inputs?.extend) return [{ kind: 'rotation-unfinished', text, command: { playbook, inputs } }];
   // Dropping the old authority locks out the clients that quorate cannot see, so a person has to decide when.
-  const hint = `If its first run did not end, repeat it: ${runCommand(site, playbook, inputs)}. Once all other clients have new certificates: ${runCommand(site, playbook, { ...inputs, drop_old: true })}`;
-  return [{ kind: 'rotation-unfinished', text, hint }];
+  const choices = [
+    offer('If its first run did not end, repeat it', { playbook, inputs }),
+    offer('Once all other clients have new certificates', { playbook, inputs: { ...inputs, drop_old: true } }),
+  ];
+  return [{ kind: 'rotation-unfinished', text, choices }];
 }
 
 function authority(kind: 'authority-expired' | 'authority-expires', node: NodeState, of: Certificate): Finding {
   const when = `${kind === 'authority-expired' ? 'expired' : 'expires'} on ${dayOf(of.authorityValidToMs ?? 0)}`;
   const shared = (nodes: readonly string[]) => ({
     text: `the certificate authority of etcd (${of.issuer}) ${when}: ${of.authorityFile ?? 'its file'} on ${nodes.join(', ')}`,
-    hint: 'Issue its certificate again with the same key and subject, so that all other certificates stay valid. Put it in place on every member and client, and restart them',
+    note: 'Issue its certificate again with the same key and subject, so that all other certificates stay valid. Put it in place on every member and client, and restart them',
   });
   return { kind, ...shared([node.name]), shared };
 }
@@ -248,8 +253,8 @@ function ofClient(
   const label = `the certificate with which ${client} on ${node} logs in to etcd (${certificate.file})`;
   const fault = certificateFault(certificate, [], nowMs);
   // If the playbook turns out to lack the key of the authority, it says so itself.
-  const hint = issuesCertificates({ site }) ? undefined : `Have a new one issued, then restart ${client} if it runs`;
-  if (fault !== undefined) return [{ kind: 'client-certificate-wrong', text: `${label} ${fault}`, hint }];
+  const note = issuesCertificates({ site }) ? undefined : `Have a new one issued, then restart ${client} if it runs`;
+  if (fault !== undefined) return [{ kind: 'client-certificate-wrong', text: `${label} ${fault}`, note }];
   if (!expiresWithin(certificate, SOON_DAYS, nowMs)) return [];
-  return [{ kind: 'client-certificate-expires', text: `${label} ${expiryText(certificate, nowMs)}`, hint }];
+  return [{ kind: 'client-certificate-expires', text: `${label} ${expiryText(certificate, nowMs)}`, note }];
 }

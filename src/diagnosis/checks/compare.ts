@@ -1,6 +1,8 @@
 // Reports differences between members that serve: as a warning if etcd needs them to agree, and otherwise as a note.
 
-import { hintOf } from '../../core/commands/advice.ts';
+import type { Advice } from '../../core/commands/advice.ts';
+import { joinAdvice } from '../../core/commands/advice.ts';
+import { offer } from '../../core/commands/choice.ts';
 import { MUST_AGREE } from '../../etcd/model/must-agree.ts';
 import { isTrue } from '../../etcd/model/new-cluster.ts';
 import { effectiveSettings } from '../../etcd/model/settings.ts';
@@ -12,7 +14,8 @@ import {
   versionsOf,
 } from '../../etcd/model/version.ts';
 import { platformOf, supports } from '../../platforms/registry.ts';
-import { manualSteps, runCommand } from '../commands.ts';
+import type { SiteInputs } from '../commands.ts';
+import { THEN_RESTART, whereSettingsAre } from '../commands.ts';
 import { type Finding, nodesOf } from '../finding.ts';
 import {
   type Check,
@@ -83,20 +86,14 @@ export const refusesWrites = ({ report }: ExaminedNode): boolean =>
   report.host?.running?.values.get('max-request-bytes')?.value === '0';
 
 export function refusedWrites(evidence: ClusterEvidence): readonly Finding[] {
-  const hint = `Remove that setting. Then: ${runCommand(evidence.site, 'rolling-restart')}`;
+  const note = 'Remove that setting';
   const text = (names: string, verb: string): string =>
     `with --max-request-bytes=0, etcd on ${names} ${verb} every write as too large`;
   const refusing = nodesWhere(refusesWrites, evidence);
-  if (refusing) return [{ kind: 'writes-refused', text: text(refusing, 'refuses'), hint }];
+  if (refusing) return [{ kind: 'writes-refused', text: text(refusing, 'refuses'), note, choices: [THEN_RESTART] }];
   const pending = nodesWhere(({ report }) => report.traits.get('--max-request-bytes') === '0', evidence);
   if (!pending) return [];
-  return [
-    {
-      kind: 'requests-fail',
-      text: `after its next start ${text(pending, 'would refuse')}`,
-      hint: 'Remove that setting',
-    },
-  ];
+  return [{ kind: 'requests-fail', text: `after its next start ${text(pending, 'would refuse')}`, note }];
 }
 
 /** The features that etcd has by default, each with what happens without it. */
@@ -140,18 +137,19 @@ function ignoredFlags(evidence: ClusterEvidence): readonly string[] {
   return [...groups].map(([text, group]) => `etcd on ${nodesOf(group).toSorted().join(', ')} ${text}`);
 }
 
-function settingsDiffer(node: ExaminedNode, found: readonly Difference[], { site, overlay }: ClusterEvidence): Finding {
+function settingsDiffer(node: ExaminedNode, found: readonly Difference[], evidence: ClusterEvidence): Finding {
+  const restart = offer('Then', { playbook: 'rolling-restart', inputs: { nodes: node.name } });
   return {
     kind: 'settings-differ',
     node: node.name,
     text: `settings that must be the same on all members differ: ${summarizeDifferences(found).join('; ')}`,
-    hint: `${manualSteps(site, overlay).correctOptions(node).hint}. Then: ${runCommand(site, 'rolling-restart', { nodes: node.name })}`,
+    ...joinAdvice(whereSettingsAre(node, evidence), { choices: [restart] }),
   };
 }
 
 /** Reports members with the same name. They work, but --initial-cluster cannot tell them apart. */
 export function sharedNames(evidence: ClusterEvidence): readonly Finding[] {
-  const { cluster, site } = evidence;
+  const { cluster } = evidence;
   const serving = cluster.members.filter(({ health }) => health === 'healthy');
   // A name in the settings takes effect at the next start. One with a variable is not known before that.
   const claims = serving.flatMap(member => {
@@ -167,7 +165,8 @@ export function sharedNames(evidence: ClusterEvidence): readonly Finding[] {
     .map(([name, members]) => ({
       kind: 'name-shared',
       text: `the members on ${nodesOf(members).toSorted().join(', ')} share the name ${name}, so no new member can join`,
-      hint: `Give each its own --name, and keep its data directory. Then: ${runCommand(site, 'rolling-restart')}`,
+      note: 'Give each its own --name, and keep its data directory',
+      choices: [THEN_RESTART],
     }));
 }
 
@@ -176,13 +175,11 @@ export function mixedVersions({ cluster, site }: ClusterEvidence): readonly Find
   if (mixedSeries(versions) === undefined) return [];
   const running = (version: string): readonly string[] =>
     nodesOf(cluster.members.filter(({ status }) => status?.version === version)).toSorted();
-  const { advice } = platformOf(site.cluster);
-  const install = `To finish the update to ${versions.at(-1)}, ${hintOf(advice.install(versions.slice(0, -1).flatMap(running)))}`;
   return [
     {
       kind: 'versions-differ',
       text: `the members run different minor versions of etcd: ${versions.map(one => `${one} on ${running(one).join(', ')}`).join('; ')}`,
-      hint: supports(site.cluster, 'update-etcd') ? `${install}. Then: ${runCommand(site, 'update-etcd')}` : install,
+      ...howToUpdate(`To finish the update to ${versions.at(-1)}`, versions.slice(0, -1).flatMap(running), site),
     },
   ];
 }
@@ -197,12 +194,17 @@ export function oldVersion({ cluster, site }: ClusterEvidence): readonly Finding
     : 'with which quorate can do nothing but the update';
   const nodes = nodesOf(cluster.members).toSorted();
   const newest = isSupported ? `etcd ${OLDEST_FOR_ADDITIONS} or newer` : `the latest etcd ${OLDEST_SUPPORTED}`;
-  const install = `To get ${newest}, ${hintOf(platformOf(site.cluster).advice.install(nodes))}`;
   return [
     {
       kind: 'version-old',
       text: `the cluster runs etcd ${old}, ${consequence}`,
-      hint: supports(site.cluster, 'update-etcd') ? `${install}. Then: ${runCommand(site, 'update-etcd')}` : install,
+      ...howToUpdate(`To get ${newest}`, nodes, site),
     },
   ];
+}
+
+function howToUpdate(goal: string, nodes: readonly string[], { cluster }: SiteInputs): Advice {
+  const { note, choices = [] } = platformOf(cluster).advice.install(nodes);
+  const restart = supports(cluster, 'update-etcd') ? [offer('Then', { playbook: 'update-etcd' })] : [];
+  return { note: `${goal}, ${note}`, choices: [...choices, ...restart] };
 }

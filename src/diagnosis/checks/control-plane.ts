@@ -5,7 +5,6 @@ import { dayOf, expiresWithin } from '../../facts/certificate.ts';
 import { onNode } from '../commands.ts';
 import type { KubernetesCertificate } from '../evidence/control-plane.ts';
 import type { Finding } from '../finding.ts';
-import { sentence } from '../words.ts';
 import type { ClusterEvidence, ExaminedNode } from './check.ts';
 
 const SOON_DAYS = 30;
@@ -45,9 +44,9 @@ function aboutLeaves(node: string, due: readonly KubernetesCertificate[], nowMs:
 function aboutAuthorities(node: string, due: readonly KubernetesCertificate[], nowMs: number): readonly Finding[] {
   if (due.length === 0) return [];
   const text = `authorities of Kubernetes on ${node} ${describeEnd(due, nowMs)}`;
-  const hint =
+  const note =
     'Neither kubeadm nor quorate renews these. Follow "Manual Rotation of CA Certificates" in the manual of Kubernetes';
-  return [{ kind: 'kubernetes-authority-expires', node, text, hint }];
+  return [{ kind: 'kubernetes-authority-expires', node, text, note }];
 }
 
 export function apiServerCopies({ provisions = [], nodes }: ClusterEvidence): readonly Finding[] {
@@ -70,7 +69,7 @@ export function missingRestoreTools({ provisions = [] }: ClusterEvidence): reado
   return provisions.flatMap(({ node, missingRestoreTool: missing }): readonly Finding[] => {
     if (!missing) return [];
     const text = `a snapshot could not be restored on ${node} in an outage: ${missing.why}`;
-    return [{ kind: 'restore-tool-missing', node, text, hint: sentence(missing.hint) }];
+    return [{ kind: 'restore-tool-missing', node, text, note: missing.hint }];
   });
 }
 

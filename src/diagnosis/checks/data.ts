@@ -1,6 +1,8 @@
 // Checks whether all voters hold the same data and, if not, which of them hold the correct data.
+
+import { offer } from '../../core/commands/choice.ts';
+import { formatCommand } from '../../core/commands/next-command.ts';
 import { type MemberHash, votersOf } from '../../etcd/model/cluster.ts';
-import { runCommand } from '../commands.ts';
 import type { Finding } from '../finding.ts';
 import type { MismatchRecord, PlacedMember } from '../situation.ts';
 import { type Check, type ClusterEvidence, labelOf, memberReference, WITHOUT_QUORUM } from './check.ts';
@@ -19,7 +21,7 @@ export const checkData: Check = evidence => {
 
 function uncompared({ cluster, hashes, site }: ClusterEvidence): readonly string[] {
   if (!cluster.linearizable) return [WITHOUT_QUORUM];
-  if (!hashes) return [`the voters were not compared: ${runCommand(site, 'verify')}`];
+  if (!hashes) return [`the voters were not compared: ${formatCommand({ playbook: 'verify' }, site)}`];
   const isCompared = ({ id }: PlacedMember): boolean => hashes.some(({ memberId }) => memberId === id);
   return votersOf(cluster.members).every(isCompared) ? [] : ['only the healthy voters were compared'];
 }
@@ -72,18 +74,18 @@ function soundGroup({ cluster, hashes = [], dispute, metrics }: Comparison): rea
 function undecided(
   compared: readonly PlacedMember[],
   groups: readonly (readonly string[])[],
-  { site, dumpCommands }: ClusterEvidence,
+  { dumpCommands }: ClusterEvidence,
 ): Finding {
   const [first, ...others] = groups.flatMap(([id = '']) => dumpCommands?.get(id) ?? []);
-  const comparisons = others.map(other => `diff -a <(${first}) <(${other})`);
-  const how = comparisons.length === 0 ? '' : `: ${comparisons.join('; ')}`;
+  const comparisons = others.map(other => offer('To see where the data differ', `diff -a <(${first}) <(${other})`));
   return {
     kind: 'data-differ',
     text: `the data of ${compared.map(labelOf).toSorted().join(', ')} differ, and no majority proves which are right`,
-    hint: [
-      `Add no member. Keep a snapshot of each: ${runCommand(site, 'snapshot')}`,
-      `Find out which members have the wrong data${how}`,
-      `Then remove that member: ${runCommand(site, 'remove-member', { node: 'NODE' })}`,
-    ].join('. '),
+    note: 'Add no member, and find out which members have the wrong data',
+    choices: [
+      offer('First keep a snapshot of each', { playbook: 'snapshot' }),
+      ...comparisons,
+      offer('Then remove that member', { playbook: 'remove-member', inputs: { node: 'NODE' } }),
+    ],
   };
 }

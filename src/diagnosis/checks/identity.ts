@@ -1,13 +1,14 @@
 // A cluster that has lost everything comes back empty, often with the same IDs, and looks healthy. Only the age of its
 // data and the records of its past show the loss.
 
+import { offer } from '../../core/commands/choice.ts';
 import type { RecordedLoss } from '../../core/survey/cluster-memory.ts';
 import { IDENTITY_KEY } from '../../etcd/client/survey/identity.ts';
 import { revisionOf, votersOf } from '../../etcd/model/cluster.ts';
 import { quorumOf } from '../../etcd/model/quorum-status.ts';
 import { EMPTY_REVISION } from '../../etcd/model/survey/clusters.ts';
 import { describeOlderData } from '../../facts/older-data.ts';
-import { statusCommand } from '../commands.ts';
+import { ACCEPT } from '../commands.ts';
 import type { Finding } from '../finding.ts';
 import type { EarlierObservation } from '../situation.ts';
 import { timeOf } from '../words.ts';
@@ -33,8 +34,13 @@ export function resetCluster(evidence: ClusterEvidence): Finding | undefined {
   const caches = evidence.apiServers?.length
     ? ', restart every API server that ran before it, because its cache still has the newer objects, and then'
     : '';
-  const hint = `If this is as intended, such as after a restore by hand${caches}: ${statusCommand(evidence.site, '--accept')}`;
-  return { kind: 'cluster-reset', text: loss.text, hint, evidence: evidence.olderData?.found.map(describeOlderData) };
+  const choices = [offer(`If this is as intended, such as after a restore by hand${caches}`, ACCEPT)];
+  return {
+    kind: 'cluster-reset',
+    text: loss.text,
+    choices,
+    evidence: evidence.olderData?.found.map(describeOlderData),
+  };
 }
 
 /** Returns the data loss that the current evidence shows, or else a recorded loss that has not been repaired. */

@@ -29,7 +29,7 @@ export function isLeftOut({ name, role, report }: NodeState, { cluster, nodes, u
 function aboutLeftOut({ name }: NodeState): Finding {
   const shared = (nodes: readonly string[]) => ({
     text: `${nodes.join(', ')} ${nodes.length > 1 ? 'do' : 'does'} not answer, and may have writes that the cluster lacks, if that was recovered by hand`,
-    hint: `Bring ${nodes.length > 1 ? 'them' : 'it'} back, so that quorate status can compare the data`,
+    note: `Bring ${nodes.length > 1 ? 'them' : 'it'} back, so that quorate status can compare the data`,
   });
   return { kind: 'former-member-away', node: name, ...shared([name]), shared, isLast: true };
 }
@@ -70,7 +70,7 @@ export function tooFewVoters(members: readonly PlacedMember[], spares: readonly 
     {
       kind: 'voters-few',
       text: `${length === 1 ? 'there is a single voter' : 'there are two voters'}: if one fails, so does the cluster`,
-      hint: length + spares.length < 3 ? 'For three voters, another node must be up and free' : undefined,
+      note: length + spares.length < 3 ? 'For three voters, another node must be up and free' : undefined,
     },
   ];
 }

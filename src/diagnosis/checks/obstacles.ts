@@ -1,7 +1,7 @@
 // Finds problems that prevent etcd from running on a node, regardless of its data. They are measured directly; the log
 // is used only if nothing has changed since it was written.
 
-import { hintOf } from '../../core/commands/advice.ts';
+import { offer } from '../../core/commands/choice.ts';
 import { shellCommand } from '../../core/manual-steps.ts';
 import { formatBytes } from '../../core/units/bytes.ts';
 import { describeForcing, removeForcing } from '../../etcd/model/new-cluster.ts';
@@ -9,7 +9,7 @@ import { describeListenClash } from '../../etcd/model/restart/listen-clash.ts';
 import { holderOf, listensAt } from '../../facts/host/listeners.ts';
 import type { FileSystem, NodeReport } from '../../facts/host/node-report.ts';
 import type { LogSign } from '../../host/scripts/log-patterns.ts';
-import { manualSteps, onNode } from '../commands.ts';
+import { manualSteps, onNode, whereSettingsAre } from '../commands.ts';
 import type { Finding } from '../finding.ts';
 import type { ClusterEvidence, ExaminedNode } from './check.ts';
 
@@ -73,16 +73,11 @@ export function portTaken(node: ExaminedNode): readonly Finding[] {
   if (pid === undefined || (program === 'etcd' && host?.others.length === 0)) return [];
   const isListening = listensAt(listeners, Number(url?.port));
   const text = `etcd on ${node.name} can't start, because ${program} (process ${pid}) ${isListening ? 'listens on' : 'holds'} its port ${url?.port}`;
-  const remedy = isListening
+  const note = isListening
     ? 'Stop and disable that program, or give it another port'
     : 'One of its connections starts from that port. Restart that program, and wait a minute for the socket to go; net.ipv4.ip_local_reserved_ports prevents this';
-  return [
-    {
-      kind: 'cannot-start',
-      text,
-      hint: `${remedy}. To see what runs it: ${onNode(node, `systemctl status ${pid}`)}`,
-    },
-  ];
+  const choices = [offer('To see what runs it', onNode(node, `systemctl status ${pid}`))];
+  return [{ kind: 'cannot-start', text, note, choices }];
 }
 
 export const isFull = ({ freeBytes, freeInodes }: FileSystem): boolean =>
@@ -105,11 +100,12 @@ export function forcedCluster(node: ExaminedNode, { site, overlay }: ClusterEvid
   const isInUnit = forcesNewCluster.form === 'flag' && forcesNewCluster.file === report.host?.unit.file;
   const option = forcesNewCluster.word ?? '--force-new-cluster';
   const inRole = isInUnit ? manualSteps(site, overlay).removeOption?.(node, option) : undefined;
-  const fromRole = `remove it from the options of its role, which restarts etcd on the nodes with that role: ${inRole}`;
+  const fromRole = 'Remove it from the options of its role, which restarts etcd on the nodes with that role';
   return {
     kind: 'new-cluster-forced',
     text: `at its next start, etcd on ${name} would bootstrap a new cluster, because of ${describeForcing(forcesNewCluster)}`,
-    hint: `Before anything starts it, ${inRole === undefined ? hintOf({ choices: [removeForcing(name, forcesNewCluster)] }) : fromRole}`,
+    note: 'Let nothing start it until that is corrected',
+    choices: [inRole === undefined ? removeForcing(name, forcesNewCluster) : offer(fromRole, inRole)],
   };
 }
 
@@ -119,19 +115,20 @@ export function storageFault(node: ExaminedNode): Finding | undefined {
   return {
     kind: 'storage-fault',
     text: `etcd on ${name} can't write to ${report.data.directory}: the file system is read-only, or the disk fails`,
-    hint: `Have the storage of ${name} repaired; see ${onNode(node, 'dmesg')}`,
+    note: `Have the storage of ${name} repaired`,
+    choices: [offer('To see its errors', onNode(node, 'dmesg'))],
   };
 }
 
 /** The trial start skips settings that would contact other hosts, such as URLs, so errors in those show only in the log. */
-export function rejectedOption(node: ExaminedNode, { site, overlay }: ClusterEvidence): Finding | undefined {
+export function rejectedOption(node: ExaminedNode, evidence: ClusterEvidence): Finding | undefined {
   const { name, report, nextStart } = node;
   if (!currentSymptoms(report).has('bad-option') || report.unit.hasProcess || nextStart?.obstacles.length)
     return undefined;
   return {
     kind: 'option-wrong',
     text: `etcd on ${name} does not accept its options: ${report.lastWords ?? ''}`,
-    ...manualSteps(site, overlay).correctOptions(node),
+    ...whereSettingsAre(node, evidence),
   };
 }
 
@@ -152,6 +149,7 @@ export function diskFull(node: ExaminedNode, disk: FileSystem): Finding {
       ? `the disk of ${node.name} is full`
       : `the kubelet on ${node.name} can start no container, because ${mountPoint} is full`,
     evidence: [`on ${node.name}, the file system ${mountPoint} ${room}`],
-    hint: `Free space there or enlarge it${holdsData ? care : ''}. To see what uses it: ${onNode(node, `${usage} | sort -h | tail -n 20`)}`,
+    note: `Free space there or enlarge it${holdsData ? care : ''}`,
+    choices: [offer('To see what uses it', onNode(node, `${usage} | sort -h | tail -n 20`))],
   };
 }

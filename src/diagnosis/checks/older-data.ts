@@ -1,11 +1,13 @@
 // Reports a cluster that has started empty while older data lie outside it.
 
+import { joinAdvice } from '../../core/commands/advice.ts';
+import { offer } from '../../core/commands/choice.ts';
 import { shellCommand } from '../../core/manual-steps.ts';
 import { revisionOf } from '../../etcd/model/cluster.ts';
 import { isOfRefounding } from '../../etcd/model/survey/refounding.ts';
 import { describeOlderData, type OlderData } from '../../facts/older-data.ts';
 import { platformOf } from '../../platforms/registry.ts';
-import { manualSteps, onNode, statusCommand } from '../commands.ts';
+import { ACCEPT, manualSteps, onNode } from '../commands.ts';
 import type { Finding } from '../finding.ts';
 import { timeOf } from '../words.ts';
 import { type ClusterEvidence, examinedMembers, isExamined } from './check.ts';
@@ -26,18 +28,18 @@ export function olderDataOutside(evidence: ClusterEvidence): Finding | undefined
     ' && ',
   );
   const isProvisioned = newest.node !== undefined && platformOf(site.cluster).traits.has_head_node;
-  const goBack = 'Otherwise stop it and move its data aside; quorate status then shows the way back to the older data';
-  const sentences = [
-    isProvisioned && `Don't reboot ${newest.node}, because that deletes its data`,
-    `If the new cluster is the one that you want: ${statusCommand(site, '--accept')}`,
-    isAccident ? goBack : `${goBack}: ${command}`,
-  ];
+  const warning = isProvisioned ? `Don't reboot ${newest.node}, because that deletes its data` : undefined;
+  const goBack =
+    'Unless you want the new cluster, stop it and move its data aside; quorate status then shows the way back to the older data';
+  const accept = offer('If the new cluster is the one that you want', ACCEPT);
   return {
     kind: 'empty-members-run',
     text: `the cluster began empty at ${timeOf(foundedMs)} and is at revision ${revision}, but ${describeOlderData(newest)}`,
     evidence: others.map(describeOlderData),
     command: isAccident ? command : undefined,
-    hint: sentences.filter(Boolean).join('. '),
+    ...joinAdvice(warning, goBack, {
+      choices: isAccident ? [accept] : [accept, offer('To stop it and move its data aside', command)],
+    }),
     isLast: true,
   };
 }

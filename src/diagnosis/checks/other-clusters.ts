@@ -1,7 +1,6 @@
 // Finds etcd processes on the cluster's hosts that are not members. Clients that reach one see different data.
 
-import { hintOf } from '../../core/commands/advice.ts';
-import { writeChoice } from '../../core/commands/choice.ts';
+import { offer } from '../../core/commands/choice.ts';
 import { acceptChoice, describeCandidates, howToChoose } from '../../etcd/client/survey/survey.ts';
 import { losingHistories, undecidedHistories } from '../../etcd/model/histories/decide.ts';
 import { describeCluster, isEmpty } from '../../etcd/model/survey/clusters.ts';
@@ -9,18 +8,13 @@ import { isDefaultPeerUrl } from '../../etcd/model/survey/host.ts';
 import { manualSteps, onNode } from '../commands.ts';
 import { type Finding, subjectsOf } from '../finding.ts';
 import type { ForeignCluster, NodeState } from '../situation.ts';
-import { sentence } from '../words.ts';
 import type { ClusterEvidence } from './check.ts';
 import { aboutLosingHistory } from './split/histories.ts';
 import { runningLoneFounder } from './split/lone-founder.ts';
 
-export function undecidedCluster({ undecided, histories, site }: ClusterEvidence): Finding | undefined {
+export function undecidedCluster({ undecided, histories }: ClusterEvidence): Finding | undefined {
   if (!undecided || undecidedHistories(histories).length > 0) return undefined;
-  return {
-    kind: 'cluster-undecided',
-    text: describeCandidates(undecided),
-    hint: sentence(hintOf(howToChoose(undecided), site) ?? ''),
-  };
+  return { kind: 'cluster-undecided', text: describeCandidates(undecided), ...howToChoose(undecided) };
 }
 
 export function separateClusters(evidence: ClusterEvidence): readonly Finding[] {
@@ -44,7 +38,7 @@ function separateMember(node: NodeState, { site, overlay }: ClusterEvidence): Fi
     node: node.name,
     text: `the member on ${node.name} runs as a separate cluster, and answers clients in place of the others`,
     command: manualSteps(site, overlay).stop(node),
-    hint: `Stop it. Its data stay on ${node.name}: what was written only there is not in the cluster`,
+    note: `Stop it. Its data stay on ${node.name}: what was written only there is not in the cluster`,
   };
 }
 
@@ -52,18 +46,15 @@ function separateMember(node: NodeState, { site, overlay }: ClusterEvidence): Fi
 function withOwner(finding: Finding, node: NodeState): Finding {
   const pid = node.report?.host?.conditions?.pid;
   if (!pid || node.report?.unit.state !== 'inactive') return finding;
-  const owner = `The unit of etcd does not run it. To see what does: ${onNode(node, `systemctl status ${pid}`)}`;
-  return { ...finding, command: undefined, hint: `${finding.hint}. ${owner}`, advice: undefined };
+  const owner = offer('The unit of etcd does not run it. To see what does', onNode(node, `systemctl status ${pid}`));
+  return { ...finding, command: undefined, choices: [owner, ...(finding.choices ?? [])] };
 }
 
 function aboutLoneFounder(node: NodeState, evidence: ClusterEvidence): Finding {
-  const common = separateMember(node, evidence);
   const others = evidence.nodes.filter(other => other !== node && other.report?.data.owner);
   const stops = others.map(other => manualSteps(evidence.site, evidence.overlay).stop(other));
-  return {
-    ...common,
-    hint: `${common.hint}. Only if you meant to recover the cluster from ${node.name}, stop the others instead: ${stops.join(' && ')}`,
-  };
+  const purpose = `Only if you meant to recover the cluster from ${node.name}, stop the others instead`;
+  return { ...separateMember(node, evidence), choices: [offer(purpose, stops.join(' && '))] };
 }
 
 const RESTORED_ALONE =
@@ -78,15 +69,15 @@ function aboutStranger(node: NodeState, { cluster }: ForeignCluster, evidence: C
       ...common,
       kind: 'stray-etcd',
       text: `${node.name} runs an etcd with default settings, as a package starts it; it is not a member`,
-      hint: 'Stop it; its data are kept',
+      note: 'Stop it; its data are kept',
     };
   const text = `etcd on ${node.name} runs as a separate cluster: ${describeCluster(cluster)}`;
-  if (isEmpty(cluster)) return { ...common, text, hint: 'Stop it. No key of the v3 API was ever written to it' };
+  if (isEmpty(cluster)) return { ...common, text, note: 'Stop it. No key of the v3 API was ever written to it' };
   return {
     ...common,
     text,
     evidence: cluster.isUnconfigured ? [RESTORED_ALONE] : undefined,
-    hint: `${common.hint}. If that is the right cluster instead: ${writeChoice(acceptChoice(cluster), evidence.site).command}`,
+    choices: [offer('If that is the right cluster instead', acceptChoice(cluster).command)],
   };
 }
 

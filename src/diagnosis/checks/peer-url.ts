@@ -1,8 +1,9 @@
+import { offer } from '../../core/commands/choice.ts';
 import { isLoopbackHost } from '../../core/survey/loopback.ts';
 import type { Member } from '../../etcd/model/cluster.ts';
 import { hasPeerUrl } from '../../etcd/model/cluster.ts';
 import { tcpUrlsIn } from '../../etcd/model/restart/listen-clash.ts';
-import { manualSteps, runCommand } from '../commands.ts';
+import { whereSettingsAre } from '../commands.ts';
 import type { Finding } from '../finding.ts';
 import { type ClusterEvidence, type ExaminedNode, examinedMembers } from './check.ts';
 import { isOddOneOut } from './clues/differences.ts';
@@ -58,11 +59,11 @@ export function unencryptedPeers(evidence: ClusterEvidence): Finding | undefined
   const names = plain.map(({ node }) => node.name).toSorted();
   const [first] = names;
   if (first === undefined) return undefined;
-  const update = runCommand(evidence.site, 'update-peer-url', { node: first });
   return {
     kind: 'peers-unencrypted',
     text: `the other members reach ${names.join(', ')} without TLS: the settings there advertise https, but etcd's list of members has http`,
-    hint: `Change one member at a time. Give ${first} https in --listen-peer-urls and restart it, and then: ${update}`,
+    note: `Change one member at a time. Give ${first} https in --listen-peer-urls and restart it`,
+    choices: [offer('Then', { playbook: 'update-peer-url', inputs: { node: first } })],
   };
 }
 
@@ -88,7 +89,7 @@ export function unreachableAfterStart(
     {
       kind: 'option-wrong',
       text: `etcd on ${node.name} would listen for peers on loopback only, but they look for it at ${member.peerUrls.join(', ')}`,
-      hint: manualSteps(evidence.site, evidence.overlay).correctOptions(node).hint,
+      ...whereSettingsAre(node, evidence),
     },
   ];
 }
@@ -107,7 +108,7 @@ export function misleadingName(member: Member, node: ExaminedNode, evidence: Clu
     {
       kind: 'path-broken',
       text: `/etc/hosts on ${node.name} gives the name in its own peer URL the address ${address}, which belongs to ${other.node.name}`,
-      hint: `Correct that line to ${node.address}`,
+      note: `Correct that line to ${node.address}`,
     },
   ];
 }

@@ -1,6 +1,6 @@
 // Recognises a control plane of which nothing is left, even if this machine has never seen the cluster.
-import { formatCommand } from '../../core/commands/next-command.ts';
-import { wayBack } from '../../platforms/kubernetes/way-back.ts';
+import { joinAdvice } from '../../core/commands/advice.ts';
+import { WAY_BACK } from '../../platforms/kubernetes/way-back.ts';
 import { platformOf } from '../../platforms/registry.ts';
 import type { Finding } from '../finding.ts';
 import type { ClusterEvidence } from './check.ts';
@@ -11,6 +11,6 @@ export function reinstalledControlPlane({ site, cluster, nodes }: ClusterEvidenc
   return {
     kind: 'members-unknown',
     text: 'no node has a manifest of etcd or its data, as after a reinstallation',
-    hint: `Check that the hosts are those of the cluster. If they are: ${wayBack(run => formatCommand(run, site))}`,
+    ...joinAdvice('Check that the hosts are those of the cluster', WAY_BACK),
   };
 }

@@ -244,7 +244,7 @@ function behindMounts(
     kind: 'empty-members-run',
     text: `${cause}, because ${points} is not mounted on ${namesOf(hidden)}`,
     command: stopCommand(founders, evidence) ?? mounts.join(' && '),
-    hint: 'Stop these members, then mount their file systems; quorate status names each step. What clients wrote to the new cluster stays beneath the mounts',
+    note: 'Stop these members, then mount their file systems; quorate status names each step. What clients wrote to the new cluster stays beneath the mounts',
   };
 }
 
@@ -273,11 +273,11 @@ function inOtherDirectory(
   const words = moved.every(({ isRecorded }) => isRecorded)
     ? {
         text: `${cause}, because etcd on ${names} was given another data directory; the old data are still in ${places}`,
-        hint: `Restore nothing. Once these members are stopped, ${giveBack}`,
+        note: `Restore nothing. Once these members are stopped, ${giveBack}`,
       }
     : {
         text: `${cause}; the old data may still be in ${places} on ${names}`,
-        hint: `Once these members are stopped, look at the dates of those files. If etcd used them until now, ${giveBack}. If they are an older copy, rename that directory, and quorate status plans a restore`,
+        note: `Once these members are stopped, look at the dates of those files. If etcd used them until now, ${giveBack}. If they are an older copy, rename that directory, and quorate status plans a restore`,
       };
   return { kind: 'empty-members-run', ...words, command: stopCommand(founders, evidence), isLast: true };
 }
@@ -287,5 +287,5 @@ function stopBeforeReturn(cause: string, nodes: readonly NodeState[], evidence: 
   if (command === undefined) return [];
   const away = awayNodes(evidence).join(', ');
   const text = `${cause}; the old data may be only on ${away}, and would be overwritten when etcd starts there`;
-  return [{ kind: 'empty-members-run', text, command, hint: `Stop these members before you bring ${away} back` }];
+  return [{ kind: 'empty-members-run', text, command, note: `Stop these members before you bring ${away} back` }];
 }

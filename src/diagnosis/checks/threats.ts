@@ -1,7 +1,7 @@
 import { votersOf } from '../../etcd/model/cluster.ts';
 import { RECENT_MS } from '../../facts/host/log/node-log.ts';
 import { platformOf } from '../../platforms/registry.ts';
-import { etcdCommands, onNode } from '../commands.ts';
+import { seeLog } from '../commands.ts';
 import type { Finding } from '../finding.ts';
 import { timeOf } from '../words.ts';
 import type { ClusterEvidence, ExaminedNode } from './check.ts';
@@ -25,7 +25,7 @@ export function bootstrapsAlone(node: ExaminedNode, { site, cluster }: ClusterEv
   return {
     kind: 'founds-alone',
     text: `if etcd on ${name} ever starts without its data, it bootstraps a cluster of its own, because its --initial-cluster names no other member`,
-    hint: writes_settings
+    note: writes_settings
       ? 'The platform lists the nodes that have the role of etcd, so this ends when the other voters have it'
       : `Set --initial-cluster-state to existing in ${report.foundsAlone} on ${name}. That needs no restart`,
   };
@@ -40,15 +40,11 @@ export function instabilityFinding(node: ExaminedNode, evidence: ClusterEvidence
   const isFlapping = recentInterruptions >= MANY_FAILURES && clockMs - unit.sinceMs < STEADY_MS;
   const hasLastingCause = recentInterruptions > 0 && suspectsOf(node, evidence).some(one => one.mention !== 'none');
   if (!isFlapping && !hasLastingCause) return [];
-  const log = onNode(node, etcdCommands(evidence.site).log);
-  const finding: Finding = {
-    kind: 'etcd-unsteady',
-    text: `etcd on ${node.name} runs, but failed ${recentFailures === 1 ? 'once' : `${recentFailures} times`} in the last ten minutes: ${lastFailure}`,
-    hint: hasLastingCause
-      ? `Its log has more: ${log}`
-      : `This warning ends when it has run for a minute. Otherwise, find out what terminates it: ${log}`,
-  };
-  return [{ ...finding, suspects: 'member' }];
+  const purpose = hasLastingCause
+    ? undefined
+    : 'This warning ends when it has run for a minute. Otherwise, find out what terminates it';
+  const text = `etcd on ${node.name} runs, but failed ${recentFailures === 1 ? 'once' : `${recentFailures} times`} in the last ten minutes: ${lastFailure}`;
+  return [{ kind: 'etcd-unsteady', text, choices: [seeLog(node, evidence.site, purpose)], suspects: 'member' }];
 }
 
 export function pastFailures({ name, report }: ExaminedNode): readonly string[] {

@@ -29,6 +29,6 @@ export function wrongMachine({ name, address, report }: ExaminedNode, evidence: 
     kind: 'wrong-machine',
     text: `the address of ${name}, ${address}, leads to the machine ${other.name}`,
     evidence: [`that machine has the host name ${hostName}, and its member has the peer URL ${peerUrl.origin}`],
-    hint: `Give ${name} and ${other.name} their former addresses back. Leave their settings, certificates and data as they are`,
+    note: `Give ${name} and ${other.name} their former addresses back. Leave their settings, certificates and data as they are`,
   };
 }

@@ -1,22 +1,25 @@
 // Explains a failed network connection: the first layer that fails, and the host that is at fault.
 
+import type { Advice } from '../../core/commands/advice.ts';
+import { joinAdvice } from '../../core/commands/advice.ts';
+import type { Choice } from '../../core/commands/choice.ts';
+import { offer } from '../../core/commands/choice.ts';
 import { onNode, shellCommand } from '../../core/manual-steps.ts';
 import { isUndelivered, LOOKUP_TIMEOUT, type Path, type PathEnd } from '../../etcd/client/paths/follow.ts';
 import { tcpUrlsIn } from '../../etcd/model/restart/listen-clash.ts';
 import { listensAt } from '../../facts/host/listeners.ts';
 import type { ClusterEvidence, ExaminedNode } from '../checks/check.ts';
-import { etcdCommands, runCommand } from '../commands.ts';
+import { seeSettings } from '../commands.ts';
 import type { Finding } from '../finding.ts';
 import { type BlockingRule, findBlockingRule } from './firewall.ts';
 
-export interface PathFault {
+export interface PathFault extends Advice {
   readonly path: Path;
   readonly layer: PathEnd | 'address' | 'listener' | 'source';
   /** The host that causes the fault, if that can be determined from this connection alone. */
   readonly side?: string | undefined;
   /** The cause, as a clause that can follow a colon. */
   readonly why: string;
-  readonly hint: string;
   readonly guess?: string;
   readonly rule?: BlockingRule | undefined;
 }
@@ -28,16 +31,16 @@ const SHOW_NETWORK = 'nft list ruleset || iptables -S; ip rule; ip route; tc qdi
 
 /** Returns what to do about a fault between these hosts, of which the first is the most suspect. */
 export function adviceOnPath(
-  { layer, side, hint, rule, guess = rule?.text }: PathFault,
+  { layer, side, note, choices = [], rule, guess = rule?.text }: PathFault,
   hosts: readonly string[],
   { nodes }: ClusterEvidence,
-): Pick<Finding, 'hint' | 'guess' | 'suspects' | 'concerns'> {
+): Advice & Pick<Finding, 'guess' | 'suspects' | 'concerns'> {
   // A member has many reasons to reject a certificate, and gives none to its caller.
-  if (layer === 'client-rejected' && side === undefined) return { hint, concerns: hosts, suspects: 'network' };
-  if (!isInNetwork(layer)) return { hint, guess, concerns: hosts };
+  if (layer === 'client-rejected' && side === undefined) return { note, choices, concerns: hosts, suspects: 'network' };
+  if (!isInNetwork(layer)) return { note, choices, guess, concerns: hosts };
   const name = rule?.host ?? hosts[0] ?? '';
   const show = onNode(nodes.find(node => node.name === name) ?? { name }, SHOW_NETWORK);
-  return { hint: `${hint}. To see the rules: ${show}`, guess, concerns: hosts, suspects: 'network' };
+  return { note, choices: [...choices, offer('To see the rules', show)], guess, concerns: hosts, suspects: 'network' };
 }
 
 /**
@@ -60,7 +63,7 @@ export function explainPath(path: Path, target: ExaminedNode | undefined, eviden
         ...fault,
         side: target?.name,
         why: `${to} does not speak ${protocol.slice(0, -1)} at ${host}`,
-        hint: whichSchemeToChange(path, to, evidence) + settingsOn(target, evidence),
+        ...joinAdvice(whichSchemeToChange(path, to, evidence), { choices: settingsOn(target, evidence) }),
       };
     case 'server-rejected':
       return (
@@ -68,7 +71,7 @@ export function explainPath(path: Path, target: ExaminedNode | undefined, eviden
         lacksAuthority(path, to) ?? {
           ...fault,
           why: `${from} rejects the certificate of ${to}`,
-          hint: `The certificate of ${to} must be valid for a server at ${hostname}, with a strong key and signature, and its chain must lead to an authority in ${files?.authority} on ${from}. Correct the setting or the file that is wrong`,
+          note: `The certificate of ${to} must be valid for a server at ${hostname}, with a strong key and signature, and its chain must lead to an authority in ${files?.authority} on ${from}. Correct the setting or the file that is wrong`,
         }
       );
     case 'client-rejected': {
@@ -77,18 +80,20 @@ export function explainPath(path: Path, target: ExaminedNode | undefined, eviden
         return {
           ...fault,
           why: `${to} sees the connections of ${from} come from ${source}, which is not in the certificate of ${from}`,
-          hint: `Have ${from} connect from its own address, or add that one to its peer certificate. A route, a proxy or an address translation can change the source. To see the route: ${onNode({ name: from }, shellCommand(['ip', 'route', 'get', path.address ?? hostname]))}`,
+          note: `Have ${from} connect from its own address, or add that one to its peer certificate. A route, a proxy or an address translation can change the source`,
+          choices: [onSource(path, 'To see the route', ['ip', 'route', 'get', path.address ?? hostname])],
         };
       if (path.user === 'api-server' && files?.cert === undefined)
         return {
           ...fault,
           why: `${to} refuses the TLS connection from ${from}, which presents no certificate`,
-          hint: 'Give that API server --etcd-cafile, --etcd-certfile and --etcd-keyfile',
+          note: 'Give that API server --etcd-cafile, --etcd-certfile and --etcd-keyfile',
         };
       return {
         ...fault,
         why: `${to} refuses the TLS connection from ${from}, which presents ${files?.cert ?? 'no certificate'}`,
-        hint: `That certificate and the authorities above it must allow client authentication, and ${to} must accept its authority, its names and the cipher. Correct the certificate or the TLS settings${chainCheck(path)}${settingsOn(target, evidence)}`,
+        note: `That certificate and the authorities above it must allow client authentication, and ${to} must accept its authority, its names and the cipher. Correct the certificate or the TLS settings`,
+        choices: [...chainCheck(path), ...settingsOn(target, evidence)],
       };
     }
     case 'connection':
@@ -98,17 +103,21 @@ export function explainPath(path: Path, target: ExaminedNode | undefined, eviden
         ...fault,
         side: from,
         why: `its certificate, key or authority on ${from} cannot be loaded`,
-        hint: `Check that ${[files?.cert, files?.key, files?.authority].filter(Boolean).join(', ')} exist there, and that the key belongs to the certificate`,
+        note: `Check that ${[files?.cert, files?.key, files?.authority].filter(Boolean).join(', ')} exist there, and that the key belongs to the certificate`,
       };
     default:
       return {
         ...fault,
         why: 'the connections open, but the TLS handshake or the answer never arrives',
         guess: 'large packets get lost, because an MTU is wrong or a filter drops them',
-        hint: `To test large packets: ${onNode({ name: from }, shellCommand(['ping', '-c', '3', '-M', 'do', '-s', '1472', hostname]))}`,
+        choices: [onSource(path, 'To test large packets', ['ping', '-c', '3', '-M', 'do', '-s', '1472', hostname])],
       };
   }
 }
+
+/** Offers a command for the host that opens the connection. */
+const onSource = ({ from }: Path, purpose: string, words: readonly string[]): Choice =>
+  offer(purpose, onNode({ name: from }, shellCommand(words)));
 
 /** etcd accepts a peer only from an address in its certificate. This returns a rejected address that is no member's. */
 function strangeSource(
@@ -131,7 +140,7 @@ function damagedOnTheWay(path: Path, target: ExaminedNode | undefined): PathFaul
     path,
     layer: 'answer',
     why: 'the data arrive damaged, so TLS ends the connections (bad record MAC)',
-    hint: 'Neither the certificates nor a restart would help. Look for a faulty interface, checksum offloading (`ethtool -k`), or a device that alters packets',
+    note: 'Neither the certificates nor a restart would help. Look for a faulty interface, checksum offloading, or a device that alters packets',
   };
 }
 
@@ -146,7 +155,7 @@ function faultOfSource(path: Path, target: ExaminedNode | undefined): PathFault 
       ...fault,
       why: `${from} cannot open a connection (${reason})`,
       guess: 'another program has used up its local ports or sockets',
-      hint: `To count them: ${onNode({ name: from }, 'ss -s; sysctl net.ipv4.ip_local_port_range')}`,
+      choices: [offer('To count them', onNode({ name: from }, 'ss -s; sysctl net.ipv4.ip_local_port_range'))],
     };
   // Several members may share one machine, and so its addresses.
   const isOtherMachine = target !== undefined && target.name !== from && !target.isLocal;
@@ -154,7 +163,8 @@ function faultOfSource(path: Path, target: ExaminedNode | undefined): PathFault 
   return {
     ...fault,
     why: `${from} has the address ${address} too, so its connections to ${target.name} end at itself`,
-    hint: `Remove that address from ${from}. To see its interface: ${onNode({ name: from }, shellCommand(['ip', 'address', 'show', 'to', address]))}`,
+    note: `Remove that address from ${from}`,
+    choices: [onSource(path, 'To see its interface', ['ip', 'address', 'show', 'to', address])],
   };
 }
 
@@ -167,23 +177,25 @@ function lacksAuthority(path: Path, to: string): PathFault | undefined {
     layer: 'server-rejected',
     side: from,
     why: `${from} rejects the certificate of ${to}, and has no setting for the authority to trust`,
-    hint: `Set ${flag} on ${from} to the certificate of the authority`,
+    note: `Set ${flag} on ${from} to the certificate of the authority`,
   };
 }
 
 /** Gives the command that shows which link of the client's certificate chain is unfit. */
-function chainCheck({ from, files: { cert, authority } = {} }: Path): string {
-  if (cert === undefined || authority === undefined) return '';
+function chainCheck(path: Path): readonly Choice[] {
+  const { cert, authority } = path.files ?? {};
+  if (cert === undefined || authority === undefined) return [];
   const verify = ['openssl', 'verify', '-purpose', 'sslclient', '-CAfile', authority, '-untrusted', cert, cert];
-  return `. To check the chain: ${onNode({ name: from }, shellCommand(verify))}`;
+  return [onSource(path, 'To check the chain', verify)];
 }
 
 /** A peer URL is in etcd's list of members, which only a quorum can change. */
-function whichSchemeToChange({ user, url }: Path, to: string, { cluster, site }: ClusterEvidence): string {
+function whichSchemeToChange({ user, url }: Path, to: string, { cluster }: ClusterEvidence): Advice | string {
   if (user !== 'peer') return `Use the same scheme in that URL and in the URLs on which ${to} listens`;
   const listen = `give ${to} ${new URL(url).protocol.slice(0, -1)} in --listen-peer-urls again, and restart it`;
   if (!cluster.linearizable) return `Only a quorum can change that URL, so first ${listen}`;
-  return `If ${to} listens as it should, change that URL: ${runCommand(site, 'update-peer-url', { node: to })}. Otherwise ${listen}`;
+  const update = offer('If it does, change that URL', { playbook: 'update-peer-url', inputs: { node: to } });
+  return { note: `Unless ${to} listens as it should, ${listen}`, choices: [update] };
 }
 
 const listenFlag = ({ user }: Path): string => (user === 'peer' ? 'listen-peer-urls' : 'listen-client-urls');
@@ -195,24 +207,24 @@ function listensWithoutTls(path: Path, target: ExaminedNode | undefined): boolea
   return urls.length > 0 && urls.every(({ protocol }) => protocol === 'http:');
 }
 
-function whyNotResolved(path: Path): Pick<PathFault, 'why' | 'hint'> {
+function whyNotResolved(path: Path): Advice & Pick<PathFault, 'why'> {
   const { from, url, message } = path;
   const { hostname } = new URL(url);
   if (!message.includes(LOOKUP_TIMEOUT))
-    return { why: `the name ${hostname} does not resolve on ${from}`, hint: correctName(path) };
+    return { why: `the name ${hostname} does not resolve on ${from}`, ...correctName(path) };
   return {
     why: `the lookup of ${hostname} on ${from} takes longer than two seconds`,
-    hint: `A name server in /etc/resolv.conf on ${from} does not answer in time. Repair or remove it, or put the members into /etc/hosts`,
+    note: `A name server in /etc/resolv.conf on ${from} does not answer in time. Repair or remove it, or put the members into /etc/hosts`,
   };
 }
 
-function correctName({ from, url }: Path): string {
-  const lookup = onNode({ name: from }, shellCommand(['getent', 'ahosts', new URL(url).hostname]));
-  return `Correct that name in DNS or in /etc/hosts. To check it: ${lookup}`;
-}
+const correctName = (path: Path): Advice => ({
+  note: 'Correct that name in DNS or in /etc/hosts',
+  choices: [onSource(path, 'To check it', ['getent', 'ahosts', new URL(path.url).hostname])],
+});
 
-const settingsOn = (node: ExaminedNode | undefined, { site }: ClusterEvidence): string =>
-  node ? `. To see the settings: ${onNode(node, etcdCommands(site).settings)}` : '';
+const settingsOn = (node: ExaminedNode | undefined, { site }: ClusterEvidence): readonly Choice[] =>
+  node ? [seeSettings(node, site)] : [];
 
 function misdirected(path: Path, target: ExaminedNode | undefined): PathFault | undefined {
   const { from, url, address } = path;
@@ -229,14 +241,14 @@ function misdirected(path: Path, target: ExaminedNode | undefined): PathFault | 
       layer: 'name',
       side: from,
       why: `${hostname} resolves to ${address} on ${from}, but ${actual}`,
-      hint: correctName(path),
+      ...correctName(path),
     };
   return {
     path,
     layer: 'address',
     side: name,
     why: `its URL is ${url}, but ${actual}`,
-    hint: `Set --${flag} on ${name} to one of its addresses, or give it its former address back`,
+    note: `Set --${flag} on ${name} to one of its addresses, or give it its former address back`,
   };
 }
 
@@ -245,13 +257,13 @@ function misdelivered(path: Path, target: ExaminedNode | undefined): PathFault |
   const { from, address, neighbour } = path;
   const actual = target?.report.hardwareAddresses ?? [];
   if (!target || !address || !neighbour || actual.length === 0 || actual.includes(neighbour)) return undefined;
-  const flush = onNode({ name: from }, shellCommand(['ip', 'neighbour', 'flush', 'to', address, 'nud', 'all']));
   return {
     path,
     layer: 'source',
     side: from,
     why: `${from} sends the packets for ${address} to the hardware address ${neighbour}, which ${target.name} does not have`,
-    hint: `To remove that entry: ${flush}. If it comes back, another machine answers for ${address}`,
+    note: `If that entry comes back, another machine answers for ${address}`,
+    choices: [onSource(path, 'To remove it', ['ip', 'neighbour', 'flush', 'to', address, 'nud', 'all'])],
   };
 }
 
@@ -263,15 +275,15 @@ function whyNotConnected(path: Path, target: ExaminedNode | undefined, evidence:
       layer: 'address',
       side: path.from,
       why: `nothing answers at ${host}, which is not the address of a member`,
-      hint: 'Correct that URL',
+      note: 'Correct that URL',
     };
   const { name, report } = target;
-  const hint = `A firewall or a route is in the way of port ${port}; a restart would not help${otherNetwork(path, target, evidence)}`;
   const source = evidence.nodes.find(node => node.name === path.from);
   const fault = {
     path,
     layer: 'connection',
-    hint,
+    note: `A firewall or a route is in the way of port ${port}; a restart would not help`,
+    choices: otherNetwork(path, target),
     rule: findBlockingRule(path, source, target, evidence.lastHealthy),
   } as const;
   if (listensAt(report.listeners, Number(port), path.address ?? hostname))
@@ -283,14 +295,15 @@ function whyNotConnected(path: Path, target: ExaminedNode | undefined, evidence:
     layer: 'listener',
     side: name,
     why: `nothing listens at ${host} on ${name}, where --${flag} is ${report.settings.get(flag) ?? 'not set'}`,
-    hint: `Correct whichever of the two is wrong${settingsOn(target, evidence)}`,
+    note: 'Correct whichever of the two is wrong',
+    choices: settingsOn(target, evidence),
   };
 }
 
 /** Adds a second way out for a member that is registered at another address than the one at which quorate reaches its node. */
-function otherNetwork({ user, address }: Path, node: ExaminedNode, { site }: ClusterEvidence): string {
+function otherNetwork({ user, address }: Path, node: ExaminedNode): readonly Choice[] {
   const isOther = address !== undefined && address !== node.address && node.report.addresses.includes(node.address);
-  if (user !== 'peer' || !isOther) return '';
-  const update = runCommand(site, 'update-peer-url', { node: node.name });
-  return `. If ${address} is on the wrong network, put ${node.address} into the URLs and certificates of ${node.name} instead. Once etcd listens there, which may need a restart: ${update}`;
+  if (user !== 'peer' || !isOther) return [];
+  const purpose = `If ${address} is on the wrong network, put ${node.address} into the URLs and certificates of ${node.name} instead. Once etcd listens there, which may need a restart`;
+  return [offer(purpose, { playbook: 'update-peer-url', inputs: { node: node.name } })];
 }

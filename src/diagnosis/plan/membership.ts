@@ -1,6 +1,7 @@
 // Defines the remedies that change the membership. A voter is removed only if its data are proven useless, or in the
 // worst-case plan.
 
+import { joinAdvice } from '../../core/commands/advice.ts';
 import type { NextInputs } from '../../core/commands/next-command.ts';
 import { learnersOf, votersOf } from '../../etcd/model/cluster.ts';
 import type { NodeStateName } from '../../etcd/model/node-table.ts';
@@ -131,14 +132,14 @@ const removeSpoilt: Remedy = {
       const undecided = state.open.find(({ kind, memberId }) => SPOILT.includes(kind) && memberId === undefined);
       return {
         action: 'decide how to save the data',
-        hint: (undecided ?? finding).hint,
+        ...joinAdvice(undecided ?? finding),
         cures: [finding],
         isLast: true,
       };
     }
     const proposal = removal(member, state, evidence, 'remove-member');
     return (
-      proposal && { ...proposal, hint: 'Remove the member; a later step adds it again, with the data of the others' }
+      proposal && { ...proposal, note: 'Remove the member; a later step adds it again, with the data of the others' }
     );
   },
 };

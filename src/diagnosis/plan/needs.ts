@@ -1,10 +1,12 @@
+import type { Advice } from '../../core/commands/advice.ts';
+import type { Choice } from '../../core/commands/choice.ts';
+import { runIn } from '../../core/commands/choice.ts';
 import { isProcedure, refusalOf } from '../../etcd/model/preconditions/procedures.ts';
-import { NO_INPUTS, type UnmetPrecondition } from '../../etcd/model/preconditions/situation.ts';
+import { inputsOf, type UnmetPrecondition } from '../../etcd/model/preconditions/situation.ts';
 import { nodesNeeding, workOf } from '../../etcd/model/preconditions/work.ts';
 import { assessChange } from '../../etcd/model/quorum-impact.ts';
 import { USUAL_PLATFORM, whyUnsupported } from '../../platforms/registry.ts';
 import type { ClusterEvidence } from '../checks/check.ts';
-import { commandText } from '../commands.ts';
 import { describeUnread } from '../facts.ts';
 import { effectOf } from '../finding.ts';
 import type { ClusterFact, HostFact } from '../situation.ts';
@@ -14,7 +16,11 @@ import { simulatedState } from './simulated-nodes.ts';
 import { memberOf, type PlanState } from './state.ts';
 
 /** Explains why the playbook or the guard would refuse a step in the given state, or why the step would do harm. */
-export function whyRefused(proposal: Proposal, state: PlanState, evidence: ClusterEvidence): string | undefined {
+export function whyRefused(
+  proposal: Proposal,
+  state: PlanState,
+  evidence: ClusterEvidence,
+): Advice | string | undefined {
   return (
     byMissingFacts(proposal, evidence) ??
     byPlaybook(proposal, state, evidence) ??
@@ -40,24 +46,15 @@ function byMissingFacts({ run, runToCheck }: Proposal, evidence: ClusterEvidence
 }
 
 /** Returns the reason why the playbook would refuse the step, using the playbook's own preconditions. */
-function byPlaybook(proposal: Proposal, state: PlanState, evidence: ClusterEvidence): string | undefined {
+function byPlaybook(proposal: Proposal, state: PlanState, evidence: ClusterEvidence): Advice | string | undefined {
   const run = proposal.run ?? proposal.runToCheck;
   if (!run || !isProcedure(run.playbook)) return undefined;
   const unsupported = whyUnsupported(run.playbook, evidence.site.cluster?.platform ?? USUAL_PLATFORM);
   if (unsupported !== undefined) return unsupported;
-  const text = (name: string): string => String(run.inputs?.[name] || '');
-  const inputs = {
-    ...NO_INPUTS,
-    node: text('node'),
-    id: text('id'),
-    replacement: text('replacement'),
-    to: text('to'),
-    nodes: (text('nodes') || text('node')).split(',').filter(Boolean),
-    despite_data: run.inputs?.despite_data === true,
-  };
+  const inputs = inputsOf(run);
   const situation = simulatedState(state, evidence);
   const refusal = refusalOf(run.playbook, inputs, situation);
-  if (refusal) return withRemedy(refusal, evidence);
+  if (refusal) return withRemedy(refusal);
   const joining = nodesNeeding(workOf(run.playbook, inputs, situation), 'promote');
   return joining.map(node => evidence.unfitSpares?.get(node)).find(Boolean);
 }
@@ -65,9 +62,9 @@ function byPlaybook(proposal: Proposal, state: PlanState, evidence: ClusterEvide
 /** These remedies give up no voter, so they can be passed on without the planner's own checks. */
 const HARMLESS = ['cancel-add', 'set-options', 'update-peer-url'];
 
-function withRemedy({ reason, remedies: [remedy] }: UnmetPrecondition, { site }: ClusterEvidence): string {
-  if (!remedy || remedy.command === 'status' || !HARMLESS.includes(remedy.command.playbook)) return reason;
-  return `${reason}. ${remedy.purpose}: ${commandText(remedy.command, site)}`;
+function withRemedy({ reason, choices }: UnmetPrecondition): Advice {
+  const isHarmless = ({ command }: Choice): boolean => HARMLESS.includes(runIn(command)?.playbook ?? '');
+  return { note: reason, choices: choices.slice(0, 1).filter(isHarmless) };
 }
 
 function byGuard({ change, run }: Proposal, { cluster }: PlanState): string | undefined {

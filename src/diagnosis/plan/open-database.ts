@@ -20,8 +20,8 @@ export const rescueOpenDatabase: Remedy = {
     if (snapshot && node.surplus?.kind === 'none') return restore(snapshot, state, evidence);
     const isOvertaken = snapshot && firstSeen?.some(seen => seen.kind === kind && seen.atMs <= snapshot.writtenMs);
     const stopping = isOvertaken && !state.areApiServersStopped ? stopApiServers(evidence) : undefined;
-    const hint = `Don't stop etcd, which has the only copy open. Save its data. The restore needs a snapshot with all writes, so if clients go on writing, stop them and save the data again`;
-    return stopping ?? { ...proposeSnapshot(node.name, state, evidence), hint };
+    const note = `Don't stop etcd, which has the only copy open. Save its data. The restore needs a snapshot with all writes, so if clients go on writing, stop them and save the data again`;
+    return stopping ?? { ...proposeSnapshot(node.name, state, evidence), note };
   },
 };
 
@@ -35,7 +35,7 @@ function stopApiServers({ apiServers = [], nodes }: ClusterEvidence): Proposal |
   if (commands.length === 0) return undefined;
   return {
     action: 'stop the API servers',
-    hint: `Don't stop etcd. Clients have written since the last snapshot, so stop the API servers before the next one. The restore starts them again`,
+    note: `Don't stop etcd. Clients have written since the last snapshot, so stop the API servers before the next one. The restore starts them again`,
     command: commands.join(' && '),
     cures: [],
     effect: now => ({ ...now, areApiServersStopped: true }),

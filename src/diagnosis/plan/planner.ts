@@ -1,12 +1,12 @@
 // Plans the repair of a cluster. It repeatedly picks the cheapest step that would not be refused and simulates its
 // effect. No step removes what a cheaper one needs, so a destructive step is chosen only as a last resort.
 
-import { joinAdvice } from '../../core/commands/advice.ts';
-import type { NextRun } from '../../core/commands/next-command.ts';
+import type { Advice } from '../../core/commands/advice.ts';
+import { hintOf, joinAdvice } from '../../core/commands/advice.ts';
+import { offer } from '../../core/commands/choice.ts';
 import { platformOf } from '../../platforms/registry.ts';
 import { isAbsentNode } from '../checks/absent.ts';
 import type { ClusterEvidence } from '../checks/check.ts';
-import { advising, commandText } from '../commands.ts';
 import {
   actionFor,
   canWaitForQuorum,
@@ -17,7 +17,6 @@ import {
   nodesOf,
   subjectsOf,
 } from '../finding.ts';
-import { sentence } from '../words.ts';
 import { isLastOpenCopy, MEMBERSHIP_CHANGES } from './membership.ts';
 import { whyRefused } from './needs.ts';
 import { rescueOpenDatabase } from './open-database.ts';
@@ -30,14 +29,10 @@ import { blockersOf, isLost, memberOf, type PlanState, settleState, withoutFindi
 import { updateEtcd } from './update.ts';
 import { installationBefore } from './updater.ts';
 
-export interface RepairStep {
+export interface RepairStep extends Advice {
   readonly action: string;
   /** The command for this step. Absent if there is none, or if it depends on the result of an earlier step. */
-  readonly command?: string | undefined;
-  /** The command as data, if it runs a shipped playbook. */
-  readonly run?: NextRun | undefined;
-  readonly hint?: string | undefined;
-  readonly advice?: Finding['advice'];
+  readonly command?: Finding['command'];
   /** The finding for which this step was chosen. */
   readonly finding: Finding;
   readonly cures: readonly Finding[];
@@ -53,10 +48,8 @@ export function plan(start: PlanState, evidence: ClusterEvidence): readonly Repa
   let state = settleState(start);
   for (let next = cheapest(state, evidence); next; next = cheapest(state, evidence)) {
     const { finding, proposal } = next;
-    const { action, hint = aboutRestart(proposal, evidence), run, command, cures, effect, isLast } = proposal;
-    const typed = run ?? command;
-    const asData = typeof typed === 'object' ? typed : undefined;
-    steps.push({ action, command: commandText(typed, evidence.site), run: asData, hint, finding, cures, isLast });
+    const { action, note = aboutRestart(proposal, evidence), choices, run, command, cures, effect, isLast } = proposal;
+    steps.push({ action, command: run ?? command, note, choices, finding, cures, isLast });
     if (isLast) return steps;
     const cured = withoutFindings(state, cures);
     state = withRepairedNodes(proposal, state, settleState(effect?.(cured) ?? cured), evidence);
@@ -74,7 +67,7 @@ export function plan(start: PlanState, evidence: ClusterEvidence): readonly Repa
 function aboutRestart({ action, restartsVoters }: Proposal, { site, cluster }: ClusterEvidence): string | undefined {
   const { traits, starter } = platformOf(site.cluster);
   if (!restartsVoters || !traits.writes_settings || !cluster.linearizable) return undefined;
-  return `${sentence(action)}. ${starter} may then restart the other voters, so writes pause for some seconds`;
+  return `${action}. ${starter} may then restart the other voters, so writes pause for some seconds`;
 }
 
 function cheapest(state: PlanState, evidence: ClusterEvidence): { finding: Finding; proposal: Proposal } | undefined {
@@ -129,19 +122,19 @@ function bringBack(finding: Finding, state: PlanState): Proposal {
 function byHand(finding: Finding, { open }: PlanState): Proposal {
   const [whole = finding, cures = [finding]] =
     [...mergeFindings(inOrder(open))].find(([, parts]) => parts.includes(finding)) ?? [];
-  const { command, hint, isLast } = whole;
-  return { action: actionFor(finding.kind, subjectsOf(cures)), command, hint, cures, isLast };
+  const { command, note, choices, isLast } = whole;
+  return { action: actionFor(finding.kind, subjectsOf(cures)), command, note, choices, cures, isLast };
 }
 
 function unresolved(finding: Finding, state: PlanState, evidence: ClusterEvidence): RepairStep {
   const [why] = proposalsFor(finding, state, evidence).flatMap(one => whyRefused(one, state, evidence) ?? []);
   const down = state.cluster.members.some(({ health }) => health !== 'healthy');
-  const unmet =
-    why ?? (down ? 'all members must serve first' : 'it needs a free node, and all members in the inventory');
-  const hint = (why === undefined && finding.hint) || sentence(`no playbook can fix this now: ${unmet}`);
-  const step = { action: actionFor(finding.kind, subjectsOf([finding])), hint, finding, cures: [finding] };
-  if (finding.kind !== 'run-unfinished' || why === undefined) return step;
-  const { command } = finding;
-  const onward = command ? [{ purpose: 'To finish it after that', command }] : [];
-  return { ...step, ...advising(joinAdvice({ note: hint, choices: onward }, finding.advice), evidence.site) };
+  const lack = down ? 'all members must serve first' : 'it needs a free node, and all members in the inventory';
+  const step = { action: actionFor(finding.kind, subjectsOf([finding])), finding, cures: [finding] };
+  if (why === undefined && hintOf(finding) !== undefined) return { ...step, ...joinAdvice(finding) };
+  const { note, choices } = joinAdvice(why ?? lack);
+  const refusal = { note: `No playbook can fix this now: ${note}`, choices };
+  if (finding.kind !== 'run-unfinished' || why === undefined) return { ...step, ...refusal };
+  const onward = finding.command ? [offer('To finish it after that', finding.command)] : [];
+  return { ...step, ...joinAdvice(refusal, { choices: onward }, finding) };
 }

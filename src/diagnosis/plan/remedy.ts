@@ -1,3 +1,4 @@
+import type { Advice } from '../../core/commands/advice.ts';
 import type { NextRun } from '../../core/commands/next-command.ts';
 import type { MemberChange } from '../../etcd/model/quorum-impact.ts';
 import type { ClusterEvidence } from '../checks/check.ts';
@@ -5,10 +6,9 @@ import type { Finding, FindingKind } from '../finding.ts';
 import type { PlanState } from './state.ts';
 
 /** A proposed step that fixes a finding in a given state, with its preconditions and its effects. */
-export interface Proposal {
+export interface Proposal extends Advice {
   /** The step's title in the plan, such as `start etcd on node003`. */
   readonly action: string;
-  readonly hint?: string | undefined;
   /** The shipped playbook that performs the step. The playbook's own preconditions must hold. */
   readonly run?: NextRun | undefined;
   /** The step's command, if it is a shell command or a playbook whose preconditions the planner cannot check. */

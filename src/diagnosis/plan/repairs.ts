@@ -1,5 +1,7 @@
 // Remedies that keep all members and their data.
 
+import { joinAdvice } from '../../core/commands/advice.ts';
+import { offer } from '../../core/commands/choice.ts';
 import { onNode, shellCommand } from '../../core/manual-steps.ts';
 import { votersOf } from '../../etcd/model/cluster.ts';
 import { platformOf } from '../../platforms/registry.ts';
@@ -7,7 +9,7 @@ import { hasOnlyStaleAlarms, isFullOfData, isNearQuota, spaceOf } from '../check
 import { issuesCertificates } from '../checks/certificates.ts';
 import { type ClusterEvidence, type ExaminedNode, isExamined } from '../checks/check.ts';
 import { isLinkDown } from '../checks/network/links.ts';
-import { manualSteps, runCommand } from '../commands.ts';
+import { manualSteps } from '../commands.ts';
 import { effectOf, type Finding, type FindingKind, nodesOf } from '../finding.ts';
 import type { Proposal, Remedy } from './remedy.ts';
 import {
@@ -43,7 +45,7 @@ function takeOutEmptyNodes(state: PlanState, { nodes, site, overlay }: ClusterEv
   const names = empty.map(({ name }) => name).join(', ');
   return {
     action: `take ${names} out of the overlay`,
-    hint: `First take ${names} out of the overlay. Otherwise BCM would restart etcd there without its data when the overlay gains a node`,
+    note: `First take ${names} out of the overlay. Otherwise BCM would restart etcd there without its data when the overlay gains a node`,
     command: empty.map(node => manualSteps(site, overlay).stop(node)).join(' && '),
     cures: [],
     effect: now => ({ ...now, areEmptyNodesOut: true }),
@@ -131,7 +133,7 @@ const renewWrong: Remedy = {
     const ids = wrong.flatMap(({ memberId }) => memberId ?? []);
     return {
       action: `renew the certificates of ${node.join(', ')}`,
-      hint: hasQuorum
+      note: hasQuorum
         ? undefined
         : 'The renewal stops etcd there until new certificates are issued, for a minute or so',
       run: { playbook: 'renew-certificate', inputs: { node }, allow: hasQuorum ? [] : ['unseen'] },
@@ -174,7 +176,7 @@ const renewAuthority: Remedy = {
   propose({ kind }, state) {
     return {
       action: 'extend the certificate authority',
-      hint: 'It keeps its key, so all certificates stay valid. Without -e extend=true, a new authority replaces it',
+      note: 'It keeps its key, so all certificates stay valid. Without -e extend=true, a new authority replaces it',
       run: { playbook: 'rotate-authority', inputs: { extend: true } },
       change: { kind: 'restart', ids: allVoters(state), together: false },
       cures: state.open.filter(finding => finding.kind === kind),
@@ -204,10 +206,10 @@ const moveLeader: Remedy = {
         voter.health === 'healthy' && members.every(other => !other.status || !isLinkDown(evidence, voter, other)),
     );
     if (reachesAll?.node === undefined || !linearizable)
-      return { action: 'repair the network', hint: finding.hint, cures: [finding] };
+      return { action: 'repair the network', ...joinAdvice(finding), cures: [finding] };
     return {
       action: `make ${reachesAll.node}, which reaches all members, the leader`,
-      hint: `A leader that ${finding.node} can reach brings it back for now`,
+      note: `A leader that ${finding.node} can reach brings it back for now`,
       run: { playbook: 'move-leader', inputs: { to: reachesAll.node } },
       cures: open.filter(({ kind }) => kind === finding.kind),
     };
@@ -235,25 +237,26 @@ function oddQuota({ open }: PlanState, { cluster, nodes }: ClusterEvidence): Fin
 const makeRoom: Remedy = {
   cures: ['quota-exceeded', 'quota-near', 'quota-small'],
   propose(finding, state, evidence) {
-    const { cluster, nodes, isCompacted, site, disarmCommand } = evidence;
+    const { cluster, nodes, isCompacted, disarmCommand } = evidence;
     const space = spaceOf(cluster.members, nodes);
     const common = { cures: [finding], effect: (now: PlanState) => withoutAlarms(now, kind => kind === 'NOSPACE') };
     if (hasOnlyStaleAlarms(evidence)) return { ...common, action: 'clear the alarm', command: disarmCommand };
     const ids = allVoters(state);
     const odd = oddQuota(state, evidence);
-    if (odd) return { action: `give ${odd.node} the quota of the others`, hint: odd.hint, cures: [odd], isLast: true };
+    if (odd)
+      return { action: `give ${odd.node} the quota of the others`, ...joinAdvice(odd), cures: [odd], isLast: true };
     if (!isFullOfData(space, isCompacted)) {
       const change = { kind: 'restart', ids, together: false } as const;
       return { ...common, action: 'free space in the databases', run: { playbook: 'defragment' }, change };
     }
     if (space.quotaBytes >= LARGEST_QUOTA_BYTES) {
-      const hint = `Delete data that are not needed, because etcd is not made for larger databases. Then: ${runCommand(site, 'defragment')}`;
-      return { ...common, action: 'delete data', hint };
+      const note = 'Delete data that are not needed, because etcd is not made for larger databases';
+      return { ...common, action: 'delete data', note, choices: [offer('Then', { playbook: 'defragment' })] };
     }
     return {
       ...common,
       action: 'raise the quota',
-      hint: 'The members are restarted for this, one after the other if the platform can',
+      note: 'The members are restarted for this, one after the other if the platform can',
       run: { playbook: 'raise-quota' },
       change: { kind: 'restart', ids, together: true },
       restartsVoters: true,
@@ -264,18 +267,18 @@ const makeRoom: Remedy = {
 /** Clears the alarms, but only once the remaining voters are proven to hold the same data. */
 const disarm: Remedy = {
   cures: ['alarm-raised'],
-  propose(finding, state, { hashes, site, disarmCommand }) {
+  propose(finding, state, { hashes, disarmCommand }) {
     const voters = votersOf(state.cluster.members);
     const isOpen =
       state.open.some(({ kind }) => kind === 'data-differ') || voters.some(voter => voter.health !== 'healthy');
     if (isOpen) return undefined;
     if (!hashes && voters.length > 1) {
-      const hint = `Find out which member differs: ${runCommand(site, 'verify')}`;
-      return { action: 'compare the members', hint, cures: [], isLast: true };
+      const choices = [offer('Find out which member differs', { playbook: 'verify' })];
+      return { action: 'compare the members', choices, cures: [], isLast: true };
     }
     return {
       action: 'clear the alarm',
-      hint: 'It may be cleared only when all voters hold the same data, as they do at that step',
+      note: 'It may be cleared only when all voters hold the same data, as they do at that step',
       command: disarmCommand,
       cures: [finding],
       effect: now => withoutAlarms(now, kind => kind !== 'NOSPACE'),
@@ -287,7 +290,7 @@ const takeSnapshot: Remedy = {
   cures: ['snapshot-unusable', 'backup-missing'],
   propose: (finding, state) =>
     state.cluster.linearizable
-      ? { action: 'take a snapshot', hint: finding.hint, run: { playbook: 'snapshot' }, cures: [finding] }
+      ? { action: 'take a snapshot', ...joinAdvice(finding), run: { playbook: 'snapshot' }, cures: [finding] }
       : undefined,
 };
 

@@ -1,6 +1,10 @@
 // The remedy of last resort: restoring a new cluster from the newest remaining data.
 
-import { formatCommand, type NextRun } from '../../core/commands/next-command.ts';
+import type { Advice } from '../../core/commands/advice.ts';
+import { joinAdvice } from '../../core/commands/advice.ts';
+import type { Choice } from '../../core/commands/choice.ts';
+import { offer } from '../../core/commands/choice.ts';
+import type { NextRun } from '../../core/commands/next-command.ts';
 import { onNode, shellCommand } from '../../core/manual-steps.ts';
 import { revisionOf } from '../../etcd/model/cluster.ts';
 import { type History, keptHistory, losingHistories } from '../../etcd/model/histories/decide.ts';
@@ -8,13 +12,13 @@ import { describeLoss, listHosts } from '../../etcd/model/histories/describe.ts'
 import { problemsOf } from '../../etcd/model/problems.ts';
 import { EMPTY_REVISION } from '../../etcd/model/survey/clusters.ts';
 import type { Snapshot } from '../../facts/snapshots/choose.ts';
-import { wayBack } from '../../platforms/kubernetes/way-back.ts';
+import { WAY_BACK } from '../../platforms/kubernetes/way-back.ts';
 import { platformOf, supports } from '../../platforms/registry.ts';
 import { certificatesForOthers } from '../checks/certificates.ts';
 import { type ClusterEvidence, type ExaminedNode, isExamined } from '../checks/check.ts';
 import { lossOf } from '../checks/identity.ts';
 import { refoundingIn, revisionOn } from '../checks/started-empty.ts';
-import { runCommand, statusCommand } from '../commands.ts';
+import { ACCEPT } from '../commands.ts';
 import type { Finding } from '../finding.ts';
 import { KINDS } from '../finding.ts';
 import type { NodeState } from '../situation.ts';
@@ -67,7 +71,7 @@ function nodesFor(
 export function proposeSnapshot(node: string, state: PlanState, evidence: ClusterEvidence): Proposal {
   return {
     action: `save the data of ${node}, which are the newest`,
-    hint: `${node} has the newest data. Save them, then restore the cluster from them`,
+    note: `The newest data are on ${node}. Save them, then restore the cluster from them`,
     run: { playbook: 'snapshot-without-quorum', inputs: { node, nodes: nodesFor(state, evidence).nodes } },
     cures: [],
     effect: now => ({ ...now, savedFrom: node }),
@@ -88,17 +92,20 @@ function restoreCommand(snapshot: string, state: PlanState, evidence: ClusterEvi
 const areOff = (nodes: readonly string[]): string =>
   `make sure that ${nodes.join(', ')} ${nodes.length > 1 ? 'are off, and stay' : 'is off, and stays'} off`;
 
-/** Words a restore for a hint: what it gives up, which nodes must be off, and only then its command. */
-export function restoreHintSuffix(
+/** Offers a restore that only the user can decide on. It says first which nodes must be off, and what it gives up. */
+export function offerRestore(
+  purpose: string,
   snapshot: string,
   state: PlanState,
   evidence: ClusterEvidence,
   givenUp?: string,
-): string {
+): Choice {
   const { lost } = nodesFor(state, evidence);
-  const cost = givenUp === undefined ? '' : `, which gives up ${givenUp}`;
-  const first = lost.length > 0 ? `. First ${areOff(lost)}. Then` : '';
-  return `${cost}${first}: ${formatCommand(restoreCommand(snapshot, state, evidence, givenUp), evidence.site)}`;
+  return {
+    purpose: lost.length > 0 ? `${purpose}, but first ${areOff(lost)}` : purpose,
+    command: restoreCommand(snapshot, state, evidence, givenUp),
+    cost: givenUp && `gives up ${givenUp}`,
+  };
 }
 
 /**
@@ -116,13 +123,21 @@ export function restore(
   const runToCheck = restoreCommand(snapshot?.path ?? '', state, evidence, givenUp);
   const doubt = snapshot && whyNotRestore(snapshot, evidence);
   if (snapshot && doubt !== undefined) {
-    const hint = `${doubt}. Only if there is nothing better, restore ${snapshot.path}${restoreHintSuffix(snapshot.path, state, evidence, givenUp)}`;
-    return { action: 'decide what to restore', hint, runToCheck, cures: [], isLast: true };
+    const choices = [
+      offerRestore(
+        `Only if there is nothing better, restore ${snapshot.path}`,
+        snapshot.path,
+        state,
+        evidence,
+        givenUp,
+      ),
+    ];
+    return { action: 'decide what to restore', ...joinAdvice(doubt, { choices }), runToCheck, cures: [], isLast: true };
   }
   if (lost.length > 0 && !state.areLostNodesOff)
     return {
       action: areOff(lost),
-      hint: `If ${lost.join(' or ')} is only cut off, it may still serve clients. Then type the command of the next step`,
+      note: `If ${lost.join(' or ')} is only cut off, it may still serve clients. Then type the command of the next step`,
       runToCheck,
       cures: [],
       effect: now => ({ ...now, areLostNodesOff: true }),
@@ -130,7 +145,7 @@ export function restore(
   const source = snapshot ? `the snapshot of ${timeOf(snapshot.takenMs)}` : 'that snapshot';
   return {
     action: `restore the cluster on ${nodes.join(', ')} from ${source}${givenUp === undefined ? '' : `, which gives up ${givenUp}`}`,
-    hint:
+    note:
       snapshot &&
       `The newest usable data are in ${snapshot.path} (revision ${snapshot.revision}). The restore gives up ${givenUp ?? 'what was written since'}; a copy of the data that it replaces is kept`,
     command: snapshot && runToCheck,
@@ -143,7 +158,10 @@ export function restore(
 }
 
 /** Explains why restoring the newest known snapshot may give up data that still exist. */
-function whyNotRestore(snapshot: Snapshot, { nodes, backups, sightings = [] }: ClusterEvidence): string | undefined {
+function whyNotRestore(
+  snapshot: Snapshot,
+  { nodes, backups, sightings = [] }: ClusterEvidence,
+): Advice | string | undefined {
   const { replaced, doubt, newest, former } = backups ?? {};
   if (replaced)
     return `A restore has saved newer data (revision ${replaced.revision}) in ${replaced.path} before it replaced them. Unless they were given up on purpose, restore that file with the command below`;
@@ -157,41 +175,43 @@ function whyNotRestore(snapshot: Snapshot, { nodes, backups, sightings = [] }: C
     return `These databases are newer than the snapshot: ${newer.join(', ')}. If they are the members' own, stop etcd and move their directories back into place; nothing is lost then`;
   const seen = sightings.find(({ revision }) => revision > EMPTY_REVISION);
   if (snapshot.revision > EMPTY_REVISION || !seen) return undefined;
-  return `The newest snapshot has no keys, but ${seen.source} had revision ${seen.revision} at ${timeOf(seen.atMs)}. Look for a later snapshot, or a copy of member/snap/db. ${SEARCH}`;
+  return {
+    note: `The newest snapshot has no keys, but ${seen.source} had revision ${seen.revision} at ${timeOf(seen.atMs)}. Look for a later snapshot, or a copy of member/snap/db`,
+    choices: [offer('To list the candidates on a host', SEARCH)],
+  };
 }
 
-const SEARCH = `To list the candidates on a host: find / -xdev -type f -mtime -30 '(' -name db -o -name '*.db' -o -name '*snapshot*' ')' -ls`;
+const SEARCH = `find / -xdev -type f -mtime -30 '(' -name db -o -name '*.db' -o -name '*snapshot*' ')' -ls`;
 
 const canRestore = ({ site }: ClusterEvidence): boolean => supports(site.cluster, 'restore-cluster');
 
 const restoreByHand = ({ site }: ClusterEvidence, source: string): Proposal => ({
   action: 'restore the cluster by hand',
-  hint: `On the platform ${site.cluster?.platform}, quorate cannot stop or start members. With whatever runs them, restore the cluster from ${source}`,
+  note: `On the platform ${site.cluster?.platform}, quorate cannot stop or start members. With whatever runs them, restore the cluster from ${source}`,
   cures: [],
   isLast: true,
 });
 
-const deadEnd = (finding: Finding, hint: string): Proposal => ({
+const deadEnd = (finding: Finding, advice: Advice | string): Proposal => ({
   action: 'decide what to restore',
-  hint: [hint, finding.hint].filter(Boolean).join('. '),
+  ...joinAdvice(advice, finding),
   cures: [finding],
   isLast: true,
 });
 
 /** Where etcd is part of the control plane, a fresh node also needs the old authorities and manifests. */
-function fromNothing({ site }: ClusterEvidence): string {
-  if (!platformOf(site.cluster).traits.local_api_servers) return 'Find a snapshot, and nodes to restore the cluster on';
-  return wayBack(run => formatCommand(run, site));
-}
+const fromNothing = ({ site }: ClusterEvidence): Advice | string =>
+  platformOf(site.cluster).traits.local_api_servers ? WAY_BACK : 'Find a snapshot, and nodes to restore the cluster on';
 
 function noSnapshot(finding: Finding, state: PlanState, evidence: ClusterEvidence): Proposal {
   if (!canRestore(evidence)) return restoreByHand(evidence, 'a snapshot');
   const { nodes } = nodesFor(state, evidence);
   if (nodes.length === 0) return deadEnd(finding, fromNothing(evidence));
-  return deadEnd(
-    finding,
-    `Find a snapshot, or else a copy of member/snap/db, to restore the cluster from${restoreHintSuffix('FILE', state, evidence)}`,
-  );
+  const choices = [offerRestore('To restore it', 'FILE', state, evidence)];
+  return deadEnd(finding, {
+    note: 'Find a snapshot, or else a copy of member/snap/db, to restore the cluster from',
+    choices,
+  });
 }
 
 const afterLossOfMajority: Remedy = {
@@ -271,8 +291,8 @@ function overNewCluster(
   const [finding, state, evidence] = context;
   if (revision <= Math.max(snapshot.revision, EMPTY_REVISION) || !canRestore(evidence))
     return restore(snapshot, state, evidence, otherHistory(revision));
-  const how = restoreHintSuffix(snapshot.path, state, evidence, otherHistory(revision));
-  return deadEnd(finding, `More was written to the new cluster than ${snapshot.path} holds. You can restore it${how}`);
+  const choices = [offerRestore('You can restore it', snapshot.path, state, evidence, otherHistory(revision))];
+  return deadEnd(finding, { note: `More was written to the new cluster than ${snapshot.path} holds`, choices });
 }
 
 const afterEmptyStart: Remedy = {
@@ -285,23 +305,19 @@ const afterEmptyStart: Remedy = {
     const isSaved = snapshot !== undefined || state.savedFrom !== undefined;
     if (isSaved && refounding.foundedMs === undefined) {
       // The serving members may have been restored on purpose, which only the user knows.
-      const replace = runCommand(evidence.site, 'replace-failed-member', { node, despite_data: true }, ['only-copy']);
-      const how = restoreHintSuffix(
-        snapshot?.path ?? 'FILE',
-        state,
-        evidence,
-        otherHistory(revisionOf(evidence.cluster)),
-      );
-      return deadEnd(
-        finding,
-        `If the cluster serves the data that you want: ${replace}. Otherwise restore the snapshot of ${node}${how}`,
-      );
+      const replace = { playbook: 'replace-failed-member', inputs: { node, despite_data: true }, allow: ['only-copy'] };
+      const givenUp = otherHistory(revisionOf(evidence.cluster));
+      const choices = [
+        offer('If the cluster serves the data that you want', replace),
+        offerRestore(`Otherwise restore the snapshot of ${node}`, snapshot?.path ?? 'FILE', state, evidence, givenUp),
+      ];
+      return deadEnd(finding, { choices });
     }
     if (state.savedFrom !== undefined) return restore(undefined, state, evidence);
     if (refounding.foundedMs === undefined)
       return {
         ...proposeSnapshot(node, state, evidence),
-        hint: `Save the data of ${node}, then decide which data to keep`,
+        note: `Save the data of ${node}, then decide which data to keep`,
       };
     if (!snapshot) return proposeSnapshot(node, state, evidence);
     const newRevision = Math.max(...refounding.founders.map(founder => revisionOn(founder, evidence)));
@@ -321,14 +337,14 @@ const afterReset: Remedy = {
     const revision = revisionOf(evidence.cluster);
     // A cluster that has not begun empty may have been recovered on purpose, and clients may have written to it since.
     if (foundedMs === Number.POSITIVE_INFINITY && revision > EMPTY_REVISION && canRestore(evidence)) {
-      const how = restoreHintSuffix(snapshot.path, state, evidence, otherHistory(revision));
-      return deadEnd(
-        finding,
-        `The newest snapshot is ${snapshot.path} (revision ${snapshot.revision}). You can restore it${how}`,
-      );
+      const choices = [offerRestore('You can restore it', snapshot.path, state, evidence, otherHistory(revision))];
+      return deadEnd(finding, {
+        note: `The newest snapshot is ${snapshot.path} (revision ${snapshot.revision})`,
+        choices,
+      });
     }
     const proposal = overNewCluster(snapshot, revision, finding, state, evidence);
-    return proposal.isLast ? proposal : { ...proposal, hint: `${proposal.hint}. ${finding.hint}` };
+    return proposal.isLast ? proposal : { ...proposal, ...joinAdvice(proposal, finding) };
   },
 };
 
@@ -339,40 +355,41 @@ const MAX_OLDER = 3;
  * Returns the newest snapshot that may still have the deleted keys, and says what is known of it. The deletion lies
  * between the last healthy check and the first one that has shown it.
  */
-function snapshotBeforeDeletion({ sinceMs }: Finding, evidence: ClusterEvidence): { path: string; words: string } {
-  const { backups, lastHealthy, cluster, nowMs, site } = evidence;
+function snapshotBeforeDeletion({ sinceMs }: Finding, evidence: ClusterEvidence): { path: string; compare: string } {
+  const { backups, lastHealthy, cluster, nowMs } = evidence;
   const [newest, ...older] = (backups?.all ?? [])
     .filter(({ path }) => path !== backups?.unusable?.path)
     .filter(({ takenMs, revision }) => takenMs <= (sinceMs ?? nowMs) && revision < revisionOf(cluster))
     .toSorted((a, b) => b.takenMs - a.takenMs);
   const path = newest?.path ?? 'FILE';
-  const compare = formatCommand({ report: 'inspect', options: [path, 'live'] }, site);
-  if (!newest) return { path, words: `compare with a snapshot from before the deletion: ${compare}` };
+  if (!newest) return { path, compare: 'compare with a snapshot from before the deletion' };
   const source = `the snapshot of ${timeOf(newest.takenMs)}`;
   if (newest.takenMs <= (lastHealthy?.atMs ?? 0))
-    return { path, words: `compare with ${source}, the newest from before the deletion: ${compare}` };
+    return { path, compare: `compare with ${source}, the newest from before the deletion` };
   const named = older.slice(0, MAX_OLDER).map(one => one.path);
   const more = older.length > MAX_OLDER ? ` and ${older.length - MAX_OLDER} more` : '';
   const instead =
-    older.length > 0 ? `. If it lacks them, try the older ones in its place, namely ${named.join(', ')}${more}` : '';
-  return { path, words: `see whether ${source} still has the keys, which is not known: ${compare}${instead}` };
+    older.length > 0 ? ` (if it lacks them, try the older ones in its place, namely ${named.join(', ')}${more})` : '';
+  return { path, compare: `see whether ${source} still has the keys, which is not known${instead}` };
 }
 
 /** Only the user knows whether the deletion was meant, and a restore gives up all later writes. */
 const afterDeletion: Remedy = {
   cures: ['keys-deleted'],
   propose(finding, state, evidence) {
-    const { site } = evidence;
-    const { path: snapshot, words } = snapshotBeforeDeletion(finding, evidence);
-    const how = canRestore(evidence) ? restoreHintSuffix(snapshot, state, evidence, 'all later writes') : '';
-    const ways = [
-      `If that was meant: ${statusCommand(site, '--accept')}`,
-      `Otherwise ${words}`,
-      `To get a namespace back while the cluster runs: ${runCommand(site, 'export-objects', { namespace: 'NAMESPACE', snapshot })}`,
-      `For keys outside Kubernetes: ${runCommand(site, 'restore-keys', { prefix: 'PREFIX', snapshot })}`,
-      `Only if too much is gone, restore that snapshot${how}`,
+    const { path: snapshot, compare } = snapshotBeforeDeletion(finding, evidence);
+    const lastResort = 'Only if too much is gone, restore that snapshot';
+    const choices = [
+      offer('If that was meant', ACCEPT),
+      offer(`Otherwise ${compare}`, { report: 'inspect', options: [snapshot, 'live'] }),
+      offer('To get a namespace back while the cluster runs', {
+        playbook: 'export-objects',
+        inputs: { namespace: 'NAMESPACE', snapshot },
+      }),
+      offer('For keys outside Kubernetes', { playbook: 'restore-keys', inputs: { prefix: 'PREFIX', snapshot } }),
     ];
-    return deadEnd(finding, ways.join('. '));
+    if (canRestore(evidence)) choices.push(offerRestore(lastResort, snapshot, state, evidence, 'all later writes'));
+    return deadEnd(finding, { choices });
   },
 };
 

@@ -12,7 +12,7 @@ import {
   leavingMembers,
 } from '../unfinished-run.ts';
 import type { Proposal } from './remedy.ts';
-import { restoreHintSuffix } from './restore.ts';
+import { offerRestore } from './restore.ts';
 import { memberOf, type PlanState, withVoters } from './state.ts';
 
 /** Explains why the unfinished run could not be continued in this state. */
@@ -63,9 +63,11 @@ export function withRestoreAtStake(proposal: Proposal, state: PlanState, evidenc
   const { unfinishedRun: run, cluster } = evidence;
   const startsCluster = proposal.run?.playbook === 'start-member' && !cluster.linearizable;
   if (!run || !isRestore(run) || run.hasReplacedData || !startsCluster) return proposal;
-  const hint = `A start brings the old data back. You can finish the restore instead${restoreHintSuffix(run.inputs?.get('snapshot') ?? 'FILE', state, evidence)}`;
+  const snapshot = run.inputs?.get('snapshot') ?? 'FILE';
+  const finish = offerRestore('You can finish the restore instead', snapshot, state, evidence);
+  const advice = { note: 'A start brings the old data back', choices: [finish] };
   const cures = state.open.filter(({ kind }) => kind === 'run-unfinished');
-  if (state.givesUp && cures.length > 0) return { action: 'decide whether to finish the restore', hint, cures };
+  if (state.givesUp && cures.length > 0) return { action: 'decide whether to finish the restore', ...advice, cures };
   const action = `${proposal.action} with the old data, which gives up the restore`;
-  return { ...proposal, action, hint, cures: [...proposal.cures, ...cures] };
+  return { ...proposal, action, ...advice, cures: [...proposal.cures, ...cures] };
 }

@@ -1,5 +1,6 @@
 // The remedy for an etcd that is too old. The steps that add a member are refused until it has been applied.
 
+import { joinAdvice } from '../../core/commands/advice.ts';
 import { votersOf } from '../../etcd/model/cluster.ts';
 import { OLDEST_FOR_ADDITIONS, versionBelow } from '../../etcd/model/version.ts';
 import { supports } from '../../platforms/registry.ts';
@@ -18,7 +19,7 @@ export const updateEtcd: Remedy = {
     return {
       action: actionFor(finding.kind, []),
       run: canRun ? { playbook: 'update-etcd' } : undefined,
-      hint: canRun ? 'A newer etcd is installed. The members are restarted with it, one at a time' : finding.hint,
+      ...joinAdvice(canRun ? 'A newer etcd is installed. The members are restarted with it, one at a time' : finding),
       cures: [finding, ...open.filter(({ kind }) => kind === 'versions-differ')],
       effect: now => withMembers(now, now.cluster.members.map(afterUpdate)),
     };

@@ -36,7 +36,7 @@ export function installationBefore(
   if (typeof typed !== 'object' || !updatesApiServers(typed, evidence)) return undefined;
   return {
     action: `install ${updater.path}`,
-    hint: `The playbook ${typed.playbook} needs ${updater.path}, which the head node lacks. ${updater.howToInstall}`,
+    note: `The playbook ${typed.playbook} needs ${updater.path}, which the head node lacks. ${updater.howToInstall}`,
     cures: [],
     effect: now => ({ ...now, isUpdaterInstalled: true }),
   };

@@ -31,6 +31,7 @@ export function whyUnsafe(text: string): string | undefined {
 
 function hasMarkedCommand({ causes, plan, fallback }: StatusReport): boolean {
   return [...causes, ...plan, ...(fallback?.plan ?? [])].some(
-    ({ command = '', hint = '' }) => command.includes(MARK) || MARK_IN_COMMAND.test(hint),
+    ({ command = '', hint = '', hintParts = [] }) =>
+      [command, ...hintParts.flatMap(({ commands }) => commands)].join().includes(MARK) || MARK_IN_COMMAND.test(hint),
   );
 }

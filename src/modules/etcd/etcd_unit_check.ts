@@ -1,4 +1,5 @@
-import { seeStatus } from '../../core/commands/choice.ts';
+import { joinAdvice } from '../../core/commands/advice.ts';
+import { offer, seeStatus } from '../../core/commands/choice.ts';
 import { Failure } from '../../core/failure.ts';
 import { observe } from '../../core/module.ts';
 import { Type } from '../../core/schema.ts';
@@ -62,11 +63,8 @@ export const etcdUnitCheck = observe<typeof params, typeof returns>({
     const wanted = cluster_id === '' ? {} : { clusterId: cluster_id };
     const cause = whatHidesData({ name: probe.name, report }, wanted, manualSteps({ cluster: probe.cluster }));
     if (cause && (unit_required || cause.kind !== 'unit-missing')) {
-      const { text, command, hint } = cause;
-      throw new Failure('task-failed', text, {
-        note: hint,
-        choices: command ? [{ purpose: 'To repair that', command }] : [],
-      });
+      const repair = cause.command ? { choices: [offer('To repair that', cause.command)] } : undefined;
+      throw new Failure('task-failed', cause.text, joinAdvice(repair, cause));
     }
     if (unit_required && unit.masked && !data.owner)
       throw new Failure(

@@ -1,16 +1,11 @@
 // Converts between module results and the pure rules in src/etcd/model/preconditions.
 
 import type { Choice } from '../../core/commands/choice.ts';
-import { commandFor, type NextCommand, STATUS } from '../../core/commands/next-command.ts';
+import { commandFor, STATUS } from '../../core/commands/next-command.ts';
 import { Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
 import { type Static, Type } from '../../core/schema.ts';
-import {
-  NO_INPUTS,
-  type StartingState,
-  type SuggestedAction,
-  type UnmetPrecondition,
-} from '../../etcd/model/preconditions/situation.ts';
+import type { StartingState, UnmetPrecondition } from '../../etcd/model/preconditions/situation.ts';
 import { clusterDescription, repeatedInputs } from '../../platforms/description.ts';
 import type { ClusterStatus } from '../etcd/etcd_status.ts';
 
@@ -90,10 +85,8 @@ export const findings = {
 export function findingsOf(probe: Probe, { quorum_status, alarms, members }: ClusterStatus, site: SiteParameter) {
   const kinds = [...new Set(alarms.map(({ alarm }) => alarm))];
   const placed = members.filter(({ node }) => node !== '');
-  const next = commandFor(
-    probe,
-    nextCommand(kinds.join() === 'NOSPACE' ? { playbook: 'defragment', inputs: {} } : 'status', site),
-  );
+  const remedy = kinds.join() === 'NOSPACE' ? { playbook: 'defragment' } : STATUS;
+  const next = commandFor(probe, { ...remedy, site: site.given_inputs });
   return {
     all_healthy: quorum_status.healthy === quorum_status.voters,
     has_quorum: quorum_status.spare_voters >= 0,
@@ -104,22 +97,12 @@ export function findingsOf(probe: Probe, { quorum_status, alarms, members }: Clu
   };
 }
 
-/** Converts an unmet precondition to a Failure that offers its remedies. */
-export function failureOf({ reason, remedies }: UnmetPrecondition, site: SiteParameter): Failure {
-  const choices = remedies.map(
-    ({ purpose, command }): Choice => ({ purpose, command: nextCommand(command, site), replacesRun: true }),
-  );
-  return new Failure('condition-not-met', reason, { choices });
-}
-
-/** These playbooks call their list of nodes `node`. */
-const LIST_IN_NODE: readonly string[] = ['start-member', 'renew-certificate'];
-
-function nextCommand(command: SuggestedAction['command'], { given_inputs: site }: SiteParameter): NextCommand {
-  if (command === 'status') return { ...STATUS, site };
-  const { playbook } = command;
-  const inputs = Object.entries(command.inputs)
-    .filter(([name, value]) => !(name === 'way' && value === NO_INPUTS.way))
-    .map(([name, value]) => [name === 'nodes' && LIST_IN_NODE.includes(playbook) ? 'node' : name, value] as const);
-  return { playbook, inputs: Object.fromEntries(inputs), site };
+/** Converts an unmet precondition to a Failure. Its commands repeat the inputs that describe the site. */
+export function failureOf({ reason, choices }: UnmetPrecondition, { given_inputs: site }: SiteParameter): Failure {
+  const onSite = ({ purpose, command }: Choice): Choice => ({
+    purpose,
+    command: typeof command === 'string' ? command : { ...command, site },
+    replacesRun: true,
+  });
+  return new Failure('condition-not-met', reason, { choices: choices.map(onSite) });
 }

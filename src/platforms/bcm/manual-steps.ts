@@ -1,3 +1,4 @@
+import { offer } from '../../core/commands/choice.ts';
 import { onNode, shellCommand } from '../../core/manual-steps.ts';
 import type { ManualSteps } from '../manual-steps.ts';
 
@@ -11,7 +12,8 @@ export function bcmSteps(overlay = 'OVERLAY'): ManualSteps {
     daemon: {
       name: 'CMDaemon',
       command: 'systemctl restart cmd',
-      hint: 'Restart it. If it does not start: journalctl -u cmd -n 50',
+      note: 'Restart it',
+      choices: [offer('If it does not start', 'journalctl -u cmd -n 50')],
     },
     stop(node) {
       if (node.role?.from === 'node') return cmsh(`device; use ${node.name}; roles; unassign etcd::host; commit`);
@@ -21,19 +23,34 @@ export function bcmSteps(overlay = 'OVERLAY'): ManualSteps {
     unmask: node => onNode(node, 'systemctl unmask etcd'),
     spareDiskAtBoot: node => cmsh(`device; use ${node.name}; set nextinstallmode NOSYNC; commit`),
     answerInstaller: (node, answer) => cmsh(`device; installerinteractions -w -n ${node.name} --${answer}`),
-    repairInstallation: node =>
-      `Its console and /var/log/node-installer on the head node show why. When that is fixed, boot it again: ${cmsh(`device; power -n ${node.name} reset`)}`,
-    restoreUnit: node => ({
-      hint:
-        node.role === null
-          ? `No overlay makes BCM run etcd there. To change that: ${cmsh(`configurationoverlay; use ${overlay}; append nodes ${node.name}; commit`)}`
-          : `To have BCM write it again: ${onNode(node, 'systemctl restart cmd')}. If that doesn't help: ${cmsh(`device; use ${node.name}; reboot`)}`,
+    repairInstallation: ({ name }) => ({
+      note: 'Its console and /var/log/node-installer on the head node show why',
+      choices: [offer('When that is fixed, boot it again', cmsh(`device; power -n ${name} reset`))],
     }),
+    restoreUnit(node) {
+      const append = cmsh(`configurationoverlay; use ${overlay}; append nodes ${node.name}; commit`);
+      if (node.role === null)
+        return { note: 'No overlay makes BCM run etcd there', choices: [offer('To change that', append)] };
+      return {
+        choices: [
+          offer('To have BCM write it again', onNode(node, 'systemctl restart cmd')),
+          offer("If that doesn't help", cmsh(`device; use ${node.name}; reboot`)),
+        ],
+      };
+    },
     correctOptions: node => ({
-      hint: `Its settings come from its role, and from any drop-ins: ${cmsh(`${node.role?.from === 'overlay' ? roleIn(node.role.name) : role}; show`)}; ${onNode(node, 'systemctl cat etcd')}`,
+      choices: [
+        offer(
+          'Its settings come from its role',
+          cmsh(`${node.role?.from === 'overlay' ? roleIn(node.role.name) : role}; show`),
+        ),
+        offer('To see any drop-ins', onNode(node, 'systemctl cat etcd')),
+      ],
     }),
     removeOption: ({ role: source }, option) =>
       source?.from === 'overlay' ? cmsh(`${roleIn(source.name)}; removefrom options ${option}; commit`) : undefined,
-    correctDataDirectory: directory => ({ hint: `Change it back in cmsh: ${role}; set spool ${directory}; commit` }),
+    correctDataDirectory: directory => ({
+      choices: [offer('Change it back', cmsh(`${role}; set spool ${directory}; commit`))],
+    }),
   };
 }

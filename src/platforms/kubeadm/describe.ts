@@ -1,12 +1,13 @@
 // The members of a control plane that kubeadm has built. Everything is read from the nodes, because the API servers may
 // be down.
+
 import type { EtcdCluster } from '../../core/cluster.ts';
-import { commandFor } from '../../core/commands/next-command.ts';
+import { joinAdvice } from '../../core/commands/advice.ts';
 import { Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
 import { ETCD_MANIFEST, STOPPED_ETCD_MANIFEST } from '../../host/scripts/static-pod.ts';
 import type { Layout, Overrides } from '../description.ts';
-import { wayBack } from '../kubernetes/way-back.ts';
+import { WAY_BACK } from '../kubernetes/way-back.ts';
 import { describeHosts } from '../systemd/describe.ts';
 import { type EtcdHost, readHost } from '../systemd/read-host.ts';
 import { type HostIdentity, rename, renamingOf } from '../systemd/renaming.ts';
@@ -68,11 +69,10 @@ export async function deriveManifest(probe: Probe): Promise<DerivedManifest> {
 }
 
 function noManifest(probe: Probe, hosts: readonly string[]): Failure {
+  const note = `if it was moved away, move it to ${STOPPED_ETCD_MANIFEST}, where etcd stays stopped. If Kubernetes uses an external etcd, list its hosts in the group etcd`;
   const afterReinstallation =
-    probe.cluster.platform === 'kubeadm'
-      ? `. Were the nodes reinstalled? ${wayBack(run => commandFor(probe, run))}`
-      : '';
+    probe.cluster.platform === 'kubeadm' ? ['The nodes may have been reinstalled', WAY_BACK] : [];
   return new Failure('task-failed', `none of ${hosts.join(', ')} has the manifest of etcd, ${ETCD_MANIFEST}`, {
-    note: `if it was moved away, move it to ${STOPPED_ETCD_MANIFEST}, where etcd stays stopped. If Kubernetes uses an external etcd, list its hosts in the group etcd${afterReinstallation}`,
+    ...joinAdvice(note, ...afterReinstallation),
   });
 }

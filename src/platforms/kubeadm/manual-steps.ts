@@ -6,16 +6,16 @@ export const kubeadmSteps: ManualSteps = {
   notConfigured: 'no manifest makes the kubelet run etcd',
   stop: node => onNode(node, `mv ${ETCD_MANIFEST} ${STOPPED_ETCD_MANIFEST}`),
   restoreUnit: ({ name }) => ({
-    hint: `Move its manifest back to ${ETCD_MANIFEST} on ${name}. If it is lost, copy that of another member, and replace the name and the address`,
+    note: `Move its manifest back to ${ETCD_MANIFEST} on ${name}. If it is lost, copy that of another member, and replace the name and the address`,
   }),
   correctOptions: ({ name }) => ({
-    hint: `Its settings are in ${ETCD_MANIFEST} on ${name}. Keep no copy in that folder: the kubelet runs every file there`,
+    note: `Its settings are in ${ETCD_MANIFEST} on ${name}. Keep no copy in that folder: the kubelet runs every file there`,
   }),
   correctDataDirectory: directory => ({
-    hint: `Set the path of the volume etcd-data in ${ETCD_MANIFEST} back to ${directory}`,
+    note: `Set the path of the volume etcd-data in ${ETCD_MANIFEST} back to ${directory}`,
   }),
   join: node => ({
-    hint: `Start etcd on ${node} with an empty data directory, and with all members in --initial-cluster and --initial-cluster-state=existing in ${ETCD_MANIFEST}`,
+    note: `Start etcd on ${node} with an empty data directory, and with all members in --initial-cluster and --initial-cluster-state=existing in ${ETCD_MANIFEST}`,
   }),
 };
 

@@ -1,4 +1,6 @@
 // The advice for a cluster whose control-plane nodes are all lost or reinstalled. `status` and a restore give the same.
+import type { Advice } from '../../core/commands/advice.ts';
+import { offer } from '../../core/commands/choice.ts';
 import type { NextRun } from '../../core/commands/next-command.ts';
 
 const REBUILD: NextRun = {
@@ -7,6 +9,7 @@ const REBUILD: NextRun = {
 };
 
 /** A snapshot alone is not enough, because a fresh node also needs the old authorities and the manifests. */
-export function wayBack(format: (run: NextRun) => string): string {
-  return `Bring the control plane back from an off-site copy: ${format(REBUILD)}. With only a snapshot and a saved /etc/kubernetes/pki, put the pki back, run kubeadm init, and then restore-cluster, as "Coming back from nothing" in docs/getting-data-back.md shows`;
-}
+export const WAY_BACK: Advice = {
+  note: 'With only a snapshot and a saved /etc/kubernetes/pki, put the pki back, run kubeadm init, and then restore-cluster, as "Coming back from nothing" in docs/getting-data-back.md shows',
+  choices: [offer('To bring the control plane back from an off-site copy', REBUILD)],
+};

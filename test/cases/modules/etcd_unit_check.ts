@@ -83,7 +83,7 @@ export const cases: readonly ModuleCase[] = [
       elsewhere: `/data/etcd=${WAL}`,
     },
     /its data are in \/data\/etcd, because of \/run\/a b\.conf$/,
-    /^To disable that file: ssh node003 .*a b\.conf\.off.*daemon-reload/,
+    /^to disable that file: ssh node003 .*a b\.conf\.off.*daemon-reload/,
   ),
   refused(
     'fails if the data directory is not mounted',

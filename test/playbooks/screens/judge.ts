@@ -46,7 +46,7 @@ async function spareDisks(offers: readonly Offer[], { cluster }: BadEnding): Pro
   if (!offers.some(({ sentence, command }) => /Before you switch/.test(sentence) && command === 'quorate status'))
     return;
   const { causes } = await statusOn(cluster);
-  const commands = causes.flatMap(({ hint = '' }) => /Prevent that first: cmsh -c '(.*?)'/.exec(hint)?.[1] ?? []);
+  const commands = causes.flatMap(({ hint = '' }) => /To keep its data: cmsh -c '(.*?)'/.exec(hint)?.[1] ?? []);
   for (const command of commands) await cluster.cmsh(command);
 }
 

@@ -2,8 +2,10 @@
 // changes, and differences between a member and its peers. `finding.suspects` says where to search for them: on the
 // finding's member, in the network, or anywhere.
 
+import type { Advice } from '../../../core/commands/advice.ts';
+import { joinAdvice } from '../../../core/commands/advice.ts';
 import { describeProperty, sourceOf } from '../../../etcd/model/properties.ts';
-import { manualSteps, runCommand } from '../../commands.ts';
+import { THEN_RESTART, whereSettingsAre } from '../../commands.ts';
 import { type Finding, isErrorKind, KINDS, lacksCause, namesCause } from '../../finding.ts';
 import { type ClusterEvidence, type ExaminedNode, examinedMembers, isExamined, nodesWhere } from '../check.ts';
 import { pendingSettings } from '../member/next-start.ts';
@@ -29,16 +31,15 @@ function withGuess(finding: Finding, evidence: ClusterEvidence): Finding {
   const leads = sortByRank(leadsFor(finding, node, evidence)).filter(({ subject }) => !changedAfterOnset.has(subject));
   // If the rule has made a guess itself, a lead replaces it only if it is recent or an error mentions it.
   const lead = leads.find(({ isRecent, mention }) => isRecent || mention !== 'none' || finding.guess === undefined);
-  const guess = lead ? adviceToUndo(lead, node, evidence) : finding.guess;
-  const restartHint = finding.suspects === 'anywhere' ? pendingRestartHint(evidence) : undefined;
-  const guessSentence = guess && `Possible cause: ${guess}`;
-  // The hint for a network fault rests on a measurement, so it precedes the guess. Other hints only point to the log.
+  const guess = lead ? adviceToUndo(lead, node, evidence) : { note: finding.guess };
+  const possibleCause = { ...guess, note: guess.note && `Possible cause: ${guess.note}` };
+  const restart = finding.suspects === 'anywhere' ? pendingRestart(evidence) : undefined;
+  // The advice for a network fault rests on a measurement, so it precedes the guess. Other advice only points to the log.
   const isMeasured = finding.suspects === 'network';
-  const sentences = isMeasured ? [finding.hint, guessSentence] : [restartHint, guessSentence, finding.hint];
-  const hint = sentences.filter(Boolean).join('. ') || undefined;
-  if (!node || finding.suspects !== 'member') return { ...finding, hint };
+  const advice = isMeasured ? joinAdvice(finding, possibleCause) : joinAdvice(restart, possibleCause, finding);
+  if (!node || finding.suspects !== 'member') return { ...finding, ...advice };
   const details = [...(lead ? [] : settingsInErrors(node)), ...differencesOf(node, evidence)];
-  return { ...finding, hint, evidence: [...(finding.evidence ?? []), ...details] };
+  return { ...finding, ...advice, evidence: [...(finding.evidence ?? []), ...details] };
 }
 
 function leadsFor(finding: Finding, node: ExaminedNode | undefined, evidence: ClusterEvidence): readonly Lead[] {
@@ -86,16 +87,18 @@ function subjectsChangedAfterOnset({ sinceMs }: Finding, evidence: ClusterEviden
   return new Set(subjects);
 }
 
-function adviceToUndo(lead: Lead, node: ExaminedNode | undefined, { site, overlay }: ClusterEvidence): string {
-  const optionsHint = node && lead.place === 'etcd' ? manualSteps(site, overlay).correctOptions(node).hint : undefined;
-  const advice = lead.mention === 'exact' ? 'Its error refers to that, so undo it' : 'Undoing that would confirm it';
-  return [lead.text, advice, optionsHint].filter(Boolean).join('. ');
+function adviceToUndo(lead: Lead, node: ExaminedNode | undefined, evidence: ClusterEvidence): Advice {
+  const undo = lead.mention === 'exact' ? 'Its error refers to that, so undo it' : 'Undoing that would confirm it';
+  return joinAdvice(lead.text, undo, node && lead.place === 'etcd' ? whereSettingsAre(node, evidence) : undefined);
 }
 
-function pendingRestartHint(evidence: ClusterEvidence): string | undefined {
+function pendingRestart(evidence: ClusterEvidence): Advice | undefined {
   const pending = nodesWhere(node => pendingSettings(node).length > 0, evidence);
   if (!pending || !evidence.cluster.linearizable) return undefined;
-  return `etcd on ${pending} does not run with its present settings yet. If they are the repair: ${runCommand(evidence.site, 'rolling-restart')}`;
+  return {
+    note: `etcd on ${pending} does not run with its present settings yet`,
+    choices: [{ ...THEN_RESTART, purpose: 'If they are the repair' }],
+  };
 }
 
 /** Shows the settings that the member's errors refer to. The comparison misses a wrong one that all members have. */

@@ -1,5 +1,7 @@
 // Explains why etcd does not find its member's data although they may exist, so that they are not taken for lost.
 
+import { joinAdvice } from '../../../core/commands/advice.ts';
+import { offer } from '../../../core/commands/choice.ts';
 import { shellCommand } from '../../../core/manual-steps.ts';
 import type { EtcdSettings } from '../../../core/platform/settings.ts';
 import { certainSettings, writtenSettings } from '../../../etcd/model/restart/obstacles.ts';
@@ -28,12 +30,12 @@ export function lostSettings(member: PlacedMember, node: ExaminedNode, evidence:
     return {
       kind: 'settings-lost',
       text: `etcd on ${node.name} reads only ${file}, because of --config-file, and does not find its settings there; its data are still in ${place}`,
-      hint: 'Write them into that file as YAML. If they are given as flags or variables, remove --config-file instead',
+      note: 'Write them into that file as YAML. If they are given as flags or variables, remove --config-file instead',
     };
   return {
     kind: 'settings-lost',
     text: `etcd on ${node.name} has lost its settings, and starts with the defaults; its data are still in ${place}`,
-    hint: unit.defects?.length
+    note: unit.defects?.length
       ? 'Correct the first line that systemd reports. A backslash continues a line only if nothing follows it, not even a space'
       : `Put them back, as on the other members. They are read from ${host?.conditions?.settingsFiles.join(', ')}`,
   };
@@ -51,7 +53,7 @@ function droppedByScript(node: ExaminedNode, { site }: ClusterEvidence): Finding
   return {
     kind: 'settings-lost',
     text: `etcd on ${node.name} runs with its defaults, because ${host.startScript} has not passed on the settings of the unit`,
-    hint: `Correct that script, and then restart etcd: ${onNode(node, etcdCommands(site).restart)}`,
+    choices: [offer('Correct that script, and then restart etcd', onNode(node, etcdCommands(site).restart))],
   };
 }
 
@@ -80,7 +82,7 @@ export function whatHidesData(
       kind: 'not-mounted',
       text: `etcd on ${name} can't find its data in ${data.directory}, because ${data.unmounted} is not mounted`,
       command: onNode(node, shellCommand(['mount', data.unmounted])),
-      hint: `If mounting it fails, have the storage of ${name} checked`,
+      note: `If mounting it fails, have the storage of ${name} checked`,
     };
   const [found] = [...data.elsewhere].find(([, owner]) => isOwn(owner)) ?? [];
   if (found === undefined) return coveredLog(node, isOwn);
@@ -90,7 +92,7 @@ export function whatHidesData(
     return {
       kind: 'data-elsewhere',
       text: `etcd on ${name} is started with --wal-dir=${report.settings.get('wal-dir')}, but its write-ahead log is in ${found}/member/wal`,
-      hint: 'Remove that setting, or stop etcd and move the log there',
+      note: 'Remove that setting, or stop etcd and move the log there',
     };
   const text = `etcd on ${name} is started with the data directory ${data.directory}, but its data are in ${found}`;
   if (unit.dropIns.length === 0) return { kind: 'data-elsewhere', text, ...steps.correctDataDirectory(found) };
@@ -98,7 +100,7 @@ export function whatHidesData(
   return {
     kind: 'data-elsewhere',
     text: `${text}, because of ${unit.dropIns.join(', ')}`,
-    hint: `To disable that file: ${onNode(node, aside.join('; '))}`,
+    choices: [offer('To disable that file', onNode(node, aside.join('; ')))],
   };
 }
 
@@ -111,7 +113,14 @@ export function maskWithoutData(node: ExaminedNode, steps: ManualSteps): Finding
   return {
     kind: 'unit-missing',
     text: `the unit of etcd on ${node.name} is masked, and the member's data were not found`,
-    hint: `A failed restore may have masked the unit. Remove the mask, but do not start etcd: ${steps.unmask(node)}. If the mask has replaced the unit's file: ${steps.restoreUnit(node).hint}`,
+    ...joinAdvice(
+      {
+        note: 'A failed restore may have masked the unit',
+        choices: [offer('Remove the mask, but do not start etcd', steps.unmask(node))],
+      },
+      "If the mask has replaced the unit's file, that must be put back too",
+      steps.restoreUnit(node),
+    ),
     isLast: true,
   };
 }
@@ -126,7 +135,8 @@ function coveredLog(
   return {
     kind: 'data-elsewhere',
     text: `etcd on ${node.name} finds ${owner ? 'the write-ahead log of another member' : 'no write-ahead log'}, but the mount at ${covered.mountPoint} covers its own, last written at ${timeOf(covered.writtenMs)}`,
-    hint: `If the member ran until then, uncover it: ${unmount}. An older copy must not be started; in that case, use the playbook replace-failed-member, or restore-cluster if there is no quorum`,
+    note: 'An older copy must not be started; in that case, use the playbook replace-failed-member, or restore-cluster if there is no quorum',
+    choices: [offer('If the member ran until then, uncover it', unmount)],
   };
 }
 

@@ -22,15 +22,15 @@ export function impersonatedMember(evidence: ClusterEvidence): Finding | undefin
     isLast: true,
   };
   if (copy && (copy.role || !isStopped(copy.report.unit.state))) {
-    const hint = `First keep the copy on ${copy.name} from running. Do not remove that member: it is the one on ${node.name}`;
-    return { ...finding, command: manualSteps(site, overlay).stop(copy), hint };
+    const note = `First keep the copy on ${copy.name} from running. Do not remove that member: it is the one on ${node.name}`;
+    return { ...finding, command: manualSteps(site, overlay).stop(copy), note };
   }
   // An obstacle to the restart has a finding of its own, and must be removed first.
   if (node.nextStart?.obstacles.length) return undefined;
   const others = cluster.members.map(one => (one === member ? ({ ...one, health: 'unhealthy' } as const) : one));
   const cost = quorumStatusOf(others).spareVoters < 0 ? '. No voter is spare, so writes pause for some seconds' : '';
-  const hint = `Restart etcd on ${node.name}, which publishes its own name and URLs again${cost}`;
-  return { ...finding, command: onNode(node, etcdCommands(site).restart), hint };
+  const note = `Restart etcd on ${node.name}, which publishes its own name and URLs again${cost}`;
+  return { ...finding, command: onNode(node, etcdCommands(site).restart), note };
 }
 
 const hasDataOf = ({ id }: PlacedMember, { report }: NodeState): boolean => report?.data.owner?.memberId === id;

@@ -1,8 +1,9 @@
 // Compares the list of members that a new member is started with to the actual members.
 
+import { joinAdvice } from '../../../core/commands/advice.ts';
 import type { EtcdSettings } from '../../../core/platform/settings.ts';
 import { writtenSettings } from '../../../etcd/model/restart/obstacles.ts';
-import { manualSteps } from '../../commands.ts';
+import { whereSettingsAre } from '../../commands.ts';
 import type { Finding } from '../../finding.ts';
 import type { NodeState, PlacedCluster, PlacedMember } from '../../situation.ts';
 import { type ClusterEvidence, type ExaminedNode, examinedMembers, isExamined, memberReference } from '../check.ts';
@@ -23,7 +24,7 @@ export function wrongInitialCluster(
   node: NodeState | undefined,
   evidence: ClusterEvidence,
 ): readonly Finding[] {
-  const { cluster, site, overlay } = evidence;
+  const { cluster } = evidence;
   if (!isExamined(node)) return [];
   const { host, lastFailure = '', complaints } = node.report;
   const error = [lastFailure, ...complaints].find(
@@ -55,7 +56,10 @@ export function wrongInitialCluster(
         `${node.name} has ${written ? `--initial-cluster=${written}` : 'no --initial-cluster'}`,
         `${node.name} logs: ${error}`,
       ],
-      hint: `${renaming}Set --initial-cluster to ${wanted.join(',')}${removal}. ${manualSteps(site, overlay).correctOptions(node).hint}`,
+      ...joinAdvice(
+        `${renaming}Set --initial-cluster to ${wanted.join(',')}${removal}`,
+        whereSettingsAre(node, evidence),
+      ),
     },
   ];
 }

@@ -1,11 +1,12 @@
 // Explains why a member that was added has not joined the cluster.
 
+import type { Advice } from '../../../core/commands/advice.ts';
 import { isStarted, votersOf } from '../../../etcd/model/cluster.ts';
 import { isFlag } from '../../../etcd/model/flags.ts';
 import { parseOptions } from '../../../etcd/model/settings.ts';
 import { dataFaultIn } from '../../../facts/host/log/node-log.ts';
 import { platformOf } from '../../../platforms/registry.ts';
-import { etcdCommands, manualSteps, onNode } from '../../commands.ts';
+import { manualSteps, seeLog } from '../../commands.ts';
 import type { Finding } from '../../finding.ts';
 import type { NodeState, PlacedMember } from '../../situation.ts';
 import {
@@ -88,20 +89,21 @@ function neverStarted(
     {
       kind: 'etcd-starting',
       text: `${platformOf(site.cluster).starter} is starting the new voter on ${node.name}, and there is no quorum without it`,
-      hint: `Wait until it answers. If that takes more than two minutes, see why: ${onNode(node, etcdCommands(evidence.site).log)}`,
+      note: 'Wait until it answers',
+      choices: [seeLog(node, site, 'If that takes more than two minutes, see why')],
     },
   ];
 }
 
 /** `start-member` needs a node that is set up already if etcd is part of the control plane. */
-function howToJoin(node: string, { site, overlay, isPresumed }: ClusterEvidence): Pick<Finding, 'command' | 'hint'> {
+function howToJoin(node: string, { site, overlay, isPresumed }: ClusterEvidence): Advice & Pick<Finding, 'command'> {
   const { traits, starter } = platformOf(site.cluster);
   if (!traits.starts_members || traits.local_api_servers) return manualSteps(site, overlay).join?.(node) ?? {};
   const command = { playbook: 'start-member', inputs: { node } };
   if (!traits.writes_settings) return { command };
   return {
     command: { ...command, allow: [isPresumed ? 'unseen' : 'voters-down'] },
-    hint: `As it starts ${node}, ${starter} also restarts the other voter`,
+    note: `As it starts ${node}, ${starter} also restarts the other voter`,
   };
 }
 
@@ -118,7 +120,7 @@ function aboutToJoin(
   if (lastFailure !== undefined && !isCauseGone(node, evidence)) return undefined;
   if (unit.state === 'activating' && !unit.needsReload)
     return clockMs - changedMs < LAUNCH_MS
-      ? { kind: 'etcd-starting', text, hint: 'That can take a minute' }
+      ? { kind: 'etcd-starting', text, note: 'That can take a minute' }
       : undefined;
   const hasFailed = lastFailure !== undefined && unit.state !== 'inactive';
   return hasFailed ? { kind: 'voter-not-joined', text, command: restartCommand(node, evidence.site) } : undefined;

@@ -1,14 +1,16 @@
 // Checks whether each member would come back from a restart or a reboot.
 
+import type { Advice } from '../../../core/commands/advice.ts';
+import { joinAdvice } from '../../../core/commands/advice.ts';
+import { offer } from '../../../core/commands/choice.ts';
 import { onNode, shellCommand } from '../../../core/manual-steps.ts';
 import { certainSettings, type StartObstacle } from '../../../etcd/model/restart/obstacles.ts';
 import { OWN_SETTING } from '../../../facts/host/node-report.ts';
 import { startsAtBoot } from '../../../host/boot.ts';
 import { platformOf } from '../../../platforms/registry.ts';
-import { etcdCommands, manualSteps, runCommand } from '../../commands.ts';
+import { seeSettings, THEN_RESTART, thenReload, whereSettingsAre } from '../../commands.ts';
 import type { Finding, FindingKind } from '../../finding.ts';
 import type { PlacedMember } from '../../situation.ts';
-import { sentence } from '../../words.ts';
 import { certificateObstacles } from '../certificates.ts';
 import {
   type Check,
@@ -52,7 +54,7 @@ export const checkRestart: Check = evidence => {
 export function startFindings(node: ExaminedNode, evidence: ClusterEvidence): readonly Finding[] {
   if (hasOnlyImageUnit(node)) return [];
   const { name, report, nextStart } = node;
-  const { site, overlay } = evidence;
+  const { site } = evidence;
   const state = report.unit.state === 'active' ? 'would not start again' : "can't start";
   const obstacles = nextStart?.obstacles.filter(one => !isReportedElsewhere(one, node, evidence)) ?? [];
   // A supervisor in a crash loop may have had a process when the settings were read. On a fresh node it always exits.
@@ -64,19 +66,19 @@ export function startFindings(node: ExaminedNode, evidence: ClusterEvidence): re
     const text = `etcd on ${name} ${kind === 'version' ? 'must not be started' : state}, because ${why}`;
     const starterFails = report.unit.isStarterCrashing || report.unit.isStarterRefused;
     if (kind === 'starter' && starterFails) return { ...failingStarter(node, evidence), text };
-    const hints = [sentence(fix)];
-    if (kind === 'settings') hints.push(manualSteps(site, overlay).correctOptions(node).hint ?? '');
-    if (kind === 'limit') hints.push(`To see where it is set: ${onNode(node, etcdCommands(site).settings)}`);
-    // etcd opens its database by name for a snapshot, so the usual playbook would hang.
-    const saveData = `Don't stop it. Save its data: ${runCommand(site, 'snapshot-without-quorum', { node: name })}. Then restore the cluster from that snapshot`;
-    return {
-      kind: KIND_OF_OBSTACLE[kind],
-      text,
-      command: command && onNode(node, command),
-      hint: kind === 'data' ? saveData : hints.join('. '),
-    };
+    const finding = { kind: KIND_OF_OBSTACLE[kind], text, command: command && onNode(node, command) };
+    if (kind === 'data') return { ...finding, ...howToSave(name) };
+    if (kind === 'limit')
+      return { ...finding, note: fix, choices: [seeSettings(node, site, 'To see where it is set')] };
+    return { ...finding, ...joinAdvice(fix, kind === 'settings' ? whereSettingsAre(node, evidence) : undefined) };
   });
 }
+
+/** etcd opens its database by name for a snapshot, so the usual playbook would hang. */
+const howToSave = (node: string): Advice => ({
+  note: "Don't stop it. The cluster must be restored from a snapshot of its data",
+  choices: [offer('Save its data', { playbook: 'snapshot-without-quorum', inputs: { node } })],
+});
 
 /** The open files of a member that is down say nothing about its next start. */
 export const obstaclesToStart = (node: ExaminedNode, evidence: ClusterEvidence): readonly Finding[] =>
@@ -85,13 +87,17 @@ export const obstaclesToStart = (node: ExaminedNode, evidence: ClusterEvidence):
 /** Another start would fail like those that systemd makes, so this gives the error instead of a command. */
 function failingStarter(node: ExaminedNode, { site }: ClusterEvidence): Omit<Finding, 'text'> {
   const { bootUnit } = platformOf(site.cluster);
-  const log = onNode(node, `journalctl -u ${bootUnit} -n 30`);
+  const finding = { kind: 'need-failed', evidence: node.report.unit.errorsOfNeeds } as const;
+  if (node.report.unit.isStarterRefused)
+    return {
+      ...finding,
+      note: `systemd refuses the unit of ${bootUnit}. Correct it`,
+      choices: [offer('To see its files', onNode(node, `systemctl cat ${bootUnit}`)), thenReload(node)],
+    };
   return {
-    kind: 'need-failed',
-    evidence: node.report.unit.errorsOfNeeds,
-    hint: node.report.unit.isStarterRefused
-      ? `systemd refuses the unit of ${bootUnit}. Correct it, and run systemctl daemon-reload. To see its files: ${onNode(node, `systemctl cat ${bootUnit}`)}`
-      : `systemd keeps starting ${bootUnit}, and it exits each time. Remove the cause, and it starts by itself. Its log has more: ${log}`,
+    ...finding,
+    note: `systemd keeps starting ${bootUnit}, and it exits each time. Remove the cause, and it starts by itself`,
+    choices: [offer('Its log has more', onNode(node, `journalctl -u ${bootUnit} -n 30`))],
   };
 }
 
@@ -122,19 +128,20 @@ export function bootFindings(node: ExaminedNode, { site }: ClusterEvidence): rea
     found.push({
       kind: 'data-not-durable',
       text: `etcd on ${name} would lose acknowledged writes in a power failure, because it has --unsafe-no-fsync`,
-      hint: `Remove that setting. Then: ${runCommand(site, 'rolling-restart')}`,
+      note: 'Remove that setting',
+      choices: [THEN_RESTART],
     });
   if (data.unmounted !== undefined)
     found.push({
       kind: 'data-not-durable',
       text: `etcd on ${name} would not find its present data after a reboot: /etc/fstab has ${data.unmounted}, which is not mounted now`,
-      hint: 'Remove that entry, or stop etcd and move its data to that file system. Do not mount it while etcd runs',
+      note: 'Remove that entry, or stop etcd and move its data to that file system. Do not mount it while etcd runs',
     });
   else if (isStartedAtBoot && disk.type === 'tmpfs')
     found.push({
       kind: 'data-not-durable',
       text: `etcd on ${name} would lose its data in a reboot, because ${disk.mountPoint} is a file system in memory`,
-      hint: 'Stop etcd and move its data to a disk, on one member at a time',
+      note: 'Stop etcd and move its data to a disk, on one member at a time',
     });
   return found;
 }

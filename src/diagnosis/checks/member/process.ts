@@ -1,5 +1,6 @@
 // Detects faults that affect only the currently running process of a member.
 
+import { offer } from '../../../core/commands/choice.ts';
 import { onNode } from '../../../core/manual-steps.ts';
 import { isBroken } from '../../../etcd/client/paths/follow.ts';
 import { tcpUrlsIn } from '../../../etcd/model/restart/listen-clash.ts';
@@ -78,7 +79,8 @@ export function proxyInFront({ clientUrls }: PlacedMember, node: ExaminedNode): 
   return {
     kind: 'clients-blocked',
     text: `etcd on ${node.name} listens at ${listening}, and another program has its client URL, ${url.origin}, where etcdctl gets no answer`,
-    hint: `A proxy must pass gRPC on, which needs HTTP/2 or plain TCP. Correct it, or stop it before etcd is restarted with that port. To see the program: ${onNode(node, `ss -ltnp sport = :${url.port}`)}`,
+    note: 'A proxy must pass gRPC on, which needs HTTP/2 or plain TCP. Correct it, or stop it before etcd is restarted with that port',
+    choices: [offer('To see the program', onNode(node, `ss -ltnp sport = :${url.port}`))],
   };
 }
 
@@ -89,6 +91,11 @@ export function outOfFiles(node: ExaminedNode): Finding | undefined {
   return {
     kind: 'limit-reached',
     text: `etcd on ${node.name} is out of file descriptors: ${openFiles} are open, its limit is ${openFilesLimit}, and it reserves ${RESERVED_FILES}`,
-    hint: `Raise the limit (LimitNOFILE) and restart etcd, or stop the client that holds the connections: ${onNode(node, 'ss -tnp')}`,
+    choices: [
+      offer(
+        'Raise the limit (LimitNOFILE) and restart etcd, or stop the client that holds the connections',
+        onNode(node, 'ss -tnp'),
+      ),
+    ],
   };
 }

@@ -1,5 +1,7 @@
 // Explains why a member does not participate in the cluster although its etcd is running.
 
+import { joinAdvice } from '../../../core/commands/advice.ts';
+import { offer } from '../../../core/commands/choice.ts';
 import { onNode } from '../../../core/manual-steps.ts';
 import { isStarting } from '../../../core/platform/starting.ts';
 import { votersOf } from '../../../etcd/model/cluster.ts';
@@ -7,7 +9,7 @@ import { quorumOf } from '../../../etcd/model/quorum-status.ts';
 import { OTHER_COMMAND_FAILED } from '../../../facts/host/node-report.ts';
 import { REFUSES_POD } from '../../../host/scripts/kubelet-refusal.ts';
 import { platformOf } from '../../../platforms/registry.ts';
-import { afterRefusal, etcdCommands, runCommand } from '../../commands.ts';
+import { afterRefusal, etcdCommands, seeLog } from '../../commands.ts';
 import type { Finding } from '../../finding.ts';
 import type { PlacedMember } from '../../situation.ts';
 import { answersOtherClients, type ClusterEvidence, type ExaminedNode, labelOf, nodeOfMember } from '../check.ts';
@@ -25,7 +27,7 @@ const SCRIPT_MS = 5000;
 export function shuttingDown({ name, report }: ExaminedNode): Finding | undefined {
   if (!report.isShuttingDown) return undefined;
   const text = `etcd on ${name} got a signal, and is shutting down`;
-  return { kind: 'etcd-starting', text, hint: 'That takes some seconds' };
+  return { kind: 'etcd-starting', text, note: 'That takes some seconds' };
 }
 
 /** True if the member is starting, or has finished its start so recently that it may have been asked before that. */
@@ -37,8 +39,8 @@ export function isComingUp({ report: { clockMs, unit, isBeforeReady }, nextStart
 export function stillStarting({ name, report }: ExaminedNode): Finding {
   const ageMs = report.clockMs - report.unit.sinceMs;
   const state = ageMs < JUST_READY_MS ? 'has just started' : `has been starting for ${Math.round(ageMs / 1000)} s`;
-  const hint = 'Wait until it answers. With a large database, that can take minutes';
-  return { kind: 'etcd-starting', text: `etcd on ${name} ${state}`, hint };
+  const note = 'Wait until it answers. With a large database, that can take minutes';
+  return { kind: 'etcd-starting', text: `etcd on ${name} ${state}`, note };
 }
 
 /** True if the member may only be waiting for the others. After a start, etcd answers nobody until it has a leader. */
@@ -56,20 +58,23 @@ export function stuckInScript(node: ExaminedNode, { site }: ClusterEvidence): Fi
     kind: 'etcd-stalled',
     text: `the unit on ${node.name} runs ${host?.startScript}, which has not started etcd`,
     evidence: quotesFrom(node),
-    hint: `Its log may show what it waits for: ${onNode(node, etcdCommands(site).log)}. Once that is removed: ${restartCommand(node, site)}`,
+    choices: [
+      seeLog(node, site, 'Its log may show what it waits for'),
+      offer('Once that is removed', restartCommand(node, site)),
+    ],
     suspects: 'member',
   };
 }
 
 export function busyLeader(member: PlacedMember, evidence: ClusterEvidence): Finding {
   const starved = starvation(member, evidence);
-  const restart = runCommand(evidence.site, 'start-member', { node: member.node });
+  const restart = offer('If nothing is busy, restart it', { playbook: 'start-member', inputs: { node: member.node } });
   return {
     kind: 'etcd-stalled',
     text: `etcd on ${labelOf(member)} leads the cluster, but does not answer its own clients in time`,
     evidence: loadOn(member, evidence),
     guess: starved ? undefined : 'it or its network is overloaded',
-    hint: starved ?? `${REDUCE_LOAD}. If nothing is busy, restart it: ${restart}`,
+    ...(starved ?? joinAdvice(REDUCE_LOAD, { choices: [restart] })),
   };
 }
 
@@ -103,9 +108,13 @@ export function whyStuck(member: PlacedMember, node: ExaminedNode, evidence: Clu
       evidence: quotes,
       guess: starved || lastLine ? undefined : lossyNetwork(member, node, evidence),
       suspects: starved ? undefined : 'member',
-      hint:
-        starved ??
-        `A restart alone is unlikely to help. Its log may show the cause: ${onNode(node, etcdCommands(site).log)}. Once that is removed: ${restartCommand(node, site)}`,
+      ...(starved ?? {
+        note: 'A restart alone is unlikely to help',
+        choices: [
+          seeLog(node, site, 'Its log may show the cause'),
+          offer('Once that is removed', restartCommand(node, site)),
+        ],
+      }),
     };
   }
   if (!isSuspended && answersOtherClients(member, evidence)) {
@@ -113,7 +122,8 @@ export function whyStuck(member: PlacedMember, node: ExaminedNode, evidence: Clu
       kind: 'etcd-stalled',
       text: `etcd on ${name} answers at its client URL, but etcdctl has got no status from it`,
       evidence: quotes,
-      hint: `Run quorate status again. If that stays so, its log may show why: ${onNode(node, etcdCommands(site).log)}`,
+      note: 'Check again',
+      choices: [seeLog(node, site, 'If that stays so, its log may show why')],
     };
   }
   // Without a member list, suggest a direct restart: the start-member playbook restarts only a member that the others
@@ -150,14 +160,14 @@ export function crashes(node: ExaminedNode, evidence: ClusterEvidence): Finding 
   const { bootUnit } = platformOf(site.cluster);
   const speaker = words.startsWith('containerd reports') ? 'containerd' : bootUnit;
   const log = unit.starterSays && speaker ? `journalctl -u ${speaker} -n 50` : etcdCommands(site).log;
-  const start =
-    unit.state === 'failed'
-      ? [`systemd has given up, so once the cause is gone: ${runCommand(site, 'start-member', { node: name })}`]
-      : [];
-  const refusal = words.startsWith(REFUSES_POD) ? [afterRefusal(node)] : [];
-  const hint = [...refusal, `Its log has more: ${onNode(node, log)}`, ...start].join('. ');
+  const choices = [offer('Its log has more', onNode(node, log))];
+  if (unit.state === 'failed')
+    choices.push(
+      offer('systemd has given up, so once the cause is gone', { playbook: 'start-member', inputs: { node: name } }),
+    );
+  const advice = joinAdvice(words.startsWith(REFUSES_POD) ? afterRefusal(node) : undefined, { choices });
   const text = `etcd on ${name} ${how}: ${words}`;
-  return { kind: 'etcd-crashes', text, evidence: lines, hint, guess: failingCommand(node), suspects: 'member' };
+  return { kind: 'etcd-crashes', text, evidence: lines, ...advice, guess: failingCommand(node), suspects: 'member' };
 }
 
 /** Names the other commands of the unit, if the start has failed outside etcd. */

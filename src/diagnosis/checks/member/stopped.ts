@@ -65,7 +65,7 @@ export function justEnded(member: PlacedMember, { paths }: ClusterEvidence): Fin
   return {
     kind: 'etcd-starting',
     text: `etcd on ${labelOf(member)} ended while it was being examined`,
-    hint: 'The next check can read its last words',
+    note: 'The next check can read its last words',
     isLast: true,
   };
 }
@@ -73,7 +73,7 @@ export function justEnded(member: PlacedMember, { paths }: ClusterEvidence): Fin
 export function notRunning({ name }: ExaminedNode): Finding {
   const shared = (nodes: readonly string[]) => ({
     text: `etcd does not run on ${nodes.join(', ')}`,
-    hint: 'Check the program that starts it there',
+    note: 'Check the program that starts it there',
   });
   return { kind: 'etcd-crashes', ...shared([name]), shared };
 }
@@ -97,7 +97,7 @@ export function pendingLaunchFinding(node: ExaminedNode, evidence: ClusterEviden
     kind: 'etcd-starting',
     text: `etcd on ${node.name} has not started yet with its changed settings`,
     evidence: differencesOf(node, evidence),
-    hint: 'That can take a minute. Then quorate status shows whether they work',
+    note: 'That can take a minute. Then quorate status shows whether they work',
   };
 }
 

@@ -1,11 +1,11 @@
 // Checks whether clients on other hosts can reach the members.
 
-import { onNode } from '../../../core/manual-steps.ts';
+import { joinAdvice } from '../../../core/commands/advice.ts';
 import { isLoopbackHost } from '../../../core/survey/loopback.ts';
 import { isBroken, type Path } from '../../../etcd/client/paths/follow.ts';
 import { votersOf } from '../../../etcd/model/cluster.ts';
 import { certificateFault } from '../../../facts/certificate.ts';
-import { etcdCommands } from '../../commands.ts';
+import { seeSettings } from '../../commands.ts';
 import type { Finding } from '../../finding.ts';
 import { adviceOnPath, isInNetwork } from '../../paths/explain.ts';
 import { endsOf, faultsOf, pathEvidence, pathGaps, targetOfPath } from '../../paths/faults.ts';
@@ -57,7 +57,8 @@ function whyUnreachable(member: PlacedMember, evidence: ClusterEvidence): Findin
       kind: 'clients-blocked',
       ...memberReference(member),
       text: `etcd on ${node.name} advertises ${member.clientUrls.join(', ')} to clients, but ${labelOf(other)} answers there`,
-      hint: `Set its --advertise-client-urls to its own address. To see the settings: ${onNode(node, etcdCommands(evidence.site).settings)}`,
+      note: 'Set its --advertise-client-urls to its own address',
+      choices: [seeSettings(node, evidence.site)],
     };
   const fault = faultsOf('client', evidence).find(({ path }) => path.memberId === member.id);
   if (!fault || (member.health === 'healthy' && isReached(member.id, evidence))) return undefined;
@@ -110,7 +111,7 @@ export function cutOffFindings(evidence: ClusterEvidence): readonly Finding[] {
       node: host,
       text: `the API server on ${host} reaches none of its etcd servers: ${first.why}`,
       evidence: pathEvidence(faults, evidence),
-      ...(isInNetwork(first.layer) ? advice : { hint: `${first.hint}. ${servers}`, suspects: 'anywhere' }),
+      ...(isInNetwork(first.layer) ? advice : { ...joinAdvice(first, servers), suspects: 'anywhere' }),
     };
     return [finding];
   });

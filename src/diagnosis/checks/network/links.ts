@@ -1,9 +1,11 @@
 // Checks the connections between members. New connections are tested with probes, and existing ones are read from
 // etcd's metrics.
 
+import type { Advice } from '../../../core/commands/advice.ts';
+import { offer } from '../../../core/commands/choice.ts';
 import { onNode } from '../../../core/manual-steps.ts';
 import { describeProperty } from '../../../etcd/model/properties.ts';
-import { etcdCommands, runCommand } from '../../commands.ts';
+import { seeLog, seeSettings, THEN_RESTART } from '../../commands.ts';
 import { type Finding, nodesOf } from '../../finding.ts';
 import { adviceOnPath, type PathFault } from '../../paths/explain.ts';
 import { commonEnd, endsOf, faultsOf, pathEvidence, pathGaps } from '../../paths/faults.ts';
@@ -51,7 +53,7 @@ export function cutFromLeader(member: PlacedMember, evidence: ClusterEvidence): 
   return {
     kind: 'cut-from-leader',
     text: `etcd on ${labelOf(member)} serves no client, because it can't reach the leader, ${labelOf(leader)}`,
-    hint: 'Repair the network between them',
+    note: 'Repair the network between them',
   };
 }
 
@@ -86,11 +88,14 @@ function describeDeadUrls(member: PlacedMember, { paths = [] }: ClusterEvidence)
 }
 
 /** Explains a lost connection by peer URLs that do not work, because etcd uses all those of a member in turn. */
-function correctUrls(pair: readonly PlacedMember[], evidence: ClusterEvidence): string | undefined {
+function correctUrls(pair: readonly PlacedMember[], evidence: ClusterEvidence): Advice | undefined {
   const nodes = nodesOf(pair.filter(member => describeDeadUrls(member, evidence).length > 0));
   if (nodes.length === 0) return undefined;
-  const updates = nodes.map(node => runCommand(evidence.site, 'update-peer-url', { node }));
-  return `etcd tries all peer URLs of a member in turn, and one of them does not work. Make it reachable, or see that --initial-advertise-peer-urls lacks it and remove it: ${updates.join('; ')}. If the error stays: ${runCommand(evidence.site, 'rolling-restart')}`;
+  const updates = nodes.map(node => offer('To remove it', { playbook: 'update-peer-url', inputs: { node } }));
+  return {
+    note: 'etcd tries all peer URLs of a member in turn, and one of them does not work. Make it reachable, or see that --initial-advertise-peer-urls lacks it and remove it',
+    choices: [...updates, { ...THEN_RESTART, purpose: 'If the error stays' }],
+  };
 }
 
 function aboutPeers(
@@ -138,17 +143,19 @@ export function behindProxy(evidence: ClusterEvidence): readonly Finding[] {
     const lines = quotesFrom(node, line => PROXY_ERROR.test(line));
     if (variables.length === 0 || lines.length === 0) return [];
     const { site } = evidence;
-    const restart =
-      member.health === 'healthy' && evidence.cluster.linearizable
-        ? runCommand(site, 'rolling-restart')
-        : restartCommand(node, site);
+    const serves = member.health === 'healthy' && evidence.cluster.linearizable;
     return [
       {
         kind: 'path-broken',
         ...memberReference(member),
         text: `etcd on ${node.name} connects to its peers through a proxy, because of ${variables.map(describeProperty).join(' and ')}, and that fails`,
         evidence: lines,
-        hint: `Remove ${variables.length === 1 ? 'that variable' : 'these variables'}, or list the members in NO_PROXY. To see the settings of etcd: ${onNode(node, etcdCommands(site).settings)}. To see those that systemd gives to every service: ${onNode(node, 'systemctl show-environment')}. Then: ${restart}`,
+        note: `Remove ${variables.length === 1 ? 'that variable' : 'these variables'}, or list the members in NO_PROXY`,
+        choices: [
+          seeSettings(node, site),
+          offer('To see those that systemd gives to every service', onNode(node, 'systemctl show-environment')),
+          serves ? THEN_RESTART : offer('Then', restartCommand(node, site)),
+        ],
       },
     ];
   });
@@ -173,14 +180,13 @@ export function lostLinks(evidence: ClusterEvidence): readonly Finding[] {
   );
   return pairs.map(pair => {
     const nodes = pair.map(member => nodeOfMember(evidence, member)).filter(isExamined);
-    const logs = nodes.map(node => onNode(node, etcdCommands(evidence.site).log));
-    const correction = correctUrls(pair, evidence);
+    const logs = nodes.map(node => seeLog(node, evidence.site, `The log of ${node.name} may show lost packets`));
     return {
       kind: 'link-down',
       concerns: nodesOf(pair),
       text: `${pair.map(labelOf).toSorted().join(' and ')} can't reach each other, according to their metrics`,
       evidence: nodes.flatMap(node => [...quotesFrom(node), ...differencesOf(node, evidence)]),
-      hint: correction ?? `The cause was not found. Their logs may show lost packets: ${logs.join('; ')}`,
+      ...(correctUrls(pair, evidence) ?? { note: 'The cause was not found', choices: logs }),
     };
   });
 }

@@ -1,5 +1,8 @@
 // Finds the faults of a single API server that lie in its own settings, its pod or the objects that it reads.
 
+import type { Advice } from '../../../core/commands/advice.ts';
+import { joinAdvice } from '../../../core/commands/advice.ts';
+import { offer } from '../../../core/commands/choice.ts';
 import { shellCommand } from '../../../core/manual-steps.ts';
 import { isBroken } from '../../../etcd/client/paths/follow.ts';
 import { databaseIn } from '../../../etcd/client/stored-database.ts';
@@ -39,7 +42,7 @@ export const quote = ({ host, lastError }: ApiServerReport): readonly string[] =
 function refusedPod({ host, lastError }: ApiServerReport): Finding | undefined {
   if (!lastError?.startsWith(REFUSES_POD)) return undefined;
   const text = `the API server on ${host} does not run, because ${lastError}`;
-  return { kind: 'api-server-fails', node: host, text, hint: afterRefusal({ name: host }) };
+  return { kind: 'api-server-fails', node: host, text, ...afterRefusal({ name: host }) };
 }
 
 /** The servers and the certificates are left out, because they may differ by host and the paths test them. */
@@ -64,7 +67,7 @@ function oddOptions(server: ApiServerReport, working: readonly ApiServerReport[]
     node: server.host,
     text: `the API server on ${server.host} ${server.isRunning ? 'is not ready' : 'does not run'}, and has other options for its storage than those that work`,
     evidence: [...quote(server), ...differences],
-    hint:
+    note:
       server.options?.has('encryption-provider-config') && differences[0]?.startsWith('--encryption-provider')
         ? 'Repair what its error names, such as a missing file or a KMS plugin that does not run. Do not remove that option if objects were written with it, because they could not be read again'
         : `Give it the options of the others, in its manifest or unit: ${differences[0]}`,
@@ -80,7 +83,7 @@ function lostOverride({ host, overrides }: ApiServerReport): Finding | undefined
     node: host,
     text: `the API server on ${host} reaches no server of the etcd in which it keeps ${resource}`,
     evidence: paths.map(({ url, message }) => `from ${host} to ${url}: ${message}`),
-    hint: 'Bring that etcd back, or correct --etcd-servers-overrides in the manifest or unit of the API server',
+    note: 'Bring that etcd back, or correct --etcd-servers-overrides in the manifest or unit of the API server',
   };
 }
 
@@ -94,7 +97,7 @@ function onlyLearners(server: ApiServerReport, { cluster, paths = [] }: ClusterE
     node: server.host,
     text: `the API server on ${server.host} uses only ${urls.join(', ')}, where a learner answers, which serves no clients`,
     evidence: quote(server),
-    hint: `Set its --etcd-servers to the voters: ${ofVoters.join(',')}`,
+    note: `Set its --etcd-servers to the voters: ${ofVoters.join(',')}`,
   };
 }
 
@@ -114,7 +117,7 @@ function ownError(server: ApiServerReport, evidence: ClusterEvidence): Finding |
     node: host,
     text: `the API server on ${host} ${isRunning ? 'is not ready, and etcd refuses its requests' : 'exits with an error of its own'}`,
     evidence: quote(server),
-    hint: `A restart would not help. Remove the cause that the error names, usually in its manifest or unit${restart}`,
+    note: `A restart would not help. Remove the cause that the error names, usually in its manifest or unit${restart}`,
   };
 }
 
@@ -125,7 +128,7 @@ function deniedRequest(server: ApiServerReport): Finding | undefined {
     node: server.host,
     text: `etcd denies requests of the API server on ${server.host}, which may keep it from compacting the database`,
     evidence: quote(server),
-    hint: "It needs more than the keys below its prefix. Find etcd's user with the common name of its --etcd-certfile, and grant it the role root. This warning ends six minutes after the last denial",
+    note: "It needs more than the keys below its prefix. Find etcd's user with the common name of its --etcd-certfile, and grant it the role root. This warning ends six minutes after the last denial",
   };
 }
 
@@ -152,18 +155,18 @@ function undecodableObject(server: ApiServerReport, evidence: ClusterEvidence): 
       text: `the API server on ${server.host} cannot read an object in etcd, and ${keyFileOf(server)} has changed since its start`,
       evidence: quote(server),
       command: onNode({ name: server.host }, server.podPid ? `kill ${server.podPid}` : `systemctl restart ${UNIT}`),
-      hint: 'It reads that file only when it starts, so this restarts it',
+      note: 'It reads that file only when it starts, so this restarts it',
     };
   return {
     kind: 'api-server-fails',
     node: server.host,
     text: `the API server on ${server.host} cannot decode or decrypt an object in etcd`,
     evidence: quote(server),
-    hint: `A restart would not help by itself. ${howToRead(server, evidence)}`,
+    ...joinAdvice('A restart would not help by itself', howToRead(server, evidence)),
   };
 }
 
-function howToRead(server: ApiServerReport, evidence: ClusterEvidence): string {
+function howToRead(server: ApiServerReport, evidence: ClusterEvidence): Advice | string {
   if (!server.lastError?.includes('unable to transform'))
     return `If the object is encrypted, give the API server its --encryption-provider-config. If it is damaged, take a snapshot, and delete its key below ${server.prefix} with etcdctl`;
   const file =
@@ -171,14 +174,10 @@ function howToRead(server: ApiServerReport, evidence: ClusterEvidence): string {
       ? 'Give the API server its --encryption-provider-config, which it lacks. That file'
       : 'The file in --encryption-provider-config';
   const searches = examinedMembers(evidence).map(({ node }) => {
-    const search = shellCommand([
-      'grep',
-      '-aoh',
-      'k8s:enc:[a-z]*:v[12]:[^:]*:',
-      databaseIn(node.report.data.directory),
-    ]);
-    return `To list the names of the keys in use: ${onNode(node, `${search} | sort -u`)}`;
+    const database = databaseIn(node.report.data.directory);
+    const search = shellCommand(['grep', '-aoh', 'k8s:enc:[a-z]*:v[12]:[^:]*:', database]);
+    return offer('To list the names of the keys in use', onNode(node, `${search} | sort -u`));
   });
   const rule = `${file} must list, on all hosts, every key with which objects were written, and the provider identity for those from before the encryption`;
-  return [rule, 'Remove no key and delete no object', ...searches.slice(0, 1)].join('. ');
+  return { note: `${rule}. Remove no key and delete no object`, choices: searches.slice(0, 1) };
 }

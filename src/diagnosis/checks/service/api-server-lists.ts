@@ -1,5 +1,6 @@
 // Compares the list of etcd servers that each API server has with the voters.
 
+import { offer } from '../../../core/commands/choice.ts';
 import { isBroken } from '../../../etcd/client/paths/follow.ts';
 import { UNIT } from '../../../host/scripts/find-api-server.ts';
 import { listsAll } from '../../../platforms/kubernetes/api-server.ts';
@@ -30,11 +31,11 @@ export function outdatedLists(evidence: ClusterEvidence): readonly Finding[] {
   };
   const urls = cluster.members.flatMap(({ clientUrls }) => clientUrls.slice(0, 1)).toSorted();
   if (!traits.updates_api_servers)
-    return [{ ...finding, hint: `Set --etcd-servers to ${urls.join(',')}, on one host at a time` }];
+    return [{ ...finding, note: `Set --etcd-servers to ${urls.join(',')}, on one host at a time` }];
   if (outdated.some(({ server }) => server.podPid !== undefined))
     return [{ ...finding, command: { playbook: 'update-api-servers' } }];
-  const hint = `${starter} writes this list into the unit, and restarts it within a minute of a change. If this lasts, on one host at a time: systemctl restart ${UNIT}`;
-  return [{ ...finding, hint }];
+  const note = `${starter} writes this list into the unit, and restarts it within a minute of a change`;
+  return [{ ...finding, note, choices: [offer('If this lasts, on one host at a time', `systemctl restart ${UNIT}`)] }];
 }
 
 /** The platform takes the list from its roles, so these must be put right first. */

@@ -1,5 +1,7 @@
 // Reports members that their clients burden with too many requests, watchers or leases.
 
+import type { Advice } from '../../../core/commands/advice.ts';
+import { joinAdvice } from '../../../core/commands/advice.ts';
 import { LEAK_THRESHOLDS, type Traffic, totalOf } from '../../evidence/requests.ts';
 import type { Finding } from '../../finding.ts';
 import type { PlacedMember } from '../../situation.ts';
@@ -30,7 +32,7 @@ export function memberTrafficIn({ cluster, workloads }: ClusterEvidence): readon
   });
 }
 
-type Burden = Pick<Finding, 'text' | 'hint' | 'guess' | 'shared'>;
+type Burden = Advice & Pick<Finding, 'text' | 'guess' | 'shared'>;
 
 /** Makes the finder of a rule from a function that describes how clients burden one member. */
 const burdened =
@@ -40,8 +42,14 @@ const burdened =
       const { member } = watched;
       const burden = describe(watched, labelOf(member));
       if (!burden) return [];
-      const hint = starvation(member, evidence) ?? burden.hint;
-      return { kind: 'requests-slow', ...memberReference(member), ...burden, hint, evidence: loadOn(member, evidence) };
+      const advice = starvation(member, evidence);
+      return {
+        kind: 'requests-slow',
+        ...memberReference(member),
+        ...burden,
+        ...advice,
+        evidence: loadOn(member, evidence),
+      };
     });
 
 export const leaks = burdened(({ watchers, newWatchers, leases, answers, durationMs }, name) => {
@@ -49,14 +57,14 @@ export const leaks = burdened(({ watchers, newWatchers, leases, answers, duratio
     return {
       text: `etcd on ${name} has ${watchers} watchers, which take its memory, and got ${newWatchers} more in ${ageOf(durationMs)}`,
       guess: 'a client never closes its watches',
-      hint: `Restart that client, and have it close them. ${FIND_CLIENT}`,
+      ...joinAdvice('Restart that client, and have it close them', FIND_CLIENT),
     };
   const grants = totalOf(answers.filter(({ method }) => method === 'LeaseGrant'));
   if (leases <= LEAK_THRESHOLDS.leases || grants < 100) return undefined;
   return {
     text: `etcd has at least ${leases} leases, and ${name} granted ${grants} more in ${ageOf(durationMs)}`,
     guess: 'a client takes a lease for each key',
-    hint: `Have that client share its leases, or stop it. ${FIND_CLIENT}`,
+    ...joinAdvice('Have that client share its leases, or stop it', FIND_CLIENT),
   };
 });
 
@@ -64,7 +72,7 @@ export const slowAnswers = burdened((watched, name) => {
   if (!isSlow(watched)) return undefined;
   return {
     text: `etcd on ${name} is slow to answer: in ${ageOf(watched.durationMs)}, ${watched.slow} requests took too long`,
-    hint: REDUCE_LOAD,
+    ...REDUCE_LOAD,
     shared: nodes => ({ text: `etcd on ${nodes.join(', ')} is slow to answer` }),
   };
 });
@@ -73,6 +81,9 @@ export const laggingWatchers = burdened(({ slowWatchers }, name) => {
   if (slowWatchers === 0) return undefined;
   return {
     text: `${slowWatchers} watchers on ${name} do not keep up with the changes, so etcd holds their events back`,
-    hint: `A client has stopped reading its watches, or watches too much. Restart it, or have it watch fewer keys. ${FIND_CLIENT}`,
+    ...joinAdvice(
+      'A client has stopped reading its watches, or watches too much. Restart it, or have it watch fewer keys',
+      FIND_CLIENT,
+    ),
   };
 });

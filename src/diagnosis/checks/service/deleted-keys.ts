@@ -1,6 +1,6 @@
 // Notices that a range of keys was deleted, which leaves the members healthy and in agreement.
 
-import { runCommand } from '../../commands.ts';
+import { formatCommand } from '../../../core/commands/next-command.ts';
 import type { Finding } from '../../finding.ts';
 import { timeOf } from '../../words.ts';
 import type { ClusterEvidence } from '../check.ts';
@@ -28,7 +28,7 @@ export function deletedKeys({ metrics, lastHealthy, apiServers = [], site }: Clu
   const since = `since the last healthy check (${timeOf(lastHealthy.atMs)})`;
   const text = `a client has deleted a range of keys: ${since}, ${loss.lost} of ${loss.before} keys are gone`;
   if (apiServers.length === 0) {
-    const restore = runCommand(site, 'restore-keys', { prefix: 'PREFIX' });
+    const restore = formatCommand({ playbook: 'restore-keys', inputs: { prefix: 'PREFIX' } }, site);
     return { findings: [], remarks: [`${text}. If that was a mistake, put them back from a snapshot: ${restore}`] };
   }
   const evidence = [

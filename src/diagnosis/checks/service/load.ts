@@ -1,5 +1,8 @@
 // Describes who keeps a member and its host busy, as evidence for any kind of slowness.
 
+import type { Advice } from '../../../core/commands/advice.ts';
+import { joinAdvice } from '../../../core/commands/advice.ts';
+import { offer } from '../../../core/commands/choice.ts';
 import { formatBytes } from '../../../core/units/bytes.ts';
 import { type Traffic, totalOf } from '../../evidence/requests.ts';
 import type { BusyClient, BusyProcess, Workload } from '../../evidence/workload.ts';
@@ -81,16 +84,27 @@ export function isStarved({ id }: PlacedMember, { workloads }: ClusterEvidence):
   return waitingMs >= Math.max(500, 5 * runningMs) && waitingMs >= (traffic?.diskMs ?? 0) - waitingMs;
 }
 
-export const FREE_PROCESSOR =
-  'Stop or move the busy processes there (`systemctl status PID` shows their unit), and give etcd no lower priority than theirs';
+export const FREE_PROCESSOR: Advice = {
+  note: 'Stop or move the busy processes there, and give etcd no lower priority than theirs',
+  choices: [offer('To see the unit of a process', 'systemctl status PID')],
+};
 
-/** Returns a hint if a member gets too little processor time, which makes its disk and its network look slow too. */
-export function starvation(member: PlacedMember, evidence: ClusterEvidence): string | undefined {
+/** Returns advice if a member gets too little processor time, which makes its disk and its network look slow too. */
+export function starvation(member: PlacedMember, evidence: ClusterEvidence): Advice | undefined {
   if (!isStarved(member, evidence)) return undefined;
-  return `etcd on ${labelOf(member)} gets too little processor time, which slows all that it does. ${FREE_PROCESSOR}`;
+  return joinAdvice(
+    `etcd on ${labelOf(member)} gets too little processor time, which slows all that it does`,
+    FREE_PROCESSOR,
+  );
 }
 
-export const FIND_CLIENT =
-  "`ss -tnp` on a client's host names its program. An API server only passes on the requests of its own clients, so leave it running";
+export const FIND_CLIENT: Advice = {
+  note: 'An API server only passes on the requests of its own clients, so leave it running',
+  choices: [offer("To find a client's program, on its host", 'ss -tnp')],
+};
 
-export const REDUCE_LOAD = `If a client is busy, have it send fewer or smaller requests, or stop it. ${FIND_CLIENT}. If an unrelated process is busy, move it away from etcd`;
+export const REDUCE_LOAD = joinAdvice(
+  'If a client is busy, have it send fewer or smaller requests, or stop it',
+  FIND_CLIENT,
+  'If an unrelated process is busy, move it away from etcd',
+);

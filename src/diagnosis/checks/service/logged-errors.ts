@@ -1,10 +1,11 @@
 // Reports the errors that members keep logging although all of them serve, such as the rejection of a client that
 // quorate does not know.
 
+import { offer } from '../../../core/commands/choice.ts';
 import { withoutNumbers } from '../../../facts/host/log/lines.ts';
 import type { RepeatedError } from '../../../facts/host/log/node-log.ts';
 import { DEFRAGMENTATION } from '../../../host/scripts/log-patterns.ts';
-import { etcdCommands, onNode } from '../../commands.ts';
+import { onNode, seeLog } from '../../commands.ts';
 import type { Finding } from '../../finding.ts';
 import { type ClusterEvidence, type ExaminedNode, examinedMembers } from '../check.ts';
 
@@ -56,7 +57,8 @@ export function foreignCallers(evidence: ClusterEvidence): readonly Finding[] {
       kind: 'errors-logged',
       text: 'an etcd of another cluster keeps calling the members, which turn it away and need nothing',
       evidence: [describeRepeated(error)],
-      hint: `Stop that etcd, which may be left over from a former cluster. Its address is the one that is not a member's: ${callers}`,
+      note: 'Stop that etcd, which may be left over from a former cluster',
+      choices: [offer("Its address is the one that is not a member's", callers)],
       suspects: 'nothing',
     },
   ];
@@ -65,16 +67,13 @@ export function foreignCallers(evidence: ClusterEvidence): readonly Finding[] {
 export function loggedErrors(evidence: ClusterEvidence): readonly Finding[] {
   const errors = lastingErrors(evidence).filter(({ text }) => !FOREIGN_CALL.test(text));
   return errors.map(error => {
-    const logs = error.nodes
-      .slice(0, 1)
-      .map(node => `Its log has more: ${onNode(node, etcdCommands(evidence.site).log)}`);
     const advice = knownAdvice(error) ?? 'Remove the cause that this line names';
-    const hint = [advice, ...logs, 'This warning ends seconds after the last such line'].join('. ');
     return {
       kind: 'errors-logged',
       concerns: error.nodes.map(({ name }) => name),
       text: describeRepeated(error),
-      hint,
+      note: `${advice}. This warning ends seconds after the last such line`,
+      choices: error.nodes.slice(0, 1).map(node => seeLog(node, evidence.site)),
     };
   });
 }

@@ -1,5 +1,7 @@
 // Checks for signs of an unstable cluster: frequent elections, slow disks and slow peers.
 
+import { joinAdvice } from '../../../core/commands/advice.ts';
+import { offer } from '../../../core/commands/choice.ts';
 import { NO_RESULT } from '../../../etcd/client/paths/follow.ts';
 import { RECENT_MS } from '../../../facts/host/log/node-log.ts';
 import { type Finding, nodesOf } from '../../finding.ts';
@@ -62,20 +64,25 @@ export function unstableLeader(evidence: ClusterEvidence): Finding | undefined {
   const members = examinedMembers(evidence);
   const [starved] = members.flatMap(({ member }) => starvation(member, evidence) ?? []);
   const [lossy] = members.flatMap(({ member, node }) => lossyNetwork(member, node, evidence) ?? []);
-  const advice = starved ?? '`vmstat 1 5` on the members shows a slow disk or a busy processor';
+  const advice = starved ?? {
+    choices: [offer('To find a slow disk or a busy processor, on the members', 'vmstat 1 5')],
+  };
   return {
     kind: 'leader-unstable',
     text: `${describeElections(elections)}, and writes pause at each of these elections`,
     evidence: members.flatMap(({ member, node }) => [...quotesFrom(node).slice(0, 1), ...loadOn(member, evidence)]),
     guess: starved ? undefined : lossy,
-    hint: `${advice}. Without another election, this warning ends in ${ageOf(elections.quietMs - elections.sinceLastMs)}`,
+    ...joinAdvice(
+      advice,
+      `Without another election, this warning ends in ${ageOf(elections.quietMs - elections.sinceLastMs)}`,
+    ),
   };
 }
 
 export const NO_LEADER: Finding = {
   kind: 'no-leader',
   text: 'the voters do not agree on a leader',
-  hint: 'An election takes a few seconds, so check once more. If it lasts longer, the logs of the members have the cause',
+  note: 'An election takes a few seconds, so check once more. If it lasts longer, the logs of the members have the cause',
 };
 
 /** Reports members that have a leader, and yet confirm no read in time. */
@@ -91,7 +98,7 @@ export function overloadFindings(evidence: ClusterEvidence): Finding {
     text: 'the members agree on a leader, but they answer no read in time',
     evidence: lines,
     guess: 'too many requests, or a stalled disk',
-    hint: `A restart would not help. ${REDUCE_LOAD}`,
+    ...joinAdvice('A restart would not help', REDUCE_LOAD),
   };
 }
 
@@ -153,7 +160,7 @@ export function shortOfProcessor(evidence: ClusterEvidence): Finding | undefined
     concerns: nodesOf(starved.map(({ member }) => member)),
     text: `etcd on ${namesOf(starved)} gets too little processor time, which slows all that it does`,
     evidence: starved.flatMap(({ member }) => loadOn(member, evidence)),
-    hint: `${FREE_PROCESSOR}. ${AFTER_WINDOW}`,
+    ...joinAdvice(FREE_PROCESSOR, AFTER_WINDOW),
   };
 }
 
@@ -169,7 +176,7 @@ export function slowDisks(evidence: ClusterEvidence): Finding | undefined {
       ...slow.map(one => describeDelays(one, diskDelays(one))),
       ...slow.flatMap(({ member }) => loadOn(member, evidence)),
     ],
-    hint: `Stop other programs that write heavily to that disk, or give etcd a faster disk or one of its own. ${AFTER_WINDOW}`,
+    note: `Stop other programs that write heavily to that disk, or give etcd a faster disk or one of its own. ${AFTER_WINDOW}`,
   };
 }
 
@@ -188,7 +195,7 @@ export function slowPeers(evidence: ClusterEvidence): Finding | undefined {
       ...measuredIn(evidence).flatMap(({ member }) => loadOn(member, evidence)),
     ],
     guess: 'a congested network, which `ping` between the members would confirm',
-    hint: `${REDUCE_LOAD}. ${AFTER_WINDOW}`,
+    ...joinAdvice(REDUCE_LOAD, AFTER_WINDOW),
   };
 }
 
@@ -204,7 +211,7 @@ export function tooSlowToMeasure(evidence: ClusterEvidence): readonly Finding[] 
       ...memberReference(member),
       text: `etcd on ${labelOf(member)} serves, but the measurements on its node did not end within ten seconds`,
       evidence: loadOn(member, evidence),
-      hint: starvation(member, evidence) ?? REDUCE_LOAD,
+      ...(starvation(member, evidence) ?? REDUCE_LOAD),
     }));
 }
 

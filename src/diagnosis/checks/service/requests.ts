@@ -1,6 +1,10 @@
 // Checks how the members answer their own clients, whose requests may fail although those of quorate succeed.
 
-import { etcdCommands, onNode } from '../../commands.ts';
+import type { Advice } from '../../../core/commands/advice.ts';
+import { joinAdvice } from '../../../core/commands/advice.ts';
+import type { Choice } from '../../../core/commands/choice.ts';
+import { offer } from '../../../core/commands/choice.ts';
+import { seeLog } from '../../commands.ts';
 import { isFailure, type ResponseCount, totalOf, withSameMethodAndCode } from '../../evidence/requests.ts';
 import { type Finding, nodesOf } from '../../finding.ts';
 import type { PlacedMember } from '../../situation.ts';
@@ -31,16 +35,18 @@ export const checkRequests: Check = evidence => {
   };
 };
 
-const OVERLOADED = `etcd could not answer in time. ${REDUCE_LOAD}`;
+const OVERLOADED = joinAdvice('etcd could not answer in time', REDUCE_LOAD);
 
 /** The usual reasons for which etcd answers with each of gRPC's status codes. */
-const REASONS: Readonly<Record<string, string>> = {
+const REASONS: Readonly<Record<string, Advice | string>> = {
   InvalidArgument:
     'etcd gives that answer to a request above --max-request-bytes (1.5 MiB by default), a transaction with more operations than --max-txn-ops (128) or with one key twice, an empty key, and, with authentication on, a missing user or a wrong password. Correct the client, or raise that limit on all members',
   ResourceExhausted:
     'etcd gives that answer to a message far above --max-request-bytes, and to any write while it is far behind in applying the earlier ones. Have the client send smaller or fewer requests, or raise that limit on all members',
-  PermissionDenied:
-    "The client's user does not exist, or none of its roles covers those keys. With a certificate, the user is its common name. Compare `etcdctl user get NAME --detail` with the keys that the client uses, and grant what is missing",
+  PermissionDenied: {
+    note: "The client's user does not exist, or none of its roles covers those keys. With a certificate, the user is its common name. Grant what is missing",
+    choices: [offer('To see the keys that it may use', 'etcdctl user get NAME --detail')],
+  },
   Unauthenticated:
     "The client's token has expired, or comes from before a restart or from a member with another --auth-token. Have the client log in again, or restart it",
   OutOfRange:
@@ -54,10 +60,12 @@ const REASONS: Readonly<Record<string, string>> = {
   DeadlineExceeded: OVERLOADED,
 };
 
-const WRONG_LOGIN =
-  'A client logs in with an unknown user or a wrong password. Correct its login, or set the password with `etcdctl user passwd NAME`';
+const WRONG_LOGIN: Advice = {
+  note: 'A client logs in with an unknown user or a wrong password. Correct its login',
+  choices: [offer('Or set the password', 'etcdctl user passwd NAME')],
+};
 
-function reasonFor({ method, code }: ResponseCount): string {
+function reasonFor({ method, code }: ResponseCount): Advice | string {
   if (method === 'Authenticate' && code === 'InvalidArgument') return WRONG_LOGIN;
   return REASONS[code] ?? 'The log of the client has the full error';
 }
@@ -65,7 +73,7 @@ function reasonFor({ method, code }: ResponseCount): string {
 /** A kind of failure counts if it has occurred this often during the watch, and in more than this share of the requests. */
 const LEAST_FAILURES = 2;
 const LEAST_SHARE = 0.01;
-const ENDS = 'This warning ends as soon as they stop';
+const ENDS = 'This warning ends as soon as the requests stop failing';
 
 export function failingRequests(evidence: ClusterEvidence, isMeant: (code: string) => boolean): readonly Finding[] {
   const watched = memberTrafficIn(evidence);
@@ -94,13 +102,13 @@ export function failingRequests(evidence: ClusterEvidence, isMeant: (code: strin
         kind: 'requests-fail',
         text: `requests of clients fail on ${names}: in ${period}, ${failed} of ${asked} of the kind ${kind.method} ended with ${kind.code}, as have ${sinceStart} since etcd started`,
         evidence: [...logged.map(describeRepeated), ...members.flatMap(member => loadOn(member, evidence))],
-        hint: [reasonFor(kind), ...logOf(members, evidence), ENDS].join('. '),
+        ...joinAdvice(reasonFor(kind), ENDS, { choices: logOf(members, evidence) }),
       },
     ];
   });
 }
 
-function logOf(members: readonly PlacedMember[], evidence: ClusterEvidence): readonly string[] {
+function logOf(members: readonly PlacedMember[], evidence: ClusterEvidence): readonly Choice[] {
   const first = examinedMembers(evidence).find(({ node }) => nodesOf(members).includes(node.name));
-  return first ? [`The log may name the client: ${onNode(first.node, etcdCommands(evidence.site).log)}`] : [];
+  return first ? [seeLog(first.node, evidence.site, 'The log may name the client')] : [];
 }

@@ -1,5 +1,6 @@
 // Compares what the members use. They hold the same data, so one that needs far more has a burden of its own.
 
+import { offer } from '../../../core/commands/choice.ts';
 import { formatBytes } from '../../../core/units/bytes.ts';
 import { onNode } from '../../commands.ts';
 import type { Finding } from '../../finding.ts';
@@ -52,7 +53,7 @@ function listClients(member: PlacedMember, evidence: ClusterEvidence): string {
   const port = URL.parse(member.clientUrls[0] ?? '')?.port || '2379';
   const command = `ss -tnp sport = :${port}`;
   const node = nodeOfMember(evidence, member);
-  return `To see its clients: ${node ? onNode(node, command) : command}`;
+  return node ? onNode(node, command) : command;
 }
 
 /** Reports members that cannot reuse the pages of compacted revisions, because a snapshot of their database is still being read. */
@@ -65,7 +66,8 @@ export function heldPages(evidence: ClusterEvidence): readonly Finding[] {
         kind: 'pages-held',
         ...memberReference(member),
         text: `etcd on ${labelOf(member)} needs ${excess.own} of its database for data that take at most ${excess.usual} on the others, while it sends a snapshot to a client`,
-        hint: `It cannot reuse its old pages until that ends, and a defragmentation would wait too. End that client if it has stalled, such as the \`etcdctl snapshot save\` of a backup job. ${listClients(member, evidence)}`,
+        note: 'It cannot reuse its old pages until that ends, and a defragmentation would wait too. End that client if it has stalled, such as the etcdctl of a backup job',
+        choices: [offer('To see its clients', listClients(member, evidence))],
         isLast: true,
       },
     ];
@@ -80,6 +82,8 @@ export function describeOutlierProcesses(evidence: ClusterEvidence): readonly st
       return excess ? [`${excess.own} ${what} (the others have at most ${excess.usual})`] : [];
     });
     if (parts.length === 0) return [];
-    return [`etcd on ${labelOf(member)} has ${parts.join(' and ')}. ${listClients(member, evidence)}`];
+    return [
+      `etcd on ${labelOf(member)} has ${parts.join(' and ')}. To see its clients: ${listClients(member, evidence)}`,
+    ];
   });
 }

@@ -9,7 +9,6 @@ import {
   undecidedHistories,
 } from '../../../etcd/model/histories/decide.ts';
 import { describeHistory, describeLoss, listHosts, serves } from '../../../etcd/model/histories/describe.ts';
-import { advising } from '../../commands.ts';
 import type { Finding } from '../../finding.ts';
 import type { NodeState, Situation } from '../../situation.ts';
 import type { ClusterEvidence } from '../check.ts';
@@ -28,7 +27,8 @@ export function choiceOfHistory(evidence: ClusterEvidence): readonly Finding[] {
       kind: 'histories-differ',
       text: `the data have ${undecided.length === 2 ? 'two' : undecided.length} histories, as after a recovery by hand, and only you can choose between them`,
       evidence: undecided.map(describeHistory),
-      ...advising({ note, choices }, evidence.site),
+      note,
+      choices,
       isLast: true,
     },
   ];
@@ -55,7 +55,7 @@ export function unsavedOldData({ unsavedNodes: nodes = [] }: ClusterEvidence): F
     concerns: nodes,
     text: `the old data on ${nodes.join(', ')} may have writes that exist nowhere else`,
     command: { playbook: 'stop-old-members', inputs: { nodes } },
-    hint: 'Save them now, because the next boot deletes the data of a node without the role',
+    note: 'Save them now, because the next boot deletes the data of a node without the role',
   };
 }
 
@@ -98,22 +98,19 @@ export function describeLosingNode(node: string, { histories }: Situation): stri
 
 /** Has a history that was given up stopped. A run does that, because clients may write to it until then. */
 export function aboutLosingHistory(history: History, evidence: ClusterEvidence): Finding | undefined {
-  const { histories = [], site } = evidence;
+  const { histories = [] } = evidence;
   const kept = keptHistory(histories);
   if (!kept) return undefined;
   const nodes = history.cluster.hosts;
   const outage = serves(history) && !serves(kept) ? '. Clients cannot write until that has a quorum again' : '';
-  const instead = keepChoice(history, histories, 'Only to keep');
   return {
     kind: 'cluster-apart',
     concerns: nodes,
     text: `etcd on ${listHosts([history])} runs with another history of the data than the cluster on ${listHosts([kept])}`,
     evidence: histories.map(describeHistory),
     command: { playbook: 'stop-old-members', inputs: { nodes } },
-    ...advising(
-      { note: `Stop it, and save its data: ${whyItLoses(history, kept)}${outage}`, choices: [instead] },
-      site,
-    ),
+    note: `Stop it, and save its data: ${whyItLoses(history, kept)}${outage}`,
+    choices: [keepChoice(history, histories, 'Only to keep')],
     isLast: true,
   };
 }

@@ -1,5 +1,6 @@
 // The rules about clusters whose head node decides where etcd runs, as that of BCM does with its overlays.
 
+import { offer } from '../../../core/commands/choice.ts';
 import { onNode, shellCommand } from '../../../core/manual-steps.ts';
 import { strayCategoryOf } from '../../../etcd/model/preconditions/roles.ts';
 import { parseOptions } from '../../../etcd/model/settings.ts';
@@ -21,9 +22,9 @@ export const DAEMON_DOWN: ClusterRule = {
   needs: ['platformProblem'],
   find({ platformProblem, site }) {
     if (platformProblem === undefined) return undefined;
-    const { name = 'the platform', command, hint } = manualSteps(site).daemon ?? {};
+    const { name = 'the platform', ...repair } = manualSteps(site).daemon ?? {};
     const text = `${name} does not answer, so no playbook can run, and the nodes are the last known ones: ${platformProblem}`;
-    return { kind: 'platform-down', text, command, hint };
+    return { kind: 'platform-down', text, ...repair };
   },
 };
 
@@ -39,7 +40,7 @@ export const CONTACT_LOST: ClusterRule = {
         kind: 'contact-lost',
         node: node.name,
         text: `BCM has lost contact with ${node.name}, and cannot start or stop etcd there: the node answers over ssh, but is listed as DOWN`,
-        hint: `Unless it has just booted, check its CMDaemon: ${onNode(node, 'systemctl status cmd')}`,
+        choices: [offer('Unless it has just booted, check its CMDaemon', onNode(node, 'systemctl status cmd'))],
       })),
 };
 
@@ -53,13 +54,13 @@ export const ROLE_ON_CATEGORY: ClusterRule = {
     const state = startingStateOf(evidence);
     const [stray] = state.site.bound_nodes.flatMap(node => strayCategoryOf(node, state) ?? []);
     if (!stray) return undefined;
-    const hint = "Take the role off the category. A new member gets it from the learners' overlay";
+    const note = "Take the role off the category. A new member gets it from the learners' overlay";
     return {
       kind: 'role-on-category',
       text: stray.text,
       concerns: stray.nodes,
       command: stray.command,
-      hint,
+      note,
       isLast: true,
     };
   },
@@ -155,7 +156,7 @@ function copyToPutBack(copy: MemberCopy, evidence: ClusterEvidence): Finding | u
     memberId: member?.id,
     text: `${node} has ${data?.owner ? "another member's" : 'no'} data, but ${directory} has a copy of its member at revision ${revision}`,
     command: host.role ? manualSteps(evidence.site).stop(host) : commands,
-    hint: host.role ? 'First keep BCM from starting etcd there' : 'Finish your work on the node first',
+    note: host.role ? 'First keep BCM from starting etcd there' : 'Finish your work on the node first',
     isLast: true,
   };
 }
@@ -174,6 +175,6 @@ function awaitsRestore({ name, role }: ExaminedNode, evidence: ClusterEvidence):
       inputs: { node: name, copies_dir: backup?.copiesDir },
       allow: ['voters-down'],
     },
-    hint: `Finish your work on the node first. When the member returns, ${platformOf(evidence.site.cluster).starter} restarts the other voters: etcd is down for some seconds`,
+    note: `Finish your work on the node first. When the member returns, ${platformOf(evidence.site.cluster).starter} restarts the other voters: etcd is down for some seconds`,
   };
 }

@@ -1,6 +1,7 @@
 // The rules about members that the kubelet runs as static pods.
 
 import { posix } from 'node:path';
+import { offer } from '../../../core/commands/choice.ts';
 import { onNode, shellCommand } from '../../../core/manual-steps.ts';
 import { isLoopbackHost } from '../../../core/survey/loopback.ts';
 import { isStarted } from '../../../etcd/model/cluster.ts';
@@ -128,7 +129,12 @@ function outsidePod(node: ExaminedNode): Finding | undefined {
   return {
     kind: 'outside-unit',
     text: `the unit ${unit} runs etcd on ${node.name}, so its static pod cannot start, and no playbook can stop it`,
-    hint: `When the cluster can spare this member, stop that unit, and the kubelet takes over: ${onNode(node, `systemctl disable --now ${unit}`)}`,
+    choices: [
+      offer(
+        'When the cluster can spare this member, stop that unit, and the kubelet takes over',
+        onNode(node, `systemctl disable --now ${unit}`),
+      ),
+    ],
   };
 }
 
@@ -144,7 +150,7 @@ function endedEarly(kind: FindingKind, node: ExaminedNode): Finding | undefined 
     text: `the container of etcd on ${node.name} was ended after ${ageOf(unit.endedAfterMs)}, although its manifest did not change`,
     evidence: [`on ${node.name}: ${probes.map(probe => probe.join('=')).join(', ') || 'the pod has no probe'}`],
     guess: 'its livenessProbe or startupProbe fails, which the events in `kubectl describe pod` would confirm',
-    hint: 'If somebody stopped it, this ends once it has run twice as long, and in ten minutes at most',
+    note: 'If somebody stopped it, this ends once it has run twice as long, and in ten minutes at most',
     suspects: 'member',
   };
 }
@@ -171,6 +177,6 @@ function outdatedAnnotation({ member, node: { name, report } }: Subject): Findin
   return {
     kind: 'annotation-outdated',
     text: `kubeadm would look for etcd on ${name} at ${url.origin}, where it does not listen`,
-    hint: `Set the annotation ${URL_ANNOTATION} in ${ETCD_MANIFEST} on ${name} to ${member.clientUrls.join(',')}. That restarts etcd, so change one node at a time`,
+    note: `Set the annotation ${URL_ANNOTATION} in ${ETCD_MANIFEST} on ${name} to ${member.clientUrls.join(',')}. That restarts etcd, so change one node at a time`,
   };
 }

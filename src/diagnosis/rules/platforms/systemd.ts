@@ -1,12 +1,13 @@
 // The rules about members that a unit of systemd runs.
 
+import { offer } from '../../../core/commands/choice.ts';
 import { onNode, shellCommand } from '../../../core/manual-steps.ts';
 import { RECENT_MS } from '../../../facts/host/log/node-log.ts';
 import { startsAtBoot } from '../../../host/boot.ts';
 import type { ClusterEvidence, ExaminedNode } from '../../checks/check.ts';
 import { isMemberMasked, maskWithoutData } from '../../checks/member/hidden-data.ts';
 import { pendingReload } from '../../checks/member/process.ts';
-import { etcdCommands, manualSteps } from '../../commands.ts';
+import { manualSteps, seeLog, thenReload } from '../../commands.ts';
 import type { Finding } from '../../finding.ts';
 import { ageOf } from '../../words.ts';
 import { hidingData, obstacle, serving, stopped } from '../member-rows.ts';
@@ -110,7 +111,8 @@ const failedNeed = (node: ExaminedNode, need: string): Finding => ({
   kind: 'need-failed',
   text: `etcd on ${node.name} can't be started, because it needs ${need}, which does not run`,
   evidence: node.report.unit.errorsOfNeeds?.filter(line => line.startsWith(`${need} `)),
-  hint: `Find out why, and start that first: ${onNode(node, shellCommand(['journalctl', '-u', need, '-n', '50']))}. If it succeeds unchanged, it ran too early, and will again unless After= or RequiresMountsFor= makes it wait`,
+  note: 'Start that unit first. If it succeeds unchanged, it ran too early, and will again unless After= or RequiresMountsFor= makes it wait',
+  choices: [offer('To see why it does not run', onNode(node, shellCommand(['journalctl', '-u', need, '-n', '50'])))],
 });
 
 function queuedStart(node: ExaminedNode): Finding | undefined {
@@ -119,7 +121,12 @@ function queuedStart(node: ExaminedNode): Finding | undefined {
   return {
     kind: 'need-failed',
     text: `systemd has queued the start of etcd on ${node.name}, and is still waiting for ${awaited.join(' or ')}`,
-    hint: `If that lasts, find out what holds it up; etcd then starts by itself: ${onNode(node, shellCommand(['systemctl', 'status', ...awaited]))}`,
+    choices: [
+      offer(
+        'If that lasts, find out what holds it up; etcd then starts by itself',
+        onNode(node, shellCommand(['systemctl', 'status', ...awaited])),
+      ),
+    ],
   };
 }
 
@@ -130,14 +137,18 @@ function orderingCycle(node: ExaminedNode): Finding | undefined {
     kind: 'cannot-start',
     text: `systemd did not start etcd on ${node.name} at boot, because of a cycle in the order of its units`,
     evidence: [`on ${node.name}, these units wait for each other: ${[...new Set(cycle)].join(', ')}`],
-    hint: `Remove the After= or Before= that closes the cycle, and run systemctl daemon-reload. To check it: ${onNode(node, 'systemd-analyze verify multi-user.target')}`,
+    note: 'Remove the After= or Before= that closes the cycle',
+    choices: [thenReload(node), offer('To check it', onNode(node, 'systemd-analyze verify multi-user.target'))],
   };
 }
 
 const conflict = (node: ExaminedNode, rival: string): Finding => ({
   kind: 'cannot-start',
   text: `systemd stops etcd on ${node.name} whenever it starts ${rival}, because the two units conflict`,
-  hint: `Stop and disable that unit and whatever starts it, or remove the conflict. To see what starts it: ${onNode(node, shellCommand(['systemctl', 'list-dependencies', '--reverse', rival]))}`,
+  note: 'Stop and disable that unit and whatever starts it, or remove the conflict',
+  choices: [
+    offer('To see what starts it', onNode(node, shellCommand(['systemctl', 'list-dependencies', '--reverse', rival]))),
+  ],
 });
 
 /** Returns a finding if the running etcd process was started outside its systemd unit. */
@@ -152,7 +163,9 @@ function outsideUnit(node: ExaminedNode): Finding | undefined {
   return {
     kind: 'outside-unit',
     text: `etcd on ${node.name} (process ${pid}) was not started by its unit, which can neither start nor stop it now`,
-    hint: `When the cluster can spare this member, end that process, and run quorate status again: ${onNode(node, `kill ${pid}`)}`,
+    choices: [
+      offer('When the cluster can spare this member, end that process, and check again', onNode(node, `kill ${pid}`)),
+    ],
   };
 }
 
@@ -165,7 +178,8 @@ function unfinishedStart(node: ExaminedNode, { site }: ClusterEvidence): Finding
   return {
     kind: 'etcd-unsteady',
     text: `etcd on ${node.name} serves, but its unit has not finished starting, and systemd ends it if that times out`,
-    hint: `Its ExecStartPost still runs. Once that is corrected, the next start settles it. Its log has more: ${onNode(node, etcdCommands(site).log)}`,
+    note: 'Its ExecStartPost still runs. Once that is corrected, the next start settles it',
+    choices: [seeLog(node, site)],
     suspects: 'member',
   };
 }
@@ -179,6 +193,7 @@ function regularRestarts(node: ExaminedNode): Finding | undefined {
     kind: 'etcd-unsteady',
     text: `something restarts etcd on ${node.name} every ${ageOf(restartPeriodMs)}`,
     guess: 'a timer, a cron job or a watchdog',
-    hint: `To see what ran just before: ${search}. This warning ends once the restarts do`,
+    note: 'This warning ends once the restarts do',
+    choices: [offer('To see what ran just before', search)],
   };
 }

@@ -1,5 +1,7 @@
 // The preconditions of the procedures that change the membership.
 
+import type { Choice } from '../../../core/commands/choice.ts';
+import { seeStatus } from '../../../core/commands/choice.ts';
 import { learnersOf, votersOf } from '../cluster.ts';
 import { isFinishedVoter, isPartlyRemoved, stateOf } from './node-states.ts';
 import { needsNamedNode, needsRemovableRole } from './roles.ts';
@@ -25,6 +27,7 @@ import {
   listOf,
   memberLabels,
   memberOn,
+  NO_INPUTS,
   nodeOfMember,
   type PlacedMember,
   type Refusals,
@@ -32,7 +35,6 @@ import {
   run,
   SEE_STATUS,
   type StartingState,
-  type SuggestedAction,
   spareNodes,
   type UnmetPrecondition,
 } from './situation.ts';
@@ -84,7 +86,7 @@ function* needsNoOtherMembers(nodes: readonly string[], situation: StartingState
 }
 
 /** Suggests how a member can leave. If one of the `wanted` nodes can take its place, the cluster loses no voter. */
-function suggestRemoval(member: PlacedMember, wanted: readonly string[], situation: StartingState): SuggestedAction {
+function suggestRemoval(member: PlacedMember, wanted: readonly string[], situation: StartingState): Choice {
   const node = nodeOfMember(member, situation);
   const to = wanted.find(one => !isVoter(one, situation));
   if (member.role === 'voter' && node !== undefined && to !== undefined)
@@ -119,17 +121,17 @@ export function targetNode(inputs: MemberInputs, situation: StartingState): stri
 function* needsOneMember(playbook: string, inputs: MemberInputs, situation: StartingState): Refusals {
   const { node, id } = inputs;
   if ((node === '') === (id === ''))
-    yield refusal('name the member with -e node=NODE, or with -e id=ID if its host is unknown', {
-      ...SEE_STATUS,
-      purpose: 'To list the nodes and IDs',
-    });
+    yield refusal(
+      'name the member with -e node=NODE, or with -e id=ID if its host is unknown',
+      seeStatus('To list the nodes and IDs'),
+    );
   yield* needsQuorum(situation);
   const matches = targetMembers(inputs, situation);
   if (id !== '' && matches.length === 0 && !situation.isRepeated)
-    yield refusal(`no member has the ID ${id}; members are ${listOf(situation.members.map(member => member.id))}`, {
-      ...SEE_STATUS,
-      purpose: 'To list the nodes and IDs',
-    });
+    yield refusal(
+      `no member has the ID ${id}; members are ${listOf(situation.members.map(member => member.id))}`,
+      seeStatus('To list the nodes and IDs'),
+    );
   const isElsewhere = (member: PlacedMember): boolean =>
     id === '' && (nodeOfMember(member, situation) ?? node) !== node;
   if (matches.length > 1 || matches.some(isElsewhere))
@@ -183,7 +185,7 @@ function nothingToReplace(node: string, replacement: string, situation: Starting
   const canReplace = isGone && spareNodes(situation).includes(replacement);
   return refusal(
     `${node} is healthy, but ${names} ${down.length === 1 ? 'is' : 'are'} down`,
-    { ...SEE_STATUS, purpose: `If ${names} may come back, see what it needs` },
+    seeStatus(`If ${names} may come back, see what it needs`),
     canReplace ? run(`To replace ${names}`, 'replace-failed-member', { node: failedNode, replacement }) : undefined,
   );
 }
@@ -219,7 +221,7 @@ export function* replaceFailedMember(
   if (isStartable && !despite_data && !situation.isRepeated)
     yield refusal(
       `etcd is stopped on ${node}, and its data are intact`,
-      run('To start it', 'start-member', { nodes: [node] }),
+      run('To start it', 'start-member', { node }),
       run('If that does not help', 'replace-failed-member', {
         node,
         replacement: isSameNode ? '' : replacement,
@@ -265,7 +267,8 @@ export function* replaceOnlineMember(
   situation: StartingState,
 ): Refusals {
   const current = situation.bootIds?.[node] ?? boot;
-  const again = (purpose: string) => run(purpose, 'replace-online-member', { node, boot: current, way });
+  const again = (purpose: string) =>
+    run(purpose, 'replace-online-member', { node, boot: current, way: way !== NO_INPUTS.way && way });
   yield* needsNamedNode(node, situation);
   yield* needsAnotherVoter(memberOn(node, situation), situation);
   // The node must already be a member. Otherwise the procedure would wipe its disk and add a member to the cluster.

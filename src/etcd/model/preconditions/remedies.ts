@@ -1,20 +1,21 @@
 // Checks the commands that a refusal suggests, so that none of them is refused in its turn.
+
+import type { Choice } from '../../../core/commands/choice.ts';
+import { runIn } from '../../../core/commands/choice.ts';
 import { assessChange } from '../quorum-impact.ts';
 import { targetMembers } from './membership.ts';
 import { isProcedure, type Procedure, refusalOf } from './procedures.ts';
 import { needsHealthyVoters } from './rules.ts';
 import {
   type Inputs,
+  inputsOf,
   isSilent,
   listOf,
   memberOn,
-  NO_INPUTS,
   type Refusals,
-  type Run,
   refusal,
   SEE_STATUS,
   type StartingState,
-  type SuggestedAction,
   type UnmetPrecondition,
 } from './situation.ts';
 import { hasStoppedVoter, nodesNeeding, workOf } from './work.ts';
@@ -28,31 +29,18 @@ export function withWorkingRemedies(
   situation: StartingState,
   isSupported: (playbook: Procedure) => boolean,
 ): UnmetPrecondition {
-  const resolve = (remedy: SuggestedAction, depth: number): readonly SuggestedAction[] => {
-    const { command } = remedy;
-    if (command === 'status' || !isProcedure(command.playbook)) return [remedy];
-    if (!isSupported(command.playbook)) return [];
-    const [obstacle] = obstaclesTo(
-      command.playbook,
-      { ...NO_INPUTS, ...command.inputs },
-      { ...situation, isRepeated: false },
-    );
+  const resolve = (remedy: Choice, depth: number): readonly Choice[] => {
+    const run = runIn(remedy.command);
+    if (!run || !isProcedure(run.playbook)) return [remedy];
+    if (!isSupported(run.playbook)) return [];
+    const [obstacle] = obstaclesTo(run.playbook, inputsOf(run), { ...situation, isRepeated: false });
     if (!obstacle) return [remedy];
-    const deeper = depth < MAX_OBSTACLES ? obstacle.remedies.flatMap(next => resolve(next, depth + 1)) : [];
+    const deeper = depth < MAX_OBSTACLES ? obstacle.choices.flatMap(next => resolve(next, depth + 1)) : [];
     const [first = SEE_STATUS, ...others] = deeper;
-    return [
-      {
-        ...first,
-        purpose: `The playbook ${command.playbook} would be refused too: ${obstacle.reason}. ${first.purpose}`,
-      },
-      ...others,
-    ];
+    const purpose = `The playbook ${run.playbook} would be refused too: ${obstacle.reason}. ${first.purpose}`;
+    return [{ ...first, purpose }, ...others];
   };
-  const byCommand = Map.groupBy(
-    unmet.remedies.flatMap(remedy => resolve(remedy, 1)),
-    ({ command }) => JSON.stringify(command),
-  );
-  return { ...unmet, remedies: [...byCommand.values()].flatMap(equal => equal.slice(0, 1)) };
+  return { ...unmet, choices: unmet.choices.flatMap(remedy => resolve(remedy, 1)) };
 }
 
 /** Yields the unmet preconditions, and then the reasons for which the playbook's later checks or the guard would refuse. */
@@ -78,8 +66,8 @@ function* obstaclesTo(procedure: Procedure, inputs: Inputs, situation: StartingS
 }
 
 /** Returns the nodes without a member that the remedies name. They are of use only if they answer. */
-export function newNodesIn({ remedies }: UnmetPrecondition, situation: StartingState): readonly string[] {
-  const nodesOf = ({ inputs: { node, nodes = [], to, replacement } }: Run) => [node, ...nodes, to, replacement];
-  const named = remedies.flatMap(({ command }) => (command === 'status' ? [] : nodesOf(command)));
+export function newNodesIn({ choices }: UnmetPrecondition, situation: StartingState): readonly string[] {
+  const inputs = choices.flatMap(({ command }) => runIn(command) ?? []).map(inputsOf);
+  const named = inputs.flatMap(({ nodes, to, replacement }) => [...nodes, to, replacement]);
   return [...new Set(named)].flatMap(node => (node && !memberOn(node, situation) ? [node] : []));
 }

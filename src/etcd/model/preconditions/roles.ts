@@ -1,4 +1,5 @@
 // The playbooks stop etcd under BCM by taking its role away. These rules refuse a node on which that would not work.
+import { offer } from '../../../core/commands/choice.ts';
 import { shellCommand } from '../../../core/manual-steps.ts';
 import { isStarted } from '../cluster.ts';
 import { listOf, memberOn, type Refusals, type RoleOrigin, refusal, type StartingState } from './situation.ts';
@@ -17,7 +18,7 @@ export function* needsRemovableRole(node: string, situation: StartingState): Ref
   const origins = situation.site.other_roles?.[node] ?? [];
   if (origins.length > 0 && origins.every(({ from }) => from === 'node')) return;
   const stray = strayCategoryOf(node, situation);
-  if (stray) yield refusal(`${stray.text}. To take it off the category: ${stray.command}`);
+  if (stray) yield refusal(stray.text, offer('To take it off the category', stray.command));
   yield* needsNamedNode(node, situation);
 }
 

@@ -1,5 +1,7 @@
 // The preconditions that several procedures share.
 
+import type { Choice } from '../../../core/commands/choice.ts';
+import { seeStatus } from '../../../core/commands/choice.ts';
 import { addressesIn } from '../../../core/survey/placement.ts';
 import { displayName, hasPeerUrl, isStarted, votersOf } from '../cluster.ts';
 import { describeNode, type NodeStep } from '../node-table.ts';
@@ -21,7 +23,6 @@ import {
   run,
   SEE_STATUS,
   type StartingState,
-  type SuggestedAction,
   spareNodes,
   voterLabels,
 } from './situation.ts';
@@ -118,7 +119,7 @@ export function* needsMember(node: string, situation: StartingState, instead = n
  * Suggests `add-member`, with `even` if the number of voters would become even. Otherwise that command would be refused
  * too.
  */
-export function suggestAddition(node: string, { members }: StartingState): SuggestedAction {
+export function suggestAddition(node: string, { members }: StartingState): Choice {
   const even = votersOf(members).length % 2 === 1;
   return run(`To add ${node}`, 'add-member', { node, even });
 }
@@ -139,7 +140,7 @@ export function* needsNewVoter(
   node: string,
   leaving: string,
   situation: StartingState,
-  withNode: (spare: string) => SuggestedAction,
+  withNode: (spare: string) => Choice,
 ): Refusals {
   if (!isVoter(node, situation) || isSuccessor(node, leaving, situation)) return;
   const spares = spareNodes(situation, [leaving]);
@@ -204,7 +205,7 @@ function* needsPeerAddress(situation: StartingState): Refusals {
     if (!url || addressesIn([url, ...member.peerUrls]).length > 0) continue;
     yield refusal(
       `no new member could reach ${node}, because its peer URL is ${url}. Set --listen-peer-urls and --initial-advertise-peer-urls there to a URL with the node's own address, and restart etcd`,
-      { ...SEE_STATUS, purpose: 'To see what to do after that' },
+      seeStatus('To see what to do after that'),
     );
   }
 }
@@ -229,7 +230,7 @@ function* needsRolesOfMembers(procedureNodes: readonly string[], situation: Star
     if (state.name !== 'voter without a role') continue;
     // BCM restarts the voters when the node gets its role, so that has to wait while one of them is down.
     const canRestart = voterLabels(situation).every(voter => isHealthyVoter(voter, situation));
-    yield refusal(reason, canRestart ? run(`To give ${node} its role`, 'start-member', { nodes: [node] }) : SEE_STATUS);
+    yield refusal(reason, canRestart ? run(`To give ${node} its role`, 'start-member', { node }) : SEE_STATUS);
   }
 }
 

@@ -1,5 +1,9 @@
 // The inputs and results of the precondition checks of the shipped procedures.
 
+import type { Choice } from '../../../core/commands/choice.ts';
+import { offer, seeStatus } from '../../../core/commands/choice.ts';
+import type { NextInputs, NextRun } from '../../../core/commands/next-command.ts';
+import { inputTexts } from '../../../core/commands/next-command.ts';
 import { type Cluster, hasPeerUrl, type MemberHash, type ObservedMember, votersOf } from '../cluster.ts';
 import { observedQuorumStatus } from '../quorum-status.ts';
 import type { HostSettings } from '../settings.ts';
@@ -105,38 +109,31 @@ export const NO_INPUTS: Inputs = {
   snapshot: '',
 };
 
-/** A run of a shipped playbook. */
-export interface Run {
-  readonly playbook: string;
-  readonly inputs: Partial<Inputs> & { readonly options?: string };
-}
-
-/** A command to suggest to the user. `purpose` is the start of the sentence that introduces it, such as "To add it". */
-export interface SuggestedAction {
-  readonly purpose: string;
-  readonly command: Run | 'status';
+/** Returns the inputs of a suggested run as its preconditions get them. */
+export function inputsOf({ inputs = {} }: NextRun): Inputs {
+  const texts = Object.fromEntries(inputTexts(inputs));
+  const nodes = (texts.nodes ?? texts.node)?.split(',') ?? [];
+  return { ...NO_INPUTS, ...texts, nodes, even: inputs.even === true, despite_data: inputs.despite_data === true };
 }
 
 /** Why a procedure must not begin. */
 export interface UnmetPrecondition {
   readonly reason: string;
   /** The suggested fixes, with the most likely one first. */
-  readonly remedies: readonly SuggestedAction[];
+  readonly choices: readonly Choice[];
 }
 
 /** The unmet preconditions, in order. Only the first is used, so each rule may assume that the earlier rules passed. */
 export type Refusals = Iterable<UnmetPrecondition>;
 
-export const run = (purpose: string, playbook: string, inputs: Run['inputs'] = {}): SuggestedAction => ({
-  purpose,
-  command: { playbook, inputs },
-});
+export const run = (purpose: string, playbook: string, inputs: NextInputs = {}): Choice =>
+  offer(purpose, { playbook, inputs });
 
-export const SEE_STATUS: SuggestedAction = { purpose: 'To see what to do', command: 'status' };
+export const SEE_STATUS = seeStatus('To see what to do');
 
-export const refusal = (reason: string, ...remedies: readonly (SuggestedAction | undefined)[]): UnmetPrecondition => ({
+export const refusal = (reason: string, ...choices: readonly (Choice | undefined)[]): UnmetPrecondition => ({
   reason,
-  remedies: remedies.filter(remedy => remedy !== undefined),
+  choices: choices.filter(choice => choice !== undefined),
 });
 
 export const hasQuorum = (situation: StartingState): boolean => observedQuorumStatus(situation).spareVoters >= 0;

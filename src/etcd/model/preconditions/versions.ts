@@ -1,8 +1,10 @@
 // The preconditions on the version of etcd.
 
+import type { Choice } from '../../../core/commands/choice.ts';
+import { seeStatus } from '../../../core/commands/choice.ts';
 import { votersOf } from '../cluster.ts';
 import { OLDEST_FOR_ADDITIONS, OLDEST_SUPPORTED, versionBelow } from '../version.ts';
-import { type Refusals, refusal, run, SEE_STATUS, type StartingState, type SuggestedAction } from './situation.ts';
+import { type Refusals, refusal, run, type StartingState } from './situation.ts';
 
 export function* needsSupportedVersion(situation: StartingState): Refusals {
   const old = versionBelow(OLDEST_SUPPORTED, runningVersions(situation));
@@ -23,8 +25,8 @@ const runningVersions = ({ members }: StartingState): readonly string[] =>
   members.flatMap(({ status, version }) => (status?.version ?? version) || []);
 
 /** An update needs healthy voters, and only a diagnosis shows whether one that is down can be started or has to go. */
-function suggestUpdate({ members }: StartingState): SuggestedAction {
+function suggestUpdate({ members }: StartingState): Choice {
   const canUpdate = votersOf(members).every(({ health }) => health === 'healthy');
   if (canUpdate) return run('Install a newer etcd on the nodes. To restart the members with it', 'update-etcd');
-  return { ...SEE_STATUS, purpose: 'The update of etcd needs healthy voters. To see the steps that lead there' };
+  return seeStatus('The update of etcd needs healthy voters. To see the steps that lead there');
 }
