@@ -20,6 +20,7 @@ export class Failure extends Error implements Advice {
   readonly code: Code;
   readonly note: string | undefined;
   readonly choices: readonly Choice[];
+  readonly lastResort: string | undefined;
   readonly span: Span | undefined;
   /** The data that is available despite the failure. It becomes part of the registered result. */
   readonly result: { readonly [key: string]: Json };
@@ -30,6 +31,7 @@ export class Failure extends Error implements Advice {
     this.code = code;
     this.note = details.note ?? details.hint;
     this.choices = details.choices ?? [];
+    this.lastResort = details.lastResort;
     this.span = details.span;
     this.result = details.result ?? {};
   }

@@ -161,6 +161,7 @@ function waysOf(run: UnfinishedRun, evidence: ClusterEvidence): RecoveryCommands
     undo: run.canUndo && shellCommand(['quorate', 'undo', run.run]),
     wouldResumeFail: isGivenUp || setback === 'failed',
     halfDone: halfDoneNow(run, evidence),
+    offHosts: evidence.nodes.filter(node => !node.report).map(({ name }) => name),
   });
 }
 

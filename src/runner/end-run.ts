@@ -76,7 +76,8 @@ function adviceAfter(
   const { ofFailure, back, ...found } = nextChoices(fault, pass, { undo, halfDone, hasQuorum, resume });
   const { next, others, choices, note } = resumeChoices(found.next, fault, parts, pass);
   const leftOver = back.length > 0 ? halfDone : [];
-  const ofCause = joinAdvice(localProblem, fault.failure);
+  const { lastResort } = fault.failure;
+  const ofCause = { ...joinAdvice(localProblem, fault.failure), lastResort };
   // The members show an addition, but not why a service is down.
   const stopped = describeHalfDone(leftOver.filter(({ member }) => member === undefined));
   const hint = withAcceptance(hintOf(ofCause, callerOfRun(pass.deps)), fault.failure);
@@ -88,6 +89,7 @@ function adviceAfter(
     advice: withoutUndefined({
       note: joinAdvice(ofCause, { note: stopped }, { note }).note,
       choices: withoutRepeats([...writeAdvice({ ...localProblem }).choices, ...ofFailure, ...next, ...others, ...back]),
+      lastResort,
     }),
   };
 }

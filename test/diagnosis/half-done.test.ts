@@ -77,3 +77,9 @@ test('a removal that the guard would refuse beside a voter that is down says so'
   ];
   expect(choicesToUndo(findHalfDone([addition], { members }, locator))[0].cost).toBe('needs node003 back first');
 });
+
+test('a start on a node that is off says that the node has to be back first', () => {
+  const steps = findHalfDone([stop], { members: [{ ...member, health: 'unhealthy' }] }, locator);
+  expect(choicesToUndo(steps, true, ['node003'])[0].cost).toBe('needs node003 back first');
+  expect(choicesToUndo(steps, true, ['node002'])[0].cost).toBeUndefined();
+});

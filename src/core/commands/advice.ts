@@ -8,12 +8,15 @@ export interface Advice {
   readonly note?: string | undefined;
   /** The most likely one comes first. */
   readonly choices?: readonly Choice[] | undefined;
+  /** A way out that is worse than every choice, and so is named after them. */
+  readonly lastResort?: string | undefined;
 }
 
 /** Advice as events and views have it. */
 export interface WrittenAdvice {
   readonly note?: string;
   readonly choices: readonly WrittenChoice[];
+  readonly lastResort?: string;
 }
 
 /** Combines the advice of several sources, in their order. A string is a note. */
@@ -26,18 +29,18 @@ export function joinAdvice(...parts: readonly (Advice | string | undefined)[]): 
   };
 }
 
-export function writeAdvice({ note, choices = [] }: Advice, caller?: Caller): WrittenAdvice {
+export function writeAdvice({ note, choices = [], lastResort }: Advice, caller?: Caller): WrittenAdvice {
   const written = withoutRepeats(choices.map(choice => writeChoice(choice, caller)));
-  return withoutUndefined({ note: note || undefined, choices: written });
+  return withoutUndefined({ note: note || undefined, choices: written, lastResort });
 }
 
 /** Writes advice as one line, for the field `hint` of the JSON and for logs. It is undefined if there is no advice. */
 export function hintOf(advice: Advice, caller?: Caller): string | undefined {
-  const { note, choices } = writeAdvice(advice, caller);
-  const offers = choices.map(choice => `${introduce(choice)}: ${choice.command}`).join('. ');
-  if (offers === '') return note;
+  const { note, choices, lastResort } = writeAdvice(advice, caller);
+  const offers = choices.map(choice => `${introduce(choice)}: ${choice.command}`);
+  const hint = [note, ...offers, lastResort].filter(Boolean).join('. ');
   // Like a message, a hint begins in lower case.
-  return note === undefined ? offers.replace(/^./, letter => letter.toLowerCase()) : `${note}. ${offers}`;
+  return (note === undefined ? hint.replace(/^./, letter => letter.toLowerCase()) : hint) || undefined;
 }
 
 /** Returns the advice of an error in an event. A hint that offers no command, or is from an old journal, is the note. */

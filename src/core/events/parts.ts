@@ -87,7 +87,11 @@ const choice = objectFor<WrittenChoice>({
 });
 
 export const advice = object(
-  { note: optional(text('The advice that is not among the choices.')), choices: list(choice) },
+  {
+    note: optional(text('The advice that is not among the choices.')),
+    choices: list(choice),
+    lastResort: optional(text('A way out that is worse than every choice.')),
+  },
   'What to do, with the purpose and the cost of each command.',
 );
 

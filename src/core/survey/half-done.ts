@@ -10,6 +10,8 @@ export interface HalfDone {
   readonly inputs: Readonly<Record<string, string>>;
   /** The name of the member that the playbook removes, if the inputs have only its ID. */
   readonly member?: string | undefined;
+  /** The hosts on which the playbook starts something. */
+  readonly hosts?: readonly string[] | undefined;
   /** The voters that are down, beside which the guard would refuse the step. */
   readonly awaits?: readonly string[] | undefined;
   /** The changes that none of the steps undoes, such as "node003 stays removed". */
@@ -19,11 +21,16 @@ export interface HalfDone {
 }
 
 /** Offers the steps in their order. They are called a way back only if the members would then be those of before. */
-export function choicesToUndo(steps: readonly HalfDone[], hasQuorum = true): readonly Choice[] {
+export function choicesToUndo(
+  steps: readonly HalfDone[],
+  hasQuorum = true,
+  offHosts: readonly string[] = [],
+): readonly Choice[] {
   const stays = steps.find(step => step.stays)?.stays;
-  return steps.map(({ playbook, inputs, member, awaits = [] }, index) => {
+  return steps.map(({ playbook, inputs, member, hosts = [], awaits = [] }, index) => {
     // Before a later step, the earlier ones have started what the run had stopped.
-    const needsVoters = index === 0 && awaits.length > 0 ? `needs ${awaits.join(', ')} back first` : undefined;
+    const needed = [...(index === 0 ? awaits : []), ...hosts.filter(host => offHosts.includes(host))];
+    const needsVoters = needed.length > 0 ? `needs ${needed.join(', ')} back first` : undefined;
     const needs = member !== undefined && !hasQuorum ? 'needs a quorum' : needsVoters;
     const cost = [inputs.unmark && 'takes off its mark as a data node', needs].filter(Boolean).join('; ');
     const step = { command: { playbook, inputs }, member, cost: cost || undefined };
@@ -207,5 +214,5 @@ function stoppedApiServers(changes: readonly OwnChange[]): readonly HalfDone[] {
 
 function halfDoneOn(hosts: readonly string[], what: string, playbook: string, input?: string): readonly HalfDone[] {
   if (hosts.length === 0) return [];
-  return [{ what: `${what} ${hosts.join(', ')}`, playbook, inputs: input ? { [input]: hosts.join(',') } : {} }];
+  return [{ what: `${what} ${hosts.join(', ')}`, hosts, playbook, inputs: input ? { [input]: hosts.join(',') } : {} }];
 }

@@ -15,6 +15,8 @@ interface StoppedRun<Command> {
   readonly halfDone: readonly HalfDone[];
   /** False if the last reading has found no quorum, without which no member can be removed. */
   readonly hasQuorum?: boolean;
+  /** The hosts that do not answer, so that nothing can be started on them. */
+  readonly offHosts?: readonly string[];
 }
 
 export interface RecoveryCommands<Command> {
@@ -23,19 +25,13 @@ export interface RecoveryCommands<Command> {
   readonly back: readonly Choice[];
 }
 
-export function recoveryCommands<Command = never>({
-  resume,
-  again,
-  undo,
-  wouldResumeFail,
-  halfDone,
-  hasQuorum,
-}: StoppedRun<Command>): RecoveryCommands<Command> {
+export function recoveryCommands<Command = never>(run: StoppedRun<Command>): RecoveryCommands<Command> {
+  const { resume, again, undo, wouldResumeFail, halfDone, hasQuorum, offHosts } = run;
   return {
     on: wouldResumeFail ? (again ?? resume) : (resume ?? again),
     back:
       undo === undefined
-        ? choicesToUndo(halfDone, hasQuorum)
+        ? choicesToUndo(halfDone, hasQuorum, offHosts)
         : [{ purpose: 'To take its changes back instead', command: undo }],
   };
 }

@@ -240,7 +240,7 @@ export function otherHost(probe: Probe, host: string): Probe {
  */
 export function describeFailure(error: unknown): string {
   rethrowUnlessFailure(error);
-  return error instanceof Unreachable ? error.message.replace(`${error.host} is unreachable: `, '') : error.message;
+  return error instanceof Unreachable ? error.why : error.message;
 }
 
 /** Returns the last non-empty line of the output, because etcdctl logs warnings before its error. */

@@ -1,6 +1,5 @@
 // A confirmation and an `--allow` cover the state of the cluster for which they were given, and no other.
 
-import { joinAdvice } from '../../core/commands/advice.ts';
 import { costOf } from '../../core/commands/costs.ts';
 import { describeLosses } from '../../core/events/losses.ts';
 import { Cancelled, Failure, Refused } from '../../core/failure.ts';
@@ -136,8 +135,8 @@ export function showPlannedChanges(
   const host = changes.some(other => !other.unjudged && other.host !== change.host) ? ` on ${change.host}` : '';
   const step = `step ${changes.indexOf(change) + 1}, “${[change.name, ...items].join(', ')}”${host}`;
   const refused = refusals.map(one => one.change);
-  const note = isAcceptable ? undefined : howToAccept(refused, consent.allowed);
-  throw new Refused(`${step}: ${failure.message}`, joinAdvice(failure, { note }), acceptedBy);
+  const lastResort = isAcceptable ? undefined : howToAccept(refused, consent.allowed);
+  throw new Refused(`${step}: ${failure.message}`, { ...failure.advice, lastResort }, acceptedBy);
 }
 
 /** A risk that the playbook does not expect can be accepted too, but no command with it is offered for pasting. */

@@ -19,7 +19,7 @@ import type { Pass } from '../interpreter/state/pass.ts';
 import { canChange } from '../interpreter/state/result-flow.ts';
 import { rescuingBlocks } from '../journal/positions.ts';
 import { callerOfRun, type RunDeps } from '../run-deps.ts';
-import { choicesBeforeBoot } from '../safety/before-boot.ts';
+import { choicesBeforeBoot, offHostsIn } from '../safety/before-boot.ts';
 
 interface Leftovers {
   readonly undo: UndoSummary | undefined;
@@ -44,7 +44,13 @@ export function nextChoices(fault: TaskFault, pass: Pass, { undo, resume, ...lef
   const { deps } = pass;
   const { failure } = fault;
   const canResume = hasChanged(pass) || hasTriedOwnAction(pass) || deps.recordedRun !== undefined;
-  const recovery = recoveryCommands({ resume: canResume ? resume : undefined, undo: undo?.command, ...leftovers });
+  const offHosts = offHostsIn(leftovers.halfDone, failure, pass);
+  const recovery = recoveryCommands({
+    resume: canResume ? resume : undefined,
+    undo: undo?.command,
+    offHosts,
+    ...leftovers,
+  });
   const onward = choicesToContinue(fault, recovery.on, pass);
   const offered = undo ? afterUndo(undo, fault, onward) : onward;
   const next = write(hasEtcd(deps) ? offered : offered.filter(({ command }) => command !== STATUS), deps);
@@ -52,11 +58,7 @@ export function nextChoices(fault: TaskFault, pass: Pass, { undo, resume, ...lef
   const needsStatus = fault.kind === 'interrupted' && canResume && !leftovers.hasQuorum;
   return {
     ofFailure: write(
-      [
-        ...choicesBeforeBoot(leftovers.halfDone, failure, pass),
-        ...failure.choices,
-        ...(needsStatus ? [seeStatus()] : []),
-      ],
+      [...choicesBeforeBoot(leftovers.halfDone, offHosts), ...failure.choices, ...(needsStatus ? [seeStatus()] : [])],
       deps,
     ),
     next,

@@ -63,8 +63,8 @@ test('the error of a run without a quorum names the voters that do not answer', 
 test.each<[string, RunSummary, MembershipView | undefined]>([
   ['there is a quorum', failedSummary(message), view({ node001: 'healthy', node002: 'healthy', node004: 'unknown' })],
   [
-    'the error already names a voter',
-    failedSummary('node002 is not healthy'),
+    'a precondition names the voters itself',
+    { outcome: 'failed', error: { code: 'condition-not-met', message: 'node002 is not healthy' } },
     view({ node001: 'healthy', node002: 'unknown' }),
   ],
   ['nothing was seen', failedSummary(message), undefined],

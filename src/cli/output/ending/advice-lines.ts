@@ -1,18 +1,18 @@
+import type { WrittenAdvice } from '../../../core/commands/advice.ts';
 import { asSentence } from '../../../core/commands/advice.ts';
 import { introduce, type WrittenChoice } from '../../../core/commands/choice.ts';
 import { wrap } from '../text/columns.ts';
 import { oneLine } from '../text/format.ts';
 import type { Paint } from '../text/paint.ts';
 
-export interface ShownAdvice {
-  readonly note?: string | undefined;
-  readonly choices: readonly WrittenChoice[];
-}
-
-/** Renders the note, and then each choice. */
-export function adviceLines({ note, choices }: ShownAdvice, paint: Paint, columns: number): readonly string[] {
-  const ofNote = note ? sentence(/[.?]$/.test(note) ? note : `${note}.`, columns) : [];
-  return [...ofNote, ...choices.flatMap(choice => choiceLines(choice, paint, columns))];
+export function adviceLines(
+  { note, choices, lastResort }: Advice & Pick<WrittenAdvice, 'choices'>,
+  paint: Paint,
+  columns: number,
+): readonly string[] {
+  const words = (text = ''): readonly string[] =>
+    text ? sentence(/[.?]$/.test(text) ? text : `${text}.`, columns) : [];
+  return [...words(note), ...choices.flatMap(choice => choiceLines(choice, paint, columns)), ...words(lastResort)];
 }
 
 /** Renders a choice. Its command stands alone on its line, and is never broken, so that it can be pasted. */

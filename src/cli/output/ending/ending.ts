@@ -1,4 +1,5 @@
 // The end of a run that did not succeed, as a value. The terminal, the log, `runs show` and the report all print it.
+import type { WrittenAdvice } from '../../../core/commands/advice.ts';
 import type { WrittenChoice } from '../../../core/commands/choice.ts';
 import {
   type ErrorReport,
@@ -16,7 +17,6 @@ import { leftFileRows } from '../left-files.ts';
 import { type RunEnded, RunProgress } from '../run-progress.ts';
 import { titleOf } from '../text/format.ts';
 import { hostList } from '../text/host-ranges.ts';
-import type { ShownAdvice } from './advice-lines.ts';
 
 export interface Ending {
   readonly outcome: Exclude<RunResult, 'done'> | 'declined';
@@ -31,7 +31,7 @@ export interface Ending {
   readonly undo: UndoSummary | undefined;
   /** Absent if the run has nothing to do with the members. */
   readonly cluster: ClusterNow | 'unknown' | undefined;
-  readonly advice: ShownAdvice;
+  readonly advice: WrittenAdvice;
   /** The command that shows the whole run. */
   readonly showAll: WrittenChoice | undefined;
   /** The most important ones come first. */
@@ -74,7 +74,7 @@ export function endingOf(story: RunProgress, end: RunEnded): Ending | undefined 
   if (outcome === 'done') return undefined;
   const { plan, changedNothing, failures } = story;
   const cause = causeOf(story, end);
-  const { note, choices } = end.advice ?? adviceOfOldJournal(end);
+  const advice = end.advice ?? adviceOfOldJournal(end);
   const losses = describeLosses(plan.remaining);
   const purpose = `To see every task${remaining.length > 0 ? ', and the remaining ones as commands' : ''}`;
   return {
@@ -86,7 +86,7 @@ export function endingOf(story: RunProgress, end: RunEnded): Ending | undefined 
     cause,
     undo,
     cluster: clusterOf(story, outcome),
-    advice: { note, choices: choices.map(choice => withLosses(choice, losses)) },
+    advice: { ...advice, choices: advice.choices.map(choice => withLosses(choice, losses)) },
     showAll: details === undefined || story.check ? undefined : { purpose, command: details },
     details: detailsOf(story, end, cause?.executions ?? []),
   };

@@ -72,6 +72,13 @@ test('the list stays above the summary only if the run has stopped halfway', asy
   );
 });
 
+test('a step whose wait was ignored gets no tick if a later task fails the run', async () => {
+  const events = [...planOf(['Start', 'Promote']), ...made('Start'), started('Wait'), ended('Wait', 'ignored')];
+  const reported = [...begun('Clean up'), ended('Clean up', 'changed'), started('Report'), ended('Report', 'failed')];
+  expect(await screenAfter(events, reported, runEnded('failed'))).toContain('✖ 1. Start (failed)');
+  expect(await screenAfter(events, begun('Promote'))).toContain('✔ 1. Start');
+});
+
 test('a warning is printed at once while the progress list is shown', async () => {
   const screen = await screenAfter(planOf(['Add']), begun('Add'), { type: 'warning', message: 'the disk is slow' });
   expect(screen).toMatch(/^ {2}warning: the disk is slow\n/);
