@@ -1,17 +1,20 @@
 // Runs one status check of a cluster, from gathering the evidence to updating the stored record.
 
+import { runIn } from '../core/commands/choice.ts';
 import { Unreachable } from '../core/failure.ts';
 import type { Probe } from '../core/host.ts';
 import { UNKNOWN_CLUSTER } from '../core/survey/cluster-memory.ts';
 import { revisionOf, votersOf } from '../etcd/model/cluster.ts';
 import { runningLosers } from '../etcd/model/histories/decide.ts';
 import { SnapshotChecks } from '../facts/snapshots/snapshot-checks.ts';
+import { supports } from '../platforms/registry.ts';
 import { healthyStateOf, listedAt } from './checks/clues/changes.ts';
 import { nextMismatchRecord } from './checks/data.ts';
 import { isLeftOut } from './checks/membership.ts';
 import { isSplitOpen } from './checks/split/histories.ts';
 import { hasFoundersData } from './checks/started-empty.ts';
 import type { SiteInputs } from './commands.ts';
+import type { Diagnosis } from './diagnose.ts';
 import { diagnose } from './diagnose.ts';
 import { isUpdaterMissing } from './evidence/clients.ts';
 import { readHostClues } from './evidence/host-clues.ts';
@@ -20,6 +23,7 @@ import { samplesToKeep } from './evidence/metrics.ts';
 import { type EvidenceSources, type GatheredEvidence, readSituation } from './evidence/read-situation.ts';
 import { isUnchanged, withSurroundings } from './evidence/survey-surroundings.ts';
 import { isMalfunction } from './finding.ts';
+import type { RepairStep } from './plan/planner.ts';
 import { updatesApiServers } from './plan/updater.ts';
 import type { Recording } from './recording/recording.ts';
 import { reportOf, type StatusReport } from './report.ts';
@@ -50,11 +54,11 @@ export async function checkStatus(
 ): Promise<StatusCheck> {
   const checks = new SnapshotChecks();
   for (;;) {
-    const look = await lookOnce(probe, surroundings, site, { isThorough, checks });
+    const { steps, ...look } = await lookOnce(probe, surroundings, site, { isThorough, checks });
     const { report, recording } = look;
     const { backups } = recording.situation;
     const path = checks.postponedPath;
-    if (!backups || path === undefined || surroundings.isForMonitoring || !mayRestoreSnapshot(report, path))
+    if (!backups || path === undefined || surroundings.isForMonitoring || !mayRestoreSnapshot(steps, path, site))
       return look;
     surroundings.onVerifying?.(report, path);
     if (!(await checks.isPostponedIntact())) continue;
@@ -68,26 +72,28 @@ export async function checkStatus(
   }
 }
 
-/** True if a step names the snapshot, as an input or in the advice for a restore by hand. */
-function mayRestoreSnapshot({ plan, fallback }: StatusReport, path: string): boolean {
-  return JSON.stringify([plan, fallback]).includes(JSON.stringify(path).slice(1, -1));
+/** True if a step restores the snapshot, offers to do so, or leaves the restore to the user. */
+function mayRestoreSnapshot(steps: readonly RepairStep[], path: string, { cluster }: SiteInputs): boolean {
+  const commands = steps.flatMap(step => [step, ...(step.choices ?? [])]).map(({ command }) => runIn(command));
+  const isByHand = !supports(cluster, 'restore-cluster') && steps.some(({ isLast }) => isLast);
+  return isByHand || commands.some(run => run?.inputs?.snapshot === path);
 }
+
+const allSteps = ({ steps, fallback }: Diagnosis): readonly RepairStep[] => [...steps, ...(fallback?.steps ?? [])];
 
 async function lookOnce(
   probe: Probe,
   surroundings: EvidenceSources,
   site: SiteInputs,
   { isThorough, checks }: { readonly isThorough: boolean; readonly checks: SnapshotChecks },
-): Promise<StatusCheck> {
+): Promise<StatusCheck & { readonly steps: readonly RepairStep[] }> {
   const askedMs = probe.clock.now();
   const { situation: gathered, readings, failure, apiServers } = await readSituation(probe, surroundings, checks);
   const atMs = probe.clock.now();
   const first = diagnose(gathered, site, atMs);
   const isHealthy = !first.findings.some(isMalfunction);
   const isBrief = isHealthy && !isThorough && isUnchanged(gathered, askedMs);
-  const needsUpdater = [...first.steps, ...(first.fallback?.steps ?? [])].some(
-    ({ command }) => typeof command === 'object' && updatesApiServers(command, gathered),
-  );
+  const needsUpdater = allSteps(first).some(({ command }) => updatesApiServers(runIn(command), gathered));
   const [nodes, closerLooks, lacksUpdater] = await Promise.all([
     isBrief ? gathered.nodes : withSurroundings(probe, gathered.nodes),
     isHealthy ? undefined : readHostClues(probe, gathered),
@@ -97,7 +103,7 @@ async function lookOnce(
   const diagnosis = isBrief && !lacksUpdater ? first : diagnose(situation, site, atMs);
   const why = failure && (failure instanceof Unreachable ? 'unreachable' : 'failed');
   const recording: Recording = { situation, site, atMs, failure: why };
-  const looked = { recording, report: reportOf(diagnosis, situation, site), failure };
+  const looked = { recording, report: reportOf(diagnosis, situation, site), failure, steps: allSteps(diagnosis) };
 
   const { memory } = await surroundings.records;
   const { cluster } = situation;

@@ -28,7 +28,7 @@ import { type Note, notesOn } from './notes.ts';
 import { plan, type RepairStep } from './plan/planner.ts';
 import { memberOf, type PlanState, settleState } from './plan/state.ts';
 import { applyRules, type Match } from './rules/apply.ts';
-import { RULES } from './rules/table.ts';
+import { checkOf, RULES } from './rules/table.ts';
 import type { Situation } from './situation.ts';
 import { canResumeWithout } from './unfinished-run.ts';
 
@@ -58,9 +58,9 @@ export function diagnose(situation: Situation, site: SiteInputs, nowMs: number):
   const outcomes = keysOf(CHECKS).map(name => ({ name, ...runCheck(name, evidence) }));
   const matches = [...kept.filter(({ finding }) => finding.kind !== 'not-examined'), ...explained];
   const checks = outcomes.map(({ name, gaps = [], proof }): CheckResult => {
-    const failure = matches.find(({ rule }) => rule.check === name);
+    const failure = matches.find(({ rule }) => checkOf(rule) === name);
     if (failure) return { name, outcome: 'failed', text: failure.finding.text };
-    const needed = RULES.filter(({ check }) => check === name).flatMap(({ needs }) => needs);
+    const needed = RULES.filter(rule => checkOf(rule) === name).flatMap(({ needs }) => needs);
     const missing = [scriptGaps(name, evidence), gaps, describeUnread(needed, evidence) ?? []].flat();
     return missing.length > 0
       ? { name, outcome: 'incomplete', text: missing.join('; ') }

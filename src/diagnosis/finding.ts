@@ -215,7 +215,7 @@ export interface Finding extends Advice {
   /** The nodes that the finding is about, if there are several. The most suspect one comes first. */
   readonly concerns?: readonly string[] | undefined;
   /** The rule's own guess at a cause that it could not measure, as a clause that can follow "Possible cause:". */
-  readonly guess?: string | undefined;
+  readonly guess?: Advice | string | undefined;
   /**
    * Where a change or a difference may be the cause: in or around the `member`, in the `network` of the nodes,
    * or `anywhere`, which is the default for a symptom.

@@ -2,7 +2,7 @@
 
 import { keysOf } from '../diagnosis/facts.ts';
 import { actionFor, type FindingKind, KINDS } from '../diagnosis/finding.ts';
-import { CONCLUSIONS, RULES } from '../diagnosis/rules/table.ts';
+import { CONCLUSIONS, checkOf, RULES } from '../diagnosis/rules/table.ts';
 import { FINDING_DETAILS, USUAL_PLAYBOOKS } from './finding-details.ts';
 
 export const findingKinds = (): readonly FindingKind[] => keysOf(KINDS).toSorted();
@@ -13,7 +13,7 @@ export function causesOf(kind: FindingKind): readonly string[] {
 }
 
 export function findingReference(kind: FindingKind, heading: string): string {
-  const checks = [...new Set(RULES.filter(({ finds }) => kind in finds).map(({ check }) => `\`${check}\``))];
+  const checks = [...new Set(RULES.filter(({ finds }) => kind in finds).map(rule => `\`${checkOf(rule)}\``))];
   const { severity } = KINDS[kind];
   const origin = checks.length > 0 ? ` of the check ${checks.join(' or ')}` : '';
   const playbook = keysOf(USUAL_PLAYBOOKS).find(name => USUAL_PLAYBOOKS[name].some(one => one === kind));

@@ -51,13 +51,16 @@ async function announceStranger(stage: Stage, role: 'learner' | 'voter'): Promis
   await addUnstartedMember(stage, spare, role, isThere ? stage.peerUrl(spare) : url);
 }
 
+const offeredIn = (causes: StatusReport['causes']): readonly string[] =>
+  causes.flatMap(({ hintParts = [] }) => hintParts.flatMap(({ commands }) => commands));
+
 /**
  * Removes the corrupt member with the command from the advice. This simulates the operator's decision when no majority
  * shows which data is correct.
  */
-async function removeSpoilt(stage: Stage, node: string, { advice }: StatusReport): Promise<void> {
+async function removeSpoilt(stage: Stage, node: string, { advice, causes }: StatusReport): Promise<void> {
   await stage.compareData?.(advice.reason);
-  const [command] = /quorate run remove-member -e node=NODE/.exec(advice.reason) ?? [];
+  const command = offeredIn(causes).find(one => one.startsWith('quorate run remove-member'));
   if (command === undefined) throw new Error(`the advice has no command to remove a member: ${advice.reason}`);
   const { exitCode, said } = await stage.type(command.replace('NODE', node));
   if (exitCode !== 0) throw new Error(`${node} was not removed: ${said}`);
@@ -65,8 +68,7 @@ async function removeSpoilt(stage: Stage, node: string, { advice }: StatusReport
 
 /** Switches a node on, after the command that the advice asks for first, if there is one. */
 async function switchOn(stage: Stage, node: string, { causes }: StatusReport): Promise<void> {
-  const commands = causes.flatMap(({ hint = '' }) => /cmsh -c '[^']*'/.exec(hint)?.[0] ?? []);
-  for (const command of commands.filter(one => one.includes(`device; use ${node}; set`))) {
+  for (const command of offeredIn(causes).filter(one => one.includes(`device; use ${node}; set`))) {
     const { exitCode, said } = await stage.type(command);
     if (exitCode !== 0) throw new Error(`${command} has failed: ${said}`);
   }

@@ -815,7 +815,7 @@ export const measuredCases: readonly {
   },
   {
     cause: 'etcd-crashes',
-    says: 'Its log has more:\n      ssh node003 journalctl -u kubelet -n 50',
+    says: 'Its log has more: ssh node003 journalctl -u kubelet -n 50',
     platform: 'kubeadm',
     edits: [silent, unit({ hasProcess: false, starterSays: 'the kubelet reports "Error syncing pod"' })],
   },

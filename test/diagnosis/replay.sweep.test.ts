@@ -25,7 +25,7 @@ fixedTest('each recording has the findings and the first step that are on file',
 /** These scenes have two faults. */
 const SEVERAL_CAUSES = /-and-a-|-beside-a-|with-a-full-disk$/;
 
-const UNBREAKABLE = /^type next: |^ *(\S+$|(quorate|ssh|cmsh|kubectl) )/;
+const UNBREAKABLE = /^type next: |^ *(\S+$|(quorate|ssh|cmsh|kubectl|find) )/;
 const COMMAND_IN_HINT = /(ssh \w+|cmsh -c) '[^']*'|ssh node\d+ \w+|quorate run [\w-]+( (-e|--allow) \S+)*/g;
 
 describe.each(names)('%s', name => {

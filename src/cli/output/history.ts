@@ -55,9 +55,7 @@ export interface History {
 
 /** Builds the history of a run from its events. A result that a resume restored appears once, as it was recorded. */
 export function historyOf(events: readonly StampedEvent[]): History {
-  const steps: HistoryStep[] = [];
   const open = new Map<string, { readonly where: Where; readonly atMs: number; readonly changes: readonly Change[] }>();
-  const verdicts = new Map<string, Verdict[]>();
   const confirmations: { atMs: number; how: string; to: readonly string[] }[] = [];
   const views: Partial<Record<'before' | 'after', MembershipView>> = {};
   let end: (StampedEvent & { type: 'run-ended' }) | undefined;
@@ -67,34 +65,12 @@ export function historyOf(events: readonly StampedEvent[]): History {
       case 'resumed':
         end = undefined;
         break;
-      case 'judged': {
-        const key = executionKey(event.where);
-        verdicts.set(key, [...(verdicts.get(key) ?? []), event.verdict]);
-        break;
-      }
       case 'changing':
         open.set(executionKey(event.where), event);
         break;
-      case 'ended': {
-        const { where, status, durationMs, changes, answer, error, condition, atMs } = event;
-        const output = outputOf(event, 1);
-        const key = executionKey(where);
-        steps.push({
-          where,
-          status,
-          begunAtMs: atMs - durationMs,
-          durationMs,
-          changes,
-          answer,
-          verdicts: verdicts.get(key) ?? [],
-          error,
-          condition,
-          output: output.length === 0 ? undefined : output,
-        });
-        open.delete(key);
-        verdicts.delete(key);
+      case 'ended':
+        open.delete(executionKey(event.where));
         break;
-      }
       case 'confirmed':
         confirmations.push({ atMs: event.atMs, how: event.how, to: event.to });
         break;
@@ -109,14 +85,29 @@ export function historyOf(events: readonly StampedEvent[]): History {
         break;
     }
   }
-  const rounds = new Set(steps.filter(({ where }) => where.item !== undefined).map(({ where }) => wholeOf(where)));
+  const steps = endedExecutions(events).map((ended): HistoryStep => {
+    const { where, status, durationMs, changes, answer, verdicts, error, condition, atMs } = ended;
+    const lines = outputOf(ended, 1);
+    const output = lines.length === 0 ? undefined : lines;
+    return {
+      where,
+      status,
+      begunAtMs: atMs - durationMs,
+      durationMs,
+      changes,
+      answer,
+      verdicts,
+      error,
+      condition,
+      output,
+    };
+  });
   const unseen = [...open.values()].map(({ where, atMs, changes }): HistoryStep => {
     return { where, status: 'unseen', begunAtMs: atMs, durationMs: 0, changes, verdicts: [] };
   });
   return {
     processes: events.flatMap(({ type, atMs }) => (type === 'run-started' || type === 'resumed' ? [atMs] : [])),
-    // The result of a loop repeats those of its items, so only the items are listed.
-    steps: [...steps.filter(({ where }) => where.item !== undefined || !rounds.has(wholeOf(where))), ...unseen],
+    steps: [...steps, ...unseen],
     confirmations,
     ...views,
     warnings: events.flatMap(event => (event.type === 'warning' ? [event.message] : [])),
@@ -126,6 +117,24 @@ export function historyOf(events: readonly StampedEvent[]): History {
     outcome: end?.outcome,
     error: end?.error,
   };
+}
+
+type EndedExecution = StampedEvent & { readonly type: 'ended'; readonly verdicts: readonly Verdict[] };
+
+/** Returns the executions that have ended, each with the verdicts on its changes. */
+export function endedExecutions(events: readonly StampedEvent[]): readonly EndedExecution[] {
+  const verdicts = new Map<string, readonly Verdict[]>();
+  const ended: EndedExecution[] = [];
+  for (const event of events) {
+    if (event.type !== 'judged' && event.type !== 'ended') continue;
+    const key = executionKey(event.where);
+    const earlier = verdicts.get(key) ?? [];
+    verdicts.set(key, event.type === 'judged' ? [...earlier, event.verdict] : []);
+    if (event.type === 'ended') ended.push({ ...event, verdicts: earlier });
+  }
+  // The result of a loop repeats those of its items, so only the items are listed.
+  const loops = new Set(ended.filter(({ where }) => where.item !== undefined).map(({ where }) => wholeOf(where)));
+  return ended.filter(({ where }) => where.item !== undefined || !loops.has(wholeOf(where)));
 }
 
 function wholeOf({ item: _item, ...whole }: Where): string {

@@ -7,9 +7,10 @@ import { quorumLine, renderMembers } from './membership.ts';
 import type { PlanReport } from './plan.ts';
 import { conditionSuffix, renderPlannedChanges } from './planned-changes.ts';
 import type { PlannedStep } from './planned-step.ts';
+import { hasChanges } from './planned-step.ts';
 import { runTimeText } from './run-time.ts';
 import { simulationLines } from './simulation.ts';
-import { wrap } from './text/columns.ts';
+import { paragraphs, wrap } from './text/columns.ts';
 import {
   changeLine,
   errorLines,
@@ -68,8 +69,7 @@ export function renderPlan(report: PlanReport, options: Detail & Partial<Omit<La
     ending(report, paint, columns),
     report.simulation ? simulationLines(report.simulation, paint, columns) : [],
   ];
-  const texts = sections.filter(lines => lines.length > 0).map(lines => lines.join('\n'));
-  return `${texts.join('\n\n')}\n`;
+  return `${paragraphs(...sections).join('\n')}\n`;
 }
 
 /** Groups consecutive steps that are folded into the same phase, or into none. */
@@ -164,7 +164,7 @@ function ending(
       ...(outcome === 'refused' && allow !== '' ? [`to accept the risk: ${allow}`] : []),
     ];
   }
-  const changes = steps.filter(({ status, changes }) => status === 'changed' || changes.length > 0).length;
+  const changes = steps.filter(hasChanges).length;
   if (changes === 0) return ['nothing to change'];
   const allow = yes.allow.map(name => `, and needs --allow ${name}`).join('');
   const time = runTime ? [`the run will take ${runTimeText(runTime)}`] : [];

@@ -1,15 +1,8 @@
-import {
-  type ErrorReport,
-  executionKey,
-  type ManualTask,
-  type RunResult,
-  type StampedEvent,
-  unreachable,
-  type View,
-} from '../../core/event.ts';
+import type { ErrorReport, ManualTask, RunResult, StampedEvent, View } from '../../core/event.ts';
 import { type MembershipView, type PlanNote, type PlannedChange, refusalsOf, type Verdict } from '../../core/guard.ts';
 import type { SimulationReport } from '../../core/simulation.ts';
 import type { Json } from '../../core/value.ts';
+import { endedExecutions } from './history.ts';
 import { expectedInterruption, whyIrreversible } from './plan-costs.ts';
 import type { PlannedStep, PlannedVerdict } from './planned-step.ts';
 import type { RunTime } from './run-time.ts';
@@ -39,124 +32,47 @@ export interface PlanReport {
 
 /** Collects the events of a dry run. Call `report` after the last event. */
 export function planView(): View & { report(): PlanReport } {
-  const judged = new Map<string, PlannedVerdict[]>();
-  const loops = new Set<string>();
-  const steps: PlannedStep[] = [];
-  const warnings: string[] = [];
-  let start = { playbook: '', inputs: {} as Readonly<Record<string, Json>>, home: '' };
-  let plannedChanges: readonly PlannedChange[] = [];
-  let notes: PlanReport['notes'];
-  let members: MembershipView | undefined;
-  let end: { readonly outcome: RunResult; readonly error?: ErrorReport } = { outcome: 'defect' };
+  const events: StampedEvent[] = [];
+  return { event: event => void events.push(event), report: () => reportOf(events) };
+}
 
-  const ended = (event: StampedEvent & { type: 'ended' }) => {
-    const { where, status, changes, durationMs, answer, text, error, byHand = [] } = event;
-    // The result of a loop repeats those of its items, so only the items are listed.
-    if (where.item === undefined && loops.has(executionKey(where))) return;
-    if (where.item !== undefined) {
-      const { item: _item, ...whole } = where;
-      loops.add(executionKey(whole));
-    }
-    steps.push({
-      where,
-      status,
-      changes,
-      durationMs,
-      answer,
-      text,
-      error,
-      verdicts: judged.get(executionKey(where)) ?? [],
-      byHand,
-    });
-  };
-
+function reportOf(events: readonly StampedEvent[]): PlanReport {
+  const start = events.find(event => event.type === 'run-started');
+  const planned = events.findLast(event => event.type === 'planned-changes');
+  const end = events.findLast(event => event.type === 'run-ended');
+  const steps = endedExecutions(events).map((ended): PlannedStep => {
+    const { where, status, changes, durationMs, answer, text, error, verdicts, byHand = [] } = ended;
+    return { where, status, changes, durationMs, answer, text, error, verdicts: verdicts.map(withCosts), byHand };
+  });
+  const verdicts = steps.flatMap(step => step.verdicts);
+  const allow = verdicts.flatMap(refusalsOf).map(({ name }) => name);
   return {
-    event(event) {
-      switch (event.type) {
-        case 'run-started':
-          start = { playbook: event.playbook, inputs: event.inputs, home: event.hosts[0] ?? '' };
-          break;
-        case 'membership':
-          members ??= event.view;
-          break;
-        case 'judged': {
-          const key = executionKey(event.where);
-          judged.set(key, [...(judged.get(key) ?? []), withCosts(event.verdict)]);
-          break;
-        }
-        case 'planned-changes':
-          plannedChanges = event.steps;
-          notes = event.notes;
-          // Programs look for the notes of steps among the warnings.
-          for (const { step, text } of notes ?? []) if (step !== undefined) warnings.push(text);
-          break;
-        case 'ended':
-          ended(event);
-          break;
-        case 'warning':
-          warnings.push(event.message);
-          break;
-        case 'run-ended':
-          end = event.error === undefined ? { outcome: event.outcome } : { outcome: event.outcome, error: event.error };
-          break;
-        case 'resumed':
-        case 'recalled':
-        case 'decided':
-        case 'rewound':
-        case 'edits-accepted':
-        case 'dry-run':
-        case 'confirmed':
-        case 'declined':
-        case 'play-started':
-        case 'task-started':
-        case 'include-entered':
-        case 'progress':
-        case 'retry':
-        case 'changing':
-        case 'seen':
-        case 'cluster-changed':
-        case 'rechecked':
-        case 'watching':
-        case 'examined':
-        case 'service-log':
-        case 'waiting':
-        case 'block-unfinished':
-        case 'hidden-loop':
-        case 'api-servers':
-        case 'undo':
-        case 'settling':
-          break;
-        default:
-          unreachable(event);
-      }
-    },
-    report() {
-      const verdicts = steps.flatMap(step => step.verdicts);
-      const allow = verdicts.flatMap(refusalsOf).map(({ name }) => name);
-      return {
-        ...start,
-        outcome: end.outcome,
-        members,
-        steps,
-        plannedChanges,
-        notes,
-        yes: { changes: verdicts.length > 0, allow: [...new Set(allow)] },
-        warnings,
-        error: end.error,
-      };
-    },
+    playbook: start?.playbook ?? '',
+    inputs: start?.inputs ?? {},
+    home: start?.hosts[0] ?? '',
+    outcome: end?.outcome ?? 'defect',
+    members: events.find(event => event.type === 'membership')?.view,
+    steps,
+    plannedChanges: planned?.steps ?? [],
+    notes: planned?.notes,
+    yes: { changes: verdicts.length > 0, allow: [...new Set(allow)] },
+    warnings: events.flatMap(warningsIn),
+    error: end?.error,
   };
 }
 
-function withCosts(verdict: Verdict): PlannedVerdict {
-  const noReturn = whyIrreversible(verdict);
-  const interruption = expectedInterruption(verdict);
-  return {
-    ...verdict,
-    noReturn,
-    interruption,
-  };
+/** Programs look for the notes of steps among the warnings. */
+function warningsIn(event: StampedEvent): readonly string[] {
+  if (event.type === 'warning') return [event.message];
+  const notes = event.type === 'planned-changes' ? (event.notes ?? []) : [];
+  return notes.filter(({ step }) => step !== undefined).map(({ text }) => text);
 }
+
+const withCosts = (verdict: Verdict): PlannedVerdict => ({
+  ...verdict,
+  noReturn: whyIrreversible(verdict),
+  interruption: expectedInterruption(verdict),
+});
 
 /**
  * Returns the tasks that have commands, and those that have work to do although no command is known for them.

@@ -23,6 +23,8 @@ export interface PlannedStep {
   readonly byHand: readonly ManualStep[];
 }
 
+export const hasChanges = ({ status, changes }: PlannedStep): boolean => status === 'changed' || changes.length > 0;
+
 /** A verdict with the consequences of the change. */
 export interface PlannedVerdict extends Verdict {
   /** Why the change can't be undone. */

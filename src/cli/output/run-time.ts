@@ -1,6 +1,8 @@
 // Estimates the duration of a run from earlier runs on this machine, or else from typical times of the modules.
+
 import type { Where } from '../../core/event.ts';
 import type { PlannedStep } from './planned-step.ts';
+import { hasChanges } from './planned-step.ts';
 
 /** An estimated range of durations. `open` means that the run may take longer, because some tasks have no estimate. */
 export interface RunTime {
@@ -46,13 +48,13 @@ export function runTimeOf(
   steps: readonly PlannedStep[],
   before: (where: Where, changes: boolean) => readonly number[],
 ): RunTime | undefined {
-  if (!steps.some(isChange)) return undefined;
+  if (!steps.some(hasChanges)) return undefined;
   // Hosts work in parallel, so the slowest one counts.
   const tasks = new Map<string, Range>();
   let open = false;
   for (const step of steps) {
     if (step.status === 'skipped' || atOnce.has(step.where.module)) continue;
-    const changes = isChange(step);
+    const changes = hasChanges(step);
     const same = before(step.where, changes);
     // The plan treats a read-only command as one that may change something.
     const range = rangeOf(step, same.length > 0 ? same : before(step.where, !changes));
@@ -68,10 +70,6 @@ export function runTimeOf(
   const sum = (end: 0 | 1) => [...tasks.values()].reduce((total, range) => total + range[end], 0) * 1000;
   if (sum(1) === 0 || (open && sum(0) < 1000)) return undefined;
   return { fromMs: sum(0), toMs: sum(1), open: open || undefined };
-}
-
-function isChange({ status, changes }: PlannedStep): boolean {
-  return status === 'changed' || changes.length > 0;
 }
 
 /** Returns the middle half of the measured times, in seconds, to ignore outliers. */

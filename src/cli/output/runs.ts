@@ -8,7 +8,7 @@ import type { History, HistoryStep } from './history.ts';
 import { leftFileLines } from './left-files.ts';
 import { manualStepLines } from './manual-steps.ts';
 import { memberNames, quorumLine } from './membership.ts';
-import { cut, fittedTable, table, width } from './text/columns.ts';
+import { cut, fittedTable, paragraphs, table, width } from './text/columns.ts';
 import {
   changeLine,
   conditionLine,
@@ -126,7 +126,7 @@ export function renderHistory(history: RunHistory, { verbose, ending, ...given }
     ...(before ? [`members before: ${memberNames(before)}; ${quorumLine(before.quorumStatus)}`] : []),
     ...(after ? [`members after:  ${memberNames(after)}; ${quorumLine(after.quorumStatus)}`] : []),
   ];
-  return `${[
+  const lines = paragraphs(
     table(about),
     shown.flatMap(step => stepLines(step, paint)),
     skipped === 0 ? [] : [paint('dim', `-v also lists ${countOf(skipped, 'skipped task')}`)],
@@ -140,10 +140,8 @@ export function renderHistory(history: RunHistory, { verbose, ending, ...given }
           ...manualStepLines(remaining, home, paint).map(line => `  ${line}`),
         ],
     ending ? renderEnding({ ...ending, showAll: undefined }, layout) : [],
-  ]
-    .filter(lines => lines.length > 0)
-    .map(lines => lines.join('\n'))
-    .join('\n\n')}\n`;
+  );
+  return `${lines.join('\n')}\n`;
 }
 
 function stepLines(

@@ -9,21 +9,11 @@ import { renderEnding, undoLines } from './ending/render.ts';
 import { leftFileRows } from './left-files.ts';
 import { memberRows } from './membership.ts';
 import type { RunEnded, RunProgress } from './run-progress.ts';
-import { fittedTable, labelledRows, wrap } from './text/columns.ts';
-import { formatDuration, statusWord } from './text/format.ts';
+import { fittedTable, labelledRows, paragraphs, wrap } from './text/columns.ts';
+import { formatDuration, statusStyle, statusWord } from './text/format.ts';
 import { hostList, MAX_LINES } from './text/host-ranges.ts';
-import { type Paint, type Style, unpainted } from './text/paint.ts';
+import { type Paint, unpainted } from './text/paint.ts';
 
-const columnStyle: Readonly<Record<keyof HostTotals, Style>> = {
-  ok: 'green',
-  changed: 'yellow',
-  skipped: 'dim',
-  failed: 'red',
-  ignored: 'yellow',
-  unreachable: 'red',
-  stopped: 'yellow',
-  unknown: 'cyan',
-};
 const columnNames = ['ok', 'changed', 'skipped', 'failed', 'ignored', 'unreachable', 'stopped', 'unknown'] as const;
 
 /** Renders the last lines of a run: the result for each host and for the cluster. Ends with a newline. */
@@ -43,8 +33,7 @@ export function renderSummary(story: RunProgress, end: RunEnded, options: Partia
           owedLines(end, layout),
         ]),
   ];
-  const texts = sections.filter(lines => lines.length > 0).map(lines => lines.join('\n'));
-  return `${texts.join('\n\n')}\n`;
+  return `${paragraphs(...sections).join('\n')}\n`;
 }
 
 /** Names the handlers that were notified, and did not run because of `meta: end_host` or the like. */
@@ -83,7 +72,7 @@ function hosts(totals: Readonly<Record<string, HostTotals>>, paint: Paint, colum
   const names = columnNames.filter(name => name !== 'stopped' || all.some(([, counts]) => counts.stopped > 0));
   const rows = all.map(([host, counts]) => [
     host,
-    ...names.map(name => paint(counts[name] === 0 ? 'dim' : columnStyle[name], String(counts[name]))),
+    ...names.map(name => paint(counts[name] === 0 ? 'dim' : statusStyle[name], String(counts[name]))),
   ]);
   const head = ['HOST', ...names.map(name => statusWord(name).toUpperCase())].map(title => paint('dim', title));
   const right = names.map((_, i) => i + 1);

@@ -4,6 +4,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { introduce } from '../../core/commands/choice.ts';
 import { costOf } from '../../core/commands/costs.ts';
 import { type Caller, formatCommand, STATUS } from '../../core/commands/next-command.ts';
+import { withoutUndefined } from '../../core/without-undefined.ts';
 import { NO_QUORUM } from '../../diagnosis/impact.ts';
 import { ifNeverBack, type Overview, type StatusReport, statusReport } from '../../diagnosis/report.ts';
 import { timeOf } from '../../diagnosis/words.ts';
@@ -19,12 +20,18 @@ const IMPACT_STYLES = { 'read-write': 'bold', 'read-only': 'red', down: 'red', u
 /** Without `details`, a finding shows no more lines of evidence than this. */
 const MAX_EVIDENCE = 3;
 
+const USUAL_COLUMNS = 80;
+
+type Hinted = Pick<StatusReport['plan'][number], 'hint' | 'hintParts'>;
+
 /** A line of the report. One with a command is never broken, so that it can be pasted. */
 type Line = string | { readonly command: string };
 
 /** Joins the lines, and wraps them to the width of the terminal. A terminal that does not know its width reports 0. */
 function layOut(lines: readonly Line[], columns: number): string {
-  return lines.map(line => `${typeof line === 'string' ? fitLines(line, columns || 80) : line.command}\n`).join('');
+  return lines
+    .map(line => `${typeof line === 'string' ? fitLines(line, columns || USUAL_COLUMNS) : line.command}\n`)
+    .join('');
 }
 
 /**
@@ -64,7 +71,10 @@ export function renderVerdict(
   details = false,
   columns = Number.POSITIVE_INFINITY,
 ): string {
-  const causes = withoutRepeatedHints(report.causes.filter(({ canWait }) => details || !canWait));
+  const causes = withoutRepeats(
+    report.causes.filter(({ canWait }) => details || !canWait),
+    report,
+  );
   const lines =
     causes.length === 0 ? [report.advice.reason] : causes.flatMap(cause => causeLines(cause, paint, details));
   return renderOverview(report, paint, columns) + layOut(lines, columns);
@@ -115,11 +125,17 @@ function memberLines(overview: Overview, paint: Paint, columns: number): readonl
   return [renderMembership(view, paint, lags, columns, impact.service !== 'unknown').trimEnd()];
 }
 
-/** Findings that one step removes together have that step's hint, which is shown only with the first of them. */
-function withoutRepeatedHints(causes: StatusReport['causes']): StatusReport['causes'] {
-  return causes.map(({ hint, ...cause }, at) =>
-    hint === undefined || hint === causes[at - 1]?.hint ? cause : { ...cause, hint },
-  );
+/**
+ * Findings that one step removes together have that step's hint, which is shown only with the first of them. A command
+ * that the plan lists is not offered beside it.
+ */
+function withoutRepeats(causes: StatusReport['causes'], { plan }: StatusReport): StatusReport['causes'] {
+  const listed = plan.length > 1 ? plan.map(({ command }) => command) : [];
+  return causes.map(({ hint, hintParts, ...cause }, at) => {
+    if (hint === causes[at - 1]?.hint) return cause;
+    const parts = hintParts?.filter(({ commands }) => !commands.some(command => listed.includes(command)));
+    return withoutUndefined({ ...cause, hint, hintParts: parts });
+  });
 }
 
 function causeLines(cause: StatusReport['causes'][number], paint: Paint, details: boolean): readonly Line[] {
@@ -132,16 +148,21 @@ function causeLines(cause: StatusReport['causes'][number], paint: Paint, details
   ];
 }
 
-/** Renders each sentence of a hint after `lead`, and its commands on lines of their own. */
-function hintLines(
-  { hint, hintParts }: Pick<StatusReport['plan'][number], 'hint' | 'hintParts'>,
-  lead: string,
-): readonly Line[] {
+/** Renders a hint after `lead`. A command ends its line, and gets one of its own unless it fits after its purpose. */
+function hintLines({ hint, hintParts = [{ text: hint ?? '', commands: [] }] }: Hinted, lead: string): readonly Line[] {
   if (hint === undefined) return [];
-  return (hintParts ?? [{ text: hint, commands: [] }]).flatMap(({ text, commands }) => [
-    `${lead}${oneLine(text)}${commands.length > 0 ? ':' : ''}`,
-    ...commands.map(command => ({ command: `${' '.repeat(lead.length + 2)}${oneLine(command)}` })),
-  ]);
+  const offers = hintParts.filter(({ commands }) => commands.length > 0);
+  const note = hintParts.filter(part => !offers.includes(part)).map(({ text }) => text);
+  if (offers.length === 0) return note.map(text => lead + oneLine(text));
+  return offers.flatMap(({ text, commands }, index): readonly Line[] => {
+    // The first purpose continues the note.
+    const words = `${lead}${oneLine([...(index === 0 ? note : []), text].join('. '))}:`;
+    const command = oneLine(commands.join('; '));
+    const isShort = `${words} ${command}`.length <= USUAL_COLUMNS;
+    return isShort
+      ? [{ command: `${words} ${command}` }]
+      : [words, { command: `${' '.repeat(lead.length + 2)}${command}` }];
+  });
 }
 
 function stepLines(steps: StatusReport['plan'], withHints = false): readonly Line[] {

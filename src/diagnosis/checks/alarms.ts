@@ -81,24 +81,22 @@ export function growingHistory({
   nodes,
   apiServers = [],
   site,
-}: ClusterEvidence): readonly Finding[] {
+}: ClusterEvidence): Finding | undefined {
   const { inUseBytes, quotaBytes } = spaceOf(cluster.members, nodes);
   const [history] = [...(metrics?.values() ?? [])].flatMap(one => one.history ?? []);
   const isLarge = inUseBytes >= LARGE_BYTES || isNearQuota(inUseBytes, quotaBytes);
-  if (!history || history.wasCompacted || !isLarge || revisionOf(cluster) <= 2 * history.keys + 10) return [];
+  if (!history || history.wasCompacted || !isLarge || revisionOf(cluster) <= 2 * history.keys + 10) return undefined;
   const retains = ({ report }: NodeState): boolean =>
     /[1-9]/.test(report?.traits.get('--auto-compaction-retention') ?? '');
-  if (apiServers.length > 0 || nodes.some(retains)) return [];
+  if (apiServers.length > 0 || nodes.some(retains)) return undefined;
   const options = '{"auto-compaction-retention":"1h"}';
   const setting = offer('To set it', { playbook: 'set-options', inputs: { options } });
-  return [
-    {
-      kind: 'history-grows',
-      text: `nothing compacts the history of etcd: ${revisionOf(cluster)} revisions of ${history.keys} keys take ${formatBytes(inUseBytes, ' ')}, and every write adds to that`,
-      note: 'Unless a client needs all old revisions, set --auto-compaction-retention on all members',
-      choices: supports(site.cluster, 'set-options') ? [setting] : [],
-    },
-  ];
+  return {
+    kind: 'history-grows',
+    text: `nothing compacts the history of etcd: ${revisionOf(cluster)} revisions of ${history.keys} keys take ${formatBytes(inUseBytes, ' ')}, and every write adds to that`,
+    note: 'Unless a client needs all old revisions, set --auto-compaction-retention on all members',
+    choices: supports(site.cluster, 'set-options') ? [setting] : [],
+  };
 }
 
 function mostlyEmpty({ cluster, nodes, site }: ClusterEvidence): readonly string[] {
@@ -111,17 +109,15 @@ function mostlyEmpty({ cluster, nodes, site }: ClusterEvidence): readonly string
 }
 
 /** Reports a v2 store that every Raft snapshot has to copy. No quota limits it, and it is not part of the database. */
-export function largeV2Store({ nodes }: ClusterEvidence): readonly Finding[] {
+export function largeV2Store({ nodes }: ClusterEvidence): Finding | undefined {
   const bytes = Math.max(0, ...nodes.map(({ report }) => report?.data.raftSnapshotBytes ?? 0));
-  if (bytes < LARGE_BYTES) return [];
-  return [
-    {
-      kind: 'v2-store-large',
-      text: `the keys of the v2 API take ${formatBytes(bytes, ' ')}; etcd copies them all in memory at each Raft snapshot, which delays it`,
-      note: 'Keep --enable-v2 until you have deleted those keys or moved them to v3. This warning ends with the next Raft snapshot after that',
-      choices: [offer('To list them', 'ETCDCTL_API=2 etcdctl ls --recursive')],
-    },
-  ];
+  if (bytes < LARGE_BYTES) return undefined;
+  return {
+    kind: 'v2-store-large',
+    text: `the keys of the v2 API take ${formatBytes(bytes, ' ')}; etcd copies them all in memory at each Raft snapshot, which delays it`,
+    note: 'Keep --enable-v2 until you have deleted those keys or moved them to v3. This warning ends with the next Raft snapshot after that',
+    choices: [offer('To list them', 'ETCDCTL_API=2 etcdctl ls --recursive')],
+  };
 }
 
 const inBytes = (bytes: number): string => formatBytes(bytes, ' ');

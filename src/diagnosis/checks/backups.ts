@@ -91,19 +91,17 @@ export function ownDiskFull({ fullPlaces = [] }: ClusterEvidence): Finding | und
  * Reports nodes on which the shared storage is not mounted. Such a node writes its snapshots to its own disk, under the
  * mount point.
  */
-export function notShared(evidence: ClusterEvidence): readonly Finding[] {
+export function notShared(evidence: ClusterEvidence): Finding | undefined {
   const storage = evidence.backups?.sharedStorage;
-  if (storage === undefined) return [];
+  if (storage === undefined) return undefined;
   const lacking = nodesWithout(storage, evidence).filter(node => !node.isPassiveHead);
   const [first] = lacking;
-  if (!first) return [];
-  return [
-    {
-      kind: 'storage-not-shared',
-      text: `${storage} is not mounted on ${lacking.map(({ name }) => name).join(', ')}: a snapshot taken there lands on the local disk, and is lost with the node`,
-      choices: [offer('Mount it on each of them', onNode(first, shellCommand(['mount', storage])))],
-    },
-  ];
+  if (!first) return undefined;
+  return {
+    kind: 'storage-not-shared',
+    text: `${storage} is not mounted on ${lacking.map(({ name }) => name).join(', ')}: a snapshot taken there lands on the local disk, and is lost with the node`,
+    choices: [offer('Mount it on each of them', onNode(first, shellCommand(['mount', storage])))],
+  };
 }
 
 function nodesWithout(storage: string, { nodes }: ClusterEvidence): readonly NodeState[] {
@@ -122,61 +120,51 @@ function passiveHeadRemarks(evidence: ClusterEvidence): readonly string[] {
   );
 }
 
-export function scheduleFindings({ snapshotSchedule: schedule, nowMs, nodes }: ClusterEvidence): readonly Finding[] {
-  if (schedule === undefined) return [];
+export function scheduleFindings({ snapshotSchedule: schedule, nowMs, nodes }: ClusterEvidence): Finding | undefined {
+  if (schedule === undefined) return undefined;
   if (schedule === 'lost')
-    return [
-      {
-        kind: 'snapshot-missed',
-        text: 'snapshots were scheduled, but this head node does not take any',
-        command: { playbook: 'schedule-snapshots' },
-        note: 'Add the inputs that you gave the first time, such as -e every=12',
-      },
-    ];
+    return {
+      kind: 'snapshot-missed',
+      text: 'snapshots were scheduled, but this head node does not take any',
+      command: { playbook: 'schedule-snapshots' },
+      note: 'Add the inputs that you gave the first time, such as -e every=12',
+    };
   const { failure, isActive, unit, everyHours } = schedule;
   const keeper = nodes.find(({ name }) => name === schedule.host);
   const onKeeper = (...words: string[]): string => (keeper ? onNode(keeper, shellCommand(words)) : shellCommand(words));
   const command = onKeeper('systemctl', 'start', unit);
   // Starting the service again is of no use while it asks only nodes that have left.
   if (schedule.host === undefined && schedule.missingOn?.length)
-    return [
-      {
-        kind: failure ? 'snapshot-failed' : 'schedule-outdated',
-        text: `the schedule of snapshots does not know that etcd now runs on ${schedule.missingOn.join(', ')}. ${lastSnapshot(schedule)}`,
-        evidence: failure && [`its attempt at ${timeOf(failure.atMs)} failed: ${failure.why}`],
-        command: { playbook: 'schedule-snapshots' },
-      },
-    ];
+    return {
+      kind: failure ? 'snapshot-failed' : 'schedule-outdated',
+      text: `the schedule of snapshots does not know that etcd now runs on ${schedule.missingOn.join(', ')}. ${lastSnapshot(schedule)}`,
+      evidence: failure && [`its attempt at ${timeOf(failure.atMs)} failed: ${failure.why}`],
+      command: { playbook: 'schedule-snapshots' },
+    };
   if (failure)
-    return [
-      {
-        kind: 'snapshot-failed',
-        text: `the scheduled snapshot of ${timeOf(failure.atMs)} failed: ${failure.why}. ${lastSnapshot(schedule)}`,
-        command,
-        note: 'Take one now',
-        choices: [offer('If that fails again, see why', onKeeper('journalctl', '-u', unit))],
-      },
-    ];
+    return {
+      kind: 'snapshot-failed',
+      text: `the scheduled snapshot of ${timeOf(failure.atMs)} failed: ${failure.why}. ${lastSnapshot(schedule)}`,
+      command,
+      note: 'Take one now',
+      choices: [offer('If that fails again, see why', onKeeper('journalctl', '-u', unit))],
+    };
   if (!isActive)
-    return [
-      {
-        kind: 'snapshot-missed',
-        text: `the schedule for snapshots is stopped. ${lastSnapshot(schedule)}`,
-        command: onKeeper('systemctl', 'enable', '--now', `${unit}.timer`),
-      },
-    ];
+    return {
+      kind: 'snapshot-missed',
+      text: `the schedule for snapshots is stopped. ${lastSnapshot(schedule)}`,
+      command: onKeeper('systemctl', 'enable', '--now', `${unit}.timer`),
+    };
   if (schedule.missingOn?.length)
-    return [
-      {
-        kind: 'snapshot-missed',
-        text: `snapshots are scheduled, but not on ${schedule.missingOn.join(', ')}`,
-        command: scheduleAgain(schedule),
-        note: 'If the schedule runs a program with each snapshot, add -e command=PROGRAM',
-      },
-    ];
-  if (!isLate(schedule, nowMs)) return [];
+    return {
+      kind: 'snapshot-missed',
+      text: `snapshots are scheduled, but not on ${schedule.missingOn.join(', ')}`,
+      command: scheduleAgain(schedule),
+      note: 'If the schedule runs a program with each snapshot, add -e command=PROGRAM',
+    };
+  if (!isLate(schedule, nowMs)) return undefined;
   const text = `a snapshot every ${everyHours} h is scheduled, and one is overdue. ${lastSnapshot(schedule)}`;
-  return [{ kind: 'snapshot-missed', text, command }];
+  return { kind: 'snapshot-missed', text, command };
 }
 
 /** An old script is a danger whatever else is wrong with its schedule. */

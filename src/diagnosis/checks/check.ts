@@ -1,3 +1,4 @@
+import type { AdvisedNode } from '../../core/manual-steps.ts';
 import { isStarted } from '../../etcd/model/cluster.ts';
 import type { NodeReport } from '../../facts/host/node-report.ts';
 import type { SiteInputs } from '../commands.ts';
@@ -54,6 +55,10 @@ export function twinOf({ name, report }: NodeState, nodes: readonly NodeState[])
 
 export const nodeOfMember = ({ nodes }: Situation, member: PlacedMember): NodeState | undefined =>
   nodes.find(({ name }) => name === member.node);
+
+/** Returns a node for a command that runs on it, even if it is not among the examined ones. */
+export const nodeNamed = (name: string, { nodes }: Situation): AdvisedNode =>
+  nodes.find(node => node.name === name) ?? { name };
 
 /** Returns the members whose nodes were examined, each with its node. */
 export function examinedMembers(evidence: ClusterEvidence): readonly { member: PlacedMember; node: ExaminedNode }[] {

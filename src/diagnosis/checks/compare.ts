@@ -170,37 +170,33 @@ export function sharedNames(evidence: ClusterEvidence): readonly Finding[] {
     }));
 }
 
-export function mixedVersions({ cluster, site }: ClusterEvidence): readonly Finding[] {
+export function mixedVersions({ cluster, site }: ClusterEvidence): Finding | undefined {
   const versions = versionsOf(cluster);
-  if (mixedSeries(versions) === undefined) return [];
+  if (mixedSeries(versions) === undefined) return undefined;
   const running = (version: string): readonly string[] =>
     nodesOf(cluster.members.filter(({ status }) => status?.version === version)).toSorted();
-  return [
-    {
-      kind: 'versions-differ',
-      text: `the members run different minor versions of etcd: ${versions.map(one => `${one} on ${running(one).join(', ')}`).join('; ')}`,
-      ...howToUpdate(`To finish the update to ${versions.at(-1)}`, versions.slice(0, -1).flatMap(running), site),
-    },
-  ];
+  return {
+    kind: 'versions-differ',
+    text: `the members run different minor versions of etcd: ${versions.map(one => `${one} on ${running(one).join(', ')}`).join('; ')}`,
+    ...howToUpdate(`To finish the update to ${versions.at(-1)}`, versions.slice(0, -1).flatMap(running), site),
+  };
 }
 
-export function oldVersion({ cluster, site }: ClusterEvidence): readonly Finding[] {
+export function oldVersion({ cluster, site }: ClusterEvidence): Finding | undefined {
   const versions = versionsOf(cluster);
   const old = versionBelow(OLDEST_FOR_ADDITIONS, versions);
-  if (old === undefined) return [];
+  if (old === undefined) return undefined;
   const isSupported = versionBelow(OLDEST_SUPPORTED, versions) === undefined;
   const consequence = isSupported
     ? 'with which the addition of a member can cost the quorum'
     : 'with which quorate can do nothing but the update';
   const nodes = nodesOf(cluster.members).toSorted();
   const newest = isSupported ? `etcd ${OLDEST_FOR_ADDITIONS} or newer` : `the latest etcd ${OLDEST_SUPPORTED}`;
-  return [
-    {
-      kind: 'version-old',
-      text: `the cluster runs etcd ${old}, ${consequence}`,
-      ...howToUpdate(`To get ${newest}`, nodes, site),
-    },
-  ];
+  return {
+    kind: 'version-old',
+    text: `the cluster runs etcd ${old}, ${consequence}`,
+    ...howToUpdate(`To get ${newest}`, nodes, site),
+  };
 }
 
 function howToUpdate(goal: string, nodes: readonly string[], { cluster }: SiteInputs): Advice {

@@ -1,11 +1,13 @@
 // Checks what a control plane of kubeadm needs besides a working etcd.
+import type { AdvisedNode } from '../../core/manual-steps.ts';
 import { shellCommand } from '../../core/manual-steps.ts';
 import { valueIfRead } from '../../etcd/model/value-or-reason.ts';
 import { dayOf, expiresWithin } from '../../facts/certificate.ts';
 import { onNode } from '../commands.ts';
 import type { KubernetesCertificate } from '../evidence/control-plane.ts';
-import type { Finding } from '../finding.ts';
+import type { Finding, FindingKind } from '../finding.ts';
 import type { ClusterEvidence, ExaminedNode } from './check.ts';
+import { nodeNamed } from './check.ts';
 
 const SOON_DAYS = 30;
 /** Replacing an authority takes planning. */
@@ -49,19 +51,16 @@ function aboutAuthorities(node: string, due: readonly KubernetesCertificate[], n
   return [{ kind: 'kubernetes-authority-expires', node, text, note }];
 }
 
-export function apiServerCopies({ provisions = [], nodes }: ClusterEvidence): readonly Finding[] {
-  return provisions.flatMap(({ node, manifestCopies = [] }) =>
-    manifestCopies.map(
-      (copy): Finding => ({
-        kind: 'manifest-copied',
-        node,
-        text: `the kubelet on ${node} may run the API server from ${copy}, because it takes every file in that folder for a manifest`,
-        command: onNode(
-          nodes.find(({ name }) => name === node) ?? { name: node },
-          shellCommand(['mv', copy, '/root/']),
-        ),
-      }),
-    ),
+export const manifestCopy = (kind: FindingKind, program: string, node: AdvisedNode, copy: string): Finding => ({
+  kind,
+  node: node.name,
+  text: `the kubelet on ${node.name} may run ${program} from ${copy}, because it takes every file in that folder for a manifest`,
+  command: onNode(node, shellCommand(['mv', copy, '/root/'])),
+});
+
+export function apiServerCopies(evidence: ClusterEvidence): readonly Finding[] {
+  return (evidence.provisions ?? []).flatMap(({ node, manifestCopies = [] }) =>
+    manifestCopies.map(copy => manifestCopy('manifest-copied', 'the API server', nodeNamed(node, evidence), copy)),
   );
 }
 

@@ -78,37 +78,33 @@ export function unreachableAfterStart(
   member: Member,
   node: ExaminedNode,
   evidence: ClusterEvidence,
-): readonly Finding[] {
+): Finding | undefined {
   const { unit, settings } = node.report;
   // If the others listen in the same way, something may forward the connections.
-  if (unit.hasProcess || !isOddOneOut(node, '--listen-peer-urls', evidence)) return [];
+  if (unit.hasProcess || !isOddOneOut(node, '--listen-peer-urls', evidence)) return undefined;
   const listening = tcpUrlsIn(settings.get('listen-peer-urls'));
   const registered = tcpUrlsIn(member.peerUrls.join(','));
-  if (listening.length === 0 || !listening.every(isLoopback) || registered.every(isLoopback)) return [];
-  return [
-    {
-      kind: 'option-wrong',
-      text: `etcd on ${node.name} would listen for peers on loopback only, but they look for it at ${member.peerUrls.join(', ')}`,
-      ...whereSettingsAre(node, evidence),
-    },
-  ];
+  if (listening.length === 0 || !listening.every(isLoopback) || registered.every(isLoopback)) return undefined;
+  return {
+    kind: 'option-wrong',
+    text: `etcd on ${node.name} would listen for peers on loopback only, but they look for it at ${member.peerUrls.join(', ')}`,
+    ...whereSettingsAre(node, evidence),
+  };
 }
 
 /**
  * Reports a node on which the name in the member's own peer URL leads to another member. etcd compares those URLs by
  * their addresses when it joins, so it would take itself for that member again after any replacement.
  */
-export function misleadingName(member: Member, node: ExaminedNode, evidence: ClusterEvidence): readonly Finding[] {
+export function misleadingName(member: Member, node: ExaminedNode, evidence: ClusterEvidence): Finding | undefined {
   const names = tcpUrlsIn(member.peerUrls.join(',')).map(({ hostname }) => hostname);
   const entries = (node.report.surroundings?.['host-entries'] ?? []).map(line => line.split(' '));
   const [address = ''] = entries.find(([, ...aliases]) => aliases.some(alias => names.includes(alias))) ?? [];
   const other = examinedMembers(evidence).find(one => one.node.report.addresses.includes(address));
-  if (!other || node.report.addresses.includes(address)) return [];
-  return [
-    {
-      kind: 'path-broken',
-      text: `/etc/hosts on ${node.name} gives the name in its own peer URL the address ${address}, which belongs to ${other.node.name}`,
-      note: `Correct that line to ${node.address}`,
-    },
-  ];
+  if (!other || node.report.addresses.includes(address)) return undefined;
+  return {
+    kind: 'path-broken',
+    text: `/etc/hosts on ${node.name} gives the name in its own peer URL the address ${address}, which belongs to ${other.node.name}`,
+    note: `Correct that line to ${node.address}`,
+  };
 }

@@ -9,6 +9,7 @@ import { isUndelivered, LOOKUP_TIMEOUT, type Path, type PathEnd } from '../../et
 import { tcpUrlsIn } from '../../etcd/model/restart/listen-clash.ts';
 import { listensAt } from '../../facts/host/listeners.ts';
 import type { ClusterEvidence, ExaminedNode } from '../checks/check.ts';
+import { nodeNamed } from '../checks/check.ts';
 import { seeSettings } from '../commands.ts';
 import type { Finding } from '../finding.ts';
 import { type BlockingRule, findBlockingRule } from './firewall.ts';
@@ -33,13 +34,12 @@ const SHOW_NETWORK = 'nft list ruleset || iptables -S; ip rule; ip route; tc qdi
 export function adviceOnPath(
   { layer, side, note, choices = [], rule, guess = rule?.text }: PathFault,
   hosts: readonly string[],
-  { nodes }: ClusterEvidence,
+  evidence: ClusterEvidence,
 ): Advice & Pick<Finding, 'guess' | 'suspects' | 'concerns'> {
   // A member has many reasons to reject a certificate, and gives none to its caller.
   if (layer === 'client-rejected' && side === undefined) return { note, choices, concerns: hosts, suspects: 'network' };
   if (!isInNetwork(layer)) return { note, choices, guess, concerns: hosts };
-  const name = rule?.host ?? hosts[0] ?? '';
-  const show = onNode(nodes.find(node => node.name === name) ?? { name }, SHOW_NETWORK);
+  const show = onNode(nodeNamed(rule?.host ?? hosts[0] ?? '', evidence), SHOW_NETWORK);
   return { note, choices: [...choices, offer('To see the rules', show)], guess, concerns: hosts, suspects: 'network' };
 }
 

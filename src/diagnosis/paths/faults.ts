@@ -72,7 +72,7 @@ function isExplained(path: Path, evidence: ClusterEvidence): boolean {
   const isClosed = !unit.hasProcess || isBeforeEtcd(node) || isOpening || isShuttingDown || path.hasEnded;
   // Whatever its process does, a member stays out of reach if its peers find no way to its host.
   if (isClosed && !(path.user === 'peer' && (path.end === 'name' || isUndelivered(path)))) return true;
-  if (!isStarted(member) && wrongInitialCluster(member, node, evidence).length > 0) return true;
+  if (!isStarted(member) && wrongInitialCluster(member, node, evidence) !== undefined) return true;
   // A member that waits for a quorum, or hangs, accepts connections and does not answer.
   if (path.end === 'answer') return !losesPackets(path, evidence);
   if (meetsFullQueue(path, node)) return true;

@@ -6,7 +6,9 @@ import { MANIFEST, STOPPED_MANIFEST, UNIT } from '../../host/scripts/find-api-se
 import { type ClusterEvidence, examinedMembers } from '../checks/check.ts';
 import { lossOf } from '../checks/identity.ts';
 import type { Proposal, Remedy } from './remedy.ts';
+import { prepare } from './remedy.ts';
 import { proposeSnapshot, restore } from './restore.ts';
+import type { PlanState } from './state.ts';
 
 export const rescueOpenDatabase: Remedy = {
   cures: ['data-deleted'],
@@ -19,13 +21,13 @@ export const rescueOpenDatabase: Remedy = {
     const snapshot = backups?.newest;
     if (snapshot && node.surplus?.kind === 'none') return restore(snapshot, state, evidence);
     const isOvertaken = snapshot && firstSeen?.some(seen => seen.kind === kind && seen.atMs <= snapshot.writtenMs);
-    const stopping = isOvertaken && !state.areApiServersStopped ? stopApiServers(evidence) : undefined;
+    const stopping = isOvertaken ? stopApiServers(state, evidence) : undefined;
     const note = `Don't stop etcd, which has the only copy open. Save its data. The restore needs a snapshot with all writes, so if clients go on writing, stop them and save the data again`;
     return stopping ?? { ...proposeSnapshot(node.name, state, evidence), note };
   },
 };
 
-function stopApiServers({ apiServers = [], nodes }: ClusterEvidence): Proposal | undefined {
+function stopApiServers(state: PlanState, { apiServers = [], nodes }: ClusterEvidence): Proposal | undefined {
   const commands = apiServers
     .filter(({ isRunning }) => isRunning)
     .map(({ host, podPid }) => {
@@ -33,11 +35,9 @@ function stopApiServers({ apiServers = [], nodes }: ClusterEvidence): Proposal |
       return onNode(nodes.find(({ name }) => name === host) ?? { name: host }, shellCommand(words));
     });
   if (commands.length === 0) return undefined;
-  return {
+  return prepare('API servers stopped', state, {
     action: 'stop the API servers',
     note: `Don't stop etcd. Clients have written since the last snapshot, so stop the API servers before the next one. The restore starts them again`,
     command: commands.join(' && '),
-    cures: [],
-    effect: now => ({ ...now, areApiServersStopped: true }),
-  };
+  });
 }

@@ -3,7 +3,7 @@ import type { NextRun } from '../../core/commands/next-command.ts';
 import type { MemberChange } from '../../etcd/model/quorum-impact.ts';
 import type { ClusterEvidence } from '../checks/check.ts';
 import type { Finding, FindingKind } from '../finding.ts';
-import type { PlanState } from './state.ts';
+import type { PlanState, Preparation } from './state.ts';
 
 /** A proposed step that fixes a finding in a given state, with its preconditions and its effects. */
 export interface Proposal extends Advice {
@@ -37,4 +37,14 @@ export interface Remedy {
   isAvailable?(evidence: ClusterEvidence): boolean;
   /** Proposes a step that fixes the finding. Returns undefined if the remedy does not apply. */
   propose(finding: Finding, state: PlanState, evidence: ClusterEvidence): Proposal | undefined;
+}
+
+/** Proposes a step that cures nothing but makes a later one possible. Returns undefined if the plan has it already. */
+export function prepare(
+  what: Preparation,
+  { prepared = [] }: PlanState,
+  step: Omit<Proposal, 'cures'>,
+): Proposal | undefined {
+  if (prepared.includes(what)) return undefined;
+  return { ...step, cures: [], effect: now => ({ ...now, prepared: [...prepared, what] }) };
 }

@@ -12,6 +12,7 @@ import { isLinkDown } from '../checks/network/links.ts';
 import { manualSteps } from '../commands.ts';
 import { effectOf, type Finding, type FindingKind, nodesOf } from '../finding.ts';
 import type { Proposal, Remedy } from './remedy.ts';
+import { prepare } from './remedy.ts';
 import {
   blockersOf,
   majorityLost,
@@ -41,15 +42,13 @@ function takeOutEmptyNodes(state: PlanState, { nodes, site, overlay }: ClusterEv
   const empty = nodes
     .filter(isExamined)
     .filter(node => (isInOverlay(node) && isStillEmpty(node)) || isNeverAdded(node));
-  if (empty.length === 0 || state.areEmptyNodesOut) return undefined;
+  if (empty.length === 0) return undefined;
   const names = empty.map(({ name }) => name).join(', ');
-  return {
+  return prepare('empty nodes out', state, {
     action: `take ${names} out of the overlay`,
     note: `First take ${names} out of the overlay. Otherwise BCM would restart etcd there without its data when the overlay gains a node`,
     command: empty.map(node => manualSteps(site, overlay).stop(node)).join(' && '),
-    cures: [],
-    effect: now => ({ ...now, areEmptyNodesOut: true }),
-  };
+  });
 }
 
 /** `start-member` leaves the started nodes outside the overlay while another voter is down. A later step puts them back. */

@@ -24,6 +24,7 @@ import { KINDS } from '../finding.ts';
 import type { NodeState } from '../situation.ts';
 import { timeOf } from '../words.ts';
 import type { Proposal, Remedy } from './remedy.ts';
+import { prepare } from './remedy.ts';
 import { blockersOf, type PlanState, withMembers, withoutAlarms, withVoters } from './state.ts';
 
 const isInDoubt = ({ surplus }: NodeState): boolean => surplus?.kind === 'other-history' || surplus?.kind === 'unknown';
@@ -134,14 +135,9 @@ export function restore(
     ];
     return { action: 'decide what to restore', ...joinAdvice(doubt, { choices }), runToCheck, cures: [], isLast: true };
   }
-  if (lost.length > 0 && !state.areLostNodesOff)
-    return {
-      action: areOff(lost),
-      note: `If ${lost.join(' or ')} is only cut off, it may still serve clients. Then type the command of the next step`,
-      runToCheck,
-      cures: [],
-      effect: now => ({ ...now, areLostNodesOff: true }),
-    };
+  const note = `If ${lost.join(' or ')} is only cut off, it may still serve clients. Then type the command of the next step`;
+  const switchOff = prepare('lost nodes off', state, { action: areOff(lost), note, runToCheck });
+  if (lost.length > 0 && switchOff) return switchOff;
   const source = snapshot ? `the snapshot of ${timeOf(snapshot.takenMs)}` : 'that snapshot';
   return {
     action: `restore the cluster on ${nodes.join(', ')} from ${source}${givenUp === undefined ? '' : `, which gives up ${givenUp}`}`,
@@ -264,13 +260,9 @@ const afterChangeOfAddresses: Remedy = {
       const commands = certificatesForOthers(node).map(file => shellCommand(['mv', file, `${file}.old`]));
       return commands.length > 0 ? onNode(node, commands.join(' && ')) : [];
     });
-    if (!restoring?.runToCheck || moves.length === 0 || state.areCertificatesAside) return restoring;
-    return {
-      action: 'move the certificates for the old addresses aside, so that the restore issues new ones',
-      command: moves.join(' && '),
-      cures: [],
-      effect: now => ({ ...now, areCertificatesAside: true }),
-    };
+    if (!restoring?.runToCheck || moves.length === 0) return restoring;
+    const action = 'move the certificates for the old addresses aside, so that the restore issues new ones';
+    return prepare('certificates aside', state, { action, command: moves.join(' && ') }) ?? restoring;
   },
 };
 

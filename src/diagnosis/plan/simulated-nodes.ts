@@ -21,7 +21,7 @@ export function simulatedState(
   const urls = new Map(Object.entries(site.peer_urls).filter(([node]) => evidence.description || !isPlanned(node)));
   const members = cluster.members.map(member => {
     const planned = member.peerUrls.length === 0 ? urls.get(member.node ?? '') : undefined;
-    // A refusal may name a member, and a name that the member chose itself must never appear in a note.
+    // A refusal may name a member, and a name that the member chose itself must never appear in advice.
     const name = member.name && (member.node ?? member.id);
     return { ...member, name, peerUrls: planned === undefined ? member.peerUrls : [planned] };
   });

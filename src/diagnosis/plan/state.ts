@@ -7,6 +7,9 @@ import { tooFewVoters } from '../checks/membership.ts';
 import { effectOf, type Finding } from '../finding.ts';
 import type { PlacedCluster, PlacedMember } from '../situation.ts';
 
+export type Preparation =
+  'lost nodes off' | 'certificates aside' | 'empty nodes out' | 'updater' | 'API servers stopped';
+
 export interface PlanState {
   /** The simulated cluster. A member without peer URLs is assumed to get them from the platform. */
   readonly cluster: PlacedCluster;
@@ -19,16 +22,8 @@ export interface PlanState {
   readonly givesUp: boolean;
   /** The node whose data, the newest available, were saved by an earlier step. */
   readonly savedFrom?: string;
-  /** True if an earlier step has made sure that the nodes which a restore declares lost are off. */
-  readonly areLostNodesOff?: true;
-  /** True if an earlier step has moved the certificates for former addresses aside. */
-  readonly areCertificatesAside?: true;
-  /** True if an earlier step has taken the nodes without data out of the overlay. */
-  readonly areEmptyNodesOut?: true;
-  /** True if an earlier step has installed the program that updates the API servers. */
-  readonly isUpdaterInstalled?: true;
-  /** True if an earlier step has stopped the API servers. */
-  readonly areApiServersStopped?: true;
+  /** The preparations that earlier steps have made. */
+  readonly prepared?: readonly Preparation[];
 }
 
 /** Returns the open findings that prevent a member from serving. The only member needs no peer URL for that. */

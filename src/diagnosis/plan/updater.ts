@@ -5,6 +5,7 @@ import { platformOf } from '../../platforms/registry.ts';
 import type { ClusterEvidence } from '../checks/check.ts';
 import type { Situation } from '../situation.ts';
 import type { Proposal } from './remedy.ts';
+import { prepare } from './remedy.ts';
 import type { PlanState } from './state.ts';
 
 const UPDATING = [
@@ -31,13 +32,11 @@ export function installationBefore(
   evidence: ClusterEvidence,
 ): Proposal | undefined {
   const updater = platformOf(evidence.site.cluster).apiServerUpdater;
-  if (!updater || !evidence.lacksUpdater || state.isUpdaterInstalled) return undefined;
+  if (!updater || !evidence.lacksUpdater) return undefined;
   const typed = run ?? command;
   if (typeof typed !== 'object' || !updatesApiServers(typed, evidence)) return undefined;
-  return {
+  return prepare('updater', state, {
     action: `install ${updater.path}`,
     note: `The playbook ${typed.playbook} needs ${updater.path}, which the head node lacks. ${updater.howToInstall}`,
-    cures: [],
-    effect: now => ({ ...now, isUpdaterInstalled: true }),
-  };
+  });
 }

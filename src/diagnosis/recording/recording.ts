@@ -156,7 +156,8 @@ function withoutAdvice(situation: Situation): Situation {
 
 function withoutRemedies({ nextStart, loginProblem, ...node }: NodeState): NodeState {
   const fix = REMEDY_AT_THE_SITE;
-  const obstacles = nextStart?.obstacles.map(({ command: _, ...obstacle }) => ({ ...obstacle, fix })) ?? [];
+  const obstacles =
+    nextStart?.obstacles.map(({ command: _, ...obstacle }) => ({ ...obstacle, fix, choices: [] })) ?? [];
   return {
     ...node,
     nextStart: nextStart && { ...nextStart, obstacles },

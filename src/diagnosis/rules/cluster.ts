@@ -27,7 +27,6 @@ import { type ClusterRule, withQuorum } from './rule.ts';
 export const OVERRIDING_RULES: readonly ClusterRule[] = [
   {
     id: 'runs/half-restored',
-    check: 'runs',
     finds: {
       'run-unfinished': 'An interrupted restore has left the old data on some hosts and the new data on others.',
     },
@@ -82,7 +81,6 @@ export const OVERRIDING_RULES: readonly ClusterRule[] = [
   },
   {
     id: 'identity/older-data',
-    check: 'identity',
     finds: {
       'empty-members-run':
         "The cluster has started empty, and older data lie on a node without a member, one folder too deep in a member's data directory, or in a copy from section 7.1 of the vendor's article.",
@@ -93,7 +91,6 @@ export const OVERRIDING_RULES: readonly ClusterRule[] = [
   },
   {
     id: 'membership/addresses',
-    check: 'membership',
     finds: {
       'addresses-changed':
         'All nodes have new addresses, so the members cannot find each other. Only a restore changes their peer URLs.',
@@ -108,7 +105,6 @@ export const OVERRIDING_RULES: readonly ClusterRule[] = [
   },
   {
     id: 'membership/impersonated',
-    check: 'membership',
     finds: {
       'member-impersonated':
         "A copy of a member's data was started on another host, and has published that host's name and client URLs for the member.",
@@ -125,7 +121,6 @@ export const OVERRIDING_RULES: readonly ClusterRule[] = [
   },
   {
     id: 'data/hashes',
-    check: 'data',
     finds: {
       'data-differ': 'The voters have different hashes at the same revision. Those of a majority count as right.',
     },
@@ -137,7 +132,6 @@ export const OVERRIDING_RULES: readonly ClusterRule[] = [
   },
   {
     id: 'runs/unfinished',
-    check: 'runs',
     finds: {
       'run-unfinished':
         'A run has made changes and was not completed. That is an error if a voter is down. While it can be continued, what it has left half done on its nodes is not listed.',
@@ -153,7 +147,6 @@ export const OVERRIDING_RULES: readonly ClusterRule[] = [
   },
   {
     id: 'runs/absent-nodes',
-    check: 'runs',
     finds: {
       'installation-failed':
         'BCM lists a node that an unfinished run is to make a member as INSTALLER_FAILED or INSTALLER_UNREACHABLE.',
@@ -186,14 +179,12 @@ const STATE: readonly ClusterRule[] = [
   },
   {
     id: 'identity/reset',
-    check: 'identity',
     finds: { 'cluster-reset': 'The cluster has another ID or identity than before, or its revision has gone back.' },
     needs: ['sightings', 'identity', 'loss', 'settledMs'],
     find: resetCluster,
   },
   {
     id: 'data/deleted',
-    check: 'data',
     finds: {
       'keys-deleted':
         'Under Kubernetes, more keys are gone since the last healthy check than single deletions explain, by ten keys and 5 %.',
@@ -203,7 +194,6 @@ const STATE: readonly ClusterRule[] = [
   },
   {
     id: 'alarms/space',
-    check: 'alarms',
     finds: {
       'quota-exceeded': 'The database has reached its quota, so etcd accepts no writes (alarm NOSPACE).',
       'quota-near': 'The database has more than 80 % of its quota.',
@@ -215,7 +205,6 @@ const STATE: readonly ClusterRule[] = [
   },
   {
     id: 'alarms/corruption',
-    check: 'alarms',
     finds: { 'alarm-raised': 'etcd has raised the alarm CORRUPT.' },
     needs: ['cluster'],
     applies: withQuorum,
@@ -223,7 +212,6 @@ const STATE: readonly ClusterRule[] = [
   },
   {
     id: 'alarms/held-pages',
-    check: 'alarms',
     finds: {
       'pages-held':
         'A member sends a snapshot to a client, and uses three times as much of its database as the others, and 50 MB more.',
@@ -234,7 +222,6 @@ const STATE: readonly ClusterRule[] = [
   },
   {
     id: 'alarms/history',
-    check: 'alarms',
     finds: { 'history-grows': 'A database above 100 MB is mostly history, and nothing compacts it.' },
     needs: ['metrics', 'apiServers'],
     applies: withQuorum,
@@ -242,7 +229,6 @@ const STATE: readonly ClusterRule[] = [
   },
   {
     id: 'alarms/v2-store',
-    check: 'alarms',
     finds: { 'v2-store-large': 'The keys of the v2 API take more than 100 MB.' },
     needs: [],
     applies: withQuorum,
@@ -250,7 +236,6 @@ const STATE: readonly ClusterRule[] = [
   },
   {
     id: 'membership/left-over',
-    check: 'membership',
     finds: {
       'removed-member-runs': 'A node that is not a member runs etcd, or would start it at the next boot.',
       'former-member-away':
@@ -262,7 +247,6 @@ const STATE: readonly ClusterRule[] = [
   },
   {
     id: 'membership/learners',
-    check: 'membership',
     finds: {
       'learner-wanted': 'There is a learner that can serve, and that helps to reach three voters.',
       'learner-unwanted':
@@ -274,7 +258,6 @@ const STATE: readonly ClusterRule[] = [
   },
   {
     id: 'membership/voters',
-    check: 'membership',
     finds: { 'voters-few': 'There are fewer than three voters, or an even number of them and a spare node.' },
     needs: ['spares'],
     applies: withQuorum,
@@ -285,28 +268,24 @@ const STATE: readonly ClusterRule[] = [
 const SETTINGS: readonly ClusterRule[] = [
   {
     id: 'settings/versions',
-    check: 'settings',
     finds: { 'versions-differ': 'The members run different minor versions.' },
     needs: ['cluster'],
     find: compare.mixedVersions,
   },
   {
     id: 'settings/old-version',
-    check: 'settings',
     finds: { 'version-old': 'A member runs an etcd before 3.4.4, with which no member can be added safely.' },
     needs: ['cluster'],
     find: compare.oldVersion,
   },
   {
     id: 'settings/names',
-    check: 'settings',
     finds: { 'name-shared': 'Two members have the same name, or will after their next start.' },
     needs: [],
     find: compare.sharedNames,
   },
   {
     id: 'settings/request-size',
-    check: 'settings',
     finds: {
       'writes-refused': 'A member runs with `--max-request-bytes=0`, which etcd takes literally.',
       'requests-fail': 'A member has `--max-request-bytes=0` in its settings, and would refuse writes after a restart.',
@@ -316,7 +295,6 @@ const SETTINGS: readonly ClusterRule[] = [
   },
   {
     id: 'settings/agreement',
-    check: 'settings',
     finds: {
       'settings-differ':
         'Members differ in the heartbeat, the election timeout, the quota, the limits on requests or `--enable-v2`.',
@@ -326,7 +304,6 @@ const SETTINGS: readonly ClusterRule[] = [
   },
   {
     id: 'certificates/rotation',
-    check: 'certificates',
     finds: {
       'rotation-unfinished':
         '`rotate-authority` has begun to change the authority, and the old one is not dropped yet.',
@@ -336,7 +313,6 @@ const SETTINGS: readonly ClusterRule[] = [
   },
   {
     id: 'certificates/clients',
-    check: 'certificates',
     finds: {
       'client-certificate-wrong': 'The certificate with which etcdctl or an API server logs in is not valid.',
       'client-certificate-expires':
@@ -347,7 +323,6 @@ const SETTINGS: readonly ClusterRule[] = [
   },
   {
     id: 'clocks/offset',
-    check: 'clocks',
     finds: {
       'clock-wrong': 'The clock of a node is more than five seconds off.',
       'own-clock-wrong': "The nodes agree on the time, but this machine's clock is more than five seconds off.",
@@ -360,7 +335,6 @@ const SETTINGS: readonly ClusterRule[] = [
 const UPKEEP: readonly ClusterRule[] = [
   {
     id: 'backups/script',
-    check: 'backups',
     finds: { 'schedule-outdated': "The schedule's script is that of an earlier release." },
     needs: ['snapshotSchedule'],
     explains: { kinds: ['backup-missing'], anywhere: true },
@@ -368,7 +342,6 @@ const UPKEEP: readonly ClusterRule[] = [
   },
   {
     id: 'backups/schedule',
-    check: 'backups',
     finds: {
       'snapshot-failed': 'The last scheduled snapshot has failed, or so has its command or its copy off the site.',
       'snapshot-missed': 'A scheduled snapshot is overdue, or the schedule is stopped or missing on a host.',
@@ -380,14 +353,12 @@ const UPKEEP: readonly ClusterRule[] = [
   },
   {
     id: 'runs/own-disk',
-    check: 'runs',
     finds: { 'own-disk-full': 'The state directory, `/var`, `/run` or the shared storage is full on this machine.' },
     needs: [],
     find: backups.ownDiskFull,
   },
   {
     id: 'backups/hanging-storage',
-    check: 'backups',
     finds: {
       'storage-hangs':
         "The storage of the snapshots or of the state directory does not answer, on this machine or on a voter's host.",
@@ -397,14 +368,12 @@ const UPKEEP: readonly ClusterRule[] = [
   },
   {
     id: 'backups/storage',
-    check: 'backups',
     finds: { 'storage-not-shared': 'A node has not mounted the shared storage to which it writes its snapshots.' },
     needs: ['backups', 'properties'],
     find: backups.notShared,
   },
   {
     id: 'backups/newest',
-    check: 'backups',
     finds: {
       'snapshot-unusable': 'The newest snapshot is damaged, or does not match its checksum.',
       'backup-missing': 'There is no snapshot of this cluster, or the newest one is more than 30 days old.',
@@ -415,14 +384,12 @@ const UPKEEP: readonly ClusterRule[] = [
   DAEMON_DOWN,
   {
     id: 'runs/access',
-    check: 'runs',
     finds: { 'access-denied': "Authentication is on, and quorate's user in etcd may not read keys." },
     needs: ['authentication'],
     find: access.deniedAccess,
   },
   {
     id: 'runs/lock',
-    check: 'runs',
     finds: {
       'run-active': 'A run holds the lock on the membership.',
       'lock-broken': "Something other than quorate has written the lock's key, so no run can take the lock.",

@@ -6,9 +6,7 @@ import { isSetUp, keepsFailingToJoin } from '../checks/member/joining.ts';
 import { cluesFor } from '../checks/member/quotes.ts';
 import { isStopped } from '../checks/member/stopped.ts';
 import type { NodeState } from '../situation.ts';
-import { type HostRow, isDown, listOf, type MemberRule, onHost, type Subject } from './rule.ts';
-
-export type MemberRow = Omit<HostRow, 'check'>;
+import { type HostRow, isDown, listOf, type MemberRule, onHost, type Subject, serves } from './rule.ts';
 
 const all =
   (...conditions: readonly HostRow['applies'][]) =>
@@ -35,10 +33,9 @@ export const afterSetUp = onlyIf(subject => {
 export const LAST_RESORTS = ['member/stopped/cause', 'member/silent', 'member/unread'];
 
 /** Makes a rule about something that keeps etcd from running. A stopped member still has to be started after it. */
-export const obstacle = (row: MemberRow): MemberRule =>
+export const obstacle = (row: HostRow): MemberRule =>
   onHost({
     ...row,
-    check: 'members',
     explains: { rules: [...LAST_RESORTS, 'serving/unsteady', ...(row.explains?.rules ?? [])] },
     implies: ['member/stopped/state'],
     find(subject) {
@@ -49,7 +46,7 @@ export const obstacle = (row: MemberRow): MemberRule =>
   });
 
 /** Makes a rule about something that keeps etcd from finding its data, which then must not count as lost. */
-export const hidingData = (row: MemberRow): MemberRule =>
+export const hidingData = (row: HostRow): MemberRule =>
   obstacle({
     ...row,
     applies: all(isDown, row.applies),
@@ -57,23 +54,20 @@ export const hidingData = (row: MemberRow): MemberRule =>
   });
 
 /** Makes a rule about a member that has no process, or is about to lose it. */
-export const stopped = (row: MemberRow): MemberRule =>
+export const stopped = (row: HostRow): MemberRule =>
   onHost({
     ...row,
-    check: 'members',
     applies: all(isDown, ({ node, evidence }) => isStopped(node, evidence), row.applies),
     explains: { rules: [...LAST_RESORTS, ...(row.explains?.rules ?? [])] },
   });
 
 /** Makes a rule about a member that runs and does not answer. The first such rule with a finding is the cause. */
-export const silent = (row: MemberRow): MemberRule =>
+export const silent = (row: HostRow): MemberRule =>
   onHost({
     ...row,
-    check: 'members',
     applies: all(isDown, ({ node, evidence }) => !isStopped(node, evidence), row.applies),
     explains: { rules: LAST_RESORTS },
   });
 
 /** Makes a rule about a member that serves. */
-export const serving = ({ check = 'members', ...row }: MemberRow & Partial<Pick<HostRow, 'check'>>): MemberRule =>
-  onHost({ ...row, check, applies: all(subject => !isDown(subject), row.applies) });
+export const serving = (row: HostRow): MemberRule => onHost({ ...row, applies: all(serves, row.applies) });

@@ -36,7 +36,6 @@ const ALL_OTHERS = { rules: ['member', 'node', 'serving'] };
 const WHEREABOUTS: readonly MemberRule[] = [
   {
     id: 'member/ended',
-    check: 'members',
     finds: { 'etcd-starting': 'The process of etcd ended during the check.' },
     needs: [],
     explains: ALL_OTHERS,
@@ -44,7 +43,6 @@ const WHEREABOUTS: readonly MemberRule[] = [
   },
   {
     id: 'member/joining',
-    check: 'members',
     finds: {
       'voter-never-started':
         'A voter was added and has never started, and it either cannot join or is not needed for a quorum.',
@@ -60,7 +58,6 @@ const WHEREABOUTS: readonly MemberRule[] = [
   },
   onHost({
     id: 'member/initial-cluster',
-    check: 'members',
     finds: {
       'option-wrong': 'A new member is turned away, because its `--initial-cluster` does not match the members.',
     },
@@ -71,14 +68,12 @@ const WHEREABOUTS: readonly MemberRule[] = [
   }),
   afterFirstStart({
     id: 'member/host-unknown',
-    check: 'members',
     finds: { 'host-unknown': 'A voter does not answer, and no host that answers has its address.' },
     needs: [],
     findFor: subject => (isDown(subject) && !subject.node ? hostUnknown(subject.member, subject.evidence) : undefined),
   }),
   {
     id: 'member/unexamined',
-    check: 'members',
     finds: {
       'installation-failed':
         'A voter does not answer, and BCM lists its node as INSTALLER_FAILED or INSTALLER_UNREACHABLE.',
@@ -99,7 +94,6 @@ const WHEREABOUTS: readonly MemberRule[] = [
   },
   onHost({
     id: 'member/wrong-machine',
-    check: 'members',
     finds: { 'wrong-machine': "The machine at a node's address has the host name and the peer URL of another node." },
     needs: [],
     explains: ALL_OTHERS,
@@ -109,7 +103,6 @@ const WHEREABOUTS: readonly MemberRule[] = [
   afterFirstStart(REINSTALLED),
   onHost({
     id: 'member/unmanaged',
-    check: 'members',
     finds: {
       'etcd-crashes':
         'etcd does not run, on a platform on which quorate knows neither its unit nor its data directory.',
@@ -392,7 +385,6 @@ const SILENT: readonly MemberRule[] = [
 
 const LOSS = onHost({
   id: 'member/loss',
-  check: 'members',
   finds: {
     'data-corrupt': "A member's write-ahead log or database is damaged, or etcd has logged that its data are unusable.",
     'data-gone': 'A member that has run before no longer has its own data.',
@@ -405,7 +397,6 @@ const LOSS = onHost({
 
 const UNREAD: MemberRule = {
   id: 'member/unread',
-  check: 'members',
   finds: { 'node-slow': 'A voter does not answer, and the facts that could tell why were not read.' },
   needs: [],
   findFor: subject => (isDown(subject) && subject.node ? partlyExamined(subject.node) : undefined),

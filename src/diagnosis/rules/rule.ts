@@ -18,8 +18,8 @@ export interface Consequences {
 
 interface Row {
   readonly id: string;
-  /** The check that fails if the rule has a finding, and is incomplete if the rule lacks a fact. */
-  readonly check: CheckName;
+  /** The check that the rule belongs to, if that is not what `checkOf` derives from the ID. */
+  readonly check?: CheckName;
   /** The kinds of its findings, each with a sentence for the reference that says when it occurs. */
   readonly finds: Partial<Record<FindingKind, string>>;
   readonly needs: readonly (ClusterFact | HostFact)[];

@@ -14,7 +14,6 @@ import { type ClusterRule, withQuorum } from './rule.ts';
 export const PATH_RULES: readonly ClusterRule[] = [
   {
     id: 'links/paths',
-    check: 'links',
     finds: {
       'link-down': 'A connection between members fails, and nothing shows at which end the fault is.',
       'port-blocked': 'A member listens on its peer port, but the others cannot connect to it, as behind a firewall.',
@@ -31,7 +30,6 @@ export const PATH_RULES: readonly ClusterRule[] = [
   },
   {
     id: 'clients/paths',
-    check: 'clients',
     finds: {
       'clients-blocked':
         'A voter does not answer at its client URL from another host, or another member answers there.',
@@ -50,7 +48,6 @@ const SLOWNESS = ['latency', 'requests/slow'];
 export const SERVICE_RULES: readonly ClusterRule[] = [
   {
     id: 'links/proxy',
-    check: 'links',
     finds: { 'path-broken': 'etcd has a proxy in its environment, and logs that connections through it fail.' },
     needs: ['log', 'properties'],
     explains: { rules: ['links/metrics'], anywhere: true },
@@ -58,7 +55,6 @@ export const SERVICE_RULES: readonly ClusterRule[] = [
   },
   {
     id: 'links/metrics',
-    check: 'links',
     finds: {
       'link-down': 'The metrics of two members show no connection between them, although a new one can be opened.',
     },
@@ -67,14 +63,12 @@ export const SERVICE_RULES: readonly ClusterRule[] = [
   },
   {
     id: 'clients/api-servers',
-    check: 'clients',
     finds: { 'api-server-cut-off': 'An API server reaches none of its etcd servers.' },
     needs: ['paths'],
     find: cutOffFindings,
   },
   {
     id: 'latency/processor',
-    check: 'latency',
     finds: {
       'processor-short':
         'A slow member waits for a processor five times as long as it has one, and not mainly for its disk.',
@@ -85,7 +79,6 @@ export const SERVICE_RULES: readonly ClusterRule[] = [
   },
   {
     id: 'latency/disk',
-    check: 'latency',
     finds: { 'disk-slow': 'More than 1 % of the writes of the log take over 512 ms, or of the commits over 256 ms.' },
     needs: ['metrics'],
     explains: { rules: SLOWNESS, anywhere: true },
@@ -93,7 +86,6 @@ export const SERVICE_RULES: readonly ClusterRule[] = [
   },
   {
     id: 'latency/peers',
-    check: 'latency',
     finds: {
       'peers-slow':
         'More than 1 % of the round trips between members take over 205 ms, and no disk or processor explains it.',
@@ -103,14 +95,12 @@ export const SERVICE_RULES: readonly ClusterRule[] = [
   },
   {
     id: 'latency/measurements',
-    check: 'latency',
     finds: { 'requests-slow': 'A member serves, but the measurements on its node do not end within ten seconds.' },
     needs: ['metrics', 'paths'],
     find: performance.tooSlowToMeasure,
   },
   {
     id: 'leader/elections',
-    check: 'leader',
     finds: {
       'leader-unstable': 'There were three unplanned elections in ten minutes, and the next one is not overdue.',
     },
@@ -120,7 +110,6 @@ export const SERVICE_RULES: readonly ClusterRule[] = [
   },
   {
     id: 'leader/none',
-    check: 'leader',
     finds: { 'no-leader': 'The voters do not agree on a leader.' },
     needs: ['cluster'],
     applies: withQuorum,
@@ -128,7 +117,6 @@ export const SERVICE_RULES: readonly ClusterRule[] = [
   },
   {
     id: 'requests/failures',
-    check: 'requests',
     finds: {
       'requests-fail':
         'In three seconds, at least two requests of one kind, and more than 1 %, fail with the same code of gRPC.',
@@ -140,7 +128,6 @@ export const SERVICE_RULES: readonly ClusterRule[] = [
   },
   {
     id: 'requests/slow/timeouts',
-    check: 'requests',
     finds: {
       'requests-fail':
         'In three seconds, at least two requests of one kind, and more than 1 %, time out, and no disk or processor explains it.',
@@ -152,7 +139,6 @@ export const SERVICE_RULES: readonly ClusterRule[] = [
   },
   {
     id: 'requests/leaks',
-    check: 'requests',
     finds: { 'requests-slow': 'A member has over 50,000 watchers or 10,000 leases, and gets more.' },
     needs: ['workloads'],
     explains: { rules: ['requests/slow'] },
@@ -161,7 +147,6 @@ export const SERVICE_RULES: readonly ClusterRule[] = [
   },
   {
     id: 'requests/slow/answers',
-    check: 'requests',
     finds: {
       'requests-slow':
         "By etcd's own count, ten requests and a quarter of all are slow; or three and 5 %, among 500 requests or 30 MB.",
@@ -173,7 +158,6 @@ export const SERVICE_RULES: readonly ClusterRule[] = [
   },
   {
     id: 'requests/slow/watchers',
-    check: 'requests',
     finds: { 'requests-slow': 'Watchers lag behind the changes at two readings.' },
     needs: ['workloads'],
     applies: withQuorum,
@@ -181,7 +165,6 @@ export const SERVICE_RULES: readonly ClusterRule[] = [
   },
   {
     id: 'requests/foreign-cluster',
-    check: 'requests',
     finds: { 'errors-logged': 'An etcd of another cluster keeps calling the members.' },
     needs: ['log'],
     applies: withQuorum,
@@ -189,7 +172,6 @@ export const SERVICE_RULES: readonly ClusterRule[] = [
   },
   {
     id: 'requests/log',
-    check: 'requests',
     finds: {
       'errors-logged': 'All members serve without an alarm, and one has logged the same error three times in a minute.',
     },
@@ -199,7 +181,6 @@ export const SERVICE_RULES: readonly ClusterRule[] = [
   },
   {
     id: 'api-servers/faults',
-    check: 'api-servers',
     finds: {
       'api-server-fails': 'An API server fails because of its own settings, its pod or an object that it cannot read.',
       'api-server-denied': 'An API server runs, but etcd denies some of its requests.',
@@ -210,7 +191,6 @@ export const SERVICE_RULES: readonly ClusterRule[] = [
   },
   {
     id: 'api-servers/not-ready',
-    check: 'api-servers',
     finds: {
       'authentication-on':
         "Authentication is enabled in etcd, and the API server's certificate has no user with access to its keys.",
@@ -224,7 +204,6 @@ export const SERVICE_RULES: readonly ClusterRule[] = [
   },
   {
     id: 'api-servers/left-stopped',
-    check: 'api-servers',
     finds: { 'api-server-stopped': 'The unit of an API server is stopped, or a run has moved its manifest aside.' },
     needs: ['apiServersAside'],
     applies: withQuorum,
@@ -232,7 +211,6 @@ export const SERVICE_RULES: readonly ClusterRule[] = [
   },
   {
     id: 'api-servers/missing',
-    check: 'api-servers',
     finds: { 'api-server-missing': 'A host of the control plane has neither a running API server nor its manifest.' },
     needs: ['apiServers'],
     applies: withQuorum,
@@ -240,7 +218,6 @@ export const SERVICE_RULES: readonly ClusterRule[] = [
   },
   {
     id: 'api-servers/outdated',
-    check: 'api-servers',
     finds: {
       'api-server-outdated':
         'The list of etcd servers of an API server has a former member, or under BCM lacks a voter.',
@@ -251,7 +228,6 @@ export const SERVICE_RULES: readonly ClusterRule[] = [
   },
   {
     id: 'api-servers/agreement',
-    check: 'api-servers',
     finds: {
       'prefixes-differ': 'The API servers differ in `--etcd-prefix`, so they see different objects.',
       'encryption-differs': 'Only some of the API servers encrypt, so the others cannot read what those write.',

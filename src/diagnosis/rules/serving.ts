@@ -95,7 +95,6 @@ export const SERVING_RULES: readonly Rule[] = [
   },
   {
     id: 'certificates/expiry',
-    check: 'certificates',
     finds: {
       'certificate-expires': "A member's certificate expires within 30 days.",
       'authority-expires': "The members' certificate authority expires within 90 days.",
@@ -105,7 +104,6 @@ export const SERVING_RULES: readonly Rule[] = [
   },
   {
     id: 'serving/unexamined',
-    check: 'members',
     finds: {
       'not-examined':
         'A member serves, but its host is unknown, refuses the login, or has not delivered all its facts in time.',

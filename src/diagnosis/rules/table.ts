@@ -1,4 +1,8 @@
+import type { CheckName } from '../checks/all.ts';
+import { CHECKS } from '../checks/all.ts';
+import { keysOf } from '../facts.ts';
 import type { FindingKind } from '../finding.ts';
+import { isInRuleGroup } from './apply.ts';
 import { CLUSTER_RULES, OVERRIDING_RULES } from './cluster.ts';
 import { MEMBER_RULES } from './members.ts';
 import { CONTACT_LOST, COPY_NOT_PUT_BACK, ROLE_ON_CATEGORY } from './platforms/head-node.ts';
@@ -20,6 +24,13 @@ export const RULES: readonly Rule[] = [
   ...SERVICE_RULES,
   ...CONTROL_PLANE_RULES,
 ];
+
+/**
+ * Returns the check that fails if the rule has a finding, and is incomplete if the rule lacks a fact. An ID begins with
+ * the name of its check, unless the rule is about one member or node.
+ */
+export const checkOf = ({ id, check }: Rule): CheckName =>
+  check ?? keysOf(CHECKS).find(name => isInRuleGroup(id, name)) ?? 'members';
 
 /** The conclusions that are drawn from the findings of the rules, each with a sentence for the reference. */
 export const CONCLUSIONS: Partial<Record<FindingKind, string>> = {

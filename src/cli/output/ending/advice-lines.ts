@@ -1,4 +1,4 @@
-import type { WrittenAdvice } from '../../../core/commands/advice.ts';
+import type { Advice, WrittenAdvice } from '../../../core/commands/advice.ts';
 import { asSentence } from '../../../core/commands/advice.ts';
 import { introduce, type WrittenChoice } from '../../../core/commands/choice.ts';
 import { wrap } from '../text/columns.ts';
@@ -6,7 +6,7 @@ import { oneLine } from '../text/format.ts';
 import type { Paint } from '../text/paint.ts';
 
 export function adviceLines(
-  { note, choices, lastResort }: Advice & Pick<WrittenAdvice, 'choices'>,
+  { note, choices, lastResort }: Omit<Advice, 'choices'> & Pick<WrittenAdvice, 'choices'>,
   paint: Paint,
   columns: number,
 ): readonly string[] {

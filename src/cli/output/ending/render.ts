@@ -1,11 +1,12 @@
 // Prints an ending. The outcome, the cause, the cluster and the choices always fit on the screen, and the details get
 // the lines that are left.
+
 import type { ErrorReport, UndoSummary, Where } from '../../../core/event.ts';
 import type { MembershipView, ServiceRisk } from '../../../core/guard.ts';
 import { describeService, WITHOUT_QUORUM } from '../../../core/survey/service.ts';
 import type { Layout } from '../detail.ts';
 import { memberNames } from '../membership.ts';
-import { cut, labelledRows, width, wrap } from '../text/columns.ts';
+import { cut, labelledRows, paragraphs, width, wrap } from '../text/columns.ts';
 import { errorLines, formatDuration, oneLine, titleOf, withTitle } from '../text/format.ts';
 import { hostList } from '../text/host-ranges.ts';
 import type { Paint } from '../text/paint.ts';
@@ -67,10 +68,6 @@ export function renderEnding(ending: Ending, given: Layout): readonly string[] {
     shown = candidates.find(candidate => spareLines(compose(wholeCause, candidate, more)) >= 0) ?? shown;
   }
   return compose(wholeCause, shown, more);
-}
-
-function paragraphs(...all: readonly (readonly string[])[]): readonly string[] {
-  return all.filter(lines => lines.length > 0).flatMap((lines, index) => (index === 0 ? lines : ['', ...lines]));
 }
 
 /** Counts the rows of the screen, on which a long command takes several. */

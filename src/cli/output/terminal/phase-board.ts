@@ -3,7 +3,7 @@ import { Board, type BoardOptions } from './board.ts';
 import type { HostTask } from './host-task.ts';
 import type { Task } from './renderer.ts';
 import type { Frame, Place } from './screen.ts';
-import { endedLines, liveLines, type TaskStyle, textLines } from './task-lines.ts';
+import { endedLines, liveLines, type TaskStyle, textLines, WEIGHT } from './task-lines.ts';
 import { type Ended, newRow, type RowState, type TaskState } from './task-state.ts';
 
 export interface PhaseOptions {
@@ -12,18 +12,6 @@ export interface PhaseOptions {
   /** True if the steps that change something stay on the screen, as in check mode and with `--diff`. */
   readonly listsChanges: boolean;
 }
-
-/** The statuses from least to most important. A phase shows the most important status of its steps. */
-const WEIGHT: readonly Ended['status'][] = [
-  'skipped',
-  'ok',
-  'changed',
-  'ignored',
-  'rescued',
-  'stopped',
-  'unreachable',
-  'failed',
-];
 
 /** A phase of a shipped procedure: the current step while it runs, and one line when it has ended. */
 export class PhaseBoard extends Board {
@@ -124,5 +112,5 @@ export class PhaseBoard extends Board {
 /** Returns the status that a step contributes to its phase. Yes/no checks count as `ok`. */
 function statusInPhase(ended: Ended): Ended['status'] {
   if (isChange(ended)) return 'changed';
-  return WEIGHT.includes(ended.status) ? ended.status : 'ok';
+  return ['yes', 'no', 'unknown'].includes(ended.status) ? 'ok' : ended.status;
 }

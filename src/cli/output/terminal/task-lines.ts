@@ -80,16 +80,16 @@ export const asciiMarks: Marks = {
   hint: '->',
 };
 
-/** The statuses from least to most important. A task on several hosts shows the most important of its statuses. */
-const weight: readonly Ended['status'][] = [
+/** The statuses from least to most important. A phase, or a task on several hosts, shows its most important one. */
+export const WEIGHT: readonly Ended['status'][] = [
   'skipped',
   'ok',
   'yes',
   'no',
   'unknown',
   'changed',
-  'rescued',
   'ignored',
+  'rescued',
   'stopped',
   'unreachable',
   'failed',
@@ -98,7 +98,7 @@ const weight: readonly Ended['status'][] = [
 /** Renders a task that has ended on all its hosts. */
 export function endedLines(task: TaskState, look: TaskStyle): string[] {
   const ends = task.rows.flatMap(row => (row.ended ? [row.ended] : []));
-  const worst = ends.toSorted((a, b) => weight.indexOf(b.status) - weight.indexOf(a.status))[0];
+  const worst = ends.toSorted((a, b) => WEIGHT.indexOf(b.status) - WEIGHT.indexOf(a.status))[0];
   if (!worst) return [];
   const mark = look.paint(statusStyle[worst.status], look.marks.status[worst.status]);
   const [row] = task.rows;
@@ -242,8 +242,7 @@ function outcome(end: Ended | undefined, { paint }: TaskStyle): string {
 }
 
 function counted(ends: readonly Ended[]): string {
-  return weight
-    .toReversed()
+  return WEIGHT.toReversed()
     .map(status => ({ status, n: ends.filter(end => end.status === status).length }))
     .filter(({ n }) => n > 0)
     .map(({ status, n }) => `${n} ${statusWord(status)}`)

@@ -52,6 +52,11 @@ export function table(rows: readonly (readonly string[])[], right: readonly numb
   );
 }
 
+/** Puts an empty line between the sections that have lines. */
+export function paragraphs(...all: readonly (readonly string[])[]): readonly string[] {
+  return all.filter(lines => lines.length > 0).flatMap((lines, index) => (index === 0 ? lines : ['', ...lines]));
+}
+
 export interface TableFit {
   readonly columns: number;
   /** The columns that are aligned to the right. */

@@ -31,7 +31,7 @@ function withGuess(finding: Finding, evidence: ClusterEvidence): Finding {
   const leads = sortByRank(leadsFor(finding, node, evidence)).filter(({ subject }) => !changedAfterOnset.has(subject));
   // If the rule has made a guess itself, a lead replaces it only if it is recent or an error mentions it.
   const lead = leads.find(({ isRecent, mention }) => isRecent || mention !== 'none' || finding.guess === undefined);
-  const guess = lead ? adviceToUndo(lead, node, evidence) : { note: finding.guess };
+  const guess = lead ? adviceToUndo(lead, node, evidence) : joinAdvice(finding.guess);
   const possibleCause = { ...guess, note: guess.note && `Possible cause: ${guess.note}` };
   const restart = finding.suspects === 'anywhere' ? pendingRestart(evidence) : undefined;
   // The advice for a network fault rests on a measurement, so it precedes the guess. Other advice only points to the log.

@@ -23,22 +23,22 @@ export function wrongInitialCluster(
   member: PlacedMember,
   node: NodeState | undefined,
   evidence: ClusterEvidence,
-): readonly Finding[] {
+): Finding | undefined {
   const { cluster } = evidence;
-  if (!isExamined(node)) return [];
+  if (!isExamined(node)) return undefined;
   const { host, lastFailure = '', complaints } = node.report;
   const error = [lastFailure, ...complaints].find(
     line => IS_TURNED_AWAY.test(line) || (cluster.linearizable && FINDS_NO_CLUSTER.test(line)),
   );
   const settings = host && writtenSettings(host);
-  if (error === undefined || !settings) return [];
+  if (error === undefined || !settings) return undefined;
   const written = settings.values.get('initial-cluster')?.value ?? '';
   const discovery = [...settings.values.keys()].filter(name => name.startsWith('discovery')).map(name => `--${name}`);
   // If a member is registered with a wrong URL, that is what must be corrected, and not be copied.
   const isMisregistered =
     examinedMembers(evidence).some(other => other.member !== member && wrongPeerUrl(other.member, other.node)) ||
     cluster.members.some(other => mistypedEntry(other, evidence));
-  if (listsTheMembers(settings, cluster) || isMisregistered) return [];
+  if (listsTheMembers(settings, cluster) || isMisregistered) return undefined;
   // These two characters separate the parts of the list.
   const name = /[,=]/.test(settings.name) ? node.name : settings.name;
   const renaming =
@@ -47,21 +47,19 @@ export function wrongInitialCluster(
   const nameOf = (one: PlacedMember): string => (one === member ? name : (one.node ?? one.id));
   const wanted = cluster.members.flatMap(one => one.peerUrls.map(url => `${nameOf(one)}=${url}`));
   const removal = discovery.length > 0 ? `, and remove ${discovery.join(' and ')}` : '';
-  return [
-    {
-      kind: 'option-wrong',
-      ...memberReference(member),
-      text: `etcd on ${node.name} can't join, because its --initial-cluster does not match the members or its own name`,
-      evidence: [
-        `${node.name} has ${written ? `--initial-cluster=${written}` : 'no --initial-cluster'}`,
-        `${node.name} logs: ${error}`,
-      ],
-      ...joinAdvice(
-        `${renaming}Set --initial-cluster to ${wanted.join(',')}${removal}`,
-        whereSettingsAre(node, evidence),
-      ),
-    },
-  ];
+  return {
+    kind: 'option-wrong',
+    ...memberReference(member),
+    text: `etcd on ${node.name} can't join, because its --initial-cluster does not match the members or its own name`,
+    evidence: [
+      `${node.name} has ${written ? `--initial-cluster=${written}` : 'no --initial-cluster'}`,
+      `${node.name} logs: ${error}`,
+    ],
+    ...joinAdvice(
+      `${renaming}Set --initial-cluster to ${wanted.join(',')}${removal}`,
+      whereSettingsAre(node, evidence),
+    ),
+  };
 }
 
 function listsTheMembers({ name, values }: EtcdSettings, { members }: PlacedCluster): boolean {

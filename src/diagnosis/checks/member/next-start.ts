@@ -62,15 +62,16 @@ export function startFindings(node: ExaminedNode, evidence: ClusterEvidence): re
     const text = `etcd on ${name} can't start, because ${platformOf(site.cluster).bootUnit} keeps exiting`;
     return [{ ...failingStarter(node, evidence), text }];
   }
-  return obstacles.map(({ kind, why, fix, command }) => {
+  return obstacles.map(({ kind, why, fix, command, choices = [] }) => {
     const text = `etcd on ${name} ${kind === 'version' ? 'must not be started' : state}, because ${why}`;
     const starterFails = report.unit.isStarterCrashing || report.unit.isStarterRefused;
     if (kind === 'starter' && starterFails) return { ...failingStarter(node, evidence), text };
     const finding = { kind: KIND_OF_OBSTACLE[kind], text, command: command && onNode(node, command) };
     if (kind === 'data') return { ...finding, ...howToSave(name) };
-    if (kind === 'limit')
-      return { ...finding, note: fix, choices: [seeSettings(node, site, 'To see where it is set')] };
-    return { ...finding, ...joinAdvice(fix, kind === 'settings' ? whereSettingsAre(node, evidence) : undefined) };
+    const onHost = choices.map(choice => offer(choice.purpose, onNode(node, choice.command)));
+    const limit = kind === 'limit' ? [seeSettings(node, site, 'To see where it is set')] : [];
+    const settings = kind === 'settings' ? whereSettingsAre(node, evidence) : undefined;
+    return { ...finding, ...joinAdvice({ note: fix, choices: [...limit, ...onHost] }, settings) };
   });
 }
 

@@ -1,5 +1,7 @@
 // Selects the log lines that explain why a member does not participate in the cluster.
 
+import type { Advice } from '../../../core/commands/advice.ts';
+import { offer } from '../../../core/commands/choice.ts';
 import { withoutNumbers } from '../../../facts/host/log/lines.ts';
 import { onNode } from '../../commands.ts';
 import type { Finding } from '../../finding.ts';
@@ -27,13 +29,13 @@ function isAbout(line: string, { id }: PlacedMember, { report }: ExaminedNode): 
 const LOST_PACKETS = /i\/o timeout|no route to host|network is unreachable/;
 
 /** Returns a guess about a member's network if all its peers, at least two, have logged that it fails to answer. */
-export function lossyNetwork(member: PlacedMember, node: ExaminedNode, evidence: ClusterEvidence): string | undefined {
+export function lossyNetwork(member: PlacedMember, node: ExaminedNode, evidence: ClusterEvidence): Advice | undefined {
   const peers = examinedMembers(evidence).filter(other => other.node !== node);
   const complains = ({ report }: ExaminedNode): boolean =>
     report.complaints.some(line => LOST_PACKETS.test(line) && isAbout(line, member, node));
   if (peers.length < 2 || !peers.every(peer => complains(peer.node))) return undefined;
-  const counters = onNode(node, 'ip -s link; tc -s qdisc');
-  return `the network of ${node.name} loses packets, because the connections of all its peers time out. To see them: ${counters}`;
+  const note = `the network of ${node.name} loses packets, because the connections of all its peers time out`;
+  return { note, choices: [offer('To see the lost packets', onNode(node, 'ip -s link; tc -s qdisc'))] };
 }
 
 /** Returns the errors in the member's own log, and the latest error that its peers logged about it. */

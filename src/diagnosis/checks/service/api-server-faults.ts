@@ -54,13 +54,14 @@ function oddOptions(server: ApiServerReport, working: readonly ApiServerReport[]
   if (!model) return undefined;
   const names = new Set([server, model].flatMap(({ options }) => [...(options?.keys() ?? [])]));
   const others = working.map(({ host }) => host).join(', ');
-  const differences = [...names]
-    .filter(name => STORAGE_OPTION.test(name))
-    .flatMap(name => {
-      const valueOn = ({ options }: ApiServerReport): string => options?.get(name) ?? 'not set';
-      const isOdd = valueOn(server) !== valueOn(model) && working.every(other => valueOn(other) === valueOn(model));
-      return isOdd ? [`--${name}: ${valueOn(server)} on ${server.host}, ${valueOn(model)} on ${others}`] : [];
-    });
+  const valueOn = ({ options }: ApiServerReport, name: string): string => options?.get(name) ?? 'not set';
+  const isOdd = (name: string): boolean =>
+    valueOn(server, name) !== valueOn(model, name) &&
+    working.every(other => valueOn(other, name) === valueOn(model, name));
+  const odd = [...names].filter(name => STORAGE_OPTION.test(name) && isOdd(name));
+  const differences = odd.map(
+    name => `--${name}: ${valueOn(server, name)} on ${server.host}, ${valueOn(model, name)} on ${others}`,
+  );
   if (differences.length === 0) return undefined;
   return {
     kind: 'api-server-fails',
@@ -68,7 +69,7 @@ function oddOptions(server: ApiServerReport, working: readonly ApiServerReport[]
     text: `the API server on ${server.host} ${server.isRunning ? 'is not ready' : 'does not run'}, and has other options for its storage than those that work`,
     evidence: [...quote(server), ...differences],
     note:
-      server.options?.has('encryption-provider-config') && differences[0]?.startsWith('--encryption-provider')
+      server.options?.has('encryption-provider-config') && odd[0]?.startsWith('encryption-provider')
         ? 'Repair what its error names, such as a missing file or a KMS plugin that does not run. Do not remove that option if objects were written with it, because they could not be read again'
         : `Give it the options of the others, in its manifest or unit: ${differences[0]}`,
   };

@@ -46,22 +46,20 @@ const FOREIGN_CALL = /cluster ID mismatch/i;
 const lastingErrors = (evidence: ClusterEvidence): readonly SharedError[] =>
   repeatedErrors(evidence).filter(({ isLasting }) => isLasting);
 
-export function foreignCallers(evidence: ClusterEvidence): readonly Finding[] {
+export function foreignCallers(evidence: ClusterEvidence): Finding | undefined {
   const [error] = lastingErrors(evidence).filter(({ text }) => FOREIGN_CALL.test(text));
   const [node] = error?.nodes ?? [];
-  if (!error || !node) return [];
+  if (!error || !node) return undefined;
   const port = URL.parse(evidence.cluster.members.find(one => one.node === node.name)?.peerUrls[0] ?? '')?.port;
   const callers = onNode(node, `ss -tn state all sport = :${port || 2380}`);
-  return [
-    {
-      kind: 'errors-logged',
-      text: 'an etcd of another cluster keeps calling the members, which turn it away and need nothing',
-      evidence: [describeRepeated(error)],
-      note: 'Stop that etcd, which may be left over from a former cluster',
-      choices: [offer("Its address is the one that is not a member's", callers)],
-      suspects: 'nothing',
-    },
-  ];
+  return {
+    kind: 'errors-logged',
+    text: 'an etcd of another cluster keeps calling the members, which turn it away and need nothing',
+    evidence: [describeRepeated(error)],
+    note: 'Stop that etcd, which may be left over from a former cluster',
+    choices: [offer("Its address is the one that is not a member's", callers)],
+    suspects: 'nothing',
+  };
 }
 
 export function loggedErrors(evidence: ClusterEvidence): readonly Finding[] {

@@ -194,7 +194,7 @@ export function slowPeers(evidence: ClusterEvidence): Finding | undefined {
       ...slow.map(one => describeDelays(one, peerDelays(one))),
       ...measuredIn(evidence).flatMap(({ member }) => loadOn(member, evidence)),
     ],
-    guess: 'a congested network, which `ping` between the members would confirm',
+    guess: 'a congested network, which ping between the members would confirm',
     ...joinAdvice(REDUCE_LOAD, AFTER_WINDOW),
   };
 }

@@ -17,7 +17,6 @@ import { type ClusterRule, isDown, onHost } from '../rule.ts';
 
 export const DAEMON_DOWN: ClusterRule = {
   id: 'runs/platform',
-  check: 'runs',
   finds: { 'platform-down': "BCM's CMDaemon does not answer. The members that were seen last are examined instead." },
   needs: ['platformProblem'],
   find({ platformProblem, site }) {
@@ -30,7 +29,6 @@ export const DAEMON_DOWN: ClusterRule = {
 
 export const CONTACT_LOST: ClusterRule = {
   id: 'runs/contact',
-  check: 'runs',
   finds: { 'contact-lost': 'BCM lists a node as DOWN that answers over ssh.' },
   needs: [],
   find: ({ nodes }) =>
@@ -46,7 +44,6 @@ export const CONTACT_LOST: ClusterRule = {
 
 export const ROLE_ON_CATEGORY: ClusterRule = {
   id: 'membership/category',
-  check: 'membership',
   finds: { 'role-on-category': 'A category gives the role that runs etcd to nodes on which no member has joined.' },
   needs: ['role'],
   explains: { kinds: ['cluster-apart', 'removed-member-runs', 'option-wrong', 'cannot-start'] },
@@ -68,7 +65,6 @@ export const ROLE_ON_CATEGORY: ClusterRule = {
 
 export const AWAITS_RESTORE = onHost({
   id: 'member/awaits-restore',
-  check: 'members',
   finds: { 'awaits-restore': 'A member was stopped and copied, as by `backup-member`, and the copy is not stale.' },
   needs: ['stoppedForBackup', 'role'],
   explains: { rules: ['member/loss', 'member/stopped', ...LAST_RESORTS] },
@@ -117,7 +113,6 @@ export const OUTSIDE_OVERLAY = serving({
 
 export const COPY_NOT_PUT_BACK: ClusterRule = {
   id: 'member/copy',
-  check: 'members',
   finds: {
     'awaits-restore':
       "There is no quorum, and one of at most two members is empty, but has a copy from section 7.1 of the vendor's article.",

@@ -2,7 +2,7 @@
 
 import { posix } from 'node:path';
 import { offer } from '../../../core/commands/choice.ts';
-import { onNode, shellCommand } from '../../../core/manual-steps.ts';
+import { onNode } from '../../../core/manual-steps.ts';
 import { isLoopbackHost } from '../../../core/survey/loopback.ts';
 import { isStarted } from '../../../etcd/model/cluster.ts';
 import { tcpUrlsIn } from '../../../etcd/model/restart/listen-clash.ts';
@@ -29,7 +29,8 @@ export const POD_OBSTACLES: readonly MemberRule[] = [
     id: 'node/options/manifest-copy',
     finds: { 'option-wrong': "A copy of etcd's manifest lies in the folder from which the kubelet runs every file." },
     needs: [],
-    find: ({ node }) => (node.report.unit.copies ?? []).map(copy => manifestCopy(node, copy)),
+    find: ({ node }) =>
+      (node.report.unit.copies ?? []).map(copy => controlPlane.manifestCopy('option-wrong', 'etcd', node, copy)),
   }),
 ];
 
@@ -71,7 +72,6 @@ export const POD_THREATS: readonly MemberRule[] = [
 
 export const REINSTALLED = onHost({
   id: 'member/reinstalled',
-  check: 'members',
   finds: {
     'data-gone':
       "Neither the member's data nor its manifest are left on its node, as after a reinstallation or `kubeadm reset`.",
@@ -115,12 +115,6 @@ export const CONTROL_PLANE_RULES: readonly ClusterRule[] = [
   },
 ];
 
-const manifestCopy = (node: ExaminedNode, copy: string): Finding => ({
-  kind: 'option-wrong',
-  text: `the kubelet on ${node.name} may run etcd from ${copy}, because it takes every file in that folder for a manifest`,
-  command: onNode(node, shellCommand(['mv', copy, '/root/'])),
-});
-
 /** Returns a finding if a unit runs the member on a node where a static pod is meant to. */
 function outsidePod(node: ExaminedNode): Finding | undefined {
   const groups = node.nextStart?.facts.controlGroups ?? [];
@@ -149,7 +143,7 @@ function endedEarly(kind: FindingKind, node: ExaminedNode): Finding | undefined 
     kind,
     text: `the container of etcd on ${node.name} was ended after ${ageOf(unit.endedAfterMs)}, although its manifest did not change`,
     evidence: [`on ${node.name}: ${probes.map(probe => probe.join('=')).join(', ') || 'the pod has no probe'}`],
-    guess: 'its livenessProbe or startupProbe fails, which the events in `kubectl describe pod` would confirm',
+    guess: 'its livenessProbe or startupProbe fails, which the events of the pod would confirm',
     note: 'If somebody stopped it, this ends once it has run twice as long, and in ten minutes at most',
     suspects: 'member',
   };

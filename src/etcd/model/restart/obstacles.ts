@@ -15,9 +15,13 @@ export interface StartObstacle {
   readonly fix: string;
   /** A shell command that fixes the problem when run on the host. */
   readonly command?: string;
+  /** Further shell commands for the host, which show the problem or complete the fix. */
+  readonly choices?: readonly { readonly purpose: string; readonly command: string }[];
   /** The file that is missing or unusable. */
   readonly path?: string;
 }
+
+const THEN_RELOAD = [{ purpose: 'Then', command: 'systemctl daemon-reload' }];
 
 /** Returns the settings on disk, which take effect after a reboot at the latest. */
 export const writtenSettings = ({ afterReload, nextStart }: HostSettings): EtcdSettings | undefined =>
@@ -70,12 +74,12 @@ function endlessStart({ properties }: StartConditions, { program }: EtcdSettings
   const isDirect = properties.get('ExecStart') === program;
   if (!UNSUITABLE_TYPES.includes(type) || !isDirect || !/^[1-9]/.test(timeout)) return [];
   const why = `its unit has Type=${type}, so systemd never sees the start succeed, and ends etcd after ${timeout}`;
-  return [{ kind: 'limit', why, fix: 'set Type=notify, and run `systemctl daemon-reload`' }];
+  return [{ kind: 'limit', why, fix: 'set Type=notify', choices: THEN_RELOAD }];
 }
 
 function harmfulHook({ harmfulHook: why }: StartConditions): readonly StartObstacle[] {
   if (why === undefined) return [];
-  return [{ kind: 'limit', why, fix: 'take that command out of the unit, and run `systemctl daemon-reload`' }];
+  return [{ kind: 'limit', why, fix: 'take that command out of the unit', choices: THEN_RELOAD }];
 }
 
 export function deletedData({ deleted }: StartFacts): readonly StartObstacle[] {
@@ -89,8 +93,10 @@ export function deletedData({ deleted }: StartFacts): readonly StartObstacle[] {
 function stoppedStarter(conditions: StartConditions | undefined): readonly StartObstacle[] {
   const unit = conditions?.stoppedStarter;
   if (unit === undefined) return [];
-  const fix = `start ${unit}. If it does not stay up, \`journalctl -u ${unit} -n 30\` shows why`;
-  return [{ kind: 'starter', why: `${unit} does not run`, fix, command: `systemctl start ${unit}` }];
+  const choices = [{ purpose: 'If it does not stay up, see why', command: `journalctl -u ${unit} -n 30` }];
+  return [
+    { kind: 'starter', why: `${unit} does not run`, fix: `start ${unit}`, choices, command: `systemctl start ${unit}` },
+  ];
 }
 
 function missingRuntime({ missingRuntime: runtime }: StartFacts): readonly StartObstacle[] {
@@ -148,7 +154,8 @@ function unusableFiles(facts: StartFacts, { user }: StartConditions, settings: E
     found.push({
       kind: 'file',
       why: `${label(path)} is protected by a passphrase, which etcd cannot ask for`,
-      fix: `replace it by the plain key, which \`${shellCommand(['openssl', 'pkey', '-in', path])}\` prints`,
+      fix: 'replace it by the plain key',
+      choices: [{ purpose: 'To print that', command: shellCommand(['openssl', 'pkey', '-in', path]) }],
     });
   for (const path of facts.unexecutable)
     found.push({
@@ -183,7 +190,7 @@ function unusableFiles(facts: StartFacts, { user }: StartConditions, settings: E
       kind: 'file',
       path: frozen,
       why: `${frozen} is immutable or on a read-only file system`,
-      fix: 'make it writable, with `chattr -i` or by mounting it again',
+      fix: 'make it writable, by removing its immutable flag or by mounting it again',
     });
   return found;
 }
@@ -201,7 +208,11 @@ function deniedAccess(
     (directory): StartObstacle => ({
       kind: 'file',
       why: `its user, ${user}, may not enter ${directory}, and so cannot reach ${[...facts.unreadable, ...facts.unwritable].find(path => isBelow(path, directory))}`,
-      fix: `let ${user} enter it, as with \`${shellCommand(['setfacl', '-m', `u:${user}:x`, directory])}\`, or with \`${shellCommand(['chmod', 'a+x', directory])}\` if all users may`,
+      fix: `let ${user} enter it`,
+      choices: [
+        { purpose: 'For that user only', command: shellCommand(['setfacl', '-m', `u:${user}:x`, directory]) },
+        { purpose: 'If all users may', command: shellCommand(['chmod', 'a+x', directory]) },
+      ],
     }),
   );
   const unreadable = facts.unreadable.filter(isVisible);
@@ -209,7 +220,8 @@ function deniedAccess(
     found.push({
       kind: 'file',
       why: `its user, ${user}, may not read ${unreadable.join(', ')}`,
-      fix: `give ${user} access; \`${shellCommand(['namei', '-l', ...unreadable])}\` shows the owners and modes`,
+      fix: `give ${user} access`,
+      choices: [{ purpose: 'To see the owners and modes', command: shellCommand(['namei', '-l', ...unreadable]) }],
     });
   const unwritable = facts.unwritable.find(isVisible);
   if (unwritable === undefined) return found;
@@ -251,7 +263,8 @@ function lockedBy(holder: LockingProcess | undefined, file: string): readonly St
     {
       kind: 'file',
       why,
-      fix: `let that process finish, or end it; \`systemctl status ${pid}\` on that node shows what runs it`,
+      fix: 'let that process finish, or end it',
+      choices: [{ purpose: 'To see what runs it', command: `systemctl status ${pid}` }],
     },
   ];
 }
