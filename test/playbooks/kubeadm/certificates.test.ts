@@ -56,7 +56,7 @@ test('without control_plane=true, the run and status name the Kubernetes certifi
   const run = await runOn(cluster, 'renew-certificate', {}, { allow: ['unseen'] });
   expect(said(run)).toBe('');
   expect(JSON.stringify(run.events)).toMatch(
-    /apiserver, admin\.conf\. To renew them: quorate run renew-certificate -e control_plane=true/,
+    /apiserver, admin\.conf\. To renew them:\\n {2}quorate run renew-certificate -e control_plane=true/,
   );
   expect(await kindsFound(cluster)).toContain('kubernetes-certificate-expired');
 });

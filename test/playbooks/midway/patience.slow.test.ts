@@ -190,7 +190,7 @@ describe.each(['systemd', 'kubeadm'])('under %s, if the route to a node is lost 
   test('migrate-member says what is left to do on a node that stays away', async () => {
     const { error, events } = await removeWithLoss(Infinity, 'migrate-member', { from: 'node003', to: 'node004' });
     expect(error).toBeUndefined();
-    expect(JSON.stringify(events)).toContain('When it is back: quorate run remove-member -e node=node003');
+    expect(JSON.stringify(events)).toContain('When it is back:\\n  quorate run remove-member -e node=node003');
   });
 
   test('a resume goes on without a node that stays away, and says what is left to do', async () => {
@@ -198,7 +198,7 @@ describe.each(['systemd', 'kubeadm'])('under %s, if the route to a node is lost 
     const { error, events } = await resume();
     expect(error).toBeUndefined();
     expect(cluster.healthyVoters).toHaveLength(2);
-    expect(JSON.stringify(events)).toContain('When it is back: quorate run remove-member -e node=node003');
+    expect(JSON.stringify(events)).toContain('When it is back:\\n  quorate run remove-member -e node=node003');
   });
 });
 
