@@ -8,7 +8,7 @@ import { commandLine } from '../io/command-line.ts';
 import type { Io } from '../io/io.ts';
 import { machineOf } from '../project/machine.ts';
 import { acceptanceOf, changesSinceStart, editsOf } from '../project/run/changed-files.ts';
-import { hasFixedInputs, type Recorded } from '../project/run/inputs-again.ts';
+import { noteOnInputs, type Recorded } from '../project/run/inputs-again.ts';
 import { changedAmong } from '../project/run/local-files.ts';
 import { asBegunIn, type Replanned } from '../project/run/plan-again.ts';
 import { inventoryReader, type RunParts, runDeps } from '../project/run/run-deps.ts';
@@ -48,7 +48,7 @@ export function depsOf(
     resume: commandLine(io, ['resume', id], options, resumeOptions),
     undoCommand: commandLine(io, ['undo', id]),
     recordedRun: startingAt(recordedRun, plan, answers),
-    hasCorrectableInputs: Object.keys(about.inputs).length > 0 && !hasFixedInputs({ id, about, command }),
+    noteOnInputs: noteOnInputs({ id, about, command }),
   });
   const there = asBegunIn(io, about);
   return { ...deps, machine: machineOf(there), readInventory: inventoryReader(there, plan, about.options) };

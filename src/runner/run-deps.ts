@@ -154,8 +154,8 @@ export interface RunDeps {
   readonly acceptedEdits?: Extract<RunEvent, { type: 'edits-accepted' }> | undefined;
   /** Returns a stamp for each local file that tasks have read, by which a resume notices an edit. Never throws. */
   readonly stampLocalFiles?: (() => Promise<Readonly<Record<string, string>>>) | undefined;
-  /** True if the run has inputs from the command line, and a resume may change them. */
-  readonly hasCorrectableInputs?: boolean;
+  /** Says which inputs a resume needs again, or that it may correct them. */
+  readonly noteOnInputs?: string | undefined;
   readonly owedHandlers?: OwedHandlers | undefined;
   /**
    * True if the last run that changed a membership used the same playbook and inputs, so that this one may finish its

@@ -98,7 +98,7 @@ describe('the confirmation prompt', () => {
       stderr: expect.stringMatching(/only by its name.*ticket = "••••••"/s),
     });
     expect(exists('begun')).toBe(false);
-    expect(await atTerminal('quorate resume last --yes --allow unseen').exitCode).toBe(0);
+    expect(await atTerminal('quorate resume last -e ticket=CHG-7 --yes --allow unseen').exitCode).toBe(0);
   });
 
   test.each(['| tee log', '> log 2>&1'])(

@@ -34,7 +34,7 @@ describe('the command that is suggested at the end of a run', () => {
     const options = { extraVars: ['@more.yml', 'nodes=a', 'token=hunter22', '{"token":"hunter22"}'] };
     const suggested = await suggestionsFor(outside(), 'r1', { ...begun, options: {} }, options);
     expect(suggested).toEqual({
-      again: `quorate run site.yml -e @more.yml -e nodes=a -e etcd_cluster=second -e '{"size":3}'`,
+      again: `quorate run site.yml -e @more.yml -e nodes=a -e etcd_cluster=second -e '{"size":3}' -e 'token=…'`,
       prefix: '',
       run: expect.objectContaining({ playbook: 'site.yml' }),
       details: 'quorate runs show r1',

@@ -1,6 +1,5 @@
 import type { RunCommandOptions } from '../../core/run-options.ts';
 import { runId, takeRunLocks } from '../../history/new-run.ts';
-import { usesShippedPlaybook } from '../../history/recorded-files.ts';
 import { earlierRuns } from '../../history/recorded-runs.ts';
 import { shareState } from '../../history/shared-state.ts';
 import { trustedStateDirectory, withStateDirectory } from '../../history/state.ts';
@@ -10,6 +9,7 @@ import { isShippedFile } from '../../io/playbook-paths.ts';
 import { checkProcedure } from '../../project/check-procedure.ts';
 import { planOf } from '../../project/plan.ts';
 import { prepareRun } from '../../project/read-conventions.ts';
+import { noteOnInputs } from '../../project/run/inputs-again.ts';
 import { withOpenedConnections } from '../../project/run/left-records.ts';
 import { withStampedFiles } from '../../project/run/local-files.ts';
 import { owedHandlersOf } from '../../project/run/owed-handlers.ts';
@@ -76,7 +76,7 @@ export async function runCommand(process: Io, name: string, given: RunCommandOpt
       ),
       resume: journal && commandLine(io, ['resume', id]),
       undoCommand: journal && commandLine(io, ['undo', id]),
-      hasCorrectableInputs: Object.keys(about.inputs).length > 0 && !usesShippedPlaybook(about),
+      noteOnInputs: noteOnInputs({ id, about, command: 'resume' }),
       owedHandlers: await owedHandlersOf(io, state, id, loaded),
     });
     const watched = journal ? withStampedFiles(deps, io.cwd, loaded.files) : deps;

@@ -3,7 +3,6 @@ import type { WrittenChoice } from '../../core/commands/choice.ts';
 import type { RunResult, StampedEvent } from '../../core/event.ts';
 import { refusalsOf } from '../../core/guard.ts';
 import { isMap } from '../../core/value.ts';
-import { MASK } from '../../runner/journal/masking/mask.ts';
 import type { JournalContents } from '../../runner/journal/read.ts';
 import { listedInputs } from '../../runner/recovery/earlier-runs/earlier-run.ts';
 import { recordedEnding } from '../output/ending/ending.ts';
@@ -90,7 +89,6 @@ function factsOf(journal: JournalContents, hasEnded: boolean): RunReport['facts'
     ...Object.entries(listedInputs(journal)).map(
       ([name, value]) => `${name}=${typeof value === 'string' ? value : JSON.stringify(value)}`,
     ),
-    ...about.secrets.map(name => `${name}=${MASK}`),
   ];
   const readings = events.filter(event => event.type === 'membership');
   const [before, after] = [readings[0], readings.at(-1)].map(

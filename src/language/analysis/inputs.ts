@@ -24,8 +24,6 @@ export interface Inputs {
   readonly files?: readonly string[];
   /** For each input that comes from one of these files, that file. */
   readonly fileOf?: Readonly<Record<string, string>>;
-  /** The inputs that were typed at a prompt without an echo. */
-  readonly hiddenAnswers?: readonly string[];
   /** True if the inputs come from a journal. A node that has since left the inventory must not prevent the resume. */
   readonly isRecorded?: true;
 }

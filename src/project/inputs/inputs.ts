@@ -12,6 +12,11 @@ import { parsePairs } from '../../language/syntax/free-form.ts';
 import { isEncrypted } from '../../language/syntax/vault.ts';
 import { parseYaml } from '../../language/syntax/yaml.ts';
 
+const PLACEHOLDER = '…';
+
+/** Returns the value of `-e` with which a suggested command names an input whose value is not shown. */
+export const withPlaceholder = (name: string): string => `${name}=${PLACEHOLDER}`;
+
 /**
  * Parses the values of `-e`: `name=value`, several of these, `@FILE` or a JSON object. Later values win. Each invalid
  * one is a diagnostic.
@@ -86,6 +91,7 @@ async function readInput(io: Pick<Io, 'cwd' | 'vault'>, text: string): Promise<G
   if (text.startsWith('{')) return objectIn(io, text, 'the JSON of -e');
   // As in Ansible, `-e "$MORE"` sets nothing if that variable is empty.
   const pairs = text.trim() === '' ? [] : pairsIn(text);
+  if (pairs?.some(([, value]) => value === PLACEHOLDER)) return `-e ${text} needs your value in place of the dots`;
   return pairs ? { values: Object.fromEntries(pairs), text } : `-e ${text} gives no value`;
 }
 

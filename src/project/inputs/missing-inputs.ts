@@ -22,13 +22,11 @@ export async function promptForInputs(
 ): Promise<Inputs> {
   if (!canAsk(io)) return inputs;
   const values: Record<string, Json> = { ...inputs.values };
-  const hiddenAnswers = [...(inputs.hiddenAnswers ?? [])];
   for (const param of plays.flatMap(play => play.params)) {
     if (Object.hasOwn(values, param.name)) continue;
     if (param.prompt) {
       const typed = await promptedValue(io, param, param.prompt);
       if (typed !== undefined) values[param.name] = typed;
-      if (typed !== undefined && param.prompt.isHidden) hiddenAnswers.push(param.name);
       continue;
     }
     if (param.default) continue;
@@ -47,7 +45,7 @@ export async function promptForInputs(
       io.out.write(`  ${name} ${secret && typed !== '' ? 'does not match its schema' : visibleLine(fault)}\n`);
     }
   }
-  return { ...inputs, values, hiddenAnswers };
+  return { ...inputs, values };
 }
 
 /** Removes `-e name=` from a hint, because only the value is typed at a prompt. */

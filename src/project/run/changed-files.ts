@@ -129,11 +129,12 @@ export async function acceptanceOf(
 ): Promise<Extract<RunEvent, { type: 'edits-accepted' }>> {
   const there = { ...io, cwd: about.cwd };
   const inventory = { ...maskOf(loaded, io).apply(inventoryOf(loaded.inventory)), origin: about.inventory.origin };
+  const { typedDigest: _, ...inputs } = await recordedInputsOf(there, loaded);
   return {
     type: 'edits-accepted',
     files: Object.fromEntries(differences.flatMap(one => (one.kind === 'file' ? [[one.name, one.after]] : []))),
     ...(differences.some(({ kind }) => kind === 'hosts') && { inventory }),
-    ...(await recordedInputsOf(there, loaded)),
+    ...inputs,
     variables: recordVariables(variablesOf(there, loaded), id),
   };
 }

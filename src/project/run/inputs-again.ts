@@ -3,13 +3,16 @@
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import type { Outcome } from '../../core/diagnostic.ts';
+import { type ResumeCommandOptions, resumeOptions } from '../../core/run-options.ts';
+import { joinWithAnd } from '../../core/units/lists.ts';
 import { usesShippedPlaybook } from '../../history/recorded-files.ts';
 import { ask } from '../../io/ask.ts';
 import { commandLine } from '../../io/command-line.ts';
 import type { Io } from '../../io/io.ts';
 import type { Inputs } from '../../language/analysis/inputs.ts';
 import type { RunMetadata } from '../../runner/journal/format.ts';
-import { readInputs } from '../inputs/inputs.ts';
+import { withAnswers } from '../../runner/recovery/resume/advice/way.ts';
+import { readInputs, withPlaceholder } from '../inputs/inputs.ts';
 
 export interface Recorded {
   readonly id: string;
@@ -21,11 +24,20 @@ export interface Recorded {
 export const hasFixedInputs = ({ about, command }: Recorded): boolean =>
   command === 'undo' || usesShippedPlaybook(about);
 
+/** Returns what the end of a run says about the inputs of a resume. */
+export function noteOnInputs(recorded: Recorded): string | undefined {
+  const { inputs, secrets } = recorded.about;
+  if (secrets.length > 0) return `The resume asks for ${joinWithAnd(secrets)} again, or takes -e NAME=VALUE`;
+  if (hasFixedInputs(recorded) || Object.keys(inputs).length === 0) return undefined;
+  return 'To correct an input, add -e NAME=VALUE to the resume';
+}
+
 type Layer = Pick<Inputs, 'values' | 'written' | 'fileOf'>;
 
-/** `extraVars` are the values of this command's `-e`. */
-export async function inputsAgain(io: Io, recorded: Recorded, extraVars: readonly string[]): Promise<Outcome<Inputs>> {
-  const { id, about } = recorded;
+export async function inputsAgain(io: Io, recorded: Recorded, options: ResumeCommandOptions): Promise<Outcome<Inputs>> {
+  const { id, about, command } = recorded;
+  const { extraVars = [] } = options;
+  const line = withAnswers(commandLine(io, [command, id], options, resumeOptions), options);
   const there = { ...io, cwd: about.cwd };
   const files = (about.inputFiles ?? []).filter(word => existsSync(resolve(about.cwd, word.slice(1))));
   const inFiles = await readInputs(there, files);
@@ -39,23 +51,22 @@ export async function inputsAgain(io: Io, recorded: Recorded, extraVars: readonl
     typed.value,
   ]);
   const values = { ...inputs.values };
+  const missing: string[] = [];
   for (const name of about.secrets.filter(one => !Object.hasOwn(values, one))) {
-    const answer = await ask(io, `${name} (secret, not kept in the journal): `, { secret: true });
-    if (answer !== undefined) values[name] = answer;
-    else {
-      diagnostics.push({
-        code: 'missing-input',
-        severity: 'error',
-        message: `the input \`${name}\` is secret or came from a pipe, so the journal does not keep it`,
-        hint: `give the input again: ${commandLine(io, ['resume', id])} -e ${name}=…`,
-      });
-    }
+    const answer = await ask(io, `${name} (not kept in the journal, and not shown): `, { secret: true });
+    if (answer === undefined) missing.push(name);
+    else values[name] = answer;
   }
-  const origins = {
-    files: [...files, ...(typed.value.files ?? [])],
-    hiddenAnswers: about.secrets.filter(name => !inputs.fileOf[name]),
-  };
-  return { value: { ...inputs, ...origins, values, source: typed.value.source, isRecorded: true }, diagnostics };
+  if (missing.length > 0) {
+    diagnostics.push({
+      code: 'missing-input',
+      severity: 'error',
+      message: `the journal does not keep the value of ${joinWithAnd(missing.map(name => `\`${name}\``))}`,
+      hint: `give the run's values again: ${withAnswers(line, { correctedInputs: missing.map(withPlaceholder) })}`,
+    });
+  }
+  const origins = { files: [...files, ...(typed.value.files ?? [])], source: typed.value.source };
+  return { value: { ...inputs, ...origins, values, isRecorded: true }, diagnostics };
 }
 
 /** Names files from the folder in which the run began. One that the run has already keeps its precedence. */

@@ -24,7 +24,7 @@ import { INPUTS } from './run-variables.ts';
 import { inputWords } from './suggestions.ts';
 
 export interface Replanned extends LoadedPlan {
-  /** The values of `-e` that give those of the command line again, without the secret ones. */
+  /** The values of `-e` that give those of the command line again, as far as they may be shown. */
   readonly inputWords: readonly string[];
 }
 
@@ -48,7 +48,7 @@ export async function planAgain(
   const { extraVars = [] } = options;
   if (!options.acceptChanges && printMissingFiles(io, recorded, options)) return exit.refused;
   const there = asBegunIn(io, about);
-  const inputs = await inputsAgain(io, recorded, extraVars);
+  const inputs = await inputsAgain(io, recorded, options);
   if (!inputs.value || hasErrors(inputs.diagnostics)) {
     await printDiagnostics(io, inputs.diagnostics);
     return exit.invalid;
@@ -64,16 +64,15 @@ export async function planAgain(
     await printDiagnostics(io, forbidden);
     return exit.invalid;
   }
-  const { inputs: kept } = await recordedInputsOf(there, loaded);
-  const typed =
-    (
-      await readInputs(
-        io,
-        extraVars.filter(word => !word.startsWith('@')),
-      )
-    ).value?.values ?? {};
-  const corrected = Object.entries(kept).filter(([name]) => Object.hasOwn(typed, name));
-  return { ...loaded, inputWords: await inputWords(io, extraVars, Object.fromEntries(corrected)) };
+  const now = await recordedInputsOf(there, loaded);
+  const typedWords = extraVars.filter(word => !word.startsWith('@'));
+  const typed = (await readInputs(io, typedWords)).value?.values ?? {};
+  const corrected = {
+    inputs: Object.fromEntries(Object.entries(now.inputs).filter(([name]) => Object.hasOwn(typed, name))),
+    // The next resume asks for the others by itself.
+    secrets: now.secrets.filter(name => !about.secrets.includes(name)),
+  };
+  return { ...loaded, inputWords: await inputWords(io, extraVars, corrected) };
 }
 
 /**
@@ -96,7 +95,7 @@ function printMissingFiles(io: Io, { id, about, command }: Recorded, options: Re
 }
 
 function forbiddenChanges(io: Io, recorded: Recorded, loaded: LoadedPlan): readonly Diagnostic[] {
-  const secrets = new Set([...secretInputsOf(io, loaded), ...recorded.about.secrets]);
+  const secrets = secretInputsOf(io, loaded);
   const changed = variablesChangedSince(io, recorded, loaded).filter(
     ({ source, name }) => source === INPUTS && !secrets.has(name),
   );

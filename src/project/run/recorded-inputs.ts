@@ -1,35 +1,54 @@
-// Decides which inputs the journal keeps, and which the output shows. The journal keeps a value that a resume could not
-// get again: one that was typed on the command line, and is not secret. Of `-e @FILE`, it keeps only the name.
+// Decides which inputs the journal keeps, and which the output shows. As under Ansible, neither has the value of a
+// variable that `-e` or a prompt has set. A resume reads the files of `-e @FILE` again, and asks for the other values.
 
 import { stat } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
+import type { Inventory } from '../../core/inventory.ts';
 import type { Json } from '../../core/value.ts';
 import type { Io } from '../../io/io.ts';
 import { isShippedFile } from '../../io/playbook-paths.ts';
 import { INPUT_FILES, type RunMetadata } from '../../runner/journal/format.ts';
 import { MASK } from '../../runner/journal/masking/mask.ts';
+import { saltedDigest } from '../../runner/journal/salted-digest.ts';
 import { type LoadedPlan, maskOf } from './loaded-plan.ts';
 import { isVolatile } from './local-files.ts';
 
-export type RecordedInputs = Required<Pick<RunMetadata, 'inputs' | 'writtenInputs' | 'inputFiles' | 'secrets'>>;
+export type RecordedInputs = Required<
+  Pick<RunMetadata, 'inputs' | 'writtenInputs' | 'inputFiles' | 'secrets' | 'typedDigest'>
+>;
 
 export async function recordedInputsOf(io: Io, loaded: LoadedPlan): Promise<RecordedInputs> {
-  const { values, written = {}, files = [], fileOf = {}, hiddenAnswers = [] } = loaded.inputs;
+  const { values, written = {}, files = [], fileOf = {} } = loaded.inputs;
   const secrets = secretInputsOf(io, loaded);
+  const declared = declaredInputs(loaded, () => true);
   // The inputs of a shipped playbook name nodes and folders, which `status` and later runs look up.
   const ofShipped = declaredInputs(loaded, path => isShippedFile(io, path));
-  const isKept = (name: string): boolean =>
-    !secrets.has(name) && !hiddenAnswers.includes(name) && (!Object.hasOwn(fileOf, name) || ofShipped.has(name));
+  const isKept = (name: string): boolean => {
+    if (secrets.has(name)) return false;
+    if (Object.hasOwn(fileOf, name)) return ofShipped.has(name);
+    return declared.has(name) || name === 'etcd_cluster' || revealsNothing(values[name], loaded.inventory);
+  };
   const withheld = Object.keys(values).filter(name => !isKept(name));
   const isNeeded = (file: string): boolean => ofShipped.size === 0 || withheld.some(name => fileOf[name] === file);
   const inputFiles = await inputFilesAmong(io, files.filter(isNeeded));
+  const typed = withheld.filter(name => !inputFiles.includes(fileOf[name] ?? ''));
+  const ofJob = typed.filter(name => !secrets.has(name)).map(name => JSON.stringify([name, values[name]]));
+  const playbook = resolve(io.cwd, loaded.plan.source.name);
   return {
     inputs: Object.fromEntries(Object.entries(values).filter(([name]) => isKept(name))),
     writtenInputs: Object.fromEntries(Object.entries(written).filter(([name]) => isKept(name))),
     inputFiles,
-    secrets: withheld.filter(name => !inputFiles.includes(fileOf[name] ?? '')),
+    secrets: typed,
+    typedDigest: ofJob.length === 0 ? '' : saltedDigest(ofJob.sort().join(), playbook),
   };
+}
+
+/** True for a switch, and for names of hosts and groups, which the journal has anyway. */
+function revealsNothing(value: Json | undefined, { hosts, groups }: Inventory): boolean {
+  if (typeof value === 'boolean') return true;
+  if (typeof value !== 'string') return false;
+  return /^(?:true|false|yes|no)$/i.test(value) || value.split(',').every(name => hosts.has(name) || groups.has(name));
 }
 
 /** Returns the inputs that are secret, or that contain a secret, as a URL with a password does. */

@@ -48,7 +48,7 @@ type Shared =
   | 'repeated'
   | 'owedHandlers'
   | 'acceptedEdits'
-  | 'hasCorrectableInputs';
+  | 'noteOnInputs';
 
 /** The parts that differ between the commands that run a plan. */
 export interface RunParts extends Pick<RunDeps, Shared> {

@@ -42,7 +42,7 @@ export function maskedFilesOf(io: Io, loaded: LoadedPlan): readonly (readonly [p
   return [...loaded.files].map(([path, text]) => [portablePath(io, path), mask.apply(text)]);
 }
 
-export function variablesOf(io: Io, { files, inventory, inputs }: LoadedPlan): Variables {
+export function variablesOf(io: Io, { files, inventory, inputs, playbook }: LoadedPlan): Variables {
   // Each edit of an encrypted file changes the encrypted form of all its values.
   const decrypted = (path: string): string | undefined => {
     const stored = io.vault && readText(io)(path);
@@ -51,7 +51,13 @@ export function variablesOf(io: Io, { files, inventory, inputs }: LoadedPlan): V
   const texts = [...files, ...(inventory.varsFiles ?? [])].map(
     ([path, text]) => [portablePath(io, path), decrypted(path) ?? text] as const,
   );
-  return variablesIn({ files: texts, hosts: [...inventory.hosts.values()], inputs: inputs.values });
+  // A prompt of a resume gives plain text. That makes no difference only where `params` declares the type.
+  const declared = new Set(playbook.plays.flatMap(play => play.params.map(({ name }) => name)));
+  const given = Object.entries(inputs.values).map(([name, value]) => {
+    if (!declared.has(name)) return [name, inputs.written?.[name] ?? JSON.stringify(value)];
+    return [name, typeof value === 'string' ? value : JSON.stringify(value)];
+  });
+  return variablesIn({ files: texts, hosts: [...inventory.hosts.values()], inputs: Object.fromEntries(given) });
 }
 
 /** Returns a path that is valid from any working directory, and for a shipped playbook also on another machine. */

@@ -26,10 +26,7 @@ export interface VariableSources {
 
 export function variablesIn({ files, hosts, inputs }: VariableSources): Variables {
   const ofFiles = [...files].filter(([path, text]) => !isPlaybookText(path, text));
-  // A secret that is typed at the prompt of a resume is always a string.
-  const given = Object.entries(inputs).map(
-    ([name, value]) => [name, typeof value === 'string' ? value : JSON.stringify(value)] as const,
-  );
+  const given = Object.entries(inputs).map(([name, value]) => [name, JSON.stringify(value)] as const);
   return new Map([
     ...ofFiles.map(([path, text]) => [path, variablesOfFile(path, text)] as const),
     [INVENTORY, variablesOfHosts(hosts)],

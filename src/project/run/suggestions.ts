@@ -4,20 +4,19 @@ import { commandLine, withStateDirectory } from '../../io/command-line.ts';
 import type { Io } from '../../io/io.ts';
 import type { RunMetadata } from '../../runner/journal/format.ts';
 import type { Suggestions } from '../../runner/run-deps.ts';
-import { readInputs } from '../inputs/inputs.ts';
+import { readInputs, withPlaceholder } from '../inputs/inputs.ts';
 import { inputFilesAmong } from './recorded-inputs.ts';
 
-/**
- * Returns the commands to suggest for the run `id`, with its original options. They contain no secrets, because secret
- * inputs are asked for again.
- */
+type GivenInputs = Pick<RunMetadata, 'inputs' | 'secrets'>;
+
+/** Returns the commands to suggest for the run `id`, with its original options. */
 export async function suggestionsFor(
   io: Pick<Io, 'env' | 'cwd'>,
   id: string,
-  { playbook, inputs, inputFiles = [] }: Pick<RunMetadata, 'playbook' | 'inputs' | 'inputFiles'>,
+  { playbook, inputs, secrets, inputFiles = [] }: GivenInputs & Pick<RunMetadata, 'playbook' | 'inputFiles'>,
   asked: RunCommandOptions,
 ): Promise<Suggestions> {
-  const extraVars = await inputWords(io, asked.extraVars ?? inputFiles, inputs);
+  const extraVars = await inputWords(io, asked.extraVars ?? inputFiles, { inputs, secrets });
   return {
     again: commandLine(io, ['run', playbook], { ...asked, extraVars }, runOptions),
     run: {
@@ -30,14 +29,11 @@ export async function suggestionsFor(
   };
 }
 
-/**
- * Returns `-e` options for the inputs: files by their name, all others by their value, including values typed at a
- * prompt.
- */
+/** Returns `-e` options for the inputs: files by their name, and a placeholder for each value that is not kept. */
 export async function inputWords(
   io: Pick<Io, 'env' | 'cwd'>,
   given: readonly string[],
-  inputs: RunMetadata['inputs'],
+  { inputs, secrets }: GivenInputs,
 ): Promise<readonly string[]> {
   const files = await inputFilesAmong(io, given);
   const inFiles = (await readInputs(io, files)).value?.values ?? {};
@@ -47,5 +43,6 @@ export async function inputWords(
     ...others.map(([name, value]) =>
       typeof value === 'string' ? `${name}=${value}` : JSON.stringify({ [name]: value }),
     ),
+    ...secrets.map(withPlaceholder),
   ];
 }

@@ -33,7 +33,7 @@ export interface RunMetadata {
   readonly semantics?: 'ansible' | 'quorate';
   /** The settings from Ansible's configuration and flags. */
   readonly settings?: { readonly [name: string]: string };
-  /** The inputs, except secret ones. Since format 14, only a shipped playbook has those of `-e @FILE` here. */
+  /** The inputs that `recordedInputsOf` keeps. Before format 14, these are all but the secret ones. */
   readonly inputs: { readonly [name: string]: Json };
   /** The YAML source of these inputs (see `Inputs.written`). */
   readonly writtenInputs?: { readonly [name: string]: string };
@@ -43,6 +43,8 @@ export interface RunMetadata {
   readonly overridden?: readonly string[];
   /** The names of the other inputs, for which a resume asks again. */
   readonly secrets: readonly string[];
+  /** Tells whether two runs of a playbook had the same values for these, apart from passwords. */
+  readonly typedDigest?: string;
   /**
    * The text of the playbook and its tasks, by path. The paths of shipped files begin with `playbooks/`. Before
    * format 14, the files of variables are here too.

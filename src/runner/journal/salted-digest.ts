@@ -11,7 +11,7 @@ const PREFIX = 'scrypt:';
 /** Most tasks have the same parameters on all hosts, and each pass of a run computes them again. */
 const computed = new Map<string, string>();
 
-/** The salt is the ID of the run. */
+/** The salt is the ID of the run, unless the digests of several runs must be comparable. */
 export function saltedDigest(data: string, salt: string): string {
   const hash = plainDigest(data);
   const key = `${salt} ${hash}`;

@@ -43,6 +43,7 @@ const header = object(
       writtenInputs: optional(Type.Record(Type.String(), Type.String())),
       inputFiles: optional(texts()),
       secrets: texts(),
+      typedDigest: optional(Type.String()),
       variables: optional(recordedVariables),
       files: Type.Record(Type.String(), Type.String()),
       inventory: object({

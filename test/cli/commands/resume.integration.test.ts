@@ -172,7 +172,7 @@ describe('a non-repeatable task that was interrupted on a host that has lost its
 
     expect(await resume()).toMatchObject({
       exitCode: 3,
-      stderr: expect.stringContaining(`${run} -e token=…`),
+      stderr: expect.stringContaining(`${run} -e 'token=…'`),
     });
     expect(await resume('-e', 'who=you', '-e', `token=${SECRET}`)).toMatchObject({
       exitCode: 6,
@@ -381,7 +381,7 @@ test('inputs from a pipe are read only once, and a resume asks for them instead 
   await writeFile(join(folder, 'inputs'), 'word: piped');
   expect((await running).exitCode).toBe(4);
   await writeFile(join(folder, 'ok'), '');
-  expect(await start('resume', 'last')).toMatchObject({ exitCode: 3, stderr: expect.stringContaining('-e word=…') });
+  expect(await start('resume', 'last')).toMatchObject({ exitCode: 3, stderr: expect.stringContaining("-e 'word=…'") });
   expect((await start('resume', 'last', '-e', 'word=piped')).exitCode).toBe(0);
   expect(await logged()).toBe('piped\n');
 });

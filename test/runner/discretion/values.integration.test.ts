@@ -13,20 +13,19 @@ const PROMPTED = ['-e', `of_prompt=${marker('of_prompt')}`];
 const READ_AGAIN = ['--repeat', 'Read a key'];
 const USED = SOURCES.filter(source => source !== 'unused' && source !== 'after_edit');
 
+function answerTo(prompt) {
+  const source = ['of_prompt', 'of_option'].find(name => prompt.includes(name));
+  return source ? marker(source) : 'no';
+}
+
 /** Types commands in a project, and collects the sources that each place gives away. */
 function watch(project: Site) {
   const leaks = new Map<string, readonly string[]>();
-  const typed = new Set<string>();
-  const withoutTyped = (line: string): string => [...typed].reduce((rest, value) => rest.replace(value, ''), line);
   const search = (place: string, text: string): void => {
     if (sourcesIn(text).length > 0) leaks.set(place, sourcesIn(text));
   };
   const type = async (place: string, words: readonly string[], isAtTerminal = true) => {
-    const answer = isAtTerminal
-      ? (prompt: string) => (prompt.includes('of_prompt') ? marker('of_prompt') : 'no')
-      : undefined;
-    if (words[0] === 'run')
-      for (const word of words) for (const value of /^\w+=(.+)/.exec(word)?.slice(1) ?? []) typed.add(value);
+    const answer = isAtTerminal ? answerTo : undefined;
     const result = await project.quorateWith({ env: ENVIRONMENT, answer }, ...words);
     search(place, result.said);
     return result;
@@ -35,14 +34,8 @@ function watch(project: Site) {
     const commands = ['report last', 'report last --output state/report.html', 'runs', 'runs show last -vv'];
     for (const command of [...commands, 'runs show last --json'])
       expect((await type(command, command.split(' '))).exitCode).toBe(exit.done);
-    for (const path of globSync(join(project.folder, 'state/**')).filter(one => statSync(one).isFile())) {
-      const text = readFileSync(path, 'utf8');
-      // A resume has no other source for the values on the command line of the run.
-      const lines = text
-        .split('\n')
-        .map(line => (/^\{"(?:journal"|type":"edits-accepted)/.test(line) ? withoutTyped(line) : line));
-      search(path.replace(/.*\//, ''), lines.join('\n'));
-    }
+    for (const path of globSync(join(project.folder, 'state/**')).filter(one => statSync(one).isFile()))
+      search(path.replace(/.*\//, ''), readFileSync(path, 'utf8'));
     return Object.fromEntries(leaks);
   };
   return { type, searchRecords };
@@ -69,7 +62,11 @@ test('a run that fails and is resumed after an edit gives no value away', { time
   expect((await type('resume', ['resume', 'last', ...READ_AGAIN])).exitCode).toBe(exit.failed);
 
   await project.write('group_vars/all.yml', groupVars(443, 'after_edit'));
-  const refused = await type('resume after the edit', ['resume', 'last', ...PROMPTED], false);
+  const refused = await type(
+    'resume after the edit',
+    ['resume', 'last', ...PROMPTED, '-e', `of_option=${marker('of_option')}`],
+    false,
+  );
   expect(refused.exitCode, refused.said).toBe(exit.refused);
   const words = ['resume', 'last', '--accept-changes', '--from', 'Use the edited value', ...READ_AGAIN];
   const resumed = await type('resume that goes back', words);

@@ -47,9 +47,7 @@ export function givenInputs({ header, events }: EarlierRun): Readonly<Record<str
 /** Returns the inputs that the user gave, with no more values than the run has shown. */
 export function listedInputs({ header, events }: JournalContents): Readonly<Record<string, Json>> {
   const shown = events.find(event => event.type === 'run-started')?.inputs ?? {};
-  const hidden = Object.entries(shown).filter(
-    ([name, value]) => name === INPUT_FILES || (value === MASK && Object.hasOwn(header.about.inputs, name)),
-  );
+  const hidden = Object.entries(shown).filter(([name, value]) => name === INPUT_FILES || value === MASK);
   return { ...header.about.inputs, ...Object.fromEntries(hidden) };
 }
 

@@ -5,7 +5,7 @@ import type { Risk } from '../../../core/guard.ts';
 import type { Plan } from '../../../core/plan.ts';
 import type { Json } from '../../../core/value.ts';
 import { needsConfirmation } from '../../dry-run/guarded-tasks.ts';
-import { INPUT_FILES } from '../../journal/format.ts';
+import { INPUT_FILES, type RunMetadata } from '../../journal/format.ts';
 import { MASK } from '../../journal/masking/mask.ts';
 import type { JournalContents } from '../../journal/read.ts';
 import { wasUndoneOnRequest } from '../../journal/undo-state.ts';
@@ -37,7 +37,7 @@ export async function isRepeated({ plan, cwd, isShipped, inputs }: NewRun, runs:
     const wasShipped = about.playbook === name && startEvent.playbook.endsWith(`/playbooks/${name}.yml`);
     const isSamePlaybook =
       (isShipped && wasShipped) || resolve(about.cwd, startEvent.playbook) === resolve(cwd, plan.source.name);
-    const isSame = isSamePlaybook && isSameJob(startEvent.inputs, about.inputs, inputs);
+    const isSame = isSamePlaybook && isSameJob(startEvent.inputs, about, inputs);
     if (isSame || risks.includes('membership')) return isSame;
   }
   return false;
@@ -60,7 +60,7 @@ export function completesRun({ header, events }: JournalContents, recorded: Jour
   const isSame = isDeepStrictEqual(jobOf(header), jobOf(recorded.header));
   return (
     isSame &&
-    isSameJob(startEvent.inputs, recorded.header.about.inputs, comparableInputs(start.inputs, header.about)) &&
+    isSameJob(startEvent.inputs, recorded.header.about, comparableInputs(start.inputs, header.about)) &&
     end.atMs > lastAtMs
   );
 }
@@ -79,21 +79,27 @@ type Inputs = Readonly<Record<string, Json>>;
 /** The inputs that choose how the work is done, and not which work. */
 const METHODS = ['api_manifests'];
 
-/** Completes the inputs of a run's first event with the values that only the header of its journal has. */
-export function comparableInputs(shown: Inputs, { inputs }: { readonly inputs: Inputs }): Inputs {
-  return { ...shown, ...Object.fromEntries(Object.entries(inputs).filter(([name]) => shown[name] === MASK)) };
+/** The key for the digest of the typed values that no journal has. */
+const TYPED = '@typed';
+
+type Recorded = Pick<RunMetadata, 'inputs' | 'typedDigest'>;
+
+/** Completes the inputs of a run's first event with what only the header of its journal has. */
+export function comparableInputs(shown: Inputs, { inputs, typedDigest }: Recorded): Inputs {
+  const masked = Object.entries(inputs).filter(([name]) => shown[name] === MASK);
+  return { ...shown, ...Object.fromEntries(masked), ...(typedDigest ? { [TYPED]: typedDigest } : {}) };
 }
 
 /**
- * True if an earlier run's inputs ask for the same work as the current ones. `given` holds the inputs that the user
- * passed explicitly to the earlier run. Numbers are ignored, because they are only time limits. Earlier releases lacked
+ * True if an earlier run's inputs ask for the same work as the current ones. `earlier.inputs` are those that the
+ * user passed explicitly. Numbers are ignored, because they are only time limits. Earlier releases lacked
  * some inputs, and had defaults for others that are now left empty and discovered.
  */
-function isSameJob(shown: Inputs, given: Inputs, now: Inputs): boolean {
-  const before = comparableInputs(shown, { inputs: given });
-  if (!isDeepStrictEqual(before[INPUT_FILES], now[INPUT_FILES])) return false;
+function isSameJob(shown: Inputs, earlier: Recorded, now: Inputs): boolean {
+  const before = comparableInputs(shown, earlier);
+  if ([INPUT_FILES, TYPED].some(key => !isDeepStrictEqual(before[key], now[key]))) return false;
   return Object.entries(now).every(([name, value]) => {
     if (typeof value === 'number' || METHODS.includes(name) || !Object.hasOwn(before, name)) return true;
-    return (value === '' && !Object.hasOwn(given, name)) || isDeepStrictEqual(before[name], value);
+    return (value === '' && !Object.hasOwn(earlier.inputs, name)) || isDeepStrictEqual(before[name], value);
   });
 }

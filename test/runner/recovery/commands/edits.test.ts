@@ -320,17 +320,28 @@ describe('a corrected input', () => {
   ])('%s', async (_, more, expected) => {
     const files = { 'site.yml': siteWith(PORT, ''), 'values.yml': 'port: 1' };
     const { type } = await editedRun(files, [['values.yml', '1', '2']], ` -e @values.yml${more}`);
-    expect(printedOptions(await type('resume RUN'))).toEqual(expected);
+    expect(printedOptions(await type(`resume RUN${more}`))).toEqual(expected);
   });
 
+  const TASKS = [FIRST, PORT, GATE, announce('last-{{ port }}')];
+
   test('reaches the completed tasks, and is kept by the next resume', async () => {
-    const { type, repair } = await projectWith(playOn('web', [FIRST, PORT, GATE, announce('last-{{ port }}')]));
+    const { type, repair } = await projectWith(playOn('web', TASKS, 'params: { port: { type: integer } }'));
     expect((await type(`${RUN} -e port=1`)).said).toContain('To correct an input, add -e NAME=VALUE');
     const refused = await type('resume RUN -e port=2');
     expect(printedOptions(refused)).toEqual(BACK.map(options => `-e port=2 ${options}`));
     expect(announced(await type(printedResumes(refused)[0]))).toEqual(['port-2']);
     repair();
     expect(announced(await type('resume RUN'))).toEqual(['last-2']);
+  });
+
+  test('is named without its value if the run had no such variable, and that command needs the value', async () => {
+    const { type } = await projectWith(playOn('web', TASKS, 'vars: { port: 1 }'));
+    await type(RUN);
+    const refused = await type('resume RUN -e port=2');
+    expect(printedOptions(refused)).toEqual(BACK.map(options => `-e 'port=…' ${options}`));
+    const pasted = await type('resume RUN -e port=… --accept-changes');
+    expect([pasted.exitCode, pasted.said]).toEqual([exit.invalid, expect.stringContaining('needs your value')]);
   });
 });
 

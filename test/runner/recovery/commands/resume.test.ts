@@ -35,7 +35,7 @@ test('without a name, a resume needs --yes or a confirmation', async () => {
   expect(announced(await type('resume --yes'))).toEqual(['last']);
 });
 
-test('a resume keeps the inputs, the limit, the tags and the folder of the run', async () => {
+test('a resume keeps the limit, the tags and the folder of the run', async () => {
   const tasks = [
     GATE,
     announce('last-{{ inventory_hostname }}-{{ word }}-{{ lookup("file", "note") }}'.replaceAll('"', "'")),
@@ -44,7 +44,7 @@ test('a resume keeps the inputs, the limit, the tags and the folder of the run',
   const { type, repair } = await projectWith(playOn('node004,node005', tasks), { note: 'here', 'other/note': 'there' });
   await type(`${RUN} -e word=given --limit node005 --skip-tags extra`);
   repair();
-  expect(announced(await type('resume RUN', { cwd: 'other' }))).toEqual(['last-node005-given-here']);
+  expect(announced(await type('resume RUN -e word=given', { cwd: 'other' }))).toEqual(['last-node005-given-here']);
 });
 
 test('a resume draws the same random values as its run would have', async () => {
@@ -81,7 +81,7 @@ describe('inputs', () => {
     const { type } = await failedRun();
     expect(await type('resume RUN')).toMatchObject({
       exitCode: exit.invalid,
-      said: expect.stringMatching(/`token` is secret.*quorate resume \S+ -e token=/s),
+      said: expect.stringMatching(/does not keep the value of `token`.*quorate resume \S+ -e 'token=…'/s),
     });
     expect(await type('resume RUN -e token=second-secret -e word=other')).toMatchObject({
       exitCode: exit.refused,

@@ -59,7 +59,28 @@ test('after an edit of an encrypted file, only the variable with another value i
 
 test('a value of -e still overrides its file if the resume is given that file again', async () => {
   const { type } = await failedRun({ 'given.yml': 'word: of-file\n' }, '-e @given.yml -e word=typed');
-  expect(announced(await type('resume RUN -e @given.yml'))).toEqual(['last-typed']);
+  expect(announced(await type('resume RUN -e @given.yml', { answers: ['typed'] }))).toEqual(['last-typed']);
+});
+
+test('a resume needs a typed value again, and the end of the run says so', async () => {
+  const { type, repair } = await projectWith(playOn('web', [announce('first'), GATE, announce('last-{{ word }}')]));
+  expect((await type(`${RUN} -e word=typed`)).said).toContain('The resume asks for word again');
+  repair();
+  expect(await type('resume RUN --from p0.t1')).toMatchObject({
+    exitCode: exit.invalid,
+    said: expect.stringMatching(/quorate resume \S+ --from p0.t1 -e 'word=…'$/m),
+  });
+  expect(announced(await type('resume RUN', { answers: ['typed'] }))).toEqual(['last-typed']);
+});
+
+test.each(['node004', 'web', 'node004,node005', 'true'])('the journal keeps the typed value %s', async word => {
+  const { type } = await failedRun({}, `-e word=${word}`);
+  expect(announced(await type('resume RUN'))).toEqual([`last-${word}`]);
+});
+
+test('text at the prompt does not pass for the number that it spells', async () => {
+  const { type } = await failedRun({}, '-e {"word":0}');
+  expect((await type('resume RUN', { answers: ['0', 'no'] })).said).toContain('-e: word');
 });
 
 test.each([

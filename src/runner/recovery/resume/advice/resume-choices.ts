@@ -22,8 +22,6 @@ export interface ResumeChoices {
   readonly note?: string | undefined;
 }
 
-const CORRECT_INPUT = 'To correct an input, add -e NAME=VALUE to the resume';
-
 /** `result` is the pass that has determined the outcome, which may be the dry run of `parts`. */
 export function resumeChoices(
   next: readonly WrittenChoice[],
@@ -63,7 +61,7 @@ export function resumeChoices(
     const rest = next.filter(choice => choice !== plain);
     return { next: rest, others: [...ways, ...others], choices: asData(ways), note: describeDoubts(doubts) };
   }
-  const notes = usual ? [noteOnKeeping([usual, ...rarer]), deps.hasCorrectableInputs && CORRECT_INPUT] : [];
+  const notes = usual ? [noteOnKeeping([usual, ...rarer]), deps.noteOnInputs] : [];
   return {
     next: next.map(choice => (choice === plain ? first : choice)),
     others,
