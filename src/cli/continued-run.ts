@@ -3,7 +3,7 @@
 import { hostname } from 'node:os';
 import type { RecordedRun } from '../core/recorded-run.ts';
 import { type ResumeCommandOptions, resumeOptions } from '../core/run-options.ts';
-import { acceptedTasks, localFileStamps } from '../history/accepted-edits.ts';
+import { localFileStamps } from '../history/accepted-edits.ts';
 import { commandLine } from '../io/command-line.ts';
 import type { Io } from '../io/io.ts';
 import { machineOf } from '../project/machine.ts';
@@ -68,7 +68,7 @@ export async function decideStart(
   // This also checks `--from` before anything is shown.
   const silent = depsOf(io, continued, given, { eventSink: createEventSink(io.clock, undefined, []), prompts: {} });
 
-  const edits = { ...editsOf(io, about, differences, localFiles), accepted: acceptedTasks(recorded) };
+  const edits = editsOf(io, about, differences, localFiles);
   const hasTasksLeft = command === 'resume' && options.from !== HANDLERS;
   const reach = hasTasksLeft ? await reachOfEdits({ plan: loaded.plan, deps: silent, edits, assemble }) : undefined;
   const line = commandLine(io, [command, id], options, resumeOptions);

@@ -27,14 +27,18 @@ export interface RecordedResult {
   readonly outdatedBy?: Where;
   /** True if the task has cleaned up after an unfinished block, or if its repetition is still due. */
   readonly mustRunAgain?: true;
-  /** True if a host had failed in an earlier play. */
-  readonly isInLaterPlay?: true;
+  /** True if the run had gone on without a host that had failed. */
+  readonly isAfterFailure?: true;
+  /** True if the task had nothing to change, and would be in doubt if it had made a change. */
+  readonly mayBeReversed?: true;
   /** For a handler with `run_once`: the hosts that had notified it. */
   readonly notifiers?: readonly string[];
   /** The names of the handlers that the task has notified. */
   readonly notified?: readonly string[];
   /** A digest of the task's parameters. Format 13 has none for a task with `no_log` or a secret. */
   readonly digest?: string;
+  /** For a hidden read: a digest of its output, since format 14. */
+  readonly outputDigest?: string;
   /** `check_mode` prevented the change: only the difference was determined. */
   readonly notMade?: true;
   readonly error?: ErrorReport | undefined;

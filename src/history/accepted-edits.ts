@@ -43,7 +43,3 @@ export function localFileStamps({ events }: JournalContents): Readonly<Record<st
   const last = events.findLast(event => event.type === 'changing' || (event.type === 'run-ended' && event.localFiles));
   return (last?.type === 'run-ended' && last.localFiles) || {};
 }
-
-/** Returns the digests of the completed tasks that the user has accepted as they are, although they differ now. */
-export const acceptedTasks = ({ events }: JournalContents): ReadonlySet<string> =>
-  new Set(events.flatMap(event => (event.type === 'edits-accepted' ? (event.tasks ?? []) : [])));

@@ -19,7 +19,7 @@ import { secretsOfPlan } from './interpreter/variables/role-secrets.ts';
 import { planChanges, type Start } from './plan-changes.ts';
 import type { PassParts } from './recovery/pass-parts.ts';
 import { warnOfIdleAnswers } from './recovery/resume/answers.ts';
-import { refuseOpenDoubts, warnOfLaterPlays } from './recovery/resume/doubted-changes.ts';
+import { refuseOpenDoubts } from './recovery/resume/doubted-changes.ts';
 import { planRepeatsForLostValues } from './recovery/resume/lost-values.ts';
 import { findDifferences } from './recovery/resume/recheck.ts';
 import { resumedEvent, settleInterruptedChanges } from './recovery/resume/resume.ts';
@@ -65,7 +65,6 @@ export async function run(plan: Plan, deps: RunDeps): Promise<RunOutcome> {
     const summary = summarizeResult(resultParts.pass, fault ?? pass.halted(false));
     if (!isUndo) await windDown(plan, summary.outcome, parts);
     safety.possibleRestarts.warnIfPending();
-    if (!isUndo && summary.outcome === 'done') warnOfLaterPlays(pass);
     await recordServiceLog(safety, startMs);
     return await endRun(plan, parts, { resultParts, summary, startMs });
   } finally {

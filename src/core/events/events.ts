@@ -261,6 +261,7 @@ export const events = {
     digest: optional(
       generatedText('A digest of the parameters, by which a resume finds the tasks that an edit has changed.'),
     ),
+    outputDigest: optional(generatedText('A digest of the output of a hidden task, for a resume that reads it again.')),
     connected: optional(
       list(
         object({ host: text(), asRoot: Type.Boolean() }),

@@ -145,7 +145,7 @@ export function editsOf(
   about: RunMetadata,
   differences: readonly Difference[],
   localFiles: readonly string[],
-): Omit<Edits, 'accepted'> {
+): Edits {
   const pathOf = (name: string): string => portablePath({ ...io, cwd: about.cwd }, name);
   const texts = differences.flatMap(one => (one.kind === 'file' ? [one] : []));
   const values = differences.filter(one => one.kind === 'variables');

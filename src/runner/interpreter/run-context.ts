@@ -15,8 +15,6 @@ export interface Edits {
   readonly hasAny: boolean;
   /** True if this text of the playbook, or of a file that it reads, is new. */
   isNewText(span: Span): boolean;
-  /** The values of `editDigest` that earlier resumes have accepted. */
-  readonly accepted: ReadonlySet<string>;
   /** True if this local file or directory has changed. */
   isChangedFile(path: string): boolean;
   /** True if a task whose parameters cannot be compared may be affected, although its own text is unchanged. */

@@ -47,13 +47,17 @@ export class ChangeLog {
   }
 
   get changes(): readonly CompletedChange[] {
-    const changes = [...this.#changes.values()];
-    if (this.#laterChanges.size === 0) return changes;
-    const finders = [this.#cleanupDoubts(), this.#laterPlayDoubts(), this.#runOnceDoubts()];
-    return changes.map(change => {
-      const found = finders.flatMap(find => find(change));
+    const doubtsOf = this.doubtFinder;
+    return [...this.#changes.values()].map(change => {
+      const found = doubtsOf(change);
       return found.length === 0 ? change : { ...change, doubts: [...(change.doubts ?? []), ...found] };
     });
+  }
+
+  get doubtFinder(): DoubtFinder {
+    if (this.#laterChanges.size === 0) return () => [];
+    const finders = [this.#cleanupDoubts(), this.#laterPlayDoubts(), this.#runOnceDoubts()];
+    return change => finders.flatMap(find => find(change));
   }
 
   has(where: Where): boolean {
@@ -69,9 +73,8 @@ export class ChangeLog {
     return isInAlways(where) && this.#scopes.hostsOf(where).some(host => this.#stoppedHosts.has(host));
   }
 
-  /** True for a task of a play that has begun after a failure. */
-  isInLaterPlay(where: Where): boolean {
-    return this.#lateHosts.isInLaterPlay(where);
+  get hasStoppedHosts(): boolean {
+    return this.#stoppedHosts.size > 0;
   }
 
   add(event: RunEvent): void {
@@ -109,7 +112,7 @@ export class ChangeLog {
     const isCleanup = this.isCleanup(where);
     if (isShippedStep(where) && !isCleanup) return;
     const missedFailure = isCleanup ? undefined : this.#lateHosts.missedFailure(where);
-    if (isCleanup || missedFailure || this.isInLaterPlay(where))
+    if (isCleanup || missedFailure || this.#lateHosts.isInLaterPlay(where))
       this.#laterChanges.set(executionKey(where), { where, touches, isCleanup, missedFailure });
   }
 

@@ -49,6 +49,7 @@ export function recordedRunOf(
   const results = new RecordedResults(purpose);
   const onActive = heads ? events.map(event => onActiveHead(event, heads)) : events;
   for (const event of onActive) results.add(event);
+  results.endProcess();
   const startEvent = events.find(({ type }) => type === 'run-started');
   return {
     begunAtMs: startEvent?.atMs ?? 0,
@@ -131,6 +132,14 @@ class RecordedResults {
     this.changeLog.add(event);
   }
 
+  /** Marks the results whose state may have been reversed after a failure of the process that has ended. */
+  endProcess(): void {
+    const doubtsOf = this.changeLog.doubtFinder;
+    const isExposed = ({ status, where, mustRunAgain }: RecordedResult): boolean =>
+      status === 'ok' && !mustRunAgain && doubtsOf({ where }).length > 0;
+    this.#current = this.#current.map(record => (isExposed(record) ? { ...record, mayBeReversed: true } : record));
+  }
+
   #addResult(event: StampedEvent): void {
     if (event.type === 'undo' || event.type === 'resumed')
       this.#isInUndo = 'stage' in event && event.stage === 'started';
@@ -138,6 +147,7 @@ class RecordedResults {
     if (this.#isInUndo) return;
     switch (event.type) {
       case 'resumed':
+        this.endProcess();
         this.#earlier = [...this.#current, ...this.#earlier];
         this.#current = [];
         this.#repeated.clear();
@@ -219,8 +229,9 @@ class RecordedResults {
       notMade,
       notified,
       digest,
+      outputDigest: ended.outputDigest,
       mustRunAgain: this.changeLog.isCleanup(where) || undefined,
-      isInLaterPlay: (isFinal(status) && status !== 'skipped' && this.changeLog.isInLaterPlay(where)) || undefined,
+      isAfterFailure: (isFinal(status) && this.changeLog.hasStoppedHosts) || undefined,
       notifiers: this.#notifiers.get(where.task),
     });
     const record = { where, status, changes, result, facts, withheld: withheld === true, endedAtMs: atMs, ...why };

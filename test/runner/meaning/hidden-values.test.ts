@@ -127,7 +127,7 @@ test.each([
   const failed = await trial(plan, undefined, { fails: line => !line.endsWith('x') });
   const refused = await trial(plan, failed);
   expect(refused.end).toMatchObject({ outcome: 'refused', next: [] });
-  expect(refused.end.error.message).toContain('had 3 items and now has 2');
+  expect(refused.end.error.message).toContain('had 3 hidden items and now has 2');
   expect(refused.changes).toEqual(failed.changes);
   expect(JSON.stringify(refused.journal)).not.toContain('value-');
   expect(changesMade(await trial(plan, { ...refused, changes: [] }))).toEqual(['item one value-y', 'item one value-z']);

@@ -3,7 +3,7 @@
 import { expect, test } from 'vitest';
 import type { Plan } from '../../../src/core/plan.ts';
 import { adviceOf, typeCommand } from './advice.ts';
-import { change, commandsOf, failing, since, warningsOf } from './scenes.ts';
+import { change, commandsOf, failing, since } from './scenes.ts';
 import { planOf, type State, type Trial, trial } from './trial.ts';
 
 const [PAUSE, PREPARE, PATCH, RELEASE] = ['pause', 'prepare', 'patch', 'release'].map(name => change(name));
@@ -110,15 +110,6 @@ test.each<[string, object[], string]>([
   const failed = await failOnTwo(plan);
   expect(adviceOf(failed)).toBe('quorate resume r1');
   expect(since(failed, await trial(plan, failed))).toBe(expected);
-});
-
-test('the end of a resume names the hosts on which the later plays did not run again', async () => {
-  const plan = await planWith(SCHEDULER);
-  const failed = await failOnTwo(plan);
-  expect(warningsOf(failed, await trial(plan, failed, { assumeDone: ['pause'] }))).toEqual([
-    expect.stringContaining('the later plays did not run again on the other hosts (three)'),
-  ]);
-  expect(warningsOf(failed, await trial(plan, failed, { repeat: ['pause'] }))).toEqual([]);
 });
 
 test('the later play still runs again if the resume is killed after the repetition', async () => {

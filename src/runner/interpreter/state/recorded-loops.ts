@@ -10,14 +10,14 @@ import type { InterpreterHooks } from '../parts.ts';
 import type { RunContext } from '../run-context.ts';
 import type { Iteration } from '../variables/loop.ts';
 
-/** The journal has hidden items only by their positions, which mean nothing in a list of another length. */
+/** The present list of a loop does not fit its results. The journal has only the labels or positions of the items. */
 export class LoopChanged extends Failure {
   readonly loop: Where;
   /** False if `--assume-done` would answer a doubt about the loop, and so cannot declare it done. */
   readonly canAssumeDone: boolean;
 
   constructor(loop: Where, difference: string, canAssumeDone: boolean) {
-    const message = `the hidden loop of “${loop.name}” on ${loop.host} ${difference}, so the resume cannot tell which are done`;
+    const message = `the loop of “${loop.name}” on ${loop.host} ${difference}`;
     const note = `make the list what it was, and resume. To run the loop for its present items, add --from ${loop.task}`;
     super('outcome-unknown', message, { note });
     this.loop = loop;
@@ -25,10 +25,18 @@ export class LoopChanged extends Failure {
   }
 }
 
+export interface ItemDifferences {
+  /** The results of the completed items that the list no longer has. */
+  readonly gone: readonly RecordedResult[];
+  readonly hasNew: boolean;
+}
+
 export class RecordedLoops {
   readonly #run: RunContext & Pick<InterpreterHooks, 'resume'>;
   readonly #rescued: ReadonlyMap<string, RecordedResult>;
   #completed: ReadonlySet<string> | undefined;
+  /** The recorded results of items, by their loops. */
+  #items: ReadonlyMap<string, readonly RecordedResult[]> | undefined;
   /** How often each loop has begun in this pass. */
   readonly #counts = new Map<string, number>();
 
@@ -58,13 +66,32 @@ export class RecordedLoops {
     const { length } = iterations;
     const recorded = this.#takeLength(where) ?? length;
     if (recorded !== length && (recorded === 0 || this.#hasResultsIn(where))) {
-      this.#requireAssumedDone(where, `had ${countOf(recorded, 'item')} and now has ${length}`);
+      this.requireAssumedDone(
+        where,
+        `had ${countOf(recorded, 'hidden item')} and now has ${length}, so the resume cannot tell which are done`,
+      );
       emit({ type: 'hidden-loop', where, length: 0 });
       return [];
     }
     if (isHidden || iterations.some(({ label }) => deps.mask(label) !== label))
       emit({ type: 'hidden-loop', where, length });
     return iterations;
+  }
+
+  /** Compares the items that a loop has now with those of its results. */
+  compareItems(where: Where, iterations: readonly Iteration[]): ItemDifferences {
+    const { deps, resume } = this.#run;
+    if (resume.isLive(where.host) || isShippedStep(where)) return { gone: [], hasNew: false };
+    this.#items ??= Map.groupBy(
+      deps.recordedRun?.ended.filter(record => record.where.item !== undefined) ?? [],
+      ({ where: { item: _, ...loop } }) => executionKey(loop),
+    );
+    const records = this.#items.get(this.#keyOf(where)) ?? [];
+    const labels = new Set(iterations.map(({ label }) => deps.mask(label)));
+    return {
+      gone: records.filter(record => isCompleted(record) && !labels.has(record.where.item)),
+      hasNew: !labels.isSubsetOf(new Set(records.map(record => record.where.item))),
+    };
   }
 
   /** True if an earlier process has completed all items of this loop. */
@@ -76,7 +103,8 @@ export class RecordedLoops {
     return this.#completed.has(this.#keyOf(where));
   }
 
-  #requireAssumedDone(where: Where, difference: string): void {
+  /** Throws `LoopChanged`, unless `--assume-done` names the loop. */
+  requireAssumedDone(where: Where, difference: string): void {
     const { recordedRun, options } = this.#run.deps;
     // For a change in doubt, that option only says that the completed items still hold.
     const isInDoubt = recordedRun?.changes?.some(change => change.doubts && change.where.task === where.task);

@@ -1,10 +1,11 @@
 // Builds the result of an execution that is skipped or fails, and reports the end of every execution.
 
+import { isDeepStrictEqual } from 'node:util';
 import { formOf } from '../../../core/ansible/forms.ts';
 import { isShippedStep } from '../../../core/event.ts';
 import { declaresReadOnly, neverReportsChange } from '../../../core/plan.ts';
 import type { Template } from '../../../core/template.ts';
-import { isMap, Unknown, type ValueMap } from '../../../core/value.ts';
+import { isMap, Unknown, type Value, type ValueMap } from '../../../core/value.ts';
 import { withoutUndefined } from '../../../core/without-undefined.ts';
 import { hasLongOutput } from '../../journal/long-output.ts';
 import { callerOfRun } from '../../run-deps.ts';
@@ -23,6 +24,7 @@ import { forgetIncludedVars } from './included-vars.ts';
 import { recordLeftFiles } from './left-files.ts';
 import { handlerName, notifiedBy } from './notify.ts';
 import { withoutOwnEnvironment } from './own-environment.ts';
+import { outputDigest } from './resumed/hidden-result.ts';
 
 /** Emits the `ended` event for an execution that began at `startMs`, and adds it to the host's totals. */
 export function reportEnd(execution: Execution, result: ExecutionResult, startMs: number): void {
@@ -65,6 +67,7 @@ export function reportEnd(execution: Execution, result: ExecutionResult, startMs
     notMade,
     condition,
     digest,
+    outputDigest: digestIfHidden(execution, register),
     halfWay: isPartial ? true : undefined,
     madeChange: isImplied ? undefined : madeChange,
     error: fault && reportOf(fault.failure, callerOfRun(pass.deps), task.span),
@@ -72,6 +75,15 @@ export function reportEnd(execution: Execution, result: ExecutionResult, startMs
   });
   const isCut = task.register === undefined && hasLongOutput(kept ?? whole);
   reportTaskEnd(isCut ? { ...endedDetails, cutInJournal: true } : endedDetails, pass, register);
+}
+
+function digestIfHidden(execution: Execution, register: Value): string | undefined {
+  const { task, pass } = execution;
+  if (task.register === undefined || !isMap(register) || pass.kind.predicts || pass.deps.resume === undefined)
+    return undefined;
+  const whole = jsonOf(register);
+  const isHidden = task.noLog || !isDeepStrictEqual(whole, pass.deps.mask(whole));
+  return isHidden ? outputDigest(register, execution) : undefined;
 }
 
 /** Unlike the status, this is false for a command that only reads, and for a loop, whose items make its changes. */

@@ -33,7 +33,7 @@ export async function runAttempt(execution: Execution, once: OnceOnly, count: At
   if (rendered.unknown) return await outcomeOfUnknown(execution, rendered.args, rendered.unknown);
 
   const params = validParams(execution, rendered.args);
-  execution.noteDigest?.(parameterDigest(execution, rendered));
+  execution.noteDigest?.(parameterDigest(execution));
   const inputs = { params, form: formOf(rendered.args), variables: rendered.variables };
   const apply = (): Promise<ModuleOutcome> => applyInTime(execution, inputs, once, count);
   const outcome = await execution.pass.prediction.outcomeOf(validTask(execution, params), apply);

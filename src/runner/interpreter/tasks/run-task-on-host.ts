@@ -20,6 +20,7 @@ import { recordLeftFiles } from './left-files.ts';
 import { presentDigest } from './resumed/edited-task.ts';
 import { recall, withEarlierChange } from './resumed/recall.ts';
 import { restoreResult } from './resumed/restore-result.ts';
+import { questionOnResult } from './resumed/stale-result.ts';
 import { isDetached, startDetached } from './run-detached.ts';
 import { runWithRetries } from './run-with-retries.ts';
 import { delegateOf, type Target, targetOn } from './target.ts';
@@ -31,7 +32,8 @@ import { delegateOf, type Target, targetOn } from './target.ts';
 export async function runTaskOnHost(execution: Execution, live = isLive(execution)): Promise<ExecutionResult> {
   const { where, pass } = execution;
   const recalled = recall(execution, live);
-  const restored = recalled && (await restoreResult(execution, recalled));
+  const question = recalled && (await questionOnResult(recalled, execution).catch((error: unknown) => error));
+  const restored = recalled && !question && (await restoreResult(execution, recalled));
   if (restored) {
     recordLeftFiles(execution, restored);
     passOnResult(execution, restored);
@@ -43,7 +45,8 @@ export async function runTaskOnHost(execution: Execution, live = isLive(executio
     return { status: 'skipped', changes: [], register: skippedRegister() };
 
   const startMs = pass.deps.clock.now();
-  const result = withEarlierChange(await runLive(execution), recalled?.record, execution);
+  const outcome = question ? failedResult(execution, question) : await runLive(execution);
+  const result = withEarlierChange(outcome, recalled?.record, execution);
   passOnResult(execution, result);
   reportEnd(execution, result, startMs);
   return result;

@@ -1,12 +1,13 @@
 // Requires the user's decision on the changes that the work after a failure may have reversed.
 
-import { executionKey, type Where } from '../../../core/event.ts';
+import type { Where } from '../../../core/event.ts';
 import { Failure } from '../../../core/failure.ts';
 import type { CompletedChange, Doubt } from '../../../core/recorded-run.ts';
 import { hostRanges } from '../../../core/units/node-ranges.ts';
-import type { RunContext } from '../../interpreter/run-context.ts';
+import type { Staleness } from '../../interpreter/parts.ts';
 import type { Answers, RunDeps } from '../../run-deps.ts';
-import { covers, RepeatedChanges, repetitionsOf } from './repetitions.ts';
+import { choiceOf, goingBackIn, type Way } from './advice/way.ts';
+import { covers, RepeatedChanges } from './repetitions.ts';
 
 export class ChangesInDoubt extends Failure {}
 
@@ -38,18 +39,21 @@ export function refuseOpenDoubts(deps: RunDeps): void {
   });
 }
 
-/** Warns that the plays after a failure may have left out the failed hosts in ways that no event shows. */
-export function warnOfLaterPlays({ deps: { recordedRun, options }, emit }: RunContext): void {
-  const repetitions = repetitionsOf(recordedRun, options);
-  const kept = (recordedRun?.ended ?? []).filter(
-    ({ where, isInLaterPlay, mustRunAgain }) => isInLaterPlay && !mustRunAgain && !repetitions.has(executionKey(where)),
-  );
-  if (kept.length === 0) return;
-  const hosts = listHosts(kept.map(({ where }) => where.host));
-  emit({
-    type: 'warning',
-    message: `the later plays did not run again on the other hosts (${hosts}), so check whether their work has left out a host that had failed`,
-  });
+/** Asks about a completed task that the resume has found to be outdated by the work after a failure. */
+export function questionOnStaleTask(where: Where, why: Staleness, deps: RunDeps, given: Answers): Failure {
+  const { recordedRun, resume = 'quorate resume' } = deps;
+  const isReversed = why === 'reversed';
+  const problem = isReversed
+    ? 'had nothing to change, but its state no longer holds'
+    : 'has run without a host that had failed, and would now do something else';
+  const hosts = isReversed ? [where.host] : undefined;
+  const back = recordedRun ? goingBackIn(recordedRun, where.task, hosts) : { answers: { from: where.task } };
+  const ways: Way[] = [
+    { purpose: 'To run it and the later tasks again', ...back },
+    { purpose: 'If it can stay as it is', answers: { acceptChanges: !isReversed, assumeDone: [where.task] } },
+  ];
+  const choices = ways.map(way => choiceOf(way, resume, given));
+  return new Failure('outcome-unknown', `“${where.name}” on ${where.on} ${problem}`, { choices });
 }
 
 export function describeDoubts(changes: readonly CompletedChange[]): string {

@@ -1,4 +1,5 @@
 import { executionKey, isPartOf, isShippedStep, type Where } from '../../../core/event.ts';
+import type { Failure } from '../../../core/failure.ts';
 import type { Out } from '../../../core/host.ts';
 import { LIMITS } from '../../../core/limits/site-limits.ts';
 import { neverReportsChange, type Step, type Task } from '../../../core/plan.ts';
@@ -10,7 +11,7 @@ import {
 } from '../../../core/recorded-run.ts';
 import { storeIn } from '../../../core/survey/cluster-cache.ts';
 import type { ValueMap } from '../../../core/value.ts';
-import type { Attempt, RecalledResult, Resume } from '../../interpreter/parts.ts';
+import type { Attempt, RecalledResult, Resume, Staleness } from '../../interpreter/parts.ts';
 import { isReplaying, type RunContext } from '../../interpreter/run-context.ts';
 import type { VariableScope } from '../../interpreter/variables/scope.ts';
 import { ChangeLog } from '../../journal/change-log.ts';
@@ -21,6 +22,7 @@ import type { Answers } from '../../run-deps.ts';
 import { recordAnswers } from './answers.ts';
 import { findCompletedAction } from './completed-action.ts';
 import { executionsDoneByHand } from './done-by-hand.ts';
+import { questionOnStaleTask } from './doubted-changes.ts';
 import { Decisions } from './interrupted-task.ts';
 import { lookAhead } from './look-ahead.ts';
 import { recoverJob } from './recorded-job.ts';
@@ -85,6 +87,10 @@ export class Resumption extends ResumeState implements Resume {
     const { options, recordedRun } = this.#run.deps;
     if (!this.#hasRecordedAnswers) return options;
     return recordedRun?.onlyHandlers ? { from: HANDLERS } : {};
+  }
+
+  questionOn(where: Where, why: Staleness): Failure {
+    return questionOnStaleTask(where, why, this.#run.deps, this.openAnswers);
   }
 
   readOnce(record: RecordedResult, read: () => Promise<ValueMap | undefined>): Promise<ValueMap | undefined> {

@@ -17,6 +17,7 @@ describe('a completed task whose values differ now', () => {
   test.each([
     ['its parameters', announce(`version-${OF_ENVIRONMENT}`)],
     ['its hidden parameters', announce(`version-${OF_ENVIRONMENT}`, 'no_log: true')],
+    ['parameters that also have the time', announce(`version-${OF_ENVIRONMENT}{{ (now() | string)[:0] }}`)],
     ['its condition', announce('version-2', `when: "lookup('env', 'VERSION') == '2'"`)],
   ])('in %s stops the resume, although no file was edited', async (_, task) => {
     const { type, repair } = await failedRun(playOn('web', [task, GATE, LAST]));
@@ -24,7 +25,20 @@ describe('a completed task whose values differ now', () => {
     const env = { VERSION: '2' };
     const asked = await type('resume RUN', { env });
     expect(printedOptions(asked)).toEqual(['--accept-changes --from p0.t0', '--accept-changes']);
+    expect(asked.said).toContain('If the present value is right for them');
     expect(announced(await type(printedResumes(asked)[0], { env }))).toEqual(['version-2', 'last']);
+  });
+
+  test('is not suspected because it has the time, or a new password', async () => {
+    const tasks = [
+      announce('time-{{ now().timestamp() }}'),
+      announce("key-{{ lookup('password', '/dev/null') }}"),
+      GATE,
+    ];
+    const { type, repair } = await failedRun(playOn('web', tasks));
+    repair();
+    const resumed = await type('resume RUN');
+    expect([resumed.exitCode, announced(resumed)]).toEqual([exit.done, []]);
   });
 
   test('is not suspected because it depends on check mode', async () => {
@@ -75,7 +89,7 @@ describe('a reading that a change has followed', () => {
     const { type, repair } = await failedRun(SITE, ' -e version=v1');
     repair();
     const asked = await type('resume RUN -e version=v2');
-    expect(announced(await type(printedResumes(asked)[index]))).toEqual(['upload', published]);
+    expect(announced(await type(printedResumes(asked)[index], { answers: ['v2'] }))).toEqual(['upload', published]);
   });
 
   test.each([
@@ -84,7 +98,7 @@ describe('a reading that a change has followed', () => {
     ['no task', [BUILD, READ, UPLOAD, GATE]],
   ])('needs an answer to --from, if %s uses it', async (_, tasks) => {
     const { type } = await failedRun(playOn('web', tasks), ' -e version=v1');
-    const asked = await type('resume RUN --from Build');
+    const asked = await type('resume RUN -e version=v1 --from Build');
     expect([asked.exitCode, asked.commands]).toEqual([exit.refused, []]);
     expect(printedOptions(asked)).toEqual(['--from Build --assume-done p0.t1', '--from Build --repeat p0.t1']);
   });
@@ -97,7 +111,7 @@ describe('a reading that a change has followed', () => {
   ])('needs none if %s', async (_, tasks, from) => {
     const { type, repair } = await failedRun(playOn('web', tasks), ' -e version=v1');
     repair();
-    expect((await type(`resume RUN --from ${from}`)).exitCode).toBe(exit.done);
+    expect((await type(`resume RUN -e version=v1 --from ${from}`)).exitCode).toBe(exit.done);
   });
 
   test('is kept although an edit has moved it', async () => {
@@ -105,7 +119,7 @@ describe('a reading that a change has followed', () => {
     repair();
     await write('site.yml', SITE.replace(BUILD, `${announce('new')}, ${BUILD}`));
     const asked = await type('resume RUN -e version=v2');
-    expect(announced(await type(printedResumes(asked)[0]))).toEqual(['new', 'upload', 'read-v1']);
+    expect(announced(await type(printedResumes(asked)[0], { answers: ['v2'] }))).toEqual(['new', 'upload', 'read-v1']);
   });
 
   test('is not taken for work by hand on a host where it has failed', async () => {
@@ -117,6 +131,137 @@ describe('a reading that a change has followed', () => {
     repair();
     const resumed = await type('resume RUN --from p0.t0 --assume-done Read');
     expect(announced(resumed).toSorted()).toEqual(['first', 'first', 'read-oldx', 'read-x']);
+  });
+});
+
+describe('work that has gone on without a failed host', () => {
+  const READY = '{ set_fact: { ready: true } }';
+  const LIST = "{{ groups.web | map('extract', hostvars) | selectattr('ready', 'defined') | list | length }}";
+
+  async function failedOnOne(site: string) {
+    const project = await projectWith(site, { 'hosts.ini': '[web]\nnode004\nnode005\n[balancer]\nnode003\n' });
+    project.cluster.machine('node004').disk.writeText('/etc/open', '');
+    expect((await project.type(RUN)).exitCode).toBe(exit.failed);
+    project.cluster.machine('node005').disk.writeText('/etc/open', '');
+    return project;
+  }
+
+  test.each([
+    ['a later play', playOn('web', [GATE, READY]) + playOn('balancer', [announce(`hosts-${LIST}`)])],
+    [
+      'the same play',
+      playOn('web', [
+        GATE,
+        announce('hosts-{{ ansible_play_hosts | length }}', 'when: inventory_hostname == "node004"'),
+      ]),
+    ],
+  ])('stops the resume if %s has left that host out', async (_, site) => {
+    const { type } = await failedOnOne(site);
+    const asked = await type('resume RUN');
+    expect([asked.exitCode, announced(asked)]).toEqual([exit.refused, []]);
+    const resumed = await type(printedResumes(asked)[0]);
+    expect([resumed.exitCode, announced(resumed)]).toEqual([exit.done, ['hosts-2']]);
+  });
+
+  test('can stay as it is', async () => {
+    const { type } = await failedOnOne(playOn('web', [GATE, READY]) + playOn('balancer', [announce(`hosts-${LIST}`)]));
+    const resumed = await type(printedResumes(await type('resume RUN'))[1]);
+    expect([resumed.exitCode, announced(resumed)]).toEqual([exit.done, []]);
+  });
+
+  test('is not suspected if it has used the whole group', async () => {
+    const { type } = await failedOnOne(
+      playOn('web', [GATE]) + playOn('balancer', [announce('hosts-{{ groups.web | length }}')]),
+    );
+    expect((await type('resume RUN')).exitCode).toBe(exit.done);
+  });
+
+  test('is not repeated unasked if its loop has a new item', async () => {
+    const add = announce('add-{{ item }}', 'loop: "{{ groups.ready }}"');
+    const { type } = await failedOnOne(
+      playOn('web', [GATE, '{ group_by: { key: ready } }']) + playOn('balancer', [add, LAST]),
+    );
+    const asked = await type('resume RUN');
+    expect([asked.exitCode, announced(asked)]).toEqual([exit.refused, []]);
+    expect(asked.said).toContain('now has new items');
+  });
+});
+
+describe('a task that had nothing to change', () => {
+  const DRAIN = '{ name: Drain, copy: { dest: /etc/pool, content: out } }';
+
+  async function drainedRun(always: string) {
+    const project = await projectWith(
+      playOn('web', [`{ block: [${DRAIN}, ${GATE}, ${announce('work')}], always: [${always}] }`]),
+    );
+    project.cluster.machine('node005').disk.writeText('/etc/pool', 'out');
+    await project.type(RUN);
+    project.repair();
+    return project;
+  }
+
+  test('stops the resume if an `always` section has reversed its state', async () => {
+    const { type } = await drainedRun('{ name: Undrain, copy: { dest: /etc/pool, content: in } }');
+    const asked = await type('resume RUN');
+    expect([asked.exitCode, announced(asked)]).toEqual([exit.refused, []]);
+    const resumed = await type(printedResumes(asked)[0]);
+    expect([resumed.exitCode, announced(resumed)]).toEqual([exit.done, ['work']]);
+    expect(resumed.said).toMatch(/changed.*Drain/);
+  });
+
+  test('is not asked about if its state still holds', async () => {
+    const { type } = await drainedRun(announce('cleanup'));
+    expect(announced(await type('resume RUN'))).toEqual(['work', 'cleanup']);
+  });
+});
+
+describe('a hidden read', () => {
+  const READ = '{ name: Read, slurp: { src: /etc/key }, register: key, no_log: true }';
+
+  test.each([
+    ['is read again if its file is the same', 'old', exit.done, ['key-old']],
+    ['is lost if somebody has changed its file', 'new', exit.refused, []],
+  ])('%s', async (_, key, exitCode, revoked) => {
+    const gate = '{ name: Gate, slurp: { src: /etc/open } }';
+    const { type, cluster, repair } = await projectWith(
+      playOn('web', [READ, gate, announce('key-{{ key.content | b64decode }}')]),
+    );
+    cluster.machine('node005').disk.writeText('/etc/key', 'old');
+    await type(RUN);
+    repair();
+    cluster.machine('node005').disk.writeText('/etc/key', key);
+    const resumed = await type('resume RUN --from p0.t1');
+    expect([resumed.exitCode, announced(resumed)]).toEqual([exitCode, revoked]);
+  });
+});
+
+describe('a completed item that a lookup no longer returns', () => {
+  const takeEach = (keywords: string): string =>
+    `{ name: Take, command: "cat /etc/{{ item }}", loop: "{{ lookup('file', 'queue').split() }}", ${keywords} }`;
+
+  async function withQueue(tasks: readonly string[], left: string) {
+    const project = await projectWith(playOn('web', tasks, `handlers: [${announce('restart')}]`), {
+      queue: 'first open',
+    });
+    project.cluster.machine('node005').disk.writeText('/etc/first', '');
+    await project.type(RUN, { killAfter: /cat \/etc\/first/ });
+    await project.type('resume RUN', { killAfter: /cat \/etc\/open/ });
+    await project.write('queue', left);
+    project.repair();
+    return project;
+  }
+
+  test('still notifies its handler', async () => {
+    const { type } = await withQueue([takeEach('notify: Announce restart, changed_when: item == "first"')], 'open');
+    expect(announced(await type('resume RUN'))).toEqual(['restart']);
+  });
+
+  test('stops the resume if the loop registers its results', async () => {
+    const { type } = await withQueue([takeEach('register: taken')], 'open');
+    expect(await type('resume RUN')).toMatchObject({
+      exitCode: exit.refused,
+      said: expect.stringContaining('would lack'),
+    });
   });
 });
 

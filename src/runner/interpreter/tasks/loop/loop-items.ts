@@ -5,8 +5,11 @@ import { pause } from '../../../../host/retry.ts';
 import { isCatchable, type TaskFault, worstOf } from '../../fault.ts';
 import { Semaphore } from '../../parallel.ts';
 import { type ExecutionResult, loopResult, loopStatus, withItem } from '../../result.ts';
-import { isBlind, waiterOf } from '../../run-context.ts';
+import { isBlind, isReplaying, waiterOf } from '../../run-context.ts';
+import type { Pass } from '../../state/pass.ts';
+import type { ItemDifferences } from '../../state/recorded-loops.ts';
 import { reportRecalledResult } from '../../state/report.ts';
+import { canChange } from '../../state/result-flow.ts';
 import { type Iteration, iterationsOf } from '../../variables/loop.ts';
 import { valuesLayer } from '../../variables/scope.ts';
 import { stepName } from '../../variables/step-name.ts';
@@ -24,15 +27,19 @@ export async function runLoopItems(execution: Execution, loop: Loop): Promise<Ex
   const { names, pass, where } = execution;
   const startMs = pass.deps.clock.now();
   let result: ExecutionResult;
+  let gone: readonly RecordedResult[] = [];
   try {
     pass.loops.rethrowIfRescued(where);
-    let iterations = iterationsOf(loop, names, execution.task.noLog);
-    if (!(iterations instanceof Unknown) && !hasUsedUpItems(execution, iterations))
-      iterations = pass.loops.itemsToRun(where, iterations, execution.task.noLog);
-    result =
-      iterations instanceof Unknown
-        ? (skippedByCondition(execution) ?? unknownResult(execution, iterations))
-        : await runIterations(execution, iterations, 1000 * (numberIfKnown(loop.pause, names, 'pause') ?? 0));
+    const iterations = iterationsOf(loop, names, execution.task.noLog);
+    if (iterations instanceof Unknown) result = skippedByCondition(execution) ?? unknownResult(execution, iterations);
+    else {
+      const differences = pass.loops.compareItems(where, iterations);
+      gone = differences.gone;
+      const pauseMs = 1000 * (numberIfKnown(loop.pause, names, 'pause') ?? 0);
+      result = await runIterations(execution, itemsToRun(execution, iterations, differences), pauseMs);
+      // The work on an item still counts if a lookup no longer returns it.
+      if (result.status === 'ok' || result.status === 'skipped') result = withChangesOf(gone, result);
+    }
   } catch (error) {
     // An invalid list does not matter if the condition skips the task anyway.
     result = skippedByCondition(execution) ?? failedResult(execution, error);
@@ -40,16 +47,49 @@ export async function runLoopItems(execution: Execution, loop: Loop): Promise<Ex
   const recalled = pass.resume.recall(where);
   if (recalled) reportRecalledResult(recalled, where, pass);
   else reportEnd(execution, loopResultToReport(execution, result), startMs);
-  return recalled ? withRecordedStatus(result, recalled.record) : result;
+  return recalled ? withRecordedResult(result, recalled.record, gone.length > 0) : result;
 }
 
-/** The work of a completed loop still counts, even if its items are no longer in the list. */
-function withRecordedStatus(result: ExecutionResult, record: RecordedResult): ExecutionResult {
+/** Throws `LoopChanged` if the list has changed in a way that would repeat completed work or lose results. */
+function itemsToRun(
+  execution: Execution,
+  iterations: readonly Iteration[],
+  { gone, hasNew }: ItemDifferences,
+): readonly Iteration[] {
+  const { task, where, pass } = execution;
+  if (hasUsedUpItems(execution, iterations)) return iterations;
+  const items = pass.loops.itemsToRun(where, iterations, task.noLog);
+  if (items !== iterations || !canChange(task) || task.loop?.breakWhen || hasAnswered(pass)) return items;
+  const isComplete = pass.loops.wasCompleted(where);
+  if (isComplete && hasNew) {
+    pass.loops.requireAssumedDone(where, 'was complete, and now has new items');
+    return [];
+  }
+  if (!isComplete && gone.length > 0 && task.register !== undefined)
+    pass.loops.requireAssumedDone(where, `has lost completed items, which \`${task.register}\` would lack`);
+  return items;
+}
+
+/** True if the user's edit or repetition explains another list. */
+function hasAnswered(pass: Pass): boolean {
+  const { acceptedEdits, recordedRun, options } = pass.deps;
+  const hasEdits = acceptedEdits !== undefined || recordedRun?.history?.some(({ type }) => type === 'edits-accepted');
+  return isReplaying(pass) || hasEdits === true || (options.repeat ?? []).length > 0;
+}
+
+function withChangesOf(items: readonly RecordedResult[], result: ExecutionResult): ExecutionResult {
+  if (items.every(({ status }) => status !== 'changed') || !isMap(result.register)) return result;
+  return { ...result, status: 'changed', register: { ...result.register, changed: true, skipped: false } };
+}
+
+/** The result of a completed loop still counts, even if its items are no longer in the list. */
+function withRecordedResult(result: ExecutionResult, record: RecordedResult, hasLostItems: boolean): ExecutionResult {
   const { status, changes, withheld } = record;
-  if (!isCompleted(record) || loopStatus([result.status, status]) === result.status) return result;
+  const isCovered = !hasLostItems && loopStatus([result.status, status]) === result.status;
+  if (!isCompleted(record) || isCovered || result.fault) return result;
   const flags = { changed: status === 'changed', skipped: false };
   const register = withheld && isMap(result.register) ? { ...result.register, ...flags } : record.result;
-  return { status, changes, register };
+  return { ...result, status, changes, register };
 }
 
 /** True if a completed loop has emptied its own list, as by deleting files, and no later task needs its results. */

@@ -5,12 +5,13 @@ import { executionKey, isShippedStep } from '../../../../core/event.ts';
 import { Failure } from '../../../../core/failure.ts';
 import type { Task } from '../../../../core/plan.ts';
 import type { HasDigest, RecordedResult } from '../../../../core/recorded-run.ts';
-import type { Template } from '../../../../core/template.ts';
+import type { Machine, Template } from '../../../../core/template.ts';
 import { Unknown } from '../../../../core/value.ts';
 import { isDigestOf, plainDigest, saltedDigest } from '../../../journal/salted-digest.ts';
+import type { RunDeps } from '../../../run-deps.ts';
 import type { Edits, Revisited } from '../../run-context.ts';
 import { isDerived } from '../../state/result-flow.ts';
-import { allHold, jsonOf } from '../../variables/values.ts';
+import { allHold, jsonOf, textOf as valueText } from '../../variables/values.ts';
 import { type KnownParameters, renderTask, validParams } from '../attempt-context.ts';
 import { conditionsOf, type Execution } from '../execution.ts';
 import { delegateOf } from '../target.ts';
@@ -18,9 +19,9 @@ import { delegateOf } from '../target.ts';
 const PLAIN_DIGEST_LENGTH = 16;
 
 /** Returns the digest of a task's parameters. There is none if no resume needs it. */
-export function parameterDigest(execution: Execution, parameters: KnownParameters): string | undefined {
+export function parameterDigest(execution: Execution): string | undefined {
   const { task, pass } = execution;
-  const text = comparedText(execution, parameters);
+  const text = isCompared(execution) ? comparedText(execution, presentParameters(execution)) : undefined;
   if (text === undefined) return undefined;
   // The journal has the text of the playbook and the facts that it sets, so their hash gives nothing away.
   const isRecorded = isDerived(task) || [task.args, ...(task.environment ?? [])].every(({ literal }) => literal);
@@ -28,13 +29,19 @@ export function parameterDigest(execution: Execution, parameters: KnownParameter
   return isRecorded && !isHidden ? plainDigest(text).slice(0, PLAIN_DIGEST_LENGTH) : saltedDigest(text, pass.deps.run);
 }
 
-function comparedText(execution: Execution, { args, variables }: KnownParameters): string | undefined {
-  const { task, names, where, play, pass } = execution;
-  if (isShippedStep(where) || !hasEffect(task) || pass.deps.resume === undefined) return undefined;
+const isCompared = ({ task, where, pass }: Execution): boolean =>
+  !isShippedStep(where) && hasEffect(task) && pass.deps.resume !== undefined;
+
+function comparedText(execution: Execution, parameters: KnownParameters | undefined): string | undefined {
+  const { task, names, play } = withFixedChance(execution);
+  if (!parameters || !isCompared(execution)) return undefined;
+  const { args, variables } = parameters;
   const notified = play.handlers.filter(({ id }) => task.notify.includes(id)).map(({ name }) => name && textOf(name));
   const keywords = keywordsOf(task).map(textOf);
-  const delegate = String(delegateOf(task, names));
-  return JSON.stringify([task.module.name, jsonOf(args), variables, delegate, notified, keywords]);
+  return known(() => {
+    const delegate = String(delegateOf(task, names));
+    return JSON.stringify([task.module.name, jsonOf(args), variables, delegate, notified, keywords]);
+  });
 }
 
 /** A completed message, pause or check leaves nothing behind that an edit would have to correct. */
@@ -49,51 +56,63 @@ const keywordsOf = ({ login = {}, changedWhen = [], checkMode }: Task): readonly
 
 const textOf = ({ span: { source, start, end } }: Template): string => source.text.slice(start, end);
 
-/** Computes a task's parameters without running it. Returns undefined if they are unknown, or differ at each use. */
-function presentParameters(execution: Execution): KnownParameters | undefined {
-  const rendered = known(() => renderTask(withoutChance(execution)));
+/** Computes a task's parameters without running it. Returns undefined if they are unknown. */
+function presentParameters(execution: Execution, fix = withFixedChance): KnownParameters | undefined {
+  const rendered = known(() => renderTask(fix(execution)));
   return rendered?.unknown ? undefined : rendered;
 }
 
-/** The same parameters, validated and with their defaults. */
+/** Returns the validated parameters with their defaults, or undefined if they are unknown or differ at each use. */
 export function presentParams(execution: Execution): ReturnType<typeof validParams> | undefined {
-  const parameters = presentParameters(execution);
+  const parameters = presentParameters(execution, withoutChance);
   return parameters && known(() => validParams(execution, parameters.args));
 }
 
 /** Returns the comparison of recorded digests with the parameters that a task has now. */
 export function presentDigest(execution: Execution, parameters = presentParameters(execution)): HasDigest {
-  const text = parameters && known(() => comparedText(withoutChance(execution), parameters));
+  const text = comparedText(execution, parameters);
   const salt = execution.pass.deps.run;
   return digest => (digest === undefined || text === undefined ? undefined : isDigestOf(digest, text, salt));
 }
 
-/** Compares an execution of the edited playbook with the record in its place. */
-export function revisit(execution: Execution, record: RecordedResult | undefined, edits: Edits): Revisited {
-  const { task, where, pass } = execution;
+/** Compares the condition and the parameters of an execution with those of its record. */
+function compare(execution: Execution, record: RecordedResult, parameters = presentParameters(execution)) {
+  const { where, pass } = execution;
   const isDue = known(() => allHold(conditionsOf(execution), withoutChance(execution).names));
-  const parameters = presentParameters(execution);
-  const hasDigest = presentDigest(execution, parameters);
-  const found = { where, record, hasDigest };
-  if (!record || isShippedStep(where) || !hasEffect(task)) return { ...found, isEdited: false };
-
   const wasSkipped = record.status === 'skipped' && !record.notMade;
-  const isSame = wasSkipped || hasDigest(record.digest);
+  const isSame = wasSkipped || presentDigest(execution, parameters)(record.digest);
   // After `--from`, a change can stand although its condition is false now.
   const countsCondition = wasSkipped || !pass.former.of(where);
-  const hasOtherValues = (countsCondition && isDue === wasSkipped) || isSame === false;
-  const present = (): string =>
-    JSON.stringify([
-      executionKey(where),
-      isDue,
-      parameters && known(() => comparedText(withoutChance(execution), parameters)),
-    ]);
-  const editDigest = hasOtherValues ? saltedDigest(present(), pass.deps.run) : undefined;
-  if (editDigest !== undefined && !edits.accepted.has(editDigest)) return { ...found, isEdited: true, editDigest };
+  const differs = (countsCondition && isDue === wasSkipped) || isSame === false;
+  const present = (): string => JSON.stringify([executionKey(where), isDue, comparedText(execution, parameters)]);
+  const digest = differs ? saltedDigest(present(), pass.deps.run) : undefined;
+  const editDigest = digest !== undefined && isAccepted(digest, pass.deps) ? undefined : digest;
+  return { wasSkipped, isSame, hasUnknownCondition: countsCondition && isDue === undefined, editDigest };
+}
+
+/** True if the user has accepted that the completed task stays as it is, although it would now do this. */
+function isAccepted(digest: string, { recordedRun, acceptedEdits }: RunDeps): boolean {
+  const events = [...(recordedRun?.history ?? []), acceptedEdits];
+  return events.some(event => event?.type === 'edits-accepted' && event.tasks?.includes(digest));
+}
+
+/** True if a completed task would now do something else, and the user has not accepted that. */
+export const hasOtherValues = (execution: Execution, record: RecordedResult): boolean =>
+  hasEffect(execution.task) && compare(execution, record).editDigest !== undefined;
+
+/** Compares an execution of the edited playbook with the record in its place. */
+export function revisit(execution: Execution, record: RecordedResult | undefined, edits: Edits): Revisited {
+  const { task, where } = execution;
+  const parameters = presentParameters(execution);
+  const found = { where, record, hasDigest: presentDigest(execution, parameters) };
+  if (!record || isShippedStep(where) || !hasEffect(task)) return { ...found, isEdited: false };
+
+  const { wasSkipped, isSame, hasUnknownCondition, editDigest } = compare(execution, record, parameters);
+  if (editDigest !== undefined) return { ...found, isEdited: true, editDigest };
 
   const templates = [task.args, ...(task.environment ?? []), ...keywordsOf(task)];
   const incomparable = [
-    ...(countsCondition && isDue === undefined ? [conditionsOf(execution)] : []),
+    ...(hasUnknownCondition ? [conditionsOf(execution)] : []),
     ...(isSame === undefined ? [templates] : []),
   ];
   const isOtherTask = !wasSkipped && record.where.module !== where.module && isSame === undefined;
@@ -104,7 +123,7 @@ export function revisit(execution: Execution, record: RecordedResult | undefined
   };
 }
 
-/** Where values cannot be compared, as with one from the clock, an edit of any definition behind them counts. */
+/** Where values cannot be compared, as with a hidden result, an edit of any definition behind them counts. */
 function usesNewText({ task, names, play }: Execution, templates: readonly Template[], edits: Edits): boolean {
   const { definitions } = names.dependenciesOf([...templates, ...(task.loop ? [task.loop.list] : [])]);
   const variables = new Set(definitions.values().flatMap(template => template.uses().map(({ name }) => name)));
@@ -132,12 +151,33 @@ function known<T>(compute: () => T | Unknown): T | undefined {
   }
 }
 
+const refuse = (): never => {
+  throw new Failure('evaluation-failed', 'the value may differ at each use');
+};
+
+const withMachine = ({ names, ...execution }: Execution, parts: Partial<Machine>): Execution => ({
+  ...execution,
+  names: names.withMachine(names.machine && { ...names.machine, ...parts }),
+});
+
 /** A value from the clock, a command or a URL differs at each use, so it says nothing about an edit. */
-function withoutChance(execution: Execution): Execution {
-  const { names } = execution;
-  const refuse = (): never => {
-    throw new Failure('evaluation-failed', 'the value may differ at each use');
-  };
-  const refused = { now: refuse, run: refuse, fetch: refuse, secretBytes: refuse, save: refuse, plugin: refuse };
-  return { ...execution, names: names.withMachine(names.machine && { ...names.machine, ...refused }) };
-}
+const withoutChance = (execution: Execution): Execution =>
+  withMachine(execution, {
+    now: refuse,
+    run: refuse,
+    fetch: refuse,
+    secretBytes: refuse,
+    save: refuse,
+    plugin: refuse,
+  });
+
+/** Puts constants in the place of such values, so that the rest of a task's parameters can still be compared. */
+const withFixedChance = (execution: Execution): Execution =>
+  withMachine(execution, {
+    now: () => 0,
+    run: command => command,
+    fetch: url => url,
+    secretBytes: count => new Uint8Array(count),
+    save: () => {},
+    plugin: ({ name, positional, named }) => [name, ...positional, ...named.values()].map(valueText).join(' '),
+  });

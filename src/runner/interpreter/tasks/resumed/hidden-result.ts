@@ -9,6 +9,7 @@ import type { ActModule, ControlModule, ConvergeModule } from '../../../../core/
 import { isCompleted, type RecordedResult } from '../../../../core/recorded-run.ts';
 import { isMap, LostValue, OTHER_FIELDS, Unknown, type Value, type ValueMap } from '../../../../core/value.ts';
 import { MASK } from '../../../journal/masking/mask.ts';
+import { saltedDigest } from '../../../journal/salted-digest.ts';
 import { faultOf, isCatchable } from '../../fault.ts';
 import { hostOf } from '../../hosts/host.ts';
 import { failedRegister, secretsOf, withReachability } from '../../result.ts';
@@ -20,6 +21,14 @@ import type { Execution } from '../execution.ts';
 import { addFacts, withAnsibleNames } from '../facts.ts';
 import { applyControl } from '../kinds/control.ts';
 import { onlyReads } from '../mode.ts';
+
+/** Returns a digest of what a command has printed or a file has held, for a result that the journal will lack. */
+export function outputDigest({ stdout, content }: ValueMap, { task, pass }: Execution): string | undefined {
+  const output = stdout ?? content;
+  // Each answer of a server may differ in its headers and IDs.
+  if (typeof output !== 'string' || task.module.name === 'uri') return undefined;
+  return saltedDigest(output, pass.deps.run);
+}
 
 type Values = { readonly result: ValueMap; readonly facts?: ValueMap | undefined };
 
@@ -136,16 +145,15 @@ function resultOfFailure(error: unknown): ValueMap {
 async function readAgain(record: RecordedResult, attempt: AttemptContext): Promise<ValueMap | undefined> {
   const { task, probe, params, where, connectionOptions } = attempt;
   const { module } = task;
-  if (module.kind === 'observe') return await module.observe(probe, params).then(resultMap, resultOfFailure);
   if (module.kind === 'control') return undefined;
+  // The file may have changed meanwhile, and a command that changes nothing may still print a new password each time.
+  const ifSame = (result: ValueMap): ValueMap | undefined =>
+    outputDigest(result, attempt) === record.outputDigest ? result : undefined;
+  if (module.kind === 'observe') return ifSame(await module.observe(probe, params).then(resultMap, resultOfFailure));
 
   const isHarmless = module.kind === 'act' && module.risks(params, where.on, probe.files).every(isOpaque);
-  if (isHarmless && onlyReads(attempt)) {
-    const read = () => module.apply(hostOf(where.on, connectionOptions), params).then(resultMap, resultOfFailure);
-    // A command may change nothing, and still print a new password each time.
-    const [one, other] = [await read(), await read()];
-    return one.stdout === other.stdout ? one : undefined;
-  }
+  if (isHarmless && onlyReads(attempt))
+    return ifSame(await module.apply(hostOf(where.on, connectionOptions), params).then(resultMap, resultOfFailure));
 
   if (!isCompleted(record)) return undefined;
   const present = await resultOfPresentState(module, attempt);

@@ -38,6 +38,15 @@ export async function reachOfEdits(editedRun: EditedRun): Promise<Reach | undefi
 
   const hasMoved = displaced.length > 0;
   const start = hasMoved ? goingBackIn(run, first.task) : toEdited(first, edited, pass.resultFlow, run);
+  if (!editedRun.edits.hasAny) {
+    const purpose = `If the present value is right for them, go back to “${first.name}”`;
+    return {
+      description: `completed tasks would now do something else: ${describeTasks(edited)}`,
+      back: waysBack({ purpose, ...start }, editedRun, run),
+      keep: { purpose: 'If they were right, as when the run itself has changed what they looked up', answers: {} },
+      accepted,
+    };
+  }
   const purpose = hasMoved
     ? `Go back to “${first.name}”, if the completed tasks must run again after the edit`
     : `Go back to “${first.name}”, so that the edit takes effect`;
