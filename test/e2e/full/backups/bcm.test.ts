@@ -117,7 +117,7 @@ describeOnLab('backups', () => {
   test('a snapshot fails, and leaves no file, if the shared storage is not mounted', async () => {
     await lab.must('node001', ['umount', '--lazy', '/cm/shared']);
     const { exitCode, stdout, stderr } = await type('quorate run snapshot');
-    expect([exitCode, stdout + stderr]).toEqual([1, expect.stringContaining('/cm/shared is not mounted on node001')]);
+    expect([exitCode, stdout + stderr]).toEqual([4, expect.stringContaining('/cm/shared is not mounted on node001')]);
     expect(await listed()).not.toContainEqual(expect.objectContaining({ hosts: ['node001'] }));
     expect((await takeScheduled()).exitCode).toBe(1);
     expect((await type('quorate status --details')).stdout).toMatch(/is\s+the\s+shared\s+storage\s+mounted/);

@@ -59,13 +59,13 @@ describeOnLab('an interrupted task that must not be repeated', () => {
     await killAtOutput(lab, run, '"type":"changing".*"item":"two"', IN_MID_COMMAND);
 
     const without = await resume(lab);
-    expect(without).toMatchObject({ exitCode: 3, stderr: expect.stringContaining('-e token=') });
+    expect(without).toMatchObject({ exitCode: 3, stderr: expect.stringContaining("-e 'token=…'") });
     const refused = await resume(lab, '-e', `token=${SECRET}`);
     expect(refused.exitCode).toBe(6);
     expect(refused.stdout).toMatch(
       /“count \(two\)” on node00\d must run only once; it was started at .*outcome-unknown/,
     );
-    expect(refused.stdout).toMatch(/--assume-done p0\.t0 if it was, or quorate resume \S+ --repeat p0\.t0 if not/);
+    expect(refused.stdout).toMatch(/If it was:\n.* --assume-done p0\.t0\n+If it was not:\n.* --repeat p0\.t0\n/);
     // The resume has waited for the interrupted job to end before it asked for a decision.
     for (const node of NODES) expect((await lab.exec(node, ['pgrep', '-f', 'echo told'])).stdout).toBe('');
 
@@ -136,6 +136,7 @@ describeOnLab('an interrupted task that must not be repeated', () => {
   tasks:
     - name: fill
       command: sh -c 'echo x >> /root/full; head -c 3000 /dev/zero | tr "\\\\0" x'
+      register: filled
       loop: [1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20]
 `;
     await lab.must('headnode', ['sh', '-c', 'cat > /root/full.yml'], full);
