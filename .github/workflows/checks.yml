@@ -30,7 +30,7 @@ jobs:
         with:
           node-version: 20
           cache: npm
-      - run: sudo apt-get update && sudo apt-get install --yes --no-install-recommends openssh-server
+      - run: sudo apt-get update && sudo apt-get install --yes --no-install-recommends openssh-server libnss-wrapper
       - run: npm test smoke
       # Without root, this turns one member into three with etcd as local processes.
       - run: npm start

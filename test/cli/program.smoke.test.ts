@@ -1,11 +1,11 @@
 // The real command line, run as a user runs it: what it prints, and its exit code.
+import { globSync } from 'node:fs';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { builtProgram } from '../support/built-program.ts';
-import { withReachableProgram } from '../support/reachable-program.ts';
 
 let folder = '';
 beforeAll(async () => {
@@ -103,9 +103,15 @@ test('a successful run prints what it did, and exits with 0', async () => {
   expect(exitCode).toBe(0);
 });
 
-// A container may run under any user ID. Only root can switch to an ID that has no passwd entry.
-describe.runIf(process.getuid?.() === 0)('a user without an entry in passwd', () => {
-  const reachable = withReachableProgram();
+const lacksNssWrapper = globSync('/usr/lib/*/libnss_wrapper.so').length === 0;
+
+// A container may run under any user ID. nss_wrapper takes the entry away without root.
+describe.skipIf(lacksNssWrapper && process.env.CI !== 'true')('a user without an entry in passwd', () => {
+  const WITHOUT_USERS = {
+    LD_PRELOAD: 'libnss_wrapper.so',
+    NSS_WRAPPER_PASSWD: '/dev/null',
+    NSS_WRAPPER_GROUP: '/dev/null',
+  };
 
   test.each<[Record<string, string>, string[], number, RegExp]>([
     [{}, ['--version'], 0, /^quorate/],
@@ -113,9 +119,14 @@ describe.runIf(process.getuid?.() === 0)('a user without an entry in passwd', ()
     [{ HOME: '/' }, ['doc', 'copy'], 0, /^copy/],
     [{ HOME: '/nonexistent' }, ['run', 'verify'], 3, /invalid-inventory/],
   ])('with %j: quorate %j exits with %i', async (env, words, code, says) => {
-    const as = { uid: 54_321, gid: 54_321, cwd: '/', env, extendEnv: false, reject: false, all: true } as const;
-    const { node, program } = reachable();
-    const { exitCode, all } = await execa(node, [program, ...words], { ...as, stdin: 'ignore' });
+    const options = {
+      cwd: '/',
+      env: { ...WITHOUT_USERS, ...env },
+      extendEnv: false,
+      reject: false,
+      all: true,
+    } as const;
+    const { exitCode, all } = await execa(process.execPath, [builtProgram, ...words], { ...options, stdin: 'ignore' });
     expect(all).toMatch(says);
     expect(exitCode).toBe(code);
   });

@@ -11,7 +11,7 @@ import { RECORDS } from './jobs-cases.ts';
 
 if (sshdMissing && process.env.CI === 'true') throw new Error('sshd is missing: as root, `npm test smoke` unpacks it');
 
-describe.skipIf(sshdMissing)('ssh', () => {
+describe.skipIf(sshdMissing && process.env.CI !== 'true')('ssh', () => {
   const run = runName('ssh');
   const common = { clock: realClock, environment: process.env, graceMs: 500, reconnectMs: 3_000 };
   let sshd: Sshd;
