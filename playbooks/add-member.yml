@@ -25,7 +25,6 @@
         # Section 1 of the vendor's article.
         - name: Check that all voters are healthy
           etcd_health:
-            min_version: "3.4"
             may_be_unstarted: ["{{ node }}"]
             stable_for: "{{ stable_for }}"
             count_proven: true
@@ -59,7 +58,6 @@
       block:
         - name: Wait until all voters are healthy and hold the same data
           etcd_health:
-            min_version: "3.4"
             learners: 0
             equal_hashes: true
             stable_for: "{{ stable_for }}"

@@ -29,7 +29,6 @@
       block:
         - name: Wait until all voters follow the new leader
           etcd_health:
-            min_version: "3.4"
             known_alarms: "{{ plan.alarms }}"
             stable_for: 1
             timeout: "{{ settle_timeout }}"

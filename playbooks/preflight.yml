@@ -22,7 +22,7 @@
       block:
         - import_tasks: steps/read-site.yml
         - name: Check that all voters are healthy and hold the same data
-          etcd_health: { min_version: "3.4", stable_for: 2, timeout: 10, equal_hashes: true }
+          etcd_health: { stable_for: 2, timeout: 10, equal_hashes: true }
           register: seen
         - name: Show how many failures the cluster tolerates
           debug:

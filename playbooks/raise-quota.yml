@@ -51,7 +51,7 @@
         - name: Clear the NOSPACE alarm
           etcd_disarm:
         - name: Wait until all voters are healthy
-          etcd_health: { min_version: "3.4", stable_for: 2, timeout: "{{ settle_timeout }}" }
+          etcd_health: { stable_for: 2, timeout: "{{ settle_timeout }}" }
         # The platform may keep its configuration in etcd, which takes no writes under the alarm.
         - include_tasks: platforms/{{ site.steps }}/store-options.yml
           vars: { options: { quota-backend-bytes: "{{ quota }}" } }

@@ -41,7 +41,6 @@
         # Only comparing the data reveals a lost write: members can differ although their terms and indexes are equal.
         - name: Wait until all voters are healthy and hold the same data
           etcd_health:
-            min_version: "3.4"
             known_alarms: "{{ plan.alarms }}"
             voters: "{{ plan.voters }}"
             equal_hashes: true

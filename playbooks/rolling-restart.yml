@@ -47,7 +47,6 @@
           register: restart_plan
         - name: Check that all voters are healthy
           etcd_health:
-            min_version: "3.4"
             known_alarms: "{{ restart_plan.alarms }}"
             stable_for: "{{ stable_for }}"
             count_proven: true
@@ -76,7 +75,6 @@
       block:
         - name: Wait until all voters are healthy
           etcd_health:
-            min_version: "3.4"
             known_alarms: "{{ restart_plan.alarms }}"
             stable_for: 2
             count_proven: true

@@ -52,7 +52,6 @@
           register: down
         - name: Check that all voters are healthy
           etcd_health:
-            min_version: "3.4"
             known_alarms: "{{ plan.alarms }}"
             stable_for: "{{ stable_for }}"
             count_proven: true
@@ -77,7 +76,6 @@
       block:
         - name: Wait until all voters are healthy
           etcd_health:
-            min_version: "3.4"
             known_alarms: "{{ plan.alarms }}"
             stable_for: 2
             count_proven: true

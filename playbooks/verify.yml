@@ -11,7 +11,6 @@
         - import_tasks: steps/read-site.yml
         - name: Check that all members are healthy voters and hold the same data
           etcd_health:
-            min_version: "3.4"
             learners: 0
             equal_hashes: true
             stable_for: "{{ stable_for }}"

@@ -40,4 +40,4 @@
           etcdctl_member: { name: "{{ node }}", peer_url: "{{ peer_url }}", state: voter }
         # A brief check is enough, because the next addition or the final verification observes the cluster for longer.
         - name: Wait until all voters are healthy
-          etcd_health: { min_version: "3.4", stable_for: 0, timeout: "{{ settle_timeout }}" }
+          etcd_health: { stable_for: 0, timeout: "{{ settle_timeout }}" }

@@ -1,7 +1,6 @@
 # Section 1 of the vendor's article.
 - name: Check that all voters are healthy
   etcd_health:
-    min_version: "3.4"
     stable_for: "{{ stable_for }}"
     count_proven: true
     timeout: "{{ stable_for + 10 }}"

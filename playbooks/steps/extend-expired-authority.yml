@@ -38,7 +38,7 @@
       loop: "{{ members }}"
       loop_control: { loop_var: member }
     - name: Wait until all voters are healthy
-      etcd_health: { min_version: "3.4", stable_for: "{{ stable_for }}", timeout: "{{ settle_timeout }}" }
+      etcd_health: { stable_for: "{{ stable_for }}", timeout: "{{ settle_timeout }}" }
       when: not check_mode
     - include_tasks: restart-one-api-server.yml
       loop: "{{ rotation.to_trust.api_servers | reject('in', members if plan.local_api_servers else []) | list }}"

@@ -5,7 +5,6 @@
     - import_tasks: read-site.yml
     - name: Wait until all voters are healthy and hold the same data
       etcd_health:
-        min_version: "3.4"
         via: "{{ restore.voters }}"
         learners: 0
         equal_hashes: true

@@ -2,7 +2,7 @@
 - name: Verify
   block:
     - name: Wait until all voters are healthy
-      etcd_health: { min_version: "3.4", stable_for: 2, timeout: "{{ settle_timeout }}" }
+      etcd_health: { stable_for: 2, timeout: "{{ settle_timeout }}" }
     - meta: clear_undo
       when: drop_old or extend
     - name: Finish the change

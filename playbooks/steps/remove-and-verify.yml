@@ -42,7 +42,6 @@
       register: after
     - name: Wait until the remaining voters hold the same data
       etcd_health:
-        min_version: "3.4"
         known_alarms: "{{ plan.alarms }}"
         equal_hashes: "{{ not plan.data_differ }}"
         stable_for: 2

@@ -48,7 +48,6 @@
     # Until the voters are back, any task that reads the cluster would fail.
     - name: Wait until all voters are healthy
       etcd_health:
-        min_version: "3.4"
         known_alarms: "{{ plan.alarms }}"
         stable_for: 0
         timeout: "{{ start_timeout }}"

@@ -21,7 +21,6 @@
       when: not check_mode
     - name: Wait until the new cluster has a quorum
       etcd_health:
-        min_version: "3.4"
         via: "{{ nodes }}"
         voters: "{{ nodes | length }}"
         stable_for: 0

@@ -11,6 +11,7 @@ export const surfaceBreaks: readonly Break[] = [
   [/^quorate\.yml: semantics=/, 'Delete `semantics` from'],
   [/^module file: follow default true$/, '`follow: true`'],
   [/^module api_server_members: manifests default/, '`-e api_manifests=regenerate`'],
+  [/^module etcd_health: min_version default/, '`min_version: 3.4.4`'],
   [/^module rsync_dir: delete default/, '`delete: true`'],
 ];
 

@@ -1,5 +1,4 @@
 // With etcd 3.4.3, an addition is refused before any change, and everything else works, above all the way out.
-import { globSync, readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { memoryCluster } from '../../src/memory-cluster/cluster.ts';
 import { statusOn } from '../../src/memory-cluster/status.ts';
@@ -26,10 +25,15 @@ describe('with etcd 3.4.3', () => {
     });
   }
 
-  test("a user's etcd_health keeps its default, and names the update", async () => {
+  test("a user's health check passes, and the addition after it names the update", async () => {
     const cluster = await memoryCluster({ voters: 3, version });
-    const { error } = await runOn(cluster, '- hosts: headnode\n  tasks: [etcd_health: {}]\n');
-    expect(error).toMatchObject({ code: 'version-refused', hint: expect.stringContaining('quorate run update-etcd') });
+    const add = 'etcdctl_member: { name: node004, peer_url: "https://10.141.0.4:2380", state: learner }';
+    const { error } = await runOn(cluster, `- hosts: headnode\n  tasks: [{ etcd_health: {} }, { ${add} }]\n`);
+    expect(error).toMatchObject({
+      code: 'version-refused',
+      message: expect.stringContaining('a promotion can cost the quorum'),
+      hint: expect.stringContaining('quorate run update-etcd'),
+    });
   });
 
   test('status puts the update before the extension, and has its command once a newer etcd is installed', async () => {
@@ -60,11 +64,4 @@ describe('with etcd 3.4.3', () => {
       expect((await runOn(cluster, playbook, inputs)).error?.message, playbook).toBeUndefined();
     expect(cluster.healthyVoters).toHaveLength(3);
   });
-});
-
-test('only a playbook that always adds a member leaves min_version to its default', () => {
-  const lacking = globSync('playbooks/**/*.yml').filter(file =>
-    /^ *etcd_health:(?!( \{|\n) +min_version:)/m.test(readFileSync(file, 'utf8')),
-  );
-  expect(lacking).toEqual(['playbooks/replace-online-member.yml']);
 });

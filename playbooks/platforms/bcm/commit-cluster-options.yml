@@ -15,7 +15,6 @@
       delay: 1
     - name: Wait until all voters are healthy again
       etcd_health:
-        min_version: "3.4"
         known_alarms: "{{ plan.alarms }}"
         stable_for: "{{ stable_for }}"
         timeout: "{{ settle_timeout }}"

@@ -20,7 +20,7 @@ import type { Alarm, Cluster, ObservedMember } from '../../etcd/model/cluster.ts
 import { displayName, isStarted, learnersOf, termOf, votersOf } from '../../etcd/model/cluster.ts';
 import { describeAlone, problemsOf } from '../../etcd/model/problems.ts';
 import { faultTolerance, quorumStatusOf } from '../../etcd/model/quorum-status.ts';
-import { versionBelow, versionsOf } from '../../etcd/model/version.ts';
+import { OLDEST_SUPPORTED, versionBelow, versionsOf } from '../../etcd/model/version.ts';
 import { wait } from '../../host/wait.ts';
 import { oldVersionFailure } from '../common/old-version.ts';
 
@@ -46,10 +46,9 @@ const params = Type.Object(
         'Seconds to wait until the cluster is healthy, not including `stable_for`; 0 does not wait. The default does not run out while a member is starting.',
     }),
     min_version: Type.String({
-      default: '3.4.4',
+      default: OLDEST_SUPPORTED,
       pattern: '^\\d+\\.\\d+(\\.\\d+)?$',
-      description:
-        'The oldest accepted etcd version of any member. The default is what the addition of a member needs.',
+      description: 'The oldest accepted etcd version of any member.',
     }),
     known_alarms: Type.Array(alarmSchema, {
       default: [],
