@@ -57,6 +57,6 @@ export function expectWithinBudget(playbook: string, commands: readonly string[]
 
 /** The seconds on the virtual clock, with the prices of `critical-path.ts`. Each is less than a call of cmsh above the need. */
 export const SECONDS = {
-  'BCM 9, extend-to-three': { plan: 9, promotion: 193.7, all: 205.4 },
-  'BCM 9, replace-failed-member': { plan: 10.5, promotion: 115.8, all: 127.6 },
+  'BCM 9, extend-to-three': { plan: 6.1, promotion: 190.7, all: 202.4 },
+  'BCM 9, replace-failed-member': { plan: 8.5, promotion: 113.8, all: 121.5 },
 };

@@ -20,12 +20,20 @@ import {
   withoutTrialSuffix,
 } from './etcd-role.ts';
 import { assumedOverlays, sameName } from './overlay.ts';
+import { readSiteLists } from './provisioning.ts';
 import { readOverlay } from './read-overlay.ts';
 import { afterUnassignments } from './roles/device-role.ts';
 import { learnerOptions } from './roles/learner-options.ts';
 import { roleHint } from './roles/role-hint.ts';
 import type { RolesByDevice } from './roles/site-roles.ts';
-import { readDevices, readEffectiveRoles, readEtcdRoleOf, readInterfaces, readOverlayNames } from './session.ts';
+import {
+  readDevices,
+  readEffectiveRoles,
+  readEtcdRoleOf,
+  readInterfaces,
+  readOverlayNames,
+  readProvisioning,
+} from './session.ts';
 
 const SEE_OVERLAYS: Choice = { purpose: 'To see the overlays', command: 'cmsh -c "configurationoverlay; list"' };
 
@@ -67,6 +75,7 @@ async function describe(probe: Probe, cluster: EtcdCluster, given: Params): Prom
   );
   const roles = afterUnassignments(present, probe.assumed, 'Etcd::Host');
   readAheadForRoles(cmsh, roles, given);
+  if (probe.readPolicy === 'dry-run' && !probe.keepsAnswers) readAheadForPlan(probe, devices, roles, given);
   const nodeRoles = await Promise.all(
     devices.map(async device => await roleOn(device, roles.get(device.name) ?? [], cmsh)),
   );
@@ -213,6 +222,16 @@ function readAheadForRoles(cmsh: CmshReading, roles: RolesByDevice, given: Param
   readAhead(readInterfaces(cmsh, nodes), apiHosts(cmsh, given, roles, nodes));
   for (const { from, source } of winners) if (from === 'overlay') readAhead(nodesNamedBy(cmsh, source));
   readAhead(readEtcdClusterObject(cmsh, given.etcd_cluster));
+}
+
+/** A dry run that is about certain nodes goes on to read how they and the members are provisioned. */
+function readAheadForPlan(head: Probe, devices: readonly Device[], roles: RolesByDevice, { urls_of }: Params): void {
+  if (urls_of === 'all' || urls_of.length === 0) return;
+  for (const device of devices.filter(({ kind }) => kind === 'node')) {
+    const isMember = winningRole(roles.get(device.name) ?? [], 'Etcd::Host') !== undefined;
+    if (isMember) readAhead(readSiteLists(head, device));
+    else if (urls_of.includes(device.name)) readAhead(readProvisioning(new CmshReading(head), device.name));
+  }
 }
 
 /**
