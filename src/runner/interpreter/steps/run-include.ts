@@ -151,18 +151,13 @@ function iterationsOfInclude(
   include: Include,
   loop: Loop,
   { names }: HostContext,
-  { conditions, within, pass }: StepContext,
+  { conditions, pass }: StepContext,
 ): readonly Iteration[] | Unknown {
-  const { id, vars, when, span } = include;
+  const { vars, when, span } = include;
   const withVars = names.with(...varsLayer('task', vars));
   try {
     // The items of shipped steps are members, which the plan must name.
-    if (!hidesItems(include) || pass.deps.isShipped?.(span.source)) return iterationsOf(loop, withVars);
-    const iterations = iterationsOf(loop, withVars, true);
-    if (iterations instanceof Unknown) return iterations;
-    return iterations.map(one =>
-      one.key && pass.resume.hasUnmaskedLabel(id, [...within, one.key]) ? { ...one, label: one.key } : one,
-    );
+    return iterationsOf(loop, withVars, hidesItems(include) && !pass.deps.isShipped?.(span.source));
   } catch (error) {
     if (allHoldIfKnown([...conditions, ...when], withVars) === false) return [];
     throw error;

@@ -1,4 +1,4 @@
-import { executionKey, isPartOf, isShippedStep, type Where } from '../../../core/event.ts';
+import { executionKey, isShippedStep, type Where } from '../../../core/event.ts';
 import type { Failure } from '../../../core/failure.ts';
 import type { Out } from '../../../core/host.ts';
 import { LIMITS } from '../../../core/limits/site-limits.ts';
@@ -129,14 +129,6 @@ export class Resumption extends ResumeState implements Resume {
 
   lookAhead(steps: readonly Step[], names: VariableScope): void {
     if (this.#run.kind.name === 'lost-values') lookAhead(steps, names);
-  }
-
-  hasUnmaskedLabel(include: string, within: readonly string[]): boolean {
-    const { recordedRun, mask } = this.#run.deps;
-    const labels = mask(within);
-    const hasLabel = ({ where }: { readonly where: Where }): boolean =>
-      isPartOf(where.task, include) && labels.every((label, depth) => where.within[depth] === label);
-    return recordedRun !== undefined && (recordedRun.ended.some(hasLabel) || recordedRun.interrupted.some(hasLabel));
   }
 
   completedAction(attempt: Attempt): RecordedResult | undefined {
