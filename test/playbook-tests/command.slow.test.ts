@@ -91,6 +91,11 @@ describe('expectations', () => {
     [PING, 'expect: { voters: [node001] }', 'expects the voters node001, but they are node001, node002, node003'],
     [PING, 'expect: { quorum: lost }', 'expects no quorum at the end, but there is one'],
     [playOf('node001', 'command: touch /tmp/x'), 'expect: { changes: [] }', 'the test expects no change'],
+    [
+      playOf('node001', '{ command: site-check, changed_when: false }'),
+      'expect: { changes: [] }\nrepeat: [kill]\nanswers: [command: site-check]',
+      '1 passed',
+    ],
     [playOf('node001', '{ name: Wait, wait_for: { path: /never, timeout: 999999 } }'), '', 'does not get past “Wait”'],
     [playOf('mine', 'assert: { that: size == 3 }'), 'given: { groups: { mine: [node002] } }', '1 passed'],
     [PING, 'given: { faults: [node-off: [node002, node003], old-revisions] }', 'old-revisions cannot be caused'],

@@ -92,7 +92,8 @@ function mayHaveChanged({ task, pass, where }: Execution, { status, fault }: Exe
   if (isSentOnce && fault?.failure.code === 'unreachable' && !pass.resume.interruptedChange(where)) return false;
   if (pass.progress.isChanging(where))
     return fault ? !declaresReadOnly(task) : status === 'changed' || neverReportsChange(task);
-  return status === 'changed' && (task.poll !== undefined || pass.resume.interruptedChange(where) !== undefined);
+  const isChange = status === 'changed' || (status === 'ok' && neverReportsChange(task) && !declaresReadOnly(task));
+  return isChange && (task.poll !== undefined || pass.resume.interruptedChange(where) !== undefined);
 }
 
 function recordedFacts(facts: ValueMap) {
