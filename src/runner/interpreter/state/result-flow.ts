@@ -35,7 +35,9 @@ export class ResultFlow {
     if (status === 'rescued') this.#rescued.push(where);
     if (status === 'skipped')
       this.#skipped.set(where.task, (this.#skipped.get(where.task) ?? new Set()).add(where.host));
-    if (where.item === undefined && (status === 'ok' || status === 'changed')) this.#passed.add(where.task);
+    // A host passes a `fail` by skipping it.
+    const hasPassed = status === 'ok' || status === 'changed' || (status === 'skipped' && where.module === 'fail');
+    if (where.item === undefined && hasPassed) this.#passed.add(where.task);
   }
 
   taskAt(position: string): ReachedTask | undefined {

@@ -338,3 +338,10 @@ describe('an owed handler', () => {
     expect([announced(resumed), resumed.said.includes('still owes')]).toEqual([['restart'], false]);
   });
 });
+
+test('a `fail` on one host sends only that host back to the script that it checks', async () => {
+  const check = '{ name: Check, command: wall check, changed_when: false, register: checked }';
+  const fail = `{ fail: { msg: bad }, when: "checked.rc == 0 and inventory_hostname == groups.web[0]" }`;
+  const { type } = await projectWith(playOn('all', [check, fail, LAST]));
+  expect(printedOptions(await type(RUN))[0]).toBe('--from p0.t0 --only-failed');
+});
