@@ -58,7 +58,7 @@ export function watchForObstacles(probe: Probe, code: Code = 'stalled'): FindCau
   let cause: Cause | undefined;
   return async (suspect, starts, hasExpired) => {
     const { host, result } = suspect;
-    // A limit can pass before the first examination, and a host is not examined while its platform is to act.
+    // A limit can pass before the first examination, which comes late while the platform is to act.
     const isUnexamined = suspect.toleratesFailures || suspect.awaitsPlatform;
     if (hasExpired) return isUnexamined ? causeOn(host, await lastingProblem(suspect), true) : undefined;
     if (suspect.awaitsPlatform && starts.waitedMs < ACTING_MS) return undefined;
@@ -66,7 +66,7 @@ export function watchForObstacles(probe: Probe, code: Code = 'stalled'): FindCau
     examinedMs = clock.now();
     if (suspect.awaitsPlatform) {
       const text = await orNothing(async () => await platformOf(host.cluster).whyOutOfContact?.(host));
-      cause = text === undefined ? undefined : { text };
+      cause = text === undefined ? causeOn(host, await lastingProblem(suspect)) : { text };
       return cause;
     }
     // A new member fails for as long as the voters that it asks are starting.

@@ -47,6 +47,17 @@ test("the runner's own wait for a restarted member names a full disk", async () 
   expect(named.atMs - events.findLast(({ type }) => type === 'changing').atMs).toBeLessThan(30_000);
 });
 
+test('a wait for BCM to start etcd names a full disk long before it expires', async () => {
+  const cluster = await memoryCluster({ voters: 3 });
+  fillDisk(cluster.machine('node004'));
+  const { events } = await runOn(
+    cluster,
+    play('{ systemd_check: { unit: etcd, timeout: 300 }, delegate_to: node004 }'),
+  );
+  const named = events.find(({ progress }) => progress?.text.includes('no space left on device'));
+  expect(named?.atMs - events[0].atMs).toBeLessThan(60_000);
+});
+
 test('a wait that expires names a full disk, although no start has failed', async () => {
   const cluster = await memoryCluster({ voters: 3 });
   fillDisk(cluster.machine('node004'));
