@@ -138,7 +138,7 @@ export class Call {
   wholeArgument(name: string): number {
     const value = this.argument(name);
     const isWhole = typeof value === 'boolean' || Number.isInteger(value);
-    return isWhole ? this.numberArgument(name) : this.#refuse(value, 'a whole number', name);
+    return isWhole ? this.numberArgument(name) : this.#refuse(value, 'a whole number', name, 'add `| int`');
   }
 
   /** Whether an argument counts as true. */

@@ -75,8 +75,8 @@ export function kindOf(value: Value): string {
   if (value === null) return 'none';
   if (value instanceof Unknown) return 'an unknown value';
   if (typeof value === 'boolean') return 'a boolean';
-  if (typeof value === 'number') return Number.isInteger(value) ? 'an integer' : 'a number';
-  if (value instanceof ExactNumber) return value.whole === undefined ? 'a number' : 'an integer beyond 2^53';
+  if (typeof value === 'number') return Number.isInteger(value) ? 'an integer' : 'a float';
+  if (value instanceof ExactNumber) return value.whole === undefined ? 'a float' : 'an integer beyond 2^53';
   if (typeof value === 'string') return 'a string';
   return isList(value) ? 'a list' : 'a map';
 }

@@ -142,6 +142,12 @@ const runtimeFailures: readonly Row[] = [
   ['{{ «a[1:2]» }}', 'evaluation-failed', 'only a list or a string has parts, not an integer'],
   ['{{ «l[::0]» }}', 'evaluation-failed', 'the step of a slice cannot be zero'],
   ['{{ «range(1, 5, 0)» }}', 'evaluation-failed', 'the step of a range cannot be zero'],
+  [
+    '{{ «range(4 / 2)» }}',
+    'evaluation-failed',
+    '`start` of `range` must be a whole number, not a float',
+    'add `| int`',
+  ],
   ['{{ a.«split()» }}', 'evaluation-failed', '`split` wants a string, not an integer'],
   ['{{ s.split(«nope») }}', 'undefined-name', '`nope` is not defined'],
 ];
