@@ -54,6 +54,12 @@ test('a task of the user is one step for all its hosts and items, and the last l
   expect([run.error, unannounced, story.changeCount]).toEqual([undefined, [], 2]);
 });
 
+test('the confirmation gives no verdict to a command that no guard has judged', async () => {
+  const play = ownPlay({ name: 'Run a script', command: 'wall maple' });
+  const { events } = await runOn(await memoryCluster({ platform: 'systemd', voters: 3 }), play);
+  expect(events.find(({ type }) => type === 'confirmed').to).toEqual(['Run a script', 'Restart etcd (fragile)']);
+});
+
 test('the plan has no more of the values of a task than its log', async () => {
   const play = ownPlay({ command: 'wall {{ word }}' }, { command: 'wall maple', no_log: true });
   const { events } = await runOn(await memoryCluster({ platform: 'systemd', voters: 3 }), play);

@@ -21,7 +21,7 @@ export function plannedChange(where: Where, verdict: Verdict): PlannedChange {
 
 /** Formats a planned change for events, for example as "Promote node002 (fragile)". */
 export function describeChange(step: PlannedChange): string {
-  return `${step.name} (${step.verdict.kind})`;
+  return step.unjudged ? step.name : `${step.name} (${step.verdict.kind})`;
 }
 
 /** The refused changes that `--allow` does not accept. */
