@@ -15,7 +15,9 @@ export function needsMembers({ hosts, order }: CheckedPlay, inventory: Inventory
 /** Adds the group of current etcd members to the inventory. Until the members are known, it contains all etcd hosts. */
 export function withMembers(inventory: Inventory, members: readonly string[] | undefined): Inventory {
   if (hasOwnGroup(inventory)) return inventory;
-  const hosts = members ?? inventory.groups.get(ETCD_GROUP) ?? [];
+  // `members` has the leader last, but the group's order must not change with each election.
+  const known = members && inOrderOf(members, [...inventory.hosts.keys()]);
+  const hosts = known ?? inventory.groups.get(ETCD_GROUP) ?? [];
   return { ...inventory, groups: new Map([...inventory.groups, [MEMBERS_GROUP, hosts]]) };
 }
 

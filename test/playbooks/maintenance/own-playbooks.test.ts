@@ -39,6 +39,14 @@ test('a host pattern can exclude the group of the members', async () => {
   expect(commands.filter(command => command.endsWith('wall')).toSorted()).toEqual(['node004: wall', 'node005: wall']);
 });
 
+test('the order of the members does not depend on the leader, so that a file which lists them stays the same', async () => {
+  const cluster = await three();
+  const play = `- { hosts: etcd_members, tasks: [copy: { dest: /etc/peers, content: "{{ ansible_play_hosts | join(' ') }}" }] }\n`;
+  await runOn(cluster, 'move-leader', { to: 'node002' });
+  await runOn(cluster, play);
+  expect(cluster.machine('node001').disk.text('/etc/peers')).toBe('node001 node002 node003');
+});
+
 test('custom modules reach the cluster with etcdctl, and a probe cannot write', async () => {
   const answers = {
     ...etcdStubsOn('node001', { members: [NODE1] }),

@@ -9,7 +9,7 @@ import { TUNE, withHiddenEffects } from './hidden-effects.ts';
 
 function scripts(count, { ofPlay = '', ofTask = '' } = {}) {
   const tasks = Array.from({ length: count }, () => `{ command: ${TUNE} harmless, ${ofTask} }`);
-  return `- { name: Tune, hosts: etcd_members, order: sorted, tasks: [${tasks.join(', ')}], ${ofPlay} }\n`;
+  return `- { name: Tune, hosts: etcd_members, tasks: [${tasks.join(', ')}], ${ofPlay} }\n`;
 }
 
 async function fiveMembers(platform = 'systemd') {

@@ -96,7 +96,7 @@ export function withHiddenEffects(cluster: MemoryCluster): HiddenEffects {
 /** A playbook that runs the script on all members, with or without a way back. */
 export function tunePlaybook(effect: Effect, hasUndo = false): string {
   const task = `{ name: Tune, command: { cmd: ${TUNE} ${effect}, repeatable: true } }`;
-  if (!hasUndo) return `- hosts: etcd_members\n  order: sorted\n  tasks: [${task}]\n`;
+  if (!hasUndo) return `- hosts: etcd_members\n  tasks: [${task}]\n`;
   const block = `{ name: "Tune {{ inventory_hostname }}", block: [${task}], undo: [{ command: ${TUNE} revert }] }`;
-  return `- hosts: etcd_members\n  order: sorted\n  serial: 1\n  tasks: [${block}]\n`;
+  return `- hosts: etcd_members\n  serial: 1\n  tasks: [${block}]\n`;
 }

@@ -65,10 +65,7 @@ describe.each(MACHINES)('on %s', platform => {
   test('a playbook that repairs one member after another is not stopped by the damage that it repairs', async () => {
     const { cluster, effects } = await site();
     for (const host of MEMBERS) effects.apply(host, 'blocks-peers');
-    const run = await runOn(
-      cluster,
-      `- hosts: etcd_members\n  order: sorted\n  tasks: [{ command: ${TUNE} revert }]\n`,
-    );
+    const run = await runOn(cluster, `- hosts: etcd_members\n  tasks: [{ command: ${TUNE} revert }]\n`);
     expect([run.outcome, effects.inForce.size]).toEqual(['done', 0]);
   });
 });
@@ -78,13 +75,12 @@ describe('with any platform', () => {
     const cluster = await memoryCluster({ platform: 'systemd', voters });
     return { cluster, effects: withHiddenEffects(cluster) };
   }
-  const copyTo = (dest: string) =>
-    `- hosts: etcd_members\n  order: sorted\n  tasks: [{ copy: { dest: ${dest}, content: new } }]\n`;
+  const copyTo = (dest: string) => `- hosts: etcd_members\n  tasks: [{ copy: { dest: ${dest}, content: new } }]\n`;
 
   test('neither rescue nor ignore_errors lets a harmful command reach the next member', async () => {
     const { cluster, effects } = await site();
     const tasks = `[{ block: [{ command: ${TUNE} blocks-peers, ignore_errors: true }], rescue: [{ debug: { msg: on } }] }]`;
-    const run = await runOn(cluster, `- hosts: etcd_members\n  order: sorted\n  tasks: ${tasks}\n`);
+    const run = await runOn(cluster, `- hosts: etcd_members\n  tasks: ${tasks}\n`);
     expect([run.outcome, effects.ranOn]).toEqual(['refused', ['node001']]);
   });
 
@@ -107,9 +103,7 @@ describe('with any platform', () => {
   test('tasks that follow each other on one host count as one change', async () => {
     const { cluster } = await site();
     const tasks = `[{ command: ${TUNE} blocks-peers }, { command: ${TUNE} revert }]`;
-    expect(said(await runOn(cluster, `- hosts: etcd_members\n  order: sorted\n  serial: 1\n  tasks: ${tasks}\n`))).toBe(
-      '',
-    );
+    expect(said(await runOn(cluster, `- hosts: etcd_members\n  serial: 1\n  tasks: ${tasks}\n`))).toBe('');
   });
 
   test('without curl, the run says so once and relies on the other checks', async () => {
