@@ -49,14 +49,12 @@ describeOnLab('changes that harm a member', () => {
     }
   }
 
-  /** The members' commands take turns in the order in which they are ready, so any of them may be the first. */
-  async function loadRules(match: string) {
+  async function loadRules(match: string): Promise<string> {
     await lab.must('headnode', ['tee', 'firewall.yml'], firewall(match));
-    const { exitCode, said } = await runPlaybook(lab, ['./firewall.yml']);
-    expect(exitCode, said).toBe(6);
-    const harmed = await nodesWhere('nft', 'list', 'table', 'inet', 'peers');
-    expect(harmed).toHaveLength(1);
-    return { said, harmed: harmed[0], other: MEMBERS.find(node => node !== harmed[0]) };
+    const run = await runPlaybook(lab, ['./firewall.yml']);
+    expect(run.exitCode, run.said).toBe(6);
+    expect(await nodesWhere('nft', 'list', 'table', 'inet', 'peers')).toEqual(['node001']);
+    return run.said;
   }
 
   /** Sends a signal to set-options as soon as it restarts the first member. */
@@ -142,17 +140,16 @@ describeOnLab('changes that harm a member', () => {
   });
 
   test('a run that loads wrong firewall rules stops after one member, and keeps the quorum', async () => {
-    const { harmed, other } = await loadRules('');
+    await loadRules('');
     await until('the other members take a write', () =>
-      etcdctlAt(lab, other, 'put', 'a', 'b').then(Boolean, () => false),
+      etcdctlAt(lab, 'node002', 'put', 'a', 'b').then(Boolean, () => false),
     );
-    await lab.must(harmed, ['nft', 'delete', 'table', 'inet', 'peers']);
+    await lab.must('node001', ['nft', 'delete', 'table', 'inet', 'peers']);
     await awaitAllServing();
   });
 
   test('a run detects firewall rules that block only new connections, and rolling-restart is then refused', async () => {
-    const { said, harmed } = await loadRules('tcp flags syn');
-    expect(said).toContain('(member-harmed)');
+    expect(await loadRules('tcp flags syn')).toContain('(member-harmed)');
     await awaitAllServing();
     const restart = await runPlaybook(lab, ['rolling-restart']);
     expect([restart.exitCode, restart.changes, restart.said]).toEqual([
@@ -160,7 +157,7 @@ describeOnLab('changes that harm a member', () => {
       [],
       expect.stringContaining('(cannot-start'),
     ]);
-    await lab.must(harmed, ['nft', 'delete', 'table', 'inet', 'peers']);
+    await lab.must('node001', ['nft', 'delete', 'table', 'inet', 'peers']);
   });
 
   test('a script between a stop and a start reaches all members if it is harmless, and only one if it is not', async () => {
