@@ -45,6 +45,7 @@ sed -En '/^(\/|\\|[^ ]*:\/)/ { s/^[^ ]* ([^ ]*).*/\1/; s/\\/\\0/g; p; }' /proc/m
 section uuids; lsblk --list --noheadings --paths --output NAME,UUID
 section binds; findmnt --raw --noheadings --output TARGET,SOURCE | grep '\]$'
 section date; date '+%Y %m %d %H %M %S %s %Z %z %A %w %W'; date -u '+%Y-%m-%dT%H:%M:%S %6N'
+section seasons; for month in Jan Jul; do date -d "1 $month" '+%z %Z'; done
 section id; id -u; id -g; id -un
 section passwd; getent passwd "$(id -u)"
 section init; cat /proc/1/comm

@@ -160,6 +160,12 @@ function lsbOf(section: Sections): Readonly<Record<string, string>> {
   return Object.fromEntries(parts);
 }
 
+/** Returns the name of the time zone in January or in July, whichever is further ahead of UTC. */
+function summerTimeZone(section: Sections): string | undefined {
+  const [january = [], july = []] = linesOf(section('seasons')).map(line => line.split(' '));
+  return Number(january[0]) > Number(july[0]) ? january[1] : july[1];
+}
+
 function dateFacts(section: Sections): Facts {
   const [local = '', universal = ''] = linesOf(section('date'));
   const [utc = '', micro = '000000'] = universal.split(' ');
@@ -180,7 +186,7 @@ function dateFacts(section: Sections): Facts {
       epoch,
       epoch_int: epoch,
       tz,
-      tz_dst: tz,
+      tz_dst: summerTimeZone(section) ?? tz,
       tz_offset,
       weekday,
       weekday_number,

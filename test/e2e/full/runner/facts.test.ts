@@ -45,7 +45,7 @@ ip route replace default via 10.141.255.254 src 10.141.0.101
 `;
 
 /** These change from one moment to the next, so only their types are compared. */
-const CHANGING = /^(date_time|uptime_seconds|loadavg|memfree_mb|memory_mb|mounts\.\d+\.\w+_(available|used))\b/;
+const CHANGING = /^(date_time(?!\.tz)|uptime_seconds|loadavg|memfree_mb|memory_mb|mounts\.\d+\.\w+_(available|used))\b/;
 /** These describe how Ansible has run, and not the host. */
 const OF_THE_TOOL =
   /^(env\.(?!HOME$|USER$|LOGNAME$|SHELL$)|_ansible|gather_subset|module_setup|discovered_interpreter_python)/;
