@@ -8,7 +8,8 @@ import { generatedRoles } from './generated-roles.ts';
 const [first = 1, last = first] = (process.env.QUORATE_SEEDS ?? '1-2').split('-').map(Number);
 const seeds = Array.from({ length: last - first + 1 }, (_, i) => first + i);
 
-const reportsIn = (said: string): readonly string[] => said.match(/<<[^<>]*>>/g) ?? [];
+/** Text with braces is no report: ansible-core 2.20 quotes the task's source when it warns of `play_hosts`. */
+const reportsIn = (said: string): readonly string[] => said.match(/<<[^<>{]*>>/g) ?? [];
 
 test.each(seeds)(
   'the generated project of seed %i runs the same way as with ansible-playbook',

@@ -21,7 +21,7 @@ async function runWith(program: 'ansible' | 'quorate', plays: readonly object[])
 }
 
 /** With `retries: 0`, Ansible does not evaluate `until`, and quorate fails if it is false, as the manual says. */
-const WITHOUT_RETRIES = /until never without retries|^retries (`\( )?0\b/;
+const WITHOUT_RETRIES = /until never without retries|^retries [`( ']*0\b/;
 
 const BATCH = 24;
 const starts = Array.from({ length: exhaustive ? Math.ceil(outcomePlays.length / BATCH) : 1 }, (_, i) => i * BATCH);

@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { ANSIBLE_PLAYBOOK } from '../support/ansible-site.ts';
+import { ANSIBLE_PLAYBOOK, isNewAnsible } from '../support/ansible-site.ts';
 import { builtProgram } from '../support/built-program.ts';
 
 const lacksAnsible = !existsSync('/usr/bin/ansible-playbook') && process.env.CI !== 'true';
@@ -42,18 +42,21 @@ const all = [
   'attempts.yml',
 ];
 
-test.skipIf(lacksAnsible).each([...all, 'json-string.yml'])(
-  '%s passes its assertions with the real ansible-playbook',
-  async playbook => {
-    const { exitCode, all: printed } = await inFolder(ANSIBLE_PLAYBOOK, [playbook, '-i', 'hosts.ini']);
-    expect(exitCode, printed).toBe(0);
-  },
-);
+test.skipIf(lacksAnsible).each(all)('%s passes its assertions with the real ansible-playbook', async playbook => {
+  const { exitCode, all: printed } = await inFolder(ANSIBLE_PLAYBOOK, [playbook, '-i', 'hosts.ini']);
+  expect(exitCode, printed).toBe(0);
+});
 
 test.each(all)('%s passes its assertions with quorate', async playbook => {
   const { exitCode, all: printed } = await quorate(playbook);
   expect(exitCode, printed).toBe(0);
   expect(printed).not.toContain('other-meaning');
+});
+
+test.skipIf(lacksAnsible)('ansible-core 2.14 parses JSON in a variable, and 2.20 keeps a duration', async () => {
+  const passes = async (playbook: string) => !(await inFolder(ANSIBLE_PLAYBOOK, [playbook, '-i', 'hosts.ini'])).failed;
+  const isNew = await isNewAnsible();
+  expect([await passes('json-string.yml'), await passes('stored-duration.yml')]).toEqual([!isNew, isNew]);
 });
 
 test('JSON in a variable stays a string, with a notice', async () => {

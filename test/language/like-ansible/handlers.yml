@@ -9,10 +9,13 @@
   post_tasks:
     - assert: { that: "ran == ['reload a']" }
 
-- name: each include notifies its own handler
+- name: each include notifies its own handler, but 2.20 runs only the last
   hosts: localhost
   connection: local
   gather_facts: false
+  vars:
+    # quorate gives its version as 2.19, and has the results of ansible-core 2.14 here.
+    is_2_20: "{{ ansible_version.minor >= 20 }}"
   pre_tasks:
     - set_fact: { ran: [] }
   tasks:
@@ -20,7 +23,7 @@
     - { include_role: { name: unit }, vars: { unit: b } }
     - { include_role: { name: unit }, vars: { unit: c }, when: false }
   post_tasks:
-    - assert: { that: "ran == ['restart a', 'restart b']" }
+    - assert: { that: "ran == (['restart b'] if is_2_20 else ['restart a', 'restart b'])" }
 
 - name: of a loop, the last item counts
   hosts: localhost

@@ -2,6 +2,8 @@
 - hosts: web1
   gather_facts: false
   vars:
+    # quorate gives its version as 2.19, and has the results of ansible-core 2.14 here.
+    is_2_20: "{{ ansible_version.minor >= 20 }}"
     one: "a\n"
     two: "a\n\n"
     alone: "{{ one }}\n"
@@ -38,7 +40,7 @@
           - both_have_two == 'xa\n\n\n'
           - trimmed == 'a\n'
           - after_comment == 'a\n'
-          - computed == '3\n'
+          - computed == (3 if is_2_20 else '3\n')
           - of_variable == 3
           - for_windows == 'a\na\n'
           - in_statement == 'a\n'

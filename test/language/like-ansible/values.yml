@@ -6,6 +6,8 @@
     prompt: Go on?
     default: "yes"
   vars:
+    # quorate gives its version as 2.19, and has the results of ansible-core 2.14 here.
+    is_2_20: "{{ ansible_version.minor >= 20 }}"
     nic: lo
     nodes: [{ name: a, rack: { row: 1 } }, { name: b }]
     by_name: { a: { port: 1 }, b: {} }
@@ -18,18 +20,27 @@
       assert:
         that:
           - nodes | map(attribute='rack.row') | select('defined') | list == [1]
-          - nodes | map(attribute='rack') | list | reject('undefined') | map(attribute='row') | list == [1]
           - nodes | map(attribute='rack') | map(attribute='row') | map('default', 0) | list == [1, 0]
           - nodes | map(attribute='rack') | selectattr('row', 'defined') | list | length == 1
-          - nodes | map(attribute='rack') | select('undefined') | list | length == 1
           - nodes | map(attribute='rack') | list | last | default('none') == 'none'
           - "['a', 'b'] | map('extract', by_name, 'port') | select('defined') | list == [1]"
           - "[not_set, nic] | select('defined') | first == 'lo'"
-    - name: An undefined item that stays is a failure
+    - name: The test `undefined` accepts an undefined item, except in 2.20
+      debug: { msg: "{{ nodes | map(attribute='rack') | list | reject('undefined') | map(attribute='row') | list }}" }
+      register: rejected
+      ignore_errors: true
+    - debug: { msg: "{{ nodes | map(attribute='rack') | select('undefined') | list | length }}" }
+      register: selected
+      ignore_errors: true
+    - assert: { that: [rejected is failed, selected is failed] }
+      when: is_2_20
+    - assert: { that: ["rejected.msg == [1]", selected.msg | int == 1] }
+      when: not is_2_20
+    - name: An undefined item that stays is a failure, but in 2.20 `default` replaces the whole list
       debug: { msg: "{{ nodes | map(attribute='rack') | list | default([]) }}" }
       register: kept
       ignore_errors: true
-    - assert: { that: kept is failed }
+    - assert: { that: "kept.msg == [] if is_2_20 else kept is failed" }
 
     - name: Patterns work on long output
       command: seq 1 200000
