@@ -72,7 +72,7 @@ const layers: Readonly<Record<string, readonly string[]>> = {
     'runner',
     'lab',
   ],
-  stage: ['core', 'host', 'platforms', 'diagnosis', 'runner', 'lab', 'memory-cluster'],
+  stage: ['core', 'host', 'platforms', 'runner', 'lab', 'memory-cluster'],
   'playbook-tests': [
     ...['core', 'generated', 'host', 'language', 'etcd', 'platforms'],
     ...['lab', 'memory-cluster', 'stage'],

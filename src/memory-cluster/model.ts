@@ -33,6 +33,8 @@ export class MemoryCluster {
   readonly nodes: readonly Machine[];
   /** The keys that `write` has put and etcd has acknowledged. */
   readonly acknowledged: string[] = [];
+  /** True while a client writes before each change of a run. */
+  isClientWriting = false;
   /** The events of each run on this cluster, by the name of the run, oldest first. */
   readonly journals = new Map<string, readonly StampedEvent[]>();
   /** The record of this cluster, as its file in the state directory would have it. */

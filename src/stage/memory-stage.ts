@@ -8,10 +8,9 @@ import { execute } from '../memory-cluster/connection.ts';
 import { EtcdError, withKey } from '../memory-cluster/database.ts';
 import { bringBack, emptyDisk, expireCertificateSoon, takeAway } from '../memory-cluster/events.ts';
 import type { AtMoment } from '../memory-cluster/process.ts';
-import { statusOn } from '../memory-cluster/status.ts';
 import { exitCode } from '../runner/exit-code.ts';
 import { changesIn } from './changes.ts';
-import { type CommandResult, type Inputs, nodesUpTo, type RunOutcome, type Stage, type StageRun } from './stage.ts';
+import { type CommandResult, type Inputs, nodesUpTo, type Stage, type StageRun } from './stage.ts';
 
 /**
  * The seconds to wait for the platform to settle. This is longer than BCM takes to issue a certificate and start a
@@ -37,7 +36,6 @@ export type RunOn = (
 
 export function memoryStage(cluster: MemoryCluster, runOn: RunOn): Stage {
   const { platform } = cluster;
-  let isWriting = false;
   let lastJob = '';
   const settle = (): Promise<void> => cluster.pass(SETTLE_S);
 
@@ -57,7 +55,7 @@ export function memoryStage(cluster: MemoryCluster, runOn: RunOn): Stage {
 
   /** The client writes before each change. */
   const at: AtMoment = moment => {
-    if (isWriting && 'event' in moment && moment.event.type === 'changing') cluster.write();
+    if (cluster.isClientWriting && 'event' in moment && moment.event.type === 'changing') cluster.write();
     return undefined;
   };
 
@@ -70,61 +68,21 @@ export function memoryStage(cluster: MemoryCluster, runOn: RunOn): Stage {
     return { exitCode: exitCode(outcome), said, changes: changesIn(events), events };
   }
 
-  async function type(command: string): Promise<RunOutcome> {
-    const [, playbook] = /^quorate run (\S+)/.exec(command) ?? [];
-    if (playbook !== undefined) {
-      const inputs = [...command.matchAll(/-e (\w+)=(\S+)/g)].map(([, name, value]) => [name, value]);
-      const allow = [...command.matchAll(/--allow (\S+)/g)].map(([, risk = '']) => risk);
-      return await run(playbook, Object.fromEntries(inputs), allow);
-    }
-    for (const part of command.split(/ && (?=ssh |cmsh )/)) {
-      const { exitCode, stderr } = await typeInShell(part);
-      if (exitCode !== 0) return { exitCode, said: stderr };
-    }
-    return { exitCode: 0, said: '' };
-  }
-
-  /** Runs a typed command line. The model has no shell, so only the program and its plain arguments are extracted. */
-  function typeInShell(command: string): Promise<CommandResult> {
-    const [, cmsh] = /^cmsh -c '(.*)'$/.exec(command) ?? [];
-    if (cmsh !== undefined) return exec('headnode', ['cmsh', '-q', '-c', cmsh]);
-    const [, host = 'headnode', line = command] = /^ssh (\w+) (.*)$/.exec(command) ?? [];
-    const [, request] = /etcdctl (?:--\S+ )*([\w /]+)/.exec(line) ?? [];
-    if (request === undefined) return exec(host, line.split(' '));
-    const asked = cluster.machine(host).server ? host : leadingServer(cluster).host.name;
-    return etcdctl(asked, request.trim().split(' '));
-  }
-
   return {
     platform: platform.name,
     members: nodesUpTo(cluster.healthyVoters.length),
-    noise: [],
     backupDirectory: platform.backupDirectory,
     dataDirectory: node => platform.dataDirectory(cluster.machine(node)),
     unitFolder: node => cluster.machine(node).unitFolders[0] ?? '',
     peerUrl: node => peerUrlOf(cluster, node),
     run,
-    status: () => statusOn(cluster),
-    type,
     exec,
     writeFile: async (host, path, text) => cluster.machine(host).disk.writeText(path, text),
     etcdctl,
-    configured: async () => platform.configured(cluster),
-    async launchOf(node) {
-      const { argv, environment } = cluster.machine(node).etcdLaunch;
-      return [...argv, ...[...environment].map(pair => pair.join('='))].join('\n');
-    },
     settingsOf: async node => cluster.machine(node).runningFlags,
     async startWriting() {
-      isWriting = true;
+      cluster.isClientWriting = true;
       cluster.write();
-    },
-    async checkWrites() {
-      isWriting = false;
-      const databases = cluster.healthyVoters.map(({ data }) => data.database);
-      const lost = cluster.acknowledged.filter(key => databases.some(({ keys }) => !keys.has(key)));
-      const contents = new Set(databases.map(({ keys, flaw }) => JSON.stringify([flaw, ...keys.keys()])));
-      return { acknowledged: cluster.acknowledged.length, lost: lost.length, hashesEqual: contents.size === 1 };
     },
     pause: seconds => cluster.pass(seconds),
     settle,

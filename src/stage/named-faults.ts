@@ -1,7 +1,17 @@
-// The faults and other states that a test file can ask for by name. Most of them come from the catalogue.
+// The faults and other states that a test file can ask for by name.
 import { PLATFORM_NAMES, type PlatformName } from '../core/cluster.ts';
-import { addUnstartedMember, emptyDisk, etcdctl, idOn, must, removeByHand, saveSnapshot, statusAt } from './by-hand.ts';
-import { faults } from './faults.ts';
+import {
+  addUnstartedMember,
+  breakPeerUrl,
+  emptyDisk,
+  etcdctl,
+  exceedQuota,
+  idOn,
+  must,
+  removeByHand,
+  saveSnapshot,
+  statusAt,
+} from './by-hand.ts';
 import { MACHINES, MANAGED, node as nodeNumber, type Stage, UNITS } from './stage.ts';
 
 export interface NamedFault {
@@ -14,12 +24,6 @@ export interface NamedFault {
 }
 
 const FIRST = nodeNumber(1);
-
-function fromCatalogue(key: string, target: NamedFault['target'], about: string): NamedFault {
-  const fault = faults[key];
-  if (!fault) throw new Error(`the catalogue has no fault "${key}"`);
-  return { about, target, platforms: fault.platforms ?? MANAGED, strike: fault.strike };
-}
 
 async function fragment(stage: Stage): Promise<void> {
   await stage.fillHistory();
@@ -40,10 +44,30 @@ async function makeLeader(stage: Stage, node: string): Promise<void> {
 }
 
 export const namedFaults: Readonly<Record<string, NamedFault>> = {
-  'node-off': fromCatalogue('off', 'host', 'The host is switched off.'),
-  'cut-off': fromCatalogue('cut off', 'host', 'The host has no network.'),
-  stopped: fromCatalogue('stopped', 'member', 'Its etcd is stopped, and nothing starts it again.'),
-  retired: fromCatalogue('retired', 'member', 'The platform no longer runs its etcd, but it is still a member.'),
+  'node-off': {
+    about: 'The host is switched off.',
+    target: 'host',
+    platforms: MACHINES,
+    strike: (stage, node) => stage.takeAway(node),
+  },
+  'cut-off': {
+    about: 'The host has no network.',
+    target: 'host',
+    platforms: MACHINES,
+    strike: (stage, node) => stage.setCut(node, true),
+  },
+  stopped: {
+    about: 'Its etcd is stopped, and nothing starts it again.',
+    target: 'member',
+    platforms: MANAGED,
+    strike: (stage, node) => stage.stop(node),
+  },
+  retired: {
+    about: 'The platform no longer runs its etcd, but it is still a member.',
+    target: 'member',
+    platforms: MANAGED,
+    strike: (stage, node) => stage.retire(node),
+  },
   removed: {
     about: 'It was removed from the cluster, and still has its old data.',
     target: 'member',
@@ -62,11 +86,36 @@ export const namedFaults: Readonly<Record<string, NamedFault>> = {
     platforms: MANAGED,
     strike: (stage, node) => must(stage, node, 'rm', '-rf', `${stage.dataDirectory(node)}/member`),
   },
-  'full-disk': fromCatalogue('with a full disk', 'member', 'Its disk is full, which ends its etcd.'),
-  'damaged-database': fromCatalogue('with a damaged database', 'member', 'Its database is unreadable.'),
-  'damaged-log': fromCatalogue('with a damaged log', 'member', 'Its write-ahead log is unreadable.'),
-  'corrupt-value': fromCatalogue('with a spoilt value', 'member', 'One value differs from that of the others.'),
-  'wrong-peer-url': fromCatalogue('with a wrong peer URL', 'member', 'etcd lists it at a peer URL that leads nowhere.'),
+  'full-disk': {
+    about: 'Its disk is full, which ends its etcd.',
+    target: 'member',
+    platforms: MACHINES,
+    strike: (stage, node) => stage.setFull(node, true),
+  },
+  'damaged-database': {
+    about: 'Its database is unreadable.',
+    target: 'member',
+    platforms: MANAGED,
+    strike: (stage, node) => stage.damage(node, 'database'),
+  },
+  'damaged-log': {
+    about: 'Its write-ahead log is unreadable.',
+    target: 'member',
+    platforms: MANAGED,
+    strike: (stage, node) => stage.damage(node, 'log'),
+  },
+  'corrupt-value': {
+    about: 'One value differs from that of the others.',
+    target: 'member',
+    platforms: MANAGED,
+    strike: (stage, node) => stage.spoilValue(node),
+  },
+  'wrong-peer-url': {
+    about: 'etcd lists it at a peer URL that leads nowhere.',
+    target: 'member',
+    platforms: MANAGED,
+    strike: breakPeerUrl,
+  },
   'bad-certificate': {
     about: 'Its certificate has to be renewed.',
     target: 'member',
@@ -95,7 +144,11 @@ export const namedFaults: Readonly<Record<string, NamedFault>> = {
     platforms: MANAGED,
     strike: (stage, node) => addUnstartedMember(stage, node, 'learner'),
   },
-  'nospace-alarm': fromCatalogue('over its quota', undefined, 'The databases exceed the quota, so NOSPACE is raised.'),
+  'nospace-alarm': {
+    about: 'The databases exceed the quota, so NOSPACE is raised.',
+    platforms: MANAGED,
+    strike: exceedQuota,
+  },
   fragmented: { about: 'The databases have 20 MB of free pages.', platforms: PLATFORM_NAMES, strike: fragment },
   'old-revisions': {
     about: 'A key has old values, which a compaction deletes.',

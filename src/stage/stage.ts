@@ -3,8 +3,6 @@
 import type { PlatformName } from '../core/cluster.ts';
 import type { StampedEvent } from '../core/event.ts';
 import type { Json } from '../core/value.ts';
-import type { FindingKind } from '../diagnosis/finding.ts';
-import type { StatusReport } from '../diagnosis/report.ts';
 
 export type Inputs = Readonly<Record<string, Json>>;
 
@@ -27,44 +25,18 @@ export interface StageRun extends RunOutcome {
   readonly events: readonly StampedEvent[];
 }
 
-/** The outcome of the client's writes. */
-export interface WriteOutcome {
-  readonly acknowledged: number;
-  /** The number of acknowledged writes that are missing on a voter. */
-  readonly lost: number;
-  readonly hashesEqual: boolean;
-  /** The longest pause between writes. It is absent for the in-memory cluster, in which elections take no time. */
-  readonly longestGapMs?: number | undefined;
-}
-
-/** The nodes on which the platform runs etcd. Only BCM lists the learners' nodes separately. */
-export interface ConfiguredNodes {
-  readonly members: readonly string[];
-  readonly learners: readonly string[];
-}
-
 export interface Stage {
   readonly platform: PlatformName;
   /** The nodes of the members that the cluster began with. */
   readonly members: readonly string[];
-  /**
-   * The findings to ignore, because they are caused by the test machine or a newly created cluster rather than by a
-   * fault.
-   */
-  readonly noise: readonly FindingKind[];
   readonly backupDirectory: string;
   dataDirectory(node: string): string;
   /** The folder from which systemd reads the units of the node. */
   unitFolder(node: string): string;
   peerUrl(node: string): string;
 
-  // These methods run quorate.
-
   /** Runs a playbook with `--yes`. */
   run(playbook: string, inputs?: Inputs, allow?: readonly string[]): Promise<StageRun>;
-  status(): Promise<StatusReport>;
-  /** Types a command that `status` has printed. */
-  type(command: string): Promise<RunOutcome>;
 
   // These methods inspect and change the cluster without going through quorate.
 
@@ -73,19 +45,9 @@ export interface Stage {
   writeFile(host: string, path: string, text: string): Promise<void>;
   /** Runs etcdctl against the member on `node`. */
   etcdctl(node: string, words: readonly string[]): Promise<CommandResult>;
-  configured(): Promise<ConfiguredNodes>;
-  /** Returns the arguments and environment of the etcd process on a node. */
-  launchOf(node: string): Promise<string>;
   /** Returns the settings of the etcd process on a node, by the names of their flags. */
   settingsOf(node: string): Promise<ReadonlyMap<string, string>>;
-  /**
-   * Runs the key comparison suggested in the advice, and throws unless it reveals the corrupted value. It needs a
-   * shell.
-   */
-  compareData?(advice: string): Promise<void>;
   startWriting(): Promise<void>;
-  /** Stops the client, and looks for its writes on all voters. */
-  checkWrites(): Promise<WriteOutcome>;
 
   // These methods let time pass.
 

@@ -8,7 +8,7 @@ import { withoutUndefined } from '../core/without-undefined.ts';
 import type { Io } from '../io/io.ts';
 import type { MemoryCluster } from '../memory-cluster/cluster.ts';
 import { type AtMoment, RunProcess } from '../memory-cluster/process.ts';
-import { clusterMemoryOf } from '../memory-cluster/status.ts';
+import { clusterMemoryOf } from '../memory-cluster/record.ts';
 import { runDeps } from '../project/run/run-deps.ts';
 import { createEventSink } from '../runner/journal/event-sink.ts';
 import { recordedRunOf } from '../runner/journal/recorded-run.ts';

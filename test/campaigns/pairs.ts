@@ -4,10 +4,10 @@
 //   npm run campaign:pairs -- --pairs 30 --seed 7 --minutes 15
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
-import { labStage } from '../../src/stage/lab/lab-stage.ts';
 import { memberFaults } from '../faults/catalogue.ts';
 import { strikesOn } from '../faults/strikes-on.ts';
 import { labNamed, succeeded } from '../support/lab.ts';
+import { labStage } from '../support/stage/lab-stage.ts';
 import { expectHealth, healAfter, strikeIfPossible } from '../support/stage/trials.ts';
 import { remember, remembered } from './progress-file.ts';
 import { randomFrom, shuffled } from './random.ts';

@@ -1,7 +1,7 @@
-import { labStage, wordsOf } from '../../src/stage/lab/lab-stage.ts';
 import { healthyAtEnd, prepare, type Scenario } from '../playbooks/scenario.ts';
 import { PLAYBOOKS, scenarioFor } from '../playbooks/scenarios.ts';
 import { succeeded, type TestLab } from '../support/lab.ts';
+import { labStage, wordsOf } from '../support/stage/lab-stage.ts';
 
 export const MEMBERS = 3;
 

@@ -9,7 +9,6 @@ import { readMarker } from '../../src/facts/copy-marker.ts';
 import { leadingServer } from '../../src/memory-cluster/by-hand.ts';
 import { type MemoryCluster, memoryCluster } from '../../src/memory-cluster/cluster.ts';
 import { withKey } from '../../src/memory-cluster/database.ts';
-import { statusOn } from '../../src/memory-cluster/status.ts';
 import { parseRecord } from '../../src/modules/etcd/restore/restore-record.ts';
 import { JOIN_RECORD, readJoinRecord } from '../../src/modules/kubeadm/join-record.ts';
 import { certificatesIn } from '../../src/platforms/pki/authority.ts';
@@ -18,6 +17,7 @@ import { project } from '../playbook-tests/project.ts';
 import { saveSnapshot } from '../support/changes-by-hand.ts';
 import { rememberFor } from '../support/memory-cluster/record.ts';
 import { runOn } from '../support/memory-cluster/runs.ts';
+import { statusOn } from '../support/memory-cluster/status.ts';
 import { fixture, fixturePath } from './fixtures.ts';
 
 const stored = (path: string): string => fixture(`stored/${path}`);

@@ -2,9 +2,9 @@
 import { expect, test } from 'vitest';
 import { memoryCluster } from '../../src/memory-cluster/cluster.ts';
 import { takeAway } from '../../src/memory-cluster/events.ts';
-import { statusOn } from '../../src/memory-cluster/status.ts';
 import { announceLearner } from '../support/changes-by-hand.ts';
 import { runOn, stageOn } from '../support/memory-cluster/runs.ts';
+import { statusOn } from '../support/memory-cluster/status.ts';
 
 test.each([
   ['with the state `new`', true],

@@ -5,10 +5,10 @@ import { memoryText, parseMemory } from '../../src/diagnosis/evidence/memory.ts'
 import { LIST_SURROUNDINGS } from '../../src/host/scripts/list-surroundings.ts';
 import { READ_SETTINGS } from '../../src/host/scripts/read-settings.ts';
 import { memoryCluster } from '../../src/memory-cluster/cluster.ts';
-import { checkStatusOn } from '../../src/memory-cluster/status.ts';
-import { faults } from '../../src/stage/faults.ts';
 import { MANAGED, nodesUpTo } from '../../src/stage/stage.ts';
+import { faults } from '../faults/on-any-stage.ts';
 import { stageOn } from '../support/memory-cluster/runs.ts';
+import { checkStatusOn } from '../support/memory-cluster/status.ts';
 
 const hostsThatRan = (script, { commands }) =>
   commands.filter(command => command.includes(script)).map(command => command.split(':')[0]);

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { leadingServer, peerUrlOf } from '../../src/memory-cluster/by-hand.ts';
 import { memoryCluster } from '../../src/memory-cluster/cluster.ts';
 import { addMember } from '../../src/memory-cluster/membership.ts';
-import { statusOn } from '../../src/memory-cluster/status.ts';
+import { statusOn } from '../support/memory-cluster/status.ts';
 
 async function withNewVoter(version: string) {
   const cluster = await memoryCluster({ voters: 1, version });

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { memoryCluster } from '../../src/memory-cluster/cluster.ts';
-import { statusOn } from '../../src/memory-cluster/status.ts';
+import { statusOn } from '../support/memory-cluster/status.ts';
 import { silenced, statusAfter, unexamined } from './edits.ts';
 
 test.each([

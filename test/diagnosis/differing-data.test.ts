@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { leadingServer } from '../../src/memory-cluster/by-hand.ts';
 import { memoryCluster } from '../../src/memory-cluster/cluster.ts';
-import { faults } from '../../src/stage/faults.ts';
+import { faults } from '../faults/on-any-stage.ts';
 import { runOn, stageOn } from '../support/memory-cluster/runs.ts';
 
 test('no playbook adds a member while the data of the voters differ', async () => {

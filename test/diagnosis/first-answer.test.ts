@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { memoryCluster } from '../../src/memory-cluster/cluster.ts';
-import { statusOn } from '../../src/memory-cluster/status.ts';
+import { statusOn } from '../support/memory-cluster/status.ts';
 
 test.each(['node001', 'node003'])('status shows the members without waiting for the unreachable %s', async node => {
   const cluster = await memoryCluster({ voters: 3 });

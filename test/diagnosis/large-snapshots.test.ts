@@ -1,8 +1,8 @@
 // In an outage, the verdict never waits for the checksum of a large snapshot, and the advice only if it needs that file.
 import { expect, test } from 'vitest';
 import { memoryCluster } from '../../src/memory-cluster/cluster.ts';
-import { checkStatusOn } from '../../src/memory-cluster/status.ts';
 import { runOn } from '../support/memory-cluster/runs.ts';
+import { checkStatusOn } from '../support/memory-cluster/status.ts';
 
 async function look({ off = ['node002', 'node003'], hasNewerData = false, damage = undefined, ...options } = {}) {
   const cluster = await memoryCluster({ voters: 3, platform: 'systemd' });

@@ -1,10 +1,10 @@
 // Tests how `status` reports the leftovers of an incomplete operation.
 import { expect, test } from 'vitest';
 import { memoryCluster } from '../../src/memory-cluster/cluster.ts';
-import { statusOn } from '../../src/memory-cluster/status.ts';
-import { faults } from '../../src/stage/faults.ts';
+import { faults } from '../faults/on-any-stage.ts';
 import { forgetCluster } from '../support/memory-cluster/record.ts';
 import { runOn, stageOn } from '../support/memory-cluster/runs.ts';
+import { statusOn } from '../support/memory-cluster/status.ts';
 import { heal } from '../support/stage/heal.ts';
 
 test.each([

@@ -3,9 +3,9 @@ import { describe, expect, test } from 'vitest';
 import { MANIFEST } from '../../src/host/scripts/find-api-server.ts';
 import { ETCD_MANIFEST, STOPPED_ETCD_MANIFEST } from '../../src/host/scripts/static-pod.ts';
 import { memoryCluster } from '../../src/memory-cluster/cluster.ts';
-import { statusOn } from '../../src/memory-cluster/status.ts';
-import { faults } from '../../src/stage/faults.ts';
+import { faults } from '../faults/on-any-stage.ts';
 import { runOn, stageOn } from '../support/memory-cluster/runs.ts';
+import { statusOn } from '../support/memory-cluster/status.ts';
 import { deletedOn, idOf, inMembers, inReports, NODES, onNodes, statusAfter, stopped } from './edits.ts';
 
 describe('if databases were deleted under running members, status', () => {

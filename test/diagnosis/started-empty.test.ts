@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { statusReport } from '../../src/diagnosis/report.ts';
 import { memoryCluster } from '../../src/memory-cluster/cluster.ts';
-import { checkStatusOn } from '../../src/memory-cluster/status.ts';
 import { nodesUpTo } from '../../src/stage/stage.ts';
+import { checkStatusOn } from '../support/memory-cluster/status.ts';
 import {
   all,
   type Edit,

@@ -3,12 +3,12 @@ import { describe, expect, test } from 'vitest';
 import type { StatusReport } from '../../src/diagnosis/report.ts';
 import { CHAPTERS, examineSite } from '../../src/doctor/report.ts';
 import { type ClusterOptions, type MemoryCluster, memoryCluster } from '../../src/memory-cluster/cluster.ts';
-import { probeOn, statusOn } from '../../src/memory-cluster/status.ts';
 import { cmshRead } from '../../src/platforms/bcm/read-cmsh.ts';
 import { readBcmSite } from '../../src/platforms/bcm/site.ts';
 import { withFailingReads, withReadsListed } from '../support/memory-cluster/failing-reads.ts';
 import { runOn } from '../support/memory-cluster/runs.ts';
 import { SLOW_SITES } from '../support/memory-cluster/slow-sites.ts';
+import { probeOn, statusOn } from '../support/memory-cluster/status.ts';
 import { fixedTest, sweepSize } from '../support/sweeps.ts';
 
 /** The model has no packages and no files of the system, about which only doctor asks. */

@@ -3,10 +3,10 @@ import { expect, test } from 'vitest';
 import { healthyStateOf } from '../../src/diagnosis/checks/clues/changes.ts';
 import { statusReport } from '../../src/diagnosis/report.ts';
 import { memoryCluster } from '../../src/memory-cluster/cluster.ts';
-import { statusOn } from '../../src/memory-cluster/status.ts';
 import { bcmCluster } from '../../src/platforms/bcm/cluster.ts';
 import { MACHINES } from '../../src/stage/stage.ts';
 import { setLogin } from '../support/cluster-events.ts';
+import { statusOn } from '../support/memory-cluster/status.ts';
 import { after, alarm, DISARM, databasesOf, healthy, NOW_MS, slowOn } from './edits.ts';
 import { differing, report } from './measured-cases.ts';
 

@@ -1,13 +1,14 @@
 // The one catalogue of the faults that `quorate status` must explain. The name of a fault is also that of its recording.
-import { faults } from '../../src/stage/faults.ts';
+
 import type { LabFault, LabFaults, Site } from './fault.ts';
 import { ofMembers } from './of-members.ts';
 import { ofSettingsAndPaths } from './of-settings-and-paths.ts';
+import { faults } from './on-any-stage.ts';
 import { strikesOn } from './strikes-on.ts';
 import { underBcm } from './under-bcm.ts';
 import { underSystemd } from './under-systemd.ts';
 
-/** The faults that strike a given member. Those of `src/stage` also strike in memory, and in `quorate test`. */
+/** The faults that strike a given member. The first of these also strike in memory. */
 export const memberFaults: LabFaults = { ...faults, ...ofMembers, ...ofSettingsAndPaths };
 
 /** A control plane takes long to set up, so it gets only the faults that look most different there. */

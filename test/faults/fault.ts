@@ -1,7 +1,7 @@
 // The form of a row in the catalogue of faults, and the helpers that its files share.
 import type { FindingKind } from '../../src/diagnosis/finding.ts';
-import type { Fault } from '../../src/stage/faults.ts';
-import type { LabStage } from '../../src/stage/lab/lab-stage.ts';
+import type { LabStage } from '../support/stage/lab-stage.ts';
+import type { Fault } from './on-any-stage.ts';
 
 const THREE = ['--nodes', '4', '--members', '3'];
 

@@ -9,11 +9,11 @@ import {
   until,
   untilServing,
 } from '../../src/stage/by-hand.ts';
-import type { Repair } from '../../src/stage/faults.ts';
-import type { LabStage } from '../../src/stage/lab/lab-stage.ts';
 import { MACHINES, node as nodeNumber } from '../../src/stage/stage.ts';
 import { cmsh } from '../support/runs.ts';
+import type { LabStage } from '../support/stage/lab-stage.ts';
 import { dropIn, type LabFaults, removeDropIns, UNIT } from './fault.ts';
+import type { Repair } from './on-any-stage.ts';
 
 const DATA = '/var/lib/etcd';
 const BCM = ['bcm'] as const;

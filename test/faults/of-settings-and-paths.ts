@@ -4,9 +4,9 @@ import { clientUrlOf, tlsOptions } from '../../src/lab/client.ts';
 import { headOf } from '../../src/lab/head-nodes.ts';
 import { mustReadRecord } from '../../src/lab/record.ts';
 import { until } from '../../src/stage/by-hand.ts';
-import type { Fault, Repair } from '../../src/stage/faults.ts';
-import type { LabStage } from '../../src/stage/lab/lab-stage.ts';
+import type { LabStage } from '../support/stage/lab-stage.ts';
 import { type LabFaults, UNIT } from './fault.ts';
+import type { Fault, Repair } from './on-any-stage.ts';
 
 const DATA = '/var/lib/etcd';
 const SETTINGS = '/etc/etcd.env';

@@ -2,10 +2,10 @@
 import { expect } from 'vitest';
 import type { FindingKind } from '../../src/diagnosis/finding.ts';
 import { etcdctl, exceedQuota } from '../../src/stage/by-hand.ts';
-import type { Repair } from '../../src/stage/faults.ts';
-import type { LabStage } from '../../src/stage/lab/lab-stage.ts';
 import { until } from '../support/runs.ts';
+import type { LabStage } from '../support/stage/lab-stage.ts';
 import { dropIn, type LabFaults, overwriteLog, PASSWORD, removeDropIns } from './fault.ts';
+import type { Repair } from './on-any-stage.ts';
 
 const THREE = ['node001', 'node002', 'node003'];
 const CERTIFICATES = '/cm/local/apps/etcd/var/etc';

@@ -1,7 +1,7 @@
 // The faults of a whole cluster under systemd. What matters in them is the first screen of `quorate status`.
 import { dirname } from 'node:path';
 import { execa } from 'execa';
-import type { LabStage } from '../../src/stage/lab/lab-stage.ts';
+import type { LabStage } from '../support/stage/lab-stage.ts';
 import { type LabFaults, overwriteLog, PASSWORD } from './fault.ts';
 
 const SSL = '/etc/ssl/etcd/ssl';

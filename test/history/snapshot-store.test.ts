@@ -6,9 +6,9 @@ import { disksOf } from '../../src/facts/snapshots/on-hosts.ts';
 import { snapshotStore } from '../../src/history/snapshot-store.ts';
 import { FILE_BYTES } from '../../src/host/read-command.ts';
 import { memoryCluster } from '../../src/memory-cluster/cluster.ts';
-import { probeOn } from '../../src/memory-cluster/status.ts';
 import { site } from '../support/cli.ts';
 import { stageOn } from '../support/memory-cluster/runs.ts';
+import { probeOn } from '../support/memory-cluster/status.ts';
 
 async function withSnapshot() {
   const { folder, remove } = await site({});

@@ -5,7 +5,6 @@ import { type ClusterOptions, type MemoryCluster, memoryCluster } from '../../sr
 import { compacted, withoutKeys } from '../../src/memory-cluster/database.ts';
 import { bringBack, emptyDisk, takeAway } from '../../src/memory-cluster/events.ts';
 import { setFlags } from '../../src/memory-cluster/platforms/installed.ts';
-import { statusOn } from '../../src/memory-cluster/status.ts';
 import {
   foundEmptyMajority,
   renameMembers,
@@ -16,6 +15,7 @@ import {
 } from '../support/cluster-events.ts';
 import { acceptOn, forgetCluster } from '../support/memory-cluster/record.ts';
 import { type MemoryRun, runOn } from '../support/memory-cluster/runs.ts';
+import { statusOn } from '../support/memory-cluster/status.ts';
 import { copiesIn, servingClusters } from '../support/whereabouts.ts';
 import { errorsIn, followAdvice } from './operator.ts';
 

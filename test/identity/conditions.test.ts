@@ -8,7 +8,6 @@ import { compacted, type Database, withKey, withoutKeys } from '../../src/memory
 import type { Content } from '../../src/memory-cluster/disk.ts';
 import { emptyDisk, takeAway } from '../../src/memory-cluster/events.ts';
 import type { AtMoment } from '../../src/memory-cluster/process.ts';
-import { statusOn } from '../../src/memory-cluster/status.ts';
 import { applyRetention } from '../../src/modules/common/retention.ts';
 import { saveSnapshot } from '../support/changes-by-hand.ts';
 import {
@@ -21,6 +20,7 @@ import {
 } from '../support/cluster-events.ts';
 import { databaseAt } from '../support/database-stubs.ts';
 import { type MemoryRun, runOn } from '../support/memory-cluster/runs.ts';
+import { statusOn } from '../support/memory-cluster/status.ts';
 
 const THREE = ['node001', 'node002', 'node003'];
 

@@ -6,7 +6,7 @@ import { memoryText, parseMemory } from '../../src/diagnosis/evidence/memory.ts'
 import { viewOf } from '../../src/etcd/guards/view.ts';
 import { revisionOf } from '../../src/etcd/model/cluster.ts';
 import { memoryCluster } from '../../src/memory-cluster/cluster.ts';
-import { checkStatusOn } from '../../src/memory-cluster/status.ts';
+import { checkStatusOn } from '../support/memory-cluster/status.ts';
 
 test.each([
   ['the cluster that began empty', 0, {}],

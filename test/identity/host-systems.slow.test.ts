@@ -3,11 +3,11 @@ import { describe, expect, test } from 'vitest';
 import { leadingServer } from '../../src/memory-cluster/by-hand.ts';
 import { type ClusterOptions, type MemoryCluster, memoryCluster } from '../../src/memory-cluster/cluster.ts';
 import type { MissingEvidence } from '../../src/memory-cluster/machine.ts';
-import { statusOn } from '../../src/memory-cluster/status.ts';
-import { memoryStage } from '../../src/stage/memory-stage.ts';
 import { setLogin, startEtcd } from '../support/cluster-events.ts';
 import { acceptOn } from '../support/memory-cluster/record.ts';
 import { runOn } from '../support/memory-cluster/runs.ts';
+import { statusOn } from '../support/memory-cluster/status.ts';
+import { memoryStage } from '../support/stage/memory-stage.ts';
 import { compact, foundAgain, OTHERS, put, restoreByHand, snapshotOf, stopFirst } from './lost-majority.ts';
 import { errorsIn, followAdvice } from './operator.ts';
 

@@ -5,12 +5,12 @@ import { leadingServer } from '../../src/memory-cluster/by-hand.ts';
 import { type MemoryCluster, memoryCluster } from '../../src/memory-cluster/cluster.ts';
 import { compacted, type Database, withKey } from '../../src/memory-cluster/database.ts';
 import { bringBack, emptyDisk, takeAway } from '../../src/memory-cluster/events.ts';
-import { statusOn } from '../../src/memory-cluster/status.ts';
 import { exclude } from '../playbooks/bcm/site.ts';
 import { startEtcd } from '../support/cluster-events.ts';
 import { databaseAt } from '../support/database-stubs.ts';
 import { forgetCluster } from '../support/memory-cluster/record.ts';
 import { type MemoryRun, runOn } from '../support/memory-cluster/runs.ts';
+import { statusOn } from '../support/memory-cluster/status.ts';
 import { copiesIn, destroyedWrites, servingClusters } from '../support/whereabouts.ts';
 
 const THREE = ['node001', 'node002', 'node003'];

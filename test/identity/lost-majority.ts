@@ -4,8 +4,8 @@ import type { MemoryCluster } from '../../src/memory-cluster/cluster.ts';
 import { compacted, foundingLog, withKey } from '../../src/memory-cluster/database.ts';
 import { bringBack, emptyDisk, takeAway } from '../../src/memory-cluster/events.ts';
 import { writeData } from '../../src/memory-cluster/settings.ts';
-import { statusOn } from '../../src/memory-cluster/status.ts';
 import { startEtcd } from '../support/cluster-events.ts';
+import { statusOn } from '../support/memory-cluster/status.ts';
 
 export const OTHERS = ['node002', 'node003'];
 

@@ -6,9 +6,9 @@ import { type MemoryCluster, memoryCluster } from '../../src/memory-cluster/clus
 import { emptyDisk } from '../../src/memory-cluster/events.ts';
 import type { MissingEvidence } from '../../src/memory-cluster/machine.ts';
 import { setFlags } from '../../src/memory-cluster/platforms/installed.ts';
-import { checkStatusOn } from '../../src/memory-cluster/status.ts';
 import { startEtcd } from '../support/cluster-events.ts';
 import { runOn } from '../support/memory-cluster/runs.ts';
+import { checkStatusOn } from '../support/memory-cluster/status.ts';
 import { errorsIn } from './operator.ts';
 
 const FACTS: readonly MissingEvidence[] = [

@@ -6,10 +6,10 @@ import { MANIFEST } from '../../src/lab/standin/kubernetes/manifest.ts';
 import type { MemoryCluster } from '../../src/memory-cluster/cluster.ts';
 import { execute } from '../../src/memory-cluster/connection.ts';
 import { bringBack } from '../../src/memory-cluster/events.ts';
-import { statusOn } from '../../src/memory-cluster/status.ts';
 import { mountDisk } from '../support/cluster-events.ts';
 import { acceptOn } from '../support/memory-cluster/record.ts';
 import { type MemoryRun, runOn } from '../support/memory-cluster/runs.ts';
+import { statusOn } from '../support/memory-cluster/status.ts';
 
 export interface Step {
   readonly typed: string;

@@ -4,7 +4,6 @@
 import { describe, expect, test } from 'vitest';
 import { type MemoryCluster, memoryCluster } from '../../src/memory-cluster/cluster.ts';
 import { bringBack, emptyDisk, takeAway } from '../../src/memory-cluster/events.ts';
-import { statusOn } from '../../src/memory-cluster/status.ts';
 import { randomFrom, shuffled } from '../campaigns/random.ts';
 import { saveSnapshot } from '../support/changes-by-hand.ts';
 import {
@@ -18,6 +17,7 @@ import {
 } from '../support/cluster-events.ts';
 import { databaseAt } from '../support/database-stubs.ts';
 import { runOn } from '../support/memory-cluster/runs.ts';
+import { statusOn } from '../support/memory-cluster/status.ts';
 import { copiesIn, destroyedWrites, servingClusters } from '../support/whereabouts.ts';
 import { errorsIn, followAdvice, type Step } from './operator.ts';
 

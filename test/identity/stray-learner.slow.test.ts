@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { memoryCluster } from '../../src/memory-cluster/cluster.ts';
 import { addUnstartedMember } from '../../src/stage/by-hand.ts';
-import { memoryStage } from '../../src/stage/memory-stage.ts';
 import { runOn } from '../support/memory-cluster/runs.ts';
+import { memoryStage } from '../support/stage/memory-stage.ts';
 
 test.each([
   { wasChecked: true, isVoterStopped: false },

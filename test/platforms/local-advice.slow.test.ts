@@ -1,9 +1,9 @@
 // The hosts of the platform `local` are folders on this machine, whose own systemctl would reach the machine's own etcd.
 import { expect, test } from 'vitest';
 import { type MemoryCluster, memoryCluster } from '../../src/memory-cluster/cluster.ts';
-import { statusOn } from '../../src/memory-cluster/status.ts';
 import { stopForGood } from '../support/changes-by-hand.ts';
 import { runOn } from '../support/memory-cluster/runs.ts';
+import { statusOn } from '../support/memory-cluster/status.ts';
 
 const demo = (): Promise<MemoryCluster> => memoryCluster({ voters: 3, platform: 'local' });
 

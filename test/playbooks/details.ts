@@ -2,8 +2,9 @@
 import { X509Certificate } from 'node:crypto';
 import { expect } from 'vitest';
 import { bootOf, etcdctl, leaderNode, must, serves, statusAt } from '../../src/stage/by-hand.ts';
-import { node, type Stage } from '../../src/stage/stage.ts';
+import { node } from '../../src/stage/stage.ts';
 import { isActive } from '../support/stage/members.ts';
+import type { Stage } from '../support/stage/stage.ts';
 import type { Scenario } from './scenario.ts';
 
 type Written = Omit<Scenario, 'seconds'>;

@@ -1,8 +1,8 @@
 // With etcd 3.4.3, an addition is refused before any change, and everything else works, above all the way out.
 import { describe, expect, test } from 'vitest';
 import { memoryCluster } from '../../src/memory-cluster/cluster.ts';
-import { statusOn } from '../../src/memory-cluster/status.ts';
 import { runOn, stageOn } from '../support/memory-cluster/runs.ts';
+import { statusOn } from '../support/memory-cluster/status.ts';
 import { prepare } from './scenario.ts';
 import { clusterFor, onceEach } from './staged.ts';
 

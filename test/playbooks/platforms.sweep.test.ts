@@ -4,9 +4,9 @@
 import { describe, expect, test } from 'vitest';
 import { PLATFORM_NAMES, type PlatformName } from '../../src/core/cluster.ts';
 import { type ClusterOptions, memoryCluster } from '../../src/memory-cluster/cluster.ts';
-import { statusOn } from '../../src/memory-cluster/status.ts';
-import { memoryStage } from '../../src/stage/memory-stage.ts';
 import { runOn, stageOn } from '../support/memory-cluster/runs.ts';
+import { statusOn } from '../support/memory-cluster/status.ts';
+import { memoryStage } from '../support/stage/memory-stage.ts';
 import { fixedTest, isWideSweep, shareOf, sweepSize } from '../support/sweeps.ts';
 import { runAsAnnounced } from './announcements.ts';
 import { play, prepare, type Scenario, titleOf } from './scenario.ts';

@@ -4,11 +4,11 @@ import { leadingServer } from '../../src/memory-cluster/by-hand.ts';
 import { memoryCluster } from '../../src/memory-cluster/cluster.ts';
 import { withRoles } from '../../src/memory-cluster/database.ts';
 import { bringBack, emptyDisk, takeAway } from '../../src/memory-cluster/events.ts';
-import { statusOn } from '../../src/memory-cluster/status.ts';
 import { followAdvice } from '../identity/operator.ts';
 import { saveSnapshot } from '../support/changes-by-hand.ts';
 import { foundEmptyMajority, startDebianEtcd, startStrayCluster } from '../support/cluster-events.ts';
 import { type MemoryRun, runOn } from '../support/memory-cluster/runs.ts';
+import { statusOn } from '../support/memory-cluster/status.ts';
 import { servingClusters } from '../support/whereabouts.ts';
 
 const THREE = ['node001', 'node002', 'node003'];

@@ -2,10 +2,10 @@
 import { describe, expect, test } from 'vitest';
 import { type MemoryCluster, memoryCluster } from '../../src/memory-cluster/cluster.ts';
 import type { AtMoment, Moment } from '../../src/memory-cluster/process.ts';
-import { statusOn } from '../../src/memory-cluster/status.ts';
 import { nodesUpTo } from '../../src/stage/stage.ts';
 import { saveSnapshot } from '../support/changes-by-hand.ts';
 import { type MemoryRun, runOn } from '../support/memory-cluster/runs.ts';
+import { statusOn } from '../support/memory-cluster/status.ts';
 import { fixedTest, sweepSize } from '../support/sweeps.ts';
 import { servingClusters } from '../support/whereabouts.ts';
 

@@ -2,8 +2,9 @@
 import { expect } from 'vitest';
 import type { PlatformName } from '../../src/core/cluster.ts';
 import { must, serves, untilServing } from '../../src/stage/by-hand.ts';
-import type { Inputs, Stage, StageRun, WriteOutcome } from '../../src/stage/stage.ts';
+import type { Inputs, StageRun } from '../../src/stage/stage.ts';
 import { memberNodes } from '../support/stage/members.ts';
+import type { Stage, WriteOutcome } from '../support/stage/stage.ts';
 
 export type MemberCount = 1 | 2 | 3 | 5;
 

@@ -3,11 +3,11 @@ import { describe, expect, test } from 'vitest';
 import { type ClusterOptions, type MemoryCluster, memoryCluster } from '../../src/memory-cluster/cluster.ts';
 import { takeAway } from '../../src/memory-cluster/events.ts';
 import type { AtMoment } from '../../src/memory-cluster/process.ts';
-import { statusOn } from '../../src/memory-cluster/status.ts';
 import type { Prompts } from '../../src/runner/run-deps.ts';
 import { addVoter, removeNode, saveSnapshot } from '../support/changes-by-hand.ts';
 import { runOn } from '../support/memory-cluster/runs.ts';
 import { SCHEDULED_NODES, takeScheduledSnapshot } from '../support/memory-cluster/schedule.ts';
+import { statusOn } from '../support/memory-cluster/status.ts';
 
 const UNIT = 'etcd-snapshot-etcd';
 const FILES = [

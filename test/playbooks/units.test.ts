@@ -1,8 +1,8 @@
 // Tests the shipped playbooks on the platforms on which quorate itself writes and starts the units.
 import { describe, expect, test } from 'vitest';
 import { memoryCluster } from '../../src/memory-cluster/cluster.ts';
-import { statusOn } from '../../src/memory-cluster/status.ts';
 import { runOn } from '../support/memory-cluster/runs.ts';
+import { statusOn } from '../support/memory-cluster/status.ts';
 
 const THREE = ['node001', 'node002', 'node003'];
 

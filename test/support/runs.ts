@@ -10,8 +10,9 @@ import { eventIn, runFrom } from '../../src/stage/lab/runs.ts';
 import type { StageRun } from '../../src/stage/stage.ts';
 import { etcdctlArgv, projectRoot, quickly, type TestLab } from './lab.ts';
 
-export { overlays, replaceDisk, startLearnerByHand } from '../../src/stage/lab/by-hand.ts';
+export { replaceDisk, startLearnerByHand } from '../../src/stage/lab/by-hand.ts';
 export { runPlaybook, runTasks } from '../../src/stage/lab/runs.ts';
+export { overlays } from './stage/lab-stage.ts';
 export { addressOf, cmsh, isActive, quickly, waitUntilServing as serve };
 
 export type LabRun = StageRun;

@@ -1,8 +1,5 @@
-// The commands that an administrator of the practice cluster types without quorate.
-import { parseNodeList } from '../../host/node-list.ts';
 import { mustReadRecord } from '../../lab/record.ts';
 import { etcdClusterOf } from '../../lab/site/traits.ts';
-import { cleanLines } from '../../platforms/bcm/output.ts';
 import { until } from '../by-hand.ts';
 import { etcdctlArgv, type LabDriver, succeeded } from './driver.ts';
 
@@ -15,16 +12,6 @@ export async function cmsh(lab: LabDriver, commands: string): Promise<string> {
 /** The name of the overlay of the members. */
 export async function overlayOf(lab: LabDriver): Promise<string> {
   return `${etcdClusterOf((await mustReadRecord(lab.paths, lab.name)).site)}-etcd`;
-}
-
-/** Returns the nodes of the two overlays. An overlay that does not exist has none. */
-export async function overlays(lab: LabDriver): Promise<{ readonly members: string[]; readonly learners: string[] }> {
-  const nodesIn = async (overlay: string) => {
-    const lines = cleanLines(await cmsh(lab, `configurationoverlay; use ${overlay}; get nodes`));
-    return parseNodeList(lines.filter(line => /^(head)?node/.test(line)).join(' ')).nodes.toSorted();
-  };
-  const overlay = await overlayOf(lab);
-  return { members: await nodesIn(overlay), learners: await nodesIn(`${overlay}-learners`) };
 }
 
 export const addressOf = (node: string): string => `10.141.0.${Number(node.slice(4))}`;

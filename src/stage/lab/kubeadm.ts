@@ -6,7 +6,7 @@ import { hostOf, type LabRecord } from '../../lab/record.ts';
 import { Refused } from '../by-hand.ts';
 import { node as nodeNumber } from '../stage.ts';
 import type { LabDriver } from './driver.ts';
-import { configuredWhere, type LabPlatform } from './lab-platforms.ts';
+import type { LabPlatform } from './lab-platforms.ts';
 
 /** The nodes have no etcdctl, and quorate must not find one. This copy is on storage that all hosts share. */
 const ETCDCTL = '/cm/shared/.etcdctl';
@@ -45,7 +45,6 @@ export async function kubeadmOnLab(lab: LabDriver, record: LabRecord): Promise<L
       return Promise.all(record.members.map(node => whileStopped(node, edit)));
     },
     whileStopped,
-    configured: () => configuredWhere(lab, ['test', '-e', ETCD_MANIFEST]),
     stop: async (...nodes) => void (await Promise.all(nodes.map(node => sh(node, STOP)))),
     retire: node => sh(node, STOP),
     enlist: node => whileStopped(node, ''),

@@ -1,17 +1,17 @@
 // The manual steps on the practice cluster that differ by platform.
 import { clientUrlOf, tlsOptions } from '../../lab/client.ts';
-import { hostOf, type LabRecord, mayRunEtcd, mustReadRecord } from '../../lab/record.ts';
+import { hostOf, type LabRecord } from '../../lab/record.ts';
 import { etcdClusterOf } from '../../lab/site/traits.ts';
 import { certificateOf } from '../../lab/systemd/installation.ts';
 import { until } from '../by-hand.ts';
-import type { ConfiguredNodes, Stage } from '../stage.ts';
-import { cmsh, isActive, overlays, replaceDisk, startLearnerByHand } from './by-hand.ts';
+import type { Stage } from '../stage.ts';
+import { cmsh, isActive, replaceDisk, startLearnerByHand } from './by-hand.ts';
 import { etcdctlArgv, type LabDriver, succeeded } from './driver.ts';
 import { runTasks } from './runs.ts';
 
 type Administration = Pick<
   Stage,
-  'configured' | 'stop' | 'retire' | 'enlist' | 'startLearner' | 'loseData' | 'spoilCertificate' | 'breakApiServer'
+  'stop' | 'retire' | 'enlist' | 'startLearner' | 'loseData' | 'spoilCertificate' | 'breakApiServer'
 >;
 
 export interface LabPlatform extends Administration, Pick<Stage, 'platform' | 'backupDirectory'> {
@@ -59,14 +59,6 @@ async function breakHeadApiServer(lab: LabDriver, how: 'hangs' | 'stopped'): Pro
   await lab.must('headnode', [...command, 'kube-apiserver']);
 }
 
-/** Returns the connected nodes on which the command succeeds. */
-export async function configuredWhere(lab: LabDriver, argv: readonly string[]): Promise<ConfiguredNodes> {
-  const record = await mustReadRecord(lab.paths, lab.name);
-  const nodes = record.hosts.filter(host => mayRunEtcd(record, host) && !host.cut).map(({ name }) => name);
-  const answers = await Promise.all(nodes.map(node => lab.exec(node, argv)));
-  return { members: nodes.filter((_, i) => answers[i]?.exitCode === 0), learners: [] };
-}
-
 export function bcmOnLab(lab: LabDriver, { site, members }: LabRecord): LabPlatform {
   const inOverlay = (commands: string): Promise<string> =>
     cmsh(lab, `configurationoverlay; use ${etcdClusterOf(site)}-etcd; ${commands}; commit`);
@@ -82,7 +74,6 @@ export function bcmOnLab(lab: LabDriver, { site, members }: LabRecord): LabPlatf
       }),
     setFlag: (flag, value) => inOverlay(`roles; use etcd::host; append options "--${flag}=${value}"`),
     whileStopped: (node, script) => whileBcmGivesUp(lab, () => whileUnitIsStopped(lab, node, script)),
-    configured: () => overlays(lab),
     stop: (...nodes) => stopForGood(lab, nodes),
     async retire(node) {
       await inOverlay(`removefrom nodes ${node}`);
@@ -116,7 +107,6 @@ export function systemdOnLab(lab: LabDriver, record: LabRecord): LabPlatform {
       return Promise.all(record.members.map(node => sh(node, script)));
     },
     whileStopped: (node, script) => whileUnitIsStopped(lab, node, script),
-    configured: () => configuredWhere(lab, ['systemctl', 'is-enabled', 'etcd']),
     stop: async (...stopped) => void (await Promise.all(stopped.map(node => sh(node, 'systemctl stop etcd')))),
     retire: node => sh(node, 'systemctl disable --now etcd'),
     enlist: node => sh(node, 'systemctl enable --now --no-block etcd'),

@@ -1,12 +1,10 @@
 // Implements the `Stage` test driver on a practice cluster.
 import type { PlatformName } from '../../core/cluster.ts';
 import { shellCommand } from '../../core/manual-steps.ts';
-import type { FindingKind } from '../../diagnosis/finding.ts';
-import type { StatusReport } from '../../diagnosis/report.ts';
 import { type LabRecord, mustReadRecord } from '../../lab/record.ts';
 import { flagsOf } from '../../memory-cluster/settings.ts';
 import { until, untilServing } from '../by-hand.ts';
-import { type Inputs, node as nodeNumber, type RunOutcome, type Stage } from '../stage.ts';
+import { node as nodeNumber, type Stage } from '../stage.ts';
 import { addressOf } from './by-hand.ts';
 import { type LabDriver, succeeded } from './driver.ts';
 import { kubeadmOnLab } from './kubeadm.ts';
@@ -17,6 +15,8 @@ export interface LabStage extends Stage {
   readonly lab: LabDriver;
   /** Runs a script of bash that must succeed, and returns its output. */
   sh(host: string, script: string): Promise<string>;
+  /** Returns the arguments and environment of the etcd process on a node. */
+  launchOf(node: string): Promise<string>;
   /** Runs `quorate lab fault WORDS…`. */
   fault(...words: readonly string[]): Promise<void>;
 }
@@ -25,34 +25,7 @@ export const LAB_PLATFORMS: readonly PlatformName[] = ['bcm', 'systemd', 'kubead
 
 const DATA = '/var/lib/etcd';
 const GOOD_VALUE = 'AAAABBBBCCCC';
-const SPOILT_VALUE = 'AAAABBBBCCCX';
-
-/** These findings depend on the load of the machine that runs the test. */
-const LATENCY: readonly FindingKind[] = ['processor-short', 'disk-slow', 'peers-slow'];
-
-/** Returns the words that follow `quorate run`. */
-export function wordsOf(playbook: string, inputs: Inputs = {}, allow: readonly string[] = []): readonly string[] {
-  const given = Object.entries(inputs).flatMap(([name, value]) => ['-e', `${name}=${value}`]);
-  return [playbook, ...given, ...allow.flatMap(risk => ['--allow', risk])];
-}
-
-async function statusOf(lab: LabDriver): Promise<StatusReport> {
-  const { stdout, stderr } = await lab.exec('headnode', ['quorate', 'status', '--json']);
-  if (stdout === '') throw new Error(`status gives no report: ${stderr}`);
-  return JSON.parse(stdout);
-}
-
-/**
- * Runs a suggested command in a login shell on the head node. A run also gets `--yes`, and the driver may add inputs
- * that shorten its health checks.
- */
-async function type(lab: LabDriver, command: string): Promise<RunOutcome> {
-  const run = /^quorate run (.*)$/.exec(command)?.[1];
-  const words = run === undefined ? command : `quorate run ${lab.runWords(run.split(' ')).join(' ')}`;
-  const line = /^quorate (run|resume) /.test(command) ? `${words} --yes` : words;
-  const { exitCode, stdout, stderr } = await lab.exec('headnode', ['bash', '--login', '-c', line]);
-  return { exitCode, said: exitCode === 0 ? '' : `${stdout}${stderr}` };
-}
+export const SPOILT_VALUE = 'AAAABBBBCCCX';
 
 async function platformOn(lab: LabDriver, record: LabRecord): Promise<LabPlatform> {
   if (record.kubeadm) return await kubeadmOnLab(lab, record);
@@ -73,15 +46,11 @@ export async function labStage(lab: LabDriver): Promise<LabStage> {
     sh,
     fault,
     members: record.members,
-    // The other findings describe the last minutes, or only ask for a first snapshot.
-    noise: [...LATENCY, 'etcd-unsteady', 'leader-unstable', 'backup-missing'],
     dataDirectory: () => DATA,
     unitFolder: () => '/etc/systemd/system',
     peerUrl: node => `https://${addressOf(node)}:${record.etcdPorts.peer}`,
     run: (playbook, inputs = {}, allow = []) =>
-      runPlaybook(lab, [...wordsOf(playbook, {}, allow), '-e', JSON.stringify(inputs)]),
-    status: () => statusOf(lab),
-    type: command => type(lab, command),
+      runPlaybook(lab, [playbook, ...allow.flatMap(risk => ['--allow', risk]), '-e', JSON.stringify(inputs)]),
     exec: lab.exec,
     async writeFile(host, path, text) {
       await lab.must(host, ['sh', '-c', 'mkdir -p "$(dirname "$1")" && cat > "$1"', 'sh', path], text);
@@ -96,18 +65,7 @@ export async function labStage(lab: LabDriver): Promise<LabStage> {
       const text = file && (await lab.must(node, ['cat', file]));
       return flagsOf(launch, { text: () => text });
     },
-    async compareData(advice) {
-      const [compare = 'true'] = /diff -a <\(.*\)(?=\. Then)/.exec(advice) ?? [];
-      const { stdout } = await lab.exec('headnode', ['bash', '--login', '-c', `module load etcd; ${compare}`]);
-      if (!stdout.includes(SPOILT_VALUE)) throw new Error(`${compare} shows: ${stdout}`);
-    },
     startWriting: async () => void succeeded(await lab.lab('writer', 'start')),
-    async checkWrites() {
-      // Ignore the exit status, which is 4 if writes were lost.
-      const { stdout, stderr } = await lab.lab('writer', 'check', '--json');
-      if (stdout === '') throw new Error(stderr);
-      return JSON.parse(stdout);
-    },
     pause: lab.pause,
     settle: async () => {},
     takeAway: node => fault('power-off', node),

@@ -4,11 +4,11 @@ import { writeFile } from 'node:fs/promises';
 import { gzipSync } from 'node:zlib';
 import { expect, test } from 'vitest';
 import { etcdctl, untilServing } from '../../../src/stage/by-hand.ts';
-import { type LabStage, labStage } from '../../../src/stage/lab/lab-stage.ts';
 import { RECORDED_SLIPS } from '../../playbooks/past/recorded-slips.ts';
 import { typeWithSlips } from '../../playbooks/past/slips.ts';
 import { withCheckpoint } from '../../support/chain.ts';
 import { describeOnLab } from '../../support/lab.ts';
+import { type LabStage, labStage } from '../../support/stage/lab-stage.ts';
 import { record, TRANSIENT_FINDINGS } from '../../support/stage/record.ts';
 
 /** CMDaemon does not say when it has carried out a commit, and after a slip there is no state to wait for. */

@@ -3,8 +3,8 @@ import { Failure } from '../../../src/core/failure.ts';
 import { INSPECT_START } from '../../../src/host/scripts/inspect-start.ts';
 import { type MemoryCluster, memoryCluster } from '../../../src/memory-cluster/cluster.ts';
 import type { Machine } from '../../../src/memory-cluster/machine.ts';
-import { statusOn } from '../../../src/memory-cluster/status.ts';
 import { runOn } from '../../support/memory-cluster/runs.ts';
+import { statusOn } from '../../support/memory-cluster/status.ts';
 
 const RESTART = 'systemd_service: { name: etcd, state: restarted }';
 const STOP = 'systemd_service: { name: etcd, state: stopped }';

@@ -4,9 +4,9 @@ import type { Risk } from '../../../src/core/guard.ts';
 import { emptyDisk } from '../../../src/memory-cluster/events.ts';
 import { setFlags } from '../../../src/memory-cluster/platforms/installed.ts';
 import { writeData } from '../../../src/memory-cluster/settings.ts';
-import { statusOn } from '../../../src/memory-cluster/status.ts';
 import { foundAgain, rollBack } from '../../identity/lost-majority.ts';
 import { unmountDisk } from '../../support/cluster-events.ts';
+import { statusOn } from '../../support/memory-cluster/status.ts';
 import {
   added,
   type Event,

@@ -3,9 +3,9 @@ import { describe, expect, test } from 'vitest';
 import { type Risk, refusalsOf } from '../../../src/core/guard.ts';
 import type { Host } from '../../../src/core/host.ts';
 import { emptyDisk } from '../../../src/memory-cluster/events.ts';
-import { statusOn } from '../../../src/memory-cluster/status.ts';
 import { put } from '../../identity/lost-majority.ts';
 import { startEtcd, startStrayCluster } from '../../support/cluster-events.ts';
+import { statusOn } from '../../support/memory-cluster/status.ts';
 import {
   ask,
   type Event,

@@ -9,7 +9,7 @@ import { leadingServer, peerUrlOf } from '../../../src/memory-cluster/by-hand.ts
 import { type ClusterOptions, type MemoryCluster, memoryCluster } from '../../../src/memory-cluster/cluster.ts';
 import { addMember } from '../../../src/memory-cluster/membership.ts';
 import { RunProcess } from '../../../src/memory-cluster/process.ts';
-import { clusterMemoryOf } from '../../../src/memory-cluster/status.ts';
+import { clusterMemoryOf } from '../../../src/memory-cluster/record.ts';
 import { clustersOf } from '../../../src/platforms/clusters.ts';
 import { learnAddresses } from '../../../src/platforms/describe.ts';
 import { platformOf } from '../../../src/platforms/registry.ts';

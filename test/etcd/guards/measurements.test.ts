@@ -5,8 +5,8 @@ import { checkKey, type ExaminationScope, type Measurement } from '../../../src/
 import type { MemoryCluster } from '../../../src/memory-cluster/cluster.ts';
 import { emptyDisk } from '../../../src/memory-cluster/events.ts';
 import { setFlags } from '../../../src/memory-cluster/platforms/installed.ts';
-import { statusOn } from '../../../src/memory-cluster/status.ts';
 import { startEtcd, startStrayCluster } from '../../support/cluster-events.ts';
+import { statusOn } from '../../support/memory-cluster/status.ts';
 import { added, ask, type Event, fails, guard, joined, outOfSpace, type Scene, stopped } from './in-memory.ts';
 
 const node003 = (cluster: MemoryCluster) => cluster.machine('node003');

@@ -3,10 +3,10 @@ import { describe, test } from 'vitest';
 import { emptyDisk } from '../../../src/memory-cluster/events.ts';
 import { setFlags } from '../../../src/memory-cluster/platforms/installed.ts';
 import { writeData } from '../../../src/memory-cluster/settings.ts';
-import { statusOn } from '../../../src/memory-cluster/status.ts';
 import { foundAgain, restoreByHand } from '../../identity/lost-majority.ts';
 import { setLogin } from '../../support/cluster-events.ts';
 import type { FailureInjector } from '../../support/memory-cluster/failing-reads.ts';
+import { statusOn } from '../../support/memory-cluster/status.ts';
 import {
   added,
   type Event,

@@ -5,9 +5,9 @@ import { withKey } from '../../../src/memory-cluster/database.ts';
 import { emptyDisk } from '../../../src/memory-cluster/events.ts';
 import { removeMember } from '../../../src/memory-cluster/membership.ts';
 import { enableAndStart, setFlags } from '../../../src/memory-cluster/platforms/installed.ts';
-import { statusOn } from '../../../src/memory-cluster/status.ts';
 import { restoreByHand } from '../../identity/lost-majority.ts';
 import { startDebianEtcd, startEtcd, startStrayCluster } from '../../support/cluster-events.ts';
+import { statusOn } from '../../support/memory-cluster/status.ts';
 import {
   added,
   ask,

@@ -5,9 +5,9 @@ import { type MemoryCluster, memoryCluster } from '../../../src/memory-cluster/c
 import { compacted, type Database, foundingLog, withKey, withoutKeys } from '../../../src/memory-cluster/database.ts';
 import { bringBack, emptyDisk, takeAway } from '../../../src/memory-cluster/events.ts';
 import { writeData } from '../../../src/memory-cluster/settings.ts';
-import { statusOn } from '../../../src/memory-cluster/status.ts';
 import { addVoter } from '../../support/changes-by-hand.ts';
 import { acceptOn } from '../../support/memory-cluster/record.ts';
+import { statusOn } from '../../support/memory-cluster/status.ts';
 import { put } from '../lost-majority.ts';
 
 export const SURVIVOR = 'node001';

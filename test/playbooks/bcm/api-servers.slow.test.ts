@@ -7,9 +7,9 @@ import type { Trait } from '../../../src/lab/site/traits.ts';
 import { API_SERVER_UNIT, etcdServersOn, installApiServer } from '../../../src/memory-cluster/api-server.ts';
 import { type MemoryCluster, memoryCluster } from '../../../src/memory-cluster/cluster.ts';
 import { failed } from '../../../src/memory-cluster/commands/program.ts';
-import { statusOn } from '../../../src/memory-cluster/status.ts';
 import { parseApiServer, urlOf } from '../../../src/platforms/kubernetes/api-server.ts';
 import { type MemoryRun, type ProcessOptions, runOn } from '../../support/memory-cluster/runs.ts';
+import { statusOn } from '../../support/memory-cluster/status.ts';
 
 const THREE = ['node001', 'node002', 'node003'];
 

@@ -10,8 +10,8 @@ import {
   writeKubernetesCertificate,
 } from '../../../src/memory-cluster/kubeadm/node-files.ts';
 import type { AtMoment } from '../../../src/memory-cluster/process.ts';
-import { statusOn } from '../../../src/memory-cluster/status.ts';
 import { runOn } from '../../support/memory-cluster/runs.ts';
+import { statusOn } from '../../support/memory-cluster/status.ts';
 import { said } from '../maintenance/watch.ts';
 import { controlPlane, kindsFound, takeSnapshot } from './sites.ts';
 

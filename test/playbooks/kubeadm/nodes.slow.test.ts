@@ -4,8 +4,8 @@ import type { MemoryCluster } from '../../../src/memory-cluster/cluster.ts';
 import { KUBELET_UNIT, kubeletOn } from '../../../src/memory-cluster/kubeadm/kubelet.ts';
 import { KUBERNETES, manifestPath } from '../../../src/memory-cluster/kubeadm/pods.ts';
 import type { AtMoment } from '../../../src/memory-cluster/process.ts';
-import { statusOn } from '../../../src/memory-cluster/status.ts';
 import { runOn } from '../../support/memory-cluster/runs.ts';
+import { statusOn } from '../../support/memory-cluster/status.ts';
 import { said } from '../maintenance/watch.ts';
 import { changesOf, controlPlane, kindsFound, restore, takeSnapshot } from './sites.ts';
 

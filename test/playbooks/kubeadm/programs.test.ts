@@ -1,8 +1,8 @@
 // quorate uses only the programs that real nodes and images have.
 import { describe, expect, test } from 'vitest';
 import { CTR } from '../../../src/memory-cluster/kubeadm/node-files.ts';
-import { statusOn } from '../../../src/memory-cluster/status.ts';
 import { runOn } from '../../support/memory-cluster/runs.ts';
+import { statusOn } from '../../support/memory-cluster/status.ts';
 import { said } from '../maintenance/watch.ts';
 import { changesOf, controlPlane, kindsFound, restore, takeSnapshot } from './sites.ts';
 

@@ -3,8 +3,8 @@
 import { type ClusterOptions, type MemoryCluster, memoryCluster } from '../../../src/memory-cluster/cluster.ts';
 import { apiServerManifest, type FlagValues } from '../../../src/memory-cluster/kubeadm/node-files.ts';
 import { manifestPath } from '../../../src/memory-cluster/kubeadm/pods.ts';
-import { statusOn } from '../../../src/memory-cluster/status.ts';
 import { type MemoryRun, runOn } from '../../support/memory-cluster/runs.ts';
+import { statusOn } from '../../support/memory-cluster/status.ts';
 
 export const controlPlane = (voters: number, more: Partial<ClusterOptions> = {}): Promise<MemoryCluster> =>
   memoryCluster({ platform: 'kubeadm', voters, ...more });

@@ -1,8 +1,8 @@
 // A member whose private key is lost gets a new one through the command that `status` prints.
 import { describe, expect, test } from 'vitest';
 import { memoryCluster } from '../../../src/memory-cluster/cluster.ts';
-import { statusOn } from '../../../src/memory-cluster/status.ts';
 import { runOn } from '../../support/memory-cluster/runs.ts';
+import { statusOn } from '../../support/memory-cluster/status.ts';
 import { pathOf } from './certificate-site.ts';
 
 describe.each(['bcm', 'systemd', 'kubeadm'])('on %s, the advice of status replaces a key file that is', platform => {

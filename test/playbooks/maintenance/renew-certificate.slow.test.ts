@@ -2,8 +2,8 @@ import { describe, expect, test } from 'vitest';
 import { AUTHORITY as FILES } from '../../../src/lab/systemd/installation.ts';
 import { certificateOfHost, DAY_MS, issueCertificate, MEMBER_KEY } from '../../../src/memory-cluster/certificates.ts';
 import { type MemoryCluster, memoryCluster } from '../../../src/memory-cluster/cluster.ts';
-import { statusOn } from '../../../src/memory-cluster/status.ts';
 import { runOn } from '../../support/memory-cluster/runs.ts';
+import { statusOn } from '../../support/memory-cluster/status.ts';
 import { CLIENT, filesOf, MEMBERS, pathOf, read, site } from './certificate-site.ts';
 import { said } from './watch.ts';
 

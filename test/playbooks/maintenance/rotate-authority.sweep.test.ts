@@ -13,9 +13,9 @@ import {
 import { type MemoryCluster, memoryCluster } from '../../../src/memory-cluster/cluster.ts';
 import { ETCD_UNIT } from '../../../src/memory-cluster/machine.ts';
 import type { AtMoment } from '../../../src/memory-cluster/process.ts';
-import { statusOn } from '../../../src/memory-cluster/status.ts';
 import { connectClient } from '../../support/cluster-events.ts';
 import { runOn } from '../../support/memory-cluster/runs.ts';
+import { statusOn } from '../../support/memory-cluster/status.ts';
 import { fixedTest, sweepSize } from '../../support/sweeps.ts';
 import { CLIENT, filesOf, MEMBERS, pathOf, read, site } from './certificate-site.ts';
 import { said, watch } from './watch.ts';

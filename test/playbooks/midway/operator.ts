@@ -3,10 +3,10 @@
 import { drift } from '../../../src/etcd/guards/drift.ts';
 import type { MemoryCluster } from '../../../src/memory-cluster/cluster.ts';
 import type { AtMoment, Connect } from '../../../src/memory-cluster/process.ts';
-import { checkStatusOn } from '../../../src/memory-cluster/status.ts';
 import { VERSION } from '../../../src/runner/journal/format.ts';
 import { unfinishedRun } from '../../../src/runner/recovery/earlier-runs/unfinished-run.ts';
 import { type MemoryRun, runOn, stageOn } from '../../support/memory-cluster/runs.ts';
+import { checkStatusOn } from '../../support/memory-cluster/status.ts';
 
 /** `format` is that of the journals which the operator's runs leave. */
 export function operatorAt(cluster: MemoryCluster, format = VERSION) {

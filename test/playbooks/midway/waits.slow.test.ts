@@ -2,8 +2,8 @@
 import { describe, expect, test } from 'vitest';
 import { memoryCluster } from '../../../src/memory-cluster/cluster.ts';
 import { connect } from '../../../src/memory-cluster/connection.ts';
-import { statusOn } from '../../../src/memory-cluster/status.ts';
 import { runOn, stageOn } from '../../support/memory-cluster/runs.ts';
+import { statusOn } from '../../support/memory-cluster/status.ts';
 import { after } from './operator.ts';
 
 const play = (...tasks) => `- hosts: node002\n  tasks:\n${tasks.map(task => `    - ${task}\n`).join('')}`;

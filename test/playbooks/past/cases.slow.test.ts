@@ -6,10 +6,10 @@ import { type MemoryCluster, memoryCluster } from '../../../src/memory-cluster/c
 import { emptyDisk, takeAway } from '../../../src/memory-cluster/events.ts';
 import { addMember } from '../../../src/memory-cluster/membership.ts';
 import type { AtMoment } from '../../../src/memory-cluster/process.ts';
-import { checkStatusOn, statusOn } from '../../../src/memory-cluster/status.ts';
 import { addLearner, addVoter, removeNode } from '../../support/changes-by-hand.ts';
 import { acceptOn, forgetCluster } from '../../support/memory-cluster/record.ts';
 import { runOn } from '../../support/memory-cluster/runs.ts';
+import { checkStatusOn, statusOn } from '../../support/memory-cluster/status.ts';
 import { destroyedWrites } from '../../support/whereabouts.ts';
 import { said } from '../maintenance/watch.ts';
 import { SINGLE_SLIPS, stageSlips } from './trials.ts';

@@ -1,7 +1,8 @@
 // Sections 5, 6 and 7 of the vendor's article under BCM, and etcd's own procedure under systemd, command by command.
 import { initialClusterFor, setFlags } from '../../../src/memory-cluster/platforms/installed.ts';
 import { bootOf, etcdctl, idOn, must, serves, until } from '../../../src/stage/by-hand.ts';
-import { node as nodeNumber, nodesUpTo, type Stage } from '../../../src/stage/stage.ts';
+import { node as nodeNumber, nodesUpTo } from '../../../src/stage/stage.ts';
+import type { Stage } from '../../support/stage/stage.ts';
 import type { Command, Procedure, Scene } from './slips.ts';
 
 /** The article's commands need only a stage, so they can be typed on a practice cluster too. */

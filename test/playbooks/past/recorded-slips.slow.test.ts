@@ -1,7 +1,7 @@
 // The sweep of slips trusts the in-memory cluster, so `status` must say the same there as on the practice cluster.
 import { expect, test } from 'vitest';
 import type { StatusReport } from '../../../src/diagnosis/report.ts';
-import { statusOn } from '../../../src/memory-cluster/status.ts';
+import { statusOn } from '../../support/memory-cluster/status.ts';
 import { RECORDED_SLIPS, recordedReport } from './recorded-slips.ts';
 import { stageSlips } from './trials.ts';
 

@@ -1,7 +1,8 @@
 // A procedure is a list of commands that a person types. A slip is an operator's mistake, which changes that list.
 import type { MemoryCluster } from '../../../src/memory-cluster/cluster.ts';
 import { Refused } from '../../../src/stage/by-hand.ts';
-import type { Inputs, Stage } from '../../../src/stage/stage.ts';
+import type { Inputs } from '../../../src/stage/stage.ts';
+import type { Stage } from '../../support/stage/stage.ts';
 
 export interface Scene {
   readonly stage: Stage;

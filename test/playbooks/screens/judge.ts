@@ -3,8 +3,8 @@
 import { lossOf } from '../../../src/core/events/losses.ts';
 import { refusalsOf } from '../../../src/core/guard.ts';
 import type { MemoryCluster } from '../../../src/memory-cluster/cluster.ts';
-import { statusOn } from '../../../src/memory-cluster/status.ts';
 import { type MemoryRun, runOn } from '../../support/memory-cluster/runs.ts';
+import { statusOn } from '../../support/memory-cluster/status.ts';
 import { shownAfter } from './last-screen.ts';
 
 export interface BadEnding {

@@ -2,8 +2,8 @@
 import { describe, expect, test } from 'vitest';
 import type { PlatformName } from '../../../src/core/cluster.ts';
 import { memoryCluster } from '../../../src/memory-cluster/cluster.ts';
-import { statusOn } from '../../../src/memory-cluster/status.ts';
 import { runOn } from '../../support/memory-cluster/runs.ts';
+import { statusOn } from '../../support/memory-cluster/status.ts';
 
 /** Returns three voters that need this long to start, of which `restarted` have just begun to do so. */
 async function slowCluster(seconds: number, restarted: readonly string[], platform: PlatformName = 'bcm') {

@@ -1,8 +1,8 @@
 // Storage that hangs on the members is named, and a run says how to go on without it.
 import { describe, expect, test } from 'vitest';
 import { memoryCluster } from '../../../src/memory-cluster/cluster.ts';
-import { statusOn } from '../../../src/memory-cluster/status.ts';
 import { runOn } from '../../support/memory-cluster/runs.ts';
+import { statusOn } from '../../support/memory-cluster/status.ts';
 
 describe.each(['bcm', 'systemd', 'kubeadm'] as const)('on %s, with a dead voter', platform => {
   async function hangingCluster() {

@@ -3,7 +3,7 @@ import { acceptCluster } from '../../../src/diagnosis/evidence/accept.ts';
 import { memoryText } from '../../../src/diagnosis/evidence/memory.ts';
 import type { StatusReport } from '../../../src/diagnosis/report.ts';
 import type { MemoryCluster } from '../../../src/memory-cluster/cluster.ts';
-import { probeOn, statusOn } from '../../../src/memory-cluster/status.ts';
+import { probeOn, statusOn } from './status.ts';
 
 /** Replaces the record that `status` keeps of the cluster with the given file contents. */
 export function rememberFor(cluster: MemoryCluster, text: string): void {

@@ -11,8 +11,6 @@ import type { MemoryCluster } from '../../../src/memory-cluster/cluster.ts';
 import { type Connect, RunProcess } from '../../../src/memory-cluster/process.ts';
 import { readOptions } from '../../../src/project/playbook.ts';
 import type { RunDeps } from '../../../src/runner/run-deps.ts';
-import { memoryStage } from '../../../src/stage/memory-stage.ts';
-import type { Stage } from '../../../src/stage/stage.ts';
 import {
   type BegunRun,
   beginRun,
@@ -21,6 +19,8 @@ import {
   type ProcessOptions,
   runProcess,
 } from '../../../src/test-driver/memory-run.ts';
+import { memoryStage } from '../stage/memory-stage.ts';
+import type { Stage } from '../stage/stage.ts';
 import { withCompletePlans } from './complete-plans.ts';
 import { ioOf } from './io.ts';
 

@@ -1,12 +1,12 @@
 // Faults of the catalogue strike a practice cluster while a client writes, and the advice of `quorate status` is followed
 // to its end.
 import { expect, test } from 'vitest';
-import { type LabStage, labStage } from '../../../src/stage/lab/lab-stage.ts';
 import { catalogue } from '../../faults/catalogue.ts';
 import { type LabFault, SITES, type Site } from '../../faults/fault.ts';
 import { withCheckpoint } from '../chain.ts';
 import { describeOnLab } from '../lab.ts';
 import { heal } from './heal.ts';
+import { type LabStage, labStage } from './lab-stage.ts';
 import { expectHealth } from './trials.ts';
 
 const NODE = 'node002';

@@ -1,6 +1,8 @@
 // A person on call who does what `quorate status` says and nothing else, until it finds nothing more.
-import type { Repair } from '../../../src/stage/faults.ts';
-import type { RunOutcome, Stage } from '../../../src/stage/stage.ts';
+
+import type { RunOutcome } from '../../../src/stage/stage.ts';
+import type { Repair } from '../../faults/on-any-stage.ts';
+import type { Stage } from './stage.ts';
 
 export interface HealResult {
   /** The commands that were run, and `by hand: KIND` for each manual repair. */

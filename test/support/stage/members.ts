@@ -1,6 +1,7 @@
 // Reads the members of a stage without quorate.
 import { membersAt } from '../../../src/stage/by-hand.ts';
-import { type Stage, UNITS } from '../../../src/stage/stage.ts';
+import { UNITS } from '../../../src/stage/stage.ts';
+import type { Stage } from './stage.ts';
 
 /** Returns the members' nodes in sorted order, with ` learner` appended to learners. */
 export async function memberNodes(stage: Stage, asked: string): Promise<readonly string[]> {

@@ -5,13 +5,13 @@ import { gzipSync } from 'node:zlib';
 import { expect, test } from 'vitest';
 import type { StatusReport } from '../../../src/diagnosis/report.ts';
 import { untilServing } from '../../../src/stage/by-hand.ts';
-import { type LabStage, labStage } from '../../../src/stage/lab/lab-stage.ts';
 import { recordingPath } from '../../diagnosis/recordings.ts';
 import { catalogue } from '../../faults/catalogue.ts';
 import { SITES, type Site } from '../../faults/fault.ts';
 import { withCheckpoint } from '../chain.ts';
 import { describeOnLab } from '../lab.ts';
 import { mustRun } from '../systemd-lab.ts';
+import { type LabStage, labStage } from './lab-stage.ts';
 
 export async function record(stage: LabStage): Promise<{ text: string; report: StatusReport }> {
   await stage.exec('headnode', ['quorate', 'status', '--record', '/root/recording']);

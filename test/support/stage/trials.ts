@@ -1,10 +1,11 @@
 // Faults strike a stage, and the advice of `quorate status` is followed with the real playbooks.
 import { expect } from 'vitest';
 import { Refused, serves, until, untilServing } from '../../../src/stage/by-hand.ts';
-import type { Fault } from '../../../src/stage/faults.ts';
-import { nodesUpTo, type Stage } from '../../../src/stage/stage.ts';
+import { nodesUpTo } from '../../../src/stage/stage.ts';
+import type { Fault } from '../../faults/on-any-stage.ts';
 import { type HealResult, heal } from './heal.ts';
 import { memberNodes } from './members.ts';
+import type { Stage } from './stage.ts';
 
 export interface Strike<On extends Stage> {
   readonly fault: Fault<On>;

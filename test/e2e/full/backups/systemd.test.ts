@@ -3,13 +3,13 @@
 import { expect, test } from 'vitest';
 import type { Inspection } from '../../../../src/cli/snapshots/render-contents.ts';
 import { etcdctl, saveSnapshot, untilServing } from '../../../../src/stage/by-hand.ts';
-import { labStage } from '../../../../src/stage/lab/lab-stage.ts';
 import { nodesUpTo } from '../../../../src/stage/stage.ts';
 import { withChain } from '../../../support/chain.ts';
 import { describeOnLab } from '../../../support/lab.ts';
 import { commandsInManual } from '../../../support/manual.ts';
 import { installAgeAndRclone, useFolderAsRemote } from '../../../support/offsite.ts';
 import { runPlaybookUntil } from '../../../support/runs.ts';
+import { labStage } from '../../../support/stage/lab-stage.ts';
 import { accessTo, etcdctlAt, mustRun, whileWriting } from '../../../support/systemd-lab.ts';
 
 describeOnLab('schedule-snapshots under systemd', () => {

@@ -1,13 +1,13 @@
 // The playbooks that no other chain runs under BCM, and then an update from etcd 3.4 to 3.5 that is killed on the way.
 
 import { expect, test } from 'vitest';
-import { labStage } from '../../../../src/stage/lab/lab-stage.ts';
 import { LONGEST_GAP_MS, play } from '../../../playbooks/scenario.ts';
 import { scenarioFor } from '../../../playbooks/scenarios.ts';
 import { withChain } from '../../../support/chain.ts';
 import { killAtOutput } from '../../../support/kill-at-output.ts';
 import { describeOnLab, programsOfEtcd35, succeeded } from '../../../support/lab.ts';
 import { leaderOf, resumeNewest, runPlaybook } from '../../../support/runs.ts';
+import { labStage } from '../../../support/stage/lab-stage.ts';
 
 /** Each of their scenarios ends with the same three healthy members. */
 const PLAYBOOKS = ['defragment', 'start-member', 'update-peer-url', 'restart-api-server', 'cancel-add', 'raise-quota'];

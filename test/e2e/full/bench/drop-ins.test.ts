@@ -6,11 +6,11 @@ import { parse } from 'yaml';
 import { labWatch } from '../../../../src/playbook-tests/lab-watch.ts';
 import { playTrial } from '../../../../src/playbook-tests/trial.ts';
 import { untilServing } from '../../../../src/stage/by-hand.ts';
-import { labStage } from '../../../../src/stage/lab/lab-stage.ts';
 import { nodesUpTo } from '../../../../src/stage/stage.ts';
 import { dropIns, expectationsOf, playbookWith } from '../../../playbook-tests/drop-ins.ts';
 import { withCheckpoint } from '../../../support/chain.ts';
 import { describeOnLab } from '../../../support/lab.ts';
+import { labStage } from '../../../support/stage/lab-stage.ts';
 
 const NODES = nodesUpTo(3);
 const PLAYBOOK = '/root/site.yml';

@@ -3,13 +3,14 @@
 import { expect, test } from 'vitest';
 import { memoryCluster } from '../../../../src/memory-cluster/cluster.ts';
 import { etcdctl, serves } from '../../../../src/stage/by-hand.ts';
-import { labStage } from '../../../../src/stage/lab/lab-stage.ts';
-import { nodesUpTo, type Stage } from '../../../../src/stage/stage.ts';
+import { nodesUpTo } from '../../../../src/stage/stage.ts';
 import { ARTICLE } from '../../../playbooks/past/procedures.ts';
 import { slipsOf, typeWithSlips } from '../../../playbooks/past/slips.ts';
 import { withCheckpoint } from '../../../support/chain.ts';
 import { describeOnLab } from '../../../support/lab.ts';
 import { stageOn } from '../../../support/memory-cluster/runs.ts';
+import { labStage } from '../../../support/stage/lab-stage.ts';
+import type { Stage } from '../../../support/stage/stage.ts';
 
 interface Section {
   readonly title: string;

@@ -1,7 +1,6 @@
 // Failures of the kubelet, of containerd and of whole nodes on a real control plane, and the ways back from them.
 
 import { expect, test, vi } from 'vitest';
-import { labStage } from '../../../../src/stage/lab/lab-stage.ts';
 import { nodesUpTo } from '../../../../src/stage/stage.ts';
 import { withChain } from '../../../support/chain.ts';
 import {
@@ -17,6 +16,7 @@ import {
 import { succeeded } from '../../../support/lab.ts';
 import { commandsInManual } from '../../../support/manual.ts';
 import { inputs, killRun, resumeNewest, runPlaybook, until } from '../../../support/runs.ts';
+import { labStage } from '../../../support/stage/lab-stage.ts';
 import { mustRun, votersAt } from '../../../support/systemd-lab.ts';
 
 const NODES = nodesUpTo(3);

@@ -1,11 +1,11 @@
 // Incidents whose first step is not enough. Their advice is followed to its end, and judged by plain etcdctl.
 import { expect, test } from 'vitest';
 import { etcdctl } from '../../../../src/stage/by-hand.ts';
-import { labStage } from '../../../../src/stage/lab/lab-stage.ts';
 import { catalogue } from '../../../faults/catalogue.ts';
 import { withCheckpoint } from '../../../support/chain.ts';
 import { describeOnLab } from '../../../support/lab.ts';
 import { heal } from '../../../support/stage/heal.ts';
+import { labStage } from '../../../support/stage/lab-stage.ts';
 import { mustRun } from '../../../support/systemd-lab.ts';
 
 describeOnLab('plans that take several steps', () => {

@@ -1,10 +1,10 @@
 // `start-member` on clusters where the named member is not the only one that is down.
 import { expect, test } from 'vitest';
-import { labStage } from '../../../../src/stage/lab/lab-stage.ts';
 import { withChain } from '../../../support/chain.ts';
 import { describeOnLab } from '../../../support/lab.ts';
 import { until } from '../../../support/runs.ts';
 import { heal } from '../../../support/stage/heal.ts';
+import { labStage } from '../../../support/stage/lab-stage.ts';
 import { expectHealth } from '../../../support/stage/trials.ts';
 
 describeOnLab('five members under BCM', () => {

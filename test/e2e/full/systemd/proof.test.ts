@@ -1,10 +1,10 @@
 // Hosts whose files are not what they were a moment ago, and changes that harm a member, judged by plain etcdctl.
 
 import { expect, test } from 'vitest';
-import { labStage } from '../../../../src/stage/lab/lab-stage.ts';
 import { withChain } from '../../../support/chain.ts';
 import { describeOnLab } from '../../../support/lab.ts';
 import { disturb, newestRun, runPlaybook, runTasks, until } from '../../../support/runs.ts';
+import { labStage } from '../../../support/stage/lab-stage.ts';
 import { etcdctlAt, mustRun, whileWriting } from '../../../support/systemd-lab.ts';
 
 const MEMBERS = ['node001', 'node002', 'node003'];

@@ -1,10 +1,10 @@
-// The member faults that tests can inject into any test cluster. The catalogue in test/faults adds those that need real
-// hosts.
-import type { PlatformName } from '../core/cluster.ts';
-import type { FindingKind } from '../diagnosis/finding.ts';
-import type { StatusReport } from '../diagnosis/report.ts';
-import { addUnstartedMember, breakPeerUrl, etcdctl, exceedQuota, idOn, must, serves } from './by-hand.ts';
-import { MACHINES, node as nodeNumber, type Stage } from './stage.ts';
+// The faults of a member that strike both in memory and on the practice cluster.
+import type { PlatformName } from '../../src/core/cluster.ts';
+import type { FindingKind } from '../../src/diagnosis/finding.ts';
+import type { StatusReport } from '../../src/diagnosis/report.ts';
+import { addUnstartedMember, breakPeerUrl, etcdctl, exceedQuota, idOn, must, serves } from '../../src/stage/by-hand.ts';
+import { MACHINES, node as nodeNumber } from '../../src/stage/stage.ts';
+import type { Stage } from '../support/stage/stage.ts';
 
 /**
  * A manual repair. The simulated operator makes it once, if a finding of one of these kinds has no command or its

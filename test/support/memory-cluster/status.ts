@@ -1,34 +1,22 @@
 // Runs `quorate status` on the in-memory cluster, with the real evidence, checks and planner.
 
-import type { ClusterMemory } from '../core/survey/cluster-memory.ts';
-import { checkStatus, type StatusCheck, type StatusCheckOptions } from '../diagnosis/check-status.ts';
-import type { Records } from '../diagnosis/evidence/history.ts';
-import { type Memory, memoryText, parseMemory, readOnly } from '../diagnosis/evidence/memory.ts';
-import type { StatusReport } from '../diagnosis/report.ts';
-import { REPLACED, type Snapshot, type SnapshotStore } from '../facts/snapshots/choose.ts';
-import { parseRecord } from '../modules/etcd/restore/restore-record.ts';
-import { clustersOf } from '../platforms/clusters.ts';
-import { learnAddresses } from '../platforms/describe.ts';
-import { platformOf } from '../platforms/registry.ts';
-import { Connections } from '../runner/interpreter/hosts/connections.ts';
-import { probeOf } from '../runner/interpreter/hosts/host.ts';
-import type { MemoryCluster } from './cluster.ts';
-import { sizeOf } from './commands/bytes.ts';
-import { RunProcess } from './process.ts';
+import { checkStatus, type StatusCheck, type StatusCheckOptions } from '../../../src/diagnosis/check-status.ts';
+import type { Records } from '../../../src/diagnosis/evidence/history.ts';
+import { memoryText, readOnly } from '../../../src/diagnosis/evidence/memory.ts';
+import type { StatusReport } from '../../../src/diagnosis/report.ts';
+import { REPLACED, type Snapshot, type SnapshotStore } from '../../../src/facts/snapshots/choose.ts';
+import type { MemoryCluster } from '../../../src/memory-cluster/cluster.ts';
+import { sizeOf } from '../../../src/memory-cluster/commands/bytes.ts';
+import { RunProcess } from '../../../src/memory-cluster/process.ts';
+import { readMemory } from '../../../src/memory-cluster/record.ts';
+import { parseRecord } from '../../../src/modules/etcd/restore/restore-record.ts';
+import { clustersOf } from '../../../src/platforms/clusters.ts';
+import { learnAddresses } from '../../../src/platforms/describe.ts';
+import { platformOf } from '../../../src/platforms/registry.ts';
+import { Connections } from '../../../src/runner/interpreter/hosts/connections.ts';
+import { probeOf } from '../../../src/runner/interpreter/hosts/host.ts';
 
 export const SNAPSHOTS = '/cm/shared/backup/etcd';
-
-const readMemory = (cluster: MemoryCluster): Memory => parseMemory(cluster.storedRecord);
-
-/** Gives access to the cluster record that runs share with `status`. */
-export function clusterMemoryOf(cluster: MemoryCluster): ClusterMemory {
-  return {
-    read: async () => readMemory(cluster),
-    async update(fields) {
-      cluster.storedRecord = memoryText({ ...readMemory(cluster), ...fields });
-    },
-  };
-}
 
 export function probeOn(cluster: MemoryCluster) {
   const running = new RunProcess(cluster);
