@@ -1,4 +1,5 @@
 import type { X509Certificate } from 'node:crypto';
+import { orUndefined } from '../core/or-undefined.ts';
 import { certificatesIn } from '../platforms/pki/authority.ts';
 
 /** Loads `node:crypto` lazily, because the import takes 4 ms and most commands do not need it. */
@@ -87,19 +88,11 @@ function keyTypeOf(certificate: X509Certificate): string {
 }
 
 function isIssuedBy(certificate: X509Certificate, authority: X509Certificate): boolean {
-  try {
-    return certificate.verify(authority.publicKey);
-  } catch {
-    return false;
-  }
+  return orUndefined(() => certificate.verify(authority.publicKey)) ?? false;
 }
 
 function fits(certificate: X509Certificate, publicKey: string): boolean | undefined {
-  try {
-    return certificate.publicKey.equals(crypto().createPublicKey(publicKey));
-  } catch {
-    return undefined;
-  }
+  return orUndefined(() => certificate.publicKey.equals(crypto().createPublicKey(publicKey)));
 }
 
 const keyDigest = ({ publicKey }: X509Certificate): string =>

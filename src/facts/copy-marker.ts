@@ -2,9 +2,11 @@
 // that the member has acknowledged since. If the leader has changed, etcd does not notice: the members differ although
 // their terms and indexes are equal, and the check when etcd starts passes. So a copy is restored only if it is proven
 // not to be stale.
+
 import { seeStatus } from '../core/commands/choice.ts';
 import { Failure } from '../core/failure.ts';
 import type { Probe } from '../core/host.ts';
+import { parseJson } from '../core/json.ts';
 import { readProgress } from '../etcd/client/progress.ts';
 import type { ClusterView } from '../etcd/client/survey/observe.ts';
 import { displayName, type ObservedMember, votersOf } from '../etcd/model/cluster.ts';
@@ -43,12 +45,8 @@ export const markerPath = (copy: string): string => `${copy}.marker.json`;
 export async function readMarker(probe: Probe, copy: string): Promise<Marker | undefined> {
   const bytes = await probe.readFile(markerPath(copy));
   if (!bytes) return undefined;
-  try {
-    const read: unknown = JSON.parse(new TextDecoder().decode(bytes));
-    return isMarker(read) ? read : undefined;
-  } catch {
-    return undefined;
-  }
+  const read: unknown = parseJson(new TextDecoder().decode(bytes));
+  return isMarker(read) ? read : undefined;
 }
 
 function isMarker(read: unknown): read is Marker {

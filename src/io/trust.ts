@@ -1,6 +1,7 @@
 import { lstatSync, readFileSync, readlinkSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { geteuid } from 'node:process';
+import { orUndefined } from '../core/or-undefined.ts';
 import { isOwnGroup } from './own-group.ts';
 
 /** The owner of a file, folder or link, and who can write to it. */
@@ -94,9 +95,5 @@ const thisUser: Trust = {
 };
 
 function readEtc(name: string): string {
-  try {
-    return readFileSync(`/etc/${name}`, 'utf8');
-  } catch {
-    return '';
-  }
+  return orUndefined(() => readFileSync(`/etc/${name}`, 'utf8')) ?? '';
 }

@@ -1,10 +1,10 @@
+import { existsSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import type { Io } from '../io/io.ts';
 import { replaceFile } from '../io/replace-file.ts';
 import { readText } from '../io/text-file.ts';
 import { applyBaseline, createBaseline, type RelativePath, readBaseline } from '../lint/baseline.ts';
 import type { JudgedFinding } from '../lint/report.ts';
-import { pathExists } from '../project/config-file.ts';
 import { pathFrom } from './config.ts';
 
 /** Opens a baseline, and finds which of its files were read or no longer exist. */
@@ -15,7 +15,7 @@ async function opened(io: Io, path: string, read: ReadonlySet<string>) {
   const checked = new Set<string>();
   for (const known of new Set(value?.entries.map(({ known }) => known.path))) {
     const whole = resolve(dirname(resolve(io.cwd, path)), known);
-    if (read.has(whole) || !(await pathExists(whole))) checked.add(known);
+    if (read.has(whole) || !existsSync(whole)) checked.add(known);
   }
   return { value, checked };
 }
@@ -69,7 +69,7 @@ export async function saveBaseline(
     others,
     keepsRules ? before?.value?.rules : undefined,
   );
-  const isOther = before ? !before.value : await pathExists(resolve(io.cwd, path));
+  const isOther = before ? !before.value : existsSync(resolve(io.cwd, path));
   const why = isOther ? 'the file exists and is not a baseline' : await replaceFile(io, path, text);
   return { why, count, left };
 }

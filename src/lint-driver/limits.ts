@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { OutOfTime, withinTime } from '../core/limits/time-limit.ts';
+import { orUndefined } from '../core/or-undefined.ts';
 import { after } from '../core/timer.ts';
 import type { Io } from '../io/io.ts';
 import type { LintOptions } from '../lint/options.ts';
@@ -223,12 +224,8 @@ export function afterProcessorTime(limitMs: () => number, queuedMs: () => number
  * unknown.
  */
 function queuedMsOf(pid: number | undefined): number {
-  try {
-    const [, nanoseconds = 0] = readFileSync(`/proc/${pid}/schedstat`, 'utf8').split(' ');
-    return Number(nanoseconds) / 1e6;
-  } catch {
-    return 0;
-  }
+  const [, nanoseconds = 0] = orUndefined(() => readFileSync(`/proc/${pid}/schedstat`, 'utf8'))?.split(' ') ?? [];
+  return Number(nanoseconds) / 1e6;
 }
 
 /** Builds the result for an exceeded limit that no single file explains, such as one that the inventory exceeds. */

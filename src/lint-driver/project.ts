@@ -1,5 +1,6 @@
-import { type Dirent, readdirSync } from 'node:fs';
+import { readdirSync } from 'node:fs';
 import { basename, dirname, join, parse, relative, resolve } from 'node:path';
+import { orUndefined } from '../core/or-undefined.ts';
 import type { Io } from '../io/io.ts';
 import { certainCorrection } from '../language/hints/did-you-mean.ts';
 import { commentsOf } from '../lint/comments.ts';
@@ -112,21 +113,13 @@ function pathsBelow(root: string): readonly string[] {
   const folders = [root];
   for (const folder of folders) {
     if (paths.length > MAX_ENTRIES) break;
-    for (const entry of entriesOf(folder)) {
+    for (const entry of orUndefined(() => readdirSync(folder, { withFileTypes: true })) ?? []) {
       const path = join(folder, entry.name);
       if (!entry.isFIFO() && !entry.isSocket()) paths.push(path);
       if (entry.isDirectory() && !entry.name.startsWith('.') && entry.name !== 'node_modules') folders.push(path);
     }
   }
   return paths;
-}
-
-function entriesOf(folder: string): readonly Dirent[] {
-  try {
-    return readdirSync(folder, { withFileTypes: true });
-  } catch {
-    return [];
-  }
 }
 
 /** Removes the comments that contain a `register` or the like, because they neither set nor use a variable. */

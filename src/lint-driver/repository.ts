@@ -1,14 +1,11 @@
 import { lstatSync, realpathSync, type Stats } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
+import { orUndefined } from '../core/or-undefined.ts';
 import type { Io } from '../io/io.ts';
 
 /** Returns the result of `lstat`, or undefined if the path does not exist or one of its parents is a file. */
 export function entryAt(path: string): Stats | undefined {
-  try {
-    return lstatSync(path, { throwIfNoEntry: false });
-  } catch {
-    return undefined;
-  }
+  return orUndefined(() => lstatSync(path, { throwIfNoEntry: false }));
 }
 
 /** The top of the git repository that contains a folder. */
@@ -30,11 +27,7 @@ export function repositoryPath({ cwd }: Pick<Io, 'cwd'>, name: string): string {
 }
 
 function realPath(path: string): string {
-  try {
-    return realpathSync(path);
-  } catch {
-    return path;
-  }
+  return orUndefined(() => realpathSync(path)) ?? path;
 }
 
 /**

@@ -1,5 +1,6 @@
 import { existsSync, realpathSync, statSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
+import { orUndefined } from '../core/or-undefined.ts';
 import { entryAt, repositoryOf } from './repository.ts';
 
 /**
@@ -94,11 +95,7 @@ export class LintTree {
 }
 
 function realOf(path: string): string | undefined {
-  try {
-    return existsSync(path) ? realpathSync(path) : undefined;
-  } catch {
-    return undefined;
-  }
+  return orUndefined(() => (existsSync(path) ? realpathSync(path) : undefined));
 }
 
 /**
@@ -113,11 +110,7 @@ function folderOf(path: string): string {
 }
 
 function isDirectory(path: string): boolean {
-  try {
-    return statSync(path).isDirectory();
-  } catch {
-    return false;
-  }
+  return orUndefined(() => statSync(path).isDirectory()) ?? false;
 }
 
 /**

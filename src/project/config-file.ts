@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs';
 import { stat } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import type { Io } from '../io/io.ts';
@@ -12,14 +13,8 @@ export const CONFIG_NAMES = ['quorate.yml', 'quorate.yaml'];
 export async function nearestConfig({ cwd, env }: Io): Promise<string | undefined> {
   const { dev } = await stat(cwd);
   for (let folder = cwd; ; folder = dirname(folder)) {
-    for (const name of CONFIG_NAMES) if (await pathExists(join(folder, name))) return join(folder, name);
-    if (folder === dirname(folder) || folder === env.HOME || (await pathExists(join(folder, '.git')))) return undefined;
+    for (const name of CONFIG_NAMES) if (existsSync(join(folder, name))) return join(folder, name);
+    if (folder === dirname(folder) || folder === env.HOME || existsSync(join(folder, '.git'))) return undefined;
     if ((await stat(dirname(folder))).dev !== dev) return undefined;
   }
 }
-
-export const pathExists = (path: string): Promise<boolean> =>
-  stat(path).then(
-    () => true,
-    () => false,
-  );

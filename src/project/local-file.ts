@@ -4,6 +4,7 @@ import { join, resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { Failure } from '../core/failure.ts';
 import type { LocalFile } from '../core/host.ts';
+import { orUndefined } from '../core/or-undefined.ts';
 import type { Io } from '../io/io.ts';
 import { type KindOf, pathsOf, whyNoFile } from '../language/analysis/local-files.ts';
 
@@ -24,13 +25,10 @@ const MAX_BYTES = 64 * 2 ** 20;
 
 export function kindOfLocal(io: Io): KindOf {
   return path => {
-    try {
-      const found = statSync(resolve(io.cwd, path));
-      if (found.isFile()) return 'file';
-      return found.isDirectory() ? 'directory' : 'other';
-    } catch {
-      return undefined;
-    }
+    const found = orUndefined(() => statSync(resolve(io.cwd, path)));
+    if (!found) return undefined;
+    if (found.isFile()) return 'file';
+    return found.isDirectory() ? 'directory' : 'other';
   };
 }
 

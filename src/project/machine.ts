@@ -1,6 +1,7 @@
 import { globSync, lstatSync, mkdirSync, readFileSync, realpathSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { execPath } from 'node:process';
+import { decodeUtf8 } from '../core/ansible/bytes.ts';
 import { Failure } from '../core/failure.ts';
 import type { FoundFile, Machine } from '../core/template.ts';
 import type { Io } from '../io/io.ts';
@@ -125,9 +126,7 @@ function read(place: string, path: string): Uint8Array | undefined {
 }
 
 function decoded(bytes: Uint8Array, path: string): string {
-  try {
-    return new TextDecoder('utf-8', { fatal: true }).decode(bytes);
-  } catch {
-    throw new Failure('invalid-value', `${path} is not UTF-8 text`, { note: 'to send a file unchanged, use `copy`' });
-  }
+  const text = decodeUtf8(bytes);
+  if (text !== undefined) return text;
+  throw new Failure('invalid-value', `${path} is not UTF-8 text`, { note: 'to send a file unchanged, use `copy`' });
 }

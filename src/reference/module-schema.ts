@@ -1,5 +1,6 @@
+import { isRecord } from '../core/json.ts';
 import type { Module } from '../core/module.ts';
-import { isSchema, type Schema } from '../language/schemas/schema-walk.ts';
+import type { Schema } from '../language/schemas/schema-walk.ts';
 import { writtenSchema } from '../sdk/custom/params.ts';
 import { isOwnKeyword, mapSubschemas } from './schema-dialects.ts';
 
@@ -57,7 +58,7 @@ function withConversions(schema: Schema): Schema {
     case 'number':
       return or(ref('numberText'));
     case 'array':
-      return isSchema(schema.items) && schema.items.type === 'object' ? or() : or(ref('scalar'));
+      return isRecord(schema.items) && schema.items.type === 'object' ? or() : or(ref('scalar'));
     default:
       return or();
   }
@@ -68,7 +69,7 @@ const isWord = (value: unknown): boolean =>
   typeof value === 'string' && !/^(?:[\d.]+|[ynft]|yes|no|on|off|true|false)$/i.test(value);
 
 function aliasesOf(schema: unknown): readonly string[] {
-  const aliases = isSchema(schema) ? schema['x-quorate-aliases'] : undefined;
+  const aliases = isRecord(schema) ? schema['x-quorate-aliases'] : undefined;
   return Array.isArray(aliases) ? aliases : [];
 }
 
@@ -78,7 +79,7 @@ function aliasesOf(schema: unknown): readonly string[] {
  */
 export function argsOf(module: Module): Schema {
   const { required: _, properties = {}, ...rest } = writtenSchema(module.params);
-  const written = isSchema(properties) ? Object.entries(properties) : [];
+  const written = isRecord(properties) ? Object.entries(properties) : [];
   const named = written.flatMap(([name, schema]) => [name, ...aliasesOf(schema)].map(each => [each, schema] as const));
   const map = mapSubschemas({ ...rest, properties: Object.fromEntries(named) }, writable);
   const example = module.examples[0];
@@ -98,7 +99,7 @@ export function argsOf(module: Module): Schema {
 /** For each required parameter of a module, its name and its aliases. */
 export function requiredNamesOf(module: Module): readonly (readonly string[])[] {
   const { required, properties } = writtenSchema(module.params);
-  if (!Array.isArray(required) || !isSchema(properties)) return [];
+  if (!Array.isArray(required) || !isRecord(properties)) return [];
   return Object.entries(properties).flatMap(([name, schema]) =>
     required.includes(name) ? [[name, ...aliasesOf(schema)]] : [],
   );

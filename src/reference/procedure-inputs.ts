@@ -1,8 +1,9 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { parse } from 'yaml';
+import { isRecord } from '../core/json.ts';
 import { CLUSTER_PARAM } from '../language/analysis/shipped/common-params.ts';
-import { isSchema, type Schema } from '../language/schemas/schema-walk.ts';
+import type { Schema } from '../language/schemas/schema-walk.ts';
 import { orExpression } from './module-schema.ts';
 
 /** A shipped procedure, and the schema of the `inputs` with which it is called. */
@@ -27,7 +28,7 @@ export function readCommonInputs(folder: string): readonly Declaration[] {
 }
 
 export function readInputs(folder: string, file: string): DeclaredInputs {
-  const [play] = [readYaml(folder, file)].flat().filter(isSchema);
+  const [play] = [readYaml(folder, file)].flat().filter(isRecord);
   return { own: declarationsIn(play?.params), commonNames: [play?.common_params ?? []].flat() };
 }
 
@@ -52,8 +53,8 @@ export function readProcedureInputs(folder: string): readonly ProcedureInputs[] 
 }
 
 function declarationsIn(params: unknown): readonly Declaration[] {
-  const entries = isSchema(params) ? Object.entries(params) : [];
-  return entries.flatMap(([name, param]) => (isSchema(param) ? [[name, param] as const] : []));
+  const entries = isRecord(params) ? Object.entries(params) : [];
+  return entries.flatMap(([name, param]) => (isRecord(param) ? [[name, param] as const] : []));
 }
 
 /** Returns the schema of a procedure's input. As with `-e`, a string is accepted for any type. */

@@ -1,5 +1,7 @@
 // A published schema exists in two forms: with standard keywords only, and with the additional ones that editors read.
-import { isSchema, type Schema } from '../language/schemas/schema-walk.ts';
+
+import { isRecord } from '../core/json.ts';
+import type { Schema } from '../language/schemas/schema-walk.ts';
 
 /**
  * The JSON Schema keywords that contain subschemas: a map of them (`BY_NAME`), or one or a list (`NESTED`). All other
@@ -14,9 +16,9 @@ const NESTED = 'items prefixItems contains additionalProperties propertyNames an
  * Applies `change` to each direct subschema. Its `name` argument is the subschema's property name, or else its keyword.
  */
 export function mapSubschemas(schema: Schema, change: (inner: Schema, name: string) => Schema): Schema {
-  const changed = (value: unknown, name: string): unknown => (isSchema(value) ? change(value, name) : value);
+  const changed = (value: unknown, name: string): unknown => (isRecord(value) ? change(value, name) : value);
   const entries = Object.entries(schema).map(([key, value]) => {
-    if (BY_NAME.includes(key) && isSchema(value))
+    if (BY_NAME.includes(key) && isRecord(value))
       return [key, Object.fromEntries(Object.entries(value).map(([name, one]) => [name, changed(one, name)]))];
     if (!NESTED.includes(key)) return [key, value];
     return [key, Array.isArray(value) ? value.map(one => changed(one, key)) : changed(value, key)];

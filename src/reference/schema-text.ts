@@ -1,4 +1,4 @@
-import { isSchema } from '../language/schemas/schema-walk.ts';
+import { isRecord } from '../core/json.ts';
 
 /** The maximum indentation depth, which is enough to give each property of a definition its own line. */
 const MAX_DEPTH = 4;
@@ -14,7 +14,7 @@ export function schemaText(value: unknown): string {
 
 function indented(value: unknown, depth: number): string {
   const line = JSON.stringify(value);
-  if (!isSchema(value) || depth >= MAX_DEPTH || line.length <= MAX_LINE) return line;
+  if (!isRecord(value) || depth >= MAX_DEPTH || line.length <= MAX_LINE) return line;
   const margin = '\t'.repeat(depth);
   const entries = Object.entries(value)
     .filter(([, inner]) => inner !== undefined)

@@ -1,8 +1,9 @@
+import { isRecord } from '../core/json.ts';
 import type { Module } from '../core/module.ts';
 import { statusSchema } from '../diagnosis/report-schema.ts';
 import { inventorySchema } from '../language/inventory/inventory-schema.ts';
 import { argumentSpecsSchema } from '../language/schemas/argument-specs-schema.ts';
-import { isSchema, type Schema } from '../language/schemas/schema-walk.ts';
+import type { Schema } from '../language/schemas/schema-walk.ts';
 import { configSchema } from '../lint/config-schema.ts';
 import { lintSchema } from '../lint/formats/json-schema.ts';
 import { testFileSchema } from '../playbook-tests/schema.ts';
@@ -52,7 +53,7 @@ export const isSchemaName = (name: string): name is SchemaName => Object.hasOwn(
  */
 function groupsInGroups(): Schema {
   const within = (key: string, value: unknown): unknown =>
-    key === 'children' && isSchema(value) ? { ...value, anyOf: [{ $ref: '#' }, { type: 'null' }] } : value;
+    key === 'children' && isRecord(value) ? { ...value, anyOf: [{ $ref: '#' }, { type: 'null' }] } : value;
   return JSON.parse(JSON.stringify(plainSchema(inventorySchema)), within);
 }
 

@@ -1,4 +1,5 @@
-import { isSchema, type Schema } from '../language/schemas/schema-walk.ts';
+import { isRecord } from '../core/json.ts';
+import type { Schema } from '../language/schemas/schema-walk.ts';
 import { mapSubschemas } from './schema-dialects.ts';
 
 /** Schemas shorter than this stay inline, because a reference would save nothing. */
@@ -35,7 +36,7 @@ function withSharedSchemas(root: Schema): Schema {
     return { $ref: `#/$defs/${name}` };
   };
   const result = mapSubschemas(root, share);
-  return { ...result, $defs: { ...(isSchema(result.$defs) ? result.$defs : {}), ...shared } };
+  return { ...result, $defs: { ...(isRecord(result.$defs) ? result.$defs : {}), ...shared } };
 }
 
 /** Shares the lists of `anyOf` among schemas that differ in something else, as most parameters do in their description. */
@@ -60,5 +61,5 @@ function withSharedChoices(root: Schema): Schema {
   };
   const result = mapSubschemas(root, share);
   const shared = Object.fromEntries(choices.map(text => [nameOf(text), { anyOf: JSON.parse(text) }]));
-  return { ...result, $defs: { ...(isSchema(result.$defs) ? result.$defs : {}), ...shared } };
+  return { ...result, $defs: { ...(isRecord(result.$defs) ? result.$defs : {}), ...shared } };
 }

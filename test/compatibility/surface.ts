@@ -1,7 +1,8 @@
 // The public surface of a build of quorate, as lists of names. Those of the last release are in `fixtures/release`.
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { alternativesOf, isSchema, type Schema } from '../../src/language/schemas/schema-walk.ts';
+import { isRecord } from '../../src/core/json.ts';
+import { alternativesOf, type Schema } from '../../src/language/schemas/schema-walk.ts';
 
 /** The names that each subject offers: `"command run": ["--yes", …]`. */
 export type Surface = Readonly<Record<string, readonly string[]>>;
@@ -133,26 +134,26 @@ async function documents(build: Build): Promise<readonly Entry[]> {
 }
 
 function propertiesOf(schema: unknown): Readonly<Record<string, Schema>> {
-  const properties = isSchema(schema) && isSchema(schema.properties) ? Object.entries(schema.properties) : [];
-  return Object.fromEntries(properties.flatMap(([name, one]) => (isSchema(one) ? [[name, one]] : [])));
+  const properties = isRecord(schema) && isRecord(schema.properties) ? Object.entries(schema.properties) : [];
+  return Object.fromEntries(properties.flatMap(([name, one]) => (isRecord(one) ? [[name, one]] : [])));
 }
 
 const listOf = (value: unknown): readonly unknown[] => [value ?? []].flat();
 
 function requiredIn(schema: unknown): readonly string[] {
-  const required = listOf(isSchema(schema) ? schema.required : []).map(String);
+  const required = listOf(isRecord(schema) ? schema.required : []).map(String);
   return required.filter(name => propertiesOf(schema)[name]?.default === undefined);
 }
 
 /** `path:type` for each type of each field at any depth, `path=value` for each allowed value, and `path default value`. */
 function fieldsOf(schema: unknown, path = ''): readonly string[] {
-  if (!isSchema(schema) || schema['x-quorate-made']) return [];
+  if (!isRecord(schema) || schema['x-quorate-made']) return [];
   const fallback = schema.default === undefined ? [] : [`${path} default ${JSON.stringify(schema.default)}`];
   const below = (name: string): string => (path === '' ? name : `${path}.${name}`);
   const fields = alternativesOf(schema).flatMap(one => [
     ...(path === '' ? [] : valuesOf(one, path)),
     ...fieldsOf(one.items, `${path}[]`),
-    ...Object.values(isSchema(one.patternProperties) ? one.patternProperties : {}).flatMap(value =>
+    ...Object.values(isRecord(one.patternProperties) ? one.patternProperties : {}).flatMap(value =>
       fieldsOf(value, below('*')),
     ),
     ...Object.entries(propertiesOf(one)).flatMap(([name, property]) =>

@@ -4,7 +4,7 @@ import { events } from '../../src/core/events/events.ts';
 interface Schema {
   readonly [keyword: string]: unknown;
 }
-const isSchema = (value: unknown): value is Schema => typeof value === 'object' && value !== null;
+const isRecord = (value: unknown): value is Schema => typeof value === 'object' && value !== null;
 
 /** Keys as users and modules have them, some of which events have too. */
 const KEYS = [
@@ -33,11 +33,11 @@ const sampleMap = (properties: object, data: string): object =>
   Object.fromEntries(Object.entries(properties).map(([name, schema]) => [name, sample(schema, data)]));
 
 function sample(schema: unknown, data: string): unknown {
-  if (!isSchema(schema)) throw new Error('no schema');
+  if (!isRecord(schema)) throw new Error('no schema');
   if (schema.const !== undefined) return schema.const;
   if (Array.isArray(schema.enum)) return schema.enum[0];
   if ('x-quorate-own' in schema) return 'p0.t1';
-  if (isSchema(schema.patternProperties)) {
+  if (isRecord(schema.patternProperties)) {
     const [inner] = Object.values(schema.patternProperties);
     return Object.fromEntries([...KEYS, data].map(key => [key, sample(inner, data)]));
   }
@@ -52,7 +52,7 @@ function sample(schema: unknown, data: string): unknown {
     case 'array':
       return [sample(schema.items, data)];
     case 'object':
-      return sampleMap(isSchema(schema.properties) ? schema.properties : {}, data);
+      return sampleMap(isRecord(schema.properties) ? schema.properties : {}, data);
     default:
       return { ...Object.fromEntries(KEYS.map(key => [key, data])), [data]: [data, { [data]: data }] };
   }
@@ -65,7 +65,7 @@ export function dataIn(event: RunEvent): readonly string[] {
 }
 
 function textsIn(value: unknown, schema: unknown): readonly string[] {
-  const shape = isSchema(schema) ? schema : {};
+  const shape = isRecord(schema) ? schema : {};
   if (typeof value === 'string') {
     const isOwn =
       'x-quorate-own' in shape || value === shape.const || (Array.isArray(shape.enum) && shape.enum.includes(value));
@@ -74,8 +74,8 @@ function textsIn(value: unknown, schema: unknown): readonly string[] {
   if (typeof value === 'number') return shape.type === undefined ? [String(value)] : [];
   if (Array.isArray(value)) return value.flatMap(item => textsIn(item, shape.items));
   if (typeof value !== 'object' || value === null) return [];
-  const properties = isSchema(shape.properties) ? shape.properties : {};
-  const [byName] = isSchema(shape.patternProperties) ? Object.values(shape.patternProperties) : [];
+  const properties = isRecord(shape.properties) ? shape.properties : {};
+  const [byName] = isRecord(shape.patternProperties) ? Object.values(shape.patternProperties) : [];
   return Object.entries(value).flatMap(([key, inner]) =>
     Object.hasOwn(properties, key) ? textsIn(inner, properties[key]) : [key, ...textsIn(inner, byName)],
   );

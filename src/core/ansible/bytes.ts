@@ -1,6 +1,8 @@
 // As in Python's `surrogateescape`, a string stores a byte that is not valid UTF-8 as a lone surrogate, starting at
 // U+DC80.
 
+import { orUndefined } from '../or-undefined.ts';
+
 const SURROGATE_BASE = 0xdc00;
 
 /** Decodes bytes without loss, so that `bytesOfText` can restore them. */
@@ -17,4 +19,9 @@ export function bytesOfText(text: string): Buffer {
   return Buffer.concat(
     parts.map((part, i) => (i % 2 === 0 ? Buffer.from(part) : Buffer.of(part.charCodeAt(0) - SURROGATE_BASE))),
   );
+}
+
+/** Returns undefined if the bytes are not valid UTF-8. */
+export function decodeUtf8(bytes: Uint8Array): string | undefined {
+  return orUndefined(() => new TextDecoder('utf-8', { fatal: true }).decode(bytes));
 }

@@ -1,5 +1,7 @@
 // Matches names against patterns. Unlike in the glob of a path, slashes, dots and braces have no special meaning.
 
+import { orUndefined } from '../or-undefined.ts';
+
 /** A `*`, or the test for one character. */
 type Piece = '*' | ((character: string) => boolean);
 
@@ -35,9 +37,5 @@ function matchesPieces(pieces: readonly Piece[], characters: readonly string[]):
 
 /** Compiles a character class. A reversed range matches nothing. */
 function setOf(not: string, inside: string): RegExp {
-  try {
-    return new RegExp(`[${not === '' ? '' : '^'}${inside.replaceAll(/[\\\]^[]/g, '\\$&')}]`);
-  } catch {
-    return /(?!)/;
-  }
+  return orUndefined(() => new RegExp(`[${not === '' ? '' : '^'}${inside.replaceAll(/[\\\]^[]/g, '\\$&')}]`)) ?? /(?!)/;
 }

@@ -1,3 +1,4 @@
+import { mapIn } from '../json.ts';
 import type { Module, ModuleFinding } from '../module.ts';
 import type { Json } from '../value.ts';
 
@@ -61,18 +62,15 @@ export function parameterName(module: ModuleParams, name: string): string {
  * converted is left for the validator to report.
  */
 export function convertParameters(module: ModuleParams, given: unknown): void {
-  if (!isRecord(given)) return;
-  for (const [name, value] of Object.entries(given)) {
+  const params: Record<string, Json> = mapIn(given);
+  for (const [name, value] of Object.entries(params)) {
     const parameter = parameterName(module, name);
     const schema = parametersOf(module)[parameter];
     if (schema === undefined) continue;
-    delete given[name];
-    if (value !== null || accepts(schema, null)) given[parameter] = convert(value, schema);
+    delete params[name];
+    if (value !== null || accepts(schema, null)) params[parameter] = convert(value, schema);
   }
 }
-
-const isRecord = (value: unknown): value is Record<string, Json> =>
-  typeof value === 'object' && value !== null && !Array.isArray(value);
 
 /** Findings about parameters that have no effect. */
 export function ignoredParameters(

@@ -3,10 +3,11 @@
 import { posix } from 'node:path';
 import type { Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
+import { mapIn } from '../../core/json.ts';
 import { orNothing } from '../../core/limits/or-nothing.ts';
 import { within } from '../../core/limits/within.ts';
 import { type Client, openClient, otherHost, readEtcdctl } from '../../etcd/client/client.ts';
-import { mapIn, parseEtcdJson } from '../../etcd/client/json.ts';
+import { parseEtcdJson } from '../../etcd/client/json.ts';
 import { followRoutes, type Path, type Route } from '../../etcd/client/paths/follow.ts';
 import { certificateFault, readCertificate } from '../../facts/certificate.ts';
 import { CERTIFICATES_IN, readCommand } from '../../host/read-command.ts';

@@ -1,6 +1,5 @@
+import { parseJson } from '../../core/json.ts';
 import type { Json } from '../../core/value.ts';
-
-type JsonMap = { readonly [key: string]: Json };
 
 /**
  * Parses etcdctl's JSON, with IDs as hex strings, or returns undefined if it is invalid. IDs are uint64 decimals that
@@ -12,22 +11,10 @@ export function parseEtcdJson(text: string): Json | undefined {
     /"(ID|id|memberID|member_id|cluster_id|leader|lease)"(\s*:\s*)(\d{1,20})(?!\d)/g,
     (_, field: string, colon: string, id: string) => `"${field}"${colon}"${BigInt(id).toString(16)}"`,
   );
-  try {
-    return JSON.parse(quoted);
-  } catch {
-    return undefined;
-  }
+  return parseJson(quoted);
 }
 
 // etcdctl omits fields that are zero or empty, so these accessors return a default for a missing field.
-
-export function mapIn(value: Json | undefined): JsonMap {
-  return isMap(value) ? value : {};
-}
-
-function isMap(value: Json | undefined): value is JsonMap {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
-}
 
 export function listIn(value: Json | undefined): readonly Json[] {
   return Array.isArray(value) ? value : [];

@@ -1,3 +1,4 @@
+import { mapIn } from '../../core/json.ts';
 import { orNothing } from '../../core/limits/or-nothing.ts';
 import { LIMITS } from '../../core/limits/site-limits.ts';
 import { readCommand } from '../../host/read-command.ts';
@@ -5,7 +6,7 @@ import type { Cluster, Member, MemberStatus } from '../model/cluster.ts';
 import type { ValueOrReason } from '../model/value-or-reason.ts';
 import type { Client } from './client.ts';
 import { curlArgv, describeFailure, lastLine } from './client.ts';
-import { mapIn, numberIn, parseEtcdJson, textIn } from './json.ts';
+import { numberIn, parseEtcdJson, textIn } from './json.ts';
 import { readStatus } from './reads.ts';
 
 /** How far a learner is behind the leader, and whether it is alive, at one moment. */

@@ -1,4 +1,5 @@
 import { Unreachable } from '../../core/failure.ts';
+import { mapIn } from '../../core/json.ts';
 import { LIMITS } from '../../core/limits/site-limits.ts';
 import type { Json } from '../../core/value.ts';
 import { longCachedRead } from '../../host/read-cache.ts';
@@ -9,7 +10,7 @@ import type { Alarm, Member, MemberStatus } from '../model/cluster.ts';
 import type { ValueOrReason } from '../model/value-or-reason.ts';
 import type { Client } from './client.ts';
 import { describeFailure, lastLine, readEtcdctl } from './client.ts';
-import { listIn, mapIn, numberIn, parseEtcdJson, textIn, textsIn } from './json.ts';
+import { listIn, numberIn, parseEtcdJson, textIn, textsIn } from './json.ts';
 import { reachableEndpoints } from './reachable-endpoints.ts';
 import { readStatusPages } from './status-pages.ts';
 import { failFastIfUnavailable } from './survey/fail-fast.ts';

@@ -1,11 +1,12 @@
 import { isDeepStrictEqual } from 'node:util';
+import { mapIn } from '../../core/json.ts';
 import { rethrowUnlessFailure } from '../../core/limits/or-nothing.ts';
 import { LIMITS } from '../../core/limits/site-limits.ts';
 import type { Json } from '../../core/value.ts';
 import { CLUSTER_LOOK, readCommand } from '../../host/read-command.ts';
 import { type Cluster, isStarted, type Member, type ObservedMember, votersOf } from '../model/cluster.ts';
 import type { Client } from './client.ts';
-import { listIn, mapIn, parseEtcdJson, textIn } from './json.ts';
+import { listIn, parseEtcdJson, textIn } from './json.ts';
 import { alarmsIn, isHealthy, memberIn, statusIn } from './reads.ts';
 import { isStillDown } from './survey/down-member.ts';
 

@@ -1,3 +1,4 @@
+import { mapIn } from '../../core/json.ts';
 import { LIMITS } from '../../core/limits/site-limits.ts';
 import { readCommand } from '../../host/read-command.ts';
 import type { ObservedMember } from '../model/cluster.ts';
@@ -6,7 +7,7 @@ import type { ValueOrReason } from '../model/value-or-reason.ts';
 import type { Client } from './client.ts';
 import { curlArgv, describeFailure, lastLine, otherHost, readEtcdctl } from './client.ts';
 import { nodeOf } from './find-member.ts';
-import { listIn, mapIn, numberIn, parseEtcdJson } from './json.ts';
+import { listIn, numberIn, parseEtcdJson } from './json.ts';
 import { LOCK_KEY } from './lock/key.ts';
 import { readSettings } from './read-settings.ts';
 

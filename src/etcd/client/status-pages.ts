@@ -1,8 +1,9 @@
+import { mapIn } from '../../core/json.ts';
 import { LIMITS } from '../../core/limits/site-limits.ts';
 import { readCommand } from '../../host/read-command.ts';
 import type { MemberStatus } from '../model/cluster.ts';
 import { type Client, curlArgv } from './client.ts';
-import { mapIn, numberIn, parseEtcdJson, textIn } from './json.ts';
+import { numberIn, parseEtcdJson, textIn } from './json.ts';
 
 /**
  * Reads a member's status from `/debug/vars` and `/metrics`, which need no login. Returns undefined if they are not

@@ -1,5 +1,6 @@
 import { readFileSync, readlinkSync } from 'node:fs';
 import { join, resolve } from 'node:path';
+import { orUndefined } from '../../core/or-undefined.ts';
 
 /** The file systems that wait for a server or for another process. */
 const REMOTE_TYPE = /^(nfs4?|autofs|fuse(\..*)?|cifs|smb3|lustre|gpfs|beegfs|ceph|gfs2|ocfs2|panfs|wekafs)$/;
@@ -15,13 +16,13 @@ function remoteMountsIn(table: string): ReadonlySet<string> {
 
 /** Returns the first remote file system on the way to an absolute path, without touching it. */
 export function remoteMountOf(path: string): string | undefined {
-  const mounts = remoteMountsIn(unlessMissing(() => readFileSync('/proc/self/mounts', 'utf8')) ?? '');
+  const mounts = remoteMountsIn(orUndefined(() => readFileSync('/proc/self/mounts', 'utf8')) ?? '');
   const names = path.split('/');
   let [folder, links] = ['/', 0];
   for (let name = names.shift(); name !== undefined && links < MAX_LINKS; name = names.shift()) {
     const next = join(folder, name);
     if (next !== '/' && mounts.has(next)) return next;
-    const target = unlessMissing(() => readlinkSync(next));
+    const target = orUndefined(() => readlinkSync(next));
     if (target !== undefined) {
       names.unshift(...resolve(folder, target).split('/'));
       links += 1;
@@ -29,12 +30,4 @@ export function remoteMountOf(path: string): string | undefined {
     folder = target === undefined ? next : '/';
   }
   return undefined;
-}
-
-function unlessMissing(read: () => string): string | undefined {
-  try {
-    return read();
-  } catch {
-    return undefined;
-  }
 }

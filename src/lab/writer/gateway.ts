@@ -1,6 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { Agent, request } from 'node:http';
 import { Agent as TlsAgent, request as tlsRequest } from 'node:https';
+import { parseJson } from '../../core/json.ts';
 import { after } from '../../core/timer.ts';
 
 /**
@@ -67,11 +68,8 @@ function post(agent: Agent, url: URL, body: string, timeoutMs: number): Promise<
 }
 
 function parsed(text: string): WriteResult {
-  try {
-    return { kind: 'answer', body: JSON.parse(text) };
-  } catch {
-    return { kind: 'unknown', why: 'the answer is not JSON' };
-  }
+  const body = parseJson(text);
+  return body === undefined ? { kind: 'unknown', why: 'the answer is not JSON' } : { kind: 'answer', body };
 }
 
 export const base64 = (text: string): string => Buffer.from(text).toString('base64');

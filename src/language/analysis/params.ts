@@ -1,4 +1,5 @@
 import { OutOfTime, withinTime } from '../../core/limits/time-limit.ts';
+import { orUndefined } from '../../core/or-undefined.ts';
 import type { Span } from '../../core/source.ts';
 import type { Json } from '../../core/value.ts';
 import { didYouMean } from '../hints/did-you-mean.ts';
@@ -167,9 +168,5 @@ const likelyTypes: Readonly<Record<string, string>> = {
 };
 
 function isPattern(text: string): boolean {
-  try {
-    return new RegExp(text, 'u') instanceof RegExp;
-  } catch {
-    return false;
-  }
+  return orUndefined(() => new RegExp(text, 'u')) !== undefined;
 }

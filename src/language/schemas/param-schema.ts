@@ -1,3 +1,4 @@
+import { isRecord, parseJson } from '../../core/json.ts';
 import { patternFault } from '../../core/parameters/pattern-fault.ts';
 import type { Json } from '../../core/value.ts';
 import type { Schema } from './schema-walk.ts';
@@ -12,7 +13,7 @@ export const nodeTypes: Readonly<Record<string, Schema>> = { node: NODE, nodes: 
 
 /** True for the schema of a node, or of a list of nodes. */
 export const namesNodes = ({ format, items }: Schema): boolean =>
-  (isSchemaObject(items) ? items.format : format) === NODE.format;
+  (isRecord(items) ? items.format : format) === NODE.format;
 
 /** True for a valid inventory host name, or a URL, which identifies a member that has no name yet. */
 export const isNodeName = (word: string): boolean =>
@@ -89,21 +90,21 @@ function faultOfList(schema: Schema, value: readonly Json[]): string | undefined
     if (twice !== undefined) return `has ${JSON.stringify(twice)} twice`;
   }
   for (const item of value) {
-    const fault = isSchemaObject(items) ? faultOf(items, item) : undefined;
+    const fault = isRecord(items) ? faultOf(items, item) : undefined;
     if (fault) return `has an item that ${fault}`;
   }
   return outside(value.length, schema.minItems, schema.maxItems, ' items');
 }
 
 function faultOfObject(schema: Schema, value: { readonly [key: string]: Json }): string | undefined {
-  const properties = isSchemaObject(schema.properties) ? schema.properties : {};
+  const properties = isRecord(schema.properties) ? schema.properties : {};
   const required = Array.isArray(schema.required) ? schema.required.map(String) : [];
   const missing = required.find(key => !Object.hasOwn(value, key));
   if (missing !== undefined) return `needs the property ${missing}`;
   for (const [key, inner] of Object.entries(value)) {
     const known = Object.hasOwn(properties, key) ? properties[key] : undefined;
     if (known === undefined && schema.additionalProperties === false) return `has no property ${key}`;
-    const fault = isSchemaObject(known) ? faultOf(known, inner) : undefined;
+    const fault = isRecord(known) ? faultOf(known, inner) : undefined;
     if (fault) return `has a property ${key} that ${fault}`;
   }
   return undefined;
@@ -120,9 +121,6 @@ function outside(size: number, least: unknown, most: unknown, unit: string): str
     return `${verb} ${most}${unit} or ${unit ? 'fewer' : 'less'}, not ${size}`;
   return undefined;
 }
-
-const isSchemaObject = (value: unknown): value is Schema =>
-  typeof value === 'object' && value !== null && !Array.isArray(value);
 
 function same(a: unknown, b: unknown): boolean {
   return JSON.stringify(a) === JSON.stringify(b);
@@ -154,21 +152,13 @@ export function fromText(schema: Schema, text: string): Json {
     case 'number':
       return /^[+-]?(\d+(\.\d*)?|\.\d+)(e[+-]?\d+)?$/i.test(word) && !isLong(word) ? Number(word) : text;
     case 'array': {
-      if (word.startsWith('[')) return parsed(word) ?? text;
-      const items = isSchemaObject(schema.items) ? schema.items : {};
+      if (word.startsWith('[')) return parseJson(word) ?? text;
+      const items = isRecord(schema.items) ? schema.items : {};
       return word === '' ? [] : word.split(',').map(item => fromText(items, item.trim()));
     }
     case 'object':
-      return parsed(word) ?? text;
+      return parseJson(word) ?? text;
     default:
       return text;
-  }
-}
-
-function parsed(text: string): Json | undefined {
-  try {
-    return JSON.parse(text) as Json;
-  } catch {
-    return undefined;
   }
 }

@@ -1,3 +1,4 @@
+import { isRecord } from '../../core/json.ts';
 import { memoizeByObject } from './memoize.ts';
 import {
   anything,
@@ -28,17 +29,13 @@ interface Schema {
   readonly patternProperties?: unknown;
 }
 
-function isSchema(value: unknown): value is Schema {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
-}
-
 /**
  * Converts a JSON Schema, such as a typebox object, to a type. An object has only its listed properties unless
  * `additionalProperties` allows more, because a module returns only the fields that it declares. Unsupported constructs
  * become `any`.
  */
 export function fromSchema(schema: unknown): Type {
-  return isSchema(schema) ? knownTypeOf(schema) : anything;
+  return isRecord(schema) ? knownTypeOf(schema) : anything;
 }
 
 const knownTypeOf = memoizeByObject(typeOf);
@@ -87,7 +84,7 @@ function itemsOf(schema: Schema): Type {
 }
 
 function ofObject(schema: Schema): Type {
-  const named = isSchema(schema.properties) ? schema.properties : {};
+  const named = isRecord(schema.properties) ? schema.properties : {};
   const required = Array.isArray(schema.required) ? schema.required : [];
   const properties = new Map<string, Property>(
     Object.entries(named).map(([name, property]) => [
@@ -96,7 +93,7 @@ function ofObject(schema: Schema): Type {
     ]),
   );
   const more = schema.additionalProperties;
-  const patterns = isSchema(schema.patternProperties) ? Object.values(schema.patternProperties) : [];
+  const patterns = isRecord(schema.patternProperties) ? Object.values(schema.patternProperties) : [];
   if (patterns.length > 0) return { kind: 'map', properties, rest: union(...patterns.map(fromSchema)) };
   const closed = more === false || (more === undefined && properties.size > 0);
   return closed ? { kind: 'map', properties } : { kind: 'map', properties, rest: fromSchema(more) };

@@ -1,5 +1,6 @@
+import { mapIn } from '../../core/json.ts';
 import type { Json } from '../../core/value.ts';
-import { hasHole, mapOrEmpty } from '../../language/analysis/occurrences/static-values.ts';
+import { hasHole } from '../../language/analysis/occurrences/static-values.ts';
 import type { TaskOccurrence } from '../../language/analysis/occurrences/task-occurrence.ts';
 import { withExpressions } from '../task-effects.ts';
 import type { Action, Entry, OverlayEdit } from './action.ts';
@@ -9,13 +10,13 @@ import type { Nodes } from './nodes.ts';
 export const JOIN_OPTION = '--initial-cluster-state=existing';
 
 const entriesOf = ({ task, params }: TaskOccurrence): readonly Entry[] =>
-  task.module.name === 'cmsh_overlay' && Array.isArray(params.overlays) ? params.overlays.map(mapOrEmpty) : [];
+  task.module.name === 'cmsh_overlay' && Array.isArray(params.overlays) ? params.overlays.map(mapIn) : [];
 
 /** Returns the options that an overlay entry sets on its roles, joined into one string. */
 export function optionsOf({ roles }: Entry): string {
   if (!Array.isArray(roles)) return String(roles ?? '');
   return roles
-    .map(mapOrEmpty)
+    .map(mapIn)
     .flatMap(role => [role.options ?? [], role.options_present ?? []].flat())
     .join(' ');
 }

@@ -1,3 +1,4 @@
+import { orUndefined } from '../../core/or-undefined.ts';
 import type { Json } from '../../core/value.ts';
 import { fillHoles, isHole } from '../../language/analysis/occurrences/static-values.ts';
 import type { TaskOccurrence } from '../../language/analysis/occurrences/task-occurrence.ts';
@@ -37,11 +38,7 @@ function mustRunOnce({ task, params, risks }: TaskOccurrence): boolean {
   const [program] = typeof params.cmd === 'string' ? params.cmd.trim().split(/\s+/) : listOrEmpty(params.argv);
   if (typeof program === 'string' && isHole(program)) return false;
   return SAMPLES.every(sample => {
-    try {
-      return module.repeat(withSample(params, sample)) === 'never';
-    } catch {
-      return false;
-    }
+    return orUndefined(() => module.repeat(withSample(params, sample)) === 'never') ?? false;
   });
 }
 

@@ -1,4 +1,5 @@
 import type { Out } from '../../core/host.ts';
+import { isRecord, parseJson } from '../../core/json.ts';
 import type { Json } from '../../core/value.ts';
 
 export type ModuleResult = Readonly<Record<string, Json>>;
@@ -24,21 +25,14 @@ function withPlainMessages(value: Json): Json {
   return value.__ansible_type !== undefined && isRecord(event) && event.msg !== undefined ? event.msg : value;
 }
 
-const isRecord = (value: Json | undefined): value is ModuleResult =>
-  typeof value === 'object' && value !== null && !Array.isArray(value);
-
 /** Applies Ansible's rule: `failed` decides if it is present. Otherwise a nonzero exit status means failure. */
 export function hasFailed({ failed, rc }: ModuleResult): boolean {
   return failed === undefined ? rc !== undefined && rc !== 0 && rc !== '0' : failed === true;
 }
 
 function parseMap(text: string): ModuleResult | undefined {
-  try {
-    const value = JSON.parse(text);
-    return typeof value === 'object' && value !== null && !Array.isArray(value) ? value : undefined;
-  } catch {
-    return undefined;
-  }
+  const value = parseJson(text);
+  return isRecord(value) ? value : undefined;
 }
 
 /** Returns the text from the first line that begins with a brace to the last line that ends with one. */

@@ -1,5 +1,6 @@
 import { Failure } from '../../core/failure.ts';
 import type { Host, LocalFile } from '../../core/host.ts';
+import { isRecord } from '../../core/json.ts';
 import type { Json } from '../../core/value.ts';
 
 type Params = Readonly<Record<string, Json>>;
@@ -11,7 +12,7 @@ export type ParameterPath = readonly string[];
 export function filesAt(params: Params, paths: readonly ParameterPath[]): Readonly<Record<string, string>> {
   return Object.fromEntries(
     paths.flatMap(path => {
-      const value = path.reduce<Json | undefined>((at, key) => (isMap(at) ? at[key] : undefined), params);
+      const value = path.reduce<Json | undefined>((at, key) => (isRecord(at) ? at[key] : undefined), params);
       return typeof value === 'string' ? [[path.join('/'), value]] : [];
     }),
   );
@@ -61,8 +62,5 @@ async function send(host: Host, folder: string, { path, bytes, entries }: LocalF
 
 function replaced(params: Params, [key = '', ...rest]: ParameterPath, value: string): Params {
   const inner = params[key];
-  return { ...params, [key]: rest.length > 0 && isMap(inner) ? replaced(inner, rest, value) : value };
+  return { ...params, [key]: rest.length > 0 && isRecord(inner) ? replaced(inner, rest, value) : value };
 }
-
-const isMap = (value: Json | undefined): value is Params =>
-  typeof value === 'object' && value !== null && !Array.isArray(value);

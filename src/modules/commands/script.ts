@@ -1,3 +1,4 @@
+import { decodeUtf8 } from '../../core/ansible/bytes.ts';
 import { Failure } from '../../core/failure.ts';
 import type { Risk } from '../../core/guard.ts';
 import { INPUT_FILE, type LocalFile, type LocalFiles } from '../../core/host.ts';
@@ -120,7 +121,7 @@ function fileOf({ cmd }: Params, files: LocalFiles): LocalFile {
 
 /** Returns a script's text. Throws Failure `invalid-value` if the file is binary or empty. */
 function textOf({ path, bytes }: LocalFile): string {
-  const text = bytes.includes(0) ? undefined : decoded(bytes);
+  const text = bytes.includes(0) ? undefined : decodeUtf8(bytes);
   if (text !== undefined && text.trim() !== '') return text;
   throw new Failure(
     'invalid-value',
@@ -129,14 +130,6 @@ function textOf({ path, bytes }: LocalFile): string {
       note: 'copy a program with `copy`, and run it with `command`',
     },
   );
-}
-
-function decoded(bytes: Uint8Array): string | undefined {
-  try {
-    return new TextDecoder('utf-8', { fatal: true }).decode(bytes);
-  } catch {
-    return undefined;
-  }
 }
 
 /** Parses the `#!` line like Linux: everything after the program is a single argument. */

@@ -1,5 +1,6 @@
 import { parseAnsibleBoolean } from '../../core/ansible/connection-vars.ts';
 import { secretArguments } from '../../core/commands/secret-arguments.ts';
+import { isRecord, mapIn } from '../../core/json.ts';
 import { control } from '../../core/module.ts';
 import type { RunEffect } from '../../core/modules/run-effect.ts';
 import { Type } from '../../core/schema.ts';
@@ -50,10 +51,10 @@ export const validateArgumentSpec = control({
     },
   ],
   secretsIn: ({ argument_spec, provided_arguments }) =>
-    secretArguments(asMap(argument_spec), name => asMap(provided_arguments)[name]),
+    secretArguments(mapIn(argument_spec), name => mapIn(provided_arguments)[name]),
   control({ argument_spec, provided_arguments, validate_args_context }): readonly RunEffect[] {
-    const problems = problemsIn(asMap(argument_spec), asMap(provided_arguments), '');
-    const context = { validate_args_context: asMap(validate_args_context) };
+    const problems = problemsIn(mapIn(argument_spec), mapIn(provided_arguments), '');
+    const context = { validate_args_context: mapIn(validate_args_context) };
     if (problems.length === 0) {
       return [{ kind: 'result', fields: { ...context, msg: 'The arg spec validation passed' } }];
     }
@@ -69,7 +70,7 @@ export const validateArgumentSpec = control({
 function problemsIn(spec: Spec, given: Spec, path: string): readonly string[] {
   return Object.entries(spec).flatMap(([name, option]) => {
     const at = path === '' ? name : `${path}.${name}`;
-    const about = asMap(option);
+    const about = mapIn(option);
     const value = given[name];
     if (value === undefined || value === null) return about.required === true ? [`the argument ${at} is missing`] : [];
     return problemsOf(about, value, at);
@@ -87,7 +88,7 @@ function problemsOf(about: Spec, value: Json, at: string): readonly string[] {
     const off = (Array.isArray(value) ? value : [value]).filter(one => !allowed.includes(String(one)));
     if (off.length > 0) return [`the argument ${at} must be one of ${choices.join(', ')}, not ${off.join(', ')}`];
   }
-  if (type === 'dict' && about.options !== undefined) return problemsIn(asMap(about.options), asMap(value), at);
+  if (type === 'dict' && about.options !== undefined) return problemsIn(mapIn(about.options), mapIn(value), at);
   if (!Array.isArray(value)) return [];
   const element = { type: about.elements ?? 'raw', ...(about.options === undefined ? {} : { options: about.options }) };
   return value.flatMap((one, i) => problemsOf(element, one, `${at}[${i}]`));
@@ -114,16 +115,8 @@ function isOfType(type: string, value: Json): boolean {
     case 'list':
       return Array.isArray(value) || isText || typeof value === 'number';
     case 'dict':
-      return isMapping(value) || (isText && /^\s*\{|=/.test(value));
+      return isRecord(value) || (isText && /^\s*\{|=/.test(value));
     default:
       return true;
   }
-}
-
-function asMap(value: unknown): Spec {
-  return isMapping(value) ? value : {};
-}
-
-function isMapping(value: unknown): value is Spec {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }

@@ -1,3 +1,4 @@
+import { decodeUtf8 } from '../../core/ansible/bytes.ts';
 import { Failure } from '../../core/failure.ts';
 import { observe } from '../../core/module.ts';
 import { Type } from '../../core/schema.ts';
@@ -35,10 +36,8 @@ export const readFile = observe<typeof params, typeof returns>({
     if (wrong !== undefined) throw new Failure('invalid-value', wrong);
     const bytes = await probe.readFile(path);
     if (bytes === undefined) return { path, exists: false, text: '' };
-    try {
-      return { path, exists: true, text: new TextDecoder('utf-8', { fatal: true }).decode(bytes) };
-    } catch {
-      throw new Failure('task-failed', `${path} on ${probe.name} is not a text file`);
-    }
+    const text = decodeUtf8(bytes);
+    if (text === undefined) throw new Failure('task-failed', `${path} on ${probe.name} is not a text file`);
+    return { path, exists: true, text };
   },
 });

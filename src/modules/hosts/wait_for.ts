@@ -2,6 +2,7 @@ import { Failure } from '../../core/failure.ts';
 import type { Out, Probe } from '../../core/host.ts';
 import { OutOfTime, withinTime } from '../../core/limits/time-limit.ts';
 import { type ModuleFinding, observe } from '../../core/module.ts';
+import { orUndefined } from '../../core/or-undefined.ts';
 import { type Static, Type } from '../../core/schema.ts';
 import type { Json } from '../../core/value.ts';
 import { portTest } from '../../host/port-test.ts';
@@ -220,9 +221,5 @@ function findings({ port, path, search_regex, state }: Readonly<Record<string, J
 }
 
 function isPattern(text: string): boolean {
-  try {
-    return compile(text) instanceof RegExp;
-  } catch {
-    return false;
-  }
+  return orUndefined(() => compile(text)) !== undefined;
 }

@@ -1,3 +1,4 @@
+import { parseJson } from '../../core/json.ts';
 import { cleanLines, isRule } from './output.ts';
 import { command } from './script.ts';
 
@@ -49,12 +50,8 @@ type Rows = readonly (readonly string[])[] | undefined;
 
 function jsonRows(text: string): Rows {
   const json = cleanLines(text).join('\n');
-  try {
-    const parsed: unknown = JSON.parse(json.slice(json.indexOf('['), json.lastIndexOf(']') + 1));
-    return Array.isArray(parsed) ? parsed.map(cellsOf) : undefined;
-  } catch {
-    return undefined;
-  }
+  const parsed = parseJson(json.slice(json.indexOf('['), json.lastIndexOf(']') + 1));
+  return Array.isArray(parsed) ? parsed.map(cellsOf) : undefined;
 }
 
 /** Extracts the cells of a JSON row. Its keys are labels such as `Hostname (key)`, so they are matched by prefix. */

@@ -1,8 +1,10 @@
 // Reads certificates, and finds the private key of an authority.
+
 import type { X509Certificate } from 'node:crypto';
 import { Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
 import { rethrowUnlessFailure } from '../../core/limits/or-nothing.ts';
+import { orUndefined } from '../../core/or-undefined.ts';
 import { otherHost } from '../../etcd/client/client.ts';
 import { readCommand } from '../../host/read-command.ts';
 import { scriptOutput } from '../../host/script-output.ts';
@@ -21,11 +23,7 @@ export interface Authority {
 
 export function certificatesIn(pem: string): readonly X509Certificate[] {
   const blocks = pem.match(/-----BEGIN CERTIFICATE-----[^-]*-----END CERTIFICATE-----/g) ?? [];
-  try {
-    return blocks.map(parseCertificate);
-  } catch {
-    return [];
-  }
+  return orUndefined(() => blocks.map(parseCertificate)) ?? [];
 }
 
 /**

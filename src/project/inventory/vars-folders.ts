@@ -1,6 +1,7 @@
 import { existsSync, readdirSync, realpathSync, statSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
 import type { Diagnostic } from '../../core/diagnostic.ts';
+import { orUndefined } from '../../core/or-undefined.ts';
 import type { Plan } from '../../core/plan.ts';
 import type { Io } from '../../io/io.ts';
 import type { DirectoryEntry, VarsFolders } from '../../language/inventory/vars-beside.ts';
@@ -12,11 +13,7 @@ export function varsFolders(io: Io): VarsFolders {
     readFile: decryptingReader(io),
     list: path => {
       const folder = resolve(io.cwd, path);
-      try {
-        return readdirSync(folder).flatMap(name => listedAt(folder, name) ?? []);
-      } catch {
-        return undefined;
-      }
+      return orUndefined(() => readdirSync(folder).flatMap(name => listedAt(folder, name) ?? []));
     },
   };
 }

@@ -1,3 +1,4 @@
+import { isRecord } from '../../core/json.ts';
 import type { Module } from '../../core/module.ts';
 
 /** The functions and boolean fields that each kind of module must have. */
@@ -10,15 +11,12 @@ const needed: Readonly<Record<Module['kind'], Readonly<Record<string, 'function'
 
 const isKind = (kind: unknown): kind is Module['kind'] => typeof kind === 'string' && Object.hasOwn(needed, kind);
 
-const isMap = (value: unknown): value is Readonly<Record<string, unknown>> =>
-  typeof value === 'object' && value !== null && !Array.isArray(value);
-
 /**
  * Explains why an export is not a module called `name`, as a phrase that follows "it". Returns undefined for a valid
  * module.
  */
 export function whyNoModule(value: unknown, name: string): string | undefined {
-  if (!isMap(value)) return 'has no default export that is a module: `export default defineModule({ … })`';
+  if (!isRecord(value)) return 'has no default export that is a module: `export default defineModule({ … })`';
   const { kind } = value;
   if (!isKind(kind)) return `has the kind ${JSON.stringify(kind)}, not one of ${Object.keys(needed).join(', ')}`;
   if (value.name !== name)
@@ -26,8 +24,9 @@ export function whyNoModule(value: unknown, name: string): string | undefined {
   for (const text of ['summary', 'description'])
     if (typeof value[text] !== 'string') return `lacks the string \`${text}\``;
   if (!Array.isArray(value.examples)) return 'lacks the list `examples`';
-  for (const schema of ['params', 'returns']) if (!isMap(value[schema])) return `lacks the schema \`${schema}\``;
-  if (!isMap(value.params) || value.params.type !== 'object') return 'has `params` that are not `Type.Object({ … })`';
+  for (const schema of ['params', 'returns']) if (!isRecord(value[schema])) return `lacks the schema \`${schema}\``;
+  if (!isRecord(value.params) || value.params.type !== 'object')
+    return 'has `params` that are not `Type.Object({ … })`';
   for (const [field, type] of Object.entries(needed[kind])) {
     const what = type === 'function' ? 'function' : 'switch (true or false)';
     if (typeof value[field] !== type) return `is of the kind ${kind} and lacks the ${what} \`${field}\``;

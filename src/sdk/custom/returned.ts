@@ -1,6 +1,8 @@
 // Checks what the functions of a custom module return. Node strips their types without checking them, so a wrong value
 // would otherwise fail somewhere in the runner. Only values that the runner cannot work with are rejected.
+
 import { inspect } from 'node:util';
+import { isRecord } from '../../core/json.ts';
 import type { Module } from '../../core/module.ts';
 
 interface Expectation {
@@ -8,17 +10,14 @@ interface Expectation {
   holds(value: unknown): boolean;
 }
 
-const isMap = (value: unknown): value is Readonly<Record<string, unknown>> =>
-  typeof value === 'object' && value !== null && !Array.isArray(value);
-
 const isListOf = (value: unknown, key: string): boolean =>
-  Array.isArray(value) && value.every(item => isMap(item) && typeof item[key] === 'string');
+  Array.isArray(value) && value.every(item => isRecord(item) && typeof item[key] === 'string');
 
 const OBSERVATION: Expectation = {
   wanted:
     "an object: { kind: 'same', state, result }, { kind: 'differs', state, changes: [{ what }] } or { kind: 'unknown', why }",
   holds(value) {
-    if (!isMap(value)) return false;
+    if (!isRecord(value)) return false;
     return value.kind === 'differs'
       ? isListOf(value.changes, 'what')
       : value.kind === 'same' || value.kind === 'unknown';
@@ -27,7 +26,7 @@ const OBSERVATION: Expectation = {
 
 const RESULT: Expectation = {
   wanted: 'an object with the fields of `returns`',
-  holds: value => value === undefined || isMap(value),
+  holds: value => value === undefined || isRecord(value),
 };
 
 const EXPECTATIONS = {

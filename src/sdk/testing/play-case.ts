@@ -2,6 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { Failure } from '../../core/failure.ts';
+import { isRecord } from '../../core/json.ts';
 import type { ManualStepContext } from '../../core/manual-steps.ts';
 import type { ConvergeModule, Module } from '../../core/module.ts';
 import { convertParameters, ignoredParameters } from '../../core/parameters/convert.ts';
@@ -168,16 +169,13 @@ function includes(actual: unknown, wanted: unknown, what: string): void {
 
 function narrowed(actual: unknown, wanted: unknown): unknown {
   if (Array.isArray(actual) && Array.isArray(wanted)) return actual.map((item, i) => narrowed(item, wanted[i]));
-  if (!isMap(actual) || !isMap(wanted)) return actual;
+  if (!isRecord(actual) || !isRecord(wanted)) return actual;
   return Object.fromEntries(
     Object.entries(actual).flatMap(([key, value]) =>
       Object.hasOwn(wanted, key) ? [[key, narrowed(value, wanted[key])]] : [],
     ),
   );
 }
-
-const isMap = (value: unknown): value is Readonly<Record<string, unknown>> =>
-  typeof value === 'object' && value !== null && !Array.isArray(value);
 
 function asResult(value: unknown): Result {
   return JSON.parse(JSON.stringify(value));

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
-import { listIn, mapIn, numberIn, parseEtcdJson, textIn } from '../../../src/etcd/client/json.ts';
+import { mapIn } from '../../../src/core/json.ts';
+import { listIn, numberIn, parseEtcdJson, textIn } from '../../../src/etcd/client/json.ts';
 
 test('parseEtcdJson converts 64-bit IDs to hex without losing digits', () => {
   const list = mapIn(

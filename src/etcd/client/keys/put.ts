@@ -2,11 +2,12 @@
 import { seeStatus } from '../../../core/commands/choice.ts';
 import { Failure } from '../../../core/failure.ts';
 import type { Host } from '../../../core/host.ts';
+import { mapIn } from '../../../core/json.ts';
 import { orNothing } from '../../../core/limits/or-nothing.ts';
 import { WITHOUT_PROXY } from '../../../host/read-command.ts';
 import { escapeByte } from '../../model/contents/key-names.ts';
 import { type Client, etcdctlArgv, lastLine, otherHost } from '../client.ts';
-import { mapIn, parseEtcdJson } from '../json.ts';
+import { parseEtcdJson } from '../json.ts';
 import { readSettings } from '../read-settings.ts';
 
 export interface GuardedPut {

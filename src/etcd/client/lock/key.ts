@@ -2,11 +2,11 @@ import { seeStatus } from '../../../core/commands/choice.ts';
 import { Failure } from '../../../core/failure.ts';
 import type { ClusterAccess } from '../../../core/guard.ts';
 import type { Host, Out, Probe } from '../../../core/host.ts';
+import { mapIn, parseJson } from '../../../core/json.ts';
 import { rethrowUnlessFailure } from '../../../core/limits/or-nothing.ts';
-import type { Json } from '../../../core/value.ts';
 import { WITHOUT_PROXY } from '../../../host/read-command.ts';
 import { type Client, etcdctlArgv, etcdctlHosts, lastLine, openClient, otherHost, readEtcdctl } from '../client.ts';
-import { listIn, mapIn, numberIn, parseEtcdJson, textIn } from '../json.ts';
+import { listIn, numberIn, parseEtcdJson, textIn } from '../json.ts';
 import { reachableEndpoints } from '../reachable-endpoints.ts';
 import { type ClusterLockHolder, lockHolder } from './holder.ts';
 
@@ -39,7 +39,7 @@ export async function readLock(client: Client): Promise<LockEntry | undefined> {
   if (entry === undefined) return undefined;
   const { lease: id, mod_revision, value } = mapIn(entry);
   const lease = textIn(id).replace(/^0$/, '');
-  const holder = lockHolder(mapIn(tryParseJson(Buffer.from(textIn(value), 'base64').toString())));
+  const holder = lockHolder(mapIn(parseJson(Buffer.from(textIn(value), 'base64').toString())));
   // `etcdctl make-mirror` copies the lock of its source without the lease. Such a copy locks nothing here.
   const clusterId = textIn(mapIn(mapIn(response).header).cluster_id);
   const isCopy = clusterId !== '' && holder?.cluster !== clusterId;
@@ -70,14 +70,6 @@ export async function readThroughAny<T>(
     }
   }
   return undefined;
-}
-
-function tryParseJson(text: string): Json | undefined {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
-  }
 }
 
 /** Returns the seconds until a lease expires unless it is renewed, or undefined if that is unknown. */

@@ -3,8 +3,10 @@
 // - `/health` is true only if the member knows of no alarm, has a leader, and completes a read that needs the quorum.
 //   It bypasses gRPC and logins, and does not say who has answered.
 // - `/debug/vars` has the member's ID, term and leader. It costs a tenth as much as `/metrics`.
+
+import { mapIn } from '../../../core/json.ts';
 import { type Cluster, termOf } from '../../model/cluster.ts';
-import { listIn, mapIn, parseEtcdJson } from '../json.ts';
+import { listIn, parseEtcdJson } from '../json.ts';
 import { memberIn } from '../reads.ts';
 import { isListedAlike } from '../reread.ts';
 import { hasNoRoom, spaceIn } from '../space.ts';

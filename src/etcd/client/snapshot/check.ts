@@ -2,13 +2,14 @@
 
 import { Failure } from '../../../core/failure.ts';
 import type { Out, Probe } from '../../../core/host.ts';
+import { mapIn } from '../../../core/json.ts';
 import { readBytes, readerOn } from '../../../host/read-bytes.ts';
 import { longCachedRead } from '../../../host/read-cache.ts';
 import { readCommand, SNAPSHOT_SUMS } from '../../../host/read-command.ts';
 import { readHeader } from '../../model/database/bolt.ts';
 import { valueIfRead } from '../../model/value-or-reason.ts';
 import { type Client, otherHost } from '../client.ts';
-import { mapIn, numberIn, parseEtcdJson } from '../json.ts';
+import { numberIn, parseEtcdJson } from '../json.ts';
 import { readDatabaseOn } from '../stored-database.ts';
 import { CompressedSnapshot, isCompressed, SIGNATURE_BYTES } from './compressed.ts';
 import { snapshotHolder } from './copy.ts';

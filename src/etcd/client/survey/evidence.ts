@@ -2,6 +2,7 @@
 import { posix } from 'node:path';
 import { type ClusterAccess, isSameRoute } from '../../../core/cluster.ts';
 import type { Probe } from '../../../core/host.ts';
+import { mapIn } from '../../../core/json.ts';
 import { type ClusterMemory, type KnownCluster, UNKNOWN_CLUSTER } from '../../../core/survey/cluster-memory.ts';
 import type { Acceptance } from '../../model/histories/decide.ts';
 import type { EarlierReading, RestoreEvidence } from '../../model/survey/choose.ts';
@@ -10,7 +11,7 @@ import type { SurveyedHost } from '../../model/survey/host.ts';
 import { valueIfRead } from '../../model/value-or-reason.ts';
 import { clusterAt } from '../access.ts';
 import { cacheKey, etcdctlHosts, otherHost } from '../client.ts';
-import { mapIn, parseEtcdJson, textIn } from '../json.ts';
+import { parseEtcdJson, textIn } from '../json.ts';
 import { attempt } from '../reads.ts';
 
 /** Returns the persistent record of the command's target cluster, or undefined if `access` leads to another cluster. */

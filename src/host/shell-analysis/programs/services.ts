@@ -1,3 +1,4 @@
+import { orUndefined } from '../../../core/or-undefined.ts';
 import {
   type Classification,
   type Classifier,
@@ -121,12 +122,8 @@ const namesEtcd = (word: string): boolean => /(?<![\w-])etcd([23]|-member|-serve
 
 /** True if a pkill pattern, which is a regular expression, matches the name `etcd`. */
 function matchesEtcd(pattern: string): boolean {
-  try {
-    // The string `etcd` is so short that no pattern takes long to match against it.
-    return pattern.length < 1000 && new RegExp(pattern).test('etcd');
-  } catch {
-    return false;
-  }
+  // The string `etcd` is so short that no pattern takes long to match against it.
+  return orUndefined(() => pattern.length < 1000 && new RegExp(pattern).test('etcd')) ?? false;
 }
 
 /** Classifies reboot, poweroff, halt, shutdown, init and telinit. */

@@ -2,6 +2,7 @@
 
 import type { Diagnostic } from '../../../core/diagnostic.ts';
 import { Undefined } from '../../../core/failure.ts';
+import { isRecord } from '../../../core/json.ts';
 import type { Module, ModuleFinding } from '../../../core/module.ts';
 import { ignoredParameters, octalDigits } from '../../../core/parameters/convert.ts';
 import type { Span } from '../../../core/source.ts';
@@ -9,7 +10,7 @@ import type { Machine, Scope } from '../../../core/template.ts';
 import { paramsValidator } from '../../../core/validate.ts';
 import type { Json, Value } from '../../../core/value.ts';
 import { explain, nodeAt, type SchemaViolation } from '../../schemas/schema-errors.ts';
-import { alternativesOf, at, childSchemas, isSchema, type Schema } from '../../schemas/schema-walk.ts';
+import { alternativesOf, at, childSchemas, type Schema } from '../../schemas/schema-walk.ts';
 import { entry, type MapNode, type Node, type ScalarNode } from '../../syntax/document.ts';
 import { Findings } from '../../syntax/findings.ts';
 import {
@@ -111,7 +112,7 @@ class ArgsCompiler extends Findings {
     if (node.kind === 'scalar') return this.leaf(node, schemas, path, expression);
     const isCondition = expression && schemas.flatMap(alternativesOf).some(({ type }) => type === 'boolean');
     const inside = (value: Node, key: string): Built =>
-      this.build(value, childSchemas(schemas, key).filter(isSchema), [...path, key], expression);
+      this.build(value, childSchemas(schemas, key).filter(isRecord), [...path, key], expression);
     if (node.kind === 'list') {
       const items = node.items.map((item, i) => inside(item, String(i)));
       const templates = items.map(item => item.template);
@@ -124,7 +125,7 @@ class ArgsCompiler extends Findings {
     }
     const entries = node.entries.map(e => [e.key, inside(e.value, e.key)] as const);
     const written = node.entries.flatMap(({ key, value }): readonly (readonly [string, Built])[] => {
-      const into = childSchemas(schemas, key).find(isSchema)?.[WRITTEN_TO];
+      const into = childSchemas(schemas, key).find(isRecord)?.[WRITTEN_TO];
       if (typeof into !== 'string') return [];
       const text = value.kind === 'list' ? value.items.map(writtenText) : writtenText(value);
       return [[into, { template: literalTemplate(text, value.span), json: text }]];

@@ -1,5 +1,6 @@
 import type { Risk } from '../../../core/guard.ts';
 import type { Module } from '../../../core/module.ts';
+import { orUndefined } from '../../../core/or-undefined.ts';
 import type { Json } from '../../../core/value.ts';
 
 type Params = Readonly<Record<string, Json>>;
@@ -30,9 +31,5 @@ export function commandsOf(module: Module, params: Params): readonly (readonly s
  * custom modules.
  */
 function emptyOnError<T>(work: () => readonly T[]): readonly T[] {
-  try {
-    return work();
-  } catch {
-    return [];
-  }
+  return orUndefined(() => work()) ?? [];
 }

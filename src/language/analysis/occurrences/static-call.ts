@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Risk } from '../../../core/guard.ts';
+import { mapIn } from '../../../core/json.ts';
 import type { Module } from '../../../core/module.ts';
 import { convertParameters } from '../../../core/parameters/convert.ts';
 import type { Task } from '../../../core/plan.ts';
@@ -7,7 +8,7 @@ import type { Template } from '../../../core/template.ts';
 import type { Json } from '../../../core/value.ts';
 import { memoizeByObject } from '../../types/memoize.ts';
 import { commandsOf, risksOf } from './declared.ts';
-import { hasHole, mapOrEmpty, type StaticNames, staticValue } from './static-values.ts';
+import { hasHole, type StaticNames, staticValue } from './static-values.ts';
 
 type Params = Readonly<Record<string, Json>>;
 
@@ -51,7 +52,7 @@ export function staticCallOf(task: Task, names: StaticNames): StaticCall {
 
 /** The parameters as the module receives them, as far as they are known. */
 function staticParams({ module, args }: Task, names: StaticNames): Params {
-  const given = Object.entries(mapOrEmpty(staticValue(args, names)));
+  const given = Object.entries(mapIn(staticValue(args, names)));
   const isOpen = (value: Json): boolean => typeof value === 'string' && hasHole(value);
   const literal = Object.fromEntries(given.filter(([, value]) => !isOpen(value)));
   convertParameters(module, literal);

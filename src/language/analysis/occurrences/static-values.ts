@@ -1,3 +1,4 @@
+import { mapIn } from '../../../core/json.ts';
 import type { Template } from '../../../core/template.ts';
 import { ExactNumber, isList, isMap, type Json, Unknown, type Value } from '../../../core/value.ts';
 import { replaceExpressions } from '../../templates/template.ts';
@@ -93,15 +94,8 @@ function knownExpression(expression: Template, names: StaticNames): Json {
 }
 
 function itemOf(value: Json | undefined, key: string): Json | undefined {
-  const map = mapOrEmpty(value);
+  const map = mapIn(value);
   return Object.hasOwn(map, key) ? map[key] : undefined;
-}
-
-/** The value if it is a map, otherwise an empty map. */
-export function mapOrEmpty(value: Json | undefined): { readonly [key: string]: Json } {
-  const isJsonMap = (given: Json): given is { readonly [key: string]: Json } =>
-    typeof given === 'object' && given !== null && !Array.isArray(given);
-  return value !== undefined && isJsonMap(value) ? value : {};
 }
 
 function asJson(value: Value): Json {

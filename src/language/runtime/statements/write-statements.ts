@@ -1,4 +1,5 @@
 import { Failure } from '../../../core/failure.ts';
+import { parseJson } from '../../../core/json.ts';
 import type { Locate } from '../../../core/source.ts';
 import type { Scope } from '../../../core/template.ts';
 import { isList, isMap, Unknown, unknownIn, type Value } from '../../../core/value.ts';
@@ -330,12 +331,7 @@ export class Writer implements OwnFunctions {
 function isSerialized(node: Node, value: Value): boolean {
   if (node.kind === 'filter') return SERIALIZERS.test(node.name.text);
   if (!VARIABLES.has(node.kind) || typeof value !== 'string' || !/^[[{]/.test(value)) return false;
-  try {
-    JSON.parse(value);
-    return true;
-  } catch {
-    return false;
-  }
+  return parseJson(value) !== undefined;
 }
 
 function spent(frame: Frame, text: string): string {

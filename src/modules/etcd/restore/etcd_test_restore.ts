@@ -1,8 +1,9 @@
 import { noRisks } from '../../../core/guard.ts';
+import { mapIn } from '../../../core/json.ts';
 import { act } from '../../../core/module.ts';
 import { type Static, Type } from '../../../core/schema.ts';
 import { otherHost } from '../../../etcd/client/client.ts';
-import { mapIn, numberIn, parseEtcdJson } from '../../../etcd/client/json.ts';
+import { numberIn, parseEtcdJson } from '../../../etcd/client/json.ts';
 import { TEST_RESTORE } from '../../../host/scripts/snapshots.ts';
 import { keyInPrefix } from '../../../platforms/kubernetes/encryption.ts';
 import { checkRebuild } from '../../kubeadm/check-rebuild.ts';

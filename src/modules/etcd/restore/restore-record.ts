@@ -1,8 +1,10 @@
 // The record that a restore leaves beside the snapshots, so that a later run can finish or undo it. Format 1 had no
 // `format` field, only `cluster_id`, `snapshot`, `sha256`, `nodes` and `fenced`. Before the data were restored, it had
 // only `fenced`.
+
 import type { Advice } from '../../../core/commands/advice.ts';
 import { Failure } from '../../../core/failure.ts';
+import { isRecord, parseJson } from '../../../core/json.ts';
 import { type Static, Type } from '../../../core/schema.ts';
 
 export const RECORD_FORMAT = 2;
@@ -33,17 +35,17 @@ export type RestoreRecord = Static<typeof recordSchema>;
  * record is damaged or from a later version.
  */
 export function parseRecord(text: string, path: string): RestoreRecord {
-  const fields = fieldsOf(text.trim() || '{}');
+  const fields = parseJson(text.trim() || '{}');
   const unusable = (why: string, advice: Advice) => new Failure('task-failed', `${path} ${why}`, advice);
-  if (!fields)
+  if (!isRecord(fields))
     throw unusable('is not the record of a restore', {
       choices: [{ purpose: 'Move it away', command: `mv ${path} ${path}.damaged` }],
     });
-  const format = fields.get('format') ?? 1;
+  const format = fields.format ?? 1;
   if (format !== 1 && format !== RECORD_FORMAT)
     throw unusable(`has format ${format}, which a later quorate wrote`, { note: 'use that version of quorate' });
-  const string = (name: string): string => String(fields.get(name) ?? '');
-  const list = (name: string): string[] => [fields.get(name) ?? []].flat().map(String);
+  const string = (name: string): string => String(fields[name] ?? '');
+  const list = (name: string): string[] => [fields[name] ?? []].flat().map(String);
   return {
     format: RECORD_FORMAT,
     cluster_id: string('cluster_id'),
@@ -52,25 +54,14 @@ export function parseRecord(text: string, path: string): RestoreRecord {
     nodes: list('nodes'),
     fenced: list('fenced'),
     started_at: string('started_at'),
-    finished: fields.get('finished') !== false,
-    revision: Number(fields.get('revision')) || 0,
-    bumped: fields.get('bumped') === true,
+    finished: fields.finished !== false,
+    revision: Number(fields.revision) || 0,
+    bumped: fields.bumped === true,
     categories: list('categories'),
-    all_head_nodes: fields.get('all_head_nodes') === true,
+    all_head_nodes: fields.all_head_nodes === true,
     old_nodes: list('old_nodes'),
     bound_nodes: list('bound_nodes'),
   };
-}
-
-function fieldsOf(text: string): ReadonlyMap<string, unknown> | undefined {
-  try {
-    const read: unknown = JSON.parse(text);
-    return typeof read === 'object' && read !== null && !Array.isArray(read)
-      ? new Map(Object.entries(read))
-      : undefined;
-  } catch {
-    return undefined;
-  }
 }
 
 export const refillSchema = Type.Object(

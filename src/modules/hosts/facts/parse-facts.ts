@@ -1,3 +1,4 @@
+import { parseJson } from '../../../core/json.ts';
 import type { Json } from '../../../core/value.ts';
 import type { Facts } from './facts-schema.ts';
 import { hardwareFacts, memoryFacts, mountsOf, processorFacts } from './hardware-facts.ts';
@@ -226,11 +227,8 @@ function localFacts(text: string): Readonly<Record<string, Json>> {
       .map((part): [string, Json] => {
         const end = part.indexOf('\n');
         const [name, content] = [part.slice(0, end), part.slice(end + 1).trim()];
-        try {
-          return [name, JSON.parse(content) as Json];
-        } catch {
-          return [name, iniOf(content)];
-        }
+        const json = parseJson(content);
+        return [name, json === undefined ? iniOf(content) : json];
       }),
   );
 }

@@ -1,8 +1,10 @@
 // Reads the control-plane node that made an off-site copy from the files in it. They may be forged.
+
 import type { X509Certificate } from 'node:crypto';
 import { posix } from 'node:path';
 import { parseDocument } from 'yaml';
 import { Failure } from '../../../core/failure.ts';
+import { orUndefined } from '../../../core/or-undefined.ts';
 import type { CopiedFiles } from '../../../etcd/client/offsite/open.ts';
 import type { EtcdSettings } from '../../../etcd/model/settings.ts';
 import {
@@ -137,14 +139,6 @@ function isAliasOf(directory: string, path: string, files: CopiedFiles): boolean
 
 const alternativeNames = ({ subjectAltName = '' }: X509Certificate): readonly string[] =>
   subjectAltName.split(', ').flatMap(entry => /^(?:DNS|IP Address):(.+)$/.exec(entry)?.[1] ?? []);
-
-function orUndefined<T>(parse: () => T): T | undefined {
-  try {
-    return parse();
-  } catch {
-    return undefined;
-  }
-}
 
 export function parseMapping(text: string): object | undefined {
   const document = parseDocument(text, { version: '1.1' });

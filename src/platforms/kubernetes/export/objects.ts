@@ -1,5 +1,8 @@
 // The objects that a scratch API server has returned.
-import { mapIn, numberIn, parseEtcdJson } from '../../../etcd/client/json.ts';
+
+import { mapIn } from '../../../core/json.ts';
+import { orUndefined } from '../../../core/or-undefined.ts';
+import { numberIn, parseEtcdJson } from '../../../etcd/client/json.ts';
 import { fieldOf } from '../manifest.ts';
 
 export interface KubernetesObject {
@@ -105,12 +108,8 @@ const keepLargeIntegers = (_key: string, value: unknown, context?: { readonly so
   typeof value === 'number' && /^-?\d{16,}$/.test(context?.source ?? '') ? BigInt(context?.source ?? '') : value;
 
 function objectIn(json: string): KubernetesObject | undefined {
-  let body: unknown;
-  try {
-    body = JSON.parse(json, keepLargeIntegers);
-  } catch {
-    return undefined;
-  }
+  const body: unknown = orUndefined(() => JSON.parse(json, keepLargeIntegers));
+  if (body === undefined) return undefined;
   return {
     kind: textAt(body, 'kind'),
     group: groupIn(textAt(body, 'apiVersion')),

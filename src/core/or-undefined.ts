@@ -1,0 +1,8 @@
+/** Returns the result of `read`, or undefined if it throws. Use it only if the reason does not matter. */
+export function orUndefined<T>(read: () => T): T | undefined {
+  try {
+    return read();
+  } catch {
+    return undefined;
+  }
+}
