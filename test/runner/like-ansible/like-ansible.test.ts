@@ -5,17 +5,14 @@ import { expect, test } from 'vitest';
 import { planOf, trial } from '../meaning/trial.ts';
 import { REMAINING_DIFFERENCES } from './differences.ts';
 import { pairs } from './pairs.ts';
-import { describeRun, filesOf, type Scene } from './scene.ts';
+import { comparable, describeRun, filesOf, type Scene } from './scene.ts';
 import { scenes } from './scenes.ts';
 
 const underAnsible = JSON.parse(readFileSync(new URL('ansible.json', import.meta.url), 'utf8'));
 
 async function expectRun(scene: Scene, expected: string): Promise<void> {
   const { changes, end } = await trial(await planOf(filesOf(scene)), undefined, { forks: 1 });
-  const hostOf = (word: string): string => word.split(':')[0];
-  const comparable = (run: string): readonly string[] =>
-    scene.isUnordered ? run.split(' ').toSorted((a, b) => hostOf(a).localeCompare(hostOf(b))) : run.split(' ');
-  expect(comparable(describeRun(changes, end.outcome === 'done'))).toEqual(comparable(expected));
+  expect(comparable(scene, describeRun(changes, end.outcome === 'done'))).toEqual(comparable(scene, expected));
 }
 
 const expectedOf = ({ name }: Scene): string => REMAINING_DIFFERENCES[name] ?? underAnsible[name];

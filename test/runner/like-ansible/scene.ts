@@ -6,7 +6,7 @@ export interface Scene {
   readonly plays: readonly Yaml[];
   /** The files that it includes. */
   readonly files?: Yaml;
-  /** True if only each host's own order counts. At a flush in a block, Ansible lets the hosts without handlers go ahead. */
+  /** True if only each host's own order counts. At a flush in a block, ansible-core 2.14 lets hosts without handlers go ahead. */
   readonly isUnordered?: boolean;
 }
 
@@ -26,4 +26,10 @@ export function filesOf({ plays, files }: Scene): Yaml {
 export function describeRun(commands: readonly (readonly string[])[], hasSucceeded: boolean): string {
   const words = commands.map(([host, , word]) => `${host}:${word.replaceAll('value-', '')}`);
   return [...words, hasSucceeded ? 'done' : 'failed'].join(' ');
+}
+
+/** Splits the description of a run into its words, which are sorted by host if the scene is unordered. */
+export function comparable({ isUnordered }: Scene, run: string): readonly string[] {
+  const hostOf = (word: string): string => word.split(':')[0];
+  return isUnordered ? run.split(' ').toSorted((a, b) => hostOf(a).localeCompare(hostOf(b))) : run.split(' ');
 }
