@@ -1,11 +1,6 @@
-import {
-  readingSettings,
-  refusedSettings,
-  runSettings,
-  type SettingPlaces,
-  settingsWithoutEffect,
-} from '../src/core/ansible/settings.ts';
+import { readingSettings, refusedSettings, runSettings, type SettingPlaces } from '../src/core/ansible/settings.ts';
 import { markdownTable } from './markdown-table.ts';
+import { settingsWithoutEffect } from './settings-without-effect.ts';
 
 const code = (names: readonly string[]): string => names.map(name => `\`${name}\``).join(', ');
 const keysOf = ({ keys }: Pick<SettingPlaces, 'keys'>): string => code(keys.map(key => key.replace(/^defaults\./, '')));

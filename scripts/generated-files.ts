@@ -2,11 +2,12 @@ import { readFile } from 'node:fs/promises';
 import { codes } from '../src/core/codes.ts';
 import type { Module } from '../src/core/module.ts';
 import { risks } from '../src/core/risk-names.ts';
-import { moduleSchema } from '../src/reference/module-schema.ts';
+import type { Schema } from '../src/language/schemas/schema-walk.ts';
 import { moduleReference } from '../src/reference/reference.ts';
 import { describeRisk } from '../src/reference/risk-reference.ts';
 import { schemaText } from '../src/reference/schema-text.ts';
 import { isSchemaName, publishedSchema, schemas, schemaWithId } from '../src/reference/schemas.ts';
+import { writtenSchema } from '../src/sdk/custom/params.ts';
 import { ansibleSettingsPage } from './ansible-settings-page.ts';
 import { commandsPage } from './commands-page.ts';
 import { type Example, readExamples } from './examples.ts';
@@ -117,4 +118,10 @@ function risksPage(): string {
     '`quorate doc RISK` shows one of them.',
   ].join('\n');
   return `# Risks\n\n${NOTICE}\n\n${about}\n\n${sections.join('\n')}`;
+}
+
+/** Returns the schema of a module's parameters, as the module receives them. */
+function moduleSchema(module: Module): Schema {
+  const { $schema: _, ...schema } = writtenSchema(module.params);
+  return { title: module.name, description: module.summary, ...schema };
 }

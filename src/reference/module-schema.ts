@@ -1,5 +1,5 @@
-import { isRecord } from '../core/json.ts';
 import type { Module } from '../core/module.ts';
+import { isRecord } from '../core/value.ts';
 import type { Schema } from '../language/schemas/schema-walk.ts';
 import { writtenSchema } from '../sdk/custom/params.ts';
 import { isOwnKeyword, mapSubschemas } from './schema-dialects.ts';
@@ -103,10 +103,4 @@ export function requiredNamesOf(module: Module): readonly (readonly string[])[] 
   return Object.entries(properties).flatMap(([name, schema]) =>
     required.includes(name) ? [[name, ...aliasesOf(schema)]] : [],
   );
-}
-
-/** Returns the schema of a module's parameters, as the module receives them. */
-export function moduleSchema(module: Module): Schema {
-  const { $schema: _, ...schema } = writtenSchema(module.params);
-  return { title: module.name, description: module.summary, ...schema };
 }

@@ -2,12 +2,8 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { describe, expect, test } from 'vitest';
-import {
-  readingSettings,
-  refusedSettings,
-  runSettings,
-  settingsWithoutEffect,
-} from '../../src/core/ansible/settings.ts';
+import { settingsWithoutEffect } from '../../scripts/settings-without-effect.ts';
+import { readingSettings, refusedSettings, runSettings } from '../../src/core/ansible/settings.ts';
 import { siteWithFakeSsh } from '../support/ansible-site.ts';
 import type { Site } from '../support/cli.ts';
 
