@@ -302,7 +302,7 @@ describe('layers', () => {
     const declaration = /^(?:export )?(?:interface|type|class) (Risk|Check|Outcome|Fault|Answer|Evidence)\b/gm;
     const texts = await Promise.all(files.map(file => readFile(join(root, file), 'utf8')));
     const declared = texts.flatMap(text => [...text.matchAll(declaration)].map(([, name]) => name));
-    expect(declared.toSorted()).toEqual(['Answer', 'Check', 'Fault', 'Outcome', 'Risk']);
+    expect(declared.toSorted()).toEqual(['Answer', 'Check', 'Outcome', 'Risk']);
   });
 
   test('no folder exceeds the limit on the number of files', () => {

@@ -41,7 +41,6 @@ export interface Trial {
   readonly problems: readonly Problem[];
   readonly timeline: readonly TimelineRow[];
   readonly inputs: Inputs;
-  readonly hadClient: boolean;
   /** The events of the first run. */
   readonly events: readonly StampedEvent[];
 }
@@ -56,7 +55,7 @@ export async function playTrial(stage: Stage, watch: Watch, testCase: TestCase):
   const { expect = {} } = test;
   const problems: Problem[] = [];
   const runs: StageRun[] = [];
-  let [inputs, hadClient]: [Inputs, boolean] = [{}, false];
+  let inputs: Inputs = {};
   const run = async (): Promise<StageRun> => {
     const ended = await stage.run(playbook, inputs, test.run.allow);
     runs.push(ended);
@@ -64,7 +63,7 @@ export async function playTrial(stage: Stage, watch: Watch, testCase: TestCase):
   };
   try {
     inputs = await prepareCluster(stage, testCase);
-    hadClient = expect.keeps_writes !== false && (await acceptsWrites(stage));
+    const hadClient = expect.keeps_writes !== false && (await acceptsWrites(stage));
     await watch.start(hadClient);
     if (hadClient) await stage.startWriting();
     const first = await run();
@@ -85,7 +84,7 @@ export async function playTrial(stage: Stage, watch: Watch, testCase: TestCase):
     }
   } catch (error) {
     if (!(error instanceof TestFailure)) throw error;
-    return { problems: [error.problem], timeline: [], inputs, hadClient, events: [] };
+    return { problems: [error.problem], timeline: [], inputs, events: [] };
   }
   const observed = await watch.finish(runs);
   const harm = [...checkQuorum(expect, observed), ...checkWrites(expect, observed)];
@@ -93,7 +92,6 @@ export async function playTrial(stage: Stage, watch: Watch, testCase: TestCase):
     problems: [...harm, ...problems],
     timeline: observed.timeline,
     inputs,
-    hadClient,
     events: runs[0]?.events ?? [],
   };
 }
