@@ -401,11 +401,9 @@ export function hostsOf({ plays }: Plan): readonly string[] {
 
 /** True if tasks can add hosts and groups to the inventory, or read it again. */
 export function changesInventory(steps: readonly Step[]): boolean {
-  return steps.some(step => {
+  return stepsOf(steps).some(step => {
     if (step.kind === 'clear') return step.what === 'inventory';
-    if (step.kind === 'task') return step.module.kind === 'control' && step.module.addsHosts === true;
-    if (step.kind === 'block') return changesInventory(sectionsOf(step));
-    return step.kind === 'include' && changesInventory(step.body);
+    return step.kind === 'task' && step.module.kind === 'control' && step.module.addsHosts === true;
   });
 }
 
@@ -416,23 +414,7 @@ export function* tasksOfPlay({ tasks, handlers }: Pick<Play, 'tasks' | 'handlers
 
 /** All tasks in the steps, including nested ones, in written order. */
 export function* tasksOf(steps: readonly Step[]): Generator<Task> {
-  for (const step of steps) {
-    switch (step.kind) {
-      case 'task':
-        yield step;
-        break;
-      case 'block':
-        yield* tasksOf(sectionsOf(step));
-        break;
-      case 'include':
-        yield* tasksOf(step.body);
-        break;
-      case 'flush':
-      case 'end':
-      case 'clear':
-        break;
-    }
-  }
+  for (const step of stepsOf(steps)) if (step.kind === 'task') yield step;
 }
 
 /** Yields all steps, including nested ones, in written order. */

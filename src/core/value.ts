@@ -1,3 +1,5 @@
+import { orUndefined } from './limits/or-undefined.ts';
+
 /**
  * A value that is not known, because the task that provides it was not run (check mode, an unreachable host).
  * Expressions that use it are unknown too, and a task whose `when` is unknown is reported as dependent on it, never as
@@ -74,6 +76,21 @@ export const OMIT = '\u0001omit';
 
 /** A JSON value, for everything that crosses a boundary (events, the journal, module parameters). */
 export type Json = null | boolean | number | string | readonly Json[] | { readonly [key: string]: Json };
+
+export type JsonMap = { readonly [key: string]: Json };
+
+/** Returns undefined if the text is not JSON. */
+export const parseJson = (text: string): Json | undefined => orUndefined(() => JSON.parse(text));
+
+/** True for an object that is not a list. */
+export function isRecord(value: Json | undefined): value is JsonMap;
+export function isRecord(value: unknown): value is Readonly<Record<string, unknown>>;
+export function isRecord(value: unknown): boolean {
+  return typeof value === 'object' && value !== null && !Array.isArray(value);
+}
+
+/** Returns the value if it is a map, and otherwise an empty map. */
+export const mapIn = (value: unknown): JsonMap => (isRecord(value) ? (value as JsonMap) : {});
 
 export function isMap(value: Value): value is ValueMap {
   if (typeof value !== 'object' || value === null || Array.isArray(value)) return false;

@@ -1,5 +1,5 @@
 import type { X509Certificate } from 'node:crypto';
-import { orUndefined } from '../core/or-undefined.ts';
+import { orUndefined } from '../core/limits/or-undefined.ts';
 import { certificatesIn } from '../platforms/pki/authority.ts';
 
 /** Loads `node:crypto` lazily, because the import takes 4 ms and most commands do not need it. */

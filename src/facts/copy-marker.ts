@@ -6,7 +6,7 @@
 import { seeStatus } from '../core/commands/choice.ts';
 import { Failure } from '../core/failure.ts';
 import type { Probe } from '../core/host.ts';
-import { parseJson } from '../core/json.ts';
+import { parseJson } from '../core/value.ts';
 import { readProgress } from '../etcd/client/progress.ts';
 import type { ClusterView } from '../etcd/client/survey/observe.ts';
 import { displayName, type ObservedMember, votersOf } from '../etcd/model/cluster.ts';

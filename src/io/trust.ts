@@ -1,7 +1,7 @@
 import { lstatSync, readFileSync, readlinkSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { geteuid } from 'node:process';
-import { orUndefined } from '../core/or-undefined.ts';
+import { orUndefined } from '../core/limits/or-undefined.ts';
 import { isOwnGroup } from './own-group.ts';
 
 /** The owner of a file, folder or link, and who can write to it. */

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { orUndefined } from '../core/limits/or-undefined.ts';
 import { OutOfTime, withinTime } from '../core/limits/time-limit.ts';
-import { orUndefined } from '../core/or-undefined.ts';
 import { after } from '../core/timer.ts';
 import type { Io } from '../io/io.ts';
 import type { LintOptions } from '../lint/options.ts';

@@ -1,6 +1,6 @@
 import { readdirSync } from 'node:fs';
 import { basename, dirname, join, parse, relative, resolve } from 'node:path';
-import { orUndefined } from '../core/or-undefined.ts';
+import { orUndefined } from '../core/limits/or-undefined.ts';
 import type { Io } from '../io/io.ts';
 import { certainCorrection } from '../language/hints/did-you-mean.ts';
 import { commentsOf } from '../lint/comments.ts';

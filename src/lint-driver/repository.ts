@@ -1,6 +1,6 @@
 import { lstatSync, realpathSync, type Stats } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
-import { orUndefined } from '../core/or-undefined.ts';
+import { orUndefined } from '../core/limits/or-undefined.ts';
 import type { Io } from '../io/io.ts';
 
 /** Returns the result of `lstat`, or undefined if the path does not exist or one of its parents is a file. */

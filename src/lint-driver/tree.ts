@@ -1,6 +1,6 @@
 import { existsSync, realpathSync, statSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
-import { orUndefined } from '../core/or-undefined.ts';
+import { orUndefined } from '../core/limits/or-undefined.ts';
 import { entryAt, repositoryOf } from './repository.ts';
 
 /**

@@ -1,4 +1,5 @@
 import { posix } from 'node:path';
+import { memoize } from '../core/cache/memoize.ts';
 import { type Diagnostic, severityRank } from '../core/diagnostic.ts';
 import type { Source } from '../core/source.ts';
 import {
@@ -79,7 +80,7 @@ export class Linter {
     const { varsFolders } = this.#options;
     const options = {
       ...this.#options,
-      namesBeside: varsFolders && onceEach(namesBesideIn(varsFolders)),
+      namesBeside: varsFolders && memoize(namesBesideIn(varsFolders)),
       foundModules: new Map(),
     };
     await this.#each(paths, path => this.#record(path, files => this.#findingsOf(path, { ...options, files })));
@@ -182,16 +183,6 @@ export class Linter {
     this.#included.set(path, part ?? (node && isTasksFile(node) ? 'tasks' : undefined));
     return undefined;
   }
-}
-
-/** Memoizes a function by name. */
-function onceEach<T>(find: (name: string) => T): (name: string) => T {
-  const known = new Map<string, T>();
-  return name => {
-    const found = known.get(name) ?? find(name);
-    known.set(name, found);
-    return found;
-  };
 }
 
 function playbookFindings(path: string, options: LintOptions): Awaitable<readonly Diagnostic[]> {

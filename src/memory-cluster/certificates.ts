@@ -1,6 +1,8 @@
 // Real X.509 certificates for the in-memory cluster, because quorate parses and verifies them. All clusters begin with
 // the same authority, and all members with the same key.
+
 import { createPrivateKey, createPublicKey, generateKeyPairSync, type KeyObject, sign } from 'node:crypto';
+import { getOrInsert } from '../core/cache/memoize.ts';
 import { BEGIN_MS } from './clock.ts';
 
 export const DAY_MS = 86_400_000;
@@ -96,9 +98,7 @@ const issued = new Map<string, string>();
 export function certificateOfHost({ name, address }: { name: string; address: string }, toMs = LIFETIME.toMs): string {
   const request = { ...LIFETIME, toMs, commonName: `etcd-${name}`, names: ['localhost', name, address, '127.0.0.1'] };
   const key = JSON.stringify(request);
-  const certificate = issued.get(key) ?? issueCertificate(request);
-  issued.set(key, certificate);
-  return certificate;
+  return getOrInsert(issued, key, () => issueCertificate(request));
 }
 
 /** Derives the public key in PEM. Returns undefined if the string is not a private key. */

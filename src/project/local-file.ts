@@ -2,9 +2,10 @@ import { statSync } from 'node:fs';
 import { readdir, readFile, realpath, stat } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
+import { getOrInsert } from '../core/cache/memoize.ts';
 import { Failure } from '../core/failure.ts';
 import type { LocalFile } from '../core/host.ts';
-import { orUndefined } from '../core/or-undefined.ts';
+import { orUndefined } from '../core/limits/or-undefined.ts';
 import type { Io } from '../io/io.ts';
 import { type KindOf, pathsOf, whyNoFile } from '../language/analysis/local-files.ts';
 
@@ -48,9 +49,7 @@ export function sharingReader(
       inUse.set(key, new WeakRef(file));
       return file;
     };
-    const result = reading.get(key) ?? read();
-    reading.set(key, result);
-    return result;
+    return getOrInsert(reading, key, read);
   };
 }
 

@@ -1,5 +1,6 @@
 import { readdir, readFile, stat } from 'node:fs/promises';
 import { dirname, extname, join, parse, resolve } from 'node:path';
+import { getOrInsert } from '../core/cache/memoize.ts';
 import type { Diagnostic } from '../core/diagnostic.ts';
 import { shellCommand } from '../core/manual-steps.ts';
 import type { Io } from '../io/io.ts';
@@ -27,10 +28,9 @@ export function findModules(
   // Most of the requested names are not custom modules, so each folder is listed only once.
   const listed = new Map<string, Promise<readonly Candidate[]>>();
   const candidatesFor = (beside: string): Promise<readonly Candidate[]> => {
-    const candidates =
-      listed.get(beside) ?? candidatesIn(io, [join(beside, 'modules'), join(beside, '..', 'modules'), ...folders]);
-    listed.set(beside, candidates);
-    return candidates;
+    return getOrInsert(listed, beside, () =>
+      candidatesIn(io, [join(beside, 'modules'), join(beside, '..', 'modules'), ...folders]),
+    );
   };
   return async (name, playbook) => {
     if (!MODULE_NAME.test(name)) return undefined;

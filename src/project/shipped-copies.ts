@@ -3,6 +3,7 @@
 import { hash } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
+import { getOrInsert } from '../core/cache/memoize.ts';
 import type { Source } from '../core/source.ts';
 import type { Io } from '../io/io.ts';
 import { isShippedFile } from '../io/playbook-paths.ts';
@@ -24,11 +25,7 @@ export function shippedOrCopied(io: Io): (source: Source) => boolean {
       file => file.endsWith('.yml') && withoutComments(readFileSync(join(folder, file), 'utf8')) === content,
     );
   };
-  return source => {
-    const answer = answers.get(source) ?? (isShippedFile(io, source.name) || isCopy(source));
-    answers.set(source, answer);
-    return answer;
-  };
+  return source => getOrInsert(answers, source, () => isShippedFile(io, source.name) || isCopy(source));
 }
 
 /** Identifies the text of a playbook file, apart from its comments. */

@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { parse } from 'yaml';
-import { isRecord } from '../core/json.ts';
+import { isRecord } from '../core/value.ts';
 import { CLUSTER_PARAM } from '../language/analysis/shipped/common-params.ts';
 import type { Schema } from '../language/schemas/schema-walk.ts';
 import { orExpression } from './module-schema.ts';

@@ -1,6 +1,6 @@
 // A published schema exists in two forms: with standard keywords only, and with the additional ones that editors read.
 
-import { isRecord } from '../core/json.ts';
+import { isRecord } from '../core/value.ts';
 import type { Schema } from '../language/schemas/schema-walk.ts';
 
 /**

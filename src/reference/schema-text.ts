@@ -1,4 +1,4 @@
-import { isRecord } from '../core/json.ts';
+import { isRecord } from '../core/value.ts';
 
 /** The maximum indentation depth, which is enough to give each property of a definition its own line. */
 const MAX_DEPTH = 4;

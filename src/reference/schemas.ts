@@ -1,5 +1,5 @@
-import { isRecord } from '../core/json.ts';
 import type { Module } from '../core/module.ts';
+import { isRecord } from '../core/value.ts';
 import { statusSchema } from '../diagnosis/report-schema.ts';
 import { inventorySchema } from '../language/inventory/inventory-schema.ts';
 import { argumentSpecsSchema } from '../language/schemas/argument-specs-schema.ts';

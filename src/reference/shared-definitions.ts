@@ -1,4 +1,4 @@
-import { isRecord } from '../core/json.ts';
+import { isRecord } from '../core/value.ts';
 import type { Schema } from '../language/schemas/schema-walk.ts';
 import { mapSubschemas } from './schema-dialects.ts';
 

@@ -1,7 +1,7 @@
 // The public surface of a build of quorate, as lists of names. Those of the last release are in `fixtures/release`.
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { isRecord } from '../../src/core/json.ts';
+import { isRecord } from '../../src/core/value.ts';
 import { alternativesOf, type Schema } from '../../src/language/schemas/schema-walk.ts';
 
 /** The names that each subject offers: `"command run": ["--yes", …]`. */

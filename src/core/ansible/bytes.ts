@@ -1,7 +1,7 @@
 // As in Python's `surrogateescape`, a string stores a byte that is not valid UTF-8 as a lone surrogate, starting at
 // U+DC80.
 
-import { orUndefined } from '../or-undefined.ts';
+import { orUndefined } from '../limits/or-undefined.ts';
 
 const SURROGATE_BASE = 0xdc00;
 

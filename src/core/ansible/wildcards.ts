@@ -1,6 +1,6 @@
 // Matches names against patterns. Unlike in the glob of a path, slashes, dots and braces have no special meaning.
 
-import { orUndefined } from '../or-undefined.ts';
+import { orUndefined } from '../limits/or-undefined.ts';
 
 /** A `*`, or the test for one character. */
 type Piece = '*' | ((character: string) => boolean);

@@ -3,9 +3,9 @@
 import { posix } from 'node:path';
 import type { Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
-import { mapIn } from '../../core/json.ts';
 import { orNothing } from '../../core/limits/or-nothing.ts';
 import { within } from '../../core/limits/within.ts';
+import { mapIn } from '../../core/value.ts';
 import { type Client, openClient, otherHost, readEtcdctl } from '../../etcd/client/client.ts';
 import { parseEtcdJson } from '../../etcd/client/json.ts';
 import { followRoutes, type Path, type Route } from '../../etcd/client/paths/follow.ts';

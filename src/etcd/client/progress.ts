@@ -1,6 +1,6 @@
-import { mapIn } from '../../core/json.ts';
 import { orNothing } from '../../core/limits/or-nothing.ts';
 import { LIMITS } from '../../core/limits/site-limits.ts';
+import { mapIn } from '../../core/value.ts';
 import { readCommand } from '../../host/read-command.ts';
 import type { Cluster, Member, MemberStatus } from '../model/cluster.ts';
 import type { ValueOrReason } from '../model/value-or-reason.ts';

@@ -1,7 +1,7 @@
 import { Unreachable } from '../../core/failure.ts';
-import { mapIn } from '../../core/json.ts';
 import { LIMITS } from '../../core/limits/site-limits.ts';
 import type { Json } from '../../core/value.ts';
+import { mapIn } from '../../core/value.ts';
 import { longCachedRead } from '../../host/read-cache.ts';
 import { readCommand } from '../../host/read-command.ts';
 import { endedWithoutOutput } from '../../host/script-output.ts';

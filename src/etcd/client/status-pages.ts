@@ -1,5 +1,5 @@
-import { mapIn } from '../../core/json.ts';
 import { LIMITS } from '../../core/limits/site-limits.ts';
+import { mapIn } from '../../core/value.ts';
 import { readCommand } from '../../host/read-command.ts';
 import type { MemberStatus } from '../model/cluster.ts';
 import { type Client, curlArgv } from './client.ts';

@@ -1,6 +1,6 @@
 import { readFileSync, readlinkSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { orUndefined } from '../../core/or-undefined.ts';
+import { orUndefined } from '../../core/limits/or-undefined.ts';
 
 /** The file systems that wait for a server or for another process. */
 const REMOTE_TYPE = /^(nfs4?|autofs|fuse(\..*)?|cifs|smb3|lustre|gpfs|beegfs|ceph|gfs2|ocfs2|panfs|wekafs)$/;

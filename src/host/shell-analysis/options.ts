@@ -1,3 +1,5 @@
+import { getOrInsert } from '../../core/cache/memoize.ts';
+
 /**
  * A program's options in getopt style, such as `-n -u: --user: --color?`. A `:` marks a required value, attached or in
  * the next word. A `?` marks an optional value, which must be attached. Other options take no value.
@@ -87,9 +89,7 @@ function fullName(name: string, known: ReadonlyMap<string, Arity>): string {
 }
 
 function arities(table: OptionTable): ReadonlyMap<string, Arity> {
-  const found = tables.get(table) ?? new Map(table.split(/\s+/).filter(Boolean).map(arityOf));
-  tables.set(table, found);
-  return found;
+  return getOrInsert(tables, table, () => new Map(table.split(/\s+/).filter(Boolean).map(arityOf)));
 }
 
 function arityOf(entry: string): readonly [string, Arity] {

@@ -1,8 +1,8 @@
 import { readFile } from 'node:fs/promises';
 import { Agent, request } from 'node:http';
 import { Agent as TlsAgent, request as tlsRequest } from 'node:https';
-import { parseJson } from '../../core/json.ts';
 import { after } from '../../core/timer.ts';
+import { parseJson } from '../../core/value.ts';
 
 /**
  * The outcome of a request: `answer` if etcd replied, `refused` if it certainly had no effect, and otherwise `unknown`.

@@ -1,3 +1,4 @@
+import { memoizeByObject } from '../../core/cache/memoize.ts';
 import type { Module } from '../../core/module.ts';
 import { type Task, taskOnlySettings } from '../../core/plan.ts';
 import type { Value } from '../../core/value.ts';
@@ -20,7 +21,6 @@ import type { TaskSyntax } from '../syntax/tree.ts';
 import { reportUnknownKeyword } from '../syntax/unknown-keywords.ts';
 import { loopLookup } from '../templates/loops.ts';
 import type { TypedTemplate } from '../templates/template.ts';
-import { memoizeByObject } from '../types/memoize.ts';
 import { anyMap, anything, booleanType, numberType, stringType, type Type } from '../types/types.ts';
 import type { Analysis } from './analysis.ts';
 import type { Inherited } from './checked-play.ts';

@@ -1,5 +1,5 @@
+import { orUndefined } from '../../core/limits/or-undefined.ts';
 import { OutOfTime, withinTime } from '../../core/limits/time-limit.ts';
-import { orUndefined } from '../../core/or-undefined.ts';
 import type { Span } from '../../core/source.ts';
 import type { Json } from '../../core/value.ts';
 import { didYouMean } from '../hints/did-you-mean.ts';

@@ -1,3 +1,4 @@
+import { getOrInsert } from '../../core/cache/memoize.ts';
 import type { ConnectionVars, InventorySource } from '../../core/inventory.ts';
 import type { Span } from '../../core/source.ts';
 import type { Entry } from '../syntax/document.ts';
@@ -99,9 +100,7 @@ export class InventoryBuilder implements ParsedInventory {
   }
 
   group(name: string): Group {
-    const group = this.groups.get(name) ?? emptyGroup();
-    this.groups.set(name, group);
-    return group;
+    return getOrInsert(this.groups, name, emptyGroup);
   }
 
   /** Adds a host to a group. Later settings override earlier ones. */

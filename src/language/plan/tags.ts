@@ -1,6 +1,6 @@
 import type { Diagnostic } from '../../core/diagnostic.ts';
 import type { Step } from '../../core/plan.ts';
-import { sectionsOf } from '../../core/plan.ts';
+import { sectionsOf, stepsOf } from '../../core/plan.ts';
 import type { Value } from '../../core/value.ts';
 import { didYouMean } from '../hints/did-you-mean.ts';
 
@@ -61,11 +61,7 @@ function isSelected(tags: readonly string[], { tags: wanted, skip }: Selection):
 }
 
 function* tagsIn(steps: readonly Step[]): Generator<string> {
-  for (const step of steps) {
-    yield* step.tags;
-    if (step.kind === 'block') yield* tagsIn(sectionsOf(step));
-    if (step.kind === 'include') yield* tagsIn(step.body);
-  }
+  for (const step of stepsOf(steps)) yield* step.tags;
 }
 
 /** Reports includes that have a requested tag although none of their tasks has it. */

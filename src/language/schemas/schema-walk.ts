@@ -1,5 +1,5 @@
-import { isRecord } from '../../core/json.ts';
-import { memoizeByObject } from '../types/memoize.ts';
+import { memoizeByObject } from '../../core/cache/memoize.ts';
+import { isRecord } from '../../core/value.ts';
 
 /** A loosely typed JSON Schema, which is sufficient for traversing it. */
 export type Schema = Readonly<Record<string, unknown>>;

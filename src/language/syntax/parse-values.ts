@@ -1,4 +1,5 @@
 import { parseAnsibleBoolean } from '../../core/ansible/connection-vars.ts';
+import { memoizeByObject } from '../../core/cache/memoize.ts';
 import { type Outcome, withDoubt } from '../../core/diagnostic.ts';
 import type { Machine, Scope } from '../../core/template.ts';
 import { ExactNumber } from '../../core/value.ts';
@@ -12,7 +13,6 @@ import {
   type TypedTemplate,
 } from '../templates/template.ts';
 import { invalidTemplate } from '../templates/typed-template.ts';
-import { memoizeByObject } from '../types/memoize.ts';
 import {
   describe,
   holdsExpression,

@@ -1,4 +1,5 @@
 import { posix } from 'node:path';
+import { memoize } from '../../core/cache/memoize.ts';
 import type { Diagnostic, MissingPlugin } from '../../core/diagnostic.ts';
 
 /** Returns whether Ansible would find a plugin that quorate lacks for this file, or a hint on how to make it usable. */
@@ -42,12 +43,12 @@ export function projectPlugins(
 ): KnowsPlugin {
   const namesIn = (folder: string, ofFolders: boolean) =>
     (folders.list(folder) ?? []).filter(({ isFolder }) => isFolder === ofFolders).map(({ name }) => name);
-  const filesOf = cached((folder: string) =>
+  const filesOf = memoize((folder: string) =>
     namesIn(folder, false)
       .filter(name => name.endsWith('.py'))
       .map(name => ({ name: name.slice(0, -'.py'.length), text: folders.readFile(posix.join(folder, name)) ?? '' })),
   );
-  const rolesIn = cached((folder: string) => namesIn(posix.join(folder, 'roles'), true));
+  const rolesIn = memoize((folder: string) => namesIn(posix.join(folder, 'roles'), true));
   return ({ kind, name }, file) => {
     if (OF_COLLECTION.test(name) || (kind === 'lookup' && MOVED_LOOKUPS.has(name))) return true;
     if (kind === 'filter' && MOVED_FILTERS.has(name)) return true;
@@ -94,13 +95,4 @@ function defines(text: string, kind: 'filter' | 'test', name: string): boolean {
 export function foldersAbove(file: string): readonly string[] {
   const folder = posix.dirname(file);
   return folder === posix.dirname(folder) || folder.endsWith('..') ? [folder] : [folder, ...foldersAbove(folder)];
-}
-
-function cached<T>(find: (folder: string) => T): (folder: string) => T {
-  const known = new Map<string, T>();
-  return folder => {
-    const found = known.get(folder) ?? find(folder);
-    known.set(folder, found);
-    return found;
-  };
 }

@@ -1,5 +1,5 @@
-import { isRecord } from '../../core/json.ts';
-import { memoizeByObject } from './memoize.ts';
+import { memoizeByObject } from '../../core/cache/memoize.ts';
+import { isRecord } from '../../core/value.ts';
 import {
   anything,
   booleanType,

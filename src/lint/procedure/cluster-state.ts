@@ -1,3 +1,4 @@
+import { getOrInsert } from '../../core/cache/memoize.ts';
 import type { Role } from '../../etcd/model/cluster.ts';
 import type { TaskOccurrence } from '../../language/analysis/occurrences/task-occurrence.ts';
 import { mayBeSame, type Node } from './nodes.ts';
@@ -100,9 +101,7 @@ export class ClusterState {
   }
 
   of(node: Node): Facts<NodeState> {
-    const facts = this.#facts.get(node) ?? new Facts<NodeState>();
-    this.#facts.set(node, facts);
-    return facts;
+    return getOrInsert(this.#facts, node, () => new Facts<NodeState>());
   }
 
   /** Returns the value that a node's fact has whenever the step runs, or undefined if it is unknown. */

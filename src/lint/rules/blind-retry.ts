@@ -1,4 +1,4 @@
-import { orUndefined } from '../../core/or-undefined.ts';
+import { orUndefined } from '../../core/limits/or-undefined.ts';
 import type { Json } from '../../core/value.ts';
 import { fillHoles, isHole } from '../../language/analysis/occurrences/static-values.ts';
 import type { TaskOccurrence } from '../../language/analysis/occurrences/task-occurrence.ts';

@@ -1,5 +1,7 @@
 // Converts the model's files to the bytes that a program would read.
+
 import { createHash } from 'node:crypto';
+import { getOrInsert } from '../../core/cache/memoize.ts';
 import type { Database, Log } from '../database.ts';
 import type { Content } from '../disk.ts';
 import { PAGE_BYTES, pagesOf } from './bolt.ts';
@@ -18,11 +20,8 @@ export function bytesOf(content: Content): Buffer {
       return Buffer.from(content.text);
     case 'log':
       return segmentOf(content.log);
-    default: {
-      const bytes = pages.get(content.database) ?? pagesOf(content.database);
-      pages.set(content.database, bytes);
-      return bytes;
-    }
+    default:
+      return getOrInsert(pages, content.database, () => pagesOf(content.database));
   }
 }
 

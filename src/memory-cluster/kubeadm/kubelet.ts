@@ -1,5 +1,6 @@
 // Simulates a node's kubelet, which runs a static pod for as long as its manifest is in the manifests folder.
 
+import { getOrInsert } from '../../core/cache/memoize.ts';
 import { SAVED_LOG } from '../../host/scripts/static-pod.ts';
 import type { JournalEntry, Machine } from '../machine.ts';
 import { manifestPath, POD_NAMES, type PodName, processName } from './pods.ts';
@@ -74,9 +75,7 @@ export class Kubelet {
   }
 
   #podWith(text: string): Pod {
-    const pod = this.#podsByText.get(text) ?? { uid: this.#podsByText.size, starts: 0, dueAtMs: undefined };
-    this.#podsByText.set(text, pod);
-    return pod;
+    return getOrInsert(this.#podsByText, text, () => ({ uid: this.#podsByText.size, starts: 0, dueAtMs: undefined }));
   }
 
   #replacePod(name: PodName, pod: Pod | undefined): void {
@@ -100,7 +99,5 @@ const backOffMs = ({ starts }: Pod): number => Math.min(FIRST_BACK_OFF_MS * 2 **
 const kubelets = new WeakMap<Machine, Kubelet>();
 
 export function kubeletOn(machine: Machine): Kubelet {
-  const kubelet = kubelets.get(machine) ?? new Kubelet(machine);
-  kubelets.set(machine, kubelet);
-  return kubelet;
+  return getOrInsert(kubelets, machine, () => new Kubelet(machine));
 }

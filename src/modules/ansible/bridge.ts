@@ -1,4 +1,5 @@
 import type { ChildProcess } from 'node:child_process';
+import { getOrInsert } from '../../core/cache/memoize.ts';
 import type { Json, Value, ValueMap } from '../../core/value.ts';
 
 /** A parameter as Ansible documents it. */
@@ -119,9 +120,7 @@ export class Bridge {
 
   /** Packs a module as a Python program, and caches the result. Throws BridgeError. */
   pack(module: string): Promise<PackedModule> {
-    const packed = this.#packed.get(module) ?? this.#channel.request<PackedModule>({ do: 'pack', module });
-    this.#packed.set(module, packed);
-    return packed;
+    return getOrInsert(this.#packed, module, () => this.#channel.request<PackedModule>({ do: 'pack', module }));
   }
 
   /** Checks whether a plugin exists. Throws BridgeError. */

@@ -1,6 +1,6 @@
 import type { Out } from '../../core/host.ts';
-import { isRecord, parseJson } from '../../core/json.ts';
 import type { Json } from '../../core/value.ts';
+import { isRecord, parseJson } from '../../core/value.ts';
 
 export type ModuleResult = Readonly<Record<string, Json>>;
 

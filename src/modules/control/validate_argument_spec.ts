@@ -1,10 +1,10 @@
 import { parseAnsibleBoolean } from '../../core/ansible/connection-vars.ts';
 import { secretArguments } from '../../core/commands/secret-arguments.ts';
-import { isRecord, mapIn } from '../../core/json.ts';
 import { control } from '../../core/module.ts';
 import type { RunEffect } from '../../core/modules/run-effect.ts';
 import { Type } from '../../core/schema.ts';
 import type { Json } from '../../core/value.ts';
+import { isRecord, mapIn } from '../../core/value.ts';
 
 type Spec = Readonly<Record<string, Json>>;
 

@@ -1,8 +1,8 @@
 import { Failure } from '../../core/failure.ts';
 import type { Out, Probe } from '../../core/host.ts';
+import { orUndefined } from '../../core/limits/or-undefined.ts';
 import { OutOfTime, withinTime } from '../../core/limits/time-limit.ts';
 import { type ModuleFinding, observe } from '../../core/module.ts';
-import { orUndefined } from '../../core/or-undefined.ts';
 import { type Static, Type } from '../../core/schema.ts';
 import type { Json } from '../../core/value.ts';
 import { portTest } from '../../host/port-test.ts';

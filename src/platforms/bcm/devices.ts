@@ -1,4 +1,4 @@
-import { parseJson } from '../../core/json.ts';
+import { parseJson } from '../../core/value.ts';
 import { cleanLines, isRule } from './output.ts';
 import { command } from './script.ts';
 

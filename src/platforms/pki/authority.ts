@@ -4,7 +4,7 @@ import type { X509Certificate } from 'node:crypto';
 import { Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
 import { rethrowUnlessFailure } from '../../core/limits/or-nothing.ts';
-import { orUndefined } from '../../core/or-undefined.ts';
+import { orUndefined } from '../../core/limits/or-undefined.ts';
 import { otherHost } from '../../etcd/client/client.ts';
 import { readCommand } from '../../host/read-command.ts';
 import { scriptOutput } from '../../host/script-output.ts';

@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { orUndefined } from '../../core/or-undefined.ts';
+import { orUndefined } from '../../core/limits/or-undefined.ts';
 
 /**
  * Returns the command that installs ansible-core on the distribution that an os-release file describes (by default,

@@ -1,7 +1,7 @@
 import { existsSync, readdirSync, realpathSync, statSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
 import type { Diagnostic } from '../../core/diagnostic.ts';
-import { orUndefined } from '../../core/or-undefined.ts';
+import { orUndefined } from '../../core/limits/or-undefined.ts';
 import type { Plan } from '../../core/plan.ts';
 import type { Io } from '../../io/io.ts';
 import type { DirectoryEntry, VarsFolders } from '../../language/inventory/vars-beside.ts';

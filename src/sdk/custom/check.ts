@@ -1,5 +1,5 @@
-import { isRecord } from '../../core/json.ts';
 import type { Module } from '../../core/module.ts';
+import { isRecord } from '../../core/value.ts';
 
 /** The functions and boolean fields that each kind of module must have. */
 const needed: Readonly<Record<Module['kind'], Readonly<Record<string, 'function' | 'boolean'>>>> = {

@@ -2,8 +2,8 @@
 // would otherwise fail somewhere in the runner. Only values that the runner cannot work with are rejected.
 
 import { inspect } from 'node:util';
-import { isRecord } from '../../core/json.ts';
 import type { Module } from '../../core/module.ts';
+import { isRecord } from '../../core/value.ts';
 
 interface Expectation {
   readonly wanted: string;

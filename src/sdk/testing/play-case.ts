@@ -2,12 +2,12 @@
 
 import assert from 'node:assert/strict';
 import { Failure } from '../../core/failure.ts';
-import { isRecord } from '../../core/json.ts';
 import type { ManualStepContext } from '../../core/manual-steps.ts';
 import type { ConvergeModule, Module } from '../../core/module.ts';
 import { convertParameters, ignoredParameters } from '../../core/parameters/convert.ts';
 import type { Validate } from '../../core/validate.ts';
 import type { Json } from '../../core/value.ts';
+import { isRecord } from '../../core/value.ts';
 import { withAbsolutePaths } from '../../host/host-path.ts';
 import { sendUntilMade } from '../../host/retry.ts';
 import { withoutScriptNames } from '../../host/scripts/named-script.ts';

@@ -1,3 +1,4 @@
+import { getOrInsert } from '../../core/cache/memoize.ts';
 import { AnswerLost, Cancelled, Failure } from '../../core/failure.ts';
 import type { Clock, Host, LocalFile, LocalFiles, Out, RunOptions } from '../../core/host.ts';
 import { INPUT_FILE } from '../../core/host.ts';
@@ -42,11 +43,7 @@ export function scriptedHost(scene: ModuleCase): { host: Host; recording: Record
 
   // A case that polls compares the same long commands again and again.
   const forms = new Map<string, string>();
-  const formOf = (command: string): string => {
-    const form = forms.get(command) ?? withoutScriptNames(command);
-    forms.set(command, form);
-    return form;
-  };
+  const formOf = (command: string): string => getOrInsert(forms, command, () => withoutScriptNames(command));
 
   const answer = (host: string, text: string): Out => {
     const answers = Object.entries(hosts[host]?.answers ?? {});

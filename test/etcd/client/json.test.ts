@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { mapIn } from '../../../src/core/json.ts';
+import { mapIn } from '../../../src/core/value.ts';
 import { listIn, numberIn, parseEtcdJson, textIn } from '../../../src/etcd/client/json.ts';
 
 test('parseEtcdJson converts 64-bit IDs to hex without losing digits', () => {

@@ -1,7 +1,7 @@
 // The HTTP status pages that the quick check between commands reads, from a real etcd with the real script.
 import { mkdtemp, rm } from 'node:fs/promises';
 import { expect, onTestFinished, test } from 'vitest';
-import { mapIn } from '../../../src/core/json.ts';
+import { mapIn } from '../../../src/core/value.ts';
 import { listIn, parseEtcdJson } from '../../../src/etcd/client/json.ts';
 import { requestPages } from '../../../src/etcd/client/paths/follow.ts';
 import { arePagesGood, type Page } from '../../../src/etcd/client/paths/pages.ts';

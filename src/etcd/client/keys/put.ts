@@ -2,8 +2,8 @@
 import { seeStatus } from '../../../core/commands/choice.ts';
 import { Failure } from '../../../core/failure.ts';
 import type { Host } from '../../../core/host.ts';
-import { mapIn } from '../../../core/json.ts';
 import { orNothing } from '../../../core/limits/or-nothing.ts';
+import { mapIn } from '../../../core/value.ts';
 import { WITHOUT_PROXY } from '../../../host/read-command.ts';
 import { escapeByte } from '../../model/contents/key-names.ts';
 import { type Client, etcdctlArgv, lastLine, otherHost } from '../client.ts';

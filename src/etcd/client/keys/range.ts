@@ -3,7 +3,7 @@
 import { isUtf8 } from 'node:buffer';
 import { runAgain } from '../../../core/commands/choice.ts';
 import { Failure } from '../../../core/failure.ts';
-import { mapIn } from '../../../core/json.ts';
+import { mapIn } from '../../../core/value.ts';
 import { readCommand } from '../../../host/read-command.ts';
 import { type Client, etcdctlArgv, lastLine } from '../client.ts';
 import { listIn, numberIn, parseEtcdJson, textIn } from '../json.ts';

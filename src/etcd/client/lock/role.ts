@@ -1,5 +1,5 @@
 import type { Host } from '../../../core/host.ts';
-import { mapIn } from '../../../core/json.ts';
+import { mapIn } from '../../../core/value.ts';
 import { LOCK_ROLE_PREFIX } from '../../model/database/accounts.ts';
 import type { Client } from '../client.ts';
 import { readEtcdctl } from '../client.ts';

@@ -4,7 +4,7 @@
 //   It bypasses gRPC and logins, and does not say who has answered.
 // - `/debug/vars` has the member's ID, term and leader. It costs a tenth as much as `/metrics`.
 
-import { mapIn } from '../../../core/json.ts';
+import { mapIn } from '../../../core/value.ts';
 import { type Cluster, termOf } from '../../model/cluster.ts';
 import { listIn, parseEtcdJson } from '../json.ts';
 import { memberIn } from '../reads.ts';

@@ -2,7 +2,7 @@
 
 import { Failure } from '../../../core/failure.ts';
 import type { Out, Probe } from '../../../core/host.ts';
-import { mapIn } from '../../../core/json.ts';
+import { mapIn } from '../../../core/value.ts';
 import { readBytes, readerOn } from '../../../host/read-bytes.ts';
 import { longCachedRead } from '../../../host/read-cache.ts';
 import { readCommand, SNAPSHOT_SUMS } from '../../../host/read-command.ts';

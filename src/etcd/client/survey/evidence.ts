@@ -2,8 +2,8 @@
 import { posix } from 'node:path';
 import { type ClusterAccess, isSameRoute } from '../../../core/cluster.ts';
 import type { Probe } from '../../../core/host.ts';
-import { mapIn } from '../../../core/json.ts';
 import { type ClusterMemory, type KnownCluster, UNKNOWN_CLUSTER } from '../../../core/survey/cluster-memory.ts';
+import { mapIn } from '../../../core/value.ts';
 import type { Acceptance } from '../../model/histories/decide.ts';
 import type { EarlierReading, RestoreEvidence } from '../../model/survey/choose.ts';
 import { EMPTY_REVISION } from '../../model/survey/clusters.ts';

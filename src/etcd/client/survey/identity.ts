@@ -2,10 +2,10 @@
 
 import type { ClusterAccess } from '../../../core/cluster.ts';
 import type { Host, Probe } from '../../../core/host.ts';
-import { mapIn } from '../../../core/json.ts';
 import { valuesWithin } from '../../../core/limits/within.ts';
 import type { DataIdentity } from '../../../core/survey/cluster-memory.ts';
 import type { IdentityWriter } from '../../../core/survey/identity-writer.ts';
+import { mapIn } from '../../../core/value.ts';
 import { type ValueOrReason, valueIfRead } from '../../model/value-or-reason.ts';
 import { type Client, lastLine, readEtcdctl } from '../client.ts';
 import { listIn, numberIn, parseEtcdJson, textIn } from '../json.ts';

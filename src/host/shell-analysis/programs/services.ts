@@ -1,4 +1,4 @@
-import { orUndefined } from '../../../core/or-undefined.ts';
+import { orUndefined } from '../../../core/limits/or-undefined.ts';
 import {
   type Classification,
   type Classifier,

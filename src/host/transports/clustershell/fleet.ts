@@ -1,5 +1,6 @@
 import { rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { getOrInsert } from '../../../core/cache/memoize.ts';
 import type { Clock } from '../../../core/host.ts';
 import type { InventoryHost } from '../../../core/inventory.ts';
 import { connectionFolder, type Opener } from '../abandoned.ts';
@@ -84,16 +85,14 @@ export class Fleet {
   #routeFor(gateway: string, { user, become }: InventoryHost, driver: Driver): Route {
     const command = shellAs(become ? { become } : {}, driver.command);
     const key = JSON.stringify([gateway, user, command]);
-    const route = this.#routes.get(key) ?? {
+    return getOrInsert(this.#routes, key, () => ({
       gateway,
       user,
       command,
       driver,
       carriers: new Set(),
       requested: new Set(),
-    };
-    this.#routes.set(key, route);
-    return route;
+    }));
   }
 
   /** Starts a `clush` process for the waiting hosts. Hosts beyond its capacity request another one. */

@@ -1,9 +1,11 @@
 // Creates etcd's certificates with openssl on the head node. Each cluster has one CA and one client certificate. Each
 // member has a peer certificate, which also serves clients unless the site uses a separate one.
+
 import { existsSync } from 'node:fs';
 import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
+import { getOrInsert } from '../../../core/cache/memoize.ts';
 import type { SiteTraits } from '../../site/traits.ts';
 import { clientCertificate, environmentModules } from './environment-module.ts';
 import type { CertificateAuthority } from './managed-node.ts';
@@ -16,11 +18,8 @@ export const NEW_KEY = '-newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes 
 /** Opens the certificate authorities stored in `directory` on this host, which is the head node. */
 export function openAuthority(directory: string, etcdVersion: string, site: SiteTraits): CertificateAuthority {
   const prepared = new Map<string, Promise<void>>();
-  const prepare = (cluster: string): Promise<void> => {
-    const known = prepared.get(cluster) ?? prepareCluster(directory, cluster, etcdVersion, site);
-    prepared.set(cluster, known);
-    return known;
-  };
+  const prepare = (cluster: string): Promise<void> =>
+    getOrInsert(prepared, cluster, () => prepareCluster(directory, cluster, etcdVersion, site));
   return {
     prepare,
     issue: async ({ node, ip, cluster, certificate, key, server }) => {

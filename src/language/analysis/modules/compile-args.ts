@@ -2,13 +2,13 @@
 
 import type { Diagnostic } from '../../../core/diagnostic.ts';
 import { Undefined } from '../../../core/failure.ts';
-import { isRecord } from '../../../core/json.ts';
 import type { Module, ModuleFinding } from '../../../core/module.ts';
 import { ignoredParameters, octalDigits } from '../../../core/parameters/convert.ts';
 import type { Span } from '../../../core/source.ts';
 import type { Machine, Scope } from '../../../core/template.ts';
 import { paramsValidator } from '../../../core/validate.ts';
 import type { Json, Value } from '../../../core/value.ts';
+import { isRecord } from '../../../core/value.ts';
 import { explain, nodeAt, type SchemaViolation } from '../../schemas/schema-errors.ts';
 import { alternativesOf, at, childSchemas, type Schema } from '../../schemas/schema-walk.ts';
 import { entry, type MapNode, type Node, type ScalarNode } from '../../syntax/document.ts';

@@ -1,4 +1,5 @@
 import { posix } from 'node:path';
+import { memoizeByObject } from '../../../core/cache/memoize.ts';
 import type { Module } from '../../../core/module.ts';
 import { reservedModules } from '../../../core/modules/reserved-names.ts';
 import type { Span } from '../../../core/source.ts';
@@ -7,7 +8,6 @@ import { handlerKeywords } from '../../syntax/keywords.ts';
 import { withoutPrefix } from '../../syntax/prefix.ts';
 import type { StepSyntax } from '../../syntax/tree.ts';
 import { loopLookup } from '../../templates/loops.ts';
-import { memoizeByObject } from '../../types/memoize.ts';
 import type { Visitor } from '../include-walker.ts';
 import type { Awaitable } from './awaitable.ts';
 

@@ -1,5 +1,4 @@
-import type { Step } from '../../../core/plan.ts';
-import { sectionsOf } from '../../../core/plan.ts';
+import { stepsOf } from '../../../core/plan.ts';
 import { START_TIMEOUT } from '../../../core/platform/starting.ts';
 import type { Source } from '../../../core/source.ts';
 import { EVERY_NAME, type Template } from '../../../core/template.ts';
@@ -43,11 +42,6 @@ export function warnOfUnused(
 
 /** The vars of a play and of its steps, except those that are passed to roles. */
 function varsIn({ vars, tasks, handlers }: CheckedPlay): readonly (readonly [string, Template])[] {
-  const inside = (steps: readonly Step[]): readonly (readonly [string, Template])[] =>
-    steps.flatMap(step => {
-      if (step.kind === 'include') return [...(step.role ? [] : step.vars), ...inside(step.body)];
-      const nested = step.kind === 'block' ? sectionsOf(step) : [];
-      return [...step.vars, ...inside(nested)];
-    });
-  return [...vars, ...inside(tasks), ...inside(handlers)];
+  const steps = [...stepsOf([...tasks, ...handlers])].filter(step => step.kind !== 'include' || !step.role);
+  return [...vars, ...steps.flatMap(step => [...step.vars])];
 }

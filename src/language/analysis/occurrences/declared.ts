@@ -1,6 +1,6 @@
 import type { Risk } from '../../../core/guard.ts';
+import { orUndefined } from '../../../core/limits/or-undefined.ts';
 import type { Module } from '../../../core/module.ts';
-import { orUndefined } from '../../../core/or-undefined.ts';
 import type { Json } from '../../../core/value.ts';
 
 type Params = Readonly<Record<string, Json>>;

@@ -1,12 +1,12 @@
 import { isDeepStrictEqual } from 'node:util';
+import { memoizeByObject } from '../../../core/cache/memoize.ts';
 import type { Risk } from '../../../core/guard.ts';
-import { mapIn } from '../../../core/json.ts';
 import type { Module } from '../../../core/module.ts';
 import { convertParameters } from '../../../core/parameters/convert.ts';
 import type { Task } from '../../../core/plan.ts';
 import type { Template } from '../../../core/template.ts';
 import type { Json } from '../../../core/value.ts';
-import { memoizeByObject } from '../../types/memoize.ts';
+import { mapIn } from '../../../core/value.ts';
 import { commandsOf, risksOf } from './declared.ts';
 import { hasHole, type StaticNames, staticValue } from './static-values.ts';
 

@@ -1,8 +1,7 @@
-import { mapIn } from '../../../core/json.ts';
+import { memoizeByObject } from '../../../core/cache/memoize.ts';
 import type { Template } from '../../../core/template.ts';
-import { ExactNumber, isList, isMap, type Json, Unknown, type Value } from '../../../core/value.ts';
+import { ExactNumber, isList, isMap, type Json, mapIn, Unknown, type Value } from '../../../core/value.ts';
 import { replaceExpressions } from '../../templates/template.ts';
-import { memoizeByObject } from '../../types/memoize.ts';
 
 /** Looks up the value of a variable in the playbook's text; undefined if it is known only in a run. */
 export type StaticNames = (name: string) => Json | undefined;

@@ -1,3 +1,4 @@
+import { getOrInsert } from '../../../core/cache/memoize.ts';
 import type { Scope } from '../../../core/template.ts';
 import type { Value } from '../../../core/value.ts';
 import type { Body, ParsedTemplate } from '../../syntax/expressions/statements/syntax.ts';
@@ -60,9 +61,7 @@ export class Renderer {
 
   /** Returns the cached renderer for a template that this one includes, imports or extends. */
   #other(template: ParsedTemplate): Renderer {
-    const known = this.#others.get(template) ?? new Renderer(template, this.#compile);
-    this.#others.set(template, known);
-    return known;
+    return getOrInsert(this.#others, template, () => new Renderer(template, this.#compile));
   }
 
   #written(frame: Frame): Frame {

@@ -1,8 +1,7 @@
 import { Failure } from '../../../core/failure.ts';
-import { parseJson } from '../../../core/json.ts';
 import type { Locate } from '../../../core/source.ts';
 import type { Scope } from '../../../core/template.ts';
-import { isList, isMap, Unknown, unknownIn, type Value } from '../../../core/value.ts';
+import { isList, isMap, parseJson, Unknown, unknownIn, type Value } from '../../../core/value.ts';
 import {
   BODY,
   type Body,

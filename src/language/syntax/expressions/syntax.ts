@@ -1,4 +1,4 @@
-import { memoizeByObject } from '../../types/memoize.ts';
+import { memoizeByObject } from '../../../core/cache/memoize.ts';
 
 interface Base {
   /** Offsets in the text that holds the expression; `end` is exclusive. */

@@ -1,7 +1,7 @@
 import { noRisks } from '../../../core/guard.ts';
-import { mapIn } from '../../../core/json.ts';
 import { act } from '../../../core/module.ts';
 import { type Static, Type } from '../../../core/schema.ts';
+import { mapIn } from '../../../core/value.ts';
 import { otherHost } from '../../../etcd/client/client.ts';
 import { numberIn, parseEtcdJson } from '../../../etcd/client/json.ts';
 import { TEST_RESTORE } from '../../../host/scripts/snapshots.ts';

@@ -4,8 +4,8 @@
 
 import type { Advice } from '../../../core/commands/advice.ts';
 import { Failure } from '../../../core/failure.ts';
-import { isRecord, parseJson } from '../../../core/json.ts';
 import { type Static, Type } from '../../../core/schema.ts';
+import { isRecord, parseJson } from '../../../core/value.ts';
 
 export const RECORD_FORMAT = 2;
 

@@ -4,7 +4,7 @@ import type { X509Certificate } from 'node:crypto';
 import { posix } from 'node:path';
 import { parseDocument } from 'yaml';
 import { Failure } from '../../../core/failure.ts';
-import { orUndefined } from '../../../core/or-undefined.ts';
+import { orUndefined } from '../../../core/limits/or-undefined.ts';
 import type { CopiedFiles } from '../../../etcd/client/offsite/open.ts';
 import type { EtcdSettings } from '../../../etcd/model/settings.ts';
 import {

@@ -1,7 +1,7 @@
 // The objects that a scratch API server has returned.
 
-import { mapIn } from '../../../core/json.ts';
-import { orUndefined } from '../../../core/or-undefined.ts';
+import { orUndefined } from '../../../core/limits/or-undefined.ts';
+import { mapIn } from '../../../core/value.ts';
 import { numberIn, parseEtcdJson } from '../../../etcd/client/json.ts';
 import { fieldOf } from '../manifest.ts';
 

@@ -1,4 +1,4 @@
-/** Returns the result of `read`, or undefined if it throws. Use it only if the reason does not matter. */
+/** Returns the result of `read`, or undefined after any error. Use it only if the reason does not matter. */
 export function orUndefined<T>(read: () => T): T | undefined {
   try {
     return read();
