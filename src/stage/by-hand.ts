@@ -1,6 +1,7 @@
 // An administrator's checks and changes with etcdctl and a shell, on any stage.
 import { READ_POD_LOG } from '../host/scripts/static-pod.ts';
-import { type CommandResult, node, type Stage, UNITS } from './stage.ts';
+import type { CommandResult } from '../lab/machine.ts';
+import { node, type Stage, UNITS } from './stage.ts';
 
 /** Thrown if etcd rejects a request. */
 export class Refused extends Error {}

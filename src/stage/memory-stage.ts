@@ -1,6 +1,7 @@
 // Implements the `Stage` test driver on the in-memory cluster.
 
 import type { ErrorReport, RunResult, StampedEvent } from '../core/event.ts';
+import type { CommandResult } from '../lab/machine.ts';
 import { API_SERVER_UNIT } from '../memory-cluster/api-server.ts';
 import { leadingServer, peerUrlOf } from '../memory-cluster/by-hand.ts';
 import type { MemoryCluster } from '../memory-cluster/cluster.ts';
@@ -10,7 +11,7 @@ import { bringBack, emptyDisk, expireCertificateSoon, takeAway } from '../memory
 import type { AtMoment } from '../memory-cluster/process.ts';
 import { exitCode } from '../runner/exit-code.ts';
 import { changesIn } from './changes.ts';
-import { type CommandResult, type Inputs, nodesUpTo, type Stage, type StageRun } from './stage.ts';
+import { type Inputs, nodesUpTo, type Stage, type StageRun } from './stage.ts';
 
 /**
  * The seconds to wait for the platform to settle. This is longer than BCM takes to issue a certificate and start a

@@ -1,16 +1,12 @@
 // The test driver interface that lets the same scenarios and faults run on both the in-memory cluster and the practice
 // cluster.
+
 import type { PlatformName } from '../core/cluster.ts';
 import type { StampedEvent } from '../core/event.ts';
 import type { Json } from '../core/value.ts';
+import type { CommandResult } from '../lab/machine.ts';
 
 export type Inputs = Readonly<Record<string, Json>>;
-
-export interface CommandResult {
-  readonly exitCode: number;
-  readonly stdout: string;
-  readonly stderr: string;
-}
 
 /** How a run or a typed command has ended. */
 export interface RunOutcome {

@@ -1,4 +1,5 @@
 // The results of tests, as text and as JUnit.
+import { countOf } from '../core/units/count-of.ts';
 import { visibleLine, visibleText } from '../core/visible.ts';
 import {
   failureElement,
@@ -36,7 +37,6 @@ const MAX_ROWS = 40;
 const MAX_ASSUMPTIONS = 8;
 
 const indented = (text: string, by: string): string => text.replace(/^(?=.)/gm, by);
-const counted = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? '' : 's'}`;
 const seconds = (ms: number): string => `${(ms / 1000).toFixed(1)} s`;
 
 function timelineText(timeline: readonly TimelineRow[]): string {
@@ -71,7 +71,7 @@ function failureText({ disturbance, problems, timeline, command }: FailedTrial):
 
 export function resultText({ title, trials, durationMs, failures, assumptions, skipped }: TestResult): string {
   if (skipped !== undefined) return `  - ${visibleLine(title)}: skipped, because ${skipped}\n`;
-  const effort = [trials > 1 && counted(trials, 'trial'), seconds(durationMs)].filter(Boolean).join(', ');
+  const effort = [trials > 1 && countOf(trials, 'trial'), seconds(durationMs)].filter(Boolean).join(', ');
   const head = `  ${failures.length > 0 ? '✘' : '✔'} ${visibleLine(title)}  ${effort}\n`;
   // An answer that was never asked for may be the reason why a test fails.
   const shown = assumptions.filter(({ kind }) => failures.length === 0 || kind === 'unused');
@@ -87,7 +87,7 @@ export function summaryText(results: readonly TestResult[]): string {
     `${failed} failed`,
     skipped > 0 && `${skipped} skipped`,
   ];
-  return `${counted(results.length, 'test')}: ${parts.filter(Boolean).join(', ')}\n`;
+  return `${countOf(results.length, 'test')}: ${parts.filter(Boolean).join(', ')}\n`;
 }
 
 export function resultsAsJunit(results: readonly TestResult[]): string {

@@ -1,13 +1,12 @@
 import { orNothing } from '../../core/limits/or-nothing.ts';
-import { LIMITS } from '../../core/limits/site-limits.ts';
 import { mapIn } from '../../core/value.ts';
-import { readCommand } from '../../host/read-command.ts';
 import type { Cluster, Member, MemberStatus } from '../model/cluster.ts';
 import type { ValueOrReason } from '../model/value-or-reason.ts';
 import type { Client } from './client.ts';
-import { curlArgv, describeFailure, lastLine } from './client.ts';
+import { describeFailure, lastLine } from './client.ts';
 import { numberIn, parseEtcdJson, textIn } from './json.ts';
 import { readStatus } from './reads.ts';
+import { readPage } from './status-pages.ts';
 
 /** How far a learner is behind the leader, and whether it is alive, at one moment. */
 export interface LearnerProgress {
@@ -101,9 +100,7 @@ export async function readRaftProgress(
   member: Member,
 ): Promise<ValueOrReason<RaftProgress>> {
   try {
-    const out = await client.probe.read(
-      readCommand(curlArgv(client, leader.clientUrls[0], 'debug/vars'), { timeoutMs: LIMITS.read.ms }),
-    );
+    const out = await readPage(client, leader.clientUrls[0], 'debug/vars');
     if (out.code !== 0) return { why: lastLine(out.stderr) };
     const raft = mapIn(mapIn(parseEtcdJson(out.stdout))['raft.status']);
     const progress = mapIn(mapIn(raft.progress)[member.id]);
@@ -124,9 +121,7 @@ export async function readRaftProgress(
  */
 async function readConnected(client: Client, leader: Member, learner: Member): Promise<boolean | undefined> {
   return await orNothing(async () => {
-    const out = await client.probe.read(
-      readCommand(curlArgv(client, leader.clientUrls[0], 'metrics'), { timeoutMs: LIMITS.read.ms }),
-    );
+    const out = await readPage(client, leader.clientUrls[0], 'metrics');
     const peers = out.stdout.matchAll(/^etcd_network_active_peers\{[^}]*Remote="(\w+)"[^}]*\} (\d+)/gm);
     const learnerMetric = [...peers].find(([, id]) => id === learner.id);
     return learnerMetric && learnerMetric[2] !== '0';

@@ -1,15 +1,14 @@
-import { LIMITS } from '../../core/limits/site-limits.ts';
 import { mapIn } from '../../core/value.ts';
-import { readCommand } from '../../host/read-command.ts';
 import type { ObservedMember } from '../model/cluster.ts';
 import { metricIn } from '../model/metric.ts';
 import type { ValueOrReason } from '../model/value-or-reason.ts';
 import type { Client } from './client.ts';
-import { curlArgv, describeFailure, lastLine, otherHost, readEtcdctl } from './client.ts';
+import { describeFailure, lastLine, otherHost, readEtcdctl } from './client.ts';
 import { nodeOf } from './find-member.ts';
 import { listIn, numberIn, parseEtcdJson } from './json.ts';
 import { LOCK_KEY } from './lock/key.ts';
 import { readSettings } from './read-settings.ts';
+import { readPage } from './status-pages.ts';
 
 /** The space that a member's database uses, in bytes. */
 export interface Space {
@@ -27,9 +26,7 @@ export interface Space {
 /** Reads the sizes from the member's metrics, because `endpoint status` reports the quota only from 3.6 on. */
 export async function readSpace(client: Client, member: ObservedMember): Promise<ValueOrReason<Space>> {
   try {
-    const out = await client.probe.read(
-      readCommand(curlArgv(client, member.clientUrls[0], 'metrics'), { timeoutMs: LIMITS.read.ms }),
-    );
+    const out = await readPage(client, member.clientUrls[0], 'metrics');
     if (out.code !== 0) return (await spaceBySettings(client, member)) ?? { why: lastLine(out.stderr) };
     return spaceIn(out.stdout);
   } catch (error) {

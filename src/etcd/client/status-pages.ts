@@ -1,3 +1,4 @@
+import type { Out } from '../../core/host.ts';
 import { LIMITS } from '../../core/limits/site-limits.ts';
 import { mapIn } from '../../core/value.ts';
 import { readCommand } from '../../host/read-command.ts';
@@ -13,8 +14,7 @@ export async function readStatusPages(
   client: Client,
   url: string,
 ): Promise<Omit<MemberStatus, 'clusterId'> | undefined> {
-  const read = async (page: 'debug/vars' | 'metrics'): Promise<string> =>
-    (await client.probe.read(readCommand(curlArgv(client, url, page), { timeoutMs: LIMITS.read.ms }))).stdout;
+  const read = async (page: 'debug/vars' | 'metrics'): Promise<string> => (await readPage(client, url, page)).stdout;
   const [variables, metrics] = await Promise.all([read('debug/vars'), read('metrics')]);
   const raft = mapIn(mapIn(parseEtcdJson(variables))['raft.status']);
   const version = /^etcd_server_version\{server_version="([^"\n]+)"\}/m.exec(metrics)?.[1];
@@ -34,4 +34,9 @@ export async function readStatusPages(
     raftIndex: numberIn(raft.commit),
     raftAppliedIndex: numberIn(raft.applied),
   };
+}
+
+/** Fetches an HTTP page from a member. The caller must check the exit status. */
+export function readPage(client: Client, url: string | undefined, page: 'debug/vars' | 'metrics'): Promise<Out> {
+  return client.probe.read(readCommand(curlArgv(client, url, page), { timeoutMs: LIMITS.read.ms }));
 }

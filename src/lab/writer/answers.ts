@@ -1,13 +1,13 @@
 // Parses the responses of etcd's JSON gateway. A value with an unexpected shape becomes undefined.
 
-const record = (value: unknown): Readonly<Record<string, unknown>> =>
-  typeof value === 'object' && value !== null ? { ...value } : {};
+import { mapIn } from '../../core/value.ts';
+
 const list = (value: unknown): readonly unknown[] => (Array.isArray(value) ? value : []);
 const text = (value: unknown): string | undefined => (typeof value === 'string' ? value : undefined);
 
 /** Returns the revision in a response's header. */
 export function revisionOf(body: unknown): string | undefined {
-  return text(record(record(body).header).revision);
+  return text(mapIn(mapIn(body).header).revision);
 }
 
 export interface Voter {
@@ -17,8 +17,8 @@ export interface Voter {
 
 /** Extracts the started voters from a member list response. */
 export function votersOf(body: unknown): Voter[] {
-  return list(record(body).members).flatMap(entry => {
-    const member = record(entry);
+  return list(mapIn(body).members).flatMap(entry => {
+    const member = mapIn(entry);
     const name = text(member.name);
     const endpoint = text(list(member.clientURLs)[0]);
     return member.isLearner === true || name === undefined || endpoint === undefined ? [] : [{ name, endpoint }];
@@ -32,17 +32,17 @@ export interface StoredKey {
 }
 
 export function keysOf(body: unknown): { readonly keys: readonly StoredKey[]; readonly more: boolean } {
-  const keys = list(record(body).kvs).flatMap(entry => {
-    const stored = record(entry);
+  const keys = list(mapIn(body).kvs).flatMap(entry => {
+    const stored = mapIn(entry);
     const base64Key = text(stored.key);
     const revision = text(stored.mod_revision);
     return base64Key === undefined || revision === undefined ? [] : [{ base64Key, revision }];
   });
-  return { keys, more: record(body).more === true };
+  return { keys, more: mapIn(body).more === true };
 }
 
 /** Extracts the hash and the compaction revision from the output of `etcdctl endpoint hashkv`. */
 export function hashOf(body: unknown): string | undefined {
-  const { hash, compact_revision: compacted } = record(record(list(body)[0]).HashKV);
+  const { hash, compact_revision: compacted } = mapIn(mapIn(list(body)[0]).HashKV);
   return typeof hash === 'number' ? `${hash} since ${typeof compacted === 'number' ? compacted : 0}` : undefined;
 }

@@ -107,7 +107,7 @@ export const isPrivate = (network: IpNetwork): boolean =>
 
 /** Merges networks into the shortest list that covers the same addresses. */
 export function mergeNetworks(networks: readonly IpNetwork[]): readonly IpNetwork[] {
-  const all = networks.map(wholeNetwork).toSorted((a, b) => a.version - b.version || (a.address < b.address ? -1 : 1));
+  const all = networks.map(wholeNetwork);
   const kept: IpNetwork[] = [];
   for (const next of all.toSorted(
     (a, b) => a.version - b.version || (a.address < b.address ? -1 : a.address > b.address ? 1 : a.prefix - b.prefix),

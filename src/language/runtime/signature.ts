@@ -92,3 +92,11 @@ export interface MethodSpec extends Documented {
   readonly returns: (input: Type, argument: ArgumentTypes) => Type;
   apply(call: Call): Value;
 }
+
+/** A parameter that is given only by name, and has a default. */
+export const option = (name: string, type: Type, usual: Value): ParameterSpec => ({
+  name,
+  type,
+  default: usual,
+  byNameOnly: true,
+});

@@ -1,5 +1,5 @@
 import { memoizeByObject } from '../../core/cache/memoize.ts';
-import { isRecord } from '../../core/value.ts';
+import { isRecord, type Json } from '../../core/value.ts';
 import {
   anything,
   booleanType,
@@ -7,17 +7,17 @@ import {
   listOf,
   nullType,
   numberType,
-  oneOf,
   type Property,
   stringType,
   type Type,
+  typeOfValue,
   union,
 } from './types.ts';
 
 /** The JSON Schema keywords that affect the inferred type. */
 interface Schema {
   readonly type?: unknown;
-  readonly const?: unknown;
+  readonly const?: Json;
   readonly enum?: unknown;
   readonly anyOf?: unknown;
   readonly oneOf?: unknown;
@@ -67,15 +67,8 @@ function typeOf(schema: Schema): Type {
   }
 }
 
-function ofConstants(values: readonly unknown[]): Type {
-  return union(
-    ...values.map(value => {
-      if (typeof value === 'string') return oneOf(value);
-      if (typeof value === 'boolean') return booleanType;
-      if (typeof value === 'number') return Number.isInteger(value) ? integerType : numberType;
-      return value === null ? nullType : anything;
-    }),
-  );
+function ofConstants(values: readonly Json[]): Type {
+  return union(...values.map(value => (typeof value === 'object' && value !== null ? anything : typeOfValue(value))));
 }
 
 function itemsOf(schema: Schema): Type {

@@ -1,3 +1,4 @@
+import { countOf } from '../../core/units/count-of.ts';
 import type { Counts } from '../report.ts';
 
 /**
@@ -13,8 +14,8 @@ export function summaryText(files: number, passedOver: number, counts: Counts): 
   ] as const;
   const suppressed = more.flatMap(([count, what]) => (count === 0 ? [] : [`${count} ${what}`]));
   const skipped =
-    passedOver === 0 ? '' : `; ${counted(passedOver, 'other YAML file')} skipped (--format json lists them)`;
-  return `${counted(files, 'file')} checked: ${[counted(errors, 'error'), counted(warnings, 'warning'), ...suppressed].join(', ')}${skipped}`;
+    passedOver === 0 ? '' : `; ${countOf(passedOver, 'other YAML file')} skipped (--format json lists them)`;
+  return `${countOf(files, 'file')} checked: ${[countOf(errors, 'error'), countOf(warnings, 'warning'), ...suppressed].join(', ')}${skipped}`;
 }
 
 /** Returns a message if there are more warnings than allowed. */
@@ -26,7 +27,5 @@ export function excessWarningsText({ warnings, exempt }: Counts, maxWarnings: nu
 /** Returns a message if there is a warning limit and some warnings are exempt from it. */
 export function exemptWarningsText({ exempt }: Counts, maxWarnings: number | undefined): string | undefined {
   if (maxWarnings === undefined || exempt === 0) return undefined;
-  return `the baseline is older than the rules, so the limit leaves out ${counted(exempt, 'warning')} until you run \`quorate lint --write-baseline\``;
+  return `the baseline is older than the rules, so the limit leaves out ${countOf(exempt, 'warning')} until you run \`quorate lint --write-baseline\``;
 }
-
-const counted = (count: number, what: string): string => `${count} ${what}${count === 1 ? '' : 's'}`;

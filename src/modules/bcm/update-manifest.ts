@@ -5,6 +5,7 @@ import type { NextRun } from '../../core/commands/next-command.ts';
 import { Failure } from '../../core/failure.ts';
 import type { Host, Probe } from '../../core/host.ts';
 import { shellCommand } from '../../core/manual-steps.ts';
+import { readText } from '../../host/read-file.ts';
 import { MANIFEST } from '../../host/scripts/find-api-server.ts';
 import { waitUntil } from '../../host/wait.ts';
 import { runKubeadmManage } from '../../platforms/bcm/kubeadm-manage.ts';
@@ -140,11 +141,6 @@ async function readManifest(probe: Probe): Promise<string> {
   throw new Failure('task-failed', `the API server on ${probe.name} is stopped: there is no ${MANIFEST}`, {
     choices: [{ purpose: 'To start it', command: { playbook: 'start-api-servers' } }],
   });
-}
-
-async function readText(probe: Probe, path: string): Promise<string | undefined> {
-  const bytes = await probe.readFile(path);
-  return bytes && new TextDecoder().decode(bytes);
 }
 
 const writeText = (host: Host, path: string, text: string): Promise<void> =>

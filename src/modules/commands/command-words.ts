@@ -1,4 +1,5 @@
 import { splitLine } from '../../core/ansible/shell-words.ts';
+import { Failure } from '../../core/failure.ts';
 
 /** Operators that have a meaning only in a shell. */
 const SHELL_WORD = /^(\||\|\||&|&&|;|<|>|>>|2>|2>&1|&>)$/;
@@ -19,4 +20,11 @@ export function shellWord(line: string): string | undefined {
   const withoutExpressions = line.replace(/\{%(?:(?!\{%)[^%]){0,999}%\}|\{\{(?:(?!\{\{)[^}]){0,999}\}\}/g, '_');
   const unquoted = withoutExpressions.replace(/\\[\s\S]|'[^']*'|"(?:\\[\s\S]|[^"\\])*"/g, '_');
   return unquoted.split(/\s+/).find(word => SHELL_WORD.test(word));
+}
+
+/** Like `splitWords`, but throws Failure `invalid-value`. */
+export function requireWords(line: string): readonly string[] {
+  const split = splitWords(line);
+  if ('problem' in split) throw new Failure('invalid-value', `the command line cannot be split: ${split.problem}`);
+  return split.words;
 }

@@ -19,7 +19,7 @@ import {
   whyNotStarted,
 } from './command-result.ts';
 import { commandRisks } from './command-risks.ts';
-import { shellWord, splitWords } from './command-words.ts';
+import { requireWords, shellWord, splitWords } from './command-words.ts';
 
 const params = Type.Object(
   {
@@ -258,9 +258,7 @@ function wordsOf({ cmd, argv }: Params): readonly string[] {
   if (argv !== undefined && cmd !== undefined) throw new Failure('invalid-value', 'command takes either cmd or argv');
   if (argv !== undefined) return argv;
   if (cmd === undefined) throw new Failure('missing-parameter', 'command needs cmd or argv');
-  const split = splitWords(cmd);
-  if ('problem' in split) throw new Failure('invalid-value', `the command line cannot be split: ${split.problem}`);
-  return split.words;
+  return requireWords(cmd);
 }
 
 /**

@@ -10,7 +10,7 @@ import { DECRYPT } from '../common/common-params.ts';
 import { command } from './command.ts';
 import { reportedAs } from './command-result.ts';
 import { commandRisks } from './command-risks.ts';
-import { splitWords } from './command-words.ts';
+import { requireWords, splitWords } from './command-words.ts';
 
 const {
   cmd: _line,
@@ -85,7 +85,7 @@ export const script = act<typeof params, typeof command.returns>({
   },
   async done(probe, given) {
     const result = await command.done?.(probe, asCommand(given, probe.files));
-    return result && { ...result, cmd: [...wordsOf(given)], skipped: true };
+    return result && { ...result, cmd: [...requireWords(given.cmd)], skipped: true };
   },
   heldBack: given => ('creates' in given || 'removes' in given ? { changed: true, msg: '' } : {}),
   risks(given, host, files, environment): readonly Risk[] {
@@ -94,7 +94,7 @@ export const script = act<typeof params, typeof command.returns>({
   },
   isOneJob: true, // A resume finds the outcome in the host's record of the command.
   async apply(host, given) {
-    const words = wordsOf(given);
+    const words = requireWords(given.cmd);
     return await reportedAs([...words], words[0], async () => await command.apply(host, asCommand(given, host.files)));
   },
 });
@@ -102,15 +102,9 @@ export const script = act<typeof params, typeof command.returns>({
 function asCommand(given: Params, files: LocalFiles): Readonly<Record<string, Json>> {
   const { cmd: _cmd, decrypt: _decrypt, executable, ...rest } = given;
   const text = textOf(fileOf(given, files));
-  const [, ...args] = wordsOf(given);
+  const [, ...args] = requireWords(given.cmd);
   const interpreter = executable === undefined ? interpreterIn(text) : executable.trim().split(/\s+/);
   return { ...rest, argv: [...interpreter, INPUT_FILE, ...args], stdin: text, stdin_add_newline: true };
-}
-
-function wordsOf({ cmd }: Params): readonly string[] {
-  const split = splitWords(cmd);
-  if ('problem' in split) throw new Failure('invalid-value', `the command line cannot be split: ${split.problem}`);
-  return split.words;
 }
 
 function fileOf({ cmd }: Params, files: LocalFiles): LocalFile {

@@ -111,7 +111,7 @@ function isOfType(type: string, value: Json): boolean {
     case 'float':
       return typeof value === 'number' || (isText && value.trim() !== '' && Number.isFinite(Number(value)));
     case 'bool':
-      return typeof value === 'boolean' || /^(y|yes|on|1|true|t|n|no|off|0|false|f)$/i.test(String(value));
+      return parseAnsibleBoolean(value) !== undefined;
     case 'list':
       return Array.isArray(value) || isText || typeof value === 'number';
     case 'dict':

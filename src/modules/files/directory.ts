@@ -23,6 +23,7 @@ import {
 } from '../common/retention.ts';
 import { runChecked } from '../common/run-checked.ts';
 import { isEtcdUnit, serviceNamed, stillRunning } from '../common/services.ts';
+import { permissionCommands } from './file-permissions.ts';
 
 const params = Type.Object(
   {
@@ -173,15 +174,7 @@ export const directory = converge<typeof params, typeof returns, DirectoryState>
     }
     const series = { keep: given.keep, prefix: '', fresh: movedTo, holds: 'directories' } as const;
     const retention = movedTo === '' ? NOTHING_DELETED : await applyRetention(host, series);
-    if (given.owner !== undefined || given.group !== undefined) {
-      await runChecked(host, [
-        'chown',
-        `${given.owner ?? ''}${given.group === undefined ? '' : `:${given.group}`}`,
-        '--',
-        path,
-      ]);
-    }
-    if (given.mode !== undefined) await runChecked(host, ['chmod', given.mode, '--', path]);
+    for (const command of permissionCommands([path], given)) await runChecked(host, command);
     return { moved_to: movedTo, ...retention };
   },
   byHand(given, { host }, found) {

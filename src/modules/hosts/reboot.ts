@@ -6,7 +6,7 @@ import { bootOf } from '../../host/boot.ts';
 import { pause } from '../../host/retry.ts';
 import { readCommandLine } from '../../host/shell-analysis/read-command-line.ts';
 import { commandRisks } from '../commands/command-risks.ts';
-import { splitWords } from '../commands/command-words.ts';
+import { requireWords } from '../commands/command-words.ts';
 import { untilReachable } from './wait_for_connection.ts';
 
 const SLEEP_S = 2;
@@ -59,10 +59,10 @@ export const reboot = act({
     const startedMs = host.clock.now();
     const before = await bootOf(host);
     if (pre_reboot_delay > 0) await pause(host, pre_reboot_delay * 1000);
-    await restart(host, wordsOf(reboot_command));
+    await restart(host, requireWords(reboot_command));
     await untilReachable(host, { timeoutS: reboot_timeout, sleepS: SLEEP_S }, async () => {
       if ((await bootOf(host)) === before) return false;
-      return (await host.run(wordsOf(test_command))).code === 0;
+      return (await host.run(requireWords(test_command))).code === 0;
     });
     if (post_reboot_delay > 0) await pause(host, post_reboot_delay * 1000);
     return { rebooted: true, elapsed: (host.clock.now() - startedMs) / 1000 };
@@ -78,10 +78,4 @@ async function restart(host: Host, words: readonly string[]): Promise<void> {
   } catch (error) {
     if (!(error instanceof AnswerLost || error instanceof Unreachable)) throw error;
   }
-}
-
-function wordsOf(line: string): readonly string[] {
-  const split = splitWords(line);
-  if ('problem' in split) throw new Failure('invalid-value', `the command line cannot be split: ${split.problem}`);
-  return split.words;
 }

@@ -1,10 +1,11 @@
 // Finds the program and the files of a host's API server, which sees other paths if it runs in a container.
+
 import type { Probe } from '../../core/host.ts';
 import { readCommand } from '../../host/read-command.ts';
 import { readText } from '../../host/read-file.ts';
 import { MANIFEST, STOPPED_MANIFEST } from '../../host/scripts/find-api-server.ts';
 import { FIND_IMAGE_PROGRAM } from '../../host/scripts/static-pod.ts';
-import { type Pod, parsePod } from '../kubeadm/manifest.ts';
+import { type Pod, parsePod, pathOnHost } from '../kubeadm/manifest.ts';
 import type { ApiServer } from './api-server.ts';
 
 async function readPod(host: Probe, { runsAs, isEnabled }: ApiServer): Promise<Pod | undefined> {
@@ -13,16 +14,10 @@ async function readPod(host: Probe, { runsAs, isEnabled }: ApiServer): Promise<P
   return parsePod({ path, text: (await readText(host, path)) ?? '' });
 }
 
-/** Returns the path on the host of a file that a pod sees at `path`. */
-export function pathOnHost(pod: Pod | undefined, path: string): string {
-  const mount = pod?.mounts.find(({ inContainer }) => `${path}/`.startsWith(inContainer.replace(/\/?$/, '/')));
-  return mount ? mount.onHost.replace(/\/$/, '') + path.slice(mount.inContainer.replace(/\/$/, '').length) : path;
-}
-
 /** Returns the host's file with the keys for encryption at rest, or undefined if the API server uses none. */
 export async function findEncryptionConfig(host: Probe, server: ApiServer): Promise<string | undefined> {
   const path = server.options.get('encryption-provider-config');
-  return path && pathOnHost(await readPod(host, server), path);
+  return path && pathOnHost(path, (await readPod(host, server))?.mounts ?? []);
 }
 
 /** Returns a path at which the host can run the API server's program, or undefined if there is none. */

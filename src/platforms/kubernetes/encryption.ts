@@ -1,12 +1,12 @@
 // Compares the keys with which Secrets are encrypted at rest with those that are at hand, by provider and name.
-import { parseDocument } from 'yaml';
+
 import type { Probe } from '../../core/host.ts';
 import { orNothing } from '../../core/limits/or-nothing.ts';
 import { otherHost } from '../../etcd/client/client.ts';
 import { readText } from '../../host/read-file.ts';
 import { readApiServer } from './api-server.ts';
 import { findEncryptionConfig } from './api-server-files.ts';
-import { fieldOf, listAt } from './manifest.ts';
+import { fieldOf, listAt, parseValidYaml } from './manifest.ts';
 
 /** Converts the beginning of a stored value, such as `k8s:enc:aescbc:v1:key1:`, to `aescbc key1`. */
 export function keyInPrefix(prefix: string): string | undefined {
@@ -17,8 +17,7 @@ export function keyInPrefix(prefix: string): string | undefined {
 /** Lists the keys of an `EncryptionConfiguration` in the same form. Any other text has none. */
 export function keysInConfig(text: string): readonly string[] {
   if (!text.includes('EncryptionConfig')) return [];
-  const document = parseDocument(text);
-  const resources = listAt(document.errors.length === 0 ? document.toJS() : undefined, 'resources');
+  const resources = listAt(parseValidYaml(text), 'resources');
   const providers = resources.flatMap(one => listAt(one, 'providers')).flatMap(one => Object.entries(one ?? {}));
   return providers.flatMap(([provider, settings]) =>
     (provider === 'kms' ? [settings] : listAt(settings, 'keys')).map(key => `${provider} ${fieldOf(key, 'name')}`),

@@ -1,6 +1,8 @@
 // Edits and compares the manifest of an API server's static pod. Sites edit it by hand, and kubeadm discards those
 // edits when it regenerates the file.
+
 import { parseDocument } from 'yaml';
+import { memoize } from '../../core/cache/memoize.ts';
 
 /** The way in which kubeadm formats YAML, so that an edit changes no other line. */
 export const MANIFEST_STYLE = { indentSeq: false, lineWidth: 0 } as const;
@@ -26,14 +28,12 @@ interface Setting {
 }
 
 /** A wait reads the same few manifests again and again, and parsing one costs more than all else that it does. */
-const specs = new Map<string, unknown>();
+const specOf = memoize(manifest => fieldOf(parseValidYaml(manifest), 'spec'));
 
-function specOf(manifest: string): unknown {
-  if (!specs.has(manifest)) {
-    const document = parseDocument(manifest);
-    specs.set(manifest, fieldOf(document.errors.length === 0 ? document.toJS() : undefined, 'spec'));
-  }
-  return specs.get(manifest);
+/** Returns undefined if the text is not valid YAML. */
+export function parseValidYaml(text: string): unknown {
+  const document = parseDocument(text);
+  return document.errors.length === 0 ? document.toJS() : undefined;
 }
 
 /** Returns the values of a manifest's options, by their names with the leading dashes. */

@@ -1,10 +1,9 @@
 // Drives a practice cluster as a user does: with `quorate lab`, and with commands on its hosts.
 import { runIn } from '../../lab/hosts.ts';
-import type { Machine } from '../../lab/machine.ts';
+import type { CommandResult, Machine } from '../../lab/machine.ts';
 import { type LabPaths, labPaths } from '../../lab/paths.ts';
 import { LabProblem } from '../../lab/problem.ts';
 import { hostOf, mustReadRecord } from '../../lab/record.ts';
-import type { CommandResult } from '../stage.ts';
 
 export interface LabDriver {
   readonly name: string;

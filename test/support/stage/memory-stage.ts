@@ -1,7 +1,8 @@
+import type { CommandResult } from '../../../src/lab/machine.ts';
 import { leadingServer } from '../../../src/memory-cluster/by-hand.ts';
 import type { MemoryCluster } from '../../../src/memory-cluster/cluster.ts';
 import { memoryStage as basicStage, type RunOn } from '../../../src/stage/memory-stage.ts';
-import type { CommandResult, RunOutcome } from '../../../src/stage/stage.ts';
+import type { RunOutcome } from '../../../src/stage/stage.ts';
 import { statusOn } from '../memory-cluster/status.ts';
 import type { Stage } from './stage.ts';
 

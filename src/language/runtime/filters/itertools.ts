@@ -106,10 +106,7 @@ function othersOf(call: Call): readonly (readonly Value[])[] {
 function product(call: Call): Value {
   const lists = [call.items(), ...othersOf(call)];
   if (lists.reduce((sum, list) => sum * list.length, 1) > MAX_LENGTH) throw listTooLong();
-  return lists.reduce<readonly (readonly Value[])[]>(
-    (chosen, list) => chosen.flatMap(before => list.map(item => [...before, item])),
-    [[]],
-  );
+  return cartesianProduct(lists);
 }
 
 function chosen(items: readonly Value[], size: number, ordered: boolean): readonly (readonly Value[])[] {
@@ -380,3 +377,10 @@ export const itertoolsFilters: readonly FilterSpec[] = [
     },
   },
 ];
+
+export function cartesianProduct(lists: readonly (readonly Value[])[]): readonly Value[] {
+  return lists.reduce<readonly (readonly Value[])[]>(
+    (rows, list) => rows.flatMap(row => list.map(item => [...row, item])),
+    [[]],
+  );
+}

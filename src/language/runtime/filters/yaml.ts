@@ -1,16 +1,7 @@
 import { parseAllDocuments, visit, YAMLParseError } from 'yaml';
 import { whyUnreadable } from '../../../core/limits/unreadable.ts';
 import { ExactNumber, isList, isMap, mapFrom, type Value } from '../../../core/value.ts';
-import {
-  anyList,
-  anything,
-  booleanType,
-  integerType,
-  nullType,
-  stringType,
-  type Type,
-  union,
-} from '../../types/types.ts';
+import { anyList, anything, booleanType, integerType, nullType, stringType, union } from '../../types/types.ts';
 import type { Call } from '../call.ts';
 import { MAX_LENGTH, textTooLong } from '../limits.ts';
 import { floatOf, integerOf } from '../numbers.ts';
@@ -18,15 +9,10 @@ import { OperandError } from '../operand-error.ts';
 import { booleanWord, plainNumber } from '../python/plain-scalars.ts';
 import { pythonYaml } from '../python/yaml.ts';
 import type { FilterSpec, ParameterSpec } from '../signature.ts';
+import { option } from '../signature.ts';
 import { kindOf } from '../text.ts';
 import { MAX_JSON_DEPTH } from './json.ts';
 
-const option = (name: string, type: Type, usual: Value): ParameterSpec => ({
-  name,
-  type,
-  default: usual,
-  byNameOnly: true,
-});
 /** The options that PyYAML accepts. */
 const options: readonly ParameterSpec[] = [
   option('width', integerType, 80),

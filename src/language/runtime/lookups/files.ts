@@ -12,10 +12,11 @@ import { NotFound, OperandError } from '../operand-error.ts';
 import { matchWithTimeout, readPattern } from '../pattern.ts';
 import { readLiteral } from '../python/literal.ts';
 import { readPairs } from '../python/pairs.ts';
+import { option } from '../signature.ts';
 import { templateNames } from '../template-names.ts';
 import { pythonText } from '../text.ts';
 import { decryptVault, isVaulted } from '../vault.ts';
-import { type LookupSpec, option, textTerms } from './lookup.ts';
+import { type LookupSpec, textTerms } from './lookup.ts';
 import { firstFoundFolders, lookupPaths, searchedFolders } from './lookup-paths.ts';
 
 const notFound = (

@@ -1,20 +1,15 @@
 import { entriesOf, isList, isMap, type Value } from '../../../core/value.ts';
 import { anything, booleanType } from '../../types/types.ts';
 import type { Call } from '../call.ts';
+import { cartesianProduct } from '../filters/itertools.ts';
 import { randomFor } from '../filters/random.ts';
 import { OperandError } from '../operand-error.ts';
+import { option } from '../signature.ts';
 import { kindOf } from '../text.ts';
-import { flatTerms, type LookupSpec, option } from './lookup.ts';
+import { flatTerms, type LookupSpec } from './lookup.ts';
 import { sequence } from './sequence.ts';
 
 const listsIn = (call: Call): readonly (readonly Value[])[] => call.rest().map(term => (isList(term) ? term : [term]));
-
-function product(lists: readonly (readonly Value[])[]): readonly Value[] {
-  return lists.reduce<readonly (readonly Value[])[]>(
-    (rows, list) => rows.flatMap(row => list.map(item => [...row, item])),
-    [[]],
-  );
-}
 
 function subelements(call: Call): readonly Value[] {
   const [items = null, path = null, flags = null] = call.rest();
@@ -77,7 +72,7 @@ export const listLookups: readonly LookupSpec[] = [
     example: "query('nested', ['a', 'b'], [1, 2])  →  [['a', 1], ['a', 2], ['b', 1], ['b', 2]]",
     find: call => {
       if (call.rest().length === 0) throw refused('nested', 'requires at least one element in the nested list');
-      return product(listsIn(call)).map(row => (isList(row) ? row.flat() : row));
+      return cartesianProduct(listsIn(call)).map(row => (isList(row) ? row.flat() : row));
     },
   },
   {

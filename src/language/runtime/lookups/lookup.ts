@@ -26,13 +26,6 @@ export interface LookupSpec {
   find(call: Call): readonly Slot[] | ValueMap;
 }
 
-export const option = (name: string, type: ParameterSpec['type'], usual: Value): ParameterSpec => ({
-  name,
-  type,
-  default: usual,
-  byNameOnly: true,
-});
-
 /** Returns the terms, flattened one level. */
 export const flatTerms = (call: Call): readonly Value[] =>
   call.rest().flatMap(term => (Array.isArray(term) ? term : [term]));

@@ -3,8 +3,9 @@ import { anyMap, anything, booleanType } from '../../types/types.ts';
 import type { Call } from '../call.ts';
 import type { Slot } from '../missing.ts';
 import { OperandError } from '../operand-error.ts';
+import { option } from '../signature.ts';
 import { pythonText } from '../text.ts';
-import { flatTerms, type LookupSpec, option, textTerms } from './lookup.ts';
+import { flatTerms, type LookupSpec, textTerms } from './lookup.ts';
 import { besidePlaybook } from './lookup-paths.ts';
 import { password } from './password.ts';
 

@@ -4,9 +4,8 @@ import { stringify } from 'yaml';
 import type { CopiedFile, CopiedFiles } from '../../../etcd/client/offsite/open.ts';
 import { compareVersions } from '../../../etcd/model/version.ts';
 import { ETCD_MANIFEST, MANIFESTS } from '../../../host/scripts/static-pod.ts';
-import { pathOnHost } from '../../kubernetes/api-server-files.ts';
 import { hostOfUrl, rename } from '../../systemd/renaming.ts';
-import { parsePod, withFlags } from '../manifest.ts';
+import { parsePod, pathOnHost, withFlags } from '../manifest.ts';
 import { flagOf, IRREPLACEABLE_FILES, KUBELET_CONFIG, type OldNode, PKI } from './old-node.ts';
 
 export interface NewNode {
@@ -38,7 +37,10 @@ export function wordsInManifests(old: OldNode): readonly { readonly word: string
   return [...old.files].flatMap(([path, { bytes }]) => {
     const pod = isManifest(path) ? parsePod({ path, text: bytes.toString() }) : undefined;
     const words = pod?.launch.words.map(({ value }) => value) ?? [];
-    return words.map(word => ({ word, path: realPathOf(old, pathOnHost(pod, word.replace(/^--[\w-]+=/, ''))) }));
+    return words.map(word => ({
+      word,
+      path: realPathOf(old, pathOnHost(word.replace(/^--[\w-]+=/, ''), pod?.mounts ?? [])),
+    }));
   });
 }
 
