@@ -53,10 +53,11 @@ test.each(all)('%s passes its assertions with quorate', async playbook => {
   expect(printed).not.toContain('other-meaning');
 });
 
-test.skipIf(lacksAnsible)('ansible-core 2.14 parses JSON in a variable, and 2.20 keeps a duration', async () => {
-  const passes = async (playbook: string) => !(await inFolder(ANSIBLE_PLAYBOOK, [playbook, '-i', 'hosts.ini'])).failed;
+test.skipIf(lacksAnsible)('ansible-core 2.14 parses JSON in a variable, and 2.20 keeps the string', async () => {
+  const { failed, all: printed } = await inFolder(ANSIBLE_PLAYBOOK, ['json-string.yml', '-i', 'hosts.ini']);
+  const hasKeptString = printed.includes('"assertion": "nodes | length == 2"');
   const isNew = await isNewAnsible();
-  expect([await passes('json-string.yml'), await passes('stored-duration.yml')]).toEqual([!isNew, isNew]);
+  expect({ failed, hasKeptString }, printed).toEqual({ failed: isNew, hasKeptString: isNew });
 });
 
 test('JSON in a variable stays a string, with a notice', async () => {
