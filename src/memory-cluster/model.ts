@@ -172,10 +172,6 @@ export interface MemoryPlatform {
   install(cluster: MemoryCluster): void;
   /** The data directory that a member on this host has or would get. */
   dataDirectory(machine: Machine): string;
-  /**
-   * Returns the nodes on which the platform is currently configured to run etcd. Only BCM lists learners separately.
-   */
-  configured(cluster: MemoryCluster): { members: readonly string[]; learners: readonly string[] };
   /** The inventory that quorate would read now. */
   inventory(cluster: MemoryCluster): Inventory;
   /**
@@ -189,8 +185,6 @@ export interface MemoryPlatform {
 
   /** Starts etcd on the node of a learner that was added. */
   startLearner(cluster: MemoryCluster, machine: Machine): Promise<void>;
-  /** Configures the node of a promoted learner like those of the other voters. */
-  finishJoining(cluster: MemoryCluster, machine: Machine): Promise<void>;
   /** Tells the platform to stop running etcd on the node. */
   retire(cluster: MemoryCluster, machine: Machine): Promise<void>;
   /** Makes the platform run etcd on the node again, undoing `retire`. */

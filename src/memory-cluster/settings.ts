@@ -1,5 +1,7 @@
 // Simulates how etcd reads its flags, variables and configuration file, and where it keeps its data.
+
 import { parse } from 'yaml';
+import { memoize } from '../core/cache/memoize.ts';
 import { normalValue } from '../etcd/model/flags.ts';
 import type { Data, InitialCluster } from './database.ts';
 import type { Disk } from './disk.ts';
@@ -30,18 +32,12 @@ export function flagsOf({ argv, environment }: Launch, disk: Pick<Disk, 'text'>)
 }
 
 /** Caches parsed configuration files, because parsing YAML is the slowest part of a simulated start. */
-const parsedFiles = new Map<string, Flags>();
-
-function flagsInFile(text: string): Flags {
-  const known = parsedFiles.get(text);
-  if (known) return known;
+const flagsInFile = memoize((text): Flags => {
   const { 'client-transport-security': client, 'peer-transport-security': peer, ...general } = parse(text) ?? {};
   const entries = (section: object | undefined, prefix: string): [string, string][] =>
     Object.entries(section ?? {}).map(([name, value]) => [prefix + name, String(value)]);
-  const flags = new Map([...entries(general, ''), ...entries(client, ''), ...entries(peer, 'peer-')]);
-  parsedFiles.set(text, flags);
-  return flags;
-}
+  return new Map([...entries(general, ''), ...entries(client, ''), ...entries(peer, 'peer-')]);
+});
 
 export function settingsFrom(flags: Flags, version: string): Settings {
   const urls = (name: string, port: number): readonly string[] =>

@@ -6,6 +6,7 @@ import type { MemoryCluster } from '../../src/memory-cluster/cluster.ts';
 import type { Member } from '../../src/memory-cluster/database.ts';
 import { emptyDisk } from '../../src/memory-cluster/events.ts';
 import { addMember, promoteMember, removeMember } from '../../src/memory-cluster/membership.ts';
+import { finishJoining } from './memory-cluster/configured.ts';
 
 /**
  * The seconds to wait for the platform after a change. This is longer than BCM takes to issue a certificate and start a
@@ -23,7 +24,7 @@ export async function addLearner(cluster: MemoryCluster, node: string): Promise<
 export async function addVoter(cluster: MemoryCluster, node: string): Promise<void> {
   await addLearner(cluster, node);
   promoteMember(cluster.etcd, leadingServer(cluster), memberOn(cluster, node).id);
-  await cluster.platform.finishJoining(cluster, cluster.machine(node));
+  await finishJoining(cluster, node);
   await cluster.pass(FOLLOW_S);
 }
 

@@ -1,5 +1,7 @@
 // Reads static pods from their manifests. Using quorate's own parser here would hide that parser's bugs.
+
 import { parseDocument } from 'yaml';
+import { memoize } from '../../core/cache/memoize.ts';
 import type { Disk } from '../disk.ts';
 import type { Unit } from '../units.ts';
 
@@ -22,17 +24,11 @@ export const findManifest = (disk: Disk, pod: PodName): string | undefined =>
   [manifestPath(pod), stoppedPath(pod)].find(path => disk.find(path));
 
 /** The commands are cached by the text of their manifest, because parsing YAML would take most of a run's time. */
-const commands = new Map<string, readonly string[]>();
-
-function commandIn(text: string): readonly string[] {
-  const known = commands.get(text);
-  if (known) return known;
+const commandIn = memoize((text): readonly string[] => {
   const document = parseDocument(text);
   const written: unknown = document.errors.length === 0 && document.toJS()?.spec?.containers?.[0]?.command;
-  const command = Array.isArray(written) ? written.map(String) : [];
-  commands.set(text, command);
-  return command;
-}
+  return Array.isArray(written) ? written.map(String) : [];
+});
 
 /** Describes a pod as a unit. Returns undefined if `name` is not the process of a pod with a valid manifest. */
 export function readPodAsUnit(disk: Disk, name: string): Unit | undefined {

@@ -13,8 +13,8 @@ import { findControlPlaneCommand, startControlPlane } from './bcm-control-plane.
 import { startCmDaemon } from './cmdaemon.ts';
 import { type ClusterOptions, HEAD_NODE, NODE_HOSTS } from './platform.ts';
 
-const OVERLAY = 'kube-default-etcd';
-const LEARNERS = `${OVERLAY}-learners`;
+export const OVERLAY = 'kube-default-etcd';
+export const LEARNERS = `${OVERLAY}-learners`;
 
 const localTime: Program = (_words, { cluster }) => `${formatTime(cluster.clock.now())}\n`;
 
@@ -44,14 +44,6 @@ const bcm9: MemoryPlatform = {
 
   dataDirectory: () => '/var/lib/etcd',
 
-  configured({ bcm }) {
-    const nodesIn = (overlay: string): readonly string[] => {
-      const nodes = bcm.state.objects.configurationoverlay.find(({ name }) => name === overlay)?.values.nodes;
-      return Array.isArray(nodes) ? nodes.toSorted() : [];
-    };
-    return { members: nodesIn(OVERLAY), learners: nodesIn(LEARNERS) };
-  },
-
   inventory({ bcm }) {
     const hosts = bcm9.hosts.map(
       ({ name, address }): InventoryHost => ({ name, address, connection: 'ssh', vars: {} }),
@@ -76,11 +68,6 @@ const bcm9: MemoryPlatform = {
     const created = `clone ${OVERLAY} ${LEARNERS}; set priority 510; set nodes ${node}; ${option}`;
     await cluster.cmsh(`configurationoverlay; ${exists ? `use ${LEARNERS}; append nodes ${node}` : created}; commit`);
   },
-
-  finishJoining: (cluster, { name }) =>
-    cluster.cmsh(
-      `configurationoverlay; use ${OVERLAY}; append nodes ${name}; commit; use ${LEARNERS}; removefrom nodes ${name}; commit`,
-    ),
 
   async retire(cluster, { name: node }) {
     for (const { name, values } of cluster.bcm.state.objects.configurationoverlay)

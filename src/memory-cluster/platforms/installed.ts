@@ -1,6 +1,8 @@
 // Helpers for the platforms without BCM, which have an inventory file and an administrator who edits each member's
 // files.
+
 import { parseDocument } from 'yaml';
+import { memoize } from '../../core/cache/memoize.ts';
 import type { Inventory } from '../../core/inventory.ts';
 import { validators } from '../../generated/validators.js';
 import { withEtcdVars } from '../../language/inventory/etcd-vars.ts';
@@ -11,21 +13,15 @@ import type { Machine } from '../machine.ts';
 import type { MemoryCluster, MemoryPlatform } from '../model.ts';
 import type { InstallMember } from './platform.ts';
 
-const inventories = new Map<string, Inventory>();
-
 /** Reads an inventory file as `-i` does on a machine that is not a head node. */
-export function inventoryFrom(text: string): Inventory {
-  const known = inventories.get(text);
-  if (known) return known;
+export const inventoryFrom = memoize((text): Inventory => {
   const written = readInventory({ name: 'hosts.ini', text }, validators.inventory);
   const stacked = written.value && withStackedEtcd(written.value, false);
   const { value, diagnostics } = written.value ? withEtcdVars(stacked ?? written.value, undefined) : written;
   const clusters = value && clustersWithoutBcm(value, false, stacked !== undefined);
   if (!clusters) throw new Error(`the inventory has no cluster: ${diagnostics.map(({ message }) => message)}`);
-  const inventory = withLocalhost({ ...value, clusters });
-  inventories.set(text, inventory);
-  return inventory;
-}
+  return withLocalhost({ ...value, clusters });
+});
 
 /** Sets etcd flags on one host, in whichever form that host stores its settings. They take effect at the next start. */
 export function setFlags(machine: Machine, flags: Readonly<Record<string, string>>): void {
@@ -63,10 +59,7 @@ export function enableAndStart(machine: Machine): void {
   machine.start();
 }
 
-type Administration = Pick<
-  MemoryPlatform,
-  'startLearner' | 'finishJoining' | 'retire' | 'enlist' | 'configured' | 'stop' | 'configure'
->;
+type Administration = Pick<MemoryPlatform, 'startLearner' | 'retire' | 'enlist' | 'stop' | 'configure'>;
 
 export function administration(installMember: InstallMember): Administration {
   return {
@@ -82,14 +75,12 @@ export function administration(installMember: InstallMember): Administration {
       machine.stop();
       enableAndStart(machine);
     },
-    finishJoining: async () => {},
     async retire(_, machine) {
       if (!machine.isReachable) return;
       machine.enabledUnits.delete(machine.etcdUnit);
       machine.stop();
     },
     enlist: async (_, machine) => enableAndStart(machine),
-    configured: enabledMembers,
     stop: async (_, machine) => machine.stop(),
     async configure(cluster, flags) {
       for (const machine of cluster.nodes.filter(({ server }) => server)) {
@@ -99,11 +90,6 @@ export function administration(installMember: InstallMember): Administration {
       }
     },
   };
-}
-
-export function enabledMembers({ nodes }: MemoryCluster): ReturnType<MemoryPlatform['configured']> {
-  const enabled = nodes.filter(({ isReachable, enabledUnits, etcdUnit }) => isReachable && enabledUnits.has(etcdUnit));
-  return { members: enabled.map(({ name }) => name), learners: [] };
 }
 
 /** Returns `--initial-cluster` for a member that was added and has not started yet. */

@@ -23,7 +23,7 @@ import { manifestPath, POD_NAMES, processName, stoppedPath } from '../kubeadm/po
 import type { Machine } from '../machine.ts';
 import { addMember, promoteMember } from '../membership.ts';
 import type { MemoryCluster, MemoryPlatform } from '../model.ts';
-import { enabledMembers, inventoryFrom } from './installed.ts';
+import { inventoryFrom } from './installed.ts';
 import { type ClusterOptions, HEAD_NODE, NODE_HOSTS } from './platform.ts';
 
 const SYNC_MS = 1000;
@@ -119,12 +119,10 @@ export function kubeadmPlatform(options: ClusterOptions): MemoryPlatform {
     install: cluster => install(cluster, options),
     dataDirectory: () => DATA_DIRECTORY,
     inventory: options.externalEtcd ? externalInventory : () => inventoryFrom(INVENTORY),
-    configured: enabledMembers,
     async startLearner(cluster, machine) {
       const quota = cluster.nodes.find(({ server }) => server)?.etcdFlags.get('quota-backend-bytes');
       startControlPlane(machine, { ...joiningFlags(cluster, machine), ...(quota && { 'quota-backend-bytes': quota }) });
     },
-    finishJoining: async () => {},
     retire: moveManifestAway,
     stop: moveManifestAway,
     async enlist(_, machine) {

@@ -1,9 +1,11 @@
 // Faults for the checks and waits of the article's procedures. A fault strikes when the cluster reaches a state, and not
 // at a task, so that it also strikes in a playbook that has lost the check.
+
 import { leadingServer, peerUrlOf } from '../../../src/memory-cluster/by-hand.ts';
 import type { MemoryCluster } from '../../../src/memory-cluster/cluster.ts';
 import { idOf } from '../../../src/memory-cluster/etcd.ts';
 import type { AtMoment } from '../../../src/memory-cluster/process.ts';
+import { configuredNodes } from '../../support/memory-cluster/configured.ts';
 
 /** Calls `strike` once, at the first moment of the run at which `isDue` holds. */
 export function once(isDue: () => boolean, strike: () => void): AtMoment {
@@ -38,7 +40,7 @@ export const isServing = (cluster: MemoryCluster, node: string): boolean =>
 
 /** True if BCM is told to run etcd on the node with the settings of the voters. */
 export const isInVotersOverlay = (cluster: MemoryCluster, node: string): boolean =>
-  cluster.platform.configured(cluster).members.includes(node);
+  configuredNodes(cluster).members.includes(node);
 
 /** Ends etcd on a node with a full disk, so that every later start fails too. */
 export function crash(cluster: MemoryCluster, node: string): void {

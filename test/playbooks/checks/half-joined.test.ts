@@ -1,10 +1,12 @@
 // An addition takes only the steps that its node still needs, and says what is unusual.
+
 import { expect, test } from 'vitest';
 import { API_SERVER_UNIT } from '../../../src/memory-cluster/api-server.ts';
 import { leadingServer } from '../../../src/memory-cluster/by-hand.ts';
 import type { MemoryCluster } from '../../../src/memory-cluster/cluster.ts';
 import { promoteMember } from '../../../src/memory-cluster/membership.ts';
 import { addLearner, addVoter, announceLearner, memberOn, removeNode } from '../../support/changes-by-hand.ts';
+import { finishJoining } from '../../support/memory-cluster/configured.ts';
 import { lead } from './faults.ts';
 import { expectSituation, type Situation } from './situations.ts';
 
@@ -55,7 +57,7 @@ const SITUATIONS: Readonly<Record<string, Situation>> = {
     cluster: BCM,
     async prepare(cluster) {
       await addLearner(cluster, 'node003');
-      await cluster.platform.finishJoining(cluster, cluster.machine('node003'));
+      await finishJoining(cluster, 'node003');
       await cluster.pass(90);
     },
     runs: ['Promote'],

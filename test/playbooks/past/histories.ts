@@ -1,4 +1,5 @@
 // A history is a sequence of events on one cluster under BCM: runs that end or are cut short, failures, and changes in cmsh.
+
 import { readFileSync } from 'node:fs';
 import fc from 'fast-check';
 import { leadingServer } from '../../../src/memory-cluster/by-hand.ts';
@@ -6,6 +7,7 @@ import { type MemoryCluster, memoryCluster } from '../../../src/memory-cluster/c
 import { idOf } from '../../../src/memory-cluster/etcd.ts';
 import { takeAway } from '../../../src/memory-cluster/events.ts';
 import type { AtMoment } from '../../../src/memory-cluster/process.ts';
+import { configuredNodes } from '../../support/memory-cluster/configured.ts';
 import { type Inputs, type MemoryRun, runOn } from '../../support/memory-cluster/runs.ts';
 import { SCHEDULED_NODES, takeScheduledSnapshot } from '../../support/memory-cluster/schedule.ts';
 import { judgeAdvice } from './trials.ts';
@@ -49,7 +51,7 @@ const JOBS = {
   'start-member': ({ ailing }) => ({
     inputs: { node: ailing },
     holds: cluster => {
-      const { members, learners } = cluster.platform.configured(cluster);
+      const { members, learners } = configuredNodes(cluster);
       return [...members, ...learners].includes(ailing) && cluster.machine(ailing).server?.leader !== undefined;
     },
   }),

@@ -1,4 +1,5 @@
 // Watches an in-memory cluster while a person types commands, and judges by the model's own state.
+
 import { ok } from 'node:assert';
 import type { StatusReport } from '../../../src/diagnosis/report.ts';
 import { effectiveRoles } from '../../../src/lab/standin/cmdaemon/effective-roles.ts';
@@ -7,6 +8,7 @@ import type { Data } from '../../../src/memory-cluster/database.ts';
 import { majorityOf, type Server, votersOf } from '../../../src/memory-cluster/etcd.ts';
 import { flawsOfPlans } from '../../diagnosis/plan-rules.ts';
 import type { Step } from '../../identity/operator.ts';
+import { configuredNodes } from '../../support/memory-cluster/configured.ts';
 import { copiesIn, copiesOfKey } from '../../support/whereabouts.ts';
 import type { Intention } from './slips.ts';
 
@@ -166,8 +168,7 @@ export class Witness {
   /** Returns the nodes on which the platform runs etcd, each with `members` or the overlay that gives it another role. */
   #roles(): ReadonlyMap<string, string> {
     const { platform, bcm } = this.#cluster;
-    if (platform.name !== 'bcm')
-      return new Map(platform.configured(this.#cluster).members.map(node => [node, 'members']));
+    if (platform.name !== 'bcm') return new Map(configuredNodes(this.#cluster).members.map(node => [node, 'members']));
     const sources = bcm.state.objects.device.flatMap(device =>
       effectiveRoles(bcm.state, device)
         .filter(({ role }) => role.name === 'Etcd::Host')

@@ -3,13 +3,13 @@ import { leadingServer } from '../../../src/memory-cluster/by-hand.ts';
 import type { MemoryCluster } from '../../../src/memory-cluster/cluster.ts';
 import { memoryStage as basicStage, type RunOn } from '../../../src/stage/memory-stage.ts';
 import type { RunOutcome } from '../../../src/stage/stage.ts';
+import { configuredNodes } from '../memory-cluster/configured.ts';
 import { statusOn } from '../memory-cluster/status.ts';
 import type { Stage } from './stage.ts';
 
 export function memoryStage(cluster: MemoryCluster, runOn: RunOn): Stage {
   const stage = basicStage(cluster, runOn);
   const { run, exec, etcdctl } = stage;
-  const { platform } = cluster;
 
   async function type(command: string): Promise<RunOutcome> {
     const [, playbook] = /^quorate run (\S+)/.exec(command) ?? [];
@@ -41,7 +41,7 @@ export function memoryStage(cluster: MemoryCluster, runOn: RunOn): Stage {
     noise: [],
     status: () => statusOn(cluster),
     type,
-    configured: async () => platform.configured(cluster),
+    configured: async () => configuredNodes(cluster),
     async launchOf(node) {
       const { argv, environment } = cluster.machine(node).etcdLaunch;
       return [...argv, ...[...environment].map(pair => pair.join('='))].join('\n');
