@@ -8,8 +8,9 @@ import { API_SERVER_PROGRAM } from './host-process.ts';
 import { type Identities, machineId } from './identity.ts';
 import { bashrc, CURRENT_ETCD, etcdConfigDirectory } from './image/files.ts';
 import { kubeadmHeadFiles, kubeadmNodeFiles } from './kubeadm/host-files.ts';
-import { CONTROL_PLANE_NAME, type KubeadmInstallation } from './kubeadm/layout.ts';
+import { CONTROL_PLANE_NAME } from './kubeadm/layout.ts';
 import { type HostName, isHeadNode } from './names.ts';
+import type { LabSettings } from './record.ts';
 import { delayFiles } from './site/delays.ts';
 import { loginSettings, proxySettings } from './site/files.ts';
 import type { HostFile } from './site/host-file.ts';
@@ -17,25 +18,13 @@ import { systemFiles } from './site/systems.ts';
 import { etcdAddressOf, etcdClusterOf, lacksEtcd, type SiteTraits } from './site/traits.ts';
 import { environmentModules, MODULE_DIRECTORY } from './standin/cmdaemon/environment-module.ts';
 import { DATABASE } from './standin/head-role.ts';
-import type { EtcdPorts } from './standin/state.ts';
 import { systemdHostFiles } from './systemd/host-files.ts';
-import type { SystemdInstallation } from './systemd/installation.ts';
 
-export interface HostPlan {
+export interface HostPlan extends LabSettings {
   readonly lab: string;
   readonly host: HostName;
   readonly hosts: readonly HostName[];
-  readonly members: readonly string[];
-  readonly systemd?: SystemdInstallation | undefined;
-  readonly kubeadm?: KubeadmInstallation | undefined;
-  readonly site: SiteTraits;
   readonly identities: Identities;
-  readonly etcdVersion: string;
-  readonly bcmVersion: string;
-  readonly scale: number;
-  readonly etcdPorts: EtcdPorts;
-  readonly controlPlane: readonly string[];
-  readonly apiServerProgram?: string | undefined;
 }
 
 /** Returns the files that provisioning writes to a host's disk: its identity, and its platform's software. */

@@ -17,13 +17,8 @@ export interface HostRecord extends HostName {
   supervisor?: ProcessIdentity;
 }
 
-/** The record of a lab in its lab.json, written before anything in it is created. */
-export interface LabRecord {
-  readonly format: 1;
-  readonly name: string;
-  /** `making` until `up` is complete. The remains of an interrupted `up` are useless. */
-  phase: 'making' | 'made';
-  readonly hosts: HostRecord[];
+/** The choices from which the files of a lab's hosts follow. */
+export interface LabSettings {
   /** The nodes that are etcd members at first. */
   readonly members: readonly string[];
   /** Set if etcd runs as plain systemd units, without BCM. */
@@ -31,7 +26,6 @@ export interface LabRecord {
   /** Set if etcd is part of a control plane that kubeadm has built. */
   readonly kubeadm?: KubeadmInstallation | undefined;
   readonly site: SiteTraits;
-  readonly profile: Profile;
   /** The factor by which the delays from the vendor's article are multiplied. */
   readonly scale: number;
   readonly etcdVersion: string;
@@ -41,6 +35,16 @@ export interface LabRecord {
   readonly controlPlane: readonly string[];
   /** The path of a real kube-apiserver for those hosts. Absent if the stand-in is used. */
   readonly apiServerProgram?: string | undefined;
+}
+
+/** The record of a lab in its lab.json, written before anything in it is created. */
+export interface LabRecord extends LabSettings {
+  readonly format: 1;
+  readonly name: string;
+  /** `making` until `up` is complete. The remains of an interrupted `up` are useless. */
+  phase: 'making' | 'made';
+  readonly hosts: HostRecord[];
+  readonly profile: Profile;
   readonly imageRoot: string;
   /** The directory from which etcd's programs are mounted. Absent if the image's own are used. */
   readonly etcdPrograms?: string | undefined;

@@ -2,6 +2,7 @@
 
 import type { PlatformName } from '../core/cluster.ts';
 import type { StampedEvent } from '../core/event.ts';
+import type { Out } from '../core/host.ts';
 import type { Inventory } from '../core/inventory.ts';
 import type { Job } from '../core/transport.ts';
 import { nodeNames } from '../lab/names.ts';
@@ -207,11 +208,7 @@ export interface Shell {
   run(argv: readonly string[]): Promise<Exit>;
 }
 
-export interface Exit {
-  readonly code: number;
-  readonly stdout: string;
-  readonly stderr: string;
-}
+export type Exit = Omit<Out, 'durationMs'>;
 
 /** A simulated program, which receives its arguments. Returning a string means success with that output. */
 export type Program = (words: readonly string[], shell: Shell) => string | Exit | Promise<string | Exit>;

@@ -1,15 +1,10 @@
 import { ExactNumber } from '../core/value.ts';
 import type { LookupSpec } from '../language/runtime/lookups/lookup.ts';
-import type { Example, ParameterSpec } from '../language/runtime/signature.ts';
+import type { Documented, ParameterSpec } from '../language/runtime/signature.ts';
 import { describe, type Type } from '../language/types/types.ts';
 
 /** A filter, test, method or function. */
-export interface Callable {
-  readonly name: string;
-  readonly aliases?: readonly string[];
-  readonly summary: string;
-  readonly examples: readonly Example[];
-  readonly parameters: readonly ParameterSpec[];
+export interface Callable extends Documented {
   readonly input?: Type;
 }
 

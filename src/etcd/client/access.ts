@@ -6,13 +6,8 @@ import { shellCommand } from '../../core/manual-steps.ts';
 import { withoutUndefined } from '../../core/without-undefined.ts';
 
 /** The module parameters that specify how to reach etcd (see `accessParams`). */
-export interface AccessParams {
+export interface AccessParams extends Omit<ClusterAccess, 'module' | 'group' | 'via'> {
   readonly environment_module?: string;
-  readonly endpoints?: readonly string[];
-  readonly cacert?: string;
-  readonly cert?: string;
-  readonly key?: string;
-  readonly etcdctl?: string;
   readonly via?: readonly string[] | undefined;
 }
 

@@ -4,15 +4,14 @@ import { Failure } from '../../core/failure.ts';
 import type { Inventory } from '../../core/inventory.ts';
 import type { Module } from '../../core/module.ts';
 import type { Source, Span } from '../../core/source.ts';
-import { EVERY_NAME, type Machine } from '../../core/template.ts';
+import { EVERY_NAME } from '../../core/template.ts';
 import type { Validators } from '../../core/validate.ts';
 import type { Value } from '../../core/value.ts';
 import { type VarsFolders, varsBeside } from '../inventory/vars-beside.ts';
 import { type Located, startOf } from '../syntax/document.ts';
-import { FileLoader, type Files, includedPath, isTasksFile, type ReadFile } from '../syntax/files.ts';
+import { FileLoader, type FileSource, type Files, includedPath, isTasksFile } from '../syntax/files.ts';
 import { Findings } from '../syntax/findings.ts';
 import { type ParsedTree, playbookIn } from '../syntax/parsed-files.ts';
-import type { KnowsPlugin } from '../syntax/project-plugins.ts';
 import type { PlaybookImport, PlaybookItem } from '../syntax/tree.ts';
 import { hidesNames } from '../syntax/vault.ts';
 import type { TypedTemplate } from '../templates/template.ts';
@@ -24,7 +23,7 @@ import { IncludeWalker, type Visitor } from './include-walker.ts';
 import { type Inputs, scopeOf } from './inputs.ts';
 import { type IsOutside, type KindOf, mayBeCreated, whyNoFile } from './local-files.ts';
 import { type Awaitable, whenReady } from './modules/awaitable.ts';
-import { type FindModule, type FoundModules, loadCustomModules } from './modules/custom-modules.ts';
+import { type Finders, loadCustomModules } from './modules/custom-modules.ts';
 import { type GatheringPolicy, withFactsTask } from './modules/facts-task.ts';
 import { noResults } from './names/task-results.ts';
 import { warnOfUnused } from './names/unused-names.ts';
@@ -48,31 +47,16 @@ export interface AnalysisResult<T> extends Outcome<T> {
   readonly unfollowed?: readonly Span[];
 }
 
-export interface ReadOptions {
-  readonly readFile: ReadFile;
+export interface ReadOptions extends FileSource, Finders {
   /** A file cache shared between playbooks. By default, each file is read again. */
   readonly files?: Files;
   /** Returns the kind of entry at a local path. If omitted, the local files that a playbook names are not checked. */
   readonly kindOf?: KindOf;
   /** Returns true for paths that must not be read. By default, every file can be read. */
   readonly isOutside?: IsOutside;
-  /** The machine that lookups read from. If omitted, lookups find nothing. */
-  readonly machine?: Machine;
-  /** Checks whether the project provides a plugin. By default, only quorate's own plugins exist. */
-  readonly knowsPlugin?: KnowsPlugin;
-  /** Additional folders to search for roles, besides the ones near the playbook. */
-  readonly rolesPath?: readonly string[];
-  /** Lists the files galaxy.yml of the project's own collections. Only lint searches for them. */
-  readonly galaxyFiles?: Files['galaxyFiles'];
-  /** The folder of the shipped playbooks, for `include_procedure` and `common_params`. By default, there are none. */
-  readonly shipped?: string;
   /** Limits the time of synchronous work that could take forever. By default, there is no limit. */
   readonly limited?: <T>(work: () => T) => T;
   readonly modules: ReadonlyMap<string, Module>;
-  /** Finds a custom module that is not in `modules`. By default, there are none. */
-  readonly findModule?: FindModule;
-  /** Finds a custom module with the name of one of `modules`. By default, there is none. */
-  readonly findReplacement?: FindModule;
   readonly validators: Validators;
   /**
    * The inventory, whose host variables count as defined. Without `inputs`, so do the variables in `group_vars` and
@@ -96,8 +80,6 @@ export interface ReadOptions {
    * time.
    */
   readonly namesBeside?: ((folder: string) => readonly string[]) | undefined;
-  /** A cache of module searches that several playbooks can share. */
-  readonly foundModules?: FoundModules;
   /**
    * The values passed with `-e`, if the playbook is going to be run or planned. They allow file names that depend on
    * params to be resolved.

@@ -26,7 +26,7 @@ export interface Example {
   readonly value: Value;
 }
 
-interface Documented {
+export interface Documented {
   /** The name used in expressions. Alternative names are listed in `aliases`. */
   readonly name: string;
   readonly aliases?: readonly string[];

@@ -1,4 +1,5 @@
 import { posix } from 'node:path';
+import { getOrInsert } from '../../core/cache/memoize.ts';
 import type { Diagnostic } from '../../core/diagnostic.ts';
 import type { Source } from '../../core/source.ts';
 import type { Machine } from '../../core/template.ts';
@@ -18,18 +19,22 @@ export interface ParsedFile {
   readonly diagnostics: readonly Diagnostic[];
 }
 
-/** Gives access to a playbook's files. Each file is read on first use, and an unreadable file yields undefined. */
-export interface Files {
+/** Where a playbook finds its lookups' data, its plugins, its roles and the shipped playbooks. */
+interface SearchSettings {
   /** The machine that lookups read from. Without one, they find nothing. */
   readonly machine?: Machine | undefined;
   /** Checks whether the project provides a plugin. If it is absent, only quorate's own plugins exist. */
   readonly knowsPlugin?: KnowsPlugin | undefined;
-  /** Additional folders to search for roles, besides the ones near the playbook. */
+  /** Additional folders to search for roles, such as the `roles_path` of an ansible.cfg. */
   readonly rolesPath?: readonly string[] | undefined;
-  /** Lists the files galaxy.yml of the project, each of which marks the sources of a collection. */
+  /** Lists the files galaxy.yml of the project, each of which marks the sources of a collection. Only lint does. */
   readonly galaxyFiles?: (() => readonly string[]) | undefined;
-  /** The folder of the shipped playbooks, if there are any. */
+  /** The folder of the shipped playbooks, for `include_procedure` and `common_params`. By default, there are none. */
   readonly shipped?: string | undefined;
+}
+
+/** Gives access to a playbook's files. Each file is read on first use, and an unreadable file yields undefined. */
+export interface Files extends SearchSettings {
   /**
    * A view of the same files for code that only searches them. Lint does not count files read through it as checked.
    */
@@ -46,18 +51,8 @@ export interface Files {
 }
 
 /** The file system access and search settings that a `FileLoader` uses. */
-export interface FileSource {
+export interface FileSource extends SearchSettings {
   readonly readFile: ReadFile;
-  /** The machine that lookups read from. If omitted, lookups find nothing. */
-  readonly machine?: Machine | undefined;
-  /** Checks whether the project provides a plugin. By default, only quorate's own plugins exist. */
-  readonly knowsPlugin?: KnowsPlugin | undefined;
-  /** Additional folders to search for roles, such as the `roles_path` of an ansible.cfg. */
-  readonly rolesPath?: readonly string[] | undefined;
-  /** Lists the project's files galaxy.yml. By default, only the one above a folder of roles is found. */
-  readonly galaxyFiles?: Files['galaxyFiles'];
-  /** The folder of the shipped playbooks. By default, there are none. */
-  readonly shipped?: string | undefined;
   /** Lists the entries of folders. If omitted, folders cannot be listed. */
   readonly varsFolders?:
     | { readonly list: (path: string) => readonly { readonly name: string }[] | undefined }
@@ -86,10 +81,9 @@ export class FileLoader implements Files {
   }
 
   namesIn(folder: string): readonly string[] {
-    const names =
-      this.#listed.get(folder) ?? (this.#source.varsFolders?.list(folder) ?? []).map(({ name }) => name).toSorted();
-    this.#listed.set(folder, names);
-    return names;
+    return getOrInsert(this.#listed, folder, () =>
+      (this.#source.varsFolders?.list(folder) ?? []).map(({ name }) => name).toSorted(),
+    );
   }
 
   get(path: string): ParsedFile | undefined {

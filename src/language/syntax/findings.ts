@@ -1,20 +1,12 @@
 import type { Code } from '../../core/codes.ts';
-import { type Diagnostic, type Doubt, type Fix, type MissingReference, severityRank } from '../../core/diagnostic.ts';
+import { type Diagnostic, severityRank } from '../../core/diagnostic.ts';
 import type { Source, Span } from '../../core/source.ts';
 import { describe, type Node } from './document.ts';
 
 /** The length at which a message or hint is truncated. */
 const LONGEST_SENTENCE = 1000;
 
-interface More {
-  readonly hint?: string | undefined;
-  readonly related?: Diagnostic['related'];
-  readonly fix?: Fix | undefined;
-  readonly doubt?: Doubt | undefined;
-  readonly absent?: MissingReference | undefined;
-  readonly module?: string | undefined;
-  readonly isMinor?: boolean | undefined;
-}
+type More = Pick<Diagnostic, 'hint' | 'related' | 'fix' | 'doubt' | 'absent' | 'module' | 'isMinor'>;
 
 /** Builds the warning for a file that is skipped because it is outside the linted paths. */
 export function outsideFileWarning(path: string): Diagnostic {

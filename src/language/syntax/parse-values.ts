@@ -32,6 +32,16 @@ export type Parser = Findings & {
   readonly machine?: Machine | undefined;
 };
 
+/** A parser with findings of its own. */
+export class SeparateParser extends Findings {
+  readonly machine: Machine | undefined;
+
+  constructor(machine: Machine | undefined) {
+    super();
+    this.machine = machine;
+  }
+}
+
 /** Maps variable names to the templates of their values. */
 export type Vars = ReadonlyMap<string, TypedTemplate>;
 
@@ -190,7 +200,7 @@ export function parseLabel(parser: Parser, node: Node, what: string): TypedTempl
   if (node.kind === 'scalar' && typeof node.value === 'string') {
     if (what !== '`name`') return parseScalar(parser, node);
     // If Ansible cannot evaluate a task's name, it displays the name as written.
-    const found = Object.assign(new Findings(), { machine: parser.machine });
+    const found = new SeparateParser(parser.machine);
     const name = parseScalar(found, node);
     parser.report(...found.diagnostics.map(finding => withDoubt(finding, 'unsupported')));
     return name;

@@ -1,12 +1,10 @@
 import type { Diagnostic } from '../../core/diagnostic.ts';
 import type { Source } from '../../core/source.ts';
-import type { Machine } from '../../core/template.ts';
 import type { Node } from './document.ts';
 import type { Files } from './files.ts';
-import { Findings } from './findings.ts';
 import { parsePlaybook, parseRoleMeta } from './parse-playbook.ts';
 import { parseSteps } from './parse-steps.ts';
-import { type Parser, parseVars } from './parse-values.ts';
+import { type Parser, parseVars, SeparateParser } from './parse-values.ts';
 
 /** A file of a playbook and its syntax tree. */
 export interface ParsedTree<T> {
@@ -17,15 +15,6 @@ export interface ParsedTree<T> {
   readonly tree?: T;
   /** The diagnostics from parsing the YAML and from building the syntax tree. */
   readonly diagnostics: readonly Diagnostic[];
-}
-
-class FileParser extends Findings {
-  readonly machine: Machine | undefined;
-
-  constructor(machine: Machine | undefined) {
-    super();
-    this.machine = machine;
-  }
 }
 
 /**
@@ -40,7 +29,7 @@ function treeOf<T>(parse: (parser: Parser, node: Node, path: string) => T) {
     const { node, source } = file;
     let parsed = trees.get(node);
     if (!parsed) {
-      const parser = new FileParser(files.machine);
+      const parser = new SeparateParser(files.machine);
       const tree = parse(parser, node, path);
       parsed = { tree, diagnostics: [...file.diagnostics, ...parser.diagnostics] };
       trees.set(node, parsed);

@@ -1,9 +1,7 @@
+import type { Out } from '../../core/host.ts';
+
 /** The exit status and output of a cmsh process. */
-export interface CmshOutput {
-  readonly code: number;
-  readonly stdout: string;
-  readonly stderr: string;
-}
+export type CmshOutput = Omit<Out, 'durationMs'>;
 
 export interface CmshProblem {
   /**

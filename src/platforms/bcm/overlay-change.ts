@@ -1,13 +1,7 @@
+import type { Change } from '../../core/events/change.ts';
 import { withoutUndefined } from '../../core/without-undefined.ts';
 import { type Overlay, type OverlayRole, sameMembers, sameName } from './overlay.ts';
 import { command, isValue } from './script.ts';
-
-/** A change to an overlay, formatted for display. */
-export interface OverlayDifference {
-  readonly what: string;
-  readonly before?: string;
-  readonly after?: string;
-}
 
 /** An overlay before and after a change. `clonedFrom` is set if the overlay must be created. */
 export interface OverlayStep {
@@ -17,7 +11,7 @@ export interface OverlayStep {
   readonly clonedFrom?: string;
 }
 
-export function differences({ name, before, after, clonedFrom }: OverlayStep): readonly OverlayDifference[] {
+export function differences({ name, before, after, clonedFrom }: OverlayStep): readonly Change[] {
   if (after === undefined) return before === undefined ? [] : [{ what: name, before: 'exists', after: 'removed' }];
   const made =
     before === undefined ? [{ what: name, before: 'absent', after: `a clone of ${clonedFrom ?? 'nothing'}` }] : [];
@@ -31,14 +25,14 @@ export function differences({ name, before, after, clonedFrom }: OverlayStep): r
   ];
 }
 
-function roleDifference(overlay: string, before: Overlay | undefined, role: OverlayRole): OverlayDifference[] {
+function roleDifference(overlay: string, before: Overlay | undefined, role: OverlayRole): Change[] {
   const was = findRole(before, role.name);
   const what = `${overlay}: ${role.name}`;
   const given = before !== undefined && was === undefined ? [{ what, before: 'not assigned', after: 'assigned' }] : [];
   return [...given, ...difference(`${what} options`, listed(was?.options), listed(role.options))];
 }
 
-function difference(what: string, before: string | undefined, after: string): OverlayDifference[] {
+function difference(what: string, before: string | undefined, after: string): Change[] {
   if (before === after) return [];
   return [withoutUndefined({ what, after, before })];
 }

@@ -5,19 +5,20 @@ import { Undefined } from '../../../core/failure.ts';
 import type { Module, ModuleFinding } from '../../../core/module.ts';
 import { ignoredParameters, octalDigits } from '../../../core/parameters/convert.ts';
 import type { Span } from '../../../core/source.ts';
-import type { Machine, Scope } from '../../../core/template.ts';
+import type { Scope } from '../../../core/template.ts';
 import { paramsValidator } from '../../../core/validate.ts';
 import type { Json, Value } from '../../../core/value.ts';
 import { isRecord } from '../../../core/value.ts';
 import { explain, nodeAt, type SchemaViolation } from '../../schemas/schema-errors.ts';
 import { alternativesOf, at, childSchemas, type Schema } from '../../schemas/schema-walk.ts';
 import { entry, type MapNode, type Node, type ScalarNode } from '../../syntax/document.ts';
-import { Findings } from '../../syntax/findings.ts';
+import type { Findings } from '../../syntax/findings.ts';
 import {
   numberKeysOf,
   parseBooleanWord,
   parseScalar,
   reportMapAsCondition,
+  SeparateParser,
   templateOrPlaceholder,
 } from '../../syntax/parse-values.ts';
 import {
@@ -98,14 +99,8 @@ export function compileArgs(
   return { module, map, template, parts, holes, diagnostics, violations, ownFindings, localFiles };
 }
 
-class ArgsCompiler extends Findings {
-  readonly machine: Machine | undefined;
+class ArgsCompiler extends SeparateParser {
   readonly holes: Hole[] = [];
-
-  constructor(machine: Machine | undefined) {
-    super();
-    this.machine = machine;
-  }
 
   build(node: Node, schemas: readonly Schema[], path: readonly string[], bare = false): Built {
     const expression = bare || schemas.some(s => s[BARE_EXPRESSION] === true);

@@ -45,9 +45,12 @@ export interface CustomModules {
 /** A cache of module searches, keyed first by the searched locations and then by module name. */
 export type FoundModules = Map<string, Map<string, Module | ModuleProblem | undefined>>;
 
-interface Finders {
+export interface Finders {
+  /** Finds a custom module that is not in `modules`. By default, there are none. */
   readonly findModule?: FindModule;
+  /** Finds a custom module with the name of one of `modules`. By default, there is none. */
   readonly findReplacement?: FindModule;
+  /** A cache of module searches that several playbooks can share. */
   readonly foundModules?: FoundModules;
 }
 

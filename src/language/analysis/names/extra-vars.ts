@@ -1,7 +1,6 @@
 import type { Json } from '../../../core/value.ts';
 import type { Node } from '../../syntax/document.ts';
-import { Findings } from '../../syntax/findings.ts';
-import { type Parser, parseTemplate } from '../../syntax/parse-values.ts';
+import { type Parser, parseTemplate, SeparateParser } from '../../syntax/parse-values.ts';
 import { toJson } from '../../syntax/to-json.ts';
 import { parseYaml } from '../../syntax/yaml.ts';
 import type { TypedTemplate } from '../../templates/template.ts';
@@ -21,7 +20,7 @@ export function extraVarsOf(parser: Parser, inputs: Inputs | undefined): ExtraVa
     const node = parseYaml({ name: `-e ${name}`, text }).value;
     if (!node) continue;
     values[name] = toJson(node);
-    const found = Object.assign(new Findings(), { machine: parser.machine });
+    const found = new SeparateParser(parser.machine);
     templates.set(name, parseTemplate(found, node));
     // Omit the source location, because its text may be a secret.
     for (const { code, severity } of found.diagnostics.filter(one => one.severity === 'error')) {
