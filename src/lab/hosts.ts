@@ -1,5 +1,5 @@
 import { mkdir, rm } from 'node:fs/promises';
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 import { hostProcesses } from './cleanup.ts';
 import { commonDirectories, headNodes } from './head-nodes.ts';
 import { boot, findLeader, isAlive } from './host-process.ts';
@@ -15,7 +15,7 @@ import { hostFiles, provision } from './provision.ts';
 import { type HostRecord, hasBcm, type LabRecord, nameOption, writeRecord } from './record.ts';
 import type { HostFile } from './site/host-file.ts';
 import { lacksEtcd } from './site/traits.ts';
-import { hideImageUnits } from './systemd/host-files.ts';
+import { hideFromImage, hideImageUnits } from './systemd/host-files.ts';
 
 /** One lab, and the machine it is on. */
 export interface Lab {
@@ -38,7 +38,7 @@ export async function provisionHost(lab: Lab, host: HostRecord): Promise<void> {
   await provision(paths.upper, isProvisionedByBcm(lab.record, host) ? [...files, listOf(files)] : files);
   if (lab.record.systemd) await hideImageUnits(lab.machine, lab.record.systemd, paths.upper);
   if (lab.record.kubeadm) await hideImageUnits(lab.machine, { settings: 'flags' }, paths.upper);
-  if (lacksEtcd(lab.record, host)) await hideFromImage(lab, join(paths.upper, etcdHome));
+  if (lacksEtcd(lab.record, host)) await hideFromImage(lab.machine, join(paths.upper, etcdHome));
 }
 
 const isProvisionedByBcm = (record: LabRecord, host: HostRecord): boolean => hasBcm(record) && !isHeadNode(host);
@@ -46,12 +46,6 @@ const isProvisionedByBcm = (record: LabRecord, host: HostRecord): boolean => has
 function listOf(files: readonly HostFile[]): HostFile {
   const lines = files.flatMap(file => ('directory' in file ? [] : [`${file.path}\n`]));
   return { path: INSTALLED_FILES, text: lines.join('') };
-}
-
-/** Hides a path of the image by creating a whiteout (the device 0:0) in the overlay's upper directory. */
-async function hideFromImage({ machine, record }: Lab, path: string): Promise<void> {
-  await mkdir(dirname(path), { recursive: true });
-  await mustRun(machine, ['mknod', path, 'c', '0', '0'], { lab: record.name });
 }
 
 /** Switches hosts on, without waiting for them to boot. */

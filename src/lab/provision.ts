@@ -14,6 +14,7 @@ import type { LabSettings } from './record.ts';
 import { delayFiles } from './site/delays.ts';
 import { loginSettings, proxySettings } from './site/files.ts';
 import type { HostFile } from './site/host-file.ts';
+import { enabledUnit } from './site/host-file.ts';
 import { systemFiles } from './site/systems.ts';
 import { etcdAddressOf, etcdClusterOf, lacksEtcd, type SiteTraits } from './site/traits.ts';
 import { environmentModules, MODULE_DIRECTORY } from './standin/cmdaemon/environment-module.ts';
@@ -221,13 +222,11 @@ const controlPlaneFiles = ({ apiServerProgram }: HostPlan): HostFile[] => [
     : { path: '/usr/local/bin/kube-apiserver', linkTo: API_SERVER_PROGRAM },
 ];
 
-const UNITS = '/etc/systemd/system';
-
 /** Returns a systemd unit that starts a stand-in at boot. */
-const service = (name: string, what: string, program: string): HostFile[] => [
-  {
-    path: `${UNITS}/${name}.service`,
-    text: `[Unit]
+const service = (name: string, what: string, program: string): HostFile[] =>
+  enabledUnit(
+    `${name}.service`,
+    `[Unit]
 Description=Stand-in for ${what}
 After=ssh.service
 StartLimitIntervalSec=0
@@ -236,10 +235,5 @@ StartLimitIntervalSec=0
 ExecStart=/opt/quorate-node ${program}
 Restart=always
 RestartSec=1
-
-[Install]
-WantedBy=multi-user.target
 `,
-  },
-  { path: `${UNITS}/multi-user.target.wants/${name}.service`, linkTo: `${UNITS}/${name}.service` },
-];
+  );

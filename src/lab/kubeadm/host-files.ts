@@ -1,33 +1,27 @@
 // The files that the packages of containerd, the kubelet and kubeadm would install, adapted to hosts that are
 // containers themselves.
+
 import { loadScript } from '../../host/scripts/load.ts';
 import { CURRENT_ETCD } from '../image/files.ts';
-import { type HostName, isHeadNode } from '../names.ts';
+import type { HostName } from '../names.ts';
 import type { HostFile } from '../site/host-file.ts';
+import { enabledUnit, inventoryFiles } from '../site/host-file.ts';
 import { IMAGES_IN_HOST, PROGRAMS_IN_HOST, REGISTRY, type StackName, stackOf } from './layout.ts';
 
-const UNITS = '/etc/systemd/system';
 const RUNC = '/usr/local/bin/runc-without-cgroups';
 
 const linked = (names: readonly string[]): HostFile[] =>
   names.map(name => ({ path: `/usr/local/bin/${name}`, linkTo: `${PROGRAMS_IN_HOST}/${name}` }));
-
-const enabled = (name: string, text: string): HostFile[] => [
-  { path: `${UNITS}/${name}`, text: `${text}\n[Install]\nWantedBy=multi-user.target\n` },
-  { path: `${UNITS}/multi-user.target.wants/${name}`, linkTo: `${UNITS}/${name}` },
-];
 
 /**
  * Returns the head node's files in a kubeadm lab. As the administrator's machine, it has kubectl, etcdctl and an
  * inventory.
  */
 export function kubeadmHeadFiles(hosts: readonly HostName[]): HostFile[] {
-  const nodes = hosts.filter(host => !isHeadNode(host)).map(({ name, ip }) => `${name} ansible_host=${ip}\n`);
   return [
     ...linked(['kubectl']),
     { path: '/usr/bin/etcdctl', linkTo: `${CURRENT_ETCD}/bin/etcdctl` },
-    { path: '/etc/ansible/ansible.cfg', text: '[defaults]\ninventory = /etc/ansible/hosts\n' },
-    { path: '/etc/ansible/hosts', text: `[kube_control_plane]\n${nodes.join('')}` },
+    ...inventoryFiles('kube_control_plane', hosts),
   ];
 }
 
@@ -59,10 +53,10 @@ export function kubeletFiles(options: string, stack?: StackName): HostFile[] {
     ...linked(['kubelet', 'containerd', 'containerd-shim-runc-v2', 'ctr', 'runc']),
     { path: RUNC, text: `#!/bin/sh\n${loadScript('lab-runc')}`, mode: 0o755 },
     { path: '/etc/containerd/config.toml', text: containerdConfig(stackOf(stack).pauseImage) },
-    ...enabled('containerd.service', CONTAINERD_UNIT),
+    ...enabledUnit('containerd.service', CONTAINERD_UNIT),
     { path: '/etc/kubelet-sysctl/1', text: '1\n' },
     { path: '/etc/kubelet-sysctl/10', text: '10\n' },
-    ...enabled('kubelet.service', kubeletUnit(options)),
+    ...enabledUnit('kubelet.service', kubeletUnit(options)),
   ];
 }
 

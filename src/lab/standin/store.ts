@@ -1,9 +1,11 @@
 // Provides access to CMDaemon's state file. The file is read and replaced as a whole, and changed only under a lock, so
 // that CMDaemon and all cmsh processes see the same history.
+
 import { type FSWatcher, watch } from 'node:fs';
-import { readFile, rename, stat, writeFile } from 'node:fs/promises';
+import { readFile, stat } from 'node:fs/promises';
 import { basename, dirname } from 'node:path';
 import lockfile from 'proper-lockfile';
+import { replaceFile } from '../site/replace-file.ts';
 import type { State } from './state.ts';
 
 /** The polling interval, for file systems that do not report changes. */
@@ -40,7 +42,7 @@ export function openStore(path: string): Store {
       });
       try {
         const state = await load();
-        if (change(state)) await replace(path, `${JSON.stringify(state, null, 1)}\n`);
+        if (change(state)) await replaceFile(path, `${JSON.stringify(state, null, 1)}\n`, 0o600);
         return state;
       } finally {
         await release();
@@ -48,12 +50,6 @@ export function openStore(path: string): Store {
     },
     watch: (onChange, signal) => watchFile(path, onChange, signal),
   };
-}
-
-/** Replaces the file atomically. Only the lock holder calls this, so one temporary name is enough. */
-async function replace(path: string, text: string): Promise<void> {
-  await writeFile(`${path}.new`, text, { mode: 0o600 });
-  await rename(`${path}.new`, path);
 }
 
 function watchFile(path: string, onChange: () => void, signal: AbortSignal): void {

@@ -1,10 +1,12 @@
 // The files on a host of a systemd lab before any etcd member is installed.
+
 import { mkdir } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { CURRENT_ETCD } from '../image/files.ts';
 import { type Machine, mustRun } from '../machine.ts';
 import { type HostName, isHeadNode } from '../names.ts';
 import type { HostFile } from '../site/host-file.ts';
+import { inventoryFiles } from '../site/host-file.ts';
 import { OWN_UNIT, type SystemdInstallation } from './installation.ts';
 
 /** Returns links to etcd's programs and, for the head node, an inventory. */
@@ -13,13 +15,7 @@ export function systemdHostFiles(host: HostName, hosts: readonly HostName[]): Ho
     path: `/usr/bin/${name}`,
     linkTo: `${CURRENT_ETCD}/bin/${name}`,
   }));
-  if (!isHeadNode(host)) return programs;
-  const nodes = hosts.filter(one => !isHeadNode(one)).map(({ name, ip }) => `${name} ansible_host=${ip}\n`);
-  return [
-    ...programs,
-    { path: '/etc/ansible/ansible.cfg', text: '[defaults]\ninventory = /etc/ansible/hosts\n' },
-    { path: '/etc/ansible/hosts', text: `[etcd]\n${nodes.join('')}` },
-  ];
+  return isHeadNode(host) ? [...programs, ...inventoryFiles('etcd', hosts)] : programs;
 }
 
 /**
@@ -32,10 +28,12 @@ export async function hideImageUnits(
   upper: string,
 ): Promise<void> {
   const packaged = ['/usr/lib/systemd/system/etcd.service', '/etc/init.d/etcd'];
-  for (const unit of settings === 'file' ? [OWN_UNIT] : [OWN_UNIT, ...packaged]) {
-    const path = join(upper, unit);
-    await mkdir(dirname(path), { recursive: true });
-    // To overlayfs, this device is a deleted file.
-    await mustRun(machine, ['mknod', path, 'c', '0', '0']);
-  }
+  for (const unit of settings === 'file' ? [OWN_UNIT] : [OWN_UNIT, ...packaged])
+    await hideFromImage(machine, join(upper, unit));
+}
+
+/** Hides a path of the image by creating a whiteout (the device 0:0) in the overlay's upper directory. */
+export async function hideFromImage(machine: Machine, path: string): Promise<void> {
+  await mkdir(dirname(path), { recursive: true });
+  await mustRun(machine, ['mknod', path, 'c', '0', '0']);
 }

@@ -1,7 +1,7 @@
 // Manages kube-apiserver on the head node as CMDaemon does, with a systemd unit that lists the etcd servers.
 
-import { mkdir, readFile, rename, writeFile } from 'node:fs/promises';
-import { dirname } from 'node:path';
+import { readFile } from 'node:fs/promises';
+import { replaceFile } from '../../site/replace-file.ts';
 import { etcdClusterOf, kubeClusterOf, type SiteTraits } from '../../site/traits.ts';
 import type { State } from '../state.ts';
 import { clientCertificate } from './environment-module.ts';
@@ -98,12 +98,6 @@ RestartSec=1
 [Install]
 WantedBy=multi-user.target
 `;
-}
-
-async function replaceFile(path: string, text: string, mode: number): Promise<void> {
-  await mkdir(dirname(path), { recursive: true });
-  await writeFile(`${path}.new`, text, { mode });
-  await rename(`${path}.new`, path);
 }
 
 /** Runs systemctl commands and ignores failures, which show in the unit's status and journal. */
