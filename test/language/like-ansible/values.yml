@@ -40,7 +40,7 @@
       debug: { msg: "{{ nodes | map(attribute='rack') | list | default([]) }}" }
       register: kept
       ignore_errors: true
-    - assert: { that: "kept.msg == [] if is_2_20 else kept is failed" }
+    - assert: { that: "(kept.msg == [] if is_2_20 else kept is failed)" }
 
     - name: Patterns work on long output
       command: seq 1 200000
