@@ -1,8 +1,7 @@
 // Gives access to the snapshots, and keeps for a day what was costly to learn about files that have not changed since.
 
 import { join } from 'node:path/posix';
-import type { Json } from '../core/value.ts';
-import { mapIn } from '../core/value.ts';
+import { type Json, mapIn } from '../core/value.ts';
 import { numberIn, textIn, textsIn } from '../etcd/client/json.ts';
 import { REPLACED, type Snapshot, type SnapshotDisks, type SnapshotStore } from '../facts/snapshots/choose.ts';
 import { listSnapshotFiles, whyChecksumFails } from '../facts/snapshots/files.ts';

@@ -8,8 +8,7 @@ import { type EtcdChoice, etcdDirectoryOf, withEtcd } from '../../src/lab/image/
 import { ensureImage } from '../../src/lab/image/image.ts';
 import type { KubeadmInstallation } from '../../src/lab/kubeadm/layout.ts';
 import { ensureInstallation } from '../../src/lab/kubeadm/programs.ts';
-import type { CommandResult } from '../../src/lab/machine.ts';
-import { thisMachine } from '../../src/lab/machine.ts';
+import { type CommandResult, thisMachine } from '../../src/lab/machine.ts';
 import { labRequirements } from '../../src/lab/requirements.ts';
 import { etcdctlArgv, type LabDriver, labDriver, succeeded, withEtcdctl } from '../../src/stage/lab/driver.ts';
 import { NEWER_ETCD } from './chosen-etcd.ts';

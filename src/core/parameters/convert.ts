@@ -1,6 +1,5 @@
 import type { Module, ModuleFinding } from '../module.ts';
-import type { Json } from '../value.ts';
-import { mapIn } from '../value.ts';
+import { type Json, mapIn } from '../value.ts';
 
 /**
  * A parameter's schema. It extends JSON Schema with these keywords, to support playbooks written for Ansible:

@@ -1,8 +1,7 @@
 // The format in which the record of a cluster is kept in the state directory.
 
 import type { ClusterMemory, KnownCluster } from '../../core/survey/cluster-memory.ts';
-import type { Json } from '../../core/value.ts';
-import { mapIn } from '../../core/value.ts';
+import { type Json, mapIn } from '../../core/value.ts';
 import { listIn, numberIn, textIn, textsIn } from '../../etcd/client/json.ts';
 import { shownValue } from '../../facts/host/secrets.ts';
 import type { FirstSeen, HealthyState, Latency, MismatchRecord } from '../situation.ts';

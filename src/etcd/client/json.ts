@@ -1,5 +1,4 @@
-import type { Json } from '../../core/value.ts';
-import { parseJson } from '../../core/value.ts';
+import { type Json, parseJson } from '../../core/value.ts';
 
 /**
  * Parses etcdctl's JSON, with IDs as hex strings, or returns undefined if it is invalid. IDs are uint64 decimals that

@@ -1,15 +1,13 @@
 import { Unreachable } from '../../core/failure.ts';
 import { LIMITS } from '../../core/limits/site-limits.ts';
-import type { Json } from '../../core/value.ts';
-import { mapIn } from '../../core/value.ts';
+import { type Json, mapIn } from '../../core/value.ts';
 import { longCachedRead } from '../../host/read-cache.ts';
 import { readCommand } from '../../host/read-command.ts';
 import { endedWithoutOutput } from '../../host/script-output.ts';
 import { isTimeout, NotMeasured } from '../../host/timeouts.ts';
 import type { Alarm, Member, MemberStatus } from '../model/cluster.ts';
 import type { ValueOrReason } from '../model/value-or-reason.ts';
-import type { Client } from './client.ts';
-import { describeFailure, lastLine, readEtcdctl } from './client.ts';
+import { type Client, describeFailure, lastLine, readEtcdctl } from './client.ts';
 import { listIn, numberIn, parseEtcdJson, textIn, textsIn } from './json.ts';
 import { reachableEndpoints } from './reachable-endpoints.ts';
 import { readStatusPages } from './status-pages.ts';

@@ -1,8 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { rethrowUnlessFailure } from '../../core/limits/or-nothing.ts';
 import { LIMITS } from '../../core/limits/site-limits.ts';
-import type { Json } from '../../core/value.ts';
-import { mapIn } from '../../core/value.ts';
+import { type Json, mapIn } from '../../core/value.ts';
 import { CLUSTER_LOOK, readCommand } from '../../host/read-command.ts';
 import { type Cluster, isStarted, type Member, type ObservedMember, votersOf } from '../model/cluster.ts';
 import type { Client } from './client.ts';

@@ -4,8 +4,7 @@
 import { loadScript } from '../../host/scripts/load.ts';
 import { CURRENT_ETCD } from '../image/files.ts';
 import type { HostName } from '../names.ts';
-import type { HostFile } from '../site/host-file.ts';
-import { enabledUnit, inventoryFiles } from '../site/host-file.ts';
+import { enabledUnit, type HostFile, inventoryFiles } from '../site/host-file.ts';
 import { IMAGES_IN_HOST, PROGRAMS_IN_HOST, REGISTRY, type StackName, stackOf } from './layout.ts';
 
 const RUNC = '/usr/local/bin/runc-without-cgroups';

@@ -5,8 +5,7 @@ import { dirname, join } from 'node:path';
 import { CURRENT_ETCD } from '../image/files.ts';
 import { type Machine, mustRun } from '../machine.ts';
 import { type HostName, isHeadNode } from '../names.ts';
-import type { HostFile } from '../site/host-file.ts';
-import { inventoryFiles } from '../site/host-file.ts';
+import { type HostFile, inventoryFiles } from '../site/host-file.ts';
 import { OWN_UNIT, type SystemdInstallation } from './installation.ts';
 
 /** Returns links to etcd's programs and, for the head node, an inventory. */

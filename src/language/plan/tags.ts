@@ -1,6 +1,5 @@
 import type { Diagnostic } from '../../core/diagnostic.ts';
-import type { Step } from '../../core/plan.ts';
-import { sectionsOf, stepsOf } from '../../core/plan.ts';
+import { type Step, sectionsOf, stepsOf } from '../../core/plan.ts';
 import type { Value } from '../../core/value.ts';
 import { didYouMean } from '../hints/did-you-mean.ts';
 

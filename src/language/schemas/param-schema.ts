@@ -1,6 +1,5 @@
 import { patternFault } from '../../core/parameters/pattern-fault.ts';
-import type { Json } from '../../core/value.ts';
-import { isRecord, parseJson } from '../../core/value.ts';
+import { isRecord, type Json, parseJson } from '../../core/value.ts';
 import type { Schema } from './schema-walk.ts';
 
 /** The types a param can have. */

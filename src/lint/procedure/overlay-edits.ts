@@ -1,5 +1,4 @@
-import type { Json } from '../../core/value.ts';
-import { mapIn } from '../../core/value.ts';
+import { type Json, mapIn } from '../../core/value.ts';
 import { hasHole } from '../../language/analysis/occurrences/static-values.ts';
 import type { TaskOccurrence } from '../../language/analysis/occurrences/task-occurrence.ts';
 import { withExpressions } from '../task-effects.ts';

@@ -1,6 +1,5 @@
 import type { Out } from '../../core/host.ts';
-import type { Json } from '../../core/value.ts';
-import { isRecord, parseJson } from '../../core/value.ts';
+import { isRecord, type Json, parseJson } from '../../core/value.ts';
 
 export type ModuleResult = Readonly<Record<string, Json>>;
 

@@ -1,7 +1,6 @@
 import { Failure } from '../../core/failure.ts';
 import type { Host, LocalFile } from '../../core/host.ts';
-import type { Json } from '../../core/value.ts';
-import { isRecord } from '../../core/value.ts';
+import { isRecord, type Json } from '../../core/value.ts';
 
 type Params = Readonly<Record<string, Json>>;
 

@@ -3,8 +3,7 @@ import { secretArguments } from '../../core/commands/secret-arguments.ts';
 import { control } from '../../core/module.ts';
 import type { RunEffect } from '../../core/modules/run-effect.ts';
 import { Type } from '../../core/schema.ts';
-import type { Json } from '../../core/value.ts';
-import { isRecord, mapIn } from '../../core/value.ts';
+import { isRecord, type Json, mapIn } from '../../core/value.ts';
 
 type Spec = Readonly<Record<string, Json>>;
 

@@ -1,7 +1,14 @@
 import { getOrInsert } from '../../core/cache/memoize.ts';
 import { AnswerLost, Cancelled, Failure } from '../../core/failure.ts';
-import type { Clock, Host, LocalFile, LocalFiles, Out, RunOptions } from '../../core/host.ts';
-import { INPUT_FILE } from '../../core/host.ts';
+import {
+  type Clock,
+  type Host,
+  INPUT_FILE,
+  type LocalFile,
+  type LocalFiles,
+  type Out,
+  type RunOptions,
+} from '../../core/host.ts';
 import { computeOnce, newClusterCache } from '../../core/survey/cluster-cache.ts';
 import type { TestedProbe } from '../../etcd/client/tested-probe.ts';
 import { CLUSTER_LOOK, CONNECTING, FILE_BYTES, MODULE_ENVIRONMENT, PORT_OPEN } from '../../host/read-command.ts';

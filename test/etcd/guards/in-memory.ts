@@ -1,7 +1,13 @@
 // Asks the guard about the in-memory cluster directly, which takes a fraction of the time of a run.
 import { expect } from 'vitest';
-import type { GuardContext, Judgement, MembershipRisk, Risk, ServiceRisk } from '../../../src/core/guard.ts';
-import { refusalsOf } from '../../../src/core/guard.ts';
+import {
+  type GuardContext,
+  type Judgement,
+  type MembershipRisk,
+  type Risk,
+  refusalsOf,
+  type ServiceRisk,
+} from '../../../src/core/guard.ts';
 import type { Host } from '../../../src/core/host.ts';
 import { readOnly } from '../../../src/diagnosis/evidence/memory.ts';
 import { membershipGuard } from '../../../src/etcd/guards/membership.ts';

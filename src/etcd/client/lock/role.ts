@@ -1,8 +1,7 @@
 import type { Host } from '../../../core/host.ts';
 import { mapIn } from '../../../core/value.ts';
 import { LOCK_ROLE_PREFIX } from '../../model/database/accounts.ts';
-import type { Client } from '../client.ts';
-import { readEtcdctl } from '../client.ts';
+import { type Client, readEtcdctl } from '../client.ts';
 import { listIn, parseEtcdJson, textIn } from '../json.ts';
 import { type ClusterLockHolder, lockHolder } from './holder.ts';
 import { runEtcdctl } from './key.ts';

@@ -4,8 +4,7 @@
 import type { ClusterAccess } from '../../../core/cluster.ts';
 import type { Advice } from '../../../core/commands/advice.ts';
 import { seeStatus } from '../../../core/commands/choice.ts';
-import type { NextReport } from '../../../core/commands/next-command.ts';
-import { STATUS } from '../../../core/commands/next-command.ts';
+import { type NextReport, STATUS } from '../../../core/commands/next-command.ts';
 import { Failure } from '../../../core/failure.ts';
 import type { Probe } from '../../../core/host.ts';
 import { orNothing } from '../../../core/limits/or-nothing.ts';

@@ -7,8 +7,7 @@ import { ignoredParameters, octalDigits } from '../../../core/parameters/convert
 import type { Span } from '../../../core/source.ts';
 import type { Scope } from '../../../core/template.ts';
 import { paramsValidator } from '../../../core/validate.ts';
-import type { Json, Value } from '../../../core/value.ts';
-import { isRecord } from '../../../core/value.ts';
+import { isRecord, type Json, type Value } from '../../../core/value.ts';
 import { explain, nodeAt, type SchemaViolation } from '../../schemas/schema-errors.ts';
 import { alternativesOf, at, childSchemas, type Schema } from '../../schemas/schema-walk.ts';
 import { entry, type MapNode, type Node, type ScalarNode } from '../../syntax/document.ts';

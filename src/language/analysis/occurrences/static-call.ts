@@ -5,8 +5,7 @@ import type { Module } from '../../../core/module.ts';
 import { convertParameters } from '../../../core/parameters/convert.ts';
 import type { Task } from '../../../core/plan.ts';
 import type { Template } from '../../../core/template.ts';
-import type { Json } from '../../../core/value.ts';
-import { mapIn } from '../../../core/value.ts';
+import { type Json, mapIn } from '../../../core/value.ts';
 import { commandsOf, risksOf } from './declared.ts';
 import { hasHole, type StaticNames, staticValue } from './static-values.ts';
 

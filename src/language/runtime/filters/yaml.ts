@@ -8,8 +8,7 @@ import { floatOf, integerOf } from '../numbers.ts';
 import { OperandError } from '../operand-error.ts';
 import { booleanWord, plainNumber } from '../python/plain-scalars.ts';
 import { pythonYaml } from '../python/yaml.ts';
-import type { FilterSpec, ParameterSpec } from '../signature.ts';
-import { option } from '../signature.ts';
+import { type FilterSpec, option, type ParameterSpec } from '../signature.ts';
 import { kindOf } from '../text.ts';
 import { MAX_JSON_DEPTH } from './json.ts';
 

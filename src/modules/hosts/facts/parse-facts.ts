@@ -1,5 +1,4 @@
-import type { Json } from '../../../core/value.ts';
-import { parseJson } from '../../../core/value.ts';
+import { type Json, parseJson } from '../../../core/value.ts';
 import type { Facts } from './facts-schema.ts';
 import { hardwareFacts, memoryFacts, mountsOf, processorFacts } from './hardware-facts.ts';
 import { networkFacts } from './network-facts.ts';
