@@ -19,7 +19,8 @@ export class LoopChanged extends Failure {
   constructor(loop: Where, difference: string, canAssumeDone: boolean) {
     const message = `the loop of “${loop.name}” on ${loop.host} ${difference}`;
     const note = `make the list what it was, and resume. To run the loop for its present items, add --from ${loop.task}`;
-    super('outcome-unknown', message, { note });
+    const keep = canAssumeDone ? `. If its completed items are enough, add --assume-done ${loop.task}` : '';
+    super('outcome-unknown', message, { note: note + keep });
     this.loop = loop;
     this.canAssumeDone = canAssumeDone;
   }

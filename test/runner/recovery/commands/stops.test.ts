@@ -184,6 +184,9 @@ describe('work that has gone on without a failed host', () => {
     const asked = await type('resume RUN');
     expect([asked.exitCode, announced(asked)]).toEqual([exit.refused, []]);
     expect(asked.said).toContain('now has new items');
+    const [keep] = /--assume-done p[\w.]*\d/.exec(asked.said) ?? [];
+    const kept = await type(`resume RUN ${keep}`);
+    expect([kept.exitCode, announced(kept)]).toEqual([exit.done, []]);
   });
 });
 
