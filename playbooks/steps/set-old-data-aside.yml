@@ -10,17 +10,17 @@
       loop_control: { parallel: true }
       ignore_unreachable: true
       register: fenced
+    - import_tasks: save-old-data.yml
+      vars: { holders: "{{ answering }}" }
+      when: not is_foreseen
+    # The guard permits this only when the new cluster serves, which a dry run knows only if it has planned the restore.
+    - include_tasks: remove-member.yml
+      vars: { steps: [set-data-aside], keep: 0 }
+      loop: "{{ answering }}"
+      loop_control: { loop_var: node }
+      when: restore.restores or not is_foreseen
     - name: Announce that old data are moved aside
       debug:
         msg: once the new cluster serves, the old data of {{ answering | join(', ') }} are moved aside on their disks
         in_plan: true
-      when: is_foreseen and answering != []
-    # The guard permits this only when the new cluster serves.
-    - when: not is_foreseen
-      block:
-        - import_tasks: save-old-data.yml
-          vars: { holders: "{{ answering }}" }
-        - include_tasks: remove-member.yml
-          vars: { steps: [set-data-aside], keep: 0 }
-          loop: "{{ answering }}"
-          loop_control: { loop_var: node }
+      when: is_foreseen and not restore.restores and answering != []

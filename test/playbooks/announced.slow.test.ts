@@ -5,6 +5,7 @@ import { RunProgress } from '../../src/cli/output/run-progress.ts';
 import { memoryCluster } from '../../src/memory-cluster/cluster.ts';
 import { runOn, stageOn } from '../support/memory-cluster/runs.ts';
 import { announcementIn, runAndCompare } from './differences.ts';
+import { rollBackCommand } from './midway/operator.ts';
 import { prepare, titleOf } from './scenario.ts';
 import { usualScenarios } from './scenarios.ts';
 import { clusterFor, fitsInMemory, runsOn } from './staged.ts';
@@ -29,7 +30,27 @@ for (const scenario of usualScenarios.filter(one => fitsInMemory(one) && one.end
       });
       expect(run.error).toBeUndefined();
       expect(unannounced).toEqual([]);
+      const story = new RunProgress();
+      for (const event of run.events) story.update(event);
+      if (story.plan.planned.length > 0) expect(story.changeCount).toBe(story.plan.made);
     });
+
+test.each(['bcm', 'systemd'])(
+  'on %s, a restore has a step for the data of each member that it leaves out',
+  async platform => {
+    const cluster = await memoryCluster({ platform, voters: 3 });
+    const [, snapshot] = /snapshot=(\S+)/.exec(await rollBackCommand(cluster));
+    const inputs = { nodes: ['node001'], snapshot, despite_quorum: true };
+    const { run, unannounced } = await runAndCompare(cluster, 'restore-cluster', inputs, {
+      allow: ['quorum-lost', 'unseen', 'newer-data'],
+    });
+    const story = new RunProgress();
+    for (const event of run.events) story.update(event);
+    const moves = story.plan.planned.map(({ name }) => name).filter(name => name.startsWith('Move old data'));
+    expect([run.error, unannounced, story.changeCount]).toEqual([undefined, [], story.plan.planned.length]);
+    expect(moves).toEqual(['Move old data on node002 aside', 'Move old data on node003 aside']);
+  },
+);
 
 const ownPlay = (...tasks) => {
   const restart = {

@@ -77,9 +77,6 @@ export async function runAndCompare(cluster, playbook, inputs, options) {
     steps.some(step => step.task === where.task && step.within.join().startsWith(where.within.join()));
   const unannounced = differing(before, known).flatMap(name => {
     const cause = causes.get(name);
-    // A dry run of a restore cannot judge this step, so it has a sentence.
-    if (cause?.module === 'directory' && new RegExp(`old data of [\\w, ]*${cause.on}.* moved aside`).test(shown))
-      return [];
     if (cause && !isListed(cause)) return `${name}, by “${cause.name}”`;
     return wordsFor(name, before, known).some(word => !shown.includes(word)) ? `${name}, which is not named` : [];
   });

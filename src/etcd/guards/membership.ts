@@ -91,8 +91,16 @@ async function judge(risk: Risk, context: GuardContext): Promise<Judgement> {
       if (risk.kind === 'service' && risk.ifRunning && !(await mayRunEtcd(context.probe, risk.hosts))) {
         return safe(`no etcd runs on ${risk.hosts.join(', ')}`);
       }
+      if (risk.kind === 'service' && isLeftOutOfRestore(risk, context.probe))
+        return safe('the new cluster has no member there');
       return await withStartRefusals(await judgeAfterStarts(risk, context), context);
   }
+}
+
+/** A dry run still sees the old cluster after a restore. The real run judges the same change by the new one. */
+function isLeftOutOfRestore({ movesAside, hosts }: ServiceRisk, { assumed }: Probe): boolean {
+  const restored = assumed.flatMap(risk => (risk.kind === 'service' && risk.effect === 'restore' ? risk.hosts : []));
+  return movesAside === true && restored.length > 0 && !hosts.some(host => restored.includes(host));
 }
 
 async function withStartRefusals({ verdict, ...rest }: Judgement, context: GuardContext): Promise<Judgement> {
