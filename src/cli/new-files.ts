@@ -1,15 +1,10 @@
 import { copyFile, writeFile } from 'node:fs/promises';
 import { dirname, join, relative, resolve } from 'node:path';
 import { exit, type Io } from '../io/io.ts';
+import { refuse } from '../io/print-diagnostics.ts';
 import { kindOfLocal } from '../project/local-file.ts';
 import type { SchemaName } from '../reference/schemas.ts';
 import { makeFolder } from '../runner/journal/make-folder.ts';
-
-/** Prints why nothing was written, and returns the exit code. */
-export function refuse(io: Io, message: string, hint: string): number {
-  io.err.write(`quorate: ${message}\n  → ${hint}\n`);
-  return exit.usage;
-}
 
 /**
  * Writes files and prints their paths and the next commands. If one of the paths, or one in `taken`, already exists, it

@@ -65,8 +65,8 @@ export function watchForObstacles(probe: Probe, code: Code = 'stalled'): FindCau
     if (clock.now() - examinedMs < EXAMINE_EVERY_MS) return cause;
     examinedMs = clock.now();
     if (suspect.awaitsPlatform) {
-      const text = await orNothing(async () => await platformOf(host.cluster).whyOutOfContact?.(host));
-      cause = text === undefined ? causeOn(host, await lastingProblem(suspect)) : { text };
+      cause = await orNothing(async () => await platformOf(host.cluster).whyOutOfContact?.(host));
+      cause ??= causeOn(host, await lastingProblem(suspect));
       return cause;
     }
     // A new member fails for as long as the voters that it asks are starting.

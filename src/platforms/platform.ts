@@ -2,6 +2,7 @@ import type { EtcdCluster, PlatformName } from '../core/cluster.ts';
 import type { Advice } from '../core/commands/advice.ts';
 import type { MemberPlatform, Probe } from '../core/host.ts';
 import type { Inventory } from '../core/inventory.ts';
+import type { Cause } from '../host/wait.ts';
 import type { EffectiveRole } from './bcm/devices.ts';
 import type { Layout, Overrides, Traits } from './description.ts';
 import type { EtcdRoleSource, ManualSteps } from './manual-steps.ts';
@@ -38,7 +39,7 @@ export interface Platform extends MemberPlatform {
   /** Reads the platform's own records of the nodes, without contacting them. Unavailable information is left out. */
   readNodes(probe: Probe, inventory: Inventory, loaded: LoadedWithInventory): Promise<PlatformNodes>;
   /** Explains why the platform cannot act on a node that answers quorate. Returns undefined if nothing shows that. */
-  whyOutOfContact?(node: Probe): Promise<string | undefined>;
+  whyOutOfContact?(node: Probe): Promise<Cause | undefined>;
   /** Reads the roles that the platform gives a node besides etcd. Returns undefined if they cannot be read. */
   readOtherRoles?(probe: Probe, node: string): Promise<readonly string[] | undefined>;
   /**

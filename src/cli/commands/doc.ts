@@ -1,6 +1,6 @@
 import { visibleText } from '../../core/visible.ts';
 import { exit, type Io, wantsColour } from '../../io/io.ts';
-import { printDiagnostics } from '../../io/print-diagnostics.ts';
+import { printDiagnostics, refuse } from '../../io/print-diagnostics.ts';
 import { didYouMean } from '../../language/hints/did-you-mean.ts';
 import { suggestPlaybooks } from '../../language/hints/playbook-names.ts';
 import { withoutPrefix } from '../../language/syntax/prefix.ts';
@@ -189,9 +189,4 @@ function unknown(io: Io, entries: readonly DocEntry[], name: string, kind?: Kind
   const others = known.filter(entry => entry.kind !== 'playbook').flatMap(entry => [entry.name, ...entry.aliases]);
   const hint = suggestPlaybooks(plain, playbooks) ?? didYouMean(plain, others) ?? 'quorate doc lists all entries';
   return refuse(io, `there is no ${kind ?? 'module, playbook, keyword, filter or finding'} called ${name}`, hint);
-}
-
-function refuse(io: Io, message: string, hint: string): number {
-  io.err.write(`quorate: ${message}\n  → ${hint}\n`);
-  return exit.usage;
 }

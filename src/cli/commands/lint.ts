@@ -3,7 +3,7 @@ import { type Diagnostic, hasErrors } from '../../core/diagnostic.ts';
 import { withEscapes } from '../../core/visible.ts';
 import { exit, type Io } from '../../io/io.ts';
 import { packageVersion } from '../../io/package.ts';
-import { printDiagnostics } from '../../io/print-diagnostics.ts';
+import { printDiagnostics, refuse } from '../../io/print-diagnostics.ts';
 import { BASELINE, noConfig } from '../../lint/config.ts';
 import { excessWarningsText, exemptWarningsText, summaryText } from '../../lint/formats/words.ts';
 import { withoutRepeats } from '../../lint/repeats.ts';
@@ -36,12 +36,12 @@ export interface LintCommandOptions {
 /** Implements `quorate lint`: reports the findings of all files, without contacting any host. */
 export async function lintCommand(io: Io, paths: readonly string[], options: LintCommandOptions): Promise<number> {
   if (options.fix && paths.includes('-'))
-    return misused(io, '--fix changes files, but - is standard input', 'name the file');
+    return refuse(io, '--fix changes files, but - is standard input', 'name the file');
   const named = paths.map(path => (path === '-' ? options.stdinFilename : path));
   const tree = new LintTree(io.cwd, named);
   for (const file of [options.config, options.inventory, options.baseline, options.output]) {
     if (file === undefined || tree.accepts(file)) continue;
-    return misused(io, `${file} is a link to a file outside the linted folder`, 'name the target of the link instead');
+    return refuse(io, `${file} is a link to a file outside the linted folder`, 'name the target of the link instead');
   }
   const { value, diagnostics } = await loadConfig(io, options.config, tree);
   if (hasErrors(diagnostics)) return show(io, options, onlyThese(diagnostics));
@@ -50,7 +50,7 @@ export async function lintCommand(io: Io, paths: readonly string[], options: Lin
   const inventory = await inventoryText(io, options.inventory, { config, folder }, tree);
   const baseline = options.baseline ?? config.baseline;
   if (baseline !== undefined && options.baseline === undefined && !tree.holds(baseline, folder))
-    return misused(
+    return refuse(
       io,
       `${baseline}, the baseline in quorate.yml, is outside the linted folder`,
       'name the file with --baseline',
@@ -71,7 +71,7 @@ export async function lintCommand(io: Io, paths: readonly string[], options: Lin
   if (!options.fix) return show(io, options, await check(io, paths, settings), maxWarnings);
   const { fixAll } = await import('../../lint-driver/fix.ts');
   const { checked, output, why } = await fixAll(io, paths, settings, options.diff === true);
-  if (why !== undefined) return misused(io, why, 'check its permissions and its folder');
+  if (why !== undefined) return refuse(io, why, 'check its permissions and its folder');
   (options.format === 'human' || options.output !== undefined ? io.out : io.err).write(withEscapes(output));
   return show(io, options, checked, maxWarnings);
 }
@@ -81,11 +81,6 @@ async function inputOf(io: Io, paths: readonly string[], name: string): Promise<
   if (!paths.includes('-')) return { texts: new Map() };
   const { text } = await import('node:stream/consumers');
   return { input: name, texts: new Map([[resolve(io.cwd, name), await text(io.input)]]) };
-}
-
-function misused(io: Io, message: string, hint: string): number {
-  io.err.write(`quorate: ${message}\n  → ${hint}\n`);
-  return exit.usage;
 }
 
 const onlyThese = (diagnostics: readonly Diagnostic[]): CheckResult => ({
@@ -133,7 +128,7 @@ async function show(io: Io, options: LintCommandOptions, checked: CheckResult, m
       const { writeReport } = await import('../../io/replace-file.ts');
       const why = await writeReport(io, output, report);
       if (why !== undefined)
-        return misused(io, `${output} cannot be written: ${why}`, 'name another file with --output');
+        return refuse(io, `${output} cannot be written: ${why}`, 'name another file with --output');
     }
   }
   for (const text of [exemptWarningsText(counts, maxWarnings), excess])
@@ -163,7 +158,7 @@ async function formatter(
 async function writeBaseline(io: Io, options: LintCommandOptions, path: string, checked: CheckResult): Promise<number> {
   const { saveBaseline } = await import('../../lint-driver/baseline.ts');
   const { why, count, left } = await saveBaseline(io, path, checked);
-  if (why !== undefined) return misused(io, `${path} cannot be written: ${why}`, 'name another file with --baseline');
+  if (why !== undefined) return refuse(io, `${path} cannot be written: ${why}`, 'name another file with --baseline');
   io.err.write(`${count} ${count === 1 ? 'finding is' : 'findings are'} known from now on: ${path}\n`);
   return show(io, options, { ...checked, judged: left });
 }

@@ -1,7 +1,8 @@
 import { join } from 'node:path';
 import type { Io } from '../../io/io.ts';
+import { refuse } from '../../io/print-diagnostics.ts';
 import { modules } from '../../modules/index.ts';
-import { refuse, writeNew } from '../new-files.ts';
+import { writeNew } from '../new-files.ts';
 
 /** Implements `quorate new module`: creates a working module and its cases. Never overwrites a file. */
 export async function newModule(io: Io, name: string, folder: string): Promise<number> {

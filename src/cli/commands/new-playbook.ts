@@ -2,9 +2,10 @@ import { join } from 'node:path';
 import { shellCommand } from '../../core/manual-steps.ts';
 import type { Io } from '../../io/io.ts';
 import { shippedNames } from '../../io/playbook-paths.ts';
+import { refuse } from '../../io/print-diagnostics.ts';
 import { findCmsh } from '../../project/inventory/hosts.ts';
 import { kindOfLocal } from '../../project/local-file.ts';
-import { refuse, schemaLine, writeNew } from '../new-files.ts';
+import { schemaLine, writeNew } from '../new-files.ts';
 
 const INVENTORY = 'hosts.yml';
 

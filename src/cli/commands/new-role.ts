@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import type { Io } from '../../io/io.ts';
-import { refuse, schemaLine, writeNew } from '../new-files.ts';
+import { refuse } from '../../io/print-diagnostics.ts';
+import { schemaLine, writeNew } from '../new-files.ts';
 
 /**
  * Implements `quorate new role`: creates tasks, handlers, defaults and argument specs that pass lint. Never overwrites

@@ -2,7 +2,7 @@ import { readdir } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import type { Module } from '../../core/module.ts';
 import { exit, type Io } from '../../io/io.ts';
-import { printDiagnostics } from '../../io/print-diagnostics.ts';
+import { printDiagnostics, refuse } from '../../io/print-diagnostics.ts';
 import { didYouMean } from '../../language/hints/did-you-mean.ts';
 import { modules } from '../../modules/index.ts';
 import { libraryModulesOf } from '../../project/ansible/modules.ts';
@@ -26,8 +26,7 @@ export async function schemaCommand(
   }
   if (!isSchemaName(name)) {
     const hint = didYouMean(name, Object.keys(schemas)) ?? `there are ${Object.keys(schemas).join(', ')}`;
-    io.err.write(`quorate: there is no schema ${name}\n  → ${hint}\n`);
-    return exit.usage;
+    return refuse(io, `there is no schema ${name}`, hint);
   }
   const own = await ownModules(io, options.modules ?? []);
   if (!own) return exit.invalid;

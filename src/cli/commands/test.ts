@@ -2,7 +2,7 @@ import { type Diagnostic, hasErrors } from '../../core/diagnostic.ts';
 import { Cancelled } from '../../core/failure.ts';
 import { visibleLine, visibleText } from '../../core/visible.ts';
 import { exit, type Io } from '../../io/io.ts';
-import { printDiagnostics } from '../../io/print-diagnostics.ts';
+import { printDiagnostics, refuse } from '../../io/print-diagnostics.ts';
 import { writeReport } from '../../io/replace-file.ts';
 import { LabProblem } from '../../lab/problem.ts';
 import { readTestFile } from '../../lint-driver/read-tests.ts';
@@ -37,9 +37,7 @@ export async function testCommand(io: Io, paths: readonly string[], options: Tes
       return exit.interrupted;
     }
     if (!(error instanceof UsageError || error instanceof LabProblem)) throw error;
-    const hint = error.hint === undefined ? '' : `  → ${error.hint}\n`;
-    io.err.write(`quorate: ${visibleText(error.message)}\n${hint}`);
-    return exit.usage;
+    return refuse(io, visibleText(error.message), error.hint);
   }
 }
 

@@ -47,7 +47,7 @@ function hostsDown(evidence: ClusterEvidence): readonly string[] {
 export function notReady(evidence: ClusterEvidence): readonly Finding[] {
   const explained = nodesOf(ownFaults(evidence));
   const unexplained = hostsDown(evidence).filter(host => !explained.includes(host));
-  return [...whyNotReady(unexplained, evidence), ...noneRuns(byState(evidence).stopped, evidence)];
+  return [whyNotReady(unexplained, evidence) ?? [], noneRuns(byState(evidence).stopped, evidence) ?? []].flat();
 }
 
 export const checkApiServers: Check = evidence => {
@@ -74,18 +74,16 @@ export const checkApiServers: Check = evidence => {
 };
 
 /** Reports that no API server runs, if their logs do not show why. */
-function noneRuns(stopped: readonly ApiServerReport[], evidence: ClusterEvidence): readonly Finding[] {
+function noneRuns(stopped: readonly ApiServerReport[], evidence: ClusterEvidence): Finding | undefined {
   const { apiServers = [], apiServersAside = [] } = evidence;
   const hosts = stopped.filter(({ lastError }) => lastError === undefined).map(({ host }) => host);
-  if (hosts.length === 0 || hosts.length < apiServers.length || apiServersAside.length > 0) return [];
-  return [
-    {
-      kind: 'api-server-starting',
-      text: `etcd answers, but no API server of Kubernetes runs on ${hosts.join(', ')}`,
-      note: 'After a change of its manifest, that can take a minute',
-      choices: [offer('If it lasts, see why', onNode({ name: hosts[0] ?? '' }, 'journalctl -u kubelet -n 50'))],
-    },
-  ];
+  if (hosts.length === 0 || hosts.length < apiServers.length || apiServersAside.length > 0) return undefined;
+  return {
+    kind: 'api-server-starting',
+    text: `etcd answers, but no API server of Kubernetes runs on ${hosts.join(', ')}`,
+    note: 'After a change of its manifest, that can take a minute',
+    choices: [offer('If it lasts, see why', onNode({ name: hosts[0] ?? '' }, 'journalctl -u kubelet -n 50'))],
+  };
 }
 
 function describeStopped({ host, lastError }: ApiServerReport): string {
@@ -122,47 +120,41 @@ export function missingApiServers(evidence: ClusterEvidence): readonly Finding[]
   }));
 }
 
-function whyNotReady(hanging: readonly string[], evidence: ClusterEvidence): readonly Finding[] {
+function whyNotReady(hanging: readonly string[], evidence: ClusterEvidence): Finding | undefined {
   const { cluster, apiServers = [], authentication, clientCertificates, nowMs } = evidence;
   const cutOff = cutOffApiServers(evidence);
   const hosts = hanging.filter(host => hasEtcd(host, evidence) && !cutOff.includes(host));
   // An alarm, an overloaded leader or an expired certificate already explains this, and a restart would not help.
   const isExpired = clientCertificates?.some(one => hosts.includes(one.node) && one.certificate.validToMs < nowMs);
-  if (hosts.length === 0 || cluster.alarms.length > 0 || silentLeader(evidence) || isExpired) return [];
+  if (hosts.length === 0 || cluster.alarms.length > 0 || silentLeader(evidence) || isExpired) return undefined;
   const server = `the Kubernetes API server on ${hosts.join(', ')}`;
   if (authentication !== undefined)
-    return [
-      {
-        kind: 'authentication-on',
-        text: `authentication is on in etcd, and ${server} is not ready`,
-        evidence: (clientCertificates ?? [])
-          .filter(({ node, client }) => hosts.includes(node) && client !== 'etcdctl')
-          .map(
-            ({ node, certificate }) =>
-              `the API server on ${node} logs in as ${certificate.subject} (${certificate.file})`,
-          ),
-        note: 'Its user in etcd, which is the common name of its --etcd-certfile, is missing or may not use all keys. Add that user if it is missing, and grant it the role root. Kubernetes also works with authentication off',
-        choices: [offer('To see its roles', 'etcdctl user get NAME')],
-      },
-    ];
+    return {
+      kind: 'authentication-on',
+      text: `authentication is on in etcd, and ${server} is not ready`,
+      evidence: (clientCertificates ?? [])
+        .filter(({ node, client }) => hosts.includes(node) && client !== 'etcdctl')
+        .map(
+          ({ node, certificate }) =>
+            `the API server on ${node} logs in as ${certificate.subject} (${certificate.file})`,
+        ),
+      note: 'Its user in etcd, which is the common name of its --etcd-certfile, is missing or may not use all keys. Add that user if it is missing, and grant it the role root. Kubernetes also works with authentication off',
+      choices: [offer('To see its roles', 'etcdctl user get NAME')],
+    };
   const [reason, ...others] = hosts.map(host => whyJustStarted(host, evidence));
   if (reason !== undefined && !others.includes(undefined))
-    return [
-      {
-        kind: 'api-server-starting',
-        text: `${server} is not ready yet, because ${reason}`,
-        note: 'It should be ready within a minute',
-      },
-    ];
-  return [
-    {
-      kind: 'api-server-hangs',
-      text: `etcd answers, but ${server} does not`,
-      guess: 'it still waits for a member that is gone',
-      evidence: apiServers.filter(({ host }) => hosts.includes(host)).flatMap(quote),
-      note: 'If etcd has only just come back, give the API server a minute. If a restart does not help, its own log has the cause',
-    },
-  ];
+    return {
+      kind: 'api-server-starting',
+      text: `${server} is not ready yet, because ${reason}`,
+      note: 'It should be ready within a minute',
+    };
+  return {
+    kind: 'api-server-hangs',
+    text: `etcd answers, but ${server} does not`,
+    guess: 'it still waits for a member that is gone',
+    evidence: apiServers.filter(({ host }) => hosts.includes(host)).flatMap(quote),
+    note: 'If etcd has only just come back, give the API server a minute. If a restart does not help, its own log has the cause',
+  };
 }
 
 function whyJustStarted(host: string, { nodes, site, apiServers }: ClusterEvidence): string | undefined {

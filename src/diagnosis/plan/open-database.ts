@@ -3,7 +3,7 @@
 
 import { onNode, shellCommand } from '../../core/manual-steps.ts';
 import { MANIFEST, STOPPED_MANIFEST, UNIT } from '../../host/scripts/find-api-server.ts';
-import { type ClusterEvidence, examinedMembers } from '../checks/check.ts';
+import { type ClusterEvidence, examinedMembers, nodeNamed } from '../checks/check.ts';
 import { lossOf } from '../checks/identity.ts';
 import type { Proposal, Remedy } from './remedy.ts';
 import { prepare } from './remedy.ts';
@@ -27,12 +27,12 @@ export const rescueOpenDatabase: Remedy = {
   },
 };
 
-function stopApiServers(state: PlanState, { apiServers = [], nodes }: ClusterEvidence): Proposal | undefined {
-  const commands = apiServers
+function stopApiServers(state: PlanState, evidence: ClusterEvidence): Proposal | undefined {
+  const commands = (evidence.apiServers ?? [])
     .filter(({ isRunning }) => isRunning)
     .map(({ host, podPid }) => {
       const words = podPid === undefined ? ['systemctl', 'stop', UNIT] : ['mv', MANIFEST, STOPPED_MANIFEST];
-      return onNode(nodes.find(({ name }) => name === host) ?? { name: host }, shellCommand(words));
+      return onNode(nodeNamed(host, evidence), shellCommand(words));
     });
   if (commands.length === 0) return undefined;
   return prepare('API servers stopped', state, {

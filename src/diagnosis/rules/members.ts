@@ -54,7 +54,7 @@ const WHEREABOUTS: readonly MemberRule[] = [
     findFor: ({ member, node, evidence }) =>
       member.role === 'voter' && member.health !== 'healthy' && !isStarted(member)
         ? whyNotJoined(member, node, evidence)
-        : [],
+        : undefined,
   },
   onHost({
     id: 'member/initial-cluster',

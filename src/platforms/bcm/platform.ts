@@ -1,3 +1,5 @@
+import { offer } from '../../core/commands/choice.ts';
+import { onNode } from '../../core/manual-steps.ts';
 import { otherHost } from '../../etcd/client/client.ts';
 import { NO_NODES, type Platform } from '../platform.ts';
 import { etcdAsUnit } from '../systemd/unit.ts';
@@ -45,7 +47,10 @@ export const bcm: Platform = {
   async whyOutOfContact(node) {
     const [head = node.name] = node.group('headnode');
     if ((await new CmshReading(otherHost(node, head)).tryToAsk(statusQuery(node.name))) !== 'DOWN') return undefined;
-    return `BCM lists ${node.name} as DOWN, although it answers ssh; check its CMDaemon: ssh ${node.name} systemctl status cmd`;
+    return {
+      text: `BCM lists ${node.name} as DOWN, although it answers ssh`,
+      repair: offer('To check its CMDaemon', onNode(node, 'systemctl status cmd')),
+    };
   },
   readOtherRoles,
   controlHosts: probe => probe.group('headnode'),

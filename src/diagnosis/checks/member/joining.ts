@@ -32,13 +32,12 @@ export function whyNotJoined(
   member: PlacedMember,
   node: NodeState | undefined,
   evidence: ClusterEvidence,
-): readonly Finding[] {
+): Finding | undefined {
   const mistyped = mistypedEntry(member, evidence);
-  if (mistyped !== undefined) return [{ kind: 'voter-never-started', text: `${mistyped}, so that voter can't join` }];
+  if (mistyped !== undefined) return { kind: 'voter-never-started', text: `${mistyped}, so that voter can't join` };
   if (node && needsCleanUp(node, evidence)) return neverStarted(member, node, evidence);
-  if (node?.report?.unit.hasProcess) return [];
-  const pending = aboutToJoin(member, node, evidence);
-  return pending ? [pending] : neverStarted(member, node, evidence);
+  if (node?.report?.unit.hasProcess) return undefined;
+  return aboutToJoin(member, node, evidence) ?? neverStarted(member, node, evidence);
 }
 
 /** True if the node has the data of another cluster or member, or a role on its device. A clean-up ends its failures. */
@@ -55,7 +54,7 @@ function neverStarted(
   member: PlacedMember,
   node: NodeState | undefined,
   evidence: ClusterEvidence,
-): readonly Finding[] {
+): Finding | undefined {
   const { cluster, site } = evidence;
   const text = `${labelOf(member)} was added as a voter but never started`;
   const started = votersOf(cluster.members).filter(isStarted);
@@ -64,35 +63,29 @@ function neverStarted(
   // started.
   const isOnlyOne = cluster.members.every(other => other === member || isStarted(other));
   if (!isNeeded || !isOnlyOne || member.node === undefined)
-    return [{ kind: 'voter-never-started', text: `${text}: it only makes the quorum harder to reach` }];
+    return { kind: 'voter-never-started', text: `${text}: it only makes the quorum harder to reach` };
   const isolated = examinedMembers(evidence).find(one => isRegisteredOnLoopback(one.member, one.node));
   if (isolated)
-    return [
-      {
-        kind: 'voter-never-started',
-        text: `${text}, and it can't join, because ${isolated.node.name} is registered on loopback; only a quorum could correct that`,
-      },
-    ];
+    return {
+      kind: 'voter-never-started',
+      text: `${text}, and it can't join, because ${isolated.node.name} is registered on loopback; only a quorum could correct that`,
+    };
   const runs = (other: PlacedMember): boolean =>
     nodeOfMember(evidence, other)?.report?.unit.hasProcess ?? other.status !== undefined;
   if (!started.every(runs))
-    return [{ kind: 'voter-never-started', text: `${text}, and it can't join while the other voters are down` }];
+    return { kind: 'voter-never-started', text: `${text}, and it can't join while the other voters are down` };
   if (!node || !isJoining(node) || needsCleanUp(node, evidence) || misspeltOption(node, evidence))
-    return [
-      {
-        kind: 'voter-not-joined',
-        text: `${text}, and there is no quorum without it. Starting it brings the quorum back, with all data`,
-        ...howToJoin(member.node, evidence),
-      },
-    ];
-  return [
-    {
-      kind: 'etcd-starting',
-      text: `${platformOf(site.cluster).starter} is starting the new voter on ${node.name}, and there is no quorum without it`,
-      note: 'Wait until it answers',
-      choices: [seeLog(node, site, 'If that takes more than two minutes, see why')],
-    },
-  ];
+    return {
+      kind: 'voter-not-joined',
+      text: `${text}, and there is no quorum without it. Starting it brings the quorum back, with all data`,
+      ...howToJoin(member.node, evidence),
+    };
+  return {
+    kind: 'etcd-starting',
+    text: `${platformOf(site.cluster).starter} is starting the new voter on ${node.name}, and there is no quorum without it`,
+    note: 'Wait until it answers',
+    choices: [seeLog(node, site, 'If that takes more than two minutes, see why')],
+  };
 }
 
 /** `start-member` needs a node that is set up already if etcd is part of the control plane. */

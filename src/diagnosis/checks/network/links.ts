@@ -60,7 +60,7 @@ export function cutFromLeader(member: PlacedMember, evidence: ClusterEvidence): 
 export function brokenPeerPaths(evidence: ClusterEvidence): readonly Finding[] {
   const faults = faultsOf('peer', evidence);
   const groups = Map.groupBy(faults, fault => `${fault.layer} ${commonEnd(fault, faults, evidence)}`);
-  const findings = [...groups.values()].flatMap(group => aboutPeers(group, faults, evidence));
+  const findings = [...groups.values()].flatMap(group => aboutPeers(group, faults, evidence) ?? []);
   const isOneCause = new Set(faults.map(({ layer }) => layer)).size === 1 && findings.every(({ node }) => node);
   if (findings.length < 2 || !isOneCause) return findings;
   return findings.map(finding => ({
@@ -102,9 +102,9 @@ function aboutPeers(
   group: readonly PathFault[],
   all: readonly PathFault[],
   evidence: ClusterEvidence,
-): readonly Finding[] {
+): Finding | undefined {
   const [first] = group;
-  if (!first) return [];
+  if (!first) return undefined;
   const hosts = [...new Set(group.flatMap(({ path }) => endsOf(path, evidence)))].toSorted();
   const members = examinedMembers(evidence).filter(({ node }) => hosts.includes(node.name));
   const odd = members.find(({ node }) => node.name === commonEnd(first, all, evidence));
@@ -114,20 +114,16 @@ function aboutPeers(
   const suspects = [...new Set([odd?.node.name ?? [], hosts].flat())];
   const advice = adviceOnPath(fault, suspects, evidence);
   if (!odd)
-    return [
-      {
-        kind: 'link-down',
-        text: `${hosts.join(' and ')} can't reach each other: ${why}`,
-        evidence: lines,
-        ...advice,
-      },
-    ];
+    return {
+      kind: 'link-down',
+      text: `${hosts.join(' and ')} can't reach each other: ${why}`,
+      evidence: lines,
+      ...advice,
+    };
   const { member, node } = odd;
   const text = `connections between ${node.name} and ${hosts.filter(host => host !== node.name).join(', ')} fail: ${why}`;
   const kind = layer === 'connection' ? 'port-blocked' : 'path-broken';
-  return [
-    { kind, ...memberReference(member), text, evidence: [...lines, ...differencesOf(node, evidence)], ...advice },
-  ];
+  return { kind, ...memberReference(member), text, evidence: [...lines, ...differencesOf(node, evidence)], ...advice };
 }
 
 const PROXY_ERROR = /proxyconnect|Proxy Authentication|Forbidden|Bad Gateway|Service Unavailable|Gateway Time/;
