@@ -40,7 +40,7 @@ describe.each(['bcm', 'systemd', 'kubeadm'])('under %s', platform => {
       const failed = await extend();
       expect(failed.error.message).toMatch(new RegExp(`port at .* ${node} has the nftables rule`));
       for (const port of ports) expect(failed.error.message).toContain(`:${port}`);
-      expect(renderStatus(await status())).toContain(`To see the rules: ssh ${node} `);
+      expect(renderStatus(await status())).toContain(`To see the rules:\n      ssh ${node} `);
 
       open();
       expect((await type(nextOf(failed).at(-1))).error).toBeUndefined();

@@ -133,7 +133,7 @@ test.each(['bcm', 'systemd', 'kubeadm'])(
     await cluster.pass(90);
     const back = ['quorate run start-member -e node=node003', 'quorate run remove-member -e node=node004'];
     expect(renderStatus(await status())).toContain(
-      `instead:\n      ${back[0]}\n  → And after that (removes node004 for good):\n      ${back[1]}\n`,
+      `instead: ${back[0]}\n  → And after that (removes node004 for good):\n      ${back[1]}\n`,
     );
     for (const command of back) expect((await type(command)).error).toBeUndefined();
     expect(votersOf(cluster)).toEqual(['node001', 'node002', 'node003']);
