@@ -22,7 +22,8 @@ test.skipIf(isNew)('ansible.json has the commands that ansible-core 2.14 runs', 
   await expect(`${JSON.stringify(runs, undefined, 2)}\n`).toMatchFileSnapshot('ansible.json');
 });
 
-test.runIf(isNew).each(all)('ansible-core 2.20 runs the same commands, unless listed: $name', async scene => {
-  const expected = UNDER_2_20[scene.name] ?? recorded[scene.name];
-  expect(comparable(scene, await runWithAnsible(scene))).toEqual(comparable(scene, expected));
-});
+for (const scene of all)
+  test.runIf(isNew)(`under ansible-core 2.20: ${scene.name}`, async () => {
+    const expected = UNDER_2_20[scene.name] ?? recorded[scene.name];
+    expect(comparable(scene, await runWithAnsible(scene))).toEqual(comparable(scene, expected));
+  });
