@@ -3,7 +3,7 @@ import type { Terminal } from '../io/io.ts';
 
 /** Escape sequences that a write may contain: redrawing at its beginning, and the colours of `output/text/paint`. */
 const REDRAW = /^\u001b\[(?:\d+A\r\u001b\[J|H\u001b\[2J)/;
-const COLOUR = /\u001b\[(?:[0-2]|3[1-36])m/g;
+const COLOUR = /\u001b\[(?:[12]|22|3[1-369])m/g;
 
 /**
  * Programs that read a log while it is written interpret some lines as commands: GitHub's runner `::name::`, others

@@ -1,5 +1,6 @@
 // Text from hosts and playbooks must not control the terminal or forge lines in a log. Each test appends a hostile
 // string to the free text of events and reports, and then sanitizes, renders and prints them as the commands do.
+
 import { describe, expect, test } from 'vitest';
 import { recordedEnding } from '../../../src/cli/output/ending/ending.ts';
 import { historyOf } from '../../../src/cli/output/history.ts';
@@ -11,6 +12,7 @@ import { manualTasksOf, planView } from '../../../src/cli/output/plan.ts';
 import { renderPlan } from '../../../src/cli/output/plan-text.ts';
 import { renderHistory, renderRuns } from '../../../src/cli/output/runs.ts';
 import { terminalView } from '../../../src/cli/output/terminal/terminal.ts';
+import { painter } from '../../../src/cli/output/text/paint.ts';
 import { patchLines } from '../../../src/cli/output/text/patch.ts';
 import { withVisibleEvents, withVisibleText } from '../../../src/cli/output/text/visible-events.ts';
 import { safeTerminal } from '../../../src/cli/safe-terminal.ts';
@@ -166,8 +168,13 @@ test.each(Object.entries(attacks))('the live terminal view neutralizes a string 
   sendHostileEvents(withVisibleEvents(view), attack);
   await view.close();
   // The view itself moves the cursor and sets colours. Any other escape sequence comes from the attack.
-  const viewEscapes = /\u001b\[(?:\d+A\r\u001b\[J|[0-2]m|3[1-36]m)/g;
+  const viewEscapes = /\u001b\[(?:\d+A\r\u001b\[J|[12]m|22m|3[1-369]m)/g;
   expect(dangerIn(text.replaceAll(viewEscapes, ''), { isLog: false })).toBeUndefined();
+});
+
+test.each(['red', 'green', 'yellow', 'cyan', 'bold', 'dim'])('the style %s reaches a terminal whole', style => {
+  const text = painter(true)(style, 'word');
+  expect(captureOutput(true, write => write(text))).toBe(text);
 });
 
 test.each(Object.entries(attacks))('JSON output preserves the value of a string that %s', (_, attack) => {
