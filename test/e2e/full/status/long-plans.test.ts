@@ -37,8 +37,9 @@ describeOnLab('plans that take several steps', () => {
 
   test("renewing the certificates does not pass over the administrator's, which has expired", async () => {
     const stage = await after("the administrator's certificate has expired");
-    const { stdout, stderr } = await stage.exec('headnode', ['quorate', 'run', 'renew-certificate', '--yes']);
-    expect(stdout + stderr).toContain('admin-headnode');
+    await stage.sh('headnode', 'quorate run renew-certificate --yes');
+    const check = 'openssl x509 -noout -checkend 86400 -in /etc/ssl/etcd/ssl/admin-headnode.pem';
+    expect(await stage.sh('headnode', check)).toContain('will not expire');
   });
 
   test('a cluster whose nodes all have new addresses comes back there with its data', async () => {
