@@ -120,6 +120,6 @@ describeOnLab('backups', () => {
     expect([exitCode, stdout + stderr]).toEqual([4, expect.stringContaining('/cm/shared is not mounted on node001')]);
     expect(await listed()).not.toContainEqual(expect.objectContaining({ hosts: ['node001'] }));
     expect((await takeScheduled()).exitCode).toBe(1);
-    expect((await type('quorate status --details')).stdout).toMatch(/is\s+the\s+shared\s+storage\s+mounted/);
+    expect((await type('quorate status --details')).stdout).toMatch(/is\s+that\s+directory\s+shared,\s+and\s+mounted/);
   });
 });

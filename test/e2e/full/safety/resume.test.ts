@@ -153,7 +153,7 @@ describeOnLab('an interrupted task that must not be repeated', () => {
       '- hosts: headnode\n  tasks:\n    - fail: { msg: no etcd }\n',
     );
     expect((await inState('run --check /root/fail.yml')).stdout).toMatch(
-      /no etcd; the disk of headnode is full \(\/mnt\/q\), which may be the cause \[condition-not-met\] at \S+\n\nMake room on headnode first:\n {2}df -h \/mnt\/q/,
+      /no etcd; the disk of headnode is full \(\/mnt\/q\), which may be the cause \[condition-not-met\] at \S+\n\nMake room on headnode first\. To see what is full:\n {2}df -h \/mnt\/q/,
     );
     await lab.must('headnode', ['rm', '/mnt/q/filler']);
     const done = Number(await lab.must('headnode', ['sh', '-c', 'wc -l < /root/full']));
