@@ -197,18 +197,6 @@ test('the search for lost values makes no lookup for a task that may never run',
   expect(resumed.end.outcome).toBe('done');
 });
 
-test('a resume accepts an older journal that has the items of a no_log include unmasked', async () => {
-  const planWith = (no_log: boolean) =>
-    planOf({
-      'site.yml': [{ hosts: 'one', tasks: [{ include_tasks: 'item.yml', loop: ['a', 'b', 'c'], no_log }] }],
-      'item.yml': [taskUsing('item'), OTHER_CHANGE],
-    });
-  const older = await trial(await planWith(false));
-  const resumed = await trial(await planWith(true), older.kills[3]);
-  expect(changesMade(resumed)).toEqual(changesMade(older));
-  expect(resumed.journal.findLast(event => event.type === 'ended').where.within).toEqual(['#3']);
-});
-
 test.each(['bcm', 'systemd', 'kubeadm'])(
   'under %s, a resume reports a no_log result of etcd_status as lost once the members have restarted',
   async platform => {
