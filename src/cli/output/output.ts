@@ -1,5 +1,5 @@
 import type { RunEvent } from '../../core/event.ts';
-import type { Json } from '../../core/value.ts';
+import { isRecord, type Json } from '../../core/value.ts';
 import { visible } from './text/format.ts';
 
 /** Lines of output shown for a failed command; `-v` and `quorate runs show` show all. */
@@ -27,7 +27,7 @@ type Ended = Pick<Extract<RunEvent, { type: 'ended' }>, 'status' | 'result' | 'e
  * of the result. `verbose` is the number of `-v` options.
  */
 export function outputOf({ status, result, error }: Ended, verbose: number): readonly string[] {
-  if (!isMap(result)) return [];
+  if (!isRecord(result)) return [];
   const printed = printedLines(result, verbose > 0 ? Number.POSITIVE_INFINITY : LAST);
   if (verbose > 0) return [...printed, ...(verbose > 1 ? fieldLines(result) : [])];
   if (!['failed', 'ignored', 'rescued'].includes(status)) return [];
@@ -53,8 +53,4 @@ function fieldLines(result: Readonly<Record<string, Json>>): readonly string[] {
   return Object.entries(result).flatMap(([name, value]) =>
     KNOWN.has(name) ? [] : [visible(`${name}: ${JSON.stringify(value)}`)],
   );
-}
-
-function isMap(value: Json): value is Readonly<Record<string, Json>> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }

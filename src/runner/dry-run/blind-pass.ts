@@ -3,7 +3,7 @@
 
 import { dirname, join } from 'node:path';
 import type { RunEvent, Where } from '../../core/event.ts';
-import { type Plan, type Step, sectionsOf, type Task } from '../../core/plan.ts';
+import { type Plan, type Step, sectionsOf, stepsOf, type Task } from '../../core/plan.ts';
 import type { Machine } from '../../core/template.ts';
 import { runPlays } from '../interpreter/steps/run-plays.ts';
 import type { RunDeps } from '../run-deps.ts';
@@ -80,7 +80,7 @@ class Influences {
   readonly #failed: Where;
 
   constructor({ plays }: Plan, failed: Where) {
-    this.#steps = plays.flatMap(({ tasks, handlers }) => [...tasks, ...handlers].flatMap(withInnerSteps));
+    this.#steps = plays.flatMap(({ tasks, handlers }) => [...stepsOf([...tasks, ...handlers])]);
     this.#failed = failed;
   }
 
@@ -118,9 +118,7 @@ class Influences {
     if (!step || (step.kind === 'task' ? definesUnknownNames(step) : mayAffectLaterSteps(step))) return true;
     return this.#steps.some(block => {
       if (block.kind !== 'block' || !isInside(id, block)) return false;
-      return block.rescue
-        .flatMap(withInnerSteps)
-        .some(one => mayAffectLaterSteps(one) || (one.kind === 'task' && one.register));
+      return stepsOf(block.rescue).some(one => mayAffectLaterSteps(one) || (one.kind === 'task' && one.register));
     });
   }
 
@@ -137,11 +135,6 @@ class Influences {
 }
 
 const isInside = (id: string, outer: Step): boolean => id.startsWith(`${outer.id}.`);
-
-function withInnerSteps(step: Step): readonly Step[] {
-  if (step.kind === 'block') return [step, ...sectionsOf(step).flatMap(withInnerSteps)];
-  return step.kind === 'include' ? [step, ...step.body.flatMap(withInnerSteps)] : [step];
-}
 
 /** True if the task may define facts or hosts whose names only its result shows. */
 const definesUnknownNames = ({ module }: Task): boolean =>

@@ -1,6 +1,6 @@
 // Decides from the text of a plan which of its tasks may affect the cluster.
 import type { ActModule } from '../../core/module.ts';
-import { type Plan, type Step, sectionsOf, type Task, tasksOfPlay } from '../../core/plan.ts';
+import { type Plan, type Step, stepsOf, type Task, tasksOfPlay } from '../../core/plan.ts';
 import type { Template } from '../../core/template.ts';
 import { isMap } from '../../core/value.ts';
 import { needsGuard } from './planned-changes.ts';
@@ -12,10 +12,7 @@ export function needsConfirmation(plan: Plan): boolean {
 
 /** True if some tasks are only known when they are reached: they may change the membership. */
 function readsLateSteps(steps: readonly Step[]): boolean {
-  return steps.some(step => {
-    if (step.kind === 'include') return step.late !== undefined || readsLateSteps(step.body);
-    return step.kind === 'block' && readsLateSteps(sectionsOf(step));
-  });
+  return stepsOf(steps).some(step => step.kind === 'include' && step.late !== undefined);
 }
 
 /** True if the task may affect the cluster. A command is judged by its text, such as `systemctl restart etcd`. */

@@ -1,8 +1,8 @@
 // A loop of `set_fact` that builds a list reports the whole list with each item. The journal stores only what has
 // changed, so that it grows with the list and not with its square.
 import type { StampedEvent } from '../../core/event.ts';
-import type { Json } from '../../core/value.ts';
-import { applyPatch, isJsonMap, type JsonMap, type Patch, patchBetween } from './patch.ts';
+import { isRecord, type Json, type JsonMap } from '../../core/value.ts';
+import { applyPatch, type Patch, patchBetween } from './patch.ts';
 
 /** A value whose JSON is shorter than this is written out, which keeps most journals easy to read. */
 const MIN_PATCHED_LENGTH = 500;
@@ -22,8 +22,8 @@ interface Place {
 
 /** Copies an event as far as needed to replace its facts, and lists their places in the copy. */
 function copyWithFactPlaces(event: EndedEvent): { readonly copy: EndedEvent; readonly places: readonly Place[] } {
-  const result = isJsonMap(event.result) ? { ...event.result } : {};
-  if (!event.facts || !isJsonMap(result.ansible_facts)) return { copy: event, places: [] };
+  const result = isRecord(event.result) ? { ...event.result } : {};
+  if (!event.facts || !isRecord(result.ansible_facts)) return { copy: event, places: [] };
   const [facts, returned] = [{ ...event.facts }, { ...result.ansible_facts }];
   result.ansible_facts = returned;
   const copy = { ...event, facts, result };

@@ -1,8 +1,7 @@
 // Migrates the events of older journals. It works line by line, and leaves current events as they are: a resume appends
 // to a journal that an older version began, so the header does not show which version wrote a line.
 
-import type { Json } from '../../core/value.ts';
-import { isJsonMap, type JsonMap } from './patch.ts';
+import { isRecord, type Json, type JsonMap } from '../../core/value.ts';
 
 const EVENT_TYPES: ReadonlyMap<Json | undefined, string> = new Map([
   ['rehearsing', 'dry-run'],
@@ -20,29 +19,29 @@ export function currentEvent(line: JsonMap): JsonMap {
   const event: Record<string, Json> = { ...line };
   const currentType = EVENT_TYPES.get(type);
   if (currentType) event.type = currentType;
-  if (isJsonMap(error)) event.error = { ...error, code: ERROR_CODES.get(error.code) ?? String(error.code) };
-  if (isJsonMap(totals)) event.totals = withStoppedCounts(totals);
-  if (isJsonMap(view)) event.view = currentView(view);
-  if (isJsonMap(verdict)) event.verdict = currentVerdict(verdict);
+  if (isRecord(error)) event.error = { ...error, code: ERROR_CODES.get(error.code) ?? String(error.code) };
+  if (isRecord(totals)) event.totals = withStoppedCounts(totals);
+  if (isRecord(view)) event.view = currentView(view);
+  if (isRecord(verdict)) event.verdict = currentVerdict(verdict);
   if (type === 'rewound') return withKeptReadings(event);
-  if (Array.isArray(steps)) event.steps = steps.map(step => (isJsonMap(step) ? currentEvent(step) : step));
+  if (Array.isArray(steps)) event.steps = steps.map((step: Json) => (isRecord(step) ? currentEvent(step) : step));
   return event;
 }
 
 /** Format 13 lists the readings that a resume kept by itself apart from the tasks that the user kept. */
 function withKeptReadings({ saved, ...event }: JsonMap): JsonMap {
-  return isJsonMap(saved) ? { ...event, keeps: [event.keeps ?? [], Object.keys(saved)].flat() } : event;
+  return isRecord(saved) ? { ...event, keeps: [event.keeps ?? [], Object.keys(saved)].flat() } : event;
 }
 
 /** The first release counted stopped tasks as failed. */
 function withStoppedCounts(totals: JsonMap): JsonMap {
   return Object.fromEntries(
-    Object.entries(totals).map(([host, counts]) => [host, isJsonMap(counts) ? { stopped: 0, ...counts } : counts]),
+    Object.entries(totals).map(([host, counts]) => [host, isRecord(counts) ? { stopped: 0, ...counts } : counts]),
   );
 }
 
 function currentView({ standing, ...view }: JsonMap): JsonMap {
-  return isJsonMap(standing) ? { quorumStatus: currentCounts(standing), ...view } : view;
+  return isRecord(standing) ? { quorumStatus: currentCounts(standing), ...view } : view;
 }
 
 function currentCounts({ margin, ...counts }: JsonMap): JsonMap {
@@ -53,8 +52,8 @@ function currentCounts({ margin, ...counts }: JsonMap): JsonMap {
 function currentVerdict(verdict: JsonMap): JsonMap {
   const { before, after, allowName, reason = '', next = '' } = verdict;
   const current: Record<string, Json> = { ...verdict };
-  if (isJsonMap(before)) current.before = currentCounts(before);
-  if (isJsonMap(after)) current.after = currentCounts(after);
+  if (isRecord(before)) current.before = currentCounts(before);
+  if (isRecord(after)) current.after = currentCounts(after);
   if (allowName !== undefined) current.refusals ??= [{ name: allowName, reason, next }];
   return current;
 }

@@ -1,8 +1,6 @@
 // Describes a JSON value by its difference from an earlier one.
 import { isDeepStrictEqual } from 'node:util';
-import type { Json } from '../../core/value.ts';
-
-export type JsonMap = { readonly [key: string]: Json };
+import { isRecord, type Json, type JsonMap } from '../../core/value.ts';
 
 export type Patch =
   /** Replaces the whole value. */
@@ -16,15 +14,11 @@ export type Patch =
   /** Changes or adds fields of a map. */
   | { readonly fields: { readonly [key: string]: Patch } };
 
-export function isJsonMap(value: Json | undefined): value is JsonMap {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
-}
-
 export function patchBetween(before: Json | undefined, after: Json): Patch {
   if (typeof before === 'string' && typeof after === 'string' && after.startsWith(before))
     return { append: after.slice(before.length) };
   if (Array.isArray(before) && Array.isArray(after)) return patchOfList(before, after);
-  if (isJsonMap(before) && isJsonMap(after)) return patchOfMap(before, after);
+  if (isRecord(before) && isRecord(after)) return patchOfMap(before, after);
   return { value: after };
 }
 
@@ -58,7 +52,7 @@ export function applyPatch(before: Json | undefined, patch: Patch): Json {
   if ('value' in patch) return patch.value;
   if ('append' in patch) return `${before}${patch.append}`;
   if ('fields' in patch) {
-    const map = isJsonMap(before) ? before : {};
+    const map = isRecord(before) ? before : {};
     const changed = Object.entries(patch.fields).map(([key, inner]) => [key, applyPatch(map[key], inner)]);
     return { ...map, ...Object.fromEntries(changed) };
   }

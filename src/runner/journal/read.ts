@@ -3,12 +3,11 @@ import { join } from 'node:path';
 import { seeStatus } from '../../core/commands/choice.ts';
 import type { StampedEvent } from '../../core/event.ts';
 import { Failure } from '../../core/failure.ts';
-import type { Json } from '../../core/value.ts';
+import { isRecord, type Json } from '../../core/value.ts';
 import { type Header, JOURNAL_FILE, OLDEST_VERSION, VERSION } from './format.ts';
 import { factUnpacker, type JournalLine } from './growing-facts.ts';
 import { currentEvent } from './older-events.ts';
 import { currentHeader } from './older-header.ts';
-import { isJsonMap } from './patch.ts';
 
 /** The contents of a journal. */
 export interface JournalContents {
@@ -90,7 +89,7 @@ export function parseJournalHeader(line: string, path: string): Header {
 
 function eventOf(line: string, path: string, number: number): JournalLine {
   const written = parse(line, path, number);
-  const value: unknown = isJsonMap(written) ? currentEvent(written) : written;
+  const value: unknown = isRecord(written) ? currentEvent(written) : written;
   if (isEvent(value)) return value;
   throw corruptLineFailure(path, number, 'it is not an event');
 }

@@ -11,20 +11,7 @@ import type { RunContext } from '../run-context.ts';
 import type { Iteration } from '../variables/loop.ts';
 
 /** The present list of a loop does not fit its results. The journal has only the labels or positions of the items. */
-export class LoopChanged extends Failure {
-  readonly loop: Where;
-  /** False if `--assume-done` would answer a doubt about the loop, and so cannot declare it done. */
-  readonly canAssumeDone: boolean;
-
-  constructor(loop: Where, difference: string, canAssumeDone: boolean) {
-    const message = `the loop of “${loop.name}” on ${loop.host} ${difference}`;
-    const note = `make the list what it was, and resume. To run the loop for its present items, add --from ${loop.task}`;
-    const keep = canAssumeDone ? `. If its completed items are enough, add --assume-done ${loop.task}` : '';
-    super('outcome-unknown', message, { note: note + keep });
-    this.loop = loop;
-    this.canAssumeDone = canAssumeDone;
-  }
-}
+export class LoopChanged extends Failure {}
 
 export interface ItemDifferences {
   /** The results of the completed items that the list no longer has. */
@@ -110,7 +97,10 @@ export class RecordedLoops {
     // For a change in doubt, that option only says that the completed items still hold.
     const isInDoubt = recordedRun?.changes?.some(change => change.doubts && change.where.task === where.task);
     if (!isInDoubt && isNamedIn(options.assumeDone, where)) return;
-    throw new LoopChanged(where, difference, !isInDoubt);
+    throw new LoopChanged('outcome-unknown', `the loop of “${where.name}” on ${where.host} ${difference}`, {
+      note: 'a plain resume works if you make the list what it was',
+      choices: this.#run.resume.choicesForLoop(where, !isInDoubt),
+    });
   }
 
   #takeLength(where: Where): number | undefined {

@@ -4,9 +4,7 @@ import type { Where } from '../../../core/event.ts';
 import { Failure } from '../../../core/failure.ts';
 import type { CompletedChange, Doubt } from '../../../core/recorded-run.ts';
 import { hostRanges } from '../../../core/units/node-ranges.ts';
-import type { Staleness } from '../../interpreter/parts.ts';
 import type { Answers, RunDeps } from '../../run-deps.ts';
-import { choiceOf, goingBackIn, type Way } from './advice/way.ts';
 import { covers, RepeatedChanges } from './repetitions.ts';
 
 export class ChangesInDoubt extends Failure {}
@@ -37,23 +35,6 @@ export function refuseOpenDoubts(deps: RunDeps): void {
         ? 'check what still holds: the resume needs --repeat or --assume-done for each task'
         : `--repeat ${mistyped} names no task that has run`,
   });
-}
-
-/** Asks about a completed task that the resume has found to be outdated by the work after a failure. */
-export function questionOnStaleTask(where: Where, why: Staleness, deps: RunDeps, given: Answers): Failure {
-  const { recordedRun, resume = 'quorate resume' } = deps;
-  const isReversed = why === 'reversed';
-  const problem = isReversed
-    ? 'had nothing to change, but its state no longer holds'
-    : 'has run without a host that had failed, and would now do something else';
-  const hosts = isReversed ? [where.host] : undefined;
-  const back = recordedRun ? goingBackIn(recordedRun, where.task, hosts) : { answers: { from: where.task } };
-  const ways: Way[] = [
-    { purpose: 'To run it and the later tasks again', ...back },
-    { purpose: 'If it can stay as it is', answers: { acceptChanges: !isReversed, assumeDone: [where.task] } },
-  ];
-  const choices = ways.map(way => choiceOf(way, resume, given));
-  return new Failure('outcome-unknown', `“${where.name}” on ${where.on} ${problem}`, { choices });
 }
 
 export function describeDoubts(changes: readonly CompletedChange[]): string {

@@ -10,9 +10,8 @@ import { faultOf } from '../../interpreter/fault.ts';
 import { LoopChanged } from '../../interpreter/state/recorded-loops.ts';
 import { runPlays } from '../../interpreter/steps/run-plays.ts';
 import { byPosition } from '../../journal/positions.ts';
-import type { RunDeps } from '../../run-deps.ts';
 import type { Assemble, PassParts } from '../pass-parts.ts';
-import { choiceOf, goingBackIn, type Way, withAnswers } from './advice/way.ts';
+import { choiceOf, goingBackIn, withAnswers } from './advice/way.ts';
 import { openDoubts } from './doubted-changes.ts';
 
 /**
@@ -64,20 +63,6 @@ export async function planRepeatsForLostValues(plan: Plan, parts: PassParts, ass
   throw lostValue(message, 'the journal keeps no secrets', choices);
 }
 
-/** Before the first task, the choices for a hidden loop can be complete commands with their cost. */
-function withChoices(
-  { message, loop, canAssumeDone }: LoopChanged,
-  { recordedRun, options, resume = 'quorate resume' }: RunDeps,
-): Failure {
-  const back = recordedRun ? goingBackIn(recordedRun, loop.task) : { answers: { from: loop.task } };
-  const ways: Way[] = [{ purpose: 'To run the loop for its present items, and everything after it again', ...back }];
-  const drawback = 'the loop then has no results, and may notify no handler';
-  if (canAssumeDone)
-    ways.push({ purpose: 'If it has no work left on any host', answers: { assumeDone: [loop.task] }, drawback });
-  const choices = ways.map(way => choiceOf(way, resume, options));
-  return lostValue(message, 'a plain resume works if you make the list what it was', choices);
-}
-
 function lostValue(message: string, note: string, choices: readonly Choice[]): Failure {
   return new Failure('outcome-unknown', message, { note, choices });
 }
@@ -89,6 +74,6 @@ async function findNeededValue(plan: Plan, parts: PassParts, assemble: Assemble)
   const { pass } = assemble({ ...deps, emit }, { kind, hosts: hostsOf(plan), connections, emit });
   const thrown = await runPlays(plan, pass).then(() => undefined, faultOf);
   const failures = [thrown, pass.halted(false), ...pass.failedHosts.values()].map(fault => fault?.failure);
-  for (const failure of failures) if (failure instanceof LoopChanged) throw withChoices(failure, deps);
+  for (const failure of failures) if (failure instanceof LoopChanged) throw failure;
   return failures.find(failure => failure instanceof ValueLost)?.lost;
 }

@@ -1,3 +1,4 @@
+import type { Choice } from '../../../core/commands/choice.ts';
 import { executionKey, isShippedStep, type Where } from '../../../core/event.ts';
 import type { Failure } from '../../../core/failure.ts';
 import type { Out } from '../../../core/host.ts';
@@ -19,10 +20,10 @@ import { maskWhere } from '../../journal/masking/mask-event.ts';
 import { HandlerLog } from '../../journal/pending-handlers.ts';
 import { recordsOfTask } from '../../journal/same-task.ts';
 import type { Answers } from '../../run-deps.ts';
+import { choicesForLoop, questionOnStaleTask } from './advice/after-stale-results.ts';
 import { recordAnswers } from './answers.ts';
 import { findCompletedAction } from './completed-action.ts';
 import { executionsDoneByHand } from './done-by-hand.ts';
-import { questionOnStaleTask } from './doubted-changes.ts';
 import { Decisions } from './interrupted-task.ts';
 import { lookAhead } from './look-ahead.ts';
 import { recoverJob } from './recorded-job.ts';
@@ -91,6 +92,10 @@ export class Resumption extends ResumeState implements Resume {
 
   questionOn(where: Where, why: Staleness): Failure {
     return questionOnStaleTask(where, why, this.#run.deps, this.openAnswers);
+  }
+
+  choicesForLoop(loop: Where, canAssumeDone: boolean): readonly Choice[] {
+    return choicesForLoop(loop, canAssumeDone, this.#run.deps, this.openAnswers);
   }
 
   readOnce(record: RecordedResult, read: () => Promise<ValueMap | undefined>): Promise<ValueMap | undefined> {
