@@ -9,7 +9,7 @@ import type { Machine, Template } from '../../../../core/template.ts';
 import { Unknown } from '../../../../core/value.ts';
 import { isDigestOf, plainDigest, saltedDigest } from '../../../journal/salted-digest.ts';
 import type { RunDeps } from '../../../run-deps.ts';
-import type { Edits, Revisited } from '../../run-context.ts';
+import { type Edits, isBlind, type Revisited } from '../../run-context.ts';
 import { isDerived } from '../../state/result-flow.ts';
 import { allHold, jsonOf, textOf as valueText } from '../../variables/values.ts';
 import { type KnownParameters, renderTask, validParams } from '../attempt-context.ts';
@@ -21,7 +21,8 @@ const PLAIN_DIGEST_LENGTH = 16;
 /** Returns the digest of a task's parameters. There is none if no resume needs it. */
 export function parameterDigest(execution: Execution): string | undefined {
   const { task, pass } = execution;
-  const text = isCompared(execution) ? comparedText(execution, presentParameters(execution)) : undefined;
+  if (!isCompared(execution) || isBlind(pass)) return undefined;
+  const text = comparedText(execution, presentParameters(execution));
   if (text === undefined) return undefined;
   // The journal has the text of the playbook and the facts that it sets, so their hash gives nothing away.
   const isRecorded = isDerived(task) || [task.args, ...(task.environment ?? [])].every(({ literal }) => literal);
