@@ -10,6 +10,6 @@ const REBUILD: NextRun = {
 
 /** A snapshot alone is not enough, because a fresh node also needs the old authorities and the manifests. */
 export const WAY_BACK: Advice = {
-  note: 'With only a snapshot and a saved /etc/kubernetes/pki, put the pki back, run kubeadm init, and then restore-cluster, as "Coming back from nothing" in docs/getting-data-back.md shows',
+  note: 'If you have no off-site copy, but a snapshot and a saved /etc/kubernetes/pki, put the pki back, run kubeadm init, and then restore-cluster, as "Coming back from nothing" in docs/getting-data-back.md shows',
   choices: [offer('To bring the control plane back from an off-site copy', REBUILD)],
 };

@@ -4,7 +4,7 @@ import { memoryCluster } from '../../../src/memory-cluster/cluster.ts';
 import { emptyDisk } from '../../../src/memory-cluster/events.ts';
 import { runOn, stageOn } from '../../support/memory-cluster/runs.ts';
 
-const WAY_BACK = /rebuild-control-plane.*kubeadm init/;
+const WAY_BACK = /If you have no off-site copy.*kubeadm init.*from an off-site copy.*rebuild-control-plane/;
 
 async function reinstalledCluster() {
   const cluster = await memoryCluster({ platform: 'kubeadm', voters: 1 });
