@@ -79,7 +79,7 @@ test('a resume has the facts, the added hosts and the values of -e with their ty
   const here = await project(play(tasks.join('\n    - ')));
   expect((await here.quorate('run', 'site.yml', ...EXTRA)).exitCode).toBe(4);
   await here.write('ready', '');
-  const { said } = await here.quorate('resume', '--yes');
+  const { said } = await here.quorate('resume', '--yes', ...EXTRA);
   expect(said).toContain("<{443: 8.0, 80: 13803658152347727308} [2.0, 'alpha', False]>");
 });
 
