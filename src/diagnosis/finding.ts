@@ -190,7 +190,7 @@ export const KINDS = {
 
 export type FindingKind = keyof typeof KINDS;
 
-/** A problem found by a check. If no remedy exists for its kind, `command` and the advice tell the user what to do. */
+/** A problem that `status` has found. If the plan has no repair of its own for it, it uses this command and advice. */
 export interface Finding extends Advice {
   readonly kind: FindingKind;
   /** Set if the severity depends on more than the kind. Read it through `severityOf`. */
