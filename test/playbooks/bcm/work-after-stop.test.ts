@@ -26,6 +26,7 @@ test.each([
   ['a stop through ssh', [ssh('systemctl stop etcd'), WORK, ssh('systemctl start etcd')]],
   ['work through ssh', [STOP, ssh(ARCHIVE), START]],
   ['one script', [onNode({ shell: `systemctl stop etcd; ${ARCHIVE}; systemctl start etcd` })]],
+  ['work before a reload', [STOP, onNode({ shell: `${ARCHIVE}; systemctl daemon-reload` }), START]],
   ['a deletion of the data', [STOP, onNode({ command: 'rm -r /var/lib/etcd/member' }), START]],
 ])('work after a stop is refused before any change: %s', async (_, tasks) => {
   const { outcome, error, events } = await runOn(await memoryCluster({ voters: 3 }), playOf(tasks));
@@ -37,6 +38,11 @@ test.each([
 test.each([
   ['a stop and a start', [STOP, START, WAIT, WORK]],
   ['a read in between', [STOP, onNode({ command: 'ls /var/lib/etcd' }), START]],
+  ['a reload of systemd', [STOP, onNode({ command: 'systemctl daemon-reload' }), START]],
+  ['a reload in a shell', [STOP, onNode({ shell: 'sudo systemctl daemon-reload && systemctl reset-failed\n' }), START]],
+  ['a reload through ssh', [STOP, ssh('systemctl daemon-reload'), START]],
+  ['a reload by the module', [STOP, onNode({ systemd_service: { daemon_reload: true } }), START]],
+  ['a reload in one script', [onNode({ shell: 'systemctl stop etcd; systemctl daemon-reload; systemctl start etcd' })]],
   ['work before a restart', [WORK, unit('etcd', 'restarted')]],
   ['work on another host', [STOP, { command: '/opt/notify node003' }, START]],
   ['a reboot', [STOP, onNode({ reboot: {} }), WORK]],

@@ -53,9 +53,17 @@ function hostsWithNewState(risk: Risk): readonly string[] {
 function isWorkOn(host: string, command: string, risks: readonly Risk[], attempt: Attempt): boolean {
   // A change of the members does not need their processes to be stopped.
   const isOfCluster = risks.some(({ kind }) => kind === 'membership' || kind === 'leadership');
-  if (isOfCluster || onlyReads(attempt) || isShippedStep(attempt.where)) return false;
+  if (isOfCluster || onlyReloads(command) || onlyReads(attempt) || isShippedStep(attempt.where)) return false;
   const logsIn = LOGINS.test(command) && command.split(/[\s@:,'"]+/).includes(host);
   return attempt.where.on === host || logsIn;
+}
+
+const RELOAD = /^(?:\S*sh -c |ssh \S+ |sudo )*systemctl (?:daemon-reload|reset-failed(?: [\w.@-]+)?)$/;
+
+/** True if a command only refreshes what systemd knows of its units, for which etcd may as well run. */
+function onlyReloads(command: string): boolean {
+  const parts = command.trim().split(/;|&&|\n/);
+  return parts.every(part => RELOAD.test(part.trim()));
 }
 
 /** The programs with which a task reaches the files of another host. */
@@ -65,5 +73,6 @@ const LOGINS = /\b(ssh|scp|rsync|pdsh|clush)\b/;
 function commandOf({ task: { module }, params }: Attempt): string {
   if (module.kind === 'act') return (module.commands?.(params) ?? []).map(words => words.join(' ')).join('; ');
   if (params.masked === true) return `systemctl mask ${params.name}`;
+  if (params.daemon_reload === true && params.state === undefined) return 'systemctl daemon-reload';
   return params.state === 'stopped' ? `systemctl stop ${params.name}` : '';
 }
