@@ -36,8 +36,11 @@ export class PhaseBoard extends Board {
 
   override end(host: string, on: string, given: Ended): void {
     // Shipped steps find out whether a host answers by ignoring that it does not, which is no failure.
-    const isAnswer = given.status === 'ignored' && given.error?.code === 'unreachable';
-    const ended: Ended = isAnswer ? { ...given, status: 'ok' } : given;
+    const items = given.item === undefined ? (this.rowOf(host)?.items ?? []) : [];
+    const isAnswer =
+      items.length > 0 ? items.every(({ status }) => status !== 'ignored') : given.error?.code === 'unreachable';
+    const status = items.some(isChange) ? 'changed' : 'ok';
+    const ended: Ended = given.status === 'ignored' && isAnswer ? { ...given, status } : given;
     // Omit an error that ends the run, because the summary shows it a few lines further down.
     super.end(host, on, ended.status === 'rescued' ? ended : { ...ended, error: undefined });
   }

@@ -118,3 +118,13 @@ test.each([
   const ignored = { ...ended('Take a snapshot', 'ignored'), error: { code, message: 'it has failed' } };
   expect(await screenAfter(planOf([])[1], started('Take a snapshot'), ignored, runEnded('done'))).toContain(line);
 });
+
+test.each([
+  ['task-failed', '! Add the nodes'],
+  ['unreachable', '✔ Add the nodes'],
+])('a phase with an ignored error %s in a loop is shown as "%s"', async (code, line) => {
+  const loop = ended('Find out who answers', 'ignored');
+  const item = { ...loop, where: { ...loop.where, item: 'node002' }, error: { code, message: 'it has failed' } };
+  const events = [started('Find out who answers'), item, loop, runEnded('done')];
+  expect(await screenAfter(planOf([])[1], ...events)).toContain(line);
+});
