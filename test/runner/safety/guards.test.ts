@@ -574,6 +574,19 @@ describe('the dry run', () => {
     });
   });
 
+  test('does not advise to start a host whose failure has advice of its own', async () => {
+    const choices = [{ purpose: 'A login without a password must work', command: 'ssh node003 true' }];
+    const locked = convergeModule({ value: 'a' }, 'b', {
+      observe: async () => {
+        throw new Unreachable('node003', 'ssh may not log in there', { choices }, 'locked');
+      },
+    });
+    const { events } = await runSteps([guarded(), task(locked)], { options: { yes: true } });
+    expect(eventsOf(events, 'run-ended')[0]?.error?.hint).toBe(
+      'a login without a password must work: ssh node003 true',
+    );
+  });
+
   test('a failure after a skipped change leaves the later changes unknown, with a warning', async () => {
     const { events, outcome } = await runSteps(
       [guarded(), task(failModule, { name: 'f', when: [expr(scope => scope.get('check_mode') === true)] })],
