@@ -5,6 +5,7 @@ import type { Json } from '../../core/value.ts';
 import { SHIPPED } from '../../history/recorded-files.ts';
 import { flowYaml } from '../../language/analysis/names/extra-vars.ts';
 import { parseYaml } from '../../language/syntax/yaml.ts';
+import { YAML_LIST } from '../../runner/journal/format.ts';
 import type { Variables } from '../../runner/journal/variable-digests.ts';
 import { MODULE_ENDINGS } from '../own-modules.ts';
 
@@ -36,13 +37,10 @@ export function variablesIn({ files, hosts, inputs }: VariableSources): Variable
 
 const isYaml = (path: string): boolean => ['', '.yml', '.yaml', '.json'].includes(extname(path));
 
-/** Matches YAML whose first value is a list. */
-const LIST = /^\uFEFF?(?:[^\S\n]*(?:(?:#|%|---)[^\n]*)?\n)*[^\S\n]*(?:-\s|\[)/;
-
 /** True for a list of plays or tasks, a custom module and a shipped file. The journal has their text. */
 export function isPlaybookText(path: string, text: string): boolean {
   if (path.startsWith(SHIPPED) || MODULE_ENDINGS.includes(extname(path).slice(1))) return true;
-  return isYaml(path) && LIST.test(text);
+  return isYaml(path) && YAML_LIST.test(text);
 }
 
 function variablesOfFile(path: string, text: string): ReadonlyMap<string, string> {

@@ -1,6 +1,5 @@
 import { isShippedName } from '../../core/commands/next-command.ts';
-import { type Plan, type Step, stepsOf } from '../../core/plan.ts';
-import type { Header } from './format.ts';
+import { type Header, YAML_LIST } from './format.ts';
 
 const OLDEST_CONTINUED_FORMAT = 13;
 
@@ -14,18 +13,17 @@ export const LAST_TO_CONTINUE_OLDER_RUNS = '0.14.0';
 export function canContinue({ journal, about }: Header): boolean {
   if (journal < OLDEST_CONTINUED_FORMAT) return false;
   const isOfLastRelease = about.semantics !== undefined;
-  return !(isOfLastRelease && isShippedName(about.playbook));
+  return !(isOfLastRelease && isShippedName(about.playbook)) && !hadOtherMeaning(about);
 }
+
+const SERIAL_OR_RUN_ONCE = /^[^#\n]*\b(?:serial|run_once)["']? *:/m;
 
 /**
  * True if the run began with another order of its hosts, or another meaning of `run_once`, than it would have now. A
- * resume could then repeat a change, or begin a host while another one is half done.
+ * resume could then repeat a change, or begin a host while another one is half done. This searches the text of the plays
+ * and tasks, because `status` has no plan of the run.
  */
-export function hadOtherMeaning({ about }: Header, { plays }: Plan): boolean {
-  if (about.semantics !== 'quorate') return false;
-  const steps = plays.flatMap(({ tasks, handlers }) => [...stepsOf([...tasks, ...handlers])]);
-  return plays.some(({ serial }) => serial !== undefined) || steps.some(runsOnce);
+function hadOtherMeaning({ semantics, files }: Header['about']): boolean {
+  if (semantics !== 'quorate') return false;
+  return Object.values(files).some(text => YAML_LIST.test(text) && SERIAL_OR_RUN_ONCE.test(text));
 }
-
-const runsOnce = (step: Step): boolean =>
-  (step.kind === 'task' || step.kind === 'include') && step.runOnce !== undefined;

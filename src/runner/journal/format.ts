@@ -63,3 +63,6 @@ export interface Header {
   readonly run: string;
   readonly about: RunMetadata;
 }
+
+/** Matches YAML whose first value is a list, which tells the files of plays and tasks from those of variables. */
+export const YAML_LIST = /^\uFEFF?(?:[^\S\n]*(?:(?:#|%|---)[^\n]*)?\n)*[^\S\n]*(?:-\s|\[)/;
