@@ -27,6 +27,9 @@ export type RunEvent = { [T in EventType]: { readonly type: T } & Shape<(typeof 
 /** An event as the event sink emits it: numbered from 1, with its time, secrets masked. */
 export type StampedEvent = RunEvent & { readonly sequence: number; readonly atMs: number };
 
+export type EndedEvent = Extract<RunEvent, { type: 'ended' }>;
+export type StampedEnd = Extract<StampedEvent, { type: 'ended' }>;
+
 /** Shows or records a run. A view that throws gets no further events; the run continues. */
 export interface View {
   event(event: StampedEvent): void;
@@ -44,6 +47,14 @@ export const isShippedStep = ({ phase }: InPhase): boolean => phase !== undefine
 export function executionKey({ task, host, within, item }: Where): string {
   return JSON.stringify([task, host, within, item ?? null]);
 }
+
+/** Returns the items of the loops around an execution and its own item, outermost first. */
+export const itemsOf = ({ within, item }: Where): readonly string[] =>
+  item === undefined ? within : [...within, item];
+
+/** Names an execution, as in "Restart etcd (node002)". */
+export const nameWithItems = (where: Where): string =>
+  itemsOf(where).length === 0 ? where.name : `${where.name} (${itemsOf(where).join(', ')})`;
 
 /** True if a position, such as `p0.t3.b1`, is that of this step or play, or lies inside it. */
 export const isPartOf = (position: string, step: string): boolean => `${position}.`.startsWith(`${step}.`);

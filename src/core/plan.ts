@@ -412,6 +412,9 @@ export function* tasksOfPlay({ tasks, handlers }: Pick<Play, 'tasks' | 'handlers
   yield* tasksOf([...tasks, ...handlers]);
 }
 
+/** Returns the tasks and handlers of all plays. */
+export const tasksOfPlan = ({ plays }: Plan): readonly Task[] => plays.flatMap(play => [...tasksOfPlay(play)]);
+
 /** All tasks in the steps, including nested ones, in written order. */
 export function* tasksOf(steps: readonly Step[]): Generator<Task> {
   for (const step of stepsOf(steps)) if (step.kind === 'task') yield step;

@@ -1,3 +1,5 @@
+import { memoizeByObject } from './cache/memoize.ts';
+
 /** Source text and its display name, which is the path as the user typed it, or `-e` for the command line. */
 export interface Source {
   readonly name: string;
@@ -17,16 +19,11 @@ export interface Span {
 export type Locate = (start: number, end: number) => Span;
 
 /** The offsets at which the lines of a source begin, cached because thousands of findings may need them. */
-const lineStarts = new WeakMap<Source, readonly number[]>();
-
-function linesOf(source: Source): readonly number[] {
-  const known = lineStarts.get(source);
-  if (known) return known;
+const linesOf = memoizeByObject((source: Source): readonly number[] => {
   const starts = [0];
   for (let at = source.text.indexOf('\n'); at >= 0; at = source.text.indexOf('\n', at + 1)) starts.push(at + 1);
-  lineStarts.set(source, starts);
   return starts;
-}
+});
 
 /** 1-based line and column (in code units) of an offset. */
 export function positionOf(source: Source, offset: number): { line: number; column: number } {

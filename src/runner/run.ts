@@ -1,7 +1,7 @@
 // The phases of a run. ARCHITECTURE.md describes the five parts that they use.
 
 import type { RunResult } from '../core/event.ts';
-import { hostsOf, type Plan, tasksOfPlay } from '../core/plan.ts';
+import { hostsOf, type Plan, tasksOfPlan } from '../core/plan.ts';
 import type { Json } from '../core/value.ts';
 import { assemble } from './assemble.ts';
 import { showPlannedChanges } from './dry-run/confirm.ts';
@@ -161,7 +161,7 @@ function startRun(plan: Plan, deps: RunDeps, startMs: number): PassParts {
   for (const secret of secretsOfPlan(plan, deps.inventory)) deps.hide(secret);
   const hosts = hostsOf(plan);
   const connections = new Connections(deps, startMs.toString(36), deps.connect);
-  connections.defaultLogin = loginOfRun(plan.plays.flatMap(play => [...tasksOfPlay(play)]));
+  connections.defaultLogin = loginOfRun(tasksOfPlan(plan));
   const check = deps.options.check === true;
   const prompts = withCacheInvalidation(deps.prompts, connections.clusterCache);
   const parts = assemble({ ...deps, prompts }, { kind: kindOf(deps), hosts, connections, emit: deps.emit });

@@ -1,3 +1,4 @@
+import type { StampedEnd } from '../../core/event.ts';
 import { executionKey, type StampedEvent, type Status, type Where } from '../../core/event.ts';
 import type { Verdict } from '../../core/guard.ts';
 import type { ManualStep } from '../../core/manual-steps.ts';
@@ -24,13 +25,12 @@ export interface ReportedChange {
 }
 
 type Changing = Extract<StampedEvent, { type: 'changing' }>;
-type Ended = Extract<StampedEvent, { type: 'ended' }>;
 
 interface Execution {
   readonly begun: Changing;
   readonly verdicts: readonly Verdict[];
   isInterrupted: boolean;
-  ended?: Ended;
+  ended?: StampedEnd;
 }
 
 const FAILED: ReadonlySet<Status> = new Set(['failed', 'ignored', 'rescued', 'unreachable']);

@@ -1,4 +1,4 @@
-import type { StampedEvent } from '../../core/event.ts';
+import type { StampedEnd, StampedEvent } from '../../core/event.ts';
 import { countOf } from '../../core/units/count-of.ts';
 import { titleWithItem } from '../output/text/format.ts';
 
@@ -9,8 +9,6 @@ export interface TimelineEntry {
   readonly durationMs?: number;
   readonly kind: 'moment' | 'interruption' | 'checked' | 'changed' | 'failed';
 }
-
-type Ended = Extract<StampedEvent, { type: 'ended' }>;
 
 const CONFIRMATIONS = { '--yes': 'Confirmed with --yes', typed: 'Confirmed at the prompt' };
 
@@ -28,7 +26,7 @@ export function timelineOf(events: readonly StampedEvent[]): readonly TimelineEn
 }
 
 /** Adds a step to the timeline, merging consecutive steps with the same title. */
-function addStep(entries: TimelineEntry[], event: Ended): void {
+function addStep(entries: TimelineEntry[], event: StampedEnd): void {
   const { phase, name, within, on } = event.where;
   const task = titleWithItem(name, within);
   const title = phase ?? (task.includes(on) ? task : `${task}, on ${on}`);
@@ -40,7 +38,7 @@ function addStep(entries: TimelineEntry[], event: Ended): void {
   entries.push({ atMs, title, durationMs: event.atMs - atMs, kind: same && !isGraver ? same.kind : kind });
 }
 
-function kindOf({ status }: Ended): TimelineEntry['kind'] {
+function kindOf({ status }: StampedEnd): TimelineEntry['kind'] {
   if (status === 'failed' || status === 'unreachable') return 'failed';
   return status === 'changed' ? 'changed' : 'checked';
 }
@@ -61,7 +59,7 @@ function momentsOf(event: StampedEvent, before: StampedEvent | undefined, isLast
     case 'cluster-changed':
       return [{ atMs, title: `The cluster has changed: ${event.differences.join('; ')}`, kind: 'interruption' }];
     case 'run-ended':
-      return [{ atMs, title: `Ended: ${event.outcome}`, kind: isLast ? 'moment' : 'interruption' }];
+      return [{ atMs, title: `StampedEnd: ${event.outcome}`, kind: isLast ? 'moment' : 'interruption' }];
     default:
       return [];
   }

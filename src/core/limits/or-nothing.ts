@@ -15,3 +15,13 @@ export async function orNothing<T>(read: () => Promise<T>): Promise<T | undefine
     return undefined;
   }
 }
+
+/** Like `orNothing`, for work that does not wait, such as the evaluation of an expression. */
+export function unlessFailure<T>(compute: () => T): T | undefined {
+  try {
+    return compute();
+  } catch (error) {
+    rethrowUnlessFailure(error);
+    return undefined;
+  }
+}

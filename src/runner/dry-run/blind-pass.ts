@@ -2,7 +2,7 @@
 // skipped change on, every result from a host is unknown. An error that occurs even so cannot depend on any change.
 
 import { dirname, join } from 'node:path';
-import type { RunEvent, Where } from '../../core/event.ts';
+import type { EndedEvent, RunEvent, Where } from '../../core/event.ts';
 import { type Plan, type Step, sectionsOf, stepsOf, type Task } from '../../core/plan.ts';
 import type { Machine } from '../../core/template.ts';
 import { runPlays } from '../interpreter/steps/run-plays.ts';
@@ -27,8 +27,6 @@ const MACHINE_READS: readonly PropertyKey[] = [
   'now',
   'plugin',
 ] satisfies (keyof Machine)[];
-
-export type EndedEvent = Extract<RunEvent, { type: 'ended' }>;
 
 /** True if a task that has failed in the dry run fails in the same way whatever the skipped changes do. */
 export async function failsInAnyCase(

@@ -5,7 +5,7 @@ import { describeLosses } from '../../core/events/losses.ts';
 import { Cancelled, Failure, Refused } from '../../core/failure.ts';
 import { type PlannedChange, refusalsOf, type Verdict } from '../../core/guard.ts';
 import type { Plan } from '../../core/plan.ts';
-import { tasksOfPlay } from '../../core/plan.ts';
+import { tasksOfPlan } from '../../core/plan.ts';
 import { withoutUndefined } from '../../core/without-undefined.ts';
 import type { RunContext } from '../interpreter/run-context.ts';
 import type { Consent } from './consent.ts';
@@ -121,9 +121,8 @@ export function showPlannedChanges(
   const ifAny = <T>(list: readonly T[]): readonly T[] | undefined => (list.length > 0 ? list : undefined);
   const more = { notes: ifAny(notes), allowed: ifAny(consent.allowed), leavesStopped: ifAny(leavesStopped) };
   if (hasJudgedChanges) emit({ type: 'planned-changes', steps: changes, ...withoutUndefined(more) });
-  const tasks = plan.plays.flatMap(play => [...tasksOfPlay(play)]);
   const refusals = refusedChanges(changes, consent.allowed).map(change => {
-    const listed = tasks.find(({ id }) => id === change.task)?.allow ?? [];
+    const listed = tasksOfPlan(plan).find(({ id }) => id === change.task)?.allow ?? [];
     return { change, failure: refusalFailure(change.verdict, listed, consent.allowed) };
   });
   const [first] = refusals;

@@ -1,6 +1,7 @@
 // Decides from the text of a plan which of its tasks may affect the cluster.
+
 import type { ActModule } from '../../core/module.ts';
-import { type Plan, type Step, stepsOf, type Task, tasksOfPlay } from '../../core/plan.ts';
+import { type Plan, type Step, stepsOf, type Task, tasksOfPlan, tasksOfPlay } from '../../core/plan.ts';
 import type { Template } from '../../core/template.ts';
 import { isMap } from '../../core/value.ts';
 import { needsGuard } from './planned-changes.ts';
@@ -28,16 +29,14 @@ function mayAffectCluster({ module, args }: Task): boolean {
 }
 
 /** Returns the last task or handler that may change anything, or undefined if not all tasks are known yet. */
-export function lastChangingTask({ plays }: Plan): Task | undefined {
-  if (plays.some(play => readsLateSteps(play.tasks))) return undefined;
-  const tasks = plays.flatMap(play => [...tasksOfPlay(play)]);
-  return tasks.findLast(({ module }) => module.kind === 'converge' || module.kind === 'act');
+export function lastChangingTask(plan: Plan): Task | undefined {
+  if (plan.plays.some(play => readsLateSteps(play.tasks))) return undefined;
+  return tasksOfPlan(plan).findLast(({ module }) => module.kind === 'converge' || module.kind === 'act');
 }
 
 /** Returns the IDs of the tasks that are known to leave the cluster alone. */
-export function harmlessTasks({ plays }: Plan): ReadonlySet<string> {
-  const tasks = plays.flatMap(play => [...tasksOfPlay(play)]);
-  return new Set(tasks.filter(task => !mayAffectCluster(task)).map(({ id }) => id));
+export function harmlessTasks(plan: Plan): ReadonlySet<string> {
+  return new Set(tasksOfPlan(plan).flatMap(task => (mayAffectCluster(task) ? [] : task.id)));
 }
 
 /** Returns a task's parameters with their expressions unevaluated, such as `ssh {{ node }} systemctl stop etcd`. */

@@ -1,4 +1,5 @@
 import type { Where } from '../../core/event.ts';
+import { itemsOf } from '../../core/event.ts';
 import type { Risk } from '../../core/events/risks.ts';
 import {
   isAllowed,
@@ -10,13 +11,7 @@ import {
 
 /** Combines a verdict with the execution it belongs to. */
 export function plannedChange(where: Where, verdict: Verdict): PlannedChange {
-  return {
-    task: where.task,
-    name: where.name,
-    within: where.item === undefined ? where.within : [...where.within, where.item],
-    host: where.host,
-    verdict,
-  };
+  return { task: where.task, name: where.name, within: itemsOf(where), host: where.host, verdict };
 }
 
 /** Formats a planned change for events, for example as "Promote node002 (fragile)". */

@@ -1,9 +1,10 @@
 // Decides whether a failed dry run proves that the playbook cannot finish, or merely could not predict a step.
+import type { EndedEvent } from '../../core/event.ts';
 import { executionKey, isShippedStep, type RunEvent, type Where } from '../../core/event.ts';
 import { Refused } from '../../core/failure.ts';
 import type { RecordedRun } from '../../core/recorded-run.ts';
 import { formatSpan, type TaskFault } from '../interpreter/fault.ts';
-import { type EndedEvent, mayRecover } from './blind-pass.ts';
+import { mayRecover } from './blind-pass.ts';
 import type { DryRunState } from './dry-run-state.ts';
 import { affectsCluster } from './planned-changes.ts';
 

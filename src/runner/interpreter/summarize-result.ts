@@ -1,4 +1,5 @@
 import type { ErrorReport, RunResult, Where } from '../../core/event.ts';
+import { nameWithItems } from '../../core/event.ts';
 import type { Trouble } from '../../core/failure.ts';
 import { callerOfRun } from '../run-deps.ts';
 import { reportOf, type TaskFault, worstOf } from './fault.ts';
@@ -61,7 +62,4 @@ function describeProgress({ changed, partialChanges, unfinishedChanges }: Progre
     : `${done}; interrupted, outcome unknown: ${open.join(', ')}`;
 }
 
-function executionTitle(where: Where): string {
-  const items = [...where.within, ...(where.item === undefined ? [] : [where.item])];
-  return `${where.name}${items.length === 0 ? '' : ` (${items.join(', ')})`} on ${where.on}`;
-}
+const executionTitle = (where: Where): string => `${nameWithItems(where)} on ${where.on}`;

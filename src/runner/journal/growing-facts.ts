@@ -1,6 +1,6 @@
 // A loop of `set_fact` that builds a list reports the whole list with each item. The journal stores only what has
 // changed, so that it grows with the list and not with its square.
-import type { StampedEvent } from '../../core/event.ts';
+import type { StampedEnd, StampedEvent } from '../../core/event.ts';
 import { isRecord, type Json, type JsonMap } from '../../core/value.ts';
 import { applyPatch, type Patch, patchBetween } from './patch.ts';
 
@@ -9,8 +9,6 @@ const MIN_PATCHED_LENGTH = 500;
 
 /** An event as the journal stores it. Each patch stands for the value at its path, such as `facts.nodes`. */
 export type JournalLine = StampedEvent & { readonly patches?: Readonly<Record<string, Patch>> };
-
-type EndedEvent = Extract<StampedEvent, { type: 'ended' }>;
 
 /** A field of an event that holds a fact. */
 interface Place {
@@ -21,7 +19,7 @@ interface Place {
 }
 
 /** Copies an event as far as needed to replace its facts, and lists their places in the copy. */
-function copyWithFactPlaces(event: EndedEvent): { readonly copy: EndedEvent; readonly places: readonly Place[] } {
+function copyWithFactPlaces(event: StampedEnd): { readonly copy: StampedEnd; readonly places: readonly Place[] } {
   const result = isRecord(event.result) ? { ...event.result } : {};
   if (!event.facts || !isRecord(result.ansible_facts)) return { copy: event, places: [] };
   const [facts, returned] = [{ ...event.facts }, { ...result.ansible_facts }];
@@ -41,10 +39,10 @@ function copyWithFactPlaces(event: EndedEvent): { readonly copy: EndedEvent; rea
   return { copy, places };
 }
 
-const endsSetFact = (event: StampedEvent): event is EndedEvent =>
+const endsSetFact = (event: StampedEvent): event is StampedEnd =>
   event.type === 'ended' && event.where.module === 'set_fact';
 
-const keyOf = ({ where }: EndedEvent, path: string): string => JSON.stringify([where.host, path]);
+const keyOf = ({ where }: StampedEnd, path: string): string => JSON.stringify([where.host, path]);
 
 /** Returns a function that turns each event of one process into its line. */
 export function factPacker(): (event: StampedEvent) => JournalLine {

@@ -1,5 +1,6 @@
 import { mkdirSync, statSync } from 'node:fs';
 import { dirname } from 'node:path';
+import { orUndefined } from '../../core/limits/or-undefined.ts';
 
 /**
  * Creates a folder and its missing parents. Throws the file system's error if that fails. Replaces the option
@@ -19,15 +20,7 @@ function makeOne(path: string, mode: number): void {
   try {
     mkdirSync(path, { mode });
   } catch (error) {
-    if (!isFolder(path)) throw error;
-  }
-}
-
-function isFolder(path: string): boolean {
-  try {
-    return statSync(path).isDirectory();
-  } catch {
-    return false;
+    if (!orUndefined(() => statSync(path).isDirectory())) throw error;
   }
 }
 

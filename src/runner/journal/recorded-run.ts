@@ -1,4 +1,5 @@
 import { mapWithForm } from '../../core/ansible/forms.ts';
+import type { StampedEnd } from '../../core/event.ts';
 import {
   executionKey,
   isInside,
@@ -206,7 +207,7 @@ class RecordedResults {
     }
   }
 
-  #addEnd(ended: EndedEvent): void {
+  #addEnd(ended: StampedEnd): void {
     const { where, status, changes, result, withheld, notMade, error, notified, digest, atMs } = ended;
     const facts = mapWithForm(ended.facts ?? {}, ended.factsForm);
     const key = executionKey(where);
@@ -302,5 +303,3 @@ class RecordedResults {
     this.#earlier = stillValid(this.#earlier, where);
   }
 }
-
-type EndedEvent = StampedEvent & { readonly type: 'ended' };

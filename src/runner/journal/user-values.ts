@@ -1,10 +1,9 @@
 // The runner's events have a user's values beside the text that stands for them. Only `-v` shows those values, and no
 // journal has them.
 
+import type { StampedEnd } from '../../core/event.ts';
 import { isShippedStep, type StampedEvent } from '../../core/event.ts';
 import type { Change } from '../../core/events/change.ts';
-
-type Ended = Extract<StampedEvent, { type: 'ended' }>;
 
 /** Returns an event as the journal has it. */
 export function recordedEvent(event: StampedEvent): StampedEvent {
@@ -22,7 +21,7 @@ export function shownEvent(event: StampedEvent, isVerbose: boolean): StampedEven
   return whole;
 }
 
-const isOfWholeLoop = ({ result }: Ended): boolean =>
+const isOfWholeLoop = ({ result }: StampedEnd): boolean =>
   typeof result === 'object' && result !== null && 'results' in result;
 
 function mapChanges(event: StampedEvent, replace: (change: Change) => Change): StampedEvent {

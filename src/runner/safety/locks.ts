@@ -4,7 +4,7 @@ import type { Login } from '../../core/inventory.ts';
 import type { HeldLock } from '../../core/lock.ts';
 import { NotMeasured } from '../../host/timeouts.ts';
 import type { Connections } from '../interpreter/hosts/connections.ts';
-import { hostOf, withoutGateways } from '../interpreter/hosts/host.ts';
+import { hostOf, optionsOutsideTasks, withoutGateways } from '../interpreter/hosts/host.ts';
 import { loginOfGuards } from '../interpreter/hosts/login.ts';
 import type { RunDeps } from '../run-deps.ts';
 import { targetCluster } from './membership.ts';
@@ -55,17 +55,21 @@ export class Locks {
 
   /** True unless the run's own cluster is known to be unlocked. Never throws. */
   async mayBeHeld(): Promise<boolean> {
-    const { access, hosts } = targetCluster({ deps: this.#deps, inventory: this.#deps.inventory });
-    const [host] = hosts;
+    const { access, host } = this.#target;
     if (host === undefined) return true;
     return (await this.#deps.lock.isFree?.(this.#hostFor({ host }), access).catch(() => false)) !== true;
   }
 
   /** Writes the identity of the run's own cluster, if the run holds its lock. */
   async writeIdentity(): Promise<void> {
-    const { access, hosts } = targetCluster({ deps: this.#deps, inventory: this.#deps.inventory });
-    const [host] = hosts;
+    const { access, host } = this.#target;
     if (host !== undefined && this.#held.size > 0) await this.#deps.identity?.write(this.#hostFor({ host }), access);
+  }
+
+  /** The run's own cluster, and the host through which it is locked. */
+  get #target(): { readonly access: ClusterAccess; readonly host: string | undefined } {
+    const { access, hosts } = targetCluster({ deps: this.#deps, inventory: this.#deps.inventory });
+    return { access, host: hosts[0] };
   }
 
   #warnOnce(message: string): void {
@@ -82,10 +86,7 @@ export class Locks {
 
   /** Releases the lock that an earlier process of the run has left behind. Never throws. */
   async freeEarlier(): Promise<void> {
-    const {
-      access,
-      hosts: [host],
-    } = targetCluster({ deps: this.#deps, inventory: this.#deps.inventory });
+    const { access, host } = this.#target;
     if (host !== undefined) await this.#deps.lock.free(this.#hostFor({ host }), access);
   }
 
@@ -94,17 +95,11 @@ export class Locks {
    * last.
    */
   #hostFor({ host, login = this.#connections.defaultLogin }: LockClient) {
-    const connectionOptions = {
-      login: login && loginOfGuards(login),
-      connections: this.#connections,
-      task: 'lock',
-      signal: new AbortController().signal,
-      clock: this.#deps.clock,
-      check: false,
-      reach: 'own-keys' as const,
-      assumed: [],
-      progress: () => {},
-    };
-    return hostOf(host, withoutGateways(connectionOptions));
+    const options = optionsOutsideTasks('lock', { connections: this.#connections, deps: this.#deps });
+    const { signal } = new AbortController();
+    return hostOf(
+      host,
+      withoutGateways({ ...options, login: login && loginOfGuards(login), signal, reach: 'own-keys' }),
+    );
   }
 }

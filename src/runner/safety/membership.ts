@@ -3,13 +3,20 @@ import { Failure } from '../../core/failure.ts';
 import type { ClusterAccess, MembershipView, Risk } from '../../core/guard.ts';
 import type { Host, Probe } from '../../core/host.ts';
 import type { Inventory } from '../../core/inventory.ts';
-import { type Plan, tasksOfPlay } from '../../core/plan.ts';
+import { type Plan, tasksOfPlan } from '../../core/plan.ts';
 import { type HostLocator, hostOfMember } from '../../core/survey/placement.ts';
 import { withoutUndefined } from '../../core/without-undefined.ts';
-import { type ConnectionOptions, hostOf, probeOf, withoutGateways } from '../interpreter/hosts/host.ts';
+import {
+  type ConnectionOptions,
+  hostOf,
+  optionsOutsideTasks,
+  probeOf,
+  withoutGateways,
+} from '../interpreter/hosts/host.ts';
 import type { RunContext } from '../interpreter/run-context.ts';
 import type { RunDeps } from '../run-deps.ts';
 import type { ClusterContext } from './cluster-context.ts';
+import type { ListedMember } from './life-cycle/member.ts';
 
 interface ClusterSource {
   readonly deps: RunDeps;
@@ -57,27 +64,17 @@ export function hostForRun(host: string, run: RunContext): Host {
 }
 
 /** Watches the members until `signal` fires, if a task of the plan counts the time in which they were seen healthy. */
-export function startWatch({ plays }: Plan, safety: ClusterContext, signal: AbortSignal): void {
-  const isNeeded = plays.some(play => tasksOfPlay(play).some(({ module }) => module.needsWatch));
+export function startWatch(plan: Plan, safety: ClusterContext, signal: AbortSignal): void {
+  const isNeeded = tasksOfPlan(plan).some(({ module }) => module.needsWatch);
   const [host] = targetCluster(safety).hosts;
   if (safety.kind.predicts || !isNeeded || host === undefined) return;
   const options = { ...optionsForRun(safety), task: 'watch', signal: AbortSignal.any([signal, safety.deps.abort]) };
   safety.deps.guard.watch?.(probeOf(host, options));
 }
 
-function optionsForRun({ deps, connections }: RunContext, assumed?: readonly Risk[]): ConnectionOptions {
-  const connectionOptions = {
-    connections,
-    login: connections.defaultLogin,
-    task: 'membership',
-    signal: deps.abort,
-    clock: deps.clock,
-    check: assumed !== undefined,
-    takesRecentReadings: true as const,
-    assumed: assumed ?? [],
-    progress: () => {},
-  };
-  return withoutGateways(connectionOptions);
+function optionsForRun(run: RunContext, assumed?: readonly Risk[]): ConnectionOptions {
+  const options = { ...optionsOutsideTasks('membership', run), ...(assumed && { check: true, assumed }) };
+  return withoutGateways({ ...options, takesRecentReadings: true });
 }
 
 /**
@@ -161,10 +158,8 @@ export function membersText({ members }: MembershipView): string {
     .join(', ');
 }
 
-type ViewMember = MembershipView['members'][number];
-
 /** The inventory host on which a member runs. */
-export function hostOfViewMember(locator: HostLocator, { id, peerUrl }: ViewMember): string | undefined {
+export function hostOfViewMember(locator: HostLocator, { id, peerUrl }: ListedMember): string | undefined {
   return hostOfMember(locator, id, [peerUrl]);
 }
 
@@ -173,6 +168,6 @@ export function memberOn(
   host: string,
   { members }: MembershipView,
   { connections }: RunContext,
-): ViewMember | undefined {
+): ListedMember | undefined {
   return members.find(member => hostOfViewMember(connections, member) === host);
 }

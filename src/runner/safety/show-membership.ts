@@ -1,5 +1,5 @@
 import type { MembershipView } from '../../core/guard.ts';
-import { type Plan, tasksOfPlay } from '../../core/plan.ts';
+import { type Plan, tasksOfPlan } from '../../core/plan.ts';
 import { needsConfirmation } from '../dry-run/guarded-tasks.ts';
 import { readAndRecordMembership, targetCluster } from './membership.ts';
 import type { SafetyState } from './safety-state.ts';
@@ -23,8 +23,8 @@ export async function showMembership(
 }
 
 /** True if the plan both checks the members and makes changes, which may depend on that check. */
-function checksAndChanges({ plays }: Plan): boolean {
-  const modules = plays.flatMap(play => [...tasksOfPlay(play)].map(({ module }) => module));
+function checksAndChanges(plan: Plan): boolean {
+  const modules = tasksOfPlan(plan).map(({ module }) => module);
   const checks = modules.some(module => module.kind === 'observe' && module.members !== undefined);
   return checks && modules.some(({ kind }) => kind === 'act' || kind === 'converge');
 }

@@ -1,11 +1,9 @@
 import prettyMilliseconds from 'pretty-ms';
-import type { ErrorReport, FalseCondition, RunEvent, Status, Where } from '../../../core/event.ts';
+import type { EndedEvent, ErrorReport, FalseCondition, Status, Where } from '../../../core/event.ts';
 import { isAllowed, type Verdict, type VerdictKind } from '../../../core/guard.ts';
 import type { Change } from '../../../core/module.ts';
 import { visibleLine, visibleText } from '../../../core/visible.ts';
 import type { Style } from './paint.ts';
-
-type TaskEnded = RunEvent & { readonly type: 'ended' };
 
 /**
  * Makes text from a host or a playbook safe to display: it can't control the terminal, and nothing in it is invisible.
@@ -117,7 +115,7 @@ export function isQuestion(name: string): boolean {
 /** Returns the status to display. A check with the answer `no` never looks like a success. */
 export function shownStatus(
   name: string,
-  { status, answer }: { readonly status: TaskEnded['status']; readonly answer?: TaskEnded['answer'] },
+  { status, answer }: { readonly status: EndedEvent['status']; readonly answer?: EndedEvent['answer'] },
 ): ShownStatus {
   if (status !== 'ok' || answer === undefined) return status;
   if (answer === 'no') return 'no';

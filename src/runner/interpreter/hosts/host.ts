@@ -25,6 +25,7 @@ import { readCommand } from '../../../host/read-command.ts';
 import { outlastStall, passOverIfUrgent } from '../../../host/stalls.ts';
 import { type StorageFolder, whileStorageAnswers } from '../../../host/storage.ts';
 import { programOf } from '../../../host/timeouts.ts';
+import type { RunDeps } from '../../run-deps.ts';
 import type { Connections } from './connections.ts';
 import { loginOfGuards, loginOfPeers } from './login.ts';
 
@@ -88,6 +89,15 @@ export interface ConnectionOptions {
   beforeSending?(isAfterStall: boolean): Promise<void>;
   progress(progress: Progress): void;
   holdsSecret?(text: string): boolean;
+}
+
+/** Returns the options for commands of the run itself. `purpose` stands for the task in the names of their jobs. */
+export function optionsOutsideTasks(
+  purpose: string,
+  { connections, deps: { abort: signal, clock } }: { readonly connections: Connections; readonly deps: RunDeps },
+): ConnectionOptions {
+  const login = connections.defaultLogin;
+  return { connections, login, task: purpose, signal, clock, check: false, assumed: [], progress: () => {} };
 }
 
 /** Read-only access to a host. There is no method that changes anything. */

@@ -1,6 +1,18 @@
+import { getOrInsert } from '../../../core/cache/memoize.ts';
 import type { HostTotals, Status } from '../../../core/event.ts';
 
 type Counts = { -readonly [K in keyof HostTotals]: number };
+
+const NONE: HostTotals = {
+  ok: 0,
+  changed: 0,
+  skipped: 0,
+  failed: 0,
+  ignored: 0,
+  unreachable: 0,
+  stopped: 0,
+  unknown: 0,
+};
 
 /**
  * Counts the results of tasks on each host. A loop counts once, not once for each item. Rescued failures count as
@@ -22,10 +34,6 @@ export class Totals {
   }
 
   #of(host: string): Counts {
-    const existing = this.#hosts.get(host);
-    if (existing) return existing;
-    const counts = { ok: 0, changed: 0, skipped: 0, failed: 0, ignored: 0, unreachable: 0, stopped: 0, unknown: 0 };
-    this.#hosts.set(host, counts);
-    return counts;
+    return getOrInsert(this.#hosts, host, () => ({ ...NONE }));
   }
 }

@@ -1,3 +1,4 @@
+import { getOrInsert } from '../../../core/cache/memoize.ts';
 import { Failure } from '../../../core/failure.ts';
 import type { Include, LateSteps, Loop, Step } from '../../../core/plan.ts';
 import { Unknown, unknownIn, type Value } from '../../../core/value.ts';
@@ -189,9 +190,7 @@ function lateSteps(
   const unknown = unknownIn(value);
   if (unknown) return unknown;
   const name = JSON.stringify(jsonOf(value));
-  const read = known.get(name) ?? { name, steps: late.read(value) };
-  known.set(name, read);
-  return read;
+  return getOrInsert(known, name, () => ({ name, steps: late.read(value) }));
 }
 
 /** For a per-platform include, returns the steps for the cluster's platform. */

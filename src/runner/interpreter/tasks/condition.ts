@@ -1,4 +1,5 @@
 import type { FalseCondition } from '../../../core/event.ts';
+import { orUndefined } from '../../../core/limits/or-undefined.ts';
 import type { Template } from '../../../core/template.ts';
 import { isMap, type Json, Unknown, type Value } from '../../../core/value.ts';
 import { formatSpan } from '../fault.ts';
@@ -16,7 +17,7 @@ export function describeCondition(condition: Template, names: VariableScope): Fa
   const used = new Set(condition.uses().map(({ name }) => name));
   const paths = [...new Set(text.match(PATH))].filter(path => used.has(path.split('.')[0] ?? ''));
   const values = paths.flatMap(path => {
-    const value = valueAt(path, names);
+    const value = orUndefined(() => valueAt(path, names));
     return value === undefined ? [] : [[path, value] as const];
   });
   return { text, place: formatSpan(span), values: Object.fromEntries(values) };
@@ -24,13 +25,9 @@ export function describeCondition(condition: Template, names: VariableScope): Fa
 
 function valueAt(path: string, names: VariableScope): Json | undefined {
   const [name = '', ...fields] = path.split('.');
-  try {
-    let value: Value | undefined = names.get(name);
-    for (const field of fields) value = value !== undefined && isMap(value) ? value[field] : undefined;
-    if (value === undefined || value instanceof Unknown || (typeof value === 'object' && value !== null))
-      return undefined;
-    return String(value).length > MAX_VALUE_LENGTH ? undefined : value;
-  } catch {
+  let value: Value | undefined = names.get(name);
+  for (const field of fields) value = value !== undefined && isMap(value) ? value[field] : undefined;
+  if (value === undefined || value instanceof Unknown || (typeof value === 'object' && value !== null))
     return undefined;
-  }
+  return String(value).length > MAX_VALUE_LENGTH ? undefined : value;
 }

@@ -1,4 +1,4 @@
-import { Failure } from '../../../core/failure.ts';
+import { unlessFailure } from '../../../core/limits/or-nothing.ts';
 import type { Task } from '../../../core/plan.ts';
 import { mergedTemplate, type Scope, type Template } from '../../../core/template.ts';
 import { isMap, Unknown, type Value, type ValueMap } from '../../../core/value.ts';
@@ -27,12 +27,8 @@ export function includedVarsResult({ task, names }: IncludeVarsContext, file: st
   const files = { ansible_included_var_files: [file] };
   if (task.register === undefined) return files;
   const variables = [...(task.included?.from(file, names) ?? [])].map(([name, template]) => {
-    try {
-      return [name, template.render(names)];
-    } catch (error) {
-      if (!(error instanceof Failure)) throw error;
-      return [name, template.span.source.text.slice(template.span.start, template.span.end)];
-    }
+    const { source, start, end } = template.span;
+    return unlessFailure(() => [name, template.render(names)]) ?? [name, source.text.slice(start, end)];
   });
   return { ...files, ansible_facts: Object.fromEntries(variables) };
 }

@@ -1,8 +1,9 @@
 // Files that a run leaves on disks. The summary lists them, because somebody has to delete them one day.
+
 import type { LeftFile } from '../../../core/event.ts';
 import { Failure } from '../../../core/failure.ts';
 import { diskUsage } from '../../../host/disk-usage.ts';
-import { probeOf } from '../hosts/host.ts';
+import { optionsOutsideTasks, probeOf } from '../hosts/host.ts';
 import type { ExecutionResult } from '../result.ts';
 import type { Pass } from '../state/pass.ts';
 import type { Execution } from './execution.ts';
@@ -28,7 +29,9 @@ export async function measureLeftFiles(pass: Pass): Promise<readonly LeftFile[]>
   const hosts = [...new Set(files.map(({ host }) => host))];
   const withSizes = hosts.map(async host => {
     const paths = files.filter(file => file.host === host).map(({ path }) => path);
-    const sizes = await sizesOn(host, paths, pass);
+    const sizes = await diskUsage(probeOf(host, optionsOutsideTasks('left', pass)), paths).catch(error => {
+      if (!(error instanceof Failure)) throw error;
+    });
     return paths.flatMap(path => {
       if (!sizes) return [{ host, path }];
       const bytes = sizes.get(path);
@@ -36,27 +39,4 @@ export async function measureLeftFiles(pass: Pass): Promise<readonly LeftFile[]>
     });
   });
   return (await Promise.all(withSizes)).flat();
-}
-
-async function sizesOn(
-  host: string,
-  paths: readonly string[],
-  { deps, connections }: Pass,
-): Promise<ReadonlyMap<string, number> | undefined> {
-  const connectionOptions = {
-    connections,
-    login: connections.defaultLogin,
-    task: 'left',
-    signal: deps.abort,
-    clock: deps.clock,
-    check: false,
-    assumed: [],
-    progress: () => {},
-  };
-  try {
-    return await diskUsage(probeOf(host, connectionOptions), paths);
-  } catch (error) {
-    if (!(error instanceof Failure)) throw error;
-    return undefined;
-  }
 }

@@ -1,7 +1,9 @@
+// Finds the secrets in variables. A value that cannot be evaluated yet is left out, and its task reports any error.
+
 import { connectionVarNames } from '../../../core/ansible/connection-vars.ts';
 import { secretArguments } from '../../../core/commands/secret-arguments.ts';
-import { Failure } from '../../../core/failure.ts';
 import type { Inventory } from '../../../core/inventory.ts';
+import { unlessFailure } from '../../../core/limits/or-nothing.ts';
 import {
   type Include,
   type Plan,
@@ -28,9 +30,9 @@ export function secretsOfRole(
 ): readonly Json[] {
   if (!argumentSpecs) return [];
   return [
-    ...secretArguments(argumentSpecs, name => evaluateIfKnown(() => names.get(name))),
+    ...secretArguments(argumentSpecs, name => unlessFailure(() => names.get(name))),
     ...[defaults, vars, params, blockVars].flatMap(layer =>
-      secretArguments(argumentSpecs, name => evaluateIfKnown(() => layer.get(name)?.render(names))),
+      secretArguments(argumentSpecs, name => unlessFailure(() => layer.get(name)?.render(names))),
     ),
   ];
 }
@@ -63,7 +65,7 @@ function writtenPasswords(play: Play): readonly Json[] {
     ...playVars.flatMap(vars => varsLayer('play', vars)),
     valuesLayer('params', play.params),
   ]);
-  return templates.map(template => jsonOf(evaluateIfKnown(() => template.render(names)) ?? null));
+  return templates.map(template => jsonOf(unlessFailure(() => template.render(names)) ?? null));
 }
 
 function mayHaveSecrets({ tasks, handlers }: Play): boolean {
@@ -120,30 +122,17 @@ function secretsOfTask({ module, args, vars, roles = [] }: Task, names: Variable
   const scopes = roles.map((_, i) => roles.slice(0, i + 1).reduce((inner, role) => inner.inRole(role), names));
   const roleSecrets = roles.flatMap((role, i) => secretsOfRole(role, scopes[i] ?? names));
   const inner = (scopes.at(-1) ?? names).with(...varsLayer('task', vars));
-  const params = module.secretsIn && evaluateIfKnown(() => args.render(inner));
+  const params = module.secretsIn && unlessFailure(() => args.render(inner));
   const known = params === undefined || unknownIn(params) ? null : jsonOf(params);
   return [...roleSecrets, ...(isMap(known) ? (module.secretsIn?.(known) ?? []) : [])];
 }
 
 /** Returns the variable scope of each loop iteration, or just the outer scope if the items are not known yet. */
 function knownIterations({ loop }: Include | Task, names: VariableScope): readonly VariableScope[] {
-  const iterations = loop && evaluateIfKnown(() => iterationsOf(loop, names));
+  const iterations = loop && unlessFailure(() => iterationsOf(loop, names));
   return iterations === undefined || iterations instanceof Unknown
     ? [names]
     : iterations.map(iteration => iteration.names);
-}
-
-/**
- * Evaluates a value, or returns undefined if it depends on a task that has not run. The task itself reports any missing
- * value.
- */
-function evaluateIfKnown<T>(work: () => T): T | undefined {
-  try {
-    return work();
-  } catch (error) {
-    if (!(error instanceof Failure)) throw error;
-    return undefined;
-  }
 }
 
 /** Returns the variables that are visible inside a role, and masks the role's secrets from now on. */

@@ -1,4 +1,6 @@
 import { Failure, ValueLost } from '../../../core/failure.ts';
+import { unlessFailure } from '../../../core/limits/or-nothing.ts';
+import { orUndefined } from '../../../core/limits/or-undefined.ts';
 import type { Task } from '../../../core/plan.ts';
 import type { Span } from '../../../core/source.ts';
 import type { Scope, Template } from '../../../core/template.ts';
@@ -143,28 +145,15 @@ function holds(value: Value, span: Span): boolean {
 
 /** True only if the condition evaluates to true without an error. */
 export function isSurelyTrue(condition: Template | undefined, names: VariableScope): boolean {
-  try {
-    return condition !== undefined && allHold([condition], names) === true;
-  } catch {
-    return false;
-  }
+  return condition !== undefined && orUndefined(() => allHold([condition], names)) === true;
 }
 
 /** The task's own `diff`, if it is set. A value that cannot be determined hides the content, which may be secret. */
 export function taskDiffSetting({ diff }: Task, names: VariableScope): boolean | undefined {
-  try {
-    return diff === undefined || diff.render(names) === null ? undefined : isSurelyTrue(diff, names);
-  } catch {
-    return false;
-  }
+  return diff === undefined || orUndefined(() => diff.render(names)) === null ? undefined : isSurelyTrue(diff, names);
 }
 
 /** Like `allHold`, but undefined if the conditions are unknown or cannot be evaluated. */
 export function allHoldIfKnown(conditions: readonly Template[], scope: Scope): boolean | undefined {
-  try {
-    return valueIfKnown(allHold(conditions, scope));
-  } catch (error) {
-    if (error instanceof Failure) return undefined;
-    throw error;
-  }
+  return valueIfKnown(unlessFailure(() => allHold(conditions, scope)));
 }

@@ -1,4 +1,5 @@
 import { isLoginVariable } from '../../../core/ansible/connection-vars.ts';
+import { getOrInsert } from '../../../core/cache/memoize.ts';
 import type { Template } from '../../../core/template.ts';
 import { isMap, type Value } from '../../../core/value.ts';
 import { RoleExports } from './role-exports.ts';
@@ -14,22 +15,22 @@ export class Variables {
 
   /** The registers and facts of a host. */
   hostVarsOf(host: string): Map<string, Value> {
-    return entryOf(this.#hostVars, host, () => new Map());
+    return getOrInsert(this.#hostVars, host, () => new Map());
   }
 
   /** The gathered facts of a host, each as `ansible_NAME`. */
   factsOf(host: string): Map<string, Value> {
-    return entryOf(this.#facts, host, () => new Map());
+    return getOrInsert(this.#facts, host, () => new Map());
   }
 
   /** The variables of a host from `include_vars`. */
   includedVarsOf(host: string): Map<string, Template> {
-    return entryOf(this.#included, host, () => new Map());
+    return getOrInsert(this.#included, host, () => new Map());
   }
 
   /** The variables that public roles have added to a play. */
   roleExportsOf(play: string): RoleExports {
-    return entryOf(this.#roleExports, play, () => new RoleExports());
+    return getOrInsert(this.#roleExports, play, () => new RoleExports());
   }
 
   /**
@@ -59,10 +60,4 @@ export class Variables {
     this.outdateFacts(host);
     this.hostVarsOf(host).delete('ansible_facts');
   }
-}
-
-function entryOf<T>(entries: Map<string, T>, key: string, create: () => T): T {
-  const entry = entries.get(key) ?? create();
-  entries.set(key, entry);
-  return entry;
 }

@@ -1,6 +1,6 @@
 import type { Where } from '../../../core/event.ts';
 import type { Risk, ServiceRisk } from '../../../core/guard.ts';
-import { type Plan, tasksOfPlay } from '../../../core/plan.ts';
+import { type Plan, tasksOfPlan } from '../../../core/plan.ts';
 import { isMap, type Value } from '../../../core/value.ts';
 import type { DryRunState } from '../../dry-run/dry-run-state.ts';
 import type { ClusterContext } from '../../safety/cluster-context.ts';
@@ -64,7 +64,7 @@ function revisionsByHost(plan: Plan, results: readonly Result[]): ReadonlyMap<st
   return revisions;
 }
 
-function dataReaders({ plays }: Plan): readonly string[] {
-  const modules = plays.flatMap(play => [...tasksOfPlay(play)].map(({ module }) => module));
+function dataReaders(plan: Plan): readonly string[] {
+  const modules = tasksOfPlan(plan).map(({ module }) => module);
   return modules.filter(module => module.kind === 'observe' && module.readsData).map(({ name }) => name);
 }

@@ -1,5 +1,5 @@
 import { ONLY_STATUS } from '../../../core/commands/choice.ts';
-import { executionKey, isNamedIn, type Where } from '../../../core/event.ts';
+import { executionKey, isNamedIn, nameWithItems, type Where } from '../../../core/event.ts';
 import { Failure } from '../../../core/failure.ts';
 import type { InterruptedChange } from '../../../core/recorded-run.ts';
 import { Semaphore } from '../../interpreter/parallel.ts';
@@ -49,9 +49,7 @@ async function askForDecision(
   if (isNamedIn(options.assumeDone, where)) return { decision: 'done', how: '--assume-done' };
   if (isNamedIn(options.repeat, where)) return { decision: 'again', how: '--repeat' };
   const at = new Date(begunAtMs).toISOString().replace(/\.\d+Z$/, 'Z');
-  const items = [...where.within, ...(where.item === undefined ? [] : [where.item])];
-  const name = items.length === 0 ? where.name : `${where.name} (${items.join(', ')})`;
-  const message = `“${name}” on ${where.on} must run only once; it was started at ${at}, and its outcome is unknown`;
+  const message = `“${nameWithItems(where)}” on ${where.on} must run only once; it was started at ${at}, and its outcome is unknown`;
   const answer = await promptMutex.run(async () => await prompts.decide?.(mask(message), where));
   if (answer === 'done' || answer === 'again') return { decision: answer, how: 'typed' };
   const command = withAnswers(resume ?? 'quorate resume', options);

@@ -3,7 +3,7 @@
 // again. Only the user knows what a reading is for, so `--from` needs an answer for each that a change has followed.
 
 import { isShippedStep, type Where } from '../../../core/event.ts';
-import { declaresReadOnly, neverReportsChange, type Plan, type Task, tasksOfPlay } from '../../../core/plan.ts';
+import { declaresReadOnly, neverReportsChange, type Plan, type Task, tasksOfPlan } from '../../../core/plan.ts';
 import { type FormerResult, gathersFacts, isFinal, type RecordedRun } from '../../../core/recorded-run.ts';
 import { STATUS_FIELDS } from '../../interpreter/tasks/as-written.ts';
 import { isInHandler, playNumber } from '../../journal/positions.ts';
@@ -17,14 +17,14 @@ export type Reading = Pick<Where, 'task' | 'name'>;
  * Returns the readings among the results that a resume has set aside. `run` is the run after it has gone back, and
  * `setAside` are those results. The task that `--from` names is not passed, so the user wants its new result.
  */
-export function passedReadings({ plays }: Plan, run: RecordedRun, setAside: readonly FormerResult[]): readonly Where[] {
+export function passedReadings(plan: Plan, run: RecordedRun, setAside: readonly FormerResult[]): readonly Where[] {
   const { changes = [], interrupted, former = [], rewind } = run;
   const changed = [...changes, ...interrupted, ...former.filter(({ madeChange }) => madeChange)];
   const shipped = former.filter(({ where, status }) => status === 'changed' && isShippedStep(where));
   const positions = [...new Set([...changed, ...shipped].map(({ where }) => where.task))];
   const isFollowed = ({ task: reading }: Where): boolean =>
     positions.some(task => task !== reading && (isAtOrAfter({ task }, reading) || isLaterHandler(task, reading)));
-  const tasks = new Map(plays.flatMap(play => [...tasksOfPlay(play)].map(task => [task.id, task] as const)));
+  const tasks = new Map(tasksOfPlan(plan).map(task => [task.id, task]));
   const completed = setAside.filter(
     ({ where, status }) => isFinal(status) && status !== 'skipped' && !isShippedStep(where),
   );

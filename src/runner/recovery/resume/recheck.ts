@@ -1,7 +1,9 @@
 // A recorded result shows what was done, but not that the next change is still right. If somebody else has changed the
 // cluster, a resumed run continues only with changes that a fresh run would make too.
+
 import { type Choice, ONLY_STATUS, runAgain } from '../../../core/commands/choice.ts';
-import { executionKey, type RunEvent, type Where } from '../../../core/event.ts';
+import type { EndedEvent } from '../../../core/event.ts';
+import { executionKey, isPartOf, itemsOf, type RunEvent, type Where } from '../../../core/event.ts';
 import { Refused } from '../../../core/failure.ts';
 import { hostsOf, type Plan } from '../../../core/plan.ts';
 import { isCompleted } from '../../../core/recorded-run.ts';
@@ -14,8 +16,6 @@ import { clusterAt, readAndRecordMembership, targetCluster } from '../../safety/
 import type { SafetyState } from '../../safety/safety-state.ts';
 import type { Assemble } from '../pass-parts.ts';
 import { compareData, isRestorePending } from './compare-data.ts';
-
-type EndedEvent = Extract<RunEvent, { type: 'ended' }>;
 
 /** The result of running the playbook from the beginning, in check mode, against the current cluster. */
 interface NewRun {
@@ -140,7 +140,7 @@ function objectionOf(
   const wanted = new Set([...newRun.assumedAt, ...reads].map(executionKey));
   const undecided = ended.filter(({ status }) => status === 'unknown').map(({ where }) => where);
   const isUndecided = ({ task, host }: Where) =>
-    undecided.some(other => other.host === host && `${task}.`.startsWith(`${other.task}.`));
+    undecided.some(other => other.host === host && isPartOf(task, other.task));
   const unwanted = remaining.assumedAt.find(where => !wanted.has(executionKey(where)) && !isUndecided(where));
   if (unwanted) return failure ?? { reason: `a new run would leave out “${unwanted.name}”`, canRunAgain: true };
   const undone = newRun.plannedChanges.find(
@@ -150,8 +150,6 @@ function objectionOf(
   );
   return undone && { reason: `“${undone.name}” would have to be done again`, canRunAgain: true };
 }
-
-const itemsOf = ({ within, item }: Where): readonly string[] => (item === undefined ? within : [...within, item]);
 
 function refusal(differences: readonly string[], { reason, canRunAgain }: Objection, safety: SafetyState): Refused {
   const { deps, history } = safety;

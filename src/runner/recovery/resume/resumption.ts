@@ -1,3 +1,4 @@
+import { getOrInsert } from '../../../core/cache/memoize.ts';
 import type { Choice } from '../../../core/commands/choice.ts';
 import { executionKey, isShippedStep, type Where } from '../../../core/event.ts';
 import type { Failure } from '../../../core/failure.ts';
@@ -100,9 +101,7 @@ export class Resumption extends ResumeState implements Resume {
 
   readOnce(record: RecordedResult, read: () => Promise<ValueMap | undefined>): Promise<ValueMap | undefined> {
     const { readings } = storeIn(this.#run.connections.clusterCache, hiddenResults);
-    const reading = readings.get(record) ?? read();
-    readings.set(record, reading);
-    return reading;
+    return getOrInsert(readings, record, read);
   }
 
   recall(where: Where, task?: Task, isLive?: boolean): RecalledResult | undefined {

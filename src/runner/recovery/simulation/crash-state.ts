@@ -1,3 +1,4 @@
+import { memoizeByObject } from '../../../core/cache/memoize.ts';
 import { executionKey, type Where } from '../../../core/event.ts';
 import type { Risk } from '../../../core/guard.ts';
 import { LIMITS } from '../../../core/limits/site-limits.ts';
@@ -181,16 +182,12 @@ export function crashStateKey({
   return JSON.stringify([records, open, [...reallyDone], made, changes > 0, pendingEffects]);
 }
 
-const keys = new WeakMap<RecordedResult, string>();
-
 function recordKey(record: RecordedResult, nowMs: number): string {
-  const known = keys.get(record);
-  const key = known ?? `${executionKey(record.where)} ${record.status} ${valueKey(record)}`;
-  if (known === undefined) keys.set(record, key);
+  const key = timelessKey(record);
   // Include whether the evidence is old, because guards accept it only for a limited time.
   return record.proved ? `${key} ${nowMs - record.endedAtMs > LIMITS.snapshotReuse.ms ? 'old' : 'recent'}` : key;
 }
 
-function valueKey({ result, facts, withheld }: RecordedResult): string {
-  return `${withheld} ${unknownIn(result) ? 'unknown' : 'known'} ${JSON.stringify([result, facts])}`;
-}
+const timelessKey = memoizeByObject(({ where, status, result, facts, withheld }: RecordedResult): string =>
+  JSON.stringify([executionKey(where), status, withheld, unknownIn(result) !== undefined, result, facts]),
+);

@@ -1,4 +1,4 @@
-import { hostsOf, tasksOfPlay } from '../../../core/plan.ts';
+import { hostsOf, tasksOfPlan } from '../../../core/plan.ts';
 import type { KillPoint, SimulationFinding, SimulationReport } from '../../../core/simulation.ts';
 import { Connections } from '../../interpreter/hosts/connections.ts';
 import { loginOfRun } from '../../interpreter/hosts/login.ts';
@@ -36,7 +36,7 @@ export async function simulateKills(
 ): Promise<SimulationReport | undefined> {
   const hosts = hostsOf(plan);
   const connections = new Connections(deps, 'simulation', (host, signal) => cache.connect(host, signal), true);
-  connections.defaultLogin = loginOfRun(plan.plays.flatMap(play => [...tasksOfPlay(play)]));
+  connections.defaultLogin = loginOfRun(tasksOfPlan(plan));
   const context: SimulationContext = { plan, hosts, deps, connections, cache, assemble };
   cache.freeze();
   const start = freshState(deps.clock.now());

@@ -1,6 +1,6 @@
 // Check mode: asks the dry run whether a module's failure would happen in the real run too.
 
-import { isShippedStep } from '../../../../core/event.ts';
+import { isPartOf, isShippedStep } from '../../../../core/event.ts';
 import { type Failure, Unreachable } from '../../../../core/failure.ts';
 import { filesOn, Mismatch } from '../../../../core/modules/mismatch.ts';
 import { Unknown } from '../../../../core/value.ts';
@@ -15,7 +15,7 @@ export async function isSureFailure(failure: Failure, attempt: AttemptContext, e
   const mayBeHandled =
     rescued || task.until.length > 0 || (task.failedWhen ?? task.ignoreErrors ?? task.loop?.breakWhen) !== undefined;
   // A handler runs only if a change is really made.
-  const isInHandler = play.handlers.some(({ id }) => `${task.id}.`.startsWith(`${id}.`));
+  const isInHandler = play.handlers.some(({ id }) => isPartOf(task.id, id));
   // Shipped steps are tested, so their failures in check mode are no cause for doubt.
   const isQuiet = endsTask || isShippedStep(where);
   const message = task.noLog ? 'the cause is hidden by no_log' : failure.message;

@@ -1,3 +1,4 @@
+import { orUndefined } from '../../../../core/limits/or-undefined.ts';
 import type { Loop } from '../../../../core/plan.ts';
 import { isCompleted, type RecordedResult } from '../../../../core/recorded-run.ts';
 import { isMap, Unknown } from '../../../../core/value.ts';
@@ -203,12 +204,6 @@ function itemExecution(execution: Execution, { names, key, label = '' }: Iterati
 
 /** The result if the conditions skip the task regardless of its items; otherwise undefined. */
 function skippedByCondition(execution: Execution): ExecutionResult | undefined {
-  try {
-    const falseCondition = firstFailing(conditionsOf(execution), execution.names);
-    return falseCondition && !(falseCondition instanceof Unknown)
-      ? skippedResult(execution, falseCondition)
-      : undefined;
-  } catch {
-    return undefined;
-  }
+  const failing = orUndefined(() => firstFailing(conditionsOf(execution), execution.names));
+  return failing && !(failing instanceof Unknown) ? skippedResult(execution, failing) : undefined;
 }
