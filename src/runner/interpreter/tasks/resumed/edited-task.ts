@@ -3,15 +3,16 @@
 
 import { executionKey, isShippedStep } from '../../../../core/event.ts';
 import { Failure } from '../../../../core/failure.ts';
+import { unlessFailure } from '../../../../core/limits/or-nothing.ts';
 import type { Task } from '../../../../core/plan.ts';
 import type { HasDigest, RecordedResult } from '../../../../core/recorded-run.ts';
 import type { Machine, Template } from '../../../../core/template.ts';
-import { Unknown } from '../../../../core/value.ts';
+import type { Unknown } from '../../../../core/value.ts';
 import { isDigestOf, plainDigest, saltedDigest } from '../../../journal/salted-digest.ts';
 import type { RunDeps } from '../../../run-deps.ts';
 import { type Edits, isBlind, type Revisited } from '../../run-context.ts';
 import { isDerived } from '../../state/result-flow.ts';
-import { allHold, jsonOf, textOf as valueText } from '../../variables/values.ts';
+import { allHold, jsonOf, valueIfKnown, textOf as valueText } from '../../variables/values.ts';
 import { type KnownParameters, renderTask, validParams } from '../attempt-context.ts';
 import { conditionsOf, type Execution } from '../execution.ts';
 import { delegateOf } from '../target.ts';
@@ -24,10 +25,19 @@ export function parameterDigest(execution: Execution): string | undefined {
   if (!isCompared(execution) || isBlind(pass)) return undefined;
   const text = comparedText(execution, presentParameters(execution));
   if (text === undefined) return undefined;
-  // The journal has the text of the playbook and the facts that it sets, so their hash gives nothing away.
-  const isRecorded = isDerived(task) || [task.args, ...(task.environment ?? [])].every(({ literal }) => literal);
-  const isHidden = task.noLog || pass.deps.mask(text) !== text;
-  return isRecorded && !isHidden ? plainDigest(text).slice(0, PLAIN_DIGEST_LENGTH) : saltedDigest(text, pass.deps.run);
+  const isPlain = usesOnlyRecordedValues(execution) && !task.noLog && pass.deps.mask(text) === text;
+  return isPlain ? plainDigest(text).slice(0, PLAIN_DIGEST_LENGTH) : saltedDigest(text, pass.deps.run);
+}
+
+/** The journal has the playbook's text, the facts that it sets and the items of loops, so their hash gives nothing away. */
+function usesOnlyRecordedValues(execution: Execution): boolean {
+  const { task, where, pass } = execution;
+  const { args, environment = [], loop } = task;
+  const computed = [args, ...environment].filter(({ literal }) => !literal);
+  if (isDerived(task) || computed.length === 0) return true;
+  if (!loop || loop.label || loop.computedVariable || pass.deps.mask(where.item) !== where.item) return false;
+  const usesOnlyItem = computed.every(template => template.uses().every(({ name }) => name === loop.variable));
+  return usesOnlyItem && presentParameters(execution, withoutLookups) !== undefined;
 }
 
 const isCompared = ({ task, where, pass }: Execution): boolean =>
@@ -142,15 +152,7 @@ function usesChangedFile(execution: Execution, parameters: KnownParameters | und
 }
 
 /** Returns undefined if a value is unknown or cannot be computed. */
-function known<T>(compute: () => T | Unknown): T | undefined {
-  try {
-    const value = compute();
-    return value instanceof Unknown ? undefined : value;
-  } catch (error) {
-    if (error instanceof Failure) return undefined;
-    throw error;
-  }
-}
+const known = <T>(compute: () => T | Unknown): T | undefined => valueIfKnown(unlessFailure(compute));
 
 const refuse = (): never => {
   throw new Failure('evaluation-failed', 'the value may differ at each use');
@@ -160,6 +162,8 @@ const withMachine = ({ names, ...execution }: Execution, parts: Partial<Machine>
   ...execution,
   names: names.withMachine(names.machine && { ...names.machine, ...parts }),
 });
+
+const withoutLookups = (execution: Execution): Execution => ({ ...execution, names: execution.names.withoutMachine() });
 
 /** A value from the clock, a command or a URL differs at each use, so it says nothing about an edit. */
 const withoutChance = (execution: Execution): Execution =>
