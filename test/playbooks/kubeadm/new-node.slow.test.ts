@@ -114,6 +114,24 @@ describe('an option that only the manifests of the other API servers have', () =
   });
 });
 
+describe('an API server that has its authority under another path', () => {
+  async function withAuthority(edit: (text: string) => string): Promise<MemoryCluster> {
+    const cluster = await controlPlane(3);
+    for (const { disk } of cluster.nodes.slice(0, 3))
+      disk.writeText(`${KUBERNETES}/ssl/ca.crt`, edit(disk.text(`${KUBERNETES}/pki/ca.crt`)));
+    await editApiServers(cluster, { 'client-ca-file': `${KUBERNETES}/ssl/ca.crt` });
+    return cluster;
+  }
+
+  test('does not prevent a join if the contents are the same, as behind a link', async () => {
+    expect(said(await migrate(await withAuthority(text => text)))).toBe('');
+  });
+
+  test('prevents it if that file trusts other clients', async () => {
+    await expectRefusal(await withAuthority(text => text + text), 'the other API servers have --client-ca-file');
+  });
+});
+
 test('a join whose etcd keeps exiting is ended early, and undone', async () => {
   const cluster = await controlPlane(3);
   store(cluster, '    extraArgs: [{ name: no-such-flag, value: "1" }]');

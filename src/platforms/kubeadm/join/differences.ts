@@ -74,17 +74,33 @@ export async function compareWithOthers(
   const ofManifests = [...Map.groupBy(found, ({ what }) => what)].map(
     ([what, places]) => `${probe.name} will differ from ${places.map(({ host }) => host).join(', ')} in ${what}`,
   );
-  return { differences: [...ofManifests, ...ofFiles.flat()], lacking_options: lackingOptions(planned, others) };
+  const lacking_options = await lackingOptions(planned, others, model);
+  return { differences: [...ofManifests, ...ofFiles.flat()], lacking_options };
 }
 
-function lackingOptions(planned: Manifests, others: ReadonlyMap<string, Manifests>): readonly string[] {
+async function lackingOptions(
+  planned: Manifests,
+  others: ReadonlyMap<string, Manifests>,
+  model: Probe,
+): Promise<readonly string[]> {
   const optionsOf = (manifests: Manifests) => optionsIn(manifests.get(API_SERVER) ?? '');
   const own = optionsOf(planned);
   const theirs = [...others.values()].map(optionsOf);
   const common = [...(theirs[0] ?? [])].filter(([name, value]) => theirs.every(one => one.get(name) === value));
   // The options about storage are judged by their defaults, and addresses belong to one node.
   const isCompared = (name: string): boolean => !STORAGE_OPTIONS.has(name) && !/-address$|^--etcd-servers$/.test(name);
-  return common.filter(([name, value]) => isCompared(name) && own.get(name) !== value).map(([name]) => name);
+  const differing = common.filter(([name, value]) => isCompared(name) && own.get(name) !== value);
+  const areAlike = await Promise.all(
+    differing.map(([name, value]) => areEqualFiles(model, [value, own.get(name) ?? ''])),
+  );
+  return differing.flatMap(([name], index) => (areAlike[index] ? [] : name));
+}
+
+/** Two paths can lead to one file, as where /etc/kubernetes/pki is a link. */
+async function areEqualFiles(host: Probe, paths: readonly [string, string]): Promise<boolean> {
+  if (!paths.every(path => path.startsWith('/'))) return false;
+  const [one, other] = await Promise.all(paths.map(path => checksumOn(host, path)));
+  return one !== undefined && one === other;
 }
 
 const manifestsIn = (output: string): Manifests => new Map(parseSections(output).map(({ name, text }) => [name, text]));
