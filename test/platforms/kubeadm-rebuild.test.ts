@@ -1,6 +1,7 @@
 // Tests which files a fresh node gets from an off-site copy, which may be forged.
 import { describe, expect, test } from 'vitest';
 import { parseAllDocuments, stringify } from 'yaml';
+import { writeAdvice } from '../../src/core/commands/advice.ts';
 import {
   AUTHORITY,
   AUTHORITY_KEY,
@@ -202,4 +203,15 @@ describe('before a rebuild', () => {
   test('a check that cannot be made does not count as passed', async () => {
     await expect(check('', '', { code: 127 })).rejects.toThrow(/cannot check/);
   });
+});
+
+test.each([
+  ['offsite:etcd/etcd-1.tar.gz.age', ['quorate snapshots --remote offsite:etcd/']],
+  ['offsite:etcd-1.tar.gz.age', ['quorate snapshots --remote offsite:']],
+  ['/root/etcd-1.tar.gz.age', []],
+])('the refusal of %s, which has no files, offers %j', async (copy, commands) => {
+  const failure = await Promise.resolve()
+    .then(() => readOldNode(copy, new Map()))
+    .catch(error => error);
+  expect(writeAdvice(failure).choices.map(({ command }) => command)).toEqual(commands);
 });

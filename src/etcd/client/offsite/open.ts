@@ -29,6 +29,10 @@ export type CopiedFiles = ReadonlyMap<string, CopiedFile>;
 export const isOffsite = (snapshot: string, key: string): boolean =>
   snapshot.endsWith(COPY_ENDING) || (key !== '' && REMOTE.test(snapshot));
 
+/** Returns the remote in the name of an off-site copy, or an empty string for a file on this machine. */
+export const remoteOf = (copy: string): string =>
+  copy.startsWith('/') ? '' : copy.slice(0, Math.max(copy.indexOf(':'), copy.lastIndexOf('/')) + 1);
+
 export interface FoundCopy {
   readonly path: string;
   /** Explains why later copies were not chosen, if there are any. */
@@ -39,7 +43,7 @@ export interface FoundCopy {
 export async function findCopy(here: Shell, snapshot: string): Promise<FoundCopy> {
   if (snapshot.startsWith('/')) return { path: snapshot };
   if (!snapshot.endsWith(COPY_ENDING)) return chooseIn(snapshot, await listCopies(here, snapshot));
-  const remote = snapshot.slice(0, Math.max(snapshot.indexOf(':'), snapshot.lastIndexOf('/')) + 1);
+  const remote = remoteOf(snapshot);
   if (remote === '')
     throw new Failure('invalid-value', `${snapshot} is neither on a remote nor an absolute path`, {
       note: 'write it as REMOTE:PATH/NAME',

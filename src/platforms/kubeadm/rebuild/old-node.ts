@@ -3,9 +3,10 @@
 import type { X509Certificate } from 'node:crypto';
 import { posix } from 'node:path';
 import { parseDocument } from 'yaml';
+import { offer } from '../../../core/commands/choice.ts';
 import { Failure } from '../../../core/failure.ts';
 import { orUndefined } from '../../../core/limits/or-undefined.ts';
-import type { CopiedFiles } from '../../../etcd/client/offsite/open.ts';
+import { type CopiedFiles, remoteOf } from '../../../etcd/client/offsite/open.ts';
 import type { EtcdSettings } from '../../../etcd/model/settings.ts';
 import {
   MANIFEST as API_SERVER,
@@ -64,10 +65,12 @@ export function readOldNode(copy: string, copied: CopiedFiles): OldNode {
     const file = copied.get(path) ?? copied.get(stopped);
     if (file) files.set(path, file);
   }
+  const remote = remoteOf(copy);
+  const listing = offer('To see which copies have files', { report: 'snapshots', options: ['--remote', remote] });
   const unusable = (why: string): Failure =>
     new Failure('task-failed', `no control plane can be rebuilt from ${copy}: ${why}`, {
       note: 'use a copy that a control-plane node of kubeadm made with kubernetes_files=true',
-      choices: [{ purpose: 'To see which copies have files', command: { report: 'snapshots', options: ['--remote'] } }],
+      choices: remote === '' ? [] : [listing],
     });
   const need = (...paths: readonly string[]): void => {
     const lacking = paths.filter(path => !files.has(path));
