@@ -13,8 +13,9 @@
     - name: Check that the cluster has members
       assert:
         that: every == 'never' or groups.etcd | length > 0
-        fail_msg: >-
-          no node runs a member of an etcd cluster {{ plan.etcd_cluster }}; to see the clusters: quorate inventory
+        fail_msg: no node runs a member of an etcd cluster {{ plan.etcd_cluster }}
+        purpose: To see the clusters
+        next: { shell: quorate inventory }
     - name: Find the hosts of the members
       etcd_site:
       register: site

@@ -32,9 +32,9 @@
           {{ programs.results | rejectattr('rc', 'eq', 0) | map(attribute='item') | map('first') | unique | list }}
       assert:
         that: lacking == []
-        fail_msg: >-
-          the copies need age and rclone on {{ lacking | join(', ') }}. Install both there, for example with: apt-get
-          install age rclone
+        fail_msg: the copies need age and rclone on {{ lacking | join(', ') }}
+        purpose: Install both there, for example with
+        next: { shell: apt-get install age rclone }
     - name: Check that the hosts can share the login of the remote
       vars:
         configuration: "{{ lookup('file', rclone_config) }}"

@@ -10,4 +10,6 @@
         that: >-
           check_mode
           or now.members | selectattr('node', 'equalto', node) | map(attribute='version') | first == versions[0]
-        fail_msg: "{{ node }} was restarted, but does not run {{ versions[0] }}: ssh {{ node }} systemctl cat etcd"
+        fail_msg: "{{ node }} was restarted, but does not run {{ versions[0] }}"
+        purpose: To see which program its unit starts
+        next: { shell: "ssh {{ node }} systemctl cat etcd" }

@@ -1,5 +1,6 @@
-import { existsSync, readdirSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
+import { parse } from 'yaml';
 import { platformOf, supports, whyUnsupported } from '../../src/platforms/registry.ts';
 import { EVERYWHERE, playbookNames, shippedPlaybooks } from '../../src/platforms/shipped-playbooks.ts';
 
@@ -24,4 +25,17 @@ test('a refusal gives the advice of the platform, or else the platforms that hav
     'rebuild-control-plane cannot be run on the platform systemd, only on kubeadm',
   );
   expect(whyUnsupported('snapshot', 'external')).toBeUndefined();
+});
+
+test('the message of a failed check offers its command in `next`, and not inside a sentence', () => {
+  const messages: string[] = [];
+  const collect = (key: unknown, value: unknown): unknown => {
+    if (key === 'fail_msg' || key === 'fail') messages.push(JSON.stringify(value));
+    return value;
+  };
+  const files = readdirSync('playbooks', { recursive: true, encoding: 'utf8' }).filter(file => file.endsWith('.yml'));
+  for (const file of files) parse(readFileSync(`playbooks/${file}`, 'utf8'), collect);
+  expect(messages.length).toBeGreaterThan(30);
+  // A resume that is due only after a later reboot is not a next command.
+  expect(messages.filter(message => /: (ssh|cmsh|apt-get|systemctl|quorate) (?!resume)/.test(message))).toEqual([]);
 });

@@ -10,8 +10,9 @@
     that: started.missing == []
     fail_msg: >-
       etcd on {{ node }} runs without {{ started.missing | join(' ') }}, although the role of {{ site.overlay }} has it.
-      For the cause, see BCM's events: cmsh -c 'events 50'. To restart etcd while all voters are healthy: ssh {{ node }}
-      systemctl restart etcd
+      For the cause, see `events 50` in cmsh
+    purpose: To restart etcd while all voters are healthy
+    next: { shell: "ssh {{ node }} systemctl restart etcd" }
 
 - name: Check that {{ node }} has the certificates that etcd names
   command: { argv: "{{ ['stat', '--format=%s', '--'] + started.certificate_files }}" }

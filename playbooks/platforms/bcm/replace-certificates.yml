@@ -15,8 +15,10 @@
       loop_control: { label: "{{ item[0].item }}: {{ item[1] }}" }
   rescue:
     - name: Report that BCM has issued no certificate
-      fail:
-        msg: >-
+      assert:
+        that: false
+        fail_msg: >-
           {{ replaced | map(attribute='item') | join(', ') }}: BCM issued no new certificate within {{ start_timeout }}
-          s. For the cause, see BCM's events: cmsh -c 'events 50'. They end after ten failed starts. To have BCM try
-          again at once, and report it: cmsh -c 'device; use {{ replaced[0].item }}; services; reset etcd'
+          s. For the cause, see `events 50` in cmsh. The events end after ten failed starts
+        purpose: To have BCM try again at once, and report it
+        next: { shell: "cmsh -c 'device; use {{ replaced[0].item }}; services; reset etcd'" }
