@@ -123,6 +123,12 @@ describe('--start-at-task', () => {
     expect(plays.flatMap(play => [...tasksOf(play.tasks)].map(task => task.id)).join(' ')).toBe(ids);
   });
 
+  test('keeps the hosts and the order of a play on the present members', async () => {
+    const onMembers = '- { hosts: etcd_members, order: leader_last, tasks: [{ run: a }, { name: second, run: b }] }';
+    const { plays } = await planOf({ 'a.yml': onMembers }, { startAt: 'second' });
+    expect(plays[0]?.begin?.(inventory, {}, ['node002', 'node001'])).toMatchObject({ hosts: ['node002', 'node001'] });
+  });
+
   test('reports an error if no task has that name', async () => {
     const { value } = await analyzePlaybook('a.yml', { readFile: filesOf(files), modules, validators });
     if (!value) throw new Error('no playbook');

@@ -18,8 +18,8 @@ function shortened(play: Play, isWanted: Matcher): Play {
   const facts = first && isFactsTask(id, first) && kept[0] !== first ? [first] : [];
   const short = { ...play, tasks: [...facts, ...kept] };
   if (!begin) return short;
-  const beginShort: typeof begin = (inventory, hostvars) => {
-    const begun = begin(inventory, hostvars);
+  const beginShort: typeof begin = (...now) => {
+    const begun = begin(...now);
     return begun === undefined || begun instanceof Unknown ? begun : shortened(begun, isWanted);
   };
   return { ...short, begin: beginShort };
