@@ -2,7 +2,7 @@ import type { ArgumentSpecs } from './commands/secret-arguments.ts';
 import type { Inventory } from './inventory.ts';
 import type { Module } from './module.ts';
 import type { Source, Span } from './source.ts';
-import type { Scope, Template } from './template.ts';
+import { isLiteralFalse, type Scope, type Template } from './template.ts';
 import type { Json, Unknown, Value } from './value.ts';
 
 /**
@@ -442,16 +442,13 @@ export function callsIn(steps: readonly Step[]): readonly { readonly span: Span;
   );
 }
 
-const isFalse = (keyword: Template | undefined): boolean =>
-  keyword?.literal === true && keyword.render({ get: () => undefined }) === false;
-
 /** True for `changed_when: false`, with which a task is reported as unchanged whatever it does. */
 export const neverReportsChange = ({ changedWhen = [] }: Pick<Task, 'changedWhen'>): boolean =>
-  changedWhen.some(isFalse);
+  changedWhen.some(isLiteralFalse);
 
 /**
  * True if the author declares that a task only reads. `changed_when: false` alone is often written to silence a linter,
  * but with `check_mode: false` the author also lets the task run in a dry run.
  */
 export const declaresReadOnly = (task: Pick<Task, 'changedWhen' | 'checkMode'>): boolean =>
-  neverReportsChange(task) && isFalse(task.checkMode);
+  neverReportsChange(task) && isLiteralFalse(task.checkMode);

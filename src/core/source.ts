@@ -15,6 +15,8 @@ export interface Span {
   readonly end: number;
 }
 
+export const sourceText = ({ source, start, end }: Span): string => source.text.slice(start, end);
+
 /** Maps offsets in the unquoted value of a YAML scalar to a span of the file. */
 export type Locate = (start: number, end: number) => Span;
 

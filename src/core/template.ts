@@ -120,6 +120,18 @@ export interface Template {
   outline?(part: (expression: Template) => Value): Value;
 }
 
+/** Returns the value of a template, or undefined if it contains expressions. */
+export function literalValue(template: Template | undefined): Value | undefined {
+  return template?.literal ? template.render({ get: () => undefined }) : undefined;
+}
+
+/** Like `literalValue`, but converts the value to a string. */
+export function literalText(template: Template | undefined): string | undefined {
+  return template?.literal ? String(literalValue(template)) : undefined;
+}
+
+export const isLiteralFalse = (template: Template | undefined): boolean => literalValue(template) === false;
+
 /** The value of a variable that is set twice at one level, with Ansible's `hash_behaviour = merge`. */
 export function mergedTemplate<T extends Template>(lower: Template, higher: T): T {
   return { ...higher, literal: false, render: (scope: Scope) => mergedMaps(lower.render(scope), higher.render(scope)) };

@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { createTwoFilesPatch, FILE_HEADERS_ONLY } from 'diff';
-import { positionOf } from '../core/source.ts';
+import { positionOf, sourceText } from '../core/source.ts';
 import type { Io } from '../io/io.ts';
 import { replaceFile } from '../io/replace-file.ts';
 import { type AppliedFix, applyFixes } from '../lint/fixes.ts';
@@ -128,6 +128,6 @@ function patch(file: string, text: string, after: string): string {
 
 function describeFix({ finding, fix: { span, replacement } }: AppliedFix): string {
   const { line, column } = positionOf(span.source, span.start);
-  const written = span.source.text.slice(span.start, span.end);
+  const written = sourceText(span);
   return `fixed ${span.source.name}:${line}:${column}: ${written} → ${replacement} [${finding.code}]`;
 }

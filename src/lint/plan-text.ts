@@ -1,4 +1,5 @@
-import type { Template } from '../core/template.ts';
+import { sourceText } from '../core/source.ts';
+import { literalValue, type Template } from '../core/template.ts';
 import { isList, isMap, Unknown, type Value } from '../core/value.ts';
 import type { CheckedPlay } from '../language/analysis/checked-play.ts';
 
@@ -13,8 +14,7 @@ export function planText(plays: readonly CheckedPlay[]): string {
 const POSITION_KEYS: ReadonlySet<string> = new Set(['span', 'keySpan', 'source']);
 
 function plain(value: unknown): unknown {
-  if (value instanceof Map) return [...value];
-  if (value instanceof Set) return [...value];
+  if (value instanceof Map || value instanceof Set) return [...value];
   if (typeof value !== 'object' || value === null) return value;
   if (isTemplate(value)) return { template: templateText(value) };
   // A module is serialized as just its name, which identifies it.
@@ -25,13 +25,12 @@ const isTemplate = (value: object): value is Template =>
   'render' in value && typeof value.render === 'function' && 'literal' in value;
 
 function templateText(template: Template): unknown {
-  if (template.literal) return valueText(template.render({ get: () => undefined }));
+  const literal = literalValue(template);
+  if (literal !== undefined) return valueText(literal);
   const { outline, span } = template;
-  if (outline) return valueText(outline.call(template, part => `{{ ${sourceText(part)} }}`));
-  return sourceText({ span });
+  if (outline) return valueText(outline.call(template, part => `{{ ${sourceText(part.span)} }}`));
+  return sourceText(span);
 }
-
-const sourceText = ({ span: { source, start, end } }: Pick<Template, 'span'>): string => source.text.slice(start, end);
 
 /**
  * Serializes a literal value. Maps become lists of pairs, so that playbook data cannot be mistaken for a template or a

@@ -1,7 +1,7 @@
 import type { StampedEvent } from '../core/event.ts';
 import type { Plan } from '../core/plan.ts';
+import { sourceText } from '../core/source.ts';
 import type { Playbook } from '../language/analysis/analyze-playbook.ts';
-import { textOf } from '../language/analysis/context.ts';
 import type { Assumption } from './assumptions.ts';
 
 /** Returns the plays of a run that had no host. A play that the run never reached is not one of them. */
@@ -15,7 +15,7 @@ export function emptyPlays(
   return playbook.plays
     .filter(({ id, tasks }) => tasks.length > 0 && !started.has(id) && (isDone || !isPlanned(id)))
     .map(({ hosts }) => {
-      const name = textOf(hosts).replace(/^(["'])(.*)\1$/, '$2');
+      const name = sourceText(hosts.span).replace(/^(["'])(.*)\1$/, '$2');
       return { kind: 'no-hosts', name, text: `the play for ${name}` };
     });
 }

@@ -1,8 +1,9 @@
 import type { Module } from '../core/module.ts';
 import type { TSchema } from '../core/schema.ts';
+import { sourceText } from '../core/source.ts';
+import { literalValue } from '../core/template.ts';
 import type { Playbook } from '../language/analysis/analyze-playbook.ts';
 import type { Param } from '../language/analysis/checked-play.ts';
-import { scopeOf } from '../language/analysis/inputs.ts';
 import { plainJson } from '../language/runtime/numbers.ts';
 
 /** The parts of a JSON Schema that the reference uses. */
@@ -113,10 +114,8 @@ export function inputsReference({ plays }: Playbook): string {
 /** Formats an input's default value. A default that depends on other inputs is shown as its source text. */
 function defaultInWords({ default: fallback }: Param): string {
   if (!fallback) return '**required**';
-  if (!fallback.literal) {
-    const { source, start, end } = fallback.span;
-    return `\`${source.text.slice(start, end)}\``;
-  }
-  const value = plainJson(fallback.render(scopeOf(new Map())));
+  const literal = literalValue(fallback);
+  if (literal === undefined) return `\`${sourceText(fallback.span)}\``;
+  const value = plainJson(literal);
   return value === null ? '' : `\`${JSON.stringify(value)}\``;
 }

@@ -1,5 +1,6 @@
 import { Failure } from '../../core/failure.ts';
 import type { Handler, Include } from '../../core/plan.ts';
+import { literalText } from '../../core/template.ts';
 import { withoutUndefined } from '../../core/without-undefined.ts';
 import type { Located } from '../syntax/document.ts';
 import { withoutPrefix } from '../syntax/prefix.ts';
@@ -9,7 +10,6 @@ import type { Analysis } from './analysis.ts';
 import { analyzeSteps, analyzeTasksInclude } from './analyze-steps.ts';
 import { analyzeTask } from './analyze-task.ts';
 import type { Context } from './context.ts';
-import { literalText } from './include-walker.ts';
 
 /**
  * Analyzes handlers. This happens after the play's tasks, because handlers can use the results that the tasks register.

@@ -1,5 +1,6 @@
 import { callsIn, type Flush, type Handler, type Step, tasksOfPlay } from '../../core/plan.ts';
 import type { Span } from '../../core/source.ts';
+import { literalText } from '../../core/template.ts';
 import { withoutUndefined } from '../../core/without-undefined.ts';
 import { type Entry, entry } from '../syntax/document.ts';
 import { parsePairs } from '../syntax/free-form.ts';
@@ -27,7 +28,7 @@ import { analyzeSteps } from './analyze-steps.ts';
 import type { CheckedPlay } from './checked-play.ts';
 import { type Context, checkKeyword, checkTemplate, outermostContext, tagsOf } from './context.ts';
 import { type HandlerList, handlersOf, withImportedHandlers } from './handlers.ts';
-import { collectRegisters, IncludeWalker, literalText, type ReachedRole } from './include-walker.ts';
+import { collectRegisters, IncludeWalker, type ReachedRole } from './include-walker.ts';
 import { inherit } from './inherited.ts';
 import type { Inputs } from './inputs.ts';
 import { type GatheringPolicy, withFactsTask } from './modules/facts-task.ts';

@@ -1,5 +1,7 @@
 import { posix } from 'node:path';
 import { type Block, type Include, type LateSteps, type Step, tasksOf } from '../../core/plan.ts';
+import { sourceText } from '../../core/source.ts';
+import { literalText } from '../../core/template.ts';
 import { withoutUndefined } from '../../core/without-undefined.ts';
 import { isEmpty } from '../syntax/document.ts';
 import { includedTasksPaths } from '../syntax/files.ts';
@@ -9,9 +11,8 @@ import type { BlockSyntax, MetaSyntax, StepSyntax, TaskSyntax, TasksInclude } fr
 import { anything } from '../types/types.ts';
 import { analyzeTask } from './analyze-task.ts';
 import { withApply } from './apply.ts';
-import { type Context, lateSteps, tagsOf, textOf, withLoopOfInclude } from './context.ts';
+import { type Context, lateSteps, tagsOf, withLoopOfInclude } from './context.ts';
 import { handledBy, isRescue } from './handled-failures.ts';
-import { literalText } from './include-walker.ts';
 import { inherit, settingsOfInclude } from './inherited.ts';
 import { moduleDefaultsIn } from './modules/module-defaults.ts';
 import { deferToRun } from './modules/optional.ts';
@@ -72,7 +73,7 @@ function analyzeLateTask(
       when: [],
       vars,
       tags: tagsOf(context, tags),
-      file: textOf(module),
+      file: sourceText(module.span),
       body: [],
     };
     return { kind: 'include', mode: 'include', ...base, late, ...withoutUndefined({ name }) };
@@ -185,7 +186,7 @@ export function analyzeTasksInclude(context: Context, include: TasksInclude, id:
   const choice = ofPlatforms.length > 0 ? include.file : undefined;
   const { name: label, when = [], tags: own, module_defaults, register } = include.values;
   const tags = tagsOf(context, own);
-  const name = include.file && literalText(include.file);
+  const name = literalText(include.file);
   const isInRescue = names.has('ansible_failed_task');
   const mayEnd = mode === 'include' && (isInRescue || when.length > 0 || names.conditions.length > 0);
   const isRecursive = mayEnd && name !== undefined && context.path.includes(tasksPath(context, name));
@@ -198,7 +199,8 @@ export function analyzeTasksInclude(context: Context, include: TasksInclude, id:
     (mode === 'include' && mayStayMissing(context, name, include));
   if (name === undefined && include.file && !choice) {
     analysis.unfollowed.push(include.file.span);
-    if (when.length === 0) reportMissingSteps(analysis, textOf(include.file), context.path[0] ?? '', include.file.span);
+    if (when.length === 0)
+      reportMissingSteps(analysis, sourceText(include.file.span), context.path[0] ?? '', include.file.span);
   }
   const open = (known: string) => {
     analysis.mayBeSkipped ||= when.length > 0;
@@ -274,7 +276,7 @@ export function analyzeTasksInclude(context: Context, include: TasksInclude, id:
       vars,
       tags,
       mode,
-      file: file?.path ?? (include.file ? textOf(include.file) : ''),
+      file: file?.path ?? (include.file ? sourceText(include.file.span) : ''),
       body,
     };
     // A file that is read only during the run is treated as a dynamic include.

@@ -1,7 +1,7 @@
 import { memoizeByObject } from '../../core/cache/memoize.ts';
 import type { Module } from '../../core/module.ts';
 import { type Task, taskOnlySettings } from '../../core/plan.ts';
-import type { Value } from '../../core/value.ts';
+import { isLiteralFalse, literalValue } from '../../core/template.ts';
 import { withoutUndefined } from '../../core/without-undefined.ts';
 import { didYouMean } from '../hints/did-you-mean.ts';
 import { at, keysOf } from '../schemas/schema-walk.ts';
@@ -242,16 +242,13 @@ function pollOf(context: Context, values: TaskSyntax['values']): TypedTemplate |
   return !poll.literal || literalValue(poll) === 0 ? poll : undefined;
 }
 
-const literalValue = (template: TypedTemplate): Value =>
-  template.literal ? template.render({ get: () => undefined }) : null;
-
 /**
  * Warns that `check_mode: false` has no effect on a module that makes changes, because check mode never changes
  * anything.
  */
 function checkCheckMode(analysis: Analysis, module: Module, values: TaskSyntax['values']): void {
   const { check_mode: checkMode, changed_when: changedWhen } = values;
-  if (!checkMode || literalValue(checkMode) !== false) return;
+  if (!checkMode || !isLiteralFalse(checkMode)) return;
   // With `changed_when: false`, the keyword declares that an action only reads.
   if (module.kind === 'converge' || (module.kind === 'act' && !module.changes && !changedWhen)) {
     const message = `\`check_mode: false\` has no effect: ${module.name} changes something, which check mode never does`;

@@ -206,11 +206,6 @@ function withTextRead(value: Value): Value {
 
 const [withItems, withoutItems] = ['all', 'without-items'] as const;
 
-/** Returns the source text of a template. */
-export function textOf({ span: { source, start, end } }: TypedTemplate): string {
-  return source.text.slice(start, end);
-}
-
 /** Defers reading steps until the run reaches them. Any variable may be defined by then. */
 export function lateSteps(
   context: Context,

@@ -1,6 +1,6 @@
 import type { Code } from '../../core/codes.ts';
 import type { Diagnostic } from '../../core/diagnostic.ts';
-import type { Template } from '../../core/template.ts';
+import { isLiteralFalse, type Template } from '../../core/template.ts';
 import type { StepSyntax, TaskSyntax } from '../syntax/tree.ts';
 
 /** Expression errors, which Ansible only raises when it needs the value. */
@@ -35,8 +35,7 @@ export function handledErrors(
 
 /** Returns the errors that a step's `ignore_errors` value keeps from ending the run. */
 export function handledBy(ignoreErrors: Template | undefined): HandledErrors {
-  const isIgnored = ignoreErrors && !(ignoreErrors.literal && ignoreErrors.render({ get: () => undefined }) === false);
-  return isIgnored ? handledFailure : notHandled;
+  return ignoreErrors && !isLiteralFalse(ignoreErrors) ? handledFailure : notHandled;
 }
 
 /** True if a `rescue` section lets the run continue: it has steps, and does not end with an unconditional `fail`. */

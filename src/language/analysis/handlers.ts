@@ -1,7 +1,7 @@
 import { Failure } from '../../core/failure.ts';
 import type { LateNotification } from '../../core/plan.ts';
 import type { Span } from '../../core/source.ts';
-import type { Scope } from '../../core/template.ts';
+import { literalText, type Scope } from '../../core/template.ts';
 import type { Value } from '../../core/value.ts';
 import { didYouMean } from '../hints/did-you-mean.ts';
 import type { Located } from '../syntax/document.ts';
@@ -14,7 +14,7 @@ import type { BlockSyntax, StepSyntax, TasksInclude } from '../syntax/tree.ts';
 import { literalTemplate, type TypedTemplate } from '../templates/template.ts';
 import { anything } from '../types/types.ts';
 import type { Analysis } from './analysis.ts';
-import { collectRegisters, literalText } from './include-walker.ts';
+import { collectRegisters } from './include-walker.ts';
 import type { Names } from './names/names.ts';
 
 /** The maximum number of handlers that a hint lists. */
@@ -230,7 +230,7 @@ export function withImportedHandlers(
       const inside = withImportedHandlers(files, step.body, path, playbook);
       return inside.map(inner => withValuesOf({ ...step, vars: step.values.vars ?? new Map() }, inner));
     }
-    const name = step.kind === 'tasks' && step.mode === 'import' && step.file ? literalText(step.file) : undefined;
+    const name = step.kind === 'tasks' && step.mode === 'import' ? literalText(step.file) : undefined;
     if (step.kind !== 'tasks' || name === undefined) return [step];
     const found = includedTasksPaths(path, playbook, name).find(one => one !== path && files.get(one) !== undefined);
     const imported = found === undefined ? undefined : stepsIn(files, found)?.tree;
@@ -272,7 +272,7 @@ export function handlersOf(lists: readonly HandlerList[]): Handlers {
       const id = `${prefix}${i}`;
       order.push(id);
       collectRegisters(registers)(step);
-      const name = step.values.name && literalText(step.values.name);
+      const name = literalText(step.values.name);
       if (name !== undefined && !inList.has(name)) {
         inList.set(name, id);
         if (role !== undefined) inList.set(`${role} : ${name}`, id);

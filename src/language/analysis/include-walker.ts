@@ -1,6 +1,7 @@
 import { posix } from 'node:path';
 import { Failure } from '../../core/failure.ts';
-import type { Span } from '../../core/source.ts';
+import { type Span, sourceText } from '../../core/source.ts';
+import { literalText } from '../../core/template.ts';
 import { type Files, includedPath, includedTasksPaths } from '../syntax/files.ts';
 import type { Vars } from '../syntax/parse-values.ts';
 import { playbookIn, stepsIn } from '../syntax/parsed-files.ts';
@@ -95,7 +96,7 @@ export class IncludeWalker {
       } else if (step.kind === 'tasks' && step.playOn) {
         if (step.file) this.#nestedPlay(step.file, position);
       } else if (step.kind === 'tasks') {
-        const file = step.file && literalText(step.file);
+        const file = literalText(step.file);
         if (file !== undefined) {
           const paths = includedTasksPaths(position.path, position.playbook, file);
           const found = paths.find(path => this.#files.get(path) !== undefined);
@@ -136,10 +137,10 @@ export class IncludeWalker {
     }
   }
 
-  #possibleFiles({ span: { source, start, end } }: TypedTemplate, position: Position): void {
+  #possibleFiles({ span }: TypedTemplate, position: Position): void {
     const { possibleStep } = this.#visitor;
     if (!possibleStep) return;
-    const [beginning = ''] = source.text.slice(start, end).replace(/^['"]/, '').split('{{');
+    const [beginning = ''] = sourceText(span).replace(/^['"]/, '').split('{{');
     const folder = posix.join(posix.dirname(position.path), beginning.replace(/[^/]*$/, ''));
     // Skip subfolders outside `tasks`, because folders beside a playbook may hold anything.
     const depth = folder.split('/').includes('tasks') ? 0 : 1;
@@ -176,11 +177,6 @@ export class IncludeWalker {
 
 function within(position: Position, { mode }: { readonly mode: 'include' | 'import' }): Position {
   return mode === 'include' ? { ...position, isStatic: false } : position;
-}
-
-/** Returns a template's text, or undefined if it contains expressions. */
-export function literalText(template: TypedTemplate): string | undefined {
-  return template.literal ? String(template.render({ get: () => undefined })) : undefined;
 }
 
 /** Returns a visitor that collects each registered variable, with the location of the first task that registers it. */

@@ -1,7 +1,7 @@
 import { hasErrors } from '../../core/diagnostic.ts';
 import type { IncludedVars } from '../../core/plan.ts';
 import type { Span } from '../../core/source.ts';
-import type { Scope } from '../../core/template.ts';
+import { literalValue, type Scope } from '../../core/template.ts';
 import { OMIT } from '../../core/value.ts';
 import { warnOfBooleanWords } from '../inventory/vars-file.ts';
 import { parseVars, type Vars, type VarsPlace } from '../syntax/parse-values.ts';
@@ -117,7 +117,7 @@ function isMadeLater({ files }: Analysis, name: string, folders: readonly string
 
 /** Returns the literal file name. The module's schema reports values that are not strings. */
 function writtenName(name: TypedTemplate): readonly string[] {
-  const value = name.render(NO_NAMES);
+  const value = literalValue(name);
   return typeof value === 'string' ? [value] : [];
 }
 

@@ -3,7 +3,7 @@ import type { Diagnostic } from '../../core/diagnostic.ts';
 import { Failure } from '../../core/failure.ts';
 import type { Inventory } from '../../core/inventory.ts';
 import type { Source, Span } from '../../core/source.ts';
-import type { Scope } from '../../core/template.ts';
+import { literalValue, type Scope } from '../../core/template.ts';
 import type { Json, Value } from '../../core/value.ts';
 import { didYouMean } from '../hints/did-you-mean.ts';
 import { howToWrite, type NodeOptions, nodesOf, type TypedValue } from '../inventory/node-inputs.ts';
@@ -114,7 +114,7 @@ type Result = { readonly value: Json } | { readonly diagnostic?: Diagnostic };
 
 /** Converts an input to the param's type, or returns why it is invalid. */
 export function typedValue(param: Param, given: Json, options: NodeOptions): TypedValue {
-  if (given === null && isNull(param)) return { value: null };
+  if (given === null && literalValue(param.default) === null) return { value: null };
   const read = readValue(param, given, options);
   const fault = 'value' in read ? faultOf(param.schema, read.value) : undefined;
   return fault === undefined ? read : { fault };
@@ -151,11 +151,7 @@ function told(param: Param, fault: string): string {
 
 /** True if quoting the param's declaration could reveal a secret default on the same line. */
 function showsSecret(param: Param): boolean {
-  return param.secret && param.default !== undefined && !isNull(param);
-}
-
-function isNull(param: Param): boolean {
-  return param.default?.literal === true && param.default.render(scopeOf(new Map())) === null;
+  return param.secret && param.default !== undefined && literalValue(param.default) !== null;
 }
 
 function fromDefault(param: Param, earlier: ReadonlyMap<string, Json>, inventory: Inventory | undefined): Result {

@@ -4,6 +4,7 @@ import { Failure } from '../../core/failure.ts';
 import { INVALID_IN_YAML, whyUnreadable } from '../../core/limits/unreadable.ts';
 import type { Module } from '../../core/module.ts';
 import type { Span } from '../../core/source.ts';
+import { literalValue } from '../../core/template.ts';
 import { Unknown } from '../../core/value.ts';
 import { entry, type MapNode, type Node } from '../syntax/document.ts';
 import { type Markers, markerNames } from '../syntax/expressions/statements/markers.ts';
@@ -96,7 +97,7 @@ export function withPreservedMode(
   mode: TypedTemplate,
   { name, folders }: Pick<Rendering, 'name' | 'folders'>,
 ): TypedTemplate {
-  if (mode.literal && mode.render({ get: () => undefined }) !== 'preserve') return mode;
+  if (mode.literal && literalValue(mode) !== 'preserve') return mode;
   return createTemplate({
     span: mode.span,
     render: scope => {

@@ -2,6 +2,7 @@ import { posix } from 'node:path';
 import { Failure } from '../../core/failure.ts';
 import { OutOfTime, withinTime } from '../../core/limits/time-limit.ts';
 import type { LateVarsFile } from '../../core/plan.ts';
+import { sourceText } from '../../core/source.ts';
 import { mergedTemplate, type NameUse, type Scope } from '../../core/template.ts';
 import { type Json, unknownIn } from '../../core/value.ts';
 import { warnOfBooleanWords } from '../inventory/vars-file.ts';
@@ -14,7 +15,7 @@ import type { TypedTemplate } from '../templates/template.ts';
 import { anything, stringType } from '../types/types.ts';
 import type { Analysis } from './analysis.ts';
 import type { Param } from './checked-play.ts';
-import { type Context, checkTemplate, textOf } from './context.ts';
+import { type Context, checkTemplate } from './context.ts';
 import { type Inputs, inputsOf, scopeOf } from './inputs.ts';
 import type { Layer, VariableDefinition } from './names/layers.ts';
 import { analyzeAtRunTime } from './when-reached.ts';
@@ -92,7 +93,7 @@ const templatesOf = (item: Node, parser: Parser = new Findings()): readonly Type
 /** True if the file name in a `vars_files` item depends on anything other than params. */
 function dependsOnHost(item: Node, { params }: Naming): boolean {
   const isParam = ({ name }: NameUse) => params.some(param => param.name === name);
-  return templatesOf(item).some(template => !template.uses().every(isParam) || mayLookUp(textOf(template)));
+  return templatesOf(item).some(template => !template.uses().every(isParam) || mayLookUp(sourceText(template.span)));
 }
 
 /**

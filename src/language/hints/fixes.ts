@@ -1,5 +1,5 @@
 import type { Fix } from '../../core/diagnostic.ts';
-import type { Span } from '../../core/source.ts';
+import { type Span, sourceText } from '../../core/source.ts';
 import { certainCorrection } from './did-you-mean.ts';
 
 /**
@@ -19,8 +19,4 @@ export function quotingFix(span: Span): Fix | undefined {
   const quote = written.includes('"') ? "'" : '"';
   if (written.includes('\n') || written.includes(quote) || (quote === '"' && written.includes('\\'))) return undefined;
   return { span, replacement: `${quote}${written}${quote}` };
-}
-
-export function sourceText({ source, start, end }: Span): string {
-  return source.text.slice(start, end);
 }

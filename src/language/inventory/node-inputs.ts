@@ -1,5 +1,5 @@
 import type { Inventory } from '../../core/inventory.ts';
-import type { Template } from '../../core/template.ts';
+import { literalValue, type Template } from '../../core/template.ts';
 import type { Json } from '../../core/value.ts';
 import { isNodeName } from '../schemas/param-schema.ts';
 import type { Schema } from '../schemas/schema-walk.ts';
@@ -58,7 +58,7 @@ export function nodesOf(param: Param, texts: readonly string[], { inventory, isR
   const names = meanings.flatMap(({ hosts }) => hosts);
   if (isList(param)) return { value: names };
   const [name = ''] = names;
-  if (names.length === 1 || (names.length === 0 && mayBeEmpty(param))) return { value: name };
+  if (names.length === 1 || (names.length === 0 && literalValue(param.default) === '')) return { value: name };
   const given = names.length === 0 ? 'none' : `${names.length}: ${truncate(names.join(', '))}`;
   return { fault: `takes one node, and has ${given}`, hint: howToWrite(param, inventory, names) };
 }
@@ -94,5 +94,3 @@ function unknownFault(words: readonly string[], inventory: Inventory | undefined
 
 const quoted = (word: string): string => JSON.stringify(truncate(word));
 const isList = ({ schema }: Param): boolean => schema.type === 'array';
-const mayBeEmpty = ({ default: usual }: Param): boolean =>
-  usual?.literal === true && usual.render({ get: () => undefined }) === '';

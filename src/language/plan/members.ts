@@ -1,15 +1,16 @@
 // Supports plays that target the current etcd members or handle the leader last. The members are known only at run
 // time.
+
 import { ETCD_GROUP, MEMBERS_GROUP } from '../../core/cluster.ts';
 import type { Inventory } from '../../core/inventory.ts';
+import { sourceText } from '../../core/source.ts';
 import type { CheckedPlay } from '../analysis/checked-play.ts';
-import { textOf } from '../analysis/context.ts';
 
 const hasOwnGroup = ({ groups, hosts }: Inventory): boolean => groups.has(MEMBERS_GROUP) || hosts.has(MEMBERS_GROUP);
 
 export function needsMembers({ hosts, order }: CheckedPlay, inventory: Inventory): boolean {
-  const namesGroup = textOf(hosts).split(/\W+/).includes(MEMBERS_GROUP) && !hasOwnGroup(inventory);
-  return namesGroup || (order !== undefined && textOf(order).includes('leader_last'));
+  const namesGroup = sourceText(hosts.span).split(/\W+/).includes(MEMBERS_GROUP) && !hasOwnGroup(inventory);
+  return namesGroup || (order !== undefined && sourceText(order.span).includes('leader_last'));
 }
 
 /** Adds the group of current etcd members to the inventory. Until the members are known, it contains all etcd hosts. */

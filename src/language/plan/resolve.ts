@@ -11,14 +11,14 @@ import {
   type Step,
   tasksOf,
 } from '../../core/plan.ts';
-import type { Scope, Template } from '../../core/template.ts';
+import { sourceText } from '../../core/source.ts';
+import { literalText, type Scope, type Template } from '../../core/template.ts';
 import { OMIT, type Unknown, unknownIn, type Value } from '../../core/value.ts';
 import { withoutUndefined } from '../../core/without-undefined.ts';
 import { isSecretName } from '../analysis/analysis.ts';
 import type { Playbook } from '../analysis/analyze-playbook.ts';
 import type { CheckedPlay } from '../analysis/checked-play.ts';
-import { textOf } from '../analysis/context.ts';
-import { type Inputs, inputsOf, scopeOf, undeclaredInputs, withoutSecrets } from '../analysis/inputs.ts';
+import { type Inputs, inputsOf, undeclaredInputs, withoutSecrets } from '../analysis/inputs.ts';
 import { ansibleValues, type PlayFacts } from '../analysis/names/ansible-names.ts';
 import { didYouMean } from '../hints/did-you-mean.ts';
 import { type Selected, selectHosts } from '../runtime/hosts/host-patterns.ts';
@@ -111,7 +111,7 @@ function dependsOnHosts({ hosts, serial, vars, fileVars }: CheckedPlay): boolean
     }
   }
   // Search the source text, because `hostvars[host].name` is recorded only as a use of `name`.
-  return [...used].some(template => /\bhostvars\b/.test(textOf(template)));
+  return [...used].some(template => /\bhostvars\b/.test(sourceText(template.span)));
 }
 
 /**
@@ -150,7 +150,7 @@ function playWithoutHosts(play: CheckedPlay, options: ResolveOptions): Play {
   const { mergesMaps, selection } = options;
   return withoutUndefined({
     id,
-    name: name?.literal ? String(name.render(scopeOf(new Map()))) : 'hosts that are chosen during the run',
+    name: literalText(name) ?? 'hosts that are chosen during the run',
     span,
     hosts: [],
     params: paramsOf(play, options),
@@ -372,17 +372,16 @@ function misplacedCalls(steps: readonly Step[], hosts: readonly string[], invent
 
 /** Reports literal `delegate_to` hosts that are not in the inventory. */
 function unknownDelegates(steps: readonly Step[], inventory: Inventory): readonly Diagnostic[] {
-  return [...tasksOf(steps)].flatMap((task): readonly Diagnostic[] => {
-    if (!task.delegateTo?.literal) return [];
-    const host = String(task.delegateTo.render(scopeOf(new Map())));
-    if (host === '' || inventory.hosts.has(host)) return [];
+  return [...tasksOf(steps)].flatMap(({ delegateTo }): readonly Diagnostic[] => {
+    const host = literalText(delegateTo);
+    if (!delegateTo || !host || inventory.hosts.has(host)) return [];
     const hint = didYouMean(host, inventory.hosts.keys());
     return [
       {
         code: 'no-hosts',
         severity: 'error',
         message: `there is no host \`${host}\` in the inventory (${inventory.origin})`,
-        span: task.delegateTo.span,
+        span: delegateTo.span,
         hint,
       },
     ];

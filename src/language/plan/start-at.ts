@@ -1,5 +1,7 @@
 import { globOf } from '../../core/ansible/wildcards.ts';
 import type { Play, Step, Task } from '../../core/plan.ts';
+import { sourceText } from '../../core/source.ts';
+import { literalText } from '../../core/template.ts';
 import { Unknown } from '../../core/value.ts';
 
 /** Drops everything before the first task of that name. Returns undefined if there is no such task. */
@@ -45,8 +47,7 @@ function stepsFrom(steps: readonly Step[], isWanted: Matcher): readonly Step[] |
 function matcherOf(name: string): Matcher {
   const matches = globOf(name);
   return ({ name: title, module }) => {
-    const { source, start, end } = title?.span ?? { source: { text: module.name }, start: 0, end: module.name.length };
-    const text = title?.literal ? String(title.render({ get: () => undefined })) : source.text.slice(start, end);
+    const text = title ? (literalText(title) ?? sourceText(title.span)) : module.name;
     return text === name || matches(text);
   };
 }

@@ -1,5 +1,5 @@
 import { Failure, Undefined, ValueLost } from '../../core/failure.ts';
-import type { Locate } from '../../core/source.ts';
+import { type Locate, sourceText } from '../../core/source.ts';
 import type { Scope } from '../../core/template.ts';
 import { ExactNumber, mapFrom, Unknown, unknownIn, type Value } from '../../core/value.ts';
 import { knownReplacement } from '../hints/foreign-names.ts';
@@ -176,10 +176,7 @@ export class Evaluator {
 
   #access(node: AttributeNode | IndexNode, evaluateKey: (scope: Scope) => Value, place: Place): Evaluate {
     const of = this.value(node.of);
-    const written = () => {
-      const { source, start, end } = this.#locate(node.start, node.end);
-      return source.text.slice(start, end);
-    };
+    const written = () => sourceText(this.#locate(node.start, node.end));
     return scope => {
       const value = of(scope);
       if (value instanceof Missing) return value;

@@ -1,9 +1,9 @@
 import type { Fix } from '../../core/diagnostic.ts';
 import { patternFault } from '../../core/parameters/pattern-fault.ts';
-import type { Span } from '../../core/source.ts';
+import { type Span, sourceText } from '../../core/source.ts';
 import type { SchemaError } from '../../core/validate.ts';
 import { didYouMean } from '../hints/did-you-mean.ts';
-import { quotingFix, sourceText, spellingFix } from '../hints/fixes.ts';
+import { quotingFix, spellingFix } from '../hints/fixes.ts';
 import { describe, entry, type Node } from '../syntax/document.ts';
 import { fromSchema } from '../types/schema-types.ts';
 import { describe as describeType, union } from '../types/types.ts';

@@ -1,5 +1,4 @@
-import type { Source, Span } from '../../core/source.ts';
-import type { Locate } from './locate.ts';
+import type { Locate, Source, Span } from '../../core/source.ts';
 
 /**
  * A YAML value with its source location. Aliases and merges (`<<`) are resolved, so the same node can appear several

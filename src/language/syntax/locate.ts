@@ -1,7 +1,4 @@
-import type { Source, Span } from '../../core/source.ts';
-
-/** Maps a range of offsets in a scalar's decoded text to its location in the file. */
-export type Locate = (start: number, end: number) => Span;
+import type { Locate, Source } from '../../core/source.ts';
 
 export type ScalarStyle = 'plain' | 'single' | 'double' | 'literal' | 'folded';
 

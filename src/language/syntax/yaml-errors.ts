@@ -1,7 +1,7 @@
 import { type Document, type ErrorCode, isScalar, visit, type YAMLError } from 'yaml';
 import type { Diagnostic } from '../../core/diagnostic.ts';
-import type { Source, Span } from '../../core/source.ts';
-import { quotingFix, sourceText } from '../hints/fixes.ts';
+import { type Source, type Span, sourceText } from '../../core/source.ts';
+import { quotingFix } from '../hints/fixes.ts';
 import { falseSpaceInYaml, markdownFence } from '../hints/pasted-text.ts';
 import { startOf, truncate } from './document.ts';
 

@@ -12,7 +12,7 @@ import {
 } from 'yaml';
 import { type Diagnostic, type Doubt, hasErrors, type Outcome } from '../../core/diagnostic.ts';
 import { whyUnreadable } from '../../core/limits/unreadable.ts';
-import type { Source, Span } from '../../core/source.ts';
+import { type Source, type Span, sourceText } from '../../core/source.ts';
 import { carriageReturns } from '../hints/pasted-text.ts';
 import { booleanWord, plainNumber } from '../runtime/python/plain-scalars.ts';
 import { type Entry, type MapNode, type Node, startOf, truncate } from './document.ts';
@@ -209,7 +209,7 @@ class Reading {
     }
     if (typeof value === 'boolean' || value === null) return this.scalar(value, span);
     if (typeof value === 'number' && Number.isFinite(value)) return numberNode(value, from.source ?? '', span);
-    const written = this.source.text.slice(span.start, span.end);
+    const written = sourceText(span);
     this.fault(span, `${truncate(written)} is not a value that a playbook can hold`);
     return this.scalar(null, span);
   }

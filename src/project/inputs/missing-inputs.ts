@@ -1,4 +1,5 @@
 import type { Inventory } from '../../core/inventory.ts';
+import { literalText } from '../../core/template.ts';
 import type { Json } from '../../core/value.ts';
 import { visibleLine } from '../../core/visible.ts';
 import { ask, canAsk } from '../../io/ask.ts';
@@ -63,20 +64,17 @@ async function promptedValue(io: Io, param: Param, prompt: Prompt): Promise<stri
       continue;
     }
     const isDefault = typed === '' && param.default !== undefined;
-    const text = isDefault ? defaultOf(param) : typed;
+    const text = isDefault ? literalText(param.default) : typed;
     if (hash === undefined || text === undefined) return isDefault ? undefined : typed;
     const salt = hash.salt ?? saltOf(hash.name, count => Buffer.from(io.random(count), 'hex'), hash.saltSize);
     return crypt(text, hash.name, salt);
   }
 }
 
-const defaultOf = ({ default: usual }: Pick<Param, 'default'>): string | undefined =>
-  usual?.literal ? String(usual.render({ get: () => undefined })) : undefined;
-
 /** Formats a prompt in Ansible's style: `Which unit? [etcd]: `. */
 function promptText(param: Param): string {
   const { name, description = name } = param;
-  const usual = defaultOf(param);
+  const usual = literalText(param.default);
   const value = usual === undefined ? '' : ` [${usual}]`;
   return `${visibleLine(`${description}${value}`)}: `;
 }

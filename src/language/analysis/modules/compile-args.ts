@@ -4,7 +4,7 @@ import type { Diagnostic } from '../../../core/diagnostic.ts';
 import { Undefined } from '../../../core/failure.ts';
 import type { Module, ModuleFinding } from '../../../core/module.ts';
 import { ignoredParameters, octalDigits } from '../../../core/parameters/convert.ts';
-import type { Span } from '../../../core/source.ts';
+import { type Span, sourceText } from '../../../core/source.ts';
 import type { Scope } from '../../../core/template.ts';
 import { paramsValidator } from '../../../core/validate.ts';
 import { isRecord, type Json, type Value } from '../../../core/value.ts';
@@ -184,7 +184,7 @@ function conditionsTemplate(conditions: readonly TypedTemplate[], span: Span): T
 
 /** Warns about a file mode such as `mode: 644`, which Ansible reads as a decimal number although octal is intended. */
 function warnOfDecimalMode(findings: Findings, { value, span }: ScalarNode): void {
-  const written = span.source.text.slice(span.start, span.end);
+  const written = sourceText(span);
   if (typeof value !== 'number' || !/^[1-7]\d+$/.test(written) || Number(octalDigits(value)) !== value) return;
   const [meant, decimal] = [octalDigits(value), `0${value.toString(8)}`];
   findings.warning('invalid-value', span, `${written} means the mode ${meant} here, and ${decimal} in Ansible`, {

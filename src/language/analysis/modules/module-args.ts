@@ -2,6 +2,7 @@ import { Failure } from '../../../core/failure.ts';
 import type { Module } from '../../../core/module.ts';
 import { parameterName } from '../../../core/parameters/convert.ts';
 import type { Span } from '../../../core/source.ts';
+import { literalValue } from '../../../core/template.ts';
 import { isMap, Unknown } from '../../../core/value.ts';
 import { at, keysOf } from '../../schemas/schema-walk.ts';
 import { describe, holdsExpression, type MapNode, type Node, type ScalarNode } from '../../syntax/document.ts';
@@ -163,7 +164,7 @@ function checkArgs(
   if (!module.rendered || !name) return { template, parts };
   const type =
     types[args.holes.findIndex(hole => hole.template === name)] ??
-    typeOfValue(name.literal ? name.render(noNames) : '');
+    typeOfValue(name.literal ? (literalValue(name) ?? null) : '');
   const text = analyzeRendered(
     analysis,
     { module, rendered: module.rendered, map, name, type, folders, dest: parts.get('dest') },
@@ -214,8 +215,6 @@ function computedFacts(analysis: Analysis, { span, entries }: MapNode, names: Na
 function withParameterNames(module: Module, map: MapNode): MapNode {
   return { ...map, entries: map.entries.map(one => ({ ...one, key: parameterName(module, one.key) })) };
 }
-
-const noNames = { get: () => undefined };
 
 function asMap(analysis: Analysis, module: Module, key: Span, node: Node): MapNode | undefined {
   if (node.kind === 'map') return node;

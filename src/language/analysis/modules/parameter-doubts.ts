@@ -1,5 +1,6 @@
 import type { Doubt } from '../../../core/diagnostic.ts';
 import type { Module } from '../../../core/module.ts';
+import { sourceText } from '../../../core/source.ts';
 import type { SchemaViolation } from '../../schemas/schema-errors.ts';
 import { withoutPrefix } from '../../syntax/prefix.ts';
 import type { Analysis } from '../analysis.ts';
@@ -59,7 +60,7 @@ export function doubtOfCall(analysis: Analysis, module: Module): Doubt | undefin
 /** Returns the reason why a parameter that violates its module's schema may still be correct, if there is one. */
 export function doubtOfParameter(analysis: Analysis, module: Module, finding: SchemaViolation): Doubt | undefined {
   const { kind, key, span } = finding;
-  const value = span.source.text.slice(span.start, span.end).replaceAll(/['"]/g, '');
+  const value = sourceText(span).replaceAll(/['"]/g, '');
   const written = kind === 'invalid' ? `${key}=${value}` : key;
   if (Object.hasOwn(ONLY_IN_ANSIBLE, module.name) && ONLY_IN_ANSIBLE[module.name]?.includes(written ?? ''))
     return 'unsupported';

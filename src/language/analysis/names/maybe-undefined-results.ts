@@ -1,7 +1,7 @@
 import type { Module } from '../../../core/module.ts';
 import type { Task } from '../../../core/plan.ts';
 import type { Span } from '../../../core/source.ts';
-import type { Template } from '../../../core/template.ts';
+import { isLiteralFalse } from '../../../core/template.ts';
 import type { Conjunct, MaybeUndefined } from '../../types/types.ts';
 import type { PathConditions } from './path-conditions.ts';
 
@@ -28,10 +28,6 @@ export function mayFail(
   if (ignoreUnreachable && !isLiteralFalse(ignoreUnreachable)) return true;
   if (module.failureKeeps) return false;
   return (ignoreErrors !== undefined && !isLiteralFalse(ignoreErrors)) || (failedWhen ?? []).some(isLiteralFalse);
-}
-
-export function isLiteralFalse(template: Template): boolean {
-  return template.literal && template.render({ get: () => undefined }) === false;
 }
 
 /** Tracks the registers and facts of a play that may be unset or incomplete. */

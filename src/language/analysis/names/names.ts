@@ -1,6 +1,7 @@
 import type { Diagnostic } from '../../../core/diagnostic.ts';
 import { insertLayer, type Level } from '../../../core/precedence.ts';
-import type { Span } from '../../../core/source.ts';
+import { type Span, sourceText } from '../../../core/source.ts';
+import { isLiteralFalse } from '../../../core/template.ts';
 import { NAME_INVENTORY } from '../../hints/foreign-names.ts';
 import { magicNames } from '../../syntax/identifiers.ts';
 import type { TypedTemplate } from '../../templates/template.ts';
@@ -11,7 +12,7 @@ import { handledExpressions } from '../handled-failures.ts';
 import { ansibleNames } from './ansible-names.ts';
 import { warnHidden, warnOfHidden } from './hidden-names.ts';
 import { type Layer, type PlacedLayer, type StepScope, typeOfDefault, typesOfMagicNames } from './layers.ts';
-import { factSet, isLiteralFalse, type Registered } from './maybe-undefined-results.ts';
+import { factSet, type Registered } from './maybe-undefined-results.ts';
 import { checkUnsetName, suggestVariable } from './name-mistakes.ts';
 import type { NamesStart } from './names-start.ts';
 import { PathConditions } from './path-conditions.ts';
@@ -220,8 +221,8 @@ export class Names implements TypeScope {
     this.inScope(() => {
       for (const condition of conditions) {
         this.check(condition);
-        const { source, start, end } = condition.span;
-        if (/\bis +(?:not +)?(?:(?:un)?defined|skipped|succeeded|failed)\b/.test(source.text.slice(start, end)))
+
+        if (/\bis +(?:not +)?(?:(?:un)?defined|skipped|succeeded|failed)\b/.test(sourceText(condition.span)))
           this.suppose(condition);
       }
     });

@@ -1,10 +1,8 @@
+import { isLiteralFalse } from '../../../core/template.ts';
 import type { TypedTemplate } from '../../templates/template.ts';
 import type { Conjunct } from '../../types/types.ts';
 
 const TYPE_TEST = /^(?:not )?(\w+) is (?:not )?(?:mapping|string|iterable|sequence|number|integer|float|boolean)$/;
-
-/** True for `when: false`. */
-const isFalse = ({ literal, render }: TypedTemplate): boolean => literal && render({ get: () => undefined }) === false;
 
 /** The assumptions that hold within one scope. */
 interface Frame {
@@ -59,7 +57,8 @@ export class PathConditions {
   suppose(condition: TypedTemplate, implied: (result: string) => readonly Conjunct[]): void {
     const frame = this.#ownFrame();
     if (!frame) return;
-    const { conjuncts = isFalse(condition) ? [{ text: 'false', identity: 'false' }] : [], asks = [] } = condition;
+    const { conjuncts = isLiteralFalse(condition) ? [{ text: 'false', identity: 'false' }] : [], asks = [] } =
+      condition;
     for (const one of [...conjuncts, ...asks.flatMap(implied)]) {
       frame.conditions.set(one.identity, one);
       const [, tested] = TYPE_TEST.exec(one.text) ?? [];

@@ -1,4 +1,5 @@
 import { memoizeByObject } from '../../../core/cache/memoize.ts';
+import { sourceText } from '../../../core/source.ts';
 import type { Template } from '../../../core/template.ts';
 import { ExactNumber, isList, isMap, type Json, mapIn, Unknown, type Value } from '../../../core/value.ts';
 import { replaceExpressions } from '../../templates/template.ts';
@@ -63,8 +64,7 @@ export function staticValue(template: Template, names: StaticNames): Json {
  * as `a.b`.
  */
 const writtenAs = memoizeByObject(({ span }: Template) => {
-  const text = span.source.text
-    .slice(span.start, span.end)
+  const text = sourceText(span)
     // The header of a block scalar.
     .replace(/^[|>][-+\d]*\s+/, '')
     .trim()

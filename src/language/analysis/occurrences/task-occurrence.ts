@@ -1,6 +1,6 @@
 import type { Risk } from '../../../core/guard.ts';
 import type { Task } from '../../../core/plan.ts';
-import type { Span } from '../../../core/source.ts';
+import { type Span, sourceText } from '../../../core/source.ts';
 import type { Template } from '../../../core/template.ts';
 import type { Json } from '../../../core/value.ts';
 import type { CheckedPlay } from '../checked-play.ts';
@@ -94,5 +94,5 @@ export interface NotedTask {
 }
 
 function conditionText({ span }: Template): string {
-  return span.source.text.slice(span.start, span.end).replace(/\s+/g, ' ');
+  return sourceText(span).replace(/\s+/g, ' ');
 }

@@ -1,4 +1,5 @@
 import { posix } from 'node:path';
+import { sourceText } from '../../../core/source.ts';
 import type { Template } from '../../../core/template.ts';
 import { type Files, includedTasksPaths } from '../../syntax/files.ts';
 
@@ -24,7 +25,7 @@ export function platformFiles(
   from: string,
   playbook: string,
 ): readonly PlatformFile[] {
-  const [, written, step] = BY_PLATFORM.exec(span.source.text.slice(span.start, span.end)) ?? [];
+  const [, written, step] = BY_PLATFORM.exec(sourceText(span)) ?? [];
   if (written === undefined || step === undefined) return [];
   const inFolder = (folder: string): readonly PlatformFile[] =>
     (files.namesIn?.(folder) ?? [])

@@ -1,6 +1,8 @@
 // Analyzes `include_procedure`, which runs the play of a shipped playbook as one step of another playbook.
+
 import { posix } from 'node:path';
 import type { Include } from '../../../core/plan.ts';
+import { literalText } from '../../../core/template.ts';
 import { withoutUndefined } from '../../../core/without-undefined.ts';
 import { suggestPlaybooks } from '../../hints/playbook-names.ts';
 import type { Located } from '../../syntax/document.ts';
@@ -11,7 +13,6 @@ import type { Param } from '../checked-play.ts';
 import { type Context, outermostContext, tagsOf, withLoopOfInclude } from '../context.ts';
 import { notHandled } from '../handled-failures.ts';
 import { Handlers } from '../handlers.ts';
-import { literalText } from '../include-walker.ts';
 import type { PlacedLayer } from '../names/layers.ts';
 import { Names } from '../names/names.ts';
 import { noResults } from '../names/task-results.ts';
@@ -35,7 +36,7 @@ export function analyzeProcedureCall(context: Context, call: ProcedureCall, id: 
       names.checkConditions(when);
       const procedure = {
         name: named.value,
-        hosts: (play.values.hosts && literalText(play.values.hosts)) ?? '',
+        hosts: literalText(play.values.hosts) ?? '',
         lowersFaultTolerance: play.values.lowers_fault_tolerance?.value === true,
         vars: play.values.vars ?? new Map(),
         params: analyzeInputs(context, call, named, params),
