@@ -1,7 +1,7 @@
 import { codes } from '../core/codes.ts';
 import type { Diagnostic, Outcome } from '../core/diagnostic.ts';
 import type { Source } from '../core/source.ts';
-import { entry, type Node, startOf, textsIn } from '../language/syntax/document.ts';
+import { childOf, type Node, startOf, textsIn } from '../language/syntax/document.ts';
 import { Findings } from '../language/syntax/findings.ts';
 import { parseYaml } from '../language/syntax/yaml.ts';
 import { baselineFingerprint, fingerprint } from './fingerprint.ts';
@@ -57,9 +57,9 @@ export function readBaseline(source: Source): Outcome<Baseline> {
   if (diagnostics.length > 0) return { diagnostics };
   const found = new Findings();
   const version = value && at(value, 'version');
-  const map = value?.kind === 'map' ? value : undefined;
-  const rules = version === VERSION ? rulesIn(map && entry(map, 'rules')?.value) : rulesOfOlderBaselines.get(version);
-  const list = map && entry(map, 'findings')?.value;
+
+  const rules = version === VERSION ? rulesIn(childOf(value, 'rules')) : rulesOfOlderBaselines.get(version);
+  const list = childOf(value, 'findings');
   if (!rules || list?.kind !== 'list') {
     found.error(
       'invalid-config',
@@ -96,7 +96,7 @@ function parseFinding(node: Node): BaselineFinding | undefined {
 }
 
 function at(node: Node, key: string) {
-  const value = node.kind === 'map' ? entry(node, key)?.value : undefined;
+  const value = childOf(node, key);
   return value?.kind === 'scalar' ? value.value : undefined;
 }
 

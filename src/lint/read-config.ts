@@ -3,7 +3,7 @@ import type { Diagnostic, Outcome } from '../core/diagnostic.ts';
 import type { Source } from '../core/source.ts';
 import type { Validate } from '../core/validate.ts';
 import { explain } from '../language/schemas/schema-errors.ts';
-import { entry, type Node, startOf } from '../language/syntax/document.ts';
+import { childOf, entriesIn, entry, type Node, startOf } from '../language/syntax/document.ts';
 import { Findings } from '../language/syntax/findings.ts';
 import { toJson } from '../language/syntax/to-json.ts';
 import { parseYaml } from '../language/syntax/yaml.ts';
@@ -37,7 +37,7 @@ function configErrors(node: Node, validate: Validate): readonly Diagnostic[] {
 
 /** Checks the globs of every `exclude`, at any depth. */
 function checkGlobs(node: Node, found: Findings): void {
-  for (const { key, value } of node.kind === 'map' ? node.entries : []) {
+  for (const { key, value } of entriesIn(node)) {
     if (key !== 'exclude' || value.kind !== 'list') {
       checkGlobs(value, found);
       continue;
@@ -50,19 +50,18 @@ function checkGlobs(node: Node, found: Findings): void {
 }
 
 function configOf(node: Node, source: Source): Config {
-  const at = (key: string): Node | undefined => (node.kind === 'map' ? entry(node, key)?.value : undefined);
   const here = (path: string): string => (posix.isAbsolute(path) ? path : posix.join(posix.dirname(source.name), path));
-  const inventory = scalar(at('inventory'));
-  const most = scalar(at('max_warnings'));
-  const baseline = scalar(at('baseline'));
-  const rules = at('rules');
-  const strict = scalar(at('strict'));
+  const inventory = scalar(childOf(node, 'inventory'));
+  const most = scalar(childOf(node, 'max_warnings'));
+  const baseline = scalar(childOf(node, 'baseline'));
+  const rules = childOf(node, 'rules');
+  const strict = scalar(childOf(node, 'strict'));
   const baselineFile = baseline === true ? BASELINE : baseline;
   return {
-    rules: new Map(rules?.kind === 'map' ? rules.entries.map(({ key, value }) => [key, ruleOf(value)]) : []),
-    exclude: textsOf(at('exclude')),
+    rules: new Map(entriesIn(rules).map(({ key, value }) => [key, ruleOf(value)])),
+    exclude: textsOf(childOf(node, 'exclude')),
     strict: typeof strict === 'boolean' ? strict : undefined,
-    modules: textsOf(at('modules')).map(here),
+    modules: textsOf(childOf(node, 'modules')).map(here),
     inventory: typeof inventory === 'string' ? here(inventory) : undefined,
     maxWarnings: typeof most === 'number' ? most : undefined,
     baseline: typeof baselineFile === 'string' ? here(baselineFile) : undefined,

@@ -4,7 +4,7 @@ import { resolve } from 'node:path';
 import { visibleLine } from '../core/visible.ts';
 import type { Io } from '../io/io.ts';
 import { playbookPath, shippedNames } from '../io/playbook-paths.ts';
-import { entry, type Node } from '../language/syntax/document.ts';
+import { childOf, entriesIn } from '../language/syntax/document.ts';
 import { parseYaml } from '../language/syntax/yaml.ts';
 import { loadPlaybook } from '../project/playbook.ts';
 
@@ -29,10 +29,7 @@ async function loadedInputs(io: Io, playbook: string): Promise<readonly Input[]>
 async function writtenInputs(path: string): Promise<readonly Input[]> {
   const text = await readFile(path, 'utf8').catch(() => '');
   const root = parseYaml({ name: path, text }, { hasWords: false }).value;
-  const declared = (root?.kind === 'list' ? root.items : []).flatMap(play => {
-    const params = childOf(play, 'params');
-    return params?.kind === 'map' ? params.entries : [];
-  });
+  const declared = (root?.kind === 'list' ? root.items : []).flatMap(play => entriesIn(childOf(play, 'params')));
   return declared
     .filter(({ key }) => /^\w+$/.test(key))
     .map(({ key, value }) => {
@@ -43,6 +40,3 @@ async function writtenInputs(path: string): Promise<readonly Input[]> {
       };
     });
 }
-
-const childOf = (node: Node, key: string): Node | undefined =>
-  node.kind === 'map' ? entry(node, key)?.value : undefined;

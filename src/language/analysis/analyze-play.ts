@@ -2,7 +2,7 @@ import { callsIn, type Flush, type Handler, type Step, tasksOfPlay } from '../..
 import type { Span } from '../../core/source.ts';
 import { literalText } from '../../core/template.ts';
 import { withoutUndefined } from '../../core/without-undefined.ts';
-import { type Entry, entry } from '../syntax/document.ts';
+import { entry, scalarAt } from '../syntax/document.ts';
 import { parsePairs } from '../syntax/free-form.ts';
 import { playKeywords } from '../syntax/keywords.ts';
 import { parseKeywords } from '../syntax/parse-keywords.ts';
@@ -208,9 +208,11 @@ function analyzeNestedPlay(analysis: Analysis, play: PlaySyntax, id: string, out
 
 function withDefaults(analysis: Analysis, play: PlaySyntax, defaults: PlayDefaults): PlaySyntax {
   const { span } = play.map;
-  const entries = Object.entries(defaults).map(
-    ([key, value]): Entry => ({ key, keySpan: span, value: { kind: 'scalar', span, value, locate: () => span } }),
-  );
+  const entries = Object.entries(defaults).map(([key, value]) => ({
+    key,
+    keySpan: span,
+    value: scalarAt(span, value),
+  }));
   const { values } = parseKeywords(analysis, { kind: 'map', span, entries }, playKeywords);
   return { ...play, values: { ...values, ...play.values } };
 }

@@ -10,6 +10,7 @@ import { describe, entry, type MapNode, type Node } from '../syntax/document.ts'
 import { checkIdentifier } from '../syntax/identifiers.ts';
 import { parseBooleanWord, parseMap, parseTemplate } from '../syntax/parse-values.ts';
 import { toJson } from '../syntax/to-json.ts';
+import { literalTemplate } from '../templates/template.ts';
 import { fromSchema } from '../types/schema-types.ts';
 import { anything, describe as describeType, fits, nullType, union } from '../types/types.ts';
 import type { Analysis } from './analysis.ts';
@@ -56,16 +57,8 @@ function readParam(
     description: typeof schema.description === 'string' ? schema.description : undefined,
   };
   if (!given) return { ...about, type };
-  if (schema.type === 'boolean') {
-    const word = parseBooleanWord(analysis, given);
-    if (word !== undefined) {
-      return {
-        ...about,
-        type,
-        default: parseTemplate(analysis, { ...given, kind: 'scalar', value: word, locate: () => given.span }),
-      };
-    }
-  }
+  const word = schema.type === 'boolean' ? parseBooleanWord(analysis, given) : undefined;
+  if (word !== undefined) return { ...about, type, default: literalTemplate(word, given.span) };
   const template = parseTemplate(analysis, given);
   // A default that is a single expression reveals only the secret's source, so it need not be hidden.
   if (secret && (template.literal || template.outline)) analysis.hide(given.span);

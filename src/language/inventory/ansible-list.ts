@@ -1,4 +1,4 @@
-import { type Entry, entry, type MapNode, type Node, textsIn } from '../syntax/document.ts';
+import { childOf, entriesIn, entry, type MapNode, type Node, textsIn } from '../syntax/document.ts';
 import type { Findings } from '../syntax/findings.ts';
 import { InventoryBuilder, type ParsedInventory } from './parsed-inventory.ts';
 
@@ -13,22 +13,17 @@ export const isAnsibleList = (root: MapNode): boolean => entry(root, META) !== u
  */
 export function readAnsibleList(origin: string, root: MapNode, found: Findings): ParsedInventory {
   const writing = new InventoryBuilder(origin, found);
-  const hostVars = partOf(partOf(root, META), 'hostvars');
+  const hostVars = childOf(childOf(root, META), 'hostvars');
   for (const { key: name, value } of root.entries) {
     if (name === META) continue;
     const group = writing.group(name);
-    for (const variable of entriesOf(partOf(value, 'vars'))) group.vars.set(variable.key, variable);
-    for (const host of namesIn(value.kind === 'list' ? value : partOf(value, 'hosts'), found))
-      writing.host(name, host.value, {}, entriesOf(partOf(hostVars, host.value)));
-    for (const child of namesIn(partOf(value, 'children'), found)) writing.child(name, child.value, child.span);
+    for (const variable of entriesIn(childOf(value, 'vars'))) group.vars.set(variable.key, variable);
+    for (const host of namesIn(value.kind === 'list' ? value : childOf(value, 'hosts'), found))
+      writing.host(name, host.value, {}, entriesIn(childOf(hostVars, host.value)));
+    for (const child of namesIn(childOf(value, 'children'), found)) writing.child(name, child.value, child.span);
   }
   return writing;
 }
-
-const partOf = (node: Node | undefined, name: string): Node | undefined =>
-  node?.kind === 'map' ? entry(node, name)?.value : undefined;
-
-const entriesOf = (node: Node | undefined): readonly Entry[] => (node?.kind === 'map' ? node.entries : []);
 
 function namesIn(node: Node | undefined, found: Findings) {
   const names = node ? textsIn(node) : [];

@@ -1,5 +1,14 @@
 import { didYouMean } from '../hints/did-you-mean.ts';
-import { describe, type Entry, entry, type MapNode, type Node } from '../syntax/document.ts';
+import {
+  childOf,
+  describe,
+  type Entry,
+  entriesIn,
+  entry,
+  type MapNode,
+  type Node,
+  scalarAt,
+} from '../syntax/document.ts';
 import type { Findings } from '../syntax/findings.ts';
 import { portEntry } from './host-names.ts';
 import { InventoryBuilder, type ParsedInventory } from './parsed-inventory.ts';
@@ -24,17 +33,13 @@ function isPlugin(root: MapNode): boolean {
   return entry(root, 'plugin')?.value.kind === 'scalar';
 }
 
-function* keysIn(groups: MapNode): Generator<{ readonly key: string; readonly ofHost: boolean }> {
-  for (const { value: group } of groups.entries) {
-    if (group.kind !== 'map') continue;
-    const hosts = entry(group, 'hosts')?.value;
-    for (const host of hosts?.kind === 'map' ? hosts.entries : []) {
-      if (host.value.kind === 'map') for (const { key } of host.value.entries) yield { key, ofHost: true };
+function* keysIn(groups: Node | undefined): Generator<{ readonly key: string; readonly ofHost: boolean }> {
+  for (const { value: group } of entriesIn(groups)) {
+    for (const host of entriesIn(childOf(group, 'hosts'))) {
+      for (const { key } of entriesIn(host.value)) yield { key, ofHost: true };
     }
-    const vars = entry(group, 'vars')?.value;
-    if (vars?.kind === 'map') for (const { key } of vars.entries) yield { key, ofHost: false };
-    const children = entry(group, 'children')?.value;
-    if (children?.kind === 'map') yield* keysIn(children);
+    for (const { key } of entriesIn(childOf(group, 'vars'))) yield { key, ofHost: false };
+    yield* keysIn(childOf(group, 'children'));
   }
 }
 
@@ -84,7 +89,7 @@ function readGroup(
     const { names, port } = writing.hostNames(key, keySpan);
     const isNothing = value.kind === 'scalar' && value.value === null;
     if (value.kind !== 'map' && !isNothing) wrong(found, value, `\`${key}\``, 'a map of vars');
-    const vars = value.kind === 'map' ? value.entries : [];
+    const vars = entriesIn(value);
     warnOfOurs(vars, found);
     for (const host of names) writing.host(name, host, {}, [...portEntry(port, keySpan), ...vars]);
   }
@@ -96,10 +101,8 @@ function entriesOf(map: MapNode, part: string, found: Findings): readonly Entry[
   const value = entry(map, part)?.value;
   if (!value || (value.kind === 'scalar' && value.value === null)) return [];
   if (value.kind === 'map') return value.entries;
-  if (value.kind === 'scalar' && typeof value.value === 'string' && part !== 'vars') {
-    const nothing: Node = { kind: 'scalar', span: value.span, value: null, locate: () => value.span };
-    return [{ key: value.value, keySpan: value.span, value: nothing }];
-  }
+  if (value.kind === 'scalar' && typeof value.value === 'string' && part !== 'vars')
+    return [{ key: value.value, keySpan: value.span, value: scalarAt(value.span, null) }];
   wrong(found, value, `\`${part}\``, 'a map');
   return [];
 }

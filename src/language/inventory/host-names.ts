@@ -1,7 +1,7 @@
 import type { Span } from '../../core/source.ts';
 import { MAX_RANGE_LENGTH } from '../../core/units/node-ranges.ts';
 import { expandRange, isTooLargeRange } from '../runtime/hosts/ranges.ts';
-import type { Entry } from '../syntax/document.ts';
+import { type Entry, scalarAt } from '../syntax/document.ts';
 import type { Findings } from '../syntax/findings.ts';
 
 const NAME = /^[\p{L}\p{N}_.:%-]+$/u;
@@ -33,7 +33,7 @@ export function hostNames(text: string, span: Span, found: Findings): NamedHosts
 /** Converts the port after a host name to an `ansible_port` variable. */
 export function portEntry(port: number | undefined, span: Span): readonly Entry[] {
   if (port === undefined) return [];
-  return [{ key: 'ansible_port', keySpan: span, value: { kind: 'scalar', span, value: port, locate: () => span } }];
+  return [{ key: 'ansible_port', keySpan: span, value: scalarAt(span, port) }];
 }
 
 /** Splits the port off `web:2222` or `[2001:db8::1]:22`. An IPv6 address without brackets has no port. */

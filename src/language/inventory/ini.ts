@@ -3,7 +3,7 @@ import type { Source, Span } from '../../core/source.ts';
 import { entriesOf, isList, isMap, type Value } from '../../core/value.ts';
 import { isFloat } from '../runtime/numbers.ts';
 import { readIniLiteral } from '../runtime/python/literal.ts';
-import type { Entry, Node } from '../syntax/document.ts';
+import { type Entry, type Node, scalarAt } from '../syntax/document.ts';
 import type { Findings } from '../syntax/findings.ts';
 import { isEncrypted, vaultDiagnostic } from '../syntax/vault.ts';
 import { portEntry } from './host-names.ts';
@@ -160,9 +160,7 @@ function nodeOf(value: Value, span: Span): Node {
     });
     return { kind: 'map', span, entries };
   }
-  const scalar = { kind: 'scalar', span, locate: () => span } as const;
-  if (value === null || typeof value !== 'object') return { ...scalar, value };
-  return isFloat(value)
-    ? { ...scalar, value: Number(value), exact: 'float' }
-    : { ...scalar, value: String(value), exact: 'integer' };
+  if (value === null || typeof value !== 'object') return scalarAt(span, value);
+  if (isFloat(value)) return { ...scalarAt(span, Number(value)), exact: 'float' };
+  return { ...scalarAt(span, String(value)), exact: 'integer' };
 }

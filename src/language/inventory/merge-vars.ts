@@ -6,7 +6,7 @@ import type { Machine, Template } from '../../core/template.ts';
 import type { Json } from '../../core/value.ts';
 import { anyNames } from '../analysis/expressions/checked.ts';
 import { didYouMean } from '../hints/did-you-mean.ts';
-import { type Entry, type Node, startOf } from '../syntax/document.ts';
+import { type Entry, type Node, scalarAt, startOf } from '../syntax/document.ts';
 import { Findings } from '../syntax/findings.ts';
 import { parseTemplate } from '../syntax/parse-values.ts';
 import { toJson } from '../syntax/to-json.ts';
@@ -119,8 +119,7 @@ function mergedEntry(lower: Entry | undefined, higher: Entry): Entry {
 /** Wraps a value computed during the run as a variable. Braces in it are not evaluated again. */
 function entryOf(key: string, json: Json, known: Map<Node, { readonly json: Json }>): Entry {
   const span = startOf({ name: 'add_host', text: '' });
-  const text = typeof json === 'object' ? null : json;
-  const value: Node = { kind: 'scalar', span, value: text, locate: () => span };
+  const value = scalarAt(span, typeof json === 'object' ? null : json);
   known.set(value, { json });
   return { key, keySpan: span, value };
 }

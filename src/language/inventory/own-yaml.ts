@@ -2,7 +2,7 @@ import type { ConnectionVars } from '../../core/inventory.ts';
 import type { Validate } from '../../core/validate.ts';
 import type { Json } from '../../core/value.ts';
 import { explain } from '../schemas/schema-errors.ts';
-import { entry, type MapNode, type Node } from '../syntax/document.ts';
+import { childOf, entriesIn, entry, type MapNode, type Node } from '../syntax/document.ts';
 import type { Findings } from '../syntax/findings.ts';
 import { toJson } from '../syntax/to-json.ts';
 import { inventorySchema } from './inventory-schema.ts';
@@ -67,14 +67,11 @@ class OwnReading {
 
   #group(name: string, map: MapNode): void {
     const group = this.#define(name);
-    const vars = entry(map, 'vars')?.value;
-    if (vars?.kind === 'map') for (const variable of vars.entries) group.vars.set(variable.key, variable);
-    const hosts = entry(map, 'hosts')?.value;
-    for (const { key, keySpan, value } of hosts?.kind === 'map' ? hosts.entries : []) {
-      const own = value.kind === 'map' ? entry(value, 'vars')?.value : undefined;
+    for (const variable of entriesIn(childOf(map, 'vars'))) group.vars.set(variable.key, variable);
+    for (const { key, keySpan, value } of entriesIn(childOf(map, 'hosts'))) {
       const { names, port } = this.writing.hostNames(key, keySpan);
       const reached = { ...(port === undefined ? {} : { port }), ...reachedOf(value) };
-      for (const host of names) this.writing.host(name, host, reached, own?.kind === 'map' ? own.entries : []);
+      for (const host of names) this.writing.host(name, host, reached, entriesIn(childOf(value, 'vars')));
     }
     const children = entry(map, 'children')?.value;
     if (children?.kind === 'map' && this.check(children)) this.groups(children, name);
@@ -82,8 +79,7 @@ class OwnReading {
 }
 
 function reachedOf(node: Node): ConnectionVars {
-  if (node.kind !== 'map') return {};
-  const named = node.entries
+  const named = entriesIn(node)
     .filter(({ key }) => key !== 'vars')
     .map(({ key, value }): [string, Json] => [key === 'identity_file' ? 'identityFile' : key, toJson(value)]);
   // The cast is safe because the schema has validated these properties.

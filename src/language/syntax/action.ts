@@ -1,4 +1,4 @@
-import { type Entry, entry, isEmpty, type MapNode, type ScalarNode } from './document.ts';
+import { type Entry, entry, isEmpty, type MapNode, type ScalarNode, scalarAt } from './document.ts';
 import type { Findings } from './findings.ts';
 import { parsePairs } from './free-form.ts';
 
@@ -16,7 +16,7 @@ export function withModuleKey(findings: Findings, map: MapNode): MapNode {
     findings.invalid(given.value, `\`${given.key}\``, 'the name of a module, written out, and its parameters');
     return { ...map, entries: map.entries.filter(one => one !== given) };
   }
-  const here: ScalarNode = { kind: 'scalar', span: given.keySpan, value: 'localhost', locate: () => given.keySpan };
+  const here = scalarAt(given.keySpan, 'localhost');
   const delegation = given.key === LOCAL ? [{ key: 'delegate_to', keySpan: given.keySpan, value: here }] : [];
   return { ...map, entries: [...map.entries.flatMap(one => (one === given ? call : [one])), ...delegation] };
 }

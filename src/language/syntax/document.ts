@@ -52,6 +52,19 @@ export function entry(map: MapNode, key: string): Entry | undefined {
   return map.entries.find(e => e.key === key);
 }
 
+/** Returns the value of a key, or undefined if the node lacks it or is not a map. */
+export function childOf(node: Node | undefined, key: string): Node | undefined {
+  return node?.kind === 'map' ? entry(node, key)?.value : undefined;
+}
+
+/** Returns the entries of a map, and none for any other node. */
+export const entriesIn = (node: Node | undefined): readonly Entry[] => (node?.kind === 'map' ? node.entries : []);
+
+/** Creates a scalar whose text is not in the file, so that every part of it is located at `span`. */
+export function scalarAt(span: Span, value: ScalarNode['value']): ScalarNode {
+  return { kind: 'scalar', span, value, locate: () => span };
+}
+
 /** Truncates a long string for display in a message. */
 export function truncate(text: string): string {
   return text.length <= LONGEST_SHOWN ? text : `${text.slice(0, LONGEST_SHOWN)}…`;

@@ -1,7 +1,7 @@
 import { loopLookup, loopTemplate } from '../templates/loops.ts';
 import type { TypedTemplate } from '../templates/template.ts';
 import { withModuleKey, withParametersAsMap } from './action.ts';
-import { type Entry, entry, type MapNode, type Node } from './document.ts';
+import { childOf, type Entry, entry, type MapNode, type Node, scalarAt } from './document.ts';
 import { splitPairs } from './free-form.ts';
 import {
   applyKeywords,
@@ -86,13 +86,9 @@ function parseTask(parser: Parser, map: MapNode): TaskSyntax {
     kind: 'task',
     ...task,
     ...parseLoop(parser, map, task.values.loop, false),
-    lateModule: late ? { entry: late, name: lateName(parser, late) } : undefined,
+    // The name of the module contains expressions, as in `action: "{{ module }} name=web"`.
+    lateModule: late && { entry: late, name: parseTemplate(parser, scalarAt(late.keySpan, late.key)) },
   };
-}
-
-/** Parses a module name that contains expressions, as in `action: "{{ module }} name=web"`. */
-function lateName(parser: Parser, { key, keySpan }: Entry): TypedTemplate {
-  return parseTemplate(parser, { kind: 'scalar', span: keySpan, value: key, locate: () => keySpan });
 }
 
 function parseBlock(parser: Parser, map: MapNode): BlockSyntax {
@@ -161,12 +157,12 @@ function parseTasksInclude(parser: Parser, written: MapNode, action: Entry, mode
   }
   const include = parseKeywords(parser, map, keywords);
   const loop = 'loop' in include.values ? include.values.loop : undefined;
-  const inner = value.kind === 'map' ? entry(value, 'vars')?.value : undefined;
+  const inner = childOf(value, 'vars');
   const file = value.kind === 'map' ? entry(value, 'file')?.value : value;
   const isName = file?.kind === 'scalar' && typeof file.value === 'string' && file.value !== '';
   if (!isName) parser.invalid(file ?? value, what, 'the name of a tasks file');
-  const playOn = mode === 'include' && value.kind === 'map' ? entry(value, 'play_on')?.value : undefined;
-  if (playOn && value.kind === 'map' && entry(value, 'apply'))
+  const playOn = mode === 'include' ? childOf(value, 'play_on') : undefined;
+  if (playOn && childOf(value, 'apply'))
     parser.error('invalid-value', playOn.span, '`play_on` cannot be combined with `apply`', {
       hint: 'put the keywords of `apply` on a block in the file',
     });
@@ -197,7 +193,7 @@ function parseRoleInclude(parser: Parser, written: MapNode, action: Entry, mode:
   const isNamed =
     value.kind === 'map' && (hasName(value) || value.entries.every(one => one.key in includedRoleKeywords));
   const option = (name: 'public' | 'allow_duplicates' | 'rolespec_validate'): boolean | undefined => {
-    const node = value.kind === 'map' ? entry(value, name)?.value : undefined;
+    const node = childOf(value, name);
     return node && parseBoolean(parser, node, `\`${name}\``)?.value;
   };
   return {
@@ -226,7 +222,7 @@ const hasName = (map: MapNode): boolean => entry(map, 'name') !== undefined || e
 
 /** Parses `apply`, the keywords that an include applies to all its tasks. */
 function parseApply(parser: Parser, given: Node): Pick<TasksInclude, 'apply'> {
-  const node = given.kind === 'map' ? entry(given, 'apply')?.value : undefined;
+  const node = childOf(given, 'apply');
   const map = node && parseMap(parser, node, '`apply`', 'a map of keywords');
   if (!map) return {};
   checkKeywords(parser, map, applyKeywords, '`apply`');

@@ -1,5 +1,5 @@
 import { posix } from 'node:path';
-import { entry, type Located } from './document.ts';
+import { childOf, type Located } from './document.ts';
 import type { Files } from './files.ts';
 import type { Vars } from './parse-values.ts';
 import { type ParsedTree, roleMetaIn, stepsIn, varsIn } from './parsed-files.ts';
@@ -148,8 +148,8 @@ function sourcesOf(collection: string, files: Files, roots: readonly string[]): 
   const near = roots.filter(root => posix.basename(root) === 'roles').map(root => posix.join(root, '../galaxy.yml'));
   const declares = (path: string): boolean => {
     const galaxy = (files.skimmed ?? files).get(path)?.node;
-    if (galaxy?.kind !== 'map') return false;
-    const parts = ['namespace', 'name'].map(key => entry(galaxy, key)?.value);
+
+    const parts = ['namespace', 'name'].map(key => childOf(galaxy, key));
     return parts.map(part => (part?.kind === 'scalar' ? part.value : '')).join('.') === collection;
   };
   return [...new Set([...near, ...(files.galaxyFiles?.() ?? [])])].filter(declares).map(path => posix.dirname(path));

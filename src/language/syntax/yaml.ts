@@ -15,7 +15,7 @@ import { whyUnreadable } from '../../core/limits/unreadable.ts';
 import { type Source, type Span, sourceText } from '../../core/source.ts';
 import { carriageReturns } from '../hints/pasted-text.ts';
 import { booleanWord, plainNumber } from '../runtime/python/plain-scalars.ts';
-import { type Entry, type MapNode, type Node, startOf, truncate } from './document.ts';
+import { type Entry, type MapNode, type Node, scalarAt, startOf, truncate } from './document.ts';
 import { locator, type ScalarStyle } from './locate.ts';
 import { parseWithLooseBrackets } from './loose-brackets.ts';
 import { parseWithLooseQuotes } from './loose-quotes.ts';
@@ -87,7 +87,7 @@ const inBase60 = (span: Span): Diagnostic => ({
 });
 
 function numberNode(value: number, written: string, span: Span): Node {
-  const node = { kind: 'scalar', span, value, locate: () => span } as const;
+  const node = scalarAt(span, value);
   if (!Number.isSafeInteger(value) && /^(?:[-+]?\d+|0x[\da-f]+)$/i.test(written))
     return { ...node, value: String(BigInt(written)), exact: 'integer' };
   if (/^0[0-7]{2,10}$/.test(written) && value > 7) return { ...node, exact: 'octal' };
@@ -137,12 +137,12 @@ class Reading {
 
   node(from: unknown): Node {
     this.counted(from, 1);
-    if (this.stopped) return this.scalar(null, this.span(from));
+    if (this.stopped) return scalarAt(this.span(from), null);
     if (isAlias(from)) {
       this.targets ??= targetsOf(this.document);
       return this.alias(from, this.targets.get(from));
     }
-    if (!isMap(from) && !isSeq(from) && !isScalar(from)) return this.scalar(null, this.span(from));
+    if (!isMap(from) && !isSeq(from) && !isScalar(from)) return scalarAt(this.span(from), null);
     const isVaulted = from.tag === VAULT_TAG && isScalar(from) && isEncrypted(String(from.value).trimStart());
     if (from.tag !== undefined && !isVaulted && from.tag !== UNSAFE_TAG && !CORE_TAGS.test(from.tag)) {
       const tag = from.tag.replace(/^tag:yaml\.org,2002:/, '!!');
@@ -152,14 +152,14 @@ class Reading {
         'write the value without a tag',
         ANSIBLE_TAGS.test(tag) ? 'unsupported' : undefined,
       );
-      return this.scalar(null, this.span(from));
+      return scalarAt(this.span(from), null);
     }
     if (isScalar(from)) return this.leaf(from);
     if (from.tag === UNSAFE_TAG) this.unsafe += 1;
     if (this.open.size >= MAX_YAML_DEPTH) {
       this.diagnostics.push(tooDeep(this.source));
       this.stopped = true;
-      return this.scalar(null, this.span(from));
+      return scalarAt(this.span(from), null);
     }
     this.open.add(from);
     const span = this.span(from);
@@ -183,7 +183,7 @@ class Reading {
     if (!target) this.fault(span, `nothing before this is marked &${truncate(from.source)}`);
     else if (this.open.has(target)) this.fault(span, `*${truncate(from.source)} holds itself`);
     else return this.node(target);
-    return this.scalar(null, span);
+    return scalarAt(span, null);
   }
 
   private leaf(from: Scalar): Node {
@@ -194,7 +194,7 @@ class Reading {
       const isUnsafe = this.unsafe > 0 || from.tag === UNSAFE_TAG;
       const isPlain = style === 'plain' && from.tag === undefined;
       const word = this.#hasWords && isPlain ? booleanWord(value) : undefined;
-      if (word !== undefined) return { kind: 'scalar', span, value: word, word: value, locate: () => span };
+      if (word !== undefined) return { ...scalarAt(span, word), word: value };
       if (this.#hasWords && isPlain && BASE_60.test(value)) this.diagnostics.push(inBase60(span));
       const locate = locator(this.source, span.start, span.end, value, style);
       const isVaulted = from.tag === VAULT_TAG;
@@ -207,11 +207,11 @@ class Reading {
         isVaulted: isVaulted || undefined,
       };
     }
-    if (typeof value === 'boolean' || value === null) return this.scalar(value, span);
+    if (typeof value === 'boolean' || value === null) return scalarAt(span, value);
     if (typeof value === 'number' && Number.isFinite(value)) return numberNode(value, from.source ?? '', span);
     const written = sourceText(span);
     this.fault(span, `${truncate(written)} is not a value that a playbook can hold`);
-    return this.scalar(null, span);
+    return scalarAt(span, null);
   }
 
   private valueOf({ value, source = '', type, tag }: Scalar): unknown {
@@ -261,10 +261,6 @@ class Reading {
     const end = text.indexOf('}}', braces.start);
     const whole = { source: this.source, start: braces.start, end: end < 0 ? braces.end : end + 2 };
     this.diagnostics.push(unquoted(whole));
-  }
-
-  private scalar(value: null | boolean | number, span: Span): Node {
-    return { kind: 'scalar', span, value, locate: () => span };
   }
 
   private fault(span: Span, message: string, hint?: string, doubt?: Doubt): void {

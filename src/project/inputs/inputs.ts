@@ -7,7 +7,7 @@ import type { Io } from '../../io/io.ts';
 import type { Inputs } from '../../language/analysis/inputs.ts';
 import { flowYaml } from '../../language/analysis/names/extra-vars.ts';
 import { type Cause, carriageReturns, falseSpaceInYaml, markdownFence } from '../../language/hints/pasted-text.ts';
-import { holdsExpression } from '../../language/syntax/document.ts';
+import { entriesIn, holdsExpression, scalarAt } from '../../language/syntax/document.ts';
 import { parsePairs } from '../../language/syntax/free-form.ts';
 import { isEncrypted } from '../../language/syntax/vault.ts';
 import { parseYaml } from '../../language/syntax/yaml.ts';
@@ -72,7 +72,7 @@ function writtenIn(
 ): readonly (readonly [string, string])[] {
   const document = isYaml ? text : JSON.stringify(values);
   const root = parseYaml({ name: '-e', text: document }, { hasWords: !/^\s*\{\s*"/.test(document) }).value;
-  return (root?.kind === 'map' ? root.entries : []).flatMap(({ key, value }) => {
+  return entriesIn(root).flatMap(({ key, value }) => {
     const yaml = flowYaml(value, encrypted => vault?.open(encrypted) ?? encrypted);
     return holdsExpression(value) || yaml !== JSON.stringify(values[key]) ? [[key, yaml] as const] : [];
   });
@@ -101,7 +101,7 @@ async function readInput(io: Pick<Io, 'cwd' | 'vault'>, text: string): Promise<G
  */
 function pairsIn(text: string): readonly (readonly [string, string])[] | undefined {
   const span = { source: { name: '-e', text }, start: 0, end: text.length };
-  const pairs = parsePairs({ kind: 'scalar', span, value: text, locate: () => span });
+  const pairs = parsePairs(scalarAt(span, text));
   if (pairs) return pairs.map(({ key, value }) => [key, value.kind === 'scalar' ? String(value.value) : '']);
   const equals = text.indexOf('=');
   return equals < 1 ? undefined : [[text.slice(0, equals), text.slice(equals + 1)]];

@@ -5,7 +5,7 @@ import type { Span } from '../../../core/source.ts';
 import { literalValue } from '../../../core/template.ts';
 import { isMap, Unknown } from '../../../core/value.ts';
 import { at, keysOf } from '../../schemas/schema-walk.ts';
-import { describe, holdsExpression, type MapNode, type Node, type ScalarNode } from '../../syntax/document.ts';
+import { describe, holdsExpression, type MapNode, type Node, scalarAt } from '../../syntax/document.ts';
 import { parseFreeForm, parsePairs } from '../../syntax/free-form.ts';
 import { taskKeywords } from '../../syntax/keywords.ts';
 import { parseMap, parseScalar, parseTemplate } from '../../syntax/parse-values.ts';
@@ -197,10 +197,10 @@ const namesFacts = (module: Module): boolean => module.kind === 'control' && mod
  */
 function computedFacts(analysis: Analysis, { span, entries }: MapNode, names: Names): TypedTemplate {
   analysis.lacksNames = true;
-  const parts = entries.map(({ key, keySpan, value }): readonly [TypedTemplate, TypedTemplate] => {
-    const name: ScalarNode = { kind: 'scalar', span: keySpan, value: key, locate: () => keySpan };
-    return [parseScalar(analysis, name), parseTemplate(analysis, value)];
-  });
+  const parts = entries.map(({ key, keySpan, value }): readonly [TypedTemplate, TypedTemplate] => [
+    parseScalar(analysis, scalarAt(keySpan, key)),
+    parseTemplate(analysis, value),
+  ]);
   const all = listTemplate(parts.flat(), span);
   names.check(all);
   return createTemplate({

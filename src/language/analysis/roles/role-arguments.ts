@@ -6,7 +6,7 @@ import type { Value } from '../../../core/value.ts';
 import { didYouMean } from '../../hints/did-you-mean.ts';
 import { optionKeys } from '../../schemas/argument-specs-schema.ts';
 import { optionTypes, schemaOfOption } from '../../schemas/role-option.ts';
-import { entry, isEmpty, type Node } from '../../syntax/document.ts';
+import { childOf, entriesIn, entry, isEmpty, type Node } from '../../syntax/document.ts';
 import { parseMap } from '../../syntax/parse-values.ts';
 import { type Role, specPaths } from '../../syntax/role.ts';
 import type { RoleUse } from '../../syntax/role-use.ts';
@@ -31,7 +31,7 @@ export function argumentsTask(context: Context, role: Role, entrance: RoleInvoca
   checkShapeOfSpecs(analysis, role);
   const specNode = findSpec(analysis, role);
   const spec = specNode && parseMap(analysis, specNode, `\`${entryPointOf(use)}\``, 'a map');
-  const options = spec && entry(spec, 'options')?.value;
+  const options = childOf(spec, 'options');
   const map = options && parseMap(analysis, options, '`options`', 'a map of arguments');
   if (!map) return [];
   for (const option of map.entries) checkOption(analysis, option.value, option.key);
@@ -113,8 +113,7 @@ function argumentsAt(span: Span, argument_spec: Value, known: readonly string[])
 
 /** Returns a role's argument specs, but only if one of the arguments is a secret. */
 export function secretSpecsOf(analysis: Analysis, role: Role): ArgumentSpecs | undefined {
-  const spec = findSpec(analysis, role);
-  const options = spec?.kind === 'map' ? entry(spec, 'options')?.value : undefined;
+  const options = childOf(findSpec(analysis, role), 'options');
   const specs = options?.kind === 'map' ? mapToJson(options) : {};
   return hasSecretArguments(specs) ? specs : undefined;
 }
@@ -124,7 +123,7 @@ function checkShapeOfSpecs(analysis: Analysis, role: Role): void {
   for (const path of specPaths(role.dir)) {
     const { node, diagnostics = [] } = analysis.files.get(path) ?? {};
     analysis.report(...diagnostics);
-    if (!node || isEmpty(node) || specsIn(node)) continue;
+    if (!node || isEmpty(node) || childOf(node, 'argument_specs')) continue;
     analysis.warning('invalid-value', headOf(node), 'this file lacks the key `argument_specs`, so it has no effect', {
       hint: 'begin the file with `argument_specs:`, and put `main:` below it',
     });
@@ -139,18 +138,13 @@ function checkShapeOfSpecs(analysis: Analysis, role: Role): void {
 
 /** Finds a role's argument spec for the entry point in use, which is `main` or the file that `tasks_from` names. */
 function findSpec(analysis: Analysis, role: Role): Node | undefined {
-  const specs = findSpecs(analysis, role);
-  return specs?.kind === 'map' ? entry(specs, entryPointOf(role.use))?.value : undefined;
+  return childOf(findSpecs(analysis, role), entryPointOf(role.use));
 }
 
 /** Finds the value of a role's `argument_specs`, in a file of its own or else in `meta/main.yml`. */
 function findSpecs({ files }: Analysis, { dir, meta }: Role): Node | undefined {
-  const inOwnFile = specPaths(dir).flatMap(path => specsIn(files.get(path)?.node) ?? []);
+  const inOwnFile = specPaths(dir).flatMap(path => childOf(files.get(path)?.node, 'argument_specs') ?? []);
   return inOwnFile[0] ?? meta?.tree?.argumentSpecs;
-}
-
-function specsIn(file: Node | undefined): Node | undefined {
-  return file?.kind === 'map' ? entry(file, 'argument_specs')?.value : undefined;
 }
 
 function entryPointOf({ from }: RoleUse): string {
@@ -174,13 +168,11 @@ function checkOption(analysis: Analysis, node: Node, name: string): void {
       analysis.invalid(type, `\`${keyword}\` of ${name}`, `one of ${optionTypes.join(', ')}`);
     }
   }
-  const inner = entry(map, 'options')?.value;
-  for (const { key, value } of inner?.kind === 'map' ? inner.entries : [])
-    checkOption(analysis, value, `${name}.${key}`);
+  for (const { key, value } of entriesIn(childOf(map, 'options'))) checkOption(analysis, value, `${name}.${key}`);
 }
 
 function isRequired(option: Node): boolean {
-  const required = option.kind === 'map' ? entry(option, 'required')?.value : undefined;
+  const required = childOf(option, 'required');
   return required?.kind === 'scalar' && required.value === true;
 }
 

@@ -1,7 +1,7 @@
 // Decides which uses of a role are the same, by Ansible's rules.
 import type { RoleIdentity } from '../../../core/plan.ts';
 import { isMap, type Json } from '../../../core/value.ts';
-import { entry, type Node } from '../../syntax/document.ts';
+import { childOf, type Node } from '../../syntax/document.ts';
 import type { Role } from '../../syntax/role.ts';
 import { toJson } from '../../syntax/to-json.ts';
 import type { RoleInvocation } from '../context.ts';
@@ -25,7 +25,7 @@ export function identityOf(role: Role, { use, node, params, allowsDuplicates }: 
 }
 
 function writtenValue(node: Node, key: string): Json {
-  const value = node.kind === 'map' ? entry(node, key)?.value : undefined;
+  const value = childOf(node, key);
   return value ? toJson(value) : null;
 }
 

@@ -1,7 +1,7 @@
 import { posix } from 'node:path';
 import type { Span } from '../../../core/source.ts';
 import { didYouMean } from '../../hints/did-you-mean.ts';
-import type { Entry } from '../../syntax/document.ts';
+import { type Entry, entriesIn } from '../../syntax/document.ts';
 import type { Files } from '../../syntax/files.ts';
 import type { PlaySyntax } from '../../syntax/tree.ts';
 import type { Analysis } from '../analysis.ts';
@@ -13,9 +13,8 @@ export const CLUSTER_PARAM = 'etcd_cluster';
 
 /** The declarations of the inputs that the shipped playbooks share. */
 export function commonDeclarations(files: Files): readonly Entry[] {
-  const node =
-    files.shipped === undefined ? undefined : files.get(posix.join(files.shipped, 'common/params.yml'))?.node;
-  return node?.kind === 'map' ? node.entries : [];
+  if (files.shipped === undefined) return [];
+  return entriesIn(files.get(posix.join(files.shipped, 'common/params.yml'))?.node);
 }
 
 /** Returns a play's own params, followed by the ones that it lists in `common_params`. */
