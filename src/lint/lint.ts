@@ -36,20 +36,20 @@ export async function lint(paths: readonly string[], options: LintOptions): Prom
   return linter.findings;
 }
 
-/** The findings for a file, with the files that they depend on. */
+/** The findings for a file, and the files that were checked with it. */
 interface CheckedFile {
   readonly findings: readonly Diagnostic[];
-  readonly read: ReadonlySet<string>;
+
   readonly entered: ReadonlySet<string>;
 }
 
 /**
- * Keeps the findings about files up to date while the files change, for example in an editor.
+ * Collects the findings about a set of files.
  *
  * A tasks file is checked as part of the playbooks that include it. If none of the checked playbooks does, it is
  * checked by itself, and names that it does not define count as defined. The same applies to files of variables.
  */
-export class Linter {
+class Linter {
   readonly #options: LintOptions;
   readonly #files: FileLoader;
   readonly #checked = new Map<string, CheckedFile>();
@@ -133,19 +133,10 @@ export class Linter {
     while (next < paths.length) await limited(checkSome);
   }
 
-  /** Rechecks a changed file and all files that depend on it. */
-  async update(path: string): Promise<void> {
-    const changed = posix.normalize(path);
-    this.#files.forget(path);
-    const affected = [...this.#checked].filter(([, { read }]) => read.has(changed)).map(([checked]) => checked);
-    for (const one of affected) this.#checked.delete(one);
-    await this.check([...new Set([path, ...affected])]);
-  }
-
   #record(path: string, check: (files: Files) => Awaitable<readonly Diagnostic[] | undefined>): Awaitable<void> {
-    const { files, read, entered } = trackFiles(this.#files, path, this.#options.include);
+    const { files, entered } = trackFiles(this.#files, path, this.#options.include);
     return whenReady(check(files), findings => {
-      if (findings) this.#checked.set(path, { findings, read, entered });
+      if (findings) this.#checked.set(path, { findings, entered });
     });
   }
 

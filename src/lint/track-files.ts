@@ -3,8 +3,7 @@ import type { FileLoader, Files } from '../language/syntax/files.ts';
 
 interface TrackedFiles {
   readonly files: Files;
-  /** Every file on which the findings depend. */
-  readonly read: ReadonlySet<string>;
+
   /** The files that were analyzed and not only skimmed, so that they need no check of their own. */
   readonly entered: ReadonlySet<string>;
 }
@@ -34,5 +33,5 @@ export function trackFiles(loader: FileLoader, path: string, onFile?: () => void
       text: file => record(file, loader.text(file)),
     };
   };
-  return { files: { ...view(true), skimmed: view(false) }, read, entered };
+  return { files: { ...view(true), skimmed: view(false) }, entered };
 }

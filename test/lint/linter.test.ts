@@ -1,42 +1,12 @@
 import { expect, test } from 'vitest';
-import { Linter } from '../../src/lint/lint.ts';
+import { lint } from '../../src/lint/lint.ts';
 import * as standIns from '../support/playbook-world.ts';
 
 const play = (...tasks: string[]) => `- hosts: headnode\n  tasks:\n${tasks.map(task => `    - ${task}\n`).join('')}`;
 
-test('after a file changes, the linter rechecks only that file and the playbooks that include it', async () => {
-  const texts = new Map([
-    ['a.yml', play('include_tasks: shared.yml')],
-    ['b.yml', play('run: uptime')],
-    ['shared.yml', '- run: uptime\n'],
-  ]);
-  const begun: string[] = [];
-  const linter = new Linter({ ...standIns, readFile: path => texts.get(path), begin: path => begun.push(path) });
-  await linter.check([...texts.keys()]);
-  expect(linter.findings).toEqual([]);
-
-  begun.length = 0;
-  texts.set('shared.yml', '- run: "{{ nowhere }}"\n');
-  await linter.update('shared.yml');
-  expect(linter.findings).toMatchObject([{ code: 'undefined-name', span: { source: { name: 'shared.yml' } } }]);
-  expect(begun).toEqual(['shared.yml', 'a.yml']);
-
-  texts.set('shared.yml', '- run: uptime\n');
-  await linter.update('shared.yml');
-  expect(linter.findings).toEqual([]);
-
-  texts.set('a.yml', play('run: uptime'));
-  texts.set('shared.yml', '- nomodule: 1\n');
-  await linter.update('a.yml');
-  await linter.update('shared.yml');
-  expect(linter.findings).toMatchObject([{ code: 'unknown-module' }]);
-});
-
 async function findingsOf(path: string, text: string) {
   const { modules, validators } = standIns;
-  const linter = new Linter({ modules, validators, readFile: name => (name === path ? text : undefined) });
-  await linter.check([path]);
-  return linter.findings;
+  return await lint([path], { modules, validators, readFile: name => (name === path ? text : undefined) });
 }
 
 test.each([
@@ -68,8 +38,7 @@ test.each([
   async (_, known, severity) => {
     const text = play('{ run: "{{ fodler }}", vars: { folder: /srv } }');
     const { modules, validators } = standIns;
-    const linter = new Linter({ modules, validators, ...known, readFile: () => text });
-    await linter.check(['a.yml']);
-    expect(linter.findings.filter(({ code }) => code === 'undefined-name')).toMatchObject([{ severity }]);
+    const findings = await lint(['a.yml'], { modules, validators, ...known, readFile: () => text });
+    expect(findings.filter(({ code }) => code === 'undefined-name')).toMatchObject([{ severity }]);
   },
 );
