@@ -43,12 +43,37 @@ export function crypt(password: string, hash: PasswordHash, salt: string, rounds
   return `$${id}$${shown}${salt}$${shaCrypt(hash, key, Buffer.from(salt), times)}`;
 }
 
-/** Encodes three bytes as four characters, least significant bits first. */
-function encode(bytes: readonly number[], length: number): string {
-  let value = bytes.reduce((all, byte) => (all << 8) | byte, 0);
+/** Lists `count` groups of three positions that are `count` apart. Each group is rotated `turn` further than the last. */
+function rotatedGroups(count: number, turn: number): readonly (readonly number[])[] {
+  return Array.from({ length: count }, (_, i) => [0, 1, 2].map(place => i + count * ((i * turn + place) % 3)));
+}
+
+/** The groups in which the bytes of each digest are encoded. */
+const BYTE_ORDERS = {
+  md5: [[0, 6, 12], [1, 7, 13], [2, 8, 14], [3, 9, 15], [4, 10, 5], [11]],
+  sha256: [...rotatedGroups(10, 2), [31, 30]],
+  sha512: [...rotatedGroups(21, 1), [63]],
+};
+
+/** Encodes each group of bytes as one character more than it has bytes, least significant bits first. */
+function encode(bytes: Buffer, groups: readonly (readonly number[])[]): string {
   let text = '';
-  for (let i = 0; i < length; i += 1, value >>>= 6) text += letters[value & 63];
+  for (const group of groups) {
+    let value = group.reduce((all, at) => (all << 8) | (bytes[at] ?? 0), 0);
+    for (let i = 0; i <= group.length; i += 1, value >>>= 6) text += letters[value & 63];
+  }
   return text;
+}
+
+/** Hashes a digest again and again with the key and the salt, which is what makes both algorithms slow. */
+function stretched(hash: PasswordHash, first: Buffer, key: Buffer, salt: Buffer, rounds: number): Buffer {
+  const empty = Buffer.alloc(0);
+  let result = first;
+  for (let i = 0; i < rounds; i += 1) {
+    const [start, end] = i % 2 === 1 ? [key, result] : [result, key];
+    result = digest(hash, Buffer.concat([start, i % 3 === 0 ? empty : salt, i % 7 === 0 ? empty : key, end]));
+  }
+  return result;
 }
 
 /** Repeats a block to fill exactly `length` bytes. */
@@ -62,45 +87,11 @@ function shaCrypt(hash: 'sha256' | 'sha512', key: Buffer, salt: Buffer, rounds: 
   const second = join(key, salt, key);
   const bits: Buffer[] = [];
   for (let n = key.length; n > 0; n >>= 1) bits.push(n & 1 ? second : key);
-  let result = join(key, salt, repeated(second, key.length), ...bits);
+  const first = join(key, salt, repeated(second, key.length), ...bits);
   const p = key.length === 0 ? key : repeated(join(...Array.from({ length: key.length }, () => key)), key.length);
-  const times = 16 + (result[0] ?? 0);
+  const times = 16 + (first[0] ?? 0);
   const s = repeated(join(...Array.from({ length: times }, () => salt)), salt.length);
-  for (let i = 0; i < rounds; i += 1) {
-    const odd = i % 2 === 1;
-    result = join(odd ? p : result, i % 3 === 0 ? empty : s, i % 7 === 0 ? empty : p, odd ? result : p);
-  }
-  return hash === 'sha512' ? lettersOf512(result) : lettersOf256(result);
-}
-
-const empty = Buffer.alloc(0);
-
-/** Encodes a SHA-512 digest in crypt's permuted order, three bytes at a time. */
-function lettersOf512(bytes: Buffer): string {
-  let text = '';
-  for (let i = 0; i < 21; i += 1) {
-    const group = [i, i + 21, i + 42];
-    const turned = [...group.slice(i % 3), ...group.slice(0, i % 3)];
-    text += encode(
-      turned.map(at => bytes[at] ?? 0),
-      4,
-    );
-  }
-  return text + encode([bytes[63] ?? 0], 2);
-}
-
-function lettersOf256(bytes: Buffer): string {
-  let text = '';
-  for (let i = 0; i < 10; i += 1) {
-    const group = [i, i + 10, i + 20];
-    const turn = (3 - (i % 3)) % 3;
-    const turned = [...group.slice(turn), ...group.slice(0, turn)];
-    text += encode(
-      turned.map(at => bytes[at] ?? 0),
-      4,
-    );
-  }
-  return text + encode([bytes[31] ?? 0, bytes[30] ?? 0], 3);
+  return encode(stretched(hash, first, p, s, rounds), BYTE_ORDERS[hash]);
 }
 
 /** Poul-Henning Kamp's MD5-crypt, as implemented in FreeBSD. */
@@ -108,12 +99,6 @@ function md5Crypt(key: Buffer, salt: Buffer): string {
   const md5 = (...parts: readonly Buffer[]) => digest('md5', Buffer.concat(parts));
   const bits: Buffer[] = [];
   for (let n = key.length; n > 0; n >>= 1) bits.push(n & 1 ? Buffer.alloc(1) : key.subarray(0, 1));
-  let result = md5(key, Buffer.from('$1$'), salt, repeated(md5(key, salt, key), key.length), ...bits);
-  for (let i = 0; i < 1000; i += 1) {
-    const odd = i % 2 === 1;
-    result = md5(odd ? key : result, i % 3 === 0 ? empty : salt, i % 7 === 0 ? empty : key, odd ? result : key);
-  }
-  const group = (a: number, b: number, c: number) => encode([result[a] ?? 0, result[b] ?? 0, result[c] ?? 0], 4);
-  const groups = group(0, 6, 12) + group(1, 7, 13) + group(2, 8, 14) + group(3, 9, 15) + group(4, 10, 5);
-  return groups + encode([result[11] ?? 0], 2);
+  const first = md5(key, Buffer.from('$1$'), salt, repeated(md5(key, salt, key), key.length), ...bits);
+  return encode(stretched('md5', first, key, salt, kinds.md5.rounds), BYTE_ORDERS.md5);
 }

@@ -12,7 +12,7 @@ import {
 } from '../syntax/expressions/syntax.ts';
 import { alternatives, describe } from '../types/types.ts';
 import { bind } from './bind.ts';
-import { type BoundArguments, Call, type CallContext, type CompileTemplate, itemsOf } from './call.ts';
+import { type BoundArguments, boundValues, Call, type CallContext, type CompileTemplate, itemsOf } from './call.ts';
 import { privateCopy } from './methods/changes.ts';
 import {
   type Evaluate,
@@ -32,7 +32,6 @@ import { kindOf } from './text.ts';
 import {
   applyFilter,
   applyTest,
-  boundValues,
   filterNamed,
   functionsByName,
   methodsByName,

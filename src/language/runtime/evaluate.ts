@@ -18,7 +18,7 @@ import { CallEvaluator, type OwnFunctions } from './evaluate-calls.ts';
 import { type Evaluate, Missing, requireDefined, withOrigin } from './missing.ts';
 import { floatOf, integerOf, keyOf } from './numbers.ts';
 import { OperandError } from './operand-error.ts';
-import { arithmetic, compare } from './operators.ts';
+import { arithmetic, compare, not, truthOf } from './operators.ts';
 import { type Place, PlacedFailures } from './placed-failures.ts';
 import { kindOf, pythonText, truthy } from './text.ts';
 
@@ -50,10 +50,7 @@ export class Evaluator {
         );
       default: {
         const evaluate = this.value(node);
-        return scope => {
-          const value = requireDefined(evaluate(scope));
-          return value instanceof Unknown ? value : truthy(value);
-        };
+        return scope => truthOf(requireDefined(evaluate(scope)));
       }
     }
   }
@@ -127,10 +124,7 @@ export class Evaluator {
       }
       case 'not': {
         const of = this.value(node.of);
-        return scope => {
-          const value = requireDefined(of(scope));
-          return value instanceof Unknown ? value : !truthy(value);
-        };
+        return scope => not(truthOf(requireDefined(of(scope))));
       }
       case 'logic':
         return this.#logic(node, this.value(node.left), this.value(node.right));

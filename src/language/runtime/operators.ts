@@ -5,7 +5,7 @@ import { timeBetween } from './methods/dates.ts';
 import { floatOf, integerOf, toBigInt, toLargeBigInt } from './numbers.ts';
 import { OperandError } from './operand-error.ts';
 import { placesIn, sprintf } from './python/printf.ts';
-import { kindOf } from './text.ts';
+import { kindOf, truthy } from './text.ts';
 
 /** Converts booleans and exact numbers to plain numbers. As in Python, true is 1 and false is 0. */
 const asNumber = (value: Value): Value =>
@@ -238,3 +238,5 @@ export function compare(operator: CompareOperator, left: Value, right: Value): b
 export function not(value: boolean | Unknown): boolean | Unknown {
   return value instanceof Unknown ? value : !value;
 }
+
+export const truthOf = (value: Value): boolean | Unknown => (value instanceof Unknown ? value : truthy(value));

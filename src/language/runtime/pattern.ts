@@ -5,11 +5,6 @@ import { atomOf, ESCAPE, type Mode } from './python/pattern-atoms.ts';
 /** The longest pattern, in characters. Joining the names of a few thousand hosts with `|` stays below it. */
 const longestPattern = 100_000;
 
-export interface PatternFlags {
-  readonly ignorecase: boolean;
-  readonly multiline: boolean;
-}
-
 interface Group {
   /** True if the group contains a variable-length repetition. */
   repeats: boolean;
@@ -25,19 +20,19 @@ interface Group {
  * `(?P<name>…)`, `(?i)`, `\A`, `\Z`, line endings, and Unicode in `\w`, `\d`, `\s` and `\b`. Matching can take
  * exponential time, so use the result inside `matchWithTimeout`. Throws `OperandError`.
  */
-export function readPattern(pattern: string, flags: PatternFlags): RegExp {
+export function readPattern(pattern: string, { ignorecase = false, multiline = false } = {}): RegExp {
   if (pattern.length > longestPattern)
     throw new OperandError(`the pattern is longer than ${longestPattern} characters`);
   const inline = /^\(\?([aimsu]+)\)/.exec(pattern);
   const letters = inline?.[1] ?? '';
   const mode: Mode = {
-    multiline: flags.multiline || letters.includes('m'),
+    multiline: multiline || letters.includes('m'),
     dotAll: letters.includes('s'),
     ascii: letters.includes('a'),
   };
   const body = translate(pattern.slice(inline?.[0].length ?? 0), mode, () => {});
   try {
-    return new RegExp(body, flags.ignorecase || letters.includes('i') ? 'iv' : 'v');
+    return new RegExp(body, ignorecase || letters.includes('i') ? 'iv' : 'v');
   } catch (error) {
     // Keep only the end of the error message, because it begins with the translated pattern, which the user did not
     // write.

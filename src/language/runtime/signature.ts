@@ -100,3 +100,6 @@ export const option = (name: string, type: Type, usual: Value): ParameterSpec =>
   default: usual,
   byNameOnly: true,
 });
+
+/** Strips the collection prefix from a name such as `ansible.builtin.combine`. */
+export const plainName = (name: string): string => name.replace(/^\w+\.\w+\./, '');

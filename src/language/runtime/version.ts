@@ -93,7 +93,16 @@ function compareGiven(left: string, right: string, isLoose: boolean): number {
   );
 }
 
-export const versionOperators = ['==', '=', 'eq', '!=', '<>', 'ne', '<', 'lt', '<=', 'le', '>', 'gt', '>=', 'ge'];
+/** The spellings of each operator, and the signs of a comparison for which it is true. */
+const operators = [
+  { names: ['==', '=', 'eq'], signs: [0] },
+  { names: ['!=', '<>', 'ne'], signs: [-1, 1] },
+  { names: ['<', 'lt'], signs: [-1] },
+  { names: ['<=', 'le'], signs: [-1, 0] },
+  { names: ['>', 'gt'], signs: [1] },
+  { names: ['>=', 'ge'], signs: [0, 1] },
+];
+export const versionOperators = operators.flatMap(({ names }) => names);
 
 /**
  * Compares the input with a version, using the call's operator. Throws `OperandError` if the operator is not in
@@ -103,28 +112,7 @@ export function matchesVersion(call: Call): boolean {
   const [left, operator, right] = [call.text(), call.textArgument('operator'), call.textArgument('version')];
   const isLoose = !call.flag('strict') && (call.optionalText('version_type') ?? 'loose') === 'loose';
   const sign = compareGiven(left, right, isLoose);
-  switch (operator) {
-    case '==':
-    case '=':
-    case 'eq':
-      return sign === 0;
-    case '!=':
-    case '<>':
-    case 'ne':
-      return sign !== 0;
-    case '<':
-    case 'lt':
-      return sign < 0;
-    case '<=':
-    case 'le':
-      return sign <= 0;
-    case '>':
-    case 'gt':
-      return sign > 0;
-    case '>=':
-    case 'ge':
-      return sign >= 0;
-    default:
-      throw new OperandError(`versions cannot be compared by \`${operator}\``, versionOperators.join(' '));
-  }
+  const known = operators.find(({ names }) => names.includes(operator));
+  if (!known) throw new OperandError(`versions cannot be compared by \`${operator}\``, versionOperators.join(' '));
+  return known.signs.includes(Math.sign(sign));
 }

@@ -1,14 +1,12 @@
-import { Unknown, unknownIn, type Value } from '../../core/value.ts';
-import { bind } from './bind.ts';
-import { type BoundArguments, Call, type CallContext, type Vocabulary } from './call.ts';
+import { Unknown, unknownIn } from '../../core/value.ts';
+import { type BoundArguments, boundValues, Call, type CallContext, type Vocabulary } from './call.ts';
 import { filters } from './filters/all.ts';
 import { functions } from './functions.ts';
 import { lookupFunctions } from './lookups/lookup-functions.ts';
 import { methods } from './methods/all.ts';
 import { ListWithGaps, Missing, requireDefined, type Slot } from './missing.ts';
-import { OperandError } from './operand-error.ts';
 import { pluginFilter, pluginTest } from './plugins.ts';
-import type { FilterSpec, FunctionSpec, MethodSpec, ParameterSpec, TestSpec } from './signature.ts';
+import { type FilterSpec, type FunctionSpec, type MethodSpec, plainName, type TestSpec } from './signature.ts';
 import { tests } from './tests/all.ts';
 
 interface Named {
@@ -26,10 +24,6 @@ export const methodsByName: ReadonlyMap<string, MethodSpec> = byName(methods);
 
 export const functionsByName: ReadonlyMap<string, FunctionSpec> = byName([...functions, ...lookupFunctions]);
 
-/** Strips the collection prefix from a name such as `ansible.builtin.combine`. */
-export function plainName(name: string): string {
-  return name.replace(/^\w+\.\w+\./, '');
-}
 export const filterNamed = (name: string): FilterSpec | undefined => filtersByName.get(plainName(name));
 export const testNamed = (name: string): TestSpec | undefined => testsByName.get(plainName(name));
 
@@ -71,25 +65,6 @@ export function applyTest(spec: TestSpec, slot: Slot, args: BoundArguments, cont
   if (!spec.takesUndefined) requireDefined(slot);
   const call = new Call(spec.name, slot, args, context, vocabulary);
   return unknownAmong(spec, slot, args) ?? withoutMachine(spec, call) ?? spec.holds(call);
-}
-
-/**
- * Binds arguments that are already evaluated, as when one filter passes them to another. Throws `OperandError` if they do not
- * match the parameters.
- */
-export function boundValues(
-  name: string,
-  parameters: readonly ParameterSpec[],
-  positional: readonly Value[],
-  named: ReadonlyMap<string, Value>,
-): BoundArguments {
-  const { byName: given, rest, restNamed, problem } = bind(name, parameters, { positional, named });
-  if (problem) throw new OperandError(problem.message, problem.hint);
-  return {
-    get: key => (given.has(key) ? given.get(key) : parameters.find(p => p.name === key)?.default),
-    rest: () => rest,
-    named: () => restNamed,
-  };
 }
 
 export const vocabulary: Vocabulary = {

@@ -2,15 +2,16 @@ import type { Outcome } from '../../core/diagnostic.ts';
 import { Failure } from '../../core/failure.ts';
 import type { Locate, Span } from '../../core/source.ts';
 import type { Template } from '../../core/template.ts';
-import { mapFrom, OMIT, Unknown, unknownIn, type Value, type ValueMap } from '../../core/value.ts';
+import { mapFrom, OMIT, unknownIn, type Value, type ValueMap } from '../../core/value.ts';
 import { check } from '../analysis/expressions/check.ts';
 import { runToCheck } from '../analysis/expressions/checked.ts';
 import { testedResults } from '../analysis/expressions/maybe-undefined.ts';
 import { Evaluator } from '../runtime/evaluate.ts';
 import { type Evaluate, requireDefinedInText } from '../runtime/missing.ts';
+import { truthOf } from '../runtime/operators.ts';
 import { durationText, isDuration } from '../runtime/python/duration.ts';
 import { readLiteral } from '../runtime/python/literal.ts';
-import { textOf, truthy } from '../runtime/text.ts';
+import { textOf } from '../runtime/text.ts';
 import { filterNamed } from '../runtime/vocabulary.ts';
 import { tokenizeBraced } from '../syntax/expressions/braced-condition.ts';
 import { parseExpression } from '../syntax/expressions/parser.ts';
@@ -245,7 +246,7 @@ function bracedCondition(expression: Template): Template['render'] {
   return scope => {
     const value = expression.render(scope);
     if (typeof value === 'string') return !['', 'false', 'False', '0'].includes(value);
-    return value instanceof Unknown ? value : truthy(value);
+    return truthOf(value);
   };
 }
 

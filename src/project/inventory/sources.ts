@@ -67,8 +67,7 @@ async function sourcesAt(io: Io, path: string, runProgram: RunProgram): Promise<
 function isIgnored(io: Io, name: string): boolean {
   const config = ansibleConfig(io);
   const items = (text = '') => text.split(',').flatMap(item => item.trim() || []);
-  const matches = (pattern: string) =>
-    matchWithTimeout(name, text => readPattern(pattern, { ignorecase: false, multiline: false }).test(text));
+  const matches = (pattern: string) => matchWithTimeout(name, text => readPattern(pattern).test(text));
   try {
     return (
       items(config.reading('inventory_ignore_extensions')).some(ending => name.endsWith(ending)) ||

@@ -45,11 +45,6 @@ const maskOf = (network: IpNetwork): bigint => (1n << BigInt(bitsOf(network.vers
 const isHost = (network: IpNetwork): boolean => sizeOf(network) === 1n || network.address !== firstOf(network);
 const isNetwork = (network: IpNetwork): boolean => !isHost(network);
 
-function onlyNetwork({ given }: Subject): void {
-  if (given === 'address')
-    throw new OperandError('an address without a prefix is no network', 'write it as 10.0.0.1/24');
-}
-
 export function neighbour({ network }: Subject, offset: bigint): Value {
   const [first, last] = usableRange(network);
   const address = network.address + offset;
@@ -62,6 +57,18 @@ const ifTrue =
   (holds: (network: IpNetwork) => boolean): AddressQuery =>
   ({ network, text }) =>
     holds(network) ? text : null;
+
+/** Restricts a query to subjects that were given with a prefix. */
+function ofNetwork(query: AddressQuery): AddressQuery {
+  return subject => {
+    if (subject.given === 'network') return query(subject);
+    throw new OperandError('an address without a prefix is no network', 'write it as 10.0.0.1/24');
+  };
+}
+
+/** Returns the first and the last address that a host of the network can have, or none if it has only one address. */
+const usableEnds = (network: IpNetwork): readonly string[] =>
+  sizeOf(network) > 1n ? usableRange(network).map(address => addressTextIn(network, address)) : [];
 
 const hostWithPrefix: AddressQuery = ({ network }) => {
   const isEdge = network.address === firstOf(network) || network.address === lastOf(network);
@@ -82,10 +89,7 @@ const answers: Readonly<Record<string, AddressQuery>> = {
   bool: () => true,
   broadcast: ({ network }) => (sizeOf(network) > 2n ? addressTextIn(network, lastOf(network)) : null),
   cidr: ({ network }) => networkText(network),
-  first_usable: subject => {
-    onlyNetwork(subject);
-    return sizeOf(subject.network) > 1n ? addressTextIn(subject.network, usableRange(subject.network)[0]) : null;
-  },
+  first_usable: ofNetwork(({ network }) => usableEnds(network)[0] ?? null),
   host: ({ network }) => (isHost(network) || sizeOf(network) === 2n ? networkText(network) : null),
   hostmask: ({ network }) => addressTextIn(network, sizeOf(network) - 1n),
   int: ({ network, given }) => (given === 'address' ? whole(network.address) : `${network.address}/${network.prefix}`),
@@ -102,10 +106,7 @@ const answers: Readonly<Record<string, AddressQuery>> = {
   },
   ipv6: ({ network, text }) =>
     network.version === 6 ? text : `::ffff:${addressTextIn(network, network.address)}/${network.prefix + 96}`,
-  last_usable: subject => {
-    onlyNetwork(subject);
-    return sizeOf(subject.network) > 1n ? addressTextIn(subject.network, usableRange(subject.network)[1]) : null;
-  },
+  last_usable: ofNetwork(({ network }) => usableEnds(network)[1] ?? null),
   'link-local': ifTrue(isLinkLocal),
   loopback: ifTrue(isLoopback),
   multicast: ifTrue(isMulticast),
@@ -116,34 +117,18 @@ const answers: Readonly<Record<string, AddressQuery>> = {
     `${addressTextIn(network, firstOf(network))} ${addressTextIn(network, maskOf(network))}`,
   network_wildcard: ({ network }) =>
     `${addressTextIn(network, firstOf(network))} ${addressTextIn(network, sizeOf(network) - 1n)}`,
-  next_usable: subject => {
-    onlyNetwork(subject);
-    return neighbour(subject, 1n);
-  },
-  peer: subject => {
-    onlyNetwork(subject);
-    const { network } = subject;
+  next_usable: ofNetwork(subject => neighbour(subject, 1n)),
+  peer: ofNetwork(({ network }) => {
     if (sizeOf(network) === 2n) return addressTextIn(network, network.address ^ 1n);
     if (sizeOf(network) !== 4n || !isHost(network) || network.address === lastOf(network))
       throw new OperandError('only a host of a network with two hosts has a peer');
     return addressTextIn(network, network.address ^ 3n);
-  },
+  }),
   prefix: ({ network }) => network.prefix,
-  previous_usable: subject => {
-    onlyNetwork(subject);
-    return neighbour(subject, -1n);
-  },
+  previous_usable: ofNetwork(subject => neighbour(subject, -1n)),
   private: ifTrue(isPrivate),
   public: ifTrue(network => !isPrivate(network) && !isLoopback(network) && !isMulticast(network)),
-  range_usable: subject => {
-    onlyNetwork(subject);
-    const { network } = subject;
-    return sizeOf(network) > 1n
-      ? usableRange(network)
-          .map(address => addressTextIn(network, address))
-          .join('-')
-      : null;
-  },
+  range_usable: ofNetwork(({ network }) => usableEnds(network).join('-') || null),
   revdns: reversed,
   size: ({ network }) => whole(sizeOf(network)),
   size_usable: ({ network }) => {

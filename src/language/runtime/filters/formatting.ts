@@ -168,7 +168,7 @@ export const formattingFilters: readonly FilterSpec[] = [
     ],
     returns: () => stringType,
     apply: call => {
-      const leeway = call.argument('leeway') === null ? 5 : call.wholeArgument('leeway');
+      const leeway = call.optionalWhole('leeway') ?? 5;
       const length = call.wholeArgument('length');
       return truncated(call.text(), length, call.flag('killwords'), call.textArgument('end'), leeway);
     },

@@ -14,8 +14,8 @@ import { followPath } from '../access.ts';
 import type { Call } from '../call.ts';
 import { listOfSlots, Missing, requireDefined, type Slot } from '../missing.ts';
 import { OperandError } from '../operand-error.ts';
+import { truthOf } from '../operators.ts';
 import type { FilterSpec, ParameterSpec } from '../signature.ts';
-import { truthy } from '../text.ts';
 
 const iterable = union(anyList, anyMap);
 const rest: ParameterSpec = { name: 'arguments', type: anything, takes: 'rest-named' };
@@ -47,8 +47,7 @@ function mapped(call: Call): Slot {
 function holds(call: Call, subject: Slot): boolean | Unknown {
   const test = call.optionalText('test');
   if (test !== undefined) return call.vocabulary.test(test, subject, call.rest(), call.named(), call.context);
-  const value = requireDefined(subject);
-  return value instanceof Unknown ? value : truthy(value);
+  return truthOf(requireDefined(subject));
 }
 
 /** Keeps the items whose test result equals `wanted`. If any result is unknown, so is the list. */

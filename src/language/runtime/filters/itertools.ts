@@ -20,7 +20,7 @@ import { OperandError } from '../operand-error.ts';
 import { equal, order } from '../operators.ts';
 import type { FilterSpec, ParameterSpec } from '../signature.ts';
 import { kindOf, pythonText } from '../text.ts';
-import { caseSensitive } from './keys.ts';
+import { caseFolding, caseSensitive } from './keys.ts';
 
 /** The maximum number of results of `combinations` and `permutations`. */
 const MAX_CHOICES = 100_000;
@@ -33,12 +33,12 @@ const path: ParameterSpec = { name: 'attribute', type: union(stringType, integer
 function grouped(call: Call): Value {
   const at = call.argument('attribute');
   const fallback = call.argument('default');
-  const folds = !call.flag('case_sensitive');
+  const fold = caseFolding(call);
   const groups: { key: Value; value: Value; items: Value[] }[] = [];
   const keyed = call.items().map(item => {
     const found = followPath(item, at);
     const value = found instanceof Missing && fallback !== null ? fallback : requireDefined(found);
-    return { item, value, key: folds && typeof value === 'string' ? value.toLowerCase() : value };
+    return { item, value, key: fold(value) };
   });
   for (const { item, value, key } of keyed.sort((a, b) => order(a.key, b.key))) {
     const last = groups.at(-1);
@@ -79,12 +79,9 @@ function slices(call: Call): Value {
 function sortedEntries(call: Call): Value {
   const by = call.textArgument('by');
   if (by !== 'key' && by !== 'value') throw new OperandError('`by` is key or value');
-  const folds = !call.flag('case_sensitive');
+  const fold = caseFolding(call);
   const sign = call.flag('reverse') ? -1 : 1;
-  const keyOf = ([key, value]: readonly [string | number, Value]): Value => {
-    const chosen = by === 'key' ? key : value;
-    return folds && typeof chosen === 'string' ? chosen.toLowerCase() : chosen;
-  };
+  const keyOf = ([key, value]: readonly [string | number, Value]): Value => fold(by === 'key' ? key : value);
   return entriesOf(call.map()).sort((a, b) => sign * order(keyOf(a), keyOf(b)));
 }
 
@@ -313,7 +310,7 @@ export const itertoolsFilters: readonly FilterSpec[] = [
     returns: input => listOf(listOf(itemsOf(input))),
     apply: call => {
       const items = call.items();
-      return chosen(items, call.argument('set_size') === null ? items.length : call.wholeArgument('set_size'), true);
+      return chosen(items, call.optionalWhole('set_size') ?? items.length, true);
     },
   },
   {

@@ -41,7 +41,7 @@ function framed(braces: string, lines: readonly string[], { indent }: Layout, le
 }
 
 function layoutOf(call: Call): Layout {
-  const indent = call.argument('indent') === null ? undefined : call.wholeArgument('indent');
+  const indent = call.optionalWhole('indent');
   if (indent !== undefined && (indent < 0 || indent > 16)) throw new OperandError('`indent` is a number from 0 to 16');
   const ascii = call.flag('ensure_ascii');
   return { sorted: call.flag('sort_keys'), ascii, indent };

@@ -26,9 +26,16 @@ export function keysOf(call: Call): (item: Value) => Value {
 }
 
 function keyAt(call: Call, path: Value): (item: Value) => Value {
+  const fold = caseFolding(call);
+  return item => fold(attributeAt(item, path));
+}
+
+/** Returns an item's attribute, or the item itself if the path is none. */
+export const attributeAt = (item: Value, path: Value): Value =>
+  path === null ? item : requireDefined(followPath(item, path));
+
+/** Returns a function that lowercases strings, unless `case_sensitive` is set. */
+export function caseFolding(call: Call): (value: Value) => Value {
   const folds = !call.flag('case_sensitive');
-  return item => {
-    const value = path === null ? item : requireDefined(followPath(item, path));
-    return folds && typeof value === 'string' ? value.toLowerCase() : value;
-  };
+  return value => (folds && typeof value === 'string' ? value.toLowerCase() : value);
 }

@@ -15,15 +15,14 @@ import {
   type Type,
   union,
 } from '../../types/types.ts';
-import { followPath } from '../access.ts';
 import { type Call, itemsOf as partsOf } from '../call.ts';
 import { MAX_LENGTH } from '../limits.ts';
-import { ListWithGaps, listOfSlots, Missing, requireDefined, type Slot } from '../missing.ts';
+import { ListWithGaps, listOfSlots, Missing, type Slot } from '../missing.ts';
 import { OperandError } from '../operand-error.ts';
 import { arithmetic, order } from '../operators.ts';
 import type { FilterSpec } from '../signature.ts';
 import { charactersOf, kindOf, pythonText } from '../text.ts';
-import { attribute, caseSensitive, keyOf, keysOf } from './keys.ts';
+import { attribute, attributeAt, caseSensitive, keyOf, keysOf } from './keys.ts';
 
 const iterable: Type = union(anyList, anyMap);
 const countable: Type = union(anyList, anyMap, stringType);
@@ -51,10 +50,9 @@ function extreme(call: Call, sign: 1 | -1): Value | Missing {
 /** Adds numbers, or concatenates lists if `start` is a list. */
 function sum(call: Call): Value {
   const path = call.argument('attribute');
-  return call.items().reduce<Value>((total, item) => {
-    const value = path === null ? item : requireDefined(followPath(item, path));
-    return arithmetic('+', total, value);
-  }, call.argument('start'));
+  return call
+    .items()
+    .reduce<Value>((total, item) => arithmetic('+', total, attributeAt(item, path)), call.argument('start'));
 }
 
 function flatten(items: readonly Value[], levels: number, skipNulls: boolean): readonly Value[] {
@@ -67,7 +65,7 @@ function flatten(items: readonly Value[], levels: number, skipNulls: boolean): r
 
 function joined(call: Call): Value {
   const path = call.argument('attribute');
-  const parts = call.items().map(item => pythonText(path === null ? item : requireDefined(followPath(item, path))));
+  const parts = call.items().map(item => pythonText(attributeAt(item, path)));
   return parts.join(call.textArgument('d'));
 }
 
@@ -227,7 +225,7 @@ export const listFilters: readonly FilterSpec[] = [
       return listOf(isOpen(items) || items.kind === 'list' || items.kind === 'union' ? anything : items);
     },
     apply: call => {
-      const levels = call.argument('levels') === null ? MAX_LENGTH : call.wholeArgument('levels');
+      const levels = call.optionalWhole('levels') ?? MAX_LENGTH;
       return flatten(call.items(), levels, call.flag('skip_nulls'));
     },
   },

@@ -113,7 +113,7 @@ export const markupFilters: readonly FilterSpec[] = [
     parameters: [{ name: 'indent', type: union(integerType, nullType), default: null }],
     returns: () => stringType,
     apply: call => {
-      const indent = call.argument('indent') === null ? undefined : call.wholeArgument('indent');
+      const indent = call.optionalWhole('indent');
       const text = toJson(call.input, { sorted: true, ascii: true, indent });
       return text.replace(/[<>&']/g, character => `\\u00${character.charCodeAt(0).toString(16)}`);
     },

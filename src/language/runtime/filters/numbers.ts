@@ -3,6 +3,7 @@ import { alternatives, anything, booleanType, fits, integerType, numberType, one
 import type { Call } from '../call.ts';
 import { floatOf, integerOf, isFloat } from '../numbers.ts';
 import { OperandError } from '../operand-error.ts';
+import { fixed } from '../python/printf.ts';
 import type { FilterSpec, ParameterSpec } from '../signature.ts';
 
 const fallback: ParameterSpec = { name: 'default', type: anything, default: 0 };
@@ -57,12 +58,7 @@ function roundEven(value: number, digits: number): number {
     const unit = 10 ** -digits;
     return roundEven(value / unit, 0) * unit;
   }
-  const exact = Math.abs(value).toFixed(100);
-  const cut = exact.length - 100 + digits;
-  const half = /^50*$/.test(exact.slice(cut));
-  const kept = exact.slice(0, cut);
-  const even = /[02468]\.?$/.test(kept);
-  const magnitude = half && even ? Number(kept) : Number(Math.abs(value).toFixed(digits));
+  const magnitude = Number(fixed(Math.abs(value), digits));
   return value < 0 ? 0 - magnitude : magnitude;
 }
 

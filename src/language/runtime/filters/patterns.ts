@@ -11,7 +11,7 @@ const flags: readonly ParameterSpec[] = [
   { name: 'multiline', type: booleanType, default: false, byNameOnly: true },
 ];
 
-function patternOf(call: Call): RegExp {
+export function patternOf(call: Call): RegExp {
   return readPattern(call.textArgument('pattern'), {
     ignorecase: call.flag('ignorecase'),
     multiline: call.flag('multiline'),

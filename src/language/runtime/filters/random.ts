@@ -37,8 +37,8 @@ function chosen(call: Call): Value {
     if (items.length === 0) throw new OperandError('there is nothing to choose from');
     return items[Number(random.below(BigInt(items.length)))] ?? null;
   }
-  const start = call.argument('start') === null ? 0n : BigInt(call.wholeArgument('start'));
-  const step = call.argument('step') === null ? 1n : BigInt(call.wholeArgument('step') || 1);
+  const start = BigInt(call.optionalWhole('start') ?? 0);
+  const step = BigInt(call.optionalWhole('step') || 1);
   const count = (BigInt(Math.trunc(input)) - start + step - (step > 0n ? 1n : -1n)) / step;
   if (count <= 0n) throw new OperandError('there is no number to choose');
   return asValue(start + step * random.below(count));
@@ -116,7 +116,7 @@ export const randomFilters: readonly FilterSpec[] = [
     apply: call => {
       const hash = passwordHashNamed(call.textArgument('hashtype'));
       const salt = call.optionalText('salt') ?? saltOf(hash, count => call.machine().secretBytes(count));
-      const rounds = call.argument('rounds') === null ? undefined : call.wholeArgument('rounds');
+      const rounds = call.optionalWhole('rounds');
       return crypt(call.text(), hash, salt, rounds);
     },
   },

@@ -1,6 +1,5 @@
 import { isList, isMap, type Value } from '../../../core/value.ts';
 import { anything, booleanType, integerType, listOf, nullType, stringType, union } from '../../types/types.ts';
-import type { Call } from '../call.ts';
 import { longestFrom, textTooLong } from '../limits.ts';
 import { OperandError } from '../operand-error.ts';
 import type { FilterSpec, ParameterSpec } from '../signature.ts';
@@ -49,8 +48,6 @@ export function replace(text: string, old: string, by: string, count: number): s
   if (count < 0) return parts.join(by);
   return [parts.slice(0, count + 1).join(by), ...parts.slice(count + 1)].join(old);
 }
-
-const count = (call: Call): number => (call.argument('count') === null ? -1 : call.wholeArgument('count'));
 
 /** Quotes a string so that a shell reads it as one literal word. */
 function shellWord(text: string): string {
@@ -108,7 +105,8 @@ export const textFilters: readonly FilterSpec[] = [
       { name: 'count', type: union(integerType, nullType), default: null },
     ],
     returns: () => stringType,
-    apply: call => replace(call.text(), call.textArgument('old'), call.textArgument('new'), count(call)),
+    apply: call =>
+      replace(call.text(), call.textArgument('old'), call.textArgument('new'), call.optionalWhole('count') ?? -1),
   },
   {
     name: 'split',

@@ -199,7 +199,7 @@ function fromIni(call: Call, term: string): readonly Slot[] {
   const section = setting('type') === 'properties' ? 'global' : setting('section');
   const held = sections(text).get(section) ?? new Map<string, string>();
   if (setting('re').toLowerCase() !== 'true') return [held.get(key.toLowerCase()) ?? fallback ?? ''];
-  const pattern = readPattern(key, { ignorecase: true, multiline: false });
+  const pattern = readPattern(key, { ignorecase: true });
   return [...held].filter(([name]) => matchWithTimeout(name, one => pattern.test(one))).map(([, value]) => value);
 }
 

@@ -1,18 +1,13 @@
 import { Unknown, type Value, type ValueMap } from '../../../core/value.ts';
 import { certainCorrection, didYouMean } from '../../hints/did-you-mean.ts';
 import { anyList, anything, booleanType, oneOf, stringType } from '../../types/types.ts';
-import { bind } from '../bind.ts';
-import { Call } from '../call.ts';
+import { boundValues, Call } from '../call.ts';
 import { Missing, requireDefined, type Slot } from '../missing.ts';
-import { OperandError } from '../operand-error.ts';
 import { pluginLookup } from '../plugins.ts';
-import type { FunctionSpec, ParameterSpec } from '../signature.ts';
+import { type FunctionSpec, type ParameterSpec, plainName } from '../signature.ts';
 import { truthy } from '../text.ts';
 import { lookups } from './all.ts';
 import type { LookupSpec } from './lookup.ts';
-
-/** Strips the collection prefix from a name such as `ansible.builtin.file`. */
-const plainName = (name: string): string => name.replace(/^\w+\.\w+\./, '');
 
 export function lookupNamed(name: string): LookupSpec | undefined {
   const plain = plainName(name);
@@ -51,17 +46,8 @@ function found(call: Call, nothing: readonly Slot[] = []): readonly Slot[] | Val
   const unknown = [...terms, ...call.named().values()].find(value => value instanceof Unknown);
   if (unknown) return unknown;
   if (lookup.usesMachine && !call.context.scope.machine) return new Unknown('the run');
-  const parameters = lookupParameters(lookup);
-  const { byName, rest, restNamed, problem } = bind(lookup.name, parameters, {
-    positional: terms,
-    named: [...call.named()].filter(([option]) => !isIgnoredOption(lookup, option)),
-  });
-  if (problem) throw new OperandError(problem.message, problem.hint);
-  const args = {
-    get: (key: string) => (byName.has(key) ? byName.get(key) : parameters.find(p => p.name === key)?.default),
-    rest: () => rest,
-    named: () => restNamed,
-  };
+  const options = new Map([...call.named()].filter(([option]) => !isIgnoredOption(lookup, option)));
+  const args = boundValues(lookup.name, lookupParameters(lookup), terms, options);
   const inner = new Call(lookup.name, null, args, call.context, call.vocabulary);
   const fallback = inner.given('default');
   const slots = withErrors(inner, () => lookup.find(inner), nothing);

@@ -1,4 +1,4 @@
-import { isList, type Value } from '../../../core/value.ts';
+import { isList, type Value, type ValueMap } from '../../../core/value.ts';
 import { anyMap, anything, booleanType } from '../../types/types.ts';
 import type { Call } from '../call.ts';
 import type { Slot } from '../missing.ts';
@@ -22,8 +22,7 @@ const settings: Readonly<Record<string, Value>> = {
 };
 
 function configOfAnsible(call: Call): readonly Value[] {
-  const { scope, from } = call.context;
-  const named = namedArguments(call, ['on_missing', 'plugin_type', 'plugin_name']);
+  const { scope } = call.context;
   // Pass on variables such as `ansible_ssh_port`, which connection settings depend on.
   const names = [...(scope.names?.() ?? [])].filter(name => /^ansible_(?!facts$)\w+$/.test(name));
   const variables = Object.fromEntries(
@@ -34,15 +33,7 @@ function configOfAnsible(call: Call): readonly Value[] {
         : [];
     }),
   );
-  const found = call.machine().plugin({
-    kind: 'lookup',
-    name: 'config',
-    positional: flatTerms(call),
-    named,
-    variables,
-    from,
-  });
-  return isList(found) ? found : [found];
+  return lookupOfAnsible(call, ['on_missing', 'plugin_type', 'plugin_name'], variables);
 }
 
 const URL_OPTIONS_OF_ANSIBLE = [
@@ -56,18 +47,15 @@ const URL_OPTIONS_OF_ANSIBLE = [
   'follow_redirects',
 ];
 
-function urlOfAnsible(call: Call): readonly Value[] {
-  const named = namedArguments(call, ['split_lines', 'headers', ...URL_OPTIONS_OF_ANSIBLE]);
-  const { from } = call.context;
+/** Leaves a call to Ansible's lookup of the same name. It gets those of the `options` that are not null. */
+function lookupOfAnsible(call: Call, options: readonly string[], variables: ValueMap = {}): readonly Value[] {
+  const { name, context } = call;
+  const named = new Map(options.map(key => [key, call.argument(key)] as const).filter(([, value]) => value !== null));
   const found = call
     .machine()
-    .plugin({ kind: 'lookup', name: 'url', positional: flatTerms(call), named, variables: {}, from });
+    .plugin({ kind: 'lookup', name, positional: flatTerms(call), named, variables, from: context.from });
   return isList(found) ? found : [found];
 }
-
-/** Returns the listed arguments that are not null. */
-const namedArguments = (call: Call, names: readonly string[]): ReadonlyMap<string, Value> =>
-  new Map(names.map(name => [name, call.argument(name)] as const).filter(([, value]) => value !== null));
 
 /** The lookups that run a command on the local machine or read its state. */
 export const machineLookups: readonly LookupSpec[] = [
@@ -119,7 +107,8 @@ export const machineLookups: readonly LookupSpec[] = [
       ...URL_OPTIONS_OF_ANSIBLE.map(name => option(name, anything, null)),
     ],
     find: call => {
-      if (URL_OPTIONS_OF_ANSIBLE.some(name => call.argument(name) !== null)) return urlOfAnsible(call);
+      if (URL_OPTIONS_OF_ANSIBLE.some(name => call.argument(name) !== null))
+        return lookupOfAnsible(call, ['split_lines', 'headers', ...URL_OPTIONS_OF_ANSIBLE]);
       const given = call.argument('headers');
       const headers = Object.fromEntries(Object.entries(given ?? {}).map(([name, value]) => [name, pythonText(value)]));
       return textTerms(call).flatMap((url): readonly Slot[] => {

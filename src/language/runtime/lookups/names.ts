@@ -29,7 +29,7 @@ const notAName = (term: Value): OperandError =>
 
 function patternOf(term: string): RegExp {
   try {
-    return readPattern(term, { ignorecase: false, multiline: false });
+    return readPattern(term);
   } catch (error) {
     if (!(error instanceof OperandError)) throw error;
     const why = error.message.replace(/^.*: /, '').toLowerCase();

@@ -108,7 +108,7 @@ function wholeText(kind: string, value: bigint, alternate: boolean, least = 0): 
 }
 
 /** Formats with fixed decimals, rounding exact halves to even, whereas `toFixed` rounds them up. */
-function fixed(value: number, digits: number): string {
+export function fixed(value: number, digits: number): string {
   const up = value.toFixed(digits);
   const exact = value >= 1e21 ? '' : value.toFixed(100);
   const cut = exact.length - 100 + digits;

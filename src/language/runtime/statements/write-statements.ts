@@ -1,5 +1,3 @@
-import { Failure } from '../../../core/failure.ts';
-import type { Locate } from '../../../core/source.ts';
 import type { Scope } from '../../../core/template.ts';
 import { isList, isMap, parseJson, Unknown, unknownIn, type Value } from '../../../core/value.ts';
 import {
@@ -16,6 +14,7 @@ import { Evaluator } from '../evaluate.ts';
 import type { OwnFunctions } from '../evaluate-calls.ts';
 import { type Evaluate, Missing, requireDefined, requireDefinedInText } from '../missing.ts';
 import { OperandError } from '../operand-error.ts';
+import { PlacedFailures } from '../placed-failures.ts';
 import type { Callable } from '../signature.ts';
 import { kindOf, textOf, truthy } from '../text.ts';
 import { Frame } from './frame.ts';
@@ -64,7 +63,7 @@ const BEGINNING = { start: 0, end: 0 };
 
 /** Compiles each kind of template statement to a function that renders it. */
 export class Writer implements OwnFunctions {
-  readonly #locate: Locate;
+  readonly #failures: PlacedFailures;
   readonly #evaluator: Evaluator;
   readonly #callables: ReadonlyMap<string, Callable>;
   readonly #imported: ParsedTemplate['imported'];
@@ -72,7 +71,7 @@ export class Writer implements OwnFunctions {
   readonly #macros = new Map<string, (frame: Frame, args: BoundArguments) => string>();
 
   constructor(template: ParsedTemplate, other: (template: ParsedTemplate) => OtherTemplate, compile: CompileTemplate) {
-    this.#locate = template.locate;
+    this.#failures = new PlacedFailures(template.locate);
     this.#callables = macroSignatures(template);
     this.#imported = template.imported;
     this.#other = other;
@@ -121,7 +120,7 @@ export class Writer implements OwnFunctions {
   #statement(statement: Statement): Write {
     switch (statement.kind) {
       case 'text':
-        return frame => this.#at(BEGINNING, () => spent(frame, statement.text));
+        return frame => this.#failures.at(BEGINNING, () => spent(frame, statement.text));
       case 'output': {
         const evaluate = this.#evaluator.value(statement.of);
         return frame => {
@@ -129,7 +128,7 @@ export class Writer implements OwnFunctions {
           const unknown = unknownIn(value);
           if (unknown) throw new DependsOnUnknown(unknown);
           if (isSerialized(statement.of, value)) frame.root.serialized = textOf(value);
-          return this.#at(statement.of, () => spent(frame, textOf(value)));
+          return this.#failures.at(statement.of, () => spent(frame, textOf(value)));
         };
       }
       case 'if': {
@@ -173,7 +172,7 @@ export class Writer implements OwnFunctions {
       }
       case 'filter': {
         const filtered = this.#filtered(statement.filtered, statement.body);
-        return frame => this.#at(statement.filtered, () => spent(frame, textOf(known(filtered(frame)))));
+        return frame => this.#failures.at(statement.filtered, () => spent(frame, textOf(known(filtered(frame)))));
       }
       case 'with': {
         const bindings = statement.bindings.map(({ name, value }) => [name.text, this.#value(value)] as const);
@@ -202,7 +201,7 @@ export class Writer implements OwnFunctions {
         return frame => {
           const inner = frame.inner();
           inner.define('caller', args => write(frame.inner(), args));
-          return this.#at(statement.call, () => spent(frame, textOf(known(value(inner)))));
+          return this.#failures.at(statement.call, () => spent(frame, textOf(known(value(inner)))));
         };
       }
       case 'include': {
@@ -212,7 +211,7 @@ export class Writer implements OwnFunctions {
       case 'include-named': {
         const name = this.#value(statement.name);
         return frame =>
-          this.#at(statement.name, () => {
+          this.#failures.at(statement.name, () => {
             const found = statement.load(textOf(known(name(frame))));
             return found ? frame.budget.call(() => textOf(known(this.#other(found).render(frame)))) : '';
           });
@@ -240,16 +239,6 @@ export class Writer implements OwnFunctions {
     return frame => requireDefined(evaluate(frame));
   }
 
-  #at<T>(node: Pick<Node, 'start' | 'end'>, work: () => T): T {
-    try {
-      return work();
-    } catch (error) {
-      if (!(error instanceof OperandError)) throw error;
-      const span = this.#locate(node.start, node.end);
-      throw new Failure('evaluation-failed', error.message, error.hint ? { span, note: error.hint } : { span });
-    }
-  }
-
   /** Assigns the value to one target, or unpacks a list into several. */
   #assign(frame: Frame, targets: readonly Word[], value: Value, node: Node): void {
     const [only] = targets;
@@ -258,7 +247,7 @@ export class Writer implements OwnFunctions {
       return;
     }
     const items = known(value);
-    this.#at(node, () => {
+    this.#failures.at(node, () => {
       if (isList(items) && items.length === targets.length) return;
       const what = isList(items) ? `a list of ${items.length}` : kindOf(items);
       throw new OperandError(`${targets.length} names are set by a list of as many, not by ${what}`);
@@ -283,9 +272,9 @@ export class Writer implements OwnFunctions {
     const otherwise = this.body(statement.otherwise);
     const { targets } = statement;
     const goThrough = (frame: Frame, value: Value, depth: number): string => {
-      const all = this.#at(statement.over, () => iterated(known(value)));
+      const all = this.#failures.at(statement.over, () => iterated(known(value)));
       const within = (item: Value): Frame => {
-        this.#at(statement.over, () => frame.budget.round());
+        this.#failures.at(statement.over, () => frame.budget.round());
         const inner = frame.inner();
         this.#assign(inner, targets, item, statement.over);
         return inner;

@@ -1,7 +1,8 @@
 import { booleanType, oneOf, stringType } from '../../types/types.ts';
 import type { Call } from '../call.ts';
+import { patternOf } from '../filters/patterns.ts';
 import { OperandError } from '../operand-error.ts';
-import { matchWithTimeout, readPattern } from '../pattern.ts';
+import { matchWithTimeout } from '../pattern.ts';
 import type { ParameterSpec, TestSpec } from '../signature.ts';
 
 const parameters: readonly ParameterSpec[] = [
@@ -10,22 +11,19 @@ const parameters: readonly ParameterSpec[] = [
   { name: 'multiline', type: booleanType, default: false },
 ];
 
-function found(call: Call): RegExpExecArray | null {
-  const flags = { ignorecase: call.flag('ignorecase'), multiline: call.flag('multiline') };
-  const pattern = readPattern(call.textArgument('pattern'), flags);
-  return matchWithTimeout(call.text(), text => pattern.exec(text));
+function found(call: Call): boolean {
+  const pattern = patternOf(call);
+  return matchWithTimeout(call.text(), text => pattern.test(text));
 }
 
 function anchored(call: Call): boolean {
-  const flags = { ignorecase: call.flag('ignorecase'), multiline: call.flag('multiline') };
-  const pattern = readPattern(call.textArgument('pattern'), flags);
+  const pattern = patternOf(call);
   return matchWithTimeout(call.text(), text => new RegExp(pattern.source, `${pattern.flags}y`).test(text));
 }
 
 /** True if the pattern matches the entire string. */
 function whole(call: Call): boolean {
-  const flags = { ignorecase: call.flag('ignorecase'), multiline: call.flag('multiline') };
-  const pattern = readPattern(call.textArgument('pattern'), flags);
+  const pattern = patternOf(call);
   const all = new RegExp(`(?:${pattern.source})(?![\\s\\S])`, `${pattern.flags}y`);
   return matchWithTimeout(call.text(), text => all.test(text));
 }
@@ -50,7 +48,7 @@ export const patternTests: readonly TestSpec[] = [
     examples: [{ expression: "'node001' is search('0+1$')", value: true }],
     input: stringType,
     parameters,
-    holds: call => found(call) !== null,
+    holds: found,
   },
   {
     name: 'regex',
@@ -63,7 +61,7 @@ export const patternTests: readonly TestSpec[] = [
     parameters: [...parameters, { name: 'match_type', type: oneOf(...matchTypes), default: 'search' }],
     holds: call => {
       const how = call.textArgument('match_type');
-      if (how === 'search') return found(call) !== null;
+      if (how === 'search') return found(call);
       if (how === 'match') return anchored(call);
       if (how === 'fullmatch') return whole(call);
       throw new OperandError(`there is no \`match_type\` \`${how}\``, matchTypes.join(', '));
