@@ -1,5 +1,5 @@
-import { Lexer } from 'yaml';
 import type { Source } from '../core/source.ts';
+import { yamlTokens } from '../language/syntax/yaml-tokens.ts';
 
 /** A comment in a YAML file, and the lines it refers to. */
 export interface Comment {
@@ -12,11 +12,6 @@ export interface Comment {
    */
   readonly lines: readonly [first: number, last: number];
 }
-
-/** Tokens of the lexer without text in the file: start of a document, start of a scalar, end of a flow collection. */
-const DOCUMENT = '\u0002';
-const SCALAR = '\u001f';
-const FLOW_END = '\u0018';
 
 /**
  * Finds the comments with the YAML library's lexer, so that a `#` in a quoted string or block scalar is not mistaken
@@ -44,24 +39,16 @@ function scan(text: string) {
   const comments: { text: string; start: number; line: number }[] = [];
   /** Maps the header line of each block scalar to its last line. */
   const blocks = new Map<number, number>();
-  let offset = 0;
+
   let line = 1;
   let header: number | undefined;
-  let inScalar = false;
-  for (const token of new Lexer().lex(text)) {
-    if (token === DOCUMENT || token === FLOW_END) continue;
-    if (token === SCALAR) {
-      inScalar = true;
-      continue;
-    }
+  for (const { type, text: token, at } of yamlTokens(text)) {
     const newlines = token.split('\n').length - 1;
-    if (inScalar) {
+    if (type === 'scalar') {
       if (header !== undefined) blocks.set(header, line + newlines - (token.endsWith('\n') ? 1 : 0));
       header = undefined;
-    } else if (token.startsWith('#')) comments.push({ text: token.trimEnd(), start: offset, line });
-    else if (/^[|>]/.test(token)) header = line;
-    inScalar = false;
-    offset += token.length;
+    } else if (type === 'comment') comments.push({ text: token.trimEnd(), start: at, line });
+    else if (type === 'block-scalar-header') header = line;
     line += newlines;
   }
   return { comments, blocks };

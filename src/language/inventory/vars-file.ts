@@ -1,5 +1,5 @@
 import type { Source } from '../../core/source.ts';
-import { describe, type Entry, type Node } from '../syntax/document.ts';
+import { type Entry, type Node } from '../syntax/document.ts';
 import type { Findings } from '../syntax/findings.ts';
 import { parseYaml } from '../syntax/yaml.ts';
 
@@ -9,14 +9,8 @@ export function readVarsFile(source: Source, found: Findings): readonly Entry[] 
   found.report(...diagnostics);
   if (!value || (value.kind === 'scalar' && value.value === null)) return [];
   if (value.kind !== 'map') {
-    found.error(
-      'invalid-value',
-      value.span,
-      `a file of vars must be a map of names and values, not ${describe(value)}`,
-      {
-        hint: value.kind === 'list' ? 'write `name: value`, without "- "' : undefined,
-      },
-    );
+    const hint = value.kind === 'list' ? 'write `name: value`, without "- "' : undefined;
+    found.invalid(value, 'a file of vars', 'a map of names and values', hint);
     return [];
   }
   warnOfBooleanWords(value, found);

@@ -8,6 +8,7 @@ import {
   importedMacro,
   type MethodNode,
   type Node,
+  type Place,
   type TestNode,
 } from '../syntax/expressions/syntax.ts';
 import { alternatives, describe } from '../types/types.ts';
@@ -25,7 +26,7 @@ import {
 } from './missing.ts';
 import { OperandError } from './operand-error.ts';
 import { not } from './operators.ts';
-import { type Place, PlacedFailures } from './placed-failures.ts';
+import { PlacedFailures } from './placed-failures.ts';
 import { pluginFilter, pluginTest } from './plugins.ts';
 import type { Callable, MethodSpec, ParameterSpec } from './signature.ts';
 import { kindOf } from './text.ts';

@@ -10,6 +10,7 @@ import type {
   LogicNode,
   MapNode,
   Node,
+  Place,
   TernaryNode,
 } from '../syntax/expressions/syntax.ts';
 import { impliedValue, lookUp, slice, undefinedMessage, whyMissing } from './access.ts';
@@ -19,7 +20,7 @@ import { type Evaluate, Missing, requireDefined, withOrigin } from './missing.ts
 import { floatOf, integerOf, keyOf } from './numbers.ts';
 import { OperandError } from './operand-error.ts';
 import { arithmetic, compare, not, truthOf } from './operators.ts';
-import { type Place, PlacedFailures } from './placed-failures.ts';
+import { PlacedFailures } from './placed-failures.ts';
 import { kindOf, pythonText, truthy } from './text.ts';
 
 /** Compiles the syntax nodes of one expression or template into closures. */

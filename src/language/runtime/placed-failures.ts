@@ -1,13 +1,8 @@
 import { Failure, Undefined } from '../../core/failure.ts';
 import type { Locate } from '../../core/source.ts';
-import type { Word } from '../syntax/expressions/syntax.ts';
+import type { Place, Word } from '../syntax/expressions/syntax.ts';
 import { type Evaluate, Missing, type Slot } from './missing.ts';
 import { NotFound, OperandError } from './operand-error.ts';
-
-export interface Place {
-  readonly start: number;
-  readonly end: number;
-}
 
 /** Converts the faults of an evaluation into failures that have a source location. */
 export class PlacedFailures {

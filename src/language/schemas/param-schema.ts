@@ -1,5 +1,6 @@
 import { patternFault } from '../../core/parameters/pattern-fault.ts';
 import { isRecord, type Json, parseJson } from '../../core/value.ts';
+import { meaningOfWord } from '../syntax/parse-values.ts';
 import type { Schema } from './schema-walk.ts';
 
 /** The types a param can have. */
@@ -52,8 +53,6 @@ export function jsonType(value: Json): string {
   return Array.isArray(value) ? 'array' : typeof value;
 }
 
-const isObject = (value: Json): value is { readonly [key: string]: Json } => jsonType(value) === 'object';
-
 /** Validates a param's value. Returns an error worded to follow the param's name, or undefined if it is valid. */
 export function faultOf(schema: Schema, value: Json): string | undefined {
   const { type } = schema;
@@ -67,7 +66,7 @@ export function faultOf(schema: Schema, value: Json): string | undefined {
   if (typeof value === 'string') return faultOfText(schema, value);
   if (typeof value === 'number') return outside(value, schema.minimum, schema.maximum, '');
   if (Array.isArray(value)) return faultOfList(schema, value);
-  return isObject(value) ? faultOfObject(schema, value) : undefined;
+  return isRecord(value) ? faultOfObject(schema, value) : undefined;
 }
 
 const isLong = (text: string): boolean => /^[+-]?\d+$/.test(text) && !Number.isSafeInteger(Number(text));
@@ -129,15 +128,6 @@ function article(type: string): string {
   return /^[aio]/.test(type) ? `an ${type}` : `a ${type}`;
 }
 
-const booleanTexts: Readonly<Record<string, boolean>> = {
-  true: true,
-  yes: true,
-  on: true,
-  false: false,
-  no: false,
-  off: false,
-};
-
 /**
  * Parses a command-line string by the param's type, so `-e wipe=false` gives a boolean and `-e nodes=node001,node002` a
  * list. An invalid string is returned unchanged, for `faultOf` to report.
@@ -146,7 +136,7 @@ export function fromText(schema: Schema, text: string): Json {
   const word = text.trim();
   switch (schema.type) {
     case 'boolean':
-      return booleanTexts[word.toLowerCase()] ?? text;
+      return meaningOfWord(word) ?? text;
     case 'integer':
     case 'number':
       return /^[+-]?(\d+(\.\d*)?|\.\d+)(e[+-]?\d+)?$/i.test(word) && !isLong(word) ? Number(word) : text;

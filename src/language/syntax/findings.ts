@@ -61,11 +61,11 @@ export class Findings {
   }
 
   error(code: Code, span: Span, message: string, more: More = {}): void {
-    this.report(diagnostic('error', code, span, message, more));
+    this.report({ code, severity: 'error', message, span, ...more });
   }
 
   warning(code: Code, span: Span, message: string, more: More = {}): void {
-    this.report(diagnostic('warning', code, span, message, more));
+    this.report({ code, severity: 'warning', message, span, ...more });
   }
 
   /** Reports a construct that Ansible accepts but quorate cannot run. */
@@ -106,20 +106,4 @@ function ofReadableLength(d: Diagnostic): Diagnostic {
   const cut = (text: string): string => (isLong(text) ? `${text.slice(0, LONGEST_SENTENCE)}…` : text);
   if (!isLong(d.message) && !isLong(d.hint ?? '')) return d;
   return { ...d, message: cut(d.message), hint: d.hint && cut(d.hint) };
-}
-
-function diagnostic(severity: Diagnostic['severity'], code: Code, span: Span, message: string, more: More): Diagnostic {
-  return {
-    code,
-    severity,
-    message,
-    span,
-    hint: more.hint,
-    related: more.related,
-    fix: more.fix,
-    doubt: more.doubt,
-    absent: more.absent,
-    isMinor: more.isMinor,
-    module: more.module,
-  };
 }

@@ -1,5 +1,6 @@
-import { decodeEscapes, unquotedPair, WORD } from '../runtime/python/pairs.ts';
+import { unquotedPair, WORD } from '../runtime/python/pairs.ts';
 import type { Entry, ScalarNode } from './document.ts';
+import { decodeEscapes } from './expressions/tokens.ts';
 
 /** Matches the parameters that Ansible extracts from anywhere in a free-form `command`, `shell` or `script`. */
 const PARAMETER = /^(creates|removes|chdir|executable|warn|stdin|stdin_add_newline)=([\s\S]*)$/;

@@ -1,3 +1,4 @@
+import { VARIABLE_NAME } from '../../core/host.ts';
 import type { Span } from '../../core/source.ts';
 import type { Findings } from './findings.ts';
 
@@ -18,7 +19,6 @@ export function isMagicName(name: string): boolean {
   return magicNames.some(one => one === name);
 }
 
-const IDENTIFIER = /^[A-Za-z_][A-Za-z0-9_]*$/;
 const reserved = new Set('and or not in is if else true false none True False None'.split(' '));
 
 /** Reports a variable name that is reserved or cannot be used in expressions. */
@@ -32,7 +32,7 @@ export function checkIdentifier(findings: Findings, name: string, span: Span, is
     );
     return false;
   }
-  if (IDENTIFIER.test(name) && !reserved.has(name)) return true;
+  if (VARIABLE_NAME.test(name) && !reserved.has(name)) return true;
   findings.error('invalid-value', span, `\`${name}\` cannot be a name in expressions`, {
     hint: reserved.has(name) ? 'it is a word of the expression language' : 'use letters, digits and _, no digit first',
     doubt: isValidInAnsible ? 'unsupported' : undefined,

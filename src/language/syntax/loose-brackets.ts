@@ -1,5 +1,6 @@
-import { CST, type Document, Lexer } from 'yaml';
+import { type Document } from 'yaml';
 import { type Indent, parseIndented, type Reindented } from './loose-quotes.ts';
+import { yamlTokens } from './yaml-tokens.ts';
 
 /** Limits under-indented flow collections, because each one restarts the lexer. */
 const MAX_COLLECTIONS = 50;
@@ -29,11 +30,8 @@ export function parseWithLooseBrackets(text: string, parse: (text: string) => Do
 /** Yields the outermost collections in brackets. One that the lexer cuts short has no `end`. */
 function* collectionsIn(text: string, from: number): Generator<{ readonly start: number; readonly end?: number }> {
   const open: number[] = [];
-  let at = from;
-  let isScalar = false;
-  for (const token of new Lexer().lex(text.slice(from))) {
-    const type: CST.TokenType | null = isScalar ? null : CST.tokenType(token);
-    isScalar = type === 'scalar';
+  for (const { type, at: offset } of yamlTokens(text.slice(from))) {
+    const at = from + offset;
     if (type === 'flow-error-end') {
       yield { start: open[0] ?? at };
       return;
@@ -43,6 +41,5 @@ function* collectionsIn(text: string, from: number): Generator<{ readonly start:
       const start = open.pop();
       if (start !== undefined && open.length === 0) yield { start, end: at + 1 };
     }
-    if (type !== 'scalar' && type !== 'doc-mode') at += token.length;
   }
 }

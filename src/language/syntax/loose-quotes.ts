@@ -1,4 +1,5 @@
-import { CST, type Document, Lexer } from 'yaml';
+import { type Document } from 'yaml';
+import { yamlTokens } from './yaml-tokens.ts';
 
 /** A document parsed from a copy of the file with extra indentation. */
 export interface Reindented {
@@ -73,13 +74,9 @@ function indentsOf(text: string): readonly Indent[] {
  * indentation, any multi-line string counts.
  */
 function nextQuoted(text: string, from: number, open: number): Quoted | undefined {
-  let at = from - open;
   let brackets = 0;
-  let isScalar = false;
-  for (const token of new Lexer().lex('['.repeat(open) + text.slice(from))) {
-    // The token after a scalar marker is the scalar's text, whatever it starts with.
-    const type: CST.TokenType | null = isScalar ? null : CST.tokenType(token);
-    isScalar = type === 'scalar';
+  for (const { type, text: token, at: offset } of yamlTokens('['.repeat(open) + text.slice(from))) {
+    const at = from - open + offset;
     if (type === 'flow-seq-start' || type === 'flow-map-start') brackets += 1;
     if (type === 'flow-seq-end' || type === 'flow-map-end') brackets = Math.max(0, brackets - 1);
     if (type === 'single-quoted-scalar' || type === 'double-quoted-scalar') {
@@ -89,7 +86,6 @@ function nextQuoted(text: string, from: number, open: number): Quoted | undefine
       if (whole !== token || (open > 0 && brackets > 0 && whole.includes('\n')))
         return { start: at, text: whole, brackets };
     }
-    if (type !== 'scalar' && type !== 'doc-mode' && type !== 'flow-error-end') at += token.length;
   }
   return undefined;
 }

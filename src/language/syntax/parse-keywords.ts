@@ -8,7 +8,6 @@ import {
   type Parser,
   parseAmount,
   parseBoolean,
-  parseChoice,
   parseConditions,
   parseCount,
   parseIdentifier,
@@ -169,9 +168,9 @@ function parseRisks(parser: Parser, node: Node, what: string): readonly string[]
 /** Parses tags. One with an expression is kept unevaluated, so it cannot be selected. */
 function parseTags(parser: Parser, node: Node, what: string): readonly string[] {
   const items = node.kind === 'list' ? node.items : [node];
-  const isLate = (item: Node) => holdsExpression(item);
+
   return items.flatMap(item =>
-    isLate(item) && item.kind === 'scalar' ? [String(item.value)] : parseNames(parser, item, what),
+    holdsExpression(item) && item.kind === 'scalar' ? [String(item.value)] : parseNames(parser, item, what),
   );
 }
 
@@ -182,7 +181,8 @@ function parseOrder(parser: Parser, node: Node, what: string): TypedTemplate | u
     parser.warning('invalid-value', node.span, message, { hint: 'remove it' });
     return undefined;
   }
-  const order = parseChoice(...hostOrders)(parser, node, what);
+  const order = hostOrders.find(one => node.kind === 'scalar' && node.value === one);
+  if (!order) parser.invalid(node, what, `one of ${hostOrders.join(', ')}`);
   return order && literalTemplate(order, node.span);
 }
 

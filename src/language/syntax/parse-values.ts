@@ -13,15 +13,7 @@ import {
   type TypedTemplate,
 } from '../templates/template.ts';
 import { invalidTemplate } from '../templates/typed-template.ts';
-import {
-  describe,
-  holdsExpression,
-  type Located,
-  type MapNode,
-  type Node,
-  type ScalarNode,
-  textsIn,
-} from './document.ts';
+import { holdsExpression, type Located, type MapNode, type Node, type ScalarNode, textsIn } from './document.ts';
 import { Findings } from './findings.ts';
 import { checkIdentifier } from './identifiers.ts';
 import { vaultedValueDiagnostic } from './vault.ts';
@@ -45,26 +37,23 @@ export class SeparateParser extends Findings {
 /** Maps variable names to the templates of their values. */
 export type Vars = ReadonlyMap<string, TypedTemplate>;
 
-const words: Readonly<Record<string, boolean>> = {
-  yes: true,
-  on: true,
-  true: true,
-  no: false,
-  off: false,
-  false: false,
-};
+const words: ReadonlyMap<string, boolean> = new Map(
+  Object.entries({ yes: true, on: true, true: true, no: false, off: false, false: false }),
+);
+
+/** Returns the boolean that a word such as `no` stands for, in whichever case. */
+export const meaningOfWord = (word: string): boolean | undefined => words.get(word.toLowerCase());
 
 /** Converts a word such as `no` to a boolean, and warns that YAML 1.2 reads such words as strings. */
 export function parseBooleanWord(parser: Parser, node: Node): boolean | undefined {
   const written = node.kind === 'scalar' ? (node.word ?? node.value) : undefined;
   if (typeof written !== 'string') return undefined;
-  const word = written.toLowerCase();
-  const meant = Object.hasOwn(words, word) ? words[word] : undefined;
+  const meant = meaningOfWord(written);
   if (meant === undefined) return undefined;
   const isBlock = node.span.source.text.startsWith('|', node.span.start);
   parser.warning('boolean-string', node.span, `\`${written}\` is a string in YAML 1.2, taken for ${meant} here`, {
     hint: `write ${meant}`,
-    isMinor: word === `${meant}`,
+    isMinor: written.toLowerCase() === `${meant}`,
     fix: isBlock ? undefined : { span: node.span, replacement: `${meant}` },
   });
   return meant;
@@ -241,15 +230,6 @@ export function parseSwitch(parser: Parser, node: Node, what: string): TypedTemp
   return boolean && literalTemplate(boolean.value, boolean.span);
 }
 
-/** Builds a parser that accepts one of the given words. */
-export function parseChoice<T extends string>(...choices: readonly T[]) {
-  return (parser: Parser, node: Node, what: string): T | undefined => {
-    const chosen = node.kind === 'scalar' ? choices.find(choice => choice === node.value) : undefined;
-    if (chosen === undefined) parser.invalid(node, what, `one of ${choices.join(', ')}`);
-    return chosen;
-  };
-}
-
 /** Parses a non-negative integer, or an expression that yields one. */
 export function parseCount(parser: Parser, node: Node, what: string): TypedTemplate | undefined {
   return parseNumber(parser, node, what, { wanted: 'a whole number from 0 on', isValid: Number.isInteger });
@@ -308,8 +288,6 @@ export function parseMap(parser: Parser, node: Node, what: string, wanted: strin
 export function parseList(parser: Parser, node: Node, what: string, wanted: string): readonly Node[] {
   if (node.kind === 'list') return node.items;
   if (node.kind === 'scalar' && node.value === null) return [];
-  parser.error('invalid-value', node.span, `${what} must be ${wanted}, not ${describe(node)}`, {
-    hint: node.kind === 'map' ? 'begin each item with "- "' : undefined,
-  });
+  parser.invalid(node, what, wanted, node.kind === 'map' ? 'begin each item with "- "' : undefined);
   return [];
 }

@@ -2,7 +2,7 @@ import { EVERY_NAME } from '../../../core/template.ts';
 import { certainCorrection, didYouMean } from '../../hints/did-you-mean.ts';
 import { knownReplacement } from '../../hints/foreign-names.ts';
 import { methodsByName } from '../../runtime/vocabulary.ts';
-import { type AttributeNode, type IndexNode, type Node, pathOf } from '../../syntax/expressions/syntax.ts';
+import { type AttributeNode, type IndexNode, type Node, type Place, pathOf } from '../../syntax/expressions/syntax.ts';
 import {
   alternatives,
   anyList,
@@ -19,7 +19,6 @@ import {
   union,
 } from '../../types/types.ts';
 import { isCommonResultField, isSettledByDefined, maybeUndefinedField, maybeUndefinedName } from './maybe-undefined.ts';
-import type { Place } from './report.ts';
 import { propertyNames, propertyType, suggestNestedPath } from './type-rules.ts';
 import { literalText, strict, type View, type Walk } from './walk.ts';
 

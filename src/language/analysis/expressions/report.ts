@@ -3,17 +3,11 @@ import { type Diagnostic, type MissingPlugin, withDoubt } from '../../../core/di
 import type { Locate } from '../../../core/source.ts';
 import type { NameUse } from '../../../core/template.ts';
 import { spellingFix } from '../../hints/fixes.ts';
-import type { Word } from '../../syntax/expressions/syntax.ts';
+import type { Place, Word } from '../../syntax/expressions/syntax.ts';
 import { describe, type MaybeUndefined, type Type } from '../../types/types.ts';
 import type { CheckedExpression, LookupUse } from './checked.ts';
 import type { MaybeUndefinedMessage } from './maybe-undefined.ts';
 import { conversionHint, conversionOf } from './type-rules.ts';
-
-/** A range of offsets in the text of an expression. */
-export interface Place {
-  readonly start: number;
-  readonly end: number;
-}
 
 /** The diagnostic for an unknown word, with the known words that it may be a typo of. */
 export interface UnknownWord {

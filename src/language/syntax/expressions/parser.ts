@@ -1,5 +1,4 @@
-import type { Doubt } from '../../../core/diagnostic.ts';
-import type { Arguments, ArithmeticOperator, CompareOperator, NamedArgument, Node, Word } from './syntax.ts';
+import type { Arguments, ArithmeticOperator, CompareOperator, ListNode, NamedArgument, Node, Word } from './syntax.ts';
 import { ExpressionSyntaxError } from './syntax-error.ts';
 import type { Token } from './tokens.ts';
 
@@ -95,9 +94,9 @@ class Parser {
     return true;
   }
 
-  #problem(message: string, hint?: string, doubt?: Doubt): ExpressionSyntaxError {
+  #problem(message: string, hint?: string): ExpressionSyntaxError {
     const { start, end } = this.#token;
-    return new ExpressionSyntaxError(message, start, end, hint, doubt);
+    return new ExpressionSyntaxError(message, start, end, hint);
   }
 
   #close(text: string, opened: Token): void {
@@ -139,22 +138,17 @@ class Parser {
     });
   }
 
-  #or(): Node {
-    let left = this.#and();
-    while (this.#skipWord('or')) {
-      const right = this.#and();
-      left = { kind: 'logic', operator: 'or', left, right, start: left.start, end: right.end };
+  #logic(operator: 'and' | 'or', operand: () => Node): Node {
+    let left = operand();
+    while (this.#skipWord(operator)) {
+      const right = operand();
+      left = { kind: 'logic', operator, left, right, start: left.start, end: right.end };
     }
     return left;
   }
 
-  #and(): Node {
-    let left = this.#not();
-    while (this.#skipWord('and')) {
-      const right = this.#not();
-      left = { kind: 'logic', operator: 'and', left, right, start: left.start, end: right.end };
-    }
-    return left;
+  #or(): Node {
+    return this.#logic('or', () => this.#logic('and', () => this.#not()));
   }
 
   #not(): Node {
@@ -255,7 +249,7 @@ class Parser {
     }
     if (token.kind === 'string') return this.#strings();
     if (this.#isOperator('(')) return this.#parenthesis();
-    if (this.#isOperator('[')) return this.#list();
+    if (this.#isOperator('[')) return this.#list(']');
     if (this.#isOperator('{')) return this.#map();
     if (token.kind === 'end') throw this.#problem('a value is missing at the end of the expression');
     const hint = token.text === '=' ? 'write `==` to compare' : undefined;
@@ -275,44 +269,40 @@ class Parser {
     return { kind: 'literal', value, decimal: false, start, end: this.#lastEnd };
   }
 
-  /** Parses a parenthesized value or a tuple. A tuple is represented as a list. */
-  #parenthesis(): Node {
+  /** Parses the comma-separated items between the bracket at the current position and `closing`. */
+  #bracketed<T>(closing: string, item: () => T): T[] {
     const opened = this.#next();
-    const items: Node[] = [];
-    let commas = 0;
-    while (!this.#isOperator(')')) {
-      items.push(this.#expression());
+    const items: T[] = [];
+    while (!this.#isOperator(closing)) {
+      items.push(item());
       if (!this.#skip(',')) break;
-      commas += 1;
     }
-    this.#close(')', opened);
-    const [only] = items;
-    if (commas === 0 && only) return { ...only, start: opened.start, end: this.#lastEnd };
-    return { kind: 'list', items, start: opened.start, end: this.#lastEnd };
+    this.#close(closing, opened);
+    return items;
   }
 
-  #list(): Node {
-    const opened = this.#next();
-    const items: Node[] = [];
-    while (!this.#isOperator(']')) {
-      items.push(this.#expression());
-      if (!this.#skip(',')) break;
-    }
-    this.#close(']', opened);
-    return { kind: 'list', items, start: opened.start, end: this.#lastEnd };
+  /** Parses a parenthesized value or a tuple. A tuple is represented as a list. */
+  #parenthesis(): Node {
+    const list = this.#list(')');
+    const [only, second] = list.items;
+    const endsWithComma = this.#isOperator(',', -2);
+    return only && !second && !endsWithComma ? { ...only, start: list.start, end: list.end } : list;
+  }
+
+  #list(closing: string): ListNode {
+    const { start } = this.#token;
+    const items = this.#bracketed(closing, () => this.#expression());
+    return { kind: 'list', items, start, end: this.#lastEnd };
   }
 
   #map(): Node {
-    const opened = this.#next();
-    const entries: [Node, Node][] = [];
-    while (!this.#isOperator('}')) {
+    const { start } = this.#token;
+    const entries = this.#bracketed('}', (): [Node, Node] => {
       const key = this.#expression();
       if (!this.#skip(':')) throw this.#problem('a `:` is missing between a key and its value');
-      entries.push([key, this.#expression()]);
-      if (!this.#skip(',')) break;
-    }
-    this.#close('}', opened);
-    return { kind: 'map', entries, start: opened.start, end: this.#lastEnd };
+      return [key, this.#expression()];
+    });
+    return { kind: 'map', entries, start, end: this.#lastEnd };
   }
 
   #postfix(of: Node): Node {
@@ -362,11 +352,10 @@ class Parser {
   }
 
   #arguments(): Arguments {
-    const opened = this.#next();
     const positional: Node[] = [];
     const named: NamedArgument[] = [];
     const spread: { spread?: Node; spreadNamed?: Node } = {};
-    while (!this.#isOperator(')')) {
+    this.#bracketed(')', () => {
       const token = this.#token;
       if (this.#skip('*')) spread.spread = this.#expression();
       else if (this.#skip('**')) spread.spreadNamed = this.#expression();
@@ -378,9 +367,7 @@ class Parser {
         if (named.length > 0) throw this.#problem('an argument without a name stands after one with a name');
         positional.push(this.#expression());
       }
-      if (!this.#skip(',')) break;
-    }
-    this.#close(')', opened);
+    });
     return { positional, named, ...spread };
   }
 

@@ -1,13 +1,13 @@
 import { memoizeByObject } from '../../../core/cache/memoize.ts';
 
-interface Base {
-  /** Offsets in the text that holds the expression; `end` is exclusive. */
+/** A range of offsets in the text that holds an expression; `end` is exclusive. */
+export interface Place {
   readonly start: number;
   readonly end: number;
 }
 
 /** An identifier in an expression with its position, such as the name of a filter, attribute or argument. */
-export interface Word extends Base {
+export interface Word extends Place {
   readonly text: string;
 }
 
@@ -28,7 +28,7 @@ export interface Arguments {
 export type ArithmeticOperator = '+' | '-' | '*' | '/' | '//' | '%' | '**';
 export type CompareOperator = '==' | '!=' | '<' | '<=' | '>' | '>=' | 'in' | 'not in';
 
-type LiteralNode = Base & {
+type LiteralNode = Place & {
   readonly kind: 'literal';
   readonly value: null | boolean | number | string;
   /** True if the number is written with a decimal point or an exponent, such as `2.0`. */
@@ -36,12 +36,12 @@ type LiteralNode = Base & {
   /** The digits of an integer that `value` cannot hold exactly. */
   readonly digits?: string;
 };
-type NameNode = Base & { readonly kind: 'name'; readonly name: string };
-type ListNode = Base & { readonly kind: 'list'; readonly items: readonly Node[] };
-export type MapNode = Base & { readonly kind: 'map'; readonly entries: readonly (readonly [Node, Node])[] };
-export type AttributeNode = Base & { readonly kind: 'attribute'; readonly of: Node; readonly name: Word };
-export type IndexNode = Base & { readonly kind: 'index'; readonly of: Node; readonly index: Node };
-type SliceNode = Base & {
+type NameNode = Place & { readonly kind: 'name'; readonly name: string };
+export type ListNode = Place & { readonly kind: 'list'; readonly items: readonly Node[] };
+export type MapNode = Place & { readonly kind: 'map'; readonly entries: readonly (readonly [Node, Node])[] };
+export type AttributeNode = Place & { readonly kind: 'attribute'; readonly of: Node; readonly name: Word };
+export type IndexNode = Place & { readonly kind: 'index'; readonly of: Node; readonly index: Node };
+type SliceNode = Place & {
   readonly kind: 'slice';
   readonly of: Node;
   readonly from: Node | undefined;
@@ -49,50 +49,50 @@ type SliceNode = Base & {
   readonly step: Node | undefined;
 };
 /** A function call, such as `range(3)`. */
-export type CallNode = Base & { readonly kind: 'call'; readonly name: Word; readonly args: Arguments };
+export type CallNode = Place & { readonly kind: 'call'; readonly name: Word; readonly args: Arguments };
 /** A method call, such as `text.split(',')`. */
-export type MethodNode = Base & {
+export type MethodNode = Place & {
   readonly kind: 'method';
   readonly of: Node;
   readonly name: Word;
   readonly args: Arguments;
 };
-export type FilterNode = Base & {
+export type FilterNode = Place & {
   readonly kind: 'filter';
   readonly of: Node;
   readonly name: Word;
   readonly args: Arguments;
 };
-export type TestNode = Base & {
+export type TestNode = Place & {
   readonly kind: 'test';
   readonly of: Node;
   readonly name: Word;
   readonly args: Arguments;
   readonly negated: boolean;
 };
-type SignNode = Base & { readonly kind: 'sign'; readonly operator: '-' | '+'; readonly of: Node };
-type NotNode = Base & { readonly kind: 'not'; readonly of: Node };
-export type LogicNode = Base & {
+type SignNode = Place & { readonly kind: 'sign'; readonly operator: '-' | '+'; readonly of: Node };
+type NotNode = Place & { readonly kind: 'not'; readonly of: Node };
+export type LogicNode = Place & {
   readonly kind: 'logic';
   readonly operator: 'and' | 'or';
   readonly left: Node;
   readonly right: Node;
 };
-type ArithmeticNode = Base & {
+type ArithmeticNode = Place & {
   readonly kind: 'arithmetic';
   readonly operator: ArithmeticOperator;
   readonly left: Node;
   readonly right: Node;
 };
 /** A string concatenation, such as `a ~ b ~ c`. */
-type JoinNode = Base & { readonly kind: 'join'; readonly items: readonly Node[] };
+type JoinNode = Place & { readonly kind: 'join'; readonly items: readonly Node[] };
 /** A comparison chain such as `1 < a <= 3`, in which each operand is compared with the previous one. */
-export type CompareNode = Base & {
+export type CompareNode = Place & {
   readonly kind: 'compare';
   readonly first: Node;
   readonly rest: readonly { readonly operator: CompareOperator; readonly operand: Node }[];
 };
-export type TernaryNode = Base & {
+export type TernaryNode = Place & {
   readonly kind: 'ternary';
   readonly condition: Node;
   readonly value: Node;

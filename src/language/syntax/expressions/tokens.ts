@@ -1,10 +1,5 @@
+import type { Place } from './syntax.ts';
 import { ExpressionSyntaxError } from './syntax-error.ts';
-
-interface Place {
-  /** Offsets in the text that holds the expression; `end` is exclusive. */
-  readonly start: number;
-  readonly end: number;
-}
 
 export type Token = Place &
   (
@@ -162,34 +157,24 @@ function integerToken(digits: string, start: number, text: string): Token {
   return { kind: 'number', text: digits, value, whole: true, start, end };
 }
 
-const controls: Readonly<Record<string, string>> = {
-  n: '\n',
-  t: '\t',
-  r: '\r',
-  a: '\x07',
-  b: '\b',
-  f: '\f',
-  v: '\v',
-  '\\': '\\',
-  "'": "'",
-  '"': '"',
-  '\n': '',
-};
+const ESCAPE = /\\(?:U([\da-fA-F]{8})|u([\da-fA-F]{4})|x([\da-fA-F]{2})|([\\'"abfnrtv]))/g;
+const ESCAPED: Readonly<Record<string, string>> = { a: '\x07', b: '\b', f: '\f', n: '\n', r: '\r', t: '\t', v: '\v' };
 
 /**
  * Decodes Python's escapes except octal ones: `\1` is kept because playbooks use it as a regex backreference. `\d` is
  * kept as in Python.
  */
+export function decodeEscapes(text: string): string {
+  return text.replace(ESCAPE, (written, long, short, byte, letter) => {
+    if (letter !== undefined) return ESCAPED[letter] ?? letter;
+    const code = Number.parseInt(long ?? short ?? byte, 16);
+    return code <= 0x10_ff_ff ? String.fromCodePoint(code) : written;
+  });
+}
+
+/** Decodes the text between the quotes of a string literal, in which a backslash can also continue the line. */
 export function unquoted(body: string): string {
-  return body.replace(
-    /\\(?:x([0-9a-fA-F]{2})|u([0-9a-fA-F]{4})|U([0-9a-fA-F]{8})|([\s\S]))/g,
-    (all: string, x?: string, u?: string, long?: string, character?: string) => {
-      const hex = x ?? u ?? long;
-      if (hex === undefined) return controls[character ?? ''] ?? all;
-      const point = Number.parseInt(hex, 16);
-      return point <= 0x10ffff ? String.fromCodePoint(point) : all;
-    },
-  );
+  return decodeEscapes(body.replace(/\\[\s\S]/g, pair => (pair === '\\\n' ? '' : pair)));
 }
 
 /**

@@ -43,15 +43,6 @@ function parts(tokens: readonly Token[]): readonly (readonly Token[])[] {
   return found;
 }
 
-/** Parses one expression, or several comma-separated expressions as a list. */
-export function parseValue(tokens: readonly Token[]): Node {
-  const all = parts(tokens);
-  const comma = next(tokens, 0, token => isOperator(token, ','));
-  if (comma >= tokens.length - 1) return parseExpression(tokens);
-  const items = all.map(parseExpression);
-  return { kind: 'list', items, start: tokens[0]?.start ?? 0, end: tokens.at(-1)?.start ?? 0 };
-}
-
 export function problemAt(tokens: readonly Token[], at: number, message: string, hint?: string): ExpressionSyntaxError {
   const token = tokens[at] ?? tokens.at(-1);
   return new ExpressionSyntaxError(message, token?.start ?? 0, token?.end ?? 0, hint);
@@ -100,7 +91,7 @@ export function parseForArguments(tokens: readonly Token[]): {
   const filter = condition < last ? parseExpression(part(tokens, condition + 1, last)) : undefined;
   return {
     targets: targets(part(tokens, 0, into), 'the name of the item'),
-    over: parseValue(part(tokens, into + 1, condition)),
+    over: parseExpression(part(tokens, into + 1, condition)),
     filter,
     recursive,
   };
@@ -122,7 +113,7 @@ export function parseSetArguments(tokens: readonly Token[]): SetArguments {
     if (tokens.length > 2 && !isOperator(tokens[1], '|')) throw problemAt(tokens, 1, '`=` is missing');
     return { kind: 'block', target, filtered: parseFilterArguments(part(tokens, 1, tokens.length - 1), true) };
   }
-  const value = parseValue(part(tokens, equals + 1, tokens.length - 1));
+  const value = parseExpression(part(tokens, equals + 1, tokens.length - 1));
   if (isOperator(tokens[1], '.') && equals === 3) {
     return {
       kind: 'member',

@@ -11,7 +11,6 @@ import {
   parseIncludeArguments,
   parseMacroArguments,
   parseSetArguments,
-  parseValue,
   parseWithArguments,
   problemAt,
   wordAt,
@@ -136,7 +135,7 @@ class Reader {
         return { kind: 'with', bindings, body: this.#body(['endwith'], segment).body };
       }
       case 'do':
-        return { kind: 'do', value: parseValue(tokens) };
+        return { kind: 'do', value: parseExpression(tokens) };
       case 'break':
       case 'continue':
         if (this.#loops === 0) throw problemAt(segmentTokens(segment), 0, `\`${word}\` stands in no loop`);
