@@ -22,6 +22,11 @@ export interface Scope {
   readonly derived?: DerivationListener | undefined;
 }
 
+/** Returns a scope that resolves names with `get`, and keeps the machine, the listener and the names of `outer`. */
+export function scopeWithin(outer: Scope, get: Scope['get']): Scope {
+  return { get, machine: outer.machine, derived: outer.derived, names: () => outer.names?.() ?? [] };
+}
+
 export type DerivationListener = (from: Value, to: Value) => void;
 
 /**

@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import type { Io } from '../io/io.ts';
 import type { ReadOptions } from '../language/analysis/analyze-playbook.ts';
-import type { VarsFolders } from '../language/inventory/vars-beside.ts';
+import type { VarsFolders } from '../language/syntax/files.ts';
 import { projectPlugins } from '../language/syntax/project-plugins.ts';
 import { withAnsibleModules } from '../project/ansible/modules.ts';
 import { varsFolders } from '../project/inventory/vars-folders.ts';

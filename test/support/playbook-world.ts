@@ -4,7 +4,7 @@ import { control, type Module, observe } from '../../src/core/module.ts';
 import { Type } from '../../src/core/schema.ts';
 import type { Validate, Validators } from '../../src/core/validate.ts';
 import type { Json } from '../../src/core/value.ts';
-import type { VarsFolders } from '../../src/language/inventory/vars-beside.ts';
+import type { VarsFolders } from '../../src/language/syntax/files.ts';
 import { checker } from '../../src/sdk/custom/params.ts';
 
 const closed = { additionalProperties: false };

@@ -118,7 +118,7 @@ export function analyzePlay(
   const handlerFacts = factsSetBy([...roleHandlers.flatMap(({ steps }) => steps), ...ownHandlers]);
   const { declaresParams: isStrict, declaredParams, used } = state;
   for (const { name } of params) declaredParams.add(name);
-  const start = { results: noResults, registers: new Map(), used, isOpen: false, isStrict, declaredParams, extraVars };
+  const start = { used, isStrict, declaredParams, extraVars };
   const vars = new Map([...(values.vars ?? []), ...imported.vars]);
   // The play's own keywords are evaluated before the run, so they cannot use host variables.
   const names = new Names(analysis, { ...start, outer: [{ level: 'play', names: vars }, inputs] });

@@ -7,9 +7,16 @@ import type { Source, Span } from '../../core/source.ts';
 import { EVERY_NAME } from '../../core/template.ts';
 import type { Validators } from '../../core/validate.ts';
 import type { Value } from '../../core/value.ts';
-import { type VarsFolders, varsBeside } from '../inventory/vars-beside.ts';
+import { varsBeside } from '../inventory/vars-beside.ts';
 import { type Located, startOf } from '../syntax/document.ts';
-import { FileLoader, type FileSource, type Files, includedPath, isTasksFile } from '../syntax/files.ts';
+import {
+  FileLoader,
+  type FileSource,
+  type Files,
+  includedPath,
+  isTasksFile,
+  type VarsFolders,
+} from '../syntax/files.ts';
 import { Findings } from '../syntax/findings.ts';
 import { type ParsedTree, playbookIn } from '../syntax/parsed-files.ts';
 import type { PlaybookImport, PlaybookItem } from '../syntax/tree.ts';

@@ -28,7 +28,6 @@ import type { Analysis } from './analysis.ts';
 import type { CheckedPlay, Inherited } from './checked-play.ts';
 import type { Handlers } from './handlers.ts';
 import { Names } from './names/names.ts';
-import { noResults } from './names/task-results.ts';
 import { analyzeAtRunTime } from './when-reached.ts';
 
 /** The context of a step: the visible names, the inherited settings and the enclosing files. */
@@ -168,7 +167,7 @@ export function withLoop<T>(
   if (indexVariable !== undefined) variables.set(indexVariable, integerType).set('ansible_index_var', stringType);
   if (extended?.value) variables.set('ansible_loop', anyMap);
   const enter = () => {
-    const extension = extended_allitems?.value === false ? withoutItems : withItems;
+    const extension: Loop['extended'] = extended_allitems?.value === false ? 'without-items' : 'all';
     const checked = withoutUndefined({
       list: { ...loop, render: (scope: Scope) => withTextRead(loop.render(scope)) },
       variable,
@@ -204,8 +203,6 @@ function withTextRead(value: Value): Value {
   return read !== undefined && isList(read) ? read : value;
 }
 
-const [withItems, withoutItems] = ['all', 'without-items'] as const;
-
 /** Defers reading steps until the run reaches them. Any variable may be defined by then. */
 export function lateSteps(
   context: Context,
@@ -220,15 +217,8 @@ export function lateSteps(
     name,
     read: value =>
       analyzeAtRunTime(context.analysis, analysis => {
-        const start = {
-          outer: [],
-          results: noResults,
-          registers: new Map(),
-          used: new Set<string>(),
-          isOpen: true,
-          isStrict: context.names.isStrict,
-        };
-        return read({ ...context, analysis, names: new Names(analysis, start) }, value);
+        const names = new Names(analysis, { isOpen: true, isStrict: context.names.isStrict });
+        return read({ ...context, analysis, names }, value);
       }),
   };
 }

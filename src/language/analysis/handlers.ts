@@ -1,8 +1,8 @@
 import { Failure } from '../../core/failure.ts';
+import { unlessFailure } from '../../core/limits/or-nothing.ts';
 import type { LateNotification } from '../../core/plan.ts';
 import type { Span } from '../../core/source.ts';
 import { literalText, type Scope } from '../../core/template.ts';
-import type { Value } from '../../core/value.ts';
 import { didYouMean } from '../hints/did-you-mean.ts';
 import type { Located } from '../syntax/document.ts';
 import { type Files, includedTasksPaths } from '../syntax/files.ts';
@@ -32,6 +32,10 @@ export interface HandlerList {
 
 /** Maps handler names and `listen` topics to handler IDs. */
 interface HandlerIndex {
+  /** The IDs in the order in which the handlers run. */
+  readonly order: readonly string[];
+  /** Handlers with expressions in their names. */
+  readonly late: readonly LateHandler[];
   readonly named: Map<string, string>;
   readonly listening: ReadonlyMap<string, readonly string[]>;
   /** The handlers of each included role, keyed by the role's folder. */
@@ -43,27 +47,10 @@ interface HandlerIndex {
   readonly waiting: Set<string>;
   /** The results that the handlers register. */
   readonly registers: ReadonlyMap<string, Span>;
-}
-
-const noHandlers = (): HandlerIndex => ({
-  named: new Map(),
-  listening: new Map(),
-  included: new Map(),
-  waiting: new Set(),
-  registers: new Map(),
-});
-
-interface HandlersOptions {
-  /** The IDs in the order in which the handlers run. */
-  readonly order?: readonly string[];
-  /** True for a tasks file that is analyzed by itself: its handlers are in the playbooks that include it. */
-  readonly isOpen?: boolean;
-  /** Handlers that can no longer be notified: the one that is being analyzed, and those above it. */
-  readonly past?: ReadonlySet<string>;
   /** Collects the IDs of the handlers that are notified. */
-  readonly notified?: Set<string>;
-  /** Handlers with expressions in their names. */
-  readonly late?: readonly LateHandler[];
+  readonly notified: Set<string>;
+  /** True for a tasks file that is analyzed by itself: its handlers are in the playbooks that include it. */
+  readonly isOpen: boolean;
 }
 
 interface LateHandler {
@@ -76,19 +63,6 @@ type Notified = NonNullable<Values<typeof taskKeywords>['notify']>;
 
 const missing = (name: string): string => `no handler of the play is called \`${name}\`, or listens to it`;
 
-/**
- * Renders a handler's name for a host. Returns undefined if the host lacks a variable, since the handler is then meant
- * for another host.
- */
-function nameIn(name: TypedTemplate, scope: Scope): Value | undefined {
-  try {
-    return name.render(scope);
-  } catch (error) {
-    if (error instanceof Failure) return undefined;
-    throw error;
-  }
-}
-
 function withoutWaiting(ids: readonly string[], waiting: ReadonlySet<string>): readonly string[] {
   const ready = ids.filter(id => !waiting.has(id));
   return ready.length > 0 ? ready : ids;
@@ -97,33 +71,18 @@ function withoutWaiting(ids: readonly string[], waiting: ReadonlySet<string>): r
 /** The handlers of a play, by the names and topics with which tasks notify them. */
 export class Handlers {
   readonly #index: HandlerIndex;
-  readonly #order: readonly string[];
-  readonly #isOpen: boolean;
+  /** Handlers that can no longer be notified: the one that is being analyzed, and those above it. */
   readonly #past: ReadonlySet<string>;
-  readonly #notified: Set<string>;
-  readonly #late: readonly LateHandler[];
 
-  constructor(options: HandlersOptions = {}, index = noHandlers()) {
-    const { order = [], isOpen = false, past = new Set<string>(), notified = new Set<string>(), late = [] } = options;
+  constructor(index: HandlerIndex, past: ReadonlySet<string> = new Set()) {
     this.#index = index;
-    this.#order = order;
-    this.#isOpen = isOpen;
     this.#past = past;
-    this.#notified = notified;
-    this.#late = late;
   }
 
   /** Returns the handlers as seen from inside handler `id`, where it is too late to notify earlier ones. */
   below(id: string): Handlers {
-    const past = new Set(this.#order.slice(0, this.#order.indexOf(id) + 1));
-    const options = {
-      order: this.#order,
-      isOpen: this.#isOpen,
-      past,
-      notified: this.#notified,
-      late: this.#late,
-    };
-    return new Handlers(options, this.#index);
+    const { order } = this.#index;
+    return new Handlers(this.#index, new Set(order.slice(0, order.indexOf(id) + 1)));
   }
 
   /**
@@ -140,7 +99,7 @@ export class Handlers {
   #idsFor(topic: string, { named, listening, waiting } = this.#index): readonly string[] | undefined {
     const ids = new Set([...(listening.get(topic) ?? []), named.get(topic)]);
     const found = withoutWaiting(
-      this.#order.filter(id => ids.has(id)),
+      this.#index.order.filter(id => ids.has(id)),
       waiting,
     );
     return found.length > 0 ? found : undefined;
@@ -156,7 +115,7 @@ export class Handlers {
   }
 
   isNotified(id: string): boolean {
-    return this.#notified.has(id);
+    return this.#index.notified.has(id);
   }
 
   /** Returns the IDs of the handlers that a `notify` names. */
@@ -164,17 +123,17 @@ export class Handlers {
     return names.flatMap(({ value: name, span }) => {
       const ids = this.#idsFor(name);
       if (!ids) {
-        if (this.#isOpen || this.#late.length > 0 || findings.lacksNames) return [];
+        if (this.#index.isOpen || this.#index.late.length > 0 || findings.lacksNames) return [];
         const doubt = findings.needsHandlers ? findings.doubtOfTask : undefined;
-        const report = findings.needsHandlers ? findings.error : findings.warning;
-        report.call(findings, 'unknown-handler', span, missing(name), { hint: this.#hintFor(name), doubt });
+        const severity = findings.needsHandlers ? 'error' : 'warning';
+        findings[severity]('unknown-handler', span, missing(name), { hint: this.#hintFor(name), doubt });
         return [];
       }
       if (ids.every(id => this.#past.has(id))) {
         const message = `\`${name}\` is above this handler, so it runs only when the handlers run again`;
         findings.warning('unknown-handler', span, message, { hint: 'put it below this one', isMinor: true });
       }
-      for (const id of ids) this.#notified.add(id);
+      for (const id of ids) this.#index.notified.add(id);
       return ids;
     });
   }
@@ -184,23 +143,24 @@ export class Handlers {
    * expression.
    */
   late({ needsHandlers }: Analysis, { names, late }: Notified): readonly LateNotification[] {
-    const unknown = names.filter(({ value }) => this.#late.length > 0 && !this.#idsFor(value));
+    const unknown = names.filter(({ value }) => this.#index.late.length > 0 && !this.#idsFor(value));
     const templates = [...late, ...unknown.map(({ value, span }) => literalTemplate(value, span))];
     // A computed name may match any handler.
-    if (templates.length > 0) for (const id of this.#order) this.#notified.add(id);
+    if (templates.length > 0) for (const id of this.#index.order) this.#index.notified.add(id);
     // Snapshot the name index, because including further roles changes it.
     const { named, waiting } = this.#index;
     const here = { ...this.#index, named: new Map(named), waiting: new Set(waiting) };
     const idsOf = (name: string, scope: Scope): readonly string[] => {
       const ids = this.#find(name, scope, here);
-      if (ids.length > 0 || this.#isOpen || !needsHandlers) return ids;
+      if (ids.length > 0 || this.#index.isOpen || !needsHandlers) return ids;
       throw new Failure('unknown-handler', missing(name), { note: this.#hintFor(name) });
     };
     return templates.map(template => ({ names: template, idsOf }));
   }
 
   #find(name: string, scope: Scope, here: HandlerIndex): readonly string[] {
-    const late = this.#late.filter(handler => nameIn(handler.name, scope) === name).map(({ id }) => id);
+    // If the host lacks a variable in a handler's name, that handler is meant for another host.
+    const late = here.late.filter(one => unlessFailure(() => one.name.render(scope)) === name).map(({ id }) => id);
     return withoutWaiting(
       [...(this.#idsFor(name, here) ?? []), ...withoutWaiting(late, here.waiting).slice(-1)],
       here.waiting,
@@ -258,7 +218,7 @@ function withValuesOf<S extends StepSyntax>(
  * Combines several handler lists in execution order. As in Ansible, a name resolves to its first match in the last list
  * that contains it, and a topic resolves to all handlers that listen to it.
  */
-export function handlersOf(lists: readonly HandlerList[]): Handlers {
+export function handlersOf(lists: readonly HandlerList[], { isOpen = false } = {}): Handlers {
   const named = new Map<string, string>();
   const listening = new Map<string, string[]>();
   const included = new Map<string, { names: Map<string, string>; ids: readonly string[] }>();
@@ -287,5 +247,5 @@ export function handlersOf(lists: readonly HandlerList[]): Handlers {
     included.set(dir, { names: inList, ids });
     for (const id of ids) waiting.add(id);
   }
-  return new Handlers({ order, late }, { named, listening, included, waiting, registers });
+  return new Handlers({ order, late, named, listening, included, waiting, registers, notified: new Set(), isOpen });
 }

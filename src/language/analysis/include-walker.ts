@@ -1,5 +1,5 @@
 import { posix } from 'node:path';
-import { Failure } from '../../core/failure.ts';
+import { unlessFailure } from '../../core/limits/or-nothing.ts';
 import { type Span, sourceText } from '../../core/source.ts';
 import { literalText } from '../../core/template.ts';
 import { type Files, includedPath, includedTasksPaths } from '../syntax/files.ts';
@@ -128,13 +128,8 @@ export class IncludeWalker {
 
   /** Renders the name of a file. Returns undefined if it depends on more than the inputs. */
   #nameFromInputs(file: TypedTemplate, { values }: Inputs): string | undefined {
-    try {
-      const name = file.render({ get: input => values[input], machine: this.#files.machine });
-      return typeof name === 'string' ? name : undefined;
-    } catch (error) {
-      if (error instanceof Failure) return undefined;
-      throw error;
-    }
+    const name = unlessFailure(() => file.render({ get: input => values[input], machine: this.#files.machine }));
+    return typeof name === 'string' ? name : undefined;
   }
 
   #possibleFiles({ span }: TypedTemplate, position: Position): void {

@@ -16,7 +16,6 @@ import { anything, describe as describeType, fits, nullType, union } from '../ty
 import type { Analysis } from './analysis.ts';
 import type { Param } from './checked-play.ts';
 import { Names } from './names/names.ts';
-import { noResults } from './names/task-results.ts';
 
 /** The time limit for matching a pattern, far more than any non-pathological pattern needs. */
 const PATTERN_MS = 1000;
@@ -74,7 +73,7 @@ function readParam(
       );
   } else {
     const outer = [{ level: 'params' as const, names: new Map(earlier.map(p => [p.name, p.type])) }];
-    const names = new Names(analysis, { outer, results: noResults, registers: new Map(), used, isOpen: false });
+    const names = new Names(analysis, { outer, used });
     analysis.isInShownDefault = !secret;
     const found = names.check(template);
     analysis.isInShownDefault = false;

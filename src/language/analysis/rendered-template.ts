@@ -10,7 +10,7 @@ import { entry, type MapNode, type Node } from '../syntax/document.ts';
 import { type Markers, markerNames } from '../syntax/expressions/statements/markers.ts';
 import { bindMachine, mayLookUp } from '../syntax/parse-values.ts';
 import { createTemplate, type TypedTemplate } from '../templates/typed-template.ts';
-import { alternatives, stringType, type Type } from '../types/types.ts';
+import { stringType, stringValuesOf, type Type } from '../types/types.ts';
 import type { Analysis } from './analysis.ts';
 import { anyNames, runToCheck } from './expressions/checked.ts';
 import { foldersBeside, pathsOf } from './local-files.ts';
@@ -136,12 +136,10 @@ function checkedAlone(analysis: Analysis, template: TypedTemplate | undefined): 
   return template;
 }
 
-/** Returns the possible string values of a type, or undefined if they are unknown. */
+/** Returns the file names that a type allows, or undefined if they are unknown or too many. */
 export function namesIn(type: Type): readonly string[] | undefined {
-  const found = alternatives(type).map(t => (t.kind === 'string' ? t.values : undefined));
-  if (found.length === 0 || found.includes(undefined)) return undefined;
-  const values = found.flatMap(texts => texts ?? []);
-  return values.length <= most ? values : undefined;
+  const values = stringValuesOf(type);
+  return values && values.length <= most ? values : undefined;
 }
 
 /** Warns and returns true if one of the files is missing, and its task may never run or may fail. */

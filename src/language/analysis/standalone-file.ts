@@ -10,11 +10,10 @@ import { analyzeHandlers } from './analyze-handlers.ts';
 import { type AnalysisResult, type ReadOptions, startAnalysis } from './analyze-playbook.ts';
 import { analyzeSteps } from './analyze-steps.ts';
 import { outermostContext } from './context.ts';
-import { Handlers, withImportedHandlers } from './handlers.ts';
+import { handlersOf, withImportedHandlers } from './handlers.ts';
 import { collectRegisters, IncludeWalker, type Visitor } from './include-walker.ts';
 import { type Awaitable, whenReady } from './modules/awaitable.ts';
 import { Names } from './names/names.ts';
-import { noResults } from './names/task-results.ts';
 
 /** The kind of a file that is not a playbook, by its content and its place in a role. */
 export type StandaloneKind = 'tasks' | 'handlers' | 'vars' | 'meta';
@@ -39,12 +38,8 @@ const hasPlays = (node: ListNode): boolean => node.items.some(item => item.kind 
  */
 function projectOf(path: string): string {
   const folder = posix.dirname(path);
-  return (
-    /^(?:(.*)\/)?(?:tasks|handlers)(?:\/.*)?$/
-      .exec(folder)
-      ?.slice(1)
-      .map(project => project ?? '.')[0] ?? folder
-  );
+  const match = /^(?:(.*)\/)?(?:tasks|handlers)(?:\/.*)?$/.exec(folder);
+  return match ? (match[1] ?? '.') : folder;
 }
 
 /** Returns the folders to search for the roles that a file uses, starting beside the role that contains the file. */
@@ -73,11 +68,11 @@ export function analyzeStandaloneFile(
   const analyze = (analysis: Analysis): AnalysisResult<never> => {
     const registers = new Map<string, Span>();
     collect({ step: collectRegisters(registers) });
-    const names = new Names(analysis, { outer: [], results: noResults, registers, used: new Set(), isOpen: true });
+    const names = new Names(analysis, { registers, isOpen: true });
     // Pretend that the file was included from the folder above `tasks/`, so that `templates/` and `files/` are found
     // there.
     const entered = [...new Set([posix.join(projectOf(path), posix.basename(path)), path])];
-    const handlers = new Handlers({ isOpen: true });
+    const handlers = handlersOf([], { isOpen: true });
     const context = outermostContext({ analysis, analyzeSteps, names, handlers, path: entered, roots });
     const treeOf = <T>(file: ParsedTree<T> | undefined): T | undefined => {
       analysis.report(...(file?.diagnostics ?? []));

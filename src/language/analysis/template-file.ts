@@ -1,7 +1,7 @@
 import type { Diagnostic, Outcome } from '../../core/diagnostic.ts';
 import { Failure } from '../../core/failure.ts';
 import type { Source } from '../../core/source.ts';
-import type { Scope } from '../../core/template.ts';
+import { type Scope, scopeWithin } from '../../core/template.ts';
 import { Unknown } from '../../core/value.ts';
 import { templateNames } from '../runtime/template-names.ts';
 import { markerNames } from '../syntax/expressions/statements/markers.ts';
@@ -93,15 +93,11 @@ function asFile(template: TypedTemplate, source: Source, { name: path = source.n
       ? (dest?.render(scope) ?? '')
       : templateNames[name]?.(source.name, scope.machine);
   };
-  const around = (scope: Scope): Scope => ({
-    machine: scope.machine,
-    derived: scope.derived,
-    names: () => scope.names?.() ?? [],
-    get: name => {
+  const around = (scope: Scope): Scope =>
+    scopeWithin(scope, name => {
       const value = scope.get(name);
       return value === undefined && isOwnName(name) ? ownValue(name, scope) : value;
-    },
-  });
+    });
   return createTemplate({
     span: template.span,
     render: scope => {

@@ -1,9 +1,11 @@
 import { posix } from 'node:path';
+import { getOrInsert } from '../../core/cache/memoize.ts';
 import { Failure } from '../../core/failure.ts';
+import { unlessFailure } from '../../core/limits/or-nothing.ts';
 import { OutOfTime, withinTime } from '../../core/limits/time-limit.ts';
 import type { LateVarsFile } from '../../core/plan.ts';
 import { sourceText } from '../../core/source.ts';
-import { mergedTemplate, type NameUse, type Scope } from '../../core/template.ts';
+import { mergedTemplate, type NameUse } from '../../core/template.ts';
 import { type Json, unknownIn } from '../../core/value.ts';
 import { warnOfBooleanWords } from '../inventory/vars-file.ts';
 import type { Node } from '../syntax/document.ts';
@@ -109,22 +111,11 @@ function lateFile(analysis: Analysis, item: Node, from: string, replaced: Readon
     return new Map(path === undefined ? [] : [...varsOfFile(own, path)].filter(([name]) => !replaced.has(name)));
   };
   return scope => {
-    const names = namesNow(templates, scope);
-    if (!names) return new Map();
-    const vars = known.get(names.join('\n')) ?? analyzeAtRunTime(analysis, own => read(own, names));
-    known.set(names.join('\n'), vars);
-    return vars;
+    const values = unlessFailure(() => templates.map(template => template.render(scope)));
+    if (!values || unknownIn(values)) return new Map();
+    const names = values.map(String);
+    return getOrInsert(known, names.join('\n'), () => analyzeAtRunTime(analysis, own => read(own, names)));
   };
-}
-
-function namesNow(templates: readonly TypedTemplate[], scope: Scope): readonly string[] | undefined {
-  try {
-    const names = templates.map(template => template.render(scope));
-    return unknownIn(names) ? undefined : names.map(String);
-  } catch (error) {
-    if (error instanceof Failure) return undefined;
-    throw error;
-  }
 }
 
 function varsOfFile(analysis: Analysis, path: string): Vars {

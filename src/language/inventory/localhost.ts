@@ -1,6 +1,6 @@
 import { posix } from 'node:path';
-import { Failure } from '../../core/failure.ts';
 import type { Inventory, InventoryHost } from '../../core/inventory.ts';
+import { unlessFailure } from '../../core/limits/or-nothing.ts';
 import type { ReadFile } from '../syntax/files.ts';
 import type { ParsedInventory } from './parsed-inventory.ts';
 
@@ -14,12 +14,9 @@ function varsOf(
   name: string,
   { hostWithAdditions, varsOfGroup }: Inventory,
 ): Pick<InventoryHost, 'vars' | 'templates'> {
-  try {
-    return hostWithAdditions?.(name, { vars: {}, groups: ['all'], parentsOf: () => [] }) ?? { vars: {} };
-  } catch (error) {
-    if (error instanceof Failure) return varsOfGroup?.('all') ?? { vars: {} };
-    throw error;
-  }
+  if (!hostWithAdditions) return { vars: {} };
+  const host = unlessFailure(() => hostWithAdditions(name, { vars: {}, groups: ['all'], parentsOf: () => [] }));
+  return host ?? varsOfGroup?.('all') ?? { vars: {} };
 }
 
 function hereAs(name: string, inventory: Inventory): InventoryHost {

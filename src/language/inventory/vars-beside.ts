@@ -1,22 +1,10 @@
 import { posix } from 'node:path';
 import type { Level } from '../../core/precedence.ts';
-import type { ReadFile } from '../syntax/files.ts';
+import type { DirectoryEntry, VarsFolders } from '../syntax/files.ts';
 import type { Findings } from '../syntax/findings.ts';
 import { checkAnsibleName } from './ansible-names.ts';
 import type { GivenVars } from './merge-vars.ts';
 import { readVarsFile } from './vars-file.ts';
-
-/** The file system access needed to read `group_vars` and `host_vars`. */
-export interface VarsFolders {
-  readonly readFile: ReadFile;
-  /** Lists a folder's entries, including hidden files. Returns undefined if the folder does not exist. */
-  readonly list: (path: string) => readonly DirectoryEntry[] | undefined;
-}
-
-export interface DirectoryEntry {
-  readonly name: string;
-  readonly isFolder: boolean;
-}
 
 const besides = {
   inventory: { all: 'all-beside-inventory', groups: 'groups-beside-inventory', hosts: 'hosts-beside-inventory' },

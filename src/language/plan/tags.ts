@@ -59,10 +59,6 @@ function isSelected(tags: readonly string[], { tags: wanted, skip }: Selection):
   return wanted.length === 0 || tags.includes('always') || wanted.some(has);
 }
 
-function* tagsIn(steps: readonly Step[]): Generator<string> {
-  for (const step of stepsOf(steps)) yield* step.tags;
-}
-
 /** Reports includes that have a requested tag although none of their tasks has it. */
 export function emptyIncludes(steps: readonly Step[], selection: Selection): readonly Diagnostic[] {
   const { tags } = selection;
@@ -83,7 +79,7 @@ export function emptyIncludes(steps: readonly Step[], selection: Selection): rea
  * is an error, because the wrong tasks would run.
  */
 export function unknownTags(steps: readonly Step[], { tags, skip }: Selection): readonly Diagnostic[] {
-  const known = new Set([...tagsIn(steps)]);
+  const known = new Set(stepsOf(steps).flatMap(step => step.tags));
   return [...new Set([...tags, ...skip])]
     .filter(tag => !special.has(tag) && !known.has(tag))
     .map((tag): Diagnostic => {

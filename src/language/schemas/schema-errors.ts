@@ -58,11 +58,9 @@ export function explain(
     }
     return e === choice && !known.some(o => deeper(o, e.path));
   });
-  const places = new Map<string, readonly SchemaError[]>();
-  for (const e of inner) {
-    const place = JSON.stringify([e.path, e.params.missingProperty ?? e.params.additionalProperty ?? null]);
-    places.set(place, [...(places.get(place) ?? []), e]);
-  }
+  const places = Map.groupBy(inner, e =>
+    JSON.stringify([e.path, e.params.missingProperty ?? e.params.additionalProperty ?? null]),
+  );
   return [...places.values()].map(group => finding(node, schema, group, wording));
 }
 

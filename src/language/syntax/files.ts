@@ -11,6 +11,18 @@ import { parseYaml } from './yaml.ts';
 /** Returns the contents of a file, or undefined if it cannot be read. */
 export type ReadFile = (path: string) => string | undefined;
 
+/** The file system access needed to read `group_vars` and `host_vars`. */
+export interface VarsFolders {
+  readonly readFile: ReadFile;
+  /** Lists a folder's entries, including hidden files. Returns undefined if the folder does not exist. */
+  readonly list: (path: string) => readonly DirectoryEntry[] | undefined;
+}
+
+export interface DirectoryEntry {
+  readonly name: string;
+  readonly isFolder: boolean;
+}
+
 /** A parsed YAML file. */
 export interface ParsedFile {
   readonly source: Source;
@@ -54,9 +66,7 @@ export interface Files extends SearchSettings {
 export interface FileSource extends SearchSettings {
   readonly readFile: ReadFile;
   /** Lists the entries of folders. If omitted, folders cannot be listed. */
-  readonly varsFolders?:
-    | { readonly list: (path: string) => readonly { readonly name: string }[] | undefined }
-    | undefined;
+  readonly varsFolders?: VarsFolders | undefined;
 }
 
 /** Reads and parses each file once, for all playbooks that share it. */

@@ -1,7 +1,7 @@
 import { parseAnsibleBoolean } from '../../core/ansible/connection-vars.ts';
 import { memoizeByObject } from '../../core/cache/memoize.ts';
 import { type Outcome, withDoubt } from '../../core/diagnostic.ts';
-import type { Machine, Scope } from '../../core/template.ts';
+import { type Machine, type Scope, scopeWithin } from '../../core/template.ts';
 import { ExactNumber } from '../../core/value.ts';
 import { floatOf } from '../runtime/numbers.ts';
 import {
@@ -72,12 +72,7 @@ export const mayLookUp = (text: string): boolean => /\b(?:lookup|query|q)\s*\(/.
 /** Wraps a template so that its lookups can access the local machine. */
 export function bindMachine({ machine }: Parser, template: TypedTemplate): TypedTemplate {
   if (!machine) return template;
-  const onMachine = (scope: Scope): Scope => ({
-    machine,
-    derived: scope.derived,
-    get: name => scope.get(name),
-    names: () => scope.names?.() ?? [],
-  });
+  const onMachine = (scope: Scope): Scope => ({ ...scopeWithin(scope, name => scope.get(name)), machine });
   return { ...template, render: scope => template.render(scope.overridesMachine ? scope : onMachine(scope)) };
 }
 

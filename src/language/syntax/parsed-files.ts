@@ -1,3 +1,4 @@
+import { getOrInsert } from '../../core/cache/memoize.ts';
 import type { Diagnostic } from '../../core/diagnostic.ts';
 import type { Source } from '../../core/source.ts';
 import type { Node } from './document.ts';
@@ -27,13 +28,11 @@ function treeOf<T>(parse: (parser: Parser, node: Node, path: string) => T) {
     const file = files.get(path);
     if (!file?.node) return file && { path, source: file.source, diagnostics: file.diagnostics };
     const { node, source } = file;
-    let parsed = trees.get(node);
-    if (!parsed) {
+    const parsed = getOrInsert(trees, node, () => {
       const parser = new SeparateParser(files.machine);
       const tree = parse(parser, node, path);
-      parsed = { tree, diagnostics: [...file.diagnostics, ...parser.diagnostics] };
-      trees.set(node, parsed);
-    }
+      return { tree, diagnostics: [...file.diagnostics, ...parser.diagnostics] };
+    });
     return { path, source, node, ...parsed };
   };
 }

@@ -1,14 +1,10 @@
 import { posix } from 'node:path';
 import { memoize } from '../../core/cache/memoize.ts';
 import type { Diagnostic, MissingPlugin } from '../../core/diagnostic.ts';
+import type { VarsFolders } from './files.ts';
 
 /** Returns whether Ansible would find a plugin that quorate lacks for this file, or a hint on how to make it usable. */
 export type KnowsPlugin = (plugin: MissingPlugin, file: string) => boolean | { readonly hint: string };
-
-interface Folders {
-  readFile(path: string): string | undefined;
-  list(path: string): readonly { readonly name: string; readonly isFolder: boolean }[] | undefined;
-}
 
 /** The usual playbook folders, relative to an ancestor folder of a vars file. */
 const PLAYBOOKS = ['.', 'ansible', 'playbooks'];
@@ -38,7 +34,7 @@ const MOVED_FILTERS: ReadonlySet<string> = new Set(
  * the roles there, and in the `configured` folders. No plugin code runs, so only names are checked.
  */
 export function projectPlugins(
-  folders: Folders,
+  folders: VarsFolders,
   configured: (kind: MissingPlugin['kind']) => readonly string[] = () => [],
 ): KnowsPlugin {
   const namesIn = (folder: string, ofFolders: boolean) =>

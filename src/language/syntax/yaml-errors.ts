@@ -1,4 +1,4 @@
-import { type Document, type ErrorCode, isScalar, visit, type YAMLError } from 'yaml';
+import { type Document, type ErrorCode, visit, type YAMLError } from 'yaml';
 import type { Diagnostic } from '../../core/diagnostic.ts';
 import { type Source, type Span, sourceText } from '../../core/source.ts';
 import { quotingFix } from '../hints/fixes.ts';
@@ -87,10 +87,11 @@ function tabInIndentation(source: Source, at: number): Diagnostic | undefined {
 /** Returns the offset at which the last quoted scalar begins. */
 function lastQuote(document: Document): number | undefined {
   let last: number | undefined;
-  const look = (node: unknown): void => {
-    if (isScalar(node) && /^QUOTE/.test(node.type ?? '') && node.range) last = Math.max(last ?? 0, node.range[0]);
-  };
-  visit(document, { Scalar: (_key, node) => look(node) });
+  visit(document, {
+    Scalar: (_key, { type = '', range }) => {
+      if (type.startsWith('QUOTE') && range) last = Math.max(last ?? 0, range[0]);
+    },
+  });
   return last;
 }
 

@@ -1,8 +1,9 @@
 import type { Diagnostic } from '../../core/diagnostic.ts';
 import { Failure, Undefined } from '../../core/failure.ts';
 import type { Span } from '../../core/source.ts';
-import type { Scope, Template } from '../../core/template.ts';
+import { type Scope, scopeWithin, type Template } from '../../core/template.ts';
 import { isList, isMap, Unknown, type Value } from '../../core/value.ts';
+import { anyNames } from '../analysis/expressions/checked.ts';
 import { lookupNamed } from '../runtime/lookups/lookup-functions.ts';
 import { alternatives, anyList, anything, listOf, recordOf, stringType, type Type, union } from '../types/types.ts';
 import { compileExpression, type TypedTemplate } from './template.ts';
@@ -43,8 +44,8 @@ export function loopTemplate(name: string, terms: TypedTemplate, subdir = 'files
       const [, index] = /^term_(\d+)$/.exec(asked) ?? [];
       return index === undefined ? scope.get(asked) : values[Number(index)];
     };
-    const { machine, derived } = scope;
-    return callWith(values.length)?.render({ get, machine, derived, names: () => scope.names?.() ?? [] }) ?? [];
+
+    return callWith(values.length)?.render(scopeWithin(scope, get)) ?? [];
   };
   return {
     ...terms,
@@ -52,7 +53,7 @@ export function loopTemplate(name: string, terms: TypedTemplate, subdir = 'files
     render,
     check: types => {
       const checked = terms.check(types);
-      const call = lookupNamed(name) ? undefined : callWith(1)?.check({ get: () => anything, names: () => [] });
+      const call = lookupNamed(name) ? undefined : callWith(1)?.check(anyNames);
       const ofTerms = isFirstFound && terms.items ? checked.diagnostics.map(undefinedAsWarning) : checked.diagnostics;
       const diagnostics = [...ofTerms, ...(call?.diagnostics ?? [])];
       return { ...checked, diagnostics, type: itemsOf(name, checked.type) };

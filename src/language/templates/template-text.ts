@@ -3,6 +3,7 @@ import { Failure } from '../../core/failure.ts';
 import type { Locate, Source } from '../../core/source.ts';
 import type { Value } from '../../core/value.ts';
 import { checkStatements } from '../analysis/expressions/check-statements.ts';
+import { literalText } from '../analysis/expressions/walk.ts';
 import { OperandError } from '../runtime/operand-error.ts';
 import { readLiteral } from '../runtime/python/literal.ts';
 import { Renderer } from '../runtime/statements/renderer.ts';
@@ -99,7 +100,7 @@ class Loader implements TemplateLoader {
   named(name: Node, mayBeMissing = false): ParsedTemplate | undefined {
     const fail = (doubt: Doubt, message: string, hint?: string) =>
       new ExpressionSyntaxError(message, name.start, name.end, hint, doubt);
-    const file = nameIn(name);
+    const file = literalText(name);
     if (file === undefined)
       throw fail('unsupported', 'which template it is must be written out', 'only `include` takes an expression');
     const known = this.#loaded.get(file);
@@ -138,10 +139,6 @@ class Loader implements TemplateLoader {
       return undefined;
     }
   }
-}
-
-function nameIn(node: Node): string | undefined {
-  return node.kind === 'literal' && typeof node.value === 'string' ? node.value : undefined;
 }
 
 function templateOf(parsed: ParsedTemplate, text: string, convert: typeof asValue = written => written): TypedTemplate {

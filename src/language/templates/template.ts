@@ -18,7 +18,17 @@ import { parseExpression } from '../syntax/expressions/parser.ts';
 import { hasExpressions, splitText } from '../syntax/expressions/pieces.ts';
 import { definedWhere, identityOf, type Node, partsWhere } from '../syntax/expressions/syntax.ts';
 import { tokenize, withVerbatimStrings } from '../syntax/expressions/tokens.ts';
-import { alternatives, anything, type Conjunct, listOf, oneOf, stringType, type Type, union } from '../types/types.ts';
+import {
+  alternatives,
+  anything,
+  type Conjunct,
+  listOf,
+  oneOf,
+  stringType,
+  stringValuesOf,
+  type Type,
+  union,
+} from '../types/types.ts';
 import { plainText, withAnsiblesBreaks } from './line-breaks.ts';
 import { compileStatements, compileTemplate } from './template-text.ts';
 import { createTemplate, literalTemplate, render, syntaxErrors, type TypedTemplate } from './typed-template.ts';
@@ -127,7 +137,9 @@ function mixedTemplate(parts: readonly (string | TypedTemplate)[], span: Span): 
     outline: part => parts.map(one => (typeof one === 'string' ? one : textOf(part(one)))).join(''),
     check: types => {
       const checked = new Map(templates.map(template => [template, template.check(types)]));
-      const texts = parts.map(part => (typeof part === 'string' ? [part] : textsOf(checked.get(part)?.type)));
+      const texts = parts.map(part =>
+        typeof part === 'string' ? [part] : stringValuesOf(checked.get(part)?.type ?? anything),
+      );
       const type = joinedType(texts);
       const mayBeLiteral = type.kind === 'string' && type.values?.some(text => /^(?:[[{]|(?:True|False)$)/.test(text));
       // A list expression followed only by whitespace is parsed back into a list.
@@ -163,12 +175,6 @@ function lineTemplate(expression: TypedTemplate, span: Span): TypedTemplate {
 
 function loneTemplate(expression: TypedTemplate, parts: readonly unknown[], span: Span): TypedTemplate {
   return parts.length === 1 ? { ...expression, span } : lineTemplate(expression, span);
-}
-
-/** Returns the possible string values of a type, or undefined if they are unknown. */
-function textsOf(type: Type | undefined): readonly string[] | undefined {
-  const found = type ? alternatives(type).map(t => (t.kind === 'string' ? t.values : undefined)) : [];
-  return found.length === 0 || found.includes(undefined) ? undefined : found.flatMap(texts => texts ?? []);
 }
 
 /** The maximum number of possible values tracked for a string type. */

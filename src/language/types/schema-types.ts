@@ -14,20 +14,7 @@ import {
   union,
 } from './types.ts';
 
-/** The JSON Schema keywords that affect the inferred type. */
-interface Schema {
-  readonly type?: unknown;
-  readonly const?: Json;
-  readonly enum?: unknown;
-  readonly anyOf?: unknown;
-  readonly oneOf?: unknown;
-  readonly items?: unknown;
-  readonly prefixItems?: unknown;
-  readonly properties?: unknown;
-  readonly required?: unknown;
-  readonly additionalProperties?: unknown;
-  readonly patternProperties?: unknown;
-}
+type Schema = Readonly<Record<string, unknown>>;
 
 /**
  * Converts a JSON Schema, such as a typebox object, to a type. An object has only its listed properties unless
@@ -67,8 +54,9 @@ function typeOf(schema: Schema): Type {
   }
 }
 
-function ofConstants(values: readonly Json[]): Type {
-  return union(...values.map(value => (typeof value === 'object' && value !== null ? anything : typeOfValue(value))));
+function ofConstants(values: readonly unknown[]): Type {
+  const isScalar = (value: unknown): value is Json => typeof value !== 'object' || value === null;
+  return union(...values.map(value => (isScalar(value) ? typeOfValue(value) : anything)));
 }
 
 function itemsOf(schema: Schema): Type {

@@ -86,6 +86,12 @@ export function alternatives(type: Type): readonly Type[] {
   return type.kind === 'union' ? type.of : [type];
 }
 
+/** Returns the possible string values of a type, or undefined if they are unknown. */
+export function stringValuesOf(type: Type): readonly string[] | undefined {
+  const found = alternatives(type).map(one => (one.kind === 'string' ? one.values : undefined));
+  return found.length === 0 || found.includes(undefined) ? undefined : found.flatMap(texts => texts ?? []);
+}
+
 function sameType(a: Type, b: Type): boolean {
   if (a === b) return true;
   if (a.kind === 'string' && b.kind === 'string') return a.values?.join('\0') === b.values?.join('\0');

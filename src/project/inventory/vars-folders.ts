@@ -4,7 +4,7 @@ import type { Diagnostic } from '../../core/diagnostic.ts';
 import { orUndefined } from '../../core/limits/or-undefined.ts';
 import type { Plan } from '../../core/plan.ts';
 import type { Io } from '../../io/io.ts';
-import type { DirectoryEntry, VarsFolders } from '../../language/inventory/vars-beside.ts';
+import type { DirectoryEntry, VarsFolders } from '../../language/syntax/files.ts';
 import { decryptingReader } from '../inputs/vault.ts';
 
 /** Gives access to files and folders of this machine, and follows links. */

@@ -5,7 +5,8 @@ import { describe, expect, test } from 'vitest';
 import type { Inventory } from '../../../src/core/inventory.ts';
 import type { Json } from '../../../src/core/value.ts';
 import { readInventory } from '../../../src/language/inventory/inventory.ts';
-import { type VarsFolders, varsBeside } from '../../../src/language/inventory/vars-beside.ts';
+import { varsBeside } from '../../../src/language/inventory/vars-beside.ts';
+import type { VarsFolders } from '../../../src/language/syntax/files.ts';
 import { Findings } from '../../../src/language/syntax/findings.ts';
 import { validators } from '../../support/playbook-world.ts';
 

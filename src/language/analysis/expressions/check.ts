@@ -33,16 +33,18 @@ const stringCondition: readonly [string, string] = [
   'write `| bool` for a word such as yes, `| length > 0` for "is not empty", or compare it with ==',
 ];
 
+const isWord = (text: string): boolean => /^(?:true|false|yes|no|on|off|0|1)$/i.test(text);
+
 /**
  * True if the condition is likely an emptiness check: it tests command output, or a variable whose only value is not a
  * boolean word.
  */
 function asksIfEmpty(node: Node, kinds: readonly Type[]): boolean {
   if (node.kind === 'attribute' && ['stdout', 'stderr'].includes(node.name.text)) return true;
-  const isNoWord = (text: string): boolean => !/^(?:true|false|yes|no|on|off|0|1)$/i.test(text);
+
   return (
     node.kind === 'name' &&
-    kinds.every(type => type.kind === 'string' && type.values?.length === 1 && type.values.every(isNoWord))
+    kinds.every(type => type.kind === 'string' && type.values?.length === 1 && !type.values.some(isWord))
   );
 }
 
@@ -51,7 +53,6 @@ function asksIfEmpty(node: Node, kinds: readonly Type[]): boolean {
  * emptiness check.
  */
 function isOpenString(node: Node, kinds: readonly Type[]): boolean {
-  const isWord = (text: string): boolean => /^(?:true|false|yes|no|on|off|0|1)$/i.test(text);
   const hasWord = kinds.some(type => type.kind === 'string' && type.values?.some(isWord));
   return node.kind !== 'literal' && node.kind !== 'call' && !hasWord;
 }

@@ -4,7 +4,7 @@ import { pathOf } from '../../syntax/expressions/syntax.ts';
 import { listOf, type MaybeUndefined, type Type } from '../../types/types.ts';
 
 /** The fields that a result has regardless of how its task ended. */
-const fields: ReadonlySet<string> = new Set([
+export const commonResultFields: ReadonlySet<string> = new Set([
   'changed',
   'failed',
   'skipped',
@@ -26,9 +26,6 @@ export const isOutcomeTest = (word: string): boolean => telling.has(word) || tes
 /** True if an `is defined` test is enough to make the use safe. */
 export const isSettledByDefined = ({ because }: MaybeUndefined): boolean =>
   because === 'untagged' || because === 'unreached';
-
-/** True for a field that every task result has, regardless of how the task ended. */
-export const isCommonResultField = (field: string): boolean => fields.has(field);
 
 /** Returns the paths of the results whose outcome a condition tests, such as `added` for `not added.changed`. */
 export function testedResults(node: Node): readonly string[] {

@@ -18,7 +18,7 @@ import {
   type Type,
   union,
 } from '../../types/types.ts';
-import { isCommonResultField, isSettledByDefined, maybeUndefinedField, maybeUndefinedName } from './maybe-undefined.ts';
+import { commonResultFields, isSettledByDefined, maybeUndefinedField, maybeUndefinedName } from './maybe-undefined.ts';
 import { propertyNames, propertyType, suggestNestedPath } from './type-rules.ts';
 import { literalText, strict, type View, type Walk } from './walk.ts';
 
@@ -184,7 +184,7 @@ function reportIfMaybeUndefined(
   defined: ReadonlySet<string>,
 ): void {
   const doubt = alternatives(of).flatMap(one => (one.kind === 'map' && one.doubt ? [one.doubt] : []))[0];
-  if (!doubt || isCommonResultField(name) || isTested(path, doubt, defined)) return;
+  if (!doubt || commonResultFields.has(name) || isTested(path, doubt, defined)) return;
   report.maybeUndefined(at, maybeUndefinedField(path, name, doubt), doubt);
 }
 

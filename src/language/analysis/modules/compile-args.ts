@@ -7,7 +7,7 @@ import { ignoredParameters, octalDigits } from '../../../core/parameters/convert
 import { type Span, sourceText } from '../../../core/source.ts';
 import type { Scope } from '../../../core/template.ts';
 import { paramsValidator } from '../../../core/validate.ts';
-import { isRecord, type Json, type Value } from '../../../core/value.ts';
+import { isRecord, type Json, mapIn, type Value } from '../../../core/value.ts';
 import { explain, nodeAt, type SchemaViolation } from '../../schemas/schema-errors.ts';
 import { alternativesOf, at, childSchemas, type Schema } from '../../schemas/schema-walk.ts';
 import { entry, type MapNode, type Node, type ScalarNode } from '../../syntax/document.ts';
@@ -238,6 +238,5 @@ function copyOf(value: Json): Json {
 
 /** Returns the parameters that contain no expressions. */
 function literalOf(json: Json, holes: readonly Path[]): Readonly<Record<string, Json>> {
-  if (typeof json !== 'object' || json === null || Array.isArray(json)) return {};
-  return Object.fromEntries(Object.entries(json).filter(([key]) => !holes.some(hole => hole[0] === key)));
+  return Object.fromEntries(Object.entries(mapIn(json)).filter(([key]) => !holes.some(hole => hole[0] === key)));
 }

@@ -77,8 +77,8 @@ export function loadCustomModules(
     for (const name of unknown) {
       const find = (builtIn.has(name) && findReplacement) || findModule;
       const all = [name, ...collections.map(collection => `${collection}.${name}`)];
-      const candidates = playbooks.flatMap(path => all.map(one => ({ name: one, path })));
-      const found = await firstFound(candidates, one => find(one.name, one.path, roles));
+      let found: Module | ModuleProblem | undefined;
+      for (const path of playbooks) for (const one of all) found ??= await find(one, path, roles);
       known.set(name, !found || 'why' in found ? found : underName(found, name));
     }
     return sortOut(others, named, known);
@@ -120,17 +120,6 @@ function sortOut(
 /** Keeps one playbook per folder, because modules are searched for in the playbook's folder. */
 const onePerFolder = (playbooks: readonly string[]): readonly string[] =>
   [...new Map(playbooks.toReversed().map(path => [posix.dirname(path), path])).values()].toReversed();
-
-async function firstFound<P, T>(
-  places: readonly P[],
-  find: (place: P) => Promise<T | undefined>,
-): Promise<T | undefined> {
-  for (const place of places) {
-    const found = await find(place);
-    if (found) return found;
-  }
-  return undefined;
-}
 
 /**
  * Collects the data needed to find custom modules: the task keys that are not keywords (with their first use), the

@@ -1,6 +1,6 @@
 import { posix } from 'node:path';
-import { Failure } from '../../../core/failure.ts';
 import type { InventorySource } from '../../../core/inventory.ts';
+import { unlessFailure } from '../../../core/limits/or-nothing.ts';
 import type { Scope, Template } from '../../../core/template.ts';
 import type { Json, Value } from '../../../core/value.ts';
 import {
@@ -81,18 +81,9 @@ function allVariables(scope: Scope): Value {
   const all: Record<string, Value> = {};
   for (const name of scope.names?.() ?? []) {
     if (name === 'vars' || name === 'hostvars') continue;
-    Object.defineProperty(all, name, { enumerable: true, get: () => renderedVar(scope, name) });
+    Object.defineProperty(all, name, { enumerable: true, get: () => unlessFailure(() => scope.get(name)) });
   }
   return all;
-}
-
-function renderedVar(scope: Scope, name: string): Value | undefined {
-  try {
-    return scope.get(name);
-  } catch (error) {
-    if (error instanceof Failure) return undefined;
-    throw error;
-  }
 }
 
 /** Returns the values of Ansible's built-in variables for a play. */

@@ -17,7 +17,7 @@ import { checkUnsetName, suggestVariable } from './name-mistakes.ts';
 import type { NamesStart } from './names-start.ts';
 import { PathConditions } from './path-conditions.ts';
 import { classifyExpressionFinding } from './proof.ts';
-import { TaskResults } from './task-results.ts';
+import { noResults, TaskResults } from './task-results.ts';
 import { VariableTypes } from './variable-types.ts';
 
 /**
@@ -33,7 +33,15 @@ export class Names implements TypeScope {
   readonly results: TaskResults;
   #ownHint: string | undefined;
 
-  constructor(analysis: Analysis, start: NamesStart) {
+  constructor(analysis: Analysis, given: Partial<NamesStart>) {
+    const start: NamesStart = {
+      outer: [],
+      results: noResults,
+      registers: new Map(),
+      used: new Set(),
+      isOpen: false,
+      ...given,
+    };
     this.analysis = analysis;
     this.start = start;
     this.results = new TaskResults(start.results, this.circumstances, this.variables);

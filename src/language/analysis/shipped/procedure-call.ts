@@ -12,10 +12,9 @@ import type { Analysis } from '../analysis.ts';
 import type { Param } from '../checked-play.ts';
 import { type Context, outermostContext, tagsOf, withLoopOfInclude } from '../context.ts';
 import { notHandled } from '../handled-failures.ts';
-import { Handlers } from '../handlers.ts';
+import { handlersOf } from '../handlers.ts';
 import type { PlacedLayer } from '../names/layers.ts';
 import { Names } from '../names/names.ts';
-import { noResults } from '../names/task-results.ts';
 import { paramsOfPlay } from './common-params.ts';
 import { analyzeInputs } from './procedure-inputs.ts';
 
@@ -85,10 +84,9 @@ function contextInside(caller: Context, call: ProcedureCall, play: PlaySyntax, p
     { level: 'play', names: play.values.vars ?? new Map() },
     { level: 'params', names: new Map(params.map(({ name, type }) => [name, type])) },
   ];
-  const start = { outer, results: noResults, registers: new Map(), used: new Set<string>() };
-  const names = new Names(analysis, { ...start, isOpen: false, isStrict: true });
+  const names = new Names(analysis, { outer, isStrict: true });
   const { login, noLog } = caller.inherited;
-  const handlers = new Handlers({ isOpen: false });
+  const handlers = handlersOf([]);
   return {
     ...outermostContext({ analysis, analyzeSteps, names, handlers, path: [play.map.span.source.name], roots: [] }),
     analyzeNested: caller.analyzeNested,

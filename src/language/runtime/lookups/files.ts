@@ -1,7 +1,7 @@
 import { posix } from 'node:path';
 import { CsvError, parse as parseCsv } from 'csv-parse/sync';
 import { Failure } from '../../../core/failure.ts';
-import type { Scope } from '../../../core/template.ts';
+import { type Scope, scopeWithin } from '../../../core/template.ts';
 import { isList, isMap, type Value } from '../../../core/value.ts';
 import { type Markers, markerNames } from '../../syntax/expressions/statements/markers.ts';
 import { anyMap, anything, booleanType, stringType } from '../../types/types.ts';
@@ -95,12 +95,12 @@ function breaksAtEnd(text: string): number {
 }
 
 function withVars(scope: Scope, vars: Value, path: string): Scope {
-  const { machine, derived } = scope;
-  const get = (name: string): Value | undefined => {
+  return scopeWithin(scope, name => {
     const value = isMap(vars) && Object.hasOwn(vars, name) ? vars[name] : scope.get(name);
-    return value === undefined && Object.hasOwn(templateNames, name) ? templateNames[name]?.(path, machine) : value;
-  };
-  return { machine, derived, get, names: () => scope.names?.() ?? [] };
+    return value === undefined && Object.hasOwn(templateNames, name)
+      ? templateNames[name]?.(path, scope.machine)
+      : value;
+  });
 }
 
 /** Lists the candidate files for terms that are plain names or `{files: […], paths: […], skip: true}`. */
