@@ -1,4 +1,4 @@
-import { lstatSync, readFileSync, readlinkSync } from 'node:fs';
+import { accessSync, constants, lstatSync, readFileSync, readlinkSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { geteuid } from 'node:process';
 import { orUndefined } from '../core/limits/or-undefined.ts';
@@ -81,19 +81,25 @@ const uid = geteuid?.() ?? 0;
 
 const thisUser: Trust = {
   uid,
-  look: path => {
-    try {
+  // If the user can't enter the folder, or the name is invalid, reading or writing the path will report that.
+  look: path =>
+    orUndefined(() => {
       const found = lstatSync(path, { throwIfNoEntry: false });
       return found && { ...found, link: found.isSymbolicLink() ? readlinkSync(path) : undefined };
-    } catch {
-      // The user can't enter the folder, or the name is invalid: reading or writing the path will report that.
-      return undefined;
-    }
-  },
+    }),
   isOwnGroup: gid =>
     isOwnGroup(uid, gid, { passwd: readEtc('passwd'), group: readEtc('group'), nsswitch: readEtc('nsswitch.conf') }),
 };
 
 function readEtc(name: string): string {
   return orUndefined(() => readFileSync(`/etc/${name}`, 'utf8')) ?? '';
+}
+
+export function isExecutable(path: string): boolean {
+  try {
+    accessSync(path, constants.X_OK);
+    return true;
+  } catch {
+    return false;
+  }
 }

@@ -24,10 +24,8 @@ const adjustable: readonly Code[] = [
   'obsolete-baseline',
 ];
 
-const known: ReadonlySet<Code> = new Set(adjustable);
-
 export function isAdjustable(code: Code): boolean {
-  return known.has(code);
+  return adjustable.includes(code);
 }
 
 /** Each adjustable code with its meaning. */

@@ -22,6 +22,11 @@ export function baselineFingerprint({ code, span }: Pick<Diagnostic, 'span'> & {
   return hash([code, lineOf(span)]);
 }
 
+/** Returns a fingerprint that includes the file's path, so that identical findings in other files do not affect it. */
+export function fingerprintAt(path: string, finding: Diagnostic): string {
+  return hash([path, fingerprint(finding)]);
+}
+
 /** Returns the text of the line on which a span starts, with its whitespace normalized. */
 function lineOf(span: Diagnostic['span']): string {
   const text = span?.source.text ?? '';

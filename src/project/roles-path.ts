@@ -12,23 +12,19 @@ const USUAL_COLLECTIONS = '~/.ansible/collections:/usr/share/ansible/collections
  * `collections_path`.
  */
 export function rolesPathOf(io: Io): readonly string[] {
-  return foldersOf(ansibleConfig(io), USUAL_ROLES, USUAL_COLLECTIONS);
+  return rolesPathIn(ansibleConfig(io), USUAL_ROLES, USUAL_COLLECTIONS);
 }
 
-/** Reads ansible.cfg for lint, which may read only the files being linted. */
-export function configIn(readFile: ReadFile): AnsibleConfig {
-  return new AnsibleConfig('ansible.cfg', readFile('ansible.cfg') ?? '', {});
-}
-
-/** Like `rolesPathOf`, but returns only the folders that `config` names, without defaults. */
-export function rolesPathIn(config: AnsibleConfig): readonly string[] {
-  return foldersOf(config, '', '');
-}
-
-function foldersOf(config: AnsibleConfig, roles: string, collections: string): readonly string[] {
+/** Like `rolesPathOf`, but without the default folders unless they are given. */
+export function rolesPathIn(config: AnsibleConfig, roles = '', collections = ''): readonly string[] {
   const installed = config.folders('collections_path', collections);
   return [
     ...config.folders('roles_path', roles),
     ...installed.map(folder => posix.join(folder, 'ansible_collections')),
   ];
+}
+
+/** Reads ansible.cfg for lint, which may read only the files being linted. */
+export function configIn(readFile: ReadFile): AnsibleConfig {
+  return new AnsibleConfig('ansible.cfg', readFile('ansible.cfg') ?? '', {});
 }

@@ -3,6 +3,7 @@ import { join, resolve } from 'node:path';
 import { codes } from '../core/codes.ts';
 import type { Module } from '../core/module.ts';
 import { type RiskEntry, risks } from '../core/risk-names.ts';
+import { compareTexts } from '../core/value.ts';
 import type { Io } from '../io/io.ts';
 import { printDiagnostics } from '../io/print-diagnostics.ts';
 import type { Playbook } from '../language/analysis/analyze-playbook.ts';
@@ -126,7 +127,7 @@ export async function docEntries(io: Io): Promise<readonly DocEntry[]> {
     ),
   ];
   const order = Object.keys(kinds);
-  return entries.toSorted((a, b) => order.indexOf(a.kind) - order.indexOf(b.kind) || compareNames(a.name, b.name));
+  return entries.toSorted((a, b) => order.indexOf(a.kind) - order.indexOf(b.kind) || compareTexts(a.name, b.name));
 }
 
 export function moduleEntry(module: Module): DocEntry {
@@ -215,9 +216,4 @@ function commandLine(name: string, { plays }: Playbook): string {
   const asked = needed.filter(param => param.secret).map(param => param.name);
   const comment = asked.length > 0 ? `# secret, asked for at the terminal: ${asked.join(', ')}\n` : '';
   return `${comment}${['quorate run', name, ...given].join(' ')}\n`;
-}
-
-function compareNames(a: string, b: string): number {
-  if (a === b) return 0;
-  return a < b ? -1 : 1;
 }

@@ -14,7 +14,7 @@ import type { ModuleCase } from '../sdk/testing/module-case.ts';
 import { playCase } from '../sdk/testing/play-case.ts';
 import { isImportedByTest, moduleFileFor } from './cases-files.ts';
 import type { FoundTests } from './find-tests.ts';
-import type { TestResult } from './results.ts';
+import { resultOf, type TestResult } from './results.ts';
 
 interface LoadedCases {
   readonly module: Module;
@@ -87,9 +87,4 @@ function problemOf(error: unknown, moduleFile: string): Problem {
   const message = error instanceof Error ? error.message : String(error);
   const place = placeIn(error, moduleFile);
   return { message: place === '' ? message : `${moduleFile}${place}: ${message}` };
-}
-
-function resultOf(file: string, title: string, durationMs: number, problem: Problem | undefined): TestResult {
-  const failures = problem ? [{ problems: [problem], timeline: [] }] : [];
-  return { file, title, trials: 1, durationMs, failures, assumptions: [] };
 }

@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { execPath } from 'node:process';
 import { execa } from 'execa';
 import type { Io, Terminal } from '../io/io.ts';
-import type { TestResult } from './results.ts';
+import { resultOf, type TestResult } from './results.ts';
 
 /** Runs the files `NAME.test.ts` with Node's test runner, with `quorate` resolved to this installation. */
 export async function runModuleTests(
@@ -22,14 +22,6 @@ export async function runModuleTests(
   });
   runner.stdout?.setEncoding('utf8').on('data', (text: string) => out.write(text));
   const { exitCode, stdout = '' } = await runner;
-  const problems = [{ message: 'a test of a custom module has failed', hint: stdout }];
-  const failures = exitCode === 0 ? [] : [{ problems, timeline: [] }];
-  return {
-    file: 'modules',
-    title: 'custom modules',
-    trials: 1,
-    durationMs: io.clock.now() - startMs,
-    failures,
-    assumptions: [],
-  };
+  const problem = exitCode === 0 ? undefined : { message: 'a test of a custom module has failed', hint: stdout };
+  return resultOf('modules', 'custom modules', io.clock.now() - startMs, problem);
 }

@@ -32,6 +32,12 @@ export interface TestResult {
   readonly skipped?: string | undefined;
 }
 
+/** Builds the result of a test that has one trial and no timeline. */
+export function resultOf(file: string, title: string, durationMs: number, problem: Problem | undefined): TestResult {
+  const failures = problem ? [{ problems: [problem], timeline: [] }] : [];
+  return { file, title, trials: 1, durationMs, failures, assumptions: [] };
+}
+
 const MAX_ROWS = 40;
 /** How many assumptions of one kind the text names. JUnit has them all. */
 const MAX_ASSUMPTIONS = 8;

@@ -37,7 +37,7 @@ export interface DoctorOptions {
  * changes nothing without `--try-writes`. Returns 4 if an assumption is wrong or could not be checked.
  */
 export async function doctorCommand(io: Io, options: DoctorOptions): Promise<number> {
-  const cmsh = await findCmsh(io);
+  const cmsh = findCmsh(io);
   if (cmsh === undefined) {
     io.err.write('quorate: this is not a head node of BCM, because it has no cmsh\n');
     return exit.invalid;

@@ -31,7 +31,7 @@ export async function newPlaybook(io: Io, given: string, folder: string): Promis
   }
   const path = join(folder, `${name}.yml`);
   const inventory = join(folder, INVENTORY);
-  const isHeadNode = (await findCmsh(io)) !== undefined;
+  const isHeadNode = findCmsh(io) !== undefined;
   const test = join(folder, `${name}.test.yml`);
   const typed = shellCommand(isHeadNode ? [path] : [path, '-i', inventory]);
   const files = new Map([

@@ -83,7 +83,7 @@ async function checkState(io: Io): Promise<CheckResult> {
 }
 
 async function checkHost(io: Io): Promise<CheckResult> {
-  const cmsh = await findCmsh(io);
+  const cmsh = findCmsh(io);
   if (cmsh !== undefined) return { isFine: true, text: `a head node of BCM: ${cmsh}` };
   return { isFine: true, text: 'not a head node of BCM: name the hosts in an inventory (-i FILE)' };
 }

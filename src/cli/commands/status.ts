@@ -170,7 +170,7 @@ async function look(
 ): Promise<StatusCheck> {
   const { inventory, roles, platformProblem, onQuorum, onVerifying } = site;
   const { cluster } = probe;
-  const cmsh = platformOf(cluster).traits.has_head_node ? await findCmsh(io) : undefined;
+  const cmsh = platformOf(cluster).traits.has_head_node ? findCmsh(io) : undefined;
   const subject = {
     ...probe.caller,
     cluster,

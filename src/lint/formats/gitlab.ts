@@ -1,5 +1,6 @@
+import { fingerprintAt } from '../fingerprint.ts';
 import type { LintReport } from '../report.ts';
-import { fingerprintAt, uniqueNames } from './identity.ts';
+import { uniqueNames } from './identity.ts';
 import { regionOf } from './region.ts';
 
 /**

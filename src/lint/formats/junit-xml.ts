@@ -45,7 +45,7 @@ function suiteText(suite: string, cases: readonly JunitCase[]): string {
 /** Characters that XML 1.0 does not allow, not even escaped: most control characters, and halves of surrogate pairs. */
 const NOT_IN_XML = /[\u0000-\u0008\u000b\u000c\u000e-\u001f\ufffe\uffff]|\p{Surrogate}/gu;
 
-export function escapeXml(text: string): string {
+function escapeXml(text: string): string {
   const plain = text
     .replaceAll(NOT_IN_XML, '\ufffd')
     .replaceAll('&', '&amp;')

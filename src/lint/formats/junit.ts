@@ -1,7 +1,7 @@
 import type { Diagnostic } from '../../core/diagnostic.ts';
 import { positionOf } from '../../core/source.ts';
 import type { JudgedFinding, LintReport } from '../report.ts';
-import { escapeXml, failureElement, type JunitCase, junitDocument, skippedElement } from './junit-xml.ts';
+import { failureElement, type JunitCase, junitDocument, outputElement, skippedElement } from './junit-xml.ts';
 
 /** The name of the test suite for findings without a file. */
 const GENERAL = 'quorate';
@@ -47,7 +47,7 @@ function caseOf({ finding, suppressed }: JudgedFinding, suite: string): JunitCas
   const description = inFull(finding, at && `${suite}:${at}`);
   if (severity === 'error')
     return { suite, name, outcome: 'failure', content: failureElement(code, message, description) };
-  return { suite, name, outcome: 'passed', content: `<system-out>${escapeXml(description)}</system-out>` };
+  return { suite, name, outcome: 'passed', content: outputElement([description]) };
 }
 
 function inFull({ severity, code, message, hint }: Diagnostic, place: string | undefined): string {

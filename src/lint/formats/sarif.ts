@@ -1,9 +1,8 @@
 import { type Code, codes } from '../../core/codes.ts';
 import type { Diagnostic, Fix } from '../../core/diagnostic.ts';
 import type { Span } from '../../core/source.ts';
-import { fingerprint } from '../fingerprint.ts';
+import { fingerprint, fingerprintAt } from '../fingerprint.ts';
 import type { JudgedFinding, LintReport, Suppression } from '../report.ts';
-import { fingerprintAt } from './identity.ts';
 import { regionOf } from './region.ts';
 
 type PathOf = LintReport['repositoryPath'];

@@ -2,7 +2,7 @@ import { readFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { parse } from 'yaml';
 import type { Diagnostic, Outcome } from '../../core/diagnostic.ts';
-import type { Json } from '../../core/value.ts';
+import { isRecord, type Json, mapIn } from '../../core/value.ts';
 import type { Io } from '../../io/io.ts';
 import type { Inputs } from '../../language/analysis/inputs.ts';
 import { flowYaml } from '../../language/analysis/names/extra-vars.ts';
@@ -116,7 +116,8 @@ function objectIn({ vault }: Pick<Io, 'vault'>, text: string, name: string): Giv
   try {
     // The log level keeps the parser from warning about the tag `!vault`.
     const values: unknown = parse(text, opened, { version: '1.2', logLevel: 'error', intAsBigInt: true });
-    if (isObject(values)) return { values, text, isYaml: true };
+    // The values need no check, because YAML's core schema produces only JSON values.
+    if (isRecord(values)) return { values: mapIn(values), text, isYaml: true };
     return pastedFault(name, text) ?? `${name} does not contain names and values`;
   } catch (error) {
     const [why = ''] = error instanceof Error ? error.message.split('\n') : [];
@@ -137,9 +138,4 @@ function pastedFault(name: string, text: string): string | undefined {
 function misreadSpaces(name: string, text: string): readonly Diagnostic[] {
   const cause = falseSpaceInYaml({ name, text });
   return cause ? [{ code: 'invalid-input', severity: 'warning', message: inWords(cause) }] : [];
-}
-
-/** True for a parsed mapping. Its values need no check, because YAML's core schema produces only JSON values. */
-function isObject(value: unknown): value is Record<string, Json> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }

@@ -1,4 +1,4 @@
-import { accessSync, constants, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { parseDocument, type Scalar, visit } from 'yaml';
 import { digest } from '../../core/digest.ts';
@@ -8,6 +8,7 @@ import { ask, canAsk } from '../../io/ask.ts';
 import type { Io } from '../../io/io.ts';
 import type { Vault } from '../../io/io-parts.ts';
 import { readText } from '../../io/text-file.ts';
+import { isExecutable } from '../../io/trust.ts';
 import { OperandError } from '../../language/runtime/operand-error.ts';
 import { decryptVaultBytes, encryptVault, isVaulted } from '../../language/runtime/vault.ts';
 import { ansibleConfig } from '../ansible/config.ts';
@@ -64,15 +65,6 @@ export function passwordIn(io: Io, file: string, option = '--vault-password-file
       note: `name a file with the password, or an executable one that prints it: ${option} FILE`,
       cause: error,
     });
-  }
-}
-
-function isExecutable(path: string): boolean {
-  try {
-    accessSync(path, constants.X_OK);
-    return true;
-  } catch {
-    return false;
   }
 }
 

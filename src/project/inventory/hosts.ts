@@ -1,10 +1,9 @@
-import { access, constants } from 'node:fs/promises';
 import { hostname } from 'node:os';
 import { isAbsolute, join, posix } from 'node:path';
 import { type Diagnostic, hasErrors, type Outcome } from '../../core/diagnostic.ts';
 import type { Inventory } from '../../core/inventory.ts';
 import type { Io } from '../../io/io.ts';
-import { whyDistrusted } from '../../io/trust.ts';
+import { isExecutable, whyDistrusted } from '../../io/trust.ts';
 import { emptyInventory, runsOnlyHere, withLocalhost } from '../../language/inventory/localhost.ts';
 import { mergeVars } from '../../language/inventory/merge-vars.ts';
 import { varsBeside } from '../../language/inventory/vars-beside.ts';
@@ -76,7 +75,7 @@ async function readHosts(
     const all = [...diagnostics, ...found.diagnostics, ...(located?.diagnostics ?? [])];
     return { ...outcome(located?.value, all), folders: besides };
   }
-  const cmsh = await findCmsh(io);
+  const cmsh = findCmsh(io);
   if (cmsh !== undefined) {
     const {
       value: written,
@@ -103,9 +102,9 @@ async function readHosts(
     const located = here && (await withPlatform(io, here));
     return outcome(located?.value, [...found.diagnostics, ...(located?.diagnostics ?? [])]);
   }
-  return fault('invalid-inventory', 'there is no inventory, and this is not a head node, because it has no cmsh', {
-    hint: 'name one with -i FILE, or run quorate on the head node',
-  });
+  const message = 'there is no inventory, and this is not a head node, because it has no cmsh';
+  const hint = 'name one with -i FILE, or run quorate on the head node';
+  return { diagnostics: [{ code: 'invalid-inventory', severity: 'error', message, hint }] };
 }
 
 /**
@@ -114,7 +113,7 @@ async function readHosts(
  */
 async function withPlatform(io: Io, inventory: Inventory): Promise<Outcome<Inventory>> {
   const { withEtcdVars } = await import('../../language/inventory/etcd-vars.ts');
-  const isOnHeadNode = (await findCmsh(io)) !== undefined;
+  const isOnHeadNode = findCmsh(io) !== undefined;
   const stacked = withStackedEtcd(inventory, isOnHeadNode);
   const { value, diagnostics } = withEtcdVars(stacked ?? inventory, machineOf(io));
   const clusters = value && clustersWithoutBcm(value, isOnHeadNode, stacked !== undefined);
@@ -125,28 +124,15 @@ function outcome(value: Inventory | undefined, diagnostics: readonly Diagnostic[
   return value && !hasErrors(diagnostics) ? { value, diagnostics } : { diagnostics };
 }
 
-function fault(code: 'file-not-found' | 'invalid-inventory', message: string, more: { hint?: string } = {}) {
-  return { diagnostics: [{ code, severity: 'error' as const, message, ...more }] };
-}
-
 /** Returns the path of cmsh; undefined if this machine is not a head node. */
-export async function findCmsh(io: Io): Promise<string | undefined> {
+export function findCmsh(io: Io): string | undefined {
   // Use only absolute PATH entries. An empty entry means the working directory, where another user may have put a fake
   // cmsh.
   const onPath = (io.env.PATH ?? '')
     .split(':')
     .filter(isAbsolute)
     .map(folder => join(folder, 'cmsh'));
-  for (const path of [CMSH, ...onPath]) {
-    if (
-      await access(path, constants.X_OK).then(
-        () => whyDistrusted(path) === undefined,
-        () => false,
-      )
-    )
-      return path;
-  }
-  return undefined;
+  return [CMSH, ...onPath].find(path => isExecutable(path) && whyDistrusted(path) === undefined);
 }
 
 async function writtenByCmsh(io: Io, cmsh: string, forChanges: boolean): Promise<BcmInventory> {
