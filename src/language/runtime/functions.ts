@@ -1,20 +1,10 @@
 import { entriesOf, isList, isMap, mapFrom, type Value } from '../../core/value.ts';
-import {
-  anyList,
-  anyMap,
-  anything,
-  booleanType,
-  integerType,
-  listOf,
-  nullType,
-  stringType,
-  union,
-} from '../types/types.ts';
+import { anyList, anyMap, anything, booleanType, integerType, listOf, stringType } from '../types/types.ts';
 import { Missing } from './missing.ts';
 import { keyOf } from './numbers.ts';
 import { OperandError } from './operand-error.ts';
 import { dateText, partsOf, strftime } from './python/date-format.ts';
-import type { FunctionSpec } from './signature.ts';
+import { type FunctionSpec, orNone } from './signature.ts';
 
 const longestRange = 100_000;
 
@@ -39,7 +29,7 @@ export const functions: readonly FunctionSpec[] = [
     ],
     parameters: [
       { name: 'start', type: integerType },
-      { name: 'stop', type: union(integerType, nullType), default: null },
+      orNone('stop', integerType),
       { name: 'step', type: integerType, default: 1 },
     ],
     returns: () => listOf(integerType),
@@ -60,10 +50,7 @@ export const functions: readonly FunctionSpec[] = [
       { expression: "dict(a=1, b='x')", value: { a: 1, b: 'x' } },
       { expression: "dict(['a', 'b'] | zip([1, 2]))", value: { a: 1, b: 2 } },
     ],
-    parameters: [
-      { name: 'map', type: union(anyMap, listOf(anyList), nullType), default: null },
-      { name: 'entries', type: anything, takes: 'rest-named' },
-    ],
+    parameters: [orNone('map', anyMap, listOf(anyList)), { name: 'entries', type: anything, takes: 'rest-named' }],
     returns: () => anyMap,
     apply: call => {
       const base = call.argument('map');
@@ -83,10 +70,7 @@ export const functions: readonly FunctionSpec[] = [
     name: 'now',
     summary: 'The time now, which prints as `2026-12-22 10:30:00`, or is in the form `fmt`; in UTC with `utc`.',
     examples: [{ expression: "now() | default('') is defined", value: true }],
-    parameters: [
-      { name: 'utc', type: booleanType, default: false },
-      { name: 'fmt', type: union(stringType, nullType), default: null },
-    ],
+    parameters: [{ name: 'utc', type: booleanType, default: false }, orNone('fmt', stringType)],
     usesMachine: true,
     returns: () => anything,
     apply: call => {
@@ -101,7 +85,7 @@ export const functions: readonly FunctionSpec[] = [
     name: 'undef',
     summary: 'An undefined value. Using it is an error with this hint.',
     examples: [{ expression: "undef(hint='name the registrar') | default('x')", value: 'x' }],
-    parameters: [{ name: 'hint', type: union(stringType, nullType), default: null }],
+    parameters: [orNone('hint', stringType)],
     returns: () => anything,
     apply: call => {
       const hint = call.optionalText('hint');

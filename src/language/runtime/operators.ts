@@ -143,12 +143,12 @@ export function equal(left: Value, right: Value): boolean | Unknown {
   if (right instanceof Unknown) return right;
   if (isList(left) && isList(right)) {
     if (left.length !== right.length) return false;
-    return every(left.map((item, i) => [item, right[i] ?? null]));
+    return combined(left.entries(), ([i, item]) => equal(item, right[i] ?? null), false);
   }
   if (isMap(left) && isMap(right)) {
     const keys = Object.keys(left);
     if (keys.length !== Object.keys(right).length || !keys.every(key => Object.hasOwn(right, key))) return false;
-    return every(keys.map(key => [left[key] ?? null, right[key] ?? null]));
+    return combined(keys, key => equal(left[key] ?? null, right[key] ?? null), false);
   }
   const large = orderOfLarge(left, right);
   return large === undefined ? asNumber(left) === asNumber(right) : large === 0;
@@ -161,14 +161,18 @@ function orderOfLarge(a: Value, b: Value): number | undefined {
   return left === undefined || right === undefined ? undefined : Number(left - right);
 }
 
-function every(pairs: readonly (readonly [Value, Value])[]): boolean | Unknown {
+/**
+ * Like `some` if `decisive` is true, and like `every` if it is false. An unknown result counts only if no other one is
+ * decisive.
+ */
+function combined<T>(items: Iterable<T>, test: (item: T) => boolean | Unknown, decisive: boolean): boolean | Unknown {
   let unknown: Unknown | undefined;
-  for (const [a, b] of pairs) {
-    const same = equal(a, b);
-    if (same === false) return false;
-    if (same instanceof Unknown) unknown ??= same;
+  for (const item of items) {
+    const result = test(item);
+    if (result === decisive) return decisive;
+    if (result instanceof Unknown) unknown ??= result;
   }
-  return unknown ?? true;
+  return unknown ?? !decisive;
 }
 
 /** Comparator for two numbers or booleans, two strings, or two lists. Throws `OperandError` for other pairs. */
@@ -194,15 +198,7 @@ export function order(a: Value, b: Value): number {
 /** Evaluates `item in container`, which tests for a substring, a list item or a map key. Throws `OperandError`. */
 function isIn(item: Value, container: Value): boolean | Unknown {
   if (container instanceof Unknown) return container;
-  if (isList(container)) {
-    let unknown: Unknown | undefined;
-    for (const candidate of container) {
-      const same = equal(item, candidate);
-      if (same === true) return true;
-      if (same instanceof Unknown) unknown ??= same;
-    }
-    return unknown ?? false;
-  }
+  if (isList(container)) return combined(container, candidate => equal(item, candidate), true);
   if (item instanceof Unknown) return item;
   if (typeof container === 'string') {
     if (typeof item === 'string') return container.includes(item);

@@ -1,5 +1,5 @@
 import type { Unknown, Value } from '../../core/value.ts';
-import type { Type } from '../types/types.ts';
+import { anyList, anyMap, itemsOf, listOf, nullType, type Type, union } from '../types/types.ts';
 import type { Call } from './call.ts';
 import type { Slot } from './missing.ts';
 
@@ -93,6 +93,11 @@ export interface MethodSpec extends Documented {
   apply(call: Call): Value;
 }
 
+/** A parameter that is none unless it is given. */
+export function orNone(name: string, ...types: readonly Type[]): ParameterSpec {
+  return { name, type: union(...types, nullType), default: null };
+}
+
 /** A parameter that is given only by name, and has a default. */
 export const option = (name: string, type: Type, usual: Value): ParameterSpec => ({
   name,
@@ -103,3 +108,9 @@ export const option = (name: string, type: Type, usual: Value): ParameterSpec =>
 
 /** Strips the collection prefix from a name such as `ansible.builtin.combine`. */
 export const plainName = (name: string): string => name.replace(/^\w+\.\w+\./, '');
+
+/** The input of a filter that goes through items. */
+export const iterable: Type = union(anyList, anyMap);
+
+/** The result of a filter that keeps or reorders items. */
+export const sameList = (input: Type): Type => listOf(itemsOf(input));

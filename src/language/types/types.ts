@@ -92,6 +92,11 @@ export function stringValuesOf(type: Type): readonly string[] | undefined {
   return found.length === 0 || found.includes(undefined) ? undefined : found.flatMap(texts => texts ?? []);
 }
 
+/** Returns the types that the values of a map can have. */
+export function valueTypesOf({ properties, rest }: Extract<Type, { kind: 'map' }>): readonly Type[] {
+  return [...properties.values().map(({ type }) => type), ...(rest ? [rest] : [])];
+}
+
 function sameType(a: Type, b: Type): boolean {
   if (a === b) return true;
   if (a.kind === 'string' && b.kind === 'string') return a.values?.join('\0') === b.values?.join('\0');

@@ -17,6 +17,7 @@ import {
   stringType,
   type Type,
   union,
+  valueTypesOf,
 } from '../../types/types.ts';
 import { commonResultFields, isSettledByDefined, maybeUndefinedField, maybeUndefinedName } from './maybe-undefined.ts';
 import { propertyNames, propertyType, suggestNestedPath } from './type-rules.ts';
@@ -102,10 +103,7 @@ function memberOf(walk: Walk, node: AttributeNode | IndexNode, of: Type, view: V
     walk.report.add('error', 'unknown-attribute', node.index, `${describe(of)} has no items`);
     return anything;
   }
-  const types = kinds.flatMap(kind => {
-    if (kind.kind !== 'map') return [itemsOf(kind)];
-    return [...[...kind.properties.values()].map(({ type }) => type), ...(kind.rest ? [kind.rest] : [])];
-  });
+  const types = kinds.flatMap(kind => (kind.kind === 'map' ? valueTypesOf(kind) : itemsOf(kind)));
   return types.length === 0 ? anything : union(...types);
 }
 

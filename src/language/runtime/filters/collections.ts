@@ -187,9 +187,8 @@ export const collectionFilters: readonly FilterSpec[] = [
     parameters: [],
     returns: () => anyMap,
     apply: call => {
-      const counts = new Map<string, number>();
-      for (const item of call.items()) counts.set(pythonText(item), (counts.get(pythonText(item)) ?? 0) + 1);
-      return mapFrom(counts);
+      const alike = Map.groupBy(call.items(), item => pythonText(item));
+      return mapFrom(alike.entries().map(([text, items]) => [text, items.length]));
     },
   },
   {

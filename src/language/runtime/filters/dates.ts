@@ -1,8 +1,8 @@
-import { anything, booleanType, nullType, numberType, stringType, union } from '../../types/types.ts';
+import { anything, booleanType, numberType, stringType } from '../../types/types.ts';
 import type { Call } from '../call.ts';
 import { OperandError } from '../operand-error.ts';
 import { dateText, partsOf, strftime, strptime } from '../python/date-format.ts';
-import type { FilterSpec } from '../signature.ts';
+import { type FilterSpec, orNone } from '../signature.ts';
 
 /** The length of each time unit in milliseconds, keyed by its abbreviation. */
 const units: Readonly<Record<string, number>> = {
@@ -83,10 +83,7 @@ export const dateFilters: readonly FilterSpec[] = [
     summary: 'The time now, or `second` seconds after 1970, in the format that the value gives; in UTC with `utc`.',
     examples: [{ expression: "'%Y-%m-%d %H:%M' | strftime(1797935400, utc=true)", value: '2026-12-22 10:30' }],
     input: stringType,
-    parameters: [
-      { name: 'second', type: union(numberType, stringType, nullType), default: null },
-      { name: 'utc', type: booleanType, default: false },
-    ],
+    parameters: [orNone('second', numberType, stringType), { name: 'utc', type: booleanType, default: false }],
     usesMachine: call => call.argument('second') === null,
     returns: () => stringType,
     apply: call => {

@@ -1,17 +1,8 @@
 import { OMIT } from '../../../core/value.ts';
-import {
-  alternatives,
-  anyMap,
-  anything,
-  booleanType,
-  nullType,
-  stringType,
-  type Type,
-  union,
-} from '../../types/types.ts';
+import { alternatives, anyMap, anything, booleanType, stringType, type Type, union } from '../../types/types.ts';
 import { Missing } from '../missing.ts';
 import { OperandError } from '../operand-error.ts';
-import type { FilterSpec } from '../signature.ts';
+import { type FilterSpec, orNone } from '../signature.ts';
 import { truthy } from '../text.ts';
 
 function withoutNull(type: Type): Type {
@@ -52,7 +43,7 @@ export const defaultFilters: readonly FilterSpec[] = [
     summary: 'The value. If it is undefined, the filter fails with the given message.',
     examples: [{ expression: "'a' | mandatory('name the node')", value: 'a' }],
     input: anything,
-    parameters: [{ name: 'msg', type: union(stringType, nullType), default: null }],
+    parameters: [orNone('msg', stringType)],
     takesUndefined: true,
     takesUnknownParts: true,
     returns: input => input,

@@ -4,7 +4,7 @@ import type { Call } from '../call.ts';
 import { longestFrom, MAX_LENGTH, textTooLong } from '../limits.ts';
 import { OperandError } from '../operand-error.ts';
 import { sprintf } from '../python/printf.ts';
-import type { FilterSpec, ParameterSpec } from '../signature.ts';
+import { type FilterSpec, orNone, type ParameterSpec } from '../signature.ts';
 import { charactersOf } from '../text.ts';
 
 export function capitalized(text: string): string {
@@ -164,7 +164,7 @@ export const formattingFilters: readonly FilterSpec[] = [
       { name: 'length', type: integerType, default: 255 },
       { name: 'killwords', type: booleanType, default: false },
       { name: 'end', type: stringType, default: '...' },
-      { name: 'leeway', type: union(integerType, nullType), default: null },
+      orNone('leeway', integerType),
     ],
     returns: () => stringType,
     apply: call => {

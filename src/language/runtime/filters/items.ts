@@ -1,25 +1,14 @@
 import { Unknown, type Value } from '../../../core/value.ts';
-import {
-  anyList,
-  anyMap,
-  anything,
-  integerType,
-  itemsOf,
-  listOf,
-  nullType,
-  stringType,
-  union,
-} from '../../types/types.ts';
+import { anyList, anything, integerType, nullType, stringType, union } from '../../types/types.ts';
 import { followPath } from '../access.ts';
 import type { Call } from '../call.ts';
 import { listOfSlots, Missing, requireDefined, type Slot } from '../missing.ts';
 import { OperandError } from '../operand-error.ts';
 import { truthOf } from '../operators.ts';
-import type { FilterSpec, ParameterSpec } from '../signature.ts';
+import { type FilterSpec, iterable, orNone, type ParameterSpec, sameList } from '../signature.ts';
 
-const iterable = union(anyList, anyMap);
 const rest: ParameterSpec = { name: 'arguments', type: anything, takes: 'rest-named' };
-const testName: ParameterSpec = { name: 'test', type: union(stringType, nullType), default: null };
+const testName: ParameterSpec = orNone('test', stringType);
 
 const attributeOf = (item: Slot, path: Value): Slot => (item instanceof Missing ? item : followPath(item, path));
 
@@ -66,6 +55,9 @@ function byAttribute(call: Call, wanted: boolean): Slot {
   return picked(call, wanted, item => attributeOf(item, path));
 }
 
+/** The four filters that keep some of the items differ only in their test. */
+const selecting = { input: iterable, takesUnknownParts: true, takesGaps: true, returns: sameList };
+
 export const itemFilters: readonly FilterSpec[] = [
   {
     name: 'map',
@@ -78,7 +70,7 @@ export const itemFilters: readonly FilterSpec[] = [
     ],
     input: iterable,
     parameters: [
-      { name: 'filter', type: union(stringType, nullType), default: null },
+      orNone('filter', stringType),
       { name: 'attribute', type: union(stringType, integerType, nullType), default: null, byNameOnly: true },
       { name: 'default', type: anything, default: null, byNameOnly: true },
       rest,
@@ -89,31 +81,26 @@ export const itemFilters: readonly FilterSpec[] = [
     apply: mapped,
   },
   {
+    ...selecting,
     name: 'select',
     summary: 'The items that pass a test; without one, those that are true.',
     examples: [
       { expression: "[1, 2, 3, 4] | select('even')", value: [2, 4] },
       { expression: "['node001', 'head'] | select('match', 'node')", value: ['node001'] },
     ],
-    input: iterable,
     parameters: [testName, rest],
-    takesUnknownParts: true,
-    takesGaps: true,
-    returns: input => listOf(itemsOf(input)),
     apply: call => picked(call, true, item => item),
   },
   {
+    ...selecting,
     name: 'reject',
     summary: 'The items that do not pass a test; without one, those that are not true.',
     examples: [{ expression: "['', 'a'] | reject('equalto', '')", value: ['a'] }],
-    input: iterable,
     parameters: [testName, rest],
-    takesUnknownParts: true,
-    takesGaps: true,
-    returns: input => listOf(itemsOf(input)),
     apply: call => picked(call, false, item => item),
   },
   {
+    ...selecting,
     name: 'selectattr',
     summary: 'The items of which an attribute passes a test; without one, is true.',
     examples: [
@@ -123,22 +110,15 @@ export const itemFilters: readonly FilterSpec[] = [
       },
       { expression: "[{'n': 1}, {'n': 2}] | selectattr('n', '>', 1)", value: [{ n: 2 }] },
     ],
-    input: iterable,
     parameters: [{ name: 'attribute', type: union(stringType, integerType) }, testName, rest],
-    takesUnknownParts: true,
-    takesGaps: true,
-    returns: input => listOf(itemsOf(input)),
     apply: call => byAttribute(call, true),
   },
   {
+    ...selecting,
     name: 'rejectattr',
     summary: 'The items of which an attribute does not pass a test; without one, is not true.',
     examples: [{ expression: "[{'n': 1}, {}] | rejectattr('n', 'defined')", value: [{}] }],
-    input: iterable,
     parameters: [{ name: 'attribute', type: union(stringType, integerType) }, testName, rest],
-    takesUnknownParts: true,
-    takesGaps: true,
-    returns: input => listOf(itemsOf(input)),
     apply: call => byAttribute(call, false),
   },
 ];

@@ -7,7 +7,6 @@ import {
   integerType,
   itemsOf,
   listOf,
-  nullType,
   oneOf,
   stringType,
   union,
@@ -18,14 +17,13 @@ import { listTooLong, MAX_LENGTH } from '../limits.ts';
 import { Missing, requireDefined } from '../missing.ts';
 import { OperandError } from '../operand-error.ts';
 import { equal, order } from '../operators.ts';
-import type { FilterSpec, ParameterSpec } from '../signature.ts';
+import { type FilterSpec, iterable, orNone, type ParameterSpec } from '../signature.ts';
 import { kindOf, pythonText } from '../text.ts';
 import { caseFolding, caseSensitive } from './keys.ts';
 
 /** The maximum number of results of `combinations` and `permutations`. */
 const MAX_CHOICES = 100_000;
 
-const iterable = union(anyList, anyMap);
 const fill: ParameterSpec = { name: 'fill_with', type: anything, default: null };
 const path: ParameterSpec = { name: 'attribute', type: union(stringType, integerType) };
 
@@ -87,13 +85,13 @@ function sortedEntries(call: Call): Value {
 
 function longestZip(call: Call): Value {
   const filling = call.argument('fillvalue');
-  const lists = [call.items(), ...othersOf(call)];
+  const lists = listsOf(call);
   const length = Math.max(...lists.map(list => list.length));
   return Array.from({ length }, (_, i) => lists.map(list => list[i] ?? (i < list.length ? null : filling)));
 }
 
-function othersOf(call: Call): readonly (readonly Value[])[] {
-  return call.rest().map(other => {
+function listsOf(call: Call): readonly (readonly Value[])[] {
+  return [call.items(), ...call.rest()].map(other => {
     if (isList(other)) return other;
     throw new OperandError(`\`${call.name}\` wants lists, not ${kindOf(other)}`);
   });
@@ -101,7 +99,7 @@ function othersOf(call: Call): readonly (readonly Value[])[] {
 
 /** Returns the Cartesian product of the lists, with the last one varying fastest. */
 function product(call: Call): Value {
-  const lists = [call.items(), ...othersOf(call)];
+  const lists = listsOf(call);
   if (lists.reduce((sum, list) => sum * list.length, 1) > MAX_LENGTH) throw listTooLong();
   return cartesianProduct(lists);
 }
@@ -305,7 +303,7 @@ export const itertoolsFilters: readonly FilterSpec[] = [
       },
     ],
     input: iterable,
-    parameters: [{ name: 'set_size', type: union(integerType, nullType), default: null }],
+    parameters: [orNone('set_size', integerType)],
     takesUnknownParts: true,
     returns: input => listOf(listOf(itemsOf(input))),
     apply: call => {

@@ -1,15 +1,11 @@
 import type { Value } from '../../../core/value.ts';
-import { booleanType, integerType, nullType, stringType, union } from '../../types/types.ts';
+import { booleanType, integerType, stringType } from '../../types/types.ts';
 import { followPath } from '../access.ts';
 import type { Call } from '../call.ts';
 import { requireDefined } from '../missing.ts';
-import type { ParameterSpec } from '../signature.ts';
+import { orNone, type ParameterSpec } from '../signature.ts';
 
-export const attribute: ParameterSpec = {
-  name: 'attribute',
-  type: union(stringType, integerType, nullType),
-  default: null,
-};
+export const attribute: ParameterSpec = orNone('attribute', stringType, integerType);
 export const caseSensitive: ParameterSpec = { name: 'case_sensitive', type: booleanType, default: false };
 
 /** Returns the comparison key of an item: itself or its attribute, lowercased unless `case_sensitive` is set. */

@@ -9,7 +9,6 @@ import {
   isOpen,
   itemsOf,
   listOf,
-  nullType,
   numberType,
   stringType,
   type Type,
@@ -20,15 +19,11 @@ import { MAX_LENGTH } from '../limits.ts';
 import { ListWithGaps, listOfSlots, Missing, type Slot } from '../missing.ts';
 import { OperandError } from '../operand-error.ts';
 import { arithmetic, order } from '../operators.ts';
-import type { FilterSpec } from '../signature.ts';
+import { type FilterSpec, iterable, orNone, sameList } from '../signature.ts';
 import { charactersOf, kindOf, pythonText } from '../text.ts';
 import { attribute, attributeAt, caseSensitive, keyOf, keysOf } from './keys.ts';
 
-const iterable: Type = union(anyList, anyMap);
 const countable: Type = union(anyList, anyMap, stringType);
-
-const sameList = (input: Type): Type => listOf(itemsOf(input));
-const anItem = (input: Type): Type => itemsOf(input);
 
 function sorted(call: Call): readonly Value[] {
   const key = keysOf(call);
@@ -125,7 +120,7 @@ export const listFilters: readonly FilterSpec[] = [
     input: countable,
     parameters: [],
     takesUnknownParts: true,
-    returns: anItem,
+    returns: itemsOf,
     takesGaps: true,
     apply: call => end(call, 0),
   },
@@ -136,7 +131,7 @@ export const listFilters: readonly FilterSpec[] = [
     input: countable,
     parameters: [],
     takesUnknownParts: true,
-    returns: anItem,
+    returns: itemsOf,
     takesGaps: true,
     apply: call => end(call, -1),
   },
@@ -182,7 +177,7 @@ export const listFilters: readonly FilterSpec[] = [
     examples: [{ expression: '[3, 1, 2] | min', value: 1 }],
     input: iterable,
     parameters: [caseSensitive, attribute],
-    returns: anItem,
+    returns: itemsOf,
     apply: call => extreme(call, 1),
   },
   {
@@ -191,7 +186,7 @@ export const listFilters: readonly FilterSpec[] = [
     examples: [{ expression: "[{'lag': 3}, {'lag': 7}] | max(attribute='lag')", value: { lag: 7 } }],
     input: iterable,
     parameters: [caseSensitive, attribute],
-    returns: anItem,
+    returns: itemsOf,
     apply: call => extreme(call, -1),
   },
   {
@@ -215,10 +210,7 @@ export const listFilters: readonly FilterSpec[] = [
       { expression: '[1, [2, [3]]] | flatten(levels=1)', value: [1, 2, [3]] },
     ],
     input: anyList,
-    parameters: [
-      { name: 'levels', type: union(integerType, nullType), default: null },
-      { name: 'skip_nulls', type: booleanType, default: true },
-    ],
+    parameters: [orNone('levels', integerType), { name: 'skip_nulls', type: booleanType, default: true }],
     takesUnknownParts: true,
     returns: input => {
       const items = itemsOf(input);

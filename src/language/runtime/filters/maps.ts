@@ -11,6 +11,7 @@ import {
   stringType,
   type Type,
   union,
+  valueTypesOf,
 } from '../../types/types.ts';
 import { lookUp } from '../access.ts';
 import type { Call } from '../call.ts';
@@ -106,10 +107,7 @@ export const mapFilters: readonly FilterSpec[] = [
     parameters: [keyName, valueName],
     takesUnknownParts: true,
     returns: (input, argument) => {
-      const values =
-        input.kind === 'map'
-          ? union(...[...input.properties.values()].map(p => p.type), ...(input.rest ? [input.rest] : []))
-          : anything;
+      const values = input.kind === 'map' ? union(...valueTypesOf(input)) : anything;
       const named = (type: Type, usual: string) =>
         type.kind === 'string' && type.values?.length === 1 ? (type.values[0] ?? usual) : undefined;
       const key = named(argument('key_name'), 'key');

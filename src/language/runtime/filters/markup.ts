@@ -1,9 +1,9 @@
 import { isMap, type Value } from '../../../core/value.ts';
-import { anyMap, anything, booleanType, integerType, nullType, stringType, union } from '../../types/types.ts';
+import { anyMap, anything, booleanType, integerType, stringType } from '../../types/types.ts';
 import { lookUp, whyMissing } from '../access.ts';
 import { Missing } from '../missing.ts';
 import { OperandError } from '../operand-error.ts';
-import type { FilterSpec } from '../signature.ts';
+import { type FilterSpec, orNone } from '../signature.ts';
 import { pythonText } from '../text.ts';
 import { toJson } from './json.ts';
 
@@ -36,17 +36,6 @@ function wrapped(text: string, width: number, breaksWords: boolean, newline: str
   return lines.join(newline);
 }
 
-const plain = (name: string, summary: string, aliases: readonly string[] = []): FilterSpec => ({
-  name,
-  aliases,
-  summary,
-  examples: [{ expression: `'<a>' | ${name}`, value: '<a>' }],
-  input: anything,
-  parameters: [],
-  returns: () => stringType,
-  apply: call => call.text(),
-});
-
 /** Jinja's filters for HTML, and others that only Jinja has. */
 export const markupFilters: readonly FilterSpec[] = [
   {
@@ -59,7 +48,15 @@ export const markupFilters: readonly FilterSpec[] = [
     returns: () => stringType,
     apply: call => escaped(call.text()),
   },
-  plain('safe', 'The string as it is: nothing is escaped unless `escape` says so.'),
+  {
+    name: 'safe',
+    summary: 'The string as it is: nothing is escaped unless `escape` says so.',
+    examples: [{ expression: "'<a>' | safe", value: '<a>' }],
+    input: anything,
+    parameters: [],
+    returns: () => stringType,
+    apply: call => call.text(),
+  },
   {
     name: 'urlize',
     summary: 'The string as HTML, with links in place of its URLs.',
@@ -110,7 +107,7 @@ export const markupFilters: readonly FilterSpec[] = [
     summary: 'The value as JSON that is safe in HTML, with sorted keys; `to_json` writes plain JSON.',
     examples: [{ expression: "{'b': '<', 'a': 1} | tojson", value: '{"a": 1, "b": "\\u003c"}' }],
     input: anything,
-    parameters: [{ name: 'indent', type: union(integerType, nullType), default: null }],
+    parameters: [orNone('indent', integerType)],
     returns: () => stringType,
     apply: call => {
       const indent = call.optionalWhole('indent');
@@ -135,7 +132,7 @@ export const markupFilters: readonly FilterSpec[] = [
     parameters: [
       { name: 'width', type: integerType, default: 79 },
       { name: 'break_long_words', type: booleanType, default: true },
-      { name: 'wrapstring', type: union(stringType, nullType), default: null },
+      orNone('wrapstring', stringType),
       { name: 'break_on_hyphens', type: booleanType, default: true },
     ],
     returns: () => stringType,

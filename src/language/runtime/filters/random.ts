@@ -1,20 +1,15 @@
 import { digest } from '../../../core/digest.ts';
 import type { Value } from '../../../core/value.ts';
-import { anything, booleanType, integerType, itemsOf, listOf, nullType, stringType, union } from '../../types/types.ts';
+import { anything, booleanType, integerType, itemsOf, listOf, stringType } from '../../types/types.ts';
 import type { Call } from '../call.ts';
 import { crypt, passwordHashes, passwordHashNamed, saltOf } from '../crypt.ts';
 import { OperandError } from '../operand-error.ts';
 import { PythonRandom } from '../python/random.ts';
-import type { FilterSpec, ParameterSpec } from '../signature.ts';
+import { type FilterSpec, orNone, type ParameterSpec } from '../signature.ts';
 import { pythonText } from '../text.ts';
 import { decryptVault, encryptVault, isVaulted } from '../vault.ts';
 
 const seed: ParameterSpec = { name: 'seed', type: anything, default: null };
-const optional = (name: string, type = stringType): ParameterSpec => ({
-  name,
-  type: union(type, nullType),
-  default: null,
-});
 
 /**
  * Creates the random generator for a call. Without a seed, its values vary by run, source position, host and item, as
@@ -66,7 +61,7 @@ export const randomFilters: readonly FilterSpec[] = [
       { expression: "['a', 'b', 'c'] | random(seed='node001')", value: 'a' },
     ],
     input: anything,
-    parameters: [optional('start', integerType), optional('step', integerType), seed],
+    parameters: [orNone('start', integerType), orNone('step', integerType), seed],
     usesMachine: call => call.argument('seed') === null,
     returns: input => (input.kind === 'integer' ? integerType : itemsOf(input)),
     apply: chosen,
@@ -106,10 +101,10 @@ export const randomFilters: readonly FilterSpec[] = [
     input: stringType,
     parameters: [
       { name: 'hashtype', type: stringType, default: 'sha512' },
-      optional('salt'),
-      optional('salt_size', integerType),
-      optional('rounds', integerType),
-      optional('ident'),
+      orNone('salt', stringType),
+      orNone('salt_size', integerType),
+      orNone('rounds', integerType),
+      orNone('ident', stringType),
     ],
     usesMachine: call => call.argument('salt') === null,
     returns: () => stringType,
@@ -129,10 +124,10 @@ export const randomFilters: readonly FilterSpec[] = [
     input: stringType,
     parameters: [
       { name: 'secret', type: stringType },
-      optional('salt'),
+      orNone('salt', stringType),
       { name: 'vault_id', type: stringType, default: 'filter_default' },
       { name: 'wrap_object', type: booleanType, default: false },
-      optional('vaultid'),
+      orNone('vaultid', stringType),
     ],
     usesMachine: call => call.argument('salt') === null,
     returns: () => stringType,
@@ -151,7 +146,7 @@ export const randomFilters: readonly FilterSpec[] = [
     parameters: [
       { name: 'secret', type: stringType },
       { name: 'vault_id', type: stringType, default: '' },
-      optional('vaultid'),
+      orNone('vaultid', stringType),
     ],
     returns: () => stringType,
     apply: call => (isVaulted(call.text()) ? decryptVault(call.text(), call.textArgument('secret')) : call.text()),

@@ -1,11 +1,8 @@
 import type { Value } from '../../../core/value.ts';
-import { anyList, anyMap, itemsOf, listOf, type Type, union } from '../../types/types.ts';
+import { anyList, itemsOf, listOf, union } from '../../types/types.ts';
 import { equal } from '../operators.ts';
-import type { FilterSpec } from '../signature.ts';
+import { type FilterSpec, iterable, sameList } from '../signature.ts';
 import { attribute, caseSensitive, keyOf } from './keys.ts';
-
-const iterable: Type = union(anyList, anyMap);
-const sameList = (input: Type): Type => listOf(itemsOf(input));
 
 /** Converts a boolean to a number, because Python treats true as equal to 1 and false as equal to 0. */
 const sameNumber = (value: Value): Value => (typeof value === 'boolean' ? Number(value) : value);

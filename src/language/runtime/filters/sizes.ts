@@ -1,9 +1,9 @@
-import { booleanType, integerType, nullType, numberType, stringType, union } from '../../types/types.ts';
+import { booleanType, integerType, numberType, stringType, union } from '../../types/types.ts';
 import { floatOf } from '../numbers.ts';
 import { OperandError } from '../operand-error.ts';
 import { arithmetic } from '../operators.ts';
 import { shortNumber } from '../python/printf.ts';
-import type { FilterSpec } from '../signature.ts';
+import { type FilterSpec, orNone } from '../signature.ts';
 
 const units = 'KMGTPEZY';
 
@@ -79,7 +79,7 @@ export const sizeFilters: readonly FilterSpec[] = [
     summary: 'The natural logarithm of the number, or its logarithm to the given base.',
     examples: [{ expression: '8 | log(2)', value: floatOf(3) }],
     input: numberType,
-    parameters: [{ name: 'base', type: union(numberType, nullType), default: null }],
+    parameters: [orNone('base', numberType)],
     returns: () => numberType,
     apply: call => {
       const value = call.number();
@@ -110,10 +110,7 @@ export const sizeFilters: readonly FilterSpec[] = [
       { expression: "1024 | human_readable(unit='M')", value: '0.00 MB' },
     ],
     input: numberType,
-    parameters: [
-      { name: 'isbits', type: booleanType, default: false },
-      { name: 'unit', type: union(stringType, nullType), default: null },
-    ],
+    parameters: [{ name: 'isbits', type: booleanType, default: false }, orNone('unit', stringType)],
     returns: () => stringType,
     apply: call => humanReadable(call.number(), call.flag('isbits'), call.optionalText('unit')),
   },
@@ -122,10 +119,7 @@ export const sizeFilters: readonly FilterSpec[] = [
     summary: 'The number of bytes that a size such as `8G` or `1.5 MB` means, in powers of 1024.',
     examples: [{ expression: "'8G' | human_to_bytes", value: 8_589_934_592 }],
     input: union(stringType, integerType),
-    parameters: [
-      { name: 'default_unit', type: union(stringType, nullType), default: null },
-      { name: 'isbits', type: booleanType, default: false },
-    ],
+    parameters: [orNone('default_unit', stringType), { name: 'isbits', type: booleanType, default: false }],
     returns: () => integerType,
     apply: call => {
       const { input } = call;

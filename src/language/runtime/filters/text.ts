@@ -2,10 +2,8 @@ import { isList, isMap, type Value } from '../../../core/value.ts';
 import { anything, booleanType, integerType, listOf, nullType, stringType, union } from '../../types/types.ts';
 import { longestFrom, textTooLong } from '../limits.ts';
 import { OperandError } from '../operand-error.ts';
-import type { FilterSpec, ParameterSpec } from '../signature.ts';
+import { type FilterSpec, orNone } from '../signature.ts';
 import { textOf } from '../text.ts';
-
-const optionalText = (name: string): ParameterSpec => ({ name, type: union(stringType, nullType), default: null });
 
 /** Strips whitespace, or the given characters, from one or both ends. */
 export function strip(text: string, characters: string | undefined, ends: 'both' | 'left' | 'right'): string {
@@ -87,7 +85,7 @@ export const textFilters: readonly FilterSpec[] = [
       { expression: "'--a-' | trim('-')", value: 'a' },
     ],
     input: stringType,
-    parameters: [optionalText('chars')],
+    parameters: [orNone('chars', stringType)],
     returns: () => stringType,
     apply: call => strip(call.text(), call.optionalText('chars'), 'both'),
   },
@@ -99,11 +97,7 @@ export const textFilters: readonly FilterSpec[] = [
       { expression: "'a-b-c' | replace('-', '.', 1)", value: 'a.b-c' },
     ],
     input: stringType,
-    parameters: [
-      { name: 'old', type: stringType },
-      { name: 'new', type: stringType },
-      { name: 'count', type: union(integerType, nullType), default: null },
-    ],
+    parameters: [{ name: 'old', type: stringType }, { name: 'new', type: stringType }, orNone('count', integerType)],
     returns: () => stringType,
     apply: call =>
       replace(call.text(), call.textArgument('old'), call.textArgument('new'), call.optionalWhole('count') ?? -1),
@@ -116,7 +110,7 @@ export const textFilters: readonly FilterSpec[] = [
       { expression: "' a  b ' | split", value: ['a', 'b'] },
     ],
     input: stringType,
-    parameters: [optionalText('separator'), { name: 'maxsplit', type: integerType, default: -1 }],
+    parameters: [orNone('separator', stringType), { name: 'maxsplit', type: integerType, default: -1 }],
     returns: () => listOf(stringType),
     apply: call => split(call.text(), call.optionalText('separator'), call.wholeArgument('maxsplit')),
   },

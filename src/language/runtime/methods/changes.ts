@@ -23,14 +23,9 @@ function putAll(map: ValueMap, others: Value): void {
 
 const item: ParameterSpec = { name: 'item', type: anything };
 
-interface Change {
-  readonly name: string;
-  readonly summary: string;
+interface Change extends Omit<MethodSpec, 'examples' | 'returns'> {
   readonly example: string;
-  readonly input: Type;
-  readonly parameters: readonly ParameterSpec[];
   readonly returns?: Type;
-  apply(call: Call): Value;
 }
 
 /** Methods that change a list or a map in place, as templates do with `{% set _ = names.append('a') %}`. */
@@ -177,7 +172,6 @@ export const changingMethods: readonly MethodSpec[] = changes.map(({ example, re
   changes: true,
   examples: [{ expression: example, value: null }],
   returns: () => returns,
-  apply: call => change.apply(call),
 }));
 
 /** Makes a deep copy. Lazily evaluated maps such as `hostvars` are not copied. */

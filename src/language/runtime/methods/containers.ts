@@ -1,5 +1,5 @@
 import { entriesOf, isList, isMap, keysOfMap, mapFrom, type Value } from '../../../core/value.ts';
-import { anyList, anyMap, anything, integerType, listOf, stringType, union } from '../../types/types.ts';
+import { anyList, anyMap, anything, integerType, listOf, stringType, union, valueTypesOf } from '../../types/types.ts';
 import { lookUp } from '../access.ts';
 import type { Call } from '../call.ts';
 import { OperandError } from '../operand-error.ts';
@@ -87,10 +87,7 @@ export const containerMethods: readonly MethodSpec[] = [
     examples: [{ expression: "{'a': 1}.values()", value: [1] }],
     input: anyMap,
     parameters: [],
-    returns: input =>
-      input.kind === 'map'
-        ? listOf(union(...[...input.properties.values()].map(p => p.type), ...(input.rest ? [input.rest] : [])))
-        : anyList,
+    returns: input => (input.kind === 'map' ? listOf(union(...valueTypesOf(input))) : anyList),
     apply: call => Object.values(call.map()),
   },
   {

@@ -1,13 +1,13 @@
 import type { Value } from '../../../core/value.ts';
-import { anything, booleanType, integerType, listOf, nullType, stringType, union } from '../../types/types.ts';
+import { anything, booleanType, integerType, listOf, stringType, union } from '../../types/types.ts';
 import { capitalized, centered, padded, toTitleCase } from '../filters/formatting.ts';
 import { replace, split, strip } from '../filters/text.ts';
 import { OperandError } from '../operand-error.ts';
 import { formatText } from '../python/format-text.ts';
-import type { MethodSpec, ParameterSpec } from '../signature.ts';
+import { type MethodSpec, orNone, type ParameterSpec } from '../signature.ts';
 import { charactersOf } from '../text.ts';
 
-const chars: ParameterSpec = { name: 'chars', type: union(stringType, nullType), default: null };
+const chars: ParameterSpec = orNone('chars', stringType);
 
 const reversed = (text: string): string => [...text].toReversed().join('');
 
@@ -161,10 +161,7 @@ export const textMethods: readonly MethodSpec[] = [
     summary: 'The string split at a separator, by default at white space.',
     examples: [{ expression: "'a,b'.split(',')", value: ['a', 'b'] }],
     input: stringType,
-    parameters: [
-      { name: 'sep', type: union(stringType, nullType), default: null },
-      { name: 'maxsplit', type: integerType, default: -1 },
-    ],
+    parameters: [orNone('sep', stringType), { name: 'maxsplit', type: integerType, default: -1 }],
     returns: () => listOf(stringType),
     apply: call => split(call.text(), call.optionalText('sep'), call.wholeArgument('maxsplit')),
   },
@@ -246,10 +243,7 @@ export const textMethods: readonly MethodSpec[] = [
     summary: 'The string split at a separator, starting from its end.',
     examples: [{ expression: "'a.b.c'.rsplit('.', 1)", value: ['a.b', 'c'] }],
     input: stringType,
-    parameters: [
-      { name: 'sep', type: union(stringType, nullType), default: null },
-      { name: 'maxsplit', type: integerType, default: -1 },
-    ],
+    parameters: [orNone('sep', stringType), { name: 'maxsplit', type: integerType, default: -1 }],
     returns: () => listOf(stringType),
     apply: call => {
       const separator = call.optionalText('sep');

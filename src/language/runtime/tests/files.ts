@@ -1,10 +1,10 @@
 import { posix } from 'node:path';
 import type { FoundFile } from '../../../core/template.ts';
-import { anything, listOf, nullType, stringType, union } from '../../types/types.ts';
+import { anything, listOf, stringType } from '../../types/types.ts';
 import type { Call } from '../call.ts';
 import { readNetwork } from '../ip-network.ts';
 import { OperandError } from '../operand-error.ts';
-import type { TestSpec } from '../signature.ts';
+import { orNone, type TestSpec } from '../signature.ts';
 import { isVaulted } from '../vault.ts';
 
 /** Builds a Jinja test that inspects a path on the machine that runs quorate. */
@@ -33,7 +33,7 @@ function hasScheme(call: Call): boolean {
   return wanted === null || call.listArgument('schemes').includes(found);
 }
 
-const schemes = { name: 'schemes', type: union(listOf(stringType), nullType), default: null } as const;
+const schemes = orNone('schemes', listOf(stringType));
 
 export const fileTests: readonly TestSpec[] = [
   lying(

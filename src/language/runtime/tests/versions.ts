@@ -1,16 +1,12 @@
-import { booleanType, nullType, oneOf, stringType, union } from '../../types/types.ts';
-import type { ParameterSpec, TestSpec } from '../signature.ts';
+import { booleanType, oneOf, stringType } from '../../types/types.ts';
+import { orNone, type ParameterSpec, type TestSpec } from '../signature.ts';
 import { matchesVersion, versionOperators } from '../version.ts';
 
 export const versionParameters: readonly ParameterSpec[] = [
   { name: 'version', type: stringType },
   { name: 'operator', type: oneOf(...versionOperators), default: '==' },
-  { name: 'strict', type: union(booleanType, nullType), default: null },
-  {
-    name: 'version_type',
-    type: union(oneOf('loose', 'strict', 'semver', 'semantic', 'pep440'), nullType),
-    default: null,
-  },
+  orNone('strict', booleanType),
+  orNone('version_type', oneOf('loose', 'strict', 'semver', 'semantic', 'pep440')),
 ];
 
 export const versionTests: readonly TestSpec[] = [
