@@ -57,7 +57,6 @@ export function readBaseline(source: Source): Outcome<Baseline> {
   if (diagnostics.length > 0) return { diagnostics };
   const found = new Findings();
   const version = value && at(value, 'version');
-
   const rules = version === VERSION ? rulesIn(childOf(value, 'rules')) : rulesOfOlderBaselines.get(version);
   const list = childOf(value, 'findings');
   if (!rules || list?.kind !== 'list') {

@@ -1,5 +1,5 @@
 import type { Source } from '../core/source.ts';
-import { yamlTokens } from '../language/syntax/yaml-tokens.ts';
+import { yamlTokens } from '../language/syntax/locate.ts';
 
 /** A comment in a YAML file, and the lines it refers to. */
 export interface Comment {
@@ -39,7 +39,6 @@ function scan(text: string) {
   const comments: { text: string; start: number; line: number }[] = [];
   /** Maps the header line of each block scalar to its last line. */
   const blocks = new Map<number, number>();
-
   let line = 1;
   let header: number | undefined;
   for (const { type, text: token, at } of yamlTokens(text)) {

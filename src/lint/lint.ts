@@ -39,7 +39,6 @@ export async function lint(paths: readonly string[], options: LintOptions): Prom
 /** The findings for a file, and the files that were checked with it. */
 interface CheckedFile {
   readonly findings: readonly Diagnostic[];
-
   readonly entered: ReadonlySet<string>;
 }
 

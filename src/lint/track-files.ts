@@ -3,7 +3,6 @@ import type { FileLoader, Files } from '../language/syntax/files.ts';
 
 interface TrackedFiles {
   readonly files: Files;
-
   /** The files that were analyzed and not only skimmed, so that they need no check of their own. */
   readonly entered: ReadonlySet<string>;
 }

@@ -1,5 +1,5 @@
 import type { Source } from '../../core/source.ts';
-import { type Entry, type Node } from '../syntax/document.ts';
+import type { Entry, Node } from '../syntax/document.ts';
 import type { Findings } from '../syntax/findings.ts';
 import { parseYaml } from '../syntax/yaml.ts';
 

@@ -1,4 +1,7 @@
+import type { Value } from '../../core/value.ts';
 import { didYouMean } from '../hints/did-you-mean.ts';
+import type { BoundArguments } from './call.ts';
+import { OperandError } from './operand-error.ts';
 import type { ParameterSpec } from './signature.ts';
 
 interface ArgumentLike<A> {
@@ -52,4 +55,23 @@ export function bind<A>(name: string, parameters: readonly ParameterSpec[], args
   const missing = plain.find(p => p.default === undefined && !p.optional && !byName.has(p.name));
   if (missing) problem ??= { message: `\`${name}\` needs \`${missing.name}\`` };
   return { byName, rest, restNamed, problem };
+}
+
+/**
+ * Binds arguments that are already evaluated, as when one filter passes them to another. Throws `OperandError` if they do not
+ * match the parameters.
+ */
+export function boundValues(
+  name: string,
+  parameters: readonly ParameterSpec[],
+  positional: readonly Value[],
+  named: ReadonlyMap<string, Value>,
+): BoundArguments {
+  const { byName: given, rest, restNamed, problem } = bind(name, parameters, { positional, named });
+  if (problem) throw new OperandError(problem.message, problem.hint);
+  return {
+    get: key => (given.has(key) ? given.get(key) : parameters.find(p => p.name === key)?.default),
+    rest: () => rest,
+    named: () => restNamed,
+  };
 }

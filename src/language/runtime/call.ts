@@ -3,11 +3,9 @@ import type { Source } from '../../core/source.ts';
 import type { Machine, Scope, Template } from '../../core/template.ts';
 import { ExactNumber, isList, isMap, keysOfMap, type Unknown, type Value, type ValueMap } from '../../core/value.ts';
 import type { TemplateOptions } from '../syntax/expressions/statements/syntax.ts';
-import { bind } from './bind.ts';
 import { ListWithGaps, requireDefined, type Slot } from './missing.ts';
 import { plainFloat } from './numbers.ts';
 import { OperandError } from './operand-error.ts';
-import type { ParameterSpec } from './signature.ts';
 import { charactersOf, kindOf, pythonText, textOf, truthy } from './text.ts';
 
 /** A call's arguments by parameter name, evaluated lazily. */
@@ -16,25 +14,6 @@ export interface BoundArguments {
   get(name: string): Slot | undefined;
   readonly rest: () => readonly Value[];
   readonly named: () => ReadonlyMap<string, Value>;
-}
-
-/**
- * Binds arguments that are already evaluated, as when one filter passes them to another. Throws `OperandError` if they do not
- * match the parameters.
- */
-export function boundValues(
-  name: string,
-  parameters: readonly ParameterSpec[],
-  positional: readonly Value[],
-  named: ReadonlyMap<string, Value>,
-): BoundArguments {
-  const { byName: given, rest, restNamed, problem } = bind(name, parameters, { positional, named });
-  if (problem) throw new OperandError(problem.message, problem.hint);
-  return {
-    get: key => (given.has(key) ? given.get(key) : parameters.find(p => p.name === key)?.default),
-    rest: () => rest,
-    named: () => restNamed,
-  };
 }
 
 /**

@@ -12,8 +12,8 @@ import {
   type TestNode,
 } from '../syntax/expressions/syntax.ts';
 import { alternatives, describe } from '../types/types.ts';
-import { bind } from './bind.ts';
-import { type BoundArguments, boundValues, Call, type CallContext, type CompileTemplate, itemsOf } from './call.ts';
+import { bind, boundValues } from './bind.ts';
+import { type BoundArguments, Call, type CallContext, type CompileTemplate, itemsOf } from './call.ts';
 import { privateCopy } from './methods/changes.ts';
 import {
   type Evaluate,

@@ -1,5 +1,6 @@
 import { Unknown, unknownIn } from '../../core/value.ts';
-import { type BoundArguments, boundValues, Call, type CallContext, type Vocabulary } from './call.ts';
+import { boundValues } from './bind.ts';
+import { type BoundArguments, Call, type CallContext, type Vocabulary } from './call.ts';
 import { filters } from './filters/all.ts';
 import { functions } from './functions.ts';
 import { lookupFunctions } from './lookups/lookup-functions.ts';

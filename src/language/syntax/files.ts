@@ -1,11 +1,10 @@
 import { posix } from 'node:path';
 import { getOrInsert } from '../../core/cache/memoize.ts';
-import type { Diagnostic } from '../../core/diagnostic.ts';
+import type { Diagnostic, MissingPlugin } from '../../core/diagnostic.ts';
 import type { Source } from '../../core/source.ts';
 import type { Machine } from '../../core/template.ts';
 import type { Node } from './document.ts';
 import { withoutPrefix } from './prefix.ts';
-import type { KnowsPlugin } from './project-plugins.ts';
 import { parseYaml } from './yaml.ts';
 
 /** Returns the contents of a file, or undefined if it cannot be read. */
@@ -22,6 +21,9 @@ export interface DirectoryEntry {
   readonly name: string;
   readonly isFolder: boolean;
 }
+
+/** Returns whether Ansible would find a plugin that quorate lacks for this file, or a hint on how to make it usable. */
+export type KnowsPlugin = (plugin: MissingPlugin, file: string) => boolean | { readonly hint: string };
 
 /** A parsed YAML file. */
 export interface ParsedFile {

@@ -1,6 +1,6 @@
-import { type Document } from 'yaml';
+import type { Document } from 'yaml';
+import { yamlTokens } from './locate.ts';
 import { type Indent, parseIndented, type Reindented } from './loose-quotes.ts';
-import { yamlTokens } from './yaml-tokens.ts';
 
 /** Limits under-indented flow collections, because each one restarts the lexer. */
 const MAX_COLLECTIONS = 50;

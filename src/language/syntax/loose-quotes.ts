@@ -1,5 +1,5 @@
-import { type Document } from 'yaml';
-import { yamlTokens } from './yaml-tokens.ts';
+import type { Document } from 'yaml';
+import { yamlTokens } from './locate.ts';
 
 /** A document parsed from a copy of the file with extra indentation. */
 export interface Reindented {

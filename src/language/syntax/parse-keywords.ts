@@ -168,7 +168,6 @@ function parseRisks(parser: Parser, node: Node, what: string): readonly string[]
 /** Parses tags. One with an expression is kept unevaluated, so it cannot be selected. */
 function parseTags(parser: Parser, node: Node, what: string): readonly string[] {
   const items = node.kind === 'list' ? node.items : [node];
-
   return items.flatMap(item =>
     holdsExpression(item) && item.kind === 'scalar' ? [String(item.value)] : parseNames(parser, item, what),
   );

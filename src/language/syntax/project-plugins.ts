@@ -1,10 +1,7 @@
 import { posix } from 'node:path';
 import { memoize } from '../../core/cache/memoize.ts';
 import type { Diagnostic, MissingPlugin } from '../../core/diagnostic.ts';
-import type { VarsFolders } from './files.ts';
-
-/** Returns whether Ansible would find a plugin that quorate lacks for this file, or a hint on how to make it usable. */
-export type KnowsPlugin = (plugin: MissingPlugin, file: string) => boolean | { readonly hint: string };
+import type { KnowsPlugin, VarsFolders } from './files.ts';
 
 /** The usual playbook folders, relative to an ancestor folder of a vars file. */
 const PLAYBOOKS = ['.', 'ansible', 'playbooks'];

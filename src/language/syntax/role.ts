@@ -148,7 +148,6 @@ function sourcesOf(collection: string, files: Files, roots: readonly string[]): 
   const near = roots.filter(root => posix.basename(root) === 'roles').map(root => posix.join(root, '../galaxy.yml'));
   const declares = (path: string): boolean => {
     const galaxy = (files.skimmed ?? files).get(path)?.node;
-
     const parts = ['namespace', 'name'].map(key => childOf(galaxy, key));
     return parts.map(part => (part?.kind === 'scalar' ? part.value : '')).join('.') === collection;
   };

@@ -44,7 +44,6 @@ export function loopTemplate(name: string, terms: TypedTemplate, subdir = 'files
       const [, index] = /^term_(\d+)$/.exec(asked) ?? [];
       return index === undefined ? scope.get(asked) : values[Number(index)];
     };
-
     return callWith(values.length)?.render(scopeWithin(scope, get)) ?? [];
   };
   return {

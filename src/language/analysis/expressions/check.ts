@@ -41,7 +41,6 @@ const isWord = (text: string): boolean => /^(?:true|false|yes|no|on|off|0|1)$/i.
  */
 function asksIfEmpty(node: Node, kinds: readonly Type[]): boolean {
   if (node.kind === 'attribute' && ['stdout', 'stderr'].includes(node.name.text)) return true;
-
   return (
     node.kind === 'name' &&
     kinds.every(type => type.kind === 'string' && type.values?.length === 1 && !type.values.some(isWord))

@@ -229,7 +229,6 @@ export class Names implements TypeScope {
     this.inScope(() => {
       for (const condition of conditions) {
         this.check(condition);
-
         if (/\bis +(?:not +)?(?:(?:un)?defined|skipped|succeeded|failed)\b/.test(sourceText(condition.span)))
           this.suppose(condition);
       }

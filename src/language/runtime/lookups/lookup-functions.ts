@@ -1,7 +1,8 @@
 import { Unknown, type Value, type ValueMap } from '../../../core/value.ts';
 import { certainCorrection, didYouMean } from '../../hints/did-you-mean.ts';
 import { anyList, anything, booleanType, oneOf, stringType } from '../../types/types.ts';
-import { boundValues, Call } from '../call.ts';
+import { boundValues } from '../bind.ts';
+import { Call } from '../call.ts';
 import { Missing, requireDefined, type Slot } from '../missing.ts';
 import { pluginLookup } from '../plugins.ts';
 import { type FunctionSpec, type ParameterSpec, plainName } from '../signature.ts';
