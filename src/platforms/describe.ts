@@ -4,8 +4,6 @@ import { orNothing } from '../core/limits/or-nothing.ts';
 import { type Store, storeIn } from '../core/survey/cluster-cache.ts';
 import { undecidedCluster } from '../etcd/client/access.ts';
 import { otherHost } from '../etcd/client/client.ts';
-import { attempt } from '../etcd/client/reads.ts';
-import { valueIfRead } from '../etcd/model/value-or-reason.ts';
 import { hasCmsh } from './bcm/client/cmsh.ts';
 import { bcmCluster, USUAL_NAME } from './bcm/cluster.ts';
 import { clusterNamed } from './clusters.ts';
@@ -60,7 +58,7 @@ export async function learnAddresses(probe: Probe, hosts?: readonly string[]): P
  * Returns the directories in which the platform keeps the data of a member on `host`, or undefined if they are unknown.
  */
 export async function readDataPaths(probe: Probe, host: string): Promise<DataPaths | undefined> {
-  const description = valueIfRead(await attempt(async () => ({ value: await describeCluster(probe) })));
+  const description = await orNothing(() => describeCluster(probe));
   const dataDir = description?.data_dirs[host];
   if (!description || dataDir === undefined) return undefined;
   return { dataDir, walDir: description.wal_dirs[host] || `${dataDir}/member/wal` };

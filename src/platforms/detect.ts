@@ -3,10 +3,9 @@
 
 import { type Clusters, CONTROL_PLANE_GROUP, type EtcdCluster, type PlatformVariant } from '../core/cluster.ts';
 import type { Probe } from '../core/host.ts';
+import { orNothing } from '../core/limits/or-nothing.ts';
 import { valuesWithin } from '../core/limits/within.ts';
 import { otherHost } from '../etcd/client/client.ts';
-import { attempt } from '../etcd/client/reads.ts';
-import { valueIfRead } from '../etcd/model/value-or-reason.ts';
 import { readCommand } from '../host/read-command.ts';
 import { FIND_PLATFORM } from '../host/scripts/static-pod.ts';
 import { WITHOUT_CMSH } from './bcm/cluster.ts';
@@ -45,8 +44,8 @@ async function detectClusters(probe: Probe): Promise<Clusters> {
   if (!needsDetection(cluster, name => probe.group(name))) return probe.clusters;
   const command = readCommand(['sh', '-c', FIND_PLATFORM, 'platform', RELEASE_FILE], { timeoutMs: LIMIT_MS });
   const ask = async (name: string): Promise<string | undefined> => {
-    const answer = await attempt(async () => ({ value: await otherHost(probe, name).read(command) }));
-    return valueIfRead(answer)?.stdout.trim() || undefined;
+    const out = await orNothing(() => otherHost(probe, name).read(command));
+    return out?.stdout.trim() || undefined;
   };
   const first = firstAnswer(probe.group(cluster.group).map(ask));
   const found = await valuesWithin(probe, LIMIT_MS, new Map([['platform', first]]));

@@ -92,7 +92,7 @@ async function clientBySettings(probe: Probe, access: ClusterAccess): Promise<Cl
   const hostClient = clientWith(probe, { ...(await readHostAccess(probe)), ...access });
   if (hostClient.endpoints.length > 0 || !probe.platform.mayHaveModules) return hostClient;
   const environment = await longCachedRead(probe, 'layout', 'any environment', () =>
-    loadModule(probe, 'etcd').catch(error => void describeFailure(error)),
+    orNothing(() => loadModule(probe, 'etcd')),
   );
   return environment ? fromEnvironment(probe, access, 'etcd', environment) : hostClient;
 }

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import { rethrowUnlessFailure } from '../../core/limits/or-nothing.ts';
+import { orNothing } from '../../core/limits/or-nothing.ts';
 import { LIMITS } from '../../core/limits/site-limits.ts';
 import { type Json, mapIn } from '../../core/value.ts';
 import { CLUSTER_LOOK, readCommand } from '../../host/read-command.ts';
@@ -104,16 +104,8 @@ async function askAll(client: Client, members: readonly Member[]): Promise<reado
   const etcdctl = [client.etcdctl, ...tls, `--command-timeout=${TIMEOUT_S}s`, '--write-out=json'];
   const urls = [members, votersOf(members)].map(some => some.map(({ clientUrls }) => clientUrls[0]).join(','));
   const argv = ['sh', '-c', CLUSTER_LOOK, 'look', client.endpoints.join(','), ...urls, ...etcdctl];
-  try {
-    const { stdout } = await client.probe.read(
-      readCommand(argv, { environment: { ...client.login }, timeoutMs: LIMITS.read.ms }),
-    );
-    return stdout
-      .split('\n')
-      .flatMap(line => parseEtcdJson(line) ?? [])
-      .map(mapIn);
-  } catch (error) {
-    rethrowUnlessFailure(error);
-    return [];
-  }
+  const command = readCommand(argv, { environment: { ...client.login }, timeoutMs: LIMITS.read.ms });
+  const out = await orNothing(() => client.probe.read(command));
+  const lines = out?.stdout.split('\n') ?? [];
+  return lines.flatMap(line => parseEtcdJson(line) ?? []).map(mapIn);
 }

@@ -7,6 +7,7 @@ import { callerOn } from '../../core/commands/next-command.ts';
 import { Failure } from '../../core/failure.ts';
 import type { GuardContext, Refusal, ServiceRisk } from '../../core/guard.ts';
 import type { Probe } from '../../core/host.ts';
+import { orNothing } from '../../core/limits/or-nothing.ts';
 import type { HostSettings } from '../../core/platform/settings.ts';
 import { isDisabled } from '../../host/boot.ts';
 import { otherHost } from '../client/client.ts';
@@ -171,8 +172,8 @@ async function readVersionStepOfStopped(probe: Probe, host: HostSettings): Promi
   const installed = next?.hasOtherProgram ? await readInstalledVersion(probe, host) : undefined;
   if (installed === undefined) return undefined;
   const readMembers = async (): Promise<readonly ObservedMember[]> => {
-    const view = await attempt(async () => ({ value: await readCluster(probe, probe.cluster.access) }));
-    return valueIfRead(view)?.cluster.members ?? [];
+    const view = await orNothing(() => readCluster(probe, probe.cluster.access));
+    return view?.cluster.members ?? [];
   };
   return await readVersionStep(probe, host, { installed, running: undefined, readMembers });
 }

@@ -2,12 +2,12 @@ import { seeStatus } from '../../core/commands/choice.ts';
 import { Failure } from '../../core/failure.ts';
 import type { ClusterAccess, Refusal } from '../../core/guard.ts';
 import type { Probe } from '../../core/host.ts';
+import { orNothing } from '../../core/limits/or-nothing.ts';
 import { addressesIn } from '../../core/survey/placement.ts';
 import { readCommand } from '../../host/read-command.ts';
 import { LIST_PIDS_OUTSIDE_PODS } from '../../host/scripts/own-pids.ts';
 import { etcdctlHosts, otherHost } from '../client/client.ts';
 import { nodeOf } from '../client/find-member.ts';
-import { attempt } from '../client/reads.ts';
 import { placeMembers } from '../client/survey/placement.ts';
 import { type Cluster, isStarted, type ObservedMember } from '../model/cluster.ts';
 import type { ReadFailure } from '../model/value-or-reason.ts';
@@ -77,10 +77,8 @@ export async function mayRunEtcd(probe: Probe, hosts: readonly string[]): Promis
 /** Returns the hosts on which no command can be run. */
 export async function unreachableAmong(probe: Probe, hosts: readonly string[]): Promise<readonly string[]> {
   const command = readCommand(['hostname', '-I'], { timeoutMs: 10_000 });
-  const results = await Promise.all(
-    hosts.map(host => attempt(async () => ({ value: await otherHost(probe, host).read(command) }))),
-  );
-  return hosts.filter((_, i) => !('value' in (results[i] ?? {})));
+  const answers = await Promise.all(hosts.map(host => orNothing(() => otherHost(probe, host).read(command))));
+  return hosts.filter((_, i) => answers[i] === undefined);
 }
 
 /**

@@ -1,7 +1,7 @@
 import type { ClusterAccess } from '../../core/cluster.ts';
 import { Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
-import { rethrowUnlessFailure } from '../../core/limits/or-nothing.ts';
+import { orNothing } from '../../core/limits/or-nothing.ts';
 import { type Client, openClient } from '../../etcd/client/client.ts';
 import { readLock } from '../../etcd/client/lock/key.ts';
 import { readStatus } from '../../etcd/client/reads.ts';
@@ -28,11 +28,6 @@ export async function readDataRevision(probe: Probe, access: ClusterAccess, data
  */
 async function withoutLock(client: Client, { revision, leaderId }: MemberStatus): Promise<number> {
   if (leaderId === undefined) return revision;
-  try {
-    const lock = await readLock(client);
-    return lock?.holder && lock.modRevision === revision ? revision - 1 : revision;
-  } catch (error) {
-    rethrowUnlessFailure(error);
-    return revision;
-  }
+  const lock = await orNothing(() => readLock(client));
+  return lock?.holder && lock.modRevision === revision ? revision - 1 : revision;
 }

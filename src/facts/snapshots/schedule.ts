@@ -1,6 +1,6 @@
 import { ETCD_GROUP } from '../../core/cluster.ts';
 import type { Probe } from '../../core/host.ts';
-import { rethrowUnlessFailure } from '../../core/limits/or-nothing.ts';
+import { orNothing } from '../../core/limits/or-nothing.ts';
 import { LIMITS } from '../../core/limits/site-limits.ts';
 import { withoutUndefined } from '../../core/without-undefined.ts';
 import { nodeOf } from '../../etcd/client/find-member.ts';
@@ -54,13 +54,9 @@ const HOUR_MS = 3_600_000;
 
 /** Reads the snapshot schedule of a head node. Returns undefined if there is none or the node cannot be queried. */
 export async function readSchedule(head: Probe, etcdCluster: string): Promise<ScheduleFound> {
-  try {
-    const argv = ['sh', '-c', SNAPSHOT_SCHEDULE, 'sh', etcdCluster];
-    return parseSchedule((await head.read(readCommand(argv, { timeoutMs: LIMITS.read.ms }))).stdout, etcdCluster);
-  } catch (error) {
-    rethrowUnlessFailure(error);
-    return undefined;
-  }
+  const argv = ['sh', '-c', SNAPSHOT_SCHEDULE, 'sh', etcdCluster];
+  const out = await orNothing(() => head.read(readCommand(argv, { timeoutMs: LIMITS.read.ms })));
+  return out && parseSchedule(out.stdout, etcdCluster);
 }
 
 /**

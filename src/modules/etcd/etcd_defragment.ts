@@ -1,10 +1,11 @@
 import { seeStatus } from '../../core/commands/choice.ts';
 import { AnswerLost, Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
+import { orNothing } from '../../core/limits/or-nothing.ts';
 import { converge } from '../../core/module.ts';
 import { Type } from '../../core/schema.ts';
 import { accessOf, givenAccess } from '../../etcd/client/access.ts';
-import { describeFailure, etcdctlArgv, lastLine, otherHost } from '../../etcd/client/client.ts';
+import { etcdctlArgv, lastLine, otherHost } from '../../etcd/client/client.ts';
 import { findMemberOrNode, MEMBER_PATTERN, nodeOf } from '../../etcd/client/find-member.ts';
 import { etcdctlWord, withModule } from '../../etcd/client/manual-steps.ts';
 import type { ClusterView } from '../../etcd/client/read-cluster.ts';
@@ -121,7 +122,7 @@ async function checkRoom(probe: Probe, member: ObservedMember, { inUse }: Space)
   const node = nodeOf(probe, member);
   if (node === undefined) return;
   const host = otherHost(probe, node);
-  const dataDir = (await readSettings(host).catch(error => void describeFailure(error)))?.running?.dataDir;
+  const dataDir = (await orNothing(() => readSettings(host)))?.running?.dataDir;
   if (dataDir === undefined) return;
   const [free, needed] = [(await freeMegabytes(host, dataDir)) * 2 ** 20, 1.1 * inUse + WAL_SEGMENT_BYTES];
   if (free >= needed) return;

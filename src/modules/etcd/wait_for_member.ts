@@ -2,7 +2,7 @@ import { seeStatus } from '../../core/commands/choice.ts';
 import { type NextRun, nameToRepeat } from '../../core/commands/next-command.ts';
 import { Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
-import { orNothing, rethrowUnlessFailure } from '../../core/limits/or-nothing.ts';
+import { orNothing } from '../../core/limits/or-nothing.ts';
 import { LIMITS } from '../../core/limits/site-limits.ts';
 import { observe } from '../../core/module.ts';
 import { lastServed } from '../../core/platform/starting.ts';
@@ -184,13 +184,8 @@ async function isStartPending(host: Probe): Promise<boolean> {
 
 /** True if etcd is running on the host, including while it starts and waits for a quorum, or stops for a restart. */
 async function etcdRuns(probe: Probe, host: string): Promise<boolean> {
-  try {
-    const state = await platformOf(probe.cluster).etcd.readState(otherHost(probe, host));
-    return ['active', 'activating', 'reloading', 'deactivating'].includes(state);
-  } catch (error) {
-    rethrowUnlessFailure(error);
-    return false;
-  }
+  const state = await orNothing(() => platformOf(probe.cluster).etcd.readState(otherHost(probe, host)));
+  return ['active', 'activating', 'reloading', 'deactivating'].includes(state ?? '');
 }
 
 /**

@@ -2,7 +2,7 @@
 // the network is inferred from the existing members.
 
 import type { Probe } from '../../core/host.ts';
-import { rethrowUnlessFailure } from '../../core/limits/or-nothing.ts';
+import { orNothing } from '../../core/limits/or-nothing.ts';
 import { describeFailure, otherHost } from '../../etcd/client/client.ts';
 import { readSettings } from '../../etcd/client/read-settings.ts';
 import { CmshReading, Unreadable } from './client/cmsh.ts';
@@ -81,12 +81,7 @@ async function peerInterfaces(
   node: string,
   own: readonly NodeInterface[],
 ): Promise<readonly NodeInterface[]> {
-  try {
-    const { nextStart } = await readSettings(otherHost(probe, node));
-    const urls = nextStart?.values.get('initial-advertise-peer-urls')?.value.split(',') ?? [];
-    return own.filter(({ ip }) => urls.some(url => URL.parse(url)?.hostname === ip));
-  } catch (error) {
-    rethrowUnlessFailure(error);
-    return [];
-  }
+  const settings = await orNothing(() => readSettings(otherHost(probe, node)));
+  const urls = settings?.nextStart?.values.get('initial-advertise-peer-urls')?.value.split(',') ?? [];
+  return own.filter(({ ip }) => urls.some(url => URL.parse(url)?.hostname === ip));
 }

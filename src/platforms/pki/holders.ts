@@ -4,6 +4,7 @@
 import type { X509Certificate } from 'node:crypto';
 import { posix } from 'node:path';
 import type { Probe } from '../../core/host.ts';
+import { orNothing } from '../../core/limits/or-nothing.ts';
 import { describeFailure, openClient, otherHost } from '../../etcd/client/client.ts';
 import { readSettings } from '../../etcd/client/read-settings.ts';
 import { type CertificateFiles, type EtcdSettings, effectiveSettings } from '../../etcd/model/settings.ts';
@@ -101,7 +102,7 @@ async function readUses(probe: Probe, isOfCluster: boolean) {
   const found = await readApiServer(probe);
   const apiServer = found && !usesOtherCluster(found, probe) ? found : undefined;
   const [authority, cert, key] = ['cafile', 'certfile', 'keyfile'].map(name => apiServer?.options.get(`etcd-${name}`));
-  const client = await openClient(probe, probe.cluster.access).catch(error => void describeFailure(error));
+  const client = await orNothing(() => openClient(probe, probe.cluster.access));
   const uses: readonly Use[] = [
     ...ofMember.map(files => ({ ...files, user: 'etcd' }) as const),
     { user: 'the API server', authority, cert, key },

@@ -1,9 +1,10 @@
 // Tracks the transfer of the leader's whole database to a member that is new or far behind. Until the transfer ends,
 // the member is not ready and its raft index does not advance; only a temporary file grows.
+
 import type { Probe, Progress } from '../../../core/host.ts';
+import { orNothing } from '../../../core/limits/or-nothing.ts';
 import { bytesIn, transferProgress } from '../../../host/transfer.ts';
 import type { Cluster } from '../../model/cluster.ts';
-import { describeFailure } from '../client.ts';
 
 export class DatabaseTransfer {
   /** When the received size last reached a new maximum. A transfer that keeps restarting does not count as progress. */
@@ -16,8 +17,8 @@ export class DatabaseTransfer {
    * is arriving or the host cannot be read. `total` may be 0.
    */
   async follow(node: Probe, dataDir: string, total: number): Promise<Progress | undefined> {
-    const bytes = await bytesIn(node, `${dataDir}/member/snap`, 'tmp').catch(describeFailure);
-    if (typeof bytes !== 'number' || bytes === 0) return undefined;
+    const bytes = await orNothing(() => bytesIn(node, `${dataDir}/member/snap`, 'tmp'));
+    if (bytes === undefined || bytes === 0) return undefined;
     const nowMs = node.clock.now();
     if (bytes > this.#maxBytes) [this.movedMs, this.#maxBytes] = [nowMs, bytes];
     this.#first ??= { atMs: nowMs, bytes };

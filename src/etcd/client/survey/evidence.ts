@@ -1,18 +1,18 @@
 // Reads the records of earlier observations and restores, which help to decide which cluster is the user's.
+
 import { posix } from 'node:path';
 import { type ClusterAccess, isSameRoute } from '../../../core/cluster.ts';
 import type { Probe } from '../../../core/host.ts';
+import { orNothing } from '../../../core/limits/or-nothing.ts';
 import { type ClusterMemory, type KnownCluster, UNKNOWN_CLUSTER } from '../../../core/survey/cluster-memory.ts';
 import { mapIn } from '../../../core/value.ts';
 import type { Acceptance } from '../../model/histories/decide.ts';
 import type { EarlierReading, RestoreEvidence } from '../../model/survey/choose.ts';
 import { EMPTY_REVISION } from '../../model/survey/clusters.ts';
 import type { SurveyedHost } from '../../model/survey/host.ts';
-import { valueIfRead } from '../../model/value-or-reason.ts';
 import { clusterAt } from '../access.ts';
 import { cacheKey, etcdctlHosts, otherHost } from '../client.ts';
 import { parseEtcdJson, textIn } from '../json.ts';
-import { attempt } from '../reads.ts';
 
 /** Returns the persistent record of the command's target cluster, or undefined if `access` leads to another cluster. */
 export function memoryOf(probe: Probe, access: ClusterAccess): ClusterMemory | undefined {
@@ -76,7 +76,7 @@ export async function readRestores(
 }
 
 async function readRestoreRecord(host: Probe, path: string): Promise<readonly RestoreEvidence[]> {
-  const bytes = valueIfRead(await attempt(async () => ({ value: await host.readFile(path) })));
+  const bytes = await orNothing(() => host.readFile(path));
   const record = mapIn(parseEtcdJson(new TextDecoder().decode(bytes)));
   const clusterId = textIn(record.cluster_id);
   if (clusterId === '') return [];

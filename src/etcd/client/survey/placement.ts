@@ -2,6 +2,7 @@
 
 import type { ClusterAccess } from '../../../core/cluster.ts';
 import type { Probe } from '../../../core/host.ts';
+import { orNothing } from '../../../core/limits/or-nothing.ts';
 import { LIMITS } from '../../../core/limits/site-limits.ts';
 import { valuesWithin } from '../../../core/limits/within.ts';
 import { addressesIn, hostsAt } from '../../../core/survey/placement.ts';
@@ -97,11 +98,11 @@ function isPlaced(via: Probe, { id, peerUrls, clientUrls }: Member): boolean {
 
 /** Resolves a host's name and records its addresses, which works even if the host is off. */
 async function resolveName(via: Probe, host: string): Promise<void> {
-  const resolved = await attempt(async () => {
+  const resolved = await orNothing(() => {
     const name = otherHost(via, host).setting('ansible_host') ?? host;
-    return { value: await via.read(readCommand(['getent', 'ahosts', '--', name], { timeoutMs: LIMITS.read.ms })) };
+    return via.read(readCommand(['getent', 'ahosts', '--', name], { timeoutMs: LIMITS.read.ms }));
   });
-  const lines = valueIfRead(resolved)?.stdout.split('\n') ?? [];
+  const lines = resolved?.stdout.split('\n') ?? [];
   // The third field of getent's first line is the fully qualified name, which member URLs often use.
   const names = lines.flatMap(line => line.split(/\s+/).filter((_, field) => field !== 1)).filter(Boolean);
   for (const address of names.filter(one => !one.startsWith('127.')))

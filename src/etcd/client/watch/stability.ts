@@ -3,7 +3,7 @@
 // of a member's process rules out a restart.
 
 import type { Probe } from '../../../core/host.ts';
-import { rethrowUnlessFailure } from '../../../core/limits/or-nothing.ts';
+import { orNothing } from '../../../core/limits/or-nothing.ts';
 import { type Store, storeIn } from '../../../core/survey/cluster-cache.ts';
 import { isDown } from '../../../host/down-hosts.ts';
 import { type Cluster, type Member, termOf, votersOf } from '../../model/cluster.ts';
@@ -75,10 +75,5 @@ export async function provenStableMs(probe: Probe, cluster: Cluster, as: keyof H
 async function ageOf(probe: Probe, member: Member): Promise<number> {
   const node = nodeOf(probe, member);
   if (node === undefined || isDown(probe, node)) return 0;
-  try {
-    return await probe.platform.etcd.readAgeMs(otherHost(probe, node));
-  } catch (error) {
-    rethrowUnlessFailure(error);
-    return 0;
-  }
+  return (await orNothing(() => probe.platform.etcd.readAgeMs(otherHost(probe, node)))) ?? 0;
 }

@@ -1,8 +1,7 @@
+import { orNothing } from '../../../core/limits/or-nothing.ts';
 import { observe } from '../../../core/module.ts';
 import { Type } from '../../../core/schema.ts';
 import { reachableHosts } from '../../../etcd/client/ask-hosts.ts';
-import { attempt } from '../../../etcd/client/reads.ts';
-import { valueIfRead } from '../../../etcd/model/value-or-reason.ts';
 import { PATH } from '../../common/paths.ts';
 import { parseRecord, type RestoreRecord, recordSchema, refillOverlay, refillSchema } from './restore-record.ts';
 
@@ -47,9 +46,7 @@ export const etcdRestoreRecord = observe<typeof params, typeof returns>({
     const others = reachableHosts(probe, [...new Set(other_hosts)]).filter(host => host !== probe.name);
     const [own, ...copies] = await Promise.all([
       probe.readFile(path),
-      ...others.map(async host =>
-        valueIfRead(await attempt(async () => ({ value: await probe.peer(host).readFile(path) }))),
-      ),
+      ...others.map(host => orNothing(() => probe.peer(host).readFile(path))),
     ]);
     const parse = (bytes: Uint8Array | undefined): RestoreRecord => parseRecord(new TextDecoder().decode(bytes), path);
     const record = copies.map(parse).reduce(laterOf, parse(own));
