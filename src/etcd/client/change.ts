@@ -3,12 +3,11 @@ import { AnswerLost, ChangeNotMade, Failure } from '../../core/failure.ts';
 import type { ClusterAccess } from '../../core/guard.ts';
 import type { Host } from '../../core/host.ts';
 import { type Store, storeIn } from '../../core/survey/cluster-cache.ts';
-import { WITHOUT_PROXY } from '../../host/read-command.ts';
 import { pause, retry } from '../../host/retry.ts';
 import type { Cluster, Member, ObservedMember } from '../model/cluster.ts';
 import { displayName, hasPeerUrl, isStarted, votersOf } from '../model/cluster.ts';
 import type { Client } from './client.ts';
-import { etcdctlArgv, lastLine, otherHost } from './client.ts';
+import { lastLine, runEtcdctl } from './client.ts';
 import { readCluster } from './read-cluster.ts';
 
 /** The timeout for a change exceeds the server's own limit of 7 s, so that its answer is not missed. */
@@ -130,12 +129,8 @@ export async function runChange(
   words: readonly string[],
   endpoints: readonly string[],
 ): Promise<ChangeResult> {
-  const argv = etcdctlArgv(client, words, { endpoints, timeoutS: CHANGE_TIMEOUT_S });
   try {
-    const out = await otherHost(host, client.probe.name).run(argv, {
-      timeoutMs: (CHANGE_TIMEOUT_S + 10) * 1000,
-      environment: { ...WITHOUT_PROXY, ...client.login },
-    });
+    const out = await runEtcdctl(host, client, words, { endpoints, timeoutS: CHANGE_TIMEOUT_S });
     if (out.code === 0) return { kind: 'done' };
     const why = lastLine(out.stderr);
     const unknown = out.code !== 1 || /timed out|deadline exceeded|server stopped|connection|transport/i.test(why);

@@ -10,7 +10,7 @@ import { moduleSubstitutes, shellQuote } from '../../core/manual-steps.ts';
 import { storeIn } from '../../core/survey/cluster-cache.ts';
 import { withoutUndefined } from '../../core/without-undefined.ts';
 import { longCachedRead } from '../../host/read-cache.ts';
-import { MODULE_ENVIRONMENT, readCommand } from '../../host/read-command.ts';
+import { MODULE_ENVIRONMENT, readCommand, WITHOUT_PROXY } from '../../host/read-command.ts';
 import { readWithRetry } from '../../host/timeouts.ts';
 import { clusterAt, undecidedCluster } from './access.ts';
 import { loginVariables, readHostAccess } from './host-access.ts';
@@ -158,6 +158,21 @@ export function etcdctlArgv(
     ...(options.timeoutS === undefined ? [] : [`--command-timeout=${options.timeoutS}s`]),
     ...words,
   ];
+}
+
+/** Runs a mutating etcdctl command on the client's host. The job may outlast etcdctl's own timeout by up to 10 s. */
+export function runEtcdctl(
+  host: Host,
+  client: Client,
+  words: readonly string[],
+  options: { endpoints?: readonly string[]; timeoutS?: number; input?: string } = {},
+): Promise<Out> {
+  const { timeoutS = 5, input } = options;
+  return otherHost(host, client.probe.name).run(etcdctlArgv(client, words, { ...options, timeoutS }), {
+    timeoutMs: (timeoutS + Math.min(timeoutS, 10)) * 1000,
+    environment: { ...WITHOUT_PROXY, ...client.login },
+    ...withoutUndefined({ input }),
+  });
 }
 
 /**

@@ -3,12 +3,11 @@ import { AnswerLost, Failure } from '../../core/failure.ts';
 import { converge } from '../../core/module.ts';
 import { Type } from '../../core/schema.ts';
 import { accessOf } from '../../etcd/client/access.ts';
-import { etcdctlArgv, lastLine, otherHost, readEtcdctl } from '../../etcd/client/client.ts';
+import { lastLine, readEtcdctl, runEtcdctl } from '../../etcd/client/client.ts';
 import { etcdctlLine } from '../../etcd/client/manual-steps.ts';
 import { readCluster } from '../../etcd/client/read-cluster.ts';
 import { accessParams } from '../../etcd/client/schemas.ts';
 import { votersOf } from '../../etcd/model/cluster.ts';
-import { WITHOUT_PROXY } from '../../host/read-command.ts';
 
 const params = Type.Object(
   {
@@ -76,12 +75,8 @@ export const etcdCompact = converge<typeof params, typeof returns, History>({
   risks: (_given, { revision }) => [{ kind: 'compaction', revision }],
   async apply(host, p, { revision }) {
     const { client } = await readCluster(host, accessOf(host, p));
-    const argv = etcdctlArgv(client, ['compact', String(revision), '--physical'], { timeoutS: TIMEOUT_S });
     host.progress({ text: `compacting the history before revision ${revision}` });
-    const out = await otherHost(host, client.probe.name).run(argv, {
-      timeoutMs: (TIMEOUT_S + 10) * 1000,
-      environment: { ...WITHOUT_PROXY, ...client.login },
-    });
+    const out = await runEtcdctl(host, client, ['compact', String(revision), '--physical'], { timeoutS: TIMEOUT_S });
     if (out.code === 0 || /has been compacted/.test(out.stderr)) return undefined;
     if (/timed out|deadline exceeded/.test(out.stderr))
       throw new AnswerLost(client.probe.name, 'etcdctl compact', lastLine(out.stderr));

@@ -5,7 +5,7 @@ import { orNothing } from '../../core/limits/or-nothing.ts';
 import { converge } from '../../core/module.ts';
 import { Type } from '../../core/schema.ts';
 import { accessOf, givenAccess } from '../../etcd/client/access.ts';
-import { etcdctlArgv, lastLine, otherHost } from '../../etcd/client/client.ts';
+import { lastLine, otherHost, runEtcdctl } from '../../etcd/client/client.ts';
 import { findMemberOrNode, MEMBER_PATTERN, nodeOf } from '../../etcd/client/find-member.ts';
 import { etcdctlWord, withModule } from '../../etcd/client/manual-steps.ts';
 import type { ClusterView } from '../../etcd/client/read-cluster.ts';
@@ -16,7 +16,6 @@ import type { Space } from '../../etcd/client/space.ts';
 import { inMib, isFragmented, readSpace } from '../../etcd/client/space.ts';
 import type { ObservedMember } from '../../etcd/model/cluster.ts';
 import { freeMegabytes } from '../../host/disk-usage.ts';
-import { WITHOUT_PROXY } from '../../host/read-command.ts';
 
 const params = Type.Object(
   {
@@ -85,12 +84,8 @@ export const etcdDefragment = converge<typeof params, typeof returns, MemberData
   ],
   async apply(host, p, { urls, size }) {
     const { client, cluster } = await readCluster(host, accessOf(host, p));
-    const argv = etcdctlArgv(client, ['defrag'], { endpoints: urls.slice(0, 1), timeoutS: TIMEOUT_S });
     host.progress({ text: `${p.member} is rewriting its database of ${inMib(size)}` });
-    const out = await otherHost(host, client.probe.name).run(argv, {
-      timeoutMs: (TIMEOUT_S + 10) * 1000,
-      environment: { ...WITHOUT_PROXY, ...client.login },
-    });
+    const out = await runEtcdctl(host, client, ['defrag'], { endpoints: urls.slice(0, 1), timeoutS: TIMEOUT_S });
     if (out.code === 0) return { size_before: size };
     const why = lastLine(`${out.stdout}\n${out.stderr}`);
     if (/timed out|deadline exceeded/.test(why)) throw new AnswerLost(client.probe.name, 'etcdctl defrag', why);

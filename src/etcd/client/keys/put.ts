@@ -4,9 +4,8 @@ import { Failure } from '../../../core/failure.ts';
 import type { Host } from '../../../core/host.ts';
 import { orNothing } from '../../../core/limits/or-nothing.ts';
 import { mapIn } from '../../../core/value.ts';
-import { WITHOUT_PROXY } from '../../../host/read-command.ts';
 import { escapeByte } from '../../model/contents/key-names.ts';
-import { type Client, etcdctlArgv, lastLine, otherHost } from '../client.ts';
+import { type Client, lastLine, otherHost, runEtcdctl } from '../client.ts';
 import { parseEtcdJson } from '../json.ts';
 import { readSettings } from '../read-settings.ts';
 
@@ -93,11 +92,8 @@ async function transact(
   const requests = batch.map(
     ({ key, value }) => `put -- ${quoteGoString(key)} ${quoteGoString(value.toString('latin1'))}\n`,
   );
-  const out = await host.run(etcdctlArgv(client, ['txn', '--write-out=json'], { timeoutS: TIMEOUT_S }), {
-    input: `${comparisons.join('')}\n${requests.join('')}\n\n`,
-    environment: { ...WITHOUT_PROXY, ...client.login },
-    timeoutMs: (TIMEOUT_S + 10) * 1000,
-  });
+  const input = `${comparisons.join('')}\n${requests.join('')}\n\n`;
+  const out = await runEtcdctl(host, client, ['txn', '--write-out=json'], { timeoutS: TIMEOUT_S, input });
   if (out.code === 0) return mapIn(parseEtcdJson(out.stdout)).succeeded === true ? 'written' : 'changed';
   if (/too many operations|request is too large|message larger than max/.test(out.stderr)) return 'too large';
   throw new Failure('command-failed', `etcd did not accept the keys: ${lastLine(out.stderr)}`, {

@@ -4,8 +4,7 @@ import type { ClusterAccess } from '../../../core/guard.ts';
 import type { Host, Out, Probe } from '../../../core/host.ts';
 import { rethrowUnlessFailure } from '../../../core/limits/or-nothing.ts';
 import { mapIn, parseJson } from '../../../core/value.ts';
-import { WITHOUT_PROXY } from '../../../host/read-command.ts';
-import { type Client, etcdctlArgv, etcdctlHosts, lastLine, openClient, otherHost, readEtcdctl } from '../client.ts';
+import { type Client, etcdctlHosts, lastLine, openClient, otherHost, readEtcdctl, runEtcdctl } from '../client.ts';
 import { listIn, numberIn, parseEtcdJson, textIn } from '../json.ts';
 import { reachableEndpoints } from '../reachable-endpoints.ts';
 import { type ClusterLockHolder, lockHolder } from './holder.ts';
@@ -15,8 +14,6 @@ export const LOCK_KEY = 'quorate/lock';
 
 /** How long the lock of a dead holder blocks others, in seconds. */
 export const LOCK_TTL_S = 120;
-
-const TIMEOUT_S = 5;
 
 /** The lock's key as it is stored in etcd. */
 export interface LockEntry {
@@ -105,7 +102,7 @@ export async function putLock(
   // etcdctl parses double-quoted words as Go strings, whose escapes include JSON's.
   const value = JSON.stringify(ascii(JSON.stringify(holder)));
   const input = `mod("${LOCK_KEY}") = "${over}"\n\nput ${LOCK_KEY} ${value} --lease=${lease}\n\n\n`;
-  await runEtcdctl(host, client, ['txn', '--write-out=json'], input);
+  await runEtcdctl(host, client, ['txn', '--write-out=json'], { input });
 }
 
 const ascii = (text: string): string =>
@@ -133,17 +130,6 @@ async function runThroughAny(host: Host, access: ClusterAccess, words: readonly 
       rethrowUnlessFailure(error);
     }
   }
-}
-
-/** Runs a mutating etcdctl command on the client's host. */
-export function runEtcdctl(host: Host, client: Client, words: readonly string[], input?: string): Promise<Out> {
-  const argv = etcdctlArgv(client, words, { timeoutS: TIMEOUT_S });
-  const options = {
-    timeoutMs: (TIMEOUT_S + 5) * 1000,
-    environment: { ...WITHOUT_PROXY, ...client.login },
-    ...(input === undefined ? {} : { input }),
-  };
-  return otherHost(host, client.probe.name).run(argv, options);
 }
 
 function unreadableLockFailure(out: Out): Failure {

@@ -1,10 +1,9 @@
 import type { Host } from '../../../core/host.ts';
 import { mapIn } from '../../../core/value.ts';
 import { LOCK_ROLE_PREFIX } from '../../model/database/accounts.ts';
-import { type Client, readEtcdctl } from '../client.ts';
+import { type Client, readEtcdctl, runEtcdctl } from '../client.ts';
 import { listIn, parseEtcdJson, textIn } from '../json.ts';
 import { type ClusterLockHolder, lockHolder } from './holder.ts';
-import { runEtcdctl } from './key.ts';
 
 /**
  * The name prefix of an auth role that serves as the lock. During a NOSPACE or CORRUPT alarm, etcd refuses new keys and

@@ -7,9 +7,8 @@ import type { DataIdentity } from '../../../core/survey/cluster-memory.ts';
 import type { IdentityWriter } from '../../../core/survey/identity-writer.ts';
 import { mapIn } from '../../../core/value.ts';
 import { type ValueOrReason, valueIfRead } from '../../model/value-or-reason.ts';
-import { type Client, lastLine, readEtcdctl } from '../client.ts';
+import { type Client, lastLine, readEtcdctl, runEtcdctl } from '../client.ts';
 import { listIn, numberIn, parseEtcdJson, textIn } from '../json.ts';
-import { runEtcdctl } from '../lock/key.ts';
 import { readCluster } from '../read-cluster.ts';
 import { attempt } from '../reads.ts';
 import { memoryOf, readKnownCluster } from './evidence.ts';
@@ -87,7 +86,7 @@ async function lacksIdentity(probe: Probe, access: ClusterAccess): Promise<Value
 async function writeIdentity(host: Host, access: ClusterAccess, value: string): Promise<ValueOrReason<unknown>> {
   const { client } = await readCluster(host, access);
   const onlyIfAbsent = `mod("${IDENTITY_KEY}") = "0"\n\nput ${IDENTITY_KEY} "${value}"\n\n\n`;
-  await runEtcdctl(host, client, ['txn', '--write-out=json'], onlyIfAbsent);
+  await runEtcdctl(host, client, ['txn', '--write-out=json'], { input: onlyIfAbsent });
   const written = await readIdentity(client);
   if ('value' in written) await memoryOf(host, access)?.update({ identity: written.value });
   return written;
