@@ -18,13 +18,13 @@ import {
   trustingNext,
   trustingOld,
 } from '../../platforms/pki/rotation.ts';
+import { stringList } from '../common/common-params.ts';
 import { PAIR, pairOf } from './pair.ts';
 import { checkCopyable } from './reissue.ts';
 import { rotationParams } from './rotation-params.ts';
 
-const texts = (description: string) => Type.Array(Type.String(), { description });
 const restarts = (description: string) =>
-  Type.Object({ members: texts('Nodes.'), api_servers: texts('Hosts.') }, { description });
+  Type.Object({ members: stringList('Nodes.'), api_servers: stringList('Hosts.') }, { description });
 
 export const etcdAuthorityPlan = observe({
   name: 'etcd_authority_plan',
@@ -50,20 +50,20 @@ export const etcdAuthorityPlan = observe({
       description: 'The file with the trusted authorities on the first member, as `HOST:PATH`.',
     }),
     key: Type.String({ description: 'The key of the authority, as `HOST:PATH`.' }),
-    clients: texts('The known clients, for people.'),
-    unknown_clients: texts(
+    clients: stringList('The known clients, for people.'),
+    unknown_clients: stringList(
       'The addresses of other clients that are connected now, if new certificates of the members would lock them out.',
     ),
     locks_out: Type.Boolean({
       description: 'Whether a member is still to get a certificate that clients with only the old authority reject.',
     }),
     expired: Type.Boolean({ description: 'Whether the old authority has expired.' }),
-    hosts: texts('All hosts that have the authority, its key or one of its certificates.'),
-    lacking: texts('The hosts that do not trust the new authority yet.'),
+    hosts: stringList('All hosts that have the authority, its key or one of its certificates.'),
+    lacking: stringList('The hosts that do not trust the new authority yet.'),
     to_issue: Type.Record(Type.String(), Type.Array(PAIR), {
       description: 'The certificates that are still to be replaced, by host.',
     }),
-    left_out: texts('The certificates and hosts that cannot be renewed, with the reason.'),
+    left_out: stringList('The certificates and hosts that cannot be renewed, with the reason.'),
     to_trust: restarts('The processes that must restart to trust the new authority.'),
     to_drop: restarts('The processes that must restart to stop trusting the old one.'),
   }),

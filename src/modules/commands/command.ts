@@ -9,7 +9,7 @@ import { withoutUndefined } from '../../core/without-undefined.ts';
 import { absolutePath, expandWord } from '../../host/host-path.ts';
 import { PATTERN_MATCHES, readCommand } from '../../host/read-command.ts';
 import { type CommandLine, readCommandLine } from '../../host/shell-analysis/read-command-line.ts';
-import { WARN } from '../common/common-params.ts';
+import { ignoredOption, WARN } from '../common/common-params.ts';
 import {
   type CommandResult,
   commandResult,
@@ -54,12 +54,7 @@ const params = Type.Object(
       default: true,
       description: 'Expand `$NAME`, and `~` at the beginning of a word.',
     }),
-    executable: Type.Optional(
-      Type.String({
-        description: 'Accepted for playbooks of Ansible.',
-        'x-quorate-ignored': 'no shell runs; to choose one, use `shell`',
-      }),
-    ),
+    executable: Type.Optional(Type.String(ignoredOption('no shell runs; to choose one, use `shell`'))),
     warn: WARN,
     environment: Type.Optional(
       Type.Record(Type.String(), Type.String(), { description: 'Additional environment variables.' }),

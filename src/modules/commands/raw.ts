@@ -1,13 +1,11 @@
 import { act } from '../../core/module.ts';
 import { Type } from '../../core/schema.ts';
 import type { Json } from '../../core/value.ts';
+import { ignoredOption } from '../common/common-params.ts';
 import { shell } from './shell.ts';
 
 const ignored = Type.Optional(
-  Type.String({
-    description: 'Accepted for playbooks of Ansible.',
-    'x-quorate-ignored': '`raw` always runs, in the home directory, as in Ansible; use `shell`',
-  }),
+  Type.String(ignoredOption('`raw` always runs, in the home directory, as in Ansible; use `shell`')),
 );
 
 const params = Type.Object(

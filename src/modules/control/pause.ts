@@ -1,6 +1,7 @@
 import { control } from '../../core/module.ts';
 import { Type } from '../../core/schema.ts';
 import { withoutUndefined } from '../../core/without-undefined.ts';
+import { fixedSwitch } from '../common/common-params.ts';
 
 const params = Type.Object(
   {
@@ -20,12 +21,7 @@ const params = Type.Object(
       default: false,
       description: 'The prompt asks yes or no, and the run stops unless the answer is yes. `--yes` gives that answer.',
     }),
-    echo: Type.Boolean({
-      default: true,
-      description: 'Accepted for playbooks of Ansible.',
-      'x-quorate-ignored': 'what is typed is always shown',
-      'x-quorate-same': [true],
-    }),
+    echo: fixedSwitch(true, 'what is typed is always shown'),
   },
   { additionalProperties: false },
 );

@@ -2,6 +2,7 @@ import { Failure } from '../../core/failure.ts';
 import { control } from '../../core/module.ts';
 import { Type } from '../../core/schema.ts';
 import type { Json } from '../../core/value.ts';
+import { ignoredOption } from '../common/common-params.ts';
 
 const NAME = /^[A-Za-z_][A-Za-z0-9_]*$/;
 const HINT = 'use letters, digits and underscores, and do not begin with a digit';
@@ -25,13 +26,7 @@ export const setFact = control({
   ].join('\n'),
   params: Type.Object(
     {
-      cacheable: Type.Optional(
-        Type.Boolean({
-          description: 'Accepted for playbooks of Ansible.',
-          'x-quorate-ignored': 'quorate keeps no facts after a run',
-          'x-quorate-same': [false],
-        }),
-      ),
+      cacheable: Type.Optional(Type.Boolean(ignoredOption('quorate keeps no facts after a run', [false]))),
     },
     { additionalProperties: true, minProperties: 1 },
   ),

@@ -7,7 +7,7 @@ import { converge, type ModuleFinding } from '../../core/module.ts';
 import { type Static, Type } from '../../core/schema.ts';
 import type { Json } from '../../core/value.ts';
 import { absolutePath } from '../../host/host-path.ts';
-import { DECRYPT } from '../common/common-params.ts';
+import { DECRYPT, fixedSwitch } from '../common/common-params.ts';
 import {
   type CopyState,
   type Entry,
@@ -57,12 +57,7 @@ const params = Type.Object(
         description: 'The mode of the directories that the task creates.',
       }),
     ),
-    local_follow: Type.Boolean({
-      default: true,
-      description: 'Accepted for playbooks of Ansible.',
-      'x-quorate-ignored': 'a symbolic link on this machine is always followed',
-      'x-quorate-same': [true],
-    }),
+    local_follow: fixedSwitch(true, 'a symbolic link on this machine is always followed'),
     decrypt: DECRYPT,
   },
   { additionalProperties: false },

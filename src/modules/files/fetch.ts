@@ -6,16 +6,12 @@ import { converge, type Same } from '../../core/module.ts';
 import { type Static, Type } from '../../core/schema.ts';
 import { absolutePath } from '../../host/host-path.ts';
 import { readCommand } from '../../host/read-command.ts';
+import { fixedSwitch, ignoredOption } from '../common/common-params.ts';
 import { HOST_PATH } from '../common/paths.ts';
 import { runChecked } from '../common/run-checked.ts';
 import { fileStatus } from './file-status.ts';
 
-const ignored = Type.Optional(
-  Type.String({
-    description: 'Accepted for playbooks of Ansible.',
-    'x-quorate-ignored': 'as in Ansible; use `file` on this machine',
-  }),
-);
+const ignored = Type.Optional(Type.String(ignoredOption('as in Ansible; use `file` on this machine')));
 
 const params = Type.Object(
   {
@@ -34,12 +30,7 @@ const params = Type.Object(
     mode: ignored,
     owner: ignored,
     group: ignored,
-    validate_checksum: Type.Boolean({
-      default: true,
-      description: 'Accepted for playbooks of Ansible.',
-      'x-quorate-ignored': 'the checksum is always compared',
-      'x-quorate-same': [true],
-    }),
+    validate_checksum: fixedSwitch(true, 'the checksum is always compared'),
   },
   { additionalProperties: false },
 );

@@ -1,4 +1,5 @@
 import { Type } from '../../core/schema.ts';
+import { fixedSwitch } from '../common/common-params.ts';
 import { OWNER } from '../common/paths.ts';
 import { SYMBOLIC_MODE } from './file-mode.ts';
 
@@ -29,10 +30,5 @@ export const permissionParams = {
   serole: context('role'),
   setype: context('type'),
   selevel: context('level'),
-  unsafe_writes: Type.Boolean({
-    default: false,
-    description: 'Accepted for playbooks of Ansible.',
-    'x-quorate-ignored': 'quorate always replaces files atomically',
-    'x-quorate-same': [false],
-  }),
+  unsafe_writes: fixedSwitch(false, 'quorate always replaces files atomically'),
 };

@@ -9,6 +9,7 @@ import type { Json } from '../../core/value.ts';
 import { givenAccess } from '../../etcd/client/access.ts';
 import { ENVIRONMENT_MODULE } from '../../etcd/client/schemas.ts';
 import { touchesDataDirectory } from '../../host/shell-analysis/data-directory.ts';
+import { ignoredOption } from '../common/common-params.ts';
 import { HOST_PATH, isAlwaysSystemDirectory, isSystemDirectory, plainPath } from '../common/paths.ts';
 import { runChecked } from '../common/run-checked.ts';
 import { permissionParams } from './file-params.ts';
@@ -24,9 +25,7 @@ const time = (which: string) =>
   });
 const timeFormat = Type.String({
   default: '%Y%m%d%H%M.%S',
-  description: 'Accepted for playbooks of Ansible.',
-  'x-quorate-ignored': 'times are always read as `YYYYMMDDHHMM.SS`',
-  'x-quorate-same': ['%Y%m%d%H%M.%S'],
+  ...ignoredOption('times are always read as `YYYYMMDDHHMM.SS`', ['%Y%m%d%H%M.%S']),
 });
 
 const params = Type.Object(

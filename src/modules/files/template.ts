@@ -1,5 +1,6 @@
 import { converge } from '../../core/module.ts';
 import { type Static, Type } from '../../core/schema.ts';
+import { ignoredOption } from '../common/common-params.ts';
 import { FILE_MODE } from './file-params.ts';
 import {
   type FileState,
@@ -42,9 +43,7 @@ const params = Type.Object(
     }),
     output_encoding: Type.String({
       default: 'utf-8',
-      description: 'Accepted for playbooks of Ansible.',
-      'x-quorate-ignored': 'files are always written in UTF-8',
-      'x-quorate-same': ['utf-8', 'utf8', 'UTF-8'],
+      ...ignoredOption('files are always written in UTF-8', ['utf-8', 'utf8', 'UTF-8']),
     }),
     variable_start_string: marker('begin an expression', '{{'),
     variable_end_string: marker('end an expression', '}}'),

@@ -7,11 +7,10 @@ import { pause } from '../../host/retry.ts';
 import { readCommandLine } from '../../host/shell-analysis/read-command-line.ts';
 import { commandRisks } from '../commands/command-risks.ts';
 import { requireWords } from '../commands/command-words.ts';
+import { seconds } from '../common/common-params.ts';
 import { untilReachable } from './wait_for_connection.ts';
 
 const SLEEP_S = 2;
-
-const seconds = (fallback: number, description: string) => Type.Number({ minimum: 0, default: fallback, description });
 
 export const reboot = act({
   name: 'reboot',

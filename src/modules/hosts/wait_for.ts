@@ -9,13 +9,12 @@ import { portTest } from '../../host/port-test.ts';
 import { PORT_OPEN, PORT_TEXT } from '../../host/read-command.ts';
 import { pause } from '../../host/retry.ts';
 import { wait } from '../../host/wait.ts';
+import { seconds } from '../common/common-params.ts';
 import { HOST_PATH } from '../common/paths.ts';
 import { fileStatus } from '../files/file-status.ts';
 import { ACTIVE_STATES, countConnections } from './tcp-connections.ts';
 
 const MATCHING_MS = 10_000;
-
-const seconds = (fallback: number, description: string) => Type.Number({ minimum: 0, default: fallback, description });
 
 const params = Type.Object(
   {

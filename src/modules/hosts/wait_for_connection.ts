@@ -5,8 +5,7 @@ import { Type } from '../../core/schema.ts';
 import { readCommand } from '../../host/read-command.ts';
 import { pause } from '../../host/retry.ts';
 import { waitUntil } from '../../host/wait.ts';
-
-const seconds = (fallback: number, description: string) => Type.Number({ minimum: 0, default: fallback, description });
+import { seconds } from '../common/common-params.ts';
 
 export const waitForConnection = observe({
   name: 'wait_for_connection',

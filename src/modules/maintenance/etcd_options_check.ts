@@ -13,6 +13,7 @@ import { type EtcdSettings, type HostSettings, variableOf } from '../../etcd/mod
 import { valueIfRead } from '../../etcd/model/value-or-reason.ts';
 import { hasChangedSinceStart } from '../../host/read-file.ts';
 import { platformOf } from '../../platforms/registry.ts';
+import { stringList } from '../common/common-params.ts';
 import { findRunnableEtcd } from './installed-etcd.ts';
 import { optionsParam } from './options-param.ts';
 import { checkSupervisor } from './supervisor.ts';
@@ -34,8 +35,6 @@ const params = Type.Object(
   { additionalProperties: false },
 );
 
-const flags = (description: string) => Type.Array(Type.String(), { description });
-
 const returns = Type.Object({
   differs: Type.Boolean({ description: 'Whether the member must be changed or restarted to have the options.' }),
   may_repair: Type.Boolean({
@@ -45,9 +44,9 @@ const returns = Type.Object({
   previous: Type.Record(Type.String(), Type.Union([Type.String(), Type.Null()]), {
     description: 'The options that would undo the change.',
   }),
-  present: flags('The flags that the member has afterwards, for `etcd_settings`.'),
-  absent: flags('The flags that it no longer has; empty with `role_options`.'),
-  role_options: flags('`role_options` after the change.'),
+  present: stringList('The flags that the member has afterwards, for `etcd_settings`.'),
+  absent: stringList('The flags that it no longer has; empty with `role_options`.'),
+  role_options: stringList('`role_options` after the change.'),
   tried: Type.Boolean({
     description: 'False if etcd cannot be run by itself on the host, as when it is in a container.',
   }),

@@ -21,6 +21,7 @@ import { atLeast } from '../../host/cache-rules.ts';
 import { describeCluster } from '../../platforms/describe.ts';
 import { clusterDescription } from '../../platforms/description.ts';
 import { platformOf, whyUnsupported } from '../../platforms/registry.ts';
+import { stringList } from '../common/common-params.ts';
 import { type ClusterStatus, NO_MEMBERS, readStatus, statusProperties } from '../etcd/etcd_status.ts';
 import { recordSchema } from '../etcd/restore/restore-record.ts';
 import { requireFilesInPlace } from './deleted-files.ts';
@@ -81,13 +82,11 @@ const params = Type.Object(
   { additionalProperties: false },
 );
 
-const nodes = (description: string) => Type.Array(Type.String(), { description });
-
 const returns = Type.Object({
   ...statusProperties,
   ...findings,
   ...workSchema.properties,
-  leader_last: nodes(
+  leader_last: stringList(
     '`nodes`, or else the nodes of all members except a learner that never started, with the leader last.',
   ),
   db_size: Type.Integer({ description: 'The size of the largest database, in bytes.' }),
@@ -95,8 +94,8 @@ const returns = Type.Object({
   boot_id: Type.String({
     description: 'For `replace-online-member`: the current boot of `node`; empty if it does not answer.',
   }),
-  answering: nodes('For `restore-cluster`: the nodes of old and new members that answer.'),
-  silent: nodes('For `restore-cluster`: those that do not.'),
+  answering: stringList('For `restore-cluster`: the nodes of old and new members that answer.'),
+  silent: stringList('For `restore-cluster`: those that do not.'),
   etcd_cluster: Type.String({ description: 'The name of the cluster.' }),
   platform: Type.String({ description: 'What starts and stops the members, such as `bcm`.' }),
   has_head_node: Type.Boolean({ description: 'True if a head node controls the cluster.' }),

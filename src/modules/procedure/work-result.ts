@@ -1,4 +1,5 @@
 // The part of the result of `etcd_preconditions` that says what is left to do. All of it follows from the nodes' steps.
+
 import type { Probe } from '../../core/host.ts';
 import { type Static, Type } from '../../core/schema.ts';
 import { describeNode, type NodeStep } from '../../etcd/model/node-table.ts';
@@ -14,9 +15,8 @@ import {
 } from '../../etcd/model/preconditions/situation.ts';
 import { hasStoppedVoter, nodesNeeding, type Work, workOf } from '../../etcd/model/preconditions/work.ts';
 import { platformOf } from '../../platforms/registry.ts';
+import { stringList } from '../common/common-params.ts';
 import { namedNodes, nodesWithOtherKeys } from './read-nodes.ts';
-
-const nodes = (description: string) => Type.Array(Type.String(), { description });
 
 /** As an enum, so that lint finds a misspelt step in a condition. The compiler asks for each `NodeStep`. */
 const step = Type.Enum([
@@ -50,27 +50,27 @@ export const workSchema = Type.Object({
   node_states: Type.Record(Type.String(), Type.String(), {
     description: 'For the same nodes: their state, in a sentence.',
   }),
-  to_free: nodes('The nodes on which etcd must be stopped before a member is added, in order.'),
-  to_finish: nodes('The nodes that need any of the steps from `add` on, in order.'),
+  to_free: stringList('The nodes on which etcd must be stopped before a member is added, in order.'),
+  to_finish: stringList('The nodes that need any of the steps from `add` on, in order.'),
   to_clean: Type.Array(cleanUp, {
     description: 'The nodes on which a wrong or half-done attempt is cleaned up first.',
   }),
-  to_settle: nodes("The other voters that must leave the learners' overlay first."),
+  to_settle: stringList("The other voters that must leave the learners' overlay first."),
   to_join: Type.Array(cleanUp, {
     description: 'For `start-member`: the voter that must join empty, if there is no quorum without it.',
   }),
-  with_other_keys: nodes('The nodes to be stopped on which etcd runs as another cluster that may have keys.'),
+  with_other_keys: stringList('The nodes to be stopped on which etcd runs as another cluster that may have keys.'),
   member_urls: Type.Record(Type.String(), Type.String(), { description: 'By node: the peer URL of its member.' }),
-  initial_cluster: nodes('For `to_join`: the members as `NAME=PEER_URL`.'),
-  running_nodes: nodes('The named nodes on which etcd runs.'),
-  to_add: nodes('The nodes whose addition is still to be made, or to be completed.'),
-  to_fill: nodes('The nodes that will get a new copy of the database.'),
-  unlisted: nodes('Those of `to_fill` that have no member yet.'),
-  to_remove: nodes('The nodes to take etcd off.'),
+  initial_cluster: stringList('For `to_join`: the members as `NAME=PEER_URL`.'),
+  running_nodes: stringList('The named nodes on which etcd runs.'),
+  to_add: stringList('The nodes whose addition is still to be made, or to be completed.'),
+  to_fill: stringList('The nodes that will get a new copy of the database.'),
+  unlisted: stringList('Those of `to_fill` that have no member yet.'),
+  to_remove: stringList('The nodes to take etcd off.'),
   unplaced_url: Type.String({
     description: 'The peer URL of the member to remove, if the inventory does not have its host.',
   }),
-  gone: nodes('The nodes and member IDs that must be gone at the end.'),
+  gone: stringList('The nodes and member IDs that must be gone at the end.'),
   has_stopped_voter: Type.Boolean({ description: 'True if an earlier run has stopped a voter on purpose.' }),
   data_differ: Type.Boolean({
     description: 'For `remove-member` and `cancel-add`: true if the voters that stay already hold different data.',

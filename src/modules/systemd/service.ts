@@ -1,12 +1,8 @@
 import type { ConvergeModule } from '../../core/module.ts';
 import { type TSchema, Type } from '../../core/schema.ts';
+import { ignoredOption } from '../common/common-params.ts';
 import { systemdService } from './systemd_service.ts';
 
-const ignored = (why: string, same: readonly (string | number)[] = []) => ({
-  description: 'Accepted for playbooks of Ansible.',
-  'x-quorate-ignored': why,
-  'x-quorate-same': same,
-});
 const noScript = 'hosts must have systemd, which does not need it';
 
 const shared: Readonly<Record<string, TSchema>> = systemdService.params.properties;
@@ -19,11 +15,11 @@ export const service: ConvergeModule = {
   params: Type.Object(
     {
       ...shared,
-      arguments: Type.Optional(Type.String({ ...ignored(noScript), 'x-quorate-aliases': ['args'] })),
-      pattern: Type.Optional(Type.String(ignored(noScript))),
-      runlevel: Type.Optional(Type.String(ignored(noScript, ['default']))),
-      sleep: Type.Optional(Type.Integer(ignored('a restart waits until the service has stopped'))),
-      use: Type.Optional(Type.String(ignored('quorate always uses systemd', ['auto', 'systemd']))),
+      arguments: Type.Optional(Type.String({ ...ignoredOption(noScript, []), 'x-quorate-aliases': ['args'] })),
+      pattern: Type.Optional(Type.String(ignoredOption(noScript, []))),
+      runlevel: Type.Optional(Type.String(ignoredOption(noScript, ['default']))),
+      sleep: Type.Optional(Type.Integer(ignoredOption('a restart waits until the service has stopped', []))),
+      use: Type.Optional(Type.String(ignoredOption('quorate always uses systemd', ['auto', 'systemd']))),
     },
     { additionalProperties: false },
   ),

@@ -1,6 +1,5 @@
 import { type Static, Type } from '../../core/schema.ts';
-
-const seconds = (fallback: number, description: string) => Type.Number({ minimum: 0, default: fallback, description });
+import { seconds } from '../common/common-params.ts';
 
 export const serviceParams = Type.Object(
   {

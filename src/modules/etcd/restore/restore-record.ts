@@ -6,26 +6,25 @@ import type { Advice } from '../../../core/commands/advice.ts';
 import { Failure } from '../../../core/failure.ts';
 import { type Static, Type } from '../../../core/schema.ts';
 import { isRecord, parseJson } from '../../../core/value.ts';
+import { stringList } from '../../common/common-params.ts';
 
 export const RECORD_FORMAT = 2;
-
-const names = (description: string) => Type.Array(Type.String(), { description });
 
 export const recordSchema = Type.Object({
   format: Type.Integer(),
   cluster_id: Type.String({ description: 'The ID of the restored cluster, in hex; empty if there was no restore.' }),
   snapshot: Type.String(),
   sha256: Type.String(),
-  nodes: names('The nodes of the restored cluster.'),
-  fenced: names('Nodes of old members that must not run with their old data again.'),
+  nodes: stringList('The nodes of the restored cluster.'),
+  fenced: stringList('Nodes of old members that must not run with their old data again.'),
   started_at: Type.String({ description: 'In ISO 8601; empty if unknown.' }),
   finished: Type.Boolean({ description: 'False from the first change until the API servers run again.' }),
   revision: Type.Integer({ description: 'The last known revision of the restored cluster; 0 if unknown.' }),
   bumped: Type.Boolean({ description: 'Whether the revision was raised above that of the old cluster.' }),
-  categories: names('The categories of the overlay before it was emptied.'),
+  categories: stringList('The categories of the overlay before it was emptied.'),
   all_head_nodes: Type.Boolean({ description: 'Whether the overlay applied to all head nodes before.' }),
-  old_nodes: names('The nodes on which BCM ran etcd before.'),
-  bound_nodes: names('Those of `old_nodes` that the overlay did not name.'),
+  old_nodes: stringList('The nodes on which BCM ran etcd before.'),
+  bound_nodes: stringList('Those of `old_nodes` that the overlay did not name.'),
 });
 
 export type RestoreRecord = Static<typeof recordSchema>;
