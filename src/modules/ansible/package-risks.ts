@@ -1,5 +1,6 @@
 import type { Risk } from '../../core/guard.ts';
 import type { Json } from '../../core/value.ts';
+import { serviceRisk } from '../common/service-risk.ts';
 
 const MANAGERS = /(?:^|\.)(?:apt|dnf5?|package|yum|zypper)$/;
 
@@ -11,7 +12,7 @@ export function packageRisks(module: string, params: Readonly<Record<string, Jso
   const { name, pkg, package: other, deb } = params;
   const packages = [name, pkg, other, deb].flat().flatMap(one => (typeof one === 'string' ? one.split(',') : []));
   if (!MANAGERS.test(module) || !packages.some(restarts)) return [];
-  return [{ kind: 'service', effect: 'restart', hosts: [host], ifRunning: true, together: false, access: {} }];
+  return [{ ...serviceRisk('restart', [host]), ifRunning: true }];
 }
 
 /**

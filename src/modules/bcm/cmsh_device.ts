@@ -15,6 +15,7 @@ import { type InstallModes, installModesOf } from '../../platforms/bcm/provision
 import { command } from '../../platforms/bcm/script.ts';
 import { readDevices, readProvisioning } from '../../platforms/bcm/session.ts';
 import { deviceStatusOf } from '../../platforms/device-status.ts';
+import { serviceRisk } from '../common/service-risk.ts';
 import { type Params, params, type Result, returns } from './cmsh_device-schema.ts';
 
 interface State {
@@ -102,8 +103,7 @@ export const cmshDevice = converge<typeof params, typeof returns, State>({
   risks(given, { provision, device }): readonly Risk[] {
     if (provision === undefined) return changeOfModes(given, device);
     const effect = given.provision === 'FULL' ? 'wipe' : 'restart';
-    const access = givenAccess(given);
-    const risk: Risk = { kind: 'service', effect, hosts: [given.node], together: false, access };
+    const risk = serviceRisk(effect, [given.node], givenAccess(given));
     if (effect === 'restart') return [risk];
     const wipe: Risk = { ...risk, wipesDisks: true };
     // A node that is in the installer already has nothing left that serves.

@@ -7,6 +7,7 @@ import { CmshReading, change } from '../../platforms/bcm/client/cmsh.ts';
 import { CLUSTER_FLAGS, etcdClusterPath, readEtcdClusterObject } from '../../platforms/bcm/etcd-cluster.ts';
 import { command } from '../../platforms/bcm/script.ts';
 import { describeCluster } from '../../platforms/describe.ts';
+import { serviceRisk } from '../common/service-risk.ts';
 import { optionsParam } from '../maintenance/options-param.ts';
 
 const params = Type.Object(
@@ -70,16 +71,7 @@ export const cmshEtcdCluster = converge<typeof params, typeof returns, State>({
   },
   risks(_given, { nodes }): readonly Risk[] {
     if (nodes.length === 0) return [];
-    return [
-      {
-        kind: 'service',
-        effect: 'restart',
-        hosts: nodes,
-        together: nodes.length > 1,
-        changesSettings: true,
-        access: {},
-      },
-    ];
+    return [{ ...serviceRisk('restart', nodes), changesSettings: true }];
   },
   async apply(host, _given, { commands }) {
     await change(host, 'cmsh', commands);

@@ -10,6 +10,7 @@ import { readReactionMs } from '../../platforms/bcm/commits/pace.ts';
 import type { Device, EffectiveRole } from '../../platforms/bcm/devices.ts';
 import { winningRole } from '../../platforms/bcm/devices.ts';
 import { type Overlay, sameName, summarizeOverlay } from '../../platforms/bcm/overlay.ts';
+import { serviceRisk } from '../common/service-risk.ts';
 
 /** Overlays by name; `undefined` for one that does not exist. */
 export type KnownOverlays = ReadonlyMap<string, Overlay | undefined>;
@@ -158,7 +159,7 @@ export function effectRisks(
   const { start, restart, stop, roleOptions } = effects;
   const service = (effect: 'stop' | 'restart', hosts: readonly string[]): Risk[] => {
     if (hosts.length === 0) return [];
-    const risk = { kind: 'service', effect, hosts, together: hosts.length > 1, access } as const;
+    const risk = serviceRisk(effect, hosts, access);
     if (effect === 'stop' && mayRestart) return [{ ...risk, mayRestart }];
     return [hosts.some(host => host in roleOptions) ? { ...risk, roleOptions } : risk];
   };

@@ -16,6 +16,7 @@ import type { Space } from '../../etcd/client/space.ts';
 import { inMib, isFragmented, readSpace } from '../../etcd/client/space.ts';
 import type { ObservedMember } from '../../etcd/model/cluster.ts';
 import { freeMegabytes } from '../../host/disk-usage.ts';
+import { serviceRisk } from '../common/service-risk.ts';
 
 const params = Type.Object(
   {
@@ -72,16 +73,7 @@ export const etcdDefragment = converge<typeof params, typeof returns, MemberData
     if (!probe.assumed.some(({ kind }) => kind === 'compaction')) await checkRoom(probe, member, space.value);
     return { kind: 'differs', state, changes: [changeOf(p.member, space.value)], foreseen: result };
   },
-  risks: (p, { host }) => [
-    {
-      kind: 'service',
-      effect: 'restart',
-      hosts: [host],
-      together: false,
-      keepsProcess: true,
-      access: givenAccess(p),
-    },
-  ],
+  risks: (p, { host }) => [{ ...serviceRisk('restart', [host], givenAccess(p)), keepsProcess: true }],
   async apply(host, p, { urls, size }) {
     const { client, cluster } = await readCluster(host, accessOf(host, p));
     host.progress({ text: `${p.member} is rewriting its database of ${inMib(size)}` });

@@ -7,6 +7,7 @@ import { ENVIRONMENT_MODULE } from '../../etcd/client/schemas.ts';
 import { readCommand } from '../../host/read-command.ts';
 import { PATH } from '../common/paths.ts';
 import { runChecked } from '../common/run-checked.ts';
+import { serviceRisk } from '../common/service-risk.ts';
 
 const params = Type.Object(
   {
@@ -52,15 +53,7 @@ export const etcdDiscardCertificate = act<typeof params, typeof returns>({
     },
   ],
   repeat: () => 'safe',
-  risks: (given, host) => [
-    {
-      kind: 'service',
-      effect: 'stop',
-      hosts: [host],
-      together: false,
-      access: givenAccess({ environment_module: given.environment_module }),
-    },
-  ],
+  risks: (given, host) => [serviceRisk('stop', [host], givenAccess({ environment_module: given.environment_module }))],
   // The plan warns if the platform may delete these files.
   keeps: (given, host) =>
     pathsOf(given)

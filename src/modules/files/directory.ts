@@ -21,6 +21,7 @@ import {
   retentionFields,
 } from '../common/retention.ts';
 import { runChecked } from '../common/run-checked.ts';
+import { serviceRisk } from '../common/service-risk.ts';
 import { isEtcdUnit, serviceNamed, stillRunning } from '../common/services.ts';
 import { permissionCommands } from './file-permissions.ts';
 
@@ -122,18 +123,7 @@ export const directory = converge<typeof params, typeof returns, DirectoryState>
   risks(given, found): readonly Risk[] {
     if (found.contents.length === 0) return [];
     if (!movesContents(found, given) || !found.contents.includes('member')) return [fileRisk(found.host, [given.path])];
-    const access = givenAccess(given);
-    return [
-      {
-        kind: 'service',
-        effect: 'wipe',
-        hosts: [found.host],
-        path: given.path,
-        movesAside: true,
-        together: false,
-        access,
-      },
-    ];
+    return [{ ...serviceRisk('wipe', [found.host], givenAccess(given)), path: given.path, movesAside: true }];
   },
   // The only paths that a dry run must assume to have changed.
   writes: given => (given.state === 'empty' ? [given.path, asideOf(given)] : [given.path]),

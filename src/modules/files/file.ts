@@ -12,6 +12,7 @@ import { touchesDataDirectory } from '../../host/shell-analysis/data-directory.t
 import { ignoredOption } from '../common/common-params.ts';
 import { HOST_PATH, isAlwaysSystemDirectory, isSystemDirectory, plainPath } from '../common/paths.ts';
 import { runChecked } from '../common/run-checked.ts';
+import { serviceRisk } from '../common/service-risk.ts';
 import { permissionParams } from './file-params.ts';
 import { modeArgument, permissionChanges, permissionCommands, type WantedPermissions } from './file-permissions.ts';
 import { type PathState, readPath } from './file-state.ts';
@@ -117,13 +118,12 @@ export const file = converge<typeof params, typeof returns, PathState>({
   },
   risks(given, found): readonly Risk[] {
     if (given.state !== 'absent' || !found.holdsMember) return [fileRisk(found.host, [given.path])];
-    const access = givenAccess(given);
-    return [{ kind: 'service', effect: 'wipe', hosts: [found.host], path: given.path, together: false, access }];
+    return [{ ...serviceRisk('wipe', [found.host], givenAccess(given)), path: given.path }];
   },
   expectedRisks: ({ path, state, environment_module: module }) => {
     if (state !== 'absent' || typeof path !== 'string' || !touchesDataDirectory(path)) return [];
     const access = typeof module === 'string' ? givenAccess({ environment_module: module }) : {};
-    return [{ kind: 'service', effect: 'wipe', hosts: [], together: false, access }];
+    return [serviceRisk('wipe', [], access)];
   },
   async apply(host, given, found) {
     for (const argv of commandsFor(given, found)) await runChecked(host, argv);

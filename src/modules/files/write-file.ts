@@ -14,6 +14,7 @@ import { touchesDataDirectory } from '../../host/shell-analysis/data-directory.t
 import { splitWords } from '../commands/command-words.ts';
 import { HOST_PATH } from '../common/paths.ts';
 import { runChecked } from '../common/run-checked.ts';
+import { serviceRisk } from '../common/service-risk.ts';
 import { MAX_TEXT_BYTES, withTexts } from '../common/texts.ts';
 import { permissionParams } from './file-params.ts';
 import {
@@ -169,16 +170,7 @@ export function risksOfWriting(
   { host, path, same }: Pick<FileState, 'host' | 'path' | 'same'>,
 ): readonly Risk[] {
   if (same || !(touchesDataDirectory(path) || /\/member\/(wal|snap)\//.test(path))) return [fileRisk(host, [path])];
-  return [
-    {
-      kind: 'service',
-      effect: 'wipe',
-      hosts: [host],
-      path,
-      together: false,
-      access: givenAccess(given),
-    },
-  ];
+  return [{ ...serviceRisk('wipe', [host], givenAccess(given)), path }];
 }
 
 /** Validates the new content, backs up the old file if requested, and replaces the file atomically. */

@@ -12,6 +12,7 @@ import { type PodState, readPod } from '../../platforms/kubeadm/read-pod.ts';
 import { readApiServer } from '../../platforms/kubernetes/api-server.ts';
 import { startMarkIn } from '../../platforms/kubernetes/static-pod.ts';
 import { describeFile } from '../common/describe-file.ts';
+import { serviceRisk } from '../common/service-risk.ts';
 import { joiningFlags, joinParams } from '../etcd/joining-flags.ts';
 import { startApiServer } from '../kubernetes/switch-api-server.ts';
 import { FLAGS, flagsOf } from './flags-param.ts';
@@ -89,13 +90,7 @@ export const etcdPod = converge<typeof params, typeof returns, State>({
   },
   risks({ options }, { host, pid, stops, starts, isJoining }) {
     if (stops && (pid > 0 || !starts)) {
-      const risk = {
-        kind: 'service',
-        effect: starts ? 'restart' : 'stop',
-        hosts: [host],
-        together: false,
-        access: {},
-      } as const;
+      const risk = serviceRisk(starts ? 'restart' : 'stop', [host]);
       return [Object.keys(options).length > 0 ? { ...risk, changesSettings: true } : risk];
     }
     // The start is recorded even without a host, so that a dry run does not wait for its effects.
@@ -108,9 +103,7 @@ export const etcdPod = converge<typeof params, typeof returns, State>({
   },
   expectedRisks({ state }) {
     if (state !== 'stopped' && state !== 'restarted') return [];
-    return [
-      { kind: 'service', effect: state === 'stopped' ? 'stop' : 'restart', hosts: [], together: false, access: {} },
-    ];
+    return [serviceRisk(state === 'stopped' ? 'stop' : 'restart', [])];
   },
   async apply(host, given, { stops, starts }) {
     const manifest = starts ? await wantedManifest(host, await readPod(host), given) : undefined;

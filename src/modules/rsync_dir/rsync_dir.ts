@@ -14,6 +14,7 @@ import { REPLACE_COPY } from '../../host/scripts/move-data.ts';
 import { isMemberData, type Listing, list, whyInUse } from '../common/directory-listing.ts';
 import { pathRefusal, plainPath } from '../common/paths.ts';
 import { runChecked } from '../common/run-checked.ts';
+import { serviceRisk } from '../common/service-risk.ts';
 import { serviceNamed } from '../common/services.ts';
 import { differences, exceptFlags, type Transfer } from './compare.ts';
 import { copy } from './copy.ts';
@@ -153,8 +154,7 @@ export const rsyncDir = converge<typeof params, typeof returns, State>({
   },
   risks(given, { host, dest }) {
     if (given.marker !== 'check') return [fileRisk(host, [dest])];
-    const access = givenAccess(given);
-    return [{ kind: 'service', effect: 'wipe', hosts: [host], replaced: true, together: false, access }];
+    return [{ ...serviceRisk('wipe', [host], givenAccess(given)), replaced: true }];
   },
   byHand: (given, { host }, state) =>
     transfersOf(given, state).flatMap(transfer => {

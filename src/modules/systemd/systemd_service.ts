@@ -8,6 +8,7 @@ import { withoutUndefined } from '../../core/without-undefined.ts';
 import { accessOf, givenAccess } from '../../etcd/client/access.ts';
 import { isAssumedStopped } from '../../etcd/client/assumed.ts';
 import { whileQuorumHolds } from '../../etcd/client/watch-quorum.ts';
+import { serviceRisk } from '../common/service-risk.ts';
 import { type Params, params, returns } from './systemd_service-schema.ts';
 import {
   isEnabled,
@@ -89,22 +90,13 @@ export const systemdService = converge<typeof params, typeof returns, Unit>({
     if (verb !== undefined && NETWORK_UNIT.test(given.name ?? ''))
       return [{ kind: 'opaque', command: `systemctl ${verb} ${given.name}` }];
     if (!unit.etcd || effect === undefined) return [];
-    const access = givenAccess(given);
-    return [{ kind: 'service', effect, hosts: [unit.host], together: false, access }];
+    return [serviceRisk(effect, [unit.host], givenAccess(given))];
   },
   expectedRisks: ({ name, state, environment_module: module }) => {
     const isEtcd = typeof name === 'string' && /^etcd(\.service)?$/.test(name);
     if (!isEtcd || (state !== 'stopped' && state !== 'restarted')) return [];
     const effect = state === 'stopped' ? 'stop' : 'restart';
-    return [
-      {
-        kind: 'service',
-        effect,
-        hosts: [],
-        together: false,
-        access: typeof module === 'string' ? givenAccess({ environment_module: module }) : {},
-      },
-    ];
+    return [serviceRisk(effect, [], typeof module === 'string' ? givenAccess({ environment_module: module }) : {})];
   },
   async apply(host, given, unit) {
     for (const words of commandsFor(unit, given)) {

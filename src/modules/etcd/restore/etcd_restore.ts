@@ -13,6 +13,7 @@ import { PUT_IN_PLACE } from '../../../host/scripts/move-data.ts';
 import { whyInUse } from '../../common/directory-listing.ts';
 import { fileTimestamp, plainPath } from '../../common/paths.ts';
 import { runChecked } from '../../common/run-checked.ts';
+import { serviceRisk } from '../../common/service-risk.ts';
 import { walDirParam } from '../wal-dir-param.ts';
 import { buildData, checkSource, giveToEtcd, isPrepared, type RestoreSource } from './build-data.ts';
 import { identityIn, lintNewMember, newIdentity, newMemberParams } from './new-member.ts';
@@ -131,14 +132,7 @@ export const etcdRestore = converge<typeof params, typeof returns, State>({
     return { kind: 'differs', state: { ...target, source, isBuilt }, changes, foreseen };
   },
   risks: (given, { host }) => [
-    {
-      kind: 'service',
-      effect: 'restore',
-      hosts: [host],
-      together: false,
-      access: givenAccess(given),
-      ...(given.lost.length > 0 ? { lost: given.lost } : {}),
-    },
+    { ...serviceRisk('restore', [host], givenAccess(given)), ...(given.lost.length > 0 ? { lost: given.lost } : {}) },
   ],
   // The plan warns if the platform may delete these files.
   keeps: ({ dest }, host, state) =>
