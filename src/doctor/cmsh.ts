@@ -1,4 +1,5 @@
 import { readCommand } from '../host/read-command.ts';
+import { CMSH_PATH } from '../platforms/bcm/cluster.ts';
 import { type CmshQuery, deviceQueries, deviceStatusesQuery, effectiveRolesQuery } from '../platforms/bcm/devices.ts';
 import { etcdRolePath, etcdRoleProperties, overlayNamesQuery, readEtcdRole } from '../platforms/bcm/etcd-role.ts';
 import { cleanLines, problemIn } from '../platforms/bcm/output.ts';
@@ -11,7 +12,6 @@ import { TRIAL_OVERLAY } from './trial.ts';
 
 const NO_OVERLAY = 'quorate-doctor';
 const MAX_NODES_ASKED = 50;
-const INSTALLED = '/cm/local/apps/cmd/bin/cmsh';
 
 export const cmshAssumptions: readonly Assumption[] = [
   {
@@ -25,9 +25,9 @@ export const cmshAssumptions: readonly Assumption[] = [
     },
   },
   {
-    text: `cmsh is installed as ${INSTALLED}`,
+    text: `cmsh is installed as ${CMSH_PATH}`,
     source: 'C',
-    check: async ({ cmsh }) => ({ asExpected: cmsh === INSTALLED, said: cmsh }),
+    check: async ({ cmsh }) => ({ asExpected: cmsh === CMSH_PATH, said: cmsh }),
   },
   {
     text: '`main; versioninfo` names the version of the cluster manager',

@@ -10,6 +10,7 @@ import { parseJson } from '../core/value.ts';
 import { readProgress } from '../etcd/client/progress.ts';
 import type { ClusterView } from '../etcd/client/survey/observe.ts';
 import { displayName, type ObservedMember, votersOf } from '../etcd/model/cluster.ts';
+import { readText } from '../host/read-file.ts';
 
 export interface Marker {
   readonly format: 1;
@@ -43,9 +44,7 @@ export const markerPath = (copy: string): string => `${copy}.marker.json`;
 
 /** Reads the marker of a copy. Returns undefined if it is missing or invalid. */
 export async function readMarker(probe: Probe, copy: string): Promise<Marker | undefined> {
-  const bytes = await probe.readFile(markerPath(copy));
-  if (!bytes) return undefined;
-  const read: unknown = parseJson(new TextDecoder().decode(bytes));
+  const read: unknown = parseJson((await readText(probe, markerPath(copy))) ?? '');
   return isMarker(read) ? read : undefined;
 }
 

@@ -13,6 +13,7 @@ import { readInstalledVersion } from '../etcd/client/restart/version-change.ts';
 import type { CertificateFiles, HostSettings } from '../etcd/model/settings.ts';
 import { compareVersions, isNewerSeries } from '../etcd/model/version.ts';
 import { freeMegabytes } from '../host/disk-usage.ts';
+import { readText } from '../host/read-file.ts';
 import { clusterNamed } from '../platforms/clusters.ts';
 import { findOutdatedAuthorities } from '../platforms/pki/present-authorities.ts';
 import type { Platform } from '../platforms/platform.ts';
@@ -128,10 +129,7 @@ async function certificateProblem(
   hosts: readonly string[],
   present: readonly X509Certificate[] | undefined,
 ): Promise<{ readonly why: string; readonly foreign?: true } | undefined> {
-  const textOf = async (path: string | undefined) => {
-    const bytes = path === undefined ? undefined : await probe.readFile(path);
-    return bytes && new TextDecoder().decode(bytes);
-  };
+  const textOf = (path: string | undefined) => (path === undefined ? undefined : readText(probe, path));
   const [pem, authorities] = await Promise.all([textOf(cert), textOf(authority)]);
   if (pem === undefined) return undefined;
   if (authority !== undefined && authorities === undefined)

@@ -53,8 +53,7 @@ async function connect(probe: Probe, address: Address, limitMs: number): Promise
 
 /** Extracts the host and port from an endpoint. Like etcdctl, it accepts a URL or a plain `host:port`. */
 export function addressOf(endpoint: string): Address | undefined {
-  const text = endpoint.includes('://') ? endpoint : `http://${endpoint}`;
-  const url = URL.canParse(text) ? new URL(text) : undefined;
+  const url = URL.parse(endpoint.includes('://') ? endpoint : `http://${endpoint}`);
   if (!url || !/^https?:$/.test(url.protocol)) return undefined;
   return {
     host: url.hostname.replace(/^\[|\]$/g, ''),

@@ -11,6 +11,7 @@ import { expectOutage } from '../../host/stalls.ts';
 import { wait, waitUntil } from '../../host/wait.ts';
 import { CmshReading, change, Unreadable } from '../../platforms/bcm/client/cmsh.ts';
 import type { Provisioning } from '../../platforms/bcm/devices.ts';
+import { yesNo } from '../../platforms/bcm/overlay.ts';
 import { type InstallModes, installModesOf } from '../../platforms/bcm/provisioning.ts';
 import { command } from '../../platforms/bcm/script.ts';
 import { readDevices, readProvisioning } from '../../platforms/bcm/session.ts';
@@ -182,8 +183,6 @@ const resultOf = (node: string, { device, bootId }: State): Result => ({
   boot_id: bootId,
 });
 
-const yesOrNo = (value: boolean): string => (value ? 'yes' : 'no');
-
 async function look(probe: Probe, given: Params, applied: State | undefined) {
   const device = await waitForStatus(probe, given);
   const hasBooted = applied?.provision !== undefined && device.status === 'UP' && device.nextInstallMode === '';
@@ -191,7 +190,7 @@ async function look(probe: Probe, given: Params, applied: State | undefined) {
   const isInherited = device.installMode === '' && device.inheritedInstallMode === given.install_mode;
   const wanted = [
     setting('installmode', device.installMode, isInherited ? undefined : given.install_mode),
-    setting('datanode', yesOrNo(device.dataNode), yesOrNo(given.data_node ?? device.dataNode)),
+    setting('datanode', yesNo(device.dataNode), yesNo(given.data_node ?? device.dataNode)),
     setting('nextinstallmode', device.nextInstallMode, given.next_install_mode),
   ].filter(one => one !== undefined);
   const provision = remainingSteps(given, device, bootId, left, applied);

@@ -142,23 +142,14 @@ function stepOf(entry: DesiredOverlay, found: KnownOverlays, probe: Probe): Over
   if (before !== undefined || isFulfilledByAbsence(entry)) {
     return { name, before, after: before && wantedOverlay(entry, before, undefined) };
   }
-  if (clone_from === undefined) {
-    throw new Mismatch(SETUP, 'bcm-refused', `BCM on ${probe.name} has no configuration overlay ${name}`, {
-      note: 'to create it, add clone_from',
+  const missing = (overlay: string, note?: string): Mismatch =>
+    new Mismatch(SETUP, 'bcm-refused', `BCM on ${probe.name} has no configuration overlay ${overlay}`, {
+      note,
       choices: [{ purpose: 'To list the overlays', command: 'cmsh -c "configurationoverlay; list"' }],
     });
-  }
+  if (clone_from === undefined) throw missing(name, 'to create it, add clone_from');
   const cloned = found.get(clone_from);
-  if (cloned === undefined) {
-    throw new Mismatch(
-      SETUP,
-      'bcm-refused',
-      `BCM on ${probe.name} has no configuration overlay ${clone_from} to clone`,
-      {
-        choices: [{ purpose: 'To list the overlays', command: 'cmsh -c "configurationoverlay; list"' }],
-      },
-    );
-  }
+  if (cloned === undefined) throw missing(`${clone_from} to clone`);
   return { name, before, after: wantedOverlay(entry, undefined, cloned), clonedFrom: clone_from };
 }
 

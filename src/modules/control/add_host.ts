@@ -1,9 +1,5 @@
 import { control } from '../../core/module.ts';
 import { Type } from '../../core/schema.ts';
-import type { Json } from '../../core/value.ts';
-
-/** The parameters that do not become host variables. */
-const OWN = ['name', 'groups'];
 
 export const addHost = control({
   name: 'add_host',
@@ -44,10 +40,9 @@ export const addHost = control({
       yaml: '- add_host:\n    name: "{{ created.stdout }}"\n    groups: [new]\n    ansible_user: root',
     },
   ],
-  control: ({ name, groups = [], ...given }) => {
+  control: ({ name, groups = [], ...others }) => {
     const [, host = name, port] = /^([^:]+|\[[^\]]+\]):(\d+)$/.exec(name) ?? [];
-    const others = Object.entries(given).filter(([key]) => !OWN.includes(key)) as [string, Json][];
-    const vars = { ...Object.fromEntries(others), ...(port === undefined ? {} : { ansible_ssh_port: Number(port) }) };
+    const vars = { ...others, ...(port === undefined ? {} : { ansible_ssh_port: Number(port) }) };
     const names = (typeof groups === 'string' ? groups.split(',') : groups).map(group => group.trim()).filter(Boolean);
     return [{ kind: 'add-host', name: host, groups: [...new Set(names)], vars }];
   },

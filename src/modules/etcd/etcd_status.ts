@@ -64,7 +64,11 @@ export async function readStatus(
   probe: Probe,
   p: AccessParams & { readonly without_quorum: 'fail' | 'tell' },
 ): Promise<ClusterStatus> {
-  const seen = await readCluster(probe, accessOf(probe, p)).catch(catchNoQuorum(p.without_quorum));
+  const seen = await readCluster(probe, accessOf(probe, p)).catch((error: unknown) => {
+    // Other errors than a missing quorum, such as unreachable hosts, fail the task even with `tell`.
+    if (p.without_quorum === 'tell' && error instanceof Failure && error.code === 'no-quorum') return error.message;
+    throw error;
+  });
   if (typeof seen === 'string') return { ...NO_MEMBERS, unseen: seen };
   const { cluster } = seen;
   const quorumStatus = observedQuorumStatus(cluster);
@@ -74,17 +78,6 @@ export async function readStatus(
     unseen: '',
     alarms: cluster.alarms.map(a => ({ member_id: a.memberId, alarm: a.kind })),
     quorum_status: { ...counts, spare_voters: spareVoters, fault_tolerance: faultTolerance(quorumStatus) },
-  };
-}
-
-/**
- * With `tell`, returns the error text for a missing quorum. Other errors, such as unreachable hosts, still fail the
- * task.
- */
-function catchNoQuorum(without: 'fail' | 'tell') {
-  return (error: unknown): string => {
-    if (without === 'tell' && error instanceof Failure && error.code === 'no-quorum') return error.message;
-    throw error;
   };
 }
 

@@ -7,13 +7,12 @@ import { otherHost } from '../../etcd/client/client.ts';
 import type { Member } from '../../etcd/model/cluster.ts';
 import { comparePeerUrls } from '../../etcd/model/preconditions/node-states.ts';
 import { describeCluster } from '../../platforms/describe.ts';
+import { isAddress } from '../../platforms/pki/request.ts';
 
 interface NewMember {
   readonly name: string;
   readonly peerUrl: string;
 }
-
-const isIpAddress = (host: string): boolean => /^[\d.]+$|:/.test(host);
 
 /** Throws `Mismatch` if the new member's etcd would not have this peer URL. */
 export async function checkPeerUrl(
@@ -34,7 +33,7 @@ export async function checkPeerUrl(
 
   // A name that the inventory lacks may be an alias of the node.
   const isElsewhere =
-    hostOfUrl === undefined ? addressesIn([peerUrl, ...nodeUrls]).every(isIpAddress) : hostOfUrl !== node;
+    hostOfUrl === undefined ? addressesIn([peerUrl, ...nodeUrls]).every(isAddress) : hostOfUrl !== node;
   // Unless the platform writes etcd's settings, a later task may give the member any URL except its client URL.
   const isWrong = site.traits.writes_settings
     ? isElsewhere || !resembles(nodeUrls)

@@ -9,7 +9,7 @@ import { readCommand } from '../../host/read-command.ts';
 import { plainPath } from '../common/paths.ts';
 import { runChecked } from '../common/run-checked.ts';
 import { directoryCommands, type NewDirectory, type WantedPermissions } from './file-permissions.ts';
-import { fileStatus, missingParents } from './file-status.ts';
+import { attributesOf, fileStatus, missingParents } from './file-status.ts';
 import {
   directoryModeOf,
   type FileState,
@@ -131,15 +131,8 @@ export async function observeDirectory(
   const changes = [...created, ...linked, ...(observation.kind === 'differs' ? observation.changes : [])];
   if (changes.length > 0) return { kind: 'differs', state, changes };
   const status = await fileStatus(probe, top, true);
-  const {
-    owner = '',
-    group = '',
-    uid = 0,
-    gid = 0,
-    size = 0,
-    mode: itsMode = '',
-  } = status && 'mode' in status ? status : {};
-  const about = { owner, group, uid, gid, size, mode: itsMode.padStart(4, '0') };
+  const unknown = { mode: '', owner: '', group: '', uid: 0, gid: 0, size: 0 };
+  const about = attributesOf(status && 'mode' in status ? status : unknown);
   return { kind: 'same', state, result: { dest: top, path: top, checksum: '', state: 'directory', ...about } };
 }
 

@@ -157,9 +157,7 @@ async function modeOfSource(probe: Probe, { src = '', remote_src }: Params): Pro
 }
 
 function findings({ content, src }: Readonly<Record<string, unknown>>): readonly ModuleFinding[] {
-  const error = (at: readonly string[], message: string, hint?: string): readonly ModuleFinding[] => [
-    { at, severity: 'error', message, ...(hint === undefined ? {} : { hint }) },
-  ];
+  const error = (at: string[], message: string): ModuleFinding[] => [{ at, severity: 'error', message }];
   if (content !== undefined && src !== undefined) return error(['src'], 'copy takes either content or src');
   if (content === undefined && src === undefined) return error([], 'copy needs `content` or `src`');
   return [];

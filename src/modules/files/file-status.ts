@@ -64,3 +64,10 @@ export async function missingParents(probe: Probe, path: string): Promise<readon
   if (parent === '' || (await fileStatus(probe, parent, true)) !== undefined) return [];
   return [...(await missingParents(probe, parent)), parent];
 }
+
+type Attributes = Pick<FileStatus, 'mode' | 'owner' | 'group' | 'uid' | 'gid' | 'size'>;
+
+/** The fields with which the result of a module describes a file. */
+export function attributesOf({ mode, owner, group, uid, gid, size }: Attributes): Attributes {
+  return { mode: mode.padStart(4, '0'), owner, group, uid, gid, size };
+}

@@ -16,7 +16,7 @@ import { serviceRisk } from '../common/service-risk.ts';
 import { permissionParams } from './file-params.ts';
 import { modeArgument, permissionChanges, permissionCommands, type WantedPermissions } from './file-permissions.ts';
 import { type PathState, readPath } from './file-state.ts';
-import type { FileStatus } from './file-status.ts';
+import { attributesOf, type FileStatus } from './file-status.ts';
 
 const time = (which: string) =>
   Type.String({
@@ -263,17 +263,12 @@ function changesFrom(found: PathState, given: Params, applied: PathState | undef
 function resultOf({ path, state, src }: Params, { status, target }: PathState): Static<typeof returns> {
   const common = { path, dest: path };
   if (status === undefined) return { ...common, state: 'absent', mode: '', owner: '', group: '' };
-  const { type, mode, owner, group, uid, gid, size } = status;
+  const { type } = status;
   const hardLinkSource = state === 'hard' && src !== undefined ? { src } : {};
   return {
     ...common,
     state: state === 'hard' ? 'hard' : type,
-    mode: mode.padStart(4, '0'),
-    owner,
-    group,
-    uid,
-    gid,
-    size,
+    ...attributesOf(status),
     ...(type === 'link' ? { src: target } : hardLinkSource),
   };
 }

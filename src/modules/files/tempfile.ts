@@ -2,7 +2,7 @@ import { Failure } from '../../core/failure.ts';
 import { act } from '../../core/module.ts';
 import { type Static, Type } from '../../core/schema.ts';
 import { HOST_PATH } from '../common/paths.ts';
-import { fileStatus } from './file-status.ts';
+import { attributesOf, fileStatus } from './file-status.ts';
 
 const params = Type.Object(
   {
@@ -56,8 +56,7 @@ export const tempfile = act<typeof params, typeof returns>({
     const path = stdout.trimEnd();
     const status = await fileStatus(host, path, false);
     if (status === undefined || 'why' in status) throw new Failure('task-failed', `${path} cannot be read`);
-    const { type, mode, owner, group, uid, gid, size } = status;
-    return { path, state: type, mode: mode.padStart(4, '0'), owner, group, uid, gid, size };
+    return { path, state: status.type, ...attributesOf(status) };
   },
 });
 

@@ -25,7 +25,7 @@ import {
   permissionCommands,
   type WantedPermissions,
 } from './file-permissions.ts';
-import { type FileStatus, fileStatus, missingParents } from './file-status.ts';
+import { attributesOf, type FileStatus, fileStatus, missingParents } from './file-status.ts';
 import { checksumOf } from './stat.ts';
 
 /** The parameters that `copy` and `template` share. */
@@ -357,10 +357,4 @@ async function resultOf(
     ...(bytes && force ? { md5sum: digest('md5', bytes).toString('hex') } : {}),
     ...attributesOf(status),
   };
-}
-
-type Attributes = Pick<FileStatus, 'mode' | 'owner' | 'group' | 'uid' | 'gid' | 'size'>;
-
-function attributesOf({ mode, owner, group, uid, gid, size }: FileStatus): Attributes {
-  return { mode: mode.padStart(4, '0'), owner, group, uid, gid, size };
 }

@@ -240,7 +240,7 @@ async function compareVoters(probe: Probe, { of }: Params): Promise<readonly Mem
 
 async function readMembers(probe: Probe, of: Procedure, via: readonly string[] | undefined): Promise<ClusterStatus> {
   const without_quorum = beginsWithoutQuorum(of) ? 'tell' : 'fail';
-  if (readsMembers(of)) return await readStatus(probe, via ? { without_quorum, via: [...via] } : { without_quorum });
+  if (readsMembers(of)) return await readStatus(probe, { without_quorum, via });
   if (probe.cluster.name === '') throw undecidedCluster(probe);
   return { ...NO_MEMBERS, unseen: 'the members were not asked' };
 }

@@ -1,5 +1,4 @@
 // The part of the result of `etcd_preconditions` that says what is left to do. All of it follows from the nodes' steps.
-
 import type { Probe } from '../../core/host.ts';
 import { type Static, Type } from '../../core/schema.ts';
 import { describeNode, type NodeStep } from '../../etcd/model/node-table.ts';

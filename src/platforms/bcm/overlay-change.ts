@@ -1,6 +1,6 @@
 import type { Change } from '../../core/events/change.ts';
 import { withoutUndefined } from '../../core/without-undefined.ts';
-import { type Overlay, type OverlayRole, sameMembers, sameName } from './overlay.ts';
+import { listed, type Overlay, type OverlayRole, sameMembers, sameName, yesNo } from './overlay.ts';
 import { command, isValue } from './script.ts';
 
 /** An overlay before and after a change. `clonedFrom` is set if the overlay must be created. */
@@ -49,10 +49,6 @@ export function overlayText(overlay: Overlay | undefined): string {
   ];
   return lines.map(line => `${line}\n`).join('');
 }
-
-/** Formats a list in sorted order, because the order in cmsh does not matter. */
-const listed = (items: readonly string[] = []): string => (items.length === 0 ? 'none' : [...items].sort().join(','));
-const yesNo = (value: boolean): string => (value ? 'yes' : 'no');
 
 /**
  * Returns the cmsh commands that apply all steps in one commit, as in sections 6.3 and 6.5 of the vendor's article. A

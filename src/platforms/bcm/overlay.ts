@@ -109,13 +109,18 @@ const isOverlay = (state: object | undefined): state is Overlay => state !== und
 
 /** Describes an overlay in one line, whatever the order of its lists. */
 export function summarizeOverlay({ priority, allHeadNodes, nodes, categories, roles }: Overlay): string {
-  const list = (words: readonly string[]) => (words.length === 0 ? 'none' : [...words].sort().join(','));
   const options = roles.flatMap(role => role.options.map(option => `${role.name} ${option}`));
   return [
-    `nodes ${list(nodes)}`,
-    `categories ${list(categories)}`,
-    `head nodes ${allHeadNodes ? 'yes' : 'no'}`,
+    `nodes ${listed(nodes)}`,
+    `categories ${listed(categories)}`,
+    `head nodes ${yesNo(allHeadNodes)}`,
     `priority ${priority}`,
-    `options ${list(options)}`,
+    `options ${listed(options)}`,
   ].join('; ');
 }
+
+/** Formats a list in sorted order, because the order in cmsh does not matter. */
+export const listed = (items: readonly string[] = []): string =>
+  items.length === 0 ? 'none' : items.toSorted().join(',');
+
+export const yesNo = (value: boolean): string => (value ? 'yes' : 'no');

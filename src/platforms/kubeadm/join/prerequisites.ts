@@ -35,7 +35,7 @@ export interface Join {
   readonly siteConfiguration: object;
 }
 
-const refusal = (message: string, note?: string, ...choices: Choice[]): Failure =>
+export const refusal = (message: string, note?: string, ...choices: Choice[]): Failure =>
   new Failure('task-failed', message, { note, choices });
 
 /**

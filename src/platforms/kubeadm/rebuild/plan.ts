@@ -1,7 +1,7 @@
 // Checks, without changing anything, that a control plane is gone and that a node can take its place.
 
 import { posix } from 'node:path';
-import { type Choice, runAgain, seeStatus } from '../../../core/commands/choice.ts';
+import { runAgain, seeStatus } from '../../../core/commands/choice.ts';
 import { digest } from '../../../core/digest.ts';
 import { Failure, Unreachable } from '../../../core/failure.ts';
 import type { Probe } from '../../../core/host.ts';
@@ -12,7 +12,7 @@ import { readCommand } from '../../../host/read-command.ts';
 import { readText } from '../../../host/read-file.ts';
 import { renamingOf } from '../../systemd/renaming.ts';
 import { readNode } from '../describe.ts';
-import { checkNodeIsEmpty, checkVersion } from '../join/prerequisites.ts';
+import { checkNodeIsEmpty, checkVersion, refusal } from '../join/prerequisites.ts';
 import { readPod } from '../read-pod.ts';
 import { configurationFor, filesFor, type NewNode, versionOf } from './new-node.ts';
 import { type OldNode, readOldNode } from './old-node.ts';
@@ -39,9 +39,6 @@ interface Copy {
   readonly members: readonly Member[];
   readonly files?: CopiedFiles | undefined;
 }
-
-const refusal = (message: string, note?: string, ...choices: Choice[]): Failure =>
-  new Failure('task-failed', message, { note, choices });
 
 /** Throws Failure `task-failed` for the first prerequisite that is not met. `lost` are hosts that are known to be off. */
 export async function planRebuild(host: Probe, copy: Copy, lost: readonly string[]): Promise<Rebuild> {
