@@ -75,7 +75,6 @@ export const cmshEtcdCluster = converge<typeof params, typeof returns, State>({
   },
   async apply(host, _given, { commands }) {
     await change(host, 'cmsh', commands);
-    return undefined;
   },
   byHand: (_given, { host }, { commands }) => [{ host, command: shellCommand(['cmsh', '-c', commands.join('; ')]) }],
   settleMs: () => 30_000,

@@ -81,7 +81,6 @@ export const etcdAuthority = converge<typeof params, typeof returns, readonly Fi
   risks: (_given, steps) => risksOfFiles(steps.filter(({ isRead }) => isRead)),
   async apply(host, _given, steps) {
     for (const step of steps) await step.run(otherHost(host, step.host));
-    return undefined;
   },
   settleMs: () => 0,
 });

@@ -84,7 +84,6 @@ export const etcdClientCertificates = converge<typeof params, typeof returns, re
   risks: (_given, renewals) => risksOfFiles(renewals.map(({ host, file }) => ({ host, path: file.path }))),
   async apply(host, _given, renewals) {
     for (const { host: name, file, authority } of renewals) await reissue(otherHost(host, name), file, authority);
-    return undefined;
   },
   settleMs: () => 0,
 });

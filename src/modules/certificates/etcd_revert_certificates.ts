@@ -78,7 +78,6 @@ export const etcdRevertCertificates = converge<typeof params, typeof returns, St
   ],
   async apply(host, _given, { files }) {
     await runChecked(host, installFilesArgv(files));
-    return undefined;
   },
   settleMs: () => 0,
 });

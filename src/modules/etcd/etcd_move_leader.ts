@@ -100,7 +100,6 @@ export const etcdMoveLeader = converge<typeof params, typeof returns, Move>({
     const from = cluster.members.find(m => m.id === move.from.id);
     const to = cluster.members.find(m => m.id === move.to.id);
     if (from && to && cluster.leaderId === from.id) await moveLeader(host, access, client, { from, to });
-    return undefined;
   },
   byHand(p, { cluster, etcdHosts }, { from, to }) {
     const access = accessOf({ cluster }, p);

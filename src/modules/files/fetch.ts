@@ -103,7 +103,6 @@ export const fetch = converge<typeof params, typeof returns, State>({
     const here = host.peer(THIS_MACHINE);
     await runChecked(here, ['mkdir', '-p', '--', posix.dirname(dest)]);
     await here.writeFile(dest, bytes, mode);
-    return undefined;
   },
   settleMs: () => 0,
 });

@@ -127,7 +127,6 @@ export const file = converge<typeof params, typeof returns, PathState>({
   },
   async apply(host, given, found) {
     for (const argv of commandsFor(given, found)) await runChecked(host, argv);
-    return undefined;
   },
   byHand: (given, { host }, found) => commandsFor(given, found).map(argv => ({ host, command: shellCommand(argv) })),
   settleMs: () => 0,

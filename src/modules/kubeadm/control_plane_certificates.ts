@@ -115,7 +115,6 @@ export const controlPlaneCertificates = converge<typeof params, typeof returns, 
       restarts.filter(component => component !== 'kube-apiserver'),
       timeout,
     );
-    return undefined;
   },
   byHand: (_given, { host }, { directory, renewals }) =>
     renewals.map(({ name }) => ({ host, command: shellCommand(renewArgv(name, directory)) })),

@@ -113,7 +113,6 @@ export const etcdPod = converge<typeof params, typeof returns, State>({
         if (manifest) await startPod(host, manifest.text, given.timeout);
       });
     if (given.state !== 'stopped' && given.api_server) await startApiServer(host);
-    return undefined;
   },
   byHand(given, { host }, { stops, starts }) {
     const move = (from: string, to: string) => ({ host, command: shellCommand(['mv', from, to]) });

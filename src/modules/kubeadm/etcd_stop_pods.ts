@@ -58,7 +58,6 @@ export const etcdStopPods = converge<typeof params, typeof returns, readonly Mem
       await stopApiServer(otherHost(host, node), timeout);
       await stopPod(otherHost(host, node), timeout);
     });
-    return undefined;
   },
   byHand({ last }, _place, members) {
     const command = shellCommand(['mv', ETCD_MANIFEST, STOPPED_ETCD_MANIFEST]);

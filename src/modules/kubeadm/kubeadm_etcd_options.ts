@@ -37,7 +37,6 @@ export const kubeadmEtcdOptions = converge<typeof params, typeof returns, Contro
   risks: () => [],
   async apply(host, { options }, controlPlane) {
     await storeFlags(host, controlPlane, flagsOf(options));
-    return undefined;
   },
   byHand: (_given, _place, { host }) => [
     { host, command: shellCommand(['kubectl', `--kubeconfig=${ADMIN_CONF}`, 'edit', ...CONFIG_MAP]) },

@@ -85,7 +85,6 @@ export const apiServer = converge<typeof params, typeof returns, State>({
   async apply(host, given) {
     if (given.state !== 'started') await stopApiServer(host, given.timeout);
     if (given.state !== 'stopped') await startApiServer(host, given.etcd_servers);
-    return undefined;
   },
   remembersState: given => given.state === 'restarted', // The journal records the earlier state, for a resume.
   settleMs: given => given.timeout * 1000,

@@ -133,7 +133,6 @@ export const etcdIssueCertificates = converge<typeof params, typeof returns, Sta
     for (const [path, { text, isMissing }] of trusted)
       await runChecked(host, installArgv(path, isMissing ? { mode: '644', owner } : {}), { input: text });
     for (const order of issues) await issue(host, order, pairs);
-    return undefined;
   },
   settleMs: () => 0,
 });

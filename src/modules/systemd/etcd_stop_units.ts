@@ -44,7 +44,6 @@ export const etcdStopUnits = converge<typeof stopTogetherParams, typeof returns,
     await stopInGroups(units, last, async unit => {
       for (const command of commandsFor(unit)) await runChecked(otherHost(host, unit.node), command);
     });
-    return undefined;
   },
   byHand: ({ last }, _place, units) =>
     groupsToStop(units, last)

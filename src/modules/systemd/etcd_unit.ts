@@ -142,7 +142,6 @@ export const etcdUnit = converge<typeof params, typeof returns, State>({
     for (const file of writes.toSorted((a, b) => isLast(a) - isLast(b)))
       await runChecked(host, installArgv(file.path, file), { input: file.text });
     for (const command of after) await runChecked(host, command);
-    return undefined;
   },
   byHand: (_given, { host }, { before, writes, after }) =>
     [...before, ...writes.map(({ path }) => ['editor', path]), ...after].map(words => ({

@@ -28,7 +28,6 @@ export const etcdDiscardRestore = converge<typeof params, typeof returns, undefi
   risks: () => [],
   async apply(host, { dest }) {
     await discardData(host, plainPath(dest));
-    return undefined;
   },
   byHand: ({ dest }, { host }) => [{ host, command: shellCommand(discardCommand(plainPath(dest))) }],
   settleMs: () => 0,

@@ -52,7 +52,6 @@ export const etcdPrepareRestore = converge<typeof newMemberParams, typeof return
   async apply(host, given, source) {
     await buildData(host, given, source);
     await markPrepared(host, given, source);
-    return undefined;
   },
   settleMs: () => 0,
 });

@@ -38,7 +38,6 @@ export const etcdctlEnvironment = converge<
   risks: ({ dest }, { host }) => risksOfWriting({}, { host, path: dest, same: false }),
   async apply(host, { dest }, { text }) {
     await host.writeFile(dest, new TextEncoder().encode(text), 0o600);
-    return undefined;
   },
   settleMs: () => 0,
 });
