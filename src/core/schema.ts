@@ -41,3 +41,10 @@ const builders = {
  * every start, and typebox takes several times as long, because it adds metadata that quorate does not use.
  */
 export const Type = builders as unknown as Pick<typeof typebox, keyof typeof builders>;
+
+/** An object that refuses other properties than these, so that a misspelt parameter is an error. */
+export function closedObject<Properties extends typebox.TProperties>(
+  properties: Properties,
+): typebox.TObject<Properties> {
+  return Type.Object(properties, { additionalProperties: false });
+}

@@ -3,7 +3,7 @@ import { Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
 import { shellCommand } from '../../core/manual-steps.ts';
 import { converge } from '../../core/module.ts';
-import { Type } from '../../core/schema.ts';
+import { closedObject, Type } from '../../core/schema.ts';
 import { kubeadmManageArgv, requireKubeadmManage, runKubeadmManage } from '../../platforms/bcm/kubeadm-manage.ts';
 import {
   type ApiServer,
@@ -26,31 +26,28 @@ import {
   waitUntilReady,
 } from './update-manifest.ts';
 
-const params = Type.Object(
-  {
-    hosts: Type.Array(Type.String({ minLength: 1 }), {
-      description: 'The hosts of the API servers, such as `api_hosts` of `etcd_site`.',
-    }),
-    members: Type.Record(Type.String(), Type.String(), {
-      description: 'The client URLs of the voters, by the name of their host.',
-    }),
-    other_urls: Type.Array(Type.String(), {
-      default: [],
-      description: 'As in `api_server_status`.',
-    }),
-    manifests: Type.Enum(['edit', 'regenerate'], {
-      default: 'edit',
-      description:
-        "`edit` changes only the list in each manifest. `regenerate` has BCM's script write it anew, which discards manual edits.",
-    }),
-    timeout: Type.Number({
-      default: 300,
-      minimum: 1,
-      description: 'Timeout in seconds for each API server to be ready again.',
-    }),
-  },
-  { additionalProperties: false },
-);
+const params = closedObject({
+  hosts: Type.Array(Type.String({ minLength: 1 }), {
+    description: 'The hosts of the API servers, such as `api_hosts` of `etcd_site`.',
+  }),
+  members: Type.Record(Type.String(), Type.String(), {
+    description: 'The client URLs of the voters, by the name of their host.',
+  }),
+  other_urls: Type.Array(Type.String(), {
+    default: [],
+    description: 'As in `api_server_status`.',
+  }),
+  manifests: Type.Enum(['edit', 'regenerate'], {
+    default: 'edit',
+    description:
+      "`edit` changes only the list in each manifest. `regenerate` has BCM's script write it anew, which discards manual edits.",
+  }),
+  timeout: Type.Number({
+    default: 300,
+    minimum: 1,
+    description: 'Timeout in seconds for each API server to be ready again.',
+  }),
+});
 
 const returns = Type.Object({
   hosts: Type.Array(Type.String(), { description: 'The hosts whose API servers know the members.' }),

@@ -2,7 +2,7 @@ import { Failure } from '../../core/failure.ts';
 import type { Risk } from '../../core/guard.ts';
 import { shellCommand } from '../../core/manual-steps.ts';
 import { converge } from '../../core/module.ts';
-import { Type } from '../../core/schema.ts';
+import { closedObject, Type } from '../../core/schema.ts';
 import { CmshReading, change } from '../../platforms/bcm/client/cmsh.ts';
 import { CLUSTER_FLAGS, etcdClusterPath, readEtcdClusterObject } from '../../platforms/bcm/etcd-cluster.ts';
 import { command } from '../../platforms/bcm/script.ts';
@@ -10,14 +10,9 @@ import { describeCluster } from '../../platforms/describe.ts';
 import { serviceRisk } from '../common/service-risk.ts';
 import { optionsParam } from '../maintenance/options-param.ts';
 
-const params = Type.Object(
-  {
-    options: optionsParam(
-      '`heartbeat-interval` and `election-timeout`, in milliseconds. Null sets the default of etcd.',
-    ),
-  },
-  { additionalProperties: false },
-);
+const params = closedObject({
+  options: optionsParam('`heartbeat-interval` and `election-timeout`, in milliseconds. Null sets the default of etcd.'),
+});
 
 const returns = Type.Object({
   flags: Type.Array(Type.String(), { description: 'The flags that the members get, for `etcd_settings`.' }),

@@ -1,6 +1,6 @@
 import { Failure } from '../../core/failure.ts';
 import { converge } from '../../core/module.ts';
-import { type Static, Type } from '../../core/schema.ts';
+import { closedObject, type Static, Type } from '../../core/schema.ts';
 import { otherHost } from '../../etcd/client/client.ts';
 import {
   isRenewable,
@@ -16,28 +16,25 @@ import { type FileStep, REVERSALS, STAGES } from './authority-stages.ts';
 import { risksOfFiles } from './file-risks.ts';
 import { rotationParams } from './rotation-params.ts';
 
-const params = Type.Object(
-  {
-    state: Type.Enum(['created', 'trusted', 'issued', 'dropped', 'finished'], {
-      description: 'The stage to reach. Each needs those before it.',
-    }),
-    days: Type.Integer({
-      default: 3650,
-      minimum: 1,
-      description: 'The lifetime of the new certificate of the authority.',
-    }),
-    hosts: Type.Array(Type.String(), {
-      default: [],
-      description: 'Only on these hosts; by default on all. Name one member at a time, and restart it before the next.',
-    }),
-    take_back: Type.Boolean({
-      default: false,
-      description: 'Takes the stage `created` or `trusted` back instead.',
-    }),
-    ...rotationParams,
-  },
-  { additionalProperties: false },
-);
+const params = closedObject({
+  state: Type.Enum(['created', 'trusted', 'issued', 'dropped', 'finished'], {
+    description: 'The stage to reach. Each needs those before it.',
+  }),
+  days: Type.Integer({
+    default: 3650,
+    minimum: 1,
+    description: 'The lifetime of the new certificate of the authority.',
+  }),
+  hosts: Type.Array(Type.String(), {
+    default: [],
+    description: 'Only on these hosts; by default on all. Name one member at a time, and restart it before the next.',
+  }),
+  take_back: Type.Boolean({
+    default: false,
+    description: 'Takes the stage `created` or `trusted` back instead.',
+  }),
+  ...rotationParams,
+});
 
 const returns = Type.Object({});
 

@@ -1,20 +1,17 @@
 import { Failure } from '../../core/failure.ts';
 import { observe } from '../../core/module.ts';
-import { type Static, Type } from '../../core/schema.ts';
+import { closedObject, type Static, Type } from '../../core/schema.ts';
 import { accepts, type Handshake, readHandshakes } from '../../platforms/pki/handshake.ts';
 import { isExtension, type Rotation, readRotation, restartsFor } from '../../platforms/pki/rotation.ts';
 import { isSignedBy } from '../../platforms/pki/signatures.ts';
 import { rotationParams } from './rotation-params.ts';
 
-const params = Type.Object(
-  {
-    state: Type.Enum(['trusted', 'issued', 'dropped'], {
-      description: 'The stage that the members must have reached.',
-    }),
-    ...rotationParams,
-  },
-  { additionalProperties: false },
-);
+const params = closedObject({
+  state: Type.Enum(['trusted', 'issued', 'dropped'], {
+    description: 'The stage that the members must have reached.',
+  }),
+  ...rotationParams,
+});
 
 export const etcdAuthorityCheck = observe({
   name: 'etcd_authority_check',

@@ -3,7 +3,7 @@ import type { NextRun } from '../../core/commands/next-command.ts';
 import { Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
 import { observe } from '../../core/module.ts';
-import { Type } from '../../core/schema.ts';
+import { closedObject, Type } from '../../core/schema.ts';
 import { dayOf } from '../../facts/certificate.ts';
 import { findUnknownClients } from '../../platforms/pki/connected-clients.ts';
 import { includes, isIssuedBy, listCertificates } from '../../platforms/pki/holders.ts';
@@ -34,15 +34,12 @@ export const etcdAuthorityPlan = observe({
     'Reads the files that the members, the API servers and etcdctl name, and the certificates that lie beside that of the authority. Fails if the key of',
     'the authority is not found, as `etcd_issue_certificates` looks for it, or if the authority is not one of its own for this etcd.',
   ].join('\n'),
-  params: Type.Object(
-    {
-      ...rotationParams,
-      days: Type.Optional(
-        Type.Integer({ minimum: 1, description: 'With `extend`, fail if this lifetime would shorten the authority.' }),
-      ),
-    },
-    { additionalProperties: false },
-  ),
+  params: closedObject({
+    ...rotationParams,
+    days: Type.Optional(
+      Type.Integer({ minimum: 1, description: 'With `extend`, fail if this lifetime would shorten the authority.' }),
+    ),
+  }),
   returns: Type.Object({
     begun: Type.Boolean({ description: 'Whether a new authority has been created, and the change is not finished.' }),
     expires: Type.String({ description: 'The day on which the old authority expires.' }),

@@ -1,6 +1,6 @@
 import { posix } from 'node:path';
 import { converge } from '../../core/module.ts';
-import { Type } from '../../core/schema.ts';
+import { closedObject, Type } from '../../core/schema.ts';
 import { otherHost } from '../../etcd/client/client.ts';
 import { dayOf, expiresWithin, readCertificate } from '../../facts/certificate.ts';
 import { type Authority, findAuthority } from '../../platforms/pki/authority.ts';
@@ -12,14 +12,11 @@ import { PAIR, pairOf } from './pair.ts';
 import { reissue } from './reissue.ts';
 import { rotationParams } from './rotation-params.ts';
 
-const params = Type.Object(
-  {
-    days: Type.Integer({ default: 30, minimum: 0, description: 'Renew those that expire within this number of days.' }),
-    api_hosts: rotationParams.api_hosts,
-    hosts: Type.Array(Type.String(), { default: [], description: 'Only on these hosts; by default on all.' }),
-  },
-  { additionalProperties: false },
-);
+const params = closedObject({
+  days: Type.Integer({ default: 30, minimum: 0, description: 'Renew those that expire within this number of days.' }),
+  api_hosts: rotationParams.api_hosts,
+  hosts: Type.Array(Type.String(), { default: [], description: 'Only on these hosts; by default on all.' }),
+});
 
 const returns = Type.Object({
   left: Type.Array(Type.String(), {

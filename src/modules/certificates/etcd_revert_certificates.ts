@@ -2,7 +2,7 @@ import type { X509Certificate } from 'node:crypto';
 import { etcdFileRisk } from '../../core/guard.ts';
 import type { Probe } from '../../core/host.ts';
 import { converge } from '../../core/module.ts';
-import { Type } from '../../core/schema.ts';
+import { closedObject, Type } from '../../core/schema.ts';
 import { dayOf } from '../../facts/certificate.ts';
 import { type Installation, installFilesArgv } from '../../host/install-file.ts';
 import { readCommand } from '../../host/read-command.ts';
@@ -14,14 +14,11 @@ import { isTrustedByMembers } from '../../platforms/pki/present-authorities.ts';
 import { runChecked } from '../common/run-checked.ts';
 import { PAIR, type Pair } from './pair.ts';
 
-const params = Type.Object(
-  {
-    pairs: Type.Array(PAIR, {
-      description: 'The certificates to put back, as `etcd_certificate` or `etcd_authority_plan` found them.',
-    }),
-  },
-  { additionalProperties: false },
-);
+const params = closedObject({
+  pairs: Type.Array(PAIR, {
+    description: 'The certificates to put back, as `etcd_certificate` or `etcd_authority_plan` found them.',
+  }),
+});
 
 const returns = Type.Object({
   left: Type.Array(Type.String(), { description: 'The certificates that are not put back, each with the reason.' }),

@@ -1,6 +1,6 @@
 import { Failure } from '../../core/failure.ts';
 import { observe } from '../../core/module.ts';
-import { Type } from '../../core/schema.ts';
+import { closedObject, Type } from '../../core/schema.ts';
 import { readSettings } from '../../etcd/client/read-settings.ts';
 import { effectiveSettings } from '../../etcd/model/settings.ts';
 import { dayOf, expiresWithin } from '../../facts/certificate.ts';
@@ -15,12 +15,9 @@ export const etcdServedCertificates = observe({
     "Runs on the node of the member, and connects with openssl to its ports for clients and peers. Fails unless each presents the certificate that is in the member's",
     'file, and that certificate is valid for `days`, by the rule of `etcd_certificate`.',
   ].join('\n'),
-  params: Type.Object(
-    {
-      days: Type.Integer({ default: 0, minimum: 0, description: 'The number of days that they must still be valid.' }),
-    },
-    { additionalProperties: false },
-  ),
+  params: closedObject({
+    days: Type.Integer({ default: 0, minimum: 0, description: 'The number of days that they must still be valid.' }),
+  }),
   returns: Type.Object({
     expires: Type.String({ description: 'The day on which the first of them expires; empty without TLS.' }),
   }),

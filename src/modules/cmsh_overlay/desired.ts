@@ -1,5 +1,5 @@
 import type { ModuleFinding } from '../../core/module.ts';
-import { type Static, Type } from '../../core/schema.ts';
+import { closedObject, type Static, Type } from '../../core/schema.ts';
 import type { Json } from '../../core/value.ts';
 
 const NAME = { pattern: '^[A-Za-z0-9_.:][A-Za-z0-9_.:-]*$' };
@@ -9,42 +9,36 @@ const names = (description: string) => Type.Array(Type.String(NAME), { uniqueIte
 const options = (description: string) =>
   Type.Array(Type.String({ minLength: 1, pattern: '^[^"`;\\n\\r\\t]*$' }), { uniqueItems: true, description });
 
-const role = Type.Object(
-  {
-    name: name('The role; assigned if the overlay does not have it.'),
-    options: Type.Optional(options('The exact list of options.')),
-    options_present: Type.Optional(options('Options that the role must have.')),
-    options_absent: Type.Optional(options('Options that the role must not have.')),
-  },
-  { additionalProperties: false },
-);
+const role = closedObject({
+  name: name('The role; assigned if the overlay does not have it.'),
+  options: Type.Optional(options('The exact list of options.')),
+  options_present: Type.Optional(options('Options that the role must have.')),
+  options_absent: Type.Optional(options('Options that the role must not have.')),
+});
 
 /** One entry of `overlays`. */
-export const desiredOverlaySchema = Type.Object(
-  {
-    name: name('The name of the overlay. An entry with only a name is read, not changed.'),
-    state: Type.Enum(['present', 'absent'], { default: 'present', description: '`absent` removes the overlay.' }),
-    clone_from: Type.Optional(
-      name('The overlay from which to create a missing one. The clone has its priority and roles, but no nodes.'),
-    ),
-    priority: Type.Optional(
-      Type.Integer({
-        minimum: -1,
-        maximum: 1000,
-        description: 'The overlay with the highest priority wins; -1 disables it.',
-      }),
-    ),
-    all_head_nodes: Type.Optional(Type.Boolean({ description: 'Whether the overlay applies to all head nodes.' })),
-    categories: Type.Optional(names('The exact list of categories to whose nodes the overlay applies.')),
-    nodes: Type.Optional(names('The exact list of nodes.')),
-    nodes_present: Type.Optional(names('Nodes that the overlay must have, possibly among others.')),
-    nodes_absent: Type.Optional(
-      names('Nodes that the overlay must not have. An overlay that does not exist fulfils this.'),
-    ),
-    roles: Type.Optional(Type.Array(role, { minItems: 1, description: 'Roles with their options.' })),
-  },
-  { additionalProperties: false },
-);
+export const desiredOverlaySchema = closedObject({
+  name: name('The name of the overlay. An entry with only a name is read, not changed.'),
+  state: Type.Enum(['present', 'absent'], { default: 'present', description: '`absent` removes the overlay.' }),
+  clone_from: Type.Optional(
+    name('The overlay from which to create a missing one. The clone has its priority and roles, but no nodes.'),
+  ),
+  priority: Type.Optional(
+    Type.Integer({
+      minimum: -1,
+      maximum: 1000,
+      description: 'The overlay with the highest priority wins; -1 disables it.',
+    }),
+  ),
+  all_head_nodes: Type.Optional(Type.Boolean({ description: 'Whether the overlay applies to all head nodes.' })),
+  categories: Type.Optional(names('The exact list of categories to whose nodes the overlay applies.')),
+  nodes: Type.Optional(names('The exact list of nodes.')),
+  nodes_present: Type.Optional(names('Nodes that the overlay must have, possibly among others.')),
+  nodes_absent: Type.Optional(
+    names('Nodes that the overlay must not have. An overlay that does not exist fulfils this.'),
+  ),
+  roles: Type.Optional(Type.Array(role, { minItems: 1, description: 'Roles with their options.' })),
+});
 
 export type DesiredOverlay = Static<typeof desiredOverlaySchema>;
 

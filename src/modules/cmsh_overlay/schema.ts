@@ -1,33 +1,30 @@
-import { type Static, Type } from '../../core/schema.ts';
+import { closedObject, type Static, Type } from '../../core/schema.ts';
 import { desiredOverlaySchema } from './desired.ts';
 
-export const params = Type.Object(
-  {
-    overlays: Type.Array(desiredOverlaySchema, {
-      minItems: 1,
-      description: 'The overlays to configure. All changes are made in one commit.',
+export const params = closedObject({
+  overlays: Type.Array(desiredOverlaySchema, {
+    minItems: 1,
+    description: 'The overlays to configure. All changes are made in one commit.',
+  }),
+  unassign_from: Type.Optional(
+    Type.Array(Type.String({ pattern: '^[A-Za-z0-9_.:][A-Za-z0-9_.:-]*$' }), {
+      description:
+        'Nodes that must not have the etcd role on their own device, where it overrides the overlays. It is unassigned after the overlays are committed.',
     }),
-    unassign_from: Type.Optional(
-      Type.Array(Type.String({ pattern: '^[A-Za-z0-9_.:][A-Za-z0-9_.:-]*$' }), {
-        description:
-          'Nodes that must not have the etcd role on their own device, where it overrides the overlays. It is unassigned after the overlays are committed.',
-      }),
-    ),
-    started: Type.Optional(
-      Type.Array(Type.String(), {
-        description:
-          'Nodes on which etcd is to run. If there is nothing to commit, BCM makes no new attempt, so a failed unit on one of them is started directly. The exception is a joining node whose unit BCM has not rewritten yet.',
-      }),
-    ),
-    etcd_role: Type.String({
-      default: 'Etcd::Host',
-      pattern: '^[A-Za-z0-9_.:-]+$',
-      description: 'The role that runs etcd on a node; upper and lower case are equal.',
+  ),
+  started: Type.Optional(
+    Type.Array(Type.String(), {
+      description:
+        'Nodes on which etcd is to run. If there is nothing to commit, BCM makes no new attempt, so a failed unit on one of them is started directly. The exception is a joining node whose unit BCM has not rewritten yet.',
     }),
-    cmsh: Type.String({ default: 'cmsh', pattern: '(^|/)cmsh$', description: 'The path of cmsh.' }),
-  },
-  { additionalProperties: false },
-);
+  ),
+  etcd_role: Type.String({
+    default: 'Etcd::Host',
+    pattern: '^[A-Za-z0-9_.:-]+$',
+    description: 'The role that runs etcd on a node; upper and lower case are equal.',
+  }),
+  cmsh: Type.String({ default: 'cmsh', pattern: '(^|/)cmsh$', description: 'The path of cmsh.' }),
+});
 
 export const returns = Type.Object({
   overlays: Type.Array(

@@ -4,7 +4,7 @@ import type { Risk } from '../../core/guard.ts';
 import type { Out, Probe } from '../../core/host.ts';
 import { shellCommand } from '../../core/manual-steps.ts';
 import { act } from '../../core/module.ts';
-import { type Static, Type } from '../../core/schema.ts';
+import { closedObject, type Static, Type } from '../../core/schema.ts';
 import { withoutUndefined } from '../../core/without-undefined.ts';
 import { absolutePath, expandWord } from '../../host/host-path.ts';
 import { PATTERN_MATCHES, readCommand } from '../../host/read-command.ts';
@@ -21,51 +21,48 @@ import {
 import { commandRisks } from './command-risks.ts';
 import { requireWords, shellWord, splitWords } from './command-words.ts';
 
-const params = Type.Object(
-  {
-    cmd: Type.Optional(
-      Type.String({ description: 'The command line. It is split into words like in a shell, but no shell runs.' }),
-    ),
-    argv: Type.Optional(
-      Type.Array(Type.String(), {
-        minItems: 1,
-        description: 'The command as a list of words, which are passed on unchanged.',
-      }),
-    ),
-    chdir: Type.Optional(Type.String({ 'x-quorate-path': true, description: 'The working directory.' })),
-    creates: Type.Optional(
-      Type.String({
-        description: 'A path, or a pattern such as `/srv/*.done`; if it exists, the command does not run.',
-      }),
-    ),
-    removes: Type.Optional(
-      Type.String({ description: 'A path, or a pattern; if it does not exist, the command does not run.' }),
-    ),
-    stdin: Type.Optional(Type.String({ description: 'The standard input of the command.' })),
-    stdin_add_newline: Type.Boolean({
-      default: true,
-      description: 'Add a newline to the end of `stdin` if it has none.',
+const params = closedObject({
+  cmd: Type.Optional(
+    Type.String({ description: 'The command line. It is split into words like in a shell, but no shell runs.' }),
+  ),
+  argv: Type.Optional(
+    Type.Array(Type.String(), {
+      minItems: 1,
+      description: 'The command as a list of words, which are passed on unchanged.',
     }),
-    strip_empty_ends: Type.Boolean({
-      default: true,
-      description: 'Remove empty lines from the end of `stdout` and `stderr`.',
+  ),
+  chdir: Type.Optional(Type.String({ 'x-quorate-path': true, description: 'The working directory.' })),
+  creates: Type.Optional(
+    Type.String({
+      description: 'A path, or a pattern such as `/srv/*.done`; if it exists, the command does not run.',
     }),
-    expand_argument_vars: Type.Boolean({
-      default: true,
-      description: 'Expand `$NAME`, and `~` at the beginning of a word.',
-    }),
-    executable: Type.Optional(Type.String(ignoredOption('no shell runs; to choose one, use `shell`'))),
-    warn: WARN,
-    environment: Type.Optional(
-      Type.Record(Type.String(), Type.String(), { description: 'Additional environment variables.' }),
-    ),
-    repeatable: Type.Boolean({
-      default: false,
-      description: 'The command can safely run more than once, so `resume` may repeat it.',
-    }),
-  },
-  { additionalProperties: false },
-);
+  ),
+  removes: Type.Optional(
+    Type.String({ description: 'A path, or a pattern; if it does not exist, the command does not run.' }),
+  ),
+  stdin: Type.Optional(Type.String({ description: 'The standard input of the command.' })),
+  stdin_add_newline: Type.Boolean({
+    default: true,
+    description: 'Add a newline to the end of `stdin` if it has none.',
+  }),
+  strip_empty_ends: Type.Boolean({
+    default: true,
+    description: 'Remove empty lines from the end of `stdout` and `stderr`.',
+  }),
+  expand_argument_vars: Type.Boolean({
+    default: true,
+    description: 'Expand `$NAME`, and `~` at the beginning of a word.',
+  }),
+  executable: Type.Optional(Type.String(ignoredOption('no shell runs; to choose one, use `shell`'))),
+  warn: WARN,
+  environment: Type.Optional(
+    Type.Record(Type.String(), Type.String(), { description: 'Additional environment variables.' }),
+  ),
+  repeatable: Type.Boolean({
+    default: false,
+    description: 'The command can safely run more than once, so `resume` may repeat it.',
+  }),
+});
 
 type Params = Static<typeof params>;
 

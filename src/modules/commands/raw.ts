@@ -1,5 +1,5 @@
 import { act } from '../../core/module.ts';
-import { Type } from '../../core/schema.ts';
+import { closedObject, Type } from '../../core/schema.ts';
 import type { Json } from '../../core/value.ts';
 import { ignoredOption } from '../common/common-params.ts';
 import { shell } from './shell.ts';
@@ -8,16 +8,13 @@ const ignored = Type.Optional(
   Type.String(ignoredOption('`raw` always runs, in the home directory, as in Ansible; use `shell`')),
 );
 
-const params = Type.Object(
-  {
-    cmd: Type.String({ minLength: 1, description: 'The command line. In Ansible it has no name: `- raw: uptime`.' }),
-    executable: Type.String({ default: '/bin/sh', pattern: '^\\S+$', description: 'The shell.' }),
-    creates: ignored,
-    removes: ignored,
-    chdir: ignored,
-  },
-  { additionalProperties: false },
-);
+const params = closedObject({
+  cmd: Type.String({ minLength: 1, description: 'The command line. In Ansible it has no name: `- raw: uptime`.' }),
+  executable: Type.String({ default: '/bin/sh', pattern: '^\\S+$', description: 'The shell.' }),
+  creates: ignored,
+  removes: ignored,
+  chdir: ignored,
+});
 
 export const raw = act<typeof params, typeof shell.returns>({
   name: 'raw',

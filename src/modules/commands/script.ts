@@ -3,7 +3,7 @@ import { Failure } from '../../core/failure.ts';
 import type { Risk } from '../../core/guard.ts';
 import { INPUT_FILE, type LocalFile, type LocalFiles } from '../../core/host.ts';
 import { act } from '../../core/module.ts';
-import { type Static, type TSchema, Type } from '../../core/schema.ts';
+import { closedObject, type Static, type TSchema, Type } from '../../core/schema.ts';
 import type { Json } from '../../core/value.ts';
 import { readCommandLine } from '../../host/shell-analysis/read-command-line.ts';
 import { DECRYPT } from '../common/common-params.ts';
@@ -21,24 +21,21 @@ const {
   ...shared
 }: Readonly<Record<string, TSchema>> = command.params.properties;
 
-const params = Type.Object(
-  {
-    cmd: Type.String({
+const params = closedObject({
+  cmd: Type.String({
+    minLength: 1,
+    description:
+      'The script, a file next to the playbook or in its `files/`, and its arguments. Quoting works like in `command`.',
+  }),
+  executable: Type.Optional(
+    Type.String({
       minLength: 1,
-      description:
-        'The script, a file next to the playbook or in its `files/`, and its arguments. Quoting works like in `command`.',
+      description: 'The interpreter. Default: the one in the `#!` line of the script, or /bin/sh.',
     }),
-    executable: Type.Optional(
-      Type.String({
-        minLength: 1,
-        description: 'The interpreter. Default: the one in the `#!` line of the script, or /bin/sh.',
-      }),
-    ),
-    decrypt: DECRYPT,
-    ...shared,
-  },
-  { additionalProperties: false },
-);
+  ),
+  decrypt: DECRYPT,
+  ...shared,
+});
 
 type Params = Static<typeof params>;
 

@@ -1,5 +1,5 @@
 import { act } from '../../core/module.ts';
-import { type Static, type TSchema, Type } from '../../core/schema.ts';
+import { closedObject, type Static, type TSchema, Type } from '../../core/schema.ts';
 import type { Json } from '../../core/value.ts';
 import { command } from './command.ts';
 import { reportedAs } from './command-result.ts';
@@ -13,14 +13,11 @@ const {
   ...shared
 }: Readonly<Record<string, TSchema>> = command.params.properties;
 
-const params = Type.Object(
-  {
-    cmd: Type.String({ minLength: 1, description: 'The command line, or a script of several lines.' }),
-    executable: Type.String({ default: '/bin/sh', pattern: '^\\S+$', description: 'The shell.' }),
-    ...shared,
-  },
-  { additionalProperties: false },
-);
+const params = closedObject({
+  cmd: Type.String({ minLength: 1, description: 'The command line, or a script of several lines.' }),
+  executable: Type.String({ default: '/bin/sh', pattern: '^\\S+$', description: 'The shell.' }),
+  ...shared,
+});
 
 type Params = Static<typeof params>;
 

@@ -1,7 +1,7 @@
 import { type Choice, runAgain, seeStatus } from '../../core/commands/choice.ts';
 import { control } from '../../core/module.ts';
 import type { RunEffect } from '../../core/modules/run-effect.ts';
-import { type Static, Type } from '../../core/schema.ts';
+import { closedObject, type Static, Type } from '../../core/schema.ts';
 import { withoutUndefined } from '../../core/without-undefined.ts';
 import { nextCommandOf, nextParam } from './next-param.ts';
 
@@ -14,42 +14,39 @@ export const assert = control({
     '',
     'If a condition is false, the task fails with `fail_msg`. With several conditions, the message also tells which one failed, counted from 1.',
   ].join('\n'),
-  params: Type.Object(
-    {
-      that: Type.Union([Type.Boolean(), Type.Array(Type.Boolean(), { minItems: 1 })], {
-        description: 'An expression, or a list of expressions that must all be true.',
-        'x-quorate-expression': true,
-        'x-quorate-written-to': 'written',
+  params: closedObject({
+    that: Type.Union([Type.Boolean(), Type.Array(Type.Boolean(), { minItems: 1 })], {
+      description: 'An expression, or a list of expressions that must all be true.',
+      'x-quorate-expression': true,
+      'x-quorate-written-to': 'written',
+    }),
+    written: Type.Optional(
+      Type.Union([Type.String(), Type.Array(Type.String())], {
+        'x-quorate-made': true,
+        description: 'The text of `that`; set by quorate.',
       }),
-      written: Type.Optional(
-        Type.Union([Type.String(), Type.Array(Type.String())], {
-          'x-quorate-made': true,
-          description: 'The text of `that`; set by quorate.',
-        }),
-      ),
-      fail_msg: Type.Optional(
-        Type.Union([Type.String(), Type.Array(Type.String())], {
-          description: 'The message if a condition is false; a list has a line each.',
-          'x-quorate-aliases': ['msg'],
-        }),
-      ),
-      success_msg: Type.Optional(
-        Type.Union([Type.String(), Type.Array(Type.String())], {
-          description: 'The message if all conditions are true.',
-        }),
-      ),
-      again_with: Type.Optional(
-        Type.String({
-          description:
-            'Options that get past this check, such as `-e force=true`. The run then suggests its own command with these instead of a resume, and with the command alone if they are empty. If they are empty and `next` is given, it suggests only that.',
-        }),
-      ),
-      next: Type.Optional(nextParam),
-      purpose: Type.Optional(Type.String({ description: 'The reason to type `next`, such as "To start it".' })),
-      quiet: Type.Boolean({ default: false, description: 'Do not show `success_msg`.' }),
-    },
-    { additionalProperties: false },
-  ),
+    ),
+    fail_msg: Type.Optional(
+      Type.Union([Type.String(), Type.Array(Type.String())], {
+        description: 'The message if a condition is false; a list has a line each.',
+        'x-quorate-aliases': ['msg'],
+      }),
+    ),
+    success_msg: Type.Optional(
+      Type.Union([Type.String(), Type.Array(Type.String())], {
+        description: 'The message if all conditions are true.',
+      }),
+    ),
+    again_with: Type.Optional(
+      Type.String({
+        description:
+          'Options that get past this check, such as `-e force=true`. The run then suggests its own command with these instead of a resume, and with the command alone if they are empty. If they are empty and `next` is given, it suggests only that.',
+      }),
+    ),
+    next: Type.Optional(nextParam),
+    purpose: Type.Optional(Type.String({ description: 'The reason to type `next`, such as "To start it".' })),
+    quiet: Type.Boolean({ default: false, description: 'Do not show `success_msg`.' }),
+  }),
   returns: Type.Object({
     msg: Type.String({ description: '`fail_msg`, `success_msg`, or what stands for them.' }),
     assertion: Type.Optional(Type.String({ description: 'The first condition that is false.' })),

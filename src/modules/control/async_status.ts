@@ -1,5 +1,5 @@
 import { control } from '../../core/module.ts';
-import { Type } from '../../core/schema.ts';
+import { closedObject, Type } from '../../core/schema.ts';
 
 export const asyncStatus = control({
   name: 'async_status',
@@ -8,17 +8,14 @@ export const asyncStatus = control({
     'With `until` and `retries`, it waits for the end. It fails if the task has failed. A job that was running when the run was interrupted cannot be',
     'found after `quorate resume`.',
   ].join('\n'),
-  params: Type.Object(
-    {
-      jid: Type.String({ minLength: 1, description: 'The `ansible_job_id` that the task has registered.' }),
-      mode: Type.Optional(
-        Type.Union([Type.Literal('status'), Type.Literal('cleanup')], {
-          description: '`cleanup` forgets the result.',
-        }),
-      ),
-    },
-    { additionalProperties: false },
-  ),
+  params: closedObject({
+    jid: Type.String({ minLength: 1, description: 'The `ansible_job_id` that the task has registered.' }),
+    mode: Type.Optional(
+      Type.Union([Type.Literal('status'), Type.Literal('cleanup')], {
+        description: '`cleanup` forgets the result.',
+      }),
+    ),
+  }),
   failureKeeps: true, // The result is complete even if the task fails.
   returns: Type.Object(
     {

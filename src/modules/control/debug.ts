@@ -1,5 +1,5 @@
 import { control } from '../../core/module.ts';
-import { Type } from '../../core/schema.ts';
+import { closedObject, Type } from '../../core/schema.ts';
 import type { Json } from '../../core/value.ts';
 import { withoutUndefined } from '../../core/without-undefined.ts';
 import { nextCommandOf, nextParam } from './next-param.ts';
@@ -11,46 +11,43 @@ export const debug = control({
     'If `msg` is a list, each item is shown on its own line. `var` is an expression without `{{ }}`. A string is shown as it is, any other',
     'value as JSON. Secrets are masked.',
   ].join('\n'),
-  params: Type.Object(
-    {
-      msg: Type.Optional(Type.Unknown({ description: 'The message to show. Default: `Hello world!`.' })),
-      var: Type.Optional(
-        Type.Unknown({
-          description: 'An expression whose value to show.',
-          'x-quorate-expression': true,
-          'x-quorate-undefined': 'VARIABLE IS NOT DEFINED!',
-          'x-quorate-written-to': 'expression',
-        }),
-      ),
-      expression: Type.Optional(
-        Type.String({ 'x-quorate-made': true, description: 'The text of `var`; set by quorate.' }),
-      ),
-      next: Type.Optional(nextParam),
-      in_plan: Type.Optional(
-        Type.Boolean({
-          description:
-            'Show it as a warning above the planned changes, before they are confirmed, and not during the run.',
-        }),
-      ),
-      at_step: Type.Optional(
-        Type.Boolean({
-          description: 'With `in_plan`: show it as a note at the next planned change, and not as a warning.',
-        }),
-      ),
-      as_condition: Type.Optional(
-        Type.Boolean({
-          description:
-            'With `in_plan`: the message is a clause, and the plan and its question say that all later changes are made "only if" it holds. Their `when` must have `check_mode or`. If they begin by stopping the member that was just started, they are an alternative to that start, and the stop is not listed.',
-        }),
-      ),
-      verbosity: Type.Integer({
-        default: 0,
-        minimum: 0,
-        description: 'Show it only if `-v` was given this often.',
+  params: closedObject({
+    msg: Type.Optional(Type.Unknown({ description: 'The message to show. Default: `Hello world!`.' })),
+    var: Type.Optional(
+      Type.Unknown({
+        description: 'An expression whose value to show.',
+        'x-quorate-expression': true,
+        'x-quorate-undefined': 'VARIABLE IS NOT DEFINED!',
+        'x-quorate-written-to': 'expression',
       }),
-    },
-    { additionalProperties: false },
-  ),
+    ),
+    expression: Type.Optional(
+      Type.String({ 'x-quorate-made': true, description: 'The text of `var`; set by quorate.' }),
+    ),
+    next: Type.Optional(nextParam),
+    in_plan: Type.Optional(
+      Type.Boolean({
+        description:
+          'Show it as a warning above the planned changes, before they are confirmed, and not during the run.',
+      }),
+    ),
+    at_step: Type.Optional(
+      Type.Boolean({
+        description: 'With `in_plan`: show it as a note at the next planned change, and not as a warning.',
+      }),
+    ),
+    as_condition: Type.Optional(
+      Type.Boolean({
+        description:
+          'With `in_plan`: the message is a clause, and the plan and its question say that all later changes are made "only if" it holds. Their `when` must have `check_mode or`. If they begin by stopping the member that was just started, they are an alternative to that start, and the stop is not listed.',
+      }),
+    ),
+    verbosity: Type.Integer({
+      default: 0,
+      minimum: 0,
+      description: 'Show it only if `-v` was given this often.',
+    }),
+  }),
   returns: Type.Object(
     { msg: Type.Optional(Type.Unknown({ description: 'The same as the parameter.' })) },
     { additionalProperties: true, description: 'With `var`, its value under the text of the expression.' },

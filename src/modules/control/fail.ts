@@ -1,20 +1,17 @@
 import { control } from '../../core/module.ts';
-import { Type } from '../../core/schema.ts';
+import { closedObject, Type } from '../../core/schema.ts';
 
 export const fail = control({
   name: 'fail',
   summary: 'Fails with a message.',
   description: ['Use it with `when` for conditions that no module checks.'].join('\n'),
-  params: Type.Object(
-    {
-      msg: Type.Unknown({
-        default: 'Failed as requested from task',
-        description: 'The reason: a string, or a list of lines.',
-      }),
-      hint: Type.Optional(Type.String({ description: 'What to do next.' })),
-    },
-    { additionalProperties: false },
-  ),
+  params: closedObject({
+    msg: Type.Unknown({
+      default: 'Failed as requested from task',
+      description: 'The reason: a string, or a list of lines.',
+    }),
+    hint: Type.Optional(Type.String({ description: 'What to do next.' })),
+  }),
   returns: Type.Object({}),
   examples: [
     {

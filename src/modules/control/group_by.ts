@@ -1,25 +1,22 @@
 import { control } from '../../core/module.ts';
-import { Type } from '../../core/schema.ts';
+import { closedObject, Type } from '../../core/schema.ts';
 
 export const groupBy = control({
   name: 'group_by',
   summary: 'Puts each host into a group that a value names, for the following tasks and plays of this run.',
   description:
     'The host gets the variables of the group from the inventory and from `group_vars`. Plays that begin later can select the group.',
-  params: Type.Object(
-    {
-      key: Type.String({
-        minLength: 1,
-        description: 'The name of the group, such as `os_{{ ansible_facts.distribution }}`. Blanks become `-`.',
+  params: closedObject({
+    key: Type.String({
+      minLength: 1,
+      description: 'The name of the group, such as `os_{{ ansible_facts.distribution }}`. Blanks become `-`.',
+    }),
+    parents: Type.Optional(
+      Type.Union([Type.String(), Type.Array(Type.String())], {
+        description: 'Groups that this group belongs to. By default, only `all`.',
       }),
-      parents: Type.Optional(
-        Type.Union([Type.String(), Type.Array(Type.String())], {
-          description: 'Groups that this group belongs to. By default, only `all`.',
-        }),
-      ),
-    },
-    { additionalProperties: false },
-  ),
+    ),
+  }),
   addsHosts: true,
   returns: Type.Object({ add_group: Type.String(), parent_groups: Type.Array(Type.String()) }),
   examples: [

@@ -1,27 +1,19 @@
 import { type NextCommand, STATUS } from '../../core/commands/next-command.ts';
-import { type Static, Type } from '../../core/schema.ts';
+import { closedObject, type Static, Type } from '../../core/schema.ts';
 
-const run = Type.Object(
-  {
-    playbook: Type.String({ description: 'The name of a shipped playbook.' }),
-    inputs: Type.Optional(
-      Type.Record(
-        Type.String(),
-        Type.Union([Type.String(), Type.Number(), Type.Boolean(), Type.Array(Type.String())]),
-        {
-          description: 'Its inputs. Those that are false or empty are left out.',
-        },
-      ),
-    ),
-    allow: Type.Optional(Type.Array(Type.String(), { description: 'The risks for `--allow`.' })),
-  },
-  { additionalProperties: false },
-);
+const run = closedObject({
+  playbook: Type.String({ description: 'The name of a shipped playbook.' }),
+  inputs: Type.Optional(
+    Type.Record(Type.String(), Type.Union([Type.String(), Type.Number(), Type.Boolean(), Type.Array(Type.String())]), {
+      description: 'Its inputs. Those that are false or empty are left out.',
+    }),
+  ),
+  allow: Type.Optional(Type.Array(Type.String(), { description: 'The risks for `--allow`.' })),
+});
 
-const line = Type.Object(
-  { shell: Type.String({ description: 'A line for a shell. If it is empty, nothing is suggested.' }) },
-  { additionalProperties: false },
-);
+const line = closedObject({
+  shell: Type.String({ description: 'A line for a shell. If it is empty, nothing is suggested.' }),
+});
 
 /** The parameter with which `assert` and `debug` suggest a command. */
 export const nextParam = Type.Union([Type.Literal('status'), run, line], {

@@ -1,30 +1,27 @@
 import { control } from '../../core/module.ts';
-import { Type } from '../../core/schema.ts';
+import { closedObject, Type } from '../../core/schema.ts';
 import { withoutUndefined } from '../../core/without-undefined.ts';
 import { fixedSwitch } from '../common/common-params.ts';
 
-const params = Type.Object(
-  {
-    seconds: Type.Optional(Type.Number({ minimum: 0, description: 'The duration in seconds.' })),
-    minutes: Type.Optional(Type.Number({ minimum: 0, description: 'The duration in minutes, added to `seconds`.' })),
-    prompt: Type.Optional(
-      Type.String({
-        description: 'The text to show. Without a duration, the run continues when someone presses Enter.',
-      }),
-    ),
-    unattended: Type.Optional(
-      Type.String({
-        description: 'The answer to take without asking: with `--yes`, without a terminal, and in check mode.',
-      }),
-    ),
-    confirm: Type.Boolean({
-      default: false,
-      description: 'The prompt asks yes or no, and the run stops unless the answer is yes. `--yes` gives that answer.',
+const params = closedObject({
+  seconds: Type.Optional(Type.Number({ minimum: 0, description: 'The duration in seconds.' })),
+  minutes: Type.Optional(Type.Number({ minimum: 0, description: 'The duration in minutes, added to `seconds`.' })),
+  prompt: Type.Optional(
+    Type.String({
+      description: 'The text to show. Without a duration, the run continues when someone presses Enter.',
     }),
-    echo: fixedSwitch(true, 'what is typed is always shown'),
-  },
-  { additionalProperties: false },
-);
+  ),
+  unattended: Type.Optional(
+    Type.String({
+      description: 'The answer to take without asking: with `--yes`, without a terminal, and in check mode.',
+    }),
+  ),
+  confirm: Type.Boolean({
+    default: false,
+    description: 'The prompt asks yes or no, and the run stops unless the answer is yes. `--yes` gives that answer.',
+  }),
+  echo: fixedSwitch(true, 'what is typed is always shown'),
+});
 
 const returns = Type.Object({
   user_input: Type.String({ description: "The text that was typed; '' if nobody was asked." }),

@@ -1,5 +1,5 @@
 import { control } from '../../core/module.ts';
-import { Type } from '../../core/schema.ts';
+import { closedObject, Type } from '../../core/schema.ts';
 
 const switches = (description: string, usual: boolean) =>
   Type.Union([Type.Boolean(), Type.String()], { default: usual, description });
@@ -11,14 +11,11 @@ export const setStats = control({
   name: 'set_stats',
   summary: 'Accepted for Ansible: sets values for the end of a run.',
   description: 'In Ansible, AWX shows them. Here they are only part of the result.',
-  params: Type.Object(
-    {
-      data: Type.Unknown({ description: 'A map of values, by name.' }),
-      per_host: switches('Whether each host has values of its own.', false),
-      aggregate: switches('Whether equal names are added up.', true),
-    },
-    { additionalProperties: false },
-  ),
+  params: closedObject({
+    data: Type.Unknown({ description: 'A map of values, by name.' }),
+    per_host: switches('Whether each host has values of its own.', false),
+    aggregate: switches('Whether equal names are added up.', true),
+  }),
   returns: Type.Object({
     ansible_stats: Type.Object({
       data: Type.Record(Type.String(), Type.Unknown()),

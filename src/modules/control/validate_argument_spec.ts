@@ -2,7 +2,7 @@ import { parseAnsibleBoolean } from '../../core/ansible/connection-vars.ts';
 import { secretArguments } from '../../core/commands/secret-arguments.ts';
 import { control } from '../../core/module.ts';
 import type { RunEffect } from '../../core/modules/run-effect.ts';
-import { Type } from '../../core/schema.ts';
+import { closedObject, Type } from '../../core/schema.ts';
 import { isRecord, type Json, mapIn } from '../../core/value.ts';
 
 type Spec = Readonly<Record<string, Json>>;
@@ -14,24 +14,21 @@ export const validateArgumentSpec = control({
     'Fails if a required argument is missing, has the wrong type, or is not one of its `choices`. A value of another type is accepted if Ansible',
     'would convert it: the string "7" is an `int`. Roles with meta/argument_specs.yml are checked automatically.',
   ].join('\n'),
-  params: Type.Object(
-    {
-      argument_spec: Type.Record(Type.String(), Type.Unknown(), {
-        description:
-          'The specification of each argument: `type` (default: str), `required`, `choices`, `elements` for a list, `options` for a dict, `no_log` for a secret.',
+  params: closedObject({
+    argument_spec: Type.Record(Type.String(), Type.Unknown(), {
+      description:
+        'The specification of each argument: `type` (default: str), `required`, `choices`, `elements` for a list, `options` for a dict, `no_log` for a secret.',
+    }),
+    provided_arguments: Type.Record(Type.String(), Type.Unknown(), {
+      default: {},
+      description: 'The arguments to check.',
+    }),
+    validate_args_context: Type.Optional(
+      Type.Record(Type.String(), Type.Unknown(), {
+        description: 'Accepted for playbooks of Ansible; it is returned.',
       }),
-      provided_arguments: Type.Record(Type.String(), Type.Unknown(), {
-        default: {},
-        description: 'The arguments to check.',
-      }),
-      validate_args_context: Type.Optional(
-        Type.Record(Type.String(), Type.Unknown(), {
-          description: 'Accepted for playbooks of Ansible; it is returned.',
-        }),
-      ),
-    },
-    { additionalProperties: false },
-  ),
+    ),
+  }),
   returns: Type.Object({
     msg: Type.String(),
     argument_errors: Type.Optional(Type.Array(Type.String(), { description: 'All problems, if there are any.' })),

@@ -1,7 +1,7 @@
 import { Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
 import { observe } from '../../core/module.ts';
-import { type Static, Type } from '../../core/schema.ts';
+import { closedObject, type Static, Type } from '../../core/schema.ts';
 import { compareTexts } from '../../core/value.ts';
 import { readSettings } from '../../etcd/client/read-settings.ts';
 import { CLOCK_LIMIT_MS } from '../../etcd/client/survey/member-data.ts';
@@ -12,21 +12,18 @@ import { findOutdatedAuthorities } from '../../platforms/pki/present-authorities
 import { platformOf } from '../../platforms/registry.ts';
 import { PAIR } from '../certificates/pair.ts';
 
-const params = Type.Object(
-  {
-    address: Type.String({
-      minLength: 1,
-      description:
-        'The address of the node. If etcd is started with a peer URL, the certificate must be for the address in that URL.',
-    }),
-    days: Type.Integer({
-      default: 7,
-      minimum: 0,
-      description: 'The number of days that the certificate must still be valid.',
-    }),
-  },
-  { additionalProperties: false },
-);
+const params = closedObject({
+  address: Type.String({
+    minLength: 1,
+    description:
+      'The address of the node. If etcd is started with a peer URL, the certificate must be for the address in that URL.',
+  }),
+  days: Type.Integer({
+    default: 7,
+    minimum: 0,
+    description: 'The number of days that the certificate must still be valid.',
+  }),
+});
 
 const returns = Type.Object({
   good: Type.Boolean({ description: 'Whether other members accept the certificate now and for the next `days`.' }),

@@ -1,7 +1,7 @@
 import { seeStatus } from '../../core/commands/choice.ts';
 import { AnswerLost, Failure } from '../../core/failure.ts';
 import { converge } from '../../core/module.ts';
-import { Type } from '../../core/schema.ts';
+import { closedObject, Type } from '../../core/schema.ts';
 import { accessOf } from '../../etcd/client/access.ts';
 import { lastLine, readEtcdctl, runEtcdctl } from '../../etcd/client/client.ts';
 import { etcdctlLine } from '../../etcd/client/manual-steps.ts';
@@ -9,23 +9,20 @@ import { readCluster } from '../../etcd/client/read-cluster.ts';
 import { accessParams } from '../../etcd/client/schemas.ts';
 import { votersOf } from '../../etcd/model/cluster.ts';
 
-const params = Type.Object(
-  {
-    history: Type.Integer({
-      default: 100,
-      minimum: 0,
-      description: 'Compact only if there are more old revisions than this.',
+const params = closedObject({
+  history: Type.Integer({
+    default: 100,
+    minimum: 0,
+    description: 'Compact only if there are more old revisions than this.',
+  }),
+  revision: Type.Optional(
+    Type.Integer({
+      minimum: 1,
+      description: 'Compact to this revision, whatever `history` is. By default, compact to the newest one.',
     }),
-    revision: Type.Optional(
-      Type.Integer({
-        minimum: 1,
-        description: 'Compact to this revision, whatever `history` is. By default, compact to the newest one.',
-      }),
-    ),
-    ...accessParams,
-  },
-  { additionalProperties: false },
-);
+  ),
+  ...accessParams,
+});
 
 const returns = Type.Object({
   revision: Type.Integer({ description: 'The revision to which the history is compacted, if there was enough of it.' }),

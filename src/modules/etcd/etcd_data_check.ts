@@ -1,5 +1,5 @@
 import { observe } from '../../core/module.ts';
-import { Type } from '../../core/schema.ts';
+import { closedObject, Type } from '../../core/schema.ts';
 import { accessOf } from '../../etcd/client/access.ts';
 import { ENVIRONMENT_MODULE } from '../../etcd/client/schemas.ts';
 import { readSplitHosts } from '../../etcd/client/survey/evidence.ts';
@@ -7,13 +7,10 @@ import { readDataRevision } from '../../facts/host/data-revision.ts';
 import { PATH } from '../common/paths.ts';
 import { locateDatabase, modifiedAt } from './written-at.ts';
 
-const params = Type.Object(
-  {
-    data_dir: Type.String({ ...PATH, default: '/var/lib/etcd', description: "etcd's data directory." }),
-    environment_module: ENVIRONMENT_MODULE,
-  },
-  { additionalProperties: false },
-);
+const params = closedObject({
+  data_dir: Type.String({ ...PATH, default: '/var/lib/etcd', description: "etcd's data directory." }),
+  environment_module: ENVIRONMENT_MODULE,
+});
 
 const returns = Type.Object({
   host: Type.String(),

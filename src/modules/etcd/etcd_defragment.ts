@@ -3,7 +3,7 @@ import { AnswerLost, Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
 import { orNothing } from '../../core/limits/or-nothing.ts';
 import { converge } from '../../core/module.ts';
-import { Type } from '../../core/schema.ts';
+import { closedObject, Type } from '../../core/schema.ts';
 import { accessOf, givenAccess } from '../../etcd/client/access.ts';
 import { lastLine, otherHost, runEtcdctl } from '../../etcd/client/client.ts';
 import { findMemberOrNode, MEMBER_PATTERN, nodeOf } from '../../etcd/client/find-member.ts';
@@ -18,18 +18,15 @@ import type { ObservedMember } from '../../etcd/model/cluster.ts';
 import { freeMegabytes } from '../../host/disk-usage.ts';
 import { serviceRisk } from '../common/service-risk.ts';
 
-const params = Type.Object(
-  {
-    member: Type.String({ pattern: MEMBER_PATTERN, description: 'The name of the member, or its peer URL.' }),
-    always: Type.Boolean({
-      default: false,
-      description:
-        'Defragment even if little space would be freed. Useful right after a compaction, which etcd still continues in the background.',
-    }),
-    ...accessParams,
-  },
-  { additionalProperties: false },
-);
+const params = closedObject({
+  member: Type.String({ pattern: MEMBER_PATTERN, description: 'The name of the member, or its peer URL.' }),
+  always: Type.Boolean({
+    default: false,
+    description:
+      'Defragment even if little space would be freed. Useful right after a compaction, which etcd still continues in the background.',
+  }),
+  ...accessParams,
+});
 
 const returns = Type.Object({
   member: Type.String(),

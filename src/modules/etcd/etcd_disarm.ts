@@ -2,7 +2,7 @@ import { seeStatus } from '../../core/commands/choice.ts';
 import { Failure } from '../../core/failure.ts';
 import { noRisks } from '../../core/guard.ts';
 import { converge } from '../../core/module.ts';
-import { Type } from '../../core/schema.ts';
+import { closedObject, Type } from '../../core/schema.ts';
 import { accessOf } from '../../etcd/client/access.ts';
 import { leaderEndpoints, runChange } from '../../etcd/client/change.ts';
 import { etcdctlLine } from '../../etcd/client/manual-steps.ts';
@@ -10,7 +10,7 @@ import { readCluster } from '../../etcd/client/read-cluster.ts';
 import { accessParams } from '../../etcd/client/schemas.ts';
 import { displayName } from '../../etcd/model/cluster.ts';
 
-const params = Type.Object({ ...accessParams }, { additionalProperties: false });
+const params = closedObject({ ...accessParams });
 const returns = Type.Object({ alarms: Type.Integer({ description: 'The number of raised alarms.' }) });
 
 export const etcdDisarm = converge<typeof params, typeof returns, undefined>({

@@ -1,7 +1,7 @@
 import { Failure } from '../../core/failure.ts';
 import { shellCommand } from '../../core/manual-steps.ts';
 import { act } from '../../core/module.ts';
-import { type Static, Type } from '../../core/schema.ts';
+import { closedObject, type Static, Type } from '../../core/schema.ts';
 import { givenAccess } from '../../etcd/client/access.ts';
 import { ENVIRONMENT_MODULE } from '../../etcd/client/schemas.ts';
 import { readCommand } from '../../host/read-command.ts';
@@ -9,18 +9,15 @@ import { PATH } from '../common/paths.ts';
 import { runChecked } from '../common/run-checked.ts';
 import { serviceRisk } from '../common/service-risk.ts';
 
-const params = Type.Object(
-  {
-    files: Type.Array(Type.String(PATH), {
-      default: [],
-      description: 'Certificates of the member and their keys: `files` of `etcd_certificate`.',
-    }),
-    certificate: Type.Optional(Type.String({ ...PATH, description: 'One certificate, instead of `files`.' })),
-    key: Type.Optional(Type.String({ ...PATH, description: 'Its private key.' })),
-    environment_module: ENVIRONMENT_MODULE,
-  },
-  { additionalProperties: false },
-);
+const params = closedObject({
+  files: Type.Array(Type.String(PATH), {
+    default: [],
+    description: 'Certificates of the member and their keys: `files` of `etcd_certificate`.',
+  }),
+  certificate: Type.Optional(Type.String({ ...PATH, description: 'One certificate, instead of `files`.' })),
+  key: Type.Optional(Type.String({ ...PATH, description: 'Its private key.' })),
+  environment_module: ENVIRONMENT_MODULE,
+});
 
 const returns = Type.Object({
   moved: Type.Array(Type.String(), { description: 'The files that existed, and now end in `.old`.' }),

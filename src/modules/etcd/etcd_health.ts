@@ -4,7 +4,7 @@ import type { Probe } from '../../core/host.ts';
 import { observe } from '../../core/module.ts';
 import { MEMBERS, Mismatch } from '../../core/modules/mismatch.ts';
 import type { Static } from '../../core/schema.ts';
-import { Type } from '../../core/schema.ts';
+import { closedObject, Type } from '../../core/schema.ts';
 import { type Suspect, watchForObstacles } from '../../diagnosis/hopeless-wait.ts';
 import { accessOf } from '../../etcd/client/access.ts';
 import { otherHost } from '../../etcd/client/client.ts';
@@ -24,48 +24,45 @@ import { OLDEST_SUPPORTED, versionBelow, versionsOf } from '../../etcd/model/ver
 import { wait } from '../../host/wait.ts';
 import { oldVersionFailure } from '../common/old-version.ts';
 
-const params = Type.Object(
-  {
-    voters: Type.Optional(Type.Integer({ minimum: 1, description: 'The required number of voters.' })),
-    learners: Type.Optional(Type.Integer({ minimum: 0, description: 'The required number of learners.' })),
-    stable_for: Type.Number({
-      default: 6,
-      minimum: 0,
-      description:
-        'Seconds that the cluster must stay healthy without interruption. etcd itself requires 5 s before it adds a member.',
-    }),
-    count_proven: Type.Boolean({
-      default: false,
-      description:
-        'Count the earlier time in which the run has watched these voters and seen them healthy, without an election, restart or change, toward `stable_for`. Not for a change that takes effect later.',
-    }),
-    timeout: Type.Number({
-      default: 60,
-      minimum: 0,
-      description:
-        'Seconds to wait until the cluster is healthy, not including `stable_for`; 0 does not wait. The default does not run out while a member is starting.',
-    }),
-    min_version: Type.String({
-      default: OLDEST_SUPPORTED,
-      pattern: '^\\d+\\.\\d+(\\.\\d+)?$',
-      description: 'The oldest accepted etcd version of any member.',
-    }),
-    known_alarms: Type.Array(alarmSchema, {
-      default: [],
-      description: 'Alarms to ignore because they were raised before, as returned by `etcd_status`.',
-    }),
-    may_be_unstarted: Type.Array(Type.String(), {
-      default: [],
-      description: 'Nodes whose voter is ignored if it was added and has never started.',
-    }),
-    equal_hashes: Type.Boolean({
-      default: false,
-      description: 'Whether all voters must have the same data, compared by their hashes at one revision.',
-    }),
-    ...accessParams,
-  },
-  { additionalProperties: false },
-);
+const params = closedObject({
+  voters: Type.Optional(Type.Integer({ minimum: 1, description: 'The required number of voters.' })),
+  learners: Type.Optional(Type.Integer({ minimum: 0, description: 'The required number of learners.' })),
+  stable_for: Type.Number({
+    default: 6,
+    minimum: 0,
+    description:
+      'Seconds that the cluster must stay healthy without interruption. etcd itself requires 5 s before it adds a member.',
+  }),
+  count_proven: Type.Boolean({
+    default: false,
+    description:
+      'Count the earlier time in which the run has watched these voters and seen them healthy, without an election, restart or change, toward `stable_for`. Not for a change that takes effect later.',
+  }),
+  timeout: Type.Number({
+    default: 60,
+    minimum: 0,
+    description:
+      'Seconds to wait until the cluster is healthy, not including `stable_for`; 0 does not wait. The default does not run out while a member is starting.',
+  }),
+  min_version: Type.String({
+    default: OLDEST_SUPPORTED,
+    pattern: '^\\d+\\.\\d+(\\.\\d+)?$',
+    description: 'The oldest accepted etcd version of any member.',
+  }),
+  known_alarms: Type.Array(alarmSchema, {
+    default: [],
+    description: 'Alarms to ignore because they were raised before, as returned by `etcd_status`.',
+  }),
+  may_be_unstarted: Type.Array(Type.String(), {
+    default: [],
+    description: 'Nodes whose voter is ignored if it was added and has never started.',
+  }),
+  equal_hashes: Type.Boolean({
+    default: false,
+    description: 'Whether all voters must have the same data, compared by their hashes at one revision.',
+  }),
+  ...accessParams,
+});
 
 const returns = Type.Object({
   ...clusterResultProperties,

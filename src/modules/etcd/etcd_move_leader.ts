@@ -4,7 +4,7 @@ import type { Probe } from '../../core/host.ts';
 import { shellCommand } from '../../core/manual-steps.ts';
 import { converge } from '../../core/module.ts';
 import type { Static } from '../../core/schema.ts';
-import { Type } from '../../core/schema.ts';
+import { closedObject, Type } from '../../core/schema.ts';
 import { accessOf } from '../../etcd/client/access.ts';
 import { ASSUMED_ID } from '../../etcd/client/assumed.ts';
 import { moveLeader } from '../../etcd/client/change.ts';
@@ -15,24 +15,21 @@ import { accessParams } from '../../etcd/client/schemas.ts';
 import type { Cluster, ObservedMember } from '../../etcd/model/cluster.ts';
 import { displayName, votersOf } from '../../etcd/model/cluster.ts';
 
-const params = Type.Object(
-  {
-    to: Type.Optional(
-      Type.String({
-        pattern: MEMBER_PATTERN,
-        description: 'The name, the node or the peer URL of the new leader. Default: any healthy voter.',
-      }),
-    ),
-    away_from: Type.Optional(
-      Type.String({
-        pattern: MEMBER_PATTERN,
-        description: 'The name, the node or the peer URL of a member that must not lead; it need not exist.',
-      }),
-    ),
-    ...accessParams,
-  },
-  { additionalProperties: false },
-);
+const params = closedObject({
+  to: Type.Optional(
+    Type.String({
+      pattern: MEMBER_PATTERN,
+      description: 'The name, the node or the peer URL of the new leader. Default: any healthy voter.',
+    }),
+  ),
+  away_from: Type.Optional(
+    Type.String({
+      pattern: MEMBER_PATTERN,
+      description: 'The name, the node or the peer URL of a member that must not lead; it need not exist.',
+    }),
+  ),
+  ...accessParams,
+});
 
 const returns = Type.Object({
   leader: Type.String({ description: 'The name of the leader.' }),

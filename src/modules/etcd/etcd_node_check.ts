@@ -2,7 +2,7 @@ import { posix } from 'node:path';
 import type { Probe } from '../../core/host.ts';
 import { observe } from '../../core/module.ts';
 import { isStopped } from '../../core/platform/service.ts';
-import { type Static, Type } from '../../core/schema.ts';
+import { closedObject, type Static, Type } from '../../core/schema.ts';
 import { withoutUndefined } from '../../core/without-undefined.ts';
 import { closedPeerUrls } from '../../etcd/client/paths/follow.ts';
 import { readSettings } from '../../etcd/client/read-settings.ts';
@@ -16,35 +16,31 @@ import { LOG_LINES } from '../../host/scripts/log-patterns.ts';
 import { PATH } from '../common/paths.ts';
 import { serviceNamed } from '../common/services.ts';
 
-const params = Type.Object(
-  {
-    data_dir: Type.String({ ...PATH, default: '/var/lib/etcd', description: "etcd's data directory." }),
-    peer_url: Type.String({
-      pattern: '^https?://',
-      description: 'The URL at which other members will reach the member.',
+const params = closedObject({
+  data_dir: Type.String({ ...PATH, default: '/var/lib/etcd', description: "etcd's data directory." }),
+  peer_url: Type.String({
+    pattern: '^https?://',
+    description: 'The URL at which other members will reach the member.',
+  }),
+  db_size: Type.Integer({
+    default: 0,
+    minimum: 0,
+    description:
+      'The size in bytes of the database that the member will receive. The disk needs space for two copies and the logs.',
+  }),
+  peers: Type.Optional(Type.Array(Type.String(), { description: 'The peer URLs to which the member will connect.' })),
+  versions: Type.Optional(
+    Type.Record(Type.String(), Type.String(), {
+      description: "By node, the versions that the members run. The node's etcd must not have an older minor version.",
     }),
-    db_size: Type.Integer({
-      default: 0,
-      minimum: 0,
-      description:
-        'The size in bytes of the database that the member will receive. The disk needs space for two copies and the logs.',
-    }),
-    peers: Type.Optional(Type.Array(Type.String(), { description: 'The peer URLs to which the member will connect.' })),
-    versions: Type.Optional(
-      Type.Record(Type.String(), Type.String(), {
-        description:
-          "By node, the versions that the members run. The node's etcd must not have an older minor version.",
-      }),
-    ),
-    etcd_cluster: ETCD_CLUSTER,
-    unit: Type.String({
-      default: 'etcd',
-      pattern: '^[A-Za-z0-9@:._\\\\-]+$',
-      description: 'The systemd unit of etcd.',
-    }),
-  },
-  { additionalProperties: false },
-);
+  ),
+  etcd_cluster: ETCD_CLUSTER,
+  unit: Type.String({
+    default: 'etcd',
+    pattern: '^[A-Za-z0-9@:._\\\\-]+$',
+    description: 'The systemd unit of etcd.',
+  }),
+});
 
 const returns = Type.Object({
   state: Type.String({ description: 'The state of the unit: `active`, `inactive`, `failed` …' }),

@@ -4,7 +4,7 @@ import { shellCommand } from '../../core/manual-steps.ts';
 import type { Change } from '../../core/module.ts';
 import { converge } from '../../core/module.ts';
 import type { Static } from '../../core/schema.ts';
-import { Type } from '../../core/schema.ts';
+import { closedObject, Type } from '../../core/schema.ts';
 import { accessOf, givenAccess } from '../../etcd/client/access.ts';
 import { failureOfChange, leaderEndpoints, membersAfter, runChange } from '../../etcd/client/change.ts';
 import { type Client, curlArgv, lastLine } from '../../etcd/client/client.ts';
@@ -16,17 +16,14 @@ import type { Member } from '../../etcd/model/cluster.ts';
 import { displayName, hasPeerUrl } from '../../etcd/model/cluster.ts';
 import { readCommand } from '../../host/read-command.ts';
 
-const params = Type.Object(
-  {
-    name: Type.String({ pattern: '^[A-Za-z0-9._-]+$', description: 'The name or the node of the member.' }),
-    peer_url: Type.String({
-      pattern: '^https?://[^,\\s]+(,https?://[^,\\s]+)*$',
-      description: 'The URL at which other members reach it, or several with commas.',
-    }),
-    ...accessParams,
-  },
-  { additionalProperties: false },
-);
+const params = closedObject({
+  name: Type.String({ pattern: '^[A-Za-z0-9._-]+$', description: 'The name or the node of the member.' }),
+  peer_url: Type.String({
+    pattern: '^https?://[^,\\s]+(,https?://[^,\\s]+)*$',
+    description: 'The URL at which other members reach it, or several with commas.',
+  }),
+  ...accessParams,
+});
 
 const returns = Type.Object({
   member_id: Type.String({ description: 'In hex.' }),

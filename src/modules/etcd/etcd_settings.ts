@@ -1,22 +1,19 @@
 import { observe } from '../../core/module.ts';
-import { Type } from '../../core/schema.ts';
+import { closedObject, Type } from '../../core/schema.ts';
 import { readSettings } from '../../etcd/client/read-settings.ts';
 import { certificateFilesOf, effectiveSettings, parseOptions, separateWalDir } from '../../etcd/model/settings.ts';
 
-const params = Type.Object(
-  {
-    options: Type.Array(Type.String(), {
-      default: [],
-      description: 'Flags that etcd should have, such as `options` of `etcd_site`, for `missing`.',
-    }),
-    known_values: Type.Array(Type.Record(Type.String(), Type.Unknown()), {
-      default: [],
-      description:
-        'Maps from flags, without their dashes, to the values that they may have, for `unexpected`. Null means unset.',
-    }),
-  },
-  { additionalProperties: false },
-);
+const params = closedObject({
+  options: Type.Array(Type.String(), {
+    default: [],
+    description: 'Flags that etcd should have, such as `options` of `etcd_site`, for `missing`.',
+  }),
+  known_values: Type.Array(Type.Record(Type.String(), Type.Unknown()), {
+    default: [],
+    description:
+      'Maps from flags, without their dashes, to the values that they may have, for `unexpected`. Null means unset.',
+  }),
+});
 
 const returns = Type.Object({
   running: Type.Boolean(),

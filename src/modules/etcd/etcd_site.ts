@@ -1,5 +1,5 @@
 import { observe } from '../../core/module.ts';
-import { Type } from '../../core/schema.ts';
+import { closedObject, Type } from '../../core/schema.ts';
 import { ETCD_CLUSTER } from '../../etcd/client/schemas.ts';
 import { describeCluster } from '../../platforms/describe.ts';
 import { clusterDescription } from '../../platforms/description.ts';
@@ -8,31 +8,28 @@ const optionalName = (description: string) =>
   Type.String({ default: '', pattern: '^([A-Za-z0-9_.:][A-Za-z0-9_.:-]*)?$', description });
 const optionalPath = (description: string) => Type.String({ default: '', pattern: '^(/[^\\n]*)?$', description });
 
-const params = Type.Object(
-  {
-    etcd_cluster: ETCD_CLUSTER,
-    overlay: optionalName('The overlay that starts the members. Default: the one whose role names this etcd cluster.'),
-    learners_overlay: optionalName(
-      'The overlay that starts a learner. Default: the name of `overlay` with `-learners` appended.',
-    ),
-    data_dir: optionalPath("etcd's data directory. Default: the `spool` of the role."),
-    certificate_dir: optionalPath(
-      'The directory of the certificates on the nodes. Default: that of the certificate in the role, or in the mode `etcd` of cmsh.',
-    ),
-    api_hosts: Type.Array(Type.String(), {
-      default: [],
-      description: 'The hosts with an API server of Kubernetes, or `none`. Default: those that BCM names.',
+const params = closedObject({
+  etcd_cluster: ETCD_CLUSTER,
+  overlay: optionalName('The overlay that starts the members. Default: the one whose role names this etcd cluster.'),
+  learners_overlay: optionalName(
+    'The overlay that starts a learner. Default: the name of `overlay` with `-learners` appended.',
+  ),
+  data_dir: optionalPath("etcd's data directory. Default: the `spool` of the role."),
+  certificate_dir: optionalPath(
+    'The directory of the certificates on the nodes. Default: that of the certificate in the role, or in the mode `etcd` of cmsh.',
+  ),
+  api_hosts: Type.Array(Type.String(), {
+    default: [],
+    description: 'The hosts with an API server of Kubernetes, or `none`. Default: those that BCM names.',
+  }),
+  urls_of: Type.Optional(
+    Type.Array(Type.String(), {
+      description:
+        "The nodes whose URLs and member names are needed besides the members'. If it names none, all are read. If etcd uses a second network, a large BCM site is then not asked for the interfaces of the others.",
     }),
-    urls_of: Type.Optional(
-      Type.Array(Type.String(), {
-        description:
-          "The nodes whose URLs and member names are needed besides the members'. If it names none, all are read. If etcd uses a second network, a large BCM site is then not asked for the interfaces of the others.",
-      }),
-    ),
-    cmsh: Type.String({ default: 'cmsh', pattern: '(^|/)cmsh$', description: 'The path of cmsh.' }),
-  },
-  { additionalProperties: false },
-);
+  ),
+  cmsh: Type.String({ default: 'cmsh', pattern: '(^|/)cmsh$', description: 'The path of cmsh.' }),
+});
 
 export const etcdSite = observe<typeof params, typeof clusterDescription>({
   name: 'etcd_site',

@@ -2,7 +2,7 @@ import { Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
 import { orNothing } from '../../core/limits/or-nothing.ts';
 import { observe } from '../../core/module.ts';
-import { Type } from '../../core/schema.ts';
+import { closedObject, Type } from '../../core/schema.ts';
 import { compareTexts } from '../../core/value.ts';
 import { accessOf } from '../../etcd/client/access.ts';
 import { describeFailure, otherHost } from '../../etcd/client/client.ts';
@@ -15,30 +15,27 @@ import { platformOf } from '../../platforms/registry.ts';
 import { fileTimestamp } from '../common/paths.ts';
 import { describeTime, modifiedAt } from './written-at.ts';
 
-const params = Type.Object(
-  {
-    path: Type.String({
-      pattern: '^(/[^\\n\\r]*)?$',
-      description: 'The snapshot. If empty, the task fails and lists the newest snapshots in `directory`.',
-    }),
-    directory: Type.String({
-      default: '/cm/shared/backup/etcd',
-      pattern: '^/',
-      description: 'The directory of snapshots, to list some in an error message.',
-    }),
-    without_checksum: Type.Boolean({
-      default: false,
-      description: 'Also accept a bare copy of `member/snap/db`, if etcdctl can read it.',
-    }),
-    other_hosts: Type.Boolean({
-      default: false,
-      description: 'Search other hosts under BCM too, whose `/cm/shared` may differ.',
-    }),
-    also_on: Type.Array(Type.String(), { default: [], description: 'Hosts that must see the same file.' }),
-    environment_module: ENVIRONMENT_MODULE,
-  },
-  { additionalProperties: false },
-);
+const params = closedObject({
+  path: Type.String({
+    pattern: '^(/[^\\n\\r]*)?$',
+    description: 'The snapshot. If empty, the task fails and lists the newest snapshots in `directory`.',
+  }),
+  directory: Type.String({
+    default: '/cm/shared/backup/etcd',
+    pattern: '^/',
+    description: 'The directory of snapshots, to list some in an error message.',
+  }),
+  without_checksum: Type.Boolean({
+    default: false,
+    description: 'Also accept a bare copy of `member/snap/db`, if etcdctl can read it.',
+  }),
+  other_hosts: Type.Boolean({
+    default: false,
+    description: 'Search other hosts under BCM too, whose `/cm/shared` may differ.',
+  }),
+  also_on: Type.Array(Type.String(), { default: [], description: 'Hosts that must see the same file.' }),
+  environment_module: ENVIRONMENT_MODULE,
+});
 
 const returns = Type.Object({
   path: Type.String(),

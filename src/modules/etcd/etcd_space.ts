@@ -2,14 +2,14 @@ import { seeStatus } from '../../core/commands/choice.ts';
 import { Failure } from '../../core/failure.ts';
 import { observe } from '../../core/module.ts';
 import type { Static } from '../../core/schema.ts';
-import { Type } from '../../core/schema.ts';
+import { closedObject, Type } from '../../core/schema.ts';
 import { accessOf } from '../../etcd/client/access.ts';
 import { readCluster } from '../../etcd/client/read-cluster.ts';
 import { accessParams } from '../../etcd/client/schemas.ts';
 import { hasHistory, inMib, isFragmented, isTiny, readSpace } from '../../etcd/client/space.ts';
 import { displayName } from '../../etcd/model/cluster.ts';
 
-const params = Type.Object({ ...accessParams }, { additionalProperties: false });
+const params = closedObject({ ...accessParams });
 
 const memberSpace = Type.Object({
   name: Type.String(),

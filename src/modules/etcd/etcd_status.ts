@@ -1,24 +1,21 @@
 import { Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
 import { observe } from '../../core/module.ts';
-import { type Static, Type } from '../../core/schema.ts';
+import { closedObject, type Static, Type } from '../../core/schema.ts';
 import { type AccessParams, accessOf } from '../../etcd/client/access.ts';
 import { toClusterResult } from '../../etcd/client/cluster-result.ts';
 import { readCluster } from '../../etcd/client/read-cluster.ts';
 import { accessParams, alarmSchema, clusterResultProperties } from '../../etcd/client/schemas.ts';
 import { faultTolerance, observedQuorumStatus } from '../../etcd/model/quorum-status.ts';
 
-const params = Type.Object(
-  {
-    without_quorum: Type.Enum(['fail', 'tell'], {
-      default: 'fail',
-      description:
-        'What to do if no member can list the others because there is no quorum. With `tell`, the task succeeds: `unseen` says why, the list of members is empty, and `spare_voters` is negative.',
-    }),
-    ...accessParams,
-  },
-  { additionalProperties: false },
-);
+const params = closedObject({
+  without_quorum: Type.Enum(['fail', 'tell'], {
+    default: 'fail',
+    description:
+      'What to do if no member can list the others because there is no quorum. With `tell`, the task succeeds: `unseen` says why, the list of members is empty, and `spare_voters` is negative.',
+  }),
+  ...accessParams,
+});
 
 export const statusProperties = {
   ...clusterResultProperties,

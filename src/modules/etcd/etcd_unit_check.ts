@@ -2,25 +2,22 @@ import { joinAdvice } from '../../core/commands/advice.ts';
 import { offer, seeStatus } from '../../core/commands/choice.ts';
 import { Failure } from '../../core/failure.ts';
 import { observe } from '../../core/module.ts';
-import { Type } from '../../core/schema.ts';
+import { closedObject, Type } from '../../core/schema.ts';
 import { whatHidesData } from '../../diagnosis/checks/member/hidden-data.ts';
 import { manualSteps } from '../../diagnosis/commands.ts';
 import { examineOrFail } from '../../facts/host/examine.ts';
 
-const params = Type.Object(
-  {
-    cluster_id: Type.String({
-      default: '',
-      pattern: '^[0-9a-f]{0,16}$',
-      description: 'The ID of the cluster whose data etcd must find, in hex. Default: any cluster.',
-    }),
-    unit_required: Type.Boolean({
-      default: true,
-      description: 'Set to false before BCM gives the host the role of etcd, and so writes the unit.',
-    }),
-  },
-  { additionalProperties: false },
-);
+const params = closedObject({
+  cluster_id: Type.String({
+    default: '',
+    pattern: '^[0-9a-f]{0,16}$',
+    description: 'The ID of the cluster whose data etcd must find, in hex. Default: any cluster.',
+  }),
+  unit_required: Type.Boolean({
+    default: true,
+    description: 'Set to false before BCM gives the host the role of etcd, and so writes the unit.',
+  }),
+});
 
 const returns = Type.Object({
   masked: Type.Boolean({ description: 'Whether the unit must be unmasked before it can be started.' }),

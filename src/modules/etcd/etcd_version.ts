@@ -2,7 +2,7 @@ import { Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
 import { onNode } from '../../core/manual-steps.ts';
 import { observe } from '../../core/module.ts';
-import { type Static, Type } from '../../core/schema.ts';
+import { closedObject, type Static, Type } from '../../core/schema.ts';
 import { lastLine } from '../../etcd/client/client.ts';
 import { readCluster } from '../../etcd/client/read-cluster.ts';
 import { readSettings } from '../../etcd/client/read-settings.ts';
@@ -12,12 +12,9 @@ import { isSameSeries, knownFaults } from '../../etcd/model/version.ts';
 import { readCommand } from '../../host/read-command.ts';
 import { platformOf } from '../../platforms/registry.ts';
 
-const params = Type.Object(
-  {
-    running: Type.String({ description: 'The version that the member runs now, as `etcd_status` reports it.' }),
-  },
-  { additionalProperties: false },
-);
+const params = closedObject({
+  running: Type.String({ description: 'The version that the member runs now, as `etcd_status` reports it.' }),
+});
 
 const returns = Type.Object({
   installed: Type.String({ description: 'The version that the next start of etcd would run.' }),

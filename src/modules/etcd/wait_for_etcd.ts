@@ -1,5 +1,5 @@
 import { observe } from '../../core/module.ts';
-import { Type } from '../../core/schema.ts';
+import { closedObject, Type } from '../../core/schema.ts';
 import { platformOf } from '../../platforms/registry.ts';
 import { waitByHand } from '../systemd_check/messages.ts';
 import { serviceParams, serviceResult } from '../systemd_check/schema.ts';
@@ -7,28 +7,25 @@ import { waitForService } from '../systemd_check/systemd_check.ts';
 
 const { data_dir, db_size, timeout } = serviceParams.properties;
 
-const params = Type.Object(
-  {
-    state: Type.Enum(['active', 'inactive'], {
-      default: 'active',
-      description: '`inactive` means that etcd is stopped, has failed, or is not set up on the host.',
-    }),
-    stable_for: Type.Number({
-      minimum: 0,
-      default: 0,
-      description: 'Seconds that etcd must keep the state, with the same process.',
-    }),
-    timeout,
-    tolerate_for: Type.Number({
-      minimum: 0,
-      default: 90,
-      description: 'Seconds to keep waiting for an etcd that has failed, because its platform may start it again.',
-    }),
-    data_dir,
-    db_size,
-  },
-  { additionalProperties: false },
-);
+const params = closedObject({
+  state: Type.Enum(['active', 'inactive'], {
+    default: 'active',
+    description: '`inactive` means that etcd is stopped, has failed, or is not set up on the host.',
+  }),
+  stable_for: Type.Number({
+    minimum: 0,
+    default: 0,
+    description: 'Seconds that etcd must keep the state, with the same process.',
+  }),
+  timeout,
+  tolerate_for: Type.Number({
+    minimum: 0,
+    default: 90,
+    description: 'Seconds to keep waiting for an etcd that has failed, because its platform may start it again.',
+  }),
+  data_dir,
+  db_size,
+});
 
 export const waitForEtcd = observe({
   name: 'wait_for_etcd',

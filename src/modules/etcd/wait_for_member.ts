@@ -6,7 +6,7 @@ import { orNothing } from '../../core/limits/or-nothing.ts';
 import { LIMITS } from '../../core/limits/site-limits.ts';
 import { observe } from '../../core/module.ts';
 import { lastServed } from '../../core/platform/starting.ts';
-import { type Static, Type } from '../../core/schema.ts';
+import { closedObject, type Static, Type } from '../../core/schema.ts';
 import { storeIn } from '../../core/survey/cluster-cache.ts';
 import { requestedStarts } from '../../core/survey/possible-restart.ts';
 import { watchForObstacles } from '../../diagnosis/hopeless-wait.ts';
@@ -25,36 +25,33 @@ import type { Limit } from '../../host/start-watch.ts';
 import { wait } from '../../host/wait.ts';
 import { platformOf } from '../../platforms/registry.ts';
 
-const params = Type.Object(
-  {
-    name: Type.String({
-      pattern: '^[A-Za-z0-9._-]+$',
-      description: 'The node of the member.',
-    }),
-    stable_for: Type.Number({ default: 6, minimum: 0, description: 'Seconds that the member must stay healthy.' }),
-    timeout: Type.Number({
-      default: 60,
-      minimum: 0,
+const params = closedObject({
+  name: Type.String({
+    pattern: '^[A-Za-z0-9._-]+$',
+    description: 'The node of the member.',
+  }),
+  stable_for: Type.Number({ default: 6, minimum: 0, description: 'Seconds that the member must stay healthy.' }),
+  timeout: Type.Number({
+    default: 60,
+    minimum: 0,
+    description:
+      'Timeout in seconds for the member to be healthy. The default does not run out while a member is starting.',
+  }),
+  tolerate_for: Type.Number({
+    default: 10,
+    minimum: 0,
+    description:
+      'Seconds to keep waiting while etcd does not run, because BCM starts it again. After `cmsh_overlay` has given the node the role, the default does not run out while BCM has yet to start etcd.',
+  }),
+  data_dir: Type.Optional(
+    Type.String({
+      pattern: '^/',
       description:
-        'Timeout in seconds for the member to be healthy. The default does not run out while a member is starting.',
+        "etcd's data directory. While the leader's database arrives there, that is shown, and `timeout` begins anew.",
     }),
-    tolerate_for: Type.Number({
-      default: 10,
-      minimum: 0,
-      description:
-        'Seconds to keep waiting while etcd does not run, because BCM starts it again. After `cmsh_overlay` has given the node the role, the default does not run out while BCM has yet to start etcd.',
-    }),
-    data_dir: Type.Optional(
-      Type.String({
-        pattern: '^/',
-        description:
-          "etcd's data directory. While the leader's database arrives there, that is shown, and `timeout` begins anew.",
-      }),
-    ),
-    ...accessParams,
-  },
-  { additionalProperties: false },
-);
+  ),
+  ...accessParams,
+});
 
 const returns = Type.Object({
   healthy: Type.Boolean({

@@ -4,7 +4,7 @@ import { digest } from '../../core/digest.ts';
 import { Failure } from '../../core/failure.ts';
 import type { LocalFile, Probe } from '../../core/host.ts';
 import { converge, type ModuleFinding } from '../../core/module.ts';
-import { type Static, Type } from '../../core/schema.ts';
+import { closedObject, type Static, Type } from '../../core/schema.ts';
 import type { Json } from '../../core/value.ts';
 import { absolutePath } from '../../host/host-path.ts';
 import { DECRYPT, fixedSwitch } from '../common/common-params.ts';
@@ -25,43 +25,40 @@ import { type FileToWrite, writeParams, writeResult } from './write-file.ts';
 
 const anyJson = Type.Unsafe<Json>({});
 
-const params = Type.Object(
-  {
-    ...writeParams,
-    mode: Type.Optional(
-      Type.String({
-        ...FILE_MODE,
-        pattern: `${FILE_MODE.pattern}|^preserve$`,
-        description:
-          'The permissions: octal such as `0644`, symbolic such as `u=rw,g=r`, or `preserve` for those of `src`. By default, a new file gets `0600` if it contains a secret or a private key, or if not everybody can read `src`; otherwise `0644`.',
-      }),
-    ),
-    content: Type.Optional(
-      Type.Union([Type.String(), Type.Record(Type.String(), anyJson), Type.Array(anyJson)], {
-        description: 'The whole content of the file, in UTF-8. A map or a list is written as JSON.',
-      }),
-    ),
-    src: Type.Optional(
-      Type.String({
-        pattern: '^[^\\n\\r]+$',
-        description:
-          'The file to copy: on this machine, next to the playbook or in its `files/`; with `remote_src: true`, a path on the host.',
-      }),
-    ),
-    remote_src: Type.Boolean({ default: false, description: '`src` is on the host of the task.' }),
-    checksum: Type.Optional(Type.String({ description: 'The SHA-1 that `src` must have, in hex.' })),
-    directory_mode: Type.Optional(
-      Type.String({
-        'x-quorate-mode': true,
-        pattern: `${FILE_MODE.pattern}|^preserve$`,
-        description: 'The mode of the directories that the task creates.',
-      }),
-    ),
-    local_follow: fixedSwitch(true, 'a symbolic link on this machine is always followed'),
-    decrypt: DECRYPT,
-  },
-  { additionalProperties: false },
-);
+const params = closedObject({
+  ...writeParams,
+  mode: Type.Optional(
+    Type.String({
+      ...FILE_MODE,
+      pattern: `${FILE_MODE.pattern}|^preserve$`,
+      description:
+        'The permissions: octal such as `0644`, symbolic such as `u=rw,g=r`, or `preserve` for those of `src`. By default, a new file gets `0600` if it contains a secret or a private key, or if not everybody can read `src`; otherwise `0644`.',
+    }),
+  ),
+  content: Type.Optional(
+    Type.Union([Type.String(), Type.Record(Type.String(), anyJson), Type.Array(anyJson)], {
+      description: 'The whole content of the file, in UTF-8. A map or a list is written as JSON.',
+    }),
+  ),
+  src: Type.Optional(
+    Type.String({
+      pattern: '^[^\\n\\r]+$',
+      description:
+        'The file to copy: on this machine, next to the playbook or in its `files/`; with `remote_src: true`, a path on the host.',
+    }),
+  ),
+  remote_src: Type.Boolean({ default: false, description: '`src` is on the host of the task.' }),
+  checksum: Type.Optional(Type.String({ description: 'The SHA-1 that `src` must have, in hex.' })),
+  directory_mode: Type.Optional(
+    Type.String({
+      'x-quorate-mode': true,
+      pattern: `${FILE_MODE.pattern}|^preserve$`,
+      description: 'The mode of the directories that the task creates.',
+    }),
+  ),
+  local_follow: fixedSwitch(true, 'a symbolic link on this machine is always followed'),
+  decrypt: DECRYPT,
+});
 
 type Params = Static<typeof params>;
 

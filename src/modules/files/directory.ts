@@ -5,7 +5,7 @@ import { shellCommand } from '../../core/manual-steps.ts';
 import { type Change, converge } from '../../core/module.ts';
 import { Mismatch, PARAMETERS } from '../../core/modules/mismatch.ts';
 import { isStopped } from '../../core/platform/service.ts';
-import { type Static, Type } from '../../core/schema.ts';
+import { closedObject, type Static, Type } from '../../core/schema.ts';
 import { givenAccess } from '../../etcd/client/access.ts';
 import { isAssumedEmpty, isAssumedStopped } from '../../etcd/client/assumed.ts';
 import { accessParams, ENVIRONMENT_MODULE } from '../../etcd/client/schemas.ts';
@@ -25,35 +25,31 @@ import { serviceRisk } from '../common/service-risk.ts';
 import { isEtcdUnit, serviceNamed, stillRunning } from '../common/services.ts';
 import { permissionCommands } from './file-permissions.ts';
 
-const params = Type.Object(
-  {
-    path: Type.String({ ...PATH, description: 'The absolute path of the directory. A symbolic link is followed.' }),
-    state: Type.Enum(['present', 'empty'], {
-      default: 'present',
-      description: '`empty` moves the contents aside.',
+const params = closedObject({
+  path: Type.String({ ...PATH, description: 'The absolute path of the directory. A symbolic link is followed.' }),
+  state: Type.Enum(['present', 'empty'], {
+    default: 'present',
+    description: '`empty` moves the contents aside.',
+  }),
+  mode: Type.Optional(Type.String({ ...MODE, description: "The permissions in octal, in quotes: `'0700'`." })),
+  owner: Type.Optional(Type.String({ ...OWNER, description: 'The owner, by name or by number.' })),
+  group: Type.Optional(Type.String({ ...OWNER, description: 'The group, by name or by number.' })),
+  aside: Type.Optional(
+    Type.String({
+      ...PATH,
+      description: 'The directory for old contents, each in a subdirectory named by the time. Default: `<path>.aside`.',
     }),
-    mode: Type.Optional(Type.String({ ...MODE, description: "The permissions in octal, in quotes: `'0700'`." })),
-    owner: Type.Optional(Type.String({ ...OWNER, description: 'The owner, by name or by number.' })),
-    group: Type.Optional(Type.String({ ...OWNER, description: 'The group, by name or by number.' })),
-    aside: Type.Optional(
-      Type.String({
-        ...PATH,
-        description:
-          'The directory for old contents, each in a subdirectory named by the time. Default: `<path>.aside`.',
-      }),
-    ),
-    keep: keepParam('contents that were moved aside'),
-    unless_active: Type.Optional(
-      Type.String({
-        pattern: '^[A-Za-z0-9@:._\\\\-]+$',
-        description: 'A systemd unit that must not run while contents are moved.',
-      }),
-    ),
-    environment_module: ENVIRONMENT_MODULE,
-    via: accessParams.via,
-  },
-  { additionalProperties: false },
-);
+  ),
+  keep: keepParam('contents that were moved aside'),
+  unless_active: Type.Optional(
+    Type.String({
+      pattern: '^[A-Za-z0-9@:._\\\\-]+$',
+      description: 'A systemd unit that must not run while contents are moved.',
+    }),
+  ),
+  environment_module: ENVIRONMENT_MODULE,
+  via: accessParams.via,
+});
 
 const returns = Type.Object({
   path: Type.String(),

@@ -3,7 +3,7 @@ import { Failure } from '../../core/failure.ts';
 import { noRisks } from '../../core/guard.ts';
 import type { Probe } from '../../core/host.ts';
 import { converge, type Same } from '../../core/module.ts';
-import { type Static, Type } from '../../core/schema.ts';
+import { closedObject, type Static, Type } from '../../core/schema.ts';
 import { absolutePath } from '../../host/host-path.ts';
 import { readCommand } from '../../host/read-command.ts';
 import { fixedSwitch, ignoredOption } from '../common/common-params.ts';
@@ -13,27 +13,24 @@ import { fileStatus } from './file-status.ts';
 
 const ignored = Type.Optional(Type.String(ignoredOption('as in Ansible; use `file` on this machine')));
 
-const params = Type.Object(
-  {
-    src: Type.String({ ...HOST_PATH, description: 'The file on the host.' }),
-    dest: Type.String({
-      pattern: '^[^\\n\\r]+$',
-      'x-quorate-beside-playbook': true,
-      description:
-        'A directory on this machine: the file gets the path `dest/HOST/src`. A relative path begins beside the playbook.',
-    }),
-    flat: Type.Boolean({
-      default: false,
-      description: '`dest` is the file itself or, with a slash at its end, the directory of the file.',
-    }),
-    fail_on_missing: Type.Boolean({ default: true, description: 'Fail if the host has no such file.' }),
-    mode: ignored,
-    owner: ignored,
-    group: ignored,
-    validate_checksum: fixedSwitch(true, 'the checksum is always compared'),
-  },
-  { additionalProperties: false },
-);
+const params = closedObject({
+  src: Type.String({ ...HOST_PATH, description: 'The file on the host.' }),
+  dest: Type.String({
+    pattern: '^[^\\n\\r]+$',
+    'x-quorate-beside-playbook': true,
+    description:
+      'A directory on this machine: the file gets the path `dest/HOST/src`. A relative path begins beside the playbook.',
+  }),
+  flat: Type.Boolean({
+    default: false,
+    description: '`dest` is the file itself or, with a slash at its end, the directory of the file.',
+  }),
+  fail_on_missing: Type.Boolean({ default: true, description: 'Fail if the host has no such file.' }),
+  mode: ignored,
+  owner: ignored,
+  group: ignored,
+  validate_checksum: fixedSwitch(true, 'the checksum is always compared'),
+});
 type Params = Static<typeof params>;
 
 const returns = Type.Object({

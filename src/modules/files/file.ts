@@ -4,7 +4,7 @@ import { fileRisk } from '../../core/guard.ts';
 import { shellCommand } from '../../core/manual-steps.ts';
 import type { Change, ModuleFinding } from '../../core/module.ts';
 import { converge } from '../../core/module.ts';
-import { type Static, Type } from '../../core/schema.ts';
+import { closedObject, type Static, Type } from '../../core/schema.ts';
 import type { Json } from '../../core/value.ts';
 import { givenAccess } from '../../etcd/client/access.ts';
 import { ENVIRONMENT_MODULE } from '../../etcd/client/schemas.ts';
@@ -29,41 +29,38 @@ const timeFormat = Type.String({
   ...ignoredOption('times are always read as `YYYYMMDDHHMM.SS`', ['%Y%m%d%H%M.%S']),
 });
 
-const params = Type.Object(
-  {
-    path: Type.String({ ...HOST_PATH, 'x-quorate-aliases': ['dest', 'name'], description: 'The path on the host.' }),
-    state: Type.Optional(
-      Type.Enum(['file', 'directory', 'link', 'hard', 'touch', 'absent'], {
-        description:
-          '`file` requires an existing regular file. `touch` creates a missing file and sets its times. By default, only mode and owner of an existing path are set.',
-      }),
-    ),
-    src: Type.Optional(
-      Type.String({ minLength: 1, description: 'The target of a `link`, or the file that a `hard` link is made of.' }),
-    ),
-    force: Type.Boolean({
-      default: false,
-      description: 'Let a link replace an existing file, and lead to a target that does not exist.',
+const params = closedObject({
+  path: Type.String({ ...HOST_PATH, 'x-quorate-aliases': ['dest', 'name'], description: 'The path on the host.' }),
+  state: Type.Optional(
+    Type.Enum(['file', 'directory', 'link', 'hard', 'touch', 'absent'], {
+      description:
+        '`file` requires an existing regular file. `touch` creates a missing file and sets its times. By default, only mode and owner of an existing path are set.',
     }),
-    follow: Type.Optional(
-      Type.Boolean({
-        description:
-          'Change what a symbolic link leads to, not the link itself. By default, that holds for `path`, but not for the links that `recurse` finds in it.',
-      }),
-    ),
-    recurse: Type.Boolean({
-      default: false,
-      description: 'With `state: directory`: also set mode and owner of everything in it.',
+  ),
+  src: Type.Optional(
+    Type.String({ minLength: 1, description: 'The target of a `link`, or the file that a `hard` link is made of.' }),
+  ),
+  force: Type.Boolean({
+    default: false,
+    description: 'Let a link replace an existing file, and lead to a target that does not exist.',
+  }),
+  follow: Type.Optional(
+    Type.Boolean({
+      description:
+        'Change what a symbolic link leads to, not the link itself. By default, that holds for `path`, but not for the links that `recurse` finds in it.',
     }),
-    ...permissionParams,
-    access_time: time('access'),
-    modification_time: time('modification'),
-    access_time_format: timeFormat,
-    modification_time_format: timeFormat,
-    environment_module: ENVIRONMENT_MODULE,
-  },
-  { additionalProperties: false },
-);
+  ),
+  recurse: Type.Boolean({
+    default: false,
+    description: 'With `state: directory`: also set mode and owner of everything in it.',
+  }),
+  ...permissionParams,
+  access_time: time('access'),
+  modification_time: time('modification'),
+  access_time_format: timeFormat,
+  modification_time_format: timeFormat,
+  environment_module: ENVIRONMENT_MODULE,
+});
 
 const returns = Type.Object({
   path: Type.String(),

@@ -1,13 +1,10 @@
 import { decodeUtf8 } from '../../core/ansible/bytes.ts';
 import { Failure } from '../../core/failure.ts';
 import { observe } from '../../core/module.ts';
-import { Type } from '../../core/schema.ts';
+import { closedObject, Type } from '../../core/schema.ts';
 import { PATH, pathRefusal } from '../common/paths.ts';
 
-const params = Type.Object(
-  { path: Type.String({ ...PATH, description: 'The absolute path of the file.' }) },
-  { additionalProperties: false },
-);
+const params = closedObject({ path: Type.String({ ...PATH, description: 'The absolute path of the file.' }) });
 
 const returns = Type.Object({
   path: Type.String(),

@@ -1,16 +1,13 @@
 import { Failure } from '../../core/failure.ts';
 import { observe } from '../../core/module.ts';
-import { Type } from '../../core/schema.ts';
+import { closedObject, Type } from '../../core/schema.ts';
 import { HOST_PATH } from '../common/paths.ts';
 
 export const slurp = observe({
   name: 'slurp',
   summary: 'Reads a file of the host, in base64.',
   description: 'To get the text itself, use `read_file`, or the filter `b64decode`.',
-  params: Type.Object(
-    { src: Type.String({ ...HOST_PATH, 'x-quorate-aliases': ['path'], description: 'The file.' }) },
-    { additionalProperties: false },
-  ),
+  params: closedObject({ src: Type.String({ ...HOST_PATH, 'x-quorate-aliases': ['path'], description: 'The file.' }) }),
   returns: Type.Object({
     content: Type.String({ description: 'The content in base64.' }),
     encoding: Type.String({ description: 'Always `base64`.' }),

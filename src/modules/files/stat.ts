@@ -1,7 +1,7 @@
 import { Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
 import { observe } from '../../core/module.ts';
-import { type Static, Type } from '../../core/schema.ts';
+import { closedObject, type Static, Type } from '../../core/schema.ts';
 import { FILE_DETAILS, readCommand } from '../../host/read-command.ts';
 import { HOST_PATH } from '../common/paths.ts';
 import { type FileStatus, fileStatus } from './file-status.ts';
@@ -9,35 +9,32 @@ import { type FileStatus, fileStatus } from './file-status.ts';
 const ALGORITHMS = ['md5', 'sha1', 'sha224', 'sha256', 'sha384', 'sha512'] as const;
 type Algorithm = (typeof ALGORITHMS)[number];
 
-const params = Type.Object(
-  {
-    path: Type.String({ ...HOST_PATH, 'x-quorate-aliases': ['dest', 'name'], description: 'The path on the host.' }),
-    follow: Type.Boolean({ default: false, description: 'Follow a symbolic link.' }),
-    get_checksum: Type.Boolean({ default: true, description: 'Compute the checksum of a regular file.' }),
-    checksum_algorithm: Type.Enum([...ALGORITHMS], {
-      default: 'sha1',
-      description: 'The algorithm of the checksum.',
-      'x-quorate-aliases': ['checksum', 'checksum_algo'],
-    }),
-    get_md5: Type.Boolean({
-      default: false,
-      description: 'Accepted for playbooks of older versions of Ansible.',
-      'x-quorate-ignored': 'use `checksum_algorithm: md5`',
-      'x-quorate-same': [false],
-    }),
-    get_mime: Type.Boolean({
-      default: true,
-      description: 'Determine the MIME type and the character set, if the host has `file`.',
-      'x-quorate-aliases': ['mime', 'mime_type', 'mime-type'],
-    }),
-    get_attributes: Type.Boolean({
-      default: true,
-      description: 'Read the attributes, if the file system has any.',
-      'x-quorate-aliases': ['attr', 'attributes'],
-    }),
-  },
-  { additionalProperties: false },
-);
+const params = closedObject({
+  path: Type.String({ ...HOST_PATH, 'x-quorate-aliases': ['dest', 'name'], description: 'The path on the host.' }),
+  follow: Type.Boolean({ default: false, description: 'Follow a symbolic link.' }),
+  get_checksum: Type.Boolean({ default: true, description: 'Compute the checksum of a regular file.' }),
+  checksum_algorithm: Type.Enum([...ALGORITHMS], {
+    default: 'sha1',
+    description: 'The algorithm of the checksum.',
+    'x-quorate-aliases': ['checksum', 'checksum_algo'],
+  }),
+  get_md5: Type.Boolean({
+    default: false,
+    description: 'Accepted for playbooks of older versions of Ansible.',
+    'x-quorate-ignored': 'use `checksum_algorithm: md5`',
+    'x-quorate-same': [false],
+  }),
+  get_mime: Type.Boolean({
+    default: true,
+    description: 'Determine the MIME type and the character set, if the host has `file`.',
+    'x-quorate-aliases': ['mime', 'mime_type', 'mime-type'],
+  }),
+  get_attributes: Type.Boolean({
+    default: true,
+    description: 'Read the attributes, if the file system has any.',
+    'x-quorate-aliases': ['attr', 'attributes'],
+  }),
+});
 
 const flag = (description: string) => Type.Optional(Type.Boolean({ description }));
 const number = (description?: string) => Type.Optional(Type.Integer(description === undefined ? {} : { description }));

@@ -1,23 +1,20 @@
 import { Failure } from '../../core/failure.ts';
 import { act } from '../../core/module.ts';
-import { type Static, Type } from '../../core/schema.ts';
+import { closedObject, type Static, Type } from '../../core/schema.ts';
 import { HOST_PATH } from '../common/paths.ts';
 import { attributesOf, fileStatus } from './file-status.ts';
 
-const params = Type.Object(
-  {
-    state: Type.Enum(['file', 'directory'], { default: 'file', description: 'What to create.' }),
-    path: Type.Optional(
-      Type.String({
-        ...HOST_PATH,
-        description: 'The directory to create it in. Default: that of the host, usually `/tmp`.',
-      }),
-    ),
-    prefix: Type.String({ default: 'ansible.', pattern: '^[^/]*$', description: 'The beginning of its name.' }),
-    suffix: Type.String({ default: '', pattern: '^[^/]*$', description: 'The end of its name.' }),
-  },
-  { additionalProperties: false },
-);
+const params = closedObject({
+  state: Type.Enum(['file', 'directory'], { default: 'file', description: 'What to create.' }),
+  path: Type.Optional(
+    Type.String({
+      ...HOST_PATH,
+      description: 'The directory to create it in. Default: that of the host, usually `/tmp`.',
+    }),
+  ),
+  prefix: Type.String({ default: 'ansible.', pattern: '^[^/]*$', description: 'The beginning of its name.' }),
+  suffix: Type.String({ default: '', pattern: '^[^/]*$', description: 'The end of its name.' }),
+});
 
 const returns = Type.Object({
   path: Type.String({ description: 'Its path.' }),

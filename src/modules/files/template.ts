@@ -1,5 +1,5 @@
 import { converge } from '../../core/module.ts';
-import { type Static, Type } from '../../core/schema.ts';
+import { closedObject, type Static, Type } from '../../core/schema.ts';
 import { ignoredOption } from '../common/common-params.ts';
 import { FILE_MODE } from './file-params.ts';
 import {
@@ -17,46 +17,43 @@ import {
 const marker = (what: string, standard: string) =>
   Type.String({ default: standard, minLength: 1, description: `The characters that ${what}.` });
 
-const params = Type.Object(
-  {
-    src: Type.String({
-      pattern: '^[^\\n\\r]+$',
-      description: 'The template on this machine, next to the playbook or in its `templates/`.',
+const params = closedObject({
+  src: Type.String({
+    pattern: '^[^\\n\\r]+$',
+    description: 'The template on this machine, next to the playbook or in its `templates/`.',
+  }),
+  ...writeParams,
+  mode: Type.Optional(
+    Type.String({
+      ...FILE_MODE,
+      pattern: `${FILE_MODE.pattern}|^preserve$`,
+      description:
+        'The permissions: octal such as `0644`, symbolic such as `u=rw,g=r`, or `preserve` for those of `src`.',
     }),
-    ...writeParams,
-    mode: Type.Optional(
-      Type.String({
-        ...FILE_MODE,
-        pattern: `${FILE_MODE.pattern}|^preserve$`,
-        description:
-          'The permissions: octal such as `0644`, symbolic such as `u=rw,g=r`, or `preserve` for those of `src`.',
-      }),
-    ),
-    trim_blocks: Type.Boolean({ default: true, description: 'Remove the newline after a statement.' }),
-    lstrip_blocks: Type.Boolean({
-      default: false,
-      description: 'Remove the white space before a statement at the beginning of a line.',
-    }),
-    newline_sequence: Type.Enum(['\n', '\r', '\r\n', '\\n', '\\r', '\\r\\n'], {
-      default: '\n',
-      description: 'The end of each line of the file.',
-    }),
-    output_encoding: Type.String({
-      default: 'utf-8',
-      ...ignoredOption('files are always written in UTF-8', ['utf-8', 'utf8', 'UTF-8']),
-    }),
-    variable_start_string: marker('begin an expression', '{{'),
-    variable_end_string: marker('end an expression', '}}'),
-    block_start_string: marker('begin a statement', '{%'),
-    block_end_string: marker('end a statement', '%}'),
-    comment_start_string: marker('begin a comment', '{#'),
-    comment_end_string: marker('end a comment', '#}'),
-    content: Type.Optional(
-      Type.String({ 'x-quorate-made': true, description: 'The rendered template; set by quorate.' }),
-    ),
-  },
-  { additionalProperties: false },
-);
+  ),
+  trim_blocks: Type.Boolean({ default: true, description: 'Remove the newline after a statement.' }),
+  lstrip_blocks: Type.Boolean({
+    default: false,
+    description: 'Remove the white space before a statement at the beginning of a line.',
+  }),
+  newline_sequence: Type.Enum(['\n', '\r', '\r\n', '\\n', '\\r', '\\r\\n'], {
+    default: '\n',
+    description: 'The end of each line of the file.',
+  }),
+  output_encoding: Type.String({
+    default: 'utf-8',
+    ...ignoredOption('files are always written in UTF-8', ['utf-8', 'utf8', 'UTF-8']),
+  }),
+  variable_start_string: marker('begin an expression', '{{'),
+  variable_end_string: marker('end an expression', '}}'),
+  block_start_string: marker('begin a statement', '{%'),
+  block_end_string: marker('end a statement', '%}'),
+  comment_start_string: marker('begin a comment', '{#'),
+  comment_end_string: marker('end a comment', '#}'),
+  content: Type.Optional(
+    Type.String({ 'x-quorate-made': true, description: 'The rendered template; set by quorate.' }),
+  ),
+});
 
 type Params = Static<typeof params>;
 

@@ -1,5 +1,5 @@
 import type { Module } from '../../core/module.ts';
-import { Type } from '../../core/schema.ts';
+import { closedObject, Type } from '../../core/schema.ts';
 import { setup } from './setup.ts';
 
 const parallel = Type.Optional(Type.Boolean({ description: 'Accepted for Ansible; one command reads all facts.' }));
@@ -9,6 +9,6 @@ export const gatherFacts: Module = {
   name: 'gather_facts',
   summary: 'Another name of `setup`.',
   description: 'See [setup](#setup).',
-  params: Type.Object({ ...setup.params.properties, parallel }, { additionalProperties: false }),
+  params: closedObject({ ...setup.params.properties, parallel }),
   examples: [{ title: 'Again, after a change', yaml: '- gather_facts:' }],
 };

@@ -1,18 +1,15 @@
 import { Failure } from '../../core/failure.ts';
 import { observe } from '../../core/module.ts';
-import { Type } from '../../core/schema.ts';
+import { closedObject, Type } from '../../core/schema.ts';
 import { readCommand } from '../../host/read-command.ts';
 
 export const ping = observe({
   name: 'ping',
   summary: 'Checks whether commands can run on the host.',
   description: 'It connects to the host and runs `true` there. It does not send ICMP packets.',
-  params: Type.Object(
-    {
-      data: Type.String({ default: 'pong', description: 'The text to return; `crash` makes the task fail.' }),
-    },
-    { additionalProperties: false },
-  ),
+  params: closedObject({
+    data: Type.String({ default: 'pong', description: 'The text to return; `crash` makes the task fail.' }),
+  }),
   returns: Type.Object({
     ping: Type.String({ description: 'The same as `data`.' }),
     module_stdout: Type.Optional(Type.String({ description: 'As in Ansible, after `data: crash`.' })),

@@ -1,7 +1,7 @@
 import { AnswerLost, Failure, Unreachable } from '../../core/failure.ts';
 import type { Host } from '../../core/host.ts';
 import { act } from '../../core/module.ts';
-import { Type } from '../../core/schema.ts';
+import { closedObject, Type } from '../../core/schema.ts';
 import { bootOf } from '../../host/boot.ts';
 import { pause } from '../../host/retry.ts';
 import { readCommandLine } from '../../host/shell-analysis/read-command-line.ts';
@@ -20,24 +20,21 @@ export const reboot = act({
     'restart one after the other. Under BCM it is also refused if the install mode or the exclude lists would cost the member its data, or keep the',
     'node at the installer.',
   ].join('\n'),
-  params: Type.Object(
-    {
-      reboot_timeout: seconds(600, 'Fail if the host is not back after this many seconds.'),
-      pre_reboot_delay: seconds(0, 'Seconds to wait before the restart.'),
-      post_reboot_delay: seconds(0, 'Seconds to wait after the host is back.'),
-      reboot_command: Type.String({ default: 'systemctl reboot', description: 'The command that restarts the host.' }),
-      test_command: Type.String({ default: 'whoami', description: 'The host is back when this command succeeds.' }),
-      boot: Type.Optional(
-        Type.String({
-          description:
-            'The boot to end, as `etcd_restart_check` returns it. A host that has rebooted since is left alone, so a resume need not ask whether it has.',
-        }),
-      ),
-      connect_timeout: seconds(5, 'Accepted for Ansible; the timeout of connections applies.'),
-      msg: Type.String({ default: '', description: 'Accepted for Ansible, without effect.' }),
-    },
-    { additionalProperties: false },
-  ),
+  params: closedObject({
+    reboot_timeout: seconds(600, 'Fail if the host is not back after this many seconds.'),
+    pre_reboot_delay: seconds(0, 'Seconds to wait before the restart.'),
+    post_reboot_delay: seconds(0, 'Seconds to wait after the host is back.'),
+    reboot_command: Type.String({ default: 'systemctl reboot', description: 'The command that restarts the host.' }),
+    test_command: Type.String({ default: 'whoami', description: 'The host is back when this command succeeds.' }),
+    boot: Type.Optional(
+      Type.String({
+        description:
+          'The boot to end, as `etcd_restart_check` returns it. A host that has rebooted since is left alone, so a resume need not ask whether it has.',
+      }),
+    ),
+    connect_timeout: seconds(5, 'Accepted for Ansible; the timeout of connections applies.'),
+    msg: Type.String({ default: '', description: 'Accepted for Ansible, without effect.' }),
+  }),
   returns: Type.Object({
     rebooted: Type.Boolean(),
     elapsed: Type.Number({ description: 'The duration in seconds.' }),

@@ -1,30 +1,27 @@
 import { globOf } from '../../core/ansible/wildcards.ts';
 import { Failure } from '../../core/failure.ts';
 import { observe } from '../../core/module.ts';
-import { type Static, Type } from '../../core/schema.ts';
+import { closedObject, type Static, Type } from '../../core/schema.ts';
 import { readCommand } from '../../host/read-command.ts';
 import { FACTS_FOLDER, GATHER_FACTS } from '../../host/scripts/gather-facts.ts';
 import { factsSchema } from './facts/facts-schema.ts';
 import { parseFacts } from './facts/parse-facts.ts';
 
-const params = Type.Object(
-  {
-    filter: Type.Union([Type.String(), Type.Array(Type.String())], {
-      default: [],
-      description: 'Names or patterns of facts, such as `ansible_distribution*`; all if empty.',
-    }),
-    gather_subset: Type.Union([Type.String(), Type.Array(Type.String())], {
-      default: 'all',
-      description: 'Accepted for Ansible; all facts are read with one command in any case.',
-    }),
-    gather_timeout: Type.Integer({ default: 10, description: 'Accepted for Ansible; use `timeout` at the task.' }),
-    fact_path: Type.String({
-      default: FACTS_FOLDER,
-      description: 'The folder whose `*.fact` files become `ansible_local`.',
-    }),
-  },
-  { additionalProperties: false },
-);
+const params = closedObject({
+  filter: Type.Union([Type.String(), Type.Array(Type.String())], {
+    default: [],
+    description: 'Names or patterns of facts, such as `ansible_distribution*`; all if empty.',
+  }),
+  gather_subset: Type.Union([Type.String(), Type.Array(Type.String())], {
+    default: 'all',
+    description: 'Accepted for Ansible; all facts are read with one command in any case.',
+  }),
+  gather_timeout: Type.Integer({ default: 10, description: 'Accepted for Ansible; use `timeout` at the task.' }),
+  fact_path: Type.String({
+    default: FACTS_FOLDER,
+    description: 'The folder whose `*.fact` files become `ansible_local`.',
+  }),
+});
 
 const returns = Type.Object({ ansible_facts: factsSchema });
 

@@ -3,7 +3,7 @@ import type { Out, Probe } from '../../core/host.ts';
 import { orUndefined } from '../../core/limits/or-undefined.ts';
 import { OutOfTime, withinTime } from '../../core/limits/time-limit.ts';
 import { type ModuleFinding, observe } from '../../core/module.ts';
-import { type Static, Type } from '../../core/schema.ts';
+import { closedObject, type Static, Type } from '../../core/schema.ts';
 import type { Json } from '../../core/value.ts';
 import { portTest } from '../../host/port-test.ts';
 import { PORT_OPEN, PORT_TEXT } from '../../host/read-command.ts';
@@ -16,47 +16,44 @@ import { ACTIVE_STATES, countConnections } from './tcp-connections.ts';
 
 const MATCHING_MS = 10_000;
 
-const params = Type.Object(
-  {
-    port: Type.Optional(Type.Integer({ minimum: 1, maximum: 65535, description: 'A TCP port.' })),
-    host: Type.String({
-      default: '127.0.0.1',
-      pattern: '^[A-Za-z0-9.:_%][A-Za-z0-9.:_%-]*$',
-      description: 'The host that has the port; the connection is made from the host of the task.',
-    }),
-    path: Type.Optional(Type.String({ ...HOST_PATH, description: 'A file on the host of the task.' })),
-    search_regex: Type.Optional(
-      Type.String({
-        minLength: 1,
-        description:
-          'A pattern to find in the file, or in what the port sends by itself; `^` and `$` match at line boundaries.',
-      }),
-    ),
-    state: Type.Enum(['started', 'present', 'stopped', 'absent', 'drained'], {
-      default: 'started',
+const params = closedObject({
+  port: Type.Optional(Type.Integer({ minimum: 1, maximum: 65535, description: 'A TCP port.' })),
+  host: Type.String({
+    default: '127.0.0.1',
+    pattern: '^[A-Za-z0-9.:_%][A-Za-z0-9.:_%-]*$',
+    description: 'The host that has the port; the connection is made from the host of the task.',
+  }),
+  path: Type.Optional(Type.String({ ...HOST_PATH, description: 'A file on the host of the task.' })),
+  search_regex: Type.Optional(
+    Type.String({
+      minLength: 1,
       description:
-        '`started` and `present` wait until the port is open, or the file or text exists; `stopped` and `absent` wait for the opposite; `drained` waits until the port of the host of the task has no active connections.',
+        'A pattern to find in the file, or in what the port sends by itself; `^` and `$` match at line boundaries.',
     }),
-    active_connection_states: Type.Array(Type.Enum([...ACTIVE_STATES]), {
-      default: [...ACTIVE_STATES],
-      description: 'With `state: drained`: the states of connections that count as active.',
-    }),
-    exclude_hosts: Type.Array(Type.String(), {
-      default: [],
-      description: 'With `state: drained`: IPv4 addresses whose connections do not count.',
-    }),
-    timeout: seconds(300, 'Seconds to wait in total; 0 checks once.'),
-    delay: seconds(0, 'Seconds before the first check.'),
-    sleep: Type.Number({ exclusiveMinimum: 0, default: 1, description: 'Seconds between checks.' }),
-    connect_timeout: Type.Number({
-      exclusiveMinimum: 0,
-      default: 5,
-      description: 'Timeout in seconds for one connection attempt.',
-    }),
-    msg: Type.Optional(Type.String({ description: 'The error message if the wait times out.' })),
-  },
-  { additionalProperties: false },
-);
+  ),
+  state: Type.Enum(['started', 'present', 'stopped', 'absent', 'drained'], {
+    default: 'started',
+    description:
+      '`started` and `present` wait until the port is open, or the file or text exists; `stopped` and `absent` wait for the opposite; `drained` waits until the port of the host of the task has no active connections.',
+  }),
+  active_connection_states: Type.Array(Type.Enum([...ACTIVE_STATES]), {
+    default: [...ACTIVE_STATES],
+    description: 'With `state: drained`: the states of connections that count as active.',
+  }),
+  exclude_hosts: Type.Array(Type.String(), {
+    default: [],
+    description: 'With `state: drained`: IPv4 addresses whose connections do not count.',
+  }),
+  timeout: seconds(300, 'Seconds to wait in total; 0 checks once.'),
+  delay: seconds(0, 'Seconds before the first check.'),
+  sleep: Type.Number({ exclusiveMinimum: 0, default: 1, description: 'Seconds between checks.' }),
+  connect_timeout: Type.Number({
+    exclusiveMinimum: 0,
+    default: 5,
+    description: 'Timeout in seconds for one connection attempt.',
+  }),
+  msg: Type.Optional(Type.String({ description: 'The error message if the wait times out.' })),
+});
 
 const returns = Type.Object({
   state: Type.String({ description: 'The `state` that was waited for.' }),

@@ -1,7 +1,7 @@
 import { AnswerLost, Failure, Unreachable } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
 import { observe } from '../../core/module.ts';
-import { Type } from '../../core/schema.ts';
+import { closedObject, Type } from '../../core/schema.ts';
 import { readCommand } from '../../host/read-command.ts';
 import { pause } from '../../host/retry.ts';
 import { waitUntil } from '../../host/wait.ts';
@@ -11,15 +11,12 @@ export const waitForConnection = observe({
   name: 'wait_for_connection',
   summary: 'Waits until the host can be reached.',
   description: 'Use it after something else has restarted the host; `reboot` waits by itself.',
-  params: Type.Object(
-    {
-      timeout: seconds(600, 'Fail after this many seconds.'),
-      delay: seconds(0, 'Wait this many seconds before the first attempt.'),
-      sleep: seconds(1, 'Seconds between attempts.'),
-      connect_timeout: seconds(5, 'Accepted for Ansible; the timeout of connections applies.'),
-    },
-    { additionalProperties: false },
-  ),
+  params: closedObject({
+    timeout: seconds(600, 'Fail after this many seconds.'),
+    delay: seconds(0, 'Wait this many seconds before the first attempt.'),
+    sleep: seconds(1, 'Seconds between attempts.'),
+    connect_timeout: seconds(5, 'Accepted for Ansible; the timeout of connections applies.'),
+  }),
   returns: Type.Object({ elapsed: Type.Number({ description: 'The duration in seconds.' }) }),
   examples: [
     {

@@ -3,7 +3,7 @@ import { Failure } from '../../core/failure.ts';
 import type { Host, Probe } from '../../core/host.ts';
 import { shellCommand } from '../../core/manual-steps.ts';
 import { converge } from '../../core/module.ts';
-import { Type } from '../../core/schema.ts';
+import { closedObject, Type } from '../../core/schema.ts';
 import { lastLine } from '../../etcd/client/client.ts';
 import { dayOf, expiresWithin } from '../../facts/certificate.ts';
 import { readCommand } from '../../host/read-command.ts';
@@ -23,18 +23,15 @@ import { runChecked } from '../common/run-checked.ts';
 import { checkNoCopies, startApiServer, stopApiServer } from '../kubernetes/switch-api-server.ts';
 import { backUpFiles } from './kubeadm_certificates.ts';
 
-const params = Type.Object(
-  {
-    days: Type.Integer({
-      default: 30,
-      minimum: 0,
-      description: 'Renew all if one expires within this number of days.',
-    }),
-    renew: Type.Boolean({ default: true, description: 'If false, only list those that are due.' }),
-    timeout: Type.Number({ default: 300, minimum: 1, description: 'Timeout in seconds for each restart.' }),
-  },
-  { additionalProperties: false },
-);
+const params = closedObject({
+  days: Type.Integer({
+    default: 30,
+    minimum: 0,
+    description: 'Renew all if one expires within this number of days.',
+  }),
+  renew: Type.Boolean({ default: true, description: 'If false, only list those that are due.' }),
+  timeout: Type.Number({ default: 300, minimum: 1, description: 'Timeout in seconds for each restart.' }),
+});
 
 const returns = Type.Object({
   due: Type.Array(Type.String(), { description: 'The names of the certificates that are still due.' }),

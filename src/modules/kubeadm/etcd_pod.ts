@@ -2,7 +2,7 @@ import { Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
 import { shellCommand } from '../../core/manual-steps.ts';
 import { type Change, converge } from '../../core/module.ts';
-import { type Static, Type } from '../../core/schema.ts';
+import { closedObject, type Static, Type } from '../../core/schema.ts';
 import { isAssumedStopped } from '../../etcd/client/assumed.ts';
 import { MANIFEST, STOPPED_MANIFEST } from '../../host/scripts/find-api-server.ts';
 import { ETCD_MANIFEST, STOPPED_ETCD_MANIFEST } from '../../host/scripts/static-pod.ts';
@@ -18,26 +18,23 @@ import { startApiServer } from '../kubernetes/switch-api-server.ts';
 import { FLAGS, flagsOf } from './flags-param.ts';
 import { checkKubelet, startPod, stopPod, withoutApiServer } from './switch-pod.ts';
 
-const params = Type.Object(
-  {
-    state: Type.Enum(['started', 'stopped', 'restarted'], {
-      description:
-        '`started` also restarts an etcd that runs with other `options`, or that the kubelet cannot keep running.',
-    }),
-    ...joinParams,
-    options: FLAGS,
-    api_server: Type.Boolean({
-      default: true,
-      description: "Start the node's API server after etcd. Set it to false for a learner, which cannot serve one.",
-    }),
-    timeout: Type.Number({
-      default: 120,
-      minimum: 1,
-      description: 'Timeout in seconds for a process to stop or to appear.',
-    }),
-  },
-  { additionalProperties: false },
-);
+const params = closedObject({
+  state: Type.Enum(['started', 'stopped', 'restarted'], {
+    description:
+      '`started` also restarts an etcd that runs with other `options`, or that the kubelet cannot keep running.',
+  }),
+  ...joinParams,
+  options: FLAGS,
+  api_server: Type.Boolean({
+    default: true,
+    description: "Start the node's API server after etcd. Set it to false for a learner, which cannot serve one.",
+  }),
+  timeout: Type.Number({
+    default: 120,
+    minimum: 1,
+    description: 'Timeout in seconds for a process to stop or to appear.',
+  }),
+});
 
 const returns = Type.Object({
   running: Type.Boolean({ description: 'Whether etcd has a process.' }),

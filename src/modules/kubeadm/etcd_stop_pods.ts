@@ -1,7 +1,7 @@
 import type { Probe } from '../../core/host.ts';
 import { shellCommand } from '../../core/manual-steps.ts';
 import { converge } from '../../core/module.ts';
-import { Type } from '../../core/schema.ts';
+import { closedObject, Type } from '../../core/schema.ts';
 import { isAssumedStopped } from '../../etcd/client/assumed.ts';
 import { otherHost } from '../../etcd/client/client.ts';
 import { ETCD_MANIFEST, STOPPED_ETCD_MANIFEST } from '../../host/scripts/static-pod.ts';
@@ -16,13 +16,10 @@ import {
 import { stopApiServer } from '../kubernetes/switch-api-server.ts';
 import { checkKubelet, stopPod } from './switch-pod.ts';
 
-const params = Type.Object(
-  {
-    ...stopTogetherParams.properties,
-    timeout: Type.Number({ default: 120, minimum: 1, description: 'Timeout in seconds for a process to stop.' }),
-  },
-  { additionalProperties: false },
-);
+const params = closedObject({
+  ...stopTogetherParams.properties,
+  timeout: Type.Number({ default: 120, minimum: 1, description: 'Timeout in seconds for a process to stop.' }),
+});
 
 const returns = Type.Object({});
 

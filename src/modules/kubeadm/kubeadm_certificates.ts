@@ -2,16 +2,15 @@ import { etcdFileRisk } from '../../core/guard.ts';
 import type { Host } from '../../core/host.ts';
 import { shellCommand } from '../../core/manual-steps.ts';
 import { act } from '../../core/module.ts';
-import { Type } from '../../core/schema.ts';
+import { closedObject, Type } from '../../core/schema.ts';
 import { installFilesArgv } from '../../host/install-file.ts';
 import { readCommand } from '../../host/read-command.ts';
 import { PAIR } from '../certificates/pair.ts';
 import { runChecked } from '../common/run-checked.ts';
 
-const params = Type.Object(
-  { pairs: Type.Array(PAIR, { description: 'The certificates of the member: `pairs` of `etcd_certificate`.' }) },
-  { additionalProperties: false },
-);
+const params = closedObject({
+  pairs: Type.Array(PAIR, { description: 'The certificates of the member: `pairs` of `etcd_certificate`.' }),
+});
 
 const returns = Type.Object({});
 

@@ -1,12 +1,12 @@
 import { shellCommand } from '../../core/manual-steps.ts';
 import { converge } from '../../core/module.ts';
-import { Type } from '../../core/schema.ts';
+import { closedObject, Type } from '../../core/schema.ts';
 import { ADMIN_CONF, type ControlPlane, findControlPlane } from '../../platforms/kubeadm/control-plane.ts';
 import { extraArgsOf } from '../../platforms/kubeadm/extra-args.ts';
 import { FLAGS, flagsOf } from './flags-param.ts';
 import { CONFIG_MAP, changesOfStoring, storeFlags } from './stored-options.ts';
 
-const params = Type.Object({ options: FLAGS }, { additionalProperties: false });
+const params = closedObject({ options: FLAGS });
 
 const returns = Type.Object({
   options: Type.Record(Type.String(), Type.String(), { description: "All of etcd's flags in the configuration." }),

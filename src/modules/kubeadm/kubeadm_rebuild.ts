@@ -4,7 +4,7 @@ import { Failure } from '../../core/failure.ts';
 import { noRisks } from '../../core/guard.ts';
 import { type Host, INPUT_FILE } from '../../core/host.ts';
 import { act } from '../../core/module.ts';
-import { Type } from '../../core/schema.ts';
+import { closedObject, Type } from '../../core/schema.ts';
 import { accessOf } from '../../etcd/client/access.ts';
 import { lastLine } from '../../etcd/client/client.ts';
 import type { CopiedFile } from '../../etcd/client/offsite/open.ts';
@@ -28,14 +28,11 @@ import { TEMPORARY } from '../etcd/restore/restore-target.ts';
 import { type OpenSnapshot, withSnapshotOn } from '../etcd/snapshots/snapshot-source.ts';
 import { rebuildParams, withRebuild } from './rebuild-params.ts';
 
-const params = Type.Object(
-  {
-    ...rebuildParams.properties,
-    digest: Type.String({ description: 'From the plan. A copy that has changed since is refused.' }),
-    timeout: Type.Number({ default: 300, description: 'The seconds to wait for the API server.' }),
-  },
-  { additionalProperties: false },
-);
+const params = closedObject({
+  ...rebuildParams.properties,
+  digest: Type.String({ description: 'From the plan. A copy that has changed since is refused.' }),
+  timeout: Type.Number({ default: 300, description: 'The seconds to wait for the API server.' }),
+});
 
 const returns = Type.Object({
   other_nodes: Type.Array(Type.String(), { description: 'The other control-plane nodes that Kubernetes still lists.' }),

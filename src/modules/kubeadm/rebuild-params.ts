@@ -1,7 +1,7 @@
 // The common parts of `kubeadm_rebuild_plan` and `kubeadm_rebuild`.
 import { Failure } from '../../core/failure.ts';
 import type { Host } from '../../core/host.ts';
-import { type Static, Type } from '../../core/schema.ts';
+import { closedObject, type Static, Type } from '../../core/schema.ts';
 import { unlessDamaged } from '../../etcd/client/snapshot/pages.ts';
 import { readDatabase } from '../../etcd/model/database/database.ts';
 import { readerOn } from '../../host/read-bytes.ts';
@@ -9,15 +9,12 @@ import { planRebuild, type Rebuild } from '../../platforms/kubeadm/rebuild/plan.
 import { whyUnsupported } from '../../platforms/registry.ts';
 import { type OpenSnapshot, sourceParams, withCopy } from '../etcd/snapshots/snapshot-source.ts';
 
-export const rebuildParams = Type.Object(
-  {
-    snapshot: Type.String({ minLength: 1, description: 'An off-site copy, or a remote for its newest copy.' }),
-    offsite_key: sourceParams.properties.offsite_key,
-    scratch_dir: sourceParams.properties.scratch_dir,
-    lost: Type.Array(Type.String(), { default: [], description: 'Hosts that do not answer, and are known to be off.' }),
-  },
-  { additionalProperties: false },
-);
+export const rebuildParams = closedObject({
+  snapshot: Type.String({ minLength: 1, description: 'An off-site copy, or a remote for its newest copy.' }),
+  offsite_key: sourceParams.properties.offsite_key,
+  scratch_dir: sourceParams.properties.scratch_dir,
+  lost: Type.Array(Type.String(), { default: [], description: 'Hosts that do not answer, and are known to be off.' }),
+});
 
 /** Runs `work` with the decrypted copy and the checked plan for rebuilding the control plane on `host`. */
 export async function withRebuild<T>(

@@ -1,25 +1,22 @@
 import { type Change, converge } from '../../core/module.ts';
-import { type Static, Type } from '../../core/schema.ts';
+import { closedObject, type Static, Type } from '../../core/schema.ts';
 import { MANIFEST, STOPPED_MANIFEST } from '../../host/scripts/find-api-server.ts';
 import { type ApiServer, etcdServersOf, readApiServer } from '../../platforms/kubernetes/api-server.ts';
 import { startMarkIn } from '../../platforms/kubernetes/static-pod.ts';
 import { platformOf } from '../../platforms/registry.ts';
 import { checkNoCopies, startApiServer, stopApiServer } from './switch-api-server.ts';
 
-const params = Type.Object(
-  {
-    state: Type.Enum(['started', 'stopped', 'restarted'], {
-      description: '`restarted` always counts as a change, and starts an API server that does not run.',
-    }),
-    etcd_servers: Type.Array(Type.String({ pattern: '^https?://[A-Za-z0-9.:\\[\\]-]+$' }), {
-      default: [],
-      description:
-        'The client URLs of etcd that a stopped static pod gets before it starts. BCM 9 sets them itself. Under kubeadm it keeps its own member.',
-    }),
-    timeout: Type.Number({ default: 120, minimum: 1, description: 'Timeout in seconds for it to stop, and to start.' }),
-  },
-  { additionalProperties: false },
-);
+const params = closedObject({
+  state: Type.Enum(['started', 'stopped', 'restarted'], {
+    description: '`restarted` always counts as a change, and starts an API server that does not run.',
+  }),
+  etcd_servers: Type.Array(Type.String({ pattern: '^https?://[A-Za-z0-9.:\\[\\]-]+$' }), {
+    default: [],
+    description:
+      'The client URLs of etcd that a stopped static pod gets before it starts. BCM 9 sets them itself. Under kubeadm it keeps its own member.',
+  }),
+  timeout: Type.Number({ default: 120, minimum: 1, description: 'Timeout in seconds for it to stop, and to start.' }),
+});
 
 const returns = Type.Object({
   running: Type.Boolean(),

@@ -2,53 +2,49 @@ import { ONLY_STATUS } from '../../core/commands/choice.ts';
 import { Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
 import { observe } from '../../core/module.ts';
-import { type Static, Type } from '../../core/schema.ts';
+import { closedObject, type Static, Type } from '../../core/schema.ts';
 import { wait } from '../../host/wait.ts';
 import { confirmPlatform } from '../../platforms/describe.ts';
 import { askIfReady, etcdServersOf, listsAll, readApiServer } from '../../platforms/kubernetes/api-server.ts';
 import { findApiServers } from '../../platforms/kubernetes/find-api-servers.ts';
 import { platformOf } from '../../platforms/registry.ts';
 
-const params = Type.Object(
-  {
-    hosts: Type.Array(Type.String({ minLength: 1 }), {
-      description: 'Where to look, such as `api_hosts` of `etcd_site`.',
-    }),
-    members: Type.Record(Type.String(), Type.String(), {
-      default: {},
-      description: 'The client URLs that each API server should know, by the name of their host.',
-    }),
-    other_urls: Type.Array(Type.String(), {
-      default: [],
-      description:
-        'How URLs of other etcd clusters begin, such as `taken_urls` of `etcd_site`. API servers that use these are left out.',
-    }),
-    timeout: Type.Number({
-      default: 0,
-      minimum: 0,
-      description: 'How many seconds to wait until all are ready.',
-    }),
-    readiness: Type.Boolean({
-      default: true,
-      description:
-        'Whether to ask if they are ready, which takes seconds while etcd is down. If not, `ready` is false.',
-    }),
-    required: Type.Boolean({
-      default: false,
-      description: 'Fail if there is no API server on any of the `hosts`: one may run in a way that is not recognised.',
-    }),
-    restarted: Type.Boolean({
-      default: false,
-      description: 'After a restart: fail if one is not ready in time.',
-    }),
-    updatable: Type.Boolean({
-      default: false,
-      description:
-        'Before a change of members under BCM: fail if there are static pods, and this host lacks `cm-kubeadm-manage` to update them.',
-    }),
-  },
-  { additionalProperties: false },
-);
+const params = closedObject({
+  hosts: Type.Array(Type.String({ minLength: 1 }), {
+    description: 'Where to look, such as `api_hosts` of `etcd_site`.',
+  }),
+  members: Type.Record(Type.String(), Type.String(), {
+    default: {},
+    description: 'The client URLs that each API server should know, by the name of their host.',
+  }),
+  other_urls: Type.Array(Type.String(), {
+    default: [],
+    description:
+      'How URLs of other etcd clusters begin, such as `taken_urls` of `etcd_site`. API servers that use these are left out.',
+  }),
+  timeout: Type.Number({
+    default: 0,
+    minimum: 0,
+    description: 'How many seconds to wait until all are ready.',
+  }),
+  readiness: Type.Boolean({
+    default: true,
+    description: 'Whether to ask if they are ready, which takes seconds while etcd is down. If not, `ready` is false.',
+  }),
+  required: Type.Boolean({
+    default: false,
+    description: 'Fail if there is no API server on any of the `hosts`: one may run in a way that is not recognised.',
+  }),
+  restarted: Type.Boolean({
+    default: false,
+    description: 'After a restart: fail if one is not ready in time.',
+  }),
+  updatable: Type.Boolean({
+    default: false,
+    description:
+      'Before a change of members under BCM: fail if there are static pods, and this host lacks `cm-kubeadm-manage` to update them.',
+  }),
+});
 
 const returns = Type.Object({
   servers: Type.Array(

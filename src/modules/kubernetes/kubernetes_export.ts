@@ -4,7 +4,7 @@ import { Failure } from '../../core/failure.ts';
 import { noRisks } from '../../core/guard.ts';
 import type { Host } from '../../core/host.ts';
 import { act } from '../../core/module.ts';
-import { type Static, Type } from '../../core/schema.ts';
+import { closedObject, type Static, Type } from '../../core/schema.ts';
 import { snapshotHosts } from '../../etcd/client/snapshot/copy.ts';
 import { discard, withScratch } from '../../etcd/client/snapshot/scratch.ts';
 import { absolutePath } from '../../host/host-path.ts';
@@ -26,28 +26,25 @@ import {
 } from '../etcd/snapshots/snapshot-source.ts';
 import { findScratchApiServer } from './scratch-api-server.ts';
 
-const params = Type.Object(
-  {
-    ...sourceParams.properties,
-    dest: Type.String({ minLength: 1, description: 'A new directory on the head node, or else on this machine.' }),
-    namespace: Type.String({ pattern: '^[a-z0-9-]*$', default: '', description: 'Default: all, which needs `kinds`.' }),
-    kinds: Type.Array(Type.String({ pattern: '^[A-Za-z][A-Za-z0-9.-]*$' }), {
-      default: [],
-      description: 'The resources, as kubectl names them. Default: the namespace and all that is in it.',
-    }),
-    names: Type.Array(Type.String({ pattern: '^[^\\n]*$' }), {
-      default: [],
-      description: 'Only the objects with these names.',
-    }),
-    node: Type.String({ default: '', description: 'The host whose API server is used.' }),
-    encryption_config: Type.String({
-      pattern: '^(/[^\\n\\r]*)?$',
-      default: '',
-      description: "A file on that host with the keys for encryption at rest. Default: the API server's.",
-    }),
-  },
-  { additionalProperties: false },
-);
+const params = closedObject({
+  ...sourceParams.properties,
+  dest: Type.String({ minLength: 1, description: 'A new directory on the head node, or else on this machine.' }),
+  namespace: Type.String({ pattern: '^[a-z0-9-]*$', default: '', description: 'Default: all, which needs `kinds`.' }),
+  kinds: Type.Array(Type.String({ pattern: '^[A-Za-z][A-Za-z0-9.-]*$' }), {
+    default: [],
+    description: 'The resources, as kubectl names them. Default: the namespace and all that is in it.',
+  }),
+  names: Type.Array(Type.String({ pattern: '^[^\\n]*$' }), {
+    default: [],
+    description: 'Only the objects with these names.',
+  }),
+  node: Type.String({ default: '', description: 'The host whose API server is used.' }),
+  encryption_config: Type.String({
+    pattern: '^(/[^\\n\\r]*)?$',
+    default: '',
+    description: "A file on that host with the keys for encryption at rest. Default: the API server's.",
+  }),
+});
 type Params = Static<typeof params>;
 
 const returns = Type.Object({

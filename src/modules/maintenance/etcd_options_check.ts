@@ -2,7 +2,7 @@ import { seeStatus } from '../../core/commands/choice.ts';
 import { Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
 import { observe } from '../../core/module.ts';
-import { type Static, Type } from '../../core/schema.ts';
+import { closedObject, type Static, Type } from '../../core/schema.ts';
 import { readSettings } from '../../etcd/client/read-settings.ts';
 import { inspectStart } from '../../etcd/client/restart/next-start.ts';
 import { DEFAULT_QUOTA, inMib } from '../../etcd/client/space.ts';
@@ -18,22 +18,19 @@ import { findRunnableEtcd } from './installed-etcd.ts';
 import { optionsParam } from './options-param.ts';
 import { checkSupervisor } from './supervisor.ts';
 
-const params = Type.Object(
-  {
-    options: optionsParam('Flags of etcd, without their dashes. Null removes one.'),
-    role_options: Type.Optional(
-      Type.Array(Type.String(), {
-        description:
-          'If the platform writes the settings: `options` of `etcd_site`. Only these can be removed; the platform sets the others.',
-      }),
-    ),
-    db_size: Type.Integer({
-      default: 0,
-      description: 'The size of the largest database in bytes; a smaller quota is refused.',
+const params = closedObject({
+  options: optionsParam('Flags of etcd, without their dashes. Null removes one.'),
+  role_options: Type.Optional(
+    Type.Array(Type.String(), {
+      description:
+        'If the platform writes the settings: `options` of `etcd_site`. Only these can be removed; the platform sets the others.',
     }),
-  },
-  { additionalProperties: false },
-);
+  ),
+  db_size: Type.Integer({
+    default: 0,
+    description: 'The size of the largest database in bytes; a smaller quota is refused.',
+  }),
+});
 
 const returns = Type.Object({
   differs: Type.Boolean({ description: 'Whether the member must be changed or restarted to have the options.' }),

@@ -2,7 +2,7 @@ import { Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
 import { onNode } from '../../core/manual-steps.ts';
 import { observe } from '../../core/module.ts';
-import { Type } from '../../core/schema.ts';
+import { closedObject, Type } from '../../core/schema.ts';
 import { readSettings } from '../../etcd/client/read-settings.ts';
 import { trialStartError } from '../../etcd/client/try-settings.ts';
 import { bootOf } from '../../host/boot.ts';
@@ -12,17 +12,14 @@ import { processOn } from '../procedure/measured-goals.ts';
 import { findRunnableEtcd } from './installed-etcd.ts';
 import { checkSupervisor } from './supervisor.ts';
 
-const params = Type.Object(
-  {
-    running: Type.String({
-      default: '',
-      description:
-        'The version that the member runs now, as `etcd_status` reports it. Without it, versions are not compared.',
-    }),
-    reboot: Type.Boolean({ default: false, description: 'Whether the whole host is to be rebooted.' }),
-  },
-  { additionalProperties: false },
-);
+const params = closedObject({
+  running: Type.String({
+    default: '',
+    description:
+      'The version that the member runs now, as `etcd_status` reports it. Without it, versions are not compared.',
+  }),
+  reboot: Type.Boolean({ default: false, description: 'Whether the whole host is to be rebooted.' }),
+});
 
 const returns = Type.Object({
   boot: Type.String({ description: 'With `reboot`: the present boot of the host, for the module `reboot`.' }),

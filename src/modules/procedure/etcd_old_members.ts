@@ -1,17 +1,14 @@
 import { STATUS } from '../../core/commands/next-command.ts';
 import { Failure } from '../../core/failure.ts';
 import { observe } from '../../core/module.ts';
-import { Type } from '../../core/schema.ts';
+import { closedObject, Type } from '../../core/schema.ts';
 import { etcdctlHosts } from '../../etcd/client/client.ts';
 import { readSplitHosts } from '../../etcd/client/survey/evidence.ts';
 import { chosenCluster, surveyCluster, twoHistoriesFailure } from '../../etcd/client/survey/survey.ts';
 import { losingHosts } from '../../etcd/model/histories/decide.ts';
 import { isServing, ownerOn, runsEtcd, type SurveyedHost } from '../../etcd/model/survey/host.ts';
 
-const params = Type.Object(
-  { nodes: Type.Array(Type.String(), { description: 'The nodes of the old members.' }) },
-  { additionalProperties: false },
-);
+const params = closedObject({ nodes: Type.Array(Type.String(), { description: 'The nodes of the old members.' }) });
 
 const returns = Type.Object({
   running_nodes: Type.Array(Type.String(), { description: 'Those of `nodes` on which etcd runs.' }),

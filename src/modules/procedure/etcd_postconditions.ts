@@ -3,7 +3,7 @@ import { Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
 import { observe } from '../../core/module.ts';
 import { Mismatch, SETUP } from '../../core/modules/mismatch.ts';
-import { Type } from '../../core/schema.ts';
+import { closedObject, Type } from '../../core/schema.ts';
 import { accessOf } from '../../etcd/client/access.ts';
 import { readCluster } from '../../etcd/client/read-cluster.ts';
 import { accessParams } from '../../etcd/client/schemas.ts';
@@ -22,21 +22,18 @@ import {
   situationOf,
 } from './situation.ts';
 
-const params = Type.Object(
-  {
-    voters: nodeList('Nodes that must have a voter, which the platform runs as it runs the others.'),
-    gone: nodeList('Nodes that must have no member and not be set up for etcd, and IDs that no member may have.'),
-    settled: Type.Boolean({
-      default: false,
-      description:
-        'Whether the platform must run etcd on exactly the nodes of the members, with none of them still joining.',
-    }),
-    ...measuredGoals.properties,
-    site: Type.Optional(siteSchema),
-    via: accessParams.via,
-  },
-  { additionalProperties: false },
-);
+const params = closedObject({
+  voters: nodeList('Nodes that must have a voter, which the platform runs as it runs the others.'),
+  gone: nodeList('Nodes that must have no member and not be set up for etcd, and IDs that no member may have.'),
+  settled: Type.Boolean({
+    default: false,
+    description:
+      'Whether the platform must run etcd on exactly the nodes of the members, with none of them still joining.',
+  }),
+  ...measuredGoals.properties,
+  site: Type.Optional(siteSchema),
+  via: accessParams.via,
+});
 
 const returns = Type.Object({ ...statusProperties, ...findings });
 

@@ -2,7 +2,7 @@ import { writeAdvice } from '../../core/commands/advice.ts';
 import { Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
 import { observe } from '../../core/module.ts';
-import { type Static, Type } from '../../core/schema.ts';
+import { closedObject, type Static, Type } from '../../core/schema.ts';
 import { accessOf, undecidedCluster } from '../../etcd/client/access.ts';
 import { otherHost } from '../../etcd/client/client.ts';
 import { comparableHashes, readHashes } from '../../etcd/client/hashes.ts';
@@ -45,42 +45,39 @@ import { workResult, workSchema } from './work-result.ts';
 const input = (of: string) => Type.String({ default: '', description: `The input of ${of}.` });
 const flag = (description: string) => Type.Boolean({ default: false, description });
 
-const params = Type.Object(
-  {
-    of: Type.Enum(procedureNames, { description: 'The shipped playbook.' }),
-    within: Type.Optional(
-      Type.Enum(procedureNames, {
-        description:
-          'The playbook that is running, if it borrows the preconditions of another. The platform must have both.',
-      }),
-    ),
-    node: input('playbooks about one node'),
-    nodes: nodeList('The input of playbooks about several nodes, also where it is called `node`.'),
-    id: input('`remove-member` and `cancel-add`'),
-    even: flag('The input of `add-member`.'),
-    replacement: input('`replace-failed-member`'),
-    despite_data: flag('The input of `replace-failed-member`.'),
-    from: input('`migrate-member`'),
-    to: input('`migrate-member` and `move-leader`'),
-    away_from: input('`move-leader`'),
-    boot: input('`replace-online-member`'),
-    way: input('`replace-online-member`'),
-    copies_dir: input('`backup-member` and `replace-online-member`, whose storage is then checked'),
-    backup_dir: input('the same two playbooks'),
-    startable: flag('For `replace-failed-member`: `startable` of `etcd_node_check` on `node`.'),
-    former_nodes: nodeList('For `restore-cluster`: more nodes that may hold data of the old cluster.'),
-    cluster_ids: nodeList('For `start-cluster`: `cluster_id` of `etcd_unit_check` on each of `nodes`.'),
-    restore: Type.Optional(recordSchema),
-    repeated: flag('`repeated_run`: a state in between is then the work of an earlier run, and is completed.'),
-    on_members: Type.Boolean({
-      default: false,
+const params = closedObject({
+  of: Type.Enum(procedureNames, { description: 'The shipped playbook.' }),
+  within: Type.Optional(
+    Type.Enum(procedureNames, {
       description:
-        "For `schedule-snapshots`: without a head node, the playbook installs the schedule on the members' hosts.",
+        'The playbook that is running, if it borrows the preconditions of another. The platform must have both.',
     }),
-    site: Type.Optional(siteSchema),
-  },
-  { additionalProperties: false },
-);
+  ),
+  node: input('playbooks about one node'),
+  nodes: nodeList('The input of playbooks about several nodes, also where it is called `node`.'),
+  id: input('`remove-member` and `cancel-add`'),
+  even: flag('The input of `add-member`.'),
+  replacement: input('`replace-failed-member`'),
+  despite_data: flag('The input of `replace-failed-member`.'),
+  from: input('`migrate-member`'),
+  to: input('`migrate-member` and `move-leader`'),
+  away_from: input('`move-leader`'),
+  boot: input('`replace-online-member`'),
+  way: input('`replace-online-member`'),
+  copies_dir: input('`backup-member` and `replace-online-member`, whose storage is then checked'),
+  backup_dir: input('the same two playbooks'),
+  startable: flag('For `replace-failed-member`: `startable` of `etcd_node_check` on `node`.'),
+  former_nodes: nodeList('For `restore-cluster`: more nodes that may hold data of the old cluster.'),
+  cluster_ids: nodeList('For `start-cluster`: `cluster_id` of `etcd_unit_check` on each of `nodes`.'),
+  restore: Type.Optional(recordSchema),
+  repeated: flag('`repeated_run`: a state in between is then the work of an earlier run, and is completed.'),
+  on_members: Type.Boolean({
+    default: false,
+    description:
+      "For `schedule-snapshots`: without a head node, the playbook installs the schedule on the members' hosts.",
+  }),
+  site: Type.Optional(siteSchema),
+});
 
 const returns = Type.Object({
   ...statusProperties,

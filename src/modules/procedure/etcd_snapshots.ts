@@ -1,7 +1,7 @@
 import { noRisks } from '../../core/guard.ts';
 import type { Host } from '../../core/host.ts';
 import { act } from '../../core/module.ts';
-import { type Static, Type } from '../../core/schema.ts';
+import { closedObject, type Static, Type } from '../../core/schema.ts';
 import { storeIn } from '../../core/survey/cluster-cache.ts';
 import { savedHosts } from '../../etcd/client/survey/survey.ts';
 import { snapshotParams, snapshotResult, snapshotWarning, takeSnapshot } from '../etcd/etcd_snapshot.ts';
@@ -10,7 +10,7 @@ import { predictUnmounted, snapshotNodes } from '../etcd/snapshots/snapshot-plac
 import { readServingHistories } from './serving-histories.ts';
 
 const { directory, keep } = snapshotParams.properties;
-const params = Type.Object({ directory, keep }, { additionalProperties: false });
+const params = closedObject({ directory, keep });
 
 const returns = Type.Object({
   snapshots: Type.Array(snapshotResult, { description: 'Each as `etcd_snapshot` returns it.' }),

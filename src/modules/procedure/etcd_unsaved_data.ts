@@ -1,6 +1,6 @@
 import type { Probe } from '../../core/host.ts';
 import { observe } from '../../core/module.ts';
-import { Type } from '../../core/schema.ts';
+import { closedObject, Type } from '../../core/schema.ts';
 import { otherHost } from '../../etcd/client/client.ts';
 import { nodeOf } from '../../etcd/client/find-member.ts';
 import { readCluster } from '../../etcd/client/read-cluster.ts';
@@ -10,16 +10,13 @@ import { readInstallation } from '../../etcd/client/survey/member-data.ts';
 import { mayBeLeftOut } from '../../etcd/model/histories/sides.ts';
 import { valueIfRead } from '../../etcd/model/value-or-reason.ts';
 
-const params = Type.Object(
-  {
-    nodes: Type.Array(Type.String(), { description: 'Nodes that do not answer, and are about to lose their role.' }),
-    restoring: Type.Boolean({
-      default: false,
-      description: 'Whether a restore leaves them out, which needs no quorum.',
-    }),
-  },
-  { additionalProperties: false },
-);
+const params = closedObject({
+  nodes: Type.Array(Type.String(), { description: 'Nodes that do not answer, and are about to lose their role.' }),
+  restoring: Type.Boolean({
+    default: false,
+    description: 'Whether a restore leaves them out, which needs no quorum.',
+  }),
+});
 
 const returns = Type.Object({
   nodes: Type.Array(Type.String(), { description: 'Those of `nodes` that may have writes which the cluster lacks.' }),

@@ -3,7 +3,7 @@ import { Failure } from '../../core/failure.ts';
 import { etcdFileRisk } from '../../core/guard.ts';
 import type { Probe } from '../../core/host.ts';
 import { type Change, converge } from '../../core/module.ts';
-import { Type } from '../../core/schema.ts';
+import { closedObject, Type } from '../../core/schema.ts';
 import type { EtcdSettings } from '../../etcd/model/settings.ts';
 import { certificateFault, expiresWithin, holdsPrivateKey, readCertificate } from '../../facts/certificate.ts';
 import { installArgv } from '../../host/install-file.ts';
@@ -24,16 +24,13 @@ import { type CertificateOrder, checkCopyable, issue } from '../certificates/rei
 import { runChecked } from '../common/run-checked.ts';
 import { type SetupCommand, userSteps } from './unit-user.ts';
 
-const params = Type.Object(
-  {
-    days: Type.Integer({
-      default: 0,
-      minimum: 0,
-      description: 'Also replace a certificate that expires within this number of days.',
-    }),
-  },
-  { additionalProperties: false },
-);
+const params = closedObject({
+  days: Type.Integer({
+    default: 0,
+    minimum: 0,
+    description: 'Also replace a certificate that expires within this number of days.',
+  }),
+});
 
 const returns = Type.Object({
   certificates: Type.Array(Type.String(), { description: 'The certificates of the member; empty without TLS.' }),

@@ -4,7 +4,7 @@ import { etcdFileRisk } from '../../core/guard.ts';
 import type { Probe } from '../../core/host.ts';
 import { shellCommand } from '../../core/manual-steps.ts';
 import { converge } from '../../core/module.ts';
-import { type Static, Type } from '../../core/schema.ts';
+import { closedObject, type Static, Type } from '../../core/schema.ts';
 import { isAssumedStopped } from '../../etcd/client/assumed.ts';
 import { checkOptions } from '../../etcd/client/try-settings.ts';
 import type { Options } from '../../etcd/model/options.ts';
@@ -23,19 +23,16 @@ import { findRunnableEtcd } from '../maintenance/installed-etcd.ts';
 import { optionsParam } from '../maintenance/options-param.ts';
 import { type SetupCommand, userSteps } from './unit-user.ts';
 
-const params = Type.Object(
-  {
-    ...joinParams,
-    options: optionsParam(
-      'Flags of etcd to set, without their dashes; null removes one. They count from its next start on.',
-    ),
-    started: Type.Boolean({
-      default: false,
-      description: 'Also enable the unit and start it, without waiting for etcd.',
-    }),
-  },
-  { additionalProperties: false },
-);
+const params = closedObject({
+  ...joinParams,
+  options: optionsParam(
+    'Flags of etcd to set, without their dashes; null removes one. They count from its next start on.',
+  ),
+  started: Type.Boolean({
+    default: false,
+    description: 'Also enable the unit and start it, without waiting for etcd.',
+  }),
+});
 
 const returns = Type.Object({
   name: Type.String({ description: 'The name of the member.' }),

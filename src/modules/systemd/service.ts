@@ -1,5 +1,5 @@
 import type { ConvergeModule } from '../../core/module.ts';
-import { type TSchema, Type } from '../../core/schema.ts';
+import { closedObject, type TSchema, Type } from '../../core/schema.ts';
 import { ignoredOption } from '../common/common-params.ts';
 import { systemdService } from './systemd_service.ts';
 
@@ -12,17 +12,14 @@ export const service: ConvergeModule = {
   name: 'service',
   summary: 'Starts, stops, restarts, enables or disables a service.',
   description: 'Works like [systemd_service](#systemd_service). Hosts must have systemd.',
-  params: Type.Object(
-    {
-      ...shared,
-      arguments: Type.Optional(Type.String({ ...ignoredOption(noScript, []), 'x-quorate-aliases': ['args'] })),
-      pattern: Type.Optional(Type.String(ignoredOption(noScript, []))),
-      runlevel: Type.Optional(Type.String(ignoredOption(noScript, ['default']))),
-      sleep: Type.Optional(Type.Integer(ignoredOption('a restart waits until the service has stopped', []))),
-      use: Type.Optional(Type.String(ignoredOption('quorate always uses systemd', ['auto', 'systemd']))),
-    },
-    { additionalProperties: false },
-  ),
+  params: closedObject({
+    ...shared,
+    arguments: Type.Optional(Type.String({ ...ignoredOption(noScript, []), 'x-quorate-aliases': ['args'] })),
+    pattern: Type.Optional(Type.String(ignoredOption(noScript, []))),
+    runlevel: Type.Optional(Type.String(ignoredOption(noScript, ['default']))),
+    sleep: Type.Optional(Type.Integer(ignoredOption('a restart waits until the service has stopped', []))),
+    use: Type.Optional(Type.String(ignoredOption('quorate always uses systemd', ['auto', 'systemd']))),
+  }),
   examples: [
     { title: 'Started, also at boot', yaml: '- service:\n    name: kubelet\n    state: started\n    enabled: true' },
   ],

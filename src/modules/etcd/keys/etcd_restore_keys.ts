@@ -2,7 +2,7 @@ import { ONLY_STATUS, runAgain } from '../../../core/commands/choice.ts';
 import { Failure } from '../../../core/failure.ts';
 import { noRisks } from '../../../core/guard.ts';
 import { act } from '../../../core/module.ts';
-import { Type } from '../../../core/schema.ts';
+import { closedObject, Type } from '../../../core/schema.ts';
 import { countOf } from '../../../core/units/count-of.ts';
 import { accessOf } from '../../../etcd/client/access.ts';
 import { putUnlessChanged } from '../../../etcd/client/keys/put.ts';
@@ -11,14 +11,11 @@ import { readCluster } from '../../../etcd/client/read-cluster.ts';
 import { keyOfText, keyText } from '../../../etcd/model/contents/key-names.ts';
 import { checkQuota, keyParams, MAX_LISTED, planKeys, readStoredKeys, withSize } from './planned-keys.ts';
 
-const params = Type.Object(
-  {
-    ...keyParams,
-    sha256: Type.String({ description: "The snapshot's checksum, from the plan." }),
-    revision: Type.Integer({ minimum: 1, description: 'The revision of the plan.' }),
-  },
-  { additionalProperties: false },
-);
+const params = closedObject({
+  ...keyParams,
+  sha256: Type.String({ description: "The snapshot's checksum, from the plan." }),
+  revision: Type.Integer({ minimum: 1, description: 'The revision of the plan.' }),
+});
 
 const returns = Type.Object({
   changed: Type.Boolean(),

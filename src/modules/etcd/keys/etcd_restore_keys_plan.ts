@@ -1,14 +1,14 @@
 import { commandFor } from '../../../core/commands/next-command.ts';
 import { noRisks } from '../../../core/guard.ts';
 import { act } from '../../../core/module.ts';
-import { Type } from '../../../core/schema.ts';
+import { closedObject, Type } from '../../../core/schema.ts';
 import { accessOf } from '../../../etcd/client/access.ts';
 import { readCluster } from '../../../etcd/client/read-cluster.ts';
 import { keyText } from '../../../etcd/model/contents/key-names.ts';
 import { linesAbout } from '../snapshots/snapshot-source.ts';
 import { checkQuota, type KeyPlan, keyParams, MAX_LISTED, planKeys, readStoredKeys, withSize } from './planned-keys.ts';
 
-const params = Type.Object(keyParams, { additionalProperties: false });
+const params = closedObject(keyParams);
 
 const returns = Type.Object({
   changed: Type.Literal(false),

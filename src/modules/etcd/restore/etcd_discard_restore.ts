@@ -1,13 +1,13 @@
 import { shellCommand } from '../../../core/manual-steps.ts';
 import { converge } from '../../../core/module.ts';
-import { Type } from '../../../core/schema.ts';
+import { closedObject, Type } from '../../../core/schema.ts';
 import { readCommand } from '../../../host/read-command.ts';
 import { plainPath } from '../../common/paths.ts';
 import { discardCommand, discardData } from './build-data.ts';
 import { newMemberParams } from './new-member.ts';
 import { TEMPORARY } from './restore-target.ts';
 
-const params = Type.Object({ dest: newMemberParams.properties.dest }, { additionalProperties: false });
+const params = closedObject({ dest: newMemberParams.properties.dest });
 
 const returns = Type.Object({});
 

@@ -2,7 +2,7 @@ import { posix } from 'node:path';
 import { Failure } from '../../../core/failure.ts';
 import { shellCommand } from '../../../core/manual-steps.ts';
 import { type Change, converge } from '../../../core/module.ts';
-import { Type } from '../../../core/schema.ts';
+import { closedObject, Type } from '../../../core/schema.ts';
 import { accessOf, givenAccess } from '../../../etcd/client/access.ts';
 import { isAssumedStopped } from '../../../etcd/client/assumed.ts';
 import { withModule } from '../../../etcd/client/manual-steps.ts';
@@ -20,22 +20,19 @@ import { identityIn, lintNewMember, newIdentity, newMemberParams } from './new-m
 import { restoreWords } from './restore-command.ts';
 import { readTarget, TEMPORARY } from './restore-target.ts';
 
-const params = Type.Object(
-  {
-    ...newMemberParams.properties,
-    wal_dir: walDirParam,
-    lost: Type.Array(Type.String({ pattern: '^[A-Za-z0-9_.-]+$' }), {
-      default: [],
-      description: 'Hosts of old members that do not answer, and that you know to be off or to have lost their data.',
-    }),
-    unless_active: Type.String({
-      default: 'etcd',
-      pattern: '^[A-Za-z0-9@:._\\\\-]+$',
-      description: 'The systemd unit that must not run during the restore.',
-    }),
-  },
-  { additionalProperties: false },
-);
+const params = closedObject({
+  ...newMemberParams.properties,
+  wal_dir: walDirParam,
+  lost: Type.Array(Type.String({ pattern: '^[A-Za-z0-9_.-]+$' }), {
+    default: [],
+    description: 'Hosts of old members that do not answer, and that you know to be off or to have lost their data.',
+  }),
+  unless_active: Type.String({
+    default: 'etcd',
+    pattern: '^[A-Za-z0-9@:._\\\\-]+$',
+    description: 'The systemd unit that must not run during the restore.',
+  }),
+});
 
 const returns = Type.Object({
   dest: Type.String(),

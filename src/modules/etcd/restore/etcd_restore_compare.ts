@@ -1,5 +1,5 @@
 import { observe } from '../../../core/module.ts';
-import { Type } from '../../../core/schema.ts';
+import { closedObject, Type } from '../../../core/schema.ts';
 import { otherHost } from '../../../etcd/client/client.ts';
 import { databaseIn } from '../../../etcd/client/stored-database.ts';
 import { modifiedAt } from '../written-at.ts';
@@ -10,20 +10,17 @@ import { recordSchema, refillOverlay, refillSchema } from './restore-record.ts';
 const { snapshot, earlier, site } = planParams.properties;
 const { newer_node, newer_data, conflict } = planReturns.properties;
 
-const params = Type.Object(
-  {
-    hosts: Type.Array(Type.String(), { description: 'The nodes of old and new members that answer.' }),
-    served: Type.Array(Type.String(), {
-      default: [],
-      description: 'The nodes whose voters served before the stop.',
-    }),
-    snapshot,
-    earlier,
-    site,
-    record: recordSchema,
-  },
-  { additionalProperties: false },
-);
+const params = closedObject({
+  hosts: Type.Array(Type.String(), { description: 'The nodes of old and new members that answer.' }),
+  served: Type.Array(Type.String(), {
+    default: [],
+    description: 'The nodes whose voters served before the stop.',
+  }),
+  snapshot,
+  earlier,
+  site,
+  record: recordSchema,
+});
 
 const returns = Type.Object({
   newer_node,

@@ -1,25 +1,22 @@
 import { orNothing } from '../../../core/limits/or-nothing.ts';
 import { observe } from '../../../core/module.ts';
-import { Type } from '../../../core/schema.ts';
+import { closedObject, Type } from '../../../core/schema.ts';
 import { reachableHosts } from '../../../etcd/client/ask-hosts.ts';
 import { PATH } from '../../common/paths.ts';
 import { parseRecord, type RestoreRecord, recordSchema, refillOverlay, refillSchema } from './restore-record.ts';
 
-const params = Type.Object(
-  {
-    path: Type.String({
-      ...PATH,
-      description: 'The record, such as `/cm/shared/backup/etcd/kube-default.restored.json`.',
-    }),
-    other_hosts: Type.Array(Type.String(), {
-      default: [],
-      description:
-        'Further hosts that may have the record. The latest counts, and a host that does not answer is skipped.',
-    }),
-    nodes: Type.Array(Type.String(), { default: [], description: 'The nodes that are to run etcd, for `refill`.' }),
-  },
-  { additionalProperties: false },
-);
+const params = closedObject({
+  path: Type.String({
+    ...PATH,
+    description: 'The record, such as `/cm/shared/backup/etcd/kube-default.restored.json`.',
+  }),
+  other_hosts: Type.Array(Type.String(), {
+    default: [],
+    description:
+      'Further hosts that may have the record. The latest counts, and a host that does not answer is skipped.',
+  }),
+  nodes: Type.Array(Type.String(), { default: [], description: 'The nodes that are to run etcd, for `refill`.' }),
+});
 
 const returns = Type.Object({ record: recordSchema, refill: refillSchema });
 

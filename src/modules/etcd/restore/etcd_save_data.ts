@@ -3,7 +3,7 @@ import { Failure } from '../../../core/failure.ts';
 import { noRisks } from '../../../core/guard.ts';
 import type { Host, Probe } from '../../../core/host.ts';
 import { converge } from '../../../core/module.ts';
-import { type Static, Type } from '../../../core/schema.ts';
+import { closedObject, type Static, Type } from '../../../core/schema.ts';
 import { describeFailure, otherHost } from '../../../etcd/client/client.ts';
 import { readSettings } from '../../../etcd/client/read-settings.ts';
 import { readStatus } from '../../../etcd/client/reads.ts';
@@ -17,27 +17,23 @@ import { fileTimestamp, PATH, plainPath } from '../../common/paths.ts';
 import { runChecked } from '../../common/run-checked.ts';
 import { findOnlyCopies, type OnlyCopy } from './only-copies.ts';
 
-const params = Type.Object(
-  {
-    hosts: Type.Array(Type.String(), { description: 'The hosts whose data are about to be given up.' }),
-    data_dirs: Type.Record(Type.String(), Type.String(), { description: '`data_dirs` of `etcd_site`.' }),
-    directory: Type.String({ ...PATH, description: 'The directory for the copies, on shared storage.' }),
-    snapshot: Type.String({ default: '', description: 'Data that this snapshot has need no copy.' }),
-    cluster_id: Type.String({ default: '', description: 'Data that this running cluster has need no copy.' }),
-    leaving: Type.Boolean({
-      default: false,
-      description:
-        'Whether the members of these hosts are being removed. Their data are then saved on every platform, but not if they cannot be read.',
-    }),
-    staying: Type.Array(Type.String(), {
-      default: [],
-      description:
-        'With `leaving`: hosts that stay. The first gets each file too, unless `directory` is shared with it.',
-    }),
-    required: Type.Boolean({ default: true, description: 'Whether to fail if no copy can be made.' }),
-  },
-  { additionalProperties: false },
-);
+const params = closedObject({
+  hosts: Type.Array(Type.String(), { description: 'The hosts whose data are about to be given up.' }),
+  data_dirs: Type.Record(Type.String(), Type.String(), { description: '`data_dirs` of `etcd_site`.' }),
+  directory: Type.String({ ...PATH, description: 'The directory for the copies, on shared storage.' }),
+  snapshot: Type.String({ default: '', description: 'Data that this snapshot has need no copy.' }),
+  cluster_id: Type.String({ default: '', description: 'Data that this running cluster has need no copy.' }),
+  leaving: Type.Boolean({
+    default: false,
+    description:
+      'Whether the members of these hosts are being removed. Their data are then saved on every platform, but not if they cannot be read.',
+  }),
+  staying: Type.Array(Type.String(), {
+    default: [],
+    description: 'With `leaving`: hosts that stay. The first gets each file too, unless `directory` is shared with it.',
+  }),
+  required: Type.Boolean({ default: true, description: 'Whether to fail if no copy can be made.' }),
+});
 
 const returns = Type.Object({
   hosts: Type.Array(Type.String(), { description: 'The hosts whose data are copied.' }),

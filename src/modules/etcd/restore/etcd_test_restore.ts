@@ -1,6 +1,6 @@
 import { noRisks } from '../../../core/guard.ts';
 import { act } from '../../../core/module.ts';
-import { type Static, Type } from '../../../core/schema.ts';
+import { closedObject, type Static, Type } from '../../../core/schema.ts';
 import { mapIn } from '../../../core/value.ts';
 import { otherHost } from '../../../etcd/client/client.ts';
 import { numberIn, parseEtcdJson } from '../../../etcd/client/json.ts';
@@ -18,17 +18,13 @@ import {
 import { runOnScratchEtcd } from './scratch-etcd.ts';
 import { checkSecretKeys } from './secret-keys.ts';
 
-const params = Type.Object(
-  {
-    ...sourceParams.properties,
-    node: Type.String({
-      default: '',
-      description:
-        'The host for the test, with the programs of etcd. Default: a host of the cluster that has the file.',
-    }),
-  },
-  { additionalProperties: false },
-);
+const params = closedObject({
+  ...sourceParams.properties,
+  node: Type.String({
+    default: '',
+    description: 'The host for the test, with the programs of etcd. Default: a host of the cluster that has the file.',
+  }),
+});
 
 const returns = Type.Object({
   changed: Type.Literal(false),

@@ -3,7 +3,7 @@ import { posix } from 'node:path';
 import { Failure } from '../../../core/failure.ts';
 import type { Probe } from '../../../core/host.ts';
 import type { ModuleFinding } from '../../../core/module.ts';
-import { type Static, Type } from '../../../core/schema.ts';
+import { closedObject, type Static, Type } from '../../../core/schema.ts';
 import type { Json } from '../../../core/value.ts';
 import { accessParams } from '../../../etcd/client/schemas.ts';
 import { BUMP_VERSIONS } from '../../../etcd/client/snapshot/restore-tool.ts';
@@ -13,36 +13,33 @@ import { readBytes } from '../../../host/read-bytes.ts';
 import { type Listing, segmentOf } from '../../common/directory-listing.ts';
 import { PATH, pathRefusal, plainPath } from '../../common/paths.ts';
 
-export const newMemberParams = Type.Object(
-  {
-    snapshot: Type.String({ ...PATH, description: 'The snapshot, on shared storage; the same file for all members.' }),
-    sha256: Type.Optional(
-      Type.String({
-        pattern: '^[0-9a-f]{64}$',
-        description: 'The expected checksum, from `etcd_snapshot_check`.',
-      }),
-    ),
-    name: Type.String({ pattern: '^[A-Za-z0-9_.-]+$', description: 'The name of the member on this host.' }),
-    members: Type.Array(Type.String({ pattern: '^[A-Za-z0-9_.-]+=https?://[^,\\s]+$' }), {
-      minItems: 1,
-      description:
-        'All members of the new cluster as `name=peer URL`, with one entry for each URL; the same list for all members.',
+export const newMemberParams = closedObject({
+  snapshot: Type.String({ ...PATH, description: 'The snapshot, on shared storage; the same file for all members.' }),
+  sha256: Type.Optional(
+    Type.String({
+      pattern: '^[0-9a-f]{64}$',
+      description: 'The expected checksum, from `etcd_snapshot_check`.',
     }),
-    token: Type.String({
-      pattern: '^[A-Za-z0-9_.:-]+$',
-      description: 'A new, unused token that gives the new cluster its own IDs; the same for all members.',
-    }),
-    dest: Type.String({ ...PATH, default: '/var/lib/etcd', description: "etcd's data directory." }),
-    bump_revision: Type.Integer({
-      default: 0,
-      minimum: 0,
-      description: `Raise the revision by this much and mark it compacted, which cancels watches from before; the same for all members. etcd recommends 1000000000 for Kubernetes. Needs ${BUMP_VERSIONS}.`,
-    }),
-    without_checksum: Type.Boolean({ default: false, description: 'Also accept a bare copy of `member/snap/db`.' }),
-    ...accessParams,
-  },
-  { additionalProperties: false },
-);
+  ),
+  name: Type.String({ pattern: '^[A-Za-z0-9_.-]+$', description: 'The name of the member on this host.' }),
+  members: Type.Array(Type.String({ pattern: '^[A-Za-z0-9_.-]+=https?://[^,\\s]+$' }), {
+    minItems: 1,
+    description:
+      'All members of the new cluster as `name=peer URL`, with one entry for each URL; the same list for all members.',
+  }),
+  token: Type.String({
+    pattern: '^[A-Za-z0-9_.:-]+$',
+    description: 'A new, unused token that gives the new cluster its own IDs; the same for all members.',
+  }),
+  dest: Type.String({ ...PATH, default: '/var/lib/etcd', description: "etcd's data directory." }),
+  bump_revision: Type.Integer({
+    default: 0,
+    minimum: 0,
+    description: `Raise the revision by this much and mark it compacted, which cancels watches from before; the same for all members. etcd recommends 1000000000 for Kubernetes. Needs ${BUMP_VERSIONS}.`,
+  }),
+  without_checksum: Type.Boolean({ default: false, description: 'Also accept a bare copy of `member/snap/db`.' }),
+  ...accessParams,
+});
 
 export type NewMember = Static<typeof newMemberParams>;
 

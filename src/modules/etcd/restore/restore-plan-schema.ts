@@ -1,4 +1,4 @@
-import { type Static, Type } from '../../../core/schema.ts';
+import { closedObject, type Static, Type } from '../../../core/schema.ts';
 import { ENVIRONMENT_MODULE } from '../../../etcd/client/schemas.ts';
 import { recordSchema, refillSchema } from './restore-record.ts';
 
@@ -7,77 +7,71 @@ const OPEN = { additionalProperties: true };
 
 const strings = Type.Array(Type.String());
 
-export const params = Type.Object(
-  {
-    nodes: Type.Array(Type.String(), { minItems: 1, description: 'The nodes of the restored cluster.' }),
-    despite_quorum: Type.Boolean({ default: false, description: 'Restore even if the cluster has a quorum.' }),
-    snapshot: Type.Object(
-      {
-        path: Type.String(),
-        sha256: Type.String(),
-        size: Type.Optional(Type.Integer()),
-        has_checksum: Type.Boolean(),
-        revision: Type.Integer(),
-        written_at: Type.String(),
-        checked_at: Type.String(),
-      },
-      { ...OPEN, description: 'The result of `etcd_snapshot_check`.' },
-    ),
-    earlier: Type.Object({ record: recordSchema }, { ...OPEN, description: 'The result of `etcd_restore_record`.' }),
-    cluster: Type.Object(
-      {
-        cluster_id: Type.String(),
-        members: Type.Array(
-          Type.Object(
-            { node: Type.String(), role: Type.Optional(Type.String()), db_size: Type.Optional(Type.Integer()) },
-            OPEN,
-          ),
-        ),
-        quorum_status: Type.Object(
-          { voters: Type.Integer(), healthy: Type.Integer(), spare_voters: Type.Integer() },
+export const params = closedObject({
+  nodes: Type.Array(Type.String(), { minItems: 1, description: 'The nodes of the restored cluster.' }),
+  despite_quorum: Type.Boolean({ default: false, description: 'Restore even if the cluster has a quorum.' }),
+  snapshot: Type.Object(
+    {
+      path: Type.String(),
+      sha256: Type.String(),
+      size: Type.Optional(Type.Integer()),
+      has_checksum: Type.Boolean(),
+      revision: Type.Integer(),
+      written_at: Type.String(),
+      checked_at: Type.String(),
+    },
+    { ...OPEN, description: 'The result of `etcd_snapshot_check`.' },
+  ),
+  earlier: Type.Object({ record: recordSchema }, { ...OPEN, description: 'The result of `etcd_restore_record`.' }),
+  cluster: Type.Object(
+    {
+      cluster_id: Type.String(),
+      members: Type.Array(
+        Type.Object(
+          { node: Type.String(), role: Type.Optional(Type.String()), db_size: Type.Optional(Type.Integer()) },
           OPEN,
         ),
-      },
-      { ...OPEN, description: 'The result of `etcd_status`.' },
-    ),
-    data: Type.Array(Type.Object({ host: Type.String(), revision: Type.Integer(), written_at: Type.String() }, OPEN), {
-      description: 'The results of `etcd_data_check` on all nodes of old and new members that answer.',
-    }),
-    site: Type.Object(
-      {
-        etcd_cluster: Type.String(),
-        platform: Type.Optional(Type.String()),
-        overlay: Type.String(),
-        data_dir: Type.String(),
-        wal_dir: Type.String(),
-        data_dirs: Type.Optional(Type.Record(Type.String(), Type.String())),
-        wal_dirs: Type.Optional(Type.Record(Type.String(), Type.String())),
-        member_names: Type.Optional(Type.Record(Type.String(), Type.String())),
-        inputs: Type.String(),
-        given_inputs: Type.Optional(Type.Record(Type.String(), Type.String())),
-        all_peer_urls: Type.Record(Type.String(), strings),
-        nodes: strings,
-        bound_nodes: strings,
-        other_role_nodes: strings,
-        role_hint: Type.Optional(Type.String()),
-      },
-      { ...OPEN, description: 'The result of `etcd_site`.' },
-    ),
-    overlay: Type.Object(
-      { categories: strings, all_head_nodes: Type.Boolean() },
-      { ...OPEN, description: 'The overlay of the members, as `cmsh_overlay` reads it.' },
-    ),
-    api_servers: Type.Array(
-      Type.Object({ host: Type.String(), runs_as: Type.String(), running: Type.Boolean() }, OPEN),
-      {
-        description: 'The `servers` of `api_server_status`.',
-      },
-    ),
-    old_nodes: Type.Array(Type.String(), { description: 'All nodes that run the old cluster, or were configured to.' }),
-    environment_module: ENVIRONMENT_MODULE,
-  },
-  { additionalProperties: false },
-);
+      ),
+      quorum_status: Type.Object(
+        { voters: Type.Integer(), healthy: Type.Integer(), spare_voters: Type.Integer() },
+        OPEN,
+      ),
+    },
+    { ...OPEN, description: 'The result of `etcd_status`.' },
+  ),
+  data: Type.Array(Type.Object({ host: Type.String(), revision: Type.Integer(), written_at: Type.String() }, OPEN), {
+    description: 'The results of `etcd_data_check` on all nodes of old and new members that answer.',
+  }),
+  site: Type.Object(
+    {
+      etcd_cluster: Type.String(),
+      platform: Type.Optional(Type.String()),
+      overlay: Type.String(),
+      data_dir: Type.String(),
+      wal_dir: Type.String(),
+      data_dirs: Type.Optional(Type.Record(Type.String(), Type.String())),
+      wal_dirs: Type.Optional(Type.Record(Type.String(), Type.String())),
+      member_names: Type.Optional(Type.Record(Type.String(), Type.String())),
+      inputs: Type.String(),
+      given_inputs: Type.Optional(Type.Record(Type.String(), Type.String())),
+      all_peer_urls: Type.Record(Type.String(), strings),
+      nodes: strings,
+      bound_nodes: strings,
+      other_role_nodes: strings,
+      role_hint: Type.Optional(Type.String()),
+    },
+    { ...OPEN, description: 'The result of `etcd_site`.' },
+  ),
+  overlay: Type.Object(
+    { categories: strings, all_head_nodes: Type.Boolean() },
+    { ...OPEN, description: 'The overlay of the members, as `cmsh_overlay` reads it.' },
+  ),
+  api_servers: Type.Array(Type.Object({ host: Type.String(), runs_as: Type.String(), running: Type.Boolean() }, OPEN), {
+    description: 'The `servers` of `api_server_status`.',
+  }),
+  old_nodes: Type.Array(Type.String(), { description: 'All nodes that run the old cluster, or were configured to.' }),
+  environment_module: ENVIRONMENT_MODULE,
+});
 
 export const returns = Type.Object({
   restores: Type.Boolean({

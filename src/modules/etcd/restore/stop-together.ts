@@ -1,18 +1,15 @@
 // The parts that are common to the modules that stop a whole cluster.
 import type { Risk } from '../../../core/guard.ts';
-import { Type } from '../../../core/schema.ts';
+import { closedObject, Type } from '../../../core/schema.ts';
 
-export const stopTogetherParams = Type.Object(
-  {
-    nodes: Type.Array(Type.String(), { description: 'The hosts on which etcd is stopped.' }),
-    last: Type.Array(Type.String(), {
-      default: [],
-      description:
-        'Those of `nodes` that stop after the others. Name the leader, so that no new one is elected meanwhile.',
-    }),
-  },
-  { additionalProperties: false },
-);
+export const stopTogetherParams = closedObject({
+  nodes: Type.Array(Type.String(), { description: 'The hosts on which etcd is stopped.' }),
+  last: Type.Array(Type.String(), {
+    default: [],
+    description:
+      'Those of `nodes` that stop after the others. Name the leader, so that no new one is elected meanwhile.',
+  }),
+});
 
 export interface MemberToStop {
   readonly node: string;

@@ -1,7 +1,7 @@
 import { posix } from 'node:path';
 import { noRisks } from '../../../core/guard.ts';
 import { act } from '../../../core/module.ts';
-import { Type } from '../../../core/schema.ts';
+import { closedObject, Type } from '../../../core/schema.ts';
 import { findCopy, isOffsite, snapshotNameOf } from '../../../etcd/client/offsite/open.ts';
 import { copySnapshot } from '../../../etcd/client/snapshot/copy.ts';
 import { withScratch } from '../../../etcd/client/snapshot/scratch.ts';
@@ -10,7 +10,7 @@ import { MAKE_PRIVATE_DIRECTORY } from '../../../host/scripts/move-data.ts';
 import { runChecked } from '../../common/run-checked.ts';
 import { controlHostOf, passedOverField, sourceParams, withCopy } from './snapshot-source.ts';
 
-const params = Type.Object({ ...sourceParams.properties }, { additionalProperties: false });
+const params = closedObject({ ...sourceParams.properties });
 
 const returns = Type.Object({
   changed: Type.Literal(false),

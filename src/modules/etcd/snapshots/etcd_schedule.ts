@@ -1,16 +1,15 @@
 import { Failure } from '../../../core/failure.ts';
 import type { Probe } from '../../../core/host.ts';
 import { observe } from '../../../core/module.ts';
-import { type Static, Type } from '../../../core/schema.ts';
+import { closedObject, type Static, Type } from '../../../core/schema.ts';
 import { otherHost } from '../../../etcd/client/client.ts';
 import { readSchedule, type SnapshotSchedule } from '../../../facts/snapshots/schedule.ts';
 import { readText } from '../../../host/read-file.ts';
 import { NO_OPTIONS, optionFields, readOptions } from './schedule-options.ts';
 
-const params = Type.Object(
-  { hosts: Type.Array(Type.String({ minLength: 1 }), { description: 'The hosts to ask, in order of preference.' }) },
-  { additionalProperties: false },
-);
+const params = closedObject({
+  hosts: Type.Array(Type.String({ minLength: 1 }), { description: 'The hosts to ask, in order of preference.' }),
+});
 
 const returns = Type.Object({
   hosts: Type.Array(Type.String(), { description: 'The hosts on which the schedule is active.' }),

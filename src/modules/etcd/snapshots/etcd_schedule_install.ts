@@ -1,7 +1,7 @@
 import { noRisks } from '../../../core/guard.ts';
 import type { Host, Probe } from '../../../core/host.ts';
 import { type Change, converge } from '../../../core/module.ts';
-import { type Static, Type } from '../../../core/schema.ts';
+import { closedObject, type Static, Type } from '../../../core/schema.ts';
 import { withoutUndefined } from '../../../core/without-undefined.ts';
 import { readScheduleOptions } from '../../../etcd/client/offsite/schedule-files.ts';
 import { readSchedule } from '../../../facts/snapshots/schedule.ts';
@@ -13,13 +13,10 @@ import { type ScheduleFile, scheduleParams, scriptOf, serviceFiles, timerFile } 
 import { NO_OPTIONS } from './schedule-options.ts';
 import { CLEANS_UP, runTrial, trialOf, writeFiles } from './schedule-trial.ts';
 
-const params = Type.Object(
-  {
-    ...scheduleParams,
-    trial: Type.Boolean({ default: false, description: 'Only try the schedule, and leave the present one as it is.' }),
-  },
-  { additionalProperties: false },
-);
+const params = closedObject({
+  ...scheduleParams,
+  trial: Type.Boolean({ default: false, description: 'Only try the schedule, and leave the present one as it is.' }),
+});
 
 const returns = Type.Object({
   needs_snapshot: Type.Boolean({ description: 'Whether more than the interval has changed.' }),

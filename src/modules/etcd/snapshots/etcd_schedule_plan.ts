@@ -1,7 +1,7 @@
 import type { Probe } from '../../../core/host.ts';
 import { orNothing } from '../../../core/limits/or-nothing.ts';
 import { observe } from '../../../core/module.ts';
-import { type Static, Type } from '../../../core/schema.ts';
+import { closedObject, type Static, Type } from '../../../core/schema.ts';
 import { formatBytes } from '../../../core/units/bytes.ts';
 import { accessOf } from '../../../etcd/client/access.ts';
 import { otherHost } from '../../../etcd/client/client.ts';
@@ -18,26 +18,23 @@ import {
   readOptions,
 } from './schedule-options.ts';
 
-const params = Type.Object(
-  {
-    hosts: Type.Array(Type.String({ minLength: 1 }), { description: 'The hosts that may have the schedule.' }),
-    every: Type.String({
-      default: '',
-      description: 'The hours between two snapshots; empty if they are not to change.',
-    }),
-    keep: Type.Integer({
-      default: 0,
-      minimum: 0,
-      description: 'The number of snapshots to keep; 0 if it is not to change.',
-    }),
-    backup_dir: Type.String({
-      default: '',
-      description: 'The directory for the snapshots; empty if it is not to change.',
-    }),
-    options: optionsParam,
-  },
-  { additionalProperties: false },
-);
+const params = closedObject({
+  hosts: Type.Array(Type.String({ minLength: 1 }), { description: 'The hosts that may have the schedule.' }),
+  every: Type.String({
+    default: '',
+    description: 'The hours between two snapshots; empty if they are not to change.',
+  }),
+  keep: Type.Integer({
+    default: 0,
+    minimum: 0,
+    description: 'The number of snapshots to keep; 0 if it is not to change.',
+  }),
+  backup_dir: Type.String({
+    default: '',
+    description: 'The directory for the snapshots; empty if it is not to change.',
+  }),
+  options: optionsParam,
+});
 
 const returns = Type.Object({
   every: Type.String(),

@@ -2,16 +2,13 @@ import { Failure } from '../../../core/failure.ts';
 import type { Probe } from '../../../core/host.ts';
 import { shellCommand } from '../../../core/manual-steps.ts';
 import { converge } from '../../../core/module.ts';
-import { Type } from '../../../core/schema.ts';
+import { closedObject, Type } from '../../../core/schema.ts';
 import { accessOf } from '../../../etcd/client/access.ts';
 import { openClient } from '../../../etcd/client/client.ts';
 import { PATH } from '../../common/paths.ts';
 import { risksOfWriting } from '../../files/write-file.ts';
 
-const params = Type.Object(
-  { dest: Type.String({ ...PATH, description: 'The file to write.' }) },
-  { additionalProperties: false },
-);
+const params = closedObject({ dest: Type.String({ ...PATH, description: 'The file to write.' }) });
 
 const returns = Type.Object({});
 

@@ -1,6 +1,6 @@
 import escapeRegExp from 'escape-string-regexp';
 import { control } from '../../../core/module.ts';
-import { Type } from '../../../core/schema.ts';
+import { closedObject, Type } from '../../../core/schema.ts';
 
 /** Matches the options by which a remote is built on others, as those of the types alias, crypt, union and combine are. */
 const REFERENCE = /^(?:remotes?|upstreams)\s*[=:](.*)/;
@@ -9,13 +9,10 @@ export const rcloneRemote = control({
   name: 'rclone_remote',
   summary: 'Reduces a configuration of rclone to one remote and the remotes that it is built on.',
   description: 'Comments are left out, because they may hold former keys. The task needs `no_log`.',
-  params: Type.Object(
-    {
-      configuration: Type.String({ description: 'The text of an rclone.conf.' }),
-      remote: Type.String({ description: 'The remote, as NAME:PATH.' }),
-    },
-    { additionalProperties: false },
-  ),
+  params: closedObject({
+    configuration: Type.String({ description: 'The text of an rclone.conf.' }),
+    remote: Type.String({ description: 'The remote, as NAME:PATH.' }),
+  }),
   returns: Type.Object({
     configuration: Type.String({ description: 'The sections of these remotes, or the whole text after a problem.' }),
     problem: Type.String({ description: 'Why the remote cannot be taken from the text; otherwise empty.' }),

@@ -1,51 +1,47 @@
 // The parameters and the result of `etcd_snapshot`.
-import { Type } from '../../../core/schema.ts';
+import { closedObject, Type } from '../../../core/schema.ts';
 import { MEMBER_PATTERN } from '../../../etcd/client/find-member.ts';
 import { accessParams } from '../../../etcd/client/schemas.ts';
 import { PATH } from '../../common/paths.ts';
 import { keepParam, retentionFields } from '../../common/retention.ts';
 
-export const params = Type.Object(
-  {
-    directory: Type.String({
-      default: '/cm/shared/backup/etcd',
-      pattern: '^/',
+export const params = closedObject({
+  directory: Type.String({
+    default: '/cm/shared/backup/etcd',
+    pattern: '^/',
+    description:
+      'The directory for the snapshot, on storage that is not tied to one node. Created if it does not exist.',
+  }),
+  member: Type.Optional(
+    Type.String({
+      pattern: MEMBER_PATTERN,
       description:
-        'The directory for the snapshot, on storage that is not tied to one node. Created if it does not exist.',
+        'The name, the node or the peer URL of the voter to take the snapshot from. Default: a healthy voter, preferably a follower; under the alarm CORRUPT, one that has the data of the majority.',
     }),
-    member: Type.Optional(
-      Type.String({
-        pattern: MEMBER_PATTERN,
-        description:
-          'The name, the node or the peer URL of the voter to take the snapshot from. Default: a healthy voter, preferably a follower; under the alarm CORRUPT, one that has the data of the majority.',
-      }),
-    ),
-    not_from: Type.Optional(
-      Type.String({
-        description:
-          'A node whose member is used only if no other is healthy, such as one that is about to be removed.',
-      }),
-    ),
-    without_quorum: Type.Boolean({
-      default: false,
-      description:
-        'Take the snapshot from `member` alone, even if there is no quorum or its etcd is stopped. `member` must be the name of its host.',
+  ),
+  not_from: Type.Optional(
+    Type.String({
+      description: 'A node whose member is used only if no other is healthy, such as one that is about to be removed.',
     }),
-    data_dir: Type.String({
-      ...PATH,
-      default: '/var/lib/etcd',
-      description: "With `without_quorum`: etcd's data directory. Its database is copied if etcd does not answer.",
-    }),
-    reuse: Type.Boolean({
-      default: false,
-      description:
-        'Reuse a snapshot of this cluster that the run has completed in the last ten minutes, if it still exists, even if the members have changed.',
-    }),
-    keep: keepParam('snapshots of the same member in `directory`'),
-    ...accessParams,
-  },
-  { additionalProperties: false },
-);
+  ),
+  without_quorum: Type.Boolean({
+    default: false,
+    description:
+      'Take the snapshot from `member` alone, even if there is no quorum or its etcd is stopped. `member` must be the name of its host.',
+  }),
+  data_dir: Type.String({
+    ...PATH,
+    default: '/var/lib/etcd',
+    description: "With `without_quorum`: etcd's data directory. Its database is copied if etcd does not answer.",
+  }),
+  reuse: Type.Boolean({
+    default: false,
+    description:
+      'Reuse a snapshot of this cluster that the run has completed in the last ten minutes, if it still exists, even if the members have changed.',
+  }),
+  keep: keepParam('snapshots of the same member in `directory`'),
+  ...accessParams,
+});
 
 export const returns = Type.Object({
   path: Type.String(),
