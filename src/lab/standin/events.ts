@@ -3,9 +3,6 @@ import type { EventRecord, State } from './state.ts';
 /** How many past events are kept. */
 const KEPT = 500;
 
-const DAYS = ['Sun', 'Mon', 'Tue', 'Wed', 'Thu', 'Fri', 'Sat'];
-const MONTHS = ['Jan', 'Feb', 'Mar', 'Apr', 'May', 'Jun', 'Jul', 'Aug', 'Sep', 'Oct', 'Nov', 'Dec'];
-
 export type NewEvent = Pick<EventRecord, 'level' | 'host' | 'text'>;
 
 /** Appends to the log of `state`. */
@@ -29,6 +26,6 @@ export function formatEvent(event: EventRecord): string {
 
 export function formatTime(timeMs: number): string {
   const time = new Date(timeMs);
-  const clock = [time.getHours(), time.getMinutes(), time.getSeconds()].map(n => String(n).padStart(2, '0')).join(':');
-  return `${DAYS[time.getDay()]} ${MONTHS[time.getMonth()]} ${time.getDate()} ${clock} ${time.getFullYear()}`;
+  const [day, month] = time.toDateString().split(' ');
+  return `${day} ${month} ${time.getDate()} ${time.toTimeString().slice(0, 8)} ${time.getFullYear()}`;
 }

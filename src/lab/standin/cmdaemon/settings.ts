@@ -2,50 +2,45 @@
 // CMDaemon.
 import type { Faults, Profile, State } from '../state.ts';
 
-type KeysOf<T, V> = { [K in keyof T]: T[K] extends V ? K : never }[keyof T];
+/** The values that a setting accepts. */
+interface Kind<T> {
+  readonly wants: string;
+  /** Returns undefined if `text` is not valid. */
+  parse(text: string): T | undefined;
+}
 
 interface Setting {
   readonly name: string;
   readonly wants: string;
-  get(state: State): string | number | boolean;
+  get(state: State): unknown;
   /** Applies the value. Returns false if `text` is not valid for this setting. */
   set(state: State, text: string): boolean;
 }
 
 const PROFILES: readonly Profile[] = ['strict', 'lax', 'silent'];
 
+const PROFILE: Kind<Profile> = { wants: PROFILES.join(', '), parse: text => PROFILES.find(name => name === text) };
+const FLAG: Kind<boolean> = { wants: 'true or false', parse: text => [true, false].find(one => String(one) === text) };
+const TEXT: Kind<string> = { wants: 'a string', parse: text => text };
+const AMOUNT: Kind<number> = {
+  wants: 'a number, 0 or more',
+  parse: text => (/^\d+(\.\d+)?$/.test(text) ? Number(text) : undefined),
+};
+
 const SETTINGS: readonly Setting[] = [
-  {
-    name: 'profile',
-    wants: PROFILES.join(', '),
-    get: state => state.profile,
-    set: (state, text) => {
-      const profile = PROFILES.find(name => name === text);
-      if (profile !== undefined) state.profile = profile;
-      return profile !== undefined;
-    },
-  },
-  {
-    name: 'scale',
-    wants: 'a number, 0 or more',
-    get: state => state.scale,
-    set: (state, text) => {
-      const scale = amount(text);
-      if (scale !== undefined) state.scale = scale;
-      return scale !== undefined;
-    },
-  },
-  flag('notConnected'),
-  flag('eventsInOutput'),
-  number('slowdown'),
-  flag('certificateNeverIssued'),
-  text('peerStaysDown'),
-  flag('givesUp'),
-  flag('commitLosesChange'),
-  flag('collapsedRanges'),
-  number('cellWidth'),
-  flag('noHeaders'),
-  text('otherEditor'),
+  field('profile', (state: State) => state, 'profile', PROFILE),
+  field('scale', (state: State) => state, 'scale', AMOUNT),
+  fault('notConnected', FLAG),
+  fault('eventsInOutput', FLAG),
+  fault('slowdown', AMOUNT),
+  fault('certificateNeverIssued', FLAG),
+  fault('peerStaysDown', TEXT),
+  fault('givesUp', FLAG),
+  fault('commitLosesChange', FLAG),
+  fault('collapsedRanges', FLAG),
+  fault('cellWidth', AMOUNT),
+  fault('noHeaders', FLAG),
+  fault('otherEditor', TEXT),
 ];
 
 /** Applies a `name=value` setting to `state`. Returns an error message if it is invalid. */
@@ -61,44 +56,20 @@ export function formatSettings(state: State): string {
   return SETTINGS.map(setting => `${setting.name}=${setting.get(state)}`).join('\n');
 }
 
-function flag(key: KeysOf<Faults, boolean>): Setting {
+/** Describes the setting that is stored as `key` in a part of the state. */
+function field<T, K extends keyof T>(name: string, partOf: (state: State) => T, key: K, kind: Kind<T[K]>): Setting {
   return {
-    name: `fault.${key}`,
-    wants: 'true or false',
-    get: state => state.faults[key],
-    set: (state, value) => {
-      if (value !== 'true' && value !== 'false') return false;
-      state.faults[key] = value === 'true';
-      return true;
+    name,
+    wants: kind.wants,
+    get: state => partOf(state)[key],
+    set: (state, text) => {
+      const value = kind.parse(text);
+      if (value !== undefined) partOf(state)[key] = value;
+      return value !== undefined;
     },
   };
 }
 
-function number(key: KeysOf<Faults, number>): Setting {
-  return {
-    name: `fault.${key}`,
-    wants: 'a number, 0 or more',
-    get: state => state.faults[key],
-    set: (state, value) => {
-      const parsed = amount(value);
-      if (parsed !== undefined) state.faults[key] = parsed;
-      return parsed !== undefined;
-    },
-  };
-}
-
-function text(key: KeysOf<Faults, string>): Setting {
-  return {
-    name: `fault.${key}`,
-    wants: 'a string',
-    get: state => state.faults[key],
-    set: (state, value) => {
-      state.faults[key] = value;
-      return true;
-    },
-  };
-}
-
-function amount(value: string): number | undefined {
-  return /^\d+(\.\d+)?$/.test(value) ? Number(value) : undefined;
+function fault<K extends keyof Faults>(key: K, kind: Kind<Faults[K]>): Setting {
+  return field(`fault.${key}`, state => state.faults, key, kind);
 }

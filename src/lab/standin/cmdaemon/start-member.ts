@@ -22,6 +22,7 @@ export interface StartMemberContext {
   readonly authority: CertificateAuthority;
   load(): Promise<State>;
   update(change: (state: State) => void): Promise<void>;
+  log(...events: readonly NewEvent[]): Promise<void>;
   /**
    * Runs `action` after `seconds` multiplied by the lab's scale, unless the node's scheduled actions are cancelled
    * first.
@@ -43,7 +44,7 @@ export class MemberStart {
 
   /** Schedules everything until etcd runs on the node. */
   begin(record: NodeRecord): void {
-    const { after, start, peersRestarted } = this.#context;
+    const { after, log, start, peersRestarted } = this.#context;
     if (record.certificate) {
       after(record, FIRST_START_S, async () => {
         await peersRestarted();
@@ -57,7 +58,7 @@ export class MemberStart {
     }
     void this.#request();
     this.#schedule(record, [
-      [1, async () => this.#log(notice(record, 'Service etcd was not allowed to restart'), notAllowed(record))],
+      [1, () => log(notice(record, 'Service etcd was not allowed to restart'), notAllowed(record))],
       [
         22,
         async () => {
@@ -103,7 +104,7 @@ export class MemberStart {
     record.unit = wanted.text;
     if ((await record.node.restart()) !== 'died') return;
     const died: NewEvent = { level: 'warning', host: record.node.name, text: 'Service etcd died' };
-    await this.#log(died, ...(tellOutcome ? [notice(record, 'Service etcd was not restarted')] : []));
+    await this.#context.log(died, ...(tellOutcome ? [notice(record, 'Service etcd was not restarted')] : []));
   }
 
   async #equipAndStart(record: NodeRecord): Promise<void> {
@@ -116,12 +117,6 @@ export class MemberStart {
 
   #pause(record: NodeRecord): Promise<void> {
     return new Promise(resolve => this.#context.after(record, LOOK_AGAIN_S, async () => resolve(), SHORTEST_LOOK_MS));
-  }
-
-  async #log(...events: readonly NewEvent[]): Promise<void> {
-    await this.#context.update(state => {
-      for (const event of events) logEvent(state, this.#context.now(), event);
-    });
   }
 }
 

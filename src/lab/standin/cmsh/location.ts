@@ -24,21 +24,10 @@ export function levelOf(location: Location): Level {
 }
 
 /** Returns the location one level up. The main level is its own parent. */
-export function parentOf(location: Location): Location {
-  const { mode, object } = location;
-  switch (levelOf(location)) {
-    case 'main':
-    case 'mode':
-      return {};
-    case 'object':
-      return mode === undefined ? {} : { mode };
-    case 'interfaces':
-    case 'services':
-    case 'roles':
-      return mode === undefined || object === undefined ? {} : { mode, object };
-    case 'role':
-      return mode === undefined || object === undefined ? {} : { mode, object, roles: true };
-  }
+export function parentOf({ mode, object, roles, role, submode }: Location): Location {
+  if (mode === undefined || object === undefined) return {};
+  if (role !== undefined) return { mode, object, roles: true };
+  return roles || submode ? { mode, object } : { mode };
 }
 
 /**
