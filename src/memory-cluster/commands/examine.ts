@@ -7,7 +7,7 @@ import type { Machine } from '../machine.ts';
 import { dataPaths, flagsOf } from '../settings.ts';
 import { launchOf, readUnit } from '../units.ts';
 import { bytesOf, firstRecordsOf } from './bytes.ts';
-import { lines, type Program } from './program.ts';
+import { lines, type Program, section } from './program.ts';
 import { showUnit } from './systemd.ts';
 
 /** A line of `journalctl --output=short-precise` in UTC. */
@@ -16,15 +16,7 @@ export function journalLine(atMs: number, text: string): string {
   return `${month} ${day} ${new Date(atMs).toISOString().slice(11, 23)}000 node ${text}`;
 }
 
-const section = (title: string, text = ''): string =>
-  `== ${title}\n${lines(
-    text === ''
-      ? []
-      : text
-          .trimEnd()
-          .split('\n')
-          .map(line => `|${line}`),
-  )}`;
+const textSection = (title: string, text = ''): string => section(title, text === '' ? [] : text.trimEnd().split('\n'));
 
 export const findPlatform: Program = ([releaseFile = ''], { machine }) => {
   if (machine.disk.find(releaseFile)) return 'bcm\n';
@@ -35,8 +27,8 @@ export const readSettings: Program = ([name = ''], { machine }) => {
   const { disk, etcdLaunch } = machine;
   const unit = name.endsWith('.service') ? name : `${name}.service`;
   const file = (kind: string, path: string): string => {
-    if (!machine.mayRead(path)) return section(`unreadable ${path}`);
-    return disk.find(path) ? section(`${kind} ${path}`, disk.text(path)) : '';
+    if (!machine.mayRead(path)) return textSection(`unreadable ${path}`);
+    return disk.find(path) ? textSection(`${kind} ${path}`, disk.text(path)) : '';
   };
   const written = readUnit(disk, machine.unitFolders, unit, machine.hostname);
   const units = [machine.unit(unit), written].filter(one => one !== undefined);
@@ -44,14 +36,14 @@ export const readSettings: Program = ([name = ''], { machine }) => {
   const configFiles = launches.flatMap(({ argv }) => /-config-file[= ](\S+)/.exec(argv.join(' '))?.[1] ?? []);
   const properties = 'LoadState,ActiveState,MainPID,FragmentPath,ExecStart,User,Environment,EnvironmentFiles';
   return [
-    section('loaded ', showUnit(machine, unit, properties)),
-    section('hostname', machine.hostname),
+    textSection('loaded ', showUnit(machine, unit, properties)),
+    textSection('hostname', machine.hostname),
     ...machine.unitFolders.map(folder => file('unit', `${folder}/${unit}`)),
     ...(written?.dropIns ?? []).map(path => file('drop-in', path)),
     processSections(machine),
     ...[...new Set(units.flatMap(one => one.environmentFiles))].map(path => file('environment-file', path)),
     ...[...new Set(configFiles)].map(path => file('config-file', path)),
-    section('end'),
+    textSection('end'),
   ].join('');
 };
 
@@ -61,9 +53,9 @@ function processSections({ server, pids, etcdUnit, etcdLaunch, login }: Machine)
   const variables = [...etcdLaunch.environment].map(([name, value]) => `${name}=${value}`);
   const environment =
     login === 'unprivileged'
-      ? section(`unreadable-environment /proc/${pid}/environ`)
-      : section('environment ', lines(variables.filter(line => line.startsWith('ETCD_'))));
-  return section(`arguments ${pid}`, lines(etcdLaunch.argv)) + section('directory ', '/') + environment;
+      ? textSection(`unreadable-environment /proc/${pid}/environ`)
+      : textSection('environment ', lines(variables.filter(line => line.startsWith('ETCD_'))));
+  return textSection(`arguments ${pid}`, lines(etcdLaunch.argv)) + textSection('directory ', '/') + environment;
 }
 
 /** Simulates the output of the `MEMBER_DATA` script. */

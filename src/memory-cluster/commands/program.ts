@@ -8,6 +8,10 @@ export const failed = (code: number, message = ''): Exit => ({ code, stdout: '',
 export const succeedsIf = (holds: boolean): Exit => failed(holds ? 0 : 1);
 export const lines = (texts: Iterable<string>): string => [...texts].map(text => `${text}\n`).join('');
 
+/** Formats one section of what quorate's scripts print. */
+export const section = (title: string, body: readonly string[] = []): string =>
+  `== ${title}\n${lines(body.map(line => `|${line}`))}`;
+
 /** Fails the test for anything that the model does not implement, so that no answer is ever made up. */
 export function unknown(what: string): never {
   throw new Error(`unknown ${what}`);

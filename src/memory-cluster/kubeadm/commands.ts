@@ -5,10 +5,10 @@ import { nameOfScript, type ScriptName } from '../../host/scripts/named-script.t
 import { SAVED_LOG } from '../../host/scripts/static-pod.ts';
 import { JOIN_RECORD } from '../../modules/kubeadm/join-record.ts';
 import { examineNode } from '../commands/examine.ts';
-import { failed, lines, type Program, succeedsIf } from '../commands/program.ts';
+import { failed, lines, type Program, section, succeedsIf } from '../commands/program.ts';
 import { etcdLog, systemctl } from '../commands/systemd.ts';
 import type { Machine } from '../machine.ts';
-import { manifestFiles, previewManifests, readControlPlane, readManifests, section } from './control-plane.ts';
+import { manifestFiles, previewManifests, readControlPlane, readManifests } from './control-plane.ts';
 import { runJoin } from './join.ts';
 import { kubeletOn } from './kubelet.ts';
 import { CTR, IMAGE_PROGRAMS, KUBELET_CONF } from './node-files.ts';

@@ -1,14 +1,11 @@
 // Simulates the scripts that read the manifests and the certificates of a control plane.
 import { posix } from 'node:path';
 import { parseAllDocuments } from 'yaml';
-import { lines, type Program } from '../commands/program.ts';
+import { type Program, section } from '../commands/program.ts';
 import type { Machine } from '../machine.ts';
 import { kubeletOn } from './kubelet.ts';
 import { apiServerManifest, etcdManifest, type FlagValues } from './node-files.ts';
 import { KUBERNETES, processName } from './pods.ts';
-
-export const section = (title: string, body: readonly string[] = []): string =>
-  `== ${title}\n${lines(body.map(line => `|${line}`))}`;
 
 const manifestSection = (name: string, text: string): string => section(`manifest ${name}`, text.trimEnd().split('\n'));
 

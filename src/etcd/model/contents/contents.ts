@@ -1,4 +1,5 @@
 // Sums up what fills an etcd database. The result has the names of keys, but none of their values.
+import { getOrInsert } from '../../../core/cache/memoize.ts';
 import { compareTexts } from '../../../core/value.ts';
 import { scanChanges } from './changes.ts';
 import { keyText, objectPlaceOf } from './key-names.ts';
@@ -79,12 +80,7 @@ class Groups {
   readonly #usages = new Map<string, Usage>();
 
   usageOf(name: string): Usage {
-    let usage = this.#usages.get(name);
-    if (!usage) {
-      usage = noUsage();
-      this.#usages.set(name, usage);
-    }
-    return usage;
+    return getOrInsert(this.#usages, name, noUsage);
   }
 
   list(limit: number): Listing<NamedUsage> {
