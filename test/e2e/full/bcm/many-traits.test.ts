@@ -87,7 +87,7 @@ describeOnLab('a site with many traits', () => {
     for (const host of hosts) await lab.must(host, ['sed', '--in-place', 's|,https://10.142.0.3:5001||', MANIFEST]);
     const [, ...outdated] = await manifests();
 
-    const stopped = await runPlaybook(lab, ['update-api-servers']);
+    const stopped = await runPlaybook(lab, ['update-api-servers', '-e', 'api_manifests=regenerate']);
     expect(stopped.said).toMatch(
       /dropped --oidc-client-id, --oidc-issuer-url from the manifest of the API server on headnode/,
     );
