@@ -59,7 +59,7 @@ function momentsOf(event: StampedEvent, before: StampedEvent | undefined, isLast
     case 'cluster-changed':
       return [{ atMs, title: `The cluster has changed: ${event.differences.join('; ')}`, kind: 'interruption' }];
     case 'run-ended':
-      return [{ atMs, title: `StampedEnd: ${event.outcome}`, kind: isLast ? 'moment' : 'interruption' }];
+      return [{ atMs, title: `Ended: ${event.outcome}`, kind: isLast ? 'moment' : 'interruption' }];
     default:
       return [];
   }

@@ -39,6 +39,10 @@ describe('a run that was killed and resumed', async () => {
     expect(interruptions.map(({ title }) => title.slice(0, 6))).toEqual(['Killed', 'Resume']);
   });
 
+  test('has a timeline from its start to its outcome', () => {
+    expect([report.timeline[0].title, report.timeline.at(-1).title]).toEqual(['Started', 'Ended: done']);
+  });
+
   test('gets a report that gives no outcome for the interrupted change before the resume', () => {
     const { outcome, changes, facts } = reportFrom(killed);
     expect([outcome, changes.at(-1)?.outcome]).toEqual(['killed', 'interrupted, outcome unknown']);
