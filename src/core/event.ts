@@ -43,6 +43,9 @@ export interface View {
  */
 export const isShippedStep = ({ phase }: InPhase): boolean => phase !== undefined;
 
+/** True for a task that runs a command line or a script. */
+export const isCommand = ({ module }: Where): boolean => ['command', 'shell', 'script', 'raw'].includes(module);
+
 /** Identifies an execution of a task: two events are about the same one if their keys are equal. */
 export function executionKey({ task, host, within, item }: Where): string {
   return JSON.stringify([task, host, within, item ?? null]);

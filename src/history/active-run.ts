@@ -10,12 +10,8 @@ import { readableJournal } from './recorded-runs.ts';
 
 /** Returns the events since the run was last resumed. */
 export function presentProcess(events: readonly StampedEvent[]): readonly StampedEvent[] {
-  return events.slice(
-    Math.max(
-      0,
-      events.findLastIndex(({ type }) => type === 'resumed'),
-    ),
-  );
+  const resumedAt = events.findLastIndex(({ type }) => type === 'resumed');
+  return events.slice(Math.max(0, resumedAt));
 }
 
 /** Says where the holder of a lock in this state directory is, how to follow it, and how to stop it. */

@@ -20,9 +20,6 @@ async function hasKeys(folder: string): Promise<boolean> {
 }
 
 async function namesIn(folder: string): Promise<readonly string[]> {
-  const isFolder = await lstat(folder).then(
-    found => found.isDirectory(),
-    () => false,
-  );
-  return isFolder ? await readdir(folder).catch(() => []) : [];
+  const found = await lstat(folder).catch(() => undefined);
+  return found?.isDirectory() ? await readdir(folder).catch(() => []) : [];
 }

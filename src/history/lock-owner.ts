@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { hostname } from 'node:os';
+import { orUndefined } from '../core/limits/or-undefined.ts';
 import type { LockOwner } from '../etcd/client/lock/lock.ts';
 import type { Io } from '../io/io.ts';
 
@@ -19,15 +20,13 @@ export function lockOwner(io: Io, run: string): LockOwner {
  * Undefined if there is no such process, or no /proc on this system.
  */
 export function processName(number: string): string | undefined {
-  try {
+  return orUndefined(() => {
     const boot = readFileSync('/proc/sys/kernel/random/boot_id', 'utf8').trim();
     const stat = readFileSync(`/proc/${number}/stat`, 'utf8');
     // The second field, the program's name in parentheses, can contain anything; the start time is field 22.
     const started = stat.replace(/^.*\) /s, '').split(' ')[19];
     return [boot, hostname(), stat.split(' ')[0], started].join(':');
-  } catch {
-    return undefined;
-  }
+  });
 }
 
 /** Returns true if the process is certainly gone. For another host, or an earlier boot of this one, that is unknown. */
@@ -46,11 +45,8 @@ export function isAlive(holder: string): boolean {
 export function stoppedPid(holder: string): string | undefined {
   const number = pidHere(holder);
   if (number === undefined || !isAlive(holder)) return undefined;
-  try {
-    return /^State:\s*[Tt]/m.test(readFileSync(`/proc/${number}/status`, 'utf8')) ? number : undefined;
-  } catch {
-    return undefined;
-  }
+  const status = orUndefined(() => readFileSync(`/proc/${number}/status`, 'utf8')) ?? '';
+  return /^State:\s*[Tt]/m.test(status) ? number : undefined;
 }
 
 /** Returns the holder's process ID, or undefined if it is on another host or from an earlier boot of this one. */

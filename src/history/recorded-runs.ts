@@ -1,5 +1,6 @@
 import { stat } from 'node:fs/promises';
 import { Failure } from '../core/failure.ts';
+import { orNothing } from '../core/limits/or-nothing.ts';
 import type { Io } from '../io/io.ts';
 import { printFailure } from '../io/print-diagnostics.ts';
 import { whyDistrusted } from '../io/trust.ts';
@@ -7,12 +8,12 @@ import { canContinue } from '../runner/journal/can-continue.ts';
 import type { Header } from '../runner/journal/format.ts';
 import { withShortOutput } from '../runner/journal/long-output.ts';
 import { type Abridge, type JournalContents, readJournal } from '../runner/journal/read.ts';
-import { type EarlierRun, type EarlierRuns, listedInputs } from '../runner/recovery/earlier-runs/earlier-run.ts';
+import { type EarlierRun, listedInputs } from '../runner/recovery/earlier-runs/earlier-run.ts';
 import { isDeclined, stateByOutcome, stateOfRun } from '../runner/recovery/earlier-runs/run-state.ts';
 import { journalPath, type RecordedRunSummary, runNames, runSummaries } from './run-summaries.ts';
 
 /** Yields the runs in a state directory together with their journals. */
-export async function* earlierRuns(state: string): EarlierRuns {
+export async function* earlierRuns(state: string): AsyncGenerator<EarlierRun> {
   for await (const { run, outcome } of runSummaries(state)) {
     if (outcome === 'unreadable') continue;
     const journal = await readableJournal(state, run);
@@ -90,7 +91,7 @@ export async function* unfinishedRuns(state: string): AsyncGenerator<OpenRun> {
     const journal = await readableJournal(state, run, withoutResult);
     return journals.set(run, journal && { ...journal, run, outcome }).get(run);
   };
-  async function* laterRuns(): EarlierRuns {
+  async function* laterRuns(): AsyncGenerator<EarlierRun> {
     for (const summary of later) yield* [await read(summary)].filter(run => run !== undefined);
   }
   for await (const summary of runSummaries(state)) {
@@ -120,10 +121,5 @@ export async function readableJournal(
   run: string,
   abridge: Abridge = withShortOutput,
 ): Promise<JournalContents | undefined> {
-  try {
-    return await readTrusted(state, run, abridge);
-  } catch (error) {
-    if (error instanceof Failure) return undefined;
-    throw error;
-  }
+  return await orNothing(() => readTrusted(state, run, abridge));
 }

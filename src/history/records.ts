@@ -99,14 +99,10 @@ export async function readRecords(
             subject.isHeadNode ? platformOf(subject.cluster).sharedStorage : undefined,
           ),
     runningRun: await runningRun(state),
-    stoppedForBackup: await stoppedForBackup(iterate(runs)),
+    stoppedForBackup: await stoppedForBackup(runs),
     isDead: async ({ process, run }) => isDead(process) || (await isAbandoned(state, run)),
-    unfinishedRun: now => unfinishedRun(iterate(runs), now, drift),
+    unfinishedRun: now => unfinishedRun(runs, now, drift),
   };
-}
-
-async function* iterate<T>(items: readonly T[]): AsyncIterable<T> {
-  yield* items;
 }
 
 /**

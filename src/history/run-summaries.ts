@@ -4,6 +4,7 @@ import { type FileHandle, open, readdir } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { isShippedName } from '../core/commands/next-command.ts';
 import type { RunResult, StampedEvent } from '../core/event.ts';
+import { isRecord, parseJson } from '../core/value.ts';
 import { whyDistrusted } from '../io/trust.ts';
 import { JOURNAL_FILE } from '../runner/journal/format.ts';
 import { parseJournalHeader } from '../runner/journal/read.ts';
@@ -130,10 +131,6 @@ const LINE_END = 10;
 
 /** Parses a line that `openJournal` wrote; undefined if it is incomplete. */
 function eventIn(line: string): StampedEvent | undefined {
-  try {
-    const event: unknown = JSON.parse(line);
-    return typeof event === 'object' && event !== null && 'atMs' in event ? (event as StampedEvent) : undefined;
-  } catch {
-    return undefined;
-  }
+  const event: unknown = parseJson(line);
+  return isRecord(event) && 'atMs' in event ? (event as StampedEvent) : undefined;
 }

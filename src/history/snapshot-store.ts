@@ -1,7 +1,7 @@
 // Gives access to the snapshots, and keeps for a day what was costly to learn about files that have not changed since.
 
 import { join } from 'node:path/posix';
-import { type Json, mapIn } from '../core/value.ts';
+import { mapIn, parseJson } from '../core/value.ts';
 import { numberIn, textIn, textsIn } from '../etcd/client/json.ts';
 import { REPLACED, type Snapshot, type SnapshotDisks, type SnapshotStore } from '../facts/snapshots/choose.ts';
 import { listSnapshotFiles, whyChecksumFails } from '../facts/snapshots/files.ts';
@@ -74,12 +74,8 @@ const lineOf = ({ path, sizeBytes, writtenMs, takenMs, revision, memberIds, peer
   JSON.stringify({ path, sizeBytes, writtenMs, takenMs, revision, memberIds, peerUrls });
 
 function snapshotIn(line: string): readonly Snapshot[] {
-  let stored: Json;
-  try {
-    stored = JSON.parse(line);
-  } catch {
-    return [];
-  }
+  const stored = parseJson(line);
+  if (stored === undefined) return [];
   const { path, sizeBytes, writtenMs, takenMs, revision, memberIds, peerUrls } = mapIn(stored);
   return [
     {

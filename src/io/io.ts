@@ -86,3 +86,7 @@ export const exit = {
 export function wantsColour(terminal: Terminal, env: Io['env']): boolean {
   return terminal.isTTY && !env.NO_COLOR && env.TERM !== 'dumb';
 }
+
+export function printJson({ out }: Pick<Io, 'out'>, value: unknown): void {
+  out.write(`${JSON.stringify(value, undefined, 2)}\n`);
+}

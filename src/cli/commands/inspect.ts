@@ -3,7 +3,7 @@ import type { Progress } from '../../core/host.ts';
 import { readContents } from '../../etcd/model/contents/contents.ts';
 import { differencesOf, readKeyDigests } from '../../etcd/model/contents/differences.ts';
 import { keyOfText } from '../../etcd/model/contents/key-names.ts';
-import { exit, type Io, wantsColour } from '../../io/io.ts';
+import { exit, type Io, printJson, wantsColour } from '../../io/io.ts';
 import { printFailure } from '../../io/print-diagnostics.ts';
 import { withLogin } from '../../project/read-conventions.ts';
 import { adviceFor } from '../../snapshots/inspect/advice.ts';
@@ -41,7 +41,7 @@ export async function inspectCommand(
       later === undefined ? inspect(sources, snapshot, options) : compare(sources, snapshot, later, options);
     const result = await reading.finally(() => line.clear());
     const paint = painter(wantsColour(io.out, io.env));
-    if (options.json) io.out.write(`${JSON.stringify(result, undefined, 2)}\n`);
+    if (options.json) printJson(io, result);
     else
       io.out.write('advice' in result ? renderInspection(result, paint) : renderComparison(result, options.top, paint));
     return exit.done;

@@ -1,6 +1,6 @@
 import { hasErrors } from '../../core/diagnostic.ts';
 import { visibleLine } from '../../core/visible.ts';
-import { exit, type Io } from '../../io/io.ts';
+import { exit, type Io, printJson } from '../../io/io.ts';
 import { printDiagnostics } from '../../io/print-diagnostics.ts';
 import { loadInventory } from '../../project/inventory/hosts.ts';
 import { withVisibleText } from '../output/text/visible-events.ts';
@@ -15,7 +15,7 @@ export async function inventoryCommand(io: Io, options: { inventory?: string; js
     // Expressions are shown as written, with the other variables.
     const plain = [...hosts].map(([name, { templates: _, ...host }]) => [name, host] as const);
     const shown = { origin, hosts: Object.fromEntries(plain), groups: Object.fromEntries(groups) };
-    io.out.write(`${JSON.stringify(shown, undefined, 2)}\n`);
+    printJson(io, shown);
     return exit.done;
   }
   io.out.write(`from ${visibleLine(inventory.origin)}\n`);

@@ -6,7 +6,7 @@ import { runId } from '../../history/new-run.ts';
 import { earlierRuns } from '../../history/recorded-runs.ts';
 import { recentRuns } from '../../history/records.ts';
 import { stateDirectory } from '../../history/state.ts';
-import { exit, type Io, wantsColour } from '../../io/io.ts';
+import { exit, type Io, printJson, wantsColour } from '../../io/io.ts';
 import { isShippedFile } from '../../io/playbook-paths.ts';
 import { modules } from '../../modules/index.ts';
 import { checkProcedure } from '../../project/check-procedure.ts';
@@ -127,7 +127,7 @@ const CONTROL_MODULES = modules.filter(({ kind }) => kind === 'control').map(({ 
 
 function show(io: Io, report: PlanReport, { json, commands }: PlanCommandOptions, detail: Detail): void {
   const paint = painter(wantsColour(io.out, io.env));
-  if (json) io.out.write(`${JSON.stringify(report, undefined, 2)}\n`);
+  if (json) printJson(io, report);
   else if (!commands) {
     const columns = io.out.isTTY ? io.out.columns || 80 : 120;
     const text = renderPlan(withVisibleText(report), { ...detail, paint, columns });

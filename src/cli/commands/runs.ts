@@ -5,7 +5,7 @@ import { findRuns, type RunFilter } from '../../history/find-runs.ts';
 import { journalOf } from '../../history/recorded-runs.ts';
 import { listRecordedRuns, type RecordedRunSummary } from '../../history/run-summaries.ts';
 import { isLocked, trustedStateDirectory } from '../../history/state.ts';
-import { exit, type Io, wantsColour } from '../../io/io.ts';
+import { exit, type Io, printJson, wantsColour } from '../../io/io.ts';
 import { printIfPassive } from '../../project/inventory/passive-head.ts';
 import { listedInputs } from '../../runner/recovery/earlier-runs/earlier-run.ts';
 import { stateByOutcome } from '../../runner/recovery/earlier-runs/run-state.ts';
@@ -30,7 +30,7 @@ export async function listRuns(io: Io, { json, all, ...filter }: ListOptions): P
   const rows = io.out.isTTY && !json && !all ? io.out.rows || 24 : undefined;
   const runs: RecordedRunSummary[] = [];
   for await (const run of findRuns(state, filter)) if (runs.push(run) === rows) break;
-  if (json) io.out.write(`${JSON.stringify(runs, undefined, 2)}\n`);
+  if (json) printJson(io, runs);
   else if (runs.length === 0) {
     await printIfPassive(io);
     io.out.write(`there are no ${Object.keys(filter).length > 0 ? 'such ' : ''}runs in ${state}\n`);
@@ -54,7 +54,7 @@ export async function showRun(
   const { note } = options;
   const history = { run, playbook, user, host, version, note, inputs, running, torn, ...historyOf(events) };
   if (json) {
-    io.out.write(`${JSON.stringify(history, undefined, 2)}\n`);
+    printJson(io, history);
     return exit.done;
   }
   const size = io.out.isTTY ? { columns: io.out.columns || 80, rows: io.out.rows || 24 } : {};
@@ -79,15 +79,9 @@ export async function pruneRuns(io: Io, options: PruneOptions): Promise<number> 
   const state = trustedStateDirectory(io);
   const gone = runsToPrune(await listRecordedRuns(state), options, io.clock.now());
   for (const { run } of gone) await rm(join(state, 'runs', run), { recursive: true });
-  if (options.json)
-    io.out.write(
-      `${JSON.stringify(
-        gone.map(({ run }) => run),
-        undefined,
-        2,
-      )}\n`,
-    );
-  else io.out.write(`${gone.map(({ run }) => `${run}\n`).join('')}deleted ${countOf(gone.length, 'run')}\n`);
+  const names = gone.map(({ run }) => run);
+  if (options.json) printJson(io, names);
+  else io.out.write(`${[...names, `deleted ${countOf(gone.length, 'run')}`].join('\n')}\n`);
   return exit.done;
 }
 

@@ -5,7 +5,7 @@ import type { Probe } from '../../core/host.ts';
 import { describeFailure, otherHost } from '../../etcd/client/client.ts';
 import { readLineage } from '../../facts/snapshots/lineage.ts';
 import { snapshotsOn, whyChecksumFailsOn } from '../../facts/snapshots/on-hosts.ts';
-import { exit, type Io } from '../../io/io.ts';
+import { exit, type Io, printJson } from '../../io/io.ts';
 import { printDiagnostics, printFailure } from '../../io/print-diagnostics.ts';
 import { platformOf, supports } from '../../platforms/registry.ts';
 import { withLogin } from '../../project/read-conventions.ts';
@@ -76,7 +76,7 @@ async function list(io: Io, probe: Probe, options: SnapshotsOptions): Promise<nu
   const none = `there is no snapshot in ${folders.join(', ')}; to take one: ${take}`;
   if (schedule) io.out.write(`${renderSchedule(withVisibleText(schedule), style)}\n`);
   else if (showsCopies && answering.length > 0) io.out.write(`${describeNoSchedule(probe, unasked.size > 0)}\n\n`);
-  if (options.json) io.out.write(`${JSON.stringify(listed, undefined, 2)}\n`);
+  if (options.json) printJson(io, listed);
   else if (listed.length > 0) io.out.write(renderSnapshots(withVisibleText(listed), style));
   else if (answering.length > 0) io.out.write(`${withVisibleText(none)}\n`);
   if (copies.length > 0) io.out.write(`\n${renderCopies(copies, style)}`);

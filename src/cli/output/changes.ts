@@ -1,8 +1,6 @@
+import { isCommand } from '../../core/event.ts';
 import { countOf } from '../../core/units/count-of.ts';
 import type { RunProgress } from './run-progress.ts';
-
-/** Modules whose tasks are called commands in messages. */
-export const COMMANDS: ReadonlySet<string> = new Set(['command', 'shell', 'script', 'raw']);
 
 /** Summarizes the changes of a run: `2 changes were made; 1 command failed partway; what it did is unknown`. */
 export function describeChanges({
@@ -20,7 +18,7 @@ export function describeChanges({
     return [...known, ...open].join('; ');
   }
   const were = changeCount === 1 ? 'was' : 'were';
-  const what = partialChanges.every(({ module }) => COMMANDS.has(module)) ? 'command' : 'task';
+  const what = partialChanges.every(isCommand) ? 'command' : 'task';
   const did = partialChanges.length === 1 ? 'it' : 'they';
   const parts = [
     ...(changeCount === 0 ? [] : [`${countOf(changeCount, 'change')} ${were} made`]),

@@ -1,9 +1,8 @@
 import type { StampedEnd } from '../../core/event.ts';
-import { executionKey, type StampedEvent, type Status, type Where } from '../../core/event.ts';
+import { executionKey, isCommand, type StampedEvent, type Status, type Where } from '../../core/event.ts';
 import type { Verdict } from '../../core/guard.ts';
 import type { ManualStep } from '../../core/manual-steps.ts';
 import type { Change } from '../../core/module.ts';
-import { COMMANDS } from '../output/changes.ts';
 import { titleWithItem } from '../output/text/format.ts';
 
 /** A change that a run has begun. */
@@ -74,7 +73,6 @@ function reported(execution: Execution): ReportedChange {
   const { begun, ended, verdicts, isInterrupted } = execution;
   const { where, atMs } = begun;
   const changes = ended && ended.changes.length > 0 ? ended.changes : begun.changes;
-  const isCommand = COMMANDS.has(where.module);
   return {
     title: stepTitle(where),
     module: where.module,
@@ -84,8 +82,10 @@ function reported(execution: Execution): ReportedChange {
     durationMs: ended && !isInterrupted ? ended.atMs - atMs : undefined,
     outcome: outcomeOf(execution),
     verdicts,
-    commands: isCommand ? changes.map(({ what }) => ({ host: where.on, command: what })) : (begun.commands ?? []),
-    diff: isCommand ? [] : changes,
+    commands: isCommand(where)
+      ? changes.map(({ what }) => ({ host: where.on, command: what }))
+      : (begun.commands ?? []),
+    diff: isCommand(where) ? [] : changes,
     message: ended?.error?.message,
   };
 }

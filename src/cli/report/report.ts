@@ -80,16 +80,12 @@ export function dateAndTime(atMs: number): string {
 }
 
 function factsOf(journal: JournalContents, hasEnded: boolean): RunReport['facts'] {
-  const {
-    header: { run, about },
-    events,
-  } = journal;
+  const { events } = journal;
+  const { run, about } = journal.header;
   const [first, last] = [events[0], events.at(-1)];
-  const inputs = [
-    ...Object.entries(listedInputs(journal)).map(
-      ([name, value]) => `${name}=${typeof value === 'string' ? value : JSON.stringify(value)}`,
-    ),
-  ];
+  const inputs = Object.entries(listedInputs(journal)).map(
+    ([name, value]) => `${name}=${typeof value === 'string' ? value : JSON.stringify(value)}`,
+  );
   const readings = events.filter(event => event.type === 'membership');
   const [before, after] = [readings[0], readings.at(-1)].map(
     reading => reading && `${memberNames(reading.view)}: ${quorumLine(reading.view.quorumStatus)}`,

@@ -1,6 +1,6 @@
 import { Cancelled, Failure } from '../../core/failure.ts';
 import { listCopies } from '../../etcd/client/offsite/copies.ts';
-import { exit, type Io } from '../../io/io.ts';
+import { exit, type Io, printJson } from '../../io/io.ts';
 import { printFailure } from '../../io/print-diagnostics.ts';
 import { onThisMachine } from '../../snapshots/this-machine.ts';
 import { renderCopies, styleFor } from './render-listing.ts';
@@ -15,7 +15,7 @@ export async function listRemote(
   try {
     const all = await onThisMachine(io, { stop, progress: () => undefined }, here => listCopies(here, remote));
     const copies = all.filter(({ cluster }) => etcdCluster === undefined || cluster === etcdCluster);
-    if (json) io.out.write(`${JSON.stringify(copies, undefined, 2)}\n`);
+    if (json) printJson(io, copies);
     else io.out.write(copies.length > 0 ? renderCopies(copies, styleFor(io)) : `there is no copy in ${remote}\n`);
     return exit.done;
   } catch (error) {

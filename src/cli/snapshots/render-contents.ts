@@ -4,7 +4,7 @@ import type { Contents, NamedUsage } from '../../etcd/model/contents/contents.ts
 import type { Differences } from '../../etcd/model/contents/differences.ts';
 import type { Advice } from '../../snapshots/inspect/advice.ts';
 import type { Origin } from '../../snapshots/inspect/reader.ts';
-import { cut, table } from '../output/text/columns.ts';
+import { cut, paragraphs, table } from '../output/text/columns.ts';
 import type { Paint } from '../output/text/paint.ts';
 
 /** The output of `quorate inspect --json` for one snapshot. */
@@ -91,5 +91,4 @@ export function renderComparison(comparison: Comparison, top: number, paint: Pai
   ]);
 }
 
-const joinSections = (sections: readonly (readonly string[])[]): string =>
-  `${sections.flatMap(lines => (lines.length === 0 ? [] : lines.join('\n'))).join('\n\n')}\n`;
+const joinSections = (sections: readonly (readonly string[])[]): string => `${paragraphs(...sections).join('\n')}\n`;

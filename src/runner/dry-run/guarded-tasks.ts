@@ -2,7 +2,9 @@
 
 import type { ActModule } from '../../core/module.ts';
 import { type Plan, type Step, stepsOf, type Task, tasksOfPlan, tasksOfPlay } from '../../core/plan.ts';
+import { sourceText } from '../../core/source.ts';
 import type { Template } from '../../core/template.ts';
+import { literalValue } from '../../core/template.ts';
 import { isMap } from '../../core/value.ts';
 import { needsGuard } from './planned-changes.ts';
 
@@ -41,10 +43,7 @@ export function harmlessTasks(plan: Plan): ReadonlySet<string> {
 
 /** Returns a task's parameters with their expressions unevaluated, such as `ssh {{ node }} systemctl stop etcd`. */
 function paramsAsWritten({ freeForm }: ActModule, args: Template): Parameters<ActModule['risks']>[0] {
-  if (!args.literal) {
-    const { source, start, end } = args.span;
-    return freeForm === undefined ? {} : { [freeForm]: source.text.slice(start, end) };
-  }
-  const params = args.render({ get: () => undefined });
+  if (!args.literal) return freeForm === undefined ? {} : { [freeForm]: sourceText(args.span) };
+  const params = literalValue(args) ?? null;
   return isMap(params) ? { ...params } : {};
 }

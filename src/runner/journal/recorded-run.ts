@@ -2,6 +2,7 @@ import { mapWithForm } from '../../core/ansible/forms.ts';
 import type { StampedEnd } from '../../core/event.ts';
 import {
   executionKey,
+  isCommand,
   isInside,
   isShippedStep,
   type StampedEvent,
@@ -27,8 +28,6 @@ import { undoableBlocks } from './undo-state.ts';
 
 /** After these errors, it is unknown whether the change was made. */
 const inconclusive: ReadonlySet<string> = new Set(['interrupted', 'answer-lost', 'timed-out', 'not-settled']);
-
-const COMMAND_MODULES: ReadonlySet<string> = new Set(['command', 'shell', 'script', 'raw']);
 
 /** The two head nodes of a site. */
 export interface HeadNodes {
@@ -192,7 +191,7 @@ class RecordedResults {
       }
       case 'retry':
         // The command has ended, and was about to run again in any case.
-        if (COMMAND_MODULES.has(event.where.module)) this.#interrupted.delete(executionKey(event.where));
+        if (isCommand(event.where)) this.#interrupted.delete(executionKey(event.where));
         break;
       case 'decided':
         // The outcome was recovered from the host's job record, so a subsequent failure is the command's own.

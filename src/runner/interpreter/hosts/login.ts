@@ -12,6 +12,7 @@ import {
 import type { LoginTemplates, Task } from '../../../core/plan.ts';
 import type { Span } from '../../../core/source.ts';
 import type { Scope, Template } from '../../../core/template.ts';
+import { literalValue } from '../../../core/template.ts';
 import { OMIT, Unknown, type Value } from '../../../core/value.ts';
 import { withoutUndefined } from '../../../core/without-undefined.ts';
 import { implicitAddress } from '../variables/run-inventory.ts';
@@ -181,10 +182,8 @@ export function loginOfGuards({ become, ...login }: Login): Login {
 export function loginOfRun(tasks: Iterable<Task>): Login | undefined {
   for (const { login } of tasks) {
     const { become, becomeUser } = login ?? {};
-    if (!become?.literal || (becomeUser && !becomeUser.literal)) continue;
-    const emptyScope = { get: () => undefined };
-    const user = becomeUser?.render(emptyScope) ?? ROOT;
-    if (become.render(emptyScope) === true && user === ROOT) return { become: AS_ROOT };
+    const user = becomeUser ? literalValue(becomeUser) : null;
+    if (literalValue(become) === true && (user === null || user === ROOT)) return { become: AS_ROOT };
   }
   return undefined;
 }

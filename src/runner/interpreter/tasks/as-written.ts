@@ -3,6 +3,7 @@
 import { isShippedStep } from '../../../core/event.ts';
 import { shellCommand } from '../../../core/manual-steps.ts';
 import type { Task } from '../../../core/plan.ts';
+import { sourceText } from '../../../core/source.ts';
 import type { Template } from '../../../core/template.ts';
 import { isMap, type Json } from '../../../core/value.ts';
 import type { ByHand } from '../parts.ts';
@@ -16,7 +17,7 @@ export function commandAsWritten({ task: { module, args }, where }: Execution): 
 }
 
 function asWritten({ written, items, span }: Template): string {
-  return written ?? (items && shellCommand(items.map(asWritten))) ?? span.source.text.slice(span.start, span.end);
+  return written ?? (items && shellCommand(items.map(asWritten))) ?? sourceText(span);
 }
 
 /** Replaces the commands that do a task by hand if they would have values, such as its input or a file's content. */

@@ -1,5 +1,6 @@
 import type { FalseCondition } from '../../../core/event.ts';
 import { orUndefined } from '../../../core/limits/or-undefined.ts';
+import { sourceText } from '../../../core/source.ts';
 import type { Template } from '../../../core/template.ts';
 import { isMap, type Json, Unknown, type Value } from '../../../core/value.ts';
 import { formatSpan } from '../fault.ts';
@@ -12,7 +13,7 @@ const PATH = /(?<![\w.'"])[A-Za-z_]\w*(?:\.[A-Za-z_]\w*)*(?!\()/g;
 /** Describes a false condition: its text, its location, and the short values in it. */
 export function describeCondition(condition: Template, names: VariableScope): FalseCondition {
   const { span } = condition;
-  const written = span.source.text.slice(span.start, span.end).trim();
+  const written = sourceText(span).trim();
   const text = written.replace(/^(["'])(.*)\1$/s, '$2').replaceAll(/\s+/g, ' ');
   const used = new Set(condition.uses().map(({ name }) => name));
   const paths = [...new Set(text.match(PATH))].filter(path => used.has(path.split('.')[0] ?? ''));

@@ -1,5 +1,6 @@
 import { unlessFailure } from '../../../core/limits/or-nothing.ts';
 import type { Task } from '../../../core/plan.ts';
+import { sourceText } from '../../../core/source.ts';
 import { mergedTemplate, type Scope, type Template } from '../../../core/template.ts';
 import { isMap, Unknown, type Value, type ValueMap } from '../../../core/value.ts';
 import type { Pass } from '../state/pass.ts';
@@ -26,10 +27,9 @@ export function includeVars({ task, names, pass }: IncludeVarsContext, host: str
 export function includedVarsResult({ task, names }: IncludeVarsContext, file: string): ValueMap {
   const files = { ansible_included_var_files: [file] };
   if (task.register === undefined) return files;
-  const variables = [...(task.included?.from(file, names) ?? [])].map(([name, template]) => {
-    const { source, start, end } = template.span;
-    return unlessFailure(() => [name, template.render(names)]) ?? [name, source.text.slice(start, end)];
-  });
+  const variables = [...(task.included?.from(file, names) ?? [])].map(
+    ([name, template]) => unlessFailure(() => [name, template.render(names)]) ?? [name, sourceText(template.span)],
+  );
   return { ...files, ansible_facts: Object.fromEntries(variables) };
 }
 

@@ -1,4 +1,5 @@
 import type { Include, Task } from '../../../core/plan.ts';
+import { sourceText } from '../../../core/source.ts';
 import type { Scope, Template } from '../../../core/template.ts';
 import { Unknown } from '../../../core/value.ts';
 import { iterationsOf } from './loop.ts';
@@ -18,7 +19,7 @@ export function stepName(step: { readonly name?: Template }, otherwise: string, 
   } catch {
     // Show it as written.
   }
-  const written = name.span.source.text.slice(name.span.start, name.span.end).trim();
+  const written = sourceText(name.span).trim();
   return written.replace(/^(["'])(.*)\1$/s, '$2');
 }
 

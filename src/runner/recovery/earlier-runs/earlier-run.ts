@@ -24,7 +24,7 @@ export function advisedInputs(inputs: Readonly<Record<string, unknown>>): Readon
 }
 
 /** The earlier runs, newest first. A journal can be large, so each is read only on demand. */
-export type EarlierRuns = AsyncIterable<EarlierRun>;
+export type EarlierRuns = AsyncIterable<EarlierRun> | Iterable<EarlierRun>;
 
 /**
  * Returns the strings in a run's inputs that may be node names, whether given singly, in lists or separated by commas.

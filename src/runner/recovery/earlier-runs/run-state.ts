@@ -37,11 +37,7 @@ export function stateByOutcome(outcome: EarlierRun['outcome'] | 'unreadable'): R
 }
 
 /** `runs` has the newest run first. `now` has the present members, if the caller has read them. */
-export async function stateOfRun(
-  run: EarlierRun,
-  runs: EarlierRuns | readonly EarlierRun[],
-  now?: MembershipView,
-): Promise<RunState> {
+export async function stateOfRun(run: EarlierRun, runs: EarlierRuns, now?: MembershipView): Promise<RunState> {
   const decided = stateByOutcome(run.outcome);
   if (decided) return decided;
   if (endsUndone(run.events.at(-1))) return 'taken back';

@@ -2,8 +2,9 @@
 
 import { isNamedIn, isPartOf, type Where } from '../../../core/event.ts';
 import { Failure } from '../../../core/failure.ts';
-import { type Plan, type Step, stepsOf } from '../../../core/plan.ts';
+import { type Plan, stepsOf } from '../../../core/plan.ts';
 import type { Rewind } from '../../../core/recorded-run.ts';
+import { literalText } from '../../../core/template.ts';
 
 /** `--from` cannot be applied to this run. */
 export class InvalidStart extends Failure {
@@ -15,7 +16,7 @@ export class InvalidStart extends Failure {
 export function namedSteps({ plays }: Plan): readonly Pick<Where, 'task' | 'name'>[] {
   return plays.flatMap(({ id, name, tasks, handlers }) => [
     { task: id, name },
-    ...stepsOf([...tasks, ...handlers]).map(step => ({ task: step.id, name: literalName(step) })),
+    ...stepsOf([...tasks, ...handlers]).map(step => ({ task: step.id, name: literalText(step.name) ?? '' })),
   ]);
 }
 
@@ -36,5 +37,3 @@ export function findStep(wanted: string, plan: Plan, started: readonly Where[]):
     );
   return { from, name: found[0]?.name || started.find(({ task }) => task === from)?.name || `the step ${from}` };
 }
-
-const literalName = ({ name }: Step): string => (name?.literal ? String(name.render({ get: () => undefined })) : '');

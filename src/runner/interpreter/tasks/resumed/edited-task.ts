@@ -6,6 +6,7 @@ import { Failure } from '../../../../core/failure.ts';
 import { unlessFailure } from '../../../../core/limits/or-nothing.ts';
 import type { Task } from '../../../../core/plan.ts';
 import type { HasDigest, RecordedResult } from '../../../../core/recorded-run.ts';
+import { sourceText } from '../../../../core/source.ts';
 import type { Machine, Template } from '../../../../core/template.ts';
 import type { Unknown } from '../../../../core/value.ts';
 import { isDigestOf, plainDigest, saltedDigest } from '../../../journal/salted-digest.ts';
@@ -65,7 +66,7 @@ const hasEffect = ({ module }: Task): boolean =>
 const keywordsOf = ({ login = {}, changedWhen = [], checkMode }: Task): readonly Template[] =>
   [login.user, login.become, login.becomeUser, checkMode, ...changedWhen].filter(keyword => keyword !== undefined);
 
-const textOf = ({ span: { source, start, end } }: Template): string => source.text.slice(start, end);
+const textOf = ({ span }: Template): string => sourceText(span);
 
 /** Computes a task's parameters without running it. Returns undefined if they are unknown. */
 function presentParameters(execution: Execution, fix = withFixedChance): KnownParameters | undefined {

@@ -1,6 +1,7 @@
 // Finds the completed tasks on whose results a failed task rests, and which of them a resume can simply read again.
 
 import type { Where } from '../../../../core/event.ts';
+import { sourceText } from '../../../../core/source.ts';
 import type { Template } from '../../../../core/template.ts';
 import type { Pass } from '../../../interpreter/state/pass.ts';
 import { isDerived, type ReachedTask } from '../../../interpreter/state/result-flow.ts';
@@ -72,8 +73,6 @@ function sourcesOfChanges(
 /** True for a `set_fact` that only computes. One with a lookup reads something itself. */
 function isMereFact({ task, names }: ReachedTask): boolean {
   if (!isDerived(task)) return false;
-  const texts = [...names.dependenciesOf([task.args]).definitions].map(({ span }) =>
-    span.source.text.slice(span.start, span.end),
-  );
+  const texts = [...names.dependenciesOf([task.args]).definitions].map(({ span }) => sourceText(span));
   return !texts.some(text => /\b(?:lookup|query|q|now)\(/.test(text));
 }
