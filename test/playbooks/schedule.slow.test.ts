@@ -5,7 +5,7 @@ import { takeAway } from '../../src/memory-cluster/events.ts';
 import type { AtMoment } from '../../src/memory-cluster/process.ts';
 import type { Prompts } from '../../src/runner/run-deps.ts';
 import { addVoter, removeNode, saveSnapshot } from '../support/changes-by-hand.ts';
-import { runOn } from '../support/memory-cluster/runs.ts';
+import { runOn, stageOn } from '../support/memory-cluster/runs.ts';
 import { SCHEDULED_NODES, takeScheduledSnapshot } from '../support/memory-cluster/schedule.ts';
 import { statusOn } from '../support/memory-cluster/status.ts';
 
@@ -66,6 +66,26 @@ test('a member that is down does not keep the hosts from getting a new schedule'
   expect((await runOn(cluster, 'schedule-snapshots', { keep: 9 })).error).toBeUndefined();
   expect(scheduleOn(cluster, 'node003').files.join()).toContain('/srv/etcd 9');
 });
+
+test.each(['bcm', 'systemd'] as const)(
+  'status asks for the renewal of a schedule of 0.14.0 under %s, and its command helps',
+  async platform => {
+    const cluster = await memoryCluster({ voters: 1, platform });
+    cluster.write();
+    await runOn(cluster, 'schedule-snapshots', platform === 'bcm' ? {} : { backup_dir: '/srv/etcd' });
+    const finding = async () => (await statusOn(cluster)).causes.find(({ kind }) => kind === 'schedule-outdated');
+    expect(await finding()).toBeUndefined();
+
+    const [host, unit] = platform === 'bcm' ? ['headnode', 'etcd-snapshot-kube-default'] : ['node001', UNIT];
+    const { disk } = cluster.machine(host);
+    const script = `/usr/local/sbin/${unit}`;
+    disk.writeText(script, disk.text(script).replace(/^# format: \d+$/m, '# format: 4'));
+    const { text, command } = (await finding()) ?? {};
+    expect(text).toMatch(/must be renewed.*rclone/);
+    expect((await stageOn(cluster).type(command)).exitCode).toBe(0);
+    expect(await finding()).toBeUndefined();
+  },
+);
 
 describe('on a head node', () => {
   async function singleMember(): Promise<MemoryCluster> {

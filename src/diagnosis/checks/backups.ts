@@ -170,11 +170,8 @@ export function scheduleFindings({ snapshotSchedule: schedule, nowMs, nodes }: C
 /** An old script is a danger whatever else is wrong with its schedule. */
 export function outdatedScript({ snapshotSchedule: schedule }: ClusterEvidence): readonly Finding[] {
   if (typeof schedule !== 'object' || !schedule.isOutdated) return [];
-  const dangers =
-    schedule.host === undefined
-      ? 'can fill the disk, or delete snapshots that are still needed'
-      : "can fill the disk that etcd needs; the oldest ones can also run another container's etcdctl as root";
-  const text = `the schedule's script is from an earlier release, and ${dangers}`;
+  const text =
+    "the schedule of snapshots is from an earlier release, and must be renewed: it may fill a member's disk, or keep the keys of other remotes of rclone on its hosts";
   return [{ kind: 'schedule-outdated', text, command: scheduleAgain(schedule) }];
 }
 

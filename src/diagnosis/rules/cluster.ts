@@ -335,7 +335,10 @@ const SETTINGS: readonly ClusterRule[] = [
 const UPKEEP: readonly ClusterRule[] = [
   {
     id: 'backups/script',
-    finds: { 'schedule-outdated': "The schedule's script is that of an earlier release." },
+    finds: {
+      'schedule-outdated':
+        "The schedule's script is that of an earlier release. The oldest ones can also delete snapshots that are still needed, or run another container's etcdctl as root.",
+    },
     needs: ['snapshotSchedule'],
     explains: { kinds: ['backup-missing'], anywhere: true },
     find: backups.outdatedScript,

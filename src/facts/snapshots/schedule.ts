@@ -48,7 +48,7 @@ export interface SnapshotSchedule {
 export type ScheduleFound = SnapshotSchedule | 'lost' | undefined;
 
 /** The format that playbooks/files/etcd-snapshot names in its header. The first releases named none. */
-const SCRIPT_FORMAT = 4;
+const SCRIPT_FORMAT = 5;
 
 const HOUR_MS = 3_600_000;
 
