@@ -4,6 +4,7 @@ import { Failure } from '../../core/failure.ts';
 import type { MembershipRisk } from '../../core/guard.ts';
 import { type Host, INPUT_FILE, type Out, type Probe } from '../../core/host.ts';
 import { orNothing } from '../../core/limits/or-nothing.ts';
+import { onNode } from '../../core/manual-steps.ts';
 import { converge } from '../../core/module.ts';
 import { Type } from '../../core/schema.ts';
 import { accessOf } from '../../etcd/client/access.ts';
@@ -210,8 +211,8 @@ async function undoJoin(host: Host, join: Join, { secrets, peerUrl, stderr }: Fa
     return failure({
       choices: [
         {
-          purpose: 'If its API server works, complete the join there',
-          command: 'kubeadm join phase control-plane-join mark-control-plane',
+          purpose: 'If its API server works, complete the join',
+          command: onNode(host, 'kubeadm join phase control-plane-join mark-control-plane'),
         },
         seeStatus('To check etcd'),
       ],

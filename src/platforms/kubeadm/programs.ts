@@ -1,7 +1,9 @@
 // kubeadm installs neither etcd nor etcdctl on a node, so quorate uses the programs in the member's container image. If
 // one cannot be had from there, it uses the one on the node's PATH. It installs nothing.
+import { offer } from '../../core/commands/choice.ts';
 import { Failure } from '../../core/failure.ts';
 import type { MemberPlatform, Probe } from '../../core/host.ts';
+import { onNode } from '../../core/manual-steps.ts';
 import { type Store, storeIn } from '../../core/survey/cluster-cache.ts';
 import { endsWithProcess } from '../../etcd/client/host-access.ts';
 import { readCommand } from '../../host/read-command.ts';
@@ -34,7 +36,7 @@ export async function findEtcd(host: Probe): Promise<string | undefined> {
   if (path !== undefined || (!pod && !running)) return path;
   throw new Failure('task-failed', `etcd of the image ${pod?.image ?? ''} cannot be found on ${host.name}`, {
     note: 'with another runtime than containerd, start the member first',
-    choices: [{ purpose: 'Check that containerd runs there and has that image', command: 'ctr -n k8s.io images ls' }],
+    choices: [offer('Check that containerd runs and has that image', onNode(host, 'ctr -n k8s.io images ls'))],
   });
 }
 

@@ -156,3 +156,10 @@ test("kubespray's etcd_member_name does not rename the Node, and the plan says s
   expect(inputs.map(input => parse(input).nodeRegistration)).toEqual([undefined, undefined]);
   expect(warningsOf(run).join()).toContain('not the etcd_member_name etcd4');
 });
+
+test('the reset of a node that belongs to another cluster is offered for that node, not for this machine', async () => {
+  const cluster = await controlPlane(3);
+  cluster.machine('node004').disk.writeText('/etc/kubernetes/kubelet.conf', 'of another cluster');
+  const { error } = await migrate(cluster);
+  expect(error?.advice?.choices.map(({ command }) => command)).toEqual(['ssh node004 kubeadm reset']);
+});

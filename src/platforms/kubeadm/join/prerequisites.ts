@@ -2,9 +2,10 @@
 
 import { posix } from 'node:path';
 import { parseDocument } from 'yaml';
-import type { Choice } from '../../../core/commands/choice.ts';
+import { type Choice, offer } from '../../../core/commands/choice.ts';
 import { Failure } from '../../../core/failure.ts';
 import type { Probe } from '../../../core/host.ts';
+import { onNode } from '../../../core/manual-steps.ts';
 import { otherHost } from '../../../etcd/client/client.ts';
 import { compareVersions } from '../../../etcd/model/version.ts';
 import { portTest } from '../../../host/port-test.ts';
@@ -80,7 +81,7 @@ export async function checkNodeIsEmpty(probe: Probe, { dataDir }: Pick<Join, 'da
     throw refusal(
       `${name} already belongs to a cluster of Kubernetes: it has ${manifest?.path ?? KUBELET_CONF}`,
       'quorate never resets such a node',
-      { purpose: 'If it is free, drain it, delete its Node object, and run there', command: 'kubeadm reset' },
+      offer('If it is free, drain it, delete its Node object, and then reset it', onNode(probe, 'kubeadm reset')),
     );
   const { stdout } = await probe.read(readCommand(['ls', '-A', '--', dataDir]));
   if (stdout.trim() !== '')
