@@ -267,6 +267,6 @@ export function lastLine(text: string): string {
 export function howToFindEtcdctl(host: string): Advice {
   return {
     note: 'name an environment module of etcd, or give endpoints, cacert, cert and key',
-    choices: [{ purpose: 'To list the modules', command: `ssh ${host} bash -lc 'module avail etcd'` }],
+    choices: [{ purpose: 'To list the modules', command: `ssh ${host} "bash -lc 'module avail etcd'"` }],
   };
 }

@@ -512,7 +512,11 @@ export const cases: readonly ModuleCase[] = [
       },
     },
     expect: {
-      failure: { code: 'task-failed', message: /etcd\/nonesuch cannot be used: ERROR: Unable/, hint: /module avail/ },
+      failure: {
+        code: 'task-failed',
+        message: /etcd\/nonesuch cannot be used: ERROR: Unable/,
+        hint: /ssh \S+ "bash -lc 'module avail etcd'"/,
+      },
     },
   },
   {
