@@ -1,32 +1,41 @@
 // The flags of etcd that a user may change on a running cluster, and how they are written.
+import type { Advice } from '../../core/commands/advice.ts';
+import { offer } from '../../core/commands/choice.ts';
 import { parseOptions } from './settings.ts';
 
 /** Maps flag names, without their leading dashes, to values. A null value removes the flag. */
 export type Options = Readonly<Record<string, string | number | boolean | null>>;
 
-const FIXED: readonly { readonly names: RegExp; readonly reason: string; readonly instead: string }[] = [
+const FIXED: readonly { readonly names: RegExp; readonly reason: string; readonly instead: Advice }[] = [
   {
     names: /^(name|data-dir|wal-dir)$/,
     reason: 'identifies a member or the location of its data',
-    instead: 'replace the member with one that has the new value: quorate doc migrate-member',
+    instead: { choices: [offer('To replace the member by one with the new value, see', 'quorate doc migrate-member')] },
   },
   {
     names: /^(initial-cluster.*|discovery.*|force-new-cluster|proxy.*)$/,
     reason: 'decides which cluster a member belongs to',
-    instead: 'to change the members: quorate doc add-member',
+    instead: { choices: [offer('To change the members, see', 'quorate doc add-member')] },
   },
   {
     names: /^(initial-advertise-peer|advertise-client|listen-peer|listen-client)-urls$/,
     reason: 'holds the address of one member',
-    instead: 'change it on each host separately; for a peer URL, see: quorate doc update-peer-url',
+    instead: {
+      choices: [offer('Change it on each host separately. For a peer URL, see', 'quorate doc update-peer-url')],
+    },
   },
   {
     names: /^(peer-)?((client-)?(cert|key)-file|trusted-ca-file|auto-tls)$/,
     reason: 'decides how the members recognize each other',
-    instead: 'for new certificates, see: quorate doc renew-certificate, or quorate doc rotate-authority',
+    instead: {
+      choices: [
+        offer('For new certificates, see', 'quorate doc renew-certificate'),
+        offer('For a new authority, see', 'quorate doc rotate-authority'),
+      ],
+    },
   },
-  { names: /^config-file$/, reason: 'replaces all other settings', instead: 'set individual flags instead' },
-  { names: /^(version|help)$/, reason: 'is not a setting', instead: 'leave it out' },
+  { names: /^config-file$/, reason: 'replaces all other settings', instead: { note: 'set individual flags instead' } },
+  { names: /^(version|help)$/, reason: 'is not a setting', instead: { note: 'leave it out' } },
 ];
 
 /** Explains why a flag cannot be changed for a whole cluster; undefined if it can. */

@@ -1,6 +1,7 @@
-import { seeStatus } from '../../core/commands/choice.ts';
+import { offer, seeStatus } from '../../core/commands/choice.ts';
 import { Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
+import { onNode } from '../../core/manual-steps.ts';
 import { observe } from '../../core/module.ts';
 import { closedObject, type Static, Type } from '../../core/schema.ts';
 import { readSettings } from '../../etcd/client/read-settings.ts';
@@ -118,9 +119,11 @@ function refuseHarmful(probe: Probe, { values }: EtcdSettings, { options, db_siz
   for (const name of Object.keys(options)) {
     const fixed = whyFixed(name);
     if (fixed)
-      throw new Failure('invalid-value', `--${name} cannot be set for a whole cluster, because it ${fixed.reason}`, {
-        note: fixed.instead,
-      });
+      throw new Failure(
+        'invalid-value',
+        `--${name} cannot be set for a whole cluster, because it ${fixed.reason}`,
+        fixed.instead,
+      );
     if (file !== undefined && hasOtherNameInFile(name))
       throw new Failure('invalid-value', `--${name} has another name, or none, in ${file} on ${probe.name}`, {
         choices: [{ purpose: 'Edit that file on each member, then', command: { playbook: 'rolling-restart' } }],
@@ -145,7 +148,8 @@ function refuseShadowing(probe: Probe, { values, flags }: EtcdSettings, options:
     if (value === null || setting?.form !== 'variable') continue;
     const variable = `${variableOf(name)} in ${setting.file ?? 'its unit'}`;
     throw new Failure('invalid-value', `etcd on ${probe.name} would not start with both --${name} and ${variable}`, {
-      note: 'remove that variable on each member that has it, run `systemctl daemon-reload` there, and run the playbook again',
+      note: 'remove that variable on each member that has it, and run the playbook again',
+      choices: [offer('If it was in a unit, first reload that on each', onNode(probe, 'systemctl daemon-reload'))],
     });
   }
 }

@@ -78,6 +78,11 @@ test.each([
   expect(run.events.filter(({ type }) => type === 'changing')).toEqual([]);
 });
 
+test('set-options offers the manual of the playbook that can change a fixed option', async () => {
+  const { error } = await runOn(await three(), 'set-options', { options: { 'data-dir': '/srv/etcd' } });
+  expect(error?.advice?.choices.map(({ command }) => command)).toEqual(['quorate doc migrate-member']);
+});
+
 test('etcd_unit checks options too', async () => {
   const cluster = await three({ platform: 'systemd' });
   const before = cluster.machine('node001').disk.text('/etc/etcd.env');
