@@ -17,6 +17,7 @@ export const readSchedule: Program = ([name], { cluster, machine }) => {
     showUnit(machine, `${unit}.service`, 'Result'),
     `directory=${directory}`,
     `keep=${keep}`,
+    `scriptFormat=${/^# format: (.*)/m.exec(disk.text(`/usr/local/sbin/${unit}`) ?? '')?.[1] ?? ''}`,
     `last=${taken.at(-1) ?? ''}`,
     ...(given.length > 0
       ? [`addresses=${[...listedIn(disk.text(`${directory}/etcd-${name}.nodes`)), ...given].join(' ')}`]
