@@ -152,6 +152,26 @@ describe('plays', () => {
   tasks: [{ run: e, tags: last }]
 `;
 
+  test('report an `order` that cannot be evaluated once', async () => {
+    const readFile = filesOf({
+      'a.yml': '- { hosts: etcd, vars: { a: [] }, order: "{{ a | first }}", tasks: [{ run: a }] }',
+    });
+    const { value } = await analyzePlaybook('a.yml', { readFile, modules, validators });
+    if (!value) throw new Error('no playbook');
+    expect(resolve(value, none).diagnostics.map(({ message }) => message)).toEqual([
+      '`first` of a list that is empty is undefined',
+    ]);
+  });
+
+  test.each([
+    ['int', 'write `integer`'],
+    ['constructor', undefined],
+  ])('refuse an input of type %s, with the hint %s', async (type, hint) => {
+    const readFile = filesOf({ 'a.yml': `- { hosts: etcd, params: { a: { type: ${type} } }, tasks: [{ run: a }] }` });
+    const { diagnostics } = await analyzePlaybook('a.yml', { readFile, modules, validators });
+    expect(diagnostics.map(found => [found.code, found.hint])).toEqual([['invalid-value', hint]]);
+  });
+
   test('run pre_tasks, tasks and post_tasks in order, with handlers flushed in between', async () => {
     const { plays } = await planOf({ 'a.yml': sections });
     expect(plays.map(play => idsOf(play.tasks).join(' '))).toEqual(['p0.b0 p0.f0 p0.t0 p0.f1 p0.a0', 'p1.t0']);

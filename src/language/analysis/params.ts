@@ -133,7 +133,7 @@ function readSchema(analysis: Analysis, map: MapNode, what: string, apart: reado
     } else if (explosive) {
       analysis.error('invalid-value', value.span, explosive.message, { hint: explosive.hint });
     } else if (key === 'type' && !paramTypes.some(t => t === json)) {
-      const hint = didYouMean(String(json), paramTypes) ?? likelyTypes[String(json)];
+      const hint = didYouMean(String(json), paramTypes) ?? likelyTypes.get(String(json));
       analysis.error('invalid-value', value.span, `an input's type must be one of ${paramTypes.join(', ')}`, { hint });
     } else schema[key] = json;
   }
@@ -146,18 +146,20 @@ function readSchema(analysis: Analysis, map: MapNode, what: string, apart: reado
   return ofNodes ? { ...schema, ...ofNodes } : schema;
 }
 
-const likelyTypes: Readonly<Record<string, string>> = {
-  str: 'write `string`',
-  text: 'write `string`',
-  int: 'write `integer`',
-  float: 'write `number`',
-  bool: 'write `boolean`',
-  list: 'write `array`',
-  dict: 'write `object`',
-  map: 'write `object`',
-  host: 'write `node`',
-  hosts: 'write `nodes`',
-};
+const likelyTypes: ReadonlyMap<string, string> = new Map(
+  Object.entries({
+    str: 'write `string`',
+    text: 'write `string`',
+    int: 'write `integer`',
+    float: 'write `number`',
+    bool: 'write `boolean`',
+    list: 'write `array`',
+    dict: 'write `object`',
+    map: 'write `object`',
+    host: 'write `node`',
+    hosts: 'write `nodes`',
+  }),
+);
 
 function isPattern(text: string): boolean {
   return orUndefined(() => new RegExp(text, 'u')) !== undefined;

@@ -197,7 +197,8 @@ function resolvePlay(play: CheckedPlay, options: ResolveOptions, diagnostics: Di
   const selected = selectHosts(patterns, inventory);
   const problems = noHosts(selected, inventory, '`hosts`', isStrict(play)).map(d => ({ ...d, span: play.hosts.span }));
   diagnostics.push(...problems);
-  const order = hostOrders.find(one => one === render(play.order));
+  const asked = render(play.order);
+  const order = hostOrders.find(one => one === asked);
   const allowed = new Set(limit.length > 0 ? selectHosts(limit, inventory).hosts : selected.hosts);
   const unordered = selected.hosts.filter(host => allowed.has(host));
   const hosts = inOrder(unordered, order, options.members);
