@@ -60,7 +60,7 @@ export function diagnose(situation: Situation, site: SiteInputs, nowMs: number):
   const checks = outcomes.map(({ name, gaps = [], proof }): CheckResult => {
     const failure = matches.find(({ rule }) => checkOf(rule) === name);
     if (failure) return { name, outcome: 'failed', text: failure.finding.text };
-    const needed = RULES.filter(rule => checkOf(rule) === name).flatMap(({ needs }) => needs);
+    const needed = RULES.filter(rule => checkOf(rule) === name).flatMap(({ needs = [] }) => needs);
     const missing = [scriptGaps(name, evidence), gaps, describeUnread(needed, evidence) ?? []].flat();
     return missing.length > 0
       ? { name, outcome: 'incomplete', text: missing.join('; ') }

@@ -37,7 +37,7 @@ export function applyRules(
 
 function findingsOf(rule: Rule, members: readonly PlacedMember[], evidence: ClusterEvidence): readonly Finding[] {
   const lacksFact = (holder: Pick<NodeState, 'unread'> | ClusterEvidence | undefined): boolean =>
-    holder?.unread?.some(fact => rule.needs.includes(fact)) === true;
+    holder?.unread?.some(fact => rule.needs?.includes(fact)) === true;
   if (lacksFact(evidence)) return [];
   if ('find' in rule) return rule.applies?.(evidence) === false ? [] : listOf(rule.find(evidence));
   return members.flatMap(member => {

@@ -64,7 +64,6 @@ export const OVERRIDING_RULES: readonly ClusterRule[] = [
       'history-unsaved':
         'Under BCM, a node that has lost its role is back with data that no quorum has removed, and that no run has saved.',
     },
-    needs: [],
     find: unsavedOldData,
   },
   {
@@ -85,7 +84,6 @@ export const OVERRIDING_RULES: readonly ClusterRule[] = [
       'empty-members-run':
         "The cluster has started empty, and older data lie on a node without a member, one folder too deep in a member's data directory, or in a copy from section 7.1 of the vendor's article.",
     },
-    needs: [],
     explains: { allBut: ['run-active', 'platform-down'], anywhere: true },
     find: olderDataOutside,
   },
@@ -109,7 +107,6 @@ export const OVERRIDING_RULES: readonly ClusterRule[] = [
       'member-impersonated':
         "A copy of a member's data was started on another host, and has published that host's name and client URLs for the member.",
     },
-    needs: [],
     // The findings about the next start stay, because the remedy is a restart.
     explains: {
       rules: ['member/silent', 'links', 'clients'],
@@ -230,7 +227,6 @@ const STATE: readonly ClusterRule[] = [
   {
     id: 'alarms/v2-store',
     finds: { 'v2-store-large': 'The keys of the v2 API take more than 100 MB.' },
-    needs: [],
     applies: withQuorum,
     find: largeV2Store,
   },
@@ -281,7 +277,6 @@ const SETTINGS: readonly ClusterRule[] = [
   {
     id: 'settings/names',
     finds: { 'name-shared': 'Two members have the same name, or will after their next start.' },
-    needs: [],
     find: compare.sharedNames,
   },
   {
@@ -357,7 +352,6 @@ const UPKEEP: readonly ClusterRule[] = [
   {
     id: 'runs/own-disk',
     finds: { 'own-disk-full': 'The state directory, `/var`, `/run` or the shared storage is full on this machine.' },
-    needs: [],
     find: backups.ownDiskFull,
   },
   {
@@ -366,7 +360,6 @@ const UPKEEP: readonly ClusterRule[] = [
       'storage-hangs':
         "The storage of the snapshots or of the state directory does not answer, on this machine or on a voter's host.",
     },
-    needs: [],
     find: backups.storageHangs,
   },
   {

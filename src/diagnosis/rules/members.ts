@@ -37,7 +37,6 @@ const WHEREABOUTS: readonly MemberRule[] = [
   {
     id: 'member/ended',
     finds: { 'etcd-starting': 'The process of etcd ended during the check.' },
-    needs: [],
     explains: ALL_OTHERS,
     findFor: ({ member, evidence }) => justEnded(member, evidence),
   },
@@ -69,7 +68,6 @@ const WHEREABOUTS: readonly MemberRule[] = [
   afterFirstStart({
     id: 'member/host-unknown',
     finds: { 'host-unknown': 'A voter does not answer, and no host that answers has its address.' },
-    needs: [],
     findFor: subject => (isDown(subject) && !subject.node ? hostUnknown(subject.member, subject.evidence) : undefined),
   }),
   {
@@ -95,7 +93,6 @@ const WHEREABOUTS: readonly MemberRule[] = [
   onHost({
     id: 'member/wrong-machine',
     finds: { 'wrong-machine': "The machine at a node's address has the host name and the peer URL of another node." },
-    needs: [],
     explains: ALL_OTHERS,
     applies: isDown,
     find: ({ node, evidence }) => wrongMachine(node, evidence),
@@ -107,7 +104,6 @@ const WHEREABOUTS: readonly MemberRule[] = [
       'etcd-crashes':
         'etcd does not run, on a platform on which quorate knows neither its unit nor its data directory.',
     },
-    needs: [],
     explains: ALL_OTHERS,
     applies: subject => isDown(subject) && !platformOf(subject.evidence.site.cluster).traits.starts_members,
     find: ({ member, node }) => (node.report.unit.hasProcess || !isStarted(member) ? undefined : notRunning(node)),
@@ -135,7 +131,6 @@ const HIDDEN_DATA: readonly MemberRule[] = [
       'unit-missing':
         "The member's data are there, but the unit or the manifest that starts etcd with them is missing.",
     },
-    needs: [],
     explains: { rules: ['member/stopped/masked'] },
     // BCM writes the unit when the node gets its role back.
     applies: ({ node }) => node.role !== null || isMemberMasked(node),
@@ -148,7 +143,6 @@ const HIDDEN_DATA: readonly MemberRule[] = [
       'not-mounted': "The file system with the member's data is not mounted, or another mount hides them.",
       'data-elsewhere': "The member's data are in another directory than the one with which etcd starts.",
     },
-    needs: [],
     find: ({ member, node, evidence }) =>
       hiddenData(member, node, evidence).filter(({ kind }) => kind !== 'unit-missing'),
   }),
@@ -166,21 +160,18 @@ const HOST_OBSTACLES: readonly MemberRule[] = [
   obstacle({
     id: 'node/loopback',
     finds: { 'loopback-down': 'The loopback interface of the host is down.' },
-    needs: [],
     explains: { rules: ['latency/measurements'] },
     find: ({ node }) => obstacles.loopbackDown(node),
   }),
   obstacle({
     id: 'node/storage',
     finds: { 'storage-fault': 'The data directory is read-only, or etcd has logged an error of its disk.' },
-    needs: [],
     explains: { rules: ['node/disk'] },
     find: ({ node }) => obstacles.storageFault(node),
   }),
   obstacle({
     id: 'node/disk',
     finds: { 'disk-full': 'The file system of the data or of the log has less than 64 MiB free, or no inodes.' },
-    needs: [],
     find: ({ node }) => (obstacles.isFull(node.report.disk) ? obstacles.diskFull(node, node.report.disk) : undefined),
   }),
 ];
@@ -189,7 +180,6 @@ const SET_UP_OBSTACLES: readonly MemberRule[] = [
   obstacle({
     id: 'node/forced',
     finds: { 'new-cluster-forced': 'The settings for the next start have `--force-new-cluster`.' },
-    needs: [],
     find: ({ node, evidence }) => obstacles.forcedCluster(node, evidence),
   }),
   obstacle({
@@ -308,7 +298,6 @@ const SILENT: readonly MemberRule[] = [
   silent({
     id: 'member/silent/proxy',
     finds: { 'clients-blocked': "Another program has the port of the member's client URL, and does not pass gRPC on." },
-    needs: [],
     find: ({ member, node }) => proxyInFront(member, node),
   }),
   silent({
@@ -332,13 +321,11 @@ const SILENT: readonly MemberRule[] = [
   silent({
     id: 'member/silent/script',
     finds: { 'etcd-stalled': 'The unit runs a script that has not started etcd after five seconds.' },
-    needs: [],
     find: ({ node, evidence }) => running.stuckInScript(node, evidence),
   }),
   silent({
     id: 'member/silent/peer-url',
     finds: { 'peer-url-wrong': 'A member does not answer, and none of its registered peer URLs leads to it.' },
-    needs: [],
     find: ({ member, node }) => wrongPeerUrl(member, node),
   }),
   silent({
@@ -359,14 +346,12 @@ const SILENT: readonly MemberRule[] = [
     finds: {
       'etcd-starting': 'etcd was started less than five minutes ago, and has not yet reported that it is ready.',
     },
-    needs: [],
     applies: ({ node, evidence }) => running.isComingUp(node) && !running.awaitsQuorum(node, evidence),
     find: ({ node }) => running.stillStarting(node),
   }),
   silent({
     id: 'member/silent/unexplained/busy-leader',
     finds: { 'etcd-stalled': 'The leader serves its peers, but does not answer its own clients in time.' },
-    needs: [],
     applies: ({ member, evidence }) => member.id === silentLeader(evidence)?.id,
     find: ({ member, evidence }) => running.busyLeader(member, evidence),
   }),
@@ -398,7 +383,6 @@ const LOSS = onHost({
 const UNREAD: MemberRule = {
   id: 'member/unread',
   finds: { 'node-slow': 'A voter does not answer, and the facts that could tell why were not read.' },
-  needs: [],
   findFor: subject => (isDown(subject) && subject.node ? partlyExamined(subject.node) : undefined),
 };
 

@@ -22,7 +22,8 @@ interface Row {
   readonly check?: CheckName;
   /** The kinds of its findings, each with a sentence for the reference that says when it occurs. */
   readonly finds: Partial<Record<FindingKind, string>>;
-  readonly needs: readonly (ClusterFact | HostFact)[];
+  /** The facts without which the rule is skipped. Without any, it is always tried. */
+  readonly needs?: readonly (ClusterFact | HostFact)[];
   /** The findings that are dropped beside one of this rule. */
   readonly explains?: Consequences;
   /** The rules whose findings keep their step in the plan beside one of this rule, but are not listed as causes. */

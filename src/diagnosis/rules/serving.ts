@@ -18,7 +18,6 @@ export const SERVING_RULES: readonly Rule[] = [
   serving({
     id: 'serving/peer-url',
     finds: { 'peer-url-wrong': 'A member serves, but none of its registered peer URLs leads to it.' },
-    needs: [],
     explains,
     find: ({ member, node }) => wrongPeerUrl(member, node),
   }),
@@ -80,7 +79,6 @@ export const SERVING_RULES: readonly Rule[] = [
       'not-enabled': 'A member would not start after a reboot.',
       'data-not-durable': 'A member would lose data in a reboot or a power failure.',
     },
-    needs: [],
     find: ({ node, evidence }) => bootFindings(node, evidence),
   }),
   {
@@ -108,7 +106,6 @@ export const SERVING_RULES: readonly Rule[] = [
       'not-examined':
         'A member serves, but its host is unknown, refuses the login, or has not delivered all its facts in time.',
     },
-    needs: [],
     find: servingUnexamined,
   },
 ];

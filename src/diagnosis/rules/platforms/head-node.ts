@@ -30,7 +30,6 @@ export const DAEMON_DOWN: ClusterRule = {
 export const CONTACT_LOST: ClusterRule = {
   id: 'runs/contact',
   finds: { 'contact-lost': 'BCM lists a node as DOWN that answers over ssh.' },
-  needs: [],
   find: ({ nodes }) =>
     nodes
       .filter(({ deviceStatus, report }) => deviceStatus === 'DOWN' && report)
@@ -117,7 +116,6 @@ export const COPY_NOT_PUT_BACK: ClusterRule = {
     'awaits-restore':
       "There is no quorum, and one of at most two members is empty, but has a copy from section 7.1 of the vendor's article.",
   },
-  needs: [],
   explains: { rules: ['member/joining', 'member/loss', 'member/stopped', ...LAST_RESORTS] },
   applies: ({ cluster }) => !cluster.linearizable,
   find: evidence => (evidence.memberCopies ?? []).flatMap(copy => copyToPutBack(copy, evidence) ?? []),

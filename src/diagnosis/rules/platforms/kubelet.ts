@@ -19,7 +19,6 @@ export const POD_OBSTACLES: readonly MemberRule[] = [
   obstacle({
     id: 'node/runtime-disk',
     finds: { 'disk-full': "A file system of the kubelet, of containerd or of the pods' logs is full." },
-    needs: [],
     find({ node }) {
       const { fullDisks = [], disk } = node.report;
       return fullDisks.filter(({ mountPoint }) => mountPoint !== disk.mountPoint).map(other => diskFull(node, other));
@@ -28,7 +27,6 @@ export const POD_OBSTACLES: readonly MemberRule[] = [
   obstacle({
     id: 'node/options/manifest-copy',
     finds: { 'option-wrong': "A copy of etcd's manifest lies in the folder from which the kubelet runs every file." },
-    needs: [],
     find: ({ node }) =>
       (node.report.unit.copies ?? []).map(copy => controlPlane.manifestCopy('option-wrong', 'etcd', node, copy)),
   }),
@@ -65,7 +63,6 @@ export const POD_THREATS: readonly MemberRule[] = [
       'annotation-outdated':
         'The annotation from which kubeadm takes the client URL of a pod has a port on which etcd does not listen.',
     },
-    needs: [],
     find: outdatedAnnotation,
   }),
 ];

@@ -29,20 +29,17 @@ export const UNIT_OBSTACLES: readonly MemberRule[] = [
   obstacle({
     id: 'node/reload',
     finds: { 'reload-pending': 'The start of etcd fails, and systemd has not read the changed files of its unit.' },
-    needs: [],
     applies: ({ node: { report } }) => report.unit.needsReload === true && !report.unit.hasProcess,
     find: ({ node }) => (node.report.unit.state === 'inactive' ? undefined : pendingReload(node)),
   }),
   obstacle({
     id: 'node/needed-unit',
     finds: { 'need-failed': 'A unit that etcd needs has failed, or does not run.' },
-    needs: [],
     find: ({ node }) => node.report.unit.failedNeeds.map(need => failedNeed(node, need)),
   }),
   obstacle({
     id: 'node/queued',
     finds: { 'need-failed': 'systemd has queued the start of etcd behind units that are still starting.' },
-    needs: [],
     find: ({ node }) => queuedStart(node),
   }),
   obstacle({
@@ -50,13 +47,11 @@ export const UNIT_OBSTACLES: readonly MemberRule[] = [
     finds: {
       'cannot-start': 'systemd has dropped the start of etcd at boot, to break a cycle in the order of its units.',
     },
-    needs: [],
     find: ({ node }) => orderingCycle(node),
   }),
   obstacle({
     id: 'node/conflict',
     finds: { 'cannot-start': 'A running unit conflicts with that of etcd.' },
-    needs: [],
     find: ({ node }) => (node.report.unit.rivals ?? []).map(rival => conflict(node, rival)),
   }),
 ];
@@ -64,7 +59,6 @@ export const UNIT_OBSTACLES: readonly MemberRule[] = [
 export const STOPPED_AND_MASKED = stopped({
   id: 'member/stopped/masked',
   finds: { 'unit-masked': 'etcd is stopped, and its unit is masked.' },
-  needs: [],
   explains: { rules: ['member/stopped/state'] },
   applies: ({ node }) => isMemberMasked(node),
   find: ({ node }) => ({
@@ -77,7 +71,6 @@ export const UNIT_THREATS: readonly MemberRule[] = [
   serving({
     id: 'serving/masked',
     finds: { 'unit-masked': 'etcd serves, but its unit is masked.' },
-    needs: [],
     explains: { rules: ['serving/unsteady'] },
     applies: ({ node }) => node.report.unit.masked,
     find: ({ node }) => ({
@@ -96,7 +89,6 @@ export const UNIT_THREATS: readonly MemberRule[] = [
     finds: {
       'etcd-unsteady': 'etcd serves, but the `ExecStartPost` of its unit has run for 15 seconds, and may time out.',
     },
-    needs: [],
     find: ({ node, evidence }) => unfinishedStart(node, evidence),
   }),
   serving({
