@@ -42,6 +42,9 @@ type ValueOf<Option extends RunOption> = Option extends { choices: readonly (inf
   ? Choice
   : ValueTypes[Option['type']];
 
+/** An option that holds for the whole run: a resume uses it again, and suggested commands repeat it. */
+const forWholeRun = { recorded: true, suggested: 'long' } as const;
+
 /** The options that choose the tasks and hosts of a playbook, for `run` and `plan`. */
 export const playbookOptions = {
   inventory: {
@@ -64,170 +67,146 @@ export const playbookOptions = {
     flags: '-l, --limit <pattern>',
     help: 'run only on hosts that match the pattern; @FILE reads patterns from a file',
     type: 'text',
-    recorded: true,
-    suggested: 'long',
+    ...forWholeRun,
   },
   modules: {
     flags: '--modules <folder>',
     help: 'load custom modules from this folder too (default: modules/ next to the playbook)',
     type: 'texts',
-    recorded: true,
-    suggested: 'long',
+    ...forWholeRun,
   },
   tags: {
     flags: '-t, --tags <names>',
     help: 'run only tasks with these tags',
     type: 'names',
-    recorded: true,
-    suggested: 'long',
+    ...forWholeRun,
   },
   skipTags: {
     flags: '--skip-tags <names>',
     help: 'skip tasks with these tags',
     type: 'names',
-    recorded: true,
-    suggested: 'long',
+    ...forWholeRun,
   },
   startAtTask: {
     flags: '--start-at-task <name>',
     help: 'skip everything before the first task with this name',
     type: 'text',
-    recorded: true,
-    suggested: 'long',
+    ...forWholeRun,
   },
   vaultPasswordFile: {
     flags: '--vault-pass-file, --vault-password-file <file>',
     help: 'read the password of Ansible Vault from this file, or from its output if it is executable',
     type: 'texts',
-    recorded: true,
-    suggested: 'long',
+    ...forWholeRun,
   },
   vaultId: {
     flags: '--vault-id <id>',
     help: 'the same, with a label: prod@FILE, or prod@prompt to be asked',
     type: 'texts',
-    recorded: true,
-    suggested: 'long',
+    ...forWholeRun,
   },
   askVaultPass: {
     flags: '-J, --ask-vault-pass',
     help: 'ask for the password of Ansible Vault',
     type: 'flag',
-    recorded: true,
-    suggested: 'long',
+    ...forWholeRun,
   },
   allow: {
     flags: '--allow <risks>',
     help: 'permit a change that a guard refuses for these risks; the refusal names them',
     type: 'names',
-    recorded: true,
-    suggested: 'long',
+    ...forWholeRun,
   },
   forks: {
     flags: '-f, --forks <n>',
     help: 'maximum number of hosts to work on in parallel (default: 50; with --via: all)',
     type: 'count',
-    recorded: true,
-    suggested: 'long',
+    ...forWholeRun,
   },
   user: {
     flags: '-u, --user <name>',
     help: 'log in as this user, unless the inventory or the playbook names one',
     type: 'text',
-    recorded: true,
-    suggested: 'long',
+    ...forWholeRun,
   },
   privateKey: {
     flags: '--key-file, --private-key <file>',
     help: 'log in with this key',
     type: 'text',
-    recorded: true,
-    suggested: 'long',
+    ...forWholeRun,
   },
   connection: {
     flags: '-c, --connection <kind>',
     help: 'reach hosts by ssh or as local, unless the inventory or the playbook says how',
     type: 'text',
-    recorded: true,
-    suggested: 'long',
+    ...forWholeRun,
   },
   timeout: {
     flags: '-T, --timeout <seconds>',
     help: 'how long ssh waits for a connection (default: 10)',
     type: 'count',
-    recorded: true,
-    suggested: 'long',
+    ...forWholeRun,
   },
   sshCommonArgs: {
     flags: '--ssh-common-args <options>',
     help: 'give ssh these options',
     type: 'text',
-    recorded: true,
-    suggested: 'long',
+    ...forWholeRun,
   },
   sshExtraArgs: {
     flags: '--ssh-extra-args <options>',
     help: 'give ssh these options too',
     type: 'text',
-    recorded: true,
-    suggested: 'long',
+    ...forWholeRun,
   },
   become: {
     flags: '-b, --become',
     help: 'run tasks through sudo, unless the playbook says otherwise',
     type: 'flag',
-    recorded: true,
-    suggested: 'long',
+    ...forWholeRun,
   },
   becomeUser: {
     flags: '--become-user <name>',
     help: 'the user that sudo becomes (default: root)',
     type: 'text',
-    recorded: true,
-    suggested: 'long',
+    ...forWholeRun,
   },
   askBecomePass: {
     flags: '-K, --ask-become-pass',
     help: 'ask for the password of sudo',
     type: 'flag',
-    recorded: true,
-    suggested: 'long',
+    ...forWholeRun,
   },
   becomePasswordFile: {
     flags: '--become-pass-file, --become-password-file <file>',
     help: 'read the password of sudo from this file, or from its output if it is executable',
     type: 'text',
-    recorded: true,
-    suggested: 'long',
+    ...forWholeRun,
   },
   modulePath: {
     flags: '-M, --module-path <folder>',
     help: 'look for modules of Ansible in this folder too',
     type: 'texts',
-    recorded: true,
-    suggested: 'long',
+    ...forWholeRun,
   },
   forceHandlers: {
     flags: '--force-handlers',
     help: 'run notified handlers also on hosts that failed',
     type: 'flag',
-    recorded: true,
-    suggested: 'long',
+    ...forWholeRun,
   },
   thenRun: {
     flags: '--then-run <file>',
     help: 'run this playbook afterwards; the same as naming it after the first',
     type: 'texts',
-    recorded: true,
-    suggested: 'long',
+    ...forWholeRun,
   },
   via: {
     flags: '--via <carrier>',
     help: 'connect through the gateways of this program, for hundreds of hosts',
     type: 'text',
     choices: carriers,
-    recorded: true,
-    suggested: 'long',
+    ...forWholeRun,
   },
 } as const satisfies RunOptionTable;
 
@@ -295,8 +274,7 @@ export const runOptions = {
     flags: '--note <text>',
     help: 'record the reason for the run, such as a ticket number, in the journal and the report',
     type: 'text',
-    recorded: true,
-    suggested: 'long',
+    ...forWholeRun,
   },
   json: {
     flags: '--json',
@@ -310,6 +288,9 @@ export const runOptions = {
   listTags: { flags: '--list-tags', help: 'list the tags of each play and exit', ...insteadOfRun },
   syntaxCheck: { flags: '--syntax-check', help: 'check the playbook for errors and exit', ...insteadOfRun },
 } as const satisfies RunOptionTable;
+
+/** An option that answers the questions of only one resume. */
+const forOneResume = { recorded: false, suggested: 'never' } as const;
 
 /** All options of `resume`. It also uses the recorded options of the run. */
 export const resumeOptions = {
@@ -327,37 +308,31 @@ export const resumeOptions = {
     flags: '--accept-changes',
     help: 'use the playbook and the hosts as they are now, even if they changed since the run began',
     type: 'flag',
-    recorded: false,
-    // This option and the next four answer the questions of only one resume.
-    suggested: 'never',
+    ...forOneResume,
   },
   from: {
     flags: '--from <task>',
     help: 'run this task and everything after it again; `handlers` runs only the handlers that are still notified',
     type: 'text',
-    recorded: false,
-    suggested: 'never',
+    ...forOneResume,
   },
   onlyFailed: {
     flags: '--only-failed',
     help: 'with --from, go back only on the hosts that have failed, and only in the current item of a loop around the task',
     type: 'flag',
-    recorded: false,
-    suggested: 'never',
+    ...forOneResume,
   },
   assumeDone: {
     flags: '--assume-done <task>',
     help: 'treat this task as completed: a failed or interrupted one, one that may have been reversed, a reading that --from passes, or a hidden loop whose list has changed',
     type: 'texts',
-    recorded: false,
-    suggested: 'never',
+    ...forOneResume,
   },
   repeat: {
     flags: '--repeat <task>',
     help: 'run this task again: an interrupted one, one that may have been reversed, one that only reads or was skipped, or one whose hidden result is lost',
     type: 'texts',
-    recorded: false,
-    suggested: 'never',
+    ...forOneResume,
   },
   json: runOptions.json,
 } as const satisfies RunOptionTable;
