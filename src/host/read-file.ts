@@ -1,7 +1,7 @@
 import type { Probe } from '../core/host.ts';
 import { readCommand, SAME_FILE } from './read-command.ts';
 import { scriptOutput } from './script-output.ts';
-import { CHANGED_SINCE_START } from './scripts/changed-since-start.ts';
+import { CHANGED_SINCE_START } from './scripts/inspections.ts';
 
 export async function readText(probe: Pick<Probe, 'readFile'>, path: string): Promise<string | undefined> {
   const bytes = await probe.readFile(path);

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { execa } from 'execa';
 import { expect, test } from 'vitest';
 import { parseSchedule } from '../../src/facts/snapshots/schedule.ts';
-import { SNAPSHOT_SCHEDULE } from '../../src/host/scripts/snapshot-schedule.ts';
+import { SNAPSHOT_SCHEDULE } from '../../src/host/scripts/snapshots.ts';
 import { fixture, fixturePath } from './fixtures.ts';
 
 const TODAYS_SCRIPT = readFileSync('playbooks/files/etcd-snapshot', 'utf8');

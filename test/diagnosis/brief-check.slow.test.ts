@@ -2,7 +2,7 @@
 
 import { describe, expect, test } from 'vitest';
 import { memoryText, parseMemory } from '../../src/diagnosis/evidence/memory.ts';
-import { LIST_SURROUNDINGS } from '../../src/host/scripts/list-surroundings.ts';
+import { LIST_SURROUNDINGS } from '../../src/host/scripts/inspections.ts';
 import { READ_SETTINGS } from '../../src/host/scripts/read-settings.ts';
 import { memoryCluster } from '../../src/memory-cluster/cluster.ts';
 import { MANAGED, nodesUpTo } from '../../src/stage/stage.ts';

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import { expect, onTestFinished, test } from 'vitest';
 import { parseStartFacts } from '../../src/etcd/model/restart/facts.ts';
-import { INSPECT_START } from '../../src/host/scripts/inspect-start.ts';
+import { INSPECT_START } from '../../src/host/scripts/inspections.ts';
 
 test('the inspection finds open files that were deleted or moved, and files that are missing, empty or changed', async () => {
   const data = await mkdtemp(join(tmpdir(), 'quorate inspect-'));

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import { expect, onTestFinished, test } from 'vitest';
 import { parseSurroundings } from '../../src/facts/host/surroundings.ts';
-import { LIST_SURROUNDINGS } from '../../src/host/scripts/list-surroundings.ts';
+import { LIST_SURROUNDINGS } from '../../src/host/scripts/inspections.ts';
 
 const IPTABLES = `*filter
 :INPUT DROP [0:0]

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import { expect, onTestFinished, test } from 'vitest';
 import { parseHostClues } from '../../src/diagnosis/evidence/host-clues.ts';
-import { LOOK_CLOSER } from '../../src/host/scripts/look-closer.ts';
+import { LOOK_CLOSER } from '../../src/host/scripts/inspections.ts';
 
 test('the follow-up probe names the changed files that mention etcd, and quotes none of them', async () => {
   const folder = await mkdtemp(join(tmpdir(), 'quorate-closer-'));

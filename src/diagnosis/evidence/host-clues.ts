@@ -7,7 +7,7 @@ import { within } from '../../core/limits/within.ts';
 import { otherHost } from '../../etcd/client/client.ts';
 import { isFailure, type LogLine, parseLines, plainText } from '../../facts/host/log/lines.ts';
 import { readCommand } from '../../host/read-command.ts';
-import { LOOK_CLOSER } from '../../host/scripts/look-closer.ts';
+import { LOOK_CLOSER } from '../../host/scripts/inspections.ts';
 import { parseSections } from '../../host/sections.ts';
 import { isExamined } from '../checks/check.ts';
 import type { HostClues, NodeState, Situation } from '../situation.ts';

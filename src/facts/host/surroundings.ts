@@ -3,7 +3,7 @@
 import type { Probe } from '../../core/host.ts';
 import { orNothing } from '../../core/limits/or-nothing.ts';
 import { readCommand } from '../../host/read-command.ts';
-import { LIST_SURROUNDINGS } from '../../host/scripts/list-surroundings.ts';
+import { LIST_SURROUNDINGS } from '../../host/scripts/inspections.ts';
 import { parseSections } from '../../host/sections.ts';
 
 interface Kind {

@@ -7,7 +7,7 @@ import { nodeOf } from '../../etcd/client/find-member.ts';
 import { type ObservedMember, votersOf } from '../../etcd/model/cluster.ts';
 import { timeInName } from '../../etcd/model/copies/time.ts';
 import { readCommand } from '../../host/read-command.ts';
-import { SNAPSHOT_SCHEDULE } from '../../host/scripts/snapshot-schedule.ts';
+import { SNAPSHOT_SCHEDULE } from '../../host/scripts/snapshots.ts';
 import { hostsInUrls } from './choose.ts';
 
 /**

@@ -1,7 +1,6 @@
 // Scripts for the components of a control plane that kubeadm has built.
-import { loadScript } from './load.ts';
+import { loadScript, ON_EXIT } from './load.ts';
 import { namedScript } from './named-script.ts';
-import { ON_EXIT } from './on-exit.ts';
 import { OWN_PIDS } from './own-pids.ts';
 import { MANIFESTS } from './static-pod.ts';
 

@@ -1,8 +1,7 @@
 import { KUBELET_REFUSAL } from './kubelet-refusal.ts';
-import { loadScript, shellVariables } from './load.ts';
+import { AS_CRI, loadScript, shellVariables } from './load.ts';
 import { namedScript } from './named-script.ts';
 import { OWN_PIDS } from './own-pids.ts';
-import { AS_CRI } from './pod-log.ts';
 
 /**
  * Where the kubelet finds the manifest of the API server, and where quorate puts it while the API server must not run.

@@ -10,3 +10,9 @@ export const shellVariables = (constants: Readonly<Record<string, string>>): str
   Object.entries(constants)
     .map(([name, value]) => `${name}=${shellQuote(value)}\n`)
     .join('');
+
+/** Defines the shell function `on_exit`, with which a script removes its temporary files however it ends. */
+export const ON_EXIT = loadScript('on-exit');
+
+/** Defines the shell filter `as_cri`, through which every script reads the log of a pod. */
+export const AS_CRI = loadScript('pod-log');

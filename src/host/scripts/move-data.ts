@@ -1,8 +1,7 @@
 // The scripts that copy, move and save data. Each is described at the top of its file.
 import { SNAPSHOT_SUMS } from '../read-command.ts';
-import { loadScript } from './load.ts';
+import { loadScript, ON_EXIT } from './load.ts';
 import { namedScript } from './named-script.ts';
-import { ON_EXIT } from './on-exit.ts';
 import { STORAGE_CHECKS } from './snapshots.ts';
 
 const HELPERS = `${STORAGE_CHECKS}${ON_EXIT}sums() {\n${SNAPSHOT_SUMS}\n}\n`;

@@ -1,7 +1,6 @@
 // The scripts that place, open and read snapshots. Each is described at the top of its file.
-import { loadScript, shellVariables } from './load.ts';
+import { loadScript, ON_EXIT, shellVariables } from './load.ts';
 import { namedScript } from './named-script.ts';
-import { ON_EXIT } from './on-exit.ts';
 
 /** The storage that BCM's head nodes share with the nodes. It need not be in /etc/fstab. */
 export const SHARED_STORAGE = '/cm/shared';
@@ -15,6 +14,7 @@ export const MAKE_SCRATCH = namedScript('make-scratch', CHECK_ROOM + loadScript(
 export const UNPACK_SNAPSHOT = namedScript('unpack-snapshot', CHECK_ROOM + loadScript('unpack-snapshot'));
 
 export const LIST_COPIES = namedScript('list-copies', ON_EXIT + loadScript('list-copies'));
+export const SNAPSHOT_SCHEDULE = namedScript('snapshot-schedule');
 export const OPEN_COPY = namedScript('open-copy');
 export const TAKE_FROM_COPY = CHECK_ROOM + loadScript('take-from-copy');
 

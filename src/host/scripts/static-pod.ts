@@ -3,10 +3,9 @@
 import { examineScript } from './examine-node.ts';
 import { MANIFEST as API_SERVER, STOPPED_MANIFEST as STOPPED_API_SERVER } from './find-api-server.ts';
 import { KUBELET_REFUSAL } from './kubelet-refusal.ts';
-import { loadScript, shellVariables } from './load.ts';
+import { AS_CRI, loadScript, shellVariables } from './load.ts';
 import { namedScript } from './named-script.ts';
 import { OWN_PIDS, ownPid } from './own-pids.ts';
-import { AS_CRI } from './pod-log.ts';
 import { PROXY_COMMAND } from './read-settings.ts';
 
 export const MANIFESTS = '/etc/kubernetes/manifests';

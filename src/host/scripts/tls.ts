@@ -1,9 +1,9 @@
 // The scripts that issue certificates and examine TLS connections. Each is described at the top of its file.
-import { loadScript } from './load.ts';
+import { loadScript, ON_EXIT } from './load.ts';
 import { namedScript } from './named-script.ts';
-import { ON_EXIT } from './on-exit.ts';
 
 export const LIST_BACKUPS = namedScript('list-backups');
+export const LIST_CERTIFICATES = namedScript('list-certificates');
 export const LIST_CONNECTIONS = namedScript('list-connections');
 export const LIST_PUBLIC_KEYS = namedScript('list-public-keys');
 export const READ_HANDSHAKE = namedScript('read-handshake');

@@ -1,6 +1,5 @@
-import { loadScript, shellVariables } from './load.ts';
+import { loadScript, ON_EXIT, shellVariables } from './load.ts';
 import { namedScript } from './named-script.ts';
-import { ON_EXIT } from './on-exit.ts';
 
 /**
  * The exit status of `TRY_SETTINGS` if etcd does not start. It distinguishes bad settings from a problem with the host.

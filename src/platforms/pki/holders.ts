@@ -12,7 +12,7 @@ import { bootOf } from '../../host/boot.ts';
 import { longCachedRead } from '../../host/read-cache.ts';
 import { readCommand } from '../../host/read-command.ts';
 import { scriptOutput } from '../../host/script-output.ts';
-import { LIST_CERTIFICATES } from '../../host/scripts/list-certificates.ts';
+import { LIST_CERTIFICATES } from '../../host/scripts/tls.ts';
 import { type ApiServer, etcdServersOf, readApiServer } from '../kubernetes/api-server.ts';
 import { authorityPlaces, certificatesIn } from './authority.ts';
 import { isSignedBy } from './signatures.ts';

@@ -1,7 +1,6 @@
 // Files are put back in test/platforms/issue.integration.test.ts, and on the in-memory cluster.
 import { X509Certificate } from 'node:crypto';
-import { LIST_CERTIFICATES } from '../../../src/host/scripts/list-certificates.ts';
-import { LIST_BACKUPS } from '../../../src/host/scripts/tls.ts';
+import { LIST_BACKUPS, LIST_CERTIFICATES } from '../../../src/host/scripts/tls.ts';
 import type { ModuleCase } from '../../../src/sdk/testing/module-case.ts';
 import { EXPIRED, MEMBER } from '../../support/certificates.ts';
 

@@ -1,4 +1,4 @@
-import { SNAPSHOT_SCHEDULE } from '../../../src/host/scripts/snapshot-schedule.ts';
+import { SNAPSHOT_SCHEDULE } from '../../../src/host/scripts/snapshots.ts';
 import type { ModuleCase } from '../../../src/sdk/testing/module-case.ts';
 
 const READ = `sh -c ${SNAPSHOT_SCHEDULE} sh kube-default`;

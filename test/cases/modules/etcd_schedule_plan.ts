@@ -1,4 +1,4 @@
-import { SNAPSHOT_SCHEDULE } from '../../../src/host/scripts/snapshot-schedule.ts';
+import { SNAPSHOT_SCHEDULE } from '../../../src/host/scripts/snapshots.ts';
 import type { ModuleCase } from '../../../src/sdk/testing/module-case.ts';
 import { etcdStubsOn, NODE1 } from '../../support/etcd-stubs.ts';
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { Failure } from '../../../src/core/failure.ts';
-import { INSPECT_START } from '../../../src/host/scripts/inspect-start.ts';
+import { INSPECT_START } from '../../../src/host/scripts/inspections.ts';
 import { type MemoryCluster, memoryCluster } from '../../../src/memory-cluster/cluster.ts';
 import type { Machine } from '../../../src/memory-cluster/machine.ts';
 import { runOn } from '../../support/memory-cluster/runs.ts';

@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import type { Probe } from '../../../src/core/host.ts';
 import type { Measurement } from '../../../src/core/survey/checks.ts';
-import { INSPECT_START } from '../../../src/host/scripts/inspect-start.ts';
+import { INSPECT_START } from '../../../src/host/scripts/inspections.ts';
 import { setFlags } from '../../../src/memory-cluster/platforms/installed.ts';
 import { setLogin } from '../../support/cluster-events.ts';
 import { ask, type Event, guard, type Scene } from './in-memory.ts';

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
 import { describe, expect, test } from 'vitest';
 import { FILE_BYTES } from '../../../src/host/read-command.ts';
-import { INSPECT_START } from '../../../src/host/scripts/inspect-start.ts';
+import { INSPECT_START } from '../../../src/host/scripts/inspections.ts';
 import { OLD_DATA } from '../../../src/host/scripts/read-member-data.ts';
 import { setFlags } from '../../../src/memory-cluster/platforms/installed.ts';
 import {

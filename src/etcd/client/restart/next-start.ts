@@ -5,7 +5,7 @@ import { LIMITS } from '../../../core/limits/site-limits.ts';
 import type { CertificateFiles, EtcdSettings, HostSettings } from '../../../core/platform/settings.ts';
 import { readCommand } from '../../../host/read-command.ts';
 import { scriptOutput } from '../../../host/script-output.ts';
-import { INSPECT_START } from '../../../host/scripts/inspect-start.ts';
+import { INSPECT_START } from '../../../host/scripts/inspections.ts';
 import type { Database } from '../../model/database/database.ts';
 import { parseStartFacts, type StartFacts } from '../../model/restart/facts.ts';
 import {

@@ -1,3 +1,0 @@
-import { namedScript } from './named-script.ts';
-
-export const LIST_SURROUNDINGS = namedScript('list-surroundings');

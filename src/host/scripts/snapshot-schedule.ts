@@ -1,3 +1,0 @@
-import { namedScript } from './named-script.ts';
-
-export const SNAPSHOT_SCHEDULE = namedScript('snapshot-schedule');
