@@ -1,3 +1,5 @@
+import { posix } from 'node:path';
+
 /** etcd's data directory, unless BCM is configured to use another (article, section 7). */
 export const DEFAULT_DATA_DIRECTORY = '/var/lib/etcd';
 
@@ -17,10 +19,5 @@ export function overlapsDirectory(path: string, directory: string): boolean {
 
 /** Removes `.`, `..`, repeated slashes and any `/proc/PID/root` prefix from an absolute path. */
 export function normalizePath(path: string): string {
-  const parts: string[] = [];
-  for (const part of path.split('/')) {
-    if (part === '..') parts.pop();
-    else if (part !== '' && part !== '.') parts.push(part);
-  }
-  return `/${parts.join('/')}`.replace(/^(\/proc\/(?:self|thread-self|\d+)\/root)+(?=\/|$)/, '') || '/';
+  return posix.resolve('/', path).replace(/^(\/proc\/(?:self|thread-self|\d+)\/root)+(?=\/|$)/, '') || '/';
 }

@@ -1,3 +1,5 @@
+import { globOf } from '../../core/ansible/wildcards.ts';
+
 /**
  * Matches the markers of a value that is known only at run time: a variable, a substitution or a playbook expression.
  */
@@ -41,19 +43,7 @@ export function couldBe(word: string, name: string): boolean {
 }
 
 /** Matches a shell glob without using regular expressions, which a malicious pattern could make slow. */
-function matches(pattern: string, text: string): boolean {
-  const parts = withoutSets(pattern).replace(/\*+/g, '*');
-  let reached = new Set([0]);
-  for (const character of parts) {
-    const next = new Set<number>();
-    for (const at of reached) {
-      if (character === '*') for (let end = at; end <= text.length; end += 1) next.add(end);
-      else if (at < text.length && (character === '?' || character === text[at])) next.add(at + 1);
-    }
-    reached = next;
-  }
-  return reached.has(text.length);
-}
+const matches = (pattern: string, text: string): boolean => globOf(withoutSets(pattern))(text);
 
 /**
  * Replaces each bracket set, such as `[a-z]` or `[!0-9]`, with `?`. In `[[e]`, the second bracket does not open another

@@ -96,9 +96,5 @@ function defragments({ given }: Options): readonly Effect[] {
 }
 
 function accessFrom({ given }: Options): MembershipEffect['access'] {
-  const access: MembershipEffect['access'][] = ACCESS_OPTIONS.map(name => {
-    const value = given.get(`--${name}`)?.at(-1);
-    return value === undefined ? {} : { [name]: value };
-  });
-  return Object.assign({}, ...access);
+  return withoutUndefined(Object.fromEntries(ACCESS_OPTIONS.map(name => [name, given.get(`--${name}`)?.at(-1)])));
 }

@@ -4,15 +4,12 @@ import { readOptions } from '../options.ts';
 import { contentOverwrittenAt, contentUnder, type EtcdContent, MANIFEST, placesManifest } from '../paths.ts';
 
 /**
- * The effects of losing etcd's data or certificates. Losing the certificates counts as a stop, because etcd keeps
- * running but accepts no new connections.
+ * Returns the worst effect of losing these paths, or a plain change if none belongs to etcd. Losing the certificates
+ * counts as a stop, because etcd keeps running but accepts no new connections.
  */
-const LOST: Readonly<Record<EtcdContent, readonly Effect[]>> = { data: wipes, certificates: stops };
-
-/** Returns the worst effect of losing these paths, or a plain change if none belongs to etcd. */
 function classifyLoss(held: readonly (EtcdContent | undefined)[]): Classification {
-  if (held.includes('data')) return LOST.data;
-  return held.includes('certificates') ? LOST.certificates : 'changes';
+  if (held.includes('data')) return wipes;
+  return held.includes('certificates') ? stops : 'changes';
 }
 
 const WRITES_MANIFEST: readonly Effect[] = [{ kind: 'service', effect: 'stop', path: MANIFEST }];
