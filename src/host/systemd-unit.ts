@@ -56,9 +56,7 @@ const propertiesIn = (text: string): ReadonlyMap<string, string> =>
 export const START_PROPERTIES = 'Type,ActiveState,MainPID,InactiveExitTimestampMonotonic,ActiveEnterTimestampMonotonic';
 
 async function readStart(probe: Probe, unit: string): Promise<ProcessStart | undefined> {
-  const properties = propertiesIn(
-    await outputOf(probe, 'systemctl', 'show', `--property=${START_PROPERTIES}`, '--', unit),
-  );
+  const properties = propertiesIn(await show(probe, unit, START_PROPERTIES));
   const pid = Number(properties.get('MainPID'));
   if (!(pid > 0)) return undefined;
   const { uptimeMs, startedAtMs } = await readProcessTimes(probe, pid);
@@ -81,6 +79,9 @@ async function outputOf(probe: Probe, ...argv: readonly string[]): Promise<strin
   return (await probe.read(readCommand(argv, { timeoutMs: LIMITS.read.ms }))).stdout;
 }
 
+const show = (probe: Probe, unit: string, properties: string): Promise<string> =>
+  outputOf(probe, 'systemctl', 'show', `--property=${properties}`, '--', unit);
+
 async function readJournal(probe: Probe, unit: string, range: LogRange): Promise<string | undefined> {
   const options =
     'lines' in range ? [`--lines=${range.lines}`, '--no-pager'] : ['--no-pager', `--since=-${range.minutes}min`];
@@ -95,14 +96,7 @@ async function readJournal(probe: Probe, unit: string, range: LogRange): Promise
  * Returns 0 if it is inactive or the time is unavailable. Passes on errors from `probe.read`.
  */
 async function unitAgeMs(probe: Probe, unit: string): Promise<number> {
-  const properties = await outputOf(
-    probe,
-    'systemctl',
-    'show',
-    '--property=ActiveState,MainPID,ActiveEnterTimestampMonotonic',
-    '--',
-    unit,
-  );
+  const properties = await show(probe, unit, 'ActiveState,MainPID,ActiveEnterTimestampMonotonic');
   const pid = /^MainPID=([1-9]\d*)$/m.exec(properties)?.[1];
   const activeAtUs = /^ActiveEnterTimestampMonotonic=(\d+)$/m.exec(properties)?.[1];
   if (!/^ActiveState=active$/m.test(properties) || pid === undefined || activeAtUs === undefined) return 0;

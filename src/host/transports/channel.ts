@@ -153,20 +153,11 @@ export class Channel {
   async #readReply(): Promise<Reply> {
     const head = (await this.#line()).toString('utf8', 0, HEAD_BYTES);
     const [mark, , state, code = '', out = '', err = ''] = head.split(' ');
-    if (mark !== '=') return this.#broken(`unexpected answer: ${head.slice(0, 80)}`);
-    switch (state) {
-      case 'never':
-      case 'vanished':
-      case 'ended':
-        return { state };
-      case 'done': {
-        if (!/^\d{1,3} (\d{1,3}|-) (\d{1,3}|-)$/.test(`${code} ${out} ${err}`))
-          return this.#broken(`unexpected answer: ${head.slice(0, 80)}`);
-        return { state, code: Number(code), stdout: await this.#output(out), stderr: await this.#output(err) };
-      }
-      default:
-        return this.#broken(`unexpected answer: ${head.slice(0, 80)}`);
-    }
+    if (mark === '=' && (state === 'never' || state === 'vanished' || state === 'ended')) return { state };
+    const hasValidNumbers = /^\d{1,3} (\d{1,3}|-) (\d{1,3}|-)$/.test(`${code} ${out} ${err}`);
+    if (mark !== '=' || state !== 'done' || !hasValidNumbers)
+      return this.#broken(`unexpected answer: ${head.slice(0, 80)}`);
+    return { state, code: Number(code), stdout: await this.#output(out), stderr: await this.#output(err) };
   }
 
   /** Closes the channel and cancels its request. */

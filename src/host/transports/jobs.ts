@@ -8,7 +8,7 @@ import { activityOfScript } from '../scripts/named-script.ts';
 import { isTimeout, programOf } from '../timeouts.ts';
 import type { ByteJob, ByteOut } from './byte-job.ts';
 import { type Channel, ChannelLost, MAX_OUTPUT_MIB, type Reply, tooMuchOutput } from './channel.ts';
-import { commandText, keptScriptOf } from './driver.ts';
+import { commandText, keptScriptOf, recordName } from './driver.ts';
 import type { EarlierJobs } from './earlier-jobs.ts';
 import { Files } from './files.ts';
 import { followOutput, tailCommand } from './live-output.ts';
@@ -54,22 +54,18 @@ export class Jobs implements Connection {
   readonly #host: string;
   readonly #clock: Clock;
   readonly #pool: Pool;
-  readonly #reconnectMs: number;
-  readonly #hasLiveOutput: boolean;
   readonly #files: Files;
-  readonly #closed: (() => Promise<void>) | undefined;
+  readonly #options: JobsOptions;
   /** The read-only jobs that are running. */
   readonly #readOnlyJobs = new Set<{ readonly stop: () => void; readonly ended: Promise<unknown> }>();
 
   constructor(options: JobsOptions) {
     this.#host = options.host;
     this.#clock = options.clock;
-    this.#reconnectMs = options.reconnectMs;
     this.#pool = new Pool(options.host, options.open, options.clock);
-    this.#hasLiveOutput = !options.hasNoLiveOutput;
-    this.#closed = options.closed;
+    this.#options = options;
     // The IDs of file jobs include the time, because an earlier process of the same run may have left records.
-    const unique = `${options.host.replaceAll(/[^\w.-]/g, '_')}-${options.clock.now().toString(36)}`;
+    const unique = `${recordName(options.host)}-${options.clock.now().toString(36)}`;
     this.#files = new Files(options.host, unique, job => this.run(job));
   }
 
@@ -136,7 +132,7 @@ export class Jobs implements Connection {
       await within({ clock: this.#clock }, READS_END_MS, Promise.allSettled(readOnlyJobs.map(({ ended }) => ended)));
     }
     await this.#pool.close(options);
-    await this.#closed?.();
+    await this.#options.closed?.();
   }
 
   async run(job: ByteJob): Promise<ByteOut> {
@@ -158,7 +154,7 @@ export class Jobs implements Connection {
     // The job's own time begins when it has a channel, because opening one is a login, which may be slow.
     limitAfter(LIMITS.login.ms);
     const runningJob = { stop: cancel, ended: this.#finish(job, stopping.signal, () => limitAfter(0)) };
-    if (job.onOutput && this.#hasLiveOutput) this.#follow(job.id, job.onOutput, timer.signal);
+    if (job.onOutput && !this.#options.hasNoLiveOutput) this.#follow(job.id, job.onOutput, timer.signal);
     if (isReadOnlyJob(job.id)) this.#readOnlyJobs.add(runningJob);
     try {
       const { code, stdout, stderr } = await runningJob.ended;
@@ -247,7 +243,7 @@ export class Jobs implements Connection {
   /** Looks up the record of a job whose reply was lost, and waits for the job to finish. */
   async #settle(id: string, job: Pick<Job, 'argv' | 'isPipelined'>, records: string, firstWhy: string): Promise<Reply> {
     let why = firstWhy;
-    let deadlineMs = this.#clock.now() + this.#reconnectMs;
+    let deadlineMs = this.#clock.now() + this.#options.reconnectMs;
     for (let losses = 0; losses < MAX_LOSSES && !this.#pool.closed && this.#clock.now() < deadlineMs; ) {
       let channel: Channel | undefined;
       try {
@@ -260,7 +256,7 @@ export class Jobs implements Connection {
       } catch (error) {
         if (error instanceof ChannelLost) losses += 1;
         else if (!(error instanceof Unreachable)) throw error;
-        if (channel !== undefined) deadlineMs = this.#clock.now() + this.#reconnectMs;
+        if (channel !== undefined) deadlineMs = this.#clock.now() + this.#options.reconnectMs;
         why = error.message;
       } finally {
         if (channel !== undefined) this.#pool.release(channel);

@@ -19,8 +19,7 @@ const SSH_FAILED = 255;
  */
 export function openPlain(
   { name: host, ...login }: InventoryHost,
-  sshArgs: (command: string) => readonly string[],
-  closed: () => Promise<void>,
+  master: { args(command: string): readonly string[]; stop(): Promise<void> },
   { clock, environment }: OpenOptions,
 ): Connection {
   const run = async (job: ByteJob): Promise<ByteOut> => {
@@ -30,7 +29,7 @@ export function openPlain(
     if (job.argv.some(a => a.includes(INPUT_FILE))) {
       throw new Failure('command-failed', `${host}: its login shell cannot keep the input of ${what} in a file`);
     }
-    const child = execa('ssh', sshArgs(startOf(login)), {
+    const child = execa('ssh', master.args(startOf(login)), {
       input: Buffer.concat([Buffer.from(`${passwordLines(login)}${lineOf(job)}\n`), job.input ?? Buffer.alloc(0)]),
       encoding: 'buffer',
       stripFinalNewline: false,
@@ -78,7 +77,7 @@ export function openPlain(
     },
     readFile: (path, signal) => files.read(path, signal),
     writeFile: (path, bytes, mode, signal) => files.write(path, bytes, mode, signal),
-    close: closed,
+    close: () => master.stop(),
   };
 }
 

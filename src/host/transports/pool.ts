@@ -41,12 +41,33 @@ export class Pool {
   async acquire(signal: AbortSignal): Promise<Channel> {
     while (this.#busy >= MAX_CHANNELS) await this.#waitForChannel(signal);
     signal.throwIfAborted();
-    return this.#take();
+    return this.acquireAtOnce();
   }
 
   /** Like `acquire`, but ignores the channel limit, for requests that must not wait for running jobs. */
   async acquireAtOnce(): Promise<Channel> {
-    return this.#take();
+    for (let channel = this.#idle.pop(); channel !== undefined; channel = this.#idle.pop()) {
+      if (channel.usable) {
+        this.#busy += 1;
+        return channel;
+      }
+      this.#channels.delete(channel);
+    }
+    this.#busy += 1;
+    try {
+      if (this.#closed) throw this.#closedError();
+      const channel = await this.#open();
+      if (this.#closed) {
+        await channel.close(this.#clock, CLOSE_LIMIT_MS, { forget: this.#removesRecords });
+        throw this.#closedError();
+      }
+      this.#channels.add(channel);
+      return channel;
+    } catch (error) {
+      this.#busy -= 1;
+      this.#waiting.shift()?.();
+      throw error;
+    }
   }
 
   /**
@@ -63,7 +84,7 @@ export class Pool {
       }
       if (this.#shared.get(use) === lent) this.#shared.delete(use);
     }
-    const taking = this.#take();
+    const taking = this.acquireAtOnce();
     this.#shared.set(use, taking);
     try {
       const channel = await taking;
@@ -102,31 +123,6 @@ export class Pool {
     this.#removesRecords = !keepsRecords && !all.some(channel => channel.hasPendingReply);
     // Close the channels in sequence, so that the last one finds the records directory empty and can remove it.
     for (const channel of all) await channel.close(this.#clock, CLOSE_LIMIT_MS, { forget: this.#removesRecords });
-  }
-
-  async #take(): Promise<Channel> {
-    for (let channel = this.#idle.pop(); channel !== undefined; channel = this.#idle.pop()) {
-      if (channel.usable) {
-        this.#busy += 1;
-        return channel;
-      }
-      this.#channels.delete(channel);
-    }
-    this.#busy += 1;
-    try {
-      if (this.#closed) throw this.#closedError();
-      const channel = await this.#open();
-      if (this.#closed) {
-        await channel.close(this.#clock, CLOSE_LIMIT_MS, { forget: this.#removesRecords });
-        throw this.#closedError();
-      }
-      this.#channels.add(channel);
-      return channel;
-    } catch (error) {
-      this.#busy -= 1;
-      this.#waiting.shift()?.();
-      throw error;
-    }
   }
 
   #closedError(): Unreachable {

@@ -85,13 +85,7 @@ export async function openSsh(host: InventoryHost, run: string, options: SshOpti
     const jobs = new Jobs({ host: host.name, clock, reconnectMs, open, hasNoLiveOutput, closed: () => master.stop() });
     return await jobs.connect(options);
   } catch (error) {
-    if (error instanceof NotDrivable)
-      return openPlain(
-        host,
-        command => master.args(command),
-        () => master.stop(),
-        options,
-      );
+    if (error instanceof NotDrivable) return openPlain(host, master, options);
     await master.stop();
     throw error;
   }
