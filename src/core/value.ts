@@ -138,16 +138,10 @@ export function isList(value: Value): value is readonly Value[] {
 /** The first unknown value in a value, at any depth. */
 export function unknownIn(value: Value): Unknown | undefined {
   if (value instanceof Unknown) return value;
-  if (isList(value)) {
-    for (const item of value) {
-      const found = unknownIn(item);
-      if (found) return found;
-    }
-  } else if (isMap(value)) {
-    for (const item of Object.values(value)) {
-      const found = unknownIn(item);
-      if (found) return found;
-    }
+  if (!isList(value) && !isMap(value)) return undefined;
+  for (const item of isList(value) ? value : Object.values(value)) {
+    const found = unknownIn(item);
+    if (found) return found;
   }
   return undefined;
 }

@@ -70,5 +70,6 @@ export function withMarks(text: string, mark: (unit: string) => string): string 
   return PLAIN.test(text) ? text : text.replaceAll(UNSAFE, match => match.replaceAll(/[\s\S]/g, mark));
 }
 
-const escapeUnits = (text: string): string =>
+/** Writes each UTF-16 code unit as an escape, such as `\u202e`. */
+export const escapeUnits = (text: string): string =>
   text.replaceAll(/[\s\S]/g, unit => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`);

@@ -26,7 +26,7 @@ import { isMalfunction } from './finding.ts';
 import type { RepairStep } from './plan/planner.ts';
 import { updatesApiServers } from './plan/updater.ts';
 import type { Recording } from './recording/recording.ts';
-import { reportOf, type StatusReport } from './report.ts';
+import { reportOf, type StatusReport, statusReport } from './report.ts';
 import type { HealthyState, NodeState, PlacedCluster, Situation } from './situation.ts';
 
 export interface StatusCheck extends Pick<GatheredEvidence, 'failure'> {
@@ -64,11 +64,7 @@ export async function checkStatus(
     if (!(await checks.isPostponedIntact())) continue;
     const situation = { ...recording.situation, backups: { ...backups, isUnverified: undefined } };
     const verified = { ...recording, situation };
-    return {
-      ...look,
-      recording: verified,
-      report: reportOf(diagnose(situation, site, recording.atMs), situation, site),
-    };
+    return { ...look, recording: verified, report: statusReport(situation, site, recording.atMs) };
   }
 }
 

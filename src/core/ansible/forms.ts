@@ -1,6 +1,8 @@
 // Module parameters and the journal are JSON, which cannot represent `8.0`, 64-bit integers or numeric keys. A `Form`
 // is metadata stored next to the JSON, so that the original value can be restored.
+
 import { ExactNumber, entriesOf, isList, isMap, mapFrom, type Value, type ValueMap } from '../value.ts';
+import { escapeUnits } from '../visible.ts';
 
 /**
  * The information that a value loses as JSON: that a string is an exact number, or the ordered keys of a list or map
@@ -49,8 +51,5 @@ export function pythonJson(value: Value): string {
     const entries = Object.entries(value).map(([key, inner]) => `${pythonJson(key)}: ${pythonJson(inner)}`);
     return `{${entries.join(', ')}}`;
   }
-  return JSON.stringify(value).replaceAll(
-    /[\x7f-\uffff]/g,
-    unit => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`,
-  );
+  return JSON.stringify(value).replaceAll(/[\x7f-\uffff]/g, escapeUnits);
 }

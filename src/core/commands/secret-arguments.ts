@@ -1,4 +1,4 @@
-import { isList, isMap, type Json, type Value } from '../value.ts';
+import { isList, isMap, type Json, mapIn, type Value } from '../value.ts';
 
 /** The argument specs of a role or of `validate_argument_spec`: the specification of each argument, by name. */
 export type ArgumentSpecs = { readonly [name: string]: Json };
@@ -28,15 +28,11 @@ export function secretArguments(
  * to the journal.
  */
 function isSecret(spec: Json): boolean {
-  const noLog = asSpecs(spec).no_log ?? false;
+  const noLog = mapIn(spec).no_log ?? false;
   return noLog !== false && !/^(no|false|off|0)$/i.test(String(noLog));
 }
 
-const optionsOf = (spec: Json): ArgumentSpecs => asSpecs(asSpecs(spec).options ?? null);
-
-function asSpecs(value: Json): ArgumentSpecs {
-  return isMap(value) ? value : {};
-}
+const optionsOf = (spec: Json): ArgumentSpecs => mapIn(mapIn(spec).options);
 
 function textsIn(value: Value): readonly (string | number)[] {
   if (typeof value === 'string' || typeof value === 'number') return [value];

@@ -12,7 +12,7 @@ export class OutOfTime extends Error {
  * Holds the function to run under the time limit. It is exposed as a global because a `vm` script can access nothing
  * else, and a separate context takes 30 ms to create.
  */
-const slot: { work: () => void } = { work: () => undefined };
+const slot: { work: () => unknown } = { work: () => undefined };
 let script: Script | undefined;
 
 function compileScript(): Script {
@@ -28,13 +28,10 @@ function compileScript(): Script {
  */
 export function withinTime<T>(limitMs: number, work: () => T): T {
   script ??= compileScript();
-  const results: { value: T }[] = [];
   const outer = slot.work;
-  slot.work = () => {
-    results.push({ value: work() });
-  };
+  slot.work = work;
   try {
-    script.runInThisContext({ timeout: limitMs });
+    return script.runInThisContext({ timeout: limitMs });
   } catch (error) {
     if (error instanceof Error && 'code' in error && error.code === 'ERR_SCRIPT_EXECUTION_TIMEOUT')
       throw new OutOfTime();
@@ -42,7 +39,4 @@ export function withinTime<T>(limitMs: number, work: () => T): T {
   } finally {
     slot.work = outer;
   }
-  const [result] = results;
-  if (!result) throw new OutOfTime();
-  return result.value;
 }

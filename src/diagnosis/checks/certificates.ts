@@ -28,12 +28,9 @@ import {
 } from './check.ts';
 import { changedTraits } from './clues/changes.ts';
 import { compareWithOthers, differencesOf } from './clues/differences.ts';
-import { unreadKubernetesCertificates } from './control-plane.ts';
+import { AUTHORITY_DAYS, SOON_DAYS, unreadKubernetesCertificates } from './control-plane.ts';
 
 const URGENT_DAYS = 7;
-const SOON_DAYS = 30;
-/** The warning period for an expiring certificate authority is longer, because replacing one takes planning. */
-const AUTHORITY_DAYS = 90;
 const DAY_MS = 86_400_000;
 
 interface Shown {

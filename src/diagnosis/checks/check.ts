@@ -53,15 +53,20 @@ export function twinOf({ name, report }: NodeState, nodes: readonly NodeState[])
   return nodes.filter(isExamined).find(other => other.name !== name && isSame(other));
 }
 
-export const nodeOfMember = ({ nodes }: Situation, member: PlacedMember): NodeState | undefined =>
+export const nodeOfMember = ({ nodes }: Pick<Situation, 'nodes'>, member: PlacedMember): NodeState | undefined =>
   nodes.find(({ name }) => name === member.node);
 
 /** Returns a node for a command that runs on it, even if it is not among the examined ones. */
 export const nodeNamed = (name: string, { nodes }: Situation): AdvisedNode =>
   nodes.find(node => node.name === name) ?? { name };
 
+export interface ExaminedMember {
+  readonly member: PlacedMember;
+  readonly node: ExaminedNode;
+}
+
 /** Returns the members whose nodes were examined, each with its node. */
-export function examinedMembers(evidence: ClusterEvidence): readonly { member: PlacedMember; node: ExaminedNode }[] {
+export function examinedMembers(evidence: Pick<ClusterEvidence, 'cluster' | 'nodes'>): readonly ExaminedMember[] {
   return evidence.cluster.members.flatMap(member => {
     const node = nodeOfMember(evidence, member);
     return isExamined(node) ? [{ member, node }] : [];

@@ -113,14 +113,12 @@ function disabledFeatures(evidence: ClusterEvidence): readonly string[] {
 
 /** TLS alone only encrypts. etcd asks clients for a certificate if either of the two settings is there. */
 function openToAll(evidence: ClusterEvidence): readonly string[] {
-  const open = examinedMembers(evidence).filter(({ node }) => {
-    const { traits } = node.report;
+  const open = nodesWhere(({ report: { traits } }) => {
     const asksClients = Boolean(traits.get('--trusted-ca-file')) || isTrue(traits.get('--client-cert-auth'));
     return traits.has('--cert-file') && !asksClients;
-  });
-  const names = open.map(({ node }) => node.name).toSorted();
+  }, evidence);
   const effect = 'so anybody who reaches it can read and write, unless authentication is on';
-  return names.length > 0 ? [`etcd on ${names.join(', ')} asks clients for no certificate, ${effect}`] : [];
+  return open ? [`etcd on ${open} asks clients for no certificate, ${effect}`] : [];
 }
 
 /** With a configuration file, etcd ignores its flags. Only those that would make a difference are listed. */

@@ -9,9 +9,9 @@ import type { Finding, FindingKind } from '../finding.ts';
 import type { ClusterEvidence, ExaminedNode } from './check.ts';
 import { nodeNamed } from './check.ts';
 
-const SOON_DAYS = 30;
-/** Replacing an authority takes planning. */
-const AUTHORITY_DAYS = 90;
+export const SOON_DAYS = 30;
+/** The warning period for an expiring certificate authority is longer, because replacing one takes planning. */
+export const AUTHORITY_DAYS = 90;
 
 export function kubernetesCertificates({ provisions = [], nowMs }: ClusterEvidence): readonly Finding[] {
   return provisions.flatMap(({ node, certificates }) => {

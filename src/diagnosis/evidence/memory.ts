@@ -1,7 +1,7 @@
 // The format in which the record of a cluster is kept in the state directory.
 
 import type { ClusterMemory, KnownCluster } from '../../core/survey/cluster-memory.ts';
-import { type Json, mapIn } from '../../core/value.ts';
+import { type Json, mapIn, parseJson } from '../../core/value.ts';
 import { listIn, numberIn, textIn, textsIn } from '../../etcd/client/json.ts';
 import { shownValue } from '../../facts/host/secrets.ts';
 import type { FirstSeen, HealthyState, Latency, MismatchRecord } from '../situation.ts';
@@ -56,7 +56,7 @@ export const memoryText = (memory: Memory): string => `${JSON.stringify({ format
  * damaged or in a newer format.
  */
 export function parseMemory(text: string): Memory {
-  const read = mapIn(jsonIn(text));
+  const read = mapIn(parseJson(text));
   const fields = READABLE_FORMATS.includes(read.format) ? read : {};
   const seen = mapIn(fields.seen);
   const { memberIds, soundIds } = mapIn(fields.dispute);
@@ -154,12 +154,4 @@ function sampleIn(value: Json): Sample {
     pastKeys: present === undefined ? undefined : { present: numberIn(present), deletions: numberIn(deletions) },
     delays: seenMs === undefined ? undefined : { count: numberIn(count), seenMs: numberIn(seenMs) },
   };
-}
-
-function jsonIn(text: string): Json | undefined {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
-  }
 }

@@ -70,13 +70,12 @@ export function sparesAmong(
  * Returns the BCM overlay that gives most of the `nodes` their etcd role. The learners' overlay is ignored, because
  * nodes stay in it only briefly.
  */
-export function overlayIn({ roles }: PlatformNodes, nodes: readonly string[]): { readonly overlay?: string } {
+export function overlayIn({ roles }: PlatformNodes, nodes: readonly string[]): string | undefined {
   const names = [...roles].flatMap(([node, role]) =>
     role?.from === 'overlay' && !role.isForLearners && !role.isTrial && nodes.includes(node) ? [role.name] : [],
   );
   const counts = [...Map.groupBy(names, name => name)].toSorted(([, a], [, b]) => b.length - a.length);
-  const [overlay] = counts[0] ?? [];
-  return overlay === undefined ? {} : { overlay };
+  return counts[0]?.[0];
 }
 
 /**

@@ -1,5 +1,6 @@
 // Tracks the hosts being examined and the results so far.
 
+import { getOrInsert } from '../../core/cache/memoize.ts';
 import { ETCD_GROUP } from '../../core/cluster.ts';
 import type { Probe } from '../../core/host.ts';
 import type { Inventory } from '../../core/inventory.ts';
@@ -136,9 +137,7 @@ export class Nodes {
   }
 
   #takesConnections(host: string): Promise<boolean> {
-    const answer = this.#connectable.get(host) ?? this.#connect(host);
-    this.#connectable.set(host, answer);
-    return answer;
+    return getOrInsert(this.#connectable, host, () => this.#connect(host));
   }
 
   async #connect(host: string): Promise<boolean> {

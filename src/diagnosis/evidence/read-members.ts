@@ -1,6 +1,6 @@
 import { Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
-import { rethrowUnlessFailure } from '../../core/limits/or-nothing.ts';
+import { orNothing, rethrowUnlessFailure } from '../../core/limits/or-nothing.ts';
 import { hostOfMember } from '../../core/survey/placement.ts';
 import { noteLeaderless } from '../../etcd/client/ask-hosts.ts';
 import { openClient, otherHost } from '../../etcd/client/client.ts';
@@ -40,7 +40,7 @@ const LIST_WITHOUT_LEADER_S = 1;
  */
 export async function readLastMembers(probe: Probe, hosts: readonly string[]): Promise<ClusterReading | undefined> {
   const access = { ...probe.cluster.access, via: hosts };
-  try {
+  return await orNothing(async () => {
     const clients = await Promise.all(hosts.map(host => openClient(otherHost(probe, host), access)));
     const told = await Promise.all(clients.map(client => readStatus(client, client.endpoints)));
     const isLeaderless = (one: (typeof told)[number]): boolean => 'value' in one && one.value.leaderId === undefined;
@@ -53,10 +53,7 @@ export async function readLastMembers(probe: Probe, hosts: readonly string[]): P
     const view = await observeCluster(client);
     await placeMembers(client.probe, probe.cluster.access, view.cluster.members);
     return view;
-  } catch (failure) {
-    rethrowUnlessFailure(failure);
-    return undefined;
-  }
+  });
 }
 
 /**

@@ -291,7 +291,7 @@ export async function readSituation(
     otherClusters: probe.clusters.slice(1).map(other => other.name),
     lastHosts: records.memory.hosts.map(host => host.name),
     cannotAsk: failure && whyCannotAsk(failure, certificates, askedMs),
-    overlay: description?.overlay || overlayIn(site, names).overlay,
+    overlay: description?.overlay || overlayIn(site, names),
     spares: sparesAmong((description?.free_nodes ?? nodes.free).filter(isReachable), {
       members: [...names, ...strangers.flatMap(one => one.cluster.hosts)],
       chosen: unfinishedRun ? futureMembers(unfinishedRun) : [],

@@ -40,15 +40,13 @@ export async function surveyNodes(
   nodes: readonly NodeState[],
   databases: Databases,
 ): Promise<SurveyedNodes> {
-  const isHealthyMember = ({ name }: NodeState): boolean =>
-    cluster?.members.some(({ node, health }) => node === name && health === 'healthy') === true;
   // A hanging member has already timed out once, so it does not trigger a survey.
   const hangs = ({ name, report }: NodeState): boolean =>
     cluster?.members.some(({ node, status }) => node === name && status === undefined) === true &&
     (report?.data.owner?.clusterId ?? cluster.id) === cluster.id;
   const examined = nodes.filter(({ report }) => report !== undefined);
   const running = examined.filter(({ report }) => report?.unit.hasProcess);
-  const isOrderly = running.every(node => isHealthyMember(node) || hangs(node));
+  const isOrderly = running.every(node => servesOn(node.name, cluster) || hangs(node));
   const isWorking = cluster?.linearizable && cluster.leaderId !== undefined && isOrderly;
   if (isWorking && !(await hasSeveralSides(cluster, nodes, databases))) return { nodes, strangers: [] };
 
@@ -93,6 +91,9 @@ function leftOverSides({ histories }: Survey): readonly FoundCluster[] {
   return idle.map(({ cluster }) => cluster);
 }
 
+const servesOn = (name: string, cluster: PlacedCluster | undefined): boolean =>
+  cluster?.members.some(({ node, health }) => node === name && health === 'healthy') === true;
+
 type Databases = ReadonlyMap<string, Database | undefined>;
 
 /** True if the data of some node may be of another history than the cluster's. Only a survey can tell. */
@@ -104,7 +105,7 @@ export async function hasSeveralSides(
   const holders = nodes.flatMap(({ name, report }): readonly DataHolder[] => {
     const { owner, historyMs, isRestored, createdMs } = report?.data ?? {};
     const database = databases.get(name);
-    const isServing = cluster.members.some(({ node, health }) => node === name && health === 'healthy');
+    const isServing = servesOn(name, cluster);
     const members = isServing ? cluster.members : (database?.members ?? []);
     return owner ? [{ ...owner, name, isServing, members, database, historyMs, isRestored, createdMs }] : [];
   });
@@ -157,10 +158,8 @@ export function findUnsavedData(
   cluster: PlacedCluster | undefined,
   { unsavedHosts = [] }: Memory,
 ): Pick<Situation, 'unsavedHosts' | 'unsavedNodes'> {
-  const serves = (name: string): boolean =>
-    cluster?.members.some(({ node, health }) => node === name && health === 'healthy') === true;
   const unsaved = nodes
-    .filter(({ name }) => unsavedHosts.includes(name) && !serves(name))
+    .filter(({ name }) => unsavedHosts.includes(name) && !servesOn(name, cluster))
     .filter(({ report }) => !report || report.data.owner);
   const endangered = unsaved.filter(({ role, report }) => role === null && report && !report.unit.hasProcess);
   return { unsavedHosts: unsaved.map(({ name }) => name), unsavedNodes: endangered.map(({ name }) => name) };

@@ -6,6 +6,7 @@ import { certificateObstacles } from '../checks/certificates.ts';
 import {
   type ClusterEvidence,
   describeUnexamined,
+  type ExaminedMember,
   type ExaminedNode,
   examinedMembers,
   labelOf,
@@ -22,10 +23,7 @@ import { explainPath, type PathFault } from './explain.ts';
 /** A process younger than this may not have opened its ports yet. */
 const OPENING_MS = 5000;
 
-export function targetOfPath(
-  { memberId }: Path,
-  evidence: ClusterEvidence,
-): { member: PlacedMember; node: ExaminedNode } | undefined {
+export function targetOfPath({ memberId }: Path, evidence: ClusterEvidence): ExaminedMember | undefined {
   return examinedMembers(evidence).find(({ member }) => member.id === memberId);
 }
 

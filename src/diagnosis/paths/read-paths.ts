@@ -16,13 +16,8 @@ import { isStarted } from '../../etcd/model/cluster.ts';
 import { readCommand } from '../../host/read-command.ts';
 import { type ApiServer, etcdFilesOf, etcdServersOf } from '../../platforms/kubernetes/api-server.ts';
 import { platformOf } from '../../platforms/registry.ts';
-import { type ExaminedNode, isExamined } from '../checks/check.ts';
+import { type ExaminedMember, type ExaminedNode, examinedMembers } from '../checks/check.ts';
 import type { NodeState, PlacedCluster, PlacedMember } from '../situation.ts';
-
-interface Hosted {
-  readonly member: PlacedMember;
-  readonly node: ExaminedNode;
-}
 
 /**
  * Tests the connections from the running members to their peers, and each running member's client URLs from the host
@@ -30,14 +25,11 @@ interface Hosted {
  */
 export async function readMemberPaths(
   probe: Probe,
-  { members }: PlacedCluster,
+  cluster: PlacedCluster,
   nodes: readonly NodeState[],
   clientHost?: string,
 ): Promise<readonly Path[]> {
-  const examined = members.flatMap((member): Hosted[] => {
-    const node = nodes.find(({ name }) => name === member.node);
-    return isExamined(node) ? [{ member, node }] : [];
-  });
+  const examined = examinedMembers({ cluster, nodes });
   const running = examined.filter(({ node }) => node.report.unit.hasProcess);
   const fromMembers = running.map(async (source, i) => {
     const host = otherHost(probe, source.node.name);
@@ -50,23 +42,27 @@ export async function readMemberPaths(
   const isToRunning = (path: Path): boolean => running.some(({ member }) => member.id === path.memberId);
   const toRunning = tried
     .filter(isToRunning)
-    .map((path): Path => (isOnlySlow(path, members) ? { ...path, end: 'open' } : path));
+    .map((path): Path => (isOnlySlow(path, cluster.members) ? { ...path, end: 'open' } : path));
   const paths = await withEndedTargets(probe, withoutSpareUrls(toRunning), running);
   return [...paths, ...outOfReach(tried.filter(path => !isToRunning(path))), ...(await fromOutside(probe, paths))];
 }
 
-function peerRoutes(source: Hosted, targets: readonly Hosted[]): readonly Route[] {
+function peerRoutes(source: ExaminedMember, targets: readonly ExaminedMember[]): readonly Route[] {
   const files = source.node.report.peerFiles;
   return targets
     .filter(other => other !== source)
     .flatMap(({ member }) => member.peerUrls.map((url): Route => ({ user: 'peer', url, memberId: member.id, files })));
 }
 
-const hasFailedToJoin = ({ member, node: { report } }: Hosted): boolean =>
+const hasFailedToJoin = ({ member, node: { report } }: ExaminedMember): boolean =>
   !isStarted(member) && !report.unit.hasProcess && report.lastFailure !== undefined;
 
 /** A new member exits if it reaches no peer. Errors of TLS are left out, because it may not have its certificates yet. */
-async function followFromNewMember(probe: Probe, source: Hosted, peers: readonly Hosted[]): Promise<readonly Path[]> {
+async function followFromNewMember(
+  probe: Probe,
+  source: ExaminedMember,
+  peers: readonly ExaminedMember[],
+): Promise<readonly Path[]> {
   const paths = await followRoutes(otherHost(probe, source.node.name), peerRoutes(source, peers));
   return paths.filter(path => path.end === 'open' || isUnconnected(path));
 }
@@ -83,7 +79,7 @@ function outOfReach(paths: readonly Path[]): readonly Path[] {
 async function withEndedTargets(
   probe: Probe,
   paths: readonly Path[],
-  running: readonly Hosted[],
+  running: readonly ExaminedMember[],
 ): Promise<readonly Path[]> {
   const closed = running.filter(({ member }) =>
     paths.some(({ memberId, end }) => memberId === member.id && end === 'connection'),
@@ -116,7 +112,7 @@ function isOnlySlow({ end, user, from, memberId }: Path, members: readonly Place
  */
 const withoutOwnFiles = (path: Path): Path => (path.end === 'own-files' ? { ...path, end: 'unknown' } : path);
 
-async function clientRoutes(host: Probe, { member, node }: Hosted): Promise<readonly Route[]> {
+async function clientRoutes(host: Probe, { member, node }: ExaminedMember): Promise<readonly Route[]> {
   const tls = (await orNothing(() => openClient(host, host.cluster.access)))?.tls;
   // A learner serves no clients, but it must answer before it is promoted.
   if (!tls || (member.role === 'learner' && !isStarted(member))) return [];

@@ -4,6 +4,7 @@
 // that the file lacks counts as not read, so a later release can add facts without a new version of the format.
 
 import { PLATFORM_NAMES } from '../../core/cluster.ts';
+import { isRecord } from '../../core/value.ts';
 import type { ValueOrReason } from '../../etcd/model/value-or-reason.ts';
 import { factsOf, type HostFacts, REPORT_FACTS, reportFrom } from '../../facts/host/host-facts.ts';
 import type { SiteInputs } from '../commands.ts';
@@ -60,12 +61,9 @@ function hostOf(node: NodeState): object {
 
 type Fields = Readonly<Record<string, unknown>>;
 
-const isFields = (value: unknown): value is Fields =>
-  typeof value === 'object' && value !== null && !Array.isArray(value);
+const fieldsIn = (value: unknown): Fields => (isRecord(value) ? value : {});
 
-const fieldsIn = (value: unknown): Fields => (isFields(value) ? value : {});
-
-const isRead = (answer: unknown): boolean => isFields(answer) && !('why' in answer);
+const isRead = (answer: unknown): boolean => isRecord(answer) && !('why' in answer);
 
 /**
  * Parses a recording. Only its outline is checked here. The values of the facts are taken as they are, so the caller

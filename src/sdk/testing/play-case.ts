@@ -1,11 +1,12 @@
 // Runs one test case of a module in the same order as the runner: lint, observe, risks, apply, observe.
 
 import assert from 'node:assert/strict';
+import { memoizeByObject } from '../../core/cache/memoize.ts';
 import { Failure } from '../../core/failure.ts';
 import type { ManualStepContext } from '../../core/manual-steps.ts';
 import type { ConvergeModule, Module } from '../../core/module.ts';
 import { convertParameters, ignoredParameters } from '../../core/parameters/convert.ts';
-import type { Validate } from '../../core/validate.ts';
+import type { JsonMap } from '../../core/value.ts';
 import { isRecord, type Json } from '../../core/value.ts';
 import { withAbsolutePaths } from '../../host/host-path.ts';
 import { sendUntilMade } from '../../host/retry.ts';
@@ -14,7 +15,6 @@ import { compileParams } from '../custom/params.ts';
 import type { ModuleCase } from './module-case.ts';
 import { type Recording, scriptedHost } from './scripted-host.ts';
 
-type Params = Readonly<Record<string, Json>>;
 type Result = Record<string, Json>;
 
 /** Runs a case, and fails the calling test if the module does not behave as expected. */
@@ -26,7 +26,7 @@ export async function playCase(module: Module, scene: ModuleCase): Promise<void>
     if (Object.keys(rest).length === 0 && failure === undefined) return;
   }
   const { host, recording } = scriptedHost(scene);
-  const params: Params = structuredClone(scene.params);
+  const params: JsonMap = structuredClone(scene.params);
   convertParameters(module, params);
   accepted(module.params, params);
   let result: Result | undefined;
@@ -64,7 +64,7 @@ type Host = ReturnType<typeof scriptedHost>['host'];
 async function carryOut(
   module: Module,
   scene: ModuleCase,
-  params: Params,
+  params: JsonMap,
   host: Host,
   recording: Recording,
 ): Promise<Result | undefined> {
@@ -97,7 +97,7 @@ async function carryOut(
 async function converge(
   module: ConvergeModule,
   scene: ModuleCase,
-  params: Params,
+  params: JsonMap,
   host: Host,
   recording: Recording,
 ): Promise<Result | undefined> {
@@ -140,13 +140,11 @@ function placeIn({ groups = {} }: ModuleCase, { name, cluster }: Host): ManualSt
 }
 
 /** Compiling a schema takes far longer than a case does, so the cases of a module share their validators. */
-const validators = new Map<unknown, Validate>();
+const validatorOf = memoizeByObject((schema: object) => compileParams(schema));
 
 /** Fills in defaults, and fails if the value does not match the schema. */
-function accepted(schema: unknown, value: unknown): void {
-  const validate = validators.get(schema) ?? compileParams(schema);
-  validators.set(schema, validate);
-  const errors = validate(value).map(({ path, message }) => `${path.join('.')} ${message}`);
+function accepted(schema: object, value: unknown): void {
+  const errors = validatorOf(schema)(value).map(({ path, message }) => `${path.join('.')} ${message}`);
   same(errors, [], `faults of ${JSON.stringify(value)} by its schema`);
 }
 

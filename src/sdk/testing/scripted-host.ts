@@ -1,4 +1,4 @@
-import { getOrInsert } from '../../core/cache/memoize.ts';
+import { memoize } from '../../core/cache/memoize.ts';
 import { AnswerLost, Cancelled, Failure } from '../../core/failure.ts';
 import {
   type Clock,
@@ -49,8 +49,7 @@ export function scriptedHost(scene: ModuleCase): { host: Host; recording: Record
   };
 
   // A case that polls compares the same long commands again and again.
-  const forms = new Map<string, string>();
-  const formOf = (command: string): string => getOrInsert(forms, command, () => withoutScriptNames(command));
+  const formOf = memoize(withoutScriptNames);
 
   const answer = (host: string, text: string): Out => {
     const answers = Object.entries(hosts[host]?.answers ?? {});
