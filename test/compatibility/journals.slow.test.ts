@@ -133,6 +133,7 @@ describe('a run that only an older version can continue', () => {
   test.each([
     ['site.yml', '- hosts: etcd\n  serial: 1\n', 'quorate 0.14.0 can'],
     ['tasks.yml', '---\n- { command: date, run_once: true }\n', 'quorate 0.14.0 can'],
+    ['tasks.yml', '- { command: "echo #1", run_once: true }\n', 'quorate 0.14.0 can'],
     ['site.yml', '- hosts: etcd\n  # serial: 1\n  vars: { zone_serial: 7 }\n', 'quorate resume'],
     ['host_vars/node001.yml', 'serial: AB123\n', 'quorate resume'],
   ])('is told apart by status if 0.14.0 began it with %s: %j', async (file, text, advice) => {

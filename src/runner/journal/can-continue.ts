@@ -16,7 +16,7 @@ export function canContinue({ journal, about }: Header): boolean {
   return !(isOfLastRelease && isShippedName(about.playbook)) && !hadOtherMeaning(about);
 }
 
-const SERIAL_OR_RUN_ONCE = /^[^#\n\r\u2028\u2029]*\b(?:serial|run_once)["']? *:/m;
+const SERIAL_OR_RUN_ONCE = /^(?![ \t]*#).*\b(?:serial|run_once)["']? *:/m;
 
 /**
  * True if the run began with another order of its hosts, or another meaning of `run_once`, than it would have now. A
