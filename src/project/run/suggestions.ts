@@ -3,6 +3,7 @@ import { type RunCommandOptions, runOptions } from '../../core/run-options.ts';
 import { commandLine, withStateDirectory } from '../../io/command-line.ts';
 import type { Io } from '../../io/io.ts';
 import type { RunMetadata } from '../../runner/journal/format.ts';
+import { inputText } from '../../runner/recovery/earlier-runs/earlier-run.ts';
 import type { Suggestions } from '../../runner/run-deps.ts';
 import { readInputs, withPlaceholder } from '../inputs/inputs.ts';
 import { inputFilesAmong } from './recorded-inputs.ts';
@@ -21,7 +22,7 @@ export async function suggestionsFor(
     again: commandLine(io, ['run', playbook], { ...asked, extraVars }, runOptions),
     run: {
       playbook,
-      inputs: Object.fromEntries(Object.entries(inputs).map(([name, value]) => [name, `${value}`])),
+      inputs: Object.fromEntries(Object.entries(inputs).map(([name, value]) => [name, inputText(value)])),
       allow: asked.allow,
     },
     details: commandLine(io, ['runs', 'show', id]),

@@ -20,8 +20,15 @@ const ADVISED_INPUT =
 /** Returns those of a run's inputs that `status` may show, as `-e` takes them. */
 export function advisedInputs(inputs: Readonly<Record<string, unknown>>): ReadonlyMap<string, string> {
   const advised = Object.entries(inputs).filter(([name]) => ADVISED_INPUT.test(name));
-  return new Map(advised.map(([name, value]) => [name, [value].flat().join(',')]));
+  return new Map(advised.map(([name, value]) => [name, inputText(value)]));
 }
+
+/** Writes the value of an input in one line, with commas between the items of a list. */
+export const inputText = (value: unknown): string =>
+  [value]
+    .flat()
+    .map(item => (item && typeof item === 'object' ? JSON.stringify(item) : item))
+    .join(',');
 
 /** The earlier runs, newest first. A journal can be large, so each is read only on demand. */
 export type EarlierRuns = AsyncIterable<EarlierRun> | Iterable<EarlierRun>;

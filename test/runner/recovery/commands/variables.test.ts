@@ -96,3 +96,9 @@ test.each([
     expect((await type('resume')).said).toMatch(said);
   },
 );
+
+test('an input may be a map with any keys', async () => {
+  const site = playOn('web', [announce('of-{{ to.toString }}')], 'params: { to: { type: object } }');
+  const { type } = await projectWith(site);
+  expect(announced(await type(`${RUN} -e {"to":{"toString":"key"}}`))).toEqual(['of-key']);
+});
