@@ -1,6 +1,8 @@
 // Chooses the run that `quorate resume` continues if none is named.
+
 import { Cancelled } from '../core/failure.ts';
 import { type ResumeCommandOptions, resumeOptions } from '../core/run-options.ts';
+import { timeOf } from '../diagnosis/words.ts';
 import { type OpenRun, unfinishedRuns } from '../history/recorded-runs.ts';
 import { forConfirmation } from '../io/ask.ts';
 import { askYesNo } from '../io/ask-yes-no.ts';
@@ -56,9 +58,8 @@ function warnOfUnreadable(io: Io, run: string): void {
 }
 
 function describeRun({ run, playbook, inputs, user, host, outcome, begunAtMs }: OpenRun): string {
-  const begun = new Date(begunAtMs).toISOString().slice(0, 16).replace('T', ' ');
   const given = Object.entries(inputs).map(([name, value]) => `${name} = ${JSON.stringify(value)}`);
-  const lines = [`${run}: ${playbook}`, ...given, `begun ${begun} UTC by ${user} on ${host}, ${outcome}`];
+  const lines = [`${run}: ${playbook}`, ...given, `begun ${timeOf(begunAtMs)} by ${user} on ${host}, ${outcome}`];
   return lines.map(line => `    ${oneLine(line)}`).join('\n');
 }
 

@@ -73,6 +73,13 @@ export function createProgram(argv: readonly string[], io: Io) {
         '\n5 a host was unreachable · 6 refused or not confirmed · 7 another run holds the lock · 130 interrupted',
     );
 
+  /** Returns an action that loads the function of a command, and passes it the arguments and the options. */
+  function onDemand<Args extends unknown[]>(load: () => Promise<(io: Io, ...args: Args) => number | Promise<number>>) {
+    return async (...args: Args): Promise<void> => {
+      code = await (await load())(io, ...args);
+    };
+  }
+
   async function adviceOnInputs(): Promise<string | undefined> {
     const { misplacedInputs } = await import('./misplaced-inputs.ts');
     return await misplacedInputs(io, top, argv);
@@ -131,18 +138,12 @@ export function createProgram(argv: readonly string[], io: Io) {
   withOptions(top.command('resume'), resumeOptions)
     .description('continue an interrupted or failed run; without RUN, offer the latest unfinished one')
     .argument('[run]', RUN)
-    .action(async (name, options) => {
-      const { resumeCommand } = await import('./commands/resume.ts');
-      code = await resumeCommand(io, name, options);
-    });
+    .action(onDemand(async () => (await import('./commands/resume.ts')).resumeCommand));
 
   withOptions(top.command('undo'), undoOptions)
     .description('take back the changes of a run that was killed or interrupted')
     .argument('<run>', RUN)
-    .action(async (name, options) => {
-      const { undoCommand } = await import('./commands/undo.ts');
-      code = await undoCommand(io, name, options);
-    });
+    .action(onDemand(async () => (await import('./commands/undo.ts')).undoCommand));
 
   const runs = top
     .command('runs')
@@ -157,10 +158,7 @@ export function createProgram(argv: readonly string[], io: Io) {
     .option('--until <date>', 'only the runs that began on this day or earlier, in UTC', startOfDay)
     .option('--all', 'list all runs, even if they do not fit on the terminal')
     .option('--json', 'print JSON')
-    .action(async options => {
-      const { listRuns } = await import('./commands/runs.ts');
-      code = await listRuns(io, options);
-    });
+    .action(onDemand(async () => (await import('./commands/runs.ts')).listRuns));
   runs
     .command('show')
     .description('show a run task by task: who ran it, when, how long each task took, what it changed')
@@ -184,10 +182,7 @@ export function createProgram(argv: readonly string[], io: Io) {
     .option('--older-than <days>', 'delete only runs that ended more than this many days ago', nonNegativeInteger)
     .option('--unfinished', 'also delete runs that failed or were interrupted')
     .option('--json', 'print JSON')
-    .action(async options => {
-      const { pruneRuns } = await import('./commands/runs.ts');
-      code = await pruneRuns(io, options);
-    });
+    .action(onDemand(async () => (await import('./commands/runs.ts')).pruneRuns));
 
   top
     .command('report')
@@ -200,10 +195,7 @@ export function createProgram(argv: readonly string[], io: Io) {
         'one self-contained page, or the short form (default: html for a file, unless its name ends in .md)',
       ).choices(['html', 'markdown'] as const),
     )
-    .action(async (name, options) => {
-      const { reportCommand } = await import('./commands/report.ts');
-      code = await reportCommand(io, name, options);
-    });
+    .action(onDemand(async () => (await import('./commands/report.ts')).reportCommand));
 
   const planVerbose = { ...runOptions.verbose, help: 'show every task of shipped playbooks, with its details' };
   withOptions(top.command('plan'), { ...playbookOptions, verbose: planVerbose })
@@ -220,12 +212,9 @@ export function createProgram(argv: readonly string[], io: Io) {
         .argParser(positiveInteger)
         .implies({ simulate: true }),
     )
-    .addOption(new Option('--seed <n>', 'seed of the random kills, to repeat them').argParser(nonNegativeInteger))
+    .option('--seed <n>', 'seed of the random kills, to repeat them', nonNegativeInteger)
     .option('--json', 'print JSON')
-    .action(async (playbook, options) => {
-      const { planCommand } = await import('./commands/plan.ts');
-      code = await planCommand(io, playbook, options);
-    });
+    .action(onDemand(async () => (await import('./commands/plan.ts')).planCommand));
 
   withOptions(top.command('lint'), {
     inventory: { ...inventory, help: 'check hosts and their variables against this inventory' },
@@ -239,11 +228,7 @@ export function createProgram(argv: readonly string[], io: Io) {
     )
     .option('--output <file>', 'write the findings to a file in that format, and print them for humans')
     .option('--no-suppressed', 'leave ignored findings and those in the baseline out of the report')
-    .addOption(
-      new Option('--max-warnings <n>', 'exit with 3 if there are more warnings than this').argParser(
-        nonNegativeInteger,
-      ),
-    )
+    .option('--max-warnings <n>', 'exit with 3 if there are more warnings than this', nonNegativeInteger)
     .option('--strict', 'make errors of what is unsupported, not checked or unproven (default with `params`)')
     .option('--no-strict', 'keep these as warnings, also in playbooks with `params`')
     .option('--baseline <file>', 'ignore the known findings that this file lists')
@@ -318,20 +303,14 @@ export function createProgram(argv: readonly string[], io: Io) {
         .default('human' as const),
     )
     .option('--output <file>', 'with --format junit: write the results to this file, and show them as text too')
-    .action(async (paths, options) => {
-      const { testCommand } = await import('./commands/test.ts');
-      code = await testCommand(io, paths, options);
-    });
+    .action(onDemand(async () => (await import('./commands/test.ts')).testCommand));
 
   withOptions(top.command('schema'), { modules })
     .description('print a JSON Schema that includes your custom modules')
     .argument('[name]', 'name of the schema; --list shows all names', 'playbook')
     .option('--list', 'list the available schemas')
     .option('--editor', 'add the keywords that editors read, such as markdownDescription')
-    .action(async (name, options) => {
-      const { schemaCommand } = await import('./commands/schema.ts');
-      code = await schemaCommand(io, name, options);
-    });
+    .action(onDemand(async () => (await import('./commands/schema.ts')).schemaCommand));
 
   withOptions(top.command('status'), { inventory, ...loginOptions })
     .description('show the cluster: its members, what is wrong and why, and the next command to type')
@@ -363,10 +342,7 @@ export function createProgram(argv: readonly string[], io: Io) {
         ...['watch', 'accept', 'timeLimit', 'snapshotsIn', 'etcdCluster'],
       ]),
     )
-    .action(async options => {
-      const { statusCommand } = await import('./commands/status.ts');
-      code = await statusCommand(io, options);
-    });
+    .action(onDemand(async () => (await import('./commands/status.ts')).statusCommand));
 
   withOptions(top.command('snapshots'), { inventory, ...loginOptions })
     .description('list snapshots, the newest first: cluster, revision, age, size, place and last check')
@@ -381,10 +357,7 @@ export function createProgram(argv: readonly string[], io: Io) {
       ).conflicts(['directory', 'snapshotsIn', 'verify']),
     )
     .option('--json', 'print JSON')
-    .action(async options => {
-      const { snapshotsCommand } = await import('./commands/snapshots.ts');
-      code = await snapshotsCommand(io, options);
-    });
+    .action(onDemand(async () => (await import('./commands/snapshots.ts')).snapshotsCommand));
 
   withOptions(top.command('inspect'), { inventory, ...loginOptions })
     .description('show what fills a snapshot or the live cluster, or how two of them differ; never shows values')
@@ -400,18 +373,12 @@ export function createProgram(argv: readonly string[], io: Io) {
     .option('--offsite-key <file>', 'the private key of age that decrypts off-site copies')
     .option('--scratch-dir <folder>', 'where a snapshot is kept while it is read', '/var/tmp')
     .option('--json', 'print JSON')
-    .action(async (snapshot, later, options) => {
-      const { inspectCommand } = await import('./commands/inspect.ts');
-      code = await inspectCommand(io, snapshot, later, options);
-    });
+    .action(onDemand(async () => (await import('./commands/inspect.ts')).inspectCommand));
 
   withOptions(top.command('inventory'), { inventory })
     .description('show the hosts and groups that a run would use')
     .option('--json', 'print JSON')
-    .action(async options => {
-      const { inventoryCommand } = await import('./commands/inventory.ts');
-      code = await inventoryCommand(io, options);
-    });
+    .action(onDemand(async () => (await import('./commands/inventory.ts')).inventoryCommand));
 
   top
     .command('lab')
@@ -420,19 +387,13 @@ export function createProgram(argv: readonly string[], io: Io) {
     .helpOption(false)
     .allowUnknownOption()
     .passThroughOptions()
-    .action(async words => {
-      const { labCommand } = await import('./commands/lab.ts');
-      code = await labCommand(io, words);
-    });
+    .action(onDemand(async () => (await import('./commands/lab.ts')).labCommand));
 
   top
     .command('completion')
     .description('print a completion script for your shell: source <(quorate completion bash)')
     .addArgument(new Argument('<shell>').choices(shells))
-    .action(async shell => {
-      const { completionCommand } = await import('./commands/completion.ts');
-      code = completionCommand(io, shell);
-    });
+    .action(onDemand(async () => (await import('./commands/completion.ts')).completionCommand));
 
   top
     .command('doctor')
@@ -444,18 +405,12 @@ export function createProgram(argv: readonly string[], io: Io) {
       'also commit, read back and remove an empty clone of the overlay; otherwise nothing is changed',
     )
     .option('--yes', 'skip the confirmation prompt of --try-writes')
-    .action(async options => {
-      const { doctorCommand } = await import('./commands/doctor.ts');
-      code = await doctorCommand(io, options);
-    });
+    .action(onDemand(async () => (await import('./commands/doctor.ts')).doctorCommand));
 
   top
     .command('self-check')
     .description('check this installation: its files, its Node.js, ssh, and where runs are recorded')
-    .action(async () => {
-      const { selfCheckCommand } = await import('./commands/self-check.ts');
-      code = await selfCheckCommand(io);
-    });
+    .action(onDemand(async () => (await import('./commands/self-check.ts')).selfCheckCommand));
 
   top
     .command('man', { hidden: true })

@@ -3,6 +3,7 @@ import { Failure } from '../core/failure.ts';
 import type { PlannedChange } from '../core/guard.ts';
 import type { RunCommandOptions } from '../core/run-options.ts';
 import { visibleText } from '../core/visible.ts';
+import { timeOf } from '../diagnosis/words.ts';
 import { earlierRuns } from '../history/recorded-runs.ts';
 import { lastReinstallation, wipedHosts } from '../history/reinstallations.ts';
 import { stateDirectory } from '../history/state.ts';
@@ -72,8 +73,7 @@ async function confirmationText(io: Io, steps: readonly PlannedChange[]): Promis
   for (const host of wiped) {
     const atMs = await lastReinstallation(host, earlierRuns(stateDirectory(io)));
     if (atMs === undefined) continue;
-    const time = new Date(atMs).toISOString().slice(0, 16).replace('T', ' ');
-    lines.push(`quorate has reinstalled ${host} before, at ${time} UTC.`);
+    lines.push(`quorate has reinstalled ${host} before, at ${timeOf(atMs)}.`);
   }
   const what = steps.length === 1 ? 'this step' : `these ${steps.length} steps`;
   const question = [`Go ahead with ${what}`, describeLosses(steps)].filter(Boolean).join(' to ');

@@ -128,6 +128,9 @@ export class Cancelled extends Failure {
   }
 }
 
+/** Returns the message of whatever was thrown. */
+export const messageOf = (error: unknown): string => (error instanceof Error ? error.message : String(error));
+
 /** A problem and the command that helps to investigate it. */
 export interface Trouble extends Advice {
   /** The problem, as a clause. */

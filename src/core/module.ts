@@ -168,10 +168,11 @@ export type Module = ObserveModule | ConvergeModule | ActModule | ControlModule;
 export function observe<P extends TObject, R extends TSchema>(m: Omit<ObserveModule<P, R>, 'kind'>): ObserveModule {
   return { ...m, kind: 'observe' } as unknown as ObserveModule;
 }
+/** Without `settleMs`, the desired state must appear immediately. */
 export function converge<P extends TObject, R extends TSchema, S>(
-  m: Omit<ConvergeModule<P, R, S>, 'kind'>,
+  m: Omit<ConvergeModule<P, R, S>, 'kind' | 'settleMs'> & Partial<Pick<ConvergeModule<P, R, S>, 'settleMs'>>,
 ): ConvergeModule {
-  return { ...m, kind: 'converge' } as unknown as ConvergeModule;
+  return { settleMs: () => 0, ...m, kind: 'converge' } as unknown as ConvergeModule;
 }
 export function act<P extends TObject, R extends TSchema>(m: Omit<ActModule<P, R>, 'kind'>): ActModule {
   return { ...m, kind: 'act' } as unknown as ActModule;

@@ -141,3 +141,11 @@ export const isLiteralFalse = (template: Template | undefined): boolean => liter
 export function mergedTemplate<T extends Template>(lower: Template, higher: T): T {
   return { ...higher, literal: false, render: (scope: Scope) => mergedMaps(lower.render(scope), higher.render(scope)) };
 }
+
+/** Returns a template whose value quorate computes itself. `span` is the place that errors name. */
+export const computedTemplate = (span: Span, render: Template['render']): Template => ({
+  span,
+  literal: false,
+  uses: () => [],
+  render,
+});

@@ -2,12 +2,9 @@
 
 import type { EtcdCluster } from '../core/cluster.ts';
 import { type Advice, asSentence, hintOf, writeAdvice } from '../core/commands/advice.ts';
-import type { Choice } from '../core/commands/choice.ts';
-import { introduce, offer } from '../core/commands/choice.ts';
-import type { NextReport } from '../core/commands/next-command.ts';
-import { type Caller, STATUS } from '../core/commands/next-command.ts';
-import type { AdvisedNode } from '../core/manual-steps.ts';
-import { onNode } from '../core/manual-steps.ts';
+import { type Choice, introduce, offer } from '../core/commands/choice.ts';
+import { type Caller, type NextReport, STATUS } from '../core/commands/next-command.ts';
+import { type AdvisedNode, onNode } from '../core/manual-steps.ts';
 import type { ServiceCommands } from '../core/platform/service.ts';
 import type { ManualNode, ManualSteps } from '../platforms/manual-steps.ts';
 import { platformOf } from '../platforms/registry.ts';

@@ -1,7 +1,6 @@
 import { offer } from '../core/commands/choice.ts';
 import { inputTexts, type NextRun } from '../core/commands/next-command.ts';
-import type { SiteInputs } from './commands.ts';
-import { hintFields } from './commands.ts';
+import { hintFields, type SiteInputs } from './commands.ts';
 import type { StatusReport } from './report-schema.ts';
 import type { FailedRun } from './situation.ts';
 

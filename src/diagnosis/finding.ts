@@ -1,5 +1,4 @@
-import type { Advice } from '../core/commands/advice.ts';
-import { hintOf } from '../core/commands/advice.ts';
+import { type Advice, hintOf } from '../core/commands/advice.ts';
 import type { NextRun } from '../core/commands/next-command.ts';
 import { compareTexts } from '../core/value.ts';
 

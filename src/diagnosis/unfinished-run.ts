@@ -1,8 +1,7 @@
 // Reports a run that has stopped halfway, with the command that finishes it and the one that takes it back.
 
 import type { Choice } from '../core/commands/choice.ts';
-import type { NextRun } from '../core/commands/next-command.ts';
-import { isShippedName } from '../core/commands/next-command.ts';
+import { isShippedName, type NextRun } from '../core/commands/next-command.ts';
 import { shellCommand } from '../core/manual-steps.ts';
 import type { HalfDone } from '../core/survey/half-done.ts';
 import { type RecoveryCommands, recoveryCommands } from '../core/survey/recovery-commands.ts';

@@ -1,4 +1,4 @@
-import { Cancelled } from '../core/failure.ts';
+import { Cancelled, messageOf } from '../core/failure.ts';
 import type { Probe } from '../core/host.ts';
 import { otherHost } from '../etcd/client/client.ts';
 import { describeLateRead, LateReads } from '../host/timeouts.ts';
@@ -71,8 +71,7 @@ async function checkOrExplain(
     return await check();
   } catch (error) {
     if (head.signal.aborted) throw new Cancelled('doctor was interrupted');
-    const cause = error instanceof Error ? error.message : String(error);
-    return { asExpected: false, isUnread: true, said: `could not be checked: ${cause}` };
+    return { asExpected: false, isUnread: true, said: `could not be checked: ${messageOf(error)}` };
   }
 }
 

@@ -2,6 +2,7 @@
 
 import { isIPv4, isIPv6 } from 'node:net';
 import escapeStringRegexp from 'escape-string-regexp';
+import { getOrInsert } from '../core/cache/memoize.ts';
 import { isStandardWord } from './standard-words.ts';
 
 /** These addresses reveal nothing about a site, and have a meaning of their own. */
@@ -30,11 +31,7 @@ export function consistentPlaceholders(names: readonly string[]): (text: string)
   const longestFirst = [...words.keys()].toSorted((a, b) => b.length - a.length).map(escapeStringRegexp);
   const word = new RegExp(`(?<![a-z\\d])(?:${longestFirst.join('|') || '(?!)'})(?![a-z\\d])`, 'gi');
   const addresses = new Map<string, number>();
-  const numberOf = (address: string): number => {
-    const number = addresses.get(address.toLowerCase()) ?? addresses.size + 1;
-    addresses.set(address.toLowerCase(), number);
-    return number;
-  };
+  const numberOf = (address: string): number => getOrInsert(addresses, address.toLowerCase(), () => addresses.size + 1);
   const otherAddress = (address: string): string => {
     const isHardware = HARDWARE_ADDRESS.test(address);
     if (COMMON.test(address) || !(isIPv4(address) || isIPv6(address) || isHardware)) return address;

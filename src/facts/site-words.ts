@@ -2,6 +2,7 @@
 // of certificates, and names that the caller knows. The text around them stays as it is.
 
 import escapeStringRegexp from 'escape-string-regexp';
+import { getOrInsert } from '../core/cache/memoize.ts';
 import { isStandardWord } from './standard-words.ts';
 
 const PART = String.raw`[\p{L}\d_*+~%-]`;
@@ -24,9 +25,7 @@ export function siteWordReplacer(names: readonly string[]): (text: string) => st
   const placeholders = new Map<string, string>();
   const placeholderFor = (found: string, word: string | undefined): string => {
     if (word === undefined || isStandardWord(word) || NOT_A_NAME.test(word)) return found;
-    const placeholder = placeholders.get(word.toLowerCase()) ?? `anon${lettersOf(placeholders.size)}`;
-    placeholders.set(word.toLowerCase(), placeholder);
-    return placeholder;
+    return getOrInsert(placeholders, word.toLowerCase(), () => `anon${lettersOf(placeholders.size)}`);
   };
   const replaceWords = (text: string): string => text.replace(ID_OR_WORD, placeholderFor);
   const own = [...new Set(names)].filter(name => replaceWords(name) !== name).toSorted((a, b) => b.length - a.length);

@@ -6,6 +6,7 @@ import { geteuid } from 'node:process';
 import { check, lock } from 'proper-lockfile';
 import { Failure } from '../core/failure.ts';
 import { type LockHolder, storedHolder } from '../core/lock.ts';
+import { isRecord, parseJson } from '../core/value.ts';
 import type { Io } from '../io/io.ts';
 import { whyDistrusted } from '../io/trust.ts';
 import { makeFolder } from '../runner/journal/make-folder.ts';
@@ -214,10 +215,6 @@ function asNamed(path: string) {
 }
 
 async function holderOf(folder: string): Promise<LockHolder | undefined> {
-  try {
-    const held: unknown = JSON.parse(await readFile(join(folder, 'holder'), 'utf8'));
-    return typeof held === 'object' && held !== null ? storedHolder({ ...held }) : undefined;
-  } catch {
-    return undefined;
-  }
+  const held = parseJson(await readFile(join(folder, 'holder'), 'utf8').catch(() => ''));
+  return isRecord(held) ? storedHolder(held) : undefined;
 }

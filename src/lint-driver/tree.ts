@@ -1,6 +1,7 @@
 import { existsSync, realpathSync, statSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { orUndefined } from '../core/limits/or-undefined.ts';
+import { isWithin } from '../core/paths.ts';
 import { entryAt, repositoryOf } from './repository.ts';
 
 /**
@@ -27,7 +28,7 @@ export class LintTree {
   /** The folders of the tree that are not inside another one. */
   get roots(): readonly string[] {
     const all = [...this.#roots];
-    return all.filter(root => !all.some(other => other !== root && isBelow(root, other)));
+    return all.filter(root => !all.some(other => other !== root && isWithin(root, other)));
   }
 
   /** Returns true if lint may read `path`, whether it exists or not. `besides` is an additional folder. */
@@ -122,17 +123,12 @@ const roleAround = (folder: string): string =>
 
 /** Returns true if a real path is in a real folder and not hidden there. */
 function isOpen(path: string, folder: string): boolean {
-  if (!isBelow(path, folder) || NO_FILES.some(root => isBelow(path, root))) return false;
+  if (!isWithin(path, folder) || NO_FILES.some(root => isWithin(path, root))) return false;
   const names = path.slice(folder.length).split('/');
   const file = names.pop() ?? '';
   return !names.some(name => name.startsWith('.')) && (!file.startsWith('.') || /\.(?:ya?ml|j2)$/.test(file));
 }
 
 export function isInside(path: string, folder: string): boolean {
-  return isBelow(resolve(path), resolve(folder));
-}
-
-/** Like `isInside`, for paths that are already absolute and normalized. */
-function isBelow(path: string, folder: string): boolean {
-  return folder === '/' || path === folder || path.startsWith(`${folder}/`);
+  return isWithin(resolve(path), resolve(folder));
 }

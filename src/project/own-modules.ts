@@ -52,9 +52,7 @@ export function findModules(
       }
       files?.set(shown, await readFile(path, 'utf8').catch(() => ''));
       const { loadModule } = await import('../sdk/custom/load.ts');
-      const loading = loaded.get(path) ?? loadModule({ name, path, shown }, join(io.packageRoot, 'dist'));
-      loaded.set(path, loading);
-      return await loading;
+      return await getOrInsert(loaded, path, () => loadModule({ name, path, shown }, join(io.packageRoot, 'dist')));
     }
     return undefined;
   };

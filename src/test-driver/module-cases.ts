@@ -1,8 +1,9 @@
 // Runs the cases of custom modules, and checks that a run could load each module.
+
 import { AssertionError } from 'node:assert';
 import { basename, join, resolve } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
-import { Cancelled, Failure } from '../core/failure.ts';
+import { Cancelled, Failure, messageOf } from '../core/failure.ts';
 import type { Module } from '../core/module.ts';
 import type { Io } from '../io/io.ts';
 import type { Problem } from '../playbook-tests/problem.ts';
@@ -84,7 +85,7 @@ function problemOf(error: unknown, moduleFile: string): Problem {
     const hint = `if that is right, expect it with \`failure: { code: '${error.code}' }\``;
     return { message: `${moduleFile} failed: ${error.message}`, hint };
   }
-  const message = error instanceof Error ? error.message : String(error);
+  const message = messageOf(error);
   const place = placeIn(error, moduleFile);
   return { message: place === '' ? message : `${moduleFile}${place}: ${message}` };
 }

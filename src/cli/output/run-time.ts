@@ -1,8 +1,7 @@
 // Estimates the duration of a run from earlier runs on this machine, or else from typical times of the modules.
 
 import type { Where } from '../../core/event.ts';
-import type { PlannedStep } from './planned-step.ts';
-import { hasChanges } from './planned-step.ts';
+import { hasChanges, type PlannedStep } from './planned-step.ts';
 
 /** An estimated range of durations. `open` means that the run may take longer, because some tasks have no estimate. */
 export interface RunTime {

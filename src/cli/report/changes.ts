@@ -1,5 +1,11 @@
-import type { StampedEnd } from '../../core/event.ts';
-import { executionKey, isCommand, type StampedEvent, type Status, type Where } from '../../core/event.ts';
+import {
+  executionKey,
+  isCommand,
+  type StampedEnd,
+  type StampedEvent,
+  type Status,
+  type Where,
+} from '../../core/event.ts';
 import type { Verdict } from '../../core/guard.ts';
 import type { ManualStep } from '../../core/manual-steps.ts';
 import type { Change } from '../../core/module.ts';

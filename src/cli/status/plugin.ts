@@ -1,5 +1,5 @@
 // Makes the status check behave as a Nagios plugin: it answers in time, and reports UNKNOWN if the plugin itself fails.
-import { Failure } from '../../core/failure.ts';
+import { Failure, messageOf } from '../../core/failure.ts';
 import { within } from '../../core/limits/within.ts';
 import { exit, type Io } from '../../io/io.ts';
 import { withVisibleText } from '../output/text/visible-events.ts';
@@ -38,7 +38,7 @@ export async function runAsPlugin(
     return code === exit.interrupted ? unknown('the check was interrupted') : code;
   } catch (error) {
     if (error instanceof Error && !(error instanceof Failure)) io.err.write(`${error.stack}\n`);
-    return unknown(`quorate failed: ${error instanceof Error ? error.message : String(error)}`);
+    return unknown(`quorate failed: ${messageOf(error)}`);
   } finally {
     over.abort();
   }

@@ -2,8 +2,7 @@
 
 import { withoutUndefined } from '../without-undefined.ts';
 import { costOf } from './costs.ts';
-import type { NextRun } from './next-command.ts';
-import { type Caller, formatCommand, type NextCommand, STATUS } from './next-command.ts';
+import { type Caller, formatCommand, type NextCommand, type NextRun, STATUS } from './next-command.ts';
 
 /** A command that the user may type, and the reason to do so. */
 export interface Choice {

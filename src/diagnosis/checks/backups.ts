@@ -1,5 +1,4 @@
-import type { Choice } from '../../core/commands/choice.ts';
-import { offer } from '../../core/commands/choice.ts';
+import { type Choice, offer } from '../../core/commands/choice.ts';
 import { shellCommand } from '../../core/manual-steps.ts';
 import { passiveHeadAdvice } from '../../facts/copy-place.ts';
 import { isLate, type SnapshotSchedule } from '../../facts/snapshots/schedule.ts';

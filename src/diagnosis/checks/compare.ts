@@ -1,7 +1,6 @@
 // Reports differences between members that serve: as a warning if etcd needs them to agree, and otherwise as a note.
 
-import type { Advice } from '../../core/commands/advice.ts';
-import { joinAdvice } from '../../core/commands/advice.ts';
+import { type Advice, joinAdvice } from '../../core/commands/advice.ts';
 import { offer } from '../../core/commands/choice.ts';
 import { MUST_AGREE } from '../../etcd/model/must-agree.ts';
 import { isTrue } from '../../etcd/model/new-cluster.ts';
@@ -14,8 +13,7 @@ import {
   versionsOf,
 } from '../../etcd/model/version.ts';
 import { platformOf, supports } from '../../platforms/registry.ts';
-import type { SiteInputs } from '../commands.ts';
-import { THEN_RESTART, whereSettingsAre } from '../commands.ts';
+import { type SiteInputs, THEN_RESTART, whereSettingsAre } from '../commands.ts';
 import { type Finding, nodesOf } from '../finding.ts';
 import {
   type Check,

@@ -1,13 +1,11 @@
 // Checks what a control plane of kubeadm needs besides a working etcd.
-import type { AdvisedNode } from '../../core/manual-steps.ts';
-import { shellCommand } from '../../core/manual-steps.ts';
+import { type AdvisedNode, shellCommand } from '../../core/manual-steps.ts';
 import { valueIfRead } from '../../etcd/model/value-or-reason.ts';
 import { dayOf, expiresWithin } from '../../facts/certificate.ts';
 import { onNode } from '../commands.ts';
 import type { KubernetesCertificate } from '../evidence/control-plane.ts';
 import type { Finding, FindingKind } from '../finding.ts';
-import type { ClusterEvidence, ExaminedNode } from './check.ts';
-import { nodeNamed } from './check.ts';
+import { type ClusterEvidence, type ExaminedNode, nodeNamed } from './check.ts';
 
 export const SOON_DAYS = 30;
 /** The warning period for an expiring certificate authority is longer, because replacing one takes planning. */

@@ -1,15 +1,12 @@
 // Explains a failed network connection: the first layer that fails, and the host that is at fault.
 
-import type { Advice } from '../../core/commands/advice.ts';
-import { joinAdvice } from '../../core/commands/advice.ts';
-import type { Choice } from '../../core/commands/choice.ts';
-import { offer } from '../../core/commands/choice.ts';
+import { type Advice, joinAdvice } from '../../core/commands/advice.ts';
+import { type Choice, offer } from '../../core/commands/choice.ts';
 import { onNode, shellCommand } from '../../core/manual-steps.ts';
 import { isUndelivered, LOOKUP_TIMEOUT, type Path, type PathEnd } from '../../etcd/client/paths/follow.ts';
 import { tcpUrlsIn } from '../../etcd/model/restart/listen-clash.ts';
 import { listensAt } from '../../facts/host/listeners.ts';
-import type { ClusterEvidence, ExaminedNode } from '../checks/check.ts';
-import { nodeNamed } from '../checks/check.ts';
+import { type ClusterEvidence, type ExaminedNode, nodeNamed } from '../checks/check.ts';
 import { seeSettings } from '../commands.ts';
 import type { Finding } from '../finding.ts';
 import { type BlockingRule, findBlockingRule } from './firewall.ts';

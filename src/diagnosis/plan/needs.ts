@@ -1,6 +1,5 @@
 import type { Advice } from '../../core/commands/advice.ts';
-import type { Choice } from '../../core/commands/choice.ts';
-import { runIn } from '../../core/commands/choice.ts';
+import { type Choice, runIn } from '../../core/commands/choice.ts';
 import { isProcedure, refusalOf } from '../../etcd/model/preconditions/procedures.ts';
 import { inputsOf, type UnmetPrecondition } from '../../etcd/model/preconditions/situation.ts';
 import { nodesNeeding, workOf } from '../../etcd/model/preconditions/work.ts';

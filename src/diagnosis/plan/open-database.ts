@@ -5,8 +5,7 @@ import { onNode, shellCommand } from '../../core/manual-steps.ts';
 import { MANIFEST, STOPPED_MANIFEST, UNIT } from '../../host/scripts/find-api-server.ts';
 import { type ClusterEvidence, examinedMembers, nodeNamed } from '../checks/check.ts';
 import { lossOf } from '../checks/identity.ts';
-import type { Proposal, Remedy } from './remedy.ts';
-import { prepare } from './remedy.ts';
+import { type Proposal, prepare, type Remedy } from './remedy.ts';
 import { proposeSnapshot, restore } from './restore.ts';
 import type { PlanState } from './state.ts';
 

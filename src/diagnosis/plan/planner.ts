@@ -1,8 +1,7 @@
 // Plans the repair of a cluster. It repeatedly picks the cheapest step that would not be refused and simulates its
 // effect. No step removes what a cheaper one needs, so a destructive step is chosen only as a last resort.
 
-import type { Advice } from '../../core/commands/advice.ts';
-import { hintOf, joinAdvice } from '../../core/commands/advice.ts';
+import { type Advice, hintOf, joinAdvice } from '../../core/commands/advice.ts';
 import { offer } from '../../core/commands/choice.ts';
 import { platformOf } from '../../platforms/registry.ts';
 import { isAbsentNode } from '../checks/absent.ts';

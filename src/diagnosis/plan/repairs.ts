@@ -11,8 +11,7 @@ import { type ClusterEvidence, type ExaminedNode, isExamined } from '../checks/c
 import { isLinkDown } from '../checks/network/links.ts';
 import { manualSteps } from '../commands.ts';
 import { effectOf, type Finding, type FindingKind, nodesOf } from '../finding.ts';
-import type { Proposal, Remedy } from './remedy.ts';
-import { prepare } from './remedy.ts';
+import { type Proposal, prepare, type Remedy } from './remedy.ts';
 import {
   blockersOf,
   majorityLost,

@@ -1,9 +1,7 @@
 // The remedy of last resort: restoring a new cluster from the newest remaining data.
 
-import type { Advice } from '../../core/commands/advice.ts';
-import { joinAdvice } from '../../core/commands/advice.ts';
-import type { Choice } from '../../core/commands/choice.ts';
-import { offer } from '../../core/commands/choice.ts';
+import { type Advice, joinAdvice } from '../../core/commands/advice.ts';
+import { type Choice, offer } from '../../core/commands/choice.ts';
 import type { NextRun } from '../../core/commands/next-command.ts';
 import { onNode, shellCommand } from '../../core/manual-steps.ts';
 import { revisionOf } from '../../etcd/model/cluster.ts';
@@ -23,8 +21,7 @@ import type { Finding } from '../finding.ts';
 import { KINDS } from '../finding.ts';
 import type { NodeState } from '../situation.ts';
 import { timeOf } from '../words.ts';
-import type { Proposal, Remedy } from './remedy.ts';
-import { prepare } from './remedy.ts';
+import { type Proposal, prepare, type Remedy } from './remedy.ts';
 import { blockersOf, type PlanState, withMembers, withoutAlarms, withVoters } from './state.ts';
 
 const isInDoubt = ({ surplus }: NodeState): boolean => surplus?.kind === 'other-history' || surplus?.kind === 'unknown';

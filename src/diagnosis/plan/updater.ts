@@ -4,8 +4,7 @@ import type { NextRun } from '../../core/commands/next-command.ts';
 import { platformOf } from '../../platforms/registry.ts';
 import type { ClusterEvidence } from '../checks/check.ts';
 import type { Situation } from '../situation.ts';
-import type { Proposal } from './remedy.ts';
-import { prepare } from './remedy.ts';
+import { type Proposal, prepare } from './remedy.ts';
 import type { PlanState } from './state.ts';
 
 const UPDATING = [

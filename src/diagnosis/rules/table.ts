@@ -1,5 +1,4 @@
-import type { CheckName } from '../checks/all.ts';
-import { CHECKS } from '../checks/all.ts';
+import { CHECKS, type CheckName } from '../checks/all.ts';
 import { keysOf } from '../facts.ts';
 import type { FindingKind } from '../finding.ts';
 import { isInRuleGroup } from './apply.ts';

@@ -1,7 +1,9 @@
 // Lists and verifies the snapshot files on the local machine.
+
 import { createHash } from 'node:crypto';
 import { constants, type FileHandle, open, readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
+import { messageOf } from '../../core/failure.ts';
 import type { Snapshot } from './choose.ts';
 import { CHECKSUM_BYTES, describeSnapshot, mayBeSnapshot, unreadable } from './describe.ts';
 
@@ -57,5 +59,3 @@ async function withFile<T>(path: string, read: (file: FileHandle) => Promise<T>)
     await file.close();
   }
 }
-
-const messageOf = (error: unknown): string => (error instanceof Error ? error.message : String(error));

@@ -1,3 +1,4 @@
+import { getOrInsert } from '../../core/cache/memoize.ts';
 import {
   expressionsIn,
   fillHoles,
@@ -61,9 +62,11 @@ export class Nodes {
     const list = isItem({ name }) && at.task.loop ? JSON.stringify(staticValue(at.task.loop.list, at.names)) : '';
     const key = (name ?? given.peerUrl ?? given.id ?? at.task.id) + list;
     const member = { name, peerUrl: pair?.peerUrl ?? given.peerUrl, id: given.id };
-    const node = this.#nodes.get(key) ?? { ...member, label: describeMember(member), isInput: namesInput(name, at) };
-    this.#nodes.set(key, node);
-    return node;
+    return getOrInsert(this.#nodes, key, () => ({
+      ...member,
+      label: describeMember(member),
+      isInput: namesInput(name, at),
+    }));
   }
 }
 

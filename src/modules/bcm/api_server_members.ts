@@ -152,7 +152,6 @@ export const apiServerMembers = converge<typeof params, typeof returns, State>({
         : manage('update_apiserver', node);
     return [manage('update_configmap'), ...outdated.map(update)];
   },
-  settleMs: () => 0,
 });
 
 const nameOf = (url: string, members: Readonly<Record<string, string>>): string =>

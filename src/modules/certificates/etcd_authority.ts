@@ -79,7 +79,6 @@ export const etcdAuthority = converge<typeof params, typeof returns, readonly Fi
   async apply(host, _given, steps) {
     for (const step of steps) await step.run(otherHost(host, step.host));
   },
-  settleMs: () => 0,
 });
 
 function stageOf(rotation: Rotation, given: Params, isCheck: boolean): readonly FileStep[] {

@@ -82,7 +82,6 @@ export const etcdClientCertificates = converge<typeof params, typeof returns, re
   async apply(host, _given, renewals) {
     for (const { host: name, file, authority } of renewals) await reissue(otherHost(host, name), file, authority);
   },
-  settleMs: () => 0,
 });
 
 const isOfClient = ({ user, path }: CertificateFile): boolean =>

@@ -76,7 +76,6 @@ export const etcdRevertCertificates = converge<typeof params, typeof returns, St
   async apply(host, _given, { files }) {
     await runChecked(host, installFilesArgv(files));
   },
-  settleMs: () => 0,
 });
 
 /** Returns the copies that bring a pair back, which are none if it is still in place. */

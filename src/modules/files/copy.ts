@@ -108,7 +108,6 @@ export const copy = converge<typeof params, typeof writeResult, CopyState>({
   risks: (_given, found) => risksOfCopy(found),
   apply: async (host, given, found) => await writeCopy(host, found, given),
   byHand: (given, { host }, found) => stepsOfCopy(host, found, given),
-  settleMs: () => 0,
 });
 
 function fileToWrite(given: Params, { files, paramsForm }: Probe): FileToWrite {

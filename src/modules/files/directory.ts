@@ -176,7 +176,6 @@ export const directory = converge<typeof params, typeof returns, DirectoryState>
     if (given.mode !== undefined) commands.push(`chmod ${given.mode} ${path}`);
     return commands.map(command => ({ host, command }));
   },
-  settleMs: () => 0,
 });
 
 function refusalOfAside(given: Params): string | undefined {

@@ -101,7 +101,6 @@ export const fetch = converge<typeof params, typeof returns, State>({
     await runChecked(here, ['mkdir', '-p', '--', posix.dirname(dest)]);
     await here.writeFile(dest, bytes, mode);
   },
-  settleMs: () => 0,
 });
 
 function copyOf({ src, dest, flat }: Params, host: string): string {

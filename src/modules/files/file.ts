@@ -126,7 +126,6 @@ export const file = converge<typeof params, typeof returns, PathState>({
     for (const argv of commandsFor(given, found)) await runChecked(host, argv);
   },
   byHand: (given, { host }, found) => commandsFor(given, found).map(argv => ({ host, command: shellCommand(argv) })),
-  settleMs: () => 0,
 });
 
 /** Defaults `state` to `link` if `src` is given. As in Ansible, `src` alone changes the target of an existing link. */

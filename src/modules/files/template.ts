@@ -83,7 +83,6 @@ export const template = converge<typeof params, typeof writeResult, FileState>({
   risks: (given, found) => risksOfWriting(given, found),
   apply: async (host, given, found) => await writeFile(host, fileToWrite(given), found),
   byHand: (given, { host }, found) => stepsOfWriting(fileToWrite(given), host, found),
-  settleMs: () => 0,
 });
 
 function fileToWrite(given: Params): FileToWrite {

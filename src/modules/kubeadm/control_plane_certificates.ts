@@ -115,7 +115,6 @@ export const controlPlaneCertificates = converge<typeof params, typeof returns, 
   },
   byHand: (_given, { host }, { directory, renewals }) =>
     renewals.map(({ name }) => ({ host, command: shellCommand(renewArgv(name, directory)) })),
-  settleMs: () => 0,
 });
 
 const renewArgv = (name: string, directory: string): readonly string[] => [

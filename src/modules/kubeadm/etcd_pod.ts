@@ -126,7 +126,6 @@ export const etcdPod = converge<typeof params, typeof returns, State>({
     ];
   },
   remembersState: ({ state }) => state === 'restarted', // The journal records the earlier state, for a resume.
-  settleMs: () => 0,
 });
 
 type Planned = Omit<State, 'host' | 'pid'> & { readonly changes: readonly Change[] };

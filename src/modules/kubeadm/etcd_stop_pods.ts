@@ -61,7 +61,6 @@ export const etcdStopPods = converge<typeof params, typeof returns, readonly Mem
     const inOrder = groupsToStop(members, last).flat();
     return inOrder.map(({ node }) => ({ host: node, command, until: 'etcd has no process' }));
   },
-  settleMs: () => 0,
 });
 
 async function readMember(host: Probe): Promise<MemberToStop> {

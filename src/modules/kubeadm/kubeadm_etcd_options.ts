@@ -41,5 +41,4 @@ export const kubeadmEtcdOptions = converge<typeof params, typeof returns, Contro
   byHand: (_given, _place, { host }) => [
     { host, command: shellCommand(['kubectl', `--kubeconfig=${ADMIN_CONF}`, 'edit', ...CONFIG_MAP]) },
   ],
-  settleMs: () => 0,
 });

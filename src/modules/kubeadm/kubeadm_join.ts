@@ -140,7 +140,6 @@ export const kubeadmJoin = converge<typeof kubeadmJoinParams, typeof returns, St
           },
         ]
       : [],
-  settleMs: () => 0,
 });
 
 /** Reads the join record once kubeadm has exited, because the kubeadm of a killed run may still be working. */

@@ -183,7 +183,6 @@ export const rsyncDir = converge<typeof params, typeof returns, State>({
     if (given.marker === 'none') copiedStates.add(state);
     return undefined;
   },
-  settleMs: () => 0,
 });
 
 async function wouldBeStopped(probe: Probe, dest: string, { unless_active }: Params): Promise<boolean> {

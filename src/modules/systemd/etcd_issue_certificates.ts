@@ -131,7 +131,6 @@ export const etcdIssueCertificates = converge<typeof params, typeof returns, Sta
       await runChecked(host, installArgv(path, isMissing ? { mode: '644', owner } : {}), { input: text });
     for (const order of issues) await issue(host, order, pairs);
   },
-  settleMs: () => 0,
 });
 
 /** Returns the member's certificate and key pairs. A certificate that serves both peers and clients is listed once. */

@@ -49,7 +49,6 @@ export const etcdStopUnits = converge<typeof stopTogetherParams, typeof returns,
     groupsToStop(units, last)
       .flat()
       .flatMap(unit => commandsFor(unit).map(words => ({ host: unit.node, command: shellCommand(words) }))),
-  settleMs: () => 0,
 });
 
 async function readUnit(host: Probe): Promise<MemberToStop> {

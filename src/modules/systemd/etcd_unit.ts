@@ -145,7 +145,6 @@ export const etcdUnit = converge<typeof params, typeof returns, State>({
       host,
       command: shellCommand(words),
     })),
-  settleMs: () => 0,
 });
 
 async function wantedOptions(probe: Probe, given: Params, own: EtcdSettings): Promise<Options> {

@@ -1,4 +1,5 @@
 import { dirname, join } from 'node:path';
+import { getOrInsert } from '../../core/cache/memoize.ts';
 import type { PluginCall } from '../../core/template.ts';
 import type { Value } from '../../core/value.ts';
 import type { Io } from '../../io/io.ts';
@@ -34,9 +35,7 @@ export function runnablePlugins(io: Io): KnowsPlugin {
   const found = new Map<string, ReturnType<KnowsPlugin>>();
   return (plugin, file) => {
     const key = `${plugin.kind} ${plugin.name} ${dirname(file)}`;
-    const known = found.get(key) ?? find(plugin, file);
-    found.set(key, known);
-    return known;
+    return getOrInsert(found, key, () => find(plugin, file));
   };
 }
 

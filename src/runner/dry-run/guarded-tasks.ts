@@ -3,8 +3,7 @@
 import type { ActModule } from '../../core/module.ts';
 import { type Plan, type Step, stepsOf, type Task, tasksOfPlan, tasksOfPlay } from '../../core/plan.ts';
 import { sourceText } from '../../core/source.ts';
-import type { Template } from '../../core/template.ts';
-import { literalValue } from '../../core/template.ts';
+import { literalValue, type Template } from '../../core/template.ts';
 import { isMap } from '../../core/value.ts';
 import { needsGuard } from './planned-changes.ts';
 

@@ -1,5 +1,4 @@
-import type { Where } from '../../core/event.ts';
-import { itemsOf } from '../../core/event.ts';
+import { itemsOf, type Where } from '../../core/event.ts';
 import type { Risk } from '../../core/events/risks.ts';
 import {
   isAllowed,

@@ -1,9 +1,11 @@
 // A skipped change casts doubt only on what it can affect: a snapshot creates no overlay, but a script can do anything.
+
 import type { Where } from '../../core/event.ts';
 import type { Risk } from '../../core/guard.ts';
 import type { Probe } from '../../core/host.ts';
 import { orNothing } from '../../core/limits/or-nothing.ts';
 import type { Subject } from '../../core/modules/mismatch.ts';
+import { isWithin } from '../../core/paths.ts';
 import { readCommand } from '../../host/read-command.ts';
 import { normalizePath, overlapsDirectory } from '../../host/shell-analysis/data-directory.ts';
 
@@ -39,9 +41,8 @@ function writtenPaths(effects: readonly SkippedEffect[]): readonly string[] {
 
 /** True if the changes write one of these paths, or a directory that contains it. */
 export function writesAnyOf(effects: readonly SkippedEffect[], paths: readonly string[]): boolean {
-  const withSlash = (path: string): string => normalizePath(path).replace(/\/?$/, '/');
-  const written = writtenPaths(effects).map(withSlash);
-  return paths.some(path => written.some(directory => withSlash(path).startsWith(directory)));
+  const written = writtenPaths(effects).map(normalizePath);
+  return paths.some(path => written.some(directory => isWithin(normalizePath(path), directory)));
 }
 
 const DEFINES_UNITS = /\/(systemd|init\.d)(\/|$)/;

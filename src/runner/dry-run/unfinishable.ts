@@ -1,6 +1,5 @@
 // Decides whether a failed dry run proves that the playbook cannot finish, or merely could not predict a step.
-import type { EndedEvent } from '../../core/event.ts';
-import { executionKey, isShippedStep, type RunEvent, type Where } from '../../core/event.ts';
+import { type EndedEvent, executionKey, isShippedStep, type RunEvent, type Where } from '../../core/event.ts';
 import { Refused } from '../../core/failure.ts';
 import type { RecordedRun } from '../../core/recorded-run.ts';
 import { formatSpan, type TaskFault } from '../interpreter/fault.ts';

@@ -1,7 +1,7 @@
 import { hintOf, writeAdvice } from '../../core/commands/advice.ts';
 import type { Caller } from '../../core/commands/next-command.ts';
 import type { ErrorReport, Where } from '../../core/event.ts';
-import { Failure, Refused } from '../../core/failure.ts';
+import { Failure, messageOf, Refused } from '../../core/failure.ts';
 import { positionOf, type Span } from '../../core/source.ts';
 import type { Value, ValueMap } from '../../core/value.ts';
 import { withoutUndefined } from '../../core/without-undefined.ts';
@@ -27,10 +27,8 @@ export type Faults = Map<string, TaskFault>;
 
 /** Classifies a thrown error. Anything but a `Failure` is a bug in quorate. */
 export function faultOf(error: unknown): TaskFault {
-  if (!(error instanceof Failure)) {
-    const message = error instanceof Error ? error.message : String(error);
-    return { kind: 'defect', failure: new Failure('defect', message, { cause: error }) };
-  }
+  if (!(error instanceof Failure))
+    return { kind: 'defect', failure: new Failure('defect', messageOf(error), { cause: error }) };
   switch (error.code) {
     case 'unreachable':
       return { kind: 'unreachable', failure: error };

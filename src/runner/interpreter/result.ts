@@ -4,7 +4,7 @@ import type { Login } from '../../core/inventory.ts';
 import type { Change, Module } from '../../core/module.ts';
 import type { Task } from '../../core/plan.ts';
 import type { Scope } from '../../core/template.ts';
-import { isMap, Unknown, type Value, type ValueMap } from '../../core/value.ts';
+import { isMap, type JsonMap, mapIn, Unknown, type Value, type ValueMap } from '../../core/value.ts';
 import { isCatchable, type TaskFault } from './fault.ts';
 import type { Iteration } from './variables/loop.ts';
 
@@ -131,16 +131,10 @@ export function unknownRegister(module: Module, dependsOn: string): ValueMap {
 /** The fields of a result that the module's schema marks with `secret: true`. */
 export function secretsOf(module: Module, result: ValueMap): readonly Value[] {
   const properties = schemaProperties(module);
-  return Object.entries(result).flatMap(([field, value]) => (isSecret(properties[field]) ? [value] : []));
+  return Object.entries(result).flatMap(([field, value]) => (mapIn(properties[field]).secret === true ? [value] : []));
 }
 
-function schemaProperties(module: Module): Readonly<Record<string, unknown>> {
-  return 'properties' in module.returns ? { ...(module.returns.properties as object) } : {};
-}
-
-function isSecret(schema: unknown): boolean {
-  return typeof schema === 'object' && schema !== null && 'secret' in schema && schema.secret === true;
-}
+const schemaProperties = ({ returns }: Module): JsonMap => mapIn(mapIn(returns).properties);
 
 /** The status for a fault; handled faults are not failures. */
 export function statusOf(fault: TaskFault, caught: { ignored: boolean; rescued: boolean }): Status {

@@ -1,5 +1,4 @@
-import type { ErrorReport, RunResult, Where } from '../../core/event.ts';
-import { nameWithItems } from '../../core/event.ts';
+import { type ErrorReport, nameWithItems, type RunResult, type Where } from '../../core/event.ts';
 import type { Trouble } from '../../core/failure.ts';
 import { callerOfRun } from '../run-deps.ts';
 import { reportOf, type TaskFault, worstOf } from './fault.ts';

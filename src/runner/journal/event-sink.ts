@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { RunEvent, StampedEvent, View } from '../../core/event.ts';
-import { Failure } from '../../core/failure.ts';
+import { Failure, messageOf } from '../../core/failure.ts';
 import type { Clock } from '../../core/host.ts';
 import type { DerivationListener } from '../../core/template.ts';
 import type { Json } from '../../core/value.ts';
@@ -134,8 +134,4 @@ function withoutSecrets(event: RunEvent, mask: Mask): RunEvent {
     [masked.kept ?? masked.result, masked.facts],
   );
   return whole ? masked : { ...masked, withheld: true };
-}
-
-function messageOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
 }

@@ -2,7 +2,7 @@ import { createReadStream } from 'node:fs';
 import { join } from 'node:path';
 import { seeStatus } from '../../core/commands/choice.ts';
 import type { StampedEvent } from '../../core/event.ts';
-import { Failure } from '../../core/failure.ts';
+import { Failure, messageOf } from '../../core/failure.ts';
 import { isRecord, type Json } from '../../core/value.ts';
 import { type Header, JOURNAL_FILE, OLDEST_VERSION, VERSION } from './format.ts';
 import { factUnpacker, type JournalLine } from './growing-facts.ts';
@@ -64,7 +64,7 @@ async function eachLine(path: string, take: (line: string) => void): Promise<boo
 }
 
 function unreadableJournalFailure(run: string, path: string, cause: unknown): Failure {
-  const why = cause instanceof Error ? cause.message : String(cause);
+  const why = messageOf(cause);
   if (!/^(ENOENT|ENOTDIR|EACCES)\b/.test(why))
     return new Failure('invalid-journal', `${path} cannot be read: ${why}`, { cause });
   return new Failure('file-not-found', `there is no journal of run ${run} (${path})`, {
@@ -110,12 +110,8 @@ function corruptLineFailure(path: string, line: number, why: string): Failure {
   });
 }
 
-function isHeader(value: unknown): value is Header {
-  return typeof value === 'object' && value !== null && 'journal' in value && typeof value.journal === 'number';
-}
+const isHeader = (value: unknown): value is Header => isRecord(value) && typeof value.journal === 'number';
 
 /** Complete lines were written by quorate, so the event's other fields need no check. */
-function isEvent(value: unknown): value is JournalLine {
-  if (typeof value !== 'object' || value === null) return false;
-  return 'type' in value && 'sequence' in value && typeof value.sequence === 'number';
-}
+const isEvent = (value: unknown): value is JournalLine =>
+  isRecord(value) && 'type' in value && typeof value.sequence === 'number';

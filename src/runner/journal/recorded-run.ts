@@ -1,10 +1,10 @@
 import { mapWithForm } from '../../core/ansible/forms.ts';
-import type { StampedEnd } from '../../core/event.ts';
 import {
   executionKey,
   isCommand,
   isInside,
   isShippedStep,
+  type StampedEnd,
   type StampedEvent,
   type UndoableBlock,
   type Where,

@@ -1,9 +1,9 @@
 // The runner's events have a user's values beside the text that stands for them. Only `-v` shows those values, and no
 // journal has them.
 
-import type { StampedEnd } from '../../core/event.ts';
 import { isShippedStep, type StampedEvent } from '../../core/event.ts';
 import type { Change } from '../../core/events/change.ts';
+import { mapIn } from '../../core/value.ts';
 
 /** Returns an event as the journal has it. */
 export function recordedEvent(event: StampedEvent): StampedEvent {
@@ -14,15 +14,13 @@ export function recordedEvent(event: StampedEvent): StampedEvent {
 /** Returns an event as the output has it. As in Ansible, a failure comes with its whole result. */
 export function shownEvent(event: StampedEvent, isVerbose: boolean): StampedEvent {
   const shown = mapChanges(event, ({ withValues, ...change }) => ({ ...change, what: withValues ?? change.what }));
-  const isFailure = event.type === 'ended' && event.error !== undefined && !isOfWholeLoop(event);
+  const isOfWholeLoop = event.type === 'ended' && 'results' in mapIn(event.result);
+  const isFailure = event.type === 'ended' && event.error !== undefined && !isOfWholeLoop;
   if (!isVerbose && !isFailure) return withoutValues(shown);
   if (shown.type !== 'ended') return shown;
   const { kept: _kept, ...whole } = shown;
   return whole;
 }
-
-const isOfWholeLoop = ({ result }: StampedEnd): boolean =>
-  typeof result === 'object' && result !== null && 'results' in result;
 
 function mapChanges(event: StampedEvent, replace: (change: Change) => Change): StampedEvent {
   return 'changes' in event ? { ...event, changes: event.changes.map(replace) } : event;

@@ -1,5 +1,4 @@
-import type { Advice, WrittenAdvice } from '../../../core/commands/advice.ts';
-import { asSentence } from '../../../core/commands/advice.ts';
+import { type Advice, asSentence, type WrittenAdvice } from '../../../core/commands/advice.ts';
 import { introduce, type WrittenChoice } from '../../../core/commands/choice.ts';
 import { wrap } from '../text/columns.ts';
 import { oneLine } from '../text/format.ts';

@@ -2,8 +2,7 @@
 // changes, and differences between a member and its peers. `finding.suspects` says where to search for them: on the
 // finding's member, in the network, or anywhere.
 
-import type { Advice } from '../../../core/commands/advice.ts';
-import { joinAdvice } from '../../../core/commands/advice.ts';
+import { type Advice, joinAdvice } from '../../../core/commands/advice.ts';
 import { describeProperty, sourceOf } from '../../../etcd/model/properties.ts';
 import { THEN_RESTART, whereSettingsAre } from '../../commands.ts';
 import { type Finding, isErrorKind, KINDS, lacksCause, namesCause } from '../../finding.ts';

@@ -1,7 +1,6 @@
 // Checks whether each member would come back from a restart or a reboot.
 
-import type { Advice } from '../../../core/commands/advice.ts';
-import { joinAdvice } from '../../../core/commands/advice.ts';
+import { type Advice, joinAdvice } from '../../../core/commands/advice.ts';
 import { offer } from '../../../core/commands/choice.ts';
 import { onNode, shellCommand } from '../../../core/manual-steps.ts';
 import { certainSettings, type StartObstacle } from '../../../etcd/model/restart/obstacles.ts';

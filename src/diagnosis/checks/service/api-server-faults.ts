@@ -1,7 +1,6 @@
 // Finds the faults of a single API server that lie in its own settings, its pod or the objects that it reads.
 
-import type { Advice } from '../../../core/commands/advice.ts';
-import { joinAdvice } from '../../../core/commands/advice.ts';
+import { type Advice, joinAdvice } from '../../../core/commands/advice.ts';
 import { offer } from '../../../core/commands/choice.ts';
 import { shellCommand } from '../../../core/manual-steps.ts';
 import { isBroken } from '../../../etcd/client/paths/follow.ts';

@@ -1,7 +1,6 @@
 // Reports members that their clients burden with too many requests, watchers or leases.
 
-import type { Advice } from '../../../core/commands/advice.ts';
-import { joinAdvice } from '../../../core/commands/advice.ts';
+import { type Advice, joinAdvice } from '../../../core/commands/advice.ts';
 import { LEAK_THRESHOLDS, type Traffic, totalOf } from '../../evidence/requests.ts';
 import type { Finding } from '../../finding.ts';
 import type { PlacedMember } from '../../situation.ts';

@@ -1,7 +1,6 @@
 // Describes who keeps a member and its host busy, as evidence for any kind of slowness.
 
-import type { Advice } from '../../../core/commands/advice.ts';
-import { joinAdvice } from '../../../core/commands/advice.ts';
+import { type Advice, joinAdvice } from '../../../core/commands/advice.ts';
 import { offer } from '../../../core/commands/choice.ts';
 import { formatBytes } from '../../../core/units/bytes.ts';
 import { type Traffic, totalOf } from '../../evidence/requests.ts';

@@ -1,9 +1,7 @@
 // Checks how the members answer their own clients, whose requests may fail although those of quorate succeed.
 
-import type { Advice } from '../../../core/commands/advice.ts';
-import { joinAdvice } from '../../../core/commands/advice.ts';
-import type { Choice } from '../../../core/commands/choice.ts';
-import { offer } from '../../../core/commands/choice.ts';
+import { type Advice, joinAdvice } from '../../../core/commands/advice.ts';
+import { type Choice, offer } from '../../../core/commands/choice.ts';
 import { seeLog } from '../../commands.ts';
 import { isFailure, type ResponseCount, totalOf, withSameMethodAndCode } from '../../evidence/requests.ts';
 import { type Finding, nodesOf } from '../../finding.ts';

@@ -1,7 +1,6 @@
 // The preconditions of the procedures that change the membership.
 
-import type { Choice } from '../../../core/commands/choice.ts';
-import { seeStatus } from '../../../core/commands/choice.ts';
+import { type Choice, seeStatus } from '../../../core/commands/choice.ts';
 import { learnersOf, votersOf } from '../cluster.ts';
 import { isFinishedVoter, isPartlyRemoved, stateOf } from './node-states.ts';
 import { needsNamedNode, needsRemovableRole } from './roles.ts';

@@ -1,7 +1,6 @@
 // Checks the commands that a refusal suggests, so that none of them is refused in its turn.
 
-import type { Choice } from '../../../core/commands/choice.ts';
-import { runIn } from '../../../core/commands/choice.ts';
+import { type Choice, runIn } from '../../../core/commands/choice.ts';
 import { assessChange } from '../quorum-impact.ts';
 import { targetMembers } from './membership.ts';
 import { isProcedure, type Procedure, refusalOf } from './procedures.ts';

@@ -1,7 +1,6 @@
 // The preconditions that several procedures share.
 
-import type { Choice } from '../../../core/commands/choice.ts';
-import { seeStatus } from '../../../core/commands/choice.ts';
+import { type Choice, seeStatus } from '../../../core/commands/choice.ts';
 import { addressesIn } from '../../../core/survey/placement.ts';
 import { displayName, hasPeerUrl, isStarted, votersOf } from '../cluster.ts';
 import { describeNode, type NodeStep } from '../node-table.ts';

@@ -1,9 +1,7 @@
 // The inputs and results of the precondition checks of the shipped procedures.
 
-import type { Choice } from '../../../core/commands/choice.ts';
-import { offer, seeStatus } from '../../../core/commands/choice.ts';
-import type { NextInputs, NextRun } from '../../../core/commands/next-command.ts';
-import { inputTexts } from '../../../core/commands/next-command.ts';
+import { type Choice, offer, seeStatus } from '../../../core/commands/choice.ts';
+import { inputTexts, type NextInputs, type NextRun } from '../../../core/commands/next-command.ts';
 import { type Cluster, hasPeerUrl, type MemberHash, type ObservedMember, votersOf } from '../cluster.ts';
 import { observedQuorumStatus } from '../quorum-status.ts';
 import type { HostSettings } from '../settings.ts';

@@ -1,7 +1,6 @@
 // The preconditions on the version of etcd.
 
-import type { Choice } from '../../../core/commands/choice.ts';
-import { seeStatus } from '../../../core/commands/choice.ts';
+import { type Choice, seeStatus } from '../../../core/commands/choice.ts';
 import { votersOf } from '../cluster.ts';
 import { OLDEST_FOR_ADDITIONS, OLDEST_SUPPORTED, versionBelow } from '../version.ts';
 import { type Refusals, refusal, run, type StartingState } from './situation.ts';

@@ -1,7 +1,7 @@
 import { isLoginVariable } from '../../../core/ansible/connection-vars.ts';
 import type { Module } from '../../../core/module.ts';
 import { CURRENT_FACTS, type Task } from '../../../core/plan.ts';
-import type { Scope } from '../../../core/template.ts';
+import { computedTemplate, type Scope } from '../../../core/template.ts';
 import { literalTemplate, mapTemplate } from '../../templates/template.ts';
 import type { CheckedPlay } from '../checked-play.ts';
 
@@ -31,7 +31,7 @@ export function withFactsTask(play: CheckedPlay, module: Module, gathering: Gath
     id: `${play.id}.g`,
     span,
     name: literalTemplate('Gathering Facts', span),
-    when: [{ span: conditionSpan, literal: false, uses: () => [], render: isNeeded }],
+    when: [computedTemplate(conditionSpan, isNeeded)],
     vars: new Map(),
     tags: ['always'],
     module,

@@ -1,7 +1,7 @@
 import { posix } from 'node:path';
 import type { InventorySource } from '../../../core/inventory.ts';
 import { unlessFailure } from '../../../core/limits/or-nothing.ts';
-import type { Scope, Template } from '../../../core/template.ts';
+import { computedTemplate, type Scope, type Template } from '../../../core/template.ts';
 import type { Json, Value } from '../../../core/value.ts';
 import {
   anything,
@@ -89,7 +89,7 @@ function allVariables(scope: Scope): Value {
 /** Returns the values of Ansible's built-in variables for a play. */
 export function ansibleValues(play: PlayFacts): ReadonlyMap<string, Template> {
   const { span, hosts } = play;
-  const template = (render: (scope: Scope) => Value): Template => ({ span, literal: false, uses: () => [], render });
+  const template = (render: (scope: Scope) => Value): Template => computedTemplate(span, render);
   const constant = (value: Json): Template => template(() => value);
   const values: Readonly<Record<keyof typeof playNames, Template>> = {
     playbook_dir: constant(play.playbookDir),

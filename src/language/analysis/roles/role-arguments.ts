@@ -1,7 +1,7 @@
 import { type ArgumentSpecs, hasSecretArguments } from '../../../core/commands/secret-arguments.ts';
 import type { Task } from '../../../core/plan.ts';
 import type { Span } from '../../../core/source.ts';
-import type { Scope, Template } from '../../../core/template.ts';
+import { computedTemplate, type Scope, type Template } from '../../../core/template.ts';
 import type { Value } from '../../../core/value.ts';
 import { didYouMean } from '../../hints/did-you-mean.ts';
 import { optionKeys } from '../../schemas/argument-specs-schema.ts';
@@ -108,7 +108,7 @@ function argumentsAt(span: Span, argument_spec: Value, known: readonly string[])
     });
     return { argument_spec, provided_arguments: Object.fromEntries(there) };
   };
-  return { span, literal: false, uses: () => [], render };
+  return computedTemplate(span, render);
 }
 
 /** Returns a role's argument specs, but only if one of the arguments is a secret. */

@@ -1,4 +1,5 @@
 import { search } from 'jmespath';
+import { messageOf } from '../../../core/failure.ts';
 import { ExactNumber, isList, isMap, mapFrom, type Value, type ValueMap } from '../../../core/value.ts';
 import {
   anyList,
@@ -46,10 +47,7 @@ function query(call: Call): Value {
     return asValue(search(withoutPrototypes(call.input), expression));
   } catch (error) {
     // The library's message is safe to show: it quotes the query, not the value.
-    throw new OperandError(
-      `the query fails: ${error instanceof Error ? error.message : String(error)}`,
-      'see jmespath.org',
-    );
+    throw new OperandError(`the query fails: ${messageOf(error)}`, 'see jmespath.org');
   }
 }
 

@@ -30,5 +30,4 @@ export const etcdDiscardRestore = converge<typeof params, typeof returns, undefi
     await discardData(host, plainPath(dest));
   },
   byHand: ({ dest }, { host }) => [{ host, command: shellCommand(discardCommand(plainPath(dest))) }],
-  settleMs: () => 0,
 });

@@ -53,5 +53,4 @@ export const etcdPrepareRestore = converge<typeof newMemberParams, typeof return
     await buildData(host, given, source);
     await markPrepared(host, given, source);
   },
-  settleMs: () => 0,
 });

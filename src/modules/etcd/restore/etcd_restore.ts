@@ -156,7 +156,6 @@ export const etcdRestore = converge<typeof params, typeof returns, State>({
     const restore = withModule(accessOf({ cluster }, given), shellCommand(words));
     return [...moves, restore].map(command => ({ host, command }));
   },
-  settleMs: () => 0,
 });
 
 const asideOf = (dest: string): string => `${dest}.aside`;

@@ -100,7 +100,6 @@ export const etcdSaveData = converge<typeof params, typeof returns, State>({
     }
     return { saved, unsaved };
   },
-  settleMs: () => 0,
 });
 
 function resultOf({ copies, unsaved }: State, { directory }: Params): Static<typeof returns> {

@@ -80,7 +80,6 @@ export const etcdScheduleInstall = converge<typeof params, typeof returns, State
     await runTrial(host, unit, hasNewConfig ? files : files.filter(file => !isRcloneConfig(file)));
     return undefined;
   },
-  settleMs: () => 0,
 });
 
 const resultOf = ({ outdated }: State) => ({ needs_snapshot: outdated.some(({ path }) => !path.endsWith('.timer')) });

@@ -36,7 +36,6 @@ export const etcdctlEnvironment = converge<
   async apply(host, { dest }, { text }) {
     await host.writeFile(dest, new TextEncoder().encode(text), 0o600);
   },
-  settleMs: () => 0,
 });
 
 /** Returns the file's content. It names only one endpoint, because etcdctl requires that for a snapshot. */

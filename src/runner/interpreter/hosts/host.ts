@@ -14,6 +14,7 @@ import {
   type TaskHost,
 } from '../../../core/host.ts';
 import { AS_ROOT, type Login } from '../../../core/inventory.ts';
+import { isWithin } from '../../../core/paths.ts';
 import { computeOnce, type ReadPolicy } from '../../../core/survey/cluster-cache.ts';
 import type { Connection, Job } from '../../../core/transport.ts';
 import type { Value } from '../../../core/value.ts';
@@ -260,7 +261,7 @@ function withStorageWatch<T>(
   const folders = storage ?? (sharedStorage === undefined ? [] : [{ path: sharedStorage }]);
   const used = new Map<string, StorageFolder>();
   for (const folder of connections.frozen ? [] : folders) {
-    const path = words.find(word => `${word}/`.startsWith(folder.path.replace(/\/?$/, '/')));
+    const path = words.find(word => isWithin(word, folder.path));
     if (path !== undefined && !used.has(path)) used.set(path, { ...folder, path });
   }
   if (used.size === 0) return work(signal);

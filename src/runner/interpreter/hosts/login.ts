@@ -11,8 +11,7 @@ import {
 } from '../../../core/inventory.ts';
 import type { LoginTemplates, Task } from '../../../core/plan.ts';
 import type { Span } from '../../../core/source.ts';
-import type { Scope, Template } from '../../../core/template.ts';
-import { literalValue } from '../../../core/template.ts';
+import { computedTemplate, literalValue, type Scope, type Template } from '../../../core/template.ts';
 import { OMIT, Unknown, type Value } from '../../../core/value.ts';
 import { withoutUndefined } from '../../../core/without-undefined.ts';
 import { implicitAddress } from '../variables/run-inventory.ts';
@@ -112,7 +111,7 @@ function withVariables(
 function becomeOfHost(span: Span, scope: Scope): LoginTemplates {
   const variable = (name: string, read = (value: Value) => value): Template | undefined => {
     const value = scope.get(name);
-    return value === undefined ? undefined : { span, literal: false, uses: () => [], render: () => read(value) };
+    return value === undefined ? undefined : computedTemplate(span, () => read(value));
   };
   // An INI inventory can give this boolean as a string.
   const become = variable('ansible_become', value =>

@@ -1,7 +1,7 @@
 import { Failure } from '../../../core/failure.ts';
 import { groupsVariable, type Inventory, type InventoryHost } from '../../../core/inventory.ts';
 import { CURRENT_FACTS, type LateVarsFile, type Play, type Step } from '../../../core/plan.ts';
-import type { Template } from '../../../core/template.ts';
+import { computedTemplate, type Template } from '../../../core/template.ts';
 import { OMIT, type Value } from '../../../core/value.ts';
 import type { Faults } from '../fault.ts';
 import { loginNamesOfHost, loginNamesOfKeywords } from '../hosts/login.ts';
@@ -119,15 +119,9 @@ function scopeOf(state: PlayState, host: string, hostvars: Record<string, Value>
   const { play, pass, batch } = state;
   const isActive = (name: string) => !pass.failedHosts.has(name) && batch?.hasLeft(name) !== true;
   const activeInBatch = () => (batch?.hosts ?? play.hosts).filter(isActive);
-  const dynamicTemplate = (value: () => Value): Template => ({
-    span: play.span,
-    literal: false,
-    uses: () => [],
-    render: value,
-  });
   const hostLists = new Map([
-    ['ansible_play_hosts', dynamicTemplate(() => (play.unordered ?? play.hosts).filter(isActive))],
-    ['ansible_play_batch', dynamicTemplate(activeInBatch)],
+    ['ansible_play_hosts', computedTemplate(play.span, () => (play.unordered ?? play.hosts).filter(isActive))],
+    ['ansible_play_batch', computedTemplate(play.span, activeInBatch)],
   ]);
   const { inventory } = pass;
   const known = inventory.hosts.get(host);

@@ -1,7 +1,8 @@
 // Runs the tasks of `include_tasks` with `play_on` as a play of their own, in the middle of another play.
+
 import { Failure } from '../../../core/failure.ts';
 import type { Flush, NestedPlay, Play } from '../../../core/plan.ts';
-import type { Template } from '../../../core/template.ts';
+import { computedTemplate, type Template } from '../../../core/template.ts';
 import { Unknown, type Value } from '../../../core/value.ts';
 import { type Faults, faultOf, type TaskFault } from '../fault.ts';
 import { Batch } from '../state/batch.ts';
@@ -71,7 +72,7 @@ const describesHost = (variable: string): boolean => /^(?:ansible|quorate|etcd)_
  */
 function playOn(host: string, nested: Nested, outer: Play, caller: VariableScope): Play {
   const { id, name, span, extraVars } = outer;
-  const template = (render: () => Value): Template => ({ span, literal: false, uses: () => [], render });
+  const template = (render: () => Value): Template => computedTemplate(span, render);
   const fromCaller = (names: Iterable<string>) =>
     [...names].map(variable => [variable, template(() => caller.get(variable) ?? null)] as const);
   const callerVariables = [...caller.names()].filter(variable => !describesHost(variable));

@@ -1,7 +1,7 @@
 import { unlessFailure } from '../../../core/limits/or-nothing.ts';
 import type { Task } from '../../../core/plan.ts';
 import { sourceText } from '../../../core/source.ts';
-import { mergedTemplate, type Scope, type Template } from '../../../core/template.ts';
+import { computedTemplate, mergedTemplate, type Scope } from '../../../core/template.ts';
 import { isMap, Unknown, type Value, type ValueMap } from '../../../core/value.ts';
 import type { Pass } from '../state/pass.ts';
 
@@ -44,7 +44,7 @@ export function restoreIncludedVars(execution: IncludeVarsContext, host: string,
 
 /** Check mode: marks all variables that the task may set as unknown, because the task or its file is unknown. */
 export function forgetIncludedVars({ included, span }: Task, host: string, unknown: Unknown, pass: Pass): void {
-  const template: Template = { span, literal: false, uses: () => [], render: () => unknown };
+  const template = computedTemplate(span, () => unknown);
   const hostVars = pass.variables.includedVarsOf(host);
   for (const name of included?.names ?? []) hostVars.set(name, template);
 }

@@ -1,5 +1,6 @@
 import type { RunEvent, Where } from '../../../core/event.ts';
 import { events } from '../../../core/events/events.ts';
+import { isRecord } from '../../../core/value.ts';
 import type { Mask } from './mask.ts';
 
 /**
@@ -19,30 +20,28 @@ export function maskWhere({ task, module, ...rest }: Where, masked: <T>(value: T
 }
 
 /** The part of a JSON Schema that is needed here. */
-interface Shape {
-  readonly [keyword: string]: unknown;
-}
+type Shape = Readonly<Record<string, unknown>>;
 
 function maskFields(fields: object, { properties }: Shape, mask: Mask): object {
-  const known = isShape(properties) ? properties : {};
+  const known = isRecord(properties) ? properties : {};
   return Object.fromEntries(
     Object.entries(fields).map(([name, value]) => {
       const shape = Object.hasOwn(known, name) ? known[name] : undefined;
-      return isShape(shape) ? [name, masked(value, shape, mask)] : [mask.text(name), mask.apply(value)];
+      return isRecord(shape) ? [name, masked(value, shape, mask)] : [mask.text(name), mask.apply(value)];
     }),
   );
 }
 
 function masked(value: unknown, shape: Shape, mask: Mask): unknown {
   if (isExemptFromMasking(value, shape)) return value;
-  if (Array.isArray(value) && isShape(shape.items)) {
+  if (Array.isArray(value) && isRecord(shape.items)) {
     const { items } = shape;
     return value.map(item => masked(item, items, mask));
   }
-  if (typeof value === 'object' && value !== null && !Array.isArray(value)) {
-    const [byName] = isShape(shape.patternProperties) ? Object.values(shape.patternProperties) : [];
-    if (isShape(byName)) return maskNamed(value, byName, mask);
-    if (isShape(shape.properties)) return maskFields(value, shape, mask);
+  if (isRecord(value)) {
+    const [byName] = isRecord(shape.patternProperties) ? Object.values(shape.patternProperties) : [];
+    if (isRecord(byName)) return maskNamed(value, byName, mask);
+    if (isRecord(shape.properties)) return maskFields(value, shape, mask);
   }
   return mask.apply(value);
 }
@@ -63,8 +62,4 @@ function isExemptFromMasking(value: unknown, shape: Shape): boolean {
   if (typeof value !== 'string') return false;
   if ('x-quorate-own' in shape || value === shape.const) return true;
   return Array.isArray(shape.enum) && shape.enum.includes(value);
-}
-
-function isShape(value: unknown): value is Shape {
-  return typeof value === 'object' && value !== null;
 }

@@ -2,8 +2,7 @@
 // cluster, a resumed run continues only with changes that a fresh run would make too.
 
 import { type Choice, ONLY_STATUS, runAgain } from '../../../core/commands/choice.ts';
-import type { EndedEvent } from '../../../core/event.ts';
-import { executionKey, isPartOf, itemsOf, type RunEvent, type Where } from '../../../core/event.ts';
+import { type EndedEvent, executionKey, isPartOf, itemsOf, type RunEvent, type Where } from '../../../core/event.ts';
 import { Refused } from '../../../core/failure.ts';
 import { hostsOf, type Plan } from '../../../core/plan.ts';
 import { isCompleted } from '../../../core/recorded-run.ts';

@@ -2,6 +2,7 @@
 
 import { type ClusterHosts, clusterKey } from '../../../core/cluster.ts';
 import type { FileRisk, MembershipRisk, Risk } from '../../../core/guard.ts';
+import { isWithin } from '../../../core/paths.ts';
 import { isFresh } from '../../../host/cache-rules.ts';
 import { longCachedRead } from '../../../host/read-cache.ts';
 import { probeOf, withoutTaskOptions } from '../../interpreter/hosts/host.ts';
@@ -148,6 +149,3 @@ export async function concernsEtcd(
   );
   return files === undefined || files.some(file => paths.some(path => isWithin(path, file) || isWithin(file, path)));
 }
-
-const isWithin = (path: string, folder: string): boolean =>
-  `${path}/`.startsWith(folder.endsWith('/') ? folder : `${folder}/`);

@@ -34,7 +34,7 @@ describeOnLab('three members and two spare hosts under systemd', () => {
   test('start-member names only members as missing for a quorum, and starting one of them is enough', async () => {
     const stage = await labStage(lab);
     await stage.stop('node001', 'node002', 'node003');
-    expect((await stage.run('start-member', { node: 'node001' })).said).toContain('stopped on node002, node003.');
+    expect((await stage.run('start-member', { node: 'node001' })).said).toMatch(/stopped on node002, node003(?!,)/);
     expect(await stage.run('start-member', { node: 'node002' })).toMatchObject({ exitCode: 0 });
   });
 });
