@@ -1,32 +1,28 @@
-import { ExactNumber } from '../../core/value.ts';
+import { ExactNumber, type Value } from '../../core/value.ts';
 import { textOf } from '../runtime/text.ts';
+import { alternatives, oneOf, type Type, union } from '../types/types.ts';
 import { withBreaksOf } from './template-text.ts';
 import type { TypedTemplate } from './typed-template.ts';
 
-/** Jinja writes every line break of a template as `\n`. */
-export const plainText = (text: string): string => text.replace(/\r\n?/g, '\n');
-
 /**
- * Wraps a value whose `source` ends with a line break. Ansible renders it without that one, and then adds only as many
- * as the output has fewer than the source.
+ * Wraps a value whose `source` ends with a line break, as a YAML block scalar does. Ansible renders it without that one,
+ * and then adds only as many as the output has fewer than the source. A list or a map stays as it is.
  */
-export function withAnsiblesBreaks(
-  template: TypedTemplate,
-  source: string,
-  parts: readonly (string | TypedTemplate)[],
-): TypedTemplate {
-  const last = parts.at(-1);
-  // `-}}` has removed the line break already.
-  const isWritten = typeof last === 'string' && last.endsWith('\n');
+export function withAnsiblesBreaks(template: TypedTemplate, source: string): TypedTemplate {
   // Ansible passes on the number in a variable as it is, and writes any other as text.
   const isVariable = /^\{\{\s*\w+\s*\}\}\n$/.test(source);
+  const isNumber = (value: Value): boolean => typeof value === 'number' || value instanceof ExactNumber;
+  const padded = (value: Value): Value =>
+    typeof value === 'string' || (isNumber(value) && !isVariable) ? withBreaksOf(source, textOf(value)) : value;
+  const paddedType = (type: Type): Type =>
+    type.kind === 'string' && type.values ? oneOf(...type.values.map(text => withBreaksOf(source, text))) : type;
   return {
     ...template,
-    render: scope => {
-      const value = template.render(scope);
-      if (typeof value === 'string') return withBreaksOf(source, isWritten ? value.slice(0, -1) : value);
-      const isNumber = typeof value === 'number' || value instanceof ExactNumber;
-      return isNumber && !isVariable ? withBreaksOf(source, textOf(value)) : value;
+    render: scope => padded(template.render(scope)),
+    outline: part => padded(template.outline ? template.outline(part) : part(template)),
+    check: types => {
+      const checked = template.check(types);
+      return { ...checked, type: union(...alternatives(checked.type).map(paddedType)) };
     },
   };
 }

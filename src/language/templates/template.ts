@@ -15,7 +15,6 @@ import { textOf } from '../runtime/text.ts';
 import { filterNamed } from '../runtime/vocabulary.ts';
 import { tokenizeBraced } from '../syntax/expressions/braced-condition.ts';
 import { parseExpression } from '../syntax/expressions/parser.ts';
-import { hasExpressions, splitText } from '../syntax/expressions/pieces.ts';
 import { definedWhere, identityOf, type Node, partsWhere } from '../syntax/expressions/syntax.ts';
 import { tokenize, withVerbatimStrings } from '../syntax/expressions/tokens.ts';
 import {
@@ -29,8 +28,8 @@ import {
   type Type,
   union,
 } from '../types/types.ts';
-import { plainText, withAnsiblesBreaks } from './line-breaks.ts';
-import { compileStatements, compileTemplate } from './template-text.ts';
+import { withAnsiblesBreaks } from './line-breaks.ts';
+import { compileStatements, compileTemplate, segmentsOfValue, withBreaksOf } from './template-text.ts';
 import { createTemplate, literalTemplate, render, syntaxErrors, type TypedTemplate } from './typed-template.ts';
 
 export { literalTemplate, type TypedTemplate } from './typed-template.ts';
@@ -123,7 +122,7 @@ function mixedTemplate(parts: readonly (string | TypedTemplate)[], span: Span): 
   const evaluate: Evaluate = scope => {
     let text = '';
     for (const part of parts) {
-      const value = typeof part === 'string' ? plainText(part) : part.render(scope);
+      const value = typeof part === 'string' ? part : part.render(scope);
       const unknown = unknownIn(value);
       if (unknown) return unknown;
       if (value === OMIT) throw omittedInText(typeof part === 'string' ? span : part.span);
@@ -153,30 +152,6 @@ function mixedTemplate(parts: readonly (string | TypedTemplate)[], span: Span): 
   });
 }
 
-/**
- * Handles one expression followed by a newline, as in a YAML block scalar. It yields the native value, and only strings
- * keep the newline.
- */
-function lineTemplate(expression: TypedTemplate, span: Span): TypedTemplate {
-  const broken = (value: Value): Value => (typeof value === 'string' ? `${value}\n` : value);
-  return {
-    ...expression,
-    span,
-    render: scope => broken(expression.render(scope)),
-    outline: part => broken(part(expression)),
-    check: types => {
-      const checked = expression.check(types);
-      const kinds = alternatives(checked.type);
-      const texts = kinds.map(one => (one.kind === 'string' ? joinedType([one.values, ['\n']]) : one));
-      return { ...checked, type: union(...texts) };
-    },
-  };
-}
-
-function loneTemplate(expression: TypedTemplate, parts: readonly unknown[], span: Span): TypedTemplate {
-  return parts.length === 1 ? { ...expression, span } : lineTemplate(expression, span);
-}
-
 /** The maximum number of possible values tracked for a string type. */
 const mostTexts = 50;
 
@@ -195,33 +170,31 @@ function joinedType(parts: readonly (readonly string[] | undefined)[]): Type {
  * template's check. Never throws.
  */
 export function compileText(text: string, locate: Locate): Outcome<TypedTemplate> {
-  const compiled = compilePieces(text, locate);
+  const compiled = compileSegments(text, locate);
   return compiled.value ? { ...compiled, value: { ...compiled.value, written: text } } : compiled;
 }
 
-function compilePieces(text: string, locate: Locate): Outcome<TypedTemplate> {
+const RAW = /\{%[-+]?\s*raw\b/;
+
+function compileSegments(text: string, locate: Locate): Outcome<TypedTemplate> {
   const span = locate(0, text.length);
-  if (!hasExpressions(text)) return { value: literalTemplate(text, span), diagnostics: [] };
+  if (!/\{[{%#]/.test(text)) return { value: literalTemplate(text, span), diagnostics: [] };
   try {
-    const pieces = splitText(text);
-    if (!pieces) return { value: compileStatements(text, locate), diagnostics: [] };
-    const [, after] = pieces;
-    const alone = pieces.length === 1 || (pieces.length === 2 && after?.kind === 'text' && after.text === '\n');
-    const parts: (string | TypedTemplate)[] = [];
-    for (const piece of pieces) {
-      if (piece.kind === 'text') parts.push(piece.text);
-      else {
-        const node = parseExpression(piece.tokens);
-        const span = locate(piece.start, piece.end);
-        parts.push(expressionTemplate(node, span, locate, alone ? 'value' : 'part of a string'));
-      }
-    }
+    const segments = segmentsOfValue(text);
+    if (RAW.test(text) || segments.some(({ kind }) => kind === 'statement'))
+      return { value: compileStatements(text, locate), diagnostics: [] };
+    const use = segments.length === 1 ? 'value' : 'part of a string';
+    const parts = segments.map(segment =>
+      segment.kind === 'text'
+        ? segment.text
+        : expressionTemplate(parseExpression(segment.tokens), locate(segment.start, segment.end), locate, use),
+    );
+    if (parts.every(part => typeof part === 'string'))
+      return { value: literalTemplate(withBreaksOf(text, parts.join('')), span), diagnostics: [] };
     const [first] = parts;
-    if (parts.every(part => typeof part === 'string')) {
-      return { value: literalTemplate(parts.join(''), span), diagnostics: [] };
-    }
-    const template = alone && typeof first === 'object' ? loneTemplate(first, parts, span) : mixedTemplate(parts, span);
-    return { value: text.endsWith('\n') ? withAnsiblesBreaks(template, text, parts) : template, diagnostics: [] };
+    const template = use === 'value' && typeof first === 'object' ? first : mixedTemplate(parts, span);
+    const whole = text.endsWith('\n') ? withAnsiblesBreaks(template, text) : template;
+    return { value: { ...whole, span }, diagnostics: [] };
   } catch (error) {
     return syntaxErrors(error, locate);
   }

@@ -14,6 +14,8 @@
     both_have_two: "x{{ two }}\n\n"
     trimmed: "{{ 'a' -}}\n"
     after_comment: "{{ one }}{# why #}\n"
+    below_comment: "x\n{# why #}\n{{ one }}"
+    only_comment: "{# why #}\nx\n"
     in_statement: "{% if true %}{{ one }}{% endif %}\n"
     in_the_middle: "{{ one }}\nb\n"
     three: 3
@@ -40,6 +42,8 @@
           - both_have_two == 'xa\n\n\n'
           - trimmed == 'a\n'
           - after_comment == 'a\n'
+          - below_comment == 'x\na\n'
+          - only_comment == 'x\n'
           - computed == (3 if is_2_20 else '3\n')
           - of_variable == 3
           - for_windows == 'a\na\n'

@@ -26,6 +26,8 @@ const opening = /\{\{|\{%|\{#/g;
 const rawOpening = /\{%([-+]?)\s*raw\s*(-?)%\}/y;
 const rawClosing = /\{%([-+]?)\s*endraw\s*([-+]?)%\}/g;
 
+const UNCLOSED_COMMENT = "close it with #}; for these two characters as text write {{ '{#' }}";
+
 /**
  * Splits a template at its expressions, statements and comments, with Jinja's whitespace rules: `-` strips, `+` keeps,
  * and `trimBlocks` and `lstripBlocks` apply otherwise. Line breaks become `\n`, and one trailing line break is dropped.
@@ -76,7 +78,7 @@ export function splitTemplate(text: string, { trimBlocks, lstripBlocks }: WhiteS
     if (open[0] === '{#') {
       const end = whole.indexOf('#}', inside);
       if (end < 0)
-        throw new ExpressionSyntaxError('the comment `{#` is never closed', start, start + 2, 'close it with #}');
+        throw new ExpressionSyntaxError('the comment `{#` is never closed', start, start + 2, UNCLOSED_COMMENT);
       const last = end > inside ? (whole[end - 1] ?? '') : '';
       goOn(end + 2, /[-+]/.test(last) ? last : '', true);
       continue;
