@@ -1,14 +1,11 @@
-import { isIPv4, isIPv6 } from 'node:net';
 import escapeStringRegexp from 'escape-string-regexp';
+import { addressReplacer } from '../facts/anonymize.ts';
 import { lettersOf, siteWordReplacer } from '../facts/site-words.ts';
-
-/** Addresses that reveal nothing about a site. */
-const COMMON = /^(127\.|0\.0\.0\.0$|255\.|::1?$)/;
 
 /**
  * Returns a function that replaces `names` (at least one) and addresses with consistent placeholders, and removes
  * anything that resembles a key, a certificate, or the value of a secret option. The placeholders are again names and
- * addresses, and keep their numbers, so that the text can still be parsed and ranges of nodes stay ranges.
+ * addresses, and names keep their numbers, so that the text can still be parsed and ranges of nodes stay ranges.
  * `otherNames` are those of overlays and the like, whose words are replaced as those in paths and domains are.
  */
 export function anonymizer(names: readonly string[], otherNames: readonly string[] = []): (text: string) => string {
@@ -47,25 +44,4 @@ function nameReplacer(names: readonly string[]): (text: string) => string {
 function patternOf(name: string): string {
   const stem = stemOf(name);
   return stem === name ? escapeStringRegexp(stem) : `${escapeStringRegexp(stem)}(?:\\d*\\[[\\d,-]+\\]|\\d+)`;
-}
-
-/** The placeholders are from the ranges for benchmarks (RFC 2544) and for documentation (RFC 3849). */
-function addressReplacer(): (text: string) => string {
-  const numbers = new Map<string, number>();
-  const numberOf = (key: string): number => {
-    numbers.set(key, numbers.get(key) ?? numbers.size + 1);
-    return numbers.get(key) ?? 0;
-  };
-  const replace4 = (address: string): string => {
-    if (!isIPv4(address) || COMMON.test(address)) return address;
-    const last = address.lastIndexOf('.');
-    const network = numberOf(address.slice(0, last));
-    return `198.${18 + Math.floor(network / 256)}.${network % 256}${address.slice(last)}`;
-  };
-  const replace6 = (address: string): string =>
-    isIPv6(address) && !COMMON.test(address) ? `2001:db8::${numberOf(address).toString(16)}` : address;
-  return text =>
-    text
-      .replaceAll(/\b\d{1,3}(?:\.\d{1,3}){3}\b/g, replace4)
-      .replaceAll(/(?<![\w:])[0-9a-f:]{3,39}(?![\w:])/gi, replace6);
 }

@@ -30,19 +30,20 @@ export function consistentPlaceholders(names: readonly string[]): (text: string)
   ]);
   const longestFirst = [...words.keys()].toSorted((a, b) => b.length - a.length).map(escapeStringRegexp);
   const word = new RegExp(`(?<![a-z\\d])(?:${longestFirst.join('|') || '(?!)'})(?![a-z\\d])`, 'gi');
+  const replaceAddresses = addressReplacer();
+  return text => replaceAddresses(text.replace(word, found => words.get(found.toLowerCase()) ?? found));
+}
+
+/** The placeholders for IP addresses are from the ranges for benchmarks (RFC 2544) and for documentation (RFC 3849). */
+export function addressReplacer(): (text: string) => string {
   const addresses = new Map<string, number>();
-  const numberOf = (address: string): number => getOrInsert(addresses, address.toLowerCase(), () => addresses.size + 1);
   const otherAddress = (address: string): string => {
     const isHardware = HARDWARE_ADDRESS.test(address);
     if (COMMON.test(address) || !(isIPv4(address) || isIPv6(address) || isHardware)) return address;
-    const number = numberOf(address);
+    const number = getOrInsert(addresses, address.toLowerCase(), () => addresses.size + 1);
     const bytes = [number >> 8, number & 255];
     if (isHardware) return `02:00:00:00:${bytes.map(byte => byte.toString(16).padStart(2, '0')).join(':')}`;
     return isIPv4(address) ? `198.18.${bytes.join('.')}` : `2001:db8::${number.toString(16)}`;
   };
-  return text =>
-    text
-      .replace(word, found => words.get(found.toLowerCase()) ?? found)
-      .replace(IPV4, otherAddress)
-      .replace(WITH_COLONS, otherAddress);
+  return text => text.replace(IPV4, otherAddress).replace(WITH_COLONS, otherAddress);
 }

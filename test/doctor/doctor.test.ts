@@ -24,8 +24,9 @@ import { exchangesIn, replayedHeadNode } from '../support/doctor-report.ts';
 test.each([
   ['node001 node0012 node001', 'hostb001 hostb0012 hostb001'],
   ['node001..node003 node00[1-3] etcd-node002', 'hostb001..hostb003 hostb00[1-3] etcd-hostb002'],
-  ['NODE001.cluster.example: 10.1.2.3, 10.1.2.4, 10.1.9.3', 'hostb001.domain: 198.18.1.3, 198.18.1.4, 198.18.2.3'],
+  ['NODE001.cluster.example: 10.1.2.3, 10.1.2.4, 10.1.9.3', 'hostb001.domain: 198.18.0.1, 198.18.0.2, 198.18.0.3'],
   ['https://[fd00:1::7]:2380 at 12:37:13, Etcd::Host', 'https://[2001:db8::1]:2380 at 12:37:13, Etcd::Host'],
+  ['node001  52:54:00:12:34:56  Etcd', 'hostb001  02:00:00:00:00:01  Etcd'],
   ['ssh head.site.example; xnode001', 'ssh hosta; xnode001'],
   ['headnode HeadNode, a node', 'hostc HeadNode, a node'],
   ['listen 0.0.0.0 and 127.0.0.1, etcd 3.4.23', 'listen 0.0.0.0 and 127.0.0.1, etcd 3.4.23'],
