@@ -79,10 +79,7 @@ const schedule = Type.Object({
   failure: Type.Optional(Type.Object({ atMs: Type.Number(), why: Type.String() })),
 });
 
-/**
- * The schema of the output of `quorate status --json`. The output also includes renamed fields under their names from
- * earlier releases.
- */
+/** The schema of the output of `quorate status --json`. */
 export const statusSchema = Type.Object(
   {
     cluster: text('The name of the etcd cluster.'),

@@ -1,7 +1,7 @@
 import { readdir, readFile, readlink, rm, rmdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { cgroupName, cgroupRoots, identityOf, isAlive, type ProcessIdentity } from './host-process.ts';
-import { clearPartialImages } from './image/image.ts';
+import { clearPartialImages } from './image/cache.ts';
 import { type Machine, markVariable } from './machine.ts';
 import { machineName } from './names.ts';
 import { labNamespaces, namespaceDirectory } from './network.ts';

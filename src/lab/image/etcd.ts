@@ -1,11 +1,11 @@
-import { copyFile, mkdir, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
+import { copyFile, mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { digest } from '../../core/digest.ts';
-import { withFileLock } from '../lock.ts';
 import { type Machine, mustRun } from '../machine.ts';
 import { LabProblem } from '../problem.ts';
+import { makeOnce } from './cache.ts';
 import { etcdHome } from './files.ts';
-import { aptSources, debianSuite, type Image, imageLock, partialMark } from './image.ts';
+import { aptSources, debianSuite, type Image } from './image.ts';
 import { containedArgv, extractArgv, reachOptions } from './recipe.ts';
 
 /** The versions of etcd that a lab can have, and the suite of Debian that provides each if the image has another. */
@@ -35,14 +35,13 @@ export async function withEtcd(machine: Machine, lab: string, image: Image, choi
   if (image.etcdVersion.startsWith(`${choice}.`)) return image;
   const suite = suites[choice];
   const directory = join(machine.cacheDir, `etcd-${suite}`);
-  const programs =
-    (await readPrograms(directory)) ??
-    (await withFileLock(imageLock, machine.signal, async () => {
-      const stanzas = await debianSources(suite, `etcd ${choice}`, NAME_A_FOLDER);
-      machine.say(`fetching etcd ${choice} from Debian ${suite} (once, about 10 s)`);
-      return (await readPrograms(directory)) ?? extract(machine, lab, suite, stanzas, directory);
-    }));
-  return imageWith(image, programs);
+  await makeOnce(machine, directory, async partial => {
+    const stanzas = await debianSources(suite, `etcd ${choice}`, NAME_A_FOLDER);
+    machine.say(`fetching etcd ${choice} from Debian ${suite} (once, about 10 s)`);
+    await extract(machine, lab, suite, stanzas, partial);
+  });
+  const { version }: { version: string } = JSON.parse(await readFile(join(directory, 'etcd.json'), 'utf8'));
+  return imageWith(image, { directory, version });
 }
 
 const imageWith = ({ root }: Image, { version, directory }: EtcdPrograms): Image => ({
@@ -71,13 +70,14 @@ async function copyPrograms(machine: Machine, lab: string, folder: string): Prom
   const version = await versionIn(machine, lab, folder);
   const sum = digest('sha256', await readFile(join(folder, 'etcd'))).toString('hex');
   const directory = join(machine.cacheDir, `etcd-${version}-${sum.slice(0, 12)}`);
-  return await withFileLock(imageLock, machine.signal, async () => {
-    if (await readPrograms(directory)) return { directory, version };
-    await mkdir(join(directory, 'bin'), { recursive: true });
-    for (const name of names) await copyFile(join(folder, name), join(directory, 'bin', name));
-    await writeFile(join(directory, 'etcd.json'), `${JSON.stringify({ version })}\n`);
-    return { directory, version };
-  });
+  await makeOnce(machine, directory, partial => keepPrograms(folder, version, partial));
+  return { directory, version };
+}
+
+async function keepPrograms(folder: string, version: string, directory: string): Promise<void> {
+  await mkdir(join(directory, 'bin'));
+  for (const name of await programsIn(folder)) await copyFile(join(folder, name), join(directory, 'bin', name));
+  await writeFile(join(directory, 'etcd.json'), `${JSON.stringify({ version })}\n`);
 }
 
 async function versionIn(machine: Machine, lab: string, folder: string): Promise<string> {
@@ -93,36 +93,16 @@ async function extract(
   suite: string,
   stanzas: string,
   directory: string,
-): Promise<EtcdPrograms> {
-  const partial = `${directory}${partialMark}`;
-  await rm(partial, { recursive: true, force: true });
-  await mkdir(join(partial, 'bin'), { recursive: true });
-  try {
-    const sources = join(partial, 'suite.sources');
-    await writeFile(sources, stanzas);
-    const dump = await mustRun(machine, ['apt-config', 'dump', '--format', '%F "%v";%n', 'Acquire'], { lab });
-    const root = join(partial, 'root');
-    const argv = containedArgv(extractArgv({ suite, target: root, sources, aptOptions: reachOptions(dump) }));
-    await mustRun(machine, argv, { lab, cancellable: true });
-    const bin = join(partial, 'bin');
-    for (const name of await programsIn(join(root, 'usr/bin')))
-      await copyFile(join(root, 'usr/bin', name), join(bin, name));
-    await rm(root, { recursive: true, force: true });
-    const version = await versionIn(machine, lab, bin);
-    await writeFile(join(partial, 'etcd.json'), `${JSON.stringify({ version })}\n`);
-    await rename(partial, directory);
-    return { directory, version };
-  } catch (error) {
-    await rm(partial, { recursive: true, force: true });
-    throw error;
-  }
-}
-
-async function readPrograms(directory: string): Promise<EtcdPrograms | undefined> {
-  const text = await readFile(join(directory, 'etcd.json'), 'utf8').catch(() => undefined);
-  if (text === undefined) return undefined;
-  const { version }: { version: string } = JSON.parse(text);
-  return { directory, version };
+): Promise<void> {
+  const sources = join(directory, 'suite.sources');
+  await writeFile(sources, stanzas);
+  const dump = await mustRun(machine, ['apt-config', 'dump', '--format', '%F "%v";%n', 'Acquire'], { lab });
+  const root = join(directory, 'root');
+  const argv = containedArgv(extractArgv({ suite, target: root, sources, aptOptions: reachOptions(dump) }));
+  await mustRun(machine, argv, { lab, cancellable: true });
+  const bin = join(root, 'usr/bin');
+  await keepPrograms(bin, await versionIn(machine, lab, bin), directory);
+  await rm(root, { recursive: true, force: true });
 }
 
 /** Returns apt sources for a suite of Debian. If this machine has no mirror of Debian, the error names `wanted`. */

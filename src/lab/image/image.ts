@@ -1,8 +1,8 @@
 import { mkdir, readdir, readFile, rename, rm, symlink, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { withFileLock } from '../lock.ts';
 import { type Machine, mustRun } from '../machine.ts';
 import { LabProblem } from '../problem.ts';
+import { makeOnce } from './cache.ts';
 import { type ImageChange, imageChanges } from './files.ts';
 import { containedArgv, mmdebstrapArgv, reachOptions, recipeHash, sourcesOfSuite } from './recipe.ts';
 
@@ -20,66 +20,31 @@ interface Contents {
   readonly morePackages: readonly string[];
 }
 
-/** Marks the name of an incomplete image, which is renamed when it is finished. */
-export const partialMark = '.partial';
-export const imageLock = '/run/lock/quorate-image';
-
-/** Builds the image unless it already exists. All labs with the same packages share it, and it is kept when they are removed. */
+/** Builds the image unless it already exists. All labs with the same packages share it. */
 export async function ensureImage(machine: Machine, lab: string, morePackages: readonly string[] = []): Promise<Image> {
   const suite = await debianSuite();
   const directory = join(machine.cacheDir, `image-${recipeHash(suite, morePackages)}`);
-  const found = await readImage(directory);
-  if (found !== undefined) return found;
-  await mkdir(machine.cacheDir, { recursive: true });
-  return withFileLock(imageLock, machine.signal, async () => {
-    const meanwhile = await readImage(directory);
-    if (meanwhile !== undefined) return meanwhile;
-    await removePartialImages(machine.cacheDir);
-    machine.say(`making the hosts’ image from Debian ${suite} (once, about 40 s)`);
-    await build(machine, lab, { suite, morePackages }, directory);
-    const built = await readImage(directory);
-    if (built === undefined) throw new LabProblem('failed', `the image ${directory} was made and is not there`);
-    return built;
-  });
-}
-
-/** Removes images that were never finished, unless one is being made right now. */
-export async function clearPartialImages(machine: Machine): Promise<void> {
-  const busy = new LabProblem('failed', 'an image is being made');
-  await withFileLock(imageLock, busy, () => removePartialImages(machine.cacheDir)).catch(error => {
-    if (error !== busy) throw error;
-  });
-}
-
-async function removePartialImages(cacheDir: string): Promise<void> {
-  for (const name of await readdir(cacheDir).catch(() => [])) {
-    if (name.includes(partialMark)) await rm(join(cacheDir, name), { recursive: true, force: true });
-  }
+  await makeOnce(machine, directory, partial => build(machine, lab, { suite, morePackages }, partial));
+  const { etcdVersion }: { etcdVersion: string } = JSON.parse(await readFile(join(directory, 'image.json'), 'utf8'));
+  return { root: join(directory, 'root'), etcdVersion };
 }
 
 async function build(machine: Machine, lab: string, contents: Contents, directory: string): Promise<void> {
   const { suite } = contents;
-  const partial = `${directory}${partialMark}`;
-  const root = join(partial, 'root');
-  await mkdir(partial);
-  try {
-    const sources = sourcesOfSuite(await aptSources(), suite);
-    if (sources.length === 0) throw new LabProblem('missing', `no apt source of this machine names the suite ${suite}`);
-    const aptOptions = reachOptions(
-      await mustRun(machine, ['apt-config', 'dump', '--format', '%F "%v";%n', 'Acquire'], { lab }),
-    );
-    const argv = containedArgv(mmdebstrapArgv({ ...contents, target: root, sources, aptOptions }));
-    await mustRun(machine, argv, { lab, cancellable: true });
-    const version = await mustRun(machine, ['chroot', root, '/usr/bin/etcd', '--version'], { lab });
-    const etcdVersion = /etcd Version: (\S+)/.exec(version)?.[1];
-    if (etcdVersion === undefined) throw new LabProblem('failed', 'the image’s etcd does not say its version');
-    for (const change of imageChanges(etcdVersion)) await apply(root, change);
-    await writeFile(join(partial, 'image.json'), `${JSON.stringify({ etcdVersion, suite })}\n`);
-    await rename(partial, directory);
-  } catch (error) {
-    await rm(partial, { recursive: true, force: true });
-    throw error;
-  }
+  machine.say(`making the hosts’ image from Debian ${suite} (once, about 40 s)`);
+  const root = join(directory, 'root');
+  const sources = sourcesOfSuite(await aptSources(), suite);
+  if (sources.length === 0) throw new LabProblem('missing', `no apt source of this machine names the suite ${suite}`);
+  const aptOptions = reachOptions(
+    await mustRun(machine, ['apt-config', 'dump', '--format', '%F "%v";%n', 'Acquire'], { lab }),
+  );
+  const argv = containedArgv(mmdebstrapArgv({ ...contents, target: root, sources, aptOptions }));
+  await mustRun(machine, argv, { lab, cancellable: true });
+  const version = await mustRun(machine, ['chroot', root, '/usr/bin/etcd', '--version'], { lab });
+  const etcdVersion = /etcd Version: (\S+)/.exec(version)?.[1];
+  if (etcdVersion === undefined) throw new LabProblem('failed', 'the image’s etcd does not say its version');
+  for (const change of imageChanges(etcdVersion)) await apply(root, change);
+  await writeFile(join(directory, 'image.json'), `${JSON.stringify({ etcdVersion, suite })}\n`);
 }
 
 async function apply(root: string, change: ImageChange): Promise<void> {
@@ -97,13 +62,6 @@ async function apply(root: string, change: ImageChange): Promise<void> {
   } else {
     await rm(join(root, change.remove), { recursive: true, force: true });
   }
-}
-
-async function readImage(directory: string): Promise<Image | undefined> {
-  const text = await readFile(join(directory, 'image.json'), 'utf8').catch(() => undefined);
-  if (text === undefined) return undefined;
-  const { etcdVersion }: { etcdVersion: string } = JSON.parse(text);
-  return { root: join(directory, 'root'), etcdVersion };
 }
 
 export async function debianSuite(): Promise<string> {

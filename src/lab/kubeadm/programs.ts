@@ -1,11 +1,8 @@
-// Fetches the programs of a control plane, and packs them into container images. Both are kept for the next lab.
-
-import { existsSync } from 'node:fs';
-import { mkdir, rename, rm, writeFile } from 'node:fs/promises';
+import { mkdir, rm, writeFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
+import { makeOnce } from '../image/cache.ts';
 import { debianSources, etcdDirectoryOf } from '../image/etcd.ts';
-import { type Image, imageLock, partialMark } from '../image/image.ts';
-import { withFileLock } from '../lock.ts';
+import type { Image } from '../image/image.ts';
 import { type Machine, mustRun } from '../machine.ts';
 import { LabProblem } from '../problem.ts';
 import { type KubeadmInstallation, REGISTRY, type Stack, type StackName, stackOf } from './layout.ts';
@@ -77,26 +74,6 @@ export const NO_MICROMAMBA = {
 
 export async function hasMicromamba(machine: Machine): Promise<boolean> {
   return (await machine.run(['sh', '-c', 'command -v micromamba'])).exitCode === 0;
-}
-
-/**
- * Creates and fills a directory unless it exists. The directory is built under a temporary name, and renamed when it is
- * complete.
- */
-async function makeOnce(machine: Machine, directory: string, fill: (partial: string) => Promise<void>): Promise<void> {
-  if (existsSync(directory)) return;
-  await withFileLock(imageLock, machine.signal, async () => {
-    if (existsSync(directory)) return;
-    const partial = `${directory}${partialMark}`;
-    await rm(partial, { recursive: true, force: true });
-    await mkdir(partial, { recursive: true });
-    try {
-      await fill(partial);
-      await rename(partial, directory);
-    } finally {
-      await rm(partial, { recursive: true, force: true });
-    }
-  });
 }
 
 /** Unpacks a package into `directory`. It comes from the machine's own suite of Debian, unless `suite` names another. */
