@@ -1,7 +1,7 @@
 import { existsSync, realpathSync, statSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { orUndefined } from '../core/limits/or-undefined.ts';
-import { isWithin } from '../core/paths.ts';
+import { isWithin } from '../core/units/paths.ts';
 import { entryAt, repositoryOf } from './repository.ts';
 
 /**

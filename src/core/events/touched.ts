@@ -1,4 +1,4 @@
-import { isWithin } from '../paths.ts';
+import { isWithin } from '../units/paths.ts';
 
 /**
  * The absolute paths, or the name of the unit, on which a task works. Undefined if it may read or change anything on its

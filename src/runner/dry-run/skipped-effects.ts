@@ -5,7 +5,7 @@ import type { Risk } from '../../core/guard.ts';
 import type { Probe } from '../../core/host.ts';
 import { orNothing } from '../../core/limits/or-nothing.ts';
 import type { Subject } from '../../core/modules/mismatch.ts';
-import { isWithin } from '../../core/paths.ts';
+import { isWithin } from '../../core/units/paths.ts';
 import { readCommand } from '../../host/read-command.ts';
 import { normalizePath, overlapsDirectory } from '../../host/shell-analysis/data-directory.ts';
 

@@ -14,9 +14,9 @@ import {
   type TaskHost,
 } from '../../../core/host.ts';
 import { AS_ROOT, type Login } from '../../../core/inventory.ts';
-import { isWithin } from '../../../core/paths.ts';
 import { computeOnce, type ReadPolicy } from '../../../core/survey/cluster-cache.ts';
 import type { Connection, Job } from '../../../core/transport.ts';
+import { isWithin } from '../../../core/units/paths.ts';
 import type { Value } from '../../../core/value.ts';
 import { withoutUndefined } from '../../../core/without-undefined.ts';
 import type { Reach } from '../../../host/cache-rules.ts';

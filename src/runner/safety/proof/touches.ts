@@ -2,7 +2,7 @@
 
 import { type ClusterHosts, clusterKey } from '../../../core/cluster.ts';
 import type { FileRisk, MembershipRisk, Risk } from '../../../core/guard.ts';
-import { isWithin } from '../../../core/paths.ts';
+import { isWithin } from '../../../core/units/paths.ts';
 import { isFresh } from '../../../host/cache-rules.ts';
 import { longCachedRead } from '../../../host/read-cache.ts';
 import { probeOf, withoutTaskOptions } from '../../interpreter/hosts/host.ts';
