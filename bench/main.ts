@@ -23,6 +23,7 @@ import {
   restore,
   restores,
 } from './procedures.ts';
+import { compareRecords } from './records.ts';
 import { compareGateways, compareManyHosts, compareRuns } from './run.ts';
 import { compareStatus } from './status.ts';
 
@@ -63,6 +64,7 @@ const parts = new Map<string, (scratch: string, alone: boolean) => Promise<void>
   ['inspect', scratch => compareInspect(scratch, largeValues, rounds.all)],
   ['inspect-keys', scratch => compareInspect(scratch, smallKeys, rounds.all)],
   ['runs', compareRuns],
+  ['records', compareRecords],
   ['lint', compareLint],
   ['hosts', compareManyHosts],
   ['gateways', compareGateways],
