@@ -51,7 +51,13 @@ async function traffic(steps: readonly Step[], more: Partial<Play> = {}, taskMs 
     },
   });
   const machine = { ...machineWith(), run: () => String(log.push('lookup')) };
-  await run(plan(play(steps, more)), { ...deps, machine, clock: { ...deps.clock, now: () => nowMs } });
+  // A run that can be resumed also computes a digest of each task's parameters.
+  await run(plan(play(steps, more)), {
+    ...deps,
+    machine,
+    resume: 'quorate resume',
+    clock: { ...deps.clock, now: () => nowMs },
+  });
   return log.join(' ');
 }
 

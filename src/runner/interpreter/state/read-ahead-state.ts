@@ -29,8 +29,12 @@ export class ReadAhead {
   watch(machine: Machine): Machine {
     return new Proxy(machine, {
       get: (target, name) => {
-        if (EFFECTS.includes(name)) this.discard();
-        return Reflect.get(target, name);
+        const member = Reflect.get(target, name);
+        if (!EFFECTS.includes(name)) return member;
+        return (...args: unknown[]) => {
+          this.discard();
+          return member(...args);
+        };
       },
     });
   }
