@@ -32,11 +32,12 @@ export function changedVariables(
   salt: string,
 ): readonly Variable[] {
   const recorded = listed(sources);
-  const unchanged = new Set(
-    groupsOf(recorded)
-      .filter((group, at) => digestOf(group, now, salt) === digests[at])
-      .flat(),
-  );
+  const unchanged = new Set<Variable>();
+  for (const [at, group] of groupsOf(recorded).entries()) {
+    // If nothing has changed, the first quarter of the digests shows that for all variables.
+    const inDoubt = group.filter(one => !unchanged.has(one));
+    if (inDoubt.length > 0 && digestOf(group, now, salt) === digests[at]) for (const one of inDoubt) unchanged.add(one);
+  }
   const known = new Set(recorded.map(keyOf));
   const present = [...now].flatMap(([source, values]) => [...values.keys()].map(name => ({ source, name })));
   return [...recorded.filter(one => !unchanged.has(one)), ...present.filter(one => !known.has(keyOf(one)))];
