@@ -1,6 +1,7 @@
 import { parseAnsibleBoolean } from '../../core/ansible/connection-vars.ts';
 import { memoizeByObject } from '../../core/cache/memoize.ts';
 import { type Outcome, withDoubt } from '../../core/diagnostic.ts';
+import { sourceText } from '../../core/source.ts';
 import { type Machine, type Scope, scopeWithin } from '../../core/template.ts';
 import { ExactNumber } from '../../core/value.ts';
 import { floatOf } from '../runtime/numbers.ts';
@@ -49,7 +50,8 @@ export function parseBooleanWord(parser: Parser, node: Node): boolean | undefine
   const written = node.kind === 'scalar' ? (node.word ?? node.value) : undefined;
   if (typeof written !== 'string') return undefined;
   const meant = meaningOfWord(written);
-  if (meant === undefined) return undefined;
+  // In `force=false`, the word is a string although it is written as a boolean is.
+  if (meant === undefined || sourceText(node.span) === `${meant}`) return meant;
   const isBlock = node.span.source.text.startsWith('|', node.span.start);
   parser.warning('boolean-string', node.span, `\`${written}\` is a string in YAML 1.2, taken for ${meant} here`, {
     hint: `write ${meant}`,
