@@ -11,8 +11,9 @@ const COMMON = /^(127\.|0\.0\.0\.0$|255\.|::1?$)/;
 const isOwn = (name: string): boolean =>
   /\p{L}/u.test(name) && !name.replace(/^ip6-/, '').split('.').every(isStandardWord);
 
-const IPV4 = /(?<![\d.])\d{1,3}(?:\.\d{1,3}){3}(?!\.?\d)/g;
-const WITH_COLONS = /(?<![\w:])[\da-f]{0,4}(?::[\da-f]{0,4}){2,7}(?![\w:])/gi;
+/** A longer row of small numbers is an object identifier, as in a certificate. */
+const IPV4 = /(?<!\d|\b\d{1,3}\.)\d{1,3}(?:\.\d{1,3}){3}(?!\d|\.\d{1,3}\b)/g;
+const WITH_COLONS = /(?<![\w:])[\da-f]{0,4}(?::[\da-f]{0,4}){2,8}(?![\w:])/gi;
 const HARDWARE_ADDRESS = /^[\da-f]{2}(:[\da-f]{2}){5}$/i;
 
 /**

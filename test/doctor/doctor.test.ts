@@ -26,6 +26,12 @@ test.each([
   ['node001..node003 node00[1-3] etcd-node002', 'hostb001..hostb003 hostb00[1-3] etcd-hostb002'],
   ['NODE001.cluster.example: 10.1.2.3, 10.1.2.4, 10.1.9.3', 'hostb001.domain: 198.18.0.1, 198.18.0.2, 198.18.0.3'],
   ['https://[fd00:1::7]:2380 at 12:37:13, Etcd::Host', 'https://[2001:db8::1]:2380 at 12:37:13, Etcd::Host'],
+  [
+    'to...10.1.2.3 eth0.10.1.2.3.2379 10.1.2.3..10.1.2.9',
+    'to...198.18.0.1 eth0.198.18.0.1.2379 198.18.0.1..198.18.0.2',
+  ],
+  ['fd00:1:2:3:4:5:6:: ::2:3:4:5:6:7:8', '2001:db8::1 2001:db8::2'],
+  ['key usage 1.3.6.1.5.5.7.3.1', 'key usage 1.3.6.1.5.5.7.3.1'],
   ['node001  52:54:00:12:34:56  Etcd', 'hostb001  02:00:00:00:00:01  Etcd'],
   ['ssh head.site.example; xnode001', 'ssh hosta; xnode001'],
   ['headnode HeadNode, a node', 'hostc HeadNode, a node'],
