@@ -62,7 +62,7 @@ export async function readStatus(
   p: AccessParams & { readonly without_quorum: 'fail' | 'tell' },
 ): Promise<ClusterStatus> {
   const seen = await readCluster(probe, accessOf(probe, p)).catch((error: unknown) => {
-    // Other errors than a missing quorum, such as unreachable hosts, fail the task even with `tell`.
+    // `without_quorum: tell` only excuses a missing quorum. Any other error, such as an unreachable host, fails the task.
     if (p.without_quorum === 'tell' && error instanceof Failure && error.code === 'no-quorum') return error.message;
     throw error;
   });

@@ -64,5 +64,5 @@ export interface Header {
   readonly about: RunMetadata;
 }
 
-/** Matches YAML whose first value is a list, which tells the files of plays and tasks from those of variables. */
+/** Matches a YAML file that is a list at its top level, as playbooks and task files are. A file of variables is a map. */
 export const YAML_LIST = /^\uFEFF?(?:[^\S\n]*(?:(?:#|%|---)[^\n]*)?\n)*[^\S\n]*(?:-\s|\[)/;
