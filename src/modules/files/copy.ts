@@ -27,14 +27,6 @@ const anyJson = Type.Unsafe<Json>({});
 
 const params = closedObject({
   ...writeParams,
-  mode: Type.Optional(
-    Type.String({
-      ...FILE_MODE,
-      pattern: `${FILE_MODE.pattern}|^preserve$`,
-      description:
-        'The permissions: octal such as `0644`, symbolic such as `u=rw,g=r`, or `preserve` for those of `src`. By default, a new file gets `0600` if it contains a secret or a private key, or if not everybody can read `src`; otherwise `0644`.',
-    }),
-  ),
   content: Type.Optional(
     Type.Union([Type.String(), Type.Record(Type.String(), anyJson), Type.Array(anyJson)], {
       description: 'The whole content of the file, in UTF-8. A map or a list is written as JSON.',

@@ -1,7 +1,6 @@
 import { converge } from '../../core/module.ts';
 import { closedObject, type Static, Type } from '../../core/schema.ts';
 import { ignoredOption } from '../common/common-params.ts';
-import { FILE_MODE } from './file-params.ts';
 import {
   type FileState,
   type FileToWrite,
@@ -23,14 +22,6 @@ const params = closedObject({
     description: 'The template on this machine, next to the playbook or in its `templates/`.',
   }),
   ...writeParams,
-  mode: Type.Optional(
-    Type.String({
-      ...FILE_MODE,
-      pattern: `${FILE_MODE.pattern}|^preserve$`,
-      description:
-        'The permissions: octal such as `0644`, symbolic such as `u=rw,g=r`, or `preserve` for those of `src`.',
-    }),
-  ),
   trim_blocks: Type.Boolean({ default: true, description: 'Remove the newline after a statement.' }),
   lstrip_blocks: Type.Boolean({
     default: false,

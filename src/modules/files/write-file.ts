@@ -16,7 +16,7 @@ import { HOST_PATH } from '../common/paths.ts';
 import { runChecked } from '../common/run-checked.ts';
 import { serviceRisk } from '../common/service-risk.ts';
 import { MAX_TEXT_BYTES, withTexts } from '../common/texts.ts';
-import { permissionParams } from './file-params.ts';
+import { FILE_MODE, permissionParams } from './file-params.ts';
 import {
   directoryCommands,
   modeArgument,
@@ -55,6 +55,14 @@ export const writeParams = {
     }),
   ),
   ...permissionParams,
+  mode: Type.Optional(
+    Type.String({
+      ...FILE_MODE,
+      pattern: `${FILE_MODE.pattern}|^preserve$`,
+      description:
+        'The permissions: octal such as `0644`, symbolic such as `u=rw,g=r`, or `preserve` for those of `src`. By default, a new file gets `0600` if it contains a secret or a private key, or is a plain copy of a file that not everybody can read; otherwise `0644`.',
+    }),
+  ),
   environment_module: ENVIRONMENT_MODULE,
 };
 
