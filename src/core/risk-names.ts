@@ -146,9 +146,9 @@ export const risks = {
     page: 'safety.md#after-a-change-the-proof',
   },
   'reverted-stop': {
-    summary: 'A task would work on a node whose member the playbook has stopped, although BCM starts it again.',
+    summary: 'The playbook relies on a stop of etcd, although BCM starts it again.',
     explanation:
-      'The work would be done beside a running etcd, so a copy of its data would be worthless. Take the node out of its overlay with `cmsh_overlay`, or do the work first and then use `state: restarted`. Accept it only if BCM does not watch that service.',
+      'The member would not stay stopped, and work on its node would be done beside a running etcd, so a copy of its data would be worthless. Take the node out of its overlay with `cmsh_overlay`, or do the work first and then use `state: restarted`. Accept it only if BCM does not watch that service.',
     page: 'bcm.md#stopping-a-member',
   },
   'restart-all': {

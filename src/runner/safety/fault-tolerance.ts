@@ -1,12 +1,13 @@
-import { Failure } from '../../core/failure.ts';
+import { Failure, Refused } from '../../core/failure.ts';
 import type { MembershipView } from '../../core/guard.ts';
 import type { Plan } from '../../core/plan.ts';
 import { hostOfMember } from '../../core/survey/placement.ts';
 import { stepThatStops } from '../dry-run/interruptions.ts';
-import { possibleStarts } from '../dry-run/stopped-hosts.ts';
+import { REVERTED_STOP } from '../dry-run/refusal.ts';
+import { leftStopped, possibleStarts } from '../dry-run/stopped-hosts.ts';
 import { votersOf } from './life-cycle/cluster-record.ts';
 import type { ListedMember } from './life-cycle/member.ts';
-import { readMembership } from './membership.ts';
+import { memberOn, readMembership } from './membership.ts';
 import type { SafetyState } from './safety-state.ts';
 
 /**
@@ -18,16 +19,10 @@ export async function checkPlannedFaultTolerance(
   safety: SafetyState,
   before?: MembershipView,
 ): Promise<void> {
-  if (
-    !before ||
-    mayLowerFaultTolerance(plan) ||
-    !safety.dryRun.hasJudgedChanges ||
-    safety.halted(false) ||
-    safety.failedHosts.size > 0
-  )
-    return;
+  if (!before || !safety.dryRun.hasJudgedChanges || safety.halted(false) || safety.failedHosts.size > 0) return;
   // The guard's refusal is more precise: it names the rule and how to accept the risk.
   if (safety.dryRun.plannedChanges.some(({ verdict }) => verdict.kind === 'refused')) return;
+  if (mayLowerFaultTolerance(plan)) return await refuseRevertedStop(safety);
   const after = await readMembership(safety, safety.dryRun.assumed);
   if (!after || !hasLowerFaultTolerance(after, before)) return;
   const starts = possibleStarts(safety.dryRun.effects);
@@ -44,6 +39,16 @@ export async function checkPlannedFaultTolerance(
   throw new Failure('fault-tolerance-lost', `the run would lower ${describeLoss(before, after, predict)}`, {
     note: 'the playbook remove-member takes a member out; a playbook that is meant to lower the fault tolerance declares `lowers_fault_tolerance: true`',
   });
+}
+
+/** Refuses a plan that is meant to leave a member stopped, if the platform would start that member again. */
+async function refuseRevertedStop(safety: SafetyState): Promise<void> {
+  const { dryRun, revertedStops } = safety;
+  const hosts = leftStopped(dryRun.effects).filter(host => revertedStops.open.has(host));
+  if (hosts.length === 0 || safety.consent.allows(REVERTED_STOP)) return;
+  const after = await readMembership(safety, dryRun.assumed);
+  const stop = revertedStops.open.get(hosts.find(host => after && memberOn(host, after, safety)) ?? '');
+  if (stop) throw new Refused(`${stop.reason} (${REVERTED_STOP})`, { note: stop.advice }, [REVERTED_STOP]);
 }
 
 export const mayLowerFaultTolerance = ({ plays }: Plan): boolean =>

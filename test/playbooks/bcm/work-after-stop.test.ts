@@ -1,5 +1,5 @@
 // BCM starts a stopped etcd again, so work on its node that relies on the stop is refused before the run.
-import { expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { memoryCluster } from '../../../src/memory-cluster/cluster.ts';
 import { runOn } from '../../support/memory-cluster/runs.ts';
 
@@ -62,6 +62,40 @@ test('work after a stop is not refused under systemd, or on a dead member', asyn
   const stop = onNode({ command: 'systemctl stop etcd' });
   for (const cluster of [withDeadMember, await memoryCluster({ platform: 'systemd', voters: 3 })])
     expect(await refusalsOf([stop, WORK], cluster)).toEqual([]);
+});
+
+describe('a playbook that is meant to leave a member stopped', () => {
+  const leaving = tasks =>
+    `${JSON.stringify([{ hosts: 'headnode', gather_facts: false, lowers_fault_tolerance: true, tasks }])}\n`;
+  const SNAPSHOT = { etcd_snapshot: { directory: '/root/backups' } };
+  const OUT_OF_OVERLAY = { cmsh_overlay: { overlays: [{ name: 'kube-default-etcd', nodes_absent: ['node003'] }] } };
+
+  test.each([
+    ['by a module', [STOP]],
+    ['by a command', [onNode({ command: 'systemctl stop etcd' })]],
+    ['before work elsewhere', [STOP, { copy: { dest: '/etc/note', content: 'done' } }]],
+  ])('is refused before any change if it stops the unit %s', async (_, tasks) => {
+    const { outcome, error, events } = await runOn(await memoryCluster({ voters: 3 }), leaving(tasks));
+    expect([outcome, events.filter(({ type }) => type === 'changing')]).toEqual(['refused', []]);
+    expect(error.message).toMatch(/stops etcd on node003, but BCM starts it again.*\(reverted-stop\)/);
+    expect(error.hint).toContain('`cmsh_overlay`');
+  });
+
+  test('is not refused if it also stops CMDaemon', async () => {
+    const tasks = [onNode({ command: 'systemctl stop cmd' }), STOP];
+    const run = await runOn(await memoryCluster({ voters: 3 }), leaving(tasks), {}, { check: true });
+    expect(run.error).toBeUndefined();
+  });
+
+  test.each([
+    ['the node leaves its overlay', 'bcm', [STOP, OUT_OF_OVERLAY], []],
+    ['the member is removed', 'bcm', [STOP, SNAPSHOT, { etcdctl_member: { name: 'node003', state: 'absent' } }], []],
+    ['the risk is accepted', 'bcm', [STOP], ['reverted-stop']],
+    ['nothing starts it again', 'systemd', [STOP], []],
+  ])('succeeds if %s', async (_, platform, tasks, allow) => {
+    const run = await runOn(await memoryCluster({ platform, voters: 3 }), leaving(tasks), {}, { allow });
+    expect(run.error).toBeUndefined();
+  });
 });
 
 test('--allow accepts the work', async () => {

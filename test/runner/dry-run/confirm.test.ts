@@ -23,7 +23,7 @@ const STOP = `
 `;
 
 test('nothing is changed if the cluster changes while the prompt waits', async () => {
-  const cluster = await memoryCluster({ voters: 3 });
+  const cluster = await memoryCluster({ platform: 'systemd', voters: 3 });
   const ask = async () => {
     cluster.machine('node003').setCut(true);
     await cluster.pass(30);
@@ -31,17 +31,15 @@ test('nothing is changed if the cluster changes while the prompt waits', async (
   };
   const run = await runOn(cluster, STOP, {}, { prompts: { ask } });
   expect([run.outcome, changesOf(run)]).toEqual(['refused', []]);
-  expect(run.error.message).toMatch(/node003 no longer answers$/);
+  expect(run.error.message).toMatch(/etcd3 no longer answers$/);
 });
 
 test('an --allow does not cover a cluster in which another voter has failed', async () => {
-  const cluster = await memoryCluster({ voters: 3 });
+  const cluster = await memoryCluster({ platform: 'systemd', voters: 3 });
   const at = when('task-started', 'Wait', () => cluster.machine('node003').setCut(true));
   const run = await runOn(cluster, STOP, {}, { allow: ['quorum-lost'], at });
   expect([run.outcome, changesOf(run)]).toEqual(['refused', ['Prepare']]);
-  expect(run.error.message).toMatch(
-    /^the cluster has changed since the changes were planned: node003 no longer answers/,
-  );
+  expect(run.error.message).toMatch(/^the cluster has changed since the changes were planned: etcd3 no longer answers/);
 });
 
 test('--yes does not cover the stop of a voter that was planned while it was down', async () => {

@@ -8,12 +8,23 @@ import { REVERTED_STOP } from '../../dry-run/refusal.ts';
 import type { Attempt } from '../../interpreter/parts.ts';
 import { onlyReads } from '../../interpreter/tasks/mode.ts';
 
+interface RevertedStop {
+  /** Names the task, and says what the platform does after it. */
+  readonly reason: string;
+  readonly advice: string;
+}
+
 /** Follows the changes of a pass, to find the work that relies on a stop which the platform reverts. */
 export class RevertedStops {
-  /** By host, the name of the task whose stop is meant to hold. */
-  readonly #stoppedBy = new Map<string, string>();
+  /** By host, the stop that is meant to hold. */
+  readonly #stops = new Map<string, RevertedStop>();
   /** True once the playbook has kept the platform from starting etcd. */
   #isPlatformDisarmed = false;
+
+  /** By host, the stops that no later change has ended, and that the platform will revert. */
+  get open(): ReadonlyMap<string, RevertedStop> {
+    return this.#isPlatformDisarmed ? new Map() : this.#stops;
+  }
 
   /** Notes a change with its verdicts. Returns a refusal if it is work on a node whose member is meant to be stopped. */
   judge(risks: readonly Risk[], verdicts: readonly Verdict[], attempt: Attempt): Verdict | undefined {
@@ -32,15 +43,20 @@ export class RevertedStops {
     // A single script may stop the member, do its work, and start it again.
     const isWholeProcedure = risks.some(({ kind }) => kind === 'opaque');
     const ofScript = stopped.find(host => isWholeProcedure && started.includes(host));
-    for (const host of risks.flatMap(hostsWithNewState)) this.#stoppedBy.delete(host);
-    const host = ofScript ?? [...this.#stoppedBy.keys()].find(one => isWorkOn(one, command, risks, attempt));
-    const stop = this.#stoppedBy.get(host ?? '') ?? where.name;
-    for (const one of stopped) if (!started.includes(one)) this.#stoppedBy.set(one, where.name);
+    for (const host of risks.flatMap(hostsWithNewState)) this.#stops.delete(host);
+    const host = ofScript ?? [...this.#stops.keys()].find(one => isWorkOn(one, command, risks, attempt));
+    const { effect, advice } = revertsStops;
+    const stopOn = (one: string): RevertedStop => ({
+      reason: `“${where.name}” stops etcd on ${one}, but ${effect}`,
+      advice,
+    });
+    const earlier = this.#stops.get(host ?? '');
+    for (const one of stopped) if (!started.includes(one)) this.#stops.set(one, stopOn(one));
     if (host === undefined || this.#isPlatformDisarmed) return undefined;
 
-    const reason = `“${stop}” stops etcd on ${host}, but ${revertsStops.effect}, so “${where.name}” would be done while it runs`;
+    const reason = `${(earlier ?? stopOn(host)).reason}, so “${where.name}” would be done while it runs`;
     const risk = { kind: 'opaque', command: where.name } as const;
-    return refusedVerdict({ risk }, [{ name: REVERTED_STOP, reason, note: revertsStops.advice }], callerOn(probe));
+    return refusedVerdict({ risk }, [{ name: REVERTED_STOP, reason, note: advice }], callerOn(probe));
   }
 }
 
