@@ -35,7 +35,14 @@ async function followAdvice(stage: LabStage, fault: LabFault): Promise<void> {
   else await expect.poll(isNoticed, PATIENCE).toBe(true);
 
   const noise = leaves ? [...stage.noise, leaves] : stage.noise;
-  const { steps, reasons } = await heal({ ...stage, noise }, fault.repair && [fault.repair(stage, NODE)]);
+  // If the test runs out of time, its output shows how far it has come.
+  const type: LabStage['type'] = async command => {
+    console.log(`$ ${command}`);
+    const outcome = await stage.type(command);
+    console.log(outcome.said);
+    return outcome;
+  };
+  const { steps, reasons } = await heal({ ...stage, noise, type }, fault.repair && [fault.repair(stage, NODE)]);
   await fault.recovery?.(stage, NODE);
   const story = [...steps, ...reasons].join('\n');
   if (fault.advice) expect(story).toMatch(fault.advice);
