@@ -37,6 +37,8 @@ export interface RecordedResult {
   readonly notified?: readonly string[];
   /** A digest of the task's parameters. Format 13 has none for a task with `no_log` or a secret. */
   readonly digest?: string;
+  /** By name, digests of the environment variables that the task has read, since format 14. */
+  readonly environmentDigests?: Readonly<Record<string, string>>;
   /** For a hidden read: a digest of its output, since format 14. */
   readonly outputDigest?: string;
   /** `check_mode` prevented the change: only the difference was determined. */

@@ -261,6 +261,9 @@ export const events = {
     digest: optional(
       generatedText('A digest of the parameters, by which a resume finds the tasks that an edit has changed.'),
     ),
+    environmentDigests: optional(
+      byName(generatedText(), 'Digests of the environment variables that the task has read.'),
+    ),
     outputDigest: optional(generatedText('A digest of the output of a hidden task, for a resume that reads it again.')),
     connected: optional(
       list(

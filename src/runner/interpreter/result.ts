@@ -75,6 +75,7 @@ export interface ExecutionResult {
   readonly madeChange?: boolean;
   /** A hash of the parameters, for the journal. */
   readonly digest?: string | undefined;
+  readonly environmentDigests?: Readonly<Record<string, string>> | undefined;
   /** True if the task's own `check_mode` prevented the change. */
   readonly notMade?: true;
   /** The false condition that caused the task to be skipped. */

@@ -229,6 +229,7 @@ class RecordedResults {
       notMade,
       notified,
       digest,
+      environmentDigests: ended.environmentDigests,
       outputDigest: ended.outputDigest,
       mustRunAgain: this.changeLog.isCleanup(where) || undefined,
       isAfterFailure: (isFinal(status) && this.changeLog.hasStoppedHosts) || undefined,

@@ -30,20 +30,7 @@ import { outputDigest } from './resumed/hidden-result.ts';
 export function reportEnd(execution: Execution, result: ExecutionResult, startMs: number): void {
   const { task, pass, where } = execution;
   recordLeftFiles(execution, result);
-  const {
-    on = where.on,
-    as,
-    status,
-    fault,
-    changes,
-    register,
-    facts,
-    answer,
-    text,
-    notMade,
-    condition,
-    digest,
-  } = result;
+  const { on = where.on, as, status, fault, changes, register, facts, answer, text, notMade, condition } = result;
   const isPartial = failedPartway(execution, result);
   const madeChange = result.madeChange || mayHaveChanged(execution, result);
   const isImplied = pass.kind.predicts || isShippedStep(where) || madeChange === (status === 'changed' && !notMade);
@@ -66,7 +53,8 @@ export function reportEnd(execution: Execution, result: ExecutionResult, startMs
     text: mayNotify ? text + describeNotified(execution, result) : text,
     notMade,
     condition,
-    digest,
+    digest: result.digest,
+    environmentDigests: result.environmentDigests,
     outputDigest: digestIfHidden(execution, register),
     halfWay: isPartial ? true : undefined,
     madeChange: isImplied ? undefined : madeChange,

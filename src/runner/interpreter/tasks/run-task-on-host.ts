@@ -17,7 +17,8 @@ import { firstFailing } from '../variables/values.ts';
 import { failedResult, reportEnd, skippedResult, unknownResult } from './end-execution.ts';
 import { conditionsOf, type Execution, isLive } from './execution.ts';
 import { recordLeftFiles } from './left-files.ts';
-import { presentDigest } from './resumed/edited-task.ts';
+import { isCompared, presentDigest } from './resumed/edited-task.ts';
+import { withEnvironmentDigests } from './resumed/environment-reads.ts';
 import { recall, withEarlierChange } from './resumed/recall.ts';
 import { restoreResult } from './resumed/restore-result.ts';
 import { questionOnResult } from './resumed/stale-result.ts';
@@ -45,7 +46,8 @@ export async function runTaskOnHost(execution: Execution, live = isLive(executio
     return { status: 'skipped', changes: [], register: skippedRegister() };
 
   const startMs = pass.deps.clock.now();
-  const outcome = question ? failedResult(execution, question) : await runLive(execution);
+  const run = () => (isCompared(execution) ? withEnvironmentDigests(execution, runLive) : runLive(execution));
+  const outcome = question ? failedResult(execution, question) : await run();
   const result = withEarlierChange(outcome, recalled?.record, execution);
   passOnResult(execution, result);
   reportEnd(execution, result, startMs);

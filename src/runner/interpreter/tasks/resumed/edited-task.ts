@@ -17,6 +17,7 @@ import { allHold, jsonOf, valueIfKnown, textOf as valueText } from '../../variab
 import { type KnownParameters, renderTask, validParams } from '../attempt-context.ts';
 import { conditionsOf, type Execution } from '../execution.ts';
 import { delegateOf } from '../target.ts';
+import { changedEnvironment } from './environment-reads.ts';
 
 const PLAIN_DIGEST_LENGTH = 16;
 
@@ -41,7 +42,7 @@ function usesOnlyRecordedValues(execution: Execution): boolean {
   return usesOnlyItem && presentParameters(execution, withoutLookups) !== undefined;
 }
 
-const isCompared = ({ task, where, pass }: Execution): boolean =>
+export const isCompared = ({ task, where, pass }: Execution): boolean =>
   !isShippedStep(where) && hasEffect(task) && pass.deps.resume !== undefined;
 
 function comparedText(execution: Execution, parameters: KnownParameters | undefined): string | undefined {
@@ -95,8 +96,12 @@ function compare(execution: Execution, record: RecordedResult, parameters = pres
   const isSame = wasSkipped || presentDigest(execution, parameters)(record.digest);
   // After `--from`, a change can stand although its condition is false now.
   const countsCondition = wasSkipped || !pass.former.of(where);
-  const differs = (countsCondition && isDue === wasSkipped) || isSame === false;
-  const present = (): string => JSON.stringify([executionKey(where), isDue, comparedText(execution, parameters)]);
+  const changed = changedEnvironment(execution, record);
+  const isExact = (): boolean =>
+    isDue !== undefined && (wasSkipped || presentParameters(execution, withoutChance) !== undefined);
+  const differs = (countsCondition && isDue === wasSkipped) || isSame === false || (changed.length > 0 && !isExact());
+  const present = (): string =>
+    JSON.stringify([executionKey(where), isDue, comparedText(execution, parameters), changed]);
   const digest = differs ? saltedDigest(present(), pass.deps.run) : undefined;
   const editDigest = digest !== undefined && isAccepted(digest, pass.deps) ? undefined : digest;
   return { wasSkipped, isSame, hasUnknownCondition: countsCondition && isDue === undefined, editDigest };

@@ -1,0 +1,44 @@
+// A resume runs no command to compare a completed task, but notices a change of the environment in such a task too.
+import { expect, test } from 'vitest';
+import { exit } from '../../../../src/io/io.ts';
+import { announce, announced, GATE, playOn, printedOptions, printedResumes, projectWith, RUN } from './project.ts';
+
+const LAST = announce('last');
+
+async function failedRun(tasks, env = {}) {
+  const project = await projectWith(playOn('web', tasks));
+  const { exitCode, said } = await project.type(RUN, { env });
+  expect(exitCode, said).toBe(exit.failed);
+  return project;
+}
+
+const OF_COMMAND = "(lookup('pipe', 'echo {}') | from_json)";
+const RELEASE = `{{ (${OF_COMMAND} | combine({'v': lookup('env', 'VERSION')})).v }}`;
+const env = { VERSION: '2' };
+
+test.each([
+  ['parameters', announce(`version-${RELEASE}`)],
+  ['hidden parameters', announce(`version-${RELEASE}`, 'no_log: true')],
+  ['a condition', announce('version-2', `when: "not ${OF_COMMAND} and lookup('env', 'VERSION') == '2'"`)],
+  ['a branch', announce("version-{{ lookup('env', 'VERSION') if lookup('pipe', 'echo on') == 'on' else 'none' }}")],
+])('a changed variable stops the resume, if a completed task has read it in %s', async (_, task) => {
+  const { type, repair } = await failedRun([task, GATE, LAST]);
+  repair();
+  const asked = await type('resume RUN', { env });
+  expect(printedOptions(asked)).toEqual(['--accept-changes --from p0.t0', '--accept-changes']);
+  expect(announced(await type(printedResumes(asked)[0], { env }))).toEqual(['version-2', 'last']);
+});
+
+test('a variable that only a later task reads asks nothing', async () => {
+  const needsToken = `{ assert: { that: "lookup('env', 'TOKEN') != ''" } }`;
+  const { type } = await failedRun([announce(`version-${RELEASE}`), needsToken, LAST], env);
+  const resumed = await type('resume RUN', { env: { ...env, TOKEN: 'set' } });
+  expect([resumed.exitCode, announced(resumed)]).toEqual([exit.done, ['last']]);
+});
+
+test('each value of a variable is asked about once', async () => {
+  const { type } = await failedRun([announce(`version-${RELEASE}`), GATE]);
+  expect((await type('resume RUN --accept-changes', { env })).exitCode).toBe(exit.failed);
+  expect((await type('resume RUN', { env })).exitCode).toBe(exit.failed);
+  expect((await type('resume RUN', { env: { VERSION: '3' } })).exitCode).toBe(exit.refused);
+});
