@@ -38,8 +38,8 @@ export interface Machine {
   readonly managedText?: string | undefined;
   /** Ansible's setting `hash_behaviour = merge`. */
   readonly mergesMaps?: boolean;
-  /** An environment variable; undefined if it is not set. */
-  env(name: string): string | undefined;
+  /** An environment variable; undefined if it is not set. With `isFromData`, the name may be part of a secret. */
+  env(name: string, isFromData?: boolean): string | undefined;
   /** Reads the first of the paths that is a file, or returns undefined if none is. Throws Failure `invalid-value`. */
   text(paths: readonly string[]): string | undefined;
   /** Describes the file at a path, or returns undefined if there is none. */

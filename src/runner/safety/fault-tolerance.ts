@@ -30,6 +30,7 @@ export async function checkPlannedFaultTolerance(
     safety.dryRun.assumeReturns(starts);
     return await checkPlannedFaultTolerance(plan, safety, before);
   }
+  await refuseRevertedStop(safety);
   const predict = ({ id, peerUrl }: ListedMember, isVoter: boolean): string => {
     if (!isVoter) return 'would no longer be a voter';
     if (before.members.some(member => member.id === id && member.health !== 'healthy')) return 'is down';

@@ -81,6 +81,11 @@ describe('a playbook that is meant to leave a member stopped', () => {
     expect(error.hint).toContain('`cmsh_overlay`');
   });
 
+  test('gets the same advice if it does not declare that', async () => {
+    const { error } = await runOn(await memoryCluster({ voters: 3 }), playOf([STOP]));
+    expect(error.hint).toContain('`cmsh_overlay`');
+  });
+
   test('is not refused if it also stops CMDaemon', async () => {
     const tasks = [onNode({ command: 'systemctl stop cmd' }), STOP];
     const run = await runOn(await memoryCluster({ voters: 3 }), leaving(tasks), {}, { check: true });

@@ -11,7 +11,7 @@ export function expandHome(path: string, call: Call): string {
 /** Expands `$NAME` and `${NAME}`, leaving unset variables as written. */
 function expandVariables(text: string, call: Call): string {
   return text.replace(/\$(?:(\w+)|\{(\w+)\})/g, (all: string, name?: string, braced?: string) => {
-    return call.machine().env(name ?? braced ?? '') ?? all;
+    return call.machine().env(name ?? braced ?? '', true) ?? all;
   });
 }
 

@@ -42,3 +42,18 @@ test('each value of a variable is asked about once', async () => {
   expect((await type('resume RUN', { env })).exitCode).toBe(exit.failed);
   expect((await type('resume RUN', { env: { VERSION: '3' } })).exitCode).toBe(exit.refused);
 });
+
+test('a changed variable asks nothing if the values are the same, although they have the time', async () => {
+  const task = announce('year-{{ now().year }}', `when: "lookup('env', 'VERSION') != ''"`);
+  const { type, repair } = await failedRun([task, GATE, LAST], { VERSION: '1' });
+  repair();
+  expect(announced(await type('resume RUN', { env }))).toEqual(['last']);
+});
+
+test('a part of a hidden value is not recorded as the name of a variable', async () => {
+  const task = announce("key-{{ lookup('env', 'PASSWORD') | expandvars }}", 'no_log: true');
+  const { type } = await projectWith(playOn('web', [task]));
+  const { exitCode, said } = await type(`${RUN} --json`, { env: { PASSWORD: 'a$correct_horse' } });
+  expect(exitCode).toBe(exit.done);
+  expect(said).not.toContain('correct_horse');
+});

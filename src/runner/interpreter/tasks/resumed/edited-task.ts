@@ -98,7 +98,7 @@ function compare(execution: Execution, record: RecordedResult, parameters = pres
   const countsCondition = wasSkipped || !pass.former.of(where);
   const changed = changedEnvironment(execution, record);
   const isExact = (): boolean =>
-    isDue !== undefined && (wasSkipped || presentParameters(execution, withoutChance) !== undefined);
+    isDue !== undefined && (wasSkipped || presentParameters(execution, withoutCommands) !== undefined);
   const differs = (countsCondition && isDue === wasSkipped) || isSame === false || (changed.length > 0 && !isExact());
   const present = (): string =>
     JSON.stringify([executionKey(where), isDue, comparedText(execution, parameters), changed]);
@@ -171,16 +171,13 @@ const withMachine = ({ names, ...execution }: Execution, parts: Partial<Machine>
 
 const withoutLookups = (execution: Execution): Execution => ({ ...execution, names: execution.names.withoutMachine() });
 
+const NO_COMMANDS: Partial<Machine> = { run: refuse, fetch: refuse, plugin: refuse };
+
 /** A value from the clock, a command or a URL differs at each use, so it says nothing about an edit. */
 const withoutChance = (execution: Execution): Execution =>
-  withMachine(execution, {
-    now: refuse,
-    run: refuse,
-    fetch: refuse,
-    secretBytes: refuse,
-    save: refuse,
-    plugin: refuse,
-  });
+  withMachine(execution, { ...NO_COMMANDS, now: refuse, secretBytes: refuse, save: refuse });
+
+const withoutCommands = (execution: Execution): Execution => withMachine(withFixedChance(execution), NO_COMMANDS);
 
 /** Puts constants in the place of such values, so that the rest of a task's parameters can still be compared. */
 const withFixedChance = (execution: Execution): Execution =>

@@ -17,11 +17,13 @@ export async function withEnvironmentDigests(
   const { machine } = execution.names;
   if (!machine) return await run(execution);
   const digests = new Map<string, string>();
-  const env = (name: string): string | undefined => {
-    digests.set(name, digestOf(name, execution));
+  const env = (name: string, isFromData = false): string | undefined => {
+    if (!isFromData || machine.env(name) !== undefined) digests.set(name, digestOf(name, execution));
     return machine.env(name);
   };
-  const result = await run({ ...execution, names: execution.names.withMachine({ ...machine, env }) });
+  // A copy of the machine would touch all of its functions, which a dry run counts as reads.
+  const watched = new Proxy(machine, { get: (target, key) => (key === 'env' ? env : Reflect.get(target, key)) });
+  const result = await run({ ...execution, names: execution.names.withMachine(watched) });
   return digests.size === 0 ? result : { ...result, environmentDigests: Object.fromEntries(digests) };
 }
 
