@@ -1,5 +1,5 @@
 // Users' copies of the playbooks of the last release, which are taken from git, on the in-memory cluster.
-import { globSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { existsSync, globSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
@@ -34,6 +34,8 @@ describe('a copy of a playbook file of the last release', () => {
 describe.each(['bcm', 'systemd'] as const)('copies of the playbooks of the last release still work on %s', platform => {
   const scenarios = usualScenarios
     .filter(one => one.variant === undefined && one.members !== 2 && runsOn(one, platform))
+    // Nobody has a copy of a playbook that is new.
+    .filter(({ playbook }) => existsSync(`${folder}/playbooks/${playbook}.yml`))
     .filter(({ playbook }) => unlisted([`${playbook} on ${platform}`], playbookBreaks).length > 0);
 
   test.each(scenarios.map(scenario => [titleOf(scenario), scenario] as const))('%s', async (_, scenario) => {

@@ -13,17 +13,19 @@ import { scenes } from './scenes.ts';
 
 const all = [...scenes, ...pairs];
 const recorded = JSON.parse(readFileSync(new URL('ansible.json', import.meta.url), 'utf8'));
-const isNew = await isNewAnsible();
 const timeout = 1_800_000;
 
-test.skipIf(isNew)('ansible.json has the commands that ansible-core 2.14 runs', { timeout }, async () => {
-  const runs: Record<string, string> = {};
-  for (const scene of all) runs[scene.name] = await runWithAnsible(scene);
-  await expect(`${JSON.stringify(runs, undefined, 2)}\n`).toMatchFileSnapshot('ansible.json');
-});
-
-for (const scene of all)
-  test.runIf(isNew)(`under ansible-core 2.20: ${scene.name}`, async () => {
-    const expected = UNDER_2_20[scene.name] ?? recorded[scene.name];
-    expect(comparable(scene, await runWithAnsible(scene))).toEqual(comparable(scene, expected));
+// QUORATE_OTHER_ANSIBLE chooses the version, and with it one of these two comparisons.
+if (await isNewAnsible()) {
+  for (const scene of all)
+    test(`under ansible-core 2.20: ${scene.name}`, async () => {
+      const expected = UNDER_2_20[scene.name] ?? recorded[scene.name];
+      expect(comparable(scene, await runWithAnsible(scene))).toEqual(comparable(scene, expected));
+    });
+} else {
+  test('ansible.json has the commands that ansible-core 2.14 runs', { timeout }, async () => {
+    const runs: Record<string, string> = {};
+    for (const scene of all) runs[scene.name] = await runWithAnsible(scene);
+    await expect(`${JSON.stringify(runs, undefined, 2)}\n`).toMatchFileSnapshot('ansible.json');
   });
+}
