@@ -10,7 +10,7 @@ import { moduleSubstitutes, shellQuote } from '../../core/manual-steps.ts';
 import { storeIn } from '../../core/survey/cluster-cache.ts';
 import { withoutUndefined } from '../../core/without-undefined.ts';
 import { longCachedRead } from '../../host/read-cache.ts';
-import { MODULE_ENVIRONMENT, readCommand, WITHOUT_PROXY } from '../../host/read-command.ts';
+import { CURL, MODULE_ENVIRONMENT, readCommand, WITHOUT_PROXY } from '../../host/read-command.ts';
 import { readWithRetry } from '../../host/timeouts.ts';
 import { clusterAt, undecidedCluster } from './access.ts';
 import { loginVariables, readHostAccess } from './host-access.ts';
@@ -204,11 +204,7 @@ export function curlArgv(
 ): readonly string[] {
   const { cacert, cert, key } = client.tls;
   return [
-    'curl',
-    '-q',
-    '--silent',
-    '--show-error',
-    '--fail',
+    ...CURL,
     '--max-time',
     '5',
     ...(cacert === undefined ? [] : ['--cacert', cacert]),

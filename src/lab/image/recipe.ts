@@ -28,6 +28,8 @@ const packages = [
 /** The packages of the second image. Ansible's modules need a whole Python on the hosts, which comes with them. */
 export const ANSIBLE_PACKAGES: readonly string[] = ['ansible-core', 'python3-apt'];
 
+const MMDEBSTRAP = ['mmdebstrap', '--quiet', '--mode=root', '--format=directory'] as const;
+
 /**
  * Returns the mmdebstrap command line. `sources` are this machine's apt source files, with whatever mirror they name,
  * and `aptOptions` are the options that apt needs to reach that mirror.
@@ -40,10 +42,7 @@ export function mmdebstrapArgv(options: {
   morePackages?: readonly string[];
 }): string[] {
   return [
-    'mmdebstrap',
-    '--quiet',
-    '--mode=root',
-    '--format=directory',
+    ...MMDEBSTRAP,
     '--variant=minbase',
     `--include=${[...packages, ...(options.morePackages ?? [])].join(',')}`,
     `--customize-hook=chroot "$1" useradd --create-home --shell=/bin/bash --uid=${ADMIN.id} ${ADMIN.name}`,
@@ -66,10 +65,7 @@ export function extractArgv(options: {
   aptOptions: readonly string[];
 }): string[] {
   return [
-    'mmdebstrap',
-    '--quiet',
-    '--mode=root',
-    '--format=directory',
+    ...MMDEBSTRAP,
     '--variant=extract',
     '--include=etcd-server,etcd-client',
     '--aptopt=Acquire::Languages "none"',

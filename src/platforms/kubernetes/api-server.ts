@@ -5,7 +5,7 @@
 import type { Out, Probe } from '../../core/host.ts';
 import { LIMITS } from '../../core/limits/site-limits.ts';
 import type { CertificateFiles } from '../../core/platform/settings.ts';
-import { readCommand } from '../../host/read-command.ts';
+import { CURL, readCommand } from '../../host/read-command.ts';
 import { scriptOutput } from '../../host/script-output.ts';
 import {
   API_SERVER_ERROR,
@@ -170,11 +170,7 @@ function get(probe: Probe, server: ApiServer, path: string, o: { limitS: number;
   const [certificate, key] = [options.get('kubelet-client-certificate'), options.get('kubelet-client-key')];
   return probe.read(
     readCommand([
-      'curl',
-      '-q',
-      '--silent',
-      '--show-error',
-      '--fail',
+      ...CURL,
       '--max-time',
       String(o.limitS),
       '--cacert',
