@@ -23,6 +23,7 @@ async function refusalsOf(tasks, cluster) {
 test.each([
   ['a module', [STOP, WORK, START]],
   ['a command', [onNode({ command: 'systemctl stop etcd' }), onNode({ command: ARCHIVE }), START]],
+  ['a second stop', [STOP, STOP, WORK, START]],
   ['a stop through ssh', [ssh('systemctl stop etcd'), WORK, ssh('systemctl start etcd')]],
   ['work through ssh', [STOP, ssh(ARCHIVE), START]],
   ['one script', [onNode({ shell: `systemctl stop etcd; ${ARCHIVE}; systemctl start etcd` })]],
@@ -37,6 +38,7 @@ test.each([
 
 test.each([
   ['a stop and a start', [STOP, START, WAIT, WORK]],
+  ['two stops and a start', [STOP, STOP, START]],
   ['a read in between', [STOP, onNode({ command: 'ls /var/lib/etcd' }), START]],
   ['a reload of systemd', [STOP, onNode({ command: 'systemctl daemon-reload' }), START]],
   ['a reload in a shell', [STOP, onNode({ shell: 'sudo systemctl daemon-reload && systemctl reset-failed\n' }), START]],

@@ -3,7 +3,7 @@
 import { callerOn } from '../../../core/commands/next-command.ts';
 import { isShippedStep } from '../../../core/event.ts';
 import { type Risk, refusedVerdict, type Verdict } from '../../../core/guard.ts';
-import { hostsOfRevertedStop } from '../../../core/platform/reverted-stop.ts';
+import { hostsOfRevertedStop, isRevertedStop } from '../../../core/platform/reverted-stop.ts';
 import { REVERTED_STOP } from '../../dry-run/refusal.ts';
 import type { Attempt } from '../../interpreter/parts.ts';
 import { onlyReads } from '../../interpreter/tasks/mode.ts';
@@ -43,7 +43,8 @@ export class RevertedStops {
     // A single script may stop the member, do its work, and start it again.
     const isWholeProcedure = risks.some(({ kind }) => kind === 'opaque');
     const ofScript = stopped.find(host => isWholeProcedure && started.includes(host));
-    for (const host of risks.flatMap(hostsWithNewState)) this.#stops.delete(host);
+    const lasting = risks.filter(risk => isOwnStop || !isRevertedStop(probe.platform, where, risk));
+    for (const host of lasting.flatMap(hostsWithNewState)) this.#stops.delete(host);
     const host = ofScript ?? [...this.#stops.keys()].find(one => isWorkOn(one, command, risks, attempt));
     const { effect, advice } = revertsStops;
     const stopOn = (one: string): RevertedStop => ({
@@ -69,7 +70,10 @@ function hostsWithNewState(risk: Risk): readonly string[] {
 function isWorkOn(host: string, command: string, risks: readonly Risk[], attempt: Attempt): boolean {
   // A change of the members does not need their processes to be stopped.
   const isOfCluster = risks.some(({ kind }) => kind === 'membership' || kind === 'leadership');
-  if (isOfCluster || onlyReloads(command) || onlyReads(attempt) || isShippedStep(attempt.where)) return false;
+  const stopsAgain =
+    risks.length > 0 && risks.every(risk => isRevertedStop(attempt.probe.platform, attempt.where, risk));
+  if (stopsAgain || isOfCluster || onlyReloads(command) || onlyReads(attempt) || isShippedStep(attempt.where))
+    return false;
   const logsIn = LOGINS.test(command) && command.split(/[\s@:,'"]+/).includes(host);
   return attempt.where.on === host || logsIn;
 }
