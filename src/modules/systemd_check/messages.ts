@@ -10,7 +10,7 @@ import { platformOf } from '../../platforms/registry.ts';
 import { isEtcdUnit } from '../common/services.ts';
 import type { Params, Result, Unit } from './schema.ts';
 
-export function describeSteady({ unit, state }: Unit, { stable_for }: Params, stableMs: number): Progress {
+export function describeSteady({ unit, state }: Unit, stable_for: number, stableMs: number): Progress {
   const text = `${unit} is ${state}, steady for ${Math.round(stableMs / 1000)} of ${stable_for} s`;
   return { text, fraction: stableMs / (stable_for * 1000) };
 }

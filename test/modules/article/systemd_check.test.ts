@@ -41,6 +41,22 @@ const runs: readonly ModuleRun[] = [
     params: { unit: 'etcd', state: 'inactive', timeout: 0 },
     verify: ({ task }) => expect(task).toMatchObject({ status: 'ok', result: { exists: false } }),
   },
+  ...(
+    [
+      ['bcm', 120, 5],
+      ['bcm', 0, 0],
+      ['systemd', 120, 0],
+    ] as const
+  ).map(
+    ([platform, timeout, waited]): ModuleRun => ({
+      name: `counts a failed etcd as stopped after ${waited} s under ${platform}, with a timeout of ${timeout}`,
+      cluster: { platform, voters: 3 },
+      prepare: failWithFullDisk,
+      on: 'node003',
+      params: { unit: 'etcd', state: 'inactive', timeout },
+      verify: ({ task }) => expect(task).toMatchObject({ status: 'ok', result: { state: 'failed', waited } }),
+    }),
+  ),
   {
     name: 'accepts the old process after `restart_within` if it has the settings of its unit',
     cluster: SYSTEMD,
