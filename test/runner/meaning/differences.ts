@@ -92,7 +92,7 @@ export async function compareVariants(playbook: DrawnPlaybook, pick: number): Pr
       if (hasStopped) {
         const repeat = tasksToRepeat(run);
         const { outcome, error } = (await trial(plan, run, { repeat })).end;
-        if (outcome !== 'done' && outcome !== 'failed' && !error.message.includes('hidden loop'))
+        if (outcome !== 'done' && outcome !== 'failed' && !error.message.includes('hidden items'))
           note('advice', { repeat, error });
         break;
       }
