@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import { isRepairedSince } from '../../src/diagnosis/checks/obstacles.ts';
 import type { HostSettings } from '../../src/etcd/model/settings.ts';
 import { readNodeReport } from '../../src/facts/host/read-node-report.ts';
 import { journalLine } from '../../src/memory-cluster/commands/examine.ts';
@@ -64,6 +65,24 @@ test('a node report is parsed into the state of the unit, the disk and the data'
     recentStarts: 2,
     data: { directory: '/data/etcd', exists: true, writable: true },
     disk: { sizeBytes: 1_024_000, freeBytes: 10_240, freeInodes: 7 },
+  });
+});
+
+describe('a crash loop that goes on during the examination, which begins at 19:15:13.5', () => {
+  const FAILED = "Dec 17 19:15:02.000000 node003 systemd[1]: etcd.service: Failed with result 'exit-code'.";
+  const CRASH = [START, line('panic: freepages: failed to get all reachable pages'), FAILED];
+  const changedAt = (time: string) =>
+    read(output(CRASH).replace('== log', `== changed\n2026-12-17 ${time}.000000000 +0000\n\n== log`));
+
+  test('does not look repaired because a later start has touched the data', () => {
+    expect(isRepairedSince(changedAt('19:15:14'))).toBe(false);
+    expect(isRepairedSince(changedAt('19:15:12'))).toBe(true);
+  });
+
+  test('keeps the signs of its last failure, although the next start has not failed yet', () => {
+    const signsAfter = (time: string) => read(output([...CRASH, START.replace('19:15:00', time)]))?.signs;
+    expect(signsAfter('19:15:14')).toContain('corrupt');
+    expect(signsAfter('19:15:05')).not.toContain('corrupt');
   });
 });
 

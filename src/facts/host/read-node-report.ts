@@ -78,7 +78,8 @@ function reportIn(sections: Sections, host: HostSettings): NodeReport | undefine
   const newestFiles = timesByPath(sections.get('newest-files'));
   const configuredMs = newestFiles.get(start?.values.get('config-file')?.value ?? '') ?? 0;
   const changeTimes = (sections.get('changed') ?? '').split('\n').map(time => Date.parse(`${time.slice(0, 23)}Z`) || 0);
-  const changedMs = Math.max(...changeTimes, configuredMs);
+  // Each start touches the data, and one during the examination would look like a repair after the last logged failure.
+  const changedMs = Math.max(...changeTimes.filter(atMs => atMs <= clockMs), configuredMs);
   const log = readLog(sections, clockMs, startedMs);
   const isDeclined = log.declined !== undefined && log.declined.atMs > Math.max(bootMs, changedMs);
   const listeners = parseListeners(sections.get('ports') ?? '');

@@ -61,14 +61,11 @@ export function stateNotReachedFailure(
   return new Failure(code, text, { choices, result });
 }
 
+type Goal = Pick<Params, 'state' | 'stable_for' | 'other_than_pid' | 'restart_within'>;
+
 export function waitByHand(
   { commands }: Service,
-  {
-    state,
-    stable_for,
-    other_than_pid,
-    restart_within,
-  }: Pick<Params, 'state' | 'stable_for' | 'other_than_pid' | 'restart_within'>,
+  { state, stable_for, other_than_pid, restart_within }: Goal,
   { host, unknown }: ManualStepContext,
 ): readonly ManualStep[] {
   const command = commands.status;

@@ -95,7 +95,10 @@ function startsAmong(lines: readonly LogLine[]): readonly LogLine[] {
  * does not contain it.
  */
 export function readLog(sections: ReadonlyMap<string, string>, clockMs: number, startedMs: number): NodeLog {
-  const linesOf = (name: string): readonly LogLine[] => parseLines(sections.get(name) ?? '', clockMs);
+  const parsed = (name: string): readonly LogLine[] => parseLines(sections.get(name) ?? '', clockMs);
+  // In a crash loop, a start that begins during the examination would hide why the one before it has failed.
+  const nextMs = startsAmong(parsed('log')).find(({ atMs }, i) => i > 0 && atMs > clockMs)?.atMs ?? Infinity;
+  const linesOf = (name: string): readonly LogLine[] => parsed(name).filter(({ atMs }) => atMs < nextMs);
   const lines = linesOf('log');
   const starts = startsAmong(lines);
   const own = lines.filter(line => !line.bySystemd);
