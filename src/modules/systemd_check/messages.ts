@@ -69,10 +69,7 @@ export function waitByHand(
   { host, unknown }: ManualStepContext,
 ): readonly ManualStep[] {
   const command = commands.status;
-  if (state === 'inactive') {
-    const stopped = `! ${commands.isActive}`;
-    return [{ host, command: `${command}; ${stopped}`, until: 'it is stopped' }];
-  }
+  if (state === 'inactive') return [{ host, command: `${command}; ! ${commands.isActive}`, until: 'it is stopped' }];
   const restarted = other_than_pid !== undefined || unknown.includes('other_than_pid');
   const orOld = restart_within === undefined ? '' : ` or still the same after ${restart_within} s`;
   const pid = restarted ? `, with another Main PID than before${orOld}` : '';

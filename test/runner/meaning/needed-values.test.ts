@@ -55,3 +55,15 @@ test('--repeat runs a hidden task again, even if no remaining task needs it', as
   const failed = await runTasks(tasks, { fails: line => line.includes('gate') });
   expect((await failed.resume({ repeat: ['Make'] })).words).toBe('one:make one:gate');
 });
+
+test('a resume names all lost values at once, although a completed loop has ended because of one', async () => {
+  const tasks = [
+    say('first', { register: 'first', no_log: true }),
+    say('item', { loop: [1, 2], loop_control: { break_when: 'first.rc == 0' } }),
+    say('make', { register: 'secret', no_log: true }),
+    say('gate {{ first.stdout }}'),
+    USE,
+  ];
+  const { end } = await (await runTasks(tasks, { fails: line => line.includes('gate') })).resume();
+  expect(end.error.hint).toContain('--repeat p0.t0 --repeat p0.t2');
+});

@@ -16,7 +16,8 @@ export class LoopChanged extends Failure {}
 export interface ItemDifferences {
   /** The results of the completed items that the list no longer has. */
   readonly gone: readonly RecordedResult[];
-  readonly hasNew: boolean;
+  /** The items of the list, without those that are new. */
+  readonly known: readonly Iteration[];
 }
 
 export class RecordedLoops {
@@ -69,17 +70,16 @@ export class RecordedLoops {
   /** Compares the items that a loop has now with those of its results. */
   compareItems(where: Where, iterations: readonly Iteration[]): ItemDifferences {
     const { deps, resume } = this.#run;
-    if (resume.isLive(where.host) || isShippedStep(where)) return { gone: [], hasNew: false };
+    if (resume.isLive(where.host) || isShippedStep(where)) return { gone: [], known: iterations };
     this.#items ??= Map.groupBy(
       deps.recordedRun?.ended.filter(record => record.where.item !== undefined) ?? [],
       ({ where: { item: _, ...loop } }) => executionKey(loop),
     );
     const records = this.#items.get(this.#keyOf(where)) ?? [];
     const labels = new Set(iterations.map(({ label }) => deps.mask(label)));
-    return {
-      gone: records.filter(record => isCompleted(record) && !labels.has(record.where.item)),
-      hasNew: !labels.isSubsetOf(new Set(records.map(record => record.where.item))),
-    };
+    const recorded = new Set(records.map(record => record.where.item));
+    const gone = records.filter(record => isCompleted(record) && !labels.has(record.where.item));
+    return { gone, known: iterations.filter(({ label }) => recorded.has(deps.mask(label))) };
   }
 
   /** True if an earlier process has completed all items of this loop. */

@@ -55,14 +55,17 @@ export async function runLoopItems(execution: Execution, loop: Loop): Promise<Ex
 function itemsToRun(
   execution: Execution,
   iterations: readonly Iteration[],
-  { gone, hasNew }: ItemDifferences,
+  { gone, known }: ItemDifferences,
 ): readonly Iteration[] {
   const { task, where, pass } = execution;
   if (hasUsedUpItems(execution, iterations)) return iterations;
   const items = pass.loops.itemsToRun(where, iterations, task.noLog);
-  if (items !== iterations || !canChange(task) || task.loop?.breakWhen || hasAnswered(pass)) return items;
+  if (items !== iterations) return items;
   const isComplete = pass.loops.wasCompleted(where);
-  if (isComplete && hasNew) {
+  // The search for lost values may not know the condition yet, so it lets the loop end where it has ended before.
+  if (task.loop?.breakWhen) return isComplete && pass.kind.name === 'lost-values' ? known : items;
+  if (!canChange(task) || hasAnswered(pass)) return items;
+  if (isComplete && known.length < items.length) {
     pass.loops.requireAssumedDone(where, 'was complete, and now has new items');
     return [];
   }
