@@ -59,7 +59,7 @@ test('--repeat runs a hidden task again, even if no remaining task needs it', as
 test('a resume names all lost values at once, although a completed loop has ended because of one', async () => {
   const tasks = [
     say('first', { register: 'first', no_log: true }),
-    say('item', { loop: [1, 2], loop_control: { break_when: 'first.rc == 0' } }),
+    say('item', { loop: [1, 2], loop_control: { break_when: "first.stdout | default('') != 'more'" } }),
     say('make', { register: 'secret', no_log: true }),
     say('gate {{ first.stdout }}'),
     USE,
