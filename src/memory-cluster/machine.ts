@@ -105,6 +105,8 @@ export class Machine implements EtcdHost {
   /** True while systemd waits to start etcd again. */
   isRestarting = false;
   journal: readonly JournalEntry[] = [];
+  /** The members that etcd has named in the journal, which outlives its data. */
+  loggedMembers: Data['log']['members'] = [];
   readonly #runsPods: boolean;
   readonly #etcd: Etcd;
   readonly #clock: ClusterClock;
@@ -243,9 +245,14 @@ export class Machine implements EtcdHost {
     this.isOn = true;
     this.isSshdDown = false;
     this.#boots += 1;
-    if (this.lacks.has('lasting-journal')) this.journal = [];
+    if (this.lacks.has('lasting-journal')) this.clearJournal();
     this.reloadUnits();
     for (const unit of this.enabledUnits) if (this.unit(unit)) this.start(unit);
+  }
+
+  clearJournal(): void {
+    this.journal = [];
+    this.loggedMembers = [];
   }
 
   setCut(isCut: boolean): void {
@@ -256,6 +263,7 @@ export class Machine implements EtcdHost {
   }
 
   save(data: Data): void {
+    this.loggedMembers = data.log.members;
     // A process whose files were removed keeps writing to the open files, so those writes are lost.
     if (this.#openPaths && !this.disk.find(`${this.#openPaths.snap}/db`)) return;
     this.#openPaths ??= this.dataPaths;

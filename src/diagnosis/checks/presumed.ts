@@ -4,6 +4,8 @@ import { isStarted, type Member } from '../../etcd/model/cluster.ts';
 import type { NodeState, PlacedCluster, PlacedMember, Situation } from '../situation.ts';
 import { isJoining, twinOf } from './check.ts';
 
+const isVacant = ({ role, report }: NodeState): boolean => role === null && !report?.data.owner;
+
 /**
  * Infers the cluster when no member returns a member list. It uses the nodes that run etcd or should, and the members
  * named in their databases or logs.
@@ -23,9 +25,9 @@ export function presumedCluster(
   const storedRole = (memberId: string | undefined): Role =>
     storedCluster?.members.find(({ id }) => id === memberId)?.role ?? 'voter';
   const peerOn = ({ name }: NodeState) => peers.find(({ node }) => node === name);
-  const hasTrace = (node: NodeState) => node.role !== null || node.report?.data.owner || peerOn(node);
-  // If no trace of the cluster is left, only the previous status check shows which hosts it ran on.
-  const isVanished = !nodes.some(hasTrace);
+  const hasTrace = (node: NodeState) => !isVacant(node) || peerOn(node);
+  // A log outlives the data. If nothing else is left of the cluster, only the previous status check shows its hosts.
+  const isVanished = nodes.every(node => (node.report ? isVacant(node) : !hasTrace(node)));
   const known = nodes.flatMap((node): readonly PlacedMember[] => {
     const { name, role, report, status } = node;
     // The data of a cluster that the node has founded by mistake say nothing about its member in this one.

@@ -90,7 +90,7 @@ export const examineNode: Program = ([directory = '', wal = '', file, , ...certi
   const { disk } = machine;
   const nowMs = cluster.clock.now();
   const [segment] = machine.mayRead(wal) && disk.find(wal) ? disk.below(wal).values() : [];
-  const members = segment?.kind === 'log' ? segment.log.members : [];
+  const members = segment?.kind === 'log' ? segment.log.members : machine.loggedMembers;
   const journal = machine.login === 'unprivileged' || machine.etcdUnit !== 'etcd.service' ? [] : machine.journal;
   const readyAtMs = machine.server?.readyAtMs;
   const sections = {

@@ -106,6 +106,7 @@ function managedNode(machine: Machine, clock: ClusterClock, state: State): Manag
       ifReachable(() => {
         machine.stop(ETCD_UNIT);
         disk.wipe();
+        machine.clearJournal();
         machine.reloadUnits();
         installImage(machine, state);
       }),

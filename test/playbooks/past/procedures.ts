@@ -1,6 +1,6 @@
 // Sections 5, 6 and 7 of the vendor's article under BCM, and etcd's own procedure under systemd, command by command.
 import { initialClusterFor, setFlags } from '../../../src/memory-cluster/platforms/installed.ts';
-import { bootOf, etcdctl, idOn, must, serves, until } from '../../../src/stage/by-hand.ts';
+import { etcdctl, idOn, must, serves, until } from '../../../src/stage/by-hand.ts';
 import { node as nodeNumber, nodesUpTo } from '../../../src/stage/stage.ts';
 import type { Stage } from '../../support/stage/stage.ts';
 import type { Command, Procedure, Scene } from './slips.ts';
@@ -88,9 +88,10 @@ async function startLearner({ stage }: OnStage, node: string, mistakes: readonly
 }
 
 async function reinstall({ stage }: OnStage, node: string): Promise<void> {
-  const boot = await bootOf(stage, node);
   await cmsh(stage, `device; use ${node}; set datanode no; set nextinstallmode FULL; commit; reboot`);
-  await until(stage, `${node} has booted`, async () => (await bootOf(stage, node).catch(() => boot)) !== boot);
+  // ssh can answer before the installer has emptied the disk. BCM clears the mode only afterwards.
+  const nextMode = () => cmsh(stage, `device; use ${node}; get nextinstallmode`);
+  await until(stage, `${node} is installed`, async () => !(await nextMode()).includes('FULL'));
 }
 
 /** Returns the directories that section 7 copies, each with the place of its copy. */

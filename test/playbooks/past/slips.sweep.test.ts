@@ -47,6 +47,7 @@ const FOUND = [
   'bcm, replace a failed one of 3: give the wrong scheme in 6.2 for node003, and forget --learner in 6.2 for node003',
   'systemd, add to 2: give the client port in member add for node003, and forget --learner in member add for node003',
   'bcm, back up one of 3: name node005 in 7.1 for node003 (after a status)',
+  'bcm, back up one of 1: skip the copy of 7.2 for node001, and name node005 in the commit of 7.2 for node001',
 ];
 
 const slips = [...SINGLE_SLIPS, ...pairsOfSlips(200, Number(process.env.QUORATE_SEED ?? 86))];
