@@ -44,7 +44,7 @@ for (const [version, system] of systems) {
   const folder = await mkdtemp('/var/tmp/quorate-new-debian-');
   const base = join(folder, 'base');
   await makeSystem(base, system);
-  await execa('git', ['clone', '--quiet', '--bare', '--no-hardlinks', '.', join(base, REPOSITORY)]);
+  await execa('git', ['clone', '--quiet', '--bare', '--no-local', '.', join(base, REPOSITORY)]);
   await execa('git', ['clone', '--quiet', join(base, REPOSITORY), join(base, CLONE)]);
   await runInside(base, 'echo "Node $(node --version), npm $(npm --version)"');
   let keepsMachine = false;
