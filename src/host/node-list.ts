@@ -1,6 +1,7 @@
-import { expandDots, hostRanges, numbersBetween } from '../core/units/node-ranges.ts';
+import { expandRange, hostRanges } from '../core/units/node-ranges.ts';
 
-const NAME = /^[A-Za-z0-9_.-]+$/;
+/** Unlike an inventory, cmsh allows one pair of brackets, with numbers only. */
+const NAME_OR_RANGE = /^[\w.-]*(?:\[[\d,-]+\][\w.-]*)?$/;
 
 export interface NodeList {
   /** Node names in the order written, each once. */
@@ -17,7 +18,7 @@ export function parseNodeList(text: string): NodeList {
   const nodes = new Set<string>();
   const malformed: string[] = [];
   for (const piece of split(text)) {
-    const names = expand(piece);
+    const names = NAME_OR_RANGE.test(piece) ? expandRange(piece) : undefined;
     if (names === undefined) malformed.push(piece);
     else for (const name of names) nodes.add(name);
   }
@@ -35,27 +36,4 @@ export function formatNodeList(nodes: Iterable<string>, shortestRange = 3): stri
 /** Splits at white space and commas outside brackets. */
 function split(text: string): string[] {
   return text.match(/(?:\[[^\]]*(?:\]|$)|[^\s,[])+/g) ?? [];
-}
-
-function expand(piece: string): readonly string[] | undefined {
-  const bracket = /^([^[\]]*)\[([0-9,-]+)\]([^[\]]*)$/.exec(piece);
-  if (bracket !== null) return expandBracket(bracket[1] ?? '', bracket[2] ?? '', bracket[3] ?? '');
-  if (!NAME.test(piece)) return undefined;
-  const ends = piece.split('..');
-  if (ends.length > 2) return undefined;
-  return ends.length === 2 ? expandDots(piece) : [piece];
-}
-
-function expandBracket(prefix: string, inside: string, suffix: string): string[] | undefined {
-  if (!/^[A-Za-z0-9_.-]*$/.test(prefix + suffix)) return undefined;
-  const names: string[] = [];
-  for (const part of inside.split(',')) {
-    const range = /^(\d+)(?:-(\d+))?$/.exec(part);
-    if (range === null) return undefined;
-    const first = range[1] ?? '';
-    const numbers = numbersBetween(first, range[2] ?? first);
-    if (numbers === undefined) return undefined;
-    names.push(...numbers.map(number => prefix + number + suffix));
-  }
-  return names;
 }

@@ -1,6 +1,5 @@
 import type { Span } from '../../core/source.ts';
-import { MAX_RANGE_LENGTH } from '../../core/units/node-ranges.ts';
-import { expandRange, isTooLargeRange } from '../runtime/hosts/ranges.ts';
+import { expandRange, isTooLargeRange, MAX_RANGE_LENGTH } from '../../core/units/node-ranges.ts';
 import { type Entry, scalarAt } from '../syntax/document.ts';
 import type { Findings } from '../syntax/findings.ts';
 

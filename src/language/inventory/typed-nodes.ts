@@ -1,8 +1,9 @@
 // Parses node names as users type them: in the syntax of cmsh, Ansible or ClusterShell, or pasted from another
 // command's output.
+
 import type { Inventory } from '../../core/inventory.ts';
+import { expandRange } from '../../core/units/node-ranges.ts';
 import { certainCorrection } from '../hints/did-you-mean.ts';
-import { expandRange } from '../runtime/hosts/ranges.ts';
 
 /**
  * Splits a string into node names and expands ranges. A word that is not a range is kept unchanged, whatever it

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
+import { expandRange } from '../../../src/core/units/node-ranges.ts';
 import { selectHosts, splitPattern } from '../../../src/language/runtime/hosts/host-patterns.ts';
-import { expandRange } from '../../../src/language/runtime/hosts/ranges.ts';
 import { inventory } from '../../support/playbook-world.ts';
 
 const all = 'headnode node001 node002 node003 node004 node005';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { isTooLargeRange } from '../../../src/language/runtime/hosts/ranges.ts';
+import { isTooLargeRange } from '../../../src/core/units/node-ranges.ts';
 
 test.each([
   ['node[1:5000000]', true],

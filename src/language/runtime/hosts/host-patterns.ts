@@ -1,9 +1,9 @@
 import { globOf } from '../../../core/ansible/wildcards.ts';
 import type { Inventory, InventoryHost } from '../../../core/inventory.ts';
+import { expandRange } from '../../../core/units/node-ranges.ts';
 import { didYouMean } from '../../hints/did-you-mean.ts';
 import { OperandError } from '../operand-error.ts';
 import { backtrackingRisk, readPattern } from '../pattern.ts';
-import { expandRange } from './ranges.ts';
 
 /** The part of an inventory that patterns refer to. */
 interface Selectable extends Pick<Inventory, 'groups' | 'clusters'> {

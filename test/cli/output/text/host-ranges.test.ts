@@ -1,6 +1,5 @@
 import { expect, test } from 'vitest';
-import { hostRanges } from '../../../../src/core/units/node-ranges.ts';
-import { expandRange } from '../../../../src/language/runtime/hosts/ranges.ts';
+import { expandRange, hostRanges } from '../../../../src/core/units/node-ranges.ts';
 
 test.each([
   [[], ''],
