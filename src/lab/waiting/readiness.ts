@@ -23,24 +23,17 @@ export async function waitForSsh(lab: Lab, patienceMs: number): Promise<void> {
     patienceMs,
     'answer ssh',
     (host, limitS) => succeeds(lab, head, [...ssh(limitS), host.name, 'true'], limitS),
-    host => [`quorate lab shell ${host.name}${nameOption(lab.record.name)}`],
+    host => `quorate lab shell ${host.name}${nameOption(lab.record.name)}`,
   );
 }
 
 /** Waits until etcd on each of these hosts answers a linearizable read, so that it is part of a quorum. */
 export async function waitForEtcd(lab: Lab, hosts: readonly HostRecord[], patienceMs: number): Promise<void> {
-  await waitForAll(
-    lab,
-    hosts,
-    patienceMs,
-    'serve etcd',
-    (host, limitS) => servesEtcd(lab, host, limitS),
-    ({ name }) => [`quorate lab exec${nameOption(lab.record.name)} ${logCommand(lab, name)}`],
-  );
+  await waitForAll(lab, hosts, patienceMs, 'serve etcd', (host, limitS) => servesEtcd(lab, host, limitS));
 }
 
 /** Returns the host and the command that show why etcd does not start on a node. */
-function logCommand({ record }: Lab, node: string): string {
+function logCommand(record: Lab['record'], node: string): string {
   if (hasBcm(record)) return 'headnode -- journalctl --no-pager -u cmd';
   return `${node} -- journalctl --no-pager -u ${record.kubeadm ? 'kubelet' : 'etcd'}`;
 }
@@ -48,13 +41,8 @@ function logCommand({ record }: Lab, node: string): string {
 /** Waits until the CMDaemon stand-in has finished bootstrapping a new lab. Its last step is the API server. */
 export async function waitForBcm(lab: Lab, patienceMs: number): Promise<void> {
   const argv = ['grep', '--quiet', '"bootstrapped": *true', STATE_FILE];
-  await waitForAll(
-    lab,
-    [headOf(lab.record)],
-    patienceMs,
-    'finish setting up etcd and the API server',
-    (host, limitS) => succeeds(lab, host, argv, limitS),
-    () => [`quorate lab exec${nameOption(lab.record.name)} headnode -- journalctl --no-pager -u cmd`],
+  await waitForAll(lab, [headOf(lab.record)], patienceMs, 'finish setting up etcd and the API server', (host, limitS) =>
+    succeeds(lab, host, argv, limitS),
   );
 }
 
@@ -82,14 +70,7 @@ export async function servesKubernetes(lab: Lab, host: HostRecord, limitS = QUIC
 }
 
 export async function waitForKubernetes(lab: Lab, hosts: readonly HostRecord[], patienceMs: number): Promise<void> {
-  await waitForAll(
-    lab,
-    hosts,
-    patienceMs,
-    'serve Kubernetes',
-    (host, limitS) => servesKubernetes(lab, host, limitS),
-    ({ name }) => [`quorate lab exec${nameOption(lab.record.name)} ${logCommand(lab, name)}`],
-  );
+  await waitForAll(lab, hosts, patienceMs, 'serve Kubernetes', (host, limitS) => servesKubernetes(lab, host, limitS));
 }
 
 /** Runs a command that limits its own time to `limitS`. It is killed if it takes much longer than that. */
@@ -108,7 +89,7 @@ async function waitForAll(
   patienceMs: number,
   what: string,
   isReady: (host: HostRecord, limitS: number) => Promise<boolean>,
-  look: (host: HostRecord) => string[],
+  look = ({ name }: HostRecord): string => `quorate lab exec${nameOption(record.name)} ${logCommand(record, name)}`,
 ): Promise<void> {
   const startedMs = machine.nowMs();
   const seconds = (): number => Math.round((machine.nowMs() - startedMs) / 1000);
@@ -125,5 +106,5 @@ async function waitForAll(
   });
   const [first] = late;
   if (first === undefined) return;
-  throw new LabProblem('failed', `after ${seconds()} s these do not ${what}: ${names(late)}`, look(first)[0]);
+  throw new LabProblem('failed', `after ${seconds()} s these do not ${what}: ${names(late)}`, look(first));
 }
