@@ -1,6 +1,7 @@
 import {
   type ErrorReport,
   executionKey,
+  isShippedStep,
   type RunEvent,
   type StampedEvent,
   type Status,
@@ -154,6 +155,14 @@ export function isFinal(status: Status): boolean {
 
 export function isCompleted({ status }: RecordedResult): boolean {
   return status === 'ok' || status === 'changed';
+}
+
+/** Returns the completed changes of a run's earlier processes, in their order. */
+export function completedChanges({ ended, changes = [] }: RecordedRun): readonly Where[] {
+  const own = new Set(changes.map(({ where }) => executionKey(where)));
+  const isChange = ({ where, status }: RecordedResult): boolean =>
+    status === 'changed' && (isShippedStep(where) || own.has(executionKey(where)));
+  return ended.filter(isChange).map(({ where }) => where);
 }
 
 /**

@@ -135,6 +135,13 @@ export function isList(value: Value): value is readonly Value[] {
   return Array.isArray(value);
 }
 
+/** Returns the strings and numbers in a value, at any depth. */
+export function scalarsIn(value: Value): readonly (string | number)[] {
+  if (typeof value === 'string' || typeof value === 'number') return [value];
+  if (isList(value)) return value.flatMap(scalarsIn);
+  return isMap(value) ? Object.values(value).flatMap(scalarsIn) : [];
+}
+
 /** The first unknown value in a value, at any depth. */
 export function unknownIn(value: Value): Unknown | undefined {
   if (value instanceof Unknown) return value;

@@ -1,5 +1,6 @@
 import { countOf } from '../../core/units/count-of.ts';
 import { hostRanges } from '../../core/units/node-ranges.ts';
+import { plainTime } from '../../core/units/times.ts';
 import type { Json } from '../../core/value.ts';
 import type { Layout } from './detail.ts';
 import type { Ending } from './ending/ending.ts';
@@ -54,7 +55,7 @@ export function renderRuns(
   const head = ['RUN', 'BEGUN (UTC)', 'TOOK', 'WHO', 'OUTCOME', ifAny('NODES', ({ nodes }) => nodes?.length)];
   const cells = runs.map(({ run, begunAtMs, lastAtMs, user, host, outcome, nodes = [] }) => [
     run,
-    timeOf(begunAtMs),
+    plainTime(begunAtMs),
     durationColumn(Math.max(0, lastAtMs - begunAtMs)),
     user === '' ? '' : `${user} on ${host}`,
     paint(styles[outcome] ?? 'yellow', outcome),
@@ -114,13 +115,16 @@ export function renderHistory(history: RunHistory, { verbose, ending, ...given }
     ...Object.entries(inputs).map(([name, value]) => [`  ${name}`, oneLine(JSON.stringify(value))]),
     ['by', `${user} on ${host}, quorate ${version}`],
     ...(history.note === undefined ? [] : [['note', history.note]]),
-    ['begun', begun === undefined ? 'not seen' : timeOf(begun)],
-    ...resumed.map(atMs => ['resumed', timeOf(atMs)]),
+    ['begun', begun === undefined ? 'not seen' : plainTime(begun)],
+    ...resumed.map(atMs => ['resumed', plainTime(atMs)]),
     ['outcome', outcomeOf(history)],
     ...(history.torn
       ? [['journal', 'the last line of the journal is incomplete: the process was killed, or the disk was full']]
       : []),
-    ...confirmations.map(({ atMs, how, to }) => ['confirmed', `${timeOf(atMs)} ${how}: ${to.map(oneLine).join('; ')}`]),
+    ...confirmations.map(({ atMs, how, to }) => [
+      'confirmed',
+      `${plainTime(atMs)} ${how}: ${to.map(oneLine).join('; ')}`,
+    ]),
   ].map(([title = '', text = '']) => [paint('dim', title), text]);
   const members = [
     ...(before ? [`members before: ${memberNames(before)}; ${quorumLine(before.quorumStatus)}`] : []),
@@ -159,15 +163,11 @@ function stepLines(
     ...output,
     ...(error ? errorLines(error).message : []),
   ];
-  const head = `${timeOf(begunAtMs).slice(11)}  ${paint(style, word.padEnd(11))} ${time.padStart(7)}  ${titleOf(where)}`;
+  const head = `${plainTime(begunAtMs).slice(11)}  ${paint(style, word.padEnd(11))} ${time.padStart(7)}  ${titleOf(where)}`;
   return [head, ...more.map(text => `${' '.repeat(32)}${paint('dim', text)}`)];
 }
 
 function outcomeOf({ outcome, running }: RunHistory): string {
   if (running) return 'running';
   return outcome ?? 'unfinished: its process was killed';
-}
-
-function timeOf(atMs: number): string {
-  return new Date(atMs).toISOString().slice(0, 19).replace('T', ' ');
 }

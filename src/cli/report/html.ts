@@ -5,11 +5,12 @@ import { introduce } from '../../core/commands/choice.ts';
 import type { Verdict } from '../../core/guard.ts';
 import type { Change } from '../../core/module.ts';
 import { formatBytes } from '../../core/units/bytes.ts';
+import { dateAndTime } from '../../core/units/times.ts';
 import { formatDuration } from '../output/text/format.ts';
 import type { ReportedChange } from './changes.ts';
 import type { Commits } from './commits.ts';
 import type { ClusterState, MemberState, MembershipHistory } from './membership.ts';
-import { dateAndTime, type RunReport } from './report.ts';
+import type { RunReport } from './report.ts';
 import { STYLE } from './style.ts';
 import type { TimelineEntry } from './timeline.ts';
 

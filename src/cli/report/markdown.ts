@@ -1,9 +1,10 @@
 import { introduce } from '../../core/commands/choice.ts';
 import { formatBytes } from '../../core/units/bytes.ts';
+import { dateAndTime } from '../../core/units/times.ts';
 import { changeLine, formatDuration } from '../output/text/format.ts';
 import type { ReportedChange } from './changes.ts';
 import type { Commits } from './commits.ts';
-import { dateAndTime, type RunReport } from './report.ts';
+import type { RunReport } from './report.ts';
 
 /** Renders a short form of the report as Markdown, for use in a ticket. */
 export function markdownReport(report: RunReport): string {

@@ -1,7 +1,9 @@
 // Builds the content of a run's report. html.ts and markdown.ts only format it.
+
 import type { WrittenChoice } from '../../core/commands/choice.ts';
 import type { RunResult, StampedEvent } from '../../core/event.ts';
 import { refusalsOf } from '../../core/guard.ts';
+import { dateAndTime } from '../../core/units/times.ts';
 import { isMap } from '../../core/value.ts';
 import type { JournalContents } from '../../runner/journal/read.ts';
 import { listedInputs } from '../../runner/recovery/earlier-runs/earlier-run.ts';
@@ -72,11 +74,6 @@ export function reportOf(journal: JournalContents, isRunning: boolean): RunRepor
     snapshots: [...snapshots.values()].flatMap(same => same.slice(0, 1)),
     warnings: [...new Set(events.flatMap(event => (event.type === 'warning' ? [event.message] : [])))],
   });
-}
-
-/** Formats a time like `2026-04-01 08:30:00 UTC`. */
-export function dateAndTime(atMs: number): string {
-  return `${new Date(atMs).toISOString().slice(0, 19).replace('T', ' ')} UTC`;
 }
 
 function factsOf(journal: JournalContents, hasEnded: boolean): RunReport['facts'] {

@@ -1,4 +1,4 @@
-import { isList, isMap, type Json, mapIn, type Value } from '../value.ts';
+import { isList, isMap, type Json, mapIn, scalarsIn, type Value } from '../value.ts';
 
 /** The argument specs of a role or of `validate_argument_spec`: the specification of each argument, by name. */
 export type ArgumentSpecs = { readonly [name: string]: Json };
@@ -16,7 +16,7 @@ export function secretArguments(
   return Object.entries(specs).flatMap(([name, spec]) => {
     const value = argument(name);
     if (value === undefined) return [];
-    if (isSecret(spec)) return textsIn(value);
+    if (isSecret(spec)) return scalarsIn(value);
     const options = optionsOf(spec);
     const maps = (isList(value) ? value : [value]).filter(isMap);
     return maps.flatMap(map => secretArguments(options, option => map[option]));
@@ -33,9 +33,3 @@ function isSecret(spec: Json): boolean {
 }
 
 const optionsOf = (spec: Json): ArgumentSpecs => mapIn(mapIn(spec).options);
-
-function textsIn(value: Value): readonly (string | number)[] {
-  if (typeof value === 'string' || typeof value === 'number') return [value];
-  if (isList(value)) return value.flatMap(textsIn);
-  return isMap(value) ? Object.values(value).flatMap(textsIn) : [];
-}

@@ -9,12 +9,16 @@ export interface MemberLocator extends Pick<Probe, 'hostAt'> {
 }
 
 /** Each of these addresses refers to the local machine, so none identifies a host. */
-const LOOPBACK: ReadonlySet<string> = new Set(['', 'localhost', '127.0.0.1', '::1']);
+const LOOPBACK: ReadonlySet<string> = new Set(['localhost', '127.0.0.1', '::1']);
+
+/** The host name or address in a URL, without the brackets of IPv6. It is empty if the URL is invalid. */
+export const hostOfUrl = (url: string): string => URL.parse(url)?.hostname.replace(/^\[|\]$/g, '') ?? '';
+
+export const hostsInUrls = (urls: readonly string[]): readonly string[] => urls.map(hostOfUrl).filter(Boolean);
 
 /** The host names or addresses in these URLs that can identify a host. */
 export function addressesIn(urls: readonly string[]): readonly string[] {
-  const addresses = urls.map(url => URL.parse(url)?.hostname.replace(/^\[|\]$/g, '') ?? '');
-  return addresses.filter(address => !LOOPBACK.has(address));
+  return hostsInUrls(urls).filter(address => !LOOPBACK.has(address));
 }
 
 /** Returns the inventory hosts that these URLs lead to, each once. */

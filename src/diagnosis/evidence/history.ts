@@ -2,9 +2,10 @@
 
 import type { MembershipView } from '../../core/guard.ts';
 import type { LockHolder } from '../../core/lock.ts';
+import { hostsInUrls } from '../../core/survey/placement.ts';
 import type { UnfinishedRun } from '../../core/survey/unfinished-run.ts';
 import { revisionOf, sameUrl } from '../../etcd/model/cluster.ts';
-import { type Backups, hostsInUrls, type SnapshotDisks, type SnapshotStore } from '../../facts/snapshots/choose.ts';
+import type { Backups, SnapshotDisks, SnapshotStore } from '../../facts/snapshots/choose.ts';
 import type { ScheduleFound } from '../../facts/snapshots/schedule.ts';
 import type { SnapshotChecks } from '../../facts/snapshots/snapshot-checks.ts';
 import type { EarlierObservation, NodeState, PlacedCluster, Situation, StoppedForBackup } from '../situation.ts';

@@ -1,3 +1,5 @@
+import { digest } from '../../core/digest.ts';
+
 /** An entry of `--initial-cluster`. A member has one entry for each of its peer URLs. */
 export interface InitialMember {
   readonly name: string;
@@ -39,6 +41,5 @@ export function clusterIdOf(memberIds: readonly string[]): string {
 
 /** An ID is the first eight bytes of a SHA-1 hash. */
 function idFrom(data: string | Uint8Array): bigint {
-  // Load `node:crypto` lazily, because a top-level import would cost every command 4 ms.
-  return process.getBuiltinModule('node:crypto').createHash('sha1').update(data).digest().readBigUInt64BE(0);
+  return digest('sha1', data).readBigUInt64BE(0);
 }

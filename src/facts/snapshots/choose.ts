@@ -1,6 +1,7 @@
 // Finds the snapshots of a cluster among those on its disks, and the newest that can be restored.
 
 import { dirname, join } from 'node:path/posix';
+import { hostsInUrls } from '../../core/survey/placement.ts';
 import { ambiguousChoice, chooseCopy } from '../../etcd/model/copies/choose.ts';
 import { REVISION_BUMP } from '../../etcd/model/copies/relation.ts';
 import { timeInName } from '../../etcd/model/copies/time.ts';
@@ -85,9 +86,6 @@ export interface Lineage {
  * name is not in quorate's format.
  */
 export const ownerInName = (path: string): string => /\/etcd-([^/]+)-\d{14}[-\d]{0,4}$/.exec(path)?.[1] ?? '';
-
-export const hostsInUrls = (urls: readonly string[]): readonly string[] =>
-  urls.flatMap(url => URL.parse(url)?.hostname.replace(/^\[|\]$/g, '') ?? []);
 
 /** True if the snapshot was taken on the hosts of this cluster, perhaps before a restore. */
 export function isOfHosts({ path, peerUrls }: Snapshot, { addresses, names }: Lineage): boolean {

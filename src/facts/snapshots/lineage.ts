@@ -1,12 +1,13 @@
 import type { EtcdCluster } from '../../core/cluster.ts';
 import type { Probe } from '../../core/host.ts';
 import { orNothing } from '../../core/limits/or-nothing.ts';
+import { hostsInUrls } from '../../core/survey/placement.ts';
 import { otherHost } from '../../etcd/client/client.ts';
 import { readCluster } from '../../etcd/client/read-cluster.ts';
 import { readSettings } from '../../etcd/client/read-settings.ts';
 import type { Cluster } from '../../etcd/model/cluster.ts';
 import { type EtcdSettings, effectiveSettings } from '../../etcd/model/settings.ts';
-import { hostsInUrls, type Lineage } from './choose.ts';
+import type { Lineage } from './choose.ts';
 
 export interface ClusterLineage extends Lineage {
   readonly cluster: string;

@@ -2,13 +2,13 @@ import { ETCD_GROUP } from '../../core/cluster.ts';
 import type { Probe } from '../../core/host.ts';
 import { orNothing } from '../../core/limits/or-nothing.ts';
 import { LIMITS } from '../../core/limits/site-limits.ts';
+import { hostsInUrls } from '../../core/survey/placement.ts';
 import { withoutUndefined } from '../../core/without-undefined.ts';
 import { nodeOf } from '../../etcd/client/find-member.ts';
 import { type ObservedMember, votersOf } from '../../etcd/model/cluster.ts';
 import { timeInName } from '../../etcd/model/copies/time.ts';
 import { readCommand } from '../../host/read-command.ts';
 import { SNAPSHOT_SCHEDULE } from '../../host/scripts/snapshots.ts';
-import { hostsInUrls } from './choose.ts';
 
 /**
  * The schedule of automatic snapshots on the head nodes or the members' hosts, as set up by `quorate run

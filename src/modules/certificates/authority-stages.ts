@@ -4,6 +4,7 @@ import type { X509Certificate } from 'node:crypto';
 import { seeStatus } from '../../core/commands/choice.ts';
 import { Failure } from '../../core/failure.ts';
 import type { Host } from '../../core/host.ts';
+import { timestamp } from '../../core/units/times.ts';
 import { otherHost } from '../../etcd/client/client.ts';
 import { installArgv, installFilesArgv } from '../../host/install-file.ts';
 import { withoutReadCache } from '../../host/read-cache.ts';
@@ -11,7 +12,7 @@ import { readCommand } from '../../host/read-command.ts';
 import { readAccess, readText } from '../../host/read-file.ts';
 import { pause } from '../../host/retry.ts';
 import { certificatesIn, nextKeyOf, recordOf } from '../../platforms/pki/authority.ts';
-import { requestArgv, requestLike, selfSignArgv, timestamp } from '../../platforms/pki/request.ts';
+import { requestArgv, requestLike, selfSignArgv } from '../../platforms/pki/request.ts';
 import {
   type CertificateOnHost,
   isExtension,

@@ -9,6 +9,7 @@ import { shellCommand } from '../../core/manual-steps.ts';
 import { act } from '../../core/module.ts';
 import type { Static } from '../../core/schema.ts';
 import { storeIn } from '../../core/survey/cluster-cache.ts';
+import { timestamp } from '../../core/units/times.ts';
 import { accessOf } from '../../etcd/client/access.ts';
 import { type Client, describeFailure, etcdctlHosts, openClient, otherHost } from '../../etcd/client/client.ts';
 import { findMemberOrNode, nodeOf } from '../../etcd/client/find-member.ts';
@@ -177,7 +178,7 @@ async function take(host: Host, p: Static<typeof params>, failed: readonly strin
   const member = selectMember(host, cluster, p, failed, await suspectsIn(cluster, client));
   const asked = await clientFor(host, p, { member, client });
   const takenAtMs = host.clock.now();
-  const name = `etcd-${member.name}-${stampOf(takenAtMs)}`;
+  const name = `etcd-${member.name}-${timestamp(takenAtMs)}`;
   const on = otherHost(host, asked.probe.name);
   try {
     const saved = await saveOnMountedStorage(on, asked, {
@@ -220,7 +221,7 @@ async function takeAlone(host: Host, { member = host.name, ...p }: Static<typeof
     from,
     bytes: 'value' in status ? status.value.dbSizeBytes : 0,
     directory: p.directory,
-    name: `etcd-${member}-${stampOf(takenAtMs)}`,
+    name: `etcd-${member}-${timestamp(takenAtMs)}`,
   });
   for (const name of await readSplitHosts(host, host.cluster.access)) storeIn(host.clusterCache, savedHosts).add(name);
   const [member_id, cluster_id] = 'value' in status ? [status.value.memberId, status.value.clusterId] : ['', ''];
@@ -295,6 +296,3 @@ async function clientFor(
     throw error;
   }
 }
-
-/** Formats a time in UTC, such as `20220405123713`. */
-const stampOf = (ms: number): string => new Date(ms).toISOString().replace(/\D/g, '').slice(0, 14);

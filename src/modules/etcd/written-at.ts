@@ -1,4 +1,5 @@
 import type { Probe } from '../../core/host.ts';
+import { dateAndTime } from '../../core/units/times.ts';
 import { findDeletedDatabase } from '../../etcd/client/restart/next-start.ts';
 import { DAMAGED_DISK, databaseIn } from '../../etcd/client/stored-database.ts';
 import { timeInName } from '../../etcd/model/copies/time.ts';
@@ -16,17 +17,17 @@ export const UNKNOWN_TIME = 'at an unknown time';
 export async function modifiedAt(probe: Probe, path: string): Promise<string> {
   const out = await probe.read(readCommand(['stat', '--format=%Y', '--', path]));
   const seconds = Number.parseInt(out.stdout, 10);
-  if (out.code === 0 && Number.isFinite(seconds)) return utcTime(seconds * 1000);
+  if (out.code === 0 && Number.isFinite(seconds)) return dateAndTime(seconds * 1000);
   return out.code === 1 && !INCONCLUSIVE.test(out.stderr) ? '' : UNKNOWN_TIME;
 }
 
 /** Words the time of a copy. A file's date changes when it is copied, so the time in its name comes first. */
 export async function describeTime(probe: Probe, path: string): Promise<string> {
   const takenMs = timeInName(path);
-  return takenMs === undefined ? `last written at ${await modifiedAt(probe, path)}` : `taken at ${utcTime(takenMs)}`;
+  return takenMs === undefined
+    ? `last written at ${await modifiedAt(probe, path)}`
+    : `taken at ${dateAndTime(takenMs)}`;
 }
-
-const utcTime = (ms: number): string => `${new Date(ms).toISOString().slice(0, 19).replace('T', ' ')} UTC`;
 
 /** Returns the path of a member's database. One that was deleted while etcd runs is read through the open file. */
 export async function locateDatabase(probe: Probe, dataDir: string): Promise<string> {

@@ -4,6 +4,7 @@ import { etcdFileRisk } from '../../core/guard.ts';
 import type { Probe } from '../../core/host.ts';
 import { type Change, converge } from '../../core/module.ts';
 import { closedObject, Type } from '../../core/schema.ts';
+import { hostOfUrl } from '../../core/survey/placement.ts';
 import type { EtcdSettings } from '../../etcd/model/settings.ts';
 import { certificateFault, expiresWithin, holdsPrivateKey, readCertificate } from '../../facts/certificate.ts';
 import { installArgv } from '../../host/install-file.ts';
@@ -17,7 +18,7 @@ import {
 } from '../../platforms/pki/authority.ts';
 import { findOutdatedAuthorities } from '../../platforms/pki/present-authorities.ts';
 import { isAddress, requestLike } from '../../platforms/pki/request.ts';
-import { hostOfUrl, rename, renamingOf, urlHosts } from '../../platforms/systemd/renaming.ts';
+import { rename, renamingOf, urlHosts } from '../../platforms/systemd/renaming.ts';
 import { findTemplate, type PlannedUnit, planUnit } from '../../platforms/systemd/survey.ts';
 import { settingsOf, userOf } from '../../platforms/systemd/unit-files.ts';
 import { type CertificateOrder, checkCopyable, issue } from '../certificates/reissue.ts';

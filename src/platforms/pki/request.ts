@@ -1,6 +1,8 @@
 // Describes a new certificate after the pattern of an existing one, and builds the commands that issue it. A member's
 // private key never leaves its host: only the request travels to the CA's host, and the certificate back.
+
 import type { X509Certificate } from 'node:crypto';
+import { timestamp } from '../../core/units/times.ts';
 import { REQUEST_CERTIFICATE, SIGN_CERTIFICATE } from '../../host/scripts/tls.ts';
 import type { Authority } from './authority.ts';
 
@@ -162,6 +164,3 @@ function validity(lifetimeMs: number, nowMs: number): readonly string[] {
   const endMs = Math.min(startMs + lifetimeMs, Date.UTC(9999, 11, 31, 23, 59, 59));
   return [startMs, endMs].map(atMs => `${timestamp(atMs)}Z`);
 }
-
-/** Formats a time as YYYYMMDDHHMMSS, in UTC. */
-export const timestamp = (atMs: number): string => new Date(atMs).toISOString().replace(/\D/g, '').slice(0, 14);

@@ -1,10 +1,12 @@
 // Derives a new member's unit and settings files from those of an existing member.
+
 import { posix } from 'node:path';
 import { Failure } from '../../core/failure.ts';
+import { hostOfUrl } from '../../core/survey/placement.ts';
 import { isTrue } from '../../etcd/model/new-cluster.ts';
 import type { Options } from '../../etcd/model/options.ts';
 import type { EtcdSettings } from '../../etcd/model/settings.ts';
-import { type HostIdentity, hostOfUrl, memberName, type Renaming, rename, renamingOf } from './renaming.ts';
+import { type HostIdentity, memberName, type Renaming, rename, renamingOf } from './renaming.ts';
 import { settingsOf, type UnitFiles, withoutSetting, withSetting } from './unit-files.ts';
 
 export interface DerivedUnit {

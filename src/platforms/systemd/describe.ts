@@ -5,7 +5,7 @@ import { posix } from 'node:path';
 import { CONTROL_PLANE_GROUP, type EtcdCluster } from '../../core/cluster.ts';
 import { Failure, Unreachable } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
-import { orNothing, rethrowUnlessFailure } from '../../core/limits/or-nothing.ts';
+import { orNothing, rethrowUnlessFailure, unlessFailure } from '../../core/limits/or-nothing.ts';
 import { valuesWithin } from '../../core/limits/within.ts';
 import { isStopped } from '../../core/platform/service.ts';
 import { reachableHosts } from '../../etcd/client/ask-hosts.ts';
@@ -198,14 +198,8 @@ async function possibleMembers(probe: Probe, { access }: EtcdCluster, hosts: Hos
  */
 async function deriver(template: EtcdHost) {
   const unit = await readUnitFiles(template);
-  return (identity: EtcdHost['identity']): EtcdSettings | undefined => {
-    try {
-      return settingsOf(deriveUnit(unit, template.identity, identity).unit);
-    } catch (error) {
-      rethrowUnlessFailure(error);
-      return undefined;
-    }
-  };
+  return (identity: EtcdHost['identity']): EtcdSettings | undefined =>
+    unlessFailure(() => settingsOf(deriveUnit(unit, template.identity, identity).unit));
 }
 
 /** Returns whether the changes planned in a dry run leave etcd running on a host, or undefined if none affects it. */

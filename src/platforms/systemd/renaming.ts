@@ -1,5 +1,7 @@
 // Adapts one member's files for another member, by replacing the member name and the host's names and addresses.
+
 import escapeStringRegexp from 'escape-string-regexp';
+import { hostOfUrl, hostsInUrls } from '../../core/survey/placement.ts';
 import type { EtcdSettings } from '../../etcd/model/settings.ts';
 
 export interface HostIdentity {
@@ -32,10 +34,8 @@ const GENERIC = new Set(['', 'etcd', 'default', 'localhost', '127.0.0.1', '0.0.0
 /** The hosts in the URLs at which a member listens or is reached. */
 export function urlHosts({ values }: EtcdSettings): readonly string[] {
   const urls = [...values].flatMap(([name, { value }]) => (name.endsWith('-urls') ? value.split(',') : []));
-  return [...new Set(urls.map(hostOfUrl).filter(host => host !== ''))];
+  return [...new Set(hostsInUrls(urls))];
 }
-
-export const hostOfUrl = (url: string): string => URL.parse(url)?.hostname.replace(/^\[|\]$/g, '') ?? '';
 
 /**
  * True if etcd advertises a peer address that other hosts could use. The default etcd that Debian's package starts does

@@ -4,6 +4,7 @@ import type { ClusterAccess } from '../../../core/guard.ts';
 import type { Host, Out, Probe } from '../../../core/host.ts';
 import { rethrowUnlessFailure } from '../../../core/limits/or-nothing.ts';
 import { mapIn, parseJson } from '../../../core/value.ts';
+import { escapeUnits } from '../../../core/visible.ts';
 import { type Client, etcdctlHosts, lastLine, openClient, otherHost, readEtcdctl, runEtcdctl } from '../client.ts';
 import { listIn, numberIn, parseEtcdJson, textIn } from '../json.ts';
 import { reachableEndpoints } from '../reachable-endpoints.ts';
@@ -105,8 +106,7 @@ export async function putLock(
   await runEtcdctl(host, client, ['txn', '--write-out=json'], { input });
 }
 
-const ascii = (text: string): string =>
-  text.replace(/[^\x20-\x7e]/g, character => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`);
+const ascii = (text: string): string => text.replace(/[^\x20-\x7e]/g, escapeUnits);
 
 /** Renews a lease through any host that can. */
 export async function keepAlive(host: Host, access: ClusterAccess, lease: string): Promise<void> {

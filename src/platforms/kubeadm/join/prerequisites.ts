@@ -6,6 +6,7 @@ import { type Choice, offer } from '../../../core/commands/choice.ts';
 import { Failure } from '../../../core/failure.ts';
 import type { Probe } from '../../../core/host.ts';
 import { onNode } from '../../../core/manual-steps.ts';
+import { hostOfUrl } from '../../../core/survey/placement.ts';
 import { otherHost } from '../../../etcd/client/client.ts';
 import { compareVersions } from '../../../etcd/model/version.ts';
 import { portTest } from '../../../host/port-test.ts';
@@ -13,7 +14,6 @@ import { readCommand } from '../../../host/read-command.ts';
 import { readText } from '../../../host/read-file.ts';
 import { KUBELET_CONF } from '../../../host/scripts/static-pod.ts';
 import { fieldOf } from '../../kubernetes/manifest.ts';
-import { hostOfUrl } from '../../systemd/renaming.ts';
 import { type ControlPlane, findControlPlane } from '../control-plane.ts';
 import { readPod } from '../read-pod.ts';
 

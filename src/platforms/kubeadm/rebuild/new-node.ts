@@ -1,10 +1,12 @@
 // Derives the files and the configuration of kubeadm with which a fresh node takes the place of the old one.
+
 import { posix } from 'node:path';
 import { stringify } from 'yaml';
+import { hostOfUrl } from '../../../core/survey/placement.ts';
 import type { CopiedFile, CopiedFiles } from '../../../etcd/client/offsite/open.ts';
 import { compareVersions } from '../../../etcd/model/version.ts';
 import { ETCD_MANIFEST, MANIFESTS } from '../../../host/scripts/static-pod.ts';
-import { hostOfUrl, rename } from '../../systemd/renaming.ts';
+import { rename } from '../../systemd/renaming.ts';
 import { parsePod, pathOnHost, withFlags } from '../manifest.ts';
 import { flagOf, IRREPLACEABLE_FILES, KUBELET_CONFIG, type OldNode, PKI } from './old-node.ts';
 

@@ -6,6 +6,7 @@ import { parseDocument } from 'yaml';
 import { offer } from '../../../core/commands/choice.ts';
 import { Failure } from '../../../core/failure.ts';
 import { orUndefined } from '../../../core/limits/or-undefined.ts';
+import { hostOfUrl } from '../../../core/survey/placement.ts';
 import { type CopiedFiles, remoteOf } from '../../../etcd/client/offsite/open.ts';
 import type { EtcdSettings } from '../../../etcd/model/settings.ts';
 import {
@@ -14,7 +15,6 @@ import {
 } from '../../../host/scripts/find-api-server.ts';
 import { ETCD_MANIFEST, STOPPED_ETCD_MANIFEST } from '../../../host/scripts/static-pod.ts';
 import { fieldOf, listAt } from '../../kubernetes/manifest.ts';
-import { hostOfUrl } from '../../systemd/renaming.ts';
 import { ADMIN_CONF } from '../control-plane.ts';
 import { type Pod, parsePod, pathOnHost, settingsOnHost } from '../manifest.ts';
 

@@ -1,6 +1,8 @@
 // Writes an object as YAML that kubectl reads back exactly. Go's reader differs from the specification in many corners, so
 // only text of a few simple forms is left unquoted. All other text is written as a string of JSON.
+
 import { Document, Scalar, visit } from 'yaml';
+import { escapeUnits } from '../../../core/visible.ts';
 
 /** A word that begins with a letter cannot be a number or a time. */
 const WORD = /^[A-Za-z][\w./-]*$/;
@@ -16,8 +18,6 @@ function styleOf(text: string, isKey: boolean): Scalar.Type {
   return !isKey && suitsBlock(text) ? Scalar.BLOCK_LITERAL : Scalar.QUOTE_DOUBLE;
 }
 
-const escaped = (character: string): string => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`;
-
 export function yamlOf(body: unknown): string {
   const document = new Document(body, { aliasDuplicateObjects: false });
   visit(document, {
@@ -25,5 +25,5 @@ export function yamlOf(body: unknown): string {
       if (typeof node.value === 'string') node.type = styleOf(node.value, place === 'key');
     },
   });
-  return document.toString({ lineWidth: 0, doubleQuotedAsJSON: true }).replace(NEEDS_ESCAPE, escaped);
+  return document.toString({ lineWidth: 0, doubleQuotedAsJSON: true }).replace(NEEDS_ESCAPE, escapeUnits);
 }

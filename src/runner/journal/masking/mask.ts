@@ -1,4 +1,4 @@
-import { isList, isMap, type Json, type Value } from '../../../core/value.ts';
+import { isList, type Json, scalarsIn, type Value } from '../../../core/value.ts';
 import { Base64Pieces } from './base64-pieces.ts';
 import { MIN_SUBSTRING_LENGTH, SecretTexts } from './secret-texts.ts';
 
@@ -36,7 +36,7 @@ export class Mask {
     if (typeof from !== 'string') return;
     const isSecret = this.#whole.has(from);
     if (!isSecret && this.text(from) === from) return;
-    for (const text of textsIn(to)) {
+    for (const text of scalarsIn(to).filter(one => typeof one === 'string')) {
       if (text.length < Math.min(from.length, MIN_DERIVED_LENGTH) || this.text(text) === MASK) continue;
       if (isSecret || !sharesWords(from, text)) this.#addText(text);
     }
@@ -75,12 +75,6 @@ export class Mask {
     if (typeof value !== 'object' || value === null) return value;
     return Object.fromEntries(Object.entries(value).map(([key, inner]) => [this.text(key), this.#maskValue(inner)]));
   }
-}
-
-function textsIn(value: Value): readonly string[] {
-  if (typeof value === 'string') return [value];
-  if (isList(value)) return value.flatMap(textsIn);
-  return isMap(value) ? Object.values(value).flatMap(textsIn) : [];
 }
 
 /** True if the two strings have a word in common. */

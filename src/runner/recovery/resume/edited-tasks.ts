@@ -2,7 +2,7 @@
 
 import { executionKey, isShippedStep, type Where } from '../../../core/event.ts';
 import { hostsOf, type Plan } from '../../../core/plan.ts';
-import { isFinal, type RecordedResult, type RecordedRun } from '../../../core/recorded-run.ts';
+import { completedChanges, isFinal, type RecordedResult, type RecordedRun } from '../../../core/recorded-run.ts';
 import { faultOf } from '../../interpreter/fault.ts';
 import { Connections } from '../../interpreter/hosts/connections.ts';
 import type { Edits, Revisited } from '../../interpreter/run-context.ts';
@@ -121,11 +121,9 @@ function displacesLoop({ where, record }: Revisited, records: readonly RecordedR
  * Returns the completed changes whose position the replay has reached on no host, as after a new first play. The items
  * of loops are left out, because a lookup may no longer return them.
  */
-function leftBehind(revisited: readonly Revisited[], { ended, changes = [] }: RecordedRun): readonly Where[] {
+function leftBehind(revisited: readonly Revisited[], run: RecordedRun): readonly Where[] {
   const found = new Set(revisited.filter(({ record }) => record).map(({ where }) => where.task));
-  const changed = new Set(changes.map(({ where }) => executionKey(where)));
-  return ended
-    .filter(({ where, status }) => status === 'changed' && (isShippedStep(where) || changed.has(executionKey(where))))
-    .map(({ where }) => where)
-    .filter(({ task, within, item }) => !found.has(task) && within.length === 0 && item === undefined);
+  return completedChanges(run).filter(
+    ({ task, within, item }) => !found.has(task) && within.length === 0 && item === undefined,
+  );
 }

@@ -2,6 +2,7 @@
 // know the cause, so each way names the case in which it is right.
 
 import { isPartOf, isShippedStep, type Where } from '../../../../core/event.ts';
+import { completedChanges } from '../../../../core/recorded-run.ts';
 import { isCatchable, type TaskFault } from '../../../interpreter/fault.ts';
 import type { Pass } from '../../../interpreter/state/pass.ts';
 import { canChange, isDerived, type ReachedTask } from '../../../interpreter/state/result-flow.ts';
@@ -9,7 +10,7 @@ import type { ChangeLog } from '../../../journal/change-log.ts';
 import { maskWhere } from '../../../journal/masking/mask-event.ts';
 import { byPosition, isInHandler, rescuingBlocks } from '../../../journal/positions.ts';
 import { type CompletedWork, readingsOf, writtenReadings } from './readings.ts';
-import { completedChanges, goingBack, listNames, type Way } from './way.ts';
+import { goingBack, listNames, type Way } from './way.ts';
 
 /** Up to this number of completed changes, each gets a way of its own. */
 const MAX_WAYS_BACK = 3;

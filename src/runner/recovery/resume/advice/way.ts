@@ -1,9 +1,9 @@
 // A way to go on is a resume with some answers. Each says when it is right, and which completed changes it makes again.
 
 import type { Choice } from '../../../../core/commands/choice.ts';
-import { executionKey, isShippedStep, type Where } from '../../../../core/event.ts';
+import { isShippedStep, type Where } from '../../../../core/event.ts';
 import { shellCommand } from '../../../../core/manual-steps.ts';
-import type { RecordedResult, RecordedRun, Rewind } from '../../../../core/recorded-run.ts';
+import { completedChanges, type RecordedRun, type Rewind } from '../../../../core/recorded-run.ts';
 import { joinWithAnd } from '../../../../core/units/lists.ts';
 import { hostRanges } from '../../../../core/units/node-ranges.ts';
 import { rescuingBlocks } from '../../../journal/positions.ts';
@@ -112,12 +112,4 @@ export function describeTasks(executions: readonly Where[], before = ''): string
   const isKnown = before.includes(first) && before.split('“').length === 2;
   const hosts = [...new Set(executions.map(({ host }) => host))].sort();
   return `${shortList([isKnown ? 'it' : first, ...others])} on ${hostRanges(hosts)}`;
-}
-
-/** Returns the completed changes of a run's earlier processes, in their order. */
-export function completedChanges({ ended, changes = [] }: RecordedRun): readonly Where[] {
-  const own = new Set(changes.map(({ where }) => executionKey(where)));
-  const isChange = ({ where, status }: RecordedResult): boolean =>
-    status === 'changed' && (isShippedStep(where) || own.has(executionKey(where)));
-  return ended.filter(isChange).map(({ where }) => where);
 }
