@@ -10,6 +10,9 @@ const MODES = /^(configurationoverlay|device|category|etcd|kubernetes|partition|
 const READ_ONLY_VERBS =
   /^(use|get|show|list|status|interfaces|excludelist|validate|usedby|events|versioninfo|latesthealthdata|latestmonitoringdata|\.\.|home|exit|quit)?$/;
 
+const POWER_ACTION = /^(off|reset|cycle)$/;
+const GROUP_OPTION = /^(-[ceghlmrt]$|--(category|overlay|group|chassis|role|image|rack|type))/;
+
 /** Matches a line that prints a property of each device with a role, or in an overlay. */
 const READING_GROUP = /^foreach -[le] [\w.:-]+ \(get \w+\)$/gm;
 
@@ -55,18 +58,25 @@ function readLines(script: string): Lines {
 }
 
 function effectOf(verb: string, words: readonly string[], at: readonly string[]): Classification {
-  const flag = words.indexOf('-n');
-  const on = (effects: readonly Effect[], named: readonly string[]): readonly Effect[] =>
-    effects.map(effect => ({ ...effect, hosts: readHosts(named), together: true }));
-  const nodes = flag < 0 ? at : words.slice(flag + 1, flag + 2);
-  if (verb === 'power' && /^(off|reset|cycle)$/.test(words[0] ?? ''))
-    return on(words[0] === 'off' ? stopsHost : reboots, nodes);
-  if (verb === 'reboot') return on(reboots, nodes);
-  if (verb === 'shutdown') return on(stopsHost, nodes);
+  const hosts = readHosts(devicesIn(words, at));
+  const on = (effects: readonly Effect[]): readonly Effect[] =>
+    effects.map(effect => ({ ...effect, hosts, together: true }));
+  const action = verb === 'power' ? words.find(word => POWER_ACTION.test(word)) : undefined;
+  if (action === 'off' || verb === 'shutdown') return on(stopsHost);
+  if (action !== undefined || verb === 'reboot') return on(reboots);
   if (words[0] !== 'etcd') return undefined;
-  if (verb === 'stop') return on(stops, nodes);
-  if (verb === 'start' || verb === 'reset') return [{ kind: 'start', hosts: readHosts(nodes) }];
-  return verb === 'restart' ? on(restarts, nodes) : undefined;
+  if (verb === 'stop') return on(stops);
+  if (verb === 'start' || verb === 'reset') return [{ kind: 'start', hosts }];
+  return verb === 'restart' ? on(restarts) : undefined;
+}
+
+/** Returns the devices that a command names, or else the current ones. For a group, it returns none, so all may be meant. */
+function devicesIn(words: readonly string[], current: readonly string[]): readonly string[] {
+  if (words.some(word => GROUP_OPTION.test(word))) return [];
+  const { given, operands, understood } = readOptions(words, '-n: --nodes: -d: --delay:', 'anywhere');
+  const listed = understood && !words.includes('etcd') ? operands.filter(word => !POWER_ACTION.test(word)) : [];
+  const named = [...(given.get('-n') ?? []), ...(given.get('--nodes') ?? []), ...listed];
+  return named.length > 0 ? named : current;
 }
 
 /**
