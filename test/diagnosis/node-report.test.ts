@@ -84,6 +84,11 @@ describe('a crash loop that goes on during the examination, which begins at 19:1
     expect(signsAfter('19:15:14')).toContain('corrupt');
     expect(signsAfter('19:15:05')).not.toContain('corrupt');
   });
+
+  test('is over if a repair and a start only seem to lie ahead, because the clock was set back', () => {
+    expect(isRepairedSince(changedAt('20:05:00'))).toBe(true);
+    expect(read(output([...CRASH, START.replace('19:15:00', '20:05:00')]))?.signs).not.toContain('corrupt');
+  });
 });
 
 test('a process that was seen just before its start failed does not count, unless it listens', () => {

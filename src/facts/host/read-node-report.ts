@@ -18,7 +18,7 @@ import { DEFAULT_DATA_DIRECTORY } from '../../host/shell-analysis/data-directory
 import { type Certificate, readCertificate } from '../certificate.ts';
 import { factsOf, LATER_FACTS, type PartialReport, type ReportFact, reportFrom } from './host-facts.ts';
 import { type Listener, parseListeners } from './listeners.ts';
-import { readLog } from './log/node-log.ts';
+import { isDuringExamination, readLog } from './log/node-log.ts';
 import { type FileSystem, type NodeReport, OTHER_COMMAND_FAILED, OWN_SETTING } from './node-report.ts';
 
 /** The settings that help with a diagnosis. Others are left out, because they may be long or secret. */
@@ -79,7 +79,7 @@ function reportIn(sections: Sections, host: HostSettings): NodeReport | undefine
   const configuredMs = newestFiles.get(start?.values.get('config-file')?.value ?? '') ?? 0;
   const changeTimes = (sections.get('changed') ?? '').split('\n').map(time => Date.parse(`${time.slice(0, 23)}Z`) || 0);
   // Each start touches the data, and one during the examination would look like a repair after the last logged failure.
-  const changedMs = Math.max(...changeTimes.filter(atMs => atMs <= clockMs), configuredMs);
+  const changedMs = Math.max(...changeTimes.filter(atMs => !isDuringExamination(atMs, clockMs)), configuredMs);
   const log = readLog(sections, clockMs, startedMs);
   const isDeclined = log.declined !== undefined && log.declined.atMs > Math.max(bootMs, changedMs);
   const listeners = parseListeners(sections.get('ports') ?? '');

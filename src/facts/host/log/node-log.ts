@@ -90,6 +90,12 @@ function startsAmong(lines: readonly LogLine[]): readonly LogLine[] {
   return beginningWith('Starting ').length > 0 ? beginningWith('Starting ') : beginningWith('Started ');
 }
 
+/** A time that lies further ahead dates from before the clock was set back. */
+const EXAMINATION_MS = 30_000;
+
+export const isDuringExamination = (atMs: number, clockMs: number): boolean =>
+  atMs > clockMs && atMs < clockMs + EXAMINATION_MS;
+
 /**
  * Parses the log sections in the output of `EXAMINE_NODE`. `startedMs` is used as the time of the last start if the log
  * does not contain it.
@@ -97,7 +103,8 @@ function startsAmong(lines: readonly LogLine[]): readonly LogLine[] {
 export function readLog(sections: ReadonlyMap<string, string>, clockMs: number, startedMs: number): NodeLog {
   const parsed = (name: string): readonly LogLine[] => parseLines(sections.get(name) ?? '', clockMs);
   // In a crash loop, a start that begins during the examination would hide why the one before it has failed.
-  const nextMs = startsAmong(parsed('log')).find(({ atMs }, i) => i > 0 && atMs > clockMs)?.atMs ?? Infinity;
+  const nextMs =
+    startsAmong(parsed('log')).find(({ atMs }, i) => i > 0 && isDuringExamination(atMs, clockMs))?.atMs ?? Infinity;
   const linesOf = (name: string): readonly LogLine[] => parsed(name).filter(({ atMs }) => atMs < nextMs);
   const lines = linesOf('log');
   const starts = startsAmong(lines);
