@@ -108,10 +108,7 @@ export function createProgram(argv: readonly string[], io: Io) {
     .option('--down', 'remove the cluster of the last demo')
     .argument('[lab-options...]', 'further options of `lab up`')
     .allowUnknownOption()
-    .action(async (labOptions, options) => {
-      const { demoCommand } = await import('./commands/demo.ts');
-      code = await demoCommand(io, { ...options, labOptions });
-    });
+    .action(onDemand(async () => (await import('./commands/demo.ts')).demoCommand));
 
   withOptions(top.command('run'), runOptions)
     .description('run a playbook; without one, list the playbooks that come with quorate')
@@ -236,10 +233,7 @@ export function createProgram(argv: readonly string[], io: Io) {
     .addOption(new Option('--fix', 'fix simple problems automatically').conflicts('writeBaseline'))
     .addOption(new Option('--diff', 'show the fixes as a patch without applying them').implies({ fix: true }))
     .option('--stdin-filename <name>', 'file name to use for the text from stdin', 'stdin.yml')
-    .action(async (paths, options) => {
-      const { lintCommand } = await import('./commands/lint.ts');
-      code = await lintCommand(io, paths.length > 0 ? paths : ['.'], options);
-    });
+    .action(onDemand(async () => (await import('./commands/lint.ts')).lintCommand));
 
   withOptions(top.command('doc'), { modules })
     .description('show the reference of playbooks, modules, keywords, risks and more; begin with `doc article`')
@@ -251,14 +245,7 @@ export function createProgram(argv: readonly string[], io: Io) {
         .choices(['terminal', 'markdown'] as const)
         .default('terminal' as const),
     )
-    .action(async (kind, name, options) => {
-      const { docCommand } = await import('./commands/doc.ts');
-      code = await docCommand(
-        io,
-        [kind, name].flatMap(word => word ?? []),
-        options,
-      );
-    });
+    .action(onDemand(async () => (await import('./commands/doc.ts')).docCommand));
 
   const make = top.command('new').description('create a playbook, a role or a custom module from a template');
   make
@@ -266,28 +253,19 @@ export function createProgram(argv: readonly string[], io: Io) {
     .description('create a small playbook for etcd, and its test')
     .argument('<name>')
     .option('--folder <folder>', 'folder for the new files', '.')
-    .action(async (name, options) => {
-      const { newPlaybook } = await import('./commands/new-playbook.ts');
-      code = await newPlaybook(io, name, options.folder);
-    });
+    .action(onDemand(async () => (await import('./commands/new-playbook.ts')).newPlaybook));
   make
     .command('role')
     .description('create a role with tasks, handlers, defaults and argument specs')
     .argument('<name>')
     .option('--folder <folder>', 'folder for the new files', 'roles')
-    .action(async (name, options) => {
-      const { newRole } = await import('./commands/new-role.ts');
-      code = await newRole(io, name, options.folder);
-    });
+    .action(onDemand(async () => (await import('./commands/new-role.ts')).newRole));
   make
     .command('module')
     .description('create a working module with test cases')
     .argument('<name>')
     .option('--folder <folder>', 'folder for the new files', 'modules')
-    .action(async (name, options) => {
-      const { newModule } = await import('./commands/new-module.ts');
-      code = await newModule(io, name, options.folder);
-    });
+    .action(onDemand(async () => (await import('./commands/new-module.ts')).newModule));
 
   withOptions(top.command('test'), { modules, vaultPasswordFile: playbookOptions.vaultPasswordFile })
     .description('run the tests of playbooks on an in-memory cluster, and those of custom modules')

@@ -1,5 +1,5 @@
 import { basename } from 'node:path';
-import type { View } from '../core/event.ts';
+import type { PausableView, View } from '../core/event.ts';
 import type { PlannedChange } from '../core/guard.ts';
 import type { RunCommandOptions } from '../core/run-options.ts';
 import { type Interrupts, type Io, type Terminal, wantsColour } from '../io/io.ts';
@@ -10,11 +10,6 @@ import { besideOutput } from './beside-output.ts';
 import type { Detail } from './output/detail.ts';
 import type { TerminalOptions } from './output/terminal/terminal.ts';
 import { withVisibleEvents } from './output/text/visible-events.ts';
-
-interface PausableView extends View {
-  /** Pauses the view while a question is asked. */
-  quiet<T>(ask: () => Promise<T>): Promise<T>;
-}
 
 export interface RunViews extends Pick<PausableView, 'quiet'> {
   readonly views: readonly View[];

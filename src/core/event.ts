@@ -37,6 +37,11 @@ export interface View {
   close?(): Promise<void>;
 }
 
+export interface PausableView extends View {
+  /** Pauses the view while a question waits for its answer. */
+  quiet<T>(ask: () => Promise<T>): Promise<T>;
+}
+
 /**
  * True for a step of a shipped playbook, or of a copy that differs only in comments. Such steps declare their effects and
  * check their own goals. Events and journals show this only by the phase, so no other step may be given one.

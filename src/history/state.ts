@@ -5,6 +5,7 @@ import { isAbsolute, join, resolve } from 'node:path';
 import { geteuid } from 'node:process';
 import { check, lock } from 'proper-lockfile';
 import { Failure } from '../core/failure.ts';
+import { orUndefined } from '../core/limits/or-undefined.ts';
 import { type LockHolder, storedHolder } from '../core/lock.ts';
 import { isRecord, parseJson } from '../core/value.ts';
 import type { Io } from '../io/io.ts';
@@ -44,13 +45,7 @@ export function ownStateDirectory({ env }: Pick<Io, 'env'>): string {
 }
 
 /** Returns the user's home directory. For a user unknown to the system it returns `/`, as container runtimes do. */
-function homeOfUser(): string {
-  try {
-    return userInfo().homedir || '/';
-  } catch {
-    return '/';
-  }
-}
+const homeOfUser = (): string => orUndefined(() => userInfo().homedir) || '/';
 
 /**
  * Returns the state directory if only the user or root can write to it; anybody else could otherwise make root resume a

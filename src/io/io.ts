@@ -69,18 +69,7 @@ export interface Io {
   openTerminal?(): Terminal | undefined;
 }
 
-/** The exit codes of all commands. */
-export const exit = {
-  done: 0,
-  defect: 1,
-  usage: 2,
-  invalid: 3,
-  failed: 4,
-  unreachable: 5,
-  refused: 6,
-  locked: 7,
-  interrupted: 130,
-} as const;
+export { exit } from '../core/commands/exit-codes.ts';
 
 /** Returns true if output should be coloured: at a terminal, unless NO_COLOR is set (no-color.org). */
 export function wantsColour(terminal: Terminal, env: Io['env']): boolean {

@@ -92,7 +92,7 @@ export async function checkAll(
   watch.announce?.(files.length * CHARACTERS_OF_FILE);
   const found = new Findings();
   const folders = [...modules.trusted, ...modules.named];
-  found.report(...(await missingFolders(io, folders, '--modules or quorate.yml')), ...there.missing);
+  found.report(...missingFolders(io, folders, '--modules or quorate.yml'), ...there.missing);
   const sources = new Map<string, Source>();
   const tree = new LintTree(io.cwd, settings.named);
   const reading = { ...lintReadOptions(io, tree, modules), ...watch };

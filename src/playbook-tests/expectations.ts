@@ -1,6 +1,7 @@
 // Compares a run, and the cluster after it, with `expect`.
 
 import { matchesStars } from '../core/ansible/wildcards.ts';
+import { exit } from '../core/commands/exit-codes.ts';
 import type { StampedEvent, Where } from '../core/event.ts';
 import { refusalsOf } from '../core/guard.ts';
 import { risks as RISKS } from '../core/risk-names.ts';
@@ -10,18 +11,10 @@ import type { Stage, StageRun } from '../stage/stage.ts';
 import type { Problem } from './problem.ts';
 import type { Expectations } from './schema.ts';
 
-const OUTCOMES: Readonly<Record<number, string>> = {
-  0: 'done',
-  2: 'invalid',
-  3: 'invalid',
-  4: 'failed',
-  5: 'unreachable',
-  6: 'refused',
-  7: 'locked',
-  130: 'interrupted',
-};
-
-export const outcomeOf = ({ exitCode }: StageRun): string => OUTCOMES[exitCode] ?? 'defect';
+export function outcomeOf({ exitCode }: StageRun): string {
+  if (exitCode === exit.usage) return 'invalid';
+  return Object.entries(exit).find(([, code]) => code === exitCode)?.[0] ?? 'defect';
+}
 
 const listed = (names: readonly string[]): string => names.join(', ') || 'none';
 

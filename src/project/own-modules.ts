@@ -1,4 +1,4 @@
-import { readdir, readFile, stat } from 'node:fs/promises';
+import { readdir, readFile } from 'node:fs/promises';
 import { dirname, extname, join, parse, resolve } from 'node:path';
 import { getOrInsert } from '../core/cache/memoize.ts';
 import type { Diagnostic } from '../core/diagnostic.ts';
@@ -79,19 +79,11 @@ async function candidatesIn(io: Io, folders: readonly string[]): Promise<readonl
 }
 
 /** Returns a finding for each folder that does not exist. `by` is the option or setting that named the folders. */
-export async function missingFolders(
-  io: Io,
-  folders: readonly string[],
-  by = '--modules',
-): Promise<readonly Diagnostic[]> {
-  const found = folders.map(async (folder): Promise<Diagnostic | undefined> => {
-    const there = await stat(resolve(io.cwd, folder)).catch(() => undefined);
-    if (there?.isDirectory()) return undefined;
-    return {
-      code: 'file-not-found',
-      severity: 'error',
-      message: `there is no folder ${folder}, which ${by} names`,
-    };
-  });
-  return (await Promise.all(found)).filter(finding => finding !== undefined);
+export function missingFolders(io: Io, folders: readonly string[], by = '--modules'): readonly Diagnostic[] {
+  const missing = folders.filter(folder => kindOfLocal(io)(folder) !== 'directory');
+  return missing.map(folder => ({
+    code: 'file-not-found',
+    severity: 'error',
+    message: `there is no folder ${folder}, which ${by} names`,
+  }));
 }

@@ -100,7 +100,7 @@ export async function loadPlaybook(
   name: string,
   { inventory, inputs, files = new Map(), folders = [], texts, following = [] }: LoadOptions = {},
 ): Promise<Outcome<Playbook>> {
-  const wrong = [...(await missingFolders(io, folders)), ...untrustedNeighbours(io, dirname(playbookPath(io, name)))];
+  const wrong = [...missingFolders(io, folders), ...untrustedNeighbours(io, dirname(playbookPath(io, name)))];
   if (wrong.length > 0) return { diagnostics: wrong };
   const reading = readOptions(io, folders, files);
   const readFile = (path: string) => {

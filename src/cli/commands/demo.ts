@@ -22,11 +22,11 @@ export interface DemoOptions {
   /** If false, the demo only sets up the first member. */
   readonly run: boolean;
   readonly down?: true;
-  /** Extra options to pass to `lab up`. */
-  readonly labOptions: readonly string[];
 }
 
 interface Demo extends DemoOptions {
+  /** Extra options to pass to `lab up`. */
+  readonly labOptions: readonly string[];
   readonly io: Io;
   readonly machine: Machine;
   /** The folder that holds the cluster on the platform `local`. */
@@ -40,7 +40,7 @@ interface Demo extends DemoOptions {
 const LAB = ['--name', 'demo'];
 const EXTEND = ['extend-to-three', '-e', 'nodes=node001,node002,node003'];
 
-export async function demoCommand(io: Io, options: DemoOptions): Promise<number> {
+export async function demoCommand(io: Io, labOptions: readonly string[], options: DemoOptions): Promise<number> {
   const { stop } = io.catchInterrupts();
   const say = (line: string) => io.err.write(`demo: ${line}\n`);
   const machine = thisMachine({ packageRoot: io.packageRoot, environment: io.env, signal: stop, say });
@@ -48,6 +48,7 @@ export async function demoCommand(io: Io, options: DemoOptions): Promise<number>
   const program = resolve(io.cwd) === resolve(io.packageRoot) ? 'bin/quorate' : 'quorate';
   const demo: Demo = {
     ...options,
+    labOptions,
     io,
     machine,
     folder: join(io.env.TMPDIR || tmpdir(), `quorate-demo-${thisProcess.uid}`),

@@ -23,8 +23,12 @@ export interface DocOptions {
  * to paste. `doc KIND NAME` prints only the entry of that kind. If no entry has the name, it lists the entries that
  * mention the word.
  */
-export async function docCommand(io: Io, words: readonly string[], options: DocOptions): Promise<number> {
-  const [first, second] = words;
+export async function docCommand(
+  io: Io,
+  first: string | undefined,
+  second: string | undefined,
+  options: DocOptions,
+): Promise<number> {
   const entries = await docEntries(io);
   const listed = entries.filter(entry => !entry.isUnlisted);
   if (first === undefined) return show(io, overview(listed), options);
@@ -89,7 +93,7 @@ async function entriesOf(
   name: string,
   { modules: folders = [] }: DocOptions,
 ): Promise<readonly DocEntry[] | number> {
-  const missing = await missingFolders(io, folders);
+  const missing = missingFolders(io, folders);
   if (missing.length > 0) {
     await printDiagnostics(io, missing);
     return exit.invalid;

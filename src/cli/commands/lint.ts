@@ -34,7 +34,8 @@ export interface LintCommandOptions {
 }
 
 /** Implements `quorate lint`: reports the findings of all files, without contacting any host. */
-export async function lintCommand(io: Io, paths: readonly string[], options: LintCommandOptions): Promise<number> {
+export async function lintCommand(io: Io, given: readonly string[], options: LintCommandOptions): Promise<number> {
+  const paths = given.length > 0 ? given : ['.'];
   if (options.fix && paths.includes('-'))
     return refuse(io, '--fix changes files, but - is standard input', 'name the file');
   const named = paths.map(path => (path === '-' ? options.stdinFilename : path));

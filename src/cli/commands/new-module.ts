@@ -5,7 +5,7 @@ import { modules } from '../../modules/index.ts';
 import { writeNew } from '../new-files.ts';
 
 /** Implements `quorate new module`: creates a working module and its cases. Never overwrites a file. */
-export async function newModule(io: Io, name: string, folder: string): Promise<number> {
+export async function newModule(io: Io, name: string, { folder }: { readonly folder: string }): Promise<number> {
   if (!/^[a-z][a-z0-9_]*$/.test(name)) {
     return refuse(
       io,

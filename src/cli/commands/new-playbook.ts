@@ -13,7 +13,7 @@ const INVENTORY = 'hosts.yml';
  * Implements `quorate new playbook`: creates a small playbook for etcd, and a test that it passes. Without cmsh and an
  * inventory, it also creates an inventory to fill in. Never overwrites a file.
  */
-export async function newPlaybook(io: Io, given: string, folder: string): Promise<number> {
+export async function newPlaybook(io: Io, given: string, { folder }: { readonly folder: string }): Promise<number> {
   const name = given.replace(/\.ya?ml$/, '');
   if (!/^[A-Za-z0-9][A-Za-z0-9_-]*$/.test(name)) {
     return refuse(

@@ -7,7 +7,7 @@ import { schemaLine, writeNew } from '../new-files.ts';
  * Implements `quorate new role`: creates tasks, handlers, defaults and argument specs that pass lint. Never overwrites
  * a file.
  */
-export async function newRole(io: Io, name: string, folder: string): Promise<number> {
+export async function newRole(io: Io, name: string, { folder }: { readonly folder: string }): Promise<number> {
   if (!/^[a-z][a-z0-9_-]*$/.test(name)) {
     return refuse(
       io,

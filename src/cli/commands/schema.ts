@@ -41,7 +41,7 @@ export async function schemaCommand(
 
 /** Returns all custom modules. If one can't be loaded, prints why and returns undefined. */
 async function ownModules(io: Io, folders: readonly string[]): Promise<readonly Module[] | undefined> {
-  const missing = await missingFolders(io, folders);
+  const missing = missingFolders(io, folders);
   if (missing.length > 0) {
     await printDiagnostics(io, missing);
     return undefined;

@@ -2,9 +2,9 @@ import {
   executionKey,
   IDENTITY_ANNOUNCEMENT,
   type InPhase,
+  type PausableView,
   type StampedEvent,
   unreachable,
-  type View,
   type Where,
 } from '../../core/event.ts';
 import type { Change } from '../../core/module.ts';
@@ -46,16 +46,11 @@ const PROGRESS_EVERY_MS = 10_000;
 const withStep = (text: string, label: string | undefined): string =>
   label === undefined ? text : `${text}, ${label}`;
 
-export interface PlainView extends View {
-  /** Suspends unprompted output while a question waits for its answer. */
-  quiet<T>(ask: () => Promise<T>): Promise<T>;
-}
-
 /**
  * Writes a log: one line per event with the time (UTC), a keyword to search for, the host and the subject. Details
  * follow, indented. The log ends with the same summary as at a terminal.
  */
-export function plainView(write: (text: string) => void, detail: Detail = {}): PlainView {
+export function plainView(write: (text: string) => void, detail: Detail = {}): PausableView {
   const { patch, brief, verbose = 0 } = detail;
   const isBrief = brief !== undefined;
   const changeLines = (change: Change) => [changeLine(change), ...(patch?.(change) ?? [])];

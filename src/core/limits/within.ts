@@ -1,7 +1,7 @@
 import type { Clock } from '../host.ts';
 import { NOT_NEEDED } from '../timer.ts';
 
-interface Waiter {
+export interface Waiter {
   readonly clock: Clock;
   readonly signal?: AbortSignal;
 }

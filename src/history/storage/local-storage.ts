@@ -3,18 +3,12 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { pid } from 'node:process';
-import type { Clock } from '../../core/host.ts';
 import { LIMITS } from '../../core/limits/site-limits.ts';
-import { within } from '../../core/limits/within.ts';
+import { type Waiter, within } from '../../core/limits/within.ts';
 import { visibleLine } from '../../core/visible.ts';
 import { loadScript } from '../../host/scripts/load.ts';
 import { storageTest } from '../../host/storage.ts';
 import { remoteMountOf } from './mounts.ts';
-
-interface Waiter {
-  readonly clock: Clock;
-  readonly signal?: AbortSignal;
-}
 
 /** The storage that one command uses on this machine. The command must call `close`. */
 export class LocalStorage {

@@ -1,5 +1,6 @@
 // Decides from the text of a plan which of its tasks may affect the cluster.
 
+import { orUndefined } from '../../core/limits/or-undefined.ts';
 import type { ActModule } from '../../core/module.ts';
 import { type Plan, type Step, stepsOf, type Task, tasksOfPlan, tasksOfPlay } from '../../core/plan.ts';
 import { sourceText } from '../../core/source.ts';
@@ -21,12 +22,8 @@ function readsLateSteps(steps: readonly Step[]): boolean {
 function mayAffectCluster({ module, args }: Task): boolean {
   if (module.kind !== 'converge' && module.kind !== 'act') return false;
   if (module.guarded || module.kind === 'converge') return module.guarded;
-  try {
-    return needsGuard(module.risks(paramsAsWritten(module, args), '', new Map()));
-  } catch {
-    // The task reports the error itself when it runs.
-    return false;
-  }
+  // The task reports an error itself when it runs.
+  return orUndefined(() => needsGuard(module.risks(paramsAsWritten(module, args), '', new Map()))) ?? false;
 }
 
 /** Returns the last task or handler that may change anything, or undefined if not all tasks are known yet. */

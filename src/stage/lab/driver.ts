@@ -1,9 +1,10 @@
 // Drives a practice cluster as a user does: with `quorate lab`, and with commands on its hosts.
+import { clientUrlOf, tlsOptions } from '../../lab/client.ts';
 import { runIn } from '../../lab/hosts.ts';
 import type { CommandResult, Machine } from '../../lab/machine.ts';
 import { type LabPaths, labPaths } from '../../lab/paths.ts';
 import { LabProblem } from '../../lab/problem.ts';
-import { hostOf, mustReadRecord } from '../../lab/record.ts';
+import { hostOf, type LabRecord, mustReadRecord } from '../../lab/record.ts';
 
 export interface LabDriver {
   readonly name: string;
@@ -32,6 +33,13 @@ export const withEtcdctl = (script: string): string[] => [
   `. /etc/profile && module load etcd && ${script}`,
 ];
 export const etcdctlArgv = (words: string): string[] => withEtcdctl(`etcdctl ${words}`);
+
+/** Returns the command that runs etcdctl against the member on `node`, for a host without an environment module. */
+export function etcdctlArgvFor(record: LabRecord, node: string, words: string, program = 'etcdctl'): string[] {
+  const host = hostOf(record, node);
+  const access = `--endpoints=${clientUrlOf(record, host)} ${tlsOptions(record, host).join(' ')}`;
+  return ['bash', '-c', `${program} ${access} ${words}`];
+}
 
 /** Creates the driver for a lab. `labCommand` runs `quorate lab` with the given arguments. */
 export function labDriver(

@@ -1,11 +1,10 @@
 // The manual steps on a practice cluster with kubeadm.
 import { MANIFEST as API_SERVER, STOPPED_MANIFEST as STOPPED_API_SERVER } from '../../host/scripts/find-api-server.ts';
 import { ETCD_MANIFEST, STOPPED_ETCD_MANIFEST } from '../../host/scripts/static-pod.ts';
-import { clientUrlOf, tlsOptions } from '../../lab/client.ts';
-import { hostOf, type LabRecord } from '../../lab/record.ts';
+import type { LabRecord } from '../../lab/record.ts';
 import { Refused } from '../by-hand.ts';
 import { node as nodeNumber } from '../stage.ts';
-import type { LabDriver } from './driver.ts';
+import { etcdctlArgvFor, type LabDriver } from './driver.ts';
 import type { LabPlatform } from './lab-platforms.ts';
 
 /** The nodes have no etcdctl, and quorate must not find one. This copy is on storage that all hosts share. */
@@ -31,11 +30,7 @@ export async function kubeadmOnLab(lab: LabDriver, record: LabRecord): Promise<L
   return {
     platform: 'kubeadm',
     backupDirectory: '/var/backups/etcd',
-    etcdctl(node, words) {
-      const host = hostOf(record, node);
-      const access = [`--endpoints=${clientUrlOf(record, host)}`, ...tlsOptions(record, host)];
-      return ['bash', '-c', `${ETCDCTL} ${access.join(' ')} ${words}`];
-    },
+    etcdctl: (node, words) => etcdctlArgvFor(record, node, words, ETCDCTL),
     // Self-sign the existing certificate, so that only its issuer is wrong. Its names must stay, because kubeadm reuses
     // them on renewal.
     spoilCertificate: node =>

@@ -1,12 +1,11 @@
 // The manual steps on the practice cluster that differ by platform.
-import { clientUrlOf, tlsOptions } from '../../lab/client.ts';
-import { hostOf, type LabRecord } from '../../lab/record.ts';
+import type { LabRecord } from '../../lab/record.ts';
 import { etcdClusterOf } from '../../lab/site/traits.ts';
 import { certificateOf } from '../../lab/systemd/installation.ts';
 import { until } from '../by-hand.ts';
 import type { Stage } from '../stage.ts';
 import { cmsh, isActive, replaceDisk, startLearnerByHand } from './by-hand.ts';
-import { etcdctlArgv, type LabDriver, succeeded } from './driver.ts';
+import { etcdctlArgv, etcdctlArgvFor, type LabDriver, succeeded } from './driver.ts';
 import { runTasks } from './runs.ts';
 
 type Administration = Pick<
@@ -91,14 +90,7 @@ export function systemdOnLab(lab: LabDriver, record: LabRecord): LabPlatform {
   return {
     platform: 'systemd',
     backupDirectory: '/var/backups/etcd',
-    etcdctl(node, words) {
-      const host = hostOf(record, node);
-      return [
-        'bash',
-        '-c',
-        `etcdctl --endpoints=${clientUrlOf(record, host)} ${tlsOptions(record, host).join(' ')} ${words}`,
-      ];
-    },
+    etcdctl: (node, words) => etcdctlArgvFor(record, node, words),
     breakApiServer: how => breakHeadApiServer(lab, how),
     spoilCertificate: node => installWrongCertificate(lab, node, certificateOf('member', node)),
     setFlag(flag, value) {

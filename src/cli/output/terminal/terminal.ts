@@ -1,4 +1,4 @@
-import { IDENTITY_ANNOUNCEMENT, type StampedEvent, unreachable, type View } from '../../../core/event.ts';
+import { IDENTITY_ANNOUNCEMENT, type PausableView, type StampedEvent, unreachable } from '../../../core/event.ts';
 import { PlanTracker } from '../../../core/events/plan-tracker.ts';
 import type { MembershipView } from '../../../core/guard.ts';
 import type { Clock } from '../../../core/host.ts';
@@ -32,12 +32,6 @@ export interface TerminalOptions extends Detail {
   readonly stop?: AbortSignal;
 }
 
-export interface TerminalView extends View {
-  /** Draws the current state, then leaves the terminal to `ask`. */
-  quiet<T>(ask: () => Promise<T>): Promise<T>;
-  close(): Promise<void>;
-}
-
 const FOOTER = 'Ctrl-C stops, but lets a change finish; a second one stops at once';
 
 /** The events that put nothing on the screen after the first task, and so may lie between a failure and the ending. */
@@ -51,7 +45,7 @@ const UNSEEN: ReadonlySet<StampedEvent['type']> = new Set([
 ] as const);
 
 /** Shows a run at a terminal: the finished tasks, the confirmed plan, and the running tasks. */
-export function terminalView(out: Output, options: TerminalOptions): TerminalView {
+export function terminalView(out: Output, options: TerminalOptions): Required<PausableView> {
   const { colour, clock, unicode = true, footer, stop, ...detail } = options;
   const { patch, brief, verbose = 0 } = detail;
   const paint = painter(colour);

@@ -3,6 +3,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { formOf } from '../../../core/ansible/forms.ts';
 import { isShippedStep } from '../../../core/event.ts';
+import { orUndefined } from '../../../core/limits/or-undefined.ts';
 import { declaresReadOnly, neverReportsChange } from '../../../core/plan.ts';
 import type { Template } from '../../../core/template.ts';
 import { isMap, Unknown, type Value, type ValueMap } from '../../../core/value.ts';
@@ -104,13 +105,9 @@ function failedPartway({ task, pass, where }: Execution, { fault, register }: Ex
 
 function notifiedNames(execution: Execution, result: ExecutionResult): { readonly notified?: readonly string[] } {
   const { task, names } = execution;
-  try {
-    const notified = notifiedBy(task, result, execution, names).map(handler => handlerName(handler, names));
-    return notified.length === 0 ? {} : { notified };
-  } catch {
-    // The same error fails the task later, when its handlers are notified.
-    return {};
-  }
+  // An error here fails the task later, when its handlers are notified.
+  const notified = orUndefined(() => notifiedBy(task, result, execution, names).map(one => handlerName(one, names)));
+  return notified?.length ? { notified } : {};
 }
 
 /** Lists the handlers that a task with an unknown outcome may notify. */
