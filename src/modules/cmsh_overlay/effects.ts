@@ -56,10 +56,7 @@ function assignmentOn(
     const source = `overlay ${overlay.name}`;
     candidates.push({ source, priority: overlay.priority, options, etcdCluster: found.etcdCluster });
   }
-  return candidates.reduce<RoleAssignment | undefined>(
-    (best, next) => (best === undefined || next.priority > best.priority ? next : best),
-    undefined,
-  );
+  return candidates.toSorted((a, b) => b.priority - a.priority)[0];
 }
 
 /** Returns the options of the role on a node, or none if the role does not come from an overlay in `known`. */

@@ -233,8 +233,5 @@ function parseEffectiveRoles(
 /** Returns the node's highest-priority role with this name, ignoring case. */
 export function winningRole(roles: readonly EffectiveRole[], name: string): EffectiveRole | undefined {
   const named = roles.filter(({ role }) => role.toLowerCase() === name.toLowerCase());
-  return named.reduce<EffectiveRole | undefined>(
-    (best, role) => (best === undefined || (role.priority ?? 0) > (best.priority ?? 0) ? role : best),
-    undefined,
-  );
+  return named.toSorted((a, b) => (b.priority ?? 0) - (a.priority ?? 0))[0];
 }

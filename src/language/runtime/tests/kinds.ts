@@ -5,14 +5,7 @@ import { isFloat, toBigInt } from '../numbers.ts';
 import type { TestSpec } from '../signature.ts';
 import { truthy } from '../text.ts';
 
-function kind(
-  name: string,
-  summary: string,
-  yes: string,
-  no: string,
-  holds: (value: Value) => boolean,
-  partsMatter = false,
-): TestSpec {
+function kind(name: string, summary: string, yes: string, no: string, holds: (value: Value) => boolean): TestSpec {
   return {
     name,
     summary,
@@ -22,7 +15,7 @@ function kind(
     ],
     input: anything,
     parameters: [],
-    takesUnknownParts: !partsMatter,
+    takesUnknownParts: true,
     holds: call => holds(call.exactInput),
   };
 }
