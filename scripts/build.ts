@@ -13,7 +13,7 @@ const options = {
   splitting: true,
   format: 'esm',
   platform: 'node',
-  target: 'node22',
+  target: 'node26',
   sourcemap: false,
   legalComments: 'none',
   // Shorter to load; names stay, so that the trace of a defect can be read.

@@ -10,7 +10,7 @@ import { enabledServers, makeSystem, runInside, type System } from './new-debian
 
 /** The oldest and the newest versions that the README promises. */
 const SYSTEMS: Readonly<Record<string, System>> = {
-  12: { suite: 'bookworm', node: '20', npm: '10' },
+  12: { suite: 'bookworm', node: '26', npm: '11' },
   13: { suite: 'trixie', node: 'latest', npm: 'latest' },
 };
 

@@ -68,7 +68,7 @@ async function bundled(contents: string): Promise<string> {
     write: false,
     format: 'esm',
     platform: 'node',
-    target: 'node22',
+    target: 'node26',
     // This code is a fifth of the program, which every command loads.
     minifyIdentifiers: true,
     legalComments: 'none',

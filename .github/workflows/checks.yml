@@ -18,7 +18,7 @@ jobs:
       - uses: actions/checkout@v5
       - uses: actions/setup-node@v5
         with:
-          node-version: 20
+          node-version: 26
           cache: npm
       - run: npm test ${{ matrix.steps }}
   real-programs:
@@ -28,7 +28,7 @@ jobs:
       - uses: actions/checkout@v5
       - uses: actions/setup-node@v5
         with:
-          node-version: 20
+          node-version: 26
           cache: npm
       - run: sudo apt-get update && sudo apt-get install --yes --no-install-recommends openssh-server libnss-wrapper
       - run: npm test smoke

@@ -38,7 +38,7 @@ async function bootstrap(root: string, suite: string): Promise<void> {
   const aptOptions = reachOptions(dump).map(option => `--aptopt=${option}`);
   const sources = `${root}.sources`;
   await writeFile(sources, await debianSources(suite, 'the new system', 'run this on Debian'));
-  // Node links to libatomic from version 25 on.
+  // Node links to libatomic.
   const options = ['--quiet', '--mode=root', '--format=directory', '--variant=minbase', '--include=git,libatomic1'];
   const [command = '', ...words] = containedArgv(['mmdebstrap', ...options, ...aptOptions, suite, root, sources]);
   await execa(command, words, { stdio: 'inherit' });

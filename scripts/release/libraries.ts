@@ -4,18 +4,21 @@ import { execa } from 'execa';
 import type { Release, Target } from './release.ts';
 
 /** Debian's packages with what Node is linked to. */
-export const LIBRARY_PACKAGES = ['libc6', 'libstdc++6', 'libgcc-s1'] as const;
-const LIBRARIES = /^(ld-linux-.*|lib(c|m|dl|pthread|stdc\+\+|gcc_s)\.so\.\d+)$/;
+export const LIBRARY_PACKAGES = ['libc6', 'libstdc++6', 'libgcc-s1', 'libatomic1'] as const;
+const LIBRARIES = /^(ld-linux-.*|lib(c|m|dl|pthread|stdc\+\+|gcc_s|atomic)\.so\.\d+)$/;
 
 /** The folder with the unpacked packages for one kind of machine. */
 export const packagesIn = ({ work }: Release, { arch }: Target): string => join(work, 'debian', arch);
 
-/** The C library for systems whose own is too old for Node, and the script that starts Node with it. */
+/**
+ * The C library for systems whose own is too old for Node, and the script that starts Node with it. libatomic has its own
+ * folder, because a newer system may lack that alone, and should then keep its C library.
+ */
 export async function addCompat(release: Release, target: Target, tree: string): Promise<void> {
   const compat = join(tree, 'compat');
-  await mkdir(compat);
+  await mkdir(join(compat, 'atomic'), { recursive: true });
   for (const [name, path] of await systemLibraries(release, target))
-    await cp(path, join(compat, name), { dereference: true });
+    await cp(path, join(compat, name.startsWith('libatomic') ? 'atomic' : '', name), { dereference: true });
   await cp(join(release.root, 'scripts/release/node.sh'), join(compat, 'node'));
   await chmod(join(compat, 'node'), 0o755);
 }

@@ -50,7 +50,7 @@ async function* eventsAfter(
   { state, run }: { readonly state: string; readonly run: string },
 ): AsyncGenerator<StampedEvent> {
   const never = new AbortController().signal;
-  for (let shown = count; ; ) {
+  for (let shown = count; ;) {
     // The lock is checked first, so that the last reading has all that the process has written.
     const isRunning = await isLocked(join(state, 'runs', run));
     const startMs = io.clock.now();

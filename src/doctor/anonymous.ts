@@ -1,4 +1,3 @@
-import escapeStringRegexp from 'escape-string-regexp';
 import { addressReplacer } from '../facts/anonymize.ts';
 import { lettersOf, siteWordReplacer } from '../facts/site-words.ts';
 
@@ -43,5 +42,5 @@ function nameReplacer(names: readonly string[]): (text: string) => string {
 /** Matches a name, and if it ends in a number, also other numbers and ranges such as `node00[1-3]`. */
 function patternOf(name: string): string {
   const stem = stemOf(name);
-  return stem === name ? escapeStringRegexp(stem) : `${escapeStringRegexp(stem)}(?:\\d*\\[[\\d,-]+\\]|\\d+)`;
+  return stem === name ? RegExp.escape(stem) : `${RegExp.escape(stem)}(?:\\d*\\[[\\d,-]+\\]|\\d+)`;
 }

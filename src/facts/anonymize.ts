@@ -1,8 +1,6 @@
 // Replaces a site's host names and addresses with placeholders, so that a report can be shared outside the site.
 
 import { isIPv4, isIPv6 } from 'node:net';
-import escapeStringRegexp from 'escape-string-regexp';
-import { getOrInsert } from '../core/cache/memoize.ts';
 import { isStandardWord } from './standard-words.ts';
 
 /** These addresses reveal nothing about a site, and have a meaning of their own. */
@@ -29,7 +27,7 @@ export function consistentPlaceholders(names: readonly string[]): (text: string)
     ...hosts.map((host, index) => [host, `host${numbered(index)}`] as const),
     ...domains.map((domain, index) => [domain, `domain${index + 1}.example`] as const),
   ]);
-  const longestFirst = [...words.keys()].toSorted((a, b) => b.length - a.length).map(escapeStringRegexp);
+  const longestFirst = [...words.keys()].toSorted((a, b) => b.length - a.length).map(RegExp.escape);
   const word = new RegExp(`(?<![a-z\\d])(?:${longestFirst.join('|') || '(?!)'})(?![a-z\\d])`, 'gi');
   const replaceAddresses = addressReplacer();
   return text => replaceAddresses(text.replace(word, found => words.get(found.toLowerCase()) ?? found));
@@ -41,7 +39,7 @@ export function addressReplacer(): (text: string) => string {
   const otherAddress = (address: string): string => {
     const isHardware = HARDWARE_ADDRESS.test(address);
     if (COMMON.test(address) || !(isIPv4(address) || isIPv6(address) || isHardware)) return address;
-    const number = getOrInsert(addresses, address.toLowerCase(), () => addresses.size + 1);
+    const number = addresses.getOrInsertComputed(address.toLowerCase(), () => addresses.size + 1);
     const bytes = [number >> 8, number & 255];
     if (isHardware) return `02:00:00:00:${bytes.map(byte => byte.toString(16).padStart(2, '0')).join(':')}`;
     return isIPv4(address) ? `198.18.${bytes.join('.')}` : `2001:db8::${number.toString(16)}`;

@@ -1,8 +1,6 @@
 // Replaces the words that a site has chosen for other things than hosts: in paths, domains, mail addresses, the subjects
 // of certificates, and names that the caller knows. The text around them stays as it is.
 
-import escapeStringRegexp from 'escape-string-regexp';
-import { getOrInsert } from '../core/cache/memoize.ts';
 import { isStandardWord } from './standard-words.ts';
 
 const PART = String.raw`[\p{L}\d_*+~%-]`;
@@ -25,11 +23,11 @@ export function siteWordReplacer(names: readonly string[]): (text: string) => st
   const placeholders = new Map<string, string>();
   const placeholderFor = (found: string, word: string | undefined): string => {
     if (word === undefined || isStandardWord(word) || NOT_A_NAME.test(word)) return found;
-    return getOrInsert(placeholders, word.toLowerCase(), () => `anon${lettersOf(placeholders.size)}`);
+    return placeholders.getOrInsertComputed(word.toLowerCase(), () => `anon${lettersOf(placeholders.size)}`);
   };
   const replaceWords = (text: string): string => text.replace(ID_OR_WORD, placeholderFor);
   const own = [...new Set(names)].filter(name => replaceWords(name) !== name).toSorted((a, b) => b.length - a.length);
-  const named = String.raw`(?<![\p{L}\d])(?:${own.map(escapeStringRegexp).join('|') || '(?!)'})(?![\p{L}\d])`;
+  const named = String.raw`(?<![\p{L}\d])(?:${own.map(RegExp.escape).join('|') || '(?!)'})(?![\p{L}\d])`;
   const patterns = [named, JOINED, IN_SUBJECT, NAMING_OPTION].map(pattern => new RegExp(pattern, 'gu'));
   return text => {
     // The matches of the patterns may overlap.

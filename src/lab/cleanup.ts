@@ -20,7 +20,7 @@ export async function removeLabTraces(machine: Machine, lab: string): Promise<vo
   let deadlineMs = machine.nowMs() + PATIENCE_MS;
   let fewest = Number.POSITIVE_INFINITY;
   // Killing a process may unblock another one, so keep searching until two passes in a row find nothing.
-  for (let quiet = 0; quiet < 2; ) {
+  for (let quiet = 0; quiet < 2;) {
     const found = await labProcesses(machine, lab);
     // Check again before killing: the process may have exited, for example with its host's init, and its pid may have
     // been reused.
@@ -157,7 +157,7 @@ async function processIds(): Promise<number[]> {
 
 async function ancestors(self: number): Promise<Set<number>> {
   const found = new Set<number>();
-  for (let pid = self; pid > 0 && !found.has(pid); ) {
+  for (let pid = self; pid > 0 && !found.has(pid);) {
     found.add(pid);
     const status = await readFile(`/proc/${pid}/status`, 'utf8').catch(() => '');
     pid = Number(/^PPid:\s+(\d+)/m.exec(status)?.[1] ?? 0);

@@ -2,7 +2,6 @@
 // the same authority, and all members with the same key.
 
 import { createPrivateKey, createPublicKey, generateKeyPairSync, type KeyObject, sign } from 'node:crypto';
-import { getOrInsert } from '../core/cache/memoize.ts';
 import { BEGIN_MS } from './clock.ts';
 
 export const DAY_MS = 86_400_000;
@@ -98,7 +97,7 @@ const issued = new Map<string, string>();
 export function certificateOfHost({ name, address }: { name: string; address: string }, toMs = LIFETIME.toMs): string {
   const request = { ...LIFETIME, toMs, commonName: `etcd-${name}`, names: ['localhost', name, address, '127.0.0.1'] };
   const key = JSON.stringify(request);
-  return getOrInsert(issued, key, () => issueCertificate(request));
+  return issued.getOrInsertComputed(key, () => issueCertificate(request));
 }
 
 /** Derives the public key in PEM. Returns undefined if the string is not a private key. */

@@ -2,7 +2,6 @@ import { statSync } from 'node:fs';
 import { readdir, readFile, realpath, stat } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
-import { getOrInsert } from '../core/cache/memoize.ts';
 import { Failure } from '../core/failure.ts';
 import type { LocalFile } from '../core/host.ts';
 import { orUndefined } from '../core/limits/or-undefined.ts';
@@ -49,7 +48,7 @@ export function sharingReader(
       inUse.set(key, new WeakRef(file));
       return file;
     };
-    return getOrInsert(reading, key, read);
+    return reading.getOrInsertComputed(key, read);
   };
 }
 

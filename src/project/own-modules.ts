@@ -1,6 +1,5 @@
 import { readdir, readFile } from 'node:fs/promises';
 import { dirname, extname, join, parse, resolve } from 'node:path';
-import { getOrInsert } from '../core/cache/memoize.ts';
 import type { Diagnostic } from '../core/diagnostic.ts';
 import { shellCommand } from '../core/manual-steps.ts';
 import type { Io } from '../io/io.ts';
@@ -28,7 +27,7 @@ export function findModules(
   // Most of the requested names are not custom modules, so each folder is listed only once.
   const listed = new Map<string, Promise<readonly Candidate[]>>();
   const candidatesFor = (beside: string): Promise<readonly Candidate[]> => {
-    return getOrInsert(listed, beside, () =>
+    return listed.getOrInsertComputed(beside, () =>
       candidatesIn(io, [join(beside, 'modules'), join(beside, '..', 'modules'), ...folders]),
     );
   };
@@ -52,7 +51,9 @@ export function findModules(
       }
       files?.set(shown, await readFile(path, 'utf8').catch(() => ''));
       const { loadModule } = await import('../sdk/custom/load.ts');
-      return await getOrInsert(loaded, path, () => loadModule({ name, path, shown }, join(io.packageRoot, 'dist')));
+      return await loaded.getOrInsertComputed(path, () =>
+        loadModule({ name, path, shown }, join(io.packageRoot, 'dist')),
+      );
     }
     return undefined;
   };

@@ -3,7 +3,6 @@
 import { hash } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { getOrInsert } from '../core/cache/memoize.ts';
 import type { Source } from '../core/source.ts';
 import type { Io } from '../io/io.ts';
 import { isShippedFile } from '../io/playbook-paths.ts';
@@ -25,7 +24,7 @@ export function shippedOrCopied(io: Io): (source: Source) => boolean {
       file => file.endsWith('.yml') && withoutComments(readFileSync(join(folder, file), 'utf8')) === content,
     );
   };
-  return source => getOrInsert(answers, source, () => isShippedFile(io, source.name) || isCopy(source));
+  return source => answers.getOrInsertComputed(source, () => isShippedFile(io, source.name) || isCopy(source));
 }
 
 /** Identifies the text of a playbook file, apart from its comments. */

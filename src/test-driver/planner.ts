@@ -1,7 +1,6 @@
 // Reads the playbook of a test as `quorate run` does, but in the sandbox and for the hosts of the in-memory cluster.
 
 import { dirname } from 'node:path';
-import { getOrInsert } from '../core/cache/memoize.ts';
 import { isShippedName } from '../core/commands/next-command.ts';
 import type { Inventory } from '../core/inventory.ts';
 import { exit, type Io } from '../io/io.ts';
@@ -42,7 +41,7 @@ export function plannerFor(io: Io, testCase: TestCase, modules: readonly string[
   const plans = new Map<string, Promise<TestPlan>>();
   return (cluster, playbook, inputs) => {
     const key = JSON.stringify([playbook, inputs, [...cluster.platform.inventory(cluster).groups]]);
-    return getOrInsert(plans, key, () => plan(io, cluster, { ...testCase, playbook }, inputs, modules));
+    return plans.getOrInsertComputed(key, () => plan(io, cluster, { ...testCase, playbook }, inputs, modules));
   };
 }
 

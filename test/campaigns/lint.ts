@@ -3,7 +3,7 @@
 //   npm run campaign:lint -- --count 100000 --seed 7
 import { mkdir, writeFile } from 'node:fs/promises';
 import { parseArgs } from 'node:util';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { corpus } from './lint/corpus.ts';
 import { hostile } from './lint/hostile.ts';
 import type { Input } from './lint/input.ts';
@@ -40,7 +40,7 @@ for (const [name, input] of Object.entries(hostile)) {
 }
 const arbitrary = inputsOf(corpus());
 for (let batch = 0; judged < count && failures.size < MOST_FAILURES; batch += 1) {
-  for (const input of fc.sample(arbitrary, {
+  for (const input of await fc.sample(arbitrary, {
     seed: seed + batch * 1_000_003,
     numRuns: Math.min(BATCH, count - judged),
   })) {

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { formatNodeList, parseNodeList } from '../../src/host/node-list.ts';
 
@@ -40,9 +40,9 @@ describe('formatNodeList', () => {
     expect(formatNodeList(nodes)).toBe(text);
   });
 
-  it('writes a list that parses back to the same nodes', () => {
+  it('writes a list that parses back to the same nodes', async () => {
     const name = fc.integer({ min: 0, max: 30 }).map(number => `node${String(number).padStart(3, '0')}`);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.uniqueArray(name), fc.integer({ min: 2, max: 4 }), (nodes, shortest) => {
         expect(parseNodeList(formatNodeList(nodes, shortest)).nodes).toEqual([...nodes].sort());
       }),

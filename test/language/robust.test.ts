@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { renderDiagnostics } from '../../src/io/render-diagnostics.ts';
 import { analyzePlaybook } from '../../src/language/analysis/analyze-playbook.ts';
@@ -57,9 +57,7 @@ describe('the analysis does not throw on', () => {
 
   test('arbitrary text', async () => {
     await fc.assert(
-      fc.asyncProperty(fc.string({ unit: 'binary-ascii', maxLength: 200 }), text =>
-        everything(text, text).then(() => true),
-      ),
+      fc.property(fc.string({ unit: 'binary-ascii', maxLength: 200 }), text => everything(text, text).then(() => true)),
     );
   });
 
@@ -108,7 +106,7 @@ describe('the analysis does not throw on', () => {
   test('mutations of a sound playbook', async () => {
     const edit = fc.tuple(fc.nat(sound.length), fc.nat(8), piece);
     await fc.assert(
-      fc.asyncProperty(fc.array(edit, { minLength: 1, maxLength: 4 }), async edits => {
+      fc.property(fc.array(edit, { minLength: 1, maxLength: 4 }), async edits => {
         let text = sound;
         for (const [at, gone, put] of edits) text = text.slice(0, at) + put + text.slice(at + gone);
         await everything(text, included.replace('a', edits[0]?.[2] ?? ''));
@@ -117,7 +115,7 @@ describe('the analysis does not throw on', () => {
     );
   });
 
-  test('lines of an INI inventory', () => {
+  test('lines of an INI inventory', async () => {
     const word = fc.constantFrom(
       ...[
         '[etcd]',
@@ -155,7 +153,7 @@ describe('the analysis does not throw on', () => {
       ],
     );
     const line = fc.array(word, { maxLength: 8 }).map(words => words.join(''));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(line, { maxLength: 8 }), lines => {
         const source = { name: 'hosts.ini', text: lines.join('\n') };
         for (const { span } of readInventory(source, validators.inventory).diagnostics) {
@@ -207,7 +205,7 @@ describe('the analysis does not throw on', () => {
       ),
     }));
     await fc.assert(
-      fc.asyncProperty(fc.array(tree, { maxLength: 3 }), tree, async (plays, other) => {
+      fc.property(fc.array(tree, { maxLength: 3 }), tree, async (plays, other) => {
         await everything(JSON.stringify(plays), JSON.stringify([other]));
       }),
       { numRuns: 200 },
@@ -236,8 +234,8 @@ describe('source positions', () => {
   ];
   const words = fc.array(fc.stringMatching(/^[a-z'"\\]{1,6}$/), { minLength: 2, maxLength: 8 });
 
-  test.each(styles)('of every word in a %s scalar are where it is written', (style, write) => {
-    fc.assert(
+  test.each(styles)('of every word in a %s scalar are where it is written', async (style, write) => {
+    await fc.assert(
       fc.property(words, fc.boolean(), (given, broken) => {
         const list = style === 'plain' ? given.map(w => `x${w.replace(/["'\\]/g, '')}`) : given.map(w => `x${w}`);
         const text = list.join(broken && style === 'literal' ? '\n' : ' ');

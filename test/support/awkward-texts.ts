@@ -1,5 +1,5 @@
 // Texts on which writers and readers of YAML disagree.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 export const AWKWARD_TEXTS: readonly string[] = [
   ...['', ' ', '\n', ' \n', '\n\tlisten 80;\n', '\tfirst\nsecond', 'a\n\n', 'a \nb', 'a\r\nb', 'a\n---\nb\n...\n'],

@@ -1,4 +1,4 @@
 // Loaded before each unit test, so that fast-check draws the same cases in every run. QUORATE_SEED draws others.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 fc.configureGlobal({ seed: Number(process.env.QUORATE_SEED ?? 20261123) });

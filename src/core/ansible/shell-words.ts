@@ -23,7 +23,7 @@ export function splitLine(
   { hasComments }: { readonly hasComments: boolean },
 ): { readonly words: readonly Word[] } | { readonly problem: string } {
   const words: Word[] = [];
-  for (let at = 0; at < line.length && !(hasComments && line[at] === '#'); ) {
+  for (let at = 0; at < line.length && !(hasComments && line[at] === '#');) {
     const piece = pieceAt(line, at);
     if ('problem' in piece) return piece;
     const partialWord = words.at(-1)?.end === at && piece.text !== undefined ? words.pop() : undefined;

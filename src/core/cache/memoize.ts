@@ -1,19 +1,7 @@
-interface Cache<K, T> {
-  get(key: K): T | undefined;
-  set(key: K, value: T): unknown;
-}
-
-/** Returns the value that the map has for the key. If it has none, computes and stores it first. */
-export function getOrInsert<K, T>(map: Cache<K, T>, key: K, compute: () => NoInfer<T>): T {
-  const value = map.get(key) ?? compute();
-  map.set(key, value);
-  return value;
-}
-
 /** Memoizes a function of one string. */
 export function memoize<T>(compute: (key: string) => T): (key: string) => T {
   const known = new Map<string, T>();
-  return key => getOrInsert(known, key, () => compute(key));
+  return key => known.getOrInsertComputed(key, compute);
 }
 
 /**
@@ -22,5 +10,5 @@ export function memoize<T>(compute: (key: string) => T): (key: string) => T {
  */
 export function memoizeByObject<K extends object, T extends object | string>(compute: (key: K) => T): (key: K) => T {
   const known = new WeakMap<K, T>();
-  return key => getOrInsert(known, key, () => compute(key));
+  return key => known.getOrInsertComputed(key, compute);
 }

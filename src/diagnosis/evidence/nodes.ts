@@ -1,6 +1,5 @@
 // Tracks the hosts being examined and the results so far.
 
-import { getOrInsert } from '../../core/cache/memoize.ts';
 import { ETCD_GROUP } from '../../core/cluster.ts';
 import type { Probe } from '../../core/host.ts';
 import type { Inventory } from '../../core/inventory.ts';
@@ -137,7 +136,7 @@ export class Nodes {
   }
 
   #takesConnections(host: string): Promise<boolean> {
-    return getOrInsert(this.#connectable, host, () => this.#connect(host));
+    return this.#connectable.getOrInsertComputed(host, () => this.#connect(host));
   }
 
   async #connect(host: string): Promise<boolean> {

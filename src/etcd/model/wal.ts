@@ -109,7 +109,7 @@ function ownerIn(metadata: Uint8Array): DataOwner {
 function* records(bytes: Uint8Array): Generator<Uint8Array> {
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
   let checksum = 0;
-  for (let at = 0; at + 8 <= bytes.length; ) {
+  for (let at = 0; at + 8 <= bytes.length;) {
     const frame = view.getBigUint64(at, true);
     if (frame === 0n) return;
     const length = Number(frame & 0xffffffffffffffn);

@@ -1,5 +1,3 @@
-import { getOrInsert } from '../../core/cache/memoize.ts';
-
 /**
  * A program's options in getopt style, such as `-n -u: --user: --color?`. A `:` marks a required value, attached or in
  * the next word. A `?` marks an optional value, which must be attached. Other options take no value.
@@ -89,7 +87,7 @@ function fullName(name: string, known: ReadonlyMap<string, Arity>): string {
 }
 
 function arities(table: OptionTable): ReadonlyMap<string, Arity> {
-  return getOrInsert(tables, table, () => new Map(table.split(/\s+/).filter(Boolean).map(arityOf)));
+  return tables.getOrInsertComputed(table, () => new Map(table.split(/\s+/).filter(Boolean).map(arityOf)));
 }
 
 function arityOf(entry: string): readonly [string, Arity] {

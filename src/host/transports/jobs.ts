@@ -244,7 +244,7 @@ export class Jobs implements Connection {
   async #settle(id: string, job: Pick<Job, 'argv' | 'isPipelined'>, records: string, firstWhy: string): Promise<Reply> {
     let why = firstWhy;
     let deadlineMs = this.#clock.now() + this.#options.reconnectMs;
-    for (let losses = 0; losses < MAX_LOSSES && !this.#pool.closed && this.#clock.now() < deadlineMs; ) {
+    for (let losses = 0; losses < MAX_LOSSES && !this.#pool.closed && this.#clock.now() < deadlineMs;) {
       let channel: Channel | undefined;
       try {
         channel = await (job.isPipelined ? this.#pool.acquireShared('settle') : this.#pool.acquireAtOnce());

@@ -23,6 +23,8 @@ const packages = [
   'sudo',
   'acl',
   'attr',
+  // The stand-ins run on this machine's Node, which links to it.
+  'libatomic1',
 ] as const;
 
 /** The packages of the second image. Ansible's modules need a whole Python on the hosts, which comes with them. */

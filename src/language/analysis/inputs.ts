@@ -1,4 +1,3 @@
-import escapeStringRegexp from 'escape-string-regexp';
 import type { Diagnostic } from '../../core/diagnostic.ts';
 import { Failure } from '../../core/failure.ts';
 import type { Inventory } from '../../core/inventory.ts';
@@ -45,7 +44,7 @@ export function withoutSecrets(plays: readonly CheckedPlay[], inputs: Inputs): I
     if (plain.has(name) && !params.some(p => p.secret && p.name === name)) continue;
     for (const written of [String(value), JSON.stringify(value)]) {
       const given = new RegExp(
-        `(?<![\\w.-])(${escapeStringRegexp(name)}["']?\\s*[=:]\\s*["']?)${escapeStringRegexp(written)}`,
+        `(?<![\\w.-])(${RegExp.escape(name)}["']?\\s*[=:]\\s*["']?)${RegExp.escape(written)}`,
         'g',
       );
       text = text.replace(given, (_all, before: string) => `${before}***`);
@@ -194,6 +193,6 @@ function fromDefault(param: Param, earlier: ReadonlyMap<string, Json>, inventory
 
 /** Locates an input in the text that the user typed. */
 function spanOf({ source }: Inputs, name: string): Span {
-  const at = source.text.search(new RegExp(`(?<![\\w.-])${escapeStringRegexp(name)}(?=["']?\\s*[=:])`));
+  const at = source.text.search(new RegExp(`(?<![\\w.-])${RegExp.escape(name)}(?=["']?\\s*[=:])`));
   return at < 0 ? { source, start: 0, end: source.text.length } : { source, start: at, end: at + name.length };
 }

@@ -1,5 +1,4 @@
 import { posix } from 'node:path';
-import { getOrInsert } from '../../core/cache/memoize.ts';
 import { Failure } from '../../core/failure.ts';
 import { unlessFailure } from '../../core/limits/or-nothing.ts';
 import { OutOfTime, withinTime } from '../../core/limits/time-limit.ts';
@@ -114,7 +113,7 @@ function lateFile(analysis: Analysis, item: Node, from: string, replaced: Readon
     const values = unlessFailure(() => templates.map(template => template.render(scope)));
     if (!values || unknownIn(values)) return new Map();
     const names = values.map(String);
-    return getOrInsert(known, names.join('\n'), () => analyzeAtRunTime(analysis, own => read(own, names)));
+    return known.getOrInsertComputed(names.join('\n'), () => analyzeAtRunTime(analysis, own => read(own, names)));
   };
 }
 

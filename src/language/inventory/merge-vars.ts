@@ -1,4 +1,3 @@
-import { getOrInsert } from '../../core/cache/memoize.ts';
 import { Failure } from '../../core/failure.ts';
 import type { HostAdditions, Inventory, InventoryHost } from '../../core/inventory.ts';
 import { byLevel, type Level } from '../../core/precedence.ts';
@@ -42,7 +41,8 @@ export function mergeVars(
   );
   // Cache parsed values, because many hosts share a group's vars.
   const known = new Map<Node, { readonly json: Json; readonly template?: Template }>();
-  const read = (node: Node) => getOrInsert(known, node, () => ({ json: toJson(node), ...expressionIn(node, found) }));
+  const read = (node: Node) =>
+    known.getOrInsertComputed(node, () => ({ json: toJson(node), ...expressionIn(node, found) }));
   const valuesOf = (vars: Vars) => ({
     vars: Object.fromEntries([...vars].map(([key, { value }]): [string, Json] => [key, read(value).json])),
     templates: new Map(

@@ -1,4 +1,3 @@
-import { getOrInsert } from '../../core/cache/memoize.ts';
 import type { ConnectionVars, InventorySource } from '../../core/inventory.ts';
 import type { Span } from '../../core/source.ts';
 import type { Entry } from '../syntax/document.ts';
@@ -100,7 +99,7 @@ export class InventoryBuilder implements ParsedInventory {
   }
 
   group(name: string): Group {
-    return getOrInsert(this.groups, name, emptyGroup);
+    return this.groups.getOrInsertComputed(name, emptyGroup);
   }
 
   /** Adds a host to a group. Later settings override earlier ones. */

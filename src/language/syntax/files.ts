@@ -1,5 +1,4 @@
 import { posix } from 'node:path';
-import { getOrInsert } from '../../core/cache/memoize.ts';
 import type { Diagnostic, MissingPlugin } from '../../core/diagnostic.ts';
 import type { Source } from '../../core/source.ts';
 import type { Machine } from '../../core/template.ts';
@@ -93,7 +92,7 @@ export class FileLoader implements Files {
   }
 
   namesIn(folder: string): readonly string[] {
-    return getOrInsert(this.#listed, folder, () =>
+    return this.#listed.getOrInsertComputed(folder, () =>
       (this.#source.varsFolders?.list(folder) ?? []).map(({ name }) => name).toSorted(),
     );
   }

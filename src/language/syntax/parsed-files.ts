@@ -1,4 +1,3 @@
-import { getOrInsert } from '../../core/cache/memoize.ts';
 import type { Diagnostic } from '../../core/diagnostic.ts';
 import type { Source } from '../../core/source.ts';
 import type { Node } from './document.ts';
@@ -28,7 +27,7 @@ function treeOf<T>(parse: (parser: Parser, node: Node, path: string) => T) {
     const file = files.get(path);
     if (!file?.node) return file && { path, source: file.source, diagnostics: file.diagnostics };
     const { node, source } = file;
-    const parsed = getOrInsert(trees, node, () => {
+    const parsed = trees.getOrInsertComputed(node, () => {
       const parser = new SeparateParser(files.machine);
       const tree = parse(parser, node, path);
       return { tree, diagnostics: [...file.diagnostics, ...parser.diagnostics] };

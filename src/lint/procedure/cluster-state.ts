@@ -1,4 +1,3 @@
-import { getOrInsert } from '../../core/cache/memoize.ts';
 import type { Role } from '../../etcd/model/cluster.ts';
 import type { TaskOccurrence } from '../../language/analysis/occurrences/task-occurrence.ts';
 import { mayBeSame, type Node } from './nodes.ts';
@@ -101,7 +100,7 @@ export class ClusterState {
   }
 
   of(node: Node): Facts<NodeState> {
-    return getOrInsert(this.#facts, node, () => new Facts<NodeState>());
+    return this.#facts.getOrInsertComputed(node, () => new Facts<NodeState>());
   }
 
   /** Returns the value that a node's fact has whenever the step runs, or undefined if it is unknown. */

@@ -1,4 +1,3 @@
-import { getOrInsert } from '../../core/cache/memoize.ts';
 import {
   expressionsIn,
   fillHoles,
@@ -62,7 +61,7 @@ export class Nodes {
     const list = isItem({ name }) && at.task.loop ? JSON.stringify(staticValue(at.task.loop.list, at.names)) : '';
     const key = (name ?? given.peerUrl ?? given.id ?? at.task.id) + list;
     const member = { name, peerUrl: pair?.peerUrl ?? given.peerUrl, id: given.id };
-    return getOrInsert(this.#nodes, key, () => ({
+    return this.#nodes.getOrInsertComputed(key, () => ({
       ...member,
       label: describeMember(member),
       isInput: namesInput(name, at),

@@ -1,7 +1,6 @@
 // Converts the model's files to the bytes that a program would read.
 
 import { createHash } from 'node:crypto';
-import { getOrInsert } from '../../core/cache/memoize.ts';
 import type { Database, Log } from '../database.ts';
 import type { Content } from '../disk.ts';
 import { PAGE_BYTES, pagesOf } from './bolt.ts';
@@ -21,7 +20,7 @@ export function bytesOf(content: Content): Buffer {
     case 'log':
       return segmentOf(content.log);
     default:
-      return getOrInsert(pages, content.database, () => pagesOf(content.database));
+      return pages.getOrInsertComputed(content.database, () => pagesOf(content.database));
   }
 }
 

@@ -1,5 +1,4 @@
 import { type ParseArgsOptionsConfig, parseArgs } from 'node:util';
-import { getOrInsert } from '../../core/cache/memoize.ts';
 import type { Exit, Program, Shell } from '../model.ts';
 
 export type { Exit, Program, Shell };
@@ -46,7 +45,7 @@ const MAX_PARSED = 1_000;
 export function optionsOf(words: readonly string[], known: string): Options {
   if (parsed.size >= MAX_PARSED) parsed.clear();
   const key = [known, ...words].join('\0');
-  return getOrInsert(parsed, key, () => parseOptions(words, known));
+  return parsed.getOrInsertComputed(key, () => parseOptions(words, known));
 }
 
 function parseOptions(words: readonly string[], known: string): Options {

@@ -1,6 +1,5 @@
 // Simulates a node's kubelet, which runs a static pod for as long as its manifest is in the manifests folder.
 
-import { getOrInsert } from '../../core/cache/memoize.ts';
 import { SAVED_LOG } from '../../host/scripts/static-pod.ts';
 import type { JournalEntry, Machine } from '../machine.ts';
 import { manifestPath, POD_NAMES, type PodName, processName } from './pods.ts';
@@ -75,7 +74,11 @@ export class Kubelet {
   }
 
   #podWith(text: string): Pod {
-    return getOrInsert(this.#podsByText, text, () => ({ uid: this.#podsByText.size, starts: 0, dueAtMs: undefined }));
+    return this.#podsByText.getOrInsertComputed(text, () => ({
+      uid: this.#podsByText.size,
+      starts: 0,
+      dueAtMs: undefined,
+    }));
   }
 
   #replacePod(name: PodName, pod: Pod | undefined): void {
@@ -99,5 +102,5 @@ const backOffMs = ({ starts }: Pod): number => Math.min(FIRST_BACK_OFF_MS * 2 **
 const kubelets = new WeakMap<Machine, Kubelet>();
 
 export function kubeletOn(machine: Machine): Kubelet {
-  return getOrInsert(kubelets, machine, () => new Kubelet(machine));
+  return kubelets.getOrInsertComputed(machine, () => new Kubelet(machine));
 }

@@ -1,5 +1,4 @@
 import type { ChildProcess } from 'node:child_process';
-import { getOrInsert } from '../../core/cache/memoize.ts';
 import type { Json, Value, ValueMap } from '../../core/value.ts';
 
 /** A parameter as Ansible documents it. */
@@ -120,7 +119,7 @@ export class Bridge {
 
   /** Packs a module as a Python program, and caches the result. Throws BridgeError. */
   pack(module: string): Promise<PackedModule> {
-    return getOrInsert(this.#packed, module, () => this.#channel.request<PackedModule>({ do: 'pack', module }));
+    return this.#packed.getOrInsertComputed(module, () => this.#channel.request<PackedModule>({ do: 'pack', module }));
   }
 
   /** Checks whether a plugin exists. Throws BridgeError. */

@@ -1,4 +1,3 @@
-import { getOrInsert } from '../../core/cache/memoize.ts';
 import { type CmshQuery, type EffectiveRole, winningRole } from './devices.ts';
 import { type RoleSource, rolePathAt } from './etcd-role.ts';
 import { parseTogether, readTogether } from './reading.ts';
@@ -19,7 +18,7 @@ export async function nodesWithApiServer(
   const known = new Map<string, Promise<boolean | undefined>>();
   const isControlPlane = ({ from, source: name, role }: EffectiveRole): Promise<boolean | undefined> => {
     const key = JSON.stringify([from, name, role]);
-    return getOrInsert(known, key, () => ask(controlPlaneQuery({ from, name }, role)));
+    return known.getOrInsertComputed(key, () => ask(controlPlaneQuery({ from, name }, role)));
   };
   const found = [...roles].map(async ([node, all]) => {
     const kubelet = winningRole(all, all.find(({ role }) => KUBELET.test(role))?.role ?? '');

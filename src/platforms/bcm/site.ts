@@ -1,4 +1,3 @@
-import { getOrInsert } from '../../core/cache/memoize.ts';
 import type { Probe } from '../../core/host.ts';
 import { orNothing } from '../../core/limits/or-nothing.ts';
 import { LIMITS } from '../../core/limits/site-limits.ts';
@@ -53,7 +52,7 @@ export async function readBcmSite(
   const names = new Map<string, Promise<string | undefined>>();
   const clusterOf = async (source: EtcdRoleSource): Promise<string | undefined> => {
     if (head.clusters.length === 1 && !head.cluster.isAssumed) return head.cluster.name;
-    return await getOrInsert(names, JSON.stringify(source), () => ask(clusterQuestion(source)));
+    return await names.getOrInsertComputed(JSON.stringify(source), () => ask(clusterQuestion(source)));
   };
   const clusters = sources.map(async ([node, role]): Promise<readonly [string, string][]> => {
     const name = role ? await clusterOf(role) : undefined;

@@ -1,6 +1,5 @@
 // Adapts one member's files for another member, by replacing the member name and the host's names and addresses.
 
-import escapeStringRegexp from 'escape-string-regexp';
 import { hostOfUrl, hostsInUrls } from '../../core/survey/placement.ts';
 import type { EtcdSettings } from '../../etcd/model/settings.ts';
 
@@ -91,7 +90,7 @@ export function rename(text: string, renaming: Renaming): string {
 
 function patternOf(word: string): string {
   if (ORDINARY_WORDS.has(word)) return String.raw`(?<=://|^|^CN=)${word}(?![\w-])|(?<![\w-])${word}(?==https?:)`;
-  return `(?<![A-Za-z0-9])${escapeStringRegexp(word)}(?![A-Za-z0-9])`;
+  return `(?<![A-Za-z0-9])${RegExp.escape(word)}(?![A-Za-z0-9])`;
 }
 
 /**

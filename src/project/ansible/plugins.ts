@@ -1,5 +1,4 @@
 import { dirname, join } from 'node:path';
-import { getOrInsert } from '../../core/cache/memoize.ts';
 import type { PluginCall } from '../../core/template.ts';
 import type { Value } from '../../core/value.ts';
 import type { Io } from '../../io/io.ts';
@@ -15,9 +14,10 @@ const started = new WeakMap<Io['env'], Plugins>();
 
 function pluginsOf({ env, packageRoot }: Io): Plugins {
   const script = join(packageRoot, 'ansible-bridge', 'bridge.py');
-  const plugins =
-    started.get(env) ?? new Plugins(join(packageRoot, 'dist', 'ansible-plugins.js'), { env: { ...env }, script });
-  started.set(env, plugins);
+  const plugins = started.getOrInsertComputed(
+    env,
+    () => new Plugins(join(packageRoot, 'dist', 'ansible-plugins.js'), { env: { ...env }, script }),
+  );
   return plugins;
 }
 
@@ -35,7 +35,7 @@ export function runnablePlugins(io: Io): KnowsPlugin {
   const found = new Map<string, ReturnType<KnowsPlugin>>();
   return (plugin, file) => {
     const key = `${plugin.kind} ${plugin.name} ${dirname(file)}`;
-    return getOrInsert(found, key, () => find(plugin, file));
+    return found.getOrInsertComputed(key, () => find(plugin, file));
   };
 }
 

@@ -75,7 +75,6 @@ const inOneLine = (error: unknown): string =>
 
 function hintFor(error: unknown): string {
   const code = error instanceof Error && 'code' in error ? error.code : undefined;
-  if (code === 'ERR_UNKNOWN_FILE_EXTENSION') return 'TypeScript needs Node 22.18 or newer; or write it in JavaScript';
   if (code === 'ERR_UNSUPPORTED_TYPESCRIPT_SYNTAX') return 'Node only strips types: no enums, no parameter properties';
   if (code === 'ERR_MODULE_NOT_FOUND')
     return 'what a module needs of quorate, `Type` among it, it imports from `quorate`';

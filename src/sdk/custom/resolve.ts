@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import nodeModule from 'node:module';
+import { registerHooks } from 'node:module';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 
@@ -12,13 +12,12 @@ let isRegistered = false;
 
 /**
  * Resolves all later imports of `quorate` and `quorate/testing` to the running program's `dist`, whatever is installed
- * beside the importing file. Throws if Node is too old for this.
+ * beside the importing file.
  */
 export function resolveQuorate(dist: string): void {
-  if (!('registerHooks' in nodeModule)) throw new Error('modules of your own need Node 22.15 or newer');
   if (isRegistered) return;
   isRegistered = true;
-  nodeModule.registerHooks({
+  registerHooks({
     resolve: (specifier, context, next) => {
       const file = Object.hasOwn(files, specifier) ? files[specifier] : undefined;
       if (file !== undefined) return { url: pathToFileURL(join(dist, file)).href, shortCircuit: true };

@@ -1,4 +1,3 @@
-import escapeStringRegexp from 'escape-string-regexp';
 import { Failure } from '../../core/failure.ts';
 import type { Risk } from '../../core/guard.ts';
 import type { Module } from '../../core/module.ts';
@@ -83,7 +82,7 @@ function asModuleFailure(error: unknown, file: string): unknown {
 /** Returns an error's location in the file, such as " (line 12)", or an empty string if the stack does not show it. */
 export function placeIn(error: unknown, file: string): string {
   const stack = error instanceof Error ? (error.stack ?? '') : '';
-  const name = escapeStringRegexp(file.replace(/^.*\//, ''));
+  const name = RegExp.escape(file.replace(/^.*\//, ''));
   const line = new RegExp(`/${name}:(\\d+)`).exec(stack)?.[1];
   return line === undefined ? '' : ` (line ${line})`;
 }

@@ -49,7 +49,7 @@ export function isCompressedFile(path: string, name: string): boolean {
   }
 }
 
-const noticeSignals = (): Promise<void> => new Promise(setImmediate);
+const noticeSignals = (): Promise<void> => new Promise(resolve => setImmediate(resolve));
 
 /** The bytes that it returns are valid until its next call. */
 function readerOf(descriptor: number, name: string): ReadBytes {

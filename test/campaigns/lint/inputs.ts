@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Input } from './input.ts';
 import { made } from './made.ts';
 import { mutated } from './mutations.ts';

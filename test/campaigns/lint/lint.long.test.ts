@@ -1,5 +1,5 @@
 import { readdirSync, readFileSync } from 'node:fs';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, describe, expect, test } from 'vitest';
 import type { Diagnostic } from '../../../src/core/diagnostic.ts';
 import { corpus } from './corpus.ts';
@@ -33,7 +33,7 @@ describe('lint still handles the inputs that fuzzing once found', () => {
 });
 
 test(`a short fuzzing campaign finds no fault in lint, with seed ${SEED}`, async () => {
-  for (const input of fc.sample(inputsOf(corpus()), { seed: SEED, numRuns: 100 })) {
+  for (const input of await fc.sample(inputsOf(corpus()), { seed: SEED, numRuns: 100 })) {
     const faults = await watched.judge(input);
     if (faults.length > 0) expect({ faults, input }).toEqual({ faults: [], input });
   }

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { stringify } from 'yaml';
 import * as keywords from '../../../src/language/syntax/keywords.ts';
 import { modules } from '../../../src/modules/index.ts';

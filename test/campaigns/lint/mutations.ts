@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Input } from './input.ts';
 
 /** Fragments that break the parsers of YAML, expressions and inventories, or have a special meaning to them. */

@@ -22,7 +22,7 @@ export async function shrunk(input: Input, fails: (input: Input) => Promise<bool
     for (const path of Object.keys(smallest.files)) {
       const size = () => (smallest.files[path] ?? '').split(separator).length;
       for (let count = Math.ceil(size() / 2); count >= 1; count = count === 1 ? 0 : Math.ceil(count / 2)) {
-        for (let from = 0; from < size() && left > 0; ) {
+        for (let from = 0; from < size() && left > 0;) {
           const text = (smallest.files[path] ?? '').split(separator).toSpliced(from, count).join(separator);
           const isSmaller = await attempt({ ...smallest, files: { ...smallest.files, [path]: text } });
           if (!isSmaller) from += count;

@@ -2,7 +2,7 @@
 
 import { readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { readContents } from '../../../src/etcd/model/contents/contents.ts';
 import { keyText, objectPlaceOf } from '../../../src/etcd/model/contents/key-names.ts';
@@ -52,7 +52,7 @@ test('the database reader rejects or overlooks damage anywhere, but never crashe
   const word = fc.oneof(fc.nat(pageCount), fc.nat(2 ** 32 - 1), fc.constant(2 ** 32 - 1));
   const outcomes = new Set<unknown>();
   await fc.assert(
-    fc.asyncProperty(fc.array(fc.tuple(page, offset, word), { minLength: 1, maxLength: 8 }), async edits => {
+    fc.property(fc.array(fc.tuple(page, offset, word), { minLength: 1, maxLength: 8 }), async edits => {
       const bytes = Buffer.from(REAL);
       for (const [id, at, value] of edits) bytes.writeUInt32LE(value, id * PAGE_BYTES + at);
       const outcome = await outcomeOf(bytes);
@@ -67,7 +67,7 @@ test('the database reader rejects or overlooks damage anywhere, but never crashe
 test('the database reader rejects a file that is truncated anywhere in its pages', async () => {
   const usedBytes = Number(REAL.readBigUInt64LE(56)) * PAGE_BYTES;
   await fc.assert(
-    fc.asyncProperty(fc.nat(usedBytes - 1), async length => {
+    fc.property(fc.nat(usedBytes - 1), async length => {
       expect(await outcomeOf(REAL.subarray(0, length))).toBe('refused');
     }),
   );
@@ -80,9 +80,9 @@ test('the database reader rejects a branch page that points back to itself', asy
   await expect(readContents(fileOf(bytes), ALL)).rejects.toThrow(/is used twice/);
 });
 
-test('the table of keys finds the last change of each key, in any order of the changes', () => {
+test('the table of keys finds the last change of each key, in any order of the changes', async () => {
   const change = fc.record({ name: fc.nat(2000), size: fc.nat(5), isDeletion: fc.boolean(), order: fc.nat() });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(change, { maxLength: 3000, size: 'max' }), drawn => {
       const changes = drawn.map(({ name, size, isDeletion, order }, i) => ({
         ...{ key: Buffer.from(`key-${name}`), value: Buffer.alloc(isDeletion ? 0 : size), isDeletion, order },

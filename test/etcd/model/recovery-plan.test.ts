@@ -185,7 +185,7 @@ function healable(
   const well = new Set(
     [...states].filter(([, ms]) => ms.every(m => m.role === 'voter' && m.health === 'healthy')).map(([key]) => key),
   );
-  for (let grown = true; grown; ) {
+  for (let grown = true; grown;) {
     grown = false;
     for (const [key, after] of next)
       if (!well.has(key) && after.some(k => well.has(k))) {

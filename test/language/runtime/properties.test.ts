@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { Failure } from '../../../src/core/failure.ts';
 import type { Scope } from '../../../src/core/template.ts';
@@ -104,38 +104,38 @@ const expression: fc.Arbitrary<string> = fc.letrec<{ node: string; atom: string 
 })).node;
 
 describe('properties of random expressions', () => {
-  test('any string compiles or yields a diagnostic', () => {
-    fc.assert(
+  test('any string compiles or yields a diagnostic', async () => {
+    await fc.assert(
       fc.property(fc.string({ unit: 'binary', maxLength: 60 }), text => tryAll(text)),
       { numRuns: 500 },
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.string({ maxLength: 40 }), text => tryAll(`{{ ${text} }}`)),
       { numRuns: 500 },
     );
   });
 
-  test('any sequence of tokens compiles or yields a diagnostic', () => {
+  test('any sequence of tokens compiles or yields a diagnostic', async () => {
     const words = fc.array(word, { maxLength: 12 }).map(all => all.join(' '));
-    fc.assert(
+    await fc.assert(
       fc.property(words, text => tryAll(text)),
       { numRuns: 1000 },
     );
-    fc.assert(
+    await fc.assert(
       fc.property(words, text => tryAll(`{{ ${text} }}`)),
       { numRuns: 1000 },
     );
   });
 
-  test('any expression gives a value or a Failure', () => {
-    fc.assert(
+  test('any expression gives a value or a Failure', async () => {
+    await fc.assert(
       fc.property(expression, text => tryAll(text)),
       { numRuns: 1500 },
     );
   });
 
-  test('a value has the type that was inferred statically', () => {
-    fc.assert(
+  test('a value has the type that was inferred statically', async () => {
+    await fc.assert(
       fc.property(expression, text => {
         const { value } = compileExpression(text, locateIn(text));
         const checked = value?.check(types);
@@ -152,9 +152,9 @@ describe('properties of random expressions', () => {
     );
   });
 
-  test('any JSON value can be used in an expression, and rendered into a string', () => {
+  test('any JSON value can be used in an expression, and rendered into a string', async () => {
     const json = fc.jsonValue({ maxDepth: 3 }).map((v): Value => JSON.parse(JSON.stringify(v)));
-    fc.assert(
+    await fc.assert(
       fc.property(json, expression, (x, text) => {
         tryAll(text, scopeOf({ ...values, a: x, l: x, s: x }));
         const { value } = compileText('<{{ x }}>', locateIn('<{{ x }}>'));
@@ -164,11 +164,11 @@ describe('properties of random expressions', () => {
     );
   });
 
-  test('a value is unchanged by a round trip through JSON', () => {
+  test('a value is unchanged by a round trip through JSON', async () => {
     const { value } = compileExpression('x | to_json | from_json == x', locateIn('x'));
     const json = fc.jsonValue({ maxDepth: 4 }).map((v): Value => JSON.parse(JSON.stringify(v)));
     const exact = json.filter(v => !/\d{16}/.test(JSON.stringify(v)) && !JSON.stringify(v).includes('e+'));
-    fc.assert(
+    await fc.assert(
       fc.property(exact, x => {
         expect(value?.render(scopeOf({ x }))).toBe(true);
       }),
@@ -178,8 +178,8 @@ describe('properties of random expressions', () => {
 });
 
 describe('patterns and versions', () => {
-  test('any pattern is either parsed or rejected', () => {
-    fc.assert(
+  test('any pattern is either parsed or rejected', async () => {
+    await fc.assert(
       fc.property(fc.string({ maxLength: 20 }), fc.boolean(), (pattern, flag) => {
         try {
           readPattern(pattern, { ignorecase: flag, multiline: flag });
@@ -191,11 +191,11 @@ describe('patterns and versions', () => {
     );
   });
 
-  test('the comparison of versions is a consistent ordering', () => {
+  test('the comparison of versions is a consistent ordering', async () => {
     const version = fc
       .tuple(fc.nat(3), fc.nat(3), fc.nat(3), fc.constantFrom('', '-rc.0', '-rc.1', '-alpha', '-alpha.1'))
       .map(([a, b, c, pre]) => `${a}.${b}.${c}${pre}`);
-    fc.assert(
+    await fc.assert(
       fc.property(version, version, version, (a, b, c) => {
         expect(Math.sign(compareVersions(a, b))).toBe(-Math.sign(compareVersions(b, a)) + 0);
         expect(compareVersions(a, a)).toBe(0);
@@ -206,7 +206,7 @@ describe('patterns and versions', () => {
   });
 });
 
-test('a union accepts every value that either of its types accepts', () => {
+test('a union accepts every value that either of its types accepts', async () => {
   const type = fc.constantFrom<Value>(1, 1.5, 'a', true, null, [1], { a: 1 }).map(typeOfValue);
-  fc.assert(fc.property(type, type, (a, b) => fits(a, union(a, b)) && fits(union(a, b), b)));
+  await fc.assert(fc.property(type, type, (a, b) => fits(a, union(a, b)) && fits(union(a, b), b)));
 });

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { INPUT_FILE } from '../../../src/core/host.ts';
 import { readCommand } from '../../../src/host/read-command.ts';
@@ -61,11 +61,11 @@ describe('the list of devices', () => {
 
   it.each(deviceQueries.map((question, at) => [at + 1, question] as const))(
     'is undefined if the output of query %i cannot be parsed, and never throws',
-    (_at, { parse }) => {
+    async (_at, { parse }) => {
       expect(parse('')).toBeUndefined();
       expect(parse('[]')).toBeUndefined();
       expect(parse('Usage: list [options]')).toBeUndefined();
-      fc.assert(fc.property(fc.string(), text => void parse(text)));
+      await fc.assert(fc.property(fc.string(), text => void parse(text)));
     },
   );
 });

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { cleanLines, problemIn } from '../../../src/platforms/bcm/output.ts';
 
@@ -18,8 +18,8 @@ describe('cleanLines', () => {
     ['On Tue Apr 5 it was well', ['On Tue Apr 5 it was well']],
   ])('extracts the meaningful lines of %j', (text, lines) => expect(cleanLines(text)).toEqual(lines));
 
-  it('never throws, and is idempotent', () => {
-    fc.assert(
+  it('never throws, and is idempotent', async () => {
+    await fc.assert(
       fc.property(fc.string(), text => {
         expect(cleanLines(cleanLines(text).join('\n'))).toEqual(cleanLines(text));
       }),

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { parseCommands } from '../../../src/lab/standin/cmsh/tokens.ts';
 import { command, invocation, isName, isValue, scriptText } from '../../../src/platforms/bcm/script.ts';
@@ -25,9 +25,9 @@ describe('command', () => {
     expect(() => command(['append', 'options'], [text])).toThrow(RangeError);
   });
 
-  it('always yields exactly one cmsh command with the same words', () => {
+  it('always yields exactly one cmsh command with the same words', async () => {
     const anything = fc.array(fc.string({ unit: 'grapheme' }), { minLength: 1, maxLength: 3 });
-    fc.assert(
+    await fc.assert(
       fc.property(anything, anything, (words, values) => {
         if (!words.every(isName) || !values.every(isValue)) return;
         const parsed = parseCommands(scriptText([command(words, values)]));

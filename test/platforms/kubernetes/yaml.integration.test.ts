@@ -1,6 +1,6 @@
 // The real kubectl reads the YAML of an export. With `--local` it asks no server.
 import { execa } from 'execa';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { hasKubernetes, kubernetesPrograms } from '../../../scripts/kubernetes.ts';
 import { yamlOf } from '../../../src/platforms/kubernetes/export/yaml.ts';
@@ -17,7 +17,7 @@ async function readByKubectl(spec: unknown): Promise<unknown> {
 
 describe.runIf(hasKubernetes())('kubectl reads the exported YAML without changing', () => {
   test('awkward and generated strings, as values and as keys', async () => {
-    const texts = [...AWKWARD_TEXTS, ...fc.sample(awkwardText, 5000)];
+    const texts = [...AWKWARD_TEXTS, ...(await fc.sample(awkwardText, 5000))];
     const spec = { values: texts, keys: texts.map(text => ({ [text]: text })) };
     expect(await readByKubectl(spec)).toEqual(spec);
   });

@@ -1,5 +1,5 @@
 // Draws histories of a cluster, and judges them by the in-memory cluster's own state. QUORATE_SEED draws others.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { test } from 'vitest';
 import { fixedTest, sweepSize } from '../../support/sweeps.ts';
 import { type History, histories, judgeHistory } from './histories.ts';
@@ -24,5 +24,5 @@ test('after any history of events, a run that exits with 0 has reached its goal,
 }, async () => {
   const seed = Number(process.env.QUORATE_SEED ?? 1);
   const numRuns = sweepSize({ ci: 8, wide: 100, exhaustive: 600 });
-  await fc.assert(fc.asyncProperty(histories, judgeHistory), { seed, numRuns, unbiased: true });
+  await fc.assert(fc.property(histories, judgeHistory), { seed, numRuns, plugins: [fc.unbiased()] });
 });

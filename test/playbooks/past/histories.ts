@@ -1,7 +1,7 @@
 // A history is a sequence of events on one cluster under BCM: runs that end or are cut short, failures, and changes in cmsh.
 
 import { readFileSync } from 'node:fs';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { leadingServer } from '../../../src/memory-cluster/by-hand.ts';
 import { type MemoryCluster, memoryCluster } from '../../../src/memory-cluster/cluster.ts';
 import { idOf } from '../../../src/memory-cluster/etcd.ts';

@@ -3,7 +3,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, onTestFinished, test } from 'vitest';
 import { memoryCluster } from '../../../src/memory-cluster/cluster.ts';
 import { runOn } from '../../support/memory-cluster/runs.ts';
@@ -66,9 +66,9 @@ async function play(drawn, { prepare, text, inputs } = {}) {
 }
 
 const numRuns = WAYS_TO_HIDE.length * sweepSize({ ci: 3, wide: 20, exhaustive: 100 });
-const cases = fc
-  .sample(drawnLosses, { seed: Number(process.env.QUORATE_SEED ?? 124), numRuns, unbiased: true })
-  .map((drawn, index) => ({ ...drawn, hiding: WAYS_TO_HIDE[index % WAYS_TO_HIDE.length] }));
+const seed = Number(process.env.QUORATE_SEED ?? 124);
+const losses = await fc.sample(drawnLosses, { seed, numRuns, plugins: [fc.unbiased()] });
+const cases = losses.map((drawn, index) => ({ ...drawn, hiding: WAYS_TO_HIDE[index % WAYS_TO_HIDE.length] }));
 
 test.each(cases)(
   '$loss hidden by $hiding needs consent, on $platform with $voters voters and the answer $answer',

@@ -1,6 +1,6 @@
 // Runs playbooks whose tasks come in a drawn order, and judges each run from the in-memory cluster's own state.
 // QUORATE_SEED draws other cases.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { memoryCluster } from '../../../src/memory-cluster/cluster.ts';
 import { runOn } from '../../support/memory-cluster/runs.ts';
@@ -42,10 +42,10 @@ function observe(cluster, effect, file) {
 const isEdgeOfChange = event => event?.type === 'changing' || (event?.type === 'ended' && event.status === 'changed');
 
 const seed = Number(process.env.QUORATE_SEED ?? 100);
-const cases = fc.sample(drawnCases, {
+const cases = await fc.sample(drawnCases, {
   seed,
   numRuns: sweepSize({ ci: 40, wide: 150, exhaustive: 500 }),
-  unbiased: true,
+  plugins: [fc.unbiased()],
 });
 
 test.each([...cases.entries()])('random playbook %d keeps the safety invariants', async (_, drawn) => {

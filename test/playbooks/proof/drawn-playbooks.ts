@@ -1,6 +1,6 @@
 // Draws playbooks that nobody wrote: any order of stops, starts, scripts, files and changes of the membership.
 import { basename, dirname } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { MACHINES } from '../../../src/stage/stage.ts';
 import { EFFECTS, TUNE } from './hidden-effects.ts';
 

@@ -1,5 +1,5 @@
 // Draws playbooks that remove a member or wipe its data, and hide that from the dry run in some way.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { MACHINES } from '../../../src/stage/stage.ts';
 import { removalOf } from './drawn-playbooks.ts';
 

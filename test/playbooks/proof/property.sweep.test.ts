@@ -1,7 +1,7 @@
 // Draws a playbook and a disturbance at one of its steps, and judges the run from the in-memory cluster's own state.
 // QUORATE_SEED draws other cases.
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { PlatformName } from '../../../src/core/cluster.ts';
 import { type MemoryCluster, memoryCluster } from '../../../src/memory-cluster/cluster.ts';
@@ -185,5 +185,5 @@ test('exit code 0 means that the goal holds, any other run harms at most one mem
 }, async () => {
   const seed = Number(process.env.QUORATE_SEED ?? 71);
   const numRuns = sweepSize({ ci: 40, wide: 150, exhaustive: 600 });
-  await fc.assert(fc.asyncProperty(cases, judge), { seed, numRuns, endOnFailure: true });
+  await fc.assert(fc.property(cases, judge), { seed, numRuns, endOnFailure: true });
 });

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { formOf } from '../../../src/core/ansible/forms.ts';
 import { factPacker, factUnpacker } from '../../../src/runner/journal/growing-facts.ts';
@@ -6,7 +6,7 @@ import { applyPatch, patchBetween } from '../../../src/runner/journal/patch.ts';
 
 const stored = value => JSON.parse(JSON.stringify(value));
 
-test('a journal patch turns any value into any other, and keeps the order of keys', () => {
+test('a journal patch turns any value into any other, and keeps the order of keys', async () => {
   // With so few leaves and keys, two values often have parts in common.
   const { value } = fc.letrec(tie => ({
     value: fc.oneof(
@@ -19,7 +19,7 @@ test('a journal patch turns any value into any other, and keeps the order of key
   const leadsThere = fc.property(value, value, (before, after) => {
     expect(JSON.stringify(applyPatch(stored(before), stored(patchBetween(before, after))))).toBe(JSON.stringify(after));
   });
-  fc.assert(leadsThere, { numRuns: 2000 });
+  await fc.assert(leadsThere, { numRuns: 2000 });
 });
 
 function endOfSetFact(host: string, nodes) {

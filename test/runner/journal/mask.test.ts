@@ -1,6 +1,6 @@
 // Secrets are masked in every field of every event, in every encoding and every output. The events are generated from
 // their schema, so a new field is tested automatically.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { historyOf } from '../../../src/cli/output/history.ts';
 import { jsonView } from '../../../src/cli/output/json.ts';
@@ -137,14 +137,14 @@ describe('the fixed keys and enum values of events', () => {
 });
 
 // The table above has all fields of all events; here a few of each kind are enough.
-test('no random secret survives masking in random event data', () => {
+test('no random secret survives masking in random event data', async () => {
   const texts = fc.oneof(
     fc.string({ maxLength: 40 }),
     fc.string({ unit: 'binary', maxLength: 40 }),
     fc.stringMatching(/^[ -~\n]{0,60}$/),
   );
   const isTold = (secret: string) => secret.trim().length >= 4 && !'••••••'.includes(secret.trim());
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.array(texts.filter(isTold), { minLength: 1, maxLength: 4 }),
       texts,

@@ -1,6 +1,6 @@
 // Draws small playbooks from the words of the language. Each value that `no_log` must hide contains SECRET, and the name
 // of each step that it covers begins with HIDDEN.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { blockKeywords, includeKeywords, type Keywords, metaActions } from '../../../src/language/syntax/keywords.ts';
 
 export const SECRET = 'value-';

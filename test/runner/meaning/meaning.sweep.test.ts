@@ -1,5 +1,5 @@
 // A playbook does the same with a dry run, a resume and `no_log` as without them. The plain run is the oracle.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import * as keywords from '../../../src/language/syntax/keywords.ts';
 import { modules } from '../../../src/modules/index.ts';
@@ -21,7 +21,7 @@ const NOT_DRAWN = {
   'makes the plain run depend on timing': 'timeout async poll async_status parallel',
 };
 
-test('the playbook generator covers each keyword and control module, or lists a reason for omitting it', () => {
+test('the playbook generator covers each keyword and control module, or lists a reason for omitting it', async () => {
   const tables = Object.entries(keywords).filter(([name]) => name.endsWith('Keywords'));
   const words = new Set([
     ...tables.flatMap(([, table]) => Object.keys(table)),
@@ -29,7 +29,7 @@ test('the playbook generator covers each keyword and control module, or lists a 
     ...modules.filter(({ kind }) => kind === 'control').map(({ name }) => name),
   ]);
   const drawn = JSON.stringify(
-    fc.sample(playbooks, 1000).map(one => new Project(one, { dryRun: false, noLog: true }).files),
+    (await fc.sample(playbooks, 1000)).map(one => new Project(one, { dryRun: false, noLog: true }).files),
   );
   const listed = Object.values(NOT_DRAWN).flatMap(list => list.split(/\s+/));
   expect([...words].filter(word => !drawn.includes(`"${word}"`)).toSorted()).toEqual(listed.toSorted());
@@ -40,7 +40,7 @@ test('a random playbook behaves the same with a dry run, a resume or no_log as i
 }, async () => {
   const totals = { resumes: 0, stops: 0 };
   const stoppedRuns: Judged[] = [];
-  const holds = fc.asyncProperty(playbooks, fc.noBias(fc.nat(9999)), async (playbook, pick) => {
+  const holds = fc.property(playbooks, fc.noBias(fc.nat(9999)), async (playbook, pick) => {
     const { differences, resumes, judged } = await compareVariants(playbook, pick);
     expect(JSON.stringify([...differences])).toBe('[]');
     stoppedRuns.push(...judged);

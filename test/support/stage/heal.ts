@@ -35,7 +35,7 @@ export async function heal(stage: Stage, repairs: readonly Repair[] = []): Promi
   const open = new Set(repairs);
   const [steps, reasons]: [string[], string[]] = [[], []];
   const failed: HealResult['failed'][number][] = [];
-  for (let pauses = 0; ; ) {
+  for (let pauses = 0; ;) {
     const report = await stage.status();
     const cause = report.causes.find(({ kind }) => !stage.noise.includes(kind));
     if (!cause) return { steps, reasons, failed };

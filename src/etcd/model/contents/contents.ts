@@ -1,5 +1,4 @@
 // Sums up what fills an etcd database. The result has the names of keys, but none of their values.
-import { getOrInsert } from '../../../core/cache/memoize.ts';
 import { compareTexts } from '../../../core/value.ts';
 import { scanChanges } from './changes.ts';
 import { keyText, objectPlaceOf } from './key-names.ts';
@@ -80,7 +79,7 @@ class Groups {
   readonly #usages = new Map<string, Usage>();
 
   usageOf(name: string): Usage {
-    return getOrInsert(this.#usages, name, noUsage);
+    return this.#usages.getOrInsertComputed(name, noUsage);
   }
 
   list(limit: number): Listing<NamedUsage> {

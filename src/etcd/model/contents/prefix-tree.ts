@@ -59,7 +59,7 @@ export class PrefixTree {
   #addBelow(top: Folder, length: number, figures: KeyFigures): void {
     const end = this.#endOfParts(figures.key);
     let folder: Folder | undefined = top;
-    for (let position = length; folder; ) {
+    for (let position = length; folder;) {
       addTo(folder, figures);
       const part: string | undefined =
         folder.children && folder.level < MAX_DEPTH && position < end ? partAt(figures.key, position) : undefined;

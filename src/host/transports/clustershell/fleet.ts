@@ -1,6 +1,5 @@
 import { rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { getOrInsert } from '../../../core/cache/memoize.ts';
 import type { Clock } from '../../../core/host.ts';
 import type { InventoryHost } from '../../../core/inventory.ts';
 import { connectionFolder, type Opener } from '../abandoned.ts';
@@ -85,7 +84,7 @@ export class Fleet {
   #routeFor(gateway: string, { user, become }: InventoryHost, driver: Driver): Route {
     const command = shellAs(become ? { become } : {}, driver.command);
     const key = JSON.stringify([gateway, user, command]);
-    return getOrInsert(this.#routes, key, () => ({
+    return this.#routes.getOrInsertComputed(key, () => ({
       gateway,
       user,
       command,

@@ -5,7 +5,6 @@ import { existsSync } from 'node:fs';
 import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { getOrInsert } from '../../../core/cache/memoize.ts';
 import type { SiteTraits } from '../../site/traits.ts';
 import { clientCertificate, environmentModules } from './environment-module.ts';
 import type { CertificateAuthority } from './managed-node.ts';
@@ -19,7 +18,7 @@ export const NEW_KEY = '-newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes 
 export function openAuthority(directory: string, etcdVersion: string, site: SiteTraits): CertificateAuthority {
   const prepared = new Map<string, Promise<void>>();
   const prepare = (cluster: string): Promise<void> =>
-    getOrInsert(prepared, cluster, () => prepareCluster(directory, cluster, etcdVersion, site));
+    prepared.getOrInsertComputed(cluster, () => prepareCluster(directory, cluster, etcdVersion, site));
   return {
     prepare,
     issue: async ({ node, ip, cluster, certificate, key, server }) => {

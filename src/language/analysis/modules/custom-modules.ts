@@ -69,8 +69,7 @@ export function loadCustomModules(
   const { collections, roles } = named;
   const playbooks = onePerFolder([playbook, ...named.playbooks]);
   const places = JSON.stringify([playbooks.map(posix.dirname), collections, roles]);
-  const known = foundModules.get(places) ?? new Map<string, Module | ModuleProblem | undefined>();
-  foundModules.set(places, known);
+  const known = foundModules.getOrInsert(places, new Map<string, Module | ModuleProblem | undefined>());
   const unknown = others.map(([name]) => name).filter(name => !known.has(name));
   if (unknown.length === 0) return sortOut(others, named, known);
   const search = async (): Promise<CustomModules> => {

@@ -114,8 +114,7 @@ export class StaticScope {
   }
 
   #outside({ outer = [] }: PlacedLayer): StaticNames {
-    const known = this.#scopes.get(outer) ?? new StaticScope(outer, this.#iterations, this.#scopes);
-    this.#scopes.set(outer, known);
+    const known = this.#scopes.getOrInsertComputed(outer, () => new StaticScope(outer, this.#iterations, this.#scopes));
     return known.get;
   }
 }

@@ -1,4 +1,3 @@
-import { getOrInsert } from '../../../core/cache/memoize.ts';
 import type { Scope } from '../../../core/template.ts';
 import type { Value } from '../../../core/value.ts';
 import type { Body, ParsedTemplate } from '../../syntax/expressions/statements/syntax.ts';
@@ -61,7 +60,7 @@ export class Renderer {
 
   /** Returns the cached renderer for a template that this one includes, imports or extends. */
   #other(template: ParsedTemplate): Renderer {
-    return getOrInsert(this.#others, template, () => new Renderer(template, this.#compile));
+    return this.#others.getOrInsertComputed(template, () => new Renderer(template, this.#compile));
   }
 
   #written(frame: Frame): Frame {

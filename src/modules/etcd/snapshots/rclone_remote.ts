@@ -1,4 +1,3 @@
-import escapeRegExp from 'escape-string-regexp';
 import { control } from '../../../core/module.ts';
 import { closedObject, Type } from '../../../core/schema.ts';
 
@@ -44,8 +43,7 @@ function sectionsOf(configuration: string): Sections {
   for (const line of configuration.split('\n').map(one => one.trim())) {
     const name = /^\[(.*)\]$/.exec(line)?.[1]?.trim();
     if (name !== undefined) {
-      current = sections.get(name) ?? [];
-      sections.set(name, current);
+      current = sections.getOrInsert(name, []);
     } else if (!/^(?:[#;]|$)/.test(line)) current.push(line);
   }
   return sections;
@@ -64,7 +62,7 @@ function neededSections(destination: string, sections: Sections): string {
 
 /** A name stands before its path or its options, as in `a:path`, `dir=a:` and `a,region=eu:`. */
 const namesRemote = (text: string, name: string): boolean =>
-  new RegExp(`(?:^|[\\s="'])${escapeRegExp(name)}[:,]`).test(text);
+  new RegExp(`(?:^|[\\s="'])${RegExp.escape(name)}[:,]`).test(text);
 
 function whyMissing(name: string, configuration: string): string {
   return /^RCLONE_ENCRYPT_V\d+:/m.test(configuration) ? 'is encrypted' : `has no remote ${name}`;

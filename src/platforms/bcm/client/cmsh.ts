@@ -1,6 +1,5 @@
 // Runs cmsh on a host. Throws `Unreadable` for output that cannot be parsed, which callers report as an unknown state.
 
-import { getOrInsert } from '../../../core/cache/memoize.ts';
 import { Failure } from '../../../core/failure.ts';
 import { type Host, INPUT_FILE, type Probe } from '../../../core/host.ts';
 import { LIMITS } from '../../../core/limits/site-limits.ts';
@@ -76,7 +75,7 @@ export class CmshReading {
         batches.run(withoutReadCache(probe), query),
       );
     };
-    return getOrInsert(this.#outputs, key, read);
+    return this.#outputs.getOrInsertComputed(key, read);
   }
 }
 

@@ -9,7 +9,7 @@ import { type TaskFault, worstOf } from '../fault.ts';
 export function batchesOf({ serial, hosts: total }: Play, hosts: readonly string[]): readonly (readonly string[])[] {
   if (!serial) return [hosts];
   const batches: (readonly string[])[] = [];
-  for (let from = 0; from < hosts.length; ) {
+  for (let from = 0; from < hosts.length;) {
     const size = sizeIn(serial[Math.min(batches.length, serial.length - 1)], total.length);
     batches.push(hosts.slice(from, from + size));
     from += size;

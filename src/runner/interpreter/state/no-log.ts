@@ -26,7 +26,7 @@ export class HiddenTasks {
     const { task, where } = attempt;
     if ((task.register === undefined && !task.module.setsFacts) || isShippedStep(where)) return;
     const subject = task.module.kind === 'observe' && task.module.members ? MEMBERS : where.on;
-    this.#reads.set(subject, (this.#reads.get(subject) ?? new Set()).add({ where, paths: knownPaths(attempt) }));
+    this.#reads.getOrInsert(subject, new Set()).add({ where, paths: knownPaths(attempt) });
   }
 
   /** Removes and returns the hidden reads whose results a change may affect. */

@@ -24,7 +24,7 @@ export class NotifiedHandlers {
    */
   notify(handler: Handler, host: string, name: string, live: boolean): void {
     this.#failed.get(handler)?.delete(host);
-    if (live) this.#notifiedLive.set(handler, (this.#notifiedLive.get(handler) ?? new Set()).add(host));
+    if (live) this.#notifiedLive.getOrInsert(handler, new Set()).add(host);
     const earlier = this.runsOf(handler, host);
     const include = this.includes.of(handler, host);
     const isAnother = earlier.length === 0 || (include?.passesVars === true && !earlier.includes(include));
@@ -40,7 +40,7 @@ export class NotifiedHandlers {
 
   /** Keeps a handler that has failed from running again in this process, unless a task notifies it anew. */
   leaveToResume(handler: Handler, host: string): void {
-    this.#failed.set(handler, (this.#failed.get(handler) ?? new Set()).add(host));
+    this.#failed.getOrInsert(handler, new Set()).add(host);
   }
 
   has(handler: Handler, host: string): boolean {

@@ -33,8 +33,7 @@ export class ResultFlow {
 
   noteEnd(where: Where, status: Status): void {
     if (status === 'rescued') this.#rescued.push(where);
-    if (status === 'skipped')
-      this.#skipped.set(where.task, (this.#skipped.get(where.task) ?? new Set()).add(where.host));
+    if (status === 'skipped') this.#skipped.getOrInsert(where.task, new Set()).add(where.host);
     // A host passes a `fail` by skipping it.
     const hasPassed = status === 'ok' || status === 'changed' || (status === 'skipped' && where.module === 'fail');
     if (where.item === undefined && hasPassed) this.#passed.add(where.task);

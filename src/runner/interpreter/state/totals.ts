@@ -1,4 +1,3 @@
-import { getOrInsert } from '../../../core/cache/memoize.ts';
 import type { HostTotals, Status } from '../../../core/event.ts';
 
 type Counts = { -readonly [K in keyof HostTotals]: number };
@@ -34,6 +33,6 @@ export class Totals {
   }
 
   #of(host: string): Counts {
-    return getOrInsert(this.#hosts, host, () => ({ ...NONE }));
+    return this.#hosts.getOrInsertComputed(host, () => ({ ...NONE }));
   }
 }

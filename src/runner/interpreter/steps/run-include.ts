@@ -1,4 +1,3 @@
-import { getOrInsert } from '../../../core/cache/memoize.ts';
 import { Failure } from '../../../core/failure.ts';
 import type { Include, LateSteps, Loop, Step } from '../../../core/plan.ts';
 import { Unknown, unknownIn, type Value } from '../../../core/value.ts';
@@ -190,7 +189,7 @@ function lateSteps(
   const unknown = unknownIn(value);
   if (unknown) return unknown;
   const name = JSON.stringify(jsonOf(value));
-  return getOrInsert(known, name, () => ({ name, steps: late.read(value) }));
+  return known.getOrInsertComputed(name, () => ({ name, steps: late.read(value) }));
 }
 
 /** For a per-platform include, returns the steps for the cluster's platform. */

@@ -1,5 +1,4 @@
 import { isLoginVariable } from '../../../core/ansible/connection-vars.ts';
-import { getOrInsert } from '../../../core/cache/memoize.ts';
 import type { Template } from '../../../core/template.ts';
 import { isMap, type Value } from '../../../core/value.ts';
 import { RoleExports } from './role-exports.ts';
@@ -15,22 +14,22 @@ export class Variables {
 
   /** The registers and facts of a host. */
   hostVarsOf(host: string): Map<string, Value> {
-    return getOrInsert(this.#hostVars, host, () => new Map());
+    return this.#hostVars.getOrInsertComputed(host, () => new Map());
   }
 
   /** The gathered facts of a host, each as `ansible_NAME`. */
   factsOf(host: string): Map<string, Value> {
-    return getOrInsert(this.#facts, host, () => new Map());
+    return this.#facts.getOrInsertComputed(host, () => new Map());
   }
 
   /** The variables of a host from `include_vars`. */
   includedVarsOf(host: string): Map<string, Template> {
-    return getOrInsert(this.#included, host, () => new Map());
+    return this.#included.getOrInsertComputed(host, () => new Map());
   }
 
   /** The variables that public roles have added to a play. */
   roleExportsOf(play: string): RoleExports {
-    return getOrInsert(this.#roleExports, play, () => new RoleExports());
+    return this.#roleExports.getOrInsertComputed(play, () => new RoleExports());
   }
 
   /**

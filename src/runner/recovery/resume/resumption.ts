@@ -1,4 +1,3 @@
-import { getOrInsert } from '../../../core/cache/memoize.ts';
 import type { Choice } from '../../../core/commands/choice.ts';
 import { executionKey, isShippedStep, type Where } from '../../../core/event.ts';
 import type { Failure } from '../../../core/failure.ts';
@@ -101,7 +100,7 @@ export class Resumption extends ResumeState implements Resume {
 
   readOnce(record: RecordedResult, read: () => Promise<ValueMap | undefined>): Promise<ValueMap | undefined> {
     const { readings } = storeIn(this.#run.connections.clusterCache, hiddenResults);
-    return getOrInsert(readings, record, read);
+    return readings.getOrInsertComputed(record, read);
   }
 
   recall(where: Where, task?: Task, isLive?: boolean): RecalledResult | undefined {

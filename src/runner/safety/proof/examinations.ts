@@ -1,7 +1,6 @@
 // Measures a cluster, and writes the results to the journal, from which the members' life cycle takes them.
 
 import { isDeepStrictEqual } from 'node:util';
-import { getOrInsert } from '../../../core/cache/memoize.ts';
 import { type ClusterHosts, clusterKey } from '../../../core/cluster.ts';
 import type { ClusterAccess } from '../../../core/guard.ts';
 import { checkKey, type ExaminationScope, type Measurement } from '../../../core/survey/checks.ts';
@@ -49,7 +48,7 @@ export async function examineBeforeChange(
     if (checks && connections) noteConnected(access, checks, safety);
     recordExamination(access, { checks }, safety);
   };
-  await getOrInsert(examinations.first, clusterKey(access), examineFirst);
+  await examinations.first.getOrInsertComputed(clusterKey(access), examineFirst);
 }
 
 /** Measures the members before a change of those on `hosts`, unless that was done while the same members served. */

@@ -1,4 +1,3 @@
-import { getOrInsert } from '../../../core/cache/memoize.ts';
 import { type ClusterHosts, clusterKey } from '../../../core/cluster.ts';
 import type { ClusterAccess } from '../../../core/guard.ts';
 import type { Plan, Task } from '../../../core/plan.ts';
@@ -43,7 +42,7 @@ export class WriteWatch {
     await examineBeforeChange(cluster, this.#safety, true);
     const hosts = this.#servingHosts(cluster.access);
     const key = [clusterKey(cluster.access), ...hosts].join();
-    await getOrInsert(this.#baselines, key, () => this.#measureBaseline(cluster.access, hosts));
+    await this.#baselines.getOrInsertComputed(key, () => this.#measureBaseline(cluster.access, hosts));
   }
 
   /** Repeats the measurements that count in a proof of these members. */

@@ -1,11 +1,11 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { cut, fitLines, fittedTable, width, wrap } from '../../../../src/cli/output/text/columns.ts';
 import { changeLine } from '../../../../src/cli/output/text/format.ts';
 
-test('long lines break between words, and lose none', () => {
+test('long lines break between words, and lose none', async () => {
   const word = fc.stringMatching(/^w[a-z0-9/.,-]{0,19}$/);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(word, { minLength: 1, maxLength: 30 }), fc.integer({ min: 30, max: 80 }), (words, columns) => {
       const fitted = fitLines(`    ${words.join(' ')}`, columns);
       expect(fitted.trim().split(/\s+/)).toEqual(words);

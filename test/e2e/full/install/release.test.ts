@@ -48,6 +48,7 @@ describeOnLab('a release', () => {
     return all;
   }
 
+  /** Makes a minimal Debian. It has no libatomic, which Node needs. */
   async function debianRoot(suite: string): Promise<string> {
     const root = join(folder, suite);
     await execa('mmdebstrap', ['--variant=essential', '--include=libstdc++6,openssh-client', suite, root]);

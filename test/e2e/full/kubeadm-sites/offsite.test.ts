@@ -3,7 +3,7 @@
 
 import { randomBytes, randomUUID } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { beforeAll, expect, test } from 'vitest';
 import { parseDocument } from 'yaml';
 import type { Inspection } from '../../../../src/cli/snapshots/render-contents.ts';
@@ -59,7 +59,7 @@ describeWithKubernetes('parts of a snapshot, and copies off the site, under kube
 
   /** Adds awkward texts and 50 MB of Secrets to the namespace. */
   async function fillShop(): Promise<void> {
-    const texts = [...AWKWARD_TEXTS, ...fc.sample(awkwardText, 500)];
+    const texts = [...AWKWARD_TEXTS, ...(await fc.sample(awkwardText, 500))];
     const maps = [0, 1, 2].map(n =>
       inShop('ConfigMap', `texts-${n}`, { data: { ...texts.filter((_, i) => i % 3 === n) } }),
     );

@@ -1,4 +1,5 @@
 import { PassThrough } from 'node:stream';
+import { text as streamText } from 'node:stream/consumers';
 import { setImmediate as settled } from 'node:timers/promises';
 import { expect, test } from 'vitest';
 import { runInteractive } from '../../../../src/lab/standin/cmsh/interactive.ts';
@@ -33,5 +34,5 @@ test('an event is printed once, even if an earlier read of the state ends after 
   }
   input.end();
   await running;
-  expect(String(output.read()).match(/first|second|third/g)).toEqual(['first', 'second', 'third']);
+  expect((await streamText(output.end())).match(/first|second|third/g)).toEqual(['first', 'second', 'third']);
 });

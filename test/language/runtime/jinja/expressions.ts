@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 /**
  * Generates expressions of each type. Numbers in strings are integers, and booleans are not compared with numbers, to

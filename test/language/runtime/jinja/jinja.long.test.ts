@@ -1,5 +1,5 @@
 // quorate and Debian's python3-jinja2 must give the same value, unless the difference is documented.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { documentedRows, explanation, rules, shown } from './differences.ts';
 import { kindsOf } from './expressions.ts';
@@ -57,16 +57,16 @@ describe.skipIf(missing)(`compared with Jinja, seed ${seed}`, { timeout: 600_000
     expect(rules.filter(rule => !names.has(rule.row))).toEqual([]);
   });
 
-  test('1,700 random expressions give the same value or a documented difference', () => {
+  test('1,700 random expressions give the same value or a documented difference', async () => {
     const mixed = fc.oneof({ arbitrary: any, weight: 3 }, text, truth).map(expression);
-    const cases = [...sampled(mixed, 1500), ...sampled(kindsOf(2).any.map(expression), 200)];
+    const cases = [...(await sampled(mixed, 1500)), ...(await sampled(kindsOf(2).any.map(expression), 200))];
     const { alike, valued } = compare(cases);
     expect(alike).toBeGreaterThan(cases.length * 0.95);
     expect(valued).toBeGreaterThan(cases.length * 0.6);
   });
 
-  test('700 random templates give the same text or a documented difference', () => {
-    const cases = sampled(
+  test('700 random templates give the same text or a documented difference', async () => {
+    const cases = await sampled(
       fc.record({ kind: fc.constant('template' as const), text: templates, trim: fc.boolean(), lstrip: fc.boolean() }),
       700,
     );

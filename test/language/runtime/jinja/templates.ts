@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { kindsOf } from './expressions.ts';
 
 /** The building blocks of templates. A body is a sequence of parts. */

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { Failure } from '../../../../src/core/failure.ts';
 import { Unknown } from '../../../../src/core/value.ts';
@@ -47,13 +47,16 @@ const words = fc.constantFrom(
   ],
 );
 
-test('any sequence of tokens compiles as a template or yields a diagnostic', () => {
+test('any sequence of tokens compiles as a template or yields a diagnostic', async () => {
   const rows = fc.array(words, { maxLength: 25 }).map(all => all.join(' '));
   const settings = [fc.boolean(), fc.boolean()] as const;
-  fc.assert(fc.property(rows, ...settings, tryAll), { seed, numRuns: 3000 });
+  await fc.assert(fc.property(rows, ...settings, tryAll), { seed, numRuns: 3000 });
   const tight = fc.array(words, { maxLength: 25 }).map(all => all.join(''));
-  fc.assert(fc.property(tight, ...settings, tryAll), { seed, numRuns: 2000 });
-  fc.assert(fc.property(fc.string({ unit: 'binary', maxLength: 60 }), ...settings, tryAll), { seed, numRuns: 500 });
+  await fc.assert(fc.property(tight, ...settings, tryAll), { seed, numRuns: 2000 });
+  await fc.assert(fc.property(fc.string({ unit: 'binary', maxLength: 60 }), ...settings, tryAll), {
+    seed,
+    numRuns: 500,
+  });
 });
 
 test.each([

@@ -35,7 +35,7 @@ function next(tokens: readonly Token[], from: number, wanted: (token: Token) => 
 /** Splits tokens at top-level commas, allowing a trailing comma. */
 function parts(tokens: readonly Token[]): readonly (readonly Token[])[] {
   const found: (readonly Token[])[] = [];
-  for (let at = 0; at < tokens.length - 1; ) {
+  for (let at = 0; at < tokens.length - 1;) {
     const comma = next(tokens, at, token => isOperator(token, ','));
     found.push(part(tokens, at, comma));
     at = comma + 1;
