@@ -1,4 +1,4 @@
-import { type Document, type ErrorCode, visit, type YAMLError } from 'yaml';
+import { type Document, type ErrorCode, isCollection, visit, type YAMLError } from 'yaml';
 import type { Diagnostic } from '../../core/diagnostic.ts';
 import { type Source, type Span, sourceText } from '../../core/source.ts';
 import { quotingFix } from '../hints/fixes.ts';
@@ -38,9 +38,10 @@ export function tooDeep(source: Source): Diagnostic {
  * Converts a YAML parser error to a diagnostic, naming the likely cause if it is a common mistake among Ansible users.
  */
 export function syntaxError(source: Source, document: Document, error: YAMLError): Diagnostic {
-  const [start, end] = error.pos;
-  // The parser reports a stack overflow with this code.
-  if (document.errors.some(({ code }) => code === 'RESOURCE_EXHAUSTION')) return tooDeep(source);
+  const [start] = error.pos;
+  const deepStart = startOfExcessiveNesting(document);
+  // The searches for a cause walk the whole document, so they could overflow the stack.
+  if (deepStart !== undefined) return deepStart <= start ? tooDeep(source) : parserError(source, error);
   const pasted = markdownFence(source) ?? falseSpaceInYaml(source);
   if (pasted) return { code: 'yaml-syntax', severity: 'error', ...pasted };
   const quote = /^Missing closing .quote/.test(error.message) ? lastQuote(document) : undefined;
@@ -51,7 +52,25 @@ export function syntaxError(source: Source, document: Document, error: YAMLError
   const tab = tabInIndentation(source, start);
   if (tab !== undefined) return tab;
   const expression = unquotedBefore(source, start);
-  if (expression) return unquoted({ source, ...expression });
+  return expression ? unquoted({ source, ...expression }) : parserError(source, error);
+}
+
+/** Returns the offset of the first list or map that is nested too deep, if there is one. */
+function startOfExcessiveNesting(document: Document): number | undefined {
+  let start: number | undefined;
+  visit(document, {
+    Collection: (_key, { range }, path) => {
+      if (path.filter(isCollection).length < MAX_YAML_DEPTH) return undefined;
+      start = range?.[0];
+      return visit.BREAK;
+    },
+  });
+  return start;
+}
+
+/** Reports an error where the parser has found it, in plainer words. */
+function parserError(source: Source, error: YAMLError): Diagnostic {
+  const [start, end] = error.pos;
   const inList = /flow sequence items/.test(error.message) ? 'quote an item that has [, {, : or , in it' : undefined;
   const [message, hint] = explained[error.code] ?? [plain(error.message), inList];
   return {
