@@ -1,16 +1,7 @@
 import { type Effect, type Hosts, restarts, stops } from '../effects.ts';
 import { readHosts } from '../hosts.ts';
 import { isDynamic } from '../shell-words.ts';
-
-/**
- * The current mode, object and role in a cmsh script, for example after `device; use node001; roles; use etcd::host`.
- */
-export interface CmshPlace {
-  readonly mode: string;
-  readonly object?: string;
-  /** Defined while the script is in the object's `roles` submode. Empty if no role is selected. */
-  readonly role?: string;
-}
+import type { CmshPlace } from './cmsh-places.ts';
 
 const ALL: Hosts = { names: ['all members'], known: false };
 

@@ -1,23 +1,25 @@
 import { type Classification, type Classifier, type Effect, reboots, restarts, stops, stopsHost } from '../effects.ts';
 import { readHosts } from '../hosts.ts';
 import { readOptions } from '../options.ts';
-import { type CmshPlace, effectOfEdit } from './cmsh-edits.ts';
+import { selectedDevices } from './cmsh-devices.ts';
+import { effectOfEdit } from './cmsh-edits.ts';
+import { type CmshPlace, currentDevices, readLine } from './cmsh-places.ts';
 
 const OPTIONS = `-c: -f: -x --echo -q --quit -Q --noquitconfirmation -n --norc -t --tty -z --controlflag -u --noconnect -m -p: -i: -k: -r -e
   -h --help --version --color: --hide-events --disable-events --spool:`;
 
-const MODES = /^(configurationoverlay|device|category|etcd|kubernetes|partition|main|softwareimage|network)$/;
 const READ_ONLY_VERBS =
   /^(use|get|show|list|status|interfaces|excludelist|validate|usedby|events|versioninfo|latesthealthdata|latestmonitoringdata|\.\.|home|exit|quit)?$/;
 
 const POWER_ACTION = /^(off|reset|cycle)$/;
-const GROUP_OPTION = /^(-[ceghlmrt]$|--(category|overlay|group|chassis|role|image|rack|type))/;
 
 /** Matches a line that prints a property of each device with a role, or in an overlay. */
 const READING_GROUP = /^foreach -[le] [\w.:-]+ \(get \w+\)$/gm;
 
 /** Matches what separates the commands of a script. A command after `&&` or `||` is assumed to run. */
-const SEPARATOR = /[;\n()&]|\|\|/;
+const SEPARATOR = /[;\n&]|\|\|/;
+/** Matches a parenthesis that is not quoted, as around the body of a `foreach`, or the text between two of them. */
+const COMMAND = /(?:"[^"]*"|[^()])+|[()]/g;
 
 /** Analyses a cmsh script, given either after `-c` or on stdin. */
 export const cmsh: Classifier = ({ args, input }) => {
@@ -42,10 +44,16 @@ function readLines(script: string): Lines {
   // Shell escapes, redirections and command groups are not analysed.
   let isReadOnly = !/[!|><`()]/.test(script);
   let place: CmshPlace = { mode: '' };
-  for (const line of script.split(SEPARATOR)) {
+  let previous = place;
+  const outerPlaces: CmshPlace[] = [];
+  for (const line of script.split(SEPARATOR).flatMap(part => part.match(COMMAND) ?? [])) {
+    // After the body of a `foreach`, the script is back where it was before that command.
+    if (line === '(') outerPlaces.push(previous);
+    if (line === ')') place = outerPlaces.pop() ?? place;
     const { verb, words, here, next } = readLine(line, place);
+    previous = place;
     place = next;
-    const effect = effectOf(verb, words, here.object?.split(' ') ?? []);
+    const effect = effectOf(verb, words, here);
     if (Array.isArray(effect)) effects.push(...effect);
     else edits.push(...(effectOfEdit(verb, words, here) ?? []));
     // Edits that are never committed are dropped.
@@ -57,76 +65,24 @@ function readLines(script: string): Lines {
   return { effects, isReadOnly };
 }
 
-function effectOf(verb: string, words: readonly string[], at: readonly string[]): Classification {
-  const hosts = readHosts(devicesIn(words, at));
-  const on = (effects: readonly Effect[]): readonly Effect[] =>
-    effects.map(effect => ({ ...effect, hosts, together: true }));
+function effectOf(verb: string, words: readonly string[], place: CmshPlace): Classification {
+  const current = currentDevices(place);
+  const on = (effects: readonly Effect[], args: readonly string[]): readonly Effect[] =>
+    effects.map(effect => ({ ...effect, hosts: readHosts(selectedDevices(args, current)), together: true }));
+  if (verb === 'shutdown') return on(stopsHost, words);
+  if (verb === 'reboot') return on(reboots, words);
   const action = verb === 'power' ? words.find(word => POWER_ACTION.test(word)) : undefined;
-  if (action === 'off' || verb === 'shutdown') return on(stopsHost);
-  if (action !== undefined || verb === 'reboot') return on(reboots);
-  if (words[0] !== 'etcd') return undefined;
-  if (verb === 'stop') return on(stops);
-  if (verb === 'start' || verb === 'reset') return [{ kind: 'start', hosts }];
-  return verb === 'restart' ? on(restarts) : undefined;
-}
+  if (action !== undefined)
+    return on(action === 'off' ? stopsHost : reboots, words.toSpliced(words.indexOf(action), 1));
 
-/** Returns the devices that a command names, or else the current ones. For a group, it returns none, so all may be meant. */
-function devicesIn(words: readonly string[], current: readonly string[]): readonly string[] {
-  if (words.some(word => GROUP_OPTION.test(word))) return [];
-  const { given, operands, understood } = readOptions(words, '-n: --nodes: -d: --delay:', 'anywhere');
-  const listed = understood && !words.includes('etcd') ? operands.filter(word => !POWER_ACTION.test(word)) : [];
-  const named = [...(given.get('-n') ?? []), ...(given.get('--nodes') ?? []), ...listed];
-  return named.length > 0 ? named : current;
-}
-
-/**
- * Parses a line into its command, its context, and the context of the next line. A mode prefix applies only to that
- * command, but `use` enters the object.
- */
-function readLine(line: string, place: CmshPlace) {
-  const all = line.trim().split(/\s+/);
-  let here = place;
-  let first = 0;
-  for (; first < all.length; first += 1) {
-    const word = all[first] ?? '';
-    if (MODES.test(word)) here = { mode: word };
-    else if (word === 'roles') here = { ...here, role: '' };
-    else if (word !== 'services') break;
-  }
-  const [verb = '', ...words] = all.slice(first);
-  return { verb, words, here, next: placeAfter(verb, words, { here, place }) };
-}
-
-function placeAfter(
-  verb: string,
-  words: readonly string[],
-  at: Readonly<Record<'here' | 'place', CmshPlace>>,
-): CmshPlace {
-  const { here, place } = at;
-  const { role, object, ...mode } = here;
-  switch (verb) {
-    case '':
-      return here;
-    case 'use':
-    case 'add':
-    case 'assign':
-    case 'clone': {
-      const name = (verb === 'clone' ? words.slice(-1) : words).join(' ');
-      return role === undefined ? { ...mode, object: name } : { ...here, role: name };
-    }
-    case 'foreach': {
-      const nodes = words[words.indexOf('-n') + 1];
-      if (words.includes('-n') && nodes) return { ...mode, object: nodes };
-      return mode.mode === 'device' ? mode : { ...mode, object: '$each' };
-    }
-    case '..':
-    case 'exit':
-      if (place.role !== undefined) return { ...place, role: '' };
-      return { mode: place.object === undefined ? '' : place.mode };
-    case 'home':
-    case '/':
-      return { mode: '' };
-    default:
-      return place;
-  }
+  // The other commands name their services before any option, or else act on the current service.
+  const firstOption = words.findIndex(word => word.startsWith('-'));
+  const options = firstOption < 0 ? [] : words.slice(firstOption);
+  const namesServices = words.length > options.length;
+  if (!words.includes('etcd') && (namesServices || place.service !== 'etcd')) return undefined;
+  const args = options.filter(word => word !== 'etcd');
+  if (verb === 'start' || verb === 'reset')
+    return [{ kind: 'start', hosts: readHosts(selectedDevices(args, current)) }];
+  if (verb === 'stop') return on(stops, args);
+  return verb === 'restart' ? on(restarts, args) : undefined;
 }
