@@ -26,7 +26,7 @@ export function effectOfEdit(verb: string, words: readonly string[], place: Cmsh
 
 function effectOfRoleEdit(verb: string, role: string, { mode, object }: CmshPlace): readonly Effect[] | undefined {
   if (!isAboutEtcd(role)) return undefined;
-  const roleHosts = mode === 'device' && object !== undefined ? readHosts([object]) : ALL;
+  const roleHosts = mode === 'device' && object ? readHosts([object]) : ALL;
   if (verb === 'remove' || verb === 'unassign') return on(stops, roleHosts);
   return on(restarts, verb === 'assign' || verb === 'add' ? ALL : roleHosts);
 }

@@ -5,6 +5,7 @@ import { selectedDevices } from './cmsh-devices.ts';
  */
 export interface CmshPlace {
   readonly mode: string;
+  /** Empty while the script acts on a group of devices that it does not name. */
   readonly object?: string;
   /** Defined while the script is in the object's `roles` submode. Empty if no role is selected. */
   readonly role?: string;
@@ -21,12 +22,14 @@ interface CmshLine {
 
 const MODES =
   /^(configurationoverlay|device|category|etcd|kubernetes|partition|main|softwareimage|network|rack|nodegroup)$/;
+const SUBMODE_VERBS =
+  /^(list|ls|status|show|help|commit|refresh|modified|validate|start|stop|restart|reset|reload|\.\.|exit|home|quit)?$/;
 const WORD = /(?:"[^"]*"|\S)+/g;
 
 /** Returns the devices that the script has entered. After `services; use NAME`, the author may have meant another device. */
 export function currentDevices({ mode, object, service }: CmshPlace): readonly string[] {
   if (mode !== 'device' || (service && service !== 'etcd')) return [];
-  return object?.split(' ') ?? [];
+  return object ? object.split(' ') : [];
 }
 
 /**
@@ -47,7 +50,7 @@ export function readLine(line: string, place: CmshPlace): CmshLine {
   const [verb = '', ...words] = all.slice(first);
   // Outside an object, a submode is followed by the object to enter, as in `device roles node001`.
   const endsInSubmode = /^(roles|services)$/.test(all[first - 1] ?? '');
-  if (endsInSubmode && here.object === undefined && words.length === 0 && !/^(commit)?$/.test(verb))
+  if (endsInSubmode && here.object === undefined && words.length === 0 && !SUBMODE_VERBS.test(verb))
     return { verb: '', words, here, next: { ...here, object: verb } };
   return { verb, words, here, next: placeAfter(verb, words, { here, place }) };
 }
@@ -85,9 +88,7 @@ function placeAfter(
 
 /** Returns the place in which commands act on all that `range` or `foreach` selects. */
 function selection(mode: string, words: readonly string[]): CmshPlace {
-  if (mode !== 'device') return { mode, object: '$each' };
-  const devices = selectedDevices(words, []);
-  return devices.length > 0 ? { mode, object: devices.join(',') } : { mode };
+  return { mode, object: mode === 'device' ? selectedDevices(words, []).join(',') : '$each' };
 }
 
 /** Returns the place one level up: from a role or a service to its submode, and on to the object and the mode. */
