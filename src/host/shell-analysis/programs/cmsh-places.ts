@@ -23,7 +23,7 @@ interface CmshLine {
 const MODES =
   /^(configurationoverlay|device|category|etcd|kubernetes|partition|main|softwareimage|network|rack|nodegroup)$/;
 const SUBMODE_VERBS =
-  /^(list|ls|status|show|help|commit|refresh|modified|validate|start|stop|restart|reset|reload|\.\.|exit|home|quit)?$/;
+  /^(list|ls|status|show|format|sort|usedby|help|commit|refresh|modified|validate|start|stop|restart|reset|reload|\.\.|exit|home|quit)?$/;
 const WORD = /(?:"[^"]*"|\S)+/g;
 
 /** Returns the devices that the script has entered. After `services; use NAME`, the author may have meant another device. */
@@ -48,10 +48,13 @@ export function readLine(line: string, place: CmshPlace): CmshLine {
     else break;
   }
   const [verb = '', ...words] = all.slice(first);
-  // Outside an object, a submode is followed by the object to enter, as in `device roles node001`.
+  // A submode may be followed by the object to enter, as in `device roles node001`.
   const endsInSubmode = /^(roles|services)$/.test(all[first - 1] ?? '');
-  if (endsInSubmode && here.object === undefined && words.length === 0 && !SUBMODE_VERBS.test(verb))
-    return { verb: '', words, here, next: { ...here, object: verb } };
+  if (endsInSubmode && words.length === 0 && !SUBMODE_VERBS.test(verb)) {
+    if ((here.object ?? verb) === verb) return { verb: '', words, here, next: { ...here, object: verb } };
+    // Inside another object, the word may also be a command that is not known here, so any object may be current.
+    return { verb, words, here, next: { ...here, ...selection(here.mode, []) } };
+  }
   return { verb, words, here, next: placeAfter(verb, words, { here, place }) };
 }
 
