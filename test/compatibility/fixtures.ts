@@ -4,7 +4,7 @@ import { fileURLToPath } from 'node:url';
 import type { Site } from '../support/cli.ts';
 
 /** The commit of the last release, which has made `fixtures/release`. */
-export const RELEASE = '43bbc7f57';
+export const RELEASE = '8434730fe';
 
 /** The folder in which the fixtures were made, on the head node of a practice cluster. */
 const MADE_IN = '/root/site';
@@ -22,8 +22,8 @@ export async function addJournal(here: Site, name: string, edit = (text: string)
 }
 
 /** Lists the fields of the release's JSON output that today's output lacks, or has with another type. */
-export function missingFields(output: string, today: unknown): readonly string[] {
-  const present = new Set(fieldsIn(today, ''));
+export function missingFields(output: string, ...today: unknown[]): readonly string[] {
+  const present = new Set(today.flatMap(one => fieldsIn(one, '')));
   const released = new Set(fieldsIn(JSON.parse(fixture(`release/output/${output}.json`)), ''));
   return [...released.difference(present)].map(field => `${output}: ${field}`);
 }

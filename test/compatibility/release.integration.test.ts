@@ -71,18 +71,23 @@ async function statusOfExtension() {
   await cluster.pass(600);
   const learner = await operator.status();
   await operator.type(learner.advice.command);
-  return { learner, healthy: await operator.status() };
+  const healthy = await operator.status();
+  // The release was recorded while a member was starting, so that its advice is to wait.
+  cluster.slowDownStarts(60);
+  for (const machine of cluster.nodes.slice(1, 3)) machine.stop();
+  for (const machine of cluster.nodes.slice(1, 3)) machine.start();
+  return { learner, healthy, starting: await operator.status() };
 }
 
 test('the JSON output lacks only the fields that the list of breaks names', async () => {
-  const failed = await addJournal(here, '13-own-failed');
+  const failed = await addJournal(here, '14-own-failed');
   const status = await statusOfExtension();
   const missing = [
     ...missingFields('runs', await json('runs')),
     ...missingFields('runs-show', await json('runs', 'show', failed)),
     // The test of an update on a practice cluster has the estimate of the time, and the inventory.
     ...missingFields('plan', await planOfRemoval()).filter(field => !field.includes('.runTime.')),
-    ...missingFields('status-learner', status.learner),
+    ...missingFields('status-learner', status.learner, status.starting),
     ...missingFields('status-healthy', status.healthy),
   ];
   expect(unlisted(missing, outputBreaks)).toEqual([]);

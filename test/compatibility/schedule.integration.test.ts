@@ -17,11 +17,16 @@ async function readSchedule(folder: string, cluster: string) {
   return parseSchedule(stdout, cluster);
 }
 
-test.each([1, 2, 4])(
+test.each([
+  [1, 12],
+  [2, 12],
+  [4, 12],
+  [5, 6],
+])(
   'the schedule in format %i is found with its settings, and an outdated script is noticed',
-  async format => {
+  async (format, everyHours) => {
     const schedule = await readSchedule(fixturePath(`stored/timer/${format}`), 'kube-default');
-    expect(schedule).toMatchObject({ everyHours: 12, keep: 28, directory: '/cm/shared/backup/etcd', isActive: true });
+    expect(schedule).toMatchObject({ everyHours, keep: 28, directory: '/cm/shared/backup/etcd', isActive: true });
     const isTodays = formatOf(fixture(`stored/timer/${format}/etcd-snapshot-kube-default`)) === formatOf(TODAYS_SCRIPT);
     expect(schedule?.isOutdated).toBe(isTodays ? undefined : true);
   },
