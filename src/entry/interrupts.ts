@@ -10,6 +10,7 @@ const abort = new AbortController();
 const hangUp = new AbortController();
 let outlivesTerminal = false;
 let isOutputLost = false;
+let hasFailedWrite = false;
 
 function onSignal(): void {
   (stop.signal.aborted ? abort : stop).abort();
@@ -24,6 +25,17 @@ function onHangUp(): void {
 function onClosedPipe(): void {
   if (!outlivesTerminal) stop.abort();
   else afterInBackground(HANG_UP_DELAY_MS, () => setImmediate(stopUnlessHungUp));
+}
+
+/** A full disk stops a run as a closed pipe does. But nobody has chosen to drop the output, so the command fails. */
+function onFailedWrite(error: Error): void {
+  if (hasFailedWrite) return;
+  hasFailedWrite = true;
+  process.stderr.write(`quorate: the output cannot be written: ${error.message}\n`);
+  process.once('exit', () => {
+    process.exitCode ||= 4;
+  });
+  stop.abort();
 }
 
 function stopUnlessHungUp(): void {
@@ -42,7 +54,7 @@ export function watchTerminal(): void {
       isOutputLost ||= stream === process.stdout;
       if (error.code === 'EIO') onHangUp();
       else if (error.code === 'EPIPE') onClosedPipe();
-      else throw error;
+      else onFailedWrite(error);
     });
 }
 

@@ -1,4 +1,4 @@
-import { openSync, readFileSync, writeFile } from 'node:fs';
+import { fstatSync, openSync, readFileSync, writeFile, writeFileSync } from 'node:fs';
 import { safeTerminal } from '../cli/safe-terminal.ts';
 import type { Terminal } from '../io/io.ts';
 
@@ -19,7 +19,17 @@ function writeQueued(): void {
   });
 }
 
+/** Node's own stream does not notice if a full disk takes only a part of the text. */
+function writeToFile(stream: NodeJS.WriteStream, fd: number, text: string): void {
+  try {
+    writeFileSync(fd, text);
+  } catch (error) {
+    process.nextTick(() => stream.emit('error', error));
+  }
+}
+
 export function terminalOf(stream: NodeJS.WriteStream & { readonly fd?: number }): Terminal {
+  const file = stream.fd !== undefined && fstatSync(stream.fd).isFile() ? stream.fd : undefined;
   let fd: number | undefined;
   return safeTerminal({
     isTTY: stream.isTTY === true,
@@ -31,7 +41,8 @@ export function terminalOf(stream: NodeJS.WriteStream & { readonly fd?: number }
     },
     write(text) {
       const waiting = queue.length > 1 ? queue.at(-1) : undefined;
-      if (fd === undefined) stream.write(text);
+      if (file !== undefined) writeToFile(stream, file, text);
+      else if (fd === undefined) stream.write(text);
       else if (waiting?.fd === fd) waiting.text += text;
       else if (queue.push({ stream, fd, text }) === 1) writeQueued();
     },

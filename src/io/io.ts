@@ -26,7 +26,7 @@ export interface Sandbox {
 
 /** The ways in which a command can be interrupted. The optional parts are absent if it has no process of its own. */
 export interface Interrupts {
-  /** Fires at the first Ctrl-C or SIGTERM, and when the terminal or the reader of the output is gone. */
+  /** Fires at the first Ctrl-C or SIGTERM, when the terminal is gone, and when the output cannot be written. */
   readonly stop: AbortSignal;
   /** Fires at the second Ctrl-C or SIGTERM. */
   readonly abort: AbortSignal;

@@ -1,10 +1,10 @@
 // The real command line, run as a user runs it: what it prints, and its exit code.
 import { globSync } from 'node:fs';
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { mkdtemp, open, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { execa } from 'execa';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { execa, type Options } from 'execa';
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { builtProgram } from '../support/built-program.ts';
 
 let folder = '';
@@ -23,11 +23,13 @@ beforeAll(async () => {
 afterAll(() => rm(folder, { recursive: true, force: true }));
 
 /** PATH is left empty so that no cmsh of the machine is found. */
-function start(...words: string[]) {
+function startWith(more: Options, ...words: string[]) {
   const env = { PATH: '', HOME: folder, QUORATE_STATE_DIR: join(folder, 'state') };
   const options = { cwd: folder, env, extendEnv: false, reject: false, stdin: 'ignore' } as const;
-  return execa(process.execPath, [builtProgram, ...words], options);
+  return execa(process.execPath, [builtProgram, ...words], { ...options, ...more });
 }
+
+const start = (...words: string[]) => startWith({}, ...words);
 
 async function quorate(...words: string[]) {
   const { exitCode, stdout, stderr } = await start(...words);
@@ -130,6 +132,20 @@ describe.skipIf(lacksNssWrapper && process.env.CI !== 'true')('a user without an
     expect(all).toMatch(says);
     expect(exitCode).toBe(code);
   });
+});
+
+test('output to a full disk gives one line, and stops a run', async () => {
+  const block = '[{ debug: { msg: hi } }, { pause: { seconds: 600 } }]';
+  await writeFile(join(folder, 'long.yml'), `- hosts: all\n  tasks:\n    - { block: ${block} }\n`);
+  const full = await open('/dev/full', 'w');
+  onTestFinished(() => full.close());
+  const withFullDisk = (...words: string[]) => startWith({ stdout: full.fd }, ...words);
+  const line = 'quorate: the output cannot be written: ENOSPC: no space left on device, write';
+  expect(await withFullDisk('lint', 'sound.yml')).toMatchObject({ exitCode: 4, stderr: line });
+  expect(await withFullDisk('lint', 'broken.yml', '--format', 'json')).toMatchObject({ exitCode: 3, stderr: line });
+  const run = await withFullDisk('run', 'long.yml', '-i', 'hosts.yml', '--yes');
+  expect(run).toMatchObject({ exitCode: 130, stderr: expect.stringContaining(line) });
+  expect(await withFullDisk('report', 'last')).toMatchObject({ exitCode: 4, stderr: line });
 });
 
 test('a closed output pipe neither causes an error nor hides one', async () => {
