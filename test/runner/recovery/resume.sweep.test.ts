@@ -5,6 +5,7 @@ import { Failure } from '../../../src/core/failure.ts';
 import type { ActModule, ConvergeModule, Module } from '../../../src/core/module.ts';
 import type { Plan, Step } from '../../../src/core/plan.ts';
 import { isList, isMap, type Value } from '../../../src/core/value.ts';
+import { ansibleModule } from '../../../src/modules/ansible/ansible-module.ts';
 import { createEventSink } from '../../../src/runner/journal/event-sink.ts';
 import { recordedRunOf } from '../../../src/runner/journal/recorded-run.ts';
 import { run } from '../../../src/runner/run.ts';
@@ -277,6 +278,47 @@ describe('a run that is killed and resumed', () => {
       expect(site.state(), `every ${step} events`).toEqual(whole.state());
     }
   });
+});
+
+/** A play in which one of Ansible's modules edits a file. Like `lineinfile`, it reports a change only the first time. */
+function withAnsibleModule(): Site {
+  const log: string[] = [];
+  const logOnce = (line: string): boolean => !log.includes(line) && log.push(line) > 0;
+  const traits = { name: 'lineinfile', check_mode: 'full', no_log: [], action: false, parameters: {} } as const;
+  const edit = {
+    ...ansibleModule({ name: 'lineinfile', traits }),
+    foresee: async (probe, { line }) => ({ changed: !log.includes(`${line}@${probe.name}`) }),
+    apply: async (host, { line }) => ({ changed: logOnce(`${line}@${host.name}`) }),
+  };
+  const noting = (name: string) =>
+    actModule(async host => ({ isFirst: logOnce(`${name}@${host.name}`) }), { name, repeat: () => 'safe' });
+  const steps = [
+    task(edit, { id: 'p0.t0', name: 'edit', args: args({ line: 'a' }), register: 'edited', notify: ['p0.h0'] }),
+    task(noting('follow up'), { id: 'p0.t1', name: 'follow up', when: [ref('edited.changed')] }),
+    task(edit, {
+      id: 'p0.t2',
+      name: 'each',
+      loop: loopOver(['b']),
+      args: args({ line: ref('item') }),
+      notify: ['p0.h1'],
+    }),
+  ];
+  const handlers = ['restart', 'reload'].map((name, number) => task(noting(name), { id: `p0.h${number}`, name }));
+  const hosts = ['node001', 'node002'];
+  return { plan: plan(play(steps, { hosts, handlers })), hosts, log, state: () => log.toSorted() };
+}
+
+fixedTest("a run that is killed at any point keeps the handlers of Ansible's modules", async () => {
+  const whole = withAnsibleModule();
+  const { journal } = await process(whole, []);
+  expect(whole.log).toHaveLength(10);
+  for (let last = 1; last < journal.length; last += 1)
+    for (const dies of ['before', 'after'] as const) {
+      const site = withAnsibleModule();
+      const first = await process(site, [], (_, told) => told === last, { dies });
+      expect((await process(site, first.journal)).outcome, `killed ${dies} ${last}`).toBe('done');
+      expect(site.state(), `killed ${dies} ${last}`).toEqual(whole.state());
+    }
 });
 
 /** Loop iterations leave no trace, so after a kill during one, the user has to check the log. */
