@@ -8,8 +8,8 @@
 #   quorate run update-etcd
 #
 # The cluster must be healthy, and all nodes must have the same package. An update to 3.6 needs at least 3.5.32 and no
-# data of the v2 API, and one to 3.7 needs at least 3.6.11. You can go back only while a member still runs the former
-# minor version.
+# data of the v2 API, and one to 3.7 must go from at least 3.6.11 to at least 3.7.4. You can go back only while a member
+# still runs the former minor version.
 #
 # The new program must accept the members' flags, but a value that etcd rejects only later, such as `--logger=capnslog`,
 # is not found. While several members go from 3.4 to 3.5, etcd's own authentication must be off.

@@ -51,6 +51,12 @@ interface KnownFault {
   readonly never?: readonly string[];
 }
 
+const PANIC_AT_OLD_ENTRIES = {
+  what: 'a member panics at entries that 3.5 has logged',
+  source: '#22804',
+  fixedIn: ['3.7.4'],
+} as const;
+
 /** Defects that affect membership changes, from etcd's changelogs and issues. */
 const SERVER_FAULTS: readonly KnownFault[] = [
   { what: 'a promotion can cost the quorum', source: '#11640', fixedIn: ['3.4.4'] },
@@ -84,6 +90,7 @@ const SERVER_FAULTS: readonly KnownFault[] = [
     fixedIn: ['3.5.31', '3.6.12'],
     never: ['3.4'],
   },
+  PANIC_AT_OLD_ENTRIES,
 ];
 
 /**
@@ -163,6 +170,10 @@ export function updateProblem(from: string, to: string, others: readonly string[
   const hasRelease = from !== seriesOf(before);
   if (ready !== undefined && hasRelease && compareVersions(from, ready) < 0)
     return `${from} must not be updated to ${to} directly: update to ${ready} or a later ${seriesOf(before)} first`;
+  // A member that already runs 3.7 has replayed its log.
+  const [fixed] = PANIC_AT_OLD_ENTRIES.fixedIn;
+  if (!isSameSeries(from, to) && isSameSeries(to, fixed) && compareVersions(to, fixed) < 0)
+    return `with ${to}, ${PANIC_AT_OLD_ENTRIES.what}: update to ${fixed} or later`;
   return undefined;
 }
 

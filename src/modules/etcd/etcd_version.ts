@@ -31,7 +31,7 @@ export const etcdVersion = observe<typeof params, typeof returns>({
     'Runs on the node of the member, and asks the program that is in the unit `etcd`. An update of the package replaces that program, but a running member keeps',
     'its version until it is restarted.',
     '',
-    'A member may go to a later release of its minor version or to the next one: to 3.6 from 3.5.32 on, to 3.7 from 3.6.11 on. It may go back only while',
+    'A member may go to a later release of its minor version or to the next one: to 3.6 from 3.5.32 on, to 3.7.4 or later from 3.6.11 on. It may go back only while',
     "another member still runs the former minor version. The installed program must accept the member's flags. Before 3.6, the data must have",
     "nothing of the v2 API, and no present member among the removed ones. Before 3.5, etcd's own authentication must be off.",
   ].join('\n'),

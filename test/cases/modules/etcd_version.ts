@@ -41,7 +41,7 @@ export const cases: readonly ModuleCase[] = [
   {
     name: 'reports a flag of the member that the installed version does not know',
     params: { running: '3.6.14' },
-    hosts: node(PROGRAM, version('3.7.1'), {
+    hosts: node(PROGRAM, version('3.7.4'), {
       flag: '--experimental-initial-corrupt-check=true',
       answers: {
         [`${PROGRAM} --version --data-dir=/var/lib/etcd --experimental-initial-corrupt-check=true`]: {

@@ -35,7 +35,10 @@ test.each([
   ['3.4.13', '3.4.23', undefined],
   ['3.4.23', '3.5.16', undefined],
   ['3.5.32', '3.6.14', undefined],
-  ['3.6.11', '3.7.1', undefined],
+  ['3.6.11', '3.7.4', undefined],
+  ['3.6.11', '3.7.0', /panics at entries that 3.5 has logged: update to 3.7.4 or later/],
+  ['3.6', '3.7.3', /update to 3.7.4 or later/],
+  ['3.7.0', '3.7.3', undefined],
   ['3.6.5', '3.7.1', /update to 3.6.11 or a later 3.6 first/],
   ['3.5.30', '3.6.14', /update to 3.5.32 or a later 3.5 first/],
   ['3.4.23', '3.6.14', /can be updated to 3.5 at most, not to 3.6.14/],
@@ -80,7 +83,8 @@ describe('known faults of the server', () => {
     ['3.6.3', ['its changelog', '#20387', '#20757', '#21669', '#21694']],
     ['3.6.11', ['#21694']],
     ['3.6.14', []],
-    ['3.7.0', []],
+    ['3.7.0', ['#22804']],
+    ['3.7.4', []],
     ['', []],
   ])('are listed for version %s', (version, expected) => {
     expect(sources(version)).toEqual(expected);
