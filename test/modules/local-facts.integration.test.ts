@@ -50,6 +50,14 @@ test('`lsb` is what lsb_release prints, and empty without that program', () => {
   expect(parseFacts(release).lsb).toEqual({});
 });
 
+test.each([
+  ['12.11', '12.11'],
+  ['trixie/sid', '12'],
+])('the version of Debian with %s in its own file is %s', (text, version) => {
+  const files = `== os-release\nID=debian\nVERSION_ID="12"\n== debian-version\n${text}\n`;
+  expect(parseFacts(files)).toMatchObject({ distribution_version: version, distribution_major_version: '12' });
+});
+
 test('the version of CentOS has the minor number of its release file', () => {
   const files = '== os-release\nID="centos"\nVERSION_ID="7"\n== redhat-release\nCentOS Linux release 7.9.2009 (Core)\n';
   expect(parseFacts(files).distribution_version).toBe('7.9');

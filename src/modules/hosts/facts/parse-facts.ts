@@ -122,15 +122,17 @@ const distributions: Readonly<Record<string, string>> = {
 
 const managers: Readonly<Record<string, string>> = { 'apt-get': 'apt', dnf5: 'dnf5' };
 
+/** These distributions have their minor version only in a file of their own. */
+const versionFiles: Readonly<Record<string, string>> = { centos: 'redhat-release', debian: 'debian-version' };
+
 function distributionFacts(section: Sections): Facts {
   const release = settings(section('os-release'));
   const { ID = '', ID_LIKE = '', NAME = '', VERSION = '', VERSION_CODENAME = '' } = release;
   const [, code = ''] = /\(([^()]+)\)/.exec(VERSION) ?? [];
-  // The minor versions of Debian and CentOS are in files of their own. As in Ansible, only CentOS has it in its version.
-  const numberIn = (file: string) => /\b\d+\.\d+/.exec(section(file))?.[0];
-  const version = (ID === 'centos' ? numberIn('redhat-release') : undefined) ?? release.VERSION_ID ?? '';
-  const [major = ''] = version.split('.');
-  const [, minor] = ((ID === 'debian' ? numberIn('debian-version') : undefined) ?? version).split('.');
+  const versionFile = versionFiles[ID];
+  const fullVersion = versionFile === undefined ? undefined : /\b\d+\.\d+/.exec(section(versionFile))?.[0];
+  const version = fullVersion ?? release.VERSION_ID ?? '';
+  const [major = '', minor] = version.split('.');
   const manager = section('managers').split('\n')[0]?.replace(/^.*\//, '') ?? '';
   return {
     distribution: distributions[ID] ?? NAME,
