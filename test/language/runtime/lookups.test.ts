@@ -17,6 +17,7 @@ const files: Readonly<Record<string, string>> = {
   'files/cluster.ini': '[etcd]\nport = 2379\n; a comment\nhost=node001\n',
   'files/racks.csv': 'node001,r1,7\n"node,2",r2,8\n',
   'files/notes.csv': 'node001,"first line\r\nsecond line",7\r\nnode002,5" disk\n',
+  'files/quotes.csv': 'a,"rack 1" north,"""x"" y"\nb,"two\r\nlines"\nc,"open,1\nd,2\n',
   'files/token.txt': '$ANSIBLE_VAULT;1.1;AES256\n3132\n',
   'templates/token.j2': '$ANSIBLE_VAULT;1.1;AES256\n3132\n',
   'files/names and numbers.csv': 'the "first" one;1\n',
@@ -47,7 +48,7 @@ const scope: Scope = { ...scopeOf(variables), names: () => Object.keys(variables
 
 const rendered = (text: string, at = scope) => mustCompile(compileExpression, text).render(at);
 
-// The values that ansible-core 2.14 returns for the same files.
+// The values that ansible-core 2.20 returns for the same files.
 test.each([
   ["lookup('env', 'HOME')", '/root'],
   ["lookup('env', name)", '/root'],
@@ -93,6 +94,12 @@ test.each([
   ["lookup('csvfile', 'node001 file=racks.csv delimiter=, col=2')", '7'],
   ["lookup('csvfile', 'node001 file=notes.csv delimiter=, col=2')", '7'],
   ["lookup('csvfile', 'node002 file=notes.csv delimiter=,')", '5" disk'],
+  ["lookup('csvfile', 'a file=quotes.csv delimiter=,')", 'rack 1 north'],
+  ["lookup('csvfile', 'a file=quotes.csv delimiter=, col=-1')", '"x" y'],
+  ["lookup('csvfile', 'b file=quotes.csv delimiter=,')", 'two\nlines'],
+  ["lookup('csvfile', 'c file=quotes.csv delimiter=,')", 'open,1\nd,2\n'],
+  ["lookup('csvfile', 'r2', file='racks.csv', delimiter=',', keycol=1, col=0)", 'node,2'],
+  ["lookup('csvfile', '7 file=racks.csv delimiter=, keycol=2')", 'r1'],
   ["lookup('csvfile', 'node,2', file='racks.csv', delimiter=',')", 'r2'],
   ["lookup('csvfile', 'gone file=racks.csv delimiter=, default=\"no rack\"')", 'no rack'],
   ["lookup('password', 'credentials/old encrypt=')", 'kept'],

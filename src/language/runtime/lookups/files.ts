@@ -1,5 +1,5 @@
 import { posix } from 'node:path';
-import { CsvError, parse as parseCsv } from 'csv-parse/sync';
+import { CsvError, type InfoField, parse as parseCsv } from 'csv-parse/sync';
 import { Failure } from '../../../core/failure.ts';
 import { type Scope, scopeWithin } from '../../../core/template.ts';
 import { isList, isMap, type Value } from '../../../core/value.ts';
@@ -203,30 +203,39 @@ function fromIni(call: Call, term: string): readonly Slot[] {
   return [...held].filter(([name]) => matchWithTimeout(name, one => pattern.test(one))).map(([, value]) => value);
 }
 
+/** Reads CSV as Python does, which takes any text. */
 function rowsOf(text: string, delimiter: string): readonly (readonly string[])[] {
+  // If text follows the closing quote, as in `"rack 1" north`, the parser keeps both quotes, and Python drops them.
+  const cast = (field: string, { quoting }: InfoField): string => {
+    const hasKeptQuotes = quoting && field.startsWith('"') && !text.includes(`"${field.replaceAll('"', '""')}"`);
+    return hasKeptQuotes ? field.replace(/^"([^"]*)"/, '$1') : field;
+  };
   try {
-    return parseCsv(text, {
-      delimiter,
-      record_delimiter: ['\r\n', '\n'],
-      relax_quotes: true,
-      relax_column_count: true,
-    });
+    return parseCsv(text, { delimiter, record_delimiter: '\n', relax_quotes: true, relax_column_count: true, cast });
   } catch (error) {
-    if (error instanceof CsvError) throw new OperandError(`the file is not valid CSV: ${error.message}`);
+    // A quote that stays open takes the rest of the file.
+    if (error instanceof CsvError && error.code === 'CSV_QUOTE_NOT_CLOSED') return rowsOf(`${text}"`, delimiter);
     throw error;
   }
 }
 
 function fromCsv(call: Call, term: string): readonly Slot[] {
-  const { key, setting, fallback } = settingsIn(call, term, ['file', 'delimiter', 'col', 'default', 'encoding']);
+  const options = ['file', 'delimiter', 'col', 'keycol', 'default', 'encoding'];
+  const { key, setting, fallback } = settingsIn(call, term, options);
   const text = textOf(call, setting('file'));
   if (text === undefined) {
     const file = setting('file');
     return [notFound(file, `csvfile: [Errno 2] No such file or directory: '${file}'`)];
   }
   const delimiter = ['TAB', '\\t'].includes(setting('delimiter')) ? '\t' : setting('delimiter');
-  const row = rowsOf(text, delimiter).find(([first]) => first === key);
-  const cell = row?.[Number(setting('col'))] ?? fallback;
+  const cellOf = (row: readonly string[] | undefined, option: string) => {
+    const column = Number(setting(option));
+    if (!Number.isInteger(column)) throw new OperandError(`\`${option}\` of \`csvfile\` must be a whole number`);
+    return row?.at(column);
+  };
+  const rows = rowsOf(text.replaceAll(/\r\n?/g, '\n'), delimiter);
+  const row = rows.find(one => cellOf(one, 'keycol') === key);
+  const cell = cellOf(row, 'col') ?? fallback;
   return cell === undefined ? [] : [cell];
 }
 
@@ -303,13 +312,14 @@ export const fileLookups: readonly LookupSpec[] = [
   },
   {
     name: 'csvfile',
-    summary: 'The cell in a column (`col`, from 0) of the line of a CSV file that begins with the term.',
+    summary: 'The cell in a column (`col`, from 0) of the first row of a CSV file that has the term in `keycol`.',
     example: "lookup('csvfile', 'node001', file='racks.csv', delimiter=',', col=1)",
     usesMachine: true,
     options: [
       option('file', stringType, 'ansible.csv'),
       option('delimiter', stringType, 'TAB'),
       option('col', anything, 1),
+      option('keycol', anything, 0),
       option('encoding', stringType, 'utf-8'),
     ],
     find: call => textTerms(call).flatMap(term => fromCsv(call, term)),
