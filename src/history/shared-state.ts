@@ -31,7 +31,7 @@ export async function shareState(io: Io, { groups }: Inventory): Promise<void> {
  * Copies the journals to the shared directory, which appears only once it is complete. Returns the reason on failure.
  */
 async function moveTo(shared: string, own: string): Promise<string | undefined> {
-  const made = `${shared}.new`;
+  const made = `${shared}.quorate-new`;
   try {
     // Fails if the shared storage is not mounted, so that nothing is written below its mount point.
     await stat(dirname(dirname(shared)));

@@ -165,7 +165,7 @@ function foreignAuthority(node: ExaminedNode, evidence: ClusterEvidence): Findin
     );
     const [source, file] = [model, node].map(one => one?.report[use]?.authorityFile);
     if (!model || agree(node, model) || source === undefined || file === undefined) continue;
-    const replace = `cat > ${shellQuote(`${file}.new`)} && ${shellCommand(['test', '-s', `${file}.new`])} && ${shellCommand(['install', '-b', '-m', '644', `${file}.new`, file])}`;
+    const replace = `new=$(mktemp) && cat > $new && test -s $new && install -b -m 644 $new ${shellQuote(file)}`;
     return {
       kind: 'authority-differs',
       text: `${file} on ${node.name} does not have the certificate authority of the other members`,

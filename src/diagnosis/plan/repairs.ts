@@ -107,7 +107,9 @@ function discardCertificates(finding: Finding, { nodes }: ClusterEvidence): Prop
   if (files.length === 0) return undefined;
   return {
     action: `move the certificates of ${node.name} aside, so that its next member gets new ones`,
-    command: files.map(file => onNode(node, shellCommand(['mv', file, `${file}.old`]))).join(' && '),
+    command: files
+      .map(file => onNode(node, shellCommand(['mv', '--backup=numbered', file, `${file}.old`])))
+      .join(' && '),
     cures: [finding],
   };
 }

@@ -254,7 +254,9 @@ const afterChangeOfAddresses: Remedy = {
   propose(finding, state, evidence) {
     const restoring = afterLossOfMajority.propose(finding, state, evidence);
     const moves = evidence.nodes.filter(isExamined).flatMap(node => {
-      const commands = certificatesForOthers(node).map(file => shellCommand(['mv', file, `${file}.old`]));
+      const commands = certificatesForOthers(node).map(file =>
+        shellCommand(['mv', '--backup=numbered', file, `${file}.old`]),
+      );
       return commands.length > 0 ? onNode(node, commands.join(' && ')) : [];
     });
     if (!restoring?.runToCheck || moves.length === 0) return restoring;

@@ -1,4 +1,5 @@
 import { Failure } from '../../core/failure.ts';
+import { WRITE_FILE } from '../scripts/write-file.ts';
 import type { ByteJob, ByteOut } from './byte-job.ts';
 
 const NO_FILE = 44;
@@ -17,23 +18,6 @@ if [ "\${size:-0}" -gt ${1024 * 1024} ] && command -v gzip > /dev/null; then
 fi
 echo plain
 exec cat -- "$1"`;
-/**
- * Writes a temporary file beside the target, so that the rename stays in one file system. It is flushed first, so that
- * a crash leaves either the old file or the new one. A file whose mode stays the same keeps its ACL and its extended
- * attributes, if the host's `cp` can copy them.
- */
-const WRITE = `
-umask 077
-keep_attributes() {
-  [ ! -f "$1" ] || [ "$(stat -c %a -- "$1")" != "$2" ] ||
-    cp --attributes-only --preserve=all --no-preserve=ownership,timestamps -- "$1" "$part" 2> /dev/null || true
-}
-part=$(mktemp -- "\${1%/*}/.\${1##*/}.XXXXXX") &&
-  cat > "$part" && keep_attributes "$@" &&
-  chmod -- "$2" "$part" && sync "$part" && mv -fT -- "$part" "$1" && sync "\${1%/*}/" && exit 0
-code=$?
-[ -z "$part" ] || rm -f -- "$part"
-exit "$code"`;
 
 /** Reads and writes files on a host by running ordinary jobs. */
 export class Files {
@@ -61,7 +45,7 @@ export class Files {
   async write(path: string, bytes: Uint8Array, mode: number, signal: AbortSignal): Promise<void> {
     // All hosts get the same bytes, so this is a view of them and not a copy.
     const input = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
-    const out = await this.#script(WRITE, [absolute(path), mode.toString(8)], signal, input);
+    const out = await this.#script(WRITE_FILE, [absolute(path), mode.toString(8)], signal, input);
     if (out.code !== 0) throw this.#failure('write', path, out);
   }
 

@@ -134,6 +134,8 @@ const scripts: Readonly<Record<ScriptName, Program>> = {
   'file-bytes': ([path = '', position, length], { machine }) =>
     bytesOf(machine.disk.get(path)).subarray(Number(position)).subarray(0, Number(length)).toString('base64'),
   'copy-database': copyDatabase,
+  'copy-file': ([to = '', mode = '', from = ''], { run }) => run(['install', '-m', mode, '-T', '--', from, to]),
+  'read-umask': () => '0022\n',
   'examine-node': examineNode,
   'follow-paths': followPaths,
   'inspect-copy-place': inspectCopyPlace,

@@ -11,13 +11,14 @@ import { waitUntil } from '../../host/wait.ts';
 import { runKubeadmManage } from '../../platforms/bcm/kubeadm-manage.ts';
 import { askIfReady, readApiServer } from '../../platforms/kubernetes/api-server.ts';
 import { lostSettings, withEtcdServers } from '../../platforms/kubernetes/manifest.ts';
+import { stagingPath } from '../common/paths.ts';
 import { runChecked } from '../common/run-checked.ts';
 
 // These copies are kept outside the manifests directory, because the kubelet would start every file in it.
 /** A copy of the old manifest is kept here until the new one has been compared with it. */
 const UNCOMPARED = '/etc/kubernetes/kube-apiserver.yaml.uncompared';
 export const PREVIOUS = '/etc/kubernetes/kube-apiserver.yaml.previous';
-const NEXT = '/etc/kubernetes/kube-apiserver.yaml.next';
+const NEXT = stagingPath('/etc/kubernetes/kube-apiserver.yaml');
 
 const POLL_MS = 1000;
 

@@ -14,6 +14,7 @@ import {
   signArgv,
   whyNotCopyable,
 } from '../../platforms/pki/request.ts';
+import { stagingPath } from '../common/paths.ts';
 import { runChecked } from '../common/run-checked.ts';
 
 const USAGES: ReadonlyMap<string, string> = new Map([
@@ -55,7 +56,7 @@ export interface CertificateOrder extends KeyPair {
 /** Issues and installs a certificate. It gets a new key, unless another pair in `inUse` needs the old one. */
 export async function issue(host: Host, order: CertificateOrder, inUse: readonly KeyPair[]): Promise<void> {
   const { cert, key, request, authority, old, certAccess, keyAccess } = order;
-  const newKey = `${key}.new`;
+  const newKey = stagingPath(key);
   const copyOf = (await isKeyShared(host, order, inUse)) ? key : '';
   const signing = signArgv(authority, request, host.clock.now());
   const csr = await runChecked(host, requestArgv(newKey, request, copyOf));

@@ -36,3 +36,9 @@ export const octal = (mode: string): string => Number.parseInt(mode, 8).toString
 export function fileTimestamp(nowMs: number): string {
   return new Date(nowMs).toISOString().replace(/\.\d+/, '').replace(/[-:]/g, '');
 }
+
+/**
+ * The path at which a file or directory is prepared before it is moved to `path`. The name is quorate's own, so that a
+ * later run may delete what a killed one has left there.
+ */
+export const stagingPath = (path: string): string => path.replace(/[^/]*$/, '.$&.quorate-new');

@@ -9,6 +9,7 @@ import { readCommand } from '../../host/read-command.ts';
 import { fixedSwitch, ignoredOption } from '../common/common-params.ts';
 import { HOST_PATH } from '../common/paths.ts';
 import { runChecked } from '../common/run-checked.ts';
+import { newMode, readUmask } from './file-permissions.ts';
 import { fileStatus } from './file-status.ts';
 
 const ignored = Type.Optional(Type.String(ignoredOption('as in Ansible; use `file` on this machine')));
@@ -58,7 +59,7 @@ export const fetch = converge<typeof params, typeof returns, State>({
   name: 'fetch',
   summary: 'Copies a file from the host to the machine that runs quorate.',
   description: [
-    'The file can have up to 256 MiB. It is readable for everybody on this machine only if it is so on the host. To get a file as the value of a',
+    'The file can have up to 256 MiB. The copy gets 0600 if not everybody can read the file on the host; otherwise the umask decides. To get a file as the value of a',
     'variable, use `read_file` or `slurp`.',
   ].join('\n'),
   params,
@@ -87,9 +88,9 @@ export const fetch = converge<typeof params, typeof returns, State>({
     const dest = await absolutePath(copyOf(given, probe.taskHost?.name ?? probe.name), here);
     const [there, copied] = await Promise.all([checksumOf(probe, given.src), checksumOf(here, dest)]);
     if (there === undefined) return { kind: 'unknown', why: `${given.src} on ${probe.name} cannot be read` };
-    const mode = Number.parseInt(found.mode, 8) & 0o004 ? 0o644 : 0o600;
     const result = { dest, file: given.src, checksum: there, remote_checksum: there };
-    if (there === copied) return { kind: 'same', state: { dest, mode }, result };
+    if (there === copied) return { kind: 'same', state: { dest, mode: 0 }, result };
+    const mode = Number.parseInt(found.mode, 8) & 0o004 ? await usualMode(here, dest) : 0o600;
     const change = { what: dest, before: copied ?? 'absent', after: `as ${given.src}` };
     return { kind: 'differs', state: { dest, mode }, changes: [change], foreseen: result };
   },
@@ -102,6 +103,12 @@ export const fetch = converge<typeof params, typeof returns, State>({
     await here.writeFile(dest, bytes, mode);
   },
 });
+
+/** As in Ansible, an earlier copy keeps its mode, and a new one starts from the umask. */
+async function usualMode(here: Probe, dest: string): Promise<number> {
+  const earlier = await fileStatus(here, dest, true);
+  return earlier && 'mode' in earlier ? Number.parseInt(earlier.mode, 8) : newMode('file', await readUmask(here));
+}
 
 function copyOf({ src, dest, flat }: Params, host: string): string {
   if (!flat) return `${dest}/${host}${src}`.replace(/\/+/g, '/');

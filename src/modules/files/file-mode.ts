@@ -14,20 +14,22 @@ export interface Permissions {
   readonly isDirectory: boolean;
 }
 
+export const USUAL_UMASK = 0o022;
+
+export const isOctal = (mode: string): boolean => /^[0-7]+$/.test(mode);
+
 /**
  * The permissions after `mode` was applied to a file that has `before`, in octal without leading zeros. Letters without
- * a class apply to all, but give only the owner the right to write, as with the usual umask 022.
+ * a class apply to all classes, as far as the umask allows.
  */
-export function modeAfter(mode: string, before: Permissions): string {
-  if (/^[0-7]+$/.test(mode)) return Number.parseInt(mode, 8).toString(8);
+export function modeAfter(mode: string, before: Permissions, umask = USUAL_UMASK): string {
+  if (isOctal(mode)) return Number.parseInt(mode, 8).toString(8);
   let bits = Number.parseInt(before.mode, 8);
   for (const clause of mode.split(',')) {
     const [who = ''] = /^[ugoa]*/.exec(clause) ?? [];
     for (const [, operator = '', letters = ''] of clause.slice(who.length).matchAll(/([-+=])([rwxXstugo]*)/g)) {
-      for (const one of classesOf(who)) {
-        const allowed = who === '' && one !== 'u' ? letters.replace('w', '') : letters;
-        bits = change(bits, { one, operator, letters: allowed, isDirectory: before.isDirectory });
-      }
+      const action = { operator, letters, isDirectory: before.isDirectory, masked: who === '' ? umask : 0 };
+      for (const one of classesOf(who)) bits = change(bits, { ...action, one });
     }
   }
   return bits.toString(8);
@@ -43,9 +45,11 @@ interface Action {
   readonly operator: string;
   readonly letters: string;
   readonly isDirectory: boolean;
+  /** The bits that the letters do not reach. */
+  readonly masked: number;
 }
 
-function change(bits: number, { one, operator, letters, isDirectory }: Action): number {
+function change(bits: number, { one, operator, letters, isDirectory, masked }: Action): number {
   const shift = SHIFTS[one];
   const isRunnable = isDirectory || (bits & 0o111) !== 0;
   let wanted = special(one, letters);
@@ -53,6 +57,7 @@ function change(bits: number, { one, operator, letters, isDirectory }: Action): 
     const copied = letter === 'u' || letter === 'g' || letter === 'o' ? (bits >> SHIFTS[letter]) & 7 : 0;
     wanted |= (copied | (BITS[letter] ?? 0) | (letter === 'X' && isRunnable ? 1 : 0)) << shift;
   }
+  wanted &= ~masked;
   if (operator === '-') return bits & ~wanted;
   if (operator === '+') return bits | wanted;
   // A directory keeps its setuid and setgid, as chmod(1) does it.

@@ -1,5 +1,9 @@
+import { Failure } from '../../core/failure.ts';
+import type { Probe } from '../../core/host.ts';
 import type { Change } from '../../core/module.ts';
-import { modeAfter } from './file-mode.ts';
+import { longCachedRead } from '../../host/read-cache.ts';
+import { READ_UMASK, readCommand } from '../../host/read-command.ts';
+import { isOctal, modeAfter, USUAL_UMASK } from './file-mode.ts';
 import type { FileStatus } from './file-status.ts';
 
 /** The permissions that a task asks for. */
@@ -11,34 +15,62 @@ export interface WantedPermissions {
 
 type Commands = readonly (readonly string[])[];
 
-/** The initial mode of a new file or directory under the usual umask. */
-const NEW = { directory: '755', file: '644' } as const;
+/** Reads the umask with which the task's commands run. */
+export function readUmask(probe: Probe): Promise<number> {
+  return longCachedRead(probe, 'constant', 'umask', async () => {
+    const { stdout, stderr } = await probe.read(readCommand(['sh', '-c', READ_UMASK]));
+    if (isOctal(stdout.trim())) return Number.parseInt(stdout, 8);
+    throw new Failure('unknown-state', `the umask on ${probe.name} cannot be read: ${stderr.trim()}`);
+  });
+}
+
+/** Reads the umask only if it has a bearing on `mode`: for letters without a class, or letters for a new file. */
+export async function umaskFor(
+  probe: Probe,
+  mode: string | undefined,
+  status: FileStatus | undefined,
+): Promise<number> {
+  const matters = mode !== undefined && !isOctal(mode) && (status === undefined || /(?:^|,)[-+=]/.test(mode));
+  return matters ? await readUmask(probe) : USUAL_UMASK;
+}
+
+/** The mode of a file or directory that has just been created. */
+export const newMode = (type: 'directory' | 'file', umask: number): number =>
+  (type === 'directory' ? 0o777 : 0o666) & ~umask;
+
+/** What a mode is applied to. */
+export interface ModeTarget {
+  /** Undefined if the file is still to be created. */
+  readonly status: FileStatus | undefined;
+  readonly type: 'directory' | 'file';
+  readonly umask: number;
+}
 
 /** The mode that a file will have, in octal without leading zeros. */
-export function wantedMode(mode: string, status: FileStatus | undefined, type: 'directory' | 'file'): string {
+function wantedMode(mode: string, { status, type, umask }: ModeTarget): string {
   const isDirectory = (status?.type ?? type) === 'directory';
-  return modeAfter(mode, { mode: status?.mode ?? NEW[type], isDirectory });
+  return modeAfter(mode, { mode: status?.mode ?? newMode(type, umask).toString(8), isDirectory }, umask);
 }
 
 /** Formats the wanted mode for chmod(1), which needs five digits to clear the setuid and setgid bits of a directory. */
-export function modeArgument(mode: string, status: FileStatus | undefined, type: 'directory' | 'file'): string {
-  const hasSetId = status?.type === 'directory' && status.mode.length > 3;
-  return wantedMode(mode, status, type).padStart(hasSetId ? 5 : 4, '0');
+export function modeArgument(mode: string, target: ModeTarget): string {
+  const hasSetId = target.status?.type === 'directory' && target.status.mode.length > 3;
+  return wantedMode(mode, target).padStart(hasSetId ? 5 : 4, '0');
 }
 
 /** The changes of mode, owner and group. */
 export function permissionChanges(
   path: string,
-  status: FileStatus | undefined,
+  target: ModeTarget,
   { mode, owner, group }: WantedPermissions,
-  type: 'directory' | 'file' = 'file',
 ): readonly Change[] {
+  const { status } = target;
   const differs = (what: string, before: string | undefined, after: string | undefined): readonly Change[] =>
     after === undefined || before === after
       ? []
       : [{ what: `${path}: ${what}`, after, ...(before === undefined ? {} : { before }) }];
   return [
-    ...differs('mode', status?.mode, mode === undefined ? undefined : wantedMode(mode, status, type)),
+    ...differs('mode', status?.mode, mode === undefined ? undefined : wantedMode(mode, target)),
     ...(owner === String(status?.uid) ? [] : differs('owner', status?.owner, owner)),
     ...(group === String(status?.gid) ? [] : differs('group', status?.group, group)),
   ];

@@ -4,7 +4,7 @@ import { readCommand } from '../../host/read-command.ts';
 import { touchesDataDirectory } from '../../host/shell-analysis/data-directory.ts';
 import { isSystemDirectory, plainPath } from '../common/paths.ts';
 import { modeAfter } from './file-mode.ts';
-import type { WantedPermissions } from './file-permissions.ts';
+import { umaskFor, type WantedPermissions } from './file-permissions.ts';
 import { type FileStatus, fileStatus, missingParents } from './file-status.ts';
 
 /** The parameters of `file` that decide what must be read. */
@@ -22,6 +22,7 @@ export interface PathState {
   readonly host: string;
   /** The path's status, or undefined if nothing exists there. */
   readonly status: FileStatus | undefined;
+  readonly umask: number;
   /** The target of a link, without resolving it. */
   readonly target: string;
   /** True if the path is the wanted link already. */
@@ -57,14 +58,17 @@ export async function readPath(probe: Probe, given: Wanted): Promise<PathState |
   if (destination !== undefined && 'why' in destination) return destination;
   // The links below a directory can lead anywhere, so they are followed only on request.
   const followsLinks = given.follow === true;
+  const umask = await umaskFor(probe, given.mode, destination ?? status);
+  const recurses = given.recurse && status?.type === 'directory';
   return {
     destination,
     host: probe.name,
     status,
+    umask,
     target,
     isLinked,
     missingParents: isNew && hasPermissions ? await missingParents(probe, path) : [],
-    differing: given.recurse && status?.type === 'directory' ? await countDiffering(probe, given, followsLinks) : 0,
+    differing: recurses ? await countDiffering(probe, given, { followsLinks, umask }) : 0,
     followsLinks,
     holdsMember: state === 'absent' && status !== undefined && (await touchesMember(probe, path, status)),
   };
@@ -119,7 +123,7 @@ async function isSameFile(
 async function countDiffering(
   probe: Probe,
   { path, mode, owner, group }: Wanted,
-  followsLinks: boolean,
+  { followsLinks, umask }: Pick<PathState, 'followsLinks' | 'umask'>,
 ): Promise<number> {
   const entries = async (option: '-H' | '-L') =>
     (await read(probe, ['find', option, path, '-mindepth', '1', '-printf', '%m %y %u %U %g %G\\n'])).split('\n');
@@ -133,7 +137,7 @@ async function countDiffering(
     const hasMode =
       mode === undefined ||
       type === 'l' ||
-      modeAfter(mode, { mode: is, isDirectory }) === Number.parseInt(is, 8).toString(8);
+      modeAfter(mode, { mode: is, isDirectory }, umask) === Number.parseInt(is, 8).toString(8);
     const hasOwner = owner === undefined || owner === user || owner === uid;
     return !hasMode || !hasOwner || !(group === undefined || group === itsGroup || group === gid);
   }).length;

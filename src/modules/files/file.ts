@@ -14,7 +14,13 @@ import { HOST_PATH, isAlwaysSystemDirectory, isSystemDirectory, plainPath } from
 import { runChecked } from '../common/run-checked.ts';
 import { serviceRisk } from '../common/service-risk.ts';
 import { permissionParams } from './file-params.ts';
-import { modeArgument, permissionChanges, permissionCommands, type WantedPermissions } from './file-permissions.ts';
+import {
+  type ModeTarget,
+  modeArgument,
+  permissionChanges,
+  permissionCommands,
+  type WantedPermissions,
+} from './file-permissions.ts';
 import { type PathState, readPath } from './file-state.ts';
 import { attributesOf, type FileStatus } from './file-status.ts';
 
@@ -155,11 +161,14 @@ function commandsFor(written: Params, found: PathState): Commands {
   }
 }
 
+function modeTarget(state: Params['state'], { destination, status, umask }: PathState): ModeTarget {
+  return { status: destination ?? status, type: state === 'directory' ? 'directory' : 'file', umask };
+}
+
 function permissionsFor({ path, follow, state, mode, owner, group, recurse }: Params, found: PathState): Commands {
   const isLink = (state === 'link' && !found.destination) || (follow === false && found.status?.type === 'link');
-  const type = state === 'directory' ? 'directory' : 'file';
   const wanted: WantedPermissions = {
-    mode: mode === undefined ? undefined : modeArgument(mode, found.destination ?? found.status, type),
+    mode: mode === undefined ? undefined : modeArgument(mode, modeTarget(state, found)),
     owner,
     group,
   };
@@ -227,13 +236,8 @@ function changesFrom(found: PathState, given: Params, applied: PathState | undef
   const { path, state, src } = given;
   if (state === 'absent') return status === undefined ? [] : [{ what: path, before: status.type, after: 'absent' }];
   const { mode: _mode, ...ownership } = given;
-  const type = state === 'directory' ? 'directory' : 'file';
-  const permissions = permissionChanges(
-    path,
-    found.destination ?? status,
-    state === 'link' && !found.destination ? ownership : given,
-    type,
-  );
+  const wanted = state === 'link' && !found.destination ? ownership : given;
+  const permissions = permissionChanges(path, modeTarget(state, found), wanted);
   if (state === 'link' || state === 'hard') {
     if (isLinked) return permissions;
     let before: string;

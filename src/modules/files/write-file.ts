@@ -10,6 +10,7 @@ import { type Static, Type } from '../../core/schema.ts';
 import { givenAccess } from '../../etcd/client/access.ts';
 import { ENVIRONMENT_MODULE } from '../../etcd/client/schemas.ts';
 import { readCommand } from '../../host/read-command.ts';
+import { COPY_FILE } from '../../host/scripts/write-file.ts';
 import { touchesDataDirectory } from '../../host/shell-analysis/data-directory.ts';
 import { splitWords } from '../commands/command-words.ts';
 import { HOST_PATH } from '../common/paths.ts';
@@ -21,8 +22,11 @@ import {
   directoryCommands,
   modeArgument,
   type NewDirectory,
+  newMode,
   permissionChanges,
   permissionCommands,
+  readUmask,
+  umaskFor,
   type WantedPermissions,
 } from './file-permissions.ts';
 import { attributesOf, type FileStatus, fileStatus, missingParents } from './file-status.ts';
@@ -60,7 +64,7 @@ export const writeParams = {
       ...FILE_MODE,
       pattern: `${FILE_MODE.pattern}|^preserve$`,
       description:
-        'The permissions: octal such as `0644`, symbolic such as `u=rw,g=r`, or `preserve` for those of `src`. By default, a new file gets `0600` if it contains a secret or a private key, or is a plain copy of a file that not everybody can read; otherwise `0644`.',
+        'The permissions: octal such as `0644`, symbolic such as `u=rw,g=r`, or `preserve` for those of `src`. By default, a new file gets `0600` if it contains a secret or a private key, or is a plain copy of a file that not everybody can read; otherwise the umask decides.',
     }),
   ),
   environment_module: ENVIRONMENT_MODULE,
@@ -144,10 +148,12 @@ export async function observeFile(
     same || !bytes || !replaced || replaced.size > MAX_TEXT_BYTES ? '' : await lineChange(probe, path, bytes);
   const takesSourceMode = replaced !== undefined && !same && given.mode === undefined;
   const wantedMode = takesSourceMode ? given.sourceMode : given.mode;
+  const modeTarget = { status: replaced, type: 'file', umask: await umaskFor(probe, wantedMode, replaced) } as const;
+  const isSecret = wantedMode === undefined && !replaced && (await isSecretFile(probe, given));
   const mode =
     wantedMode === undefined
-      ? (replaced?.mode ?? (await defaultMode(probe, given)))
-      : modeArgument(wantedMode, replaced, 'file');
+      ? (replaced?.mode ?? (await defaultMode(probe, given, isSecret)))
+      : modeArgument(wantedMode, modeTarget);
   const found: FileState = {
     host: probe.name,
     path,
@@ -158,7 +164,8 @@ export async function observeFile(
     mode,
     newDirectories: missing?.map(directory => ({ path: directory, mode: directoryModeOf(given) })),
   };
-  const [content, ...others] = isKept ? [] : changesFrom(found, { ...given, mode: wantedMode });
+  const permissions = permissionChanges(path, modeTarget, { ...given, mode: wantedMode });
+  const [content, ...others] = isKept ? [] : [...contentChanges(found, isSecret), ...permissions];
   const changes =
     probe.diff && !same && content
       ? [await withContent(probe, given, content, found), ...others]
@@ -189,15 +196,8 @@ export async function writeFile(host: Host, given: FileToWrite, found: FileState
   const kept = given.backup && status !== undefined && !same ? backupPath(path, host.clock.now()) : '';
   if (kept !== '') await runChecked(host, ['cp', '-p', '--', path, kept]);
   for (const argv of directoryCommands(newDirectories, given)) await runChecked(host, argv);
-  if (!same) {
-    if (bytes) {
-      await host.writeFile(path, bytes, Number.parseInt(mode, 8));
-    } else {
-      // Unlike `cp`, this makes the new file private before it has any content.
-      await runChecked(host, ['install', '-m', '0600', '-T', '--', hostFile, `${path}.new`]);
-      await runChecked(host, ['mv', '-T', '--', `${path}.new`, path]);
-    }
-  }
+  if (!same && bytes) await host.writeFile(path, bytes, Number.parseInt(mode, 8));
+  if (!same && !bytes) await runChecked(host, ['sh', '-c', COPY_FILE, 'sh', path, mode, hostFile]);
   for (const argv of permissionCommands([path], { ...ownership(given, status), mode })) await runChecked(host, argv);
   return kept === '' ? {} : { backup_file: kept };
 }
@@ -276,19 +276,19 @@ async function checkContent(host: Host, validate: string, { bytes, hostFile = ''
   });
 }
 
-const PRIVATE_MODE = '0600';
-
 /** The mode of a new file if `mode` is not given. */
-async function defaultMode(
-  probe: Probe,
-  { bytes, hostFile = '', isPrivate, sourceMode }: FileToWrite,
-): Promise<string> {
-  if (sourceMode !== undefined) return sourceMode.padStart(4, '0');
-  if (bytes) {
-    return isPrivate || (bytes.length <= MAX_TEXT_BYTES && holdsSecret(probe, bytes)) ? PRIVATE_MODE : '0644';
-  }
+async function defaultMode(probe: Probe, { sourceMode }: FileToWrite, isSecret: boolean): Promise<string> {
+  if (isSecret) return '0600';
+  return (sourceMode ?? newMode('file', await readUmask(probe)).toString(8)).padStart(4, '0');
+}
+
+/** True if only the owner should read a new file, whatever the umask allows. */
+async function isSecretFile(probe: Probe, given: FileToWrite): Promise<boolean> {
+  const { bytes, hostFile = '', isPrivate, sourceMode } = given;
+  if (sourceMode !== undefined) return false;
+  if (bytes) return isPrivate || (bytes.length <= MAX_TEXT_BYTES && holdsSecret(probe, bytes));
   const source = await fileStatus(probe, hostFile, true);
-  return source !== undefined && !('why' in source) && !/[4-7]$/.test(source.mode) ? PRIVATE_MODE : '0644';
+  return source !== undefined && !('why' in source) && !/[4-7]$/.test(source.mode);
 }
 
 function holdsSecret(probe: Probe, bytes: Uint8Array): boolean {
@@ -337,17 +337,15 @@ async function withContent(
   return after ? withTexts(change, status && (await probe.readFile(path)), after) : change;
 }
 
-function changesFrom({ path, status, same, lines, mode }: FileState, given: FileToWrite): readonly Change[] {
-  const isPrivate = status === undefined && (given.mode ?? given.sourceMode) === undefined && mode === PRIVATE_MODE;
+function contentChanges({ path, status, same, lines }: FileState, isSecret: boolean): readonly Change[] {
   const summary = lines === '' ? '' : ` (${lines})`;
-  const more = isPrivate ? ' (readable only to its owner, because it is secret)' : summary;
+  const more = isSecret ? ' (readable only to its owner, because it is secret)' : summary;
   const after = `written${more}`;
   let before: string;
   if (status === undefined) before = 'absent';
   else if (status.type === 'link') before = 'a link';
   else before = `${status.size} bytes`;
-  const content = same ? [] : [{ what: `${path}: content`, before, after }];
-  return [...content, ...permissionChanges(path, status?.type === 'link' ? undefined : status, given)];
+  return same ? [] : [{ what: `${path}: content`, before, after }];
 }
 
 async function resultOf(

@@ -13,7 +13,7 @@ import { readLines } from '../../host/read-lines.ts';
 import { EXPORT_OBJECTS } from '../../host/scripts/snapshots.ts';
 import { type Export, exportOf } from '../../platforms/kubernetes/export/files.ts';
 import { parseExport, type ReadObjects } from '../../platforms/kubernetes/export/objects.ts';
-import { plainPath } from '../common/paths.ts';
+import { plainPath, stagingPath } from '../common/paths.ts';
 import { runChecked } from '../common/run-checked.ts';
 import { runOnScratchEtcd } from '../etcd/restore/scratch-etcd.ts';
 import {
@@ -154,7 +154,7 @@ function nothingFound(snapshot: string, read: ReadObjects, { errors, leftOut }: 
 
 /** The directory appears only when it is complete. */
 async function writeFiles(here: Host, dest: string, files: ReadonlyMap<string, string>): Promise<void> {
-  const partial = posix.join(posix.dirname(dest), `.${posix.basename(dest)}.partial`);
+  const partial = stagingPath(plainPath(dest));
   const folders = new Set([...files.keys()].map(name => posix.join(partial, posix.dirname(name))));
   try {
     await discard(here, partial);

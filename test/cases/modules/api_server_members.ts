@@ -127,17 +127,23 @@ export const cases: readonly ModuleCase[] = [
           ...apiServerStubs(pod(one, 7), pod(one, 7), pod(one, 7), pod(both, 8)),
           ...configured,
           [READYZ]: 'ok',
-          [`mv -- ${COPY}.next ${MANIFEST}`]: '',
+          [`mv -- /etc/kubernetes/.kube-apiserver.yaml.quorate-new ${MANIFEST}`]: '',
         },
         files,
       },
     },
     expect: {
       changes: [{ what: apiServer, before: 'node001', after: 'node001,node002' }],
-      runs: [`headnode: ${MANAGE} update_configmap`, `node001: mv -- ${COPY}.next ${MANIFEST}`],
+      runs: [
+        `headnode: ${MANAGE} update_configmap`,
+        `node001: mv -- /etc/kubernetes/.kube-apiserver.yaml.quorate-new ${MANIFEST}`,
+      ],
       writes: {
         [`node001: ${COPY}.previous`]: files[MANIFEST],
-        [`node001: ${COPY}.next`]: manifest(`--etcd-servers=${both}`, '--oidc-client-id=portal'),
+        'node001: /etc/kubernetes/.kube-apiserver.yaml.quorate-new': manifest(
+          `--etcd-servers=${both}`,
+          '--oidc-client-id=portal',
+        ),
       },
     },
   },

@@ -1,4 +1,5 @@
 import { fileRisk } from '../../../src/core/guard.ts';
+import { COPY_FILE } from '../../../src/host/scripts/write-file.ts';
 import type { Answer, ModuleCase } from '../../../src/sdk/testing/module-case.ts';
 
 const ask = (path: string): string => `stat --format=%f %a %U %G %u %g %s %i %d %h %X %Y %Z -- ${path}`;
@@ -14,7 +15,9 @@ const sha1 = (path: string): string => `sha1sum -- ${path}`;
 const hello = '5891b5b522d5df086d0ff0b110fbd9d21bb4fc7163af34d08286a2e846f6be03';
 const other = 'a'.repeat(64);
 const key = '3f3e49572b89bb40d03c2454395ad1b71090eaa3f83ed0ba8c4afa689b798171';
-const on = (answers: Record<string, string | Answer>) => ({ node001: { answers } });
+const copying = (words: string): string => `sh -c ${COPY_FILE} sh ${words}`;
+const UMASK = 'sh -c umask';
+const on = (answers: Record<string, string | Answer>) => ({ node001: { answers: { [UMASK]: '0022\n', ...answers } } });
 
 export const cases: readonly ModuleCase[] = [
   {
@@ -44,6 +47,29 @@ export const cases: readonly ModuleCase[] = [
       runs: ['node001: chmod 0644 -- /a'],
     },
   },
+  ...[
+    { umask: '0077', mode: undefined, given: '0600' },
+    { umask: '0002', mode: undefined, given: '0664' },
+    { umask: '0027', mode: 'u+x', given: '0740' },
+    { umask: '0027', mode: '+x', given: '0750' },
+  ].map(({ umask, mode, given }) => ({
+    name: `creates a file with ${given} under the umask ${umask}`,
+    params: { dest: '/a', content: 'hello\n', ...(mode && { mode }) },
+    hosts: on({
+      [UMASK]: `${umask}\n`,
+      [ask('/a')]: { ...gone, later: [{ stdout: there(given.slice(1)) }] },
+      [sum('/a')]: `${hello}  /a\n`,
+      [`chmod ${given} -- /a`]: '',
+    }),
+    expect: {
+      changes: [
+        { what: '/a: content', before: 'absent', after: 'written' },
+        ...(mode ? [{ what: '/a: mode', after: given.slice(1) }] : []),
+      ],
+      writes: { 'node001: /a': 'hello\n' },
+      runs: [`node001: chmod ${given} -- /a`],
+    },
+  })),
   {
     name: 'a new file with a private key is for its owner only',
     params: { dest: '/a', content: '-----BEGIN RSA PRIVATE KEY-----\n' },
@@ -73,8 +99,7 @@ export const cases: readonly ModuleCase[] = [
       [source]: there('640'),
       [sum('/a')]: `${other}  /a\n`,
       [sha1('/a')]: `${other}  /a\n`,
-      'install -m 0600 -T -- /s /a.new': '',
-      'mv -T -- /a.new /a': '',
+      [copying('/a 0600 /s')]: '',
       'chmod 0600 -- /a': '',
     }),
     expect: {
@@ -85,7 +110,7 @@ export const cases: readonly ModuleCase[] = [
           after: 'written (readable only to its owner, because it is secret)',
         },
       ],
-      runs: ['node001: install -m 0600 -T -- /s /a.new', 'node001: mv -T -- /a.new /a', 'node001: chmod 0600 -- /a'],
+      runs: [`node001: ${copying('/a 0600 /s')}`, 'node001: chmod 0600 -- /a'],
     },
   },
   {
@@ -125,8 +150,7 @@ export const cases: readonly ModuleCase[] = [
       [source]: there('644'),
       [sum('/var/lib/etcd/x')]: `${other}  x\n`,
       [sha1('/var/lib/etcd/x')]: `${other}  x\n`,
-      'install -m 0600 -T -- /s /var/lib/etcd/x.new': '',
-      'mv -T -- /var/lib/etcd/x.new /var/lib/etcd/x': '',
+      [copying('/var/lib/etcd/x 0644 /s')]: '',
       'chmod 0644 -- /var/lib/etcd/x': '',
     }),
     expect: {
@@ -145,11 +169,7 @@ export const cases: readonly ModuleCase[] = [
         host: 'node001',
         command,
       })),
-      runs: [
-        'node001: install -m 0600 -T -- /s /var/lib/etcd/x.new',
-        'node001: mv -T -- /var/lib/etcd/x.new /var/lib/etcd/x',
-        'node001: chmod 0644 -- /var/lib/etcd/x',
-      ],
+      runs: [`node001: ${copying('/var/lib/etcd/x 0644 /s')}`, 'node001: chmod 0644 -- /var/lib/etcd/x'],
     },
   },
   {
@@ -220,13 +240,13 @@ export const cases: readonly ModuleCase[] = [
     hosts: {
       node001: {
         answers: {
+          [UMASK]: '0022\n',
           [ask('/a')]: { ...gone, later: [{ stdout: there('644') }] },
           [source]: there('644'),
           [sum('/a')]: `${hello}  /a\n`,
           [sum('/s')]: `${hello}  /s\n`,
           [sha1('/a')]: `${hello}  /a\n`,
-          'install -m 0600 -T -- /s /a.new': '',
-          'mv -T -- /a.new /a': '',
+          [copying('/a 0644 /s')]: '',
           'chmod 0644 -- /a': '',
         },
         files: { '/s': new Uint8Array([127, 69, 76, 70, 0]) },
@@ -234,7 +254,7 @@ export const cases: readonly ModuleCase[] = [
     },
     expect: {
       changes: [{ what: '/a: content', before: 'absent', after: 'written' }],
-      runs: ['node001: install -m 0600 -T -- /s /a.new', 'node001: mv -T -- /a.new /a', 'node001: chmod 0644 -- /a'],
+      runs: [`node001: ${copying('/a 0644 /s')}`, 'node001: chmod 0644 -- /a'],
     },
   },
   {
@@ -385,8 +405,7 @@ export const cases: readonly ModuleCase[] = [
       [sum('/d/equal')]: `${hello}  equal\n`,
       [sum('/srv/equal')]: `${hello}  equal\n`,
       [sha1('/srv/equal')]: 'f572  equal\n',
-      'install -m 0600 -T -- /d/key /srv/key.new': '',
-      'mv -T -- /srv/key.new /srv/key': '',
+      [copying('/srv/key 0600 /d/key')]: '',
       'chown root:adm -- /srv/key': '',
       'chmod 0600 -- /srv/key': '',
     }),
@@ -396,8 +415,7 @@ export const cases: readonly ModuleCase[] = [
         { what: '/srv/key: mode', before: '644', after: '600' },
       ],
       runs: [
-        'node001: install -m 0600 -T -- /d/key /srv/key.new',
-        'node001: mv -T -- /srv/key.new /srv/key',
+        `node001: ${copying('/srv/key 0600 /d/key')}`,
         'node001: chown root:adm -- /srv/key',
         'node001: chmod 0600 -- /srv/key',
       ],

@@ -18,6 +18,8 @@ export const cases: readonly ModuleCase[] = [
       localhost: {
         answers: {
           'sha1sum -- /play/got/node001/etc/a': { ...gone, later: [{ code: 0, stderr: '', stdout: `${sum('a')}  x` }] },
+          [ask.replace('/etc/a', result.dest)]: gone,
+          'sh -c umask': '0022\n',
           'mkdir -p -- /play/got/node001/etc': '',
         },
       },

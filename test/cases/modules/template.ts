@@ -8,7 +8,9 @@ const gone = { code: 1, stderr: 'stat: No such file or directory\n' };
 const sum = (path: string): string => `sha256sum -- ${path}`;
 const hello = '5891b5b522d5df086d0ff0b110fbd9d21bb4fc7163af34d08286a2e846f6be03';
 const other = 'a'.repeat(64);
-const on = (answers: Record<string, string | Answer>) => ({ node001: { answers } });
+const on = (answers: Record<string, string | Answer>) => ({
+  node001: { answers: { 'sh -c umask': '0022\n', ...answers } },
+});
 
 // `content` is the rendered template, which quorate passes to the module.
 export const cases: readonly ModuleCase[] = [

@@ -8,6 +8,7 @@ import { readSchedule } from '../../../facts/snapshots/schedule.ts';
 import { installFilesArgv } from '../../../host/install-file.ts';
 import { readCommand } from '../../../host/read-command.ts';
 import { readText } from '../../../host/read-file.ts';
+import { stagingPath } from '../../common/paths.ts';
 import { runChecked } from '../../common/run-checked.ts';
 import { type ScheduleFile, scheduleParams, scriptOf, serviceFiles, timerFile } from './schedule-files.ts';
 import { NO_OPTIONS } from './schedule-options.ts';
@@ -121,7 +122,7 @@ async function install(host: Host, { unit, outdated }: State): Promise<undefined
     .map(file => ({
       ...file,
       target: file.path,
-      path: `${file.path}.new`,
+      path: stagingPath(file.path),
       text: isRcloneConfig(file) ? (triedConfig ?? file.text) : file.text,
     }));
   const obsolete = outdated.filter(({ text }) => text === undefined).map(({ path }) => path);
