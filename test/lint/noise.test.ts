@@ -87,7 +87,7 @@ test.each<[string, string, Files]>([
   ['error', 'voter-added', site('', 'command: etcdctl member add a --peer-urls=https://a:2380')],
   ['warning', 'voter-added', site('', '{ command: "etcdctl member add a --peer-urls=https://a:2380", when: 1 < 2 }')],
   ['warning', 'type-mismatch', site('vars: { plugin: calico }', `{ ping: , when: plugin == 'calcio' }`)],
-  ['warning', 'type-mismatch', site('vars: { wanted: "no" }', '{ ping: , when: wanted }')],
+  ['warning', 'type-mismatch', site('vars: { wanted: "off" }', '{ ping: , when: wanted }')],
   ['warning', 'file-not-found', site('', '{ include_vars: gone.yml, failed_when: false }')],
   ['warning', 'file-not-found', { ...site('roles: [ntp]', 'ping:'), 'galaxy.yml': 'roles: [{ name: ntp }]' }],
   [

@@ -201,11 +201,12 @@ describe('conditions', () => {
     expect(mustCompile(compileCondition, text).render(values)).toBe(wanted);
   });
 
-  // The expected values are those of Ansible 2.14.
+  test.each(['word', 'not word', 'word and yes'])('%s fails, because the string spells false', text => {
+    const failure = { message: expect.stringContaining('spells false'), hint: expect.stringContaining('`| bool`') };
+    expect(() => mustCompile(compileCondition, text).render(values)).toThrow(expect.objectContaining(failure));
+  });
+
   test.each([
-    ['word', true],
-    ['not word', false],
-    ['yes and word', true],
     ["'' or no", false],
     ["'{{ word }}' == 'false'", true],
     ['"{{ word }}-{{ n }}" == "false-0"', true],

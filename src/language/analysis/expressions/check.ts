@@ -1,4 +1,5 @@
 import type { Locate } from '../../../core/source.ts';
+import { FALSE_STRING, isCommandOutput, spellsFalse, switchesIn } from '../../runtime/switches.ts';
 import { identityOf, type MapNode, type Node } from '../../syntax/expressions/syntax.ts';
 import {
   alternatives,
@@ -12,6 +13,7 @@ import {
   numberType,
   type Property,
   stringType,
+  stringValuesOf,
   type Type,
   typeOfValue,
   union,
@@ -24,12 +26,9 @@ import { Report } from './report.ts';
 import { arithmeticType } from './type-rules.ts';
 import { type Enclosing, narrowView, nothingEnclosing, strict, tolerant, type View, type Walk } from './walk.ts';
 
-/**
- * The warning for a string used as a condition. Any non-empty string counts as true, even `false` and `no`
- * (ansible/ansible #15636).
- */
+/** The warning for a string that is used as a condition, and that may be meant as a boolean. */
 const stringCondition: readonly [string, string] = [
-  'this condition is a string, which is true unless it is empty: `false` and `no` are true as well',
+  'this condition is a string, which is true unless it is empty: `off` and `0` are true as well',
   'write `| bool` for a word such as yes, `| length > 0` for "is not empty", or compare it with ==',
 ];
 
@@ -40,7 +39,7 @@ const isWord = (text: string): boolean => /^(?:true|false|yes|no|on|off|0|1)$/i.
  * boolean word.
  */
 function asksIfEmpty(node: Node, kinds: readonly Type[]): boolean {
-  if (node.kind === 'attribute' && ['stdout', 'stderr'].includes(node.name.text)) return true;
+  if (isCommandOutput(node)) return true;
   return (
     node.kind === 'name' &&
     kinds.every(type => type.kind === 'string' && type.values?.length === 1 && !type.values.some(isWord))
@@ -71,7 +70,7 @@ export function check(
   const outside = types.testedPaths ?? [];
   const defined = outside.length > 0 ? new Set([...enclosing.defined, ...outside]) : enclosing.defined;
   const view: View = { tolerant: false, defined };
-  const type = condition ? checker.condition(node, view) : checker.type(node, view);
+  const type = condition ? checker.condition(node, view, switchesIn(node)) : checker.type(node, view);
   const { diagnostics, uses, lookups } = checker.report;
   return { type, diagnostics, uses, lookups };
 }
@@ -88,35 +87,41 @@ class Checker implements Walk {
   }
 
   /** Checks a condition. Each operand that decides the outcome is also checked as a condition. */
-  condition(node: Node, view: View): Type {
+  condition(node: Node, view: View, switches: ReadonlySet<Node>): Type {
     const inside = strict(view);
     switch (node.kind) {
       case 'not':
-        this.condition(node.of, inside);
+        this.condition(node.of, inside, switches);
         break;
       case 'logic': {
-        this.condition(node.left, inside);
+        this.condition(node.left, inside, switches);
         const after = narrowView(inside, node.left, node.operator === 'and');
         // `x is not defined or not x` is a deliberate check for an empty value.
         const asksForEmpty = node.operator === 'or' && node.left.kind === 'test' && node.right.kind === 'not';
         if (asksForEmpty) this.type(node.right, after);
-        else this.condition(node.right, after);
+        else this.condition(node.right, after, switches);
         break;
       }
       case 'ternary':
         this.type(node.condition, inside);
-        this.condition(node.value, narrowView(inside, node.condition, true));
-        if (node.otherwise) this.condition(node.otherwise, narrowView(inside, node.condition, false));
+        this.condition(node.value, narrowView(inside, node.condition, true), switches);
+        if (node.otherwise) this.condition(node.otherwise, narrowView(inside, node.condition, false), switches);
         break;
-      default: {
-        const kinds = alternatives(this.type(node, inside));
-        if (kinds.length > 0 && kinds.every(({ kind }) => kind === 'string') && !asksIfEmpty(node, kinds)) {
-          const isMinor = isOpenString(node, kinds);
-          this.report.add('warning', 'type-mismatch', node, ...stringCondition, { isMinor });
-        }
-      }
+      default:
+        this.#operand(node, inside, switches.has(node));
     }
     return booleanType;
+  }
+
+  #operand(node: Node, view: View, isSwitch: boolean): void {
+    const type = this.type(node, view);
+    const kinds = alternatives(type);
+    if (isSwitch && stringValuesOf(type)?.every(spellsFalse)) {
+      const doubt = view.isConditional ? 'unproven' : undefined;
+      this.report.add('error', 'type-mismatch', node, FALSE_STRING.message, FALSE_STRING.hint, { doubt });
+    } else if (kinds.length > 0 && kinds.every(({ kind }) => kind === 'string') && !asksIfEmpty(node, kinds)) {
+      this.report.add('warning', 'type-mismatch', node, ...stringCondition, { isMinor: isOpenString(node, kinds) });
+    }
   }
 
   type(node: Node, view: View): Type {
@@ -210,7 +215,7 @@ class Checker implements Walk {
     for (const [key, value] of entries) {
       const keyType = this.type(key, view);
       const type = this.type(value, view);
-      if (!fits(keyType, union(stringType, integerType))) {
+      if (!fits(keyType, union(stringType, numberType))) {
         this.report.mismatch(key, `a key must be a string, not ${describe(keyType)}`);
       }
       if (key.kind === 'literal') properties.set(String(key.value), { type, optional: false });
