@@ -14,7 +14,9 @@
 #       `options` belong, and keeps files in the folder `ansible_folder`. It calls `ansible_ready` when it has
 #       imported what all modules use: a copy of the process can then run others.
 #   {"do": "has_plugin", "kind", "name", "folders"}    {"found": true}
-#   {"do": "run_plugin", "kind", "name", "folders", "positional", "named", "variables"}    {"result": ...}
+#   {"do": "run_plugin", "call"}    {"result": ...}
+#       `call` and `result` are JSON in a string, which keeps the digits of long numbers on its way. `call` has "kind",
+#       "name", "folders", "positional", "named" and "variables".
 #       `kind` is filter, test or lookup. `folders` may have plugins in `filter_plugins/` and the like.
 import ast
 import base64
@@ -110,9 +112,10 @@ class Bridge:
         self.use(folders)
         return {'found': plugins.is_plugin(kind, name)}
 
-    def run_plugin(self, kind, name, folders, positional, named, variables):
-        self.use(folders)
-        return {'result': plugins.call(kind, name, positional, named, variables)}
+    def run_plugin(self, call):
+        given = json.loads(call)
+        self.use(given.pop('folders'))
+        return {'result': plugins.call(**given)}
 
     def find(self, module):
         from ansible.plugins.loader import module_loader

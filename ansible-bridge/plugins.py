@@ -14,9 +14,9 @@ def is_plugin(kind, name):
 
 
 def call(kind, name, positional, named, variables):
-    """The result of a plugin. For filters and tests, the first of `positional` is their input."""
+    """The result of a plugin, as JSON. For filters and tests, the first of `positional` is their input."""
     result = look_up(name, positional, named, variables) if kind == 'lookup' else apply(kind, name, positional, named, variables)
-    return json.loads(json.dumps(result, default=plain, allow_nan=False))
+    return json.dumps(result, default=plain, allow_nan=False)
 
 
 def apply(kind, name, positional, named, variables):

@@ -49,7 +49,7 @@ export class ExactNumber {
 
   /** The value as an integer, or undefined if it is a float. */
   get whole(): bigint | undefined {
-    return this.#text.includes('.') ? undefined : BigInt(this.#text);
+    return /[.e]/.test(this.#text) ? undefined : BigInt(this.#text);
   }
 
   valueOf(): number {
@@ -97,38 +97,48 @@ export function isMap(value: Value): value is ValueMap {
   return !(value instanceof Unknown) && !(value instanceof ExactNumber);
 }
 
+/** A key of a map. It is stored as a string. */
+export type Key = string | number | ExactNumber;
+
+/** Converts a number, as Python writes it, to a plain one if that loses nothing. */
+export function numberFrom(written: string): number | ExactNumber {
+  const number = Number(written);
+  const isPlain = !Number.isInteger(number) || (Number.isSafeInteger(number) && /^-?\d+$/.test(written));
+  return isPlain ? number : new ExactNumber(written);
+}
+
 /** Records which keys of each map are numbers rather than strings. */
 const numberKeys = new WeakMap<object, ReadonlySet<string>>();
 
 /**
  * Makes a map that keeps the order of its entries, which an object alone does not do for keys that look like numbers.
  */
-export function mapFrom<T>(entries: Iterable<readonly [string | number, T]>): Record<string, T> {
+export function mapFrom<T>(entries: Iterable<readonly [Key, T]>): Record<string, T> {
   const all = [...entries];
   const plain: Record<string, T> = Object.fromEntries(all);
-  if (!all.some(([key]) => /^\d/.test(String(key)))) return plain;
+  if (!all.some(([key]) => /^-?\d/.test(String(key)))) return plain;
   const order = new Set(all.map(([key]) => String(key)));
   const ownKeys = (map: object) =>
     [...new Set([...order, ...Reflect.ownKeys(map)])].filter(key => Object.hasOwn(map, key));
   const map =
     [...order].join('\n') === Object.keys(plain).join('\n') ? plain : new Proxy<Record<string, T>>(plain, { ownKeys });
-  numberKeys.set(map, new Set(all.flatMap(([key]) => (typeof key === 'number' ? String(key) : []))));
+  numberKeys.set(map, new Set(all.flatMap(([key]) => (typeof key === 'string' ? [] : String(key)))));
   return map;
 }
 
 /** Returns the entries of a map, with numeric keys converted back to numbers. */
-export function entriesOf(map: ValueMap): [string | number, Value][] {
+export function entriesOf(map: ValueMap): [Key, Value][] {
   const numbers = numberKeys.get(map);
-  return Object.entries(map).map(([key, value]) => [numbers?.has(key) ? Number(key) : key, value]);
+  return Object.entries(map).map(([key, value]) => [numbers?.has(key) ? numberFrom(key) : key, value]);
 }
 
 /**
  * Returns the keys of a map, with numeric keys as numbers. It does not read the values, because that could evaluate
  * them.
  */
-export function keysOfMap(map: ValueMap): readonly (string | number)[] {
+export function keysOfMap(map: ValueMap): readonly Key[] {
   const numbers = numberKeys.get(map);
-  return Object.keys(map).map(key => (numbers?.has(key) ? Number(key) : key));
+  return Object.keys(map).map(key => (numbers?.has(key) ? numberFrom(key) : key));
 }
 
 export function isList(value: Value): value is readonly Value[] {

@@ -11,11 +11,10 @@ const starting = startBridge(env, script, []);
 async function answer(bridge: Bridge | undefined, question: PluginRequest): Promise<PluginResponse> {
   if (!bridge) return { exists: undefined };
   if (question.ask === 'exists') return { exists: await bridge.hasPlugin(question.plugin) };
-  return { result: await bridge.runPlugin(question.plugin) };
+  return { result: await bridge.runPlugin(question.call) };
 }
 
-port.on('message', async (message: string) => {
-  const question: PluginRequest = JSON.parse(message);
+port.on('message', async (question: PluginRequest) => {
   const found = await answer(await starting, question).catch(
     // Even a bug must produce an answer, because the main thread is waiting for one.
     (error: unknown): PluginResponse => ({ error: error instanceof Error ? error.message : String(error) }),

@@ -3,7 +3,7 @@ import { chmod, mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { expect, test } from 'vitest';
-import { ansiblePlaybook, isNewAnsible, siteWithFakeSsh } from '../support/ansible-site.ts';
+import { ansiblePlaybook, siteWithFakeSsh } from '../support/ansible-site.ts';
 import { exhaustive } from '../support/sweeps.ts';
 import { tasksThatCreateFolders, tasksWithResults } from './combinations.ts';
 
@@ -34,8 +34,8 @@ test("skipped, failed, looped and rescued results have Ansible's keys and flags"
   const expected = keysIn(theirs).filter(key => !/invocation$|_ansible_/.test(key));
   const actual = new Set(keysIn(ours));
   expect(expected).toContain('is skipped alone: skip_reason');
-  // ansible-core 2.20 has added these two keys to those of 2.14, as the manual says.
-  const added = (await isNewAnsible()) ? ['exception', 'false_condition'] : [];
+  // The manual lists these two keys among the differences.
+  const added = ['exception', 'false_condition'];
   const missing = expected.filter(key => !actual.has(key));
   expect(new Set(missing.map(key => key.replace(/.*[ .]/, ''))), missing.join('\n')).toEqual(new Set(added));
 });

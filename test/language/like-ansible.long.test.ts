@@ -1,15 +1,12 @@
 // Playbooks that check themselves with `assert`. The real ansible-playbook runs each of them too, as the reference.
 
-import { existsSync } from 'node:fs';
 import { cp, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { ANSIBLE_PLAYBOOK, isNewAnsible } from '../support/ansible-site.ts';
+import { ANSIBLE_PLAYBOOK, lacksAnsible } from '../support/ansible-site.ts';
 import { builtProgram } from '../support/built-program.ts';
-
-const lacksAnsible = !existsSync('/usr/bin/ansible-playbook') && process.env.CI !== 'true';
 
 let folder = '';
 beforeAll(async () => {
@@ -53,11 +50,10 @@ test.each(all)('%s passes its assertions with quorate', async playbook => {
   expect(printed).not.toContain('other-meaning');
 });
 
-test.skipIf(lacksAnsible)('ansible-core 2.14 parses JSON in a variable, and 2.20 keeps the string', async () => {
+test.skipIf(lacksAnsible)('Ansible keeps JSON in a variable as a string', async () => {
   const { failed, all: printed } = await inFolder(ANSIBLE_PLAYBOOK, ['json-string.yml', '-i', 'hosts.ini']);
   const hasKeptString = printed.includes('"assertion": "nodes | length == 2"');
-  const isNew = await isNewAnsible();
-  expect({ failed, hasKeptString }, printed).toEqual({ failed: isNew, hasKeptString: isNew });
+  expect({ failed, hasKeptString }, printed).toEqual({ failed: true, hasKeptString: true });
 });
 
 test('JSON in a variable stays a string, with a notice', async () => {

@@ -4,7 +4,6 @@ import type { Scope } from '../../src/core/template.ts';
 import type { Value } from '../../src/core/value.ts';
 import { ExactNumber } from '../../src/core/value.ts';
 import { anyNames, type TypeScope } from '../../src/language/analysis/expressions/checked.ts';
-import { isFloat } from '../../src/language/runtime/numbers.ts';
 import type { TypedTemplate } from '../../src/language/templates/template.ts';
 import type { Type } from '../../src/language/types/types.ts';
 
@@ -42,9 +41,9 @@ export function markSpan(text: string, span: { readonly start: number; readonly 
   return `${text.slice(0, span.start)}«${text.slice(span.start, span.end)}»${text.slice(span.end)}`;
 }
 
-/** Serializes a value as JSON in which a whole float is the number `3.0`, and not a string. */
+/** Serializes a value as JSON in which an exact number such as `3.0` is not a string. */
 export function asJson(value: Value): string {
   return JSON.stringify(value, function (key, inner) {
-    return this[key] instanceof ExactNumber && isFloat(this[key]) ? JSON.rawJSON(inner) : inner;
+    return this[key] instanceof ExactNumber ? JSON.rawJSON(String(this[key])) : inner;
   });
 }

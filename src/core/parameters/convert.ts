@@ -157,7 +157,7 @@ function pythonText(value: string | number | boolean): string {
 function numberIn(value: Json, isWhole: boolean): number | undefined {
   const number = typeof value === 'string' && value.trim() !== '' ? Number(value) : value;
   if (typeof number !== 'number' || !Number.isFinite(number)) return undefined;
-  return isWhole && !Number.isInteger(number) ? undefined : number;
+  return isWhole && !Number.isSafeInteger(number) ? undefined : number;
 }
 
 /**

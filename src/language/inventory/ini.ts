@@ -156,7 +156,7 @@ function nodeOf(value: Value, span: Span): Node {
   if (isMap(value)) {
     const entries = entriesOf(value).map(([key, inner]): Entry => {
       const entry = { key: String(key), keySpan: span, value: nodeOf(inner, span) };
-      return typeof key === 'number' ? { ...entry, isNumber: true } : entry;
+      return typeof key === 'string' ? entry : { ...entry, isNumber: true };
     });
     return { kind: 'map', span, entries };
   }

@@ -1,6 +1,7 @@
-import { ExactNumber, isList, isMap, OTHER_FIELDS, Unknown, type Value, type ValueMap } from '../../core/value.ts';
+import { isList, isMap, OTHER_FIELDS, Unknown, type Value, type ValueMap } from '../../core/value.ts';
 import { didYouMean } from '../hints/did-you-mean.ts';
 import { Missing, type Slot } from './missing.ts';
+import { isNumber, plainFloat } from './numbers.ts';
 import { OperandError } from './operand-error.ts';
 import { readDateText } from './python/date-format.ts';
 import { readDurationText } from './python/duration.ts';
@@ -16,7 +17,7 @@ export function lookUp(value: Value, key: Value): Value | undefined {
   if (key instanceof Unknown) return key;
   if (isMap(value)) {
     // Numeric keys, as in `1: a` or `{1: 'a'}`, are stored as strings.
-    const name = typeof key === 'number' || key instanceof ExactNumber ? String(key) : key;
+    const name = isNumber(key) ? String(Object.hasOwn(value, String(key)) ? key : plainFloat(key)) : key;
     if (typeof name === 'string' && Object.hasOwn(value, name)) return value[name];
     const other = value[OTHER_FIELDS];
     // The status of a task is never lost.

@@ -4,7 +4,7 @@ import type { Machine, Scope, Template } from '../../core/template.ts';
 import { ExactNumber, isList, isMap, keysOfMap, type Unknown, type Value, type ValueMap } from '../../core/value.ts';
 import type { TemplateOptions } from '../syntax/expressions/statements/syntax.ts';
 import { ListWithGaps, requireDefined, type Slot } from './missing.ts';
-import { plainFloat } from './numbers.ts';
+import { plainFloat, toBigInt } from './numbers.ts';
 import { OperandError } from './operand-error.ts';
 import { charactersOf, kindOf, pythonText, textOf, truthy } from './text.ts';
 
@@ -83,7 +83,7 @@ export class Call {
 
   number(): number {
     const { input } = this;
-    if (typeof input === 'boolean') return Number(input);
+    if (typeof input === 'boolean' || input instanceof ExactNumber) return Number(input);
     const hint = typeof input === 'string' ? 'make a number of it with `| int` or `| float`' : undefined;
     return typeof input === 'number' ? input : this.#refuse(input, 'a number', undefined, hint);
   }
@@ -130,15 +130,16 @@ export class Call {
   }
 
   numberArgument(name: string): number {
-    const value = plainFloat(this.argument(name));
-    if (typeof value === 'boolean') return Number(value);
+    const value = this.argument(name);
+    if (typeof value === 'boolean' || value instanceof ExactNumber) return Number(value);
     return typeof value === 'number' ? value : this.#refuse(value, 'a number', name);
   }
 
   wholeArgument(name: string): number {
     const value = this.argument(name);
-    const isWhole = typeof value === 'boolean' || Number.isInteger(value);
-    return isWhole ? this.numberArgument(name) : this.#refuse(value, 'a whole number', name, 'add `| int`');
+    return toBigInt(value) !== undefined
+      ? this.numberArgument(name)
+      : this.#refuse(value, 'a whole number', name, 'add `| int`');
   }
 
   optionalWhole(name: string): number | undefined {

@@ -1,7 +1,7 @@
 import { Failure, Undefined, ValueLost } from '../../core/failure.ts';
 import { type Locate, sourceText } from '../../core/source.ts';
 import type { Scope } from '../../core/template.ts';
-import { ExactNumber, mapFrom, Unknown, unknownIn, type Value } from '../../core/value.ts';
+import { ExactNumber, type Key, mapFrom, Unknown, unknownIn, type Value } from '../../core/value.ts';
 import { knownReplacement } from '../hints/foreign-names.ts';
 import type {
   AttributeNode,
@@ -17,10 +17,11 @@ import { impliedValue, lookUp, slice, undefinedMessage, whyMissing } from './acc
 import type { CompileTemplate } from './call.ts';
 import { CallEvaluator, type OwnFunctions } from './evaluate-calls.ts';
 import { type Evaluate, Missing, requireDefined, withOrigin } from './missing.ts';
-import { floatOf, integerOf, keyOf } from './numbers.ts';
+import { floatOf, integerOf, isNumber, keyOf } from './numbers.ts';
 import { OperandError } from './operand-error.ts';
 import { arithmetic, compare, not, truthOf } from './operators.ts';
 import { PlacedFailures } from './placed-failures.ts';
+import { FALSE_STRING, spellsFalse, switchesIn } from './switches.ts';
 import { kindOf, pythonText, truthy } from './text.ts';
 
 /** Compiles the syntax nodes of one expression or template into closures. */
@@ -35,23 +36,26 @@ export class Evaluator {
     this.#calls = new CallEvaluator(node => this.value(node), locate, compile, own);
   }
 
-  /**
-   * Compiles a condition, which evaluates to true, false or Unknown. As in Ansible, any non-empty string is true, which
-   * `check.ts` warns about.
-   */
-  condition(node: Node): Evaluate {
+  /** Compiles a condition, which evaluates to true, false or Unknown. */
+  condition(node: Node, switches: ReadonlySet<Node> = switchesIn(node)): Evaluate {
+    const operand = (inner: Node) => this.condition(inner, switches);
     switch (node.kind) {
+      case 'not': {
+        const of = operand(node.of);
+        return scope => not(truthOf(requireDefined(of(scope))));
+      }
       case 'logic':
-        return this.#logic(node, this.condition(node.left), this.condition(node.right));
+        return this.#logic(node, operand(node.left), operand(node.right));
       case 'ternary':
-        return this.#ternary(
-          node,
-          this.condition(node.value),
-          node.otherwise ? this.condition(node.otherwise) : undefined,
-        );
+        return this.#ternary(node, operand);
       default: {
         const evaluate = this.value(node);
-        return scope => truthOf(requireDefined(evaluate(scope)));
+        return scope => {
+          const value = requireDefined(evaluate(scope));
+          if (typeof value === 'string' && spellsFalse(value) && switches.has(node))
+            throw this.#failures.of(node, new OperandError(FALSE_STRING.message, FALSE_STRING.hint));
+          return truthOf(value);
+        };
       }
     }
   }
@@ -149,18 +153,18 @@ export class Evaluator {
       case 'compare':
         return this.#compare(node);
       case 'ternary':
-        return this.#ternary(node, this.value(node.value), node.otherwise ? this.value(node.otherwise) : undefined);
+        return this.#ternary(node, operand => this.value(operand));
     }
   }
 
   #map(node: MapNode): Evaluate {
     const entries = node.entries.map(([key, value]) => ({ node: key, key: this.value(key), value: this.value(value) }));
     return scope => {
-      const made: [string | number, Value][] = [];
+      const made: [Key, Value][] = [];
       for (const entry of entries) {
         const key = requireDefined(entry.key(scope));
         if (key instanceof Unknown) return key;
-        if (typeof key !== 'string' && !Number.isInteger(key)) {
+        if (typeof key !== 'string' && !isNumber(key)) {
           throw this.#failures.of(entry.node, new OperandError(`a key must be a string, not ${kindOf(key)}`));
         }
         made.push([keyOf(key), requireDefined(entry.value(scope))]);
@@ -221,8 +225,10 @@ export class Evaluator {
     };
   }
 
-  #ternary(node: TernaryNode, value: Evaluate, otherwise: Evaluate | undefined): Evaluate {
-    const condition = this.value(node.condition);
+  #ternary(node: TernaryNode, compile: (operand: Node) => Evaluate): Evaluate {
+    const condition = compile(node.condition);
+    const value = compile(node.value);
+    const otherwise = node.otherwise && compile(node.otherwise);
     const fault = new OperandError('the condition is false and there is no `else`', 'add `else` and a value');
     const missing = new Missing(() => this.#failures.ofUndefined(node, fault), { silent: true });
     return scope => {

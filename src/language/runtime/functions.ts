@@ -1,4 +1,4 @@
-import { entriesOf, isList, isMap, mapFrom, type Value } from '../../core/value.ts';
+import { entriesOf, isList, isMap, type Key, mapFrom, type Value } from '../../core/value.ts';
 import { anyList, anyMap, anything, booleanType, integerType, listOf, stringType } from '../types/types.ts';
 import { Missing } from './missing.ts';
 import { keyOf } from './numbers.ts';
@@ -9,7 +9,7 @@ import { type FunctionSpec, orNone } from './signature.ts';
 const longestRange = 100_000;
 
 /** Validates a list of key-value pairs. Throws `OperandError`. */
-export function pairsOf(items: readonly Value[]): readonly (readonly [string | number, Value])[] {
+export function pairsOf(items: readonly Value[]): readonly (readonly [Key, Value])[] {
   return items.map(pair => {
     const [key = null, value] = isList(pair) ? pair : [];
     if (value === undefined || isList(key) || isMap(key))

@@ -1,14 +1,18 @@
-import { ExactNumber, isList, isMap, type Json, mapFrom, Unknown, type Value } from '../../core/value.ts';
+import { ExactNumber, isList, isMap, type Json, type Key, mapFrom, Unknown, type Value } from '../../core/value.ts';
 import { pythonText } from './text.ts';
 
 /** Creates a float. A whole value keeps its decimal point, as in `8.0`. */
 export function floatOf(value: number): number | ExactNumber {
-  return Number.isInteger(value) && Math.abs(value) < 1e16 ? new ExactNumber(`${value}.0`) : value;
+  if (!Number.isInteger(value)) return value;
+  return new ExactNumber(Math.abs(value) < 1e16 ? `${value}.0` : value.toExponential());
 }
 
+export const isNumber = (value: Value): value is number | ExactNumber =>
+  typeof value === 'number' || value instanceof ExactNumber;
+
 /** Converts a value to a map key. A number stays a number. */
-export function keyOf(value: Value): string | number {
-  return typeof value === 'number' ? value : pythonText(value);
+export function keyOf(value: Value): Key {
+  return isNumber(value) ? value : pythonText(value);
 }
 
 export function integerOf(value: bigint): number | ExactNumber {

@@ -2,7 +2,7 @@ import { ExactNumber, isList, isMap, keysOfMap, Unknown, unknownIn, type Value }
 import type { ArithmeticOperator, CompareOperator } from '../syntax/expressions/syntax.ts';
 import { listTooLong, MAX_LENGTH, textTooLong } from './limits.ts';
 import { timeBetween } from './methods/dates.ts';
-import { floatOf, integerOf, toBigInt, toLargeBigInt } from './numbers.ts';
+import { floatOf, integerOf, isNumber, toBigInt, toLargeBigInt } from './numbers.ts';
 import { OperandError } from './operand-error.ts';
 import { placesIn, sprintf } from './python/printf.ts';
 import { kindOf, truthy } from './text.ts';
@@ -204,7 +204,7 @@ function isIn(item: Value, container: Value): boolean | Unknown {
     if (typeof item === 'string') return container.includes(item);
     throw new OperandError(`${kindOf(item)} cannot be part of a string`, 'convert it to a string with `| string`');
   }
-  if (isMap(container) && typeof item === 'number') return keysOfMap(container).includes(item);
+  if (isMap(container) && isNumber(item)) return isIn(item, keysOfMap(container));
   if (isMap(container)) return typeof item === 'string' && Object.hasOwn(container, item);
   throw new OperandError(`\`in\` looks into a list, a map or a string, not into ${kindOf(container)}`);
 }

@@ -22,12 +22,12 @@ export function pluginFilter(name: string): FilterSpec {
     ...common,
     name,
     returns: () => anything,
-    apply: call => run('filter', call, [call.input, ...call.rest()]),
+    apply: call => run('filter', call, [call.exactInput, ...call.rest()]),
   };
 }
 
 export function pluginTest(name: string): TestSpec {
-  return { ...common, name, holds: call => truthy(run('test', call, [call.input, ...call.rest()])) };
+  return { ...common, name, holds: call => truthy(run('test', call, [call.exactInput, ...call.rest()])) };
 }
 
 export function pluginLookup(name: string): LookupSpec {

@@ -46,7 +46,7 @@ function compareParts(left: readonly string[], right: readonly string[]): number
     const digitsB = /^\d+$/.test(b);
     if (digitsA !== digitsB) return digitsA ? -1 : 1;
     const alphabetical = Number(a > b) - Number(a < b);
-    const sign = digitsA ? Number(a) - Number(b) : alphabetical;
+    const sign = digitsA ? Number(BigInt(a) - BigInt(b)) : alphabetical;
     if (sign !== 0) return sign;
   }
   return left.length - right.length;

@@ -239,7 +239,7 @@ class Reading {
         // Keep numeric keys as written, so that 3.10 does not become 3.1, nor 1e999 Infinity.
         const name = typeof key.value === 'number' && key.source !== undefined ? key.source : String(key.value);
         if (entries.has(name)) this.diagnostics.push(duplicateKey(keySpan));
-        const isNumber = Number.isSafeInteger(key.value) && String(key.value) === name;
+        const isNumber = typeof key.value === 'number' && /^(?:0|-?[1-9]\d*)$/.test(name);
         entries.set(name, { key: name, keySpan, isNumber: isNumber || undefined, value: this.node(value) });
       }
     }

@@ -1,19 +1,14 @@
-import { ExactNumber, type Value } from '../../core/value.ts';
-import { textOf } from '../runtime/text.ts';
+import type { Value } from '../../core/value.ts';
 import { alternatives, oneOf, type Type, union } from '../types/types.ts';
 import { withBreaksOf } from './template-text.ts';
 import type { TypedTemplate } from './typed-template.ts';
 
 /**
  * Wraps a value whose `source` ends with a line break, as a YAML block scalar does. Ansible renders it without that one,
- * and then adds only as many as the output has fewer than the source. A list or a map stays as it is.
+ * and then adds only as many as the output has fewer than the source. Only a string gets them.
  */
 export function withAnsiblesBreaks(template: TypedTemplate, source: string): TypedTemplate {
-  // Ansible passes on the number in a variable as it is, and writes any other as text.
-  const isVariable = /^\{\{\s*\w+\s*\}\}\n$/.test(source);
-  const isNumber = (value: Value): boolean => typeof value === 'number' || value instanceof ExactNumber;
-  const padded = (value: Value): Value =>
-    typeof value === 'string' || (isNumber(value) && !isVariable) ? withBreaksOf(source, textOf(value)) : value;
+  const padded = (value: Value): Value => (typeof value === 'string' ? withBreaksOf(source, value) : value);
   const paddedType = (type: Type): Type =>
     type.kind === 'string' && type.values ? oneOf(...type.values.map(text => withBreaksOf(source, text))) : type;
   return {

@@ -2,10 +2,10 @@ import type { Diagnostic } from '../../core/diagnostic.ts';
 import { Failure, Undefined } from '../../core/failure.ts';
 import type { Span } from '../../core/source.ts';
 import { type Scope, scopeWithin, type Template } from '../../core/template.ts';
-import { isList, isMap, Unknown, type Value } from '../../core/value.ts';
+import { isList, isMap, keysOfMap, Unknown, type Value } from '../../core/value.ts';
 import { anyNames } from '../analysis/expressions/checked.ts';
 import { lookupNamed } from '../runtime/lookups/lookup-functions.ts';
-import { alternatives, anyList, anything, listOf, recordOf, stringType, type Type, union } from '../types/types.ts';
+import { alternatives, anyList, anything, keyTypeOf, listOf, recordOf, type Type, union } from '../types/types.ts';
 import { compileExpression, type TypedTemplate } from './template.ts';
 
 const PREFIX = 'with_';
@@ -60,12 +60,13 @@ export function loopTemplate(name: string, terms: TypedTemplate, subdir = 'files
   };
 }
 
-/** Renders the terms of `with_first_found`. As in Ansible, an item that uses an undefined value is skipped. */
+/** Renders the terms of `with_first_found`. As in Ansible, an item of any list is left out if it is undefined. */
 function definedTerms(terms: Template, scope: Scope): Value {
+  if (terms.entries) return Object.fromEntries(terms.entries.map(([key, value]) => [key, definedTerms(value, scope)]));
   if (!terms.items) return terms.render(scope);
   return terms.items.flatMap(item => {
     try {
-      return [item.render(scope)];
+      return [definedTerms(item, scope)];
     } catch (error) {
       if (error instanceof Undefined) return [];
       throw error;
@@ -80,7 +81,7 @@ const undefinedAsWarning = (diagnostic: Diagnostic): Diagnostic =>
 function termsOf(name: string, value: Value, span: Span): readonly Value[] {
   if (isList(value)) return value;
   if (!isMap(value) || !OF_LISTS.has(name)) return [value];
-  if (name === 'items' || name === 'flattened') return Object.keys(value);
+  if (name === 'items' || name === 'flattened') return keysOfMap(value);
   const msg = `with_${name} expects a list`;
   throw new Failure('evaluation-failed', `${msg}, not a map`, {
     span,
@@ -97,13 +98,13 @@ function itemsOf(name: string, terms: Type): Type {
     case 'list': {
       const items = alternatives(terms).map(one => {
         if (one.kind === 'list') return one.items;
-        return one.kind === 'map' ? stringType : one;
+        return one.kind === 'map' ? keyTypeOf(one) : one;
       });
       if (name === 'list') return listOf(union(...items));
       return listOf(union(...items.flatMap(alternatives).map(one => (one.kind === 'list' ? one.items : one))));
     }
     case 'dict':
-      return listOf(recordOf({ key: stringType, value: anything }));
+      return listOf(recordOf({ key: keyTypeOf(terms), value: anything }));
     default:
       return anyList;
   }

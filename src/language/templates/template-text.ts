@@ -141,12 +141,12 @@ class Loader implements TemplateLoader {
   }
 }
 
-function templateOf(parsed: ParsedTemplate, text: string, convert: typeof asValue = written => written): TypedTemplate {
+function templateOf(parsed: ParsedTemplate, text: string, convert?: typeof asValue): TypedTemplate {
   const span = parsed.locate(0, text.length);
   const renderer = new Renderer(parsed, compileTemplate);
   return createTemplate({
     span,
-    render: scope => render(names => renderer.render(names, written => convert(written)), scope, span),
+    render: scope => render(names => renderer.render(names, convert), scope, span),
     check: types => checkStatements(parsed, types),
   });
 }

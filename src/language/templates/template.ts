@@ -2,7 +2,7 @@ import type { Outcome } from '../../core/diagnostic.ts';
 import { Failure } from '../../core/failure.ts';
 import type { Locate, Span } from '../../core/source.ts';
 import type { Template } from '../../core/template.ts';
-import { mapFrom, OMIT, unknownIn, type Value, type ValueMap } from '../../core/value.ts';
+import { mapFrom, numberFrom, OMIT, unknownIn, type Value, type ValueMap } from '../../core/value.ts';
 import { check } from '../analysis/expressions/check.ts';
 import { runToCheck } from '../analysis/expressions/checked.ts';
 import { testedResults } from '../analysis/expressions/maybe-undefined.ts';
@@ -276,7 +276,7 @@ export function mapTemplate(
   span: Span,
   numberKeys?: ReadonlySet<string>,
 ): TypedTemplate {
-  const keyOf = (key: string) => (numberKeys?.has(key) ? Number(key) : key);
+  const keyOf = (key: string) => (numberKeys?.has(key) ? numberFrom(key) : key);
   return createTemplate({
     span,
     entries,

@@ -201,6 +201,12 @@ export function typeOfValue(value: Value): Type {
   return { kind: 'map', properties: new Map(properties) };
 }
 
+/** Returns the type of a map's keys. A key made of digits can be a number, and so can any key of an unknown map. */
+export function keyTypeOf(type: Type): Type {
+  if (type.kind !== 'map' || (type.rest && isOpen(type.rest))) return anything;
+  return type.properties.keys().some(key => /^-?[\d.]+$/.test(key)) ? anything : stringType;
+}
+
 /**
  * Returns the item type for a loop over this type, which yields a list's items, a map's keys or a string's characters.
  */
@@ -208,9 +214,8 @@ export function itemsOf(type: Type): Type {
   if (isOpen(type)) return type;
   const items = alternatives(type).flatMap(t => {
     if (t.kind === 'list') return [t.items];
-    // A key made of digits can be a number or a string.
-    if (t.kind === 'map' && [...t.properties.keys()].some(key => /^\d+$/.test(key))) return [anything];
-    return t.kind === 'map' || t.kind === 'string' ? [stringType] : [];
+    if (t.kind === 'map') return [keyTypeOf(t)];
+    return t.kind === 'string' ? [stringType] : [];
   });
   const found = union(...items);
   return alternatives(found).length === 0 ? anything : found;

@@ -127,9 +127,9 @@ export class Bridge {
     return (await this.#channel.request<{ readonly found: boolean }>({ do: 'has_plugin', ...plugin })).found;
   }
 
-  /** Runs a plugin and returns its result. Throws BridgeError if the bridge or the plugin fails. */
-  async runPlugin(call: PluginCall): Promise<Json> {
-    return (await this.#channel.request<{ readonly result: Json }>({ do: 'run_plugin', ...call })).result;
+  /** Runs a plugin. The `PluginCall` and the result are JSON text. Throws BridgeError if the bridge or the plugin fails. */
+  async runPlugin(call: string): Promise<string> {
+    return (await this.#channel.request<{ readonly result: string }>({ do: 'run_plugin', call })).result;
   }
 }
 

@@ -1,6 +1,7 @@
 import type { MessagePort, Worker } from 'node:worker_threads';
+import { parsePythonJson, pythonJson } from '../../core/ansible/forms.ts';
 import { Failure } from '../../core/failure.ts';
-import type { Json } from '../../core/value.ts';
+import type { Value } from '../../core/value.ts';
 import type { PluginCall, PluginName } from './bridge.ts';
 
 /** The data with which the `ansible-plugins.ts` thread is started. */
@@ -13,12 +14,13 @@ export interface PluginWorkerData {
   readonly answered: Int32Array;
 }
 
+/** A call and its result cross as JSON text, because a structured clone cannot copy exact numbers. */
 export type PluginRequest =
-  { readonly ask: 'exists'; readonly plugin: PluginName } | { readonly ask: 'result'; readonly plugin: PluginCall };
+  { readonly ask: 'exists'; readonly plugin: PluginName } | { readonly ask: 'result'; readonly call: string };
 
 /** A reply from the plugin thread. `exists` is undefined if ansible-core is not installed. */
 export type PluginResponse =
-  { readonly exists: boolean | undefined } | { readonly result: Json } | { readonly error: string };
+  { readonly exists: boolean | undefined } | { readonly result: string } | { readonly error: string };
 
 /** Loads `node:worker_threads` only when a plugin is needed, because lint imports this file too. */
 const threads = () => process.getBuiltinModule('node:worker_threads');
@@ -48,9 +50,9 @@ export class Plugins {
   }
 
   /** Runs a plugin and returns its result. Throws Failure `evaluation-failed`. */
-  run(plugin: PluginCall): Json {
-    const answer = this.#ask({ ask: 'result', plugin });
-    if ('result' in answer) return answer.result;
+  run(plugin: PluginCall): Value {
+    const answer = this.#ask({ ask: 'result', call: pythonJson({ ...plugin }) });
+    if ('result' in answer) return parsePythonJson(answer.result);
     const why = 'error' in answer ? answer.error : 'there is no ansible-core on this machine';
     throw new Failure('evaluation-failed', `Ansible's ${plugin.kind} \`${plugin.name}\` failed: ${why}`);
   }
@@ -59,8 +61,7 @@ export class Plugins {
     this.#thread ??= this.#start();
     const { worker, port, answered } = this.#thread;
     Atomics.store(answered, 0, 0);
-    // A structured clone cannot copy exact numbers, nor maps that keep the order of numeric keys.
-    port.postMessage(JSON.stringify(question));
+    port.postMessage(question);
     if (Atomics.wait(answered, 0, 0, TIMEOUT_MS) === 'timed-out') {
       void worker.terminate();
       this.#thread = undefined;

@@ -1,8 +1,7 @@
 - name: Values
   hosts: alpha
   vars:
-    # quorate gives its version as 2.19, and has the results of ansible-core 2.14 here.
-    is_2_20: "{{ ansible_version.minor >= 20 }}"
+    is_ansible: "{{ quorate_address is undefined }}"
     release: 12.0
     member: 13803658152347727308
     priorities: { default: a, "90": b, "15": c }
@@ -55,16 +54,16 @@
           - label == 'alpha-12.0' and hostvars.beta.own_name == 'beta' and braces | length == 7
     - shell: test "$RELEASE $MEMBER" = '12.0 13803658152347727308'
       environment: { RELEASE: "{{ release }}", MEMBER: "{{ member }}" }
-    - name: What statements write is a value, unless a filter has serialized it. 2.20 parses no text
+    - name: What statements write is a value, unless a filter has serialized it. Ansible parses no text
       assert:
-        that: [written is not string, serialized is string, (trimmed is string) == is_2_20, (joined is string) == is_2_20]
+        that: [written is not string, serialized is string, (trimmed is string) == is_ansible, (joined is string) == is_ansible]
       vars:
         written: "{% if true %}{{ [1] }}{% endif %}"
         serialized: "{% if true %}{{ [1] | to_json }}{% endif %}"
         trimmed: "{% if true %}{{ [1] | to_json | trim }}{% endif %}"
         joined: "{% if true %}[{{ [1] | to_json }}]{% endif %}"
     - name: The JSON text of a variable stays a text between statements
-      assert: { that: ["passed_on | from_json == ['a']", "from_map | from_json == ['a']", "word == ('True' if is_2_20 else true)"] }
+      assert: { that: ["passed_on | from_json == ['a']", "from_map | from_json == ['a']", "word == ('True' if is_ansible else true)"] }
       vars:
         held: "{{ ['a'] | to_json }}"
         texts: { json: "{{ held }}", word: "True" }

@@ -10,9 +10,6 @@
 
 - name: Includes
   hosts: alpha
-  vars:
-    # quorate gives its version as 2.19, and has the results of ansible-core 2.14 here.
-    is_2_20: "{{ ansible_version.minor >= 20 }}"
   tasks:
     - set_fact: { stage: early }
     - include_tasks: tasks/later.yml
@@ -20,8 +17,8 @@
     - include_tasks: "{{ item }}"
       with_first_found: ["{{ nowhere }}.yml", "{{ place }}/count.yml"]
       vars: { place: tasks }
-    - name: A term with an undefined name is left out. 2.20 leaves out only that name
-      assert: { that: "item | basename == ('later.yml' if is_2_20 else 'count.yml')" }
+    - name: An undefined name is left out
+      assert: { that: "item | basename == 'later.yml'" }
       with_first_found: [{ files: ["{{ nowhere }}.yml", later.yml], paths: [tasks] }, tasks/count.yml]
     - include_tasks: tasks/count.yml
       args: { apply: { tags: [counted] } }

@@ -9,13 +9,12 @@
   post_tasks:
     - assert: { that: "ran == ['reload a']" }
 
-- name: each include notifies its own handler, but 2.20 runs only the last
+- name: each include notifies its own handler, but Ansible runs only the last
   hosts: localhost
   connection: local
   gather_facts: false
   vars:
-    # quorate gives its version as 2.19, and has the results of ansible-core 2.14 here.
-    is_2_20: "{{ ansible_version.minor >= 20 }}"
+    is_ansible: "{{ quorate_address is undefined }}"
   pre_tasks:
     - set_fact: { ran: [] }
   tasks:
@@ -23,7 +22,7 @@
     - { include_role: { name: unit }, vars: { unit: b } }
     - { include_role: { name: unit }, vars: { unit: c }, when: false }
   post_tasks:
-    - assert: { that: "ran == (['restart b'] if is_2_20 else ['restart a', 'restart b'])" }
+    - assert: { that: "ran == (['restart b'] if is_ansible else ['restart a', 'restart b'])" }
 
 - name: of a loop, the last item counts
   hosts: localhost

@@ -1,4 +1,4 @@
-# Ends with 0 under ansible-core 2.14. Version 2.20 keeps the string. So does quorate, and it says so before the run.
+# Fails, because Ansible keeps the string. So does quorate, and it says so before the run.
 - hosts: web1
   gather_facts: false
   tasks:

@@ -2,8 +2,6 @@
 - hosts: web1
   gather_facts: false
   vars:
-    # quorate gives its version as 2.19, and has the results of ansible-core 2.14 here.
-    is_2_20: "{{ ansible_version.minor >= 20 }}"
     one: "a\n"
     two: "a\n\n"
     alone: "{{ one }}\n"
@@ -44,7 +42,7 @@
           - after_comment == 'a\n'
           - below_comment == 'x\na\n'
           - only_comment == 'x\n'
-          - computed == (3 if is_2_20 else '3\n')
+          - computed == 3
           - of_variable == 3
           - for_windows == 'a\na\n'
           - in_statement == 'a\n'

@@ -1,4 +1,4 @@
-# Ends with 0 under quorate. In ansible-core 2.14, the variable is only a text, and 2.20 cannot store it.
+# Ends with 0 under quorate. Ansible cannot store the variable.
 - hosts: web1
   gather_facts: false
   tasks:

@@ -6,8 +6,7 @@
     prompt: Go on?
     default: "yes"
   vars:
-    # quorate gives its version as 2.19, and has the results of ansible-core 2.14 here.
-    is_2_20: "{{ ansible_version.minor >= 20 }}"
+    is_ansible: "{{ quorate_address is undefined }}"
     nic: lo
     nodes: [{ name: a, rack: { row: 1 } }, { name: b }]
     by_name: { a: { port: 1 }, b: {} }
@@ -25,7 +24,7 @@
           - nodes | map(attribute='rack') | list | last | default('none') == 'none'
           - "['a', 'b'] | map('extract', by_name, 'port') | select('defined') | list == [1]"
           - "[not_set, nic] | select('defined') | first == 'lo'"
-    - name: The test `undefined` accepts an undefined item, except in 2.20
+    - name: The test `undefined` accepts an undefined item, except in Ansible
       debug: { msg: "{{ nodes | map(attribute='rack') | list | reject('undefined') | map(attribute='row') | list }}" }
       register: rejected
       ignore_errors: true
@@ -33,14 +32,14 @@
       register: selected
       ignore_errors: true
     - assert: { that: [rejected is failed, selected is failed] }
-      when: is_2_20
+      when: is_ansible
     - assert: { that: ["rejected.msg == [1]", selected.msg | int == 1] }
-      when: not is_2_20
-    - name: An undefined item that stays is a failure, but in 2.20 `default` replaces the whole list
+      when: not is_ansible
+    - name: The filter `default` replaces a whole list that has an undefined item
       debug: { msg: "{{ nodes | map(attribute='rack') | list | default([]) }}" }
       register: kept
       ignore_errors: true
-    - assert: { that: "(kept.msg == [] if is_2_20 else kept is failed)" }
+    - assert: { that: "kept.msg == []" }
 
     - name: Patterns work on long output
       command: seq 1 200000

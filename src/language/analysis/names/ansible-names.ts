@@ -60,7 +60,7 @@ const playNames = {
 export const ansibleNames: Readonly<Record<string, Type>> = { ...runNames, ...playNames };
 
 /** The ansible-core version that quorate reports. quorate was compared with the documentation of this version. */
-const VERSION = { full: '2.19.0', string: '2.19.0', major: 2, minor: 19, revision: 0 };
+const VERSION = { full: '2.20.0', string: '2.20.0', major: 2, minor: 20, revision: 0 };
 
 /** The data from which Ansible's play variables are computed. Paths are absolute. */
 export interface PlayFacts {

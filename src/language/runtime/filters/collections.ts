@@ -1,6 +1,13 @@
-import { search } from 'jmespath';
-import { messageOf } from '../../../core/failure.ts';
-import { ExactNumber, isList, isMap, mapFrom, type Value, type ValueMap } from '../../../core/value.ts';
+import {
+  ExactNumber,
+  entriesOf,
+  isList,
+  isMap,
+  type Key,
+  mapFrom,
+  type Value,
+  type ValueMap,
+} from '../../../core/value.ts';
 import {
   anyList,
   anyMap,
@@ -17,39 +24,13 @@ import { followPath } from '../access.ts';
 import type { Call } from '../call.ts';
 import { pairsOf } from '../functions.ts';
 import { requireDefined } from '../missing.ts';
-import { isFloat } from '../numbers.ts';
+import { isFloat, keyOf } from '../numbers.ts';
 import { OperandError } from '../operand-error.ts';
 import { equal } from '../operators.ts';
 import type { FilterSpec, ParameterSpec } from '../signature.ts';
 import { kindOf, pythonText } from '../text.ts';
 import { compareVersions } from '../version.ts';
-
-/** Copies a value using maps without a prototype, so that a query cannot find inherited properties. */
-function withoutPrototypes(value: Value): unknown {
-  if (isList(value)) return value.map(withoutPrototypes);
-  if (!isMap(value)) return value;
-  return Object.assign(
-    Object.create(null),
-    Object.fromEntries(Object.entries(value).map(([key, inner]) => [key, withoutPrototypes(inner)])),
-  );
-}
-
-function asValue(found: unknown): Value {
-  if (typeof found === 'string' || typeof found === 'number' || typeof found === 'boolean') return found;
-  if (Array.isArray(found)) return found.map(asValue);
-  if (typeof found !== 'object' || found === null) return null;
-  return mapFrom(Object.entries(found).map(([key, inner]) => [key, asValue(inner)]));
-}
-
-function query(call: Call): Value {
-  const expression = call.textArgument('expr');
-  try {
-    return asValue(search(withoutPrototypes(call.input), expression));
-  } catch (error) {
-    // The library's message is safe to show: it quotes the query, not the value.
-    throw new OperandError(`the query fails: ${messageOf(error)}`, 'see jmespath.org');
-  }
-}
+import { jsonQuery } from './json-query.ts';
 
 /** Returns the Python name of a value's type. */
 function pythonType(value: Value): string {
@@ -67,8 +48,8 @@ const matchParameter: ParameterSpec = { name: 'matching_parameter', type: oneOf(
 function withKeys(value: Value, keeps: (key: string) => boolean, drops: boolean): Value {
   if (isList(value)) return value.map(item => withKeys(item, keeps, drops));
   if (!isMap(value)) return value;
-  const entries = Object.entries(value).flatMap(([key, inner]): [string, Value][] => {
-    if (drops ? !keeps(key) : keeps(key)) return [[key, drops ? withKeys(inner, keeps, drops) : inner]];
+  const entries = entriesOf(value).flatMap(([key, inner]): [Key, Value][] => {
+    if (keeps(String(key)) !== drops) return [[key, drops ? withKeys(inner, keeps, drops) : inner]];
     const deeper = drops ? null : withKeys(inner, keeps, drops);
     return (isMap(deeper) || isList(deeper)) && Object.keys(deeper).length > 0 ? [[key, deeper]] : [];
   });
@@ -100,13 +81,10 @@ const keyed = (name: string, drops: boolean, summary: string, value: Value): Fil
 
 function grouped(call: Call): ValueMap {
   const attribute = call.argument('attribute');
-  const found = new Map<string, Value>();
-  for (const item of call.items()) {
-    const key = pythonText(requireDefined(followPath(item, attribute)));
-    if (found.has(key)) throw new OperandError('two items have the same value there', 'group them with `groupby`');
-    found.set(key, item);
-  }
-  return mapFrom(found);
+  const found = mapFrom(call.items().map(item => [keyOf(requireDefined(followPath(item, attribute))), item]));
+  if (Object.keys(found).length < call.items().length)
+    throw new OperandError('two items have the same value there', 'group them with `groupby`');
+  return found;
 }
 
 function mergedBy(call: Call): Value {
@@ -116,7 +94,7 @@ function mergedBy(call: Call): Value {
   for (const item of lists.flat()) {
     if (!isMap(item)) throw new OperandError(`\`lists_mergeby\` wants lists of maps, not of ${kindOf(item)}`);
     const key = pythonText(requireDefined(followPath(item, index)));
-    merged.set(key, mapFrom([...Object.entries(merged.get(key) ?? {}), ...Object.entries(item)]));
+    merged.set(key, mapFrom([...entriesOf(merged.get(key) ?? {}), ...entriesOf(item)]));
   }
   return [...merged].toSorted(([a], [b]) => (a < b ? -1 : 1)).map(([, item]) => item);
 }
@@ -136,7 +114,7 @@ export const collectionFilters: readonly FilterSpec[] = [
     input: anything,
     parameters: [{ name: 'expr', type: stringType }],
     returns: () => anything,
-    apply: query,
+    apply: call => jsonQuery(call.exactInput, call.textArgument('expr')),
   },
   {
     name: 'type_debug',
@@ -163,7 +141,7 @@ export const collectionFilters: readonly FilterSpec[] = [
     input: anything,
     parameters: [{ name: 'key', type: stringType }],
     returns: () => anyMap,
-    apply: call => mapFrom([[call.textArgument('key'), call.input]]),
+    apply: call => mapFrom([[keyOf(call.argument('key')), call.exactInput]]),
   },
   {
     name: 'version_sort',
@@ -186,7 +164,7 @@ export const collectionFilters: readonly FilterSpec[] = [
     returns: () => anyMap,
     apply: call => {
       const alike = Map.groupBy(call.items(), item => pythonText(item));
-      return mapFrom(alike.entries().map(([text, items]) => [text, items.length]));
+      return mapFrom(alike.entries().map(([text, items]) => [keyOf(items[0] ?? text), items.length]));
     },
   },
   {

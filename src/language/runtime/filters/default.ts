@@ -28,6 +28,7 @@ export const defaultFilters: readonly FilterSpec[] = [
       { name: 'boolean', type: booleanType, default: false },
     ],
     takesUndefined: true,
+    takesGaps: true,
     takesUnknownParts: true,
     lazy: true,
     returns: (input, argument) => union(withoutNull(input), opened(argument('default_value')), input),

@@ -115,7 +115,7 @@ export const encodingFilters: readonly FilterSpec[] = [
     input: union(stringType, integerType, numberType, anyMap, anyList),
     parameters: [],
     returns: () => stringType,
-    apply: call => urlEncoded(call.input),
+    apply: call => urlEncoded(call.exactInput),
   },
   {
     name: 'urldecode',

@@ -1,4 +1,4 @@
-import { entriesOf, isList, isMap, mapFrom, type Value, type ValueMap } from '../../../core/value.ts';
+import { entriesOf, isList, isMap, type Key, mapFrom, type Value, type ValueMap } from '../../../core/value.ts';
 import {
   anyList,
   anyMap,
@@ -15,6 +15,7 @@ import { followPath, lookUp, whyMissing } from '../access.ts';
 import type { Call } from '../call.ts';
 import { listTooLong, MAX_LENGTH } from '../limits.ts';
 import { Missing, requireDefined } from '../missing.ts';
+import { keyOf as mapKeyOf } from '../numbers.ts';
 import { OperandError } from '../operand-error.ts';
 import { equal, order } from '../operators.ts';
 import { type FilterSpec, iterable, orNone, type ParameterSpec } from '../signature.ts';
@@ -79,7 +80,7 @@ function sortedEntries(call: Call): Value {
   if (by !== 'key' && by !== 'value') throw new OperandError('`by` is key or value');
   const fold = caseFolding(call);
   const sign = call.flag('reverse') ? -1 : 1;
-  const keyOf = ([key, value]: readonly [string | number, Value]): Value => fold(by === 'key' ? key : value);
+  const keyOf = ([key, value]: readonly [Key, Value]): Value => fold(by === 'key' ? key : value);
   return entriesOf(call.map()).sort((a, b) => sign * order(keyOf(a), keyOf(b)));
 }
 
@@ -137,16 +138,16 @@ function rekeyed(call: Call): Value {
   const key = call.textArgument('key');
   const kept = call.textArgument('duplicates') === 'overwrite';
   const items = isMap(call.input) ? Object.values(call.input) : call.items();
-  const found = new Map<string, ValueMap>();
+  const found = new Map<string, readonly [Key, ValueMap]>();
   for (const item of items) {
     const value = isMap(item) ? lookUp(item, key) : undefined;
     if (!isMap(item) || value === undefined || isMap(value)) throw new OperandError(`an item has no \`${key}\``);
     const name = pythonText(value);
     if (found.has(name) && !kept)
       throw new OperandError(`two items have the same \`${key}\``, "duplicates='overwrite' takes the last");
-    found.set(name, item);
+    found.set(name, [mapKeyOf(value), item]);
   }
-  return mapFrom(found);
+  return mapFrom(found.values());
 }
 
 export const itertoolsFilters: readonly FilterSpec[] = [

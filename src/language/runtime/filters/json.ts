@@ -131,6 +131,7 @@ export const jsonFilters: readonly FilterSpec[] = [
     input: stringType,
     parameters: [],
     returns: () => anything,
-    apply: call => fromJson(call.text()),
+    // A string such as '{"port": {{ port }}}' is parsed already, which Ansible leaves to this filter.
+    apply: call => (isList(call.input) || isMap(call.input) ? call.input : fromJson(call.text())),
   },
 ];

@@ -1,9 +1,19 @@
-import { entriesOf, isList, isMap, mapFrom, Unknown, type Value, type ValueMap } from '../../../core/value.ts';
+import {
+  entriesOf,
+  isList,
+  isMap,
+  type Key,
+  mapFrom,
+  Unknown,
+  type Value,
+  type ValueMap,
+} from '../../../core/value.ts';
 import {
   anyMap,
   anything,
   booleanType,
   isOpen,
+  keyTypeOf,
   listOf,
   nullType,
   oneOf,
@@ -26,14 +36,13 @@ const valueName: ParameterSpec = { name: 'value_name', type: stringType, default
 const listMerges = ['replace', 'keep', 'append', 'prepend', 'append_rp', 'prepend_rp'];
 
 function combine(left: ValueMap, right: ValueMap, recursive: boolean, lists: string): ValueMap {
-  const merged = new Map<string | number, Value>(entriesOf(left));
-  for (const [key, value] of entriesOf(right)) {
-    const old = merged.get(key);
-    if (old !== undefined && recursive && isMap(old) && isMap(value)) merged.set(key, combine(old, value, true, lists));
-    else if (old !== undefined && isList(old) && isList(value)) merged.set(key, combineLists(old, value, lists));
-    else merged.set(key, value);
-  }
-  return mapFrom(merged);
+  const merged = (key: string, value: Value): Value => {
+    const old = Object.hasOwn(left, key) ? (left[key] ?? null) : null;
+    if (recursive && isMap(old) && isMap(value)) return combine(old, value, true, lists);
+    return isList(old) && isList(value) ? combineLists(old, value, lists) : value;
+  };
+  const added = entriesOf(right).map(([key, value]) => [key, merged(String(key), value)] as const);
+  return mapFrom([...entriesOf(left), ...added]);
 }
 
 function combineLists(old: readonly Value[], value: readonly Value[], how: string): readonly Value[] {
@@ -71,7 +80,7 @@ function combined(call: Call): Value {
 function toMap(call: Call): Value {
   const key = call.textArgument('key_name');
   const value = call.textArgument('value_name');
-  const entries = call.items().map((item): [string | number, Value] => {
+  const entries = call.items().map((item): [Key, Value] => {
     if (item instanceof Unknown) return ['', item];
     const k = lookUp(item, key);
     const v = lookUp(item, value);
@@ -114,7 +123,7 @@ export const mapFilters: readonly FilterSpec[] = [
       const value = named(argument('value_name'), 'value');
       if (key === undefined || value === undefined) return listOf(anyMap);
       const properties = new Map<string, Property>([
-        [key, { type: stringType, optional: false }],
+        [key, { type: keyTypeOf(input), optional: false }],
         [value, { type: values, optional: false }],
       ]);
       return listOf({ kind: 'map', properties });

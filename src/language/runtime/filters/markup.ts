@@ -111,7 +111,7 @@ export const markupFilters: readonly FilterSpec[] = [
     returns: () => stringType,
     apply: call => {
       const indent = call.optionalWhole('indent');
-      const text = toJson(call.input, { sorted: true, ascii: true, indent });
+      const text = toJson(call.exactInput, { sorted: true, ascii: true, indent });
       return text.replace(/[<>&']/g, character => `\\u00${character.charCodeAt(0).toString(16)}`);
     },
   },
@@ -122,7 +122,7 @@ export const markupFilters: readonly FilterSpec[] = [
     input: anything,
     parameters: [],
     returns: () => stringType,
-    apply: call => pythonText([call.input]).slice(1, -1),
+    apply: call => pythonText([call.exactInput]).slice(1, -1),
   },
   {
     name: 'wordwrap',

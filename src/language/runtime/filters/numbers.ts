@@ -3,6 +3,7 @@ import { alternatives, anything, booleanType, fits, integerType, numberType, one
 import type { Call } from '../call.ts';
 import { floatOf, integerOf, isFloat } from '../numbers.ts';
 import { OperandError } from '../operand-error.ts';
+import { arithmetic } from '../operators.ts';
 import { fixed } from '../python/printf.ts';
 import type { FilterSpec, ParameterSpec } from '../signature.ts';
 
@@ -34,13 +35,15 @@ function readDecimal(text: string): number | undefined {
   return Number.isFinite(value) ? value : undefined;
 }
 
+const truncated = (value: number): Value => integerOf(BigInt(Math.trunc(value) || 0));
+
 function toInteger(value: Value, base: number): Value | undefined {
   if (value instanceof ExactNumber) return value;
-  if (typeof value === 'number') return Math.trunc(value) || 0;
+  if (typeof value === 'number') return truncated(value);
   if (typeof value === 'boolean') return value ? 1 : 0;
   if (typeof value !== 'string') return undefined;
   const decimal = base === 10 ? readDecimal(value) : undefined;
-  return readInteger(value, base) ?? (decimal === undefined ? undefined : Math.trunc(decimal) || 0);
+  return readInteger(value, base) ?? (decimal === undefined ? undefined : truncated(decimal));
 }
 
 /** The words that Ansible treats as true. All others are false. */
@@ -72,7 +75,7 @@ function round(value: number, digits: number, method: string): number {
 }
 
 /** Returns the result as a float if the input was a float. */
-const withKindOf = (call: Call, value: number): Value => (isFloat(call.exactInput) ? floatOf(value) : value);
+const withKindOf = (call: Call, value: number): Value => (isFloat(call.exactInput) ? floatOf(value) : truncated(value));
 
 export const numberFilters: readonly FilterSpec[] = [
   {
@@ -97,7 +100,7 @@ export const numberFilters: readonly FilterSpec[] = [
       { expression: "'x' | float(1.5)", value: 1.5 },
     ],
     input: anything,
-    parameters: [fallback],
+    parameters: [{ ...fallback, default: floatOf(0) }],
     returns: (_, argument) => union(numberType, argument('default')),
     apply: call => {
       const { input } = call;
@@ -128,7 +131,7 @@ export const numberFilters: readonly FilterSpec[] = [
     parameters: [],
     returns: input =>
       fits(input, integerType) && alternatives(input).every(t => t.kind === 'integer') ? integerType : numberType,
-    apply: call => withKindOf(call, Math.abs(call.number())),
+    apply: call => (call.number() < 0 ? arithmetic('-', 0, call.exactInput) : arithmetic('+', 0, call.exactInput)),
   },
   {
     name: 'round',
@@ -146,7 +149,9 @@ export const numberFilters: readonly FilterSpec[] = [
     returns: () => numberType,
     apply: call => {
       const method = call.textArgument('method');
-      const rounded = round(call.number(), call.wholeArgument('precision'), method);
+      const digits = call.wholeArgument('precision');
+      const rounded = round(call.number(), digits, method);
+      if (method === 'common' && digits >= 0 && call.input instanceof ExactNumber) return call.input;
       return method === 'common' ? withKindOf(call, rounded) : floatOf(rounded);
     },
   },

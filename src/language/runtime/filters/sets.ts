@@ -1,11 +1,12 @@
 import type { Value } from '../../../core/value.ts';
 import { anyList, itemsOf, listOf, union } from '../../types/types.ts';
+import { plainFloat } from '../numbers.ts';
 import { equal } from '../operators.ts';
 import { type FilterSpec, iterable, sameList } from '../signature.ts';
 import { attribute, caseSensitive, keyOf } from './keys.ts';
 
-/** Converts a boolean to a number, because Python treats true as equal to 1 and false as equal to 0. */
-const sameNumber = (value: Value): Value => (typeof value === 'boolean' ? Number(value) : value);
+/** Converts to a plain number, because Python treats true and `1.0` as equal to 1. */
+const sameNumber = (value: Value): Value => (typeof value === 'boolean' ? Number(value) : plainFloat(value));
 
 /** Removes items with duplicate keys. Strings and numbers use a set to avoid a linear search. */
 function distinct(items: readonly Value[], key: (item: Value) => Value = item => item): readonly Value[] {

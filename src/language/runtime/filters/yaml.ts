@@ -1,10 +1,10 @@
 import { parseAllDocuments, visit, YAMLParseError } from 'yaml';
 import { whyUnreadable } from '../../../core/limits/unreadable.ts';
-import { ExactNumber, isList, isMap, mapFrom, type Value } from '../../../core/value.ts';
+import { ExactNumber, isList, isMap, type Key, mapFrom, type Value } from '../../../core/value.ts';
 import { anyList, anything, booleanType, integerType, nullType, stringType, union } from '../../types/types.ts';
 import type { Call } from '../call.ts';
 import { MAX_LENGTH, textTooLong } from '../limits.ts';
-import { floatOf, integerOf } from '../numbers.ts';
+import { floatOf, integerOf, isNumber } from '../numbers.ts';
 import { OperandError } from '../operand-error.ts';
 import { booleanWord, plainNumber } from '../python/plain-scalars.ts';
 import { pythonYaml } from '../python/yaml.ts';
@@ -83,9 +83,9 @@ function asValue(parsed: unknown, depth = 0): Value {
   return mapFrom([...parsed].map(([key, inner]) => [keyOf(asValue(key)), asValue(inner, depth + 1)]));
 }
 
-function keyOf(key: Value): string | number {
+function keyOf(key: Value): Key {
   if (isList(key) || isMap(key)) throw new OperandError(`a key of the YAML is ${kindOf(key)}`);
-  return typeof key === 'number' ? key : String(key);
+  return isNumber(key) ? key : String(key);
 }
 
 export const yamlFilters: readonly FilterSpec[] = [
@@ -122,7 +122,7 @@ export const yamlFilters: readonly FilterSpec[] = [
     returns: () => anything,
     apply: call => {
       // As in Ansible, a value that is not a string is returned unchanged.
-      if (typeof call.input !== 'string') return call.input;
+      if (typeof call.input !== 'string') return call.exactInput;
       const documents = read(call);
       if (documents.length > 1)
         throw new OperandError('the string has several documents', 'read them with `| from_yaml_all`');
@@ -136,6 +136,6 @@ export const yamlFilters: readonly FilterSpec[] = [
     input: anything,
     parameters: [],
     returns: input => (input.kind === 'string' ? anyList : anything),
-    apply: call => (typeof call.input === 'string' ? read(call) : call.input),
+    apply: call => (typeof call.input === 'string' ? read(call) : call.exactInput),
   },
 ];

@@ -1,5 +1,6 @@
 import type { Value } from '../../../core/value.ts';
 import type { Call } from '../call.ts';
+import { plainFloat } from '../numbers.ts';
 import { OperandError } from '../operand-error.ts';
 import { readPairs } from '../python/pairs.ts';
 import { sprintf } from '../python/printf.ts';
@@ -25,7 +26,7 @@ const fault = (message: string, hint?: string): OperandError => new OperandError
 export function sequence(call: Call): readonly Value[] {
   const given = names.flatMap((name): readonly (readonly [string, string])[] => {
     const value = call.argument(name);
-    return value === null ? [] : [[name, pythonText(value)]];
+    return value === null ? [] : [[name, pythonText(plainFloat(value))]];
   });
   const terms = call.rest().map(pythonText);
   return (terms.length > 0 ? terms : ['']).flatMap(term => numbersOf(new Map([...optionsIn(term.trim()), ...given])));
@@ -49,6 +50,7 @@ function numbersOf(options: ReadonlyMap<string, string>): readonly string[] {
     if (text === undefined) return undefined;
     const [, sign, digits] = WHOLE.exec(text) ?? [];
     if (digits === undefined) throw fault(`can't parse ${name}=${text} as integer`);
+    if (!Number.isSafeInteger(Number(digits))) throw fault(`${name}=${text} is too large for a sequence`);
     return sign === '-' ? -Number(digits) : Number(digits);
   };
   const start = numberOf('start') ?? 1;

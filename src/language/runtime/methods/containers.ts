@@ -1,5 +1,15 @@
 import { entriesOf, isList, isMap, keysOfMap, mapFrom, type Value } from '../../../core/value.ts';
-import { anyList, anyMap, anything, integerType, listOf, stringType, union, valueTypesOf } from '../../types/types.ts';
+import {
+  anyList,
+  anyMap,
+  anything,
+  integerType,
+  keyTypeOf,
+  listOf,
+  stringType,
+  union,
+  valueTypesOf,
+} from '../../types/types.ts';
 import { lookUp } from '../access.ts';
 import type { Call } from '../call.ts';
 import { OperandError } from '../operand-error.ts';
@@ -78,7 +88,7 @@ export const containerMethods: readonly MethodSpec[] = [
     examples: [{ expression: "{'a': 1}.keys()", value: ['a'] }],
     input: anyMap,
     parameters: [],
-    returns: () => listOf(stringType),
+    returns: input => listOf(keyTypeOf(input)),
     apply: call => keysOfMap(call.map()),
   },
   {

@@ -1,7 +1,7 @@
 // Parses Python literals: numbers, quoted strings, `True`, `False`, `None`, and lists, tuples and maps of these.
-import { mapFrom, type Value } from '../../../core/value.ts';
+import { type Key, mapFrom, type Value } from '../../../core/value.ts';
 import { unquoted } from '../../syntax/expressions/tokens.ts';
-import { floatOf, integerOf } from '../numbers.ts';
+import { floatOf, integerOf, isNumber } from '../numbers.ts';
 
 /** A generous nesting limit that prevents stack overflow. */
 const DEEPEST = 100;
@@ -117,11 +117,11 @@ class Reader {
   }
 
   #map(depth: number): Value | undefined {
-    const entries = this.#items(/\}/y, (): [string | number, Value] | undefined => {
+    const entries = this.#items(/\}/y, (): [Key, Value] | undefined => {
       const key = this.value(depth);
-      if (key === undefined || typeof key === 'object' || !this.#take(/:/y)) return undefined;
+      if (key === undefined || (typeof key === 'object' && !isNumber(key)) || !this.#take(/:/y)) return undefined;
       const value = this.value(depth);
-      return value === undefined ? undefined : [typeof key === 'number' ? key : String(key), value];
+      return value === undefined ? undefined : [isNumber(key) ? key : String(key), value];
     });
     return entries && mapFrom(entries);
   }

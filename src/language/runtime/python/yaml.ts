@@ -1,4 +1,5 @@
-import { isList, isMap, type Value } from '../../../core/value.ts';
+import { entriesOf, isList, isMap, type Key, type Value } from '../../../core/value.ts';
+import { order } from '../operators.ts';
 import { numberText } from '../text.ts';
 
 export interface YamlLayout {
@@ -66,15 +67,17 @@ class Writer {
     return items.length === 0 || (this.#layout.compact && items.every(isScalar));
   }
 
-  #entries(map: Value): readonly (readonly [string, Value])[] {
-    const entries = Object.entries(map ?? {});
-    return this.#layout.sorted ? entries.toSorted(([a], [b]) => (a < b ? -1 : 1)) : entries;
+  #entries(map: Value): readonly (readonly [Key, Value])[] {
+    const entries = isMap(map) ? entriesOf(map) : [];
+    if (!this.#layout.sorted) return entries;
+    const areNumbers = entries.every(([key]) => typeof key !== 'string');
+    return entries.sort(([a], [b]) => (areNumbers ? order(a, b) : order(String(a), String(b))));
   }
 
   #map(map: Value, indent: number, place: 'top' | 'key' | 'item'): void {
     for (const [i, [key, value]] of this.#entries(map).entries()) {
       this.#begin(indent, i === 0, place);
-      this.text += `${quoted(key, false) ?? key}:`;
+      this.text += `${keyText(key, false)}:`;
       if (isScalar(value) || this.#isFlow(value)) this.text += ' ';
       this.node(value, indent, 'key');
     }
@@ -88,7 +91,7 @@ class Writer {
       if (i > 0) this.text += ',';
       if (this.#column > this.#layout.width) this.text += `\n${' '.repeat(inner)}`;
       else if (i > 0) this.text += ' ';
-      if (!isList(value)) this.text += `${quoted(key, true) ?? key}: `;
+      if (!isList(value)) this.text += `${keyText(key, true)}: `;
       this.node(item, inner, 'item', true);
     }
     this.text += isList(value) ? ']' : '}';
@@ -149,3 +152,6 @@ function doubleQuoted(text: string): string {
   });
   return `"${body}"`;
 }
+
+const keyText = (key: Key, flow: boolean): string =>
+  typeof key === 'string' ? (quoted(key, flow) ?? key) : String(key);

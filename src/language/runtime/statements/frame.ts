@@ -48,8 +48,11 @@ export type WriteBlock = (frame: Frame) => string;
 export class Frame implements Scope {
   readonly budget: Budget;
   readonly root: Frame;
-  /** The most recent output of a serializing filter such as `to_json`. It is set only on the root frame. */
-  serialized: string | undefined;
+  /**
+   * The most recent output that stays as it is if the template writes nothing else: a number, or the text of a
+   * serializing filter such as `to_json`. It is set only on the root frame.
+   */
+  verbatim: Value | undefined;
   readonly #outer: Scope;
   /** An entry with an undefined value shadows the outer variable. */
   readonly #values = new Map<string, Value | undefined>();

@@ -3,6 +3,7 @@ import type { Value } from '../../../core/value.ts';
 import type { Body, ParsedTemplate } from '../../syntax/expressions/statements/syntax.ts';
 import type { BoundArguments, CompileTemplate } from '../call.ts';
 import { changingMethods } from '../methods/changes.ts';
+import { textOf } from '../text.ts';
 import { Frame } from './frame.ts';
 import { DependsOnUnknown, type Write, Writer } from './write-statements.ts';
 
@@ -27,17 +28,19 @@ export class Renderer {
   }
 
   /**
-   * Renders the template, or returns the unknown value it depends on. `asValue` converts the output, unless a single
-   * filter serialized all of it.
+   * Renders the template, or returns the unknown value it depends on. `asValue` converts the output, unless all of
+   * it is one number, or comes from one serializing filter.
    */
-  render(names: Scope, asValue: (text: string) => Value = text => text): Value {
+  render(names: Scope, asValue?: (text: string) => Value): Value {
     const frame = Frame.of(names, this.#changesValues);
     const { extended } = this.#template;
     const { write, blocks } = this.#ready();
     try {
       if (!extended) {
         const text = write(frame);
-        return text === frame.serialized ? text : asValue(text);
+        const { verbatim } = frame;
+        if (!asValue) return text;
+        return verbatim !== undefined && text === textOf(verbatim) ? verbatim : asValue(text);
       }
       for (const [name, block] of blocks) frame.replaceBlock(name, block);
       write(frame);

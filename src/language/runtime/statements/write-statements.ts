@@ -13,6 +13,7 @@ import { type BoundArguments, type CompileTemplate, itemsOf } from '../call.ts';
 import { Evaluator } from '../evaluate.ts';
 import type { OwnFunctions } from '../evaluate-calls.ts';
 import { type Evaluate, Missing, requireDefined, requireDefinedInText } from '../missing.ts';
+import { isNumber } from '../numbers.ts';
 import { OperandError } from '../operand-error.ts';
 import { PlacedFailures } from '../placed-failures.ts';
 import type { Callable } from '../signature.ts';
@@ -127,7 +128,7 @@ export class Writer implements OwnFunctions {
           const value = requireDefinedInText(evaluate(frame));
           const unknown = unknownIn(value);
           if (unknown) throw new DependsOnUnknown(unknown);
-          if (isSerialized(statement.of, value)) frame.root.serialized = textOf(value);
+          if (isNumber(value) || isSerialized(statement.of, value)) frame.root.verbatim = value;
           return this.#failures.at(statement.of, () => spent(frame, textOf(value)));
         };
       }

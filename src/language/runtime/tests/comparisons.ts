@@ -1,8 +1,9 @@
-import type { Value } from '../../../core/value.ts';
+import { ExactNumber, type Value } from '../../../core/value.ts';
 import type { CompareOperator } from '../../syntax/expressions/syntax.ts';
 import { anyList, anything, mapOf, numberType, stringType, union } from '../../types/types.ts';
-import { OperandError } from '../operand-error.ts';
-import { compare, equal } from '../operators.ts';
+import type { Call } from '../call.ts';
+import { isNumber } from '../numbers.ts';
+import { arithmetic, compare, equal } from '../operators.ts';
 import type { ParameterSpec, TestSpec } from '../signature.ts';
 import { truthy } from '../text.ts';
 
@@ -30,7 +31,15 @@ function comparison(
   };
 }
 
-const isOdd = (value: number): boolean => Math.abs(value % 2) === 1;
+/** True if the input leaves this remainder. Long integers stay exact. */
+function leaves(call: Call, divisor: Value, remainder: number): boolean {
+  const number = call.input instanceof ExactNumber ? call.input : call.number();
+  return equal(arithmetic('%', number, divisor), remainder) === true;
+}
+
+function isSame(a: Value, b: Value): boolean {
+  return isNumber(a) && isNumber(b) ? String(a) === String(b) : a === b;
+}
 
 function containsAll(container: readonly Value[], items: readonly Value[]): boolean {
   return items.every(item => container.some(candidate => equal(candidate, item) === true));
@@ -53,7 +62,7 @@ export const comparisonTests: readonly TestSpec[] = [
     ],
     input: anything,
     parameters: [other],
-    holds: call => call.input === call.argument('other'),
+    holds: call => isSame(call.exactInput, call.argument('other')),
   },
   {
     name: 'contains',
@@ -110,7 +119,7 @@ export const comparisonTests: readonly TestSpec[] = [
     examples: [{ expression: '4 is even', value: true }],
     input: numberType,
     parameters: [],
-    holds: call => call.number() % 2 === 0,
+    holds: call => leaves(call, 2, 0),
   },
   {
     name: 'odd',
@@ -118,7 +127,7 @@ export const comparisonTests: readonly TestSpec[] = [
     examples: [{ expression: '3 is odd', value: true }],
     input: numberType,
     parameters: [],
-    holds: call => isOdd(call.number()),
+    holds: call => leaves(call, 2, 1),
   },
   {
     name: 'divisibleby',
@@ -126,10 +135,6 @@ export const comparisonTests: readonly TestSpec[] = [
     examples: [{ expression: '6 is divisibleby 3', value: true }],
     input: numberType,
     parameters: [{ name: 'num', type: numberType }],
-    holds: call => {
-      const by = call.numberArgument('num');
-      if (by === 0) throw new OperandError('division by zero');
-      return call.number() % by === 0;
-    },
+    holds: call => leaves(call, call.argument('num'), 0),
   },
 ];

@@ -104,7 +104,7 @@ describe('the type of an expression', () => {
     ['added.leader | default(1)', 'a string or an integer or none'],
     ['node | int', 'an integer'],
     ["node | int('?')", '"?" or an integer'],
-    ['node | float', 'a number or an integer'],
+    ['node | float', 'a number'],
     ["node.split(',')", 'a list of strings'],
     ['cfg | dict2items | first', 'a map with key, value'],
     ["cfg | combine({'more': true})", 'a map with spool, keep, more'],

@@ -3,17 +3,15 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execaSync } from 'execa';
 import { expect, test } from 'vitest';
+import { referenceAnsible } from '../../../../scripts/conda.ts';
+import { lacksAnsible } from '../../../support/ansible-site.ts';
 
-/** Debian's Python, for which ansible-core is packaged. Another Python may come first on the PATH. */
-const python = '/usr/bin/python3';
-const isMissing = execaSync(python, ['-c', 'import ansible'], { reject: false }).failed;
-
-test.skipIf(isMissing && process.env.CI !== 'true')(
+test.skipIf(lacksAnsible)(
   'the real ansible-core returns the values in the table of expected results',
   { timeout: 120_000 },
   () => {
     const input = readFileSync(join(import.meta.dirname, 'values.txt'), 'utf8');
-    const { stdout } = execaSync(python, [join(import.meta.dirname, 'compare.py')], {
+    const { stdout } = execaSync(referenceAnsible('python'), [join(import.meta.dirname, 'compare.py')], {
       input,
       cwd: import.meta.dirname,
       env: { ANSIBLE_LOCALHOST_WARNING: '0' },

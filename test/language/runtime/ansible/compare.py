@@ -1,30 +1,32 @@
-"""Prints the rows of values.txt (standard input) to which ansible-core gives another value."""
+"""Prints the rows of values.txt (standard input) that state something else than ansible-core gives."""
 import json
 import os
 import sys
 
+from ansible.errors import AnsibleError
 from ansible.parsing.dataloader import DataLoader
-from ansible.playbook.conditional import Conditional
-from ansible.template import Templar
+from ansible.plugins.loader import init_plugin_loader
+from ansible.template import Templar, trust_as_template
 
+init_plugin_loader()
 with open(os.path.join(os.path.dirname(__file__), "variables.json")) as file:
     variables = json.load(file)
 templar = Templar(DataLoader(), variables=variables)
 
 
-def value_of(text, is_condition):
-    if not is_condition:
-        return json.loads(json.dumps(templar.template(text), default=list))
-    conditional = Conditional(loader=DataLoader())
-    conditional.when = [text]
-    return conditional.evaluate_conditional(templar, variables)
+def outcome_of(given):
+    text = trust_as_template(json.loads(given.removeprefix("when ")))
+    try:
+        value = templar.evaluate_conditional(text) if given.startswith("when ") else templar.template(text)
+    except AnsibleError:
+        return "error"
+    return json.dumps(value, default=str, separators=(",", ":"), ensure_ascii=False)
 
 
 for line in sys.stdin:
     if line.startswith("#") or "  =>  " not in line:
         continue
     given, wanted = line.rstrip("\n").rsplit("  =>  ", 1)
-    is_condition = given.startswith("when ")
-    value = value_of(json.loads(given.removeprefix("when ")), is_condition)
-    if value != json.loads(wanted):
-        print(f"{given}  =>  {json.dumps(value)}, not {wanted}")
+    outcome = outcome_of(given)
+    if outcome != wanted.split("  Ansible: ")[-1]:
+        print(f"{given}  =>  {outcome}, not {wanted}")

@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { Failure } from '../../../../src/core/failure.ts';
 import type { Value } from '../../../../src/core/value.ts';
 import { compileCondition, compileText } from '../../../../src/language/templates/template.ts';
 import { asJson, mustCompile, scopeOf } from '../../../support/expression.ts';
@@ -12,12 +13,14 @@ const rows = read('values.txt')
   .filter(line => line !== '' && !line.startsWith('#'))
   .map(line => {
     const at = line.lastIndexOf('  =>  ');
-    return { given: line.slice(0, at), wanted: line.slice(at + 6) };
+    return { given: line.slice(0, at), wanted: line.slice(at + 6).split('  Ansible: ')[0] };
   });
 
-test.each(rows)('$given evaluates as in Ansible', ({ given, wanted }) => {
+test.each(rows)('$given evaluates to $wanted', ({ given, wanted }) => {
   const isCondition = given.startsWith('when ');
   const text: string = JSON.parse(isCondition ? given.slice(5) : given);
   const template = mustCompile(isCondition ? compileCondition : compileText, text);
-  expect(asJson(template.render(scopeOf(variables)))).toBe(wanted);
+  const render = () => template.render(scopeOf(variables));
+  if (wanted === 'error') expect(render).toThrow(Failure);
+  else expect(asJson(render())).toBe(wanted);
 });
