@@ -1,9 +1,10 @@
 // Writes src/modules/ansible/known-modules.ts: names, types, choices and aliases of the parameters of Ansible's modules, so that lint
-// knows them where there is no ansible-core. `apt-get install ansible`, then: node scripts/ansible-parameters.ts
+// knows them where there is no ansible-core. Run scripts/install.ts, then: node scripts/ansible-parameters.ts
 import { writeFile } from 'node:fs/promises';
 import { execa } from 'execa';
 import { BridgeError, type ModuleTraits } from '../src/modules/ansible/bridge.ts';
 import { startBridge } from '../src/modules/ansible/find-python.ts';
+import { referenceAnsible } from './conda.ts';
 
 /** Of community.general, those that playbooks use most. */
 const general = `
@@ -17,9 +18,13 @@ selinux_permissive selogin seport shutdown slack snap ssh_config sudoers supervi
 yarn yum_versionlock zfs zypper zypper_repository
 `;
 
-const bridge = await startBridge(process.env, 'ansible-bridge/bridge.py', []);
-if (!bridge) throw new Error('there is no ansible-core: apt-get install ansible');
-const { stdout } = await execa('ansible-doc', ['-t', 'module', '-l', '-j'], { maxBuffer: 2 ** 26 });
+const bridge = await startBridge(
+  { QUORATE_ANSIBLE_PYTHON: referenceAnsible('python') },
+  'ansible-bridge/bridge.py',
+  [],
+);
+if (!bridge) throw new Error('there is no ansible-core: node scripts/install.ts');
+const { stdout } = await execa(referenceAnsible('ansible-doc'), ['-t', 'module', '-l', '-j'], { maxBuffer: 2 ** 26 });
 const all = Object.keys(JSON.parse(stdout));
 const wanted = new Set(general.trim().split(/\s+/));
 const names = all.filter(name => {

@@ -10,6 +10,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { execa } from 'execa';
 import { parse, stringify } from 'yaml';
 import { accessLab, inventoryLine } from '../test/support/lab-access.ts';
+import { referenceAnsible } from './conda.ts';
 
 const PASSES = ['check', 'first', 'second'] as const;
 const HOSTS = { ansible: 'node001', quorate: 'node002' } as const;
@@ -57,7 +58,7 @@ try {
   await rm(folder, { recursive: true, force: true });
 }
 const lines = names.map(compare);
-const [version = ''] = (await execa('ansible-playbook', ['--version'])).stdout.split('\n');
+const [version = ''] = (await execa(referenceAnsible('ansible-playbook'), ['--version'])).stdout.split('\n');
 const same = lines.filter(line => line.includes(': the same')).length;
 console.log(lines.join('\n'));
 const about = `Written by scripts/compare-ansible-modules.ts with ${version}: ends and results on the practice cluster.`;
@@ -102,7 +103,8 @@ async function installPackages(host: string): Promise<void> {
 
 async function play(engine: Engine, pass: string): Promise<ReadonlyMap<string, Ended>> {
   const words = ['site.yml', '-i', 'hosts', '--limit', HOSTS[engine], ...(pass === 'check' ? ['--check'] : [])];
-  const command = engine === 'ansible' ? ['ansible-playbook', ...words] : [quorate, 'run', ...words, '--yes'];
+  const command =
+    engine === 'ansible' ? [referenceAnsible('ansible-playbook'), ...words] : [quorate, 'run', ...words, '--yes'];
   const env = {
     PATH,
     QUORATE_STATE_DIR: join(folder, 'state'),

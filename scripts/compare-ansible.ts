@@ -1,13 +1,14 @@
 // Plays the cases of test/conformance and the examples of docs/reference/keywords.md by ansible-core too, where it reads them, and writes down where it agrees: test/conformance/ansible.txt.
-// For whoever changes the language; it takes a few seconds a case. With names of cases it only prints those. `apt-get install ansible-core`.
+// For whoever changes the language; it takes a few seconds a case. With names of cases it only prints those. `node scripts/install.ts` installs Ansible.
 import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { basename, join, resolve } from 'node:path';
 import { execa } from 'execa';
+import { referenceAnsible } from './conda.ts';
 import { examplesFolder } from './examples.ts';
 
 const root = 'test/conformance';
-const [version = ''] = (await execa('ansible-playbook', ['--version'])).stdout.split('\n');
+const [version = ''] = (await execa(referenceAnsible('ansible-playbook'), ['--version'])).stdout.split('\n');
 const folders = await Promise.all(
   [root, examplesFolder].map(async parent => {
     const entries = await readdir(parent, { withFileTypes: true });
@@ -106,7 +107,7 @@ async function toldByAnsible(folder: string): Promise<Told | string> {
     await writeFile(join(scratch, 'hosts'), `[nodes]\n${hosts.join('\n')}\n`);
     const options = (await readFile(join(folder, 'options.txt'), 'utf8').catch(() => '')).split(/\s+/).filter(Boolean);
     const { stdout, stderr } = await execa(
-      'ansible-playbook',
+      referenceAnsible('ansible-playbook'),
       ['-i', join(scratch, 'hosts'), 'playbook.yml', ...options],
       {
         cwd: resolve(folder),

@@ -8,6 +8,7 @@ import { basename, dirname, join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { execa } from 'execa';
 import { accessLab, inventoryLine } from '../test/support/lab-access.ts';
+import { referenceAnsible } from './conda.ts';
 
 const { values, positionals: playbooks } = parseArgs({
   allowPositionals: true,
@@ -16,7 +17,7 @@ const { values, positionals: playbooks } = parseArgs({
 const quorate = resolve('bin/quorate');
 /** node001 is left alone, because it runs etcd. */
 const ENGINES = [
-  { host: 'node002', program: ['ansible-playbook'], changed: /changed=(\d+)/ },
+  { host: 'node002', program: [referenceAnsible('ansible-playbook')], changed: /changed=(\d+)/ },
   { host: 'node003', program: [quorate, 'run', '--yes'], changed: /^node003 +\d+ +(\d+)/m },
 ] as const;
 type Engine = (typeof ENGINES)[number];

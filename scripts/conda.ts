@@ -7,6 +7,8 @@ import type { Missing } from '../src/lab/requirements.ts';
 
 /** The packages that the tests use, with their versions. A second version of a package has the prefix `old-`. */
 const VERSIONS = {
+  /** The newest Ansible, with ansible-core 2.20 and its collections. Expected values of playbooks come from it. */
+  ansible: '13.4.0',
   /** The S3 server that receives off-site copies. */
   seaweedfs: '4.18',
   /** The validator that the manual recommends for the schemas. */
@@ -23,7 +25,16 @@ const VERSIONS = {
 
 export type CondaPackage = keyof typeof VERSIONS;
 
+/** The libraries that some of a package's functions need, but that it does not bring. */
+const EXTRAS: Partial<Record<CondaPackage, readonly string[]>> = { ansible: ['jmespath', 'netaddr', 'passlib'] };
+
 export const condaPrefix = (name: CondaPackage): string => `/var/cache/quorate/conda/${name}-${VERSIONS[name]}`;
+
+/**
+ * The path of a program of the Ansible with which quorate is compared. The `ansible` on the tests' PATH is Debian's, so
+ * that the bridge is tried with an old one.
+ */
+export const referenceAnsible = (program: string): string => `${condaPrefix('ansible')}/bin/${program}`;
 
 /** An environment cannot be moved into place, so this file shows that it is complete. */
 const markerOf = (name: CondaPackage): string => `${condaPrefix(name)}/complete`;
@@ -41,6 +52,7 @@ export async function installFromConda(machine: Machine, names: readonly CondaPa
       '--channel',
       'conda-forge',
       `${name.replace(/^old-/, '')}=${VERSIONS[name]}`,
+      ...(EXTRAS[name] ?? []),
     ];
     await mustRun(machine, ['micromamba', 'create', '--quiet', '--yes', '--prefix', condaPrefix(name), ...source]);
     await writeFile(markerOf(name), '');

@@ -52,6 +52,7 @@ async function installFromOtherSources(steps: readonly Step[], canRunLab: boolea
     return [
       ...(canRunLab ? await installKubernetes(machine, STACK_NAMES) : []),
       ...(await installFromConda(machine, [
+        'ansible',
         'seaweedfs',
         'check-jsonschema',
         'etcd',
@@ -63,9 +64,11 @@ async function installFromOtherSources(steps: readonly Step[], canRunLab: boolea
       ])),
     ];
   }
-  const validator = steps.includes('integration') ? await installFromConda(machine, ['check-jsonschema']) : [];
+  const fromConda = steps.includes('integration')
+    ? await installFromConda(machine, ['ansible', 'check-jsonschema'])
+    : [];
   const kubernetes = canRunLab && steps.includes('e2e') ? await installKubernetes(machine, [USUAL_STACK]) : [];
-  return [...validator, ...kubernetes];
+  return [...fromConda, ...kubernetes];
 }
 
 /**

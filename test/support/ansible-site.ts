@@ -1,19 +1,16 @@
+import { existsSync } from 'node:fs';
 import { chmod, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { onTestFinished } from 'vitest';
+import { referenceAnsible } from '../../scripts/conda.ts';
 import { type Site, site } from './cli.ts';
 import { SYSTEM_PATH } from './system-path.ts';
 
-/** The Ansible with which quorate is compared. The variable names another one than that of the system. */
-export const ANSIBLE_PLAYBOOK = process.env.QUORATE_OTHER_ANSIBLE ?? 'ansible-playbook';
+export const ANSIBLE_PLAYBOOK = referenceAnsible('ansible-playbook');
 
-/** True if that Ansible is ansible-core 2.20 or newer. The tests know its results, and those of 2.14. */
-export async function isNewAnsible(): Promise<boolean> {
-  const options = { env: { PATH: SYSTEM_PATH, LC_ALL: 'C.UTF-8' }, stdin: 'ignore' } as const;
-  const { stdout } = await execa(ANSIBLE_PLAYBOOK, ['--version'], options);
-  return Number(/\[core 2\.(\d+)/.exec(stdout)?.[1]) >= 20;
-}
+/** True if the comparisons with Ansible are skipped. In CI, they fail instead. */
+export const lacksAnsible = !existsSync(ANSIBLE_PLAYBOOK) && process.env.CI !== 'true';
 
 /** A folder for one test, in which `ssh` is test/support/fake-ssh.sh. */
 export async function siteWithFakeSsh(files: Readonly<Record<string, string>>): Promise<Site> {

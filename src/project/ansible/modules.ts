@@ -32,7 +32,8 @@ export function withAnsibleModules(io: Io, findModule: FindModule): FindModule {
 async function knownTraits(name: string): Promise<ModuleTraits | undefined> {
   const { knownModules } = await import('../../modules/ansible/known-modules.ts');
   const collections = name.includes('.') ? [''] : ['ansible.builtin.', 'ansible.posix.', 'community.general.'];
-  return collections.map(collection => knownModules[`${collection}${name}`]).find(Boolean);
+  const current = name.replace(/^(ansible\.builtin\.)?yum$/, '$1dnf');
+  return collections.map(collection => knownModules[`${collection}${current}`]).find(Boolean);
 }
 
 /** Extends `findModule` with Ansible's modules, run through the ansible-core on this machine. */

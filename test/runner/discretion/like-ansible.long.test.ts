@@ -3,12 +3,13 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { expect, test } from 'vitest';
+import { ANSIBLE_PLAYBOOK } from '../../support/ansible-site.ts';
 import { ENVIRONMENT, marker, OPTIONS, SOURCES, sourcesIn } from './marked-project.ts';
 import { stagedProject } from './staged-project.ts';
 
 test('ansible-playbook gives no marker away in a run that fails at its last task', { timeout: 900_000 }, async () => {
   const { folder } = await stagedProject(80);
-  const { all } = await execa('ansible-playbook', [...OPTIONS, '-e', `of_prompt=${marker('of_prompt')}`], {
+  const { all } = await execa(ANSIBLE_PLAYBOOK, [...OPTIONS, '-e', `of_prompt=${marker('of_prompt')}`], {
     cwd: folder,
     env: { ...ENVIRONMENT, HOME: folder, LC_ALL: 'C.UTF-8' },
     stdin: 'ignore',

@@ -6,7 +6,7 @@ export interface Scene {
   readonly plays: readonly Yaml[];
   /** The files that it includes. */
   readonly files?: Yaml;
-  /** True if only each host's own order counts. At a flush in a block, ansible-core 2.14 lets hosts without handlers go ahead. */
+  /** True if only each host's own order counts. */
   readonly isUnordered?: boolean;
 }
 
