@@ -1,7 +1,7 @@
 // Chooses the run that `quorate resume` continues if none is named.
 
 import { Cancelled } from '../core/failure.ts';
-import { type ResumeCommandOptions, resumeOptions } from '../core/run-options.ts';
+import type { ResumeCommandOptions } from '../core/run-options.ts';
 import { timeOf } from '../diagnosis/words.ts';
 import { type OpenRun, unfinishedRuns } from '../history/recorded-runs.ts';
 import { forConfirmation } from '../io/ask.ts';
@@ -9,6 +9,8 @@ import { askYesNo } from '../io/ask-yes-no.ts';
 import { commandLine } from '../io/command-line.ts';
 import { exit, type Io } from '../io/io.ts';
 import { printIfPassive } from '../project/inventory/passive-head.ts';
+import { continuingCommand } from '../project/run/resume-command.ts';
+import { inputAsShown } from './output/detail.ts';
 import { oneLine } from './output/text/format.ts';
 
 /**
@@ -47,7 +49,7 @@ export async function chooseRun(io: Io, state: string, options: ResumeCommandOpt
   if (options.yes && isNewest && !other) return offered.run;
   io.err.write(about);
   const several = other ? 'several runs are unfinished; ' : '';
-  const command = commandLine(io, ['resume', offered.run], options, resumeOptions);
+  const command = continuingCommand(io, ['resume', offered.run], offered, options);
   const hint = `to resume the latest unfinished run: ${command}`;
   return refuse(io, `${several}without a terminal, resume needs the name of the run`, hint);
 }
@@ -58,7 +60,7 @@ function warnOfUnreadable(io: Io, run: string): void {
 }
 
 function describeRun({ run, playbook, inputs, user, host, outcome, begunAtMs }: OpenRun): string {
-  const given = Object.entries(inputs).map(([name, value]) => `${name} = ${JSON.stringify(value)}`);
+  const given = Object.entries(inputs).map(([name, value]) => `${name} = ${inputAsShown(value)}`);
   const lines = [`${run}: ${playbook}`, ...given, `begun ${timeOf(begunAtMs)} by ${user} on ${host}, ${outcome}`];
   return lines.map(line => `    ${oneLine(line)}`).join('\n');
 }

@@ -2,15 +2,15 @@
 
 import { hostname } from 'node:os';
 import type { RecordedRun } from '../core/recorded-run.ts';
-import { type ResumeCommandOptions, resumeOptions } from '../core/run-options.ts';
+import type { ResumeCommandOptions } from '../core/run-options.ts';
 import { localFileStamps } from '../history/accepted-edits.ts';
-import { commandLine } from '../io/command-line.ts';
 import type { Io } from '../io/io.ts';
 import { machineOf } from '../project/machine.ts';
 import { acceptanceOf, changesSinceStart, editsOf } from '../project/run/changed-files.ts';
 import { noteOnInputs, type Recorded } from '../project/run/inputs-again.ts';
 import { changedAmong } from '../project/run/local-files.ts';
 import { asBegunIn, type Replanned } from '../project/run/plan-again.ts';
+import { continuingCommand } from '../project/run/resume-command.ts';
 import { inventoryReader, type RunParts, runDeps } from '../project/run/run-deps.ts';
 import { assemble } from '../runner/assemble.ts';
 import { createEventSink } from '../runner/journal/event-sink.ts';
@@ -45,8 +45,8 @@ export function depsOf(
     options: { ...about.options, ...options, ...answers, allow: options.allow ?? [] },
     suggestions,
     shownInputs,
-    resume: commandLine(io, ['resume', id], options, resumeOptions),
-    undoCommand: commandLine(io, ['undo', id]),
+    resume: continuingCommand(io, ['resume', id], loaded, options),
+    undoCommand: continuingCommand(io, ['undo', id], loaded),
     recordedRun: startingAt(recordedRun, plan, answers),
     noteOnInputs: noteOnInputs({ id, about, command }),
   });
@@ -61,7 +61,7 @@ export async function decideStart(
   recorded: JournalContents,
 ): Promise<(Pick<RunDeps, 'acceptedEdits'> & { readonly answers: Answers }) | undefined> {
   const { id, about, command, options, loaded, interrupts } = continued;
-  const differences = changesSinceStart(io, continued, loaded);
+  const differences = changesSinceStart(io, continued, loaded, continued.recordedRun.begunAtMs);
   const localFiles =
     command === 'resume' && about.host === hostname() ? await changedAmong(localFileStamps(recorded), id) : [];
   const given = { ...options, correctedInputs: loaded.inputWords };
@@ -71,7 +71,7 @@ export async function decideStart(
   const edits = editsOf(io, about, differences, localFiles);
   const hasTasksLeft = command === 'resume' && options.from !== HANDLERS;
   const reach = hasTasksLeft ? await reachOfEdits({ plan: loaded.plan, deps: silent, edits, assemble }) : undefined;
-  const line = commandLine(io, [command, id], options, resumeOptions);
+  const line = continuingCommand(io, [command, id], loaded, options);
   // A file that only the remaining tasks read may change like anything else in the world.
   const isEdited = differences.length > 0 || reach !== undefined || (options.acceptChanges && localFiles.length > 0);
   const found = { command, line, given, differences, localFiles, reach };

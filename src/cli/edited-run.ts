@@ -32,11 +32,12 @@ export interface FoundEdits {
  */
 export async function confirmEdits(io: Io, run: FoundEdits, stop: AbortSignal): Promise<Answers | undefined> {
   const { given, reach } = run;
-  printDifferences(io, run);
+  const isSettled = !reach && (given.acceptChanges || run.command === 'resume');
+  printDifferences(io, run, isSettled);
+  if (isSettled) return given;
   const wrapped = (text: string): string =>
     wrap(visibleLine(text), io.err.isTTY ? io.err.columns : Number.POSITIVE_INFINITY).join('\n');
-  if (reach) io.err.write(`${wrapped(`quorate: ${reach.description}`)}\n`);
-  if (given.acceptChanges && !reach) return given;
+  if (reach) io.err.write(`${wrapped(`quorate: ${reach.description} [plan-changed]`)}\n`);
   // The results cannot be matched anew in the part of the run that `--from` leaves alone.
   const keep = reach?.keep?.answers.realignAt && given.from !== undefined ? undefined : reach?.keep;
   const back = reach?.back instanceof InvalidStart ? [] : (reach?.back ?? []);
@@ -48,7 +49,8 @@ export async function confirmEdits(io: Io, run: FoundEdits, stop: AbortSignal): 
   }
   if (reach?.back instanceof InvalidStart)
     io.err.write(`${wrapped(`quorate: the resume cannot go back: ${reach.back.message}`)}\n  → ${reach.back.note}\n`);
-  const offered = reach ? [back, keep ?? []].flat() : [{ purpose: `To ${run.command} with the edit`, answers: {} }];
+  const ordered = reach?.prefersBack ? [back, keep ?? []] : [keep ?? [], back];
+  const offered = reach ? ordered.flat() : [{ purpose: 'To undo with the edit', answers: {} }];
   if (offered.length === 0) return undefined;
   const ways = offered.map(way => ({ ...way, answers: { ...way.answers, acceptChanges: true } }));
   for (const way of ways) {
@@ -64,15 +66,15 @@ export async function confirmEdits(io: Io, run: FoundEdits, stop: AbortSignal): 
   throw new Cancelled('interrupted by the user');
 }
 
-function printDifferences(io: Io, { differences, localFiles }: FoundEdits): void {
-  const names = [...differences.map(titleOf), ...localFiles].join(', ') || 'a value from the environment or a lookup';
-  io.err.write(`quorate: changed since the run began: ${visibleLine(names)} [plan-changed]\n`);
+function printDifferences(io: Io, { differences, localFiles, reach }: FoundEdits, isSettled: boolean): void {
+  const names = [...differences.map(titleOf), ...localFiles].join(', ');
+  const code = isSettled || reach ? '' : ' [plan-changed]';
+  if (names) io.err.write(`quorate: changed since the run began: ${visibleLine(names)}${code}\n`);
   for (const difference of differences) io.err.write(visibleText(detailsOf(difference)));
 }
 
-function questionOf(way: Way, { command, reach }: FoundEdits): string {
+function questionOf(way: Way, { command }: FoundEdits): string {
   if (command === 'undo') return 'Undo with the current version?';
-  if (!reach) return 'The edit changes no completed task. Resume with it?';
   const { cost } = choiceOf(way, '');
   const question = way.answers.from === undefined ? 'Resume, and leave the completed tasks as they are' : way.purpose;
   return cost ? `${question}? That ${cost}.` : `${question}?`;

@@ -1,12 +1,13 @@
 // `quorate runs show RUN --follow`: shows a run from its journal, as its own terminal shows it.
 import { join } from 'node:path';
 import type { StampedEvent } from '../core/event.ts';
+import { withAcceptedEdits } from '../history/accepted-edits.ts';
 import { presentProcess } from '../history/active-run.ts';
 import { journalOf } from '../history/recorded-runs.ts';
 import { isLocked, trustedStateDirectory } from '../history/state.ts';
-import { commandLine } from '../io/command-line.ts';
 import { exit, type Io } from '../io/io.ts';
 import { shippedNames } from '../io/playbook-paths.ts';
+import { continuingCommand } from '../project/run/resume-command.ts';
 import { exitCode } from '../runner/exit-code.ts';
 import type { RunMetadata } from '../runner/journal/format.ts';
 import { withShortOutput } from '../runner/journal/long-output.ts';
@@ -33,7 +34,7 @@ export async function followRun(io: Io, name: string, options: { readonly json?:
     await view.close?.();
   }
   io.err.write(`quorate: the run ${first.run} has no end: its process was killed\n`);
-  io.err.write(`  → to continue it: ${commandLine(io, ['resume', first.run])}\n`);
+  io.err.write(`  → to continue it: ${continuingCommand(io, ['resume', first.run], withAcceptedEdits(first))}\n`);
   return exit.interrupted;
 }
 

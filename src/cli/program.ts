@@ -160,7 +160,7 @@ export function createProgram(argv: readonly string[], io: Io) {
     .command('show')
     .description('show a run task by task: who ran it, when, how long each task took, what it changed')
     .argument('<run>', RUN)
-    .option('-v, --verbose', 'list the skipped tasks too')
+    .option('-v, --verbose', 'list the skipped tasks too, and the output that an unfinished run keeps')
     .option('-f, --follow', 'show its progress until it ends, and exit as it does')
     .option('--json', 'print JSON; with --follow, one event per line')
     .action(async (name, options) => {

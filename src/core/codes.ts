@@ -112,7 +112,8 @@ export const codes = {
     'A task that must run only once was interrupted, a change may have been reversed, or a hidden result is lost. The resume needs your decision.',
   'invalid-journal': 'The journal of a run cannot be read, or contains a damaged line.',
   'not-resumable': 'The run cannot be resumed.',
-  'plan-changed': 'The playbook, a file that it reads, an input or the hosts have changed since the run began.',
+  'plan-changed':
+    'An edit, an input or a lookup has changed what completed tasks would do, or a file of the run is gone.',
   'journal-failed': 'The journal could not be written, so the run stopped before its next change.',
   'untrusted-file':
     'A file or folder that quorate found by itself belongs to another user, or other users can write to it, so it is not used.',

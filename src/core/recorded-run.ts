@@ -36,11 +36,11 @@ export interface RecordedResult {
   readonly notifiers?: readonly string[];
   /** The names of the handlers that the task has notified. */
   readonly notified?: readonly string[];
-  /** A digest of the task's parameters. Format 13 has none for a task with `no_log` or a secret. */
+  /** A digest of the task's parameters. */
   readonly digest?: string;
-  /** By name, digests of the environment variables that the task has read, since format 14. */
+  /** By name, digests of the environment variables that the task has read. */
   readonly environmentDigests?: Readonly<Record<string, string>>;
-  /** For a hidden read: a digest of its output, since format 14. */
+  /** For a hidden read: a digest of its output. */
   readonly outputDigest?: string;
   /** `check_mode` prevented the change: only the difference was determined. */
   readonly notMade?: true;
@@ -104,8 +104,9 @@ export interface HandlerOnHost {
   readonly host: string;
 }
 
-/** The names of a run's variables, and salted digests of their values. */
+/** Salted digests of a run's variables, by their source. */
 export type RecordedVariables = NonNullable<Extract<RunEvent, { type: 'edits-accepted' }>['variables']>;
+export type VariableDigest = RecordedVariables['sources'][number];
 
 /** The point to which `--from` takes a run back. */
 export type Rewind = Omit<Extract<RunEvent, { type: 'rewound' }>, 'type'>;

@@ -306,7 +306,7 @@ export const resumeOptions = {
   allow: runOptions.allow,
   acceptChanges: {
     flags: '--accept-changes',
-    help: 'use the playbook and the hosts as they are now, even if they changed since the run began',
+    help: 'go on although an edit or a lookup has changed what completed tasks would do',
     type: 'flag',
     ...forOneResume,
   },

@@ -82,7 +82,7 @@ export function unfinishedRun(evidence: ClusterEvidence): Finding | undefined {
   const onward = (purpose: string): readonly Choice[] => (on === undefined ? [] : [{ purpose, command: on }]);
   // If a voter is down, the run's own change is the likely cause, so taking it back comes first.
   if (run.canUndo && !isWhole(evidence) && awaitsResume(evidence)) {
-    const command = shellCommand(['quorate', 'undo', run.run]);
+    const command = continuing('undo', run);
     return { ...finding, concerns: run.nodes, command, choices: onward('To continue it instead') };
   }
   if (awaitsResume(evidence)) return { ...finding, concerns: nodesInHand(run, evidence), command: on, choices: back };
@@ -91,6 +91,9 @@ export function unfinishedRun(evidence: ClusterEvidence): Finding | undefined {
   const when = run.setback === 'declined' ? 'after all' : 'once the cause is gone';
   return { ...finding, choices: [...onward(`To finish it ${when}`), ...back] };
 }
+
+const continuing = (command: 'resume' | 'undo', { run, placeholders = [] }: UnfinishedRun): string =>
+  shellCommand(['quorate', command, run, ...placeholders.flatMap(word => ['-e', word])]);
 
 /** Leaves out the voters whose etcd has failed, because only the resume of a restore would start those. */
 function nodesInHand(run: UnfinishedRun, evidence: ClusterEvidence): readonly string[] {
@@ -155,9 +158,9 @@ function waysOf(run: UnfinishedRun, evidence: ClusterEvidence): RecoveryCommands
   const isGivenUp =
     report?.unit.state === 'failed' && (report.recentFailures === 0 || report.recentFailures > MANY_FAILURES);
   return recoveryCommands<NextRun | string>({
-    resume: needsVersion ? undefined : shellCommand(['quorate', 'resume', run.run]),
+    resume: needsVersion ? undefined : continuing('resume', run),
     again: canRepeat(run) ? { playbook, inputs: Object.fromEntries(inputs) } : undefined,
-    undo: run.canUndo && shellCommand(['quorate', 'undo', run.run]),
+    undo: run.canUndo && continuing('undo', run),
     wouldResumeFail: isGivenUp || setback === 'failed',
     halfDone: halfDoneNow(run, evidence),
     offHosts: evidence.nodes.filter(node => !node.report).map(({ name }) => name),

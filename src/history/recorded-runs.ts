@@ -10,7 +10,8 @@ import { withShortOutput } from '../runner/journal/long-output.ts';
 import { type Abridge, type JournalContents, readJournal } from '../runner/journal/read.ts';
 import { type EarlierRun, listedInputs } from '../runner/recovery/earlier-runs/earlier-run.ts';
 import { isDeclined, stateByOutcome, stateOfRun } from '../runner/recovery/earlier-runs/run-state.ts';
-import { journalPath, type RecordedRunSummary, runNames, runSummaries } from './run-summaries.ts';
+import { withAcceptedEdits } from './accepted-edits.ts';
+import { journalPath, type RecordedRunSummary, runNames, runSummaries, valuesPath } from './run-summaries.ts';
 
 /** Yields the runs in a state directory together with their journals. */
 export async function* earlierRuns(state: string): AsyncGenerator<EarlierRun> {
@@ -23,7 +24,7 @@ export async function* earlierRuns(state: string): AsyncGenerator<EarlierRun> {
 
 /** Reads a journal like `readJournal`. Throws Failure `untrusted-file` if another user could have written it. */
 async function readTrusted(state: string, run: string, abridge?: Abridge): Promise<JournalContents> {
-  const why = whyDistrusted(journalPath(state, run));
+  const why = whyDistrusted(journalPath(state, run)) ?? whyDistrusted(valuesPath(state, run));
   if (why === undefined) return await readJournal(state, run, abridge);
   throw new Failure('untrusted-file', `the journal of the run ${run} is not read, because ${why}`, {
     note: 'the user who started the run can resume it; or run its playbook',
@@ -52,6 +53,8 @@ async function runNamed(state: string, name: string): Promise<string> {
 /** If a journal is larger than this, long output is shown only in part. */
 const MAX_SHOWN_BYTES = 64 * 2 ** 20;
 
+const sizeOf = async (path: string): Promise<number> => (await stat(path).catch(() => undefined))?.size ?? 0;
+
 /** Reads the journal of the run that a user names. If that fails, prints why and returns undefined. */
 export async function journalOf(
   io: Io,
@@ -61,7 +64,7 @@ export async function journalOf(
 ): Promise<(JournalContents & { readonly run: string }) | undefined> {
   try {
     const run = await runNamed(state, name);
-    const { size } = await stat(journalPath(state, run)).catch(() => ({ size: 0 }));
+    const size = (await sizeOf(journalPath(state, run))) + (await sizeOf(valuesPath(state, run)));
     const forDisplay = size > MAX_SHOWN_BYTES ? withShortOutput : undefined;
     return { ...(await readTrusted(state, run, abridge ?? forDisplay)), run };
   } catch (error) {
@@ -73,6 +76,8 @@ export async function journalOf(
 
 export interface OpenRun extends RecordedRunSummary {
   readonly inputs: Header['about']['inputs'];
+  /** The names of the inputs that a resume needs again. */
+  readonly secrets: readonly string[];
   readonly isDeclined: boolean;
   /** True if only an older version can resume it. */
   readonly isOutdated: boolean;
@@ -103,6 +108,7 @@ export async function* unfinishedRuns(state: string): AsyncGenerator<OpenRun> {
     const open = {
       ...summary,
       inputs: journal ? listedInputs(journal) : {},
+      secrets: journal ? withAcceptedEdits(journal).secrets : [],
       isDeclined: isDeclined(journal?.events ?? []),
       isOutdated: journal !== undefined && !canContinue(journal.header),
     };
@@ -113,7 +119,7 @@ export async function* unfinishedRuns(state: string): AsyncGenerator<OpenRun> {
 }
 
 /** The state of a run does not depend on the results of its tasks, which are most of its journal. */
-const withoutResult: Abridge = event => (event.type === 'ended' ? { ...event, result: {}, facts: {} } : event);
+export const withoutResult: Abridge = event => (event.type === 'ended' ? { ...event, result: {}, facts: {} } : event);
 
 /** Reads a journal, truncating long output. Returns undefined if the run was deleted or its journal is damaged. */
 export async function readableJournal(

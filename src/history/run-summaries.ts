@@ -6,7 +6,7 @@ import { isShippedName } from '../core/commands/next-command.ts';
 import type { RunResult, StampedEvent } from '../core/event.ts';
 import { isRecord, parseJson } from '../core/value.ts';
 import { whyDistrusted } from '../io/trust.ts';
-import { JOURNAL_FILE } from '../runner/journal/format.ts';
+import { JOURNAL_FILE, VALUES_FILE } from '../runner/journal/format.ts';
 import { parseJournalHeader } from '../runner/journal/read.ts';
 import { wasUndoneOnRequest } from '../runner/journal/undo-state.ts';
 import { namesIn } from '../runner/recovery/earlier-runs/earlier-run.ts';
@@ -33,6 +33,8 @@ export interface RecordedRunSummary {
 }
 
 export const journalPath = (state: string, run: string): string => resolve(state, 'runs', run, JOURNAL_FILE);
+
+export const valuesPath = (state: string, run: string): string => resolve(state, 'runs', run, VALUES_FILE);
 
 export const runNames = (state: string): Promise<readonly string[]> => readdir(join(state, 'runs')).catch(() => []);
 
@@ -105,6 +107,12 @@ async function readSummary(state: string, run: string): Promise<RecordedRunSumma
   } finally {
     await file.close();
   }
+}
+
+/** Returns undefined if the run has been deleted. */
+export async function lastEventOf(state: string, run: string): Promise<StampedEvent | undefined> {
+  await using file = await open(journalPath(state, run), 'r').catch(() => undefined);
+  return file && eventIn((await lastLine(file, (await file.stat()).size)) ?? '');
 }
 
 /**

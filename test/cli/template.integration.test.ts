@@ -90,7 +90,7 @@ test('a resume says that the template has changed', async () => {
   const [last] = JSON.parse((await quorate('runs', '--json')).stdout);
   const resumed = await quorate('resume', last.run, '-e', `token=${SECRET}`);
   expect(resumed.exitCode).toBe(6);
-  expect(resumed.stdout).toContain('templates/etcd.conf.j2 [plan-changed]');
+  expect(resumed.stdout).toMatch(/templates\/etcd\.conf\.j2\n.*“write” on here \[plan-changed\]/);
 });
 
 test('an error in a template is reported with its position', async () => {

@@ -167,16 +167,16 @@ describe('a resume notices a change of', () => {
   });
 
   test.each([
-    ['a file of vars_files', 'settings.yml', 'port: 2\n', /settings\.yml \[plan-changed\]\n\S*settings\.yml: port$/m],
-    ['the file that is found first', 'vars/settings.yml', 'port: 1\n', /vars\/settings\.yml: port$/m],
-    ['vars beside the playbook', 'group_vars/all.yml', 'rack: b\n', /group_vars\/all\.yml: rack$/m],
-    ['the inventory', 'hosts', 'here ansible_connection=local x=1\n', /^hosts: x$/m],
-    ['a file of a limit', 'limit', 'all\n', /limit \[plan-changed\]/],
-  ])('%s', async (_what, path, text, says) => {
+    ['a file of vars_files', 'settings.yml', 'port: 2\n'],
+    ['the file that is found first', 'vars/settings.yml', 'port: 1\n'],
+    ['vars beside the playbook', 'group_vars/all.yml', 'rack: b\n'],
+    ['the inventory', 'hosts', 'here ansible_connection=local x=1\n'],
+    ['a file of a limit', 'limit', 'all\n'],
+  ])('%s', async (_what, path, text) => {
     await write({ [path]: text });
     const { exitCode, stderr } = await quorate('resume', await lastRun());
-    expect(stderr).toMatch(says);
-    expect(exitCode).toBe(6);
+    expect(stderr).toMatch(new RegExp(`changed since the run began: .*${path}$`));
+    expect(exitCode).toBe(4);
   });
 
   test('nothing if all files of variables are unchanged', async () => {

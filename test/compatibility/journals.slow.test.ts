@@ -109,9 +109,9 @@ describe('a run that only an older version can continue', () => {
   });
 
   /** Returns what `status` says after an extension that was killed, if an earlier release has written its journal. */
-  async function statusAfterOlderRun(playbook: string, format = 12, about = {}) {
+  async function statusAfterOlderRun(playbook: string) {
     const cluster = await memoryCluster({ voters: 1 });
-    const operator = operatorAt(cluster, format, about);
+    const operator = operatorAt(cluster, 13);
     await operator.type(`quorate run ${playbook} -e nodes=node001,node002,node003`, killAt(/^Start node002/));
     await cluster.pass(600);
     return await operator.status();
@@ -128,17 +128,5 @@ describe('a run that only an older version can continue', () => {
     const report = await statusAfterOlderRun('playbooks/extend-to-three.yml');
     expect(JSON.stringify(report.causes.find(({ kind }) => kind === 'run-unfinished'))).toContain('quorate 0.14.0 can');
     expect(JSON.stringify(report)).not.toMatch(/quorate (resume|undo)/);
-  });
-
-  test.each([
-    ['site.yml', '- hosts: etcd\n  serial: 1\n', 'quorate 0.14.0 can'],
-    ['tasks.yml', '---\n- { command: date, run_once: true }\n', 'quorate 0.14.0 can'],
-    ['tasks.yml', '- { command: "echo #1", run_once: true }\n', 'quorate 0.14.0 can'],
-    ['site.yml', '- hosts: etcd\n  # serial: 1\n  vars: { zone_serial: 7 }\n', 'quorate resume'],
-    ['host_vars/node001.yml', 'serial: AB123\n', 'quorate resume'],
-  ])('is told apart by status if 0.14.0 began it with %s: %j', async (file, text, advice) => {
-    const about = { semantics: 'quorate', files: { [file]: text } };
-    const report = await statusAfterOlderRun('playbooks/extend-to-three.yml', 13, about);
-    expect(new Set(JSON.stringify(report).match(/quorate (resume|0\.14\.0 can)/g))).toEqual(new Set([advice]));
   });
 });

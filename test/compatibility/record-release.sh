@@ -20,7 +20,7 @@ if [ "$1" != --on-head-node ]; then
 fi
 
 output=/root/made/release/output stored=/root/made/stored
-mkdir -p $output $stored/{journal,cluster-record} /root/site/plays
+mkdir -p $output $stored/{journal,values,cluster-record} /root/site/plays
 cd /root/site
 
 newest() { quorate runs --json | sed -n 's/^ *"run": "\(.*\)",$/\1/p' | sed -n 1p; }
@@ -32,6 +32,9 @@ keep_journal() {
   local journal
   journal=/root/.local/state/quorate/runs/$(newest)/journal.jsonl
   cp "$journal" "$stored/journal/$(format_of "$journal")-$1.jsonl"
+  # An unfinished run has a second file.
+  local values=${journal%/*}/values.jsonl
+  [ ! -e "$values" ] || cp "$values" "$stored/values/$(format_of "$journal")-$1.jsonl"
 }
 
 # Kills a run when it prints a line that matches, and waits until its lock has expired.

@@ -6,14 +6,14 @@ import { execa } from 'execa';
 import { beforeEach, expect, test } from 'vitest';
 import { planView } from '../../src/cli/output/plan.ts';
 import { memoryCluster } from '../../src/memory-cluster/cluster.ts';
-import { parseJournalHeader } from '../../src/runner/journal/read.ts';
+import { saltedDigest } from '../../src/runner/journal/salted-digest.ts';
 import { project } from '../playbook-tests/project.ts';
 import { operatorAt } from '../playbooks/midway/operator.ts';
 import { builtProgram } from '../support/built-program.ts';
 import type { Site } from '../support/cli.ts';
 import { runOn } from '../support/memory-cluster/runs.ts';
 import { outputBreaks, unlisted, unused } from './breaks.ts';
-import { addJournal, fixture, fixturePath, missingFields } from './fixtures.ts';
+import { addJournal, fixturePath, missingFields } from './fixtures.ts';
 
 let here: Site;
 
@@ -94,22 +94,27 @@ test('the JSON output lacks only the fields that the list of breaks names', asyn
   expect(unused(outputBreaks, missing)).toEqual([]);
 });
 
-/** The tasks of these runs name their folder, so their digests do not hold in the folder of a test. */
+/** These runs name their folder in an input and in their tasks, so they get the digests for the folder of the test. */
 const addMovedRun = (name: string, edit = (text: string) => text): Promise<string> =>
-  addJournal(here, name, text => edit(text).replaceAll(/"digest":"\w+",/g, ''));
+  addJournal(here, name, text => {
+    const { run, about } = JSON.parse(text.slice(0, text.indexOf('\n')));
+    const ofFolder = saltedDigest(JSON.stringify([['inputs', 'folder', JSON.stringify(here.folder)]]), run);
+    const moved = about.variables ? text.replace(about.variables.digests[1], ofFolder) : text;
+    return edit(moved).replaceAll(/"digest":"[^"]+",/g, '');
+  });
 
 test('the digests of the completed tasks still tell the same value from another', async () => {
   // The escaped slashes keep the input as it was recorded.
   const keepFolder = (text: string) => text.replace('"folder":"/root/site"', '"folder":"\\/root\\/site"');
-  const same = await quorate('resume', await addJournal(here, '13-own-failed', keepFolder), '--yes');
+  const same = await quorate('resume', await addJournal(here, '14-own-failed', keepFolder), '--yes');
   expect(same).toMatchObject({ exitCode: 4, stderr: '', stdout: expect.stringContaining('test ended with status 1') });
 
-  const other = await quorate('resume', await addJournal(here, '13-own-failed'), '--yes');
+  const other = await quorate('resume', await addJournal(here, '14-own-failed'), '--yes');
   expect(other).toMatchObject({ exitCode: 6, stderr: expect.stringContaining('“First” and “Greet”') });
 });
 
-test.each(['13-own-failed', '13-own-killed'])('the only unfinished run, %s, resumes with --yes alone', async name => {
-  await addMovedRun('13-own-finished');
+test.each(['14-own-failed', '14-own-killed'])('the only unfinished run, %s, resumes with --yes alone', async name => {
+  await addMovedRun('14-own-finished');
   await addMovedRun(name);
   await here.write('gate', '');
   expect(await quorate('resume')).toMatchObject({ exitCode: 2 });
@@ -118,46 +123,49 @@ test.each(['13-own-failed', '13-own-killed'])('the only unfinished run, %s, resu
 });
 
 test('of two unfinished runs, --yes resumes neither', async () => {
-  await addMovedRun('13-own-failed');
-  const latest = await addMovedRun('13-own-killed');
+  await addMovedRun('14-own-failed');
+  const latest = await addMovedRun('14-own-killed');
   const { exitCode, stderr } = await quorate('resume', '--yes');
   expect(exitCode).toBe(2);
   expect(stderr).toMatch(new RegExp(`several runs are unfinished.*\\n.*quorate resume ${latest}$`));
 });
 
 test('an earlier run that this version cannot resume does not keep --yes from resuming the latest one', async () => {
-  await addMovedRun('12-own-failed');
-  await addMovedRun('13-own-killed');
+  await addMovedRun('13-own-failed');
+  await addMovedRun('14-own-killed');
   await here.write('gate', '');
   expect(await quorate('resume', '--yes')).toMatchObject(succeeds);
 });
 
-test('an edit of the playbook still has to be accepted', async () => {
-  const run = await addMovedRun('13-own-failed');
+test('a registered result and a typed number of the last release reach the remaining tasks', async () => {
+  const run = '20270109-004625-site-f751';
+  const asTyped = (text: string): string =>
+    text
+      .replace('"secrets":[]', '"secrets":["days"]')
+      .replace('"names":["folder","gate"]', '"names":["folder","gate","days"]')
+      .replace(/("digests":\[.*?)\]/, `$1,"${saltedDigest(JSON.stringify([['inputs', 'days', '"0"']]), run)}"]`);
+  const site = `- hosts: all
+  tasks:
+    - { name: First, shell: "echo first >> {{ folder }}/log", register: first }
+    - { name: Greet, greeting: { path: "{{ folder }}/motd", text: welcome } }
+    - { name: Last, shell: "echo {{ first.rc }} {{ days == 0 }} >> {{ folder }}/log" }
+`;
+  await addMovedRun('14-own-failed', asTyped);
+  await here.write('site.yml', site);
+  expect(await quorate('resume', run, '-e', 'days=0', '--accept-changes')).toMatchObject({ exitCode: 0 });
+  expect(await textOf('log')).toBe('0 True\n');
+});
+
+test('an edit of a remaining task is shown, and the resume goes on', async () => {
+  const run = await addMovedRun('14-own-failed');
   await here.write('site.yml', (await textOf('site.yml')).replace('echo last', 'echo final'));
-  const { exitCode, stderr } = await quorate('resume', run);
-  expect(exitCode).toBe(6);
-  expect(stderr).toContain(`changed since the run began: ${here.folder}/site.yml [plan-changed]`);
-});
-
-test.each([
-  ['`serial`', '- hosts: all\n', '- hosts: all\n  serial: 1\n'],
-  ['`run_once`', '      register: first\n', '      register: first\n      run_once: true\n'],
-])('a run with %s resumes only if it began with the meaning of Ansible', async (_, before, after) => {
-  const inJson = (text: string): string => JSON.stringify(text).slice(1, -1);
-  const begunWith = (semantics: string) => (journal: string) =>
-    journal.replace(inJson(before), inJson(after)).replace('"semantics":"quorate"', `"semantics":"${semantics}"`);
-  await here.write('site.yml', (await textOf('site.yml')).replace(before, after));
   await here.write('gate', '');
-
-  const refused = await quorate('resume', await addMovedRun('13-own-failed', begunWith('quorate')));
-  expect(refused).toMatchObject({ exitCode: 6, stdout: '', stderr: expect.stringContaining('with quorate 0.14.0') });
-  expect(await quorate('resume', await addMovedRun('13-own-killed', begunWith('ansible')))).toMatchObject(succeeds);
+  const { exitCode, stderr } = await quorate('resume', run);
+  expect([exitCode, await textOf('log')]).toEqual([0, 'final 0\n']);
+  expect(stderr).toContain(`changed since the run began: ${here.folder}/site.yml\n`);
 });
 
-test("the shipped files in a run's journal read the address under its new name", () => {
-  const [line] = fixture('stored/journal/13-extend-killed.jsonl').split('\n');
-  const file = 'playbooks/platforms/bcm/update-member-lists.yml';
-  expect(JSON.parse(line).about.files[file]).toContain("hostvars, 'address'");
-  expect(parseJournalHeader(line, 'journal').about.files[file]).toContain("hostvars, 'quorate_address'");
+test('a run of the release before the last one is left to that release', async () => {
+  const refused = await quorate('resume', await addMovedRun('13-own-failed'));
+  expect(refused).toMatchObject({ exitCode: 6, stdout: '', stderr: expect.stringContaining('with quorate 0.14.0') });
 });

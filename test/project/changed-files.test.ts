@@ -7,7 +7,15 @@ const inventory = { origin: 'cmsh', hosts: new Map(), groups: new Map() };
 /** Returns the changes of a run that had read `path` besides its playbook, and that does not read it any more. */
 function changesWithout(path) {
   const files = { '/root/site.yml': '- a', [path]: '- b' };
-  const about = { cwd: '/root', options: {}, inputs: {}, files, inventory: { origin: 'cmsh', hosts: [], groups: {} } };
+  const variables = { sources: [{ source: 'inventory' }] };
+  const about = {
+    variables,
+    cwd: '/root',
+    options: {},
+    inputs: {},
+    files,
+    inventory: { origin: 'cmsh', hosts: [], groups: {} },
+  };
   const loaded = { plan: { plays: [] }, inventory, inputs: { values: {} }, files: new Map([['site.yml', '- a']]) };
   return changesSinceStart(io, { id: 'r1', about }, loaded).map(({ name }) => name);
 }

@@ -2,37 +2,45 @@ import { globSync, readFileSync, writeFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { runLocalPlay } from '../support/local-playbook.ts';
 
+/** Only an unfinished run keeps its facts. */
+const STOP = { fail: { msg: 'the list is whole' } };
+
 async function buildList(length: number, keywords = {}, that = 'true') {
   const grow = {
     set_fact: { nodes: "{{ nodes | default([]) + [{'number': item}] }}" },
     loop: `{{ range(${length}) | list }}`,
   };
   const check = { assert: { that: [`nodes | map(attribute='number') | list == range(${length}) | list`, that] } };
-  const { here, exitCode, said } = await runLocalPlay({ tasks: [{ ...grow, ...keywords }, check] });
-  expect(exitCode, said).toBe(0);
+  const { here, said } = await runLocalPlay({ tasks: [{ ...grow, ...keywords }, check, STOP] });
+  expect(said).toContain(STOP.fail.msg);
   const [path] = globSync(`${here.folder}/state/runs/*/journal.jsonl`);
-  return { here, path, journal: readFileSync(path, 'utf8') };
+  return {
+    here,
+    path,
+    journal: readFileSync(path, 'utf8'),
+    values: readFileSync(path.replace(/journal(?=\.jsonl$)/, 'values')),
+  };
 }
 
 const firstLines = (text: string, count: number) => `${text.split('\n').slice(0, count).join('\n')}\n`;
 
 test('the journal grows only linearly while a `set_fact` loop builds a list', async () => {
   const [short, long] = [await buildList(120), await buildList(240)];
-  expect(long.journal.length / short.journal.length).toBeLessThan(2);
+  expect((long.journal.length + long.values.length) / (short.journal.length + short.values.length)).toBeLessThan(2);
 });
 
 test('a run that is killed twice in a `set_fact` loop resumes with the whole list and its registered results', async () => {
-  const { here, path } = await buildList(
+  const { here, path, values } = await buildList(
     120,
     { register: 'built' },
     'built.results[59].ansible_facts.nodes | length == 60',
   );
+  expect(String(values)).toContain('"patches"');
   for (const lines of [70, 160]) {
     const left = firstLines(readFileSync(path, 'utf8'), lines);
-    expect(left.trim().split('\n').at(-1)).toContain('"patches"');
+    expect(left.trim().split('\n').at(-1)).toContain('"valuesAt"');
     writeFileSync(path, `${left}{"type":"end`);
-    const { exitCode, said } = await here.quorate('resume', 'last', '-y');
-    expect(exitCode, said).toBe(0);
+    expect((await here.quorate('resume', 'last', '-y')).said).toContain(STOP.fail.msg);
   }
 });
 

@@ -2,8 +2,8 @@ import type { RunCommandOptions } from '../../core/run-options.ts';
 import { runId, takeRunLocks } from '../../history/new-run.ts';
 import { earlierRuns } from '../../history/recorded-runs.ts';
 import { shareState } from '../../history/shared-state.ts';
+import { deleteSpentValues } from '../../history/spent-values.ts';
 import { trustedStateDirectory, withStateDirectory } from '../../history/state.ts';
-import { commandLine } from '../../io/command-line.ts';
 import { exit, type Io } from '../../io/io.ts';
 import { isShippedFile } from '../../io/playbook-paths.ts';
 import { checkProcedure } from '../../project/check-procedure.ts';
@@ -14,6 +14,7 @@ import { withOpenedConnections } from '../../project/run/left-records.ts';
 import { withStampedFiles } from '../../project/run/local-files.ts';
 import { owedHandlersOf } from '../../project/run/owed-handlers.ts';
 import { shownInputsOf } from '../../project/run/recorded-inputs.ts';
+import { continuingCommand } from '../../project/run/resume-command.ts';
 import { runDeps } from '../../project/run/run-deps.ts';
 import { journalHeaderOf } from '../../project/run/run-origin.ts';
 import { suggestionsFor } from '../../project/run/suggestions.ts';
@@ -74,8 +75,8 @@ export async function runCommand(process: Io, name: string, given: RunCommandOpt
         },
         earlierRuns(state),
       ),
-      resume: journal && commandLine(io, ['resume', id]),
-      undoCommand: journal && commandLine(io, ['undo', id]),
+      resume: journal && continuingCommand(io, ['resume', id], about),
+      undoCommand: journal && continuingCommand(io, ['undo', id], about),
       noteOnInputs: noteOnInputs({ id, about, command: 'resume' }),
       owedHandlers: await owedHandlersOf(io, state, id, loaded),
     });
@@ -84,5 +85,6 @@ export async function runCommand(process: Io, name: string, given: RunCommandOpt
     return exitCode(outcome);
   } finally {
     await locks.release();
+    if (!options.check) await deleteSpentValues(io, state, id);
   }
 }

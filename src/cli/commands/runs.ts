@@ -52,7 +52,7 @@ export async function showRun(
   const { version, user, host, playbook, options } = header.about;
   const inputs = listedInputs(journal);
   const { note } = options;
-  const history = { run, playbook, user, host, version, note, inputs, running, torn, ...historyOf(events) };
+  const history = { run, playbook, user, host, version, note, inputs, running, torn, ...historyOf(events, verbose) };
   if (json) {
     printJson(io, history);
     return exit.done;

@@ -1,13 +1,15 @@
 import { introduce, writeChoice } from '../../core/commands/choice.ts';
 import { Cancelled } from '../../core/failure.ts';
-import { type ResumeCommandOptions, undoOptions } from '../../core/run-options.ts';
+import type { ResumeCommandOptions } from '../../core/run-options.ts';
 import { choicesToUndo, describeHalfDone } from '../../core/survey/half-done.ts';
+import { withAcceptedEdits } from '../../history/accepted-edits.ts';
 import { earlierRuns } from '../../history/recorded-runs.ts';
 import { trustedStateDirectory } from '../../history/state.ts';
 import { forConfirmation } from '../../io/ask.ts';
 import { askYesNo } from '../../io/ask-yes-no.ts';
-import { callerOf, commandLine, withStateDirectory } from '../../io/command-line.ts';
+import { callerOf, withStateDirectory } from '../../io/command-line.ts';
 import { exit, type Io } from '../../io/io.ts';
+import { continuingCommand } from '../../project/run/resume-command.ts';
 import type { JournalContents } from '../../runner/journal/read.ts';
 import { undoableBlocks } from '../../runner/journal/undo-state.ts';
 import { stateOfRun } from '../../runner/recovery/earlier-runs/run-state.ts';
@@ -57,9 +59,10 @@ async function refuseUnlessInEffect(
 
 async function confirmUndo(
   io: Io,
-  { run, events }: JournalContents & { readonly run: string },
+  recorded: JournalContents & { readonly run: string },
   options: ResumeCommandOptions,
 ): Promise<number | undefined> {
+  const { run, events } = recorded;
   if (options.yes) return undefined;
   const blocks = undoableBlocks(events).toReversed();
   const list = blocks.map(({ name }) => `  ${oneLine(name)}\n`).join('');
@@ -69,7 +72,7 @@ async function confirmUndo(
   );
   if (answer === false) throw new Cancelled('the undo was not confirmed');
   if (answer === true) return undefined;
-  const command = commandLine(io, ['undo', run, '--yes'], options, undoOptions);
+  const command = continuingCommand(io, ['undo', run, '--yes'], withAcceptedEdits(recorded), options);
   io.err.write(
     `quorate: there is no terminal to confirm the undo [not-confirmed]\n${list}  → to take these changes back: ${command}\n`,
   );

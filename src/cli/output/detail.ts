@@ -1,5 +1,7 @@
 // Decides how much detail of a run is displayed. Users' own tasks are always shown. For a shipped procedure only the
 // phases are shown, unless `-v` is given.
+
+import { NOT_KEPT } from '../../core/commands/placeholder.ts';
 import type { InPhase } from '../../core/event.ts';
 import type { Change } from '../../core/module.ts';
 import type { Json } from '../../core/value.ts';
@@ -58,5 +60,7 @@ export function isChange({ status, changes }: ShownResult): boolean {
 export function shownInputs(inputs: Readonly<Record<string, Json>>, { brief }: Detail): [string, string][] {
   return Object.entries(inputs)
     .filter(([name]) => !brief || brief.givenInputs.includes(name))
-    .map(([name, value]) => [name, oneLine(JSON.stringify(value))]);
+    .map(([name, value]) => [name, inputAsShown(value)]);
 }
+
+export const inputAsShown = (value: Json): string => (value === NOT_KEPT ? value : oneLine(JSON.stringify(value)));

@@ -28,7 +28,7 @@ export interface HistoryStep {
   readonly error?: ErrorReport | undefined;
   /** The false condition that skipped the task. */
   readonly condition?: FalseCondition | undefined;
-  /** Output of the command. */
+  /** The output of the command, if it has failed or all output is wanted. */
   readonly output?: readonly string[] | undefined;
 }
 
@@ -54,7 +54,7 @@ export interface History {
 }
 
 /** Builds the history of a run from its events. A result that a resume restored appears once, as it was recorded. */
-export function historyOf(events: readonly StampedEvent[]): History {
+export function historyOf(events: readonly StampedEvent[], withAllOutput = false): History {
   const open = new Map<string, { readonly where: Where; readonly atMs: number; readonly changes: readonly Change[] }>();
   const confirmations: { atMs: number; how: string; to: readonly string[] }[] = [];
   const views: Partial<Record<'before' | 'after', MembershipView>> = {};
@@ -87,7 +87,7 @@ export function historyOf(events: readonly StampedEvent[]): History {
   }
   const steps = endedExecutions(events).map((ended): HistoryStep => {
     const { where, status, durationMs, changes, answer, verdicts, error, condition, atMs } = ended;
-    const lines = outputOf(ended, 1);
+    const lines = withAllOutput || error ? outputOf(ended, 1) : [];
     const output = lines.length === 0 ? undefined : lines;
     return {
       where,

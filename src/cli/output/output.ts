@@ -20,15 +20,20 @@ const KNOWN: ReadonlySet<string> = new Set([
   'msg',
 ]);
 
-type Ended = Pick<Extract<RunEvent, { type: 'ended' }>, 'status' | 'result' | 'error'>;
+type Ended = Pick<Extract<RunEvent, { type: 'ended' }>, 'status' | 'result' | 'error' | 'command'>;
 
 /**
- * Returns the output of a task's command: for a failure its last lines, otherwise only with `-v`. `-vv` adds the rest
+ * Returns the output of a task's command: for a failure what ran and its last lines, otherwise only with `-v`. `-vv` adds the rest
  * of the result. `verbose` is the number of `-v` options.
  */
-export function outputOf({ status, result, error }: Ended, verbose: number): readonly string[] {
+export function outputOf(ended: Ended, verbose: number): readonly string[] {
+  return [...labelledLines('command', ended.command, Number.POSITIVE_INFINITY), ...resultLines(ended, verbose)];
+}
+
+function resultLines({ status, result, error }: Ended, verbose: number): readonly string[] {
   if (!isRecord(result)) return [];
-  const printed = printedLines(result, verbose > 0 ? Number.POSITIVE_INFINITY : LAST);
+  const most = verbose > 0 ? Number.POSITIVE_INFINITY : LAST;
+  const printed = ['stdout', 'stderr'].flatMap(name => labelledLines(name, result[name], most));
   if (verbose > 0) return [...printed, ...(verbose > 1 ? fieldLines(result) : [])];
   if (!['failed', 'ignored', 'rescued'].includes(status)) return [];
   // Omit a single line of output if the error message already ends with it.
@@ -37,16 +42,13 @@ export function outputOf({ status, result, error }: Ended, verbose: number): rea
   return isSaid ? [] : printed;
 }
 
-/** Groups the lines by stream; a single line follows the name of its stream. */
-function printedLines(result: Readonly<Record<string, Json>>, most: number): readonly string[] {
-  return ['stdout', 'stderr'].flatMap(name => {
-    const text = result[name];
-    const lines = typeof text === 'string' && text.trim() !== '' ? visible(text).trimEnd().split('\n') : [];
-    const left = lines.length - most;
-    if (lines.length < 2) return lines.map(line => `${name}: ${line}`);
-    const shown = left > 0 ? [`… ${left} earlier lines; -v shows them`, ...lines.slice(-most)] : lines;
-    return [`${name}:`, ...shown.map(line => `  ${line}`)];
-  });
+/** A single line follows its label, and several are indented below it. */
+function labelledLines(label: string, text: Json | undefined, most: number): readonly string[] {
+  const lines = typeof text === 'string' && text.trim() !== '' ? visible(text).trimEnd().split('\n') : [];
+  const left = lines.length - most;
+  if (lines.length < 2) return lines.map(line => `${label}: ${line}`);
+  const shown = left > 0 ? [`… ${left} earlier lines; -v shows them`, ...lines.slice(-most)] : lines;
+  return [`${label}:`, ...shown.map(line => `  ${line}`)];
 }
 
 function fieldLines(result: Readonly<Record<string, Json>>): readonly string[] {

@@ -2,7 +2,7 @@ import { countOf } from '../../core/units/count-of.ts';
 import { hostRanges } from '../../core/units/node-ranges.ts';
 import { plainTime } from '../../core/units/times.ts';
 import type { Json } from '../../core/value.ts';
-import type { Layout } from './detail.ts';
+import { inputAsShown, type Layout } from './detail.ts';
 import type { Ending } from './ending/ending.ts';
 import { renderEnding } from './ending/render.ts';
 import type { History, HistoryStep } from './history.ts';
@@ -112,7 +112,7 @@ export function renderHistory(history: RunHistory, { verbose, ending, ...given }
   const about = [
     ['run', run],
     ['playbook', playbook],
-    ...Object.entries(inputs).map(([name, value]) => [`  ${name}`, oneLine(JSON.stringify(value))]),
+    ...Object.entries(inputs).map(([name, value]) => [`  ${name}`, inputAsShown(value)]),
     ['by', `${user} on ${host}, quorate ${version}`],
     ...(history.note === undefined ? [] : [['note', history.note]]),
     ['begun', begun === undefined ? 'not seen' : plainTime(begun)],

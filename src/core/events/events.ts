@@ -248,6 +248,7 @@ export const events = {
     ),
     text: optional(text('Text to show to the user, as from `debug`.')),
     error: optional(errorReport),
+    command: optional(text('The command that has failed, with its values. Never in a journal.')),
     /** In check mode, the commands that would make the same change by hand, if the module provides them. */
     byHand: optional(manualSteps),
     notMade: optionalTrue('The `check_mode` of the task prevented the change.'),

@@ -166,8 +166,17 @@ export const unprovenMember = object({ on: text(), cause: text('The name of the 
 
 export const recordedVariables = object(
   {
-    sources: list(object({ source: generatedText('A path, `inventory` or `inputs`.'), names: list(generatedText()) })),
-    digests: list(generatedText()),
+    sources: list(
+      object({
+        source: generatedText('A path, `inventory` or `inputs`.'),
+        names: optional(
+          list(generatedText(), 'Its variables. For `inputs`: one that was typed, or those of one file.'),
+        ),
+        type: optional(enumOf(['string', 'number', 'boolean', 'list', 'map', 'null'], 'The type of a typed input.')),
+        digest: optional(generatedText()),
+      }),
+    ),
+    digests: optional(list(generatedText(), 'Only in format 14: a digest for each name.')),
   },
-  'The names of the variables, and salted digests of their values.',
+  'Salted digests of the variables, by their source.',
 );

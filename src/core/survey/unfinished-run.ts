@@ -12,6 +12,8 @@ export interface UnfinishedRun {
   readonly needsVersion?: string | undefined;
   /** The inputs that say what the run is for, as `-e` takes them. */
   readonly inputs?: ReadonlyMap<string, string>;
+  /** The values of `-e` that a resume or an undo needs, with dots in the place of each value. */
+  readonly placeholders?: readonly string[] | undefined;
   /** True if the run was given more than `inputs`, so that these are not enough to repeat it. */
   readonly hasOtherOptions?: boolean;
   /** Set if the user declined to continue, or if the last resume ended with this outcome and made no progress. */

@@ -1,6 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { parse } from 'yaml';
+import { PLACEHOLDER } from '../../core/commands/placeholder.ts';
 import type { Diagnostic, Outcome } from '../../core/diagnostic.ts';
 import { isRecord, type Json, mapIn } from '../../core/value.ts';
 import type { Io } from '../../io/io.ts';
@@ -11,11 +12,6 @@ import { entriesIn, holdsExpression, scalarAt } from '../../language/syntax/docu
 import { parsePairs } from '../../language/syntax/free-form.ts';
 import { isEncrypted } from '../../language/syntax/vault.ts';
 import { parseYaml } from '../../language/syntax/yaml.ts';
-
-const PLACEHOLDER = '…';
-
-/** Returns the value of `-e` with which a suggested command names an input whose value is not shown. */
-export const withPlaceholder = (name: string): string => `${name}=${PLACEHOLDER}`;
 
 /**
  * Parses the values of `-e`: `name=value`, several of these, `@FILE` or a JSON object. Later values win. Each invalid

@@ -4,11 +4,11 @@ import { SHIPPED } from '../../history/recorded-files.ts';
 import type { Io } from '../../io/io.ts';
 import type { Edits } from '../../runner/interpreter/run-context.ts';
 import type { RunMetadata } from '../../runner/journal/format.ts';
-import { changedVariables, recordVariables, type Variable } from '../../runner/journal/variable-digests.ts';
+import { digestsIn, INVENTORY } from '../../runner/journal/variable-digests.ts';
 import { type LoadedPlan, maskOf } from './loaded-plan.ts';
 import { recordedInputsOf } from './recorded-inputs.ts';
-import { inventoryOf, maskedFilesOf, portablePath, variablesOf } from './run-origin.ts';
-import { INPUTS, INVENTORY, isPlaybookText, variablesIn, WHOLE_FILE } from './run-variables.ts';
+import { inventoryOf, maskedFilesOf } from './run-origin.ts';
+import { changedInputs, changedSources, isPlaybookText, portablePath, recordVariables } from './run-variables.ts';
 
 /** A run, as it began or as the last resume that accepted an edit has left it. */
 interface Origin {
@@ -27,16 +27,21 @@ interface ChangedText {
 
 interface ChangedValues {
   readonly kind: 'variables';
-  /** The path of their file, the origin of the hosts, or `-e`. */
+  /** The path of a file of variables or a template, the origin of the hosts, or `-e NAME`. */
   readonly name: string;
-  /** There are none for a file without variables, such as a template. */
-  readonly variables: readonly string[];
+  /** The variables that may have changed. It is undefined if any may have, and empty for a template. */
+  readonly names: readonly string[] | undefined;
 }
 
 export type Difference = ChangedText | ChangedValues;
 
 /** Compares the playbook, the hosts and the variables with those that the run has used so far. */
-export function changesSinceStart(io: Io, origin: Origin, loaded: LoadedPlan): readonly Difference[] {
+export function changesSinceStart(
+  io: Io,
+  origin: Origin,
+  loaded: LoadedPlan,
+  begunAtMs: number,
+): readonly Difference[] {
   const { about } = origin;
   const own = about.options.inventory !== undefined;
   const hosts: ChangedText = {
@@ -46,7 +51,7 @@ export function changesSinceStart(io: Io, origin: Origin, loaded: LoadedPlan): r
     after: hostLines(maskOf(loaded, io).apply(inventoryOf(loaded.inventory)), own),
   };
   const texts = [...playbookTexts(io, about, loaded), hosts].filter(({ before, after }) => before !== after);
-  return [...texts, ...bySource(variablesChangedSince(io, origin, loaded), loaded)];
+  return [...texts, ...changedValues(io, origin, loaded, begunAtMs)];
 }
 
 function playbookTexts(io: Io, about: RunMetadata, loaded: LoadedPlan): readonly ChangedText[] {
@@ -66,53 +71,32 @@ function hostLines({ hosts, groups }: RunMetadata['inventory'], withGroups: bool
   return [...lines, ...named, ''].join('\n');
 }
 
-export function variablesChangedSince(io: Io, { id, about }: Origin, loaded: LoadedPlan): readonly Variable[] {
-  const there = { ...io, cwd: about.cwd };
-  if (about.variables) return changedVariables(about.variables, variablesOf(there, loaded), id);
-
-  // A journal of format 13 has the values themselves, apart from the secrets.
-  const mask = maskOf(loaded, io);
-  const recorded = variablesIn({
-    files: Object.entries(about.files).filter(([, text]) => text !== ''),
-    hosts: about.inventory.hosts,
-    inputs: about.inputs,
+function changedValues(io: Io, { id, about }: Origin, loaded: LoadedPlan, begunAtMs: number): readonly ChangedValues[] {
+  const variables = digestsIn(about.variables);
+  const sources = changedSources({ ...io, cwd: about.cwd }, variables, loaded, { id, begunAtMs });
+  // The variables of the hosts include those of `group_vars` and `host_vars`.
+  const isExplained = sources.some(({ source }) => /\/(?:group|host)_vars\//.test(source));
+  const ofSources = sources.flatMap(({ source, names }): readonly ChangedValues[] => {
+    if (source !== INVENTORY) return [{ kind: 'variables', name: source, names }];
+    return isExplained ? [] : [{ kind: 'variables', name: loaded.inventory.origin, names: undefined }];
   });
-  const inputs = Object.entries(loaded.inputs.values).filter(([name]) => !about.secrets.includes(name));
-  const present = variablesIn({
-    files: maskedFilesOf(there, loaded).filter(([, text]) => text !== ''),
-    hosts: mask.apply([...loaded.inventory.hosts.values()].map(({ name, vars }) => ({ name, vars }))),
-    inputs: mask.apply(Object.fromEntries(inputs)),
-  });
-  return changedVariables(recordVariables(recorded, id), present, id);
+  const byPlace = Map.groupBy(changedInputs(variables, loaded, id), names => placeOfInputs(names, loaded));
+  const ofInputs = [...byPlace].map(([name, all]): ChangedValues => ({ kind: 'variables', name, names: all.flat() }));
+  return [...ofSources, ...ofInputs];
 }
 
-function bySource(changed: readonly Variable[], { inputs, inventory }: LoadedPlan): readonly ChangedValues[] {
-  const inFiles = new Set(
-    changed.filter(({ source }) => source !== INVENTORY && source !== INPUTS).map(({ name }) => name),
-  );
-  // The variables of the hosts include those of `group_vars` and `host_vars`.
-  const distinct = changed.filter(({ source, name }) => source !== INVENTORY || !inFiles.has(name));
-  const placeOf = ({ source, name }: Variable): string => {
-    if (source === INPUTS) return inputs.fileOf?.[name]?.slice(1) ?? '-e';
-    return source === INVENTORY ? inventory.origin : source;
-  };
-  return [...Map.groupBy(distinct, placeOf)].map(([name, all]) => ({
-    kind: 'variables',
-    name,
-    variables: all.map(variable => variable.name).filter(variable => variable !== WHOLE_FILE),
-  }));
+/** Names inputs that share a digest: by their file, or as `-e NAME`. */
+export function placeOfInputs(names: readonly string[], { inputs }: LoadedPlan): string {
+  const [file] = names.flatMap(name => inputs.fileOf?.[name] ?? []);
+  return file?.slice(1) ?? `-e ${names.join(', ')}`;
 }
 
 export const titleOf = ({ kind, name }: Difference): string => (kind === 'hosts' ? `hosts (${name})` : name);
 
-/**
- * Describes how a file has changed: by the names of the changed variables, or as a unified diff. The diff has no
- * context lines, because they may contain a password.
- */
+/** Returns a unified diff, if the earlier text is known. It has no context lines, because they may contain a password. */
 export function detailsOf(difference: Difference): string {
   const what = titleOf(difference);
-  if (difference.kind === 'variables')
-    return difference.variables.length === 0 ? '' : `${what}: ${difference.variables.join(', ')}\n`;
+  if (!('before' in difference)) return '';
   const { before, after } = difference;
   if (before === '') return `+++ ${what}: did not exist\n`;
   if (after === '') return `--- ${what}: no longer exists\n`;
@@ -129,13 +113,14 @@ export async function acceptanceOf(
 ): Promise<Extract<RunEvent, { type: 'edits-accepted' }>> {
   const there = { ...io, cwd: about.cwd };
   const inventory = { ...maskOf(loaded, io).apply(inventoryOf(loaded.inventory)), origin: about.inventory.origin };
-  const { typedDigest: _, ...inputs } = await recordedInputsOf(there, loaded);
+  const recorded = await recordedInputsOf(there, loaded);
+  const { typedDigest: _, ...inputs } = recorded;
   return {
     type: 'edits-accepted',
     files: Object.fromEntries(differences.flatMap(one => (one.kind === 'file' ? [[one.name, one.after]] : []))),
     ...(differences.some(({ kind }) => kind === 'hosts') && { inventory }),
     ...inputs,
-    variables: recordVariables(variablesOf(there, loaded), id),
+    variables: recordVariables(there, loaded, recorded, id),
   };
 }
 
@@ -155,15 +140,17 @@ export function editsOf(
       structuredPatch('', '', before, after, '', '', { context: 0 }).hunks,
     ]),
   );
-  const otherFiles = [
-    ...values.filter(({ variables }) => variables.length === 0).map(({ name }) => name),
-    ...localFiles,
-  ];
+  const otherFiles = [...values.filter(({ names }) => names?.length === 0).map(({ name }) => name), ...localFiles];
   const changedFiles = new Set([...differences.map(({ name }) => name), ...localFiles]);
-  const changedNames = new Set(values.flatMap(({ variables }) => variables));
-  const hasOtherHosts = differences.some(({ kind }) => kind === 'hosts');
+  const changedNames = new Set(values.flatMap(({ names = [] }) => names));
+  const mayChangeAny = differences.some(({ kind }) => kind === 'hosts') || values.some(({ names }) => !names);
+  const hostLists = differences.flatMap(one => (one.kind === 'hosts' && about.options.inventory ? [one] : []));
+  const lineOf = (host: string, lines: string): string | undefined =>
+    lines.split('\n').find(line => line === host || line.startsWith(`${host} at `));
   return {
     hasAny: changedFiles.size > 0,
+    hasOtherAddress: host =>
+      hostLists.some(({ before, after }) => lineOf(host, after) && lineOf(host, after) !== lineOf(host, before)),
     isChangedFile: path => changedFiles.has(pathOf(path)),
     isNewText({ source: { name, text }, start, end }) {
       const lineAt = (offset: number): number => text.slice(0, offset).split('\n').length;
@@ -174,9 +161,9 @@ export function editsOf(
       return hunks.get(pathOf(name))?.some(touches) ?? otherFiles.includes(pathOf(name));
     },
     // A template can include other files.
-    mayReach: ({ module }, variables) =>
-      (hasOtherHosts && variables.size > 0) ||
+    mayReach: (variables, module) =>
+      (mayChangeAny && variables.size > 0) ||
       !changedNames.isDisjointFrom(variables) ||
-      (otherFiles.length > 0 && module.rendered !== undefined),
+      (otherFiles.length > 0 && module?.rendered !== undefined),
   };
 }

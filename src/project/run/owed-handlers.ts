@@ -1,12 +1,11 @@
 import { withAcceptedEdits } from '../../history/accepted-edits.ts';
 import { runWithPendingHandlers } from '../../history/pending-handlers.ts';
-import { commandLine } from '../../io/command-line.ts';
 import type { Io } from '../../io/io.ts';
 import { withAnswers } from '../../runner/recovery/resume/advice/way.ts';
 import { HANDLERS } from '../../runner/recovery/resume/starting-point.ts';
 import type { OwedHandlers } from '../../runner/run-deps.ts';
-import { changesSinceStart } from './changed-files.ts';
 import type { LoadedPlan } from './loaded-plan.ts';
+import { continuingCommand } from './resume-command.ts';
 
 /** Returns the handlers that an earlier run of this playbook still owes, with the command that runs nothing but them. */
 export async function owedHandlersOf(
@@ -18,8 +17,7 @@ export async function owedHandlersOf(
   const found = await runWithPendingHandlers({ state, cwd: io.cwd, own }, loaded.plan);
   if (!found) return undefined;
   const { journal, pending } = found;
-  const acceptChanges =
-    changesSinceStart(io, { id: journal.run, about: withAcceptedEdits(journal) }, loaded).length > 0;
-  const command = withAnswers(commandLine(io, ['resume', journal.run]), { from: HANDLERS, acceptChanges });
+  const resume = continuingCommand(io, ['resume', journal.run], withAcceptedEdits(journal));
+  const command = withAnswers(resume, { from: HANDLERS });
   return { run: journal.run, pending, command };
 }

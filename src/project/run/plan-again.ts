@@ -2,30 +2,34 @@
 
 import { existsSync } from 'node:fs';
 import { isAbsolute, resolve } from 'node:path';
+import { isPlaceholder } from '../../core/commands/placeholder.ts';
 import { type Diagnostic, hasErrors, type Outcome } from '../../core/diagnostic.ts';
 import type { Inventory } from '../../core/inventory.ts';
-import { type ResumeCommandOptions, resumeOptions } from '../../core/run-options.ts';
+import type { ResumeCommandOptions } from '../../core/run-options.ts';
 import { visibleLine } from '../../core/visible.ts';
 import { recordedPlaybook, recordedShippedFiles } from '../../history/recorded-files.ts';
-import { commandLine } from '../../io/command-line.ts';
 import { exit, type Io } from '../../io/io.ts';
 import { playbookPath } from '../../io/playbook-paths.ts';
 import { printDiagnostics } from '../../io/print-diagnostics.ts';
 import type { RunMetadata } from '../../runner/journal/format.ts';
+import { digestsIn } from '../../runner/journal/variable-digests.ts';
 import { withAnswers } from '../../runner/recovery/resume/advice/way.ts';
 import { readInputs } from '../inputs/inputs.ts';
 import { loadInventory } from '../inventory/hosts.ts';
 import { planFrom } from '../plan.ts';
-import { variablesChangedSince } from './changed-files.ts';
+import { placeOfInputs } from './changed-files.ts';
 import { hasFixedInputs, inputsAgain, type Recorded } from './inputs-again.ts';
 import type { LoadedPlan } from './loaded-plan.ts';
 import { recordedInputsOf, secretInputsOf } from './recorded-inputs.ts';
-import { INPUTS } from './run-variables.ts';
+import { continuingCommand } from './resume-command.ts';
+import { changedInputs } from './run-variables.ts';
 import { inputWords } from './suggestions.ts';
 
 export interface Replanned extends LoadedPlan {
-  /** The values of `-e` that give those of the command line again, as far as they may be shown. */
+  /** The values of `-e` that give those of the command line again, as far as the journal would keep them. */
   readonly inputWords: readonly string[];
+  /** The names of the inputs that each resume needs again. */
+  readonly secrets: readonly string[];
 }
 
 /** Returns an `Io` with the working directory and the random seed of the original run. */
@@ -65,14 +69,13 @@ export async function planAgain(
     return exit.invalid;
   }
   const now = await recordedInputsOf(there, loaded);
-  const typedWords = extraVars.filter(word => !word.startsWith('@'));
+  const typedWords = extraVars.filter(word => !word.startsWith('@') && !isPlaceholder(word));
   const typed = (await readInputs(io, typedWords)).value?.values ?? {};
   const corrected = {
     inputs: Object.fromEntries(Object.entries(now.inputs).filter(([name]) => Object.hasOwn(typed, name))),
-    // The next resume asks for the others by itself.
-    secrets: now.secrets.filter(name => !about.secrets.includes(name)),
+    secrets: [],
   };
-  return { ...loaded, inputWords: await inputWords(io, extraVars, corrected) };
+  return { ...loaded, secrets: now.secrets, inputWords: await inputWords(io, extraVars, corrected) };
 }
 
 /**
@@ -80,14 +83,15 @@ export async function planAgain(
  * with other values, or with none.
  */
 function printMissingFiles(io: Io, { id, about, command }: Recorded, options: ResumeCommandOptions): boolean {
-  if (!about.variables) return false;
   const paths = [
-    ...about.variables.sources.map(({ source }) => source).filter(isAbsolute),
+    ...digestsIn(about.variables)
+      .map(({ source }) => source)
+      .filter(isAbsolute),
     ...(about.inputFiles ?? []).map(word => resolve(about.cwd, word.slice(1))),
   ];
   const missing = paths.filter(path => !existsSync(path));
   if (missing.length === 0) return false;
-  const without = withAnswers(commandLine(io, [command, id], options, resumeOptions), options, { acceptChanges: true });
+  const without = withAnswers(continuingCommand(io, [command, id], about, options), options, { acceptChanges: true });
   io.err.write(`quorate: the run has read files that are gone: ${visibleLine(missing.join(', '))} [plan-changed]\n`);
   io.err.write(`The journal does not have their values. Put them back, and ${command} again.\n`);
   io.err.write(`If you have removed them on purpose:\n  ${visibleLine(without)}\n`);
@@ -96,18 +100,19 @@ function printMissingFiles(io: Io, { id, about, command }: Recorded, options: Re
 
 function forbiddenChanges(io: Io, recorded: Recorded, loaded: LoadedPlan): readonly Diagnostic[] {
   const secrets = secretInputsOf(io, loaded);
-  const changed = variablesChangedSince(io, recorded, loaded).filter(
-    ({ source, name }) => source === INPUTS && !secrets.has(name),
-  );
-  return changed.map(({ name }) => {
-    const file = loaded.inputs.fileOf?.[name];
-    return {
-      code: 'unknown-input',
-      severity: 'error',
-      message: `the input \`${name}\` cannot be changed in this ${recorded.command}, which accepts only secret inputs`,
-      hint: file ? `give it its earlier value in ${file.slice(1)}` : 'leave it as it was when the run began',
-    };
-  });
+  const changed = changedInputs(digestsIn(recorded.about.variables), loaded, recorded.id);
+  return changed
+    .filter(names => !names.every(name => secrets.has(name)))
+    .map(names => {
+      const place = placeOfInputs(names, loaded);
+      const what = names.length === 1 ? `the input \`${names[0]}\`` : `the inputs of ${place}`;
+      return {
+        code: 'unknown-input',
+        severity: 'error',
+        message: `${what} cannot be changed in this ${recorded.command}, which accepts only secret inputs`,
+        hint: place.startsWith('-e ') ? 'leave it as it was when the run began' : `undo the edit of ${place}`,
+      };
+    });
 }
 
 /** The inventory groups of the active and the passive head node. */

@@ -4,6 +4,7 @@
 import { stat } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
+import { NOT_KEPT } from '../../core/commands/placeholder.ts';
 import type { Inventory } from '../../core/inventory.ts';
 import type { Json } from '../../core/value.ts';
 import type { Io } from '../../io/io.ts';
@@ -61,20 +62,21 @@ export function secretInputsOf(io: Io, loaded: LoadedPlan): ReadonlySet<string> 
 }
 
 /**
- * Returns the inputs as events have them. As in Ansible, a variable of `-e` or of a prompt is not shown, unless `params`
- * declares it. A file has its time, so that a run with another version of it does not count as the same work.
+ * Returns the inputs as events have them. As in Ansible, a variable of `-e` or of a prompt is not shown, unless the
+ * journal keeps it. A file has its time, so that a run with another version of it does not count as the same work.
  */
 export async function shownInputsOf(io: Io, loaded: LoadedPlan): Promise<Readonly<Record<string, Json>>> {
   const { values, fileOf = {} } = loaded.inputs;
   const { inputs: kept } = await recordedInputsOf(io, loaded);
-  const declared = declaredInputs(loaded, () => true);
+  const secrets = secretInputsOf(io, loaded);
   const shown: Record<string, Json> = {};
   const files = new Set<string>();
   for (const [name, value] of loaded.plan.plays.flatMap(({ params }) => Object.entries(params))) {
     const isKept = Object.hasOwn(kept, name);
     const file = Object.hasOwn(fileOf, name) ? fileOf[name] : undefined;
     if (file !== undefined && !isKept) files.add(file.slice(1));
-    else shown[name] = !Object.hasOwn(values, name) || (isKept && declared.has(name)) ? value : MASK;
+    else if (isKept || !Object.hasOwn(values, name)) shown[name] = value;
+    else shown[name] = secrets.has(name) ? MASK : NOT_KEPT;
   }
   const versions = await Promise.all(files.values().map(file => withTime(io, file)));
   return maskOf(loaded, io).apply(versions.length === 0 ? shown : { ...shown, [INPUT_FILES]: versions });

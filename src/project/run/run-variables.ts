@@ -1,41 +1,30 @@
-// Collects the values that a run takes from files, the inventory and its inputs. The journal has only their digests.
+// Makes and compares the digests of the values that a run takes from files, the inventory and its inputs.
 
-import { extname } from 'node:path';
-import type { Json } from '../../core/value.ts';
+import { statSync } from 'node:fs';
+import { extname, relative, resolve } from 'node:path';
+import type { Inventory } from '../../core/inventory.ts';
+import type { RecordedVariables, VariableDigest } from '../../core/recorded-run.ts';
+import { withoutUndefined } from '../../core/without-undefined.ts';
 import { SHIPPED } from '../../history/recorded-files.ts';
-import { flowYaml } from '../../language/analysis/names/extra-vars.ts';
-import { parseYaml } from '../../language/syntax/yaml.ts';
-import { YAML_LIST } from '../../runner/journal/format.ts';
-import type { Variables } from '../../runner/journal/variable-digests.ts';
+import type { Io } from '../../io/io.ts';
+import { saltedDigest } from '../../runner/journal/salted-digest.ts';
+import { digestOfInputs, INPUTS, INVENTORY } from '../../runner/journal/variable-digests.ts';
 import { MODULE_ENDINGS } from '../own-modules.ts';
+import { comparedText, typeOf } from './input-types.ts';
+import type { LoadedPlan } from './loaded-plan.ts';
+import { type RecordedInputs, secretInputsOf } from './recorded-inputs.ts';
 
-/** The two sources of variables that are not files. */
-export const INVENTORY = 'inventory';
-export const INPUTS = 'inputs';
-
-/** The name that stands for all of a file that is not a map of variables, such as a template. */
-export const WHOLE_FILE = '';
-
-type Values = Readonly<Record<string, Json>>;
-
-export interface VariableSources {
-  /** The texts of files, by path. Those of the playbook itself are passed over. */
-  readonly files: Iterable<readonly [string, string]>;
-  readonly hosts: readonly { readonly name: string; readonly vars?: Values }[];
-  readonly inputs: Values;
-}
-
-export function variablesIn({ files, hosts, inputs }: VariableSources): Variables {
-  const ofFiles = [...files].filter(([path, text]) => !isPlaybookText(path, text));
-  const given = Object.entries(inputs).map(([name, value]) => [name, JSON.stringify(value)] as const);
-  return new Map([
-    ...ofFiles.map(([path, text]) => [path, variablesOfFile(path, text)] as const),
-    [INVENTORY, variablesOfHosts(hosts)],
-    [INPUTS, new Map(given)],
-  ]);
+/** Returns a path that is valid from any working directory, and for a shipped playbook also on another machine. */
+export function portablePath(io: Io, path: string): string {
+  const whole = resolve(io.cwd, path);
+  const within = relative(io.packageRoot, whole);
+  return within.startsWith(SHIPPED) ? within : whole;
 }
 
 const isYaml = (path: string): boolean => ['', '.yml', '.yaml', '.json'].includes(extname(path));
+
+/** Matches a YAML file that is a list at its top level, as playbooks and task files are. A file of variables is a map. */
+const YAML_LIST = /^\uFEFF?(?:[^\S\n]*(?:(?:#|%|---)[^\n]*)?\n)*[^\S\n]*(?:-\s|\[)/;
 
 /** True for a list of plays or tasks, a custom module and a shipped file. The journal has their text. */
 export function isPlaybookText(path: string, text: string): boolean {
@@ -43,18 +32,102 @@ export function isPlaybookText(path: string, text: string): boolean {
   return isYaml(path) && YAML_LIST.test(text);
 }
 
-function variablesOfFile(path: string, text: string): ReadonlyMap<string, string> {
-  const root = isYaml(path) ? parseYaml({ name: path, text }).value : undefined;
-  if (root?.kind === 'scalar' && root.value === null) return new Map();
-  if (root?.kind !== 'map') return new Map([[WHOLE_FILE, text]]);
-  return new Map(root.entries.map(({ key, value }) => [key, flowYaml(value, encrypted => encrypted)]));
+/** Matches the beginning of each line that is neither indented, nor a comment, nor an item of a list. */
+const TOP_LEVEL = /^(?:(\w+) *:|[^\s#%-])/gm;
+
+/** Returns the variables that a file defines, without parsing it. Returns undefined unless it is a plain map. */
+function namesIn(source: string, text: string): string[] | undefined {
+  if (!isYaml(source)) return [];
+  const keys = [...text.matchAll(TOP_LEVEL)].map(([, key]) => key);
+  return keys.length > 0 && keys.every(key => key !== undefined) ? keys : undefined;
 }
 
-/** Matches an encrypted value in JSON. It changes with each edit of its file, whose own digests show what is new. */
-const ENCRYPTED = /\$ANSIBLE_VAULT;[^"']*/g;
+export interface ChangedSource {
+  /** The path of a file, or `INVENTORY`. */
+  readonly source: string;
+  /** The variables that it has or had. It is undefined if they are unknown, and empty for a template. */
+  readonly names: readonly string[] | undefined;
+}
+
+export function recordVariables(io: Io, loaded: LoadedPlan, inputs: RecordedInputs, salt: string): RecordedVariables {
+  const { values, fileOf = {} } = loaded.inputs;
+  const declared = declaredIn(loaded);
+  const secrets = secretInputsOf(io, loaded);
+  // The secrets of a file have their own digest, because some resumes accept a change only of those.
+  const groups = Map.groupBy(Object.keys(values), name =>
+    inputs.inputFiles.includes(fileOf[name] ?? '') ? JSON.stringify([fileOf[name], secrets.has(name)]) : name,
+  );
+  const ofInputs = [...groups].map(([key, names]): VariableDigest => {
+    const needsType = key === names[0] && !declared.has(key);
+    const digest = presentDigest(names, loaded, salt);
+    return { source: INPUTS, names, digest, ...(needsType && { type: typeOf(values[key]) }) };
+  });
+  const ofSources = [...sourcesOf(io, loaded)].map(([source, text]) =>
+    withoutUndefined({ source, names: namesIn(source, text), digest: saltedDigest(text, salt) }),
+  );
+  return { sources: [...ofSources, ...ofInputs] };
+}
+
+/** Returns the files of variables and the templates that have changed, are gone or are new, and also `INVENTORY`. */
+export function changedSources(
+  io: Io,
+  recorded: readonly VariableDigest[],
+  loaded: LoadedPlan,
+  run: { readonly id: string; readonly begunAtMs: number },
+): readonly ChangedSource[] {
+  const before = new Map(recorded.filter(({ source }) => source !== INPUTS).map(one => [one.source, one]));
+  const now = sourcesOf(io, loaded);
+  const hasChanged = (source: string): boolean => {
+    const [digest, text] = [before.get(source)?.digest, now.get(source)];
+    if (!before.has(source) || text === undefined) return true;
+    if (digest !== undefined) return digest !== saltedDigest(text, run.id);
+    // A journal of format 14 has no digest of a whole file.
+    return source !== INVENTORY && (statSync(source, { throwIfNoEntry: false })?.mtimeMs ?? 0) > run.begunAtMs;
+  };
+  return [...new Set([...before.keys(), ...now.keys()])].filter(hasChanged).map(source => {
+    const text = now.get(source);
+    const earlier = before.has(source) ? before.get(source)?.names : [];
+    const present = text === undefined ? [] : namesIn(source, text);
+    return { source, names: earlier && present && [...earlier, ...present].filter(Boolean) };
+  });
+}
+
+/** Returns the inputs that are new, and each group that shares a digest and has changed. */
+export function changedInputs(
+  recorded: readonly VariableDigest[],
+  loaded: LoadedPlan,
+  salt: string,
+): readonly (readonly string[])[] {
+  const ofInputs = recorded.filter(({ source }) => source === INPUTS);
+  const known = new Set(ofInputs.flatMap(({ names = [] }) => names));
+  const added = Object.keys(loaded.inputs.values).filter(name => !known.has(name));
+  const changed = ofInputs.flatMap(({ names, digest }) =>
+    names && digest !== undefined && digest !== presentDigest(names, loaded, salt) ? [names] : [],
+  );
+  return [...changed, ...added.map(name => [name])];
+}
+
+const declaredIn = ({ playbook }: LoadedPlan): ReadonlySet<string> =>
+  new Set(playbook.plays.flatMap(play => play.params.map(({ name }) => name)));
+
+function presentDigest(names: readonly string[], loaded: LoadedPlan, salt: string): string {
+  const declared = declaredIn(loaded);
+  return digestOfInputs(
+    names.map(name => [name, comparedText(loaded.inputs, name, declared.has(name))]),
+    salt,
+  );
+}
+
+function sourcesOf(io: Io, { files, inventory }: LoadedPlan): ReadonlyMap<string, string> {
+  const texts = [...files, ...(inventory.varsFiles ?? [])].map(
+    ([path, text]) => [portablePath(io, path), text] as const,
+  );
+  return new Map([...texts.filter(file => !isPlaybookText(...file)), [INVENTORY, variablesOfHosts(inventory)]]);
+}
 
 /** A variable counts once for all hosts. If they share its value, it does not change when one of them leaves. */
-function variablesOfHosts(hosts: VariableSources['hosts']): ReadonlyMap<string, string> {
+function variablesOfHosts(inventory: Inventory): string {
+  const hosts = [...inventory.hosts.values()];
   const names = new Set(hosts.values().flatMap(({ vars = {} }) => Object.keys(vars)));
   const textOf = (name: string): string => {
     const owners = hosts.filter(({ vars = {} }) => Object.hasOwn(vars, name));
@@ -64,5 +137,5 @@ function variablesOfHosts(hosts: VariableSources['hosts']): ReadonlyMap<string, 
       ? first
       : JSON.stringify(owners.map(host => [host.name, host.vars?.[name]]));
   };
-  return new Map(names.values().map(name => [name, textOf(name).replaceAll(ENCRYPTED, '')]));
+  return JSON.stringify([...names].sort().map(name => [name, textOf(name)]));
 }

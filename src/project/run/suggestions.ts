@@ -1,11 +1,12 @@
 import { isDeepStrictEqual } from 'node:util';
+import { withPlaceholder } from '../../core/commands/placeholder.ts';
 import { type RunCommandOptions, runOptions } from '../../core/run-options.ts';
 import { commandLine, withStateDirectory } from '../../io/command-line.ts';
 import type { Io } from '../../io/io.ts';
 import type { RunMetadata } from '../../runner/journal/format.ts';
 import { inputText } from '../../runner/recovery/earlier-runs/earlier-run.ts';
 import type { Suggestions } from '../../runner/run-deps.ts';
-import { readInputs, withPlaceholder } from '../inputs/inputs.ts';
+import { readInputs } from '../inputs/inputs.ts';
 import { inputFilesAmong } from './recorded-inputs.ts';
 
 type GivenInputs = Pick<RunMetadata, 'inputs' | 'secrets'>;

@@ -75,6 +75,8 @@ export interface ExecutionResult {
   readonly madeChange?: boolean;
   /** A hash of the parameters, for the journal. */
   readonly digest?: string | undefined;
+  /** The command with its values, if the changes have it as written. */
+  readonly command?: string | undefined;
   readonly environmentDigests?: Readonly<Record<string, string>> | undefined;
   /** True if the task's own `check_mode` prevented the change. */
   readonly notMade?: true;

@@ -13,12 +13,14 @@ import type { RunInventory } from './variables/run-inventory.ts';
 export interface Edits {
   /** False if the user has changed nothing, so that only values from the environment or a lookup can differ. */
   readonly hasAny: boolean;
+  /** True if this name in the inventory may stand for another machine now. */
+  hasOtherAddress(host: string): boolean;
   /** True if this text of the playbook, or of a file that it reads, is new. */
   isNewText(span: Span): boolean;
   /** True if this local file or directory has changed. */
   isChangedFile(path: string): boolean;
   /** True if a task whose parameters cannot be compared may be affected, although its own text is unchanged. */
-  mayReach(task: Task, variables: ReadonlySet<string>): boolean;
+  mayReach(variables: ReadonlySet<string>, module?: Task['module']): boolean;
 }
 
 /** An execution that a replay of an edited playbook has come to. */
@@ -29,8 +31,12 @@ export interface Revisited {
   readonly hasDigest: HasDigest;
   /** True if it may do something else than it did. */
   readonly isEdited: boolean;
+  /** True if the user has certainly changed what it does. */
+  readonly isOutdated?: boolean;
   /** For an edited one: a digest of what it would do now. */
   readonly editDigest?: string;
+  /** For an edited one: the environment variables or lookups that explain the difference. */
+  readonly lookups?: readonly string[];
 }
 
 /** The reason for a pass over a plan. One that `predicts` is in check mode, and changes nothing. */
@@ -45,7 +51,14 @@ export type PassKind =
   /** A blind pass before a resume, which runs no task on a host, and looks for hidden values that are lost. */
   | { readonly name: 'lost-values'; readonly predicts: true }
   /** Replays the journal before a resume, and runs no task. It finds the completed tasks that an edit has changed. */
-  | { readonly name: 'edits'; readonly predicts: true; readonly edits: Edits; readonly revisited: Revisited[] }
+  | {
+      readonly name: 'edits';
+      readonly predicts: true;
+      readonly edits: Edits;
+      readonly revisited: Revisited[];
+      /** The calls of shipped playbooks whose inputs the edit may have changed. */
+      readonly editedCalls: Where[];
+    }
   /** Repeats the checks of a resumed run from the beginning. Commands that only read really run. */
   | { readonly name: 'recheck'; readonly predicts: true; readonly completed: readonly RecordedResult[] };
 

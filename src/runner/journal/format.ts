@@ -4,13 +4,16 @@ import type { RecordedOptions } from '../../core/run-options.ts';
 import type { Json } from '../../core/value.ts';
 
 /** The version of the format in which journals are written. */
-export const VERSION = 14;
+export const VERSION = 15;
 
 /** The journal format of the first release. This and all later formats can be read, through `older-events.ts`. */
 export const OLDEST_VERSION = 2;
 
 /** The name of the journal in the folder of its run. */
 export const JOURNAL_FILE = 'journal.jsonl';
+
+/** The name of the file beside it that has what only a resume reads. */
+export const VALUES_FILE = 'values.jsonl';
 
 /** Among the inputs of an event, this key lists the files of `-e @FILE`. */
 export const INPUT_FILES = '@files';
@@ -29,8 +32,6 @@ export interface RunMetadata {
   readonly options: RecordedOptions;
   /** The seed of random values in expressions; absent in older journals. */
   readonly seed?: string | undefined;
-  /** Only up to format 13: the run began with Ansible's meaning of a playbook, or with one of quorate's own. */
-  readonly semantics?: 'ansible' | 'quorate';
   /** The settings from Ansible's configuration and flags. */
   readonly settings?: { readonly [name: string]: string };
   /** The inputs that `recordedInputsOf` keeps. Before format 14, these are all but the secret ones. */
@@ -39,8 +40,6 @@ export interface RunMetadata {
   readonly writtenInputs?: { readonly [name: string]: string };
   /** The values of `-e` that name a file which a resume reads again, with their `@`. */
   readonly inputFiles?: readonly string[];
-  /** Only in format 13: the inputs whose value does not come from these files, although they have one. */
-  readonly overridden?: readonly string[];
   /** The names of the other inputs, for which a resume asks again. */
   readonly secrets: readonly string[];
   /** Tells whether two runs of a playbook had the same values for these, apart from passwords. */
@@ -52,7 +51,7 @@ export interface RunMetadata {
   readonly files: { readonly [path: string]: string };
   /** The hosts and groups at the start of the run. */
   readonly inventory: RecordedInventory;
-  /** Absent before format 14, whose journals have the values themselves. */
+  /** Absent once the run has finished, and before format 14, whose journals have the values themselves. */
   readonly variables?: RecordedVariables;
 }
 
@@ -63,6 +62,3 @@ export interface Header {
   readonly run: string;
   readonly about: RunMetadata;
 }
-
-/** Matches a YAML file that is a list at its top level, as playbooks and task files are. A file of variables is a map. */
-export const YAML_LIST = /^\uFEFF?(?:[^\S\n]*(?:(?:#|%|---)[^\n]*)?\n)*[^\S\n]*(?:-\s|\[)/;

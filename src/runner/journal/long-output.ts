@@ -16,7 +16,7 @@ export function hasLongOutput(result: Json): boolean {
   );
 }
 
-export function withShortOutput(event: StampedEvent): StampedEvent {
+export function withShortOutput<Event extends StampedEvent>(event: Event): Event {
   return event.type === 'ended' && hasLongOutput(event.result)
     ? { ...event, result: truncateOutput(event.result) }
     : event;

@@ -1,13 +1,13 @@
-import { createReadStream } from 'node:fs';
+import { closeSync, createReadStream, existsSync, openSync, readSync } from 'node:fs';
 import { join } from 'node:path';
 import { seeStatus } from '../../core/commands/choice.ts';
 import type { StampedEvent } from '../../core/event.ts';
 import { Failure, messageOf } from '../../core/failure.ts';
 import { isRecord, type Json } from '../../core/value.ts';
-import { type Header, JOURNAL_FILE, OLDEST_VERSION, VERSION } from './format.ts';
+import { type Header, JOURNAL_FILE, OLDEST_VERSION, VALUES_FILE, VERSION } from './format.ts';
 import { factUnpacker, type JournalLine } from './growing-facts.ts';
 import { currentEvent } from './older-events.ts';
-import { currentHeader } from './older-header.ts';
+import { type ReadRange, withValues } from './resume-values.ts';
 
 /** The contents of a journal. */
 export interface JournalContents {
@@ -22,7 +22,7 @@ export interface JournalContents {
 export type Abridge = (event: StampedEvent) => StampedEvent;
 
 /**
- * Reads the journal of a run, line by line. Throws Failure `file-not-found` if it does not exist, and `invalid-journal`
+ * Reads the journal of a run, line by line, with the values that the run still keeps. Throws Failure `file-not-found` if it does not exist, and `invalid-journal`
  * if it is damaged, cannot be read or has another format.
  */
 export async function readJournal(state: string, run: string, abridge?: Abridge): Promise<JournalContents> {
@@ -30,13 +30,14 @@ export async function readJournal(state: string, run: string, abridge?: Abridge)
   let header: Header | undefined;
   const events: StampedEvent[] = [];
   const unpack = factUnpacker();
+  using values = openValues(join(state, 'runs', run, VALUES_FILE));
   const takeLine = (line: string): void => {
     if (!header) {
-      header = parseJournalHeader(line, path);
+      header = parseJournalHeader(line, path, values.read);
       return;
     }
     const sequence = events.length + 1;
-    const event = unpack(eventOf(line, path, sequence + 1));
+    const event = unpack(eventOf(line, path, sequence + 1, values.read));
     if (event.sequence !== sequence)
       throw corruptLineFailure(path, sequence + 1, `it is event ${event.sequence} instead of ${sequence}`);
     events.push(abridge ? abridge(event) : event);
@@ -45,6 +46,22 @@ export async function readJournal(state: string, run: string, abridge?: Abridge)
     throw cause instanceof Failure ? cause : unreadableJournalFailure(run, path, cause);
   });
   return { header: header ?? parseJournalHeader('', path), events, torn };
+}
+
+/** The file is opened at its first use, because it may be created after the journal. */
+function openValues(path: string): { readonly read: ReadRange } & Disposable {
+  let file: number | undefined;
+  return {
+    read(offset, length) {
+      file ??= existsSync(path) ? openSync(path, 'r') : undefined;
+      if (file === undefined) return '';
+      const bytes = Buffer.alloc(length);
+      return bytes.toString('utf8', 0, readSync(file, bytes, 0, length, offset));
+    },
+    [Symbol.dispose]() {
+      if (file !== undefined) closeSync(file);
+    },
+  };
 }
 
 /** Calls `take` with each complete line of a file. Returns true if the file ends with an incomplete line. */
@@ -74,10 +91,11 @@ function unreadableJournalFailure(run: string, path: string, cause: unknown): Fa
 }
 
 /** Parses the first line of a journal. Throws the same failures as `readJournal`. */
-export function parseJournalHeader(line: string, path: string): Header {
-  const header: unknown = parse(line, path, 1);
+export function parseJournalHeader(line: string, path: string, readValues: ReadRange = () => ''): Header {
+  const written = parse(line, path, 1);
+  const header: unknown = isRecord(written) ? withValues(written, readValues) : written;
   if (!isHeader(header)) throw new Failure('invalid-journal', `${path} is not a journal`);
-  if (header.journal >= OLDEST_VERSION && header.journal <= VERSION) return currentHeader(header);
+  if (header.journal >= OLDEST_VERSION && header.journal <= VERSION) return header;
   const note =
     header.journal > VERSION ? 'use the version of quorate that wrote it, or a newer one' : 'run the playbook again';
   throw new Failure(
@@ -87,9 +105,9 @@ export function parseJournalHeader(line: string, path: string): Header {
   );
 }
 
-function eventOf(line: string, path: string, number: number): JournalLine {
+function eventOf(line: string, path: string, number: number, readValues: ReadRange): JournalLine {
   const written = parse(line, path, number);
-  const value: unknown = isRecord(written) ? currentEvent(written) : written;
+  const value: unknown = isRecord(written) ? currentEvent(withValues(written, readValues)) : written;
   if (isEvent(value)) return value;
   throw corruptLineFailure(path, number, 'it is not an event');
 }

@@ -25,10 +25,18 @@ const recordedOptions = Object.fromEntries(
 
 const versions = Array.from({ length: VERSION - OLDEST_VERSION + 1 }, (_, i) => OLDEST_VERSION + i);
 
+const valuesAt = optional(
+  Type.Array(Type.Integer(), {
+    description:
+      'Only in a journal: the offset and the length of a line of `values.jsonl`. Until the run has finished, that line has the fields that only a resume needs: the whole result, facts and digests.',
+  }),
+);
+
 const header = object(
   {
     journal: Type.Enum(versions, { description: 'The version of the format.' }),
     run: Type.String(),
+    valuesAt,
     about: object({
       version: Type.String(),
       user: Type.String(),
@@ -56,7 +64,7 @@ const header = object(
   'The first line.',
 );
 
-const line = { sequence: Type.Integer({ minimum: 1 }), atMs: timestamp('The time of the event') };
+const line = { sequence: Type.Integer({ minimum: 1 }), atMs: timestamp('The time of the event'), valuesAt };
 
 const patches = byName(
   anything(),
@@ -68,7 +76,7 @@ const patches = byName(
 );
 const storedEvents = { ...events, ended: { ...events.ended, patches: optional(patches) } };
 
-/** A line of a journal. `quorate run --json` prints the same lines, without the first one and without patches. */
+/** A line of a journal. `quorate run --json` prints the same lines, without the first one, with their values and without patches. */
 export const journalSchema = Type.Union(
   [
     header,

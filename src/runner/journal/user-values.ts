@@ -11,7 +11,7 @@ export function recordedEvent(event: StampedEvent): StampedEvent {
   return withoutValues(mapChanges(event, ({ texts: _texts, withValues: _values, ...change }) => change));
 }
 
-/** Returns an event as the output has it. As in Ansible, a failure comes with its whole result. */
+/** Returns an event as the output has it. As in Ansible, a failure comes with its whole result, and the command that ran. */
 export function shownEvent(event: StampedEvent, isVerbose: boolean): StampedEvent {
   const shown = mapChanges(event, ({ withValues, ...change }) => ({ ...change, what: withValues ?? change.what }));
   const isOfWholeLoop = event.type === 'ended' && 'results' in mapIn(event.result);
@@ -30,7 +30,7 @@ function withoutValues(event: StampedEvent): StampedEvent {
   if (!('where' in event) || isShippedStep(event.where)) return event;
   if (event.type === 'progress' && event.progress.isOutput) return { ...event, progress: { text: 'running' } };
   if (event.type !== 'ended') return event;
-  const { kept = event.result, ...ended } = event;
+  const { kept = event.result, command: _command, ...ended } = event;
   if (!event.condition) return { ...ended, result: kept };
   const flags = Object.entries(event.condition.values).filter(([, value]) => typeof value === 'boolean');
   return { ...ended, result: kept, condition: { ...event.condition, values: Object.fromEntries(flags) } };

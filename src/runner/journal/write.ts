@@ -2,9 +2,10 @@ import { closeSync, fstatSync, fsync, ftruncateSync, openSync, readSync, writeSy
 import { join } from 'node:path';
 import type { View } from '../../core/event.ts';
 import type { Header, RunMetadata } from './format.ts';
-import { JOURNAL_FILE, VERSION } from './format.ts';
+import { JOURNAL_FILE, VALUES_FILE, VERSION } from './format.ts';
 import { factPacker } from './growing-facts.ts';
 import { makeFolder } from './make-folder.ts';
+import { type SplitLine, splitEvent, splitHeader } from './resume-values.ts';
 
 /** The journal of a run, with one line for each event. A change is recorded before it is made. */
 export interface Journal extends View {
@@ -22,18 +23,19 @@ export function openJournal(state: string, run: string, about: RunMetadata): Jou
   const folder = join(state, 'runs', run);
   makeFolder(folder, 0o700);
   const file = openSync(join(folder, JOURNAL_FILE), 'ax', 0o600);
-  const header: Header = { journal: VERSION, run, about };
-  writeLine(file, header);
-  return journalOn(file, folder);
+  return journalOn(file, folder, { journal: VERSION, run, about });
 }
 
 /** Continues the journal of a run after its last complete line. Removes an incomplete one. */
 export function continueJournal(state: string, run: string): Journal {
   const folder = join(state, 'runs', run);
-  const path = join(folder, JOURNAL_FILE);
+  return journalOn(openForAppending(join(folder, JOURNAL_FILE)), folder);
+}
+
+function openForAppending(path: string): number {
   const file = openSync(path, 'a+', 0o600);
   ftruncateSync(file, completeLength(file));
-  return journalOn(file, folder);
+  return file;
 }
 
 /** The length of a file up to the end of its last complete line. */
@@ -47,23 +49,38 @@ function completeLength(file: number): number {
   return 0;
 }
 
-function journalOn(file: number, folder: string): Journal {
+function journalOn(file: number, folder: string, header?: Header): Journal {
+  const valuesFile = openForAppending(join(folder, VALUES_FILE));
+  let valuesLength = fstatSync(valuesFile).size;
+  let syncedLength = valuesLength;
+  // The values come first, so that a kill leaves no line without them.
+  const write = ({ line, values }: SplitLine, sequence?: number): void => {
+    const offset = valuesLength;
+    if (Object.keys(values).length > 0) valuesLength += writeLine(valuesFile, { sequence, ...values });
+    writeLine(file, valuesLength > offset ? { ...line, valuesAt: [offset, valuesLength - offset] } : line);
+  };
+  if (header) write(splitHeader(header));
   const pack = factPacker();
   let open = true;
   let isFolderSynced = false;
   const persisted = sharedSync(async () => {
-    await sync(file);
+    const files = valuesLength > syncedLength ? [file, valuesFile] : [file];
+    syncedLength = valuesLength;
+    await Promise.all(files.map(sync));
     if (!isFolderSynced) await syncFolder(folder);
     isFolderSynced = true;
   });
   return {
     folder,
-    event: event => writeLine(file, pack(event)),
+    event: event => write(splitEvent(pack(event)), event.sequence),
     persisted,
     close: async () => {
       if (!open) return;
       open = false;
-      await persisted().finally(() => closeSync(file));
+      await persisted().finally(() => {
+        closeSync(file);
+        closeSync(valuesFile);
+      });
     },
   };
 }
@@ -84,11 +101,12 @@ function sharedSync(syncAll: () => Promise<void>): () => Promise<void> {
   };
 }
 
-/** Writes a line at once, so that a full disk or a kill can only damage the last line. */
-function writeLine(file: number, value: unknown): void {
+/** Writes a line at once, so that a full disk or a kill can only damage the last line. Returns its length. */
+function writeLine(file: number, value: unknown): number {
   const bytes = Buffer.from(`${JSON.stringify(value)}\n`);
   let written = 0;
   while (written < bytes.length) written += writeSync(file, bytes, written);
+  return written;
 }
 
 const sync = (file: number): Promise<void> =>

@@ -176,7 +176,7 @@ describe('a non-repeatable task that was interrupted on a host that has lost its
     });
     expect(await resume('-e', 'who=you', '-e', `token=${SECRET}`)).toMatchObject({
       exitCode: 6,
-      stderr: expect.stringMatching(/\[plan-changed\]\n-e: who\n.* -e who=you --accept-changes$/s),
+      stderr: expect.stringMatching(/began: -e who\n.*\[plan-changed\]\n.* -e 'token=…' -e who=you --accept-changes$/s),
     });
 
     const refused = await resume('-e', `token=${SECRET}`);
@@ -186,7 +186,7 @@ describe('a non-repeatable task that was interrupted on a host that has lost its
       /“count \(two\)” on here must run only once; it was started at \S+Z, and its outcome is unknown/,
     );
     expect(refused.stdout).toContain(
-      `If it was:\n  ${again(run)} --assume-done p0.t0\nIf it was not:\n  ${again(run)} --repeat p0.t0`,
+      `If it was:\n  ${again(run)} -e 'token=…' --assume-done p0.t0\nIf it was not:\n  ${again(run)} -e 'token=…' --repeat p0.t0`,
     );
     expect(await logged()).toBe('one\ntwo\n');
 
@@ -216,7 +216,7 @@ describe('stopping a run', () => {
     const stopped = await disturbed(/echo \{\{ item/, send => send('SIGINT'), ...RUN);
     expect(stopped.exitCode).toBe(130);
     const { run } = await journal();
-    expect(stopped.stdout).toContain(`To continue the run:\n  ${again(run)}\n`);
+    expect(stopped.stdout).toContain(`To continue the run:\n  ${again(run)} -e 'token=…'\n`);
     expect(await logged()).toBe('one\n');
     expect((await runs())[0]?.outcome).toBe('interrupted');
     expect(await resume('-e', `token=${SECRET}`)).toMatchObject({ exitCode: 0 });
@@ -259,7 +259,7 @@ describe('stopping a run', () => {
   });
 });
 
-test('a resume retries only the failed task, and needs --accept-changes if the playbook has changed', async () => {
+test('a resume retries only the failed task, and shows an edit of it', async () => {
   const text = (then: string) =>
     `- hosts: all\n  tasks:\n    - command: sh -c 'echo first >> ${folder}/log'\n    - name: then\n      command: ${then}\n`;
   await playbook(text('test -e /nowhere'));
@@ -275,13 +275,10 @@ test('a resume retries only the failed task, and needs --accept-changes if the p
 
   await playbook(text(`sh -c 'echo then >> ${folder}/log'`));
   const changed = await resume();
-  expect(changed.exitCode).toBe(6);
+  expect(changed.exitCode).toBe(0);
   expect(changed.stderr).toContain(
     `-      command: test -e /nowhere\n+      command: sh -c 'echo then >> ${folder}/log'`,
   );
-  expect(changed.stderr).toMatch(/\nTo resume with the edit:\n.*quorate resume \S+-site-\w+ --accept-changes$/);
-  expect(await logged()).toBe('first\n');
-  expect(await resume('--accept-changes')).toMatchObject({ exitCode: 0 });
   expect(await logged()).toBe('first\nthen\n');
   expect(await quorate('resume')).toMatchObject({ exitCode: 2, stderr: expect.stringContaining('not-resumable') });
 });
@@ -317,8 +314,8 @@ test('`resume` reports changed hosts, a run that is still active, and a damaged 
   await writeFile(join(folder, 'hosts.yml'), 'all:\n  hosts:\n    here: { connection: local, vars: { a: 1 } }\n');
   const changed = await resume();
   expect(changed).toMatchObject({
-    exitCode: 6,
-    stderr: expect.stringContaining('hosts.yml: a\n'),
+    exitCode: 0,
+    stderr: 'quorate: changed since the run began: hosts.yml',
   });
 
   const [{ run: newest } = { run: '' }] = await runs();

@@ -8,8 +8,8 @@ import { unfinishedRun } from '../../../src/runner/recovery/earlier-runs/unfinis
 import { type MemoryRun, runOn, stageOn } from '../../support/memory-cluster/runs.ts';
 import { checkStatusOn } from '../../support/memory-cluster/status.ts';
 
-/** `format` is that of the journals which the operator's runs leave, and `ofRelease` is added to their first lines. */
-export function operatorAt(cluster: MemoryCluster, format = VERSION, ofRelease: object = {}) {
+/** `format` is that of the journals which the operator's runs leave. */
+export function operatorAt(cluster: MemoryCluster, format = VERSION) {
   const runs = new Map<string, { job: string; about: object; last: MemoryRun }>();
 
   async function* earlierRuns() {
@@ -42,7 +42,7 @@ export function operatorAt(cluster: MemoryCluster, format = VERSION, ofRelease: 
       connect,
       repeated: runs.values().some(run => run.job === job),
     });
-    const about = { playbook: name, cwd: '/', inputs, options: { allow }, ...ofRelease };
+    const about = { playbook: name, cwd: '/', inputs, options: { allow } };
     runs.set([...cluster.journals.keys()].at(-1), { job, about, last });
     return last;
   }

@@ -41,7 +41,13 @@ const expressionsWith = (url: string): Readonly<Record<string, string>> => ({
   unvault: "lookup('unvault', 'keys/unvault')",
   url: `lookup('url', '${url}/value')`,
   hidden_result: 'hidden.stdout',
+  result: 'printed.stdout',
+  slurped: 'slurped.content | b64decode',
+  fact: 'of_fact',
 });
+
+/** A run stores the values of these sources until it has finished. */
+export const UNTIL_FINISHED = ['result', 'slurped', 'fact'];
 
 /** The markers that no task uses are in the same files as the others. */
 export const SOURCES = [...Object.keys(expressionsWith('')), 'unused', 'before_edit', 'after_edit'];
@@ -75,6 +81,9 @@ function playbookWith(url: string): object {
     tasks: [
       { include_vars: 'vars/included.yml' },
       { name: 'Read a key', command: 'cat keys/hidden_result', register: 'hidden', changed_when: false, no_log: true },
+      { command: 'cat keys/result', register: 'printed', changed_when: false, check_mode: false },
+      { slurp: { src: '{{ playbook_dir }}/keys/slurped' }, register: 'slurped' },
+      { set_fact: { of_fact: "{{ lookup('file', 'keys/fact') }}" } },
       ...expressions.flatMap(([source, expression]) => usesOf(source, expression)),
       request,
       { ...request, no_log: true },
@@ -104,7 +113,10 @@ export const markedFiles = (url: string, port: number): Readonly<Record<string, 
   'given-vault.yml': encrypted(definition('of_vault_option_file')),
   'vault-password': VAULT_PASSWORD,
   ...Object.fromEntries(
-    ['file', 'password', 'pipe', 'lines', 'template', 'hidden_result'].map(name => [`keys/${name}`, marker(name)]),
+    ['file', 'password', 'pipe', 'lines', 'template', 'hidden_result', ...UNTIL_FINISHED].map(name => [
+      `keys/${name}`,
+      marker(name),
+    ]),
   ),
   'keys/ini': `[main]\nkey = ${marker('ini')}\n`,
   'keys/csvfile': `key,${marker('csvfile')}\n`,

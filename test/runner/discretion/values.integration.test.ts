@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { exit } from '../../../src/io/io.ts';
 import type { Site } from '../../support/cli.ts';
-import { ENVIRONMENT, groupVars, marker, OPTIONS, SOURCES, sourcesIn } from './marked-project.ts';
+import { ENVIRONMENT, groupVars, marker, OPTIONS, SOURCES, sourcesIn, UNTIL_FINISHED } from './marked-project.ts';
 import { stagedProject } from './staged-project.ts';
 
 /** Answers the prompt where there is no terminal. */
@@ -51,7 +51,8 @@ test('a run that succeeds, its plan and its check mode give no value away', { ti
     expect(exitCode, said).toBe(exit.done);
   }
   expect(noted(project)).toEqual(USED);
-  expect(await searchRecords()).toEqual({});
+  // Like Ansible's, the JSON of a run has the registered results and the facts.
+  expect(await searchRecords()).toEqual({ 'run --json': UNTIL_FINISHED, 'run --check --json': ['result', 'fact'] });
 });
 
 test('a run that fails and is resumed after an edit gives no value away', { timeout: 300_000 }, async () => {
@@ -74,7 +75,7 @@ test('a run that fails and is resumed after an edit gives no value away', { time
 
   expect(await searchRecords()).toEqual({});
   expect(noted(project)).toEqual([...USED, 'after_edit']);
-  expect(refused.said).toMatch(/group_vars\/all\.yml: port, edited$/m);
+  expect(refused.said).toMatch(/changed since the run began: \S+group_vars\/all\.yml$/m);
 });
 
 test.each([['run -v'], ['plan --commands']])(

@@ -5,7 +5,7 @@ import type { Plan } from '../../../src/core/plan.ts';
 import { memoryCluster } from '../../../src/memory-cluster/cluster.ts';
 import { after } from '../../playbooks/midway/operator.ts';
 import { runOn } from '../../support/memory-cluster/runs.ts';
-import { adviceOf, typeCommand } from './advice.ts';
+import { typeCommand } from './advice.ts';
 import { change, commandsOf, failing, playOf, since } from './scenes.ts';
 import { planOf, type Trial, type TrialOptions, trial } from './trial.ts';
 
@@ -67,7 +67,7 @@ test('a mistyped --repeat stops the resume, although --assume-done covers the pl
   const plan = await playOf([PREPARE, PREPARE, PREPARE, PREPARE, BLOCK]);
   const refused = await trial(plan, await failAtPatch(plan), { repeat: ['drian'], assumeDone: ['p0'] });
   expect(refused.end.error.hint).toContain('--repeat drian names no task');
-  expect(commandsOf(refused)).toEqual(['--repeat p0', '--repeat TASK --assume-done p0', '--assume-done p0']);
+  expect(commandsOf(refused)).toEqual(['--repeat p0.t0 --assume-done p0', '--repeat p0', '--assume-done p0']);
 });
 
 const ONCE = { block: [change('drain', { run_once: true }), PATCH], always: [change('undrain', { run_once: true })] };
@@ -169,7 +169,9 @@ test.each([2, 5])('one printed command repeats all of %i changes in doubt', asyn
   const names = Array.from({ length: count }, (_, index) => `drain${index}`);
   const plan = await playOf([{ ...BLOCK, block: [...names.map(name => change(name)), PATCH] }]);
   const failed = await failAtPatch(plan);
-  expect(since(failed, await typeCommand(plan, failed, adviceOf(failed)))).toBe(`${names.join(' ')} patch undrain`);
+  expect(since(failed, await typeCommand(plan, failed, failed.end.choices[1].command))).toBe(
+    `${names.join(' ')} patch undrain`,
+  );
 });
 
 test('the printed --assume-done does not also answer for a host on which that task was interrupted', async () => {

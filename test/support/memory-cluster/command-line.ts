@@ -125,7 +125,7 @@ export async function projectOn(cluster: MemoryCluster, files: Readonly<Record<s
       seed: () => seed,
       connect: ({ name }) => running.connect(name, () => connectWithRecords(cluster, name, records)),
     };
-    const words = line.split(' ').map(word => (word === 'RUN' ? runs().at(-1) : word));
+    const words = line.split(' ').map(word => (word === 'RUN' ? runs().at(-1) : word.replace(/^'(.*)'$/, '$1')));
     let exitCode: Typed['exitCode'] = 'killed';
     const work = async (): Promise<void> => {
       exitCode = await program(words, io).catch(exitCodeOf);

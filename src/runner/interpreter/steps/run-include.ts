@@ -10,6 +10,7 @@ import { hidesItems } from '../state/no-log.ts';
 import type { Pass } from '../state/pass.ts';
 import { isOnce, onceHost } from '../tasks/once.ts';
 import { phaseOf } from '../tasks/phase.ts';
+import { usesNewText } from '../tasks/resumed/edited-task.ts';
 import { type Iteration, iterationsOf } from '../variables/loop.ts';
 import { enterRole } from '../variables/role-secrets.ts';
 import { type VariableScope, valuesLayer, varsLayer } from '../variables/scope.ts';
@@ -257,6 +258,10 @@ function enteredContext(
     return undefined;
   }
   if (include.procedure) {
+    const { pass, play } = stepContext;
+    const inputs = [...include.procedure.params.given.values()];
+    if (pass.kind.name === 'edits' && usesNewText({ names, play }, inputs, pass.kind.edits))
+      pass.kind.editedCalls.push(whereOf(include, context, stepContext, iteration.label));
     const inside = scopeInProcedure(include.procedure, names, stepContext);
     const isOnlyPlanned = booleanIfKnown(include.procedure.checkMode, names) === true;
     if (!(inside instanceof Unknown)) return { ...context, names: inside, isOnlyPlanned };

@@ -2,10 +2,12 @@
 
 import { isShippedStep } from '../../../core/event.ts';
 import { shellCommand } from '../../../core/manual-steps.ts';
+import type { Module } from '../../../core/module.ts';
 import type { Task } from '../../../core/plan.ts';
 import { sourceText } from '../../../core/source.ts';
 import type { Template } from '../../../core/template.ts';
-import { isMap, type Json } from '../../../core/value.ts';
+import { isMap, type Json, type JsonMap } from '../../../core/value.ts';
+import { isAboutSnapshots, statusFieldsOf } from '../../journal/resume-values.ts';
 import type { ByHand } from '../parts.ts';
 import type { Execution } from './execution.ts';
 
@@ -14,6 +16,14 @@ export function commandAsWritten({ task: { module, args }, where }: Execution): 
   if (isShippedStep(where) || module.kind !== 'act' || module.freeForm === undefined) return undefined;
   const [, command = args] = args.entries?.find(([name]) => name === module.freeForm || name === 'argv') ?? [];
   return command.literal ? undefined : asWritten(command);
+}
+
+/** Returns the command of a task with its values. */
+export function commandIn(params: JsonMap, { freeForm }: Pick<Module, 'freeForm'>): string | undefined {
+  if (freeForm === undefined) return undefined;
+  const { [freeForm]: line, argv } = params;
+  if (typeof line === 'string') return line;
+  return Array.isArray(argv) ? shellCommand(argv.map(String)) : undefined;
 }
 
 function asWritten({ written, items, span }: Template): string {
@@ -44,11 +54,6 @@ export function resultToKeep(execution: Execution, result: Json, hasFailed: bool
   return command === undefined ? undefined : withCommand(result, command);
 }
 
-export const STATUS_FIELDS: ReadonlySet<string> = new Set(['changed', 'failed', 'skipped', 'unreachable', 'rc']);
-
-export const statusFieldsOf = <T>(result: Readonly<Record<string, T>>): Record<string, T> =>
-  Object.fromEntries(Object.entries(result).filter(([name]) => STATUS_FIELDS.has(name)));
-
 /** True if the run itself takes something from the result, such as variables, a job or a file that was left. */
 function isReadByRun(task: Task): boolean {
   const { module, poll } = task;
@@ -56,9 +61,8 @@ function isReadByRun(task: Task): boolean {
   return module.kind === 'control' || poll !== undefined || informsRun !== undefined || keepsEvidence(task);
 }
 
-/** The report lists the snapshots that a run has taken or checked. */
 const keepsEvidence = ({ module }: Task): boolean =>
-  (module.kind === 'act' && module.proves !== undefined) || module.name.startsWith('etcd_snapshot');
+  (module.kind === 'act' && module.proves !== undefined) || isAboutSnapshots(module.name);
 
 function withCommand(result: Json, cmd: string): Json {
   if (!isMap(result)) return result;

@@ -54,6 +54,7 @@ export function reportEnd(execution: Execution, result: ExecutionResult, startMs
     text: mayNotify ? text + describeNotified(execution, result) : text,
     notMade,
     condition,
+    command: fault?.kind === 'failed' ? result.command : undefined,
     digest: result.digest,
     environmentDigests: result.environmentDigests,
     outputDigest: digestIfHidden(execution, register),

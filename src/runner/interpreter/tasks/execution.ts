@@ -1,16 +1,19 @@
 import type { Where } from '../../../core/event.ts';
 import type { Task } from '../../../core/plan.ts';
 import type { Template } from '../../../core/template.ts';
+import type { ExecutionResult } from '../result.ts';
 import type { StepContext } from '../state/host-context.ts';
 import type { VariableScope } from '../variables/scope.ts';
+
+export type NotedParameters = Pick<ExecutionResult, 'digest' | 'command'>;
 
 /** One execution of a task on one host: for one item of a loop, or for the loop as a whole. */
 export interface Execution extends StepContext {
   readonly task: Task;
   readonly names: VariableScope;
   readonly where: Where;
-  /** Receives the hash of the parameters once they are computed. */
-  readonly noteDigest?: (digest: string | undefined) => void;
+  /** Receives what the end of the execution reports of its parameters, once they are computed. */
+  readonly noteParameters?: (noted: NotedParameters) => void;
 }
 
 /** The task's own conditions and the inherited ones. */

@@ -4,6 +4,7 @@ import { faultOf, isCatchable } from '../fault.ts';
 import type { ValidTask } from '../parts.ts';
 import { type CompletedOutcome, type ModuleOutcome, secretsOf } from '../result.ts';
 import { jsonOf } from '../variables/values.ts';
+import { commandAsWritten, commandIn } from './as-written.ts';
 import {
   type AttemptContext,
   type AttemptInputs,
@@ -33,7 +34,8 @@ export async function runAttempt(execution: Execution, once: OnceOnly, count: At
   if (rendered.unknown) return await outcomeOfUnknown(execution, rendered.args, rendered.unknown);
 
   const params = validParams(execution, rendered.args);
-  execution.noteDigest?.(parameterDigest(execution));
+  const command = commandAsWritten(execution) && commandIn(params, execution.task.module);
+  execution.noteParameters?.({ digest: parameterDigest(execution), command });
   const inputs = { params, form: formOf(rendered.args), variables: rendered.variables };
   const apply = (): Promise<ModuleOutcome> => applyInTime(execution, inputs, once, count);
   const outcome = await execution.pass.prediction.outcomeOf(validTask(execution, params), apply);

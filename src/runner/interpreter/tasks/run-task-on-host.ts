@@ -15,7 +15,7 @@ import { canChange } from '../state/result-flow.ts';
 import { type VariableScope, valuesLayer } from '../variables/scope.ts';
 import { firstFailing } from '../variables/values.ts';
 import { failedResult, reportEnd, skippedResult, unknownResult } from './end-execution.ts';
-import { conditionsOf, type Execution, isLive } from './execution.ts';
+import { conditionsOf, type Execution, isLive, type NotedParameters } from './execution.ts';
 import { recordLeftFiles } from './left-files.ts';
 import { isCompared, presentDigest } from './resumed/edited-task.ts';
 import { withEnvironmentDigests } from './resumed/environment-reads.ts';
@@ -56,9 +56,9 @@ export async function runTaskOnHost(execution: Execution, live = isLive(executio
 
 async function runLive(execution: Execution): Promise<ExecutionResult> {
   let on = execution.where.on;
-  let digest: string | undefined;
-  const noteDigest = (computed: string | undefined): void => {
-    digest = computed;
+  let noted: NotedParameters = {};
+  const noteParameters = (computed: NotedParameters): void => {
+    noted = computed;
   };
   try {
     const target = targetOf(execution);
@@ -72,10 +72,10 @@ async function runLive(execution: Execution): Promise<ExecutionResult> {
       typeof delegate === 'string' ? withDelegatedVars(execution.names, where.host, delegate) : execution.names;
     const run = async (inside: Execution) => ({ ...resultOf(execution.task, await runWithRetries(inside)), ...target });
     if (isDetached(execution)) return { ...startDetached(execution, where, run), ...target };
-    const result = await run({ ...execution, names, where, noteDigest });
-    return { ...result, digest };
+    const result = await run({ ...execution, names, where, noteParameters });
+    return { ...result, ...noted };
   } catch (error) {
-    return { ...failedResult(execution, error), on, digest };
+    return { ...failedResult(execution, error), on, ...noted };
   }
 }
 

@@ -1,3 +1,4 @@
+import { NOT_KEPT } from '../../../core/commands/placeholder.ts';
 import type { RunResult } from '../../../core/event.ts';
 import type { Json } from '../../../core/value.ts';
 import { INPUT_FILES } from '../../journal/format.ts';
@@ -54,7 +55,9 @@ export function givenInputs({ header, events }: EarlierRun): Readonly<Record<str
 /** Returns the inputs that the user gave, with no more values than the run has shown. */
 export function listedInputs({ header, events }: JournalContents): Readonly<Record<string, Json>> {
   const shown = events.find(event => event.type === 'run-started')?.inputs ?? {};
-  const hidden = Object.entries(shown).filter(([name, value]) => name === INPUT_FILES || value === MASK);
+  const hidden = Object.entries(shown).filter(
+    ([name, value]) => name === INPUT_FILES || value === MASK || value === NOT_KEPT,
+  );
   return { ...header.about.inputs, ...Object.fromEntries(hidden) };
 }
 

@@ -1,6 +1,7 @@
 import { basename, resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { isShippedName } from '../../../core/commands/next-command.ts';
+import { NOT_KEPT } from '../../../core/commands/placeholder.ts';
 import type { Risk } from '../../../core/guard.ts';
 import type { Plan } from '../../../core/plan.ts';
 import type { Json } from '../../../core/value.ts';
@@ -87,7 +88,9 @@ type Recorded = Pick<RunMetadata, 'inputs' | 'typedDigest'>;
 /** Completes the inputs of a run's first event with what only the header of its journal has. */
 export function comparableInputs(shown: Inputs, { inputs, typedDigest }: Recorded): Inputs {
   const masked = Object.entries(inputs).filter(([name]) => shown[name] === MASK);
-  return { ...shown, ...Object.fromEntries(masked), ...(typedDigest ? { [TYPED]: typedDigest } : {}) };
+  // Earlier releases have masked these too.
+  const missing = Object.keys(shown).flatMap(name => (shown[name] === NOT_KEPT ? [[name, MASK] as const] : []));
+  return { ...shown, ...Object.fromEntries([...masked, ...missing]), ...(typedDigest ? { [TYPED]: typedDigest } : {}) };
 }
 
 /**

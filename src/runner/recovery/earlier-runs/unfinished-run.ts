@@ -1,3 +1,4 @@
+import { withPlaceholder } from '../../../core/commands/placeholder.ts';
 import type { StampedEvent } from '../../../core/event.ts';
 import { describeLosses } from '../../../core/events/losses.ts';
 import { PlanTracker } from '../../../core/events/plan-tracker.ts';
@@ -40,6 +41,7 @@ function describeRun(earlier: EarlierRun, now: MembershipView | undefined): Unfi
   const given = givenInputs(earlier);
   const inputs = advisedInputs(given);
   const selections = [options.allow, options.limit, options.tags, options.skipTags].flatMap(words => words ?? []);
+  const { secrets = [] } = events.findLast(event => event.type === 'edits-accepted') ?? header.about;
   const plan = new PlanTracker();
   for (const event of events) plan.update(event);
   return {
@@ -49,6 +51,7 @@ function describeRun(earlier: EarlierRun, now: MembershipView | undefined): Unfi
     canUndo: canUndo || undefined,
     needsVersion: canContinue(header) ? undefined : LAST_TO_CONTINUE_OLDER_RUNS,
     inputs,
+    placeholders: secrets.length > 0 ? secrets.map(withPlaceholder) : undefined,
     hasOtherOptions: inputs.size < Object.keys(given).length || selections.length > 0,
     setback: setbackOf(events, canUndo),
     wayBack: recordedWayBack(events, now),

@@ -1,8 +1,14 @@
 // Replays the journal with an edited playbook, to find the completed tasks that the edit has changed or moved.
 
-import { executionKey, isShippedStep, type Where } from '../../../core/event.ts';
+import { executionKey, isPartOf, isShippedStep, type Where } from '../../../core/event.ts';
 import { hostsOf, type Plan } from '../../../core/plan.ts';
-import { completedChanges, isFinal, type RecordedResult, type RecordedRun } from '../../../core/recorded-run.ts';
+import {
+  completedChanges,
+  isCompleted,
+  isFinal,
+  type RecordedResult,
+  type RecordedRun,
+} from '../../../core/recorded-run.ts';
 import { faultOf } from '../../interpreter/fault.ts';
 import { Connections } from '../../interpreter/hosts/connections.ts';
 import type { Edits, Revisited } from '../../interpreter/run-context.ts';
@@ -27,6 +33,10 @@ export interface Replay {
   readonly pass: Pass;
   /** The completed executions that may do something else now, and that `--repeat` does not run again anyway. */
   readonly edited: readonly Where[];
+  /** True if the user has certainly changed what one of them does. */
+  readonly isOutdated: boolean;
+  /** The environment variables and lookups that give them other values now. */
+  readonly lookups: readonly string[];
   /** The places at which the recorded results and the tasks no longer fit together. */
   readonly displaced: readonly Where[];
   /** Digests of the edited executions as they are now. */
@@ -37,7 +47,13 @@ export interface Replay {
 
 export async function replay({ plan, deps, edits, assemble }: EditedRun, run: RecordedRun): Promise<Replay> {
   for (const secret of secretsOfPlan(plan, deps.inventory)) deps.hide(secret);
-  const kind = { name: 'edits', predicts: true, edits, revisited: [] as Revisited[] } as const;
+  const kind = {
+    name: 'edits',
+    predicts: true,
+    edits,
+    revisited: [] as Revisited[],
+    editedCalls: [] as Where[],
+  } as const;
   const connections = new Connections(deps, deps.clock.now().toString(36), deps.connect);
   const { pass } = assemble({ ...deps, recordedRun: run }, { kind, hosts: hostsOf(plan), connections, emit: () => {} });
   // The resume itself reports whatever stops this replay.
@@ -46,13 +62,32 @@ export async function replay({ plan, deps, edits, assemble }: EditedRun, run: Re
 
   const revisited = kind.revisited.map(one => ({ ...one, where: maskWhere(one.where, deps.mask) }));
   const repeated = repetitionsOf(run, deps.options);
-  const edited = revisited.flatMap(({ where, isEdited }) =>
-    isEdited && !repeated.has(executionKey(where)) ? [where] : [],
+  const differing = revisited.filter(({ where, isEdited }) => isEdited && !repeated.has(executionKey(where)));
+  // The steps of a shipped playbook have no digests, so its call stands for them.
+  const begun = [...completedChanges(run), ...run.interrupted.map(({ where }) => where)];
+  const calls = kind.editedCalls.filter(
+    call => !isShippedStep(call) && begun.some(({ task }) => isPartOf(task, call.task)),
   );
   // Without an edit, no task can have moved.
   const displaced = edits.hasAny ? displacedAmong(revisited, run) : [];
   const accepted = revisited.flatMap(({ editDigest }) => editDigest ?? []);
-  return { pass, edited, displaced, accepted, isAmbiguous: displaced.length === 0 && hasRivals(revisited, run) };
+  return {
+    pass,
+    edited: [...differing.map(({ where }) => where), ...calls.map(where => maskWhere(where, deps.mask))],
+    isOutdated: displaced.length > 0 ? hasOutdatedTask(revisited, run) : differing.some(({ isOutdated }) => isOutdated),
+    lookups: [...new Set(differing.flatMap(({ lookups = [] }) => deps.mask(lookups)))],
+    displaced,
+    accepted,
+    isAmbiguous: displaced.length === 0 && hasRivals(revisited, run),
+  };
+}
+
+/** Once tasks have moved, only its name shows which record a task has to be compared with. */
+function hasOutdatedTask(revisited: readonly Revisited[], { ended }: RecordedRun): boolean {
+  const completed = ended.filter(isCompleted);
+  return revisited.some(({ where, hasDigest }) =>
+    recordsOfTask(completed, where, () => hasDigest).some(({ digest }) => hasDigest(digest) === false),
+  );
 }
 
 const isUnnamed = ({ name, module }: Where): boolean => name === module;

@@ -53,7 +53,7 @@ export function stillOwed(
   own: readonly PendingHandler[],
 ): Extract<RunEvent, { type: 'run-ended' }>['owed'] {
   if (own.length > 0 && deps.resume !== undefined)
-    return { run: deps.run, handlers: own, command: withAnswers(deps.resume, { from: HANDLERS, acceptChanges: true }) };
+    return { run: deps.run, handlers: own, command: withAnswers(deps.resume, { from: HANDLERS }) };
   if (!deps.owedHandlers) return undefined;
   const { run, pending, command } = deps.owedHandlers;
   const handlers = byHandler(pending.filter(handler => !resumption.handlerLog.hasRun(handler)));

@@ -243,7 +243,7 @@ describeWithKubernetes('parts of a snapshot, and copies off the site, under kube
   });
 
   test("no journal has the remote's password, a key or a Secret", async () => {
-    const journals = await type('find /root /var/lib /var/log -name journal.jsonl -exec cat {} +');
+    const journals = await type('find /root /var/lib /var/log -path "*/runs/*.jsonl" -exec cat {} +');
     expect(journals).toContain('Choose the configuration of rclone');
     expect(journals.match(/practice-secret|AGE-SECRET|PRIVATE KEY|LS0tLS1CRUdJTi|dmVyeS1zZWNyZXQ/g)).toBeNull();
   });

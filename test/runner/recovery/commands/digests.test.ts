@@ -7,13 +7,13 @@ import { announce, announced, GATE, playOn, projectWith, RUN } from './project.t
 const LOOP = 'loop: [one, two]';
 
 async function digestsOf(task: string): Promise<readonly string[]> {
-  const { type, folder } = await projectWith(playOn('web', [task]), {
+  const { type, folder } = await projectWith(playOn('web', [task, GATE]), {
     'group_vars/web.yml': 'pin: "4711"\nitem: "4711"',
   });
   const { exitCode, said } = await type(RUN, { env: { PIN: '4711' } });
-  expect(exitCode, said).toBe(exit.done);
-  const lines = readFileSync(globSync(`${folder}/state/runs/*/journal.jsonl`)[0], 'utf8').split('\n');
-  return lines.flatMap(line => (line && JSON.parse(line).digest) || []);
+  expect(exitCode, said).toBe(exit.failed);
+  const lines = readFileSync(globSync(`${folder}/state/runs/*/values.jsonl`)[0], 'utf8').split('\n');
+  return lines.flatMap(line => (line && JSON.parse(line).digest) || []).slice(0, -1);
 }
 
 test('a task that uses nothing but its item has a plain digest', async () => {

@@ -6,7 +6,11 @@ import { announce, announced, GATE, playOn, printedOptions, printedResumes, proj
 const [FIRST, LAST] = [announce('first'), announce('last')];
 const PORT = announce('port-{{ port }}');
 const PLAIN = ['--accept-changes'];
-const BACK = ['--accept-changes --from p0.t1', ...PLAIN];
+const FROM = '--accept-changes --from p0.t1';
+const BACK = [FROM, ...PLAIN];
+/** Unless the completed work is known to be wrong, the first choice keeps it. */
+const KEEP = [...PLAIN, FROM];
+const NONE: readonly string[] = [];
 
 type Files = Readonly<Record<string, string>>;
 
@@ -29,32 +33,28 @@ const TEMPLATE = '{ name: Write, template: { src: main.j2, dest: /etc/main } }';
 const COPY = '{ name: Copy, copy: { src: main.conf, dest: /etc/main } }';
 const STAMP = announce('at-{{ now() }}-{{ port }}');
 const HIDDEN = announce('port-{{ port }}', 'no_log: true');
+const SECRET = '{ name: Key, command: wall key, register: key, no_log: true }';
 const lines = (task: string): string =>
   `- hosts: web\n  gather_facts: false\n  vars:\n    port: 1\n    other: 1\n  tasks:\n${[FIRST, task, GATE, LAST].map(one => `    - ${one}\n`).join('')}`;
 
 test.each<[string, Files, [string, string, string], readonly string[]]>([
-  ['the failed task', { 'site.yml': siteWith(PORT) }, ['site.yml', '/etc/open', '/etc/open /etc/open'], PLAIN],
-  ['a later task', { 'site.yml': siteWith(PORT) }, ['site.yml', 'wall last', 'wall end'], PLAIN],
-  ['the name of a completed task', { 'site.yml': siteWith(PORT) }, ['site.yml', 'Announce port', 'Say port'], PLAIN],
+  ['the failed task', { 'site.yml': siteWith(PORT) }, ['site.yml', '/etc/open', '/etc/open /etc/open'], NONE],
+  ['a later task', { 'site.yml': siteWith(PORT) }, ['site.yml', 'wall last', 'wall end'], NONE],
+  ['the name of a completed task', { 'site.yml': siteWith(PORT) }, ['site.yml', 'Announce port', 'Say port'], NONE],
   [
     'a variable that no completed task uses',
     { 'site.yml': siteWith(PORT) },
     ['site.yml', 'other: 1', 'other: 2'],
-    PLAIN,
+    NONE,
   ],
-  [
-    'a completed message',
-    { 'site.yml': siteWith('{ debug: { msg: hi } }') },
-    ['site.yml', 'msg: hi', 'msg: ho'],
-    PLAIN,
-  ],
+  ['a completed message', { 'site.yml': siteWith('{ debug: { msg: hi } }') }, ['site.yml', 'msg: hi', 'msg: ho'], NONE],
   [
     'a new task before the failed one',
     { 'site.yml': siteWith(PORT) },
     ['site.yml', GATE, `${announce('new')}, ${GATE}`],
-    PLAIN,
+    NONE,
   ],
-  ['the failed task, by removing it', { 'site.yml': siteWith(PORT) }, ['site.yml', `${GATE}, `, ''], PLAIN],
+  ['the failed task, by removing it', { 'site.yml': siteWith(PORT) }, ['site.yml', `${GATE}, `, ''], NONE],
   ['a completed command', { 'site.yml': siteWith(PORT) }, ['site.yml', 'wall port', 'wall socket'], BACK],
   ['its variable', { 'site.yml': siteWith(PORT) }, ['site.yml', 'port: 1', 'port: 2'], BACK],
   [
@@ -86,30 +86,50 @@ test.each<[string, Files, [string, string, string], readonly string[]]>([
     'a file of a lookup',
     { 'site.yml': siteWith(announce("x-{{ lookup('file', 'note') }}")), note: 'old' },
     ['note', 'old', 'newer'],
-    BACK,
+    KEEP,
   ],
   [
     'a variable beside one that a task with the time uses',
     { 'site.yml': lines(STAMP) },
     ['site.yml', 'other: 1', 'other: 2'],
-    PLAIN,
+    NONE,
   ],
   ['a variable of a task with the time', { 'site.yml': lines(STAMP) }, ['site.yml', 'port: 1', 'port: 2'], BACK],
   [
     'a variable beside one that a hidden task uses',
     { 'site.yml': lines(HIDDEN) },
     ['site.yml', 'other: 1', 'other: 2'],
-    PLAIN,
+    NONE,
   ],
   ['a variable of a hidden task', { 'site.yml': lines(HIDDEN) }, ['site.yml', 'port: 1', 'port: 2'], BACK],
+  [
+    'a variable in a file, beside a task with only a hidden result',
+    { 'site.yml': playOn('web', [FIRST, SECRET, announce('x-{{ key.rc }}'), GATE]), 'group_vars/all.yml': 'port: 1' },
+    ['group_vars/all.yml', '1', '2'],
+    NONE,
+  ],
+  [
+    'the address of a host with completed tasks',
+    {
+      'site.yml': playOn('web', ['{ debug: { msg: hi } }', PORT, GATE], 'vars: { port: 1 }'),
+      'hosts.ini': '[web]\nnode005 ansible_host=10.141.0.5',
+    },
+    ['hosts.ini', '0.5', '0.4'],
+    KEEP,
+  ],
   [
     'a new task among the completed ones',
     { 'site.yml': siteWith(PORT) },
     ['site.yml', PORT, `${announce('new')}, ${PORT}`],
-    BACK,
+    KEEP,
   ],
-  ['a completed task, by removing it', { 'site.yml': siteWith(PORT) }, ['site.yml', `${PORT}, `, ''], BACK],
-])('the choices after an edit of %s all finish the run', async (_, files, edit, expected) => {
+  ['a completed task, by removing it', { 'site.yml': siteWith(PORT) }, ['site.yml', `${PORT}, `, ''], KEEP],
+])('each choice after an edit of %s finishes the run, and none is needless', async (_, files, edit, expected) => {
+  if (expected.length === 0) {
+    const resumed = await (await editedRun(files, [edit])).type('resume RUN');
+    expect([resumed.exitCode, announced(resumed).includes('first')]).toEqual([exit.done, false]);
+    expect(resumed.said).toContain('changed since the run began');
+  }
   for (const index of expected.keys()) {
     const { type } = await editedRun(files, [edit]);
     const refused = await type('resume RUN');
@@ -118,6 +138,23 @@ test.each<[string, Files, [string, string, string], readonly string[]]>([
     expect(resumed.exitCode).toBe(exit.done);
     expect(announced(resumed)).not.toContain('first');
   }
+});
+
+test.each([
+  ['has one of its variables', 'host_vars/node005.yml', 'port: 3\nother: 1', KEEP],
+  ['had one of them', 'host_vars/node005.yml', 'other: 1', KEEP],
+  ['may have any', 'group_vars/web.yml', '{ "other": 2 }', KEEP],
+  ['has none of them', 'group_vars/web.yml', 'other: 2', NONE],
+])('a task that uses a hidden result cannot be compared, if an edited file %s', async (_, file, text, expected) => {
+  const site = playOn('web', [SECRET, announce('x-{{ key.stdout }}{{ port }}'), GATE]);
+  const files = {
+    'group_vars/all.yml': 'port: 1',
+    'group_vars/web.yml': 'other: 1',
+    'host_vars/node005.yml': 'port: 2',
+  };
+  const { type, write } = await editedRun({ 'site.yml': site, ...files }, []);
+  await write(file, text);
+  expect(printedOptions(await type('resume RUN'))).toEqual(expected);
 });
 
 const correctedPort = () => editedRun({ 'site.yml': siteWith(PORT) }, [['site.yml', 'port: 1', 'port: 2']]);
@@ -194,8 +231,7 @@ describe('--accept-changes after an edit that moves completed tasks', () => {
   test('asks nothing more about a half-done loop that is only renamed', async () => {
     const looping = playOn('web', ['{ name: Loop, command: "{{ item }}", loop: [wall item, cat /etc/open] }', LAST]);
     const { type } = await editedRun({ 'site.yml': looping }, [['site.yml', 'Loop', 'Each']]);
-    expect(printedOptions(await type('resume RUN'))).toEqual(PLAIN);
-    expect(announced(await type('resume RUN --accept-changes'))).toEqual(['last']);
+    expect(announced(await type('resume RUN'))).toEqual(['last']);
   });
 
   test('does not give a new task the result of a hidden one without a name', async () => {
@@ -373,5 +409,23 @@ describe('a new run that ends while an earlier one owes a handler', () => {
   test('says nothing if it has run the handler itself', async () => {
     const { type } = await editedRun({ 'site.yml': site }, [['site.yml', 'content: new', 'content: newer']]);
     expect((await type(RUN)).said).not.toContain('An earlier run');
+  });
+});
+
+describe('an edit of a playbook that has called a shipped one', () => {
+  const CALL = '{ name: Lead, include_procedure: move-leader, inputs: { to: "{{ leader }}" } }';
+  const site = `- hosts: headnode\n  gather_facts: false\n  vars:\n    leader: node002\n  tasks:\n    - ${CALL}\n    - { fail: {} }\n`;
+
+  test('needs no decision if the inputs of the call stay', async () => {
+    const { type } = await editedRun({ 'site.yml': site }, [['site.yml', 'fail', 'debug']], ' --yes');
+    expect((await type('resume RUN --yes')).exitCode).toBe(exit.done);
+  });
+
+  test('stops the resume if they change', async () => {
+    const { type } = await editedRun({ 'site.yml': site }, [['site.yml', 'node002', 'node003']], ' --yes');
+    expect(await type('resume RUN --yes')).toMatchObject({
+      exitCode: exit.refused,
+      said: expect.stringContaining('may have changed completed tasks: “Lead”'),
+    });
   });
 });

@@ -25,8 +25,31 @@ test.each([
   const { type, repair } = await failedRun([task, GATE, LAST]);
   repair();
   const asked = await type('resume RUN', { env });
-  expect(printedOptions(asked)).toEqual(['--accept-changes --from p0.t0', '--accept-changes']);
-  expect(announced(await type(printedResumes(asked)[0], { env }))).toEqual(['version-2', 'last']);
+  expect(printedOptions(asked)).toEqual(['--accept-changes', '--accept-changes --from p0.t0']);
+  expect(asked.said).toContain('the environment variable VERSION has changed');
+  expect(announced(await type(printedResumes(asked)[1], { env }))).toEqual(['version-2', 'last']);
+});
+
+test('the first choice keeps the work of a task that has read another variable, also beside an edit', async () => {
+  const tasks = [announce("by-{{ lookup('env', 'SUDO_USER') }}"), GATE, LAST];
+  const { type, repair, write } = await failedRun(tasks, { SUDO_USER: 'one' });
+  repair();
+  await write('site.yml', playOn('web', [...tasks, announce('more')]));
+  const colleague = { env: { SUDO_USER: 'two' } };
+  const asked = await type('resume RUN', colleague);
+  expect(asked.said).toContain('the environment variable SUDO_USER has changed');
+  expect(announced(await type(printedResumes(asked)[0], colleague))).toEqual(['last', 'more']);
+});
+
+test('a lookup with another result is named', async () => {
+  const { type, write } = await failedRun([
+    announce("of-{{ query('fileglob', playbook_dir ~ '/*.rpm') | length }}"),
+    GATE,
+  ]);
+  await write('new.rpm', '');
+  const asked = await type('resume RUN');
+  expect(asked.said).toContain("the value of query('fileglob', playbook_dir ~ '/*.rpm') has changed");
+  expect(printedOptions(asked)[0]).toBe('--accept-changes');
 });
 
 test('a variable that only a later task reads asks nothing', async () => {

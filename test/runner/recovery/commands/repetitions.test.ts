@@ -1,7 +1,7 @@
 // Which completed changes a resume may make again, and which it has to ask about.
 import { describe, expect, test } from 'vitest';
 import { exit } from '../../../../src/io/io.ts';
-import { announce, GATE, playOn, printedOptions, projectWith, RUN } from './project.ts';
+import { announce, announced, GATE, playOn, printedOptions, printedResumes, projectWith, RUN } from './project.ts';
 
 describe('a shipped playbook', () => {
   async function interruptedRun() {
@@ -114,4 +114,12 @@ describe('a later play on a shared host', () => {
     repair();
     expect((await type('resume RUN --yes')).exitCode).toBe(exitCode);
   });
+});
+
+test('changes in doubt get three choices, however many they are, and the first repeats only one', async () => {
+  const work = [announce('drain'), announce('patch'), announce('tune'), announce('check')];
+  const { type } = await projectWith(playOn('web', [`{ block: [${work}], always: [${announce('undrain')}] }`]));
+  const stopped = await type(RUN, { stopAfter: /wall tune/ });
+  expect(printedOptions(stopped)).toEqual(['--repeat p0.t0.b0 --assume-done p0', '--repeat p0', '--assume-done p0']);
+  expect(announced(await type(printedResumes(stopped)[0]))).toEqual(['drain', 'check', 'undrain']);
 });

@@ -83,13 +83,9 @@ describe('inputs', () => {
       exitCode: exit.invalid,
       said: expect.stringMatching(/does not keep the value of `token`.*quorate resume \S+ -e 'token=…'/s),
     });
-    expect(await type('resume RUN -e token=second-secret -e word=other')).toMatchObject({
-      exitCode: exit.refused,
-      said: expect.stringMatching(
-        /\[plan-changed\]\n-e: word, token\n.*quorate resume \S+ -e word=other --accept-changes\n$/s,
-      ),
-    });
-    expect(announced(await type('resume RUN -e token=first-secret'))).toEqual(['last-0644-first-secret']);
+    const resumed = await type('resume RUN -e token=second-secret -e word=other');
+    expect(resumed.said).toContain('changed since the run began: -e word, -e token\n');
+    expect(announced(resumed)).toEqual(['last-other-second-secret']);
   });
 
   test('a terminal asks for a secret one, and does not show it', async () => {
@@ -108,20 +104,16 @@ describe('a playbook that was edited', () => {
     return project;
   }
 
-  test('is resumed only with --accept-changes, which --yes does not replace', async () => {
+  test('is resumed without a question, after its differences, if no completed task has changed', async () => {
     const { type } = await editedRun();
-    expect(await type('resume RUN --yes')).toMatchObject({
-      exitCode: exit.refused,
-      said: expect.stringMatching(/To resume with the edit:\n +\S*\s?quorate resume \S+ .*--accept-changes/),
-      commands: [],
-    });
-    expect(announced(await type('resume RUN --accept-changes'))).toEqual(['corrected', 'last']);
+    const resumed = await type('resume RUN');
+    expect(resumed.said).toMatch(/^quorate: changed since the run began: \S+site.yml\n.*^\+.*wall corrected/ms);
+    expect(announced(resumed)).toEqual(['corrected', 'last']);
   });
 
-  test('is resumed at a terminal only after a yes', async () => {
-    const { type } = await editedRun();
-    expect((await type('resume RUN', { answers: ['no'] })).commands).toEqual([]);
-    expect(announced(await type('resume RUN', { answers: ['yes'] }))).toEqual(['corrected', 'last']);
+  test('needs an answer if one has, which --yes does not replace', async () => {
+    const { type } = await editedRun(AROUND_GATE.replace('wall first', 'wall other'));
+    expect(await type('resume RUN --yes')).toMatchObject({ exitCode: exit.refused, commands: [] });
   });
 
   test('is not resumed if it has become invalid', async () => {
@@ -130,15 +122,14 @@ describe('a playbook that was edited', () => {
   });
 });
 
-test('a resume uses the groups of the inventory as they are now, once that is accepted', async () => {
+test('a resume uses the groups of the inventory as they are now', async () => {
   const { type, write, repair } = await projectWith(playOn('web', [GATE, announce('last-{{ inventory_hostname }}')]), {
     'hosts.ini': 'node004\n[web]\nnode005\n',
   });
   await type(RUN);
   repair();
   await write('hosts.ini', '[web]\nnode004\nnode005\n');
-  expect((await type('resume RUN')).exitCode).toBe(exit.refused);
-  expect(announced(await type('resume RUN --accept-changes')).toSorted()).toEqual(['last-node004', 'last-node005']);
+  expect(announced(await type('resume RUN')).toSorted()).toEqual(['last-node004', 'last-node005']);
 });
 
 describe('a command that was running when the process was killed', () => {

@@ -12,6 +12,7 @@ async function failedRun(site: string, options = '', env = {}) {
 }
 
 describe('a completed task whose values differ now', () => {
+  const PLACE = "-e 'password=…'";
   const OF_ENVIRONMENT = "{{ lookup('env', 'VERSION') }}";
 
   test.each([
@@ -24,9 +25,9 @@ describe('a completed task whose values differ now', () => {
     repair();
     const env = { VERSION: '2' };
     const asked = await type('resume RUN', { env });
-    expect(printedOptions(asked)).toEqual(['--accept-changes --from p0.t0', '--accept-changes']);
+    expect(printedOptions(asked)).toEqual(['--accept-changes', '--accept-changes --from p0.t0']);
     expect(asked.said).toContain('If the present value is right for them');
-    expect(announced(await type(printedResumes(asked)[0], { env }))).toEqual(['version-2', 'last']);
+    expect(announced(await type(printedResumes(asked)[1], { env }))).toEqual(['version-2', 'last']);
   });
 
   test('is not suspected because it has the time, or a new password', async () => {
@@ -57,7 +58,11 @@ describe('a completed task whose values differ now', () => {
 
   test.each([
     ['the same secret asks nothing', 'first-secret', []],
-    ['another secret is an edit', 'other-secret', ['--accept-changes --from p0.t0', '--accept-changes']],
+    [
+      'another secret is an edit',
+      'other-secret',
+      [`${PLACE} --accept-changes --from p0.t0`, `${PLACE} --accept-changes`],
+    ],
   ])('%s', async (_, secret, options) => {
     const site = playOn('web', [announce('key-{{ password }}', 'no_log: true'), GATE]);
     const { type, repair } = await failedRun(site, ' -e password=first-secret');
@@ -100,7 +105,10 @@ describe('a reading that a change has followed', () => {
     const { type } = await failedRun(playOn('web', tasks), ' -e version=v1');
     const asked = await type('resume RUN -e version=v1 --from Build');
     expect([asked.exitCode, asked.commands]).toEqual([exit.refused, []]);
-    expect(printedOptions(asked)).toEqual(['--from Build --assume-done p0.t1', '--from Build --repeat p0.t1']);
+    expect(printedOptions(asked)).toEqual([
+      "-e 'version=…' --from Build --assume-done p0.t1",
+      "-e 'version=…' --from Build --repeat p0.t1",
+    ]);
   });
 
   test.each([

@@ -20,19 +20,20 @@ describe.each([
 ])('%s', (file, options) => {
   const files = { [file]: 'word: old\nlogin: hunter2\n' };
 
-  test('is read again, and a new comment is no edit', async () => {
+  test('is read again, and is not named if it is as it was', async () => {
     const { type, write } = await failedRun(files, options);
-    await write(file, `# A comment\n${files[file]}`);
-    expect(announced(await type('resume RUN'))).toEqual(['last-old']);
+    await write(file, files[file]);
+    const resumed = await type('resume RUN');
+    expect([announced(resumed), resumed.said.includes('changed since')]).toEqual([['last-old'], false]);
   });
 
-  test('is named after an edit, with the variable and no value', async () => {
+  test('is named after an edit, without any value, and the resume goes on', async () => {
     const { type, write } = await failedRun(files, options);
     await write(file, 'word: newer\nlogin: hunter2\n');
-    const { exitCode, said } = await type('resume RUN');
-    expect([exitCode, said]).toEqual([exit.refused, expect.stringContaining(`${file}: word\n`)]);
-    expect(said).not.toMatch(/hunter2|newer/);
-    expect(announced(await type('resume RUN --accept-changes'))).toEqual(['last-newer']);
+    const resumed = await type('resume RUN');
+    expect(resumed.said).toMatch(new RegExp(`changed since the run began: \\S*${file}\n`));
+    expect(resumed.said).not.toMatch(/hunter2|newer/);
+    expect(announced(resumed)).toEqual(['last-newer']);
   });
 
   test('stops the resume if it is gone', async () => {
@@ -48,13 +49,13 @@ describe.each([
   });
 });
 
-test('after an edit of an encrypted file, only the variable with another value is named', async () => {
+test('after an edit of an encrypted file, only that file is named', async () => {
   const encrypted = (word: string, salt: number): string =>
     encryptVault(`word: ${word}\nlogin: hunter2\npin: 7351294\n`, 'sesame', Buffer.alloc(32, salt));
   const files = { 'group_vars/web.yml': encrypted('older', 1), password: 'sesame' };
   const { type, write } = await failedRun(files, '--vault-password-file password');
   await write('group_vars/web.yml', encrypted('newer', 2));
-  expect((await type('resume RUN')).said).toMatch(/\[plan-changed\]\n\S+web\.yml: word\nTo resume/);
+  expect((await type('resume RUN')).said).toMatch(/^quorate: changed since the run began: \S+web\.yml\n/);
 });
 
 test('a value of -e still overrides its file if the resume is given that file again', async () => {
@@ -62,15 +63,18 @@ test('a value of -e still overrides its file if the resume is given that file ag
   expect(announced(await type('resume RUN -e @given.yml', { answers: ['typed'] }))).toEqual(['last-typed']);
 });
 
-test('a resume needs a typed value again, and the end of the run says so', async () => {
+test('a resume needs a typed value again, and each printed command has a place for it', async () => {
   const { type, repair } = await projectWith(playOn('web', [announce('first'), GATE, announce('last-{{ word }}')]));
-  expect((await type(`${RUN} -e word=typed`)).said).toContain('The resume asks for word again');
+  const failed = await type(`${RUN} -e word=typed`);
+  expect(printedOptions(failed)).toEqual(["-e 'word=…'", '', "-e 'word=…' --assume-done p0.t1"]);
+  expect(failed.said).toMatch(/at a terminal.*:\n.*resume \S+$/m);
+  expect((await type('resume')).said).toMatch(/quorate resume \S+ -e 'word=…'$/m);
   repair();
   expect(await type('resume RUN --from p0.t1')).toMatchObject({
     exitCode: exit.invalid,
-    said: expect.stringMatching(/quorate resume \S+ --from p0.t1 -e 'word=…'$/m),
+    said: expect.stringMatching(/quorate resume \S+ -e 'word=…' --from p0.t1$/m),
   });
-  expect(announced(await type('resume RUN', { answers: ['typed'] }))).toEqual(['last-typed']);
+  expect(announced(await type('resume RUN -e word=…', { answers: ['typed'] }))).toEqual(['last-typed']);
 });
 
 test.each(['node004', 'web', 'node004,node005', 'true'])('the journal keeps the typed value %s', async word => {
@@ -78,9 +82,75 @@ test.each(['node004', 'web', 'node004,node005', 'true'])('the journal keeps the 
   expect(announced(await type('resume RUN'))).toEqual([`last-${word}`]);
 });
 
-test('text at the prompt does not pass for the number that it spells', async () => {
-  const { type } = await failedRun({}, '-e {"word":0}');
-  expect((await type('resume RUN', { answers: ['0', 'no'] })).said).toContain('-e: word');
+test('the choices after an edit keep the place for a value that was just given', async () => {
+  const site = playOn('web', [announce('first-{{ word }}'), GATE]);
+  const { type, write } = await projectWith(site);
+  await type(`${RUN} -e word=typed`);
+  await write('site.yml', site.replace('wall first', 'wall second'));
+  expect(printedOptions(await type('resume RUN -e word=typed'))).toEqual([
+    "-e 'word=…' --accept-changes --from p0.t0",
+    "-e 'word=…' --accept-changes",
+  ]);
+});
+
+describe('the type of a value of -e', () => {
+  const TYPE = announce('last-{{ word | to_json | b64encode }}');
+  const announcing = (json: string) => [`last-${Buffer.from(json).toString('base64')}`];
+
+  async function typedRun(option: string) {
+    const project = await projectWith(playOn('web', [announce('first'), GATE, TYPE]), { 'given.yml': 'word: 0' });
+    await project.type(`${RUN} -e ${option}`);
+    project.repair();
+    return project;
+  }
+
+  test.each([
+    ['{"word":0}', '0', '0'],
+    ['{"word":5.10}', '5.10', '5.1'],
+    ['{"word":["u1","u2"]}', '["u1","u2"]', '["u1", "u2"]'],
+    ['{"word":["u1","u2"]}', '[u1,u2]', '["u1", "u2"]'],
+    ['{"word":{"a":1}}', '{"a":1}', '{"a": 1}'],
+    ['{"word":null}', 'null', 'null'],
+    ['word=0', '0', '"0"'],
+    ['word=[a]', '[a]', '"[a]"'],
+  ])('stays if %s is given again as %s', async (option, answer, json) => {
+    for (const [line, answers] of [[`resume RUN -e word=${answer}`], ['resume RUN', [answer]]]) {
+      const resumed = await (await typedRun(option)).type(line, { answers });
+      expect(announced(resumed)).toEqual(announcing(json));
+      expect(resumed.said).not.toContain('changed since');
+    }
+  });
+
+  test.each([
+    ['{"word":0}', 'word=7', '7'],
+    ['{"word":["u1"]}', 'word=[u3]', '["u3"]'],
+    ['{"word":true}', 'word=false', 'false'],
+    ['word=5.1', 'word=5.10', '"5.10"'],
+    ['word=5', '{"word":5}', '"5"'],
+    ['@given.yml', 'word=7', '7'],
+  ])('stays if %s becomes %s', async (option, correction, json) => {
+    const { type } = await typedRun(option);
+    expect(announced(await type(`resume RUN -e ${correction}`))).toEqual(announcing(json));
+  });
+
+  test('stops a resume that gets text for a list', async () => {
+    const { type } = await typedRun('{"word":["u1"]}');
+    expect(await type('resume RUN -e word=u1,u2')).toMatchObject({
+      exitCode: exit.invalid,
+      said: expect.stringContaining('`word` is a list in this run'),
+      commands: [],
+    });
+  });
+});
+
+test('the output and the report say that a value was not kept, and mask only a secret', async () => {
+  const { type } = await projectWith(playOn('web', [announce('of-{{ kernel }}{{ db_password }}')]));
+  const ran = await type(`${RUN} -e kernel=5.14 -e db_password=hunter2`);
+  for (const { said } of [ran, await type('report last'), await type('runs show last')]) {
+    expect(said).toMatch(/kernel\W+not kept; declare it in \W*params/);
+    expect(said).toMatch(/db\W?_password\W+••••••/);
+    expect(said).not.toMatch(/5\.14|hunter2/);
+  }
 });
 
 test.each([

@@ -1,7 +1,7 @@
 // The event of each item has its result, so a long loop need not keep or report all of them a second time.
 import { isList, isMap, type Value } from '../../../../core/value.ts';
+import { statusFieldsOf } from '../../../journal/resume-values.ts';
 import type { ExecutionResult } from '../../result.ts';
-import { statusFieldsOf } from '../as-written.ts';
 import type { Execution } from '../execution.ts';
 
 /** The number of items whose results keep their facts in the event of the whole loop. */

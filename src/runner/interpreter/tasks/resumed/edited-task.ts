@@ -99,12 +99,12 @@ function compare(execution: Execution, record: RecordedResult, parameters = pres
   const changed = changedEnvironment(execution, record);
   const isExact = (): boolean =>
     isDue !== undefined && (wasSkipped || presentParameters(execution, withoutCommands) !== undefined);
-  const differs = (countsCondition && isDue === wasSkipped) || isSame === false || (changed.length > 0 && !isExact());
+  const differs = (countsCondition && isDue === wasSkipped) || isSame === false || (changed.size > 0 && !isExact());
   const present = (): string =>
-    JSON.stringify([executionKey(where), isDue, comparedText(execution, parameters), changed]);
+    JSON.stringify([executionKey(where), isDue, comparedText(execution, parameters), [...changed.values()]]);
   const digest = differs ? saltedDigest(present(), pass.deps.run) : undefined;
   const editDigest = digest !== undefined && isAccepted(digest, pass.deps) ? undefined : digest;
-  return { wasSkipped, isSame, hasUnknownCondition: countsCondition && isDue === undefined, editDigest };
+  return { wasSkipped, isSame, hasUnknownCondition: countsCondition && isDue === undefined, editDigest, changed };
 }
 
 /** True if the user has accepted that the completed task stays as it is, although it would now do this. */
@@ -124,29 +124,60 @@ export function revisit(execution: Execution, record: RecordedResult | undefined
   const found = { where, record, hasDigest: presentDigest(execution, parameters) };
   if (!record || isShippedStep(where) || !hasEffect(task)) return { ...found, isEdited: false };
 
-  const { wasSkipped, isSame, hasUnknownCondition, editDigest } = compare(execution, record, parameters);
-  if (editDigest !== undefined) return { ...found, isEdited: true, editDigest };
-
+  const { wasSkipped, isSame, hasUnknownCondition, editDigest, changed } = compare(execution, record, parameters);
   const templates = [task.args, ...(task.environment ?? []), ...keywordsOf(task)];
+  if (editDigest !== undefined) {
+    const variables = [...changed.keys()].map(name => `the environment variable ${name}`);
+    const all = [...templates, ...conditionsOf(execution)];
+    const others = usesNewText(execution, all, edits) ? [] : lookupsIn(execution, all);
+    const lookups = variables.length > 0 ? variables : others;
+    return { ...found, isEdited: true, isOutdated: lookups.length === 0, editDigest, lookups };
+  }
+
   const incomparable = [
     ...(hasUnknownCondition ? [conditionsOf(execution)] : []),
     ...(isSame === undefined ? [templates] : []),
   ];
   const isOtherTask = !wasSkipped && record.where.module !== where.module && isSame === undefined;
   const sendsOtherFile = !wasSkipped && usesChangedFile(execution, parameters, edits);
+  const wasOnOtherMachine = !wasSkipped && edits.hasOtherAddress(record.where.on);
   return {
     ...found,
-    isEdited: isOtherTask || sendsOtherFile || incomparable.some(some => usesNewText(execution, some, edits)),
+    isOutdated: sendsOtherFile,
+    isEdited:
+      isOtherTask ||
+      sendsOtherFile ||
+      wasOnOtherMachine ||
+      incomparable.some(some => usesNewText(execution, some, edits)),
   };
 }
 
+/** Matches a lookup with its arguments, and a variable of the fact `env`. */
+const LOOKUP = /\b(?:lookup|query|q)\((?:[^()]|\([^()]*\))*\)|\bansible_(?:facts\W+)?env\b['"\]]*\W+\w+['"\]]*/g;
+
+/** Quotes only from the task's own file, because the text of a file of variables is never shown. */
+function lookupsIn({ names, task }: Execution, templates: readonly Template[]): readonly string[] {
+  const { definitions } = names.dependenciesOf(templates);
+  return [...definitions].flatMap(template => {
+    const found = textOf(template).match(LOOKUP) ?? [];
+    const { name } = template.span.source;
+    return found.map(text => (name === task.span.source.name ? text : `a lookup in ${name}`));
+  });
+}
+
 /** Where values cannot be compared, as with a hidden result, an edit of any definition behind them counts. */
-function usesNewText({ task, names, play }: Execution, templates: readonly Template[], edits: Edits): boolean {
-  const { definitions } = names.dependenciesOf([...templates, ...(task.loop ? [task.loop.list] : [])]);
+export function usesNewText(
+  { task, names, play }: Pick<Execution, 'names' | 'play'> & { readonly task?: Task },
+  templates: readonly Template[],
+  edits: Edits,
+): boolean {
+  const { definitions, results } = names.dependenciesOf([...templates, ...(task?.loop ? [task.loop.list] : [])]);
   const variables = new Set(definitions.values().flatMap(template => template.uses().map(({ name }) => name)));
   // The variables that quorate defines have the span of the whole play.
   const written = [...definitions].filter(({ span }) => span !== play.span);
-  return written.some(({ span }) => edits.isNewText(span)) || edits.mayReach(task, variables);
+  return (
+    written.some(({ span }) => edits.isNewText(span)) || edits.mayReach(variables.difference(results), task?.module)
+  );
 }
 
 function usesChangedFile(execution: Execution, parameters: KnownParameters | undefined, edits: Edits): boolean {

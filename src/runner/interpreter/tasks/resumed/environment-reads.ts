@@ -27,11 +27,11 @@ export async function withEnvironmentDigests(
   return digests.size === 0 ? result : { ...result, environmentDigests: Object.fromEntries(digests) };
 }
 
-/** Returns the present digests of the variables that a completed task has read, and that have changed since. */
+/** Returns the variables that a completed task has read and that have changed since, with their present digests. */
 export function changedEnvironment(
   execution: Execution,
   { environmentDigests = {} }: RecordedResult,
-): readonly string[] {
-  const present = Object.keys(environmentDigests).map(name => digestOf(name, execution));
-  return present.filter(digest => !Object.values(environmentDigests).includes(digest));
+): ReadonlyMap<string, string> {
+  const present = Object.keys(environmentDigests).map(name => [name, digestOf(name, execution)] as const);
+  return new Map(present.filter(([name, digest]) => environmentDigests[name] !== digest));
 }

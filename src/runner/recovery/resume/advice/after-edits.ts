@@ -19,6 +19,8 @@ export interface Reach {
   readonly back: readonly Way[] | InvalidStart;
   /** The way that leaves them as they are. After tasks have moved, there may be none. */
   readonly keep: Way | undefined;
+  /** True if the completed work is known to be wrong. Only then does going back come first among the choices. */
+  readonly prefersBack: boolean;
   /** Digests of the differing tasks as they are now, so that a later resume does not ask about them again. */
   readonly accepted: readonly string[];
 }
@@ -28,8 +30,9 @@ const KEEP = 'If the completed tasks can stay as they were before the edit';
 /** Returns undefined if the edit changes no completed task. */
 export async function reachOfEdits(editedRun: EditedRun): Promise<Reach | undefined> {
   const { recordedRun: run } = editedRun.deps;
-  if (!run || run.ended.every(({ where }) => isShippedStep(where))) return undefined;
-  const { pass, edited, displaced, accepted, isAmbiguous } = await replay(editedRun, run);
+  const hasOnlyShippedSteps = run?.ended.every(({ where }) => isShippedStep(where));
+  if (!run || (hasOnlyShippedSteps && !editedRun.edits.hasAny)) return undefined;
+  const { pass, edited, displaced, accepted, isAmbiguous, isOutdated, lookups } = await replay(editedRun, run);
   // A handler comes last, because it runs again with the tasks that notify it.
   const [first] = [...edited, ...displaced].sort(
     (a, b) => Number(isInHandler(a)) - Number(isInHandler(b)) || byPosition(a.task, b.task),
@@ -38,12 +41,15 @@ export async function reachOfEdits(editedRun: EditedRun): Promise<Reach | undefi
 
   const hasMoved = displaced.length > 0;
   const start = hasMoved ? goingBackIn(run, first.task) : toEdited(first, edited, pass.resultFlow, run);
-  if (!editedRun.edits.hasAny) {
+  const causes = `the value of ${lookups.join(' or ') || 'a lookup'}`;
+  const isOnlyOfLookups = !editedRun.edits.hasAny || (lookups.length > 0 && !hasMoved && !isOutdated);
+  if (isOnlyOfLookups) {
     const purpose = `If the present value is right for them, go back to “${first.name}”`;
     return {
-      description: `completed tasks would now do something else: ${describeTasks(edited)}`,
+      description: `${causes} has changed, so completed tasks would now do something else: ${describeTasks(edited)}`,
       back: waysBack({ purpose, ...start }, editedRun, run),
-      keep: { purpose: 'If they were right, as when the run itself has changed what they looked up', answers: {} },
+      keep: { purpose: 'If they were right with the earlier value', answers: {} },
+      prefersBack: false,
       accepted,
     };
   }
@@ -51,16 +57,18 @@ export async function reachOfEdits(editedRun: EditedRun): Promise<Reach | undefi
     ? `Go back to “${first.name}”, if the completed tasks must run again after the edit`
     : `Go back to “${first.name}”, so that the edit takes effect`;
   const back = waysBack({ purpose, ...start }, editedRun, run);
+  const alsoChanged = lookups.length > 0 ? `; ${causes} has changed too` : '';
   if (isAmbiguous) {
     const description = `after the edit, it is unclear which “${first.name}” has completed; give the tasks names, and resume again`;
-    return { description, back, keep: undefined, accepted };
+    return { description, back, keep: undefined, prefersBack: false, accepted };
   }
   return {
     description: hasMoved
       ? `the edit has added, moved or removed work among the completed tasks, from “${first.name}” on`
-      : `the edit may have changed completed tasks: ${describeTasks(edited)}`,
+      : `the edit may have changed completed tasks: ${describeTasks(edited)}${alsoChanged}`,
     back,
     keep: hasMoved ? await realigning(first, editedRun, run) : { purpose: KEEP, answers: {} },
+    prefersBack: isOutdated,
     accepted,
   };
 }

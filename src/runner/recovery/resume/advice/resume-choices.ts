@@ -1,6 +1,7 @@
 // Turns the plain resume at the end of a run into the ways among which the user has to choose.
 
 import { type WrittenChoice, withoutRepeats, writeChoice } from '../../../../core/commands/choice.ts';
+import { withoutPlaceholders } from '../../../../core/commands/placeholder.ts';
 import type { RunEvent, Where } from '../../../../core/event.ts';
 import type { CompletedChange, Rewind } from '../../../../core/recorded-run.ts';
 import type { TaskFault } from '../../../interpreter/fault.ts';
@@ -64,9 +65,15 @@ export function resumeChoices(
   const notes = usual ? [noteOnKeeping([usual, ...rarer]), deps.noteOnInputs] : [];
   return {
     next: next.map(choice => (choice === plain ? first : choice)),
-    others,
+    others: [...(first.command === resume ? withPrompts(first) : []), ...others],
     note: notes.filter(Boolean).join('. ') || undefined,
   };
+}
+
+/** A value on the command line stays in the shell's history. */
+function withPrompts(choice: WrittenChoice): readonly WrittenChoice[] {
+  const command = withoutPlaceholders(choice.command);
+  return command === choice.command ? [] : [{ ...choice, purpose: 'Or, to type the values at a terminal', command }];
 }
 
 function keptChanges(changes: readonly CompletedChange[], rewind: Omit<Rewind, 'name'>): readonly CompletedChange[] {

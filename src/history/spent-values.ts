@@ -1,0 +1,52 @@
+// Deletes the registered results, facts and digests of the runs that no resume can need any more.
+
+import { existsSync } from 'node:fs';
+import { rm } from 'node:fs/promises';
+import { messageOf } from '../core/failure.ts';
+import { visibleLine } from '../core/visible.ts';
+import type { Io } from '../io/io.ts';
+import { HandlerLog } from '../runner/journal/pending-handlers.ts';
+import type { JournalContents } from '../runner/journal/read.ts';
+import { completesRun } from '../runner/recovery/earlier-runs/repeated-run.ts';
+import { stateByOutcome } from '../runner/recovery/earlier-runs/run-state.ts';
+import { readableJournal, withoutResult } from './recorded-runs.ts';
+import { lastEventOf, runNames, runSummaries, valuesPath } from './run-summaries.ts';
+
+/**
+ * Call this when a process of the run `own` has released its lock. Besides that run, it covers the earlier ones whose
+ * work it has completed, and those that were killed just after their last event.
+ */
+export async function deleteSpentValues({ err }: Pick<Io, 'err'>, state: string, own: string): Promise<void> {
+  const withValues = (await runNames(state)).filter(run => existsSync(valuesPath(state, run)));
+  const summaries = await Array.fromAsync(runSummaries(state, withValues));
+  const hasSucceeded = summaries.some(({ run, outcome }) => run === own && outcome === 'done');
+  let ownJournal: Promise<JournalContents | undefined> | undefined;
+  const isCompletedByOwn = async (run: string): Promise<boolean> => {
+    if (!hasSucceeded || run === own || playbookIn(run) !== playbookIn(own)) return false;
+    ownJournal ??= readableJournal(state, own, withoutResult);
+    const [later, earlier] = await Promise.all([ownJournal, readableJournal(state, run, withoutResult)]);
+    return later !== undefined && earlier !== undefined && leavesNothingOf(later, earlier);
+  };
+  for (const { run, outcome } of summaries) {
+    if (outcome === 'running') continue;
+    const isFinished = stateByOutcome(outcome) === 'finished' && !(await hasHandlersLeft(state, run));
+    if (!isFinished && !(await isCompletedByOwn(run))) continue;
+    await rm(valuesPath(state, run), { force: true }).catch((error: unknown) => {
+      err.write(`quorate: warning: the values of a finished run were not deleted: ${visibleLine(messageOf(error))}\n`);
+    });
+  }
+}
+
+/** The name of a run has its time, its playbook and a random suffix. */
+const playbookIn = (run: string): string => run.split('-').slice(2, -1).join('-');
+
+/** `resume --from handlers` still needs the values of such a run. */
+async function hasHandlersLeft(state: string, run: string): Promise<boolean> {
+  const last = await lastEventOf(state, run);
+  return last?.type === 'run-ended' && last.waiting !== undefined;
+}
+
+function leavesNothingOf(later: JournalContents, earlier: JournalContents): boolean {
+  const handlers = HandlerLog.of(later.events);
+  return completesRun(later, earlier) && HandlerLog.of(earlier.events).pending.every(one => handlers.hasRun(one));
+}
