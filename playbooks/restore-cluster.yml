@@ -6,7 +6,7 @@
 # set up to run etcd, etcd is confirmed to be stopped on every node that answers, and old data are moved aside. BCM may
 # delete it there at the next boot, so data that the snapshot lacks are also saved in `backup_dir`/replaced. Members
 # that do not answer must be named in `lost`: if they were only cut off, they could still have a quorum and serve
-# clients. Under BCM, their next boot gets the install mode NOSYNC, which keeps their data.
+# clients. Under BCM, their data are protected from every boot, as by protect-data, until they are saved.
 #
 # All API servers of Kubernetes are stopped meanwhile, because they remember revisions that the new cluster does not
 # have. Where the installed etcd can, the revision is bumped and marked compacted, so that all other watchers list their

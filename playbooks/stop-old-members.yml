@@ -1,6 +1,6 @@
 # Stops etcd for good on the nodes of a history that you have given up with `quorate status --accept`, and then saves
 # their data in `backup_dir`/replaced, on a host that stays. It needs no quorum, and changes no list of members. It also
-# saves the data of a former member that has come back after a recovery.
+# saves the data of a former member that has come back after a recovery, and ends their protection.
 #
 #   quorate run stop-old-members -e nodes=node002,node003
 - name: Stop old members and save their data
@@ -43,3 +43,6 @@
         - name: Say which data are saved
           debug: { msg: "{{ old_copies.summary }}", in_plan: true }
           when: old_copies.summary != ''
+        - name: End the protection of {{ nodes | join(', ') }}
+          etcd_data_protection: { nodes: "{{ nodes }}", state: absent }
+          when: site.traits.has_head_node

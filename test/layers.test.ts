@@ -387,7 +387,9 @@ describe('platforms', () => {
     const folder = join(root, '../playbooks');
     const shared = (await readdir(folder, { recursive: true })).filter(
       // These are procedures that only BCM has.
-      file => file.endsWith('.yml') && !/^platforms\/|replace-online-member|update-api-servers|schedule/.test(file),
+      file =>
+        file.endsWith('.yml') &&
+        !/^platforms\/|replace-online-member|update-api-servers|protect-data|schedule/.test(file),
     );
     const named = new RegExp(
       `\\.platform\\b|platforms/(${names})|\\b(systemd_\\w+|cmsh_\\w+|etcd_unit|etcd_issue_certificates):`,

@@ -92,6 +92,11 @@
   run: { playbook: start-cluster, inputs: { nodes: [node001, node002, node003] } }
   expect: { healthy: [node001, node002, node003], idempotent: true }
 
+- name: protect-data protects a node that has lost its role
+  given: { faults: [retired: [node003]] }
+  run: { playbook: protect-data, inputs: { nodes: [node003] } }
+  expect: { healthy: [node001, node002], idempotent: true }
+
 - name: stop-old-members stops and saves a member that was removed
   given: { platform: all, faults: [old-revisions, removed: node003] }
   run: { playbook: stop-old-members, inputs: { nodes: [node003] } }

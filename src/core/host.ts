@@ -305,6 +305,8 @@ export interface Provisioner {
   whyMayDelete(host: Probe, path: string): Promise<string | undefined>;
   /** Finds what would keep a member from surviving a reboot. Throws Failure if that cannot be read. */
   findBootObstacles(host: Probe): Promise<readonly BootObstacle[]>;
+  /** True if no boot deletes a node's data unasked, even without its role. Throws Failure if that cannot be read. */
+  keepsDataAtBoot(probe: Probe, node: string): Promise<boolean>;
   readonly serviceLog?: ServiceLog;
 }
 

@@ -6,11 +6,11 @@ import type { Probe } from '../core/host.ts';
 import { UNKNOWN_CLUSTER } from '../core/survey/cluster-memory.ts';
 import { revisionOf, votersOf } from '../etcd/model/cluster.ts';
 import { runningLosers } from '../etcd/model/histories/decide.ts';
+import { learnerHostsAfter, survivorsBeside, withoutUnsavedData } from '../etcd/model/histories/unsaved.ts';
 import { SnapshotChecks } from '../facts/snapshots/snapshot-checks.ts';
 import { supports } from '../platforms/registry.ts';
 import { healthyStateOf, listedAt } from './checks/clues/changes.ts';
 import { nextMismatchRecord } from './checks/data.ts';
-import { isLeftOut } from './checks/membership.ts';
 import { isSplitOpen } from './checks/split/histories.ts';
 import { hasFoundersData } from './checks/started-empty.ts';
 import type { SiteInputs } from './commands.ts';
@@ -78,7 +78,7 @@ const allSteps = ({ steps, fallback }: Diagnosis): readonly RepairStep[] => [...
 
 async function lookOnce(
   probe: Probe,
-  surroundings: EvidenceSources,
+  surroundings: StatusCheckOptions,
   site: SiteInputs,
   { isThorough, checks }: { readonly isThorough: boolean; readonly checks: SnapshotChecks },
 ): Promise<StatusCheck & { readonly steps: readonly RepairStep[] }> {
@@ -100,14 +100,18 @@ async function lookOnce(
   const recording: Recording = { situation, site, atMs, failure: why };
   const looked = { recording, report: reportOf(diagnosis, situation, site), failure, steps: allSteps(diagnosis) };
 
-  const { memory } = await surroundings.records;
+  const { memory: stored } = await surroundings.records;
+  // Monitoring must not use up the one report of lost data.
+  const { emptiedHosts = [] } = situation;
+  const unreported = surroundings.isForMonitoring ? emptiedHosts : [];
+  const memory = { ...stored, ...withoutUnsavedData(stored, emptiedHosts) };
   const { cluster } = situation;
   const present = healthyStateOf(situation, askedMs);
   const course = {
     firstSeen: diagnosis.findings.map(({ kind, node, sinceMs = askedMs }) => ({ kind, node, atMs: sinceMs })),
     onset: isHealthy ? undefined : (memory.onset ?? present),
     splitHosts: hostsOfOpenSplit(situation),
-    unsavedHosts: hostsToSave(situation),
+    ...unsavedData(situation, memory, unreported),
   };
   const unsettled = { ...course, emptyStart: emptyStartIn(situation) ?? memory.emptyStart };
   // After a data loss, keep the record of the original data, however often the damaged cluster is checked.
@@ -129,10 +133,14 @@ function hostsOfOpenSplit(situation: Situation): readonly string[] | undefined {
   return isOpen ? histories.flatMap(({ cluster }) => cluster.hosts) : undefined;
 }
 
-function hostsToSave(situation: Situation): readonly string[] | undefined {
-  const leftOut = situation.nodes.filter(node => isLeftOut(node, situation)).map(({ name }) => name);
-  const hosts = [...new Set([...(situation.unsavedHosts ?? []), ...leftOut])];
-  return hosts.length > 0 ? hosts : undefined;
+function unsavedData(situation: Situation, record: Memory, unreported: readonly string[]) {
+  const hosts = [...(situation.unsavedHosts ?? []), ...unreported];
+  const cluster = isSplitOpen(situation) ? undefined : situation.cluster;
+  return {
+    unsavedHosts: hosts.length > 0 ? hosts : undefined,
+    survivorHosts: survivorsBeside(hosts, { record, cluster }),
+    learnerHosts: cluster?.linearizable ? learnerHostsAfter(cluster, record) : record.learnerHosts,
+  };
 }
 
 function emptyStartIn({ cluster, olderData }: Situation): EmptyStart | undefined {
@@ -169,6 +177,8 @@ function soundMemory(memory: Memory, situation: Situation & { readonly cluster: 
     hosts: nodes.filter(hasMember).map(({ name, address }) => ({ name, address })),
     acceptedMs: memory.acceptedMs,
     givenUpIds: memory.givenUpIds,
+    keptHosts: memory.keptHosts,
+    protectedHosts: memory.protectedHosts,
     verifiedMs: isVerified ? atMs : memory.verifiedMs,
     identity: identity && 'value' in identity.identity ? identity.identity.value : memory.identity,
     restore: memory.restore?.clusterId === cluster.id ? memory.restore : undefined,

@@ -5,6 +5,7 @@ import type { CheckOutput, ClusterEvidence, HostNote } from './checks/check.ts';
 import { changesSinceHealth } from './checks/clues/changes.ts';
 import { otherPrograms } from './checks/clues/other-programs.ts';
 import { nearbyData } from './checks/nearby-data.ts';
+import { describeProtection } from './checks/split/unsaved-data.ts';
 import { type Finding, isMalfunction, subjectsOf } from './finding.ts';
 
 export interface Note {
@@ -27,6 +28,7 @@ export function notesOn(
     ...outcomes.flatMap(({ news = [] }) => news),
     ...nearbyData(findings, evidence),
     ...describeExposedKeys(evidence),
+    ...describeProtection(evidence),
   ];
   return [
     ...outcomes.flatMap(({ remarks = [] }) => remarks).map(text => ({ text, isRelevant: false })),

@@ -118,6 +118,18 @@ export interface MemberCopy {
  */
 export type KeptLock = LockHolder & { readonly remove?: string };
 
+/** The nodes whose data need protection from a boot, or have it. */
+export interface Protection {
+  /** The nodes whose unsaved data the next boot would delete, and that cannot be saved now. */
+  readonly missing: readonly string[];
+  /** The nodes that a run has protected, and that may still hold unsaved data. */
+  readonly needed: readonly string[];
+  /** The nodes that a run has protected, and that no longer do. */
+  readonly needless: readonly string[];
+  /** The nodes with unsaved data whose installer asks whether it may wipe the disk. */
+  readonly asking: readonly string[];
+}
+
 /** The record made when the voters' data were first found to differ. */
 export interface MismatchRecord {
   /** The members that were compared. */
@@ -325,10 +337,13 @@ export interface Situation {
   readonly backups?: Backups | undefined;
   /** Maps each node to the snapshot that holds its old data, after the cluster was founded again. */
   readonly survivorSnapshots?: ReadonlyMap<string, Snapshot> | undefined;
-  /** The recorded hosts whose data no quorum has removed, unless these data are gone. */
+  /** The hosts that may have writes which the cluster lacks, and that nobody has saved or given up. */
   readonly unsavedHosts?: readonly string[] | undefined;
-  /** The `unsavedHosts` that are reachable and have no etcd role, so that their next boot deletes their data. */
+  /** The `unsavedHosts` that are reachable and have no etcd role, so that their data can be saved now. */
   readonly unsavedNodes?: readonly string[] | undefined;
+  /** The hosts that would be among `unsavedHosts` if their data were still there. */
+  readonly emptiedHosts?: readonly string[] | undefined;
+  readonly protection?: Protection | undefined;
   /**
    * The unreachable hosts that have no member but may run an API server. A restore requires them to be declared as off.
    */

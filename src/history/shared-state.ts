@@ -28,7 +28,7 @@ export async function shareState(io: Io, { groups }: Inventory): Promise<void> {
 }
 
 /**
- * Copies the journals to the shared directory, which appears only once it is complete. Returns the reason on failure.
+ * Copies the journals and the records of the clusters to the shared directory, which appears only once it is complete. Returns the reason on failure.
  */
 async function moveTo(shared: string, own: string): Promise<string | undefined> {
   const made = `${shared}.quorate-new`;
@@ -39,7 +39,8 @@ async function moveTo(shared: string, own: string): Promise<string | undefined> 
     await mkdir(made, { recursive: true, mode: 0o700 });
     const why = whyDistrusted(made, 'folder');
     if (why !== undefined) return why;
-    await cp(join(own, 'runs'), join(made, 'runs'), { recursive: true, preserveTimestamps: true }).catch(ifAbsent);
+    for (const folder of ['runs', 'clusters'])
+      await cp(join(own, folder), join(made, folder), { recursive: true, preserveTimestamps: true }).catch(ifAbsent);
     await rename(made, shared);
     return undefined;
   } catch (error) {

@@ -146,8 +146,12 @@ export class Etcd {
 
   /** Returns the processes of the same cluster that `server` can reach, including itself. */
   peersOf(server: Server): readonly Server[] {
-    const { clusterId } = server.data.log;
-    return this.#reachedFrom(server.host, server.settings).filter(({ data }) => data.log.clusterId === clusterId);
+    const { clusterId, members } = server.data.log;
+    // An only member contacts nobody, so it never meets another process with its own ID.
+    const isTwin = (other: Server): boolean => other !== server && idOf(other) === idOf(server) && members.length === 1;
+    return this.#reachedFrom(server.host, server.settings).filter(
+      other => other.data.log.clusterId === clusterId && !isTwin(other),
+    );
   }
 
   /** Runs elections and replication after a process has started or exited, or the network has changed. */
@@ -396,7 +400,7 @@ function inOtherHistory({ data: own, leader }: Server, replicated: Data, before:
   if (own.log.index >= replicated.log.index) return own;
   if (!leader) return replicated;
   return {
-    log: { ...replicated.log, history: own.log.history },
+    log: { ...replicated.log, history: own.log.history, ...(own.log.isRestored && { isRestored: true }) },
     database: withChanges(own.database, before, replicated.database),
   };
 }

@@ -2,6 +2,7 @@ import type { Module } from '../core/module.ts';
 import { apiServerMembers } from './bcm/api_server_members.ts';
 import { cmshDevice } from './bcm/cmsh_device.ts';
 import { cmshEtcdCluster } from './bcm/cmsh_etcd_cluster.ts';
+import { etcdDataProtection } from './bcm/etcd_data_protection.ts';
 import { etcdAuthority } from './certificates/etcd_authority.ts';
 import { etcdAuthorityCheck } from './certificates/etcd_authority_check.ts';
 import { etcdAuthorityPlan } from './certificates/etcd_authority_plan.ts';
@@ -196,6 +197,7 @@ const internal: readonly Module[] = [
   etcdSaveData,
   etcdOldMembers,
   etcdUnsavedData,
+  etcdDataProtection,
   etcdSchedule,
   etcdScheduleInstall,
   etcdSchedulePlan,

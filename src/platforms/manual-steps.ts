@@ -31,8 +31,6 @@ export interface ManualSteps {
   stop(node: ManualNode): string;
   /** Returns the command that removes the mask of etcd's unit, on platforms that have one. */
   unmask?(node: ManualNode): string;
-  /** Returns the command that makes the next boot leave the disk alone, on platforms that provision their nodes. */
-  spareDiskAtBoot?(node: ManualNode): string;
   /** Explains how to find out why an installation has failed, and how to begin it again. */
   repairInstallation?(node: ManualNode): Advice;
   /** Answers an installer that asks whether it may wipe the node's disk. */

@@ -193,6 +193,13 @@ const table = {
     goal: 'etcd is stopped on the nodes, and a host that stays has their data',
     page: 'lost-quorum.md#if-old-members-return-after-a-recovery-by-hand',
   },
+  'protect-data': {
+    group: 'recovery',
+    platforms: ['bcm'],
+    purpose: "keeps every boot from deleting an old member's data",
+    goal: 'BCM reports the install mode and the mark that were asked for',
+    page: 'lost-quorum.md#how-old-data-are-protected-under-bcm',
+  },
   'rebuild-control-plane': {
     group: 'recovery',
     platforms: ['kubeadm'],

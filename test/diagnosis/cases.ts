@@ -179,6 +179,17 @@ export const causeCases: readonly CauseCase[] = [
     command: 'quorate run stop-old-members -e nodes=node004',
   },
   {
+    cause: 'data-unprotected',
+    edit: facts({ protection: { missing: ['node004'], needed: [], needless: [], asking: [] } }),
+    command: 'quorate run protect-data -e nodes=node004',
+  },
+  {
+    cause: 'protection-needless',
+    edit: facts({ protection: { missing: [], needed: [], needless: ['node004'], asking: [] } }),
+    command: 'quorate run protect-data -e nodes=node004 -e end=true',
+  },
+  { cause: 'old-data-gone', edit: facts({ emptiedHosts: ['node004'] }), command: null },
+  {
     cause: 'former-member-away',
     edit: situation => ({
       ...situation,

@@ -69,7 +69,7 @@ test('status ignores the metric samples of an earlier etcd process', () => {
   expect(overWindow(readingAt(60, 900, 100), earlier).latencies.fsync).toEqual({ count: 1000, slow: 100 });
 });
 
-test.each(['{', '[]', 'null', '{"format":13,"acceptedMs":5}'])(
+test.each(['{', '[]', 'null', '{"format":14,"acceptedMs":5}'])(
   'an unusable stored record of the cluster is read as empty: %s',
   text => {
     expect(parseMemory(text)).toEqual(parseMemory(''));

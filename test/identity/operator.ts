@@ -37,7 +37,7 @@ interface Habits {
 /** Returns the last report: one without open findings, or one that leaves a decision to the person. */
 export async function followAdvice(
   cluster: MemoryCluster,
-  afterStep: (step: Step) => void = () => {},
+  afterStep: (step: Step) => unknown = () => {},
   { isOpen = ({ severity }) => severity === 'error', onReport, acceptsLoss, givesUpNodes }: Habits = {},
 ) {
   const typed: string[] = [];
@@ -50,7 +50,7 @@ export async function followAdvice(
     if (!step) return { report, typed, isCircle: typed.length === MOST_STEPS };
     typed.push(step.run ? `${step.typed} → ${step.run.outcome} ${step.run.error?.message ?? ''}`.trim() : step.typed);
     await cluster.pass(SETTLE_S);
-    afterStep(step);
+    await afterStep(step);
   }
 }
 
@@ -76,7 +76,8 @@ async function takeStep(cluster: MemoryCluster, report: StatusReport): Promise<S
   if (!cause || !ABSENCES.includes(cause.kind) || absent.length === 0) return undefined;
   // Provisioning would delete the data of a node that has lost its role, unless the hint is followed.
   for (const { hint = '' } of report.causes.filter(({ kind }) => ABSENCES.includes(kind)))
-    for (const [line] of hint.matchAll(/cmsh -c '[^']*'/g)) await typeInShell(cluster, line);
+    for (const [, nodes] of hint.matchAll(/protect-data -e nodes=(\w+)/g))
+      await runAfterLock(cluster, { playbook: 'protect-data', inputs: { nodes }, allow: [] });
   bringBack(cluster, ...absent.map(({ name }) => name));
   return { typed: `bring back: ${cause.text}` };
 }

@@ -41,7 +41,7 @@ const withoutWait = instead(/^( +)wait_for_learner:.*(\n\1 .*)*/gm, '$1etcd_stat
 const withoutSnapshot = instead(/(?<!restarts the voters\s+)etcd_snapshot: .*/g, 'etcd_status:');
 
 /** These files cannot be split, because a procedure of the article may span only nine files (docs/article.sweep). */
-const LONGER_FILES = { [join]: 148, [remove]: 120, 'replace-online-member.yml': 138 };
+const LONGER_FILES = { [join]: 150, [remove]: 123, 'replace-online-member.yml': 138 };
 const isTooLong = ([path, text]) => text.trimEnd().split('\n').length > (LONGER_FILES[path] ?? 100);
 
 describe('shipped playbooks', () => {

@@ -19,6 +19,8 @@ const PROVEN_BY: Readonly<Record<string, string>> = {
   // These modules end by verifying the files that they have made.
   snapshot: 'etcd_snapshots',
   'snapshot-without-quorum': 'etcd_snapshot',
+  // This module reads BCM's settings back.
+  'protect-data': 'etcd_data_protection',
   'stop-old-members': 'etcd_save_data',
 };
 

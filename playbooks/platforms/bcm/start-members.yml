@@ -23,3 +23,7 @@
         all_head_nodes: "{{ refill.all_head_nodes | default(omit) }}"
     started: "{{ nodes }}"
   allow: [voters-down]
+
+# The role now keeps their data.
+- name: End the protection of {{ nodes | join(', ') }}
+  etcd_data_protection: { nodes: "{{ nodes }}", state: absent, members: "{{ nodes }}" }

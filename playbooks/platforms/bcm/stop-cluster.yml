@@ -1,15 +1,11 @@
-# Without the role, an ordinary boot deletes the data. Those of a lost node may be newer than the snapshot.
-- when: plan.silent | intersect(site.nodes) != []
+# The data of a lost node may be newer than the snapshot.
+- when: plan.silent != []
   block:
     - name: Look for data that no quorum has removed
-      etcd_unsaved_data: { nodes: "{{ plan.silent | intersect(site.nodes) }}", restoring: true }
+      etcd_unsaved_data: { nodes: "{{ plan.silent }}", restoring: true }
       register: unsaved
-    - name: Say which disks are spared
-      debug: { msg: "{{ unsaved.summary }}", next: status, in_plan: true }
+    - include_tasks: protect-data.yml
       when: unsaved.nodes != []
-    - name: Keep the next boot of {{ item }} from deleting its data
-      cmsh_device: { node: "{{ item }}", next_install_mode: NOSYNC }
-      loop: "{{ unsaved.nodes }}"
 
 # BCM stops only what it has started, so an etcd that was started by hand on a node without the role would keep running.
 # It is stopped first, because the guard can no longer read the cluster once the others have stopped.

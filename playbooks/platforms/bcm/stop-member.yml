@@ -1,15 +1,9 @@
-# Without the role, an ordinary boot deletes the data. After a recovery by hand, those may have writes of their own.
-- when: is_silent | default(false) and node in site.nodes
-  block:
-    - name: Look for data that no quorum has removed
-      etcd_unsaved_data: { nodes: ["{{ node }}"] }
-      register: unsaved
-    - name: Say which disks are spared
-      debug: { msg: "{{ unsaved.summary }}", next: status, in_plan: true }
-      when: unsaved.nodes != []
-    - name: Keep the next boot of {{ item }} from deleting its data
-      cmsh_device: { node: "{{ item }}", next_install_mode: NOSYNC }
-      loop: "{{ unsaved.nodes }}"
+# After a recovery by hand, the data may have writes of their own.
+- name: Look for data that no quorum has removed
+  etcd_unsaved_data: { nodes: ["{{ node }}"], answering: "{{ not is_silent | default(false) }}" }
+  register: unsaved
+- include_tasks: protect-data.yml
+  when: unsaved.nodes != []
 
 # Section 5.1 of the vendor's article. Otherwise BCM would start etcd again, and with an empty disk it would exit with
 # "has already been bootstrapped".

@@ -29,6 +29,14 @@ export interface RecordedRestore {
   readonly atMs: number;
 }
 
+/** A node whose data a run has protected from every boot, with the settings that it had before. */
+export interface ProtectedHost {
+  readonly name: string;
+  /** It is empty if the node had the mode of its category. */
+  readonly installMode: string;
+  readonly dataNode: boolean;
+}
+
 export interface KnownCluster {
   /** The cluster when it last had a quorum and the right data. The ID is empty if it was never seen. */
   readonly seen: { readonly clusterId: string; readonly revision: number; readonly atMs: number };
@@ -39,10 +47,17 @@ export interface KnownCluster {
   readonly acceptedMs: number;
   /** The members whose data the user has given up with that choice. */
   readonly givenUpIds?: readonly string[] | undefined;
+  /** The hosts of the history that was chosen then. Their members may have the same IDs as those that were given up. */
+  readonly keptHosts?: readonly string[] | undefined;
   /** The hosts of all histories, as long as the user has to choose between them, or one that has lost still runs. */
   readonly splitHosts?: readonly string[] | undefined;
   /** The hosts whose data no quorum has removed, until a run has saved these. BCM may no longer list such a host. */
   readonly unsavedHosts?: readonly string[] | undefined;
+  /** The hosts that served at the last check that found `unsavedHosts`. */
+  readonly survivorHosts?: readonly string[] | undefined;
+  /** The hosts whose last known member was a learner. */
+  readonly learnerHosts?: readonly string[] | undefined;
+  readonly protectedHosts?: readonly ProtectedHost[] | undefined;
   /** When all voters were last proven to hold the same data. */
   readonly verifiedMs?: number | undefined;
   readonly identity?: DataIdentity | undefined;

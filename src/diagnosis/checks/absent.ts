@@ -2,6 +2,7 @@
 
 import type { Advice } from '../../core/commands/advice.ts';
 import { offer } from '../../core/commands/choice.ts';
+import type { AdvisedNode } from '../../core/manual-steps.ts';
 import { isStarted } from '../../etcd/model/cluster.ts';
 import type { LoginProblem } from '../../facts/host/examine.ts';
 import { deviceStatusOf } from '../../platforms/device-status.ts';
@@ -48,7 +49,8 @@ export function absentNodes(evidence: ClusterEvidence): readonly Finding[] {
 export const isAbsentNode = ({ node }: Finding, { unfinishedRun: run }: ClusterEvidence): boolean =>
   run?.absentNodes?.some(({ name }) => name === node) === true;
 
-export function whyUnexamined(node: NodeState, { site, cluster, unfinishedRun: run }: ClusterEvidence): Finding {
+export function whyUnexamined(node: NodeState, evidence: ClusterEvidence): Finding {
+  const { site, cluster, unfinishedRun: run, unsavedHosts = [] } = evidence;
   const { name, deviceStatus, isSlow, loginProblem } = node;
   const status = deviceStatusOf(deviceStatus);
   if (status?.meaning === 'installation-failed')
@@ -84,17 +86,17 @@ export function whyUnexamined(node: NodeState, { site, cluster, unfinishedRun: r
   const neverStarted = cluster.members.some(member => member.node === name && !isStarted(member));
   const needsNoData = neverStarted || isReinstalling(run, name) || run?.absentNodes?.includes(node);
   // The role is what keeps provisioning from deleting the data directory.
-  const spareDisk = node.role === null && !needsNoData ? manualSteps(site).spareDiskAtBoot?.(node) : undefined;
-  if (spareDisk === undefined) return absence;
+  const hasOwnFinding = unsavedHosts.includes(name);
+  if (node.role !== null || needsNoData || hasOwnFinding) return absence;
   return {
     kind: absence.kind,
     text: absence.text,
     note: `It lacks the role that runs etcd, so an ordinary boot would delete any data that it has. Prevent that first, with the command below. ${absence.note}`,
-    choices: [offer('To keep its data', spareDisk)],
+    choices: [offer('To keep its data', { playbook: 'protect-data', inputs: { nodes: [name] } })],
   };
 }
 
-function installerWaits(node: NodeState, site: SiteInputs): Finding {
+export function installerWaits(node: AdvisedNode, site: SiteInputs): Finding {
   const { answerInstaller } = manualSteps(site);
   const choices = answerInstaller && [
     { purpose: 'To keep its disk', command: answerInstaller(node, 'deny') },

@@ -1,6 +1,5 @@
 // Compares the actual members of the cluster with the members that it should have.
 
-import { mayBeLeftOut } from '../../etcd/model/histories/sides.ts';
 import { isLeftOver } from '../../facts/host/node-report.ts';
 import type { Finding } from '../finding.ts';
 import type { NodeState, PlacedMember, Situation } from '../situation.ts';
@@ -17,14 +16,8 @@ export function leftOverNodes(evidence: ClusterEvidence): readonly Finding[] {
     .map(node => (isLeftOut(node, evidence) ? aboutLeftOut(node) : aboutLeftOver(node, evidence)));
 }
 
-/** True for a node that has the role and does not answer, if it may have a former member that no quorum has removed. */
-export function isLeftOut({ name, role, report }: NodeState, { cluster, nodes, unsavedHosts }: Situation): boolean {
-  if (report || !role || !cluster?.linearizable || cluster.members.some(({ node }) => node === name)) return false;
-  const isRestored = nodes.some(
-    node => node.report?.data.isRestored && node.report.data.owner?.clusterId === cluster.id,
-  );
-  return unsavedHosts?.includes(name) === true || mayBeLeftOut(cluster, isRestored);
-}
+const isLeftOut = ({ name, report }: NodeState, { unsavedHosts = [] }: Situation): boolean =>
+  !report && unsavedHosts.includes(name);
 
 function aboutLeftOut({ name }: NodeState): Finding {
   const shared = (nodes: readonly string[]) => ({

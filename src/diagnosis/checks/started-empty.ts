@@ -6,6 +6,7 @@ import type { RecordedLoss } from '../../core/survey/cluster-memory.ts';
 import { CLOCK_LIMIT_MS } from '../../etcd/client/survey/member-data.ts';
 import { revisionOf, votersOf } from '../../etcd/model/cluster.ts';
 import { losingHosts } from '../../etcd/model/histories/decide.ts';
+import { quorumOf } from '../../etcd/model/quorum-status.ts';
 import { EMPTY_REVISION } from '../../etcd/model/survey/clusters.ts';
 import {
   describeUndated,
@@ -19,7 +20,7 @@ import { manualSteps, onNode } from '../commands.ts';
 import { effectOf, type Finding, type FindingKind } from '../finding.ts';
 import type { NodeState } from '../situation.ts';
 import { whyUnexamined } from './absent.ts';
-import type { ClusterEvidence } from './check.ts';
+import { type ClusterEvidence, isExamined } from './check.ts';
 
 const memberOn = (node: string, { cluster }: ClusterEvidence) => cluster.members.find(member => member.node === node);
 
@@ -43,7 +44,28 @@ export function refoundingIn(evidence: ClusterEvidence): Refounding | undefined 
   const lacking = new Map(
     nodes.flatMap(({ name, peersWithoutData: peers }) => (peers && 'value' in peers ? [[name, peers.value]] : [])),
   );
-  return withComparisons(findRefounding(hosts, votersOf(cluster.members).length, past), lacking);
+  const byAge = findRefounding(hosts, votersOf(cluster.members).length, past);
+  return withComparisons(restoredBesideFounders(nodes, evidence) ?? byAge, lacking);
+}
+
+/**
+ * Detects that a snapshot was restored on a minority of the members, while the others began empty. All then have the same IDs
+ * and about the same age. An `--accept` does not settle this, because the members still have different data.
+ */
+function restoredBesideFounders(nodes: readonly NodeState[], evidence: ClusterEvidence): Refounding | undefined {
+  const { id, members } = evidence.cluster;
+  const holders = nodes.filter(isExamined).filter(({ report }) => report.data.owner?.clusterId === id);
+  const founders = holders.filter(({ report }) => report.data.isFounder);
+  if (founders.length < quorumOf(votersOf(members).length)) return undefined;
+  const restored = holders.filter(({ report }) => report.data.isRestored);
+  const refounding = {
+    founders: founders.map(({ name }) => name),
+    foundedMs: Math.min(...founders.map(({ report }) => report.data.createdMs ?? evidence.nowMs)),
+    survivors: restored.map(({ name }) => name),
+    unreadable: nodes.filter(({ report }) => !report).map(({ name }) => name),
+    isProven: true,
+  };
+  return intactSurvivors(refounding, evidence).length > 0 ? refounding : undefined;
 }
 
 /**

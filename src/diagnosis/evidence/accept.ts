@@ -1,11 +1,14 @@
 import { Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
+import type { KnownCluster } from '../../core/survey/cluster-memory.ts';
 import { otherHost } from '../../etcd/client/client.ts';
+import { nodeOf } from '../../etcd/client/find-member.ts';
 import { databaseIn, readDatabaseOn } from '../../etcd/client/stored-database.ts';
 import { readKnownCluster } from '../../etcd/client/survey/evidence.ts';
-import { isUnstartedVoter } from '../../etcd/client/survey/last-write.ts';
 import { howToChoose, type Survey, surveyCluster } from '../../etcd/client/survey/survey.ts';
+import { isUnstartedVoter } from '../../etcd/model/cluster.ts';
 import { undecidedHistories } from '../../etcd/model/histories/decide.ts';
+import { mayHoldUnsavedData } from '../../etcd/model/histories/unsaved.ts';
 import { describeCluster, type FoundCluster } from '../../etcd/model/survey/clusters.ts';
 import { ownerOn, type SurveyedHost } from '../../etcd/model/survey/host.ts';
 import { valueIfRead } from '../../etcd/model/value-or-reason.ts';
@@ -19,13 +22,17 @@ export async function acceptCluster(probe: Probe, host?: string): Promise<Memory
   const survey = await surveyCluster(probe, probe.cluster.access);
   const cluster = host === undefined ? onlyServing(survey) : clusterOn(host, survey);
   const atMs = probe.clock.now();
-  const { unsavedHosts = [] } = await readKnownCluster(probe, probe.cluster.access);
-  if (!cluster) return { ...acceptedAt(atMs), unsavedHosts };
+  const known = await readKnownCluster(probe, probe.cluster.access);
+  const { unsavedHosts = [], survivorHosts, learnerHosts, protectedHosts } = known;
+  const fresh = { ...acceptedAt(atMs), unsavedHosts, survivorHosts, learnerHosts, protectedHosts };
+  if (!cluster) return fresh;
+  const losers = [...rivalHostsOf(cluster, survey), ...leftOutHosts(cluster, survey, known, probe)];
   const isKept = (name: string): boolean => survey.histories.length > 0 && cluster.hosts.includes(name);
   const accepted = {
-    ...acceptedAt(atMs),
+    ...fresh,
+    keptHosts: cluster.hosts,
     givenUpIds: await givenUpFor(cluster, survey, probe),
-    unsavedHosts: [...new Set([...unsavedHosts, ...rivalHostsOf(cluster, survey)])].filter(name => !isKept(name)),
+    unsavedHosts: [...new Set([...unsavedHosts, ...losers])].filter(name => !isKept(name)),
   };
   if (host === undefined && survey.histories.length === 0) return accepted;
   return {
@@ -56,6 +63,16 @@ function onlyServing({ clusters, histories }: Survey): FoundCluster | undefined 
     '--accept: the data have two histories, so it is not clear which one you mean',
     howToChoose(candidates),
   );
+}
+
+/** The new record no longer lists the former members, so those that the cluster has left out are noted now. */
+function leftOutHosts(cluster: FoundCluster, { hosts }: Survey, record: KnownCluster, probe: Probe): readonly string[] {
+  const members = valueIfRead(hosts.find(({ name }) => cluster.servingHosts.includes(name))?.members ?? { value: [] });
+  if (!members?.length) return [];
+  const located = members.map(member => ({ ...member, health: 'unhealthy' as const, node: nodeOf(probe, member) }));
+  const evidence = { record, cluster: { id: cluster.id, linearizable: true, members: located } };
+  const outside = record.hosts.map(({ name }) => name).filter(name => !cluster.hosts.includes(name));
+  return outside.filter(name => mayHoldUnsavedData({ name, answers: false, hasRole: undefined }, evidence));
 }
 
 const rivalHostsOf = (cluster: FoundCluster, { histories }: Survey): readonly string[] =>

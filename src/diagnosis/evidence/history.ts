@@ -45,6 +45,8 @@ interface Present {
   readonly name: string;
   readonly cluster: PlacedCluster | undefined;
   readonly nodes: readonly NodeState[];
+  /** The hosts of all histories of the data. Those without the role are not among `nodes`. */
+  readonly historyHosts?: readonly NodeState[];
   readonly schedule: ScheduleFound;
   /** Access to the hosts' own disks. Without shared storage, snapshots stay on the hosts that took them. */
   readonly disks?: SnapshotDisks | undefined;
@@ -61,7 +63,7 @@ export interface History {
 
 export async function readHistory(
   records: Records,
-  { name, cluster, nodes, schedule, disks, askedMs }: Present,
+  { name, cluster, nodes, historyHosts = [], schedule, disks, askedMs }: Present,
   checks: SnapshotChecks,
 ): Promise<History> {
   const { memory, views, restores, storage } = records;
@@ -83,7 +85,7 @@ export async function readHistory(
   const lineage = {
     memberIds: [...memberIds, ...(remembered ? memory.memberIds : [])],
     addresses: [
-      ...[...nodes, ...memory.hosts].flatMap(host => [host.name, host.address]),
+      ...[...nodes, ...historyHosts, ...memory.hosts].flatMap(host => [host.name, host.address]),
       ...hostsInUrls([...urls, ...configuredUrls]),
     ],
     names: [name, ...members.map(member => member.name), ...nodes.map(node => node.name)],

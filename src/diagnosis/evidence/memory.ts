@@ -1,6 +1,6 @@
 // The format in which the record of a cluster is kept in the state directory.
 
-import type { ClusterMemory, KnownCluster } from '../../core/survey/cluster-memory.ts';
+import type { ClusterMemory, KnownCluster, ProtectedHost } from '../../core/survey/cluster-memory.ts';
 import { type Json, mapIn, parseJson } from '../../core/value.ts';
 import { listIn, numberIn, textIn, textsIn } from '../../etcd/client/json.ts';
 import { shownValue } from '../../facts/host/secrets.ts';
@@ -13,11 +13,11 @@ import type { Sample } from './metrics.ts';
  * `restore` and `loss`; version 3 lacks `lastHealthy`; version 4 lacks the `pastTroubles` of the samples;
  * version 5 lacks the `surroundings` of the hosts and the `delays` of the samples; version 6 lacks their `pastKeys`;
  * version 7 lacks `inventory`, `onset` and `firstSeen`, and has labels instead of the keys of properties; version 8
- * lacks `listedMs`; version 9 lacks `emptyStart`; version 10 lacks `givenUpIds` and `splitHosts`; and version 11
- * lacks `unsavedHosts`.
+ * lacks `listedMs`; version 9 lacks `emptyStart`; version 10 lacks `givenUpIds` and `splitHosts`; version 11
+ * lacks `unsavedHosts`; and version 12 lacks `keptHosts`, `survivorHosts`, `learnerHosts` and `protectedHosts`.
  */
-const FORMAT = 12;
-const READABLE_FORMATS: readonly unknown[] = [1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, FORMAT];
+const FORMAT = 13;
+const READABLE_FORMATS: readonly unknown[] = [1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, FORMAT];
 
 /** A cluster that `status` has found to have begun empty while older data lay outside it. */
 export interface EmptyStart {
@@ -64,9 +64,14 @@ export function parseMemory(text: string): Memory {
     seen: { clusterId: textIn(seen.clusterId), revision: numberIn(seen.revision), atMs: numberIn(seen.atMs) },
     memberIds: textsIn(fields.memberIds),
     acceptedMs: numberIn(fields.acceptedMs),
-    givenUpIds: fields.givenUpIds === undefined ? undefined : textsIn(fields.givenUpIds),
-    splitHosts: fields.splitHosts === undefined ? undefined : textsIn(fields.splitHosts),
-    unsavedHosts: fields.unsavedHosts === undefined ? undefined : textsIn(fields.unsavedHosts),
+    givenUpIds: optionalTextsIn(fields.givenUpIds),
+    keptHosts: optionalTextsIn(fields.keptHosts),
+    splitHosts: optionalTextsIn(fields.splitHosts),
+    unsavedHosts: optionalTextsIn(fields.unsavedHosts),
+    survivorHosts: optionalTextsIn(fields.survivorHosts),
+    learnerHosts: optionalTextsIn(fields.learnerHosts),
+    protectedHosts:
+      fields.protectedHosts === undefined ? undefined : listIn(fields.protectedHosts).map(protectedHostIn),
     hosts: listIn(fields.hosts).map(host => ({ name: textIn(mapIn(host).name), address: textIn(mapIn(host).address) })),
     samples: listIn(fields.samples).map(sampleIn),
     dispute: memberIds === undefined ? undefined : { memberIds: textsIn(memberIds), soundIds: textsIn(soundIds) },
@@ -80,6 +85,13 @@ export function parseMemory(text: string): Memory {
     firstSeen: fields.firstSeen === undefined ? undefined : listIn(fields.firstSeen).map(firstSeenIn),
     inventory: textIn(fields.inventory) || undefined,
   };
+}
+
+const optionalTextsIn = (stored: Json | undefined) => (stored === undefined ? undefined : textsIn(stored));
+
+function protectedHostIn(stored: Json): ProtectedHost {
+  const { name, installMode, dataNode } = mapIn(stored);
+  return { name: textIn(name), installMode: textIn(installMode), dataNode: dataNode === true };
 }
 
 function firstSeenIn(stored: Json): FirstSeen {

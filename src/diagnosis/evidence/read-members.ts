@@ -4,15 +4,14 @@ import { orNothing, rethrowUnlessFailure } from '../../core/limits/or-nothing.ts
 import { hostOfMember } from '../../core/survey/placement.ts';
 import { noteLeaderless } from '../../etcd/client/ask-hosts.ts';
 import { openClient, otherHost } from '../../etcd/client/client.ts';
-import { nodeOf, ownNodeOf } from '../../etcd/client/find-member.ts';
+import { nodeOf } from '../../etcd/client/find-member.ts';
 import { type ClusterView, readCluster } from '../../etcd/client/read-cluster.ts';
 import { listMembers, readStatus } from '../../etcd/client/reads.ts';
 import { observeCluster } from '../../etcd/client/survey/observe.ts';
 import { placeMembers } from '../../etcd/client/survey/placement.ts';
-import type { Cluster } from '../../etcd/model/cluster.ts';
 import { membersInLogs } from '../checks/presumed.ts';
 import { runningLoneFounder } from '../checks/split/lone-founder.ts';
-import type { NodeState, PlacedCluster } from '../situation.ts';
+import type { NodeState } from '../situation.ts';
 import type { Memory } from './memory.ts';
 
 /** The cluster as its members report it, or the failure that prevented reading it. */
@@ -90,11 +89,6 @@ export async function readAgreedMembers(
         );
   return isInDoubt ? await readMembers(probe, via) : seen;
 }
-
-export const withPlacedMembers = (cluster: Cluster, probe: Probe): PlacedCluster => ({
-  ...cluster,
-  members: cluster.members.map(member => ({ ...member, node: ownNodeOf(probe, member, cluster.members) })),
-});
 
 /**
  * Returns the members named in the logs of the cluster's nodes, or else the members seen at the previous status check.

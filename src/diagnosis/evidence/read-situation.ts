@@ -8,6 +8,7 @@ import { orNothing } from '../../core/limits/or-nothing.ts';
 import { LIMITS } from '../../core/limits/site-limits.ts';
 import { within } from '../../core/limits/within.ts';
 import { otherHost } from '../../etcd/client/client.ts';
+import { withPlacedMembers } from '../../etcd/client/find-member.ts';
 import { etcdctlOverSsh } from '../../etcd/client/manual-steps.ts';
 import type { Path } from '../../etcd/client/paths/follow.ts';
 import { compareIdentity } from '../../etcd/client/survey/identity.ts';
@@ -52,19 +53,14 @@ import { readMemberCopies } from './member-copies.ts';
 import { type MetricsReading, overWindow, readAllMetrics } from './metrics.ts';
 import { overlayIn, relatedHosts, sparesAmong, withoutQuorum } from './node-states.ts';
 import { Nodes } from './nodes.ts';
-import { readOlderData, withStoppedCompared } from './older-data.ts';
 import { compareData, readContents, readLocks } from './read-data.ts';
-import {
-  type ClusterReading,
-  lastKnownMembers,
-  readAgreedMembers,
-  readMembers,
-  withPlacedMembers,
-} from './read-members.ts';
+import { type ClusterReading, lastKnownMembers, readAgreedMembers, readMembers } from './read-members.ts';
+import { readOlderData, withStoppedCompared } from './recovery/older-data.ts';
+import { readSurvivorSnapshots } from './recovery/survivor-snapshots.ts';
+import { readUnsavedData } from './recovery/unsaved-data.ts';
 import { checkSpares, withAbsentNodes } from './spares.ts';
 import { findHangingStorage } from './storage.ts';
 import {
-  findUnsavedData,
   formerMembersWithData,
   hasSeveralSides,
   hostsOfFormerSides,
@@ -72,7 +68,6 @@ import {
   surveyNodes,
   withoutForeignNodes,
 } from './survey-nodes.ts';
-import { readSurvivorSnapshots } from './survivor-snapshots.ts';
 import { watchMembers } from './watch-members.ts';
 
 /** How long to wait for the nodes. After that, the members are assessed without the nodes that have not answered. */
@@ -180,6 +175,7 @@ export async function readSituation(
     nodesRead.then(() => surveyNodes(probe, cluster, nodes.states(site), nodes.databases)),
   ]);
   const { storedCluster, strangers, undecided, histories } = others;
+  const unsavedData = inBackground(readUnsavedData(probe, others, cluster, memory));
   const readings = storedCluster ? await readAllMetrics(probe, storedCluster, others.nodes) : liveReadings;
   // Without a member list, the platform cannot distinguish a spare host from the host of a member that is down. The
   // logs and the previous status check can.
@@ -222,8 +218,13 @@ export async function readSituation(
   const disks = platform.traits.has_head_node
     ? undefined
     : disksOf(probe, [...new Set([...examined, ...platform.controlHosts(probe)])]);
+  const historyHosts = others.nodes.filter(node => histories?.some(one => one.cluster.hosts.includes(node.name)));
   const [history, contents, unfinishedRun, servers] = await Promise.all([
-    readHistory(records, { name, cluster, nodes: states, schedule: snapshotSchedule, disks, askedMs }, checks),
+    readHistory(
+      records,
+      { name, cluster, nodes: states, historyHosts, schedule: snapshotSchedule, disks, askedMs },
+      checks,
+    ),
     quorate && readContents(quorate, states),
     lock ? undefined : records.unfinishedRun(cluster && viewOf(cluster)),
     quorate ? apiStates : [],
@@ -280,7 +281,7 @@ export async function readSituation(
     memberCopies,
     ...history,
     silentHosts: neededHosts.filter(host => !names.includes(host) && !isReachable(host)),
-    ...(platform.traits.has_head_node && findUnsavedData(others.nodes, cluster, memory)),
+    ...(await unsavedData),
     lastHealthy: memory.lastHealthy,
     onset: memory.onset,
     firstSeen: memory.firstSeen,
@@ -293,7 +294,7 @@ export async function readSituation(
     cannotAsk: failure && whyCannotAsk(failure, certificates, askedMs),
     overlay: description?.overlay || overlayIn(site, names),
     spares: sparesAmong((description?.free_nodes ?? nodes.free).filter(isReachable), {
-      members: [...names, ...strangers.flatMap(one => one.cluster.hosts)],
+      members: [...names, ...strangers.flatMap(one => one.cluster.hosts), ...((await unsavedData).emptiedHosts ?? [])],
       chosen: unfinishedRun ? futureMembers(unfinishedRun) : [],
       former: memory.hosts.map(host => host.name),
       inventory,

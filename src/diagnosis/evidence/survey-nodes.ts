@@ -1,6 +1,7 @@
 // Surveys the hosts to find other clusters, and the members of a cluster that has no quorum.
 
 import type { Probe } from '../../core/host.ts';
+import { withPlacedMembers } from '../../etcd/client/find-member.ts';
 import { attemptToRead } from '../../etcd/client/stored-database.ts';
 import {
   chosenCluster,
@@ -13,6 +14,7 @@ import type { Database } from '../../etcd/model/database/database.ts';
 import { keptHistory, losingHistories, losingHosts, runningLosers } from '../../etcd/model/histories/decide.ts';
 import { serves } from '../../etcd/model/histories/describe.ts';
 import { type DataHolder, groupSides } from '../../etcd/model/histories/sides.ts';
+import { hasLostQuorumOf } from '../../etcd/model/histories/unsaved.ts';
 import type { FoundCluster } from '../../etcd/model/survey/clusters.ts';
 import type { Installation } from '../../etcd/model/survey/host.ts';
 import { valueIfRead } from '../../etcd/model/value-or-reason.ts';
@@ -20,7 +22,6 @@ import { installationIn } from '../../facts/host/installation.ts';
 import { startsAtBoot } from '../../host/boot.ts';
 import type { ForeignCluster, NodeState, PlacedCluster, Situation } from '../situation.ts';
 import type { Memory } from './memory.ts';
-import { withPlacedMembers } from './read-members.ts';
 
 export interface SurveyedNodes extends Pick<Situation, 'storedCluster' | 'undecided' | 'histories'> {
   /** The surveyed nodes. If no member list is available, each includes the status reported by its own etcd. */
@@ -120,13 +121,12 @@ export function installationOf({ name, report, clockOffsetMs }: NodeState): read
 
 /**
  * Returns the hosts of the last check that may have another history: those of a split that is still open, those whose data
- * are still to be saved, and all of them if the cluster has lost half of its members at once. The platform may no longer list them.
+ * are still to be saved or protected, and all of them if the cluster has lost half of its members at once. The platform may no longer list them.
  */
 export function hostsOfFormerSides(memory: Memory, cluster: PlacedCluster | undefined): readonly string[] {
-  const { splitHosts = [], unsavedHosts = [], hosts, memberIds } = memory;
-  const remaining = memberIds.filter(id => cluster?.members.some(member => member.id === id));
-  const isRecovered = remaining.length * 2 <= memberIds.length;
-  return [...splitHosts, ...unsavedHosts, ...(isRecovered ? hosts.map(({ name }) => name) : [])];
+  const { splitHosts = [], unsavedHosts = [], protectedHosts = [], hosts } = memory;
+  const others = [...protectedHosts, ...(hasLostQuorumOf(memory, cluster) ? hosts : [])];
+  return [...splitHosts, ...unsavedHosts, ...others.map(({ name }) => name)];
 }
 
 /** Returns the hosts that would start a history which has lost at their next boot. */
@@ -150,17 +150,4 @@ export function withoutForeignNodes(
 export function formerMembersWithData(nodes: readonly NodeState[], { hosts }: Memory): readonly string[] {
   const holders = nodes.filter(({ name, report }) => report?.data.owner && hosts.some(host => host.name === name));
   return holders.map(({ name }) => name);
-}
-
-/** Finds out which of the hosts that are recorded as unsaved still are, and which of these the next boot would empty. */
-export function findUnsavedData(
-  nodes: readonly NodeState[],
-  cluster: PlacedCluster | undefined,
-  { unsavedHosts = [] }: Memory,
-): Pick<Situation, 'unsavedHosts' | 'unsavedNodes'> {
-  const unsaved = nodes
-    .filter(({ name }) => unsavedHosts.includes(name) && !servesOn(name, cluster))
-    .filter(({ report }) => !report || report.data.owner);
-  const endangered = unsaved.filter(({ role, report }) => role === null && report && !report.unit.hasProcess);
-  return { unsavedHosts: unsaved.map(({ name }) => name), unsavedNodes: endangered.map(({ name }) => name) };
 }

@@ -49,7 +49,7 @@ function nodesFor(
 ): { nodes: readonly string[]; lost: readonly string[] } {
   const isBack = ({ name, report }: NodeState): boolean => {
     const member = state.cluster.members.find(({ node }) => node === name);
-    if (!member) return report !== undefined;
+    if (!member || member.role === 'learner') return report !== undefined;
     return !blockersOf(state, member.id).some(({ kind }) => KINDS[kind].rulesOutNode);
   };
   const away = nodes.filter(node => !isExamined(node) && !isBack(node));

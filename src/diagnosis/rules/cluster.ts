@@ -16,8 +16,9 @@ import { isHalfRestored, separateClusters, undecidedCluster } from '../checks/ot
 import { allAddressesChanged } from '../checks/peer-url.ts';
 import { deletedKeys } from '../checks/service/deleted-keys.ts';
 import { heldPages } from '../checks/service/usage.ts';
-import { choiceOfHistory, isSplitOpen, unsavedOldData } from '../checks/split/histories.ts';
+import { choiceOfHistory, isSplitOpen } from '../checks/split/histories.ts';
 import { runningLoneFounder } from '../checks/split/lone-founder.ts';
+import { endangeredData, lostOldData, needlessProtection, unsavedOldData } from '../checks/split/unsaved-data.ts';
 import { unfinishedRun } from '../unfinished-run.ts';
 import { learnerFindings } from './learners.ts';
 import { DAEMON_DOWN } from './platforms/head-node.ts';
@@ -25,6 +26,22 @@ import { type ClusterRule, withQuorum } from './rule.ts';
 
 /** These come first in the table, because beside them other findings may be about the wrong cluster or a passing state. */
 export const OVERRIDING_RULES: readonly ClusterRule[] = [
+  {
+    id: 'clusters/endangered',
+    check: 'other-clusters',
+    finds: {
+      'data-unprotected':
+        'Under BCM, a node has lost its role, and its next boot would delete data that no quorum has removed.',
+      'installer-waits': 'The installer of a former member with such data asks whether it may wipe the disk.',
+    },
+    find: endangeredData,
+  },
+  {
+    id: 'clusters/emptied',
+    check: 'other-clusters',
+    finds: { 'old-data-gone': 'Under BCM, a node is back without the data that no quorum had removed.' },
+    find: lostOldData,
+  },
   {
     id: 'runs/half-restored',
     finds: {
@@ -240,6 +257,13 @@ const STATE: readonly ClusterRule[] = [
     needs: ['role'],
     applies: withQuorum,
     find: leftOverNodes,
+  },
+  {
+    id: 'membership/protection',
+    finds: {
+      'protection-needless': 'A run has protected the data of a node, which is a member again or no longer has them.',
+    },
+    find: needlessProtection,
   },
   {
     id: 'membership/learners',

@@ -1,7 +1,7 @@
 import { Failure } from '../../core/failure.ts';
 import type { MembershipRisk } from '../../core/guard.ts';
 import { type HostLocator, hostOfMember } from '../../core/survey/placement.ts';
-import type { Member } from '../model/cluster.ts';
+import type { Cluster, Member } from '../model/cluster.ts';
 import { hasPeerUrl, isStarted } from '../model/cluster.ts';
 
 /** Matches a member's name, or its peer URL, which is needed if two members share a name. */
@@ -94,3 +94,8 @@ function ambiguousMemberFailure(name: string, members: readonly Member[], parame
     note: `choose one by its peer URL: ${choices.join('  or  ')}`,
   });
 }
+
+export const withPlacedMembers = (cluster: Cluster, locator: HostLocator) => ({
+  ...cluster,
+  members: cluster.members.map(member => ({ ...member, node: ownNodeOf(locator, member, cluster.members) })),
+});

@@ -9,12 +9,12 @@ import { assumedData } from '../client/assumed.ts';
 import { etcdctlHosts, otherHost } from '../client/client.ts';
 import { nodeOf } from '../client/find-member.ts';
 import { readKnownCluster } from '../client/survey/evidence.ts';
-import { type ComparisonFailure, isUnstartedVoter } from '../client/survey/last-write.ts';
+import type { ComparisonFailure } from '../client/survey/last-write.ts';
 import { type LostData, readLostData } from '../client/survey/lost-data.ts';
 import { readInstallation } from '../client/survey/member-data.ts';
 import { readServing } from '../client/survey/serving.ts';
 import { surveyCluster } from '../client/survey/survey.ts';
-import { type Cluster, displayName } from '../model/cluster.ts';
+import { type Cluster, displayName, isUnstartedVoter } from '../model/cluster.ts';
 import { losingHosts } from '../model/histories/decide.ts';
 import { clusterIdOf } from '../model/initial-ids.ts';
 import type { MemberChange } from '../model/quorum-impact.ts';
@@ -155,7 +155,7 @@ async function lossRefusals(probe: Probe, change: Change): Promise<readonly Refu
 }
 
 /** True if the user has chosen another history than that of these hosts. */
-async function haveLosingHistory(probe: Probe, { hosts, access }: Change): Promise<boolean> {
+async function haveLosingHistory(probe: Probe, { hosts, access }: Pick<Change, 'hosts' | 'access'>): Promise<boolean> {
   const surveyed = [...new Set([...etcdctlHosts(probe, access), ...hosts])];
   const { histories } = await surveyCluster(probe, access, { hosts: surveyed });
   return hosts.every(host => losingHosts(histories).includes(host));
@@ -163,7 +163,7 @@ async function haveLosingHistory(probe: Probe, { hosts, access }: Change): Promi
 
 async function sharingRefusals(
   host: string,
-  { path }: ServiceRisk,
+  { path, access }: ServiceRisk,
   probe: Probe,
   cluster: Cluster,
 ): Promise<readonly Refusal[]> {
@@ -174,6 +174,8 @@ async function sharingRefusals(
   const owner = cluster.members.find(({ id }) => id === found.data?.memberId && cluster.id === found.data.clusterId);
   const ownersHost = owner && nodeOf(probe, owner);
   if (!owner || ownersHost === undefined || ownersHost === host) return [];
+  // Members that were each restored with `--data-dir` alone have the same ID.
+  if (await haveLosingHistory(probe, { hosts: [host], access })) return [];
   const reason = `${found.dataDir} on ${host} holds the data of the member ${displayName(owner)} on ${ownersHost}, so both hosts seem to share that directory`;
   const note = `give each member a data directory on its own disk. Only if this directory is just a copy: --allow shared-data`;
   return [{ name: 'shared-data', reason, note }];

@@ -9,7 +9,7 @@ import { cacheKey, etcdctlHosts, otherHost, seenHosts } from '../client/client.t
 import { readSettings } from '../client/read-settings.ts';
 import { attempt } from '../client/reads.ts';
 import { readKnownCluster, readSplitHosts } from '../client/survey/evidence.ts';
-import { chosenCluster, savedHosts, surveyCluster, surveyHosts } from '../client/survey/survey.ts';
+import { chosenCluster, type Survey, savedHosts, surveyCluster, surveyHosts } from '../client/survey/survey.ts';
 import { type Cluster, hasPeerUrl } from '../model/cluster.ts';
 import { losingHosts } from '../model/histories/decide.ts';
 import { initialMember } from '../model/initial-ids.ts';
@@ -22,7 +22,7 @@ import { mayRunEtcd, unreadRefusals } from './hosts.ts';
 
 /**
  * Refuses a change on hosts that run an etcd of another cluster, because the guard cannot assess that cluster's quorum.
- * An empty single-member cluster is exempt, because it has nothing to lose.
+ * An empty single-member cluster is exempt, because it has nothing to lose, and so is a history that the user has given up.
  */
 export async function foreignClusterRefusals(
   hosts: readonly string[],
@@ -39,12 +39,20 @@ export async function foreignClusterRefusals(
     else if (answer.value && !namesPeerIn(answer.value, cluster)) foreign.push(host);
   }
   const empty = await emptyStrays(probe, access, foreign);
-  const foreignWithData = foreign.filter(host => !empty.includes(host));
+  const withData = foreign.filter(host => !empty.includes(host));
+  const givenUp = withData.length > 0 ? losingHosts((await surveyWith(withData, probe, access)).histories) : [];
+  const foreignWithData = withData.filter(host => !givenUp.includes(host));
   if (foreignWithData.length === 0) return unread;
   const reason = `etcd runs on ${foreignWithData.join(', ')} but is not a member of the cluster ${cluster.id}, so its own cluster cannot be checked`;
   const note =
     'list the hosts of that cluster as the group etcd_NAME in the inventory, or name it with environment_module';
   return [{ name: 'unseen', reason, note }, ...unread];
+}
+
+/** Surveys the hosts of the cluster and of its other histories, together with `hosts`. */
+async function surveyWith(hosts: readonly string[], probe: Probe, access: ClusterAccess): Promise<Survey> {
+  const all = [...etcdctlHosts(probe, access), ...(await readSplitHosts(probe, access)), ...hosts];
+  return await surveyCluster(probe, access, { hosts: [...new Set(all)] });
 }
 
 /** Reads the settings of the etcd that runs on a host. If that fails, it is enough to know that no etcd runs there. */
@@ -78,9 +86,7 @@ export async function touchesOnlyStrays(risk: ServiceRisk, probe: Probe): Promis
   const { effect, hosts, anyHost, access } = risk;
   if ((effect !== 'stop' && effect !== 'wipe') || anyHost || hosts.length === 0) return false;
   if (effect === 'stop' && (await emptyStrays(probe, access, hosts)).length === hosts.length) return true;
-  const survey = await surveyCluster(probe, access, {
-    hosts: [...new Set([...etcdctlHosts(probe, access), ...(await readSplitHosts(probe, access)), ...hosts])],
-  });
+  const survey = await surveyWith(hosts, probe, access);
   if (effect === 'stop' && hosts.every(host => losingHosts(survey.histories).includes(host))) return true;
   const target = chosenCluster(survey);
   const strays = survey.clusters.filter(cluster => cluster.id !== target?.id && isEmpty(cluster));

@@ -119,3 +119,12 @@ export function allFollowOneLeader({ members }: Cluster): boolean {
   const [leader, ...others] = new Set(members.map(({ status }) => status?.leaderId));
   return leader !== undefined && others.length === 0;
 }
+
+/**
+ * True if the cluster lists the member as a voter that never started. If that member has served, the cluster was
+ * restored or bootstrapped without it. Unlike a write, this evidence outlasts a compaction and a bumped revision.
+ */
+export function isUnstartedVoter(listed: Member | undefined): boolean {
+  // A member publishes its client URLs when it has joined. A learner can receive data before that.
+  return listed?.role === 'voter' && listed.clientUrls.length === 0;
+}

@@ -130,7 +130,7 @@ function actionsOfRisk(risk: Risk, at: TaskOccurrence, nodes: Nodes): readonly A
 
 /** Matches the modules that make changes but affect neither which members run nor their data. */
 const HARMLESS =
-  /^(?:copy|template|file|fetch|lineinfile|api_server|etcdctl_environment|etcd_(?:compact|defragment|disarm|certificate))$/;
+  /^(?:copy|template|file|fetch|lineinfile|api_server|etcdctl_environment|etcd_(?:compact|defragment|disarm|certificate|data_protection))$/;
 
 function unknownEffects({ task, params }: TaskOccurrence): readonly Action[] {
   const { name, kind } = task.module;

@@ -10,6 +10,7 @@ import { readCommand } from '../../host/read-command.ts';
 import { expectOutage } from '../../host/stalls.ts';
 import { wait, waitUntil } from '../../host/wait.ts';
 import { CmshReading, change, Unreadable } from '../../platforms/bcm/client/cmsh.ts';
+import { forgetProtection, readEarlierSettings, unprotected } from '../../platforms/bcm/data-protection.ts';
 import type { Provisioning } from '../../platforms/bcm/devices.ts';
 import { yesNo } from '../../platforms/bcm/overlay.ts';
 import { type InstallModes, installModesOf } from '../../platforms/bcm/provisioning.ts';
@@ -46,7 +47,7 @@ export const cmshDevice = converge<typeof params, typeof returns, State>({
     'forever without it), and waits until the node is up after a new boot and BCM has cleared the mode. **This wipes the disk of the node.**',
     'quorate must be able to tell whether a node has already been provisioned. So set `gone`, files that exist only before, or',
     '`other_than_boot`, the `boot_id` before. An interrupted provisioning continues from the current state of the node.',
-    'The status `INSTALLER_FAILED` ends the wait at once.',
+    'The status `INSTALLER_FAILED` ends the wait at once. A FULL install also ends the protection that `protect-data` has given a node.',
     '',
     'The guards treat a FULL provisioning as wiping the member on that node, and any other as restarting it. Only setting a mode is no risk in',
     'itself: it takes effect at the next boot.',
@@ -116,6 +117,7 @@ export const cmshDevice = converge<typeof params, typeof returns, State>({
     const enter = ['device', command(['use', given.node])];
     if (sets.length > 0) await change(host, given.cmsh, [...enter, ...sets, 'commit']);
     if (provision === undefined) return undefined;
+    if (given.provision === 'FULL') await forgetProtection(host, [given.node]);
     expectOutage(host.clusterCache, [given.node]);
     if (provision !== 'wait') {
       await verifyInstallMode(host, given);
@@ -188,9 +190,12 @@ async function look(probe: Probe, given: Params, applied: State | undefined) {
   const hasBooted = applied?.provision !== undefined && device.status === 'UP' && device.nextInstallMode === '';
   const { bootId, left } = await readNode(probe, given, hasBooted);
   const isInherited = device.installMode === '' && device.inheritedInstallMode === given.install_mode;
+  const earlier = given.provision === 'FULL' ? await readEarlierSettings(probe, given.node) : undefined;
+  const isMember = probe.group(probe.cluster.group).includes(given.node);
+  const { installMode, dataNode } = earlier ? unprotected(device, earlier, isMember) : device;
   const wanted = [
-    setting('installmode', device.installMode, isInherited ? undefined : given.install_mode),
-    setting('datanode', yesNo(device.dataNode), yesNo(given.data_node ?? device.dataNode)),
+    setting('installmode', device.installMode, isInherited ? undefined : (given.install_mode ?? installMode)),
+    setting('datanode', yesNo(device.dataNode), yesNo(given.data_node ?? dataNode)),
     setting('nextinstallmode', device.nextInstallMode, given.next_install_mode),
   ].filter(one => one !== undefined);
   const provision = remainingSteps(given, device, bootId, left, applied);

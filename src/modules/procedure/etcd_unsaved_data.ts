@@ -1,17 +1,19 @@
 import type { Probe } from '../../core/host.ts';
+import { orNothing } from '../../core/limits/or-nothing.ts';
 import { observe } from '../../core/module.ts';
-import { closedObject, Type } from '../../core/schema.ts';
+import { closedObject, type Static, Type } from '../../core/schema.ts';
 import { otherHost } from '../../etcd/client/client.ts';
-import { nodeOf } from '../../etcd/client/find-member.ts';
+import { withPlacedMembers } from '../../etcd/client/find-member.ts';
 import { readCluster } from '../../etcd/client/read-cluster.ts';
 import { noteUnsavedHosts, readKnownCluster } from '../../etcd/client/survey/evidence.ts';
-import { isUnstartedVoter } from '../../etcd/client/survey/last-write.ts';
 import { readInstallation } from '../../etcd/client/survey/member-data.ts';
-import { mayBeLeftOut } from '../../etcd/model/histories/sides.ts';
+import { readStoredCluster } from '../../etcd/client/survey/survey.ts';
+import { mayHoldUnsavedData, type UnsavedEvidence } from '../../etcd/model/histories/unsaved.ts';
 import { valueIfRead } from '../../etcd/model/value-or-reason.ts';
 
 const params = closedObject({
-  nodes: Type.Array(Type.String(), { description: 'Nodes that do not answer, and are about to lose their role.' }),
+  nodes: Type.Array(Type.String(), { description: 'The nodes that are about to lose their role, or have lost it.' }),
+  answering: Type.Boolean({ default: false, description: 'Whether they answer.' }),
   restoring: Type.Boolean({
     default: false,
     description: 'Whether a restore leaves them out, which needs no quorum.',
@@ -20,34 +22,40 @@ const params = closedObject({
 
 const returns = Type.Object({
   nodes: Type.Array(Type.String(), { description: 'Those of `nodes` that may have writes which the cluster lacks.' }),
-  summary: Type.String({ description: 'What becomes of their data, for the plan.' }),
+  summary: Type.String({ description: 'Says so, for the plan.' }),
 });
 
 export const etcdUnsavedData = observe<typeof params, typeof returns>({
   name: 'etcd_unsaved_data',
   foresees: true, // Also runs in check mode after skipped changes.
-  summary: 'Finds the silent nodes whose members no quorum has removed, or is going to remove.',
+  summary: 'Finds the nodes whose data no quorum has removed, and nobody has saved or given up.',
   description:
     'A real run notes them in the record of the cluster, so that `status` has their data saved when they are back.',
   params,
   returns,
   examples: [{ title: 'Before node003 loses its role', yaml: '- etcd_unsaved_data:\n    nodes: [node003]' }],
   async observe(probe, given) {
-    const nodes = given.restoring ? given.nodes : await findLeftOut(probe, given.nodes);
-    if (!probe.check) await noteUnsavedHosts(probe, { unsaved: nodes });
-    const summary = `${nodes.join(', ')}: nextinstallmode is set to NOSYNC, so that the old data survive one boot. To have them saved after that boot`;
-    return { nodes, summary };
+    const evidence = {
+      record: await readKnownCluster(probe, probe.cluster.access),
+      ...(await readMembers(probe, given)),
+    };
+    const withRole = probe.group(probe.cluster.group);
+    const nodes = given.nodes.filter(name =>
+      mayHoldUnsavedData({ name, answers: given.answering, hasRole: withRole.includes(name) }, evidence),
+    );
+    if (!probe.check) await noteUnsavedHosts(probe, nodes);
+    return { nodes, summary: `${nodes.join(', ')} may have writes that exist nowhere else` };
   },
 });
 
-async function findLeftOut(probe: Probe, nodes: readonly string[]): Promise<string[]> {
-  const { cluster, asRead = cluster, client } = await readCluster(probe, probe.cluster.access);
-  const memberOn = (node: string) => asRead.members.find(member => nodeOf(probe, member) === node);
-  // A restore with the old settings lists the old members, although it has none of their data.
-  const absent = nodes.filter(node => !memberOn(node) || isUnstartedVoter(memberOn(node)));
-  if (absent.length === 0) return [];
+async function readMembers(probe: Probe, given: Static<typeof params>): Promise<Omit<UnsavedEvidence, 'record'>> {
+  const { access } = probe.cluster;
+  if (given.answering) return {};
+  if (given.restoring) {
+    const stored = await orNothing(() => readStoredCluster(probe, access));
+    return { isRestoring: true, cluster: stored && withPlacedMembers(stored, probe) };
+  }
+  const { cluster, asRead = cluster, client } = await readCluster(probe, access);
   const installation = valueIfRead(await readInstallation(otherHost(probe, client.probe.name)));
-  const { unsavedHosts = [] } = await readKnownCluster(probe, probe.cluster.access);
-  const isRestored = installation?.data?.isRestored === true;
-  return absent.filter(node => unsavedHosts.includes(node) || mayBeLeftOut(asRead, isRestored));
+  return { cluster: withPlacedMembers(asRead, probe), isRestored: installation?.data?.isRestored === true };
 }

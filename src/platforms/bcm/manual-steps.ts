@@ -21,7 +21,6 @@ export function bcmSteps(overlay = 'OVERLAY'): ManualSteps {
       return cmsh(`configurationoverlay; use ${node.role.name}; removefrom nodes ${node.name}; commit`);
     },
     unmask: node => onNode(node, 'systemctl unmask etcd'),
-    spareDiskAtBoot: node => cmsh(`device; use ${node.name}; set nextinstallmode NOSYNC; commit`),
     answerInstaller: (node, answer) => cmsh(`device; installerinteractions -w -n ${node.name} --${answer}`),
     repairInstallation: ({ name }) => ({
       note: 'Its console and /var/log/node-installer on the head node show why',

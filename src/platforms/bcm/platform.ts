@@ -6,6 +6,7 @@ import { etcdAsUnit } from '../systemd/unit.ts';
 import { CmshReading } from './client/cmsh.ts';
 import { BCM_DIRECTORIES, SHARED_STORAGE } from './cluster.ts';
 import { readServiceLog } from './commits/service-log.ts';
+import { keepsDataAtBoot } from './data-protection.ts';
 import { describeOverlays } from './describe.ts';
 import { statusQuery } from './devices.ts';
 import { devicesByAddress } from './etcd-network.ts';
@@ -58,6 +59,7 @@ export const bcm: Platform = {
     deletion: 'a reboot or `imageupdate -w`',
     whyMayDelete: whyBcmMayDelete,
     findBootObstacles,
+    keepsDataAtBoot,
     serviceLog: { owner: 'BCM', modules: ['cmsh_overlay', 'cmsh_etcd_cluster'], read: readServiceLog },
     etcdctl: PACKAGED_ETCDCTL,
   },

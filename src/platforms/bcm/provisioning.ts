@@ -26,10 +26,10 @@ const LISTS = ['excludelistsyncinstall', 'excludelistupdate'];
 const SCRIPT = 'excludelistmanipulatescript';
 
 /** Returns the host that has cmsh: the active head node, or else this machine. */
-const headOf = (probe: Probe): Probe => otherHost(probe, probe.group('headnode')[0] ?? 'localhost');
+export const headOf = (probe: Probe): Probe => otherHost(probe, probe.group('headnode')[0] ?? 'localhost');
 
 /** Returns the device of a host, or undefined if BCM does not provision it. */
-async function provisionedDevice(head: Probe, name: string): Promise<Device | undefined> {
+export async function provisionedDevice(head: Probe, name: string): Promise<Device | undefined> {
   if (['headnode', 'passive_headnode'].some(group => head.group(group).includes(name))) return undefined;
   const devices = await longCachedRead(head, 'layout', 'devices of cmsh', () => readDevices(new CmshReading(head)));
   return devices.find(device => device.name === name && device.kind === 'node');
@@ -102,13 +102,18 @@ export const installModesOf = (node: string): string => `install modes of ${node
 const isInstallModes = (value: object | undefined): value is InstallModes =>
   value !== undefined && 'nextInstallMode' in value;
 
+/** Returns the modes that a change which check mode has skipped would give a node. */
+export function assumedInstallModes({ assumed }: Probe, node: string): InstallModes | undefined {
+  const changes = assumed.filter(risk => risk.kind === 'configuration');
+  const modes = changes.findLast(({ overlay }) => overlay === installModesOf(node))?.becomes;
+  return isInstallModes(modes) ? modes : undefined;
+}
+
 /** The mode for the next boot overrules that of the node, which overrules that of its category. */
 export async function readNextBoot(head: Probe, { name, category }: Device): Promise<NextBoot> {
   const read = await readProvisioning(new CmshReading(head), name);
   if (read === undefined) throw new Unreadable(`BCM has no node ${name}`);
-  const changes = head.assumed.filter(risk => risk.kind === 'configuration');
-  const assumed = changes.findLast(({ overlay }) => overlay === installModesOf(name))?.becomes;
-  const { installMode, nextInstallMode } = isInstallModes(assumed) ? assumed : read;
+  const { installMode, nextInstallMode } = assumedInstallModes(head, name) ?? read;
   const mode = nextInstallMode || installMode || read.inheritedInstallMode || (await modeOfCategory(head, category));
   const reset = nextInstallMode === '' ? command(['set', 'nextinstallmode', 'AUTO']) : 'clear nextinstallmode';
   return { mode: mode.toUpperCase(), isDataNode: read.dataNode, reset };

@@ -3,8 +3,8 @@ import type { ModuleCase } from '../../../src/sdk/testing/module-case.ts';
 
 export const cases: readonly ModuleCase[] = [
   {
-    name: 'no quorum removes the nodes that a restore leaves out',
-    params: { nodes: ['node002', 'node003'], restoring: true },
-    expect: { result: { nodes: ['node002', 'node003'] } },
+    name: 'a node that answers has no unsaved data unless the record says so',
+    params: { nodes: ['node003'], answering: true },
+    expect: { result: { nodes: [] } },
   },
 ];

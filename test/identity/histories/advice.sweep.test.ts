@@ -2,6 +2,7 @@
 import { describe, test } from 'vitest';
 import { randomFrom, shuffled } from '../../campaigns/random.ts';
 import { sweepSize } from '../../support/sweeps.ts';
+import { bootScenes, survivesEveryBoot } from './boots.ts';
 import { keepsEveryWrite } from './property.ts';
 import { scenesOn, titleOf } from './scenes.ts';
 
@@ -14,4 +15,9 @@ const samples = PLATFORMS.flatMap(platform => shuffled(scenesOn(platform), rando
 
 describe('the advice of status loses no write', () => {
   for (const scene of samples) test(titleOf(scene), () => keepsEveryWrite(scene));
+});
+
+describe('under BCM, the data survive every boot', () => {
+  for (const scene of shuffled(bootScenes(), random).slice(0, size))
+    test(Object.values(scene).join(', '), () => survivesEveryBoot(scene));
 });

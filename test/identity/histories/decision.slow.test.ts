@@ -9,7 +9,6 @@ import { recordingText } from '../../../src/diagnosis/recording/recording.ts';
 import { etcdServersOn } from '../../../src/memory-cluster/api-server.ts';
 import { leadingServer } from '../../../src/memory-cluster/by-hand.ts';
 import { type MemoryCluster, memoryCluster } from '../../../src/memory-cluster/cluster.ts';
-import { execute } from '../../../src/memory-cluster/connection.ts';
 import { withKey, withRoles } from '../../../src/memory-cluster/database.ts';
 import { bringBack, emptyDisk, takeAway } from '../../../src/memory-cluster/events.ts';
 import { removeMember } from '../../../src/memory-cluster/membership.ts';
@@ -22,6 +21,7 @@ import { checkStatusOn, statusOn } from '../../support/memory-cluster/status.ts'
 import { copiesIn, copiesOfKey, servingClusters } from '../../support/whereabouts.ts';
 import { compact, put } from '../lost-majority.ts';
 import { errorsIn, followAdvice } from '../operator.ts';
+import { deviceOf } from './boots.ts';
 import { forceNewCluster, restoreByHand, type Scene, stageScene } from './scenes.ts';
 
 const BOTH_WROTE: Scene = {
@@ -221,13 +221,6 @@ describe.each(['bcm', 'systemd', 'kubeadm'] as const)('on %s, if two histories s
 });
 
 describe('under BCM, a node that is off', () => {
-  const nextModeOf = async (cluster: MemoryCluster, node: string) =>
-    (
-      await execute(cluster, cluster.machine('headnode'), {
-        argv: ['cmsh', '-c', `device; use ${node}; get nextinstallmode`],
-      })
-    ).stdout.trim();
-
   test('is removed only under "Only if" after a recovery by hand, and the plan names NOSYNC', async () => {
     const { cluster } = await staged({ writers: 'new', old: 'off' });
     const { advice, fallback } = await statusOn(cluster);
@@ -235,9 +228,9 @@ describe('under BCM, a node that is off', () => {
     expect(fallback.plan[0].command).toBe('quorate run remove-member -e node=node002');
     const { events } = await runOn(cluster, 'remove-member', { node: 'node002' });
     expect(JSON.stringify(events.filter(({ type }) => type === 'warning'))).toContain(
-      'nextinstallmode is set to NOSYNC',
+      'installmode NOSYNC, and so no image updates',
     );
-    expect(await nextModeOf(cluster, 'node002')).toBe('NOSYNC');
+    expect(deviceOf(cluster, 'node002').installmode).toBe('NOSYNC');
   });
 
   test('keeps its writes after a restore with `lost`, and status has them saved when it is back', async () => {
@@ -265,7 +258,7 @@ describe('under BCM, a node that is off', () => {
     const { plan, fallback } = await statusOn(cluster);
     const [{ run }] = isByHand ? plan : fallback.plan;
     expect((await runOn(cluster, run.playbook, run.inputs, run)).error).toBeUndefined();
-    expect(await nextModeOf(cluster, 'node003')).toBe('');
+    expect(deviceOf(cluster, 'node003').installmode).toBe('');
   });
 });
 

@@ -7,13 +7,10 @@ import { bringBack, takeAway } from '../../../src/memory-cluster/events.ts';
 import { acceptOn } from '../../support/memory-cluster/record.ts';
 import { type Copy, copiesIn, destroyedWrites, servingClusters } from '../../support/whereabouts.ts';
 import { errorsIn, followAdvice, type Step } from '../operator.ts';
-import { REVOKED_KEY, type Scene, type Side, SURVIVOR, stageScene } from './scenes.ts';
+import { keepersOf, REVOKED_KEY, type Scene, type Side, SURVIVOR, stageScene } from './scenes.ts';
 
 const SETTLED = ['voters-few', 'removed-member-runs', 'outside-overlay'];
 const isOpen = ({ severity, kind }): boolean => severity === 'error' || SETTLED.includes(kind);
-
-const keepersOf = ({ causes }: StatusReport): readonly string[] =>
-  [...JSON.stringify(causes).matchAll(/quorate status --accept (node\d+)/g)].map(([, node]) => node);
 
 /** What the first line says of the clients must be what they experience. */
 function expectTrueImpact(cluster: MemoryCluster, { impact }: StatusReport, story: string): void {

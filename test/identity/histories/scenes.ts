@@ -1,5 +1,6 @@
 // Recoveries by hand on the in-memory cluster, after which old members return.
 import type { PlatformName } from '../../../src/core/cluster.ts';
+import type { StatusReport } from '../../../src/diagnosis/report.ts';
 import { leadingServer, peerUrlOf } from '../../../src/memory-cluster/by-hand.ts';
 import { type MemoryCluster, memoryCluster } from '../../../src/memory-cluster/cluster.ts';
 import { compacted, type Database, foundingLog, withKey, withoutKeys } from '../../../src/memory-cluster/database.ts';
@@ -40,6 +41,25 @@ export function restoreByHand(
   }
   for (const node of nodes) cluster.machine(node).start();
 }
+
+/** Restores a snapshot on each node with `--data-dir` alone, which gives all the same IDs. Each then takes a write. */
+export async function restoreAlone(cluster: MemoryCluster, snapshot: Database, nodes: readonly string[]) {
+  const founded = foundingLog('default', new Map([['default', ['http://localhost:2380']]]), 'etcd-cluster');
+  const log = { ...founded, isRestored: true };
+  const database = { ...snapshot, members: log.members, removedIds: [] };
+  for (const node of nodes) {
+    const { disk, dataPaths } = cluster.machine(node);
+    emptyDisk(cluster, node);
+    writeData(disk, dataPaths, { log, database }, disk.get(dataPaths.directory).owner);
+  }
+  for (const node of nodes) cluster.machine(node).start();
+  await cluster.pass(60);
+  for (const node of nodes) writeTo(cluster, node, 1);
+}
+
+/** The hosts that the report offers for `--accept`. */
+export const keepersOf = ({ causes }: StatusReport): readonly string[] =>
+  [...JSON.stringify(causes).matchAll(/quorate status --accept (node\d+)/g)].map(([, node]) => node);
 
 interface Recovery {
   /** The members that are off during the recovery. */
@@ -132,7 +152,7 @@ export interface Side {
   readonly ownKeys: string[];
 }
 
-function writeTo(cluster: MemoryCluster, node: string, count: number): string[] {
+export function writeTo(cluster: MemoryCluster, node: string, count: number): string[] {
   for (let i = 0; i < count; i += 1) if (!cluster.write(node)) throw new Error(`${node} takes no write`);
   return cluster.acknowledged.slice(cluster.acknowledged.length - count);
 }

@@ -47,18 +47,6 @@ function saveHistory({ newestHost: node }: History): Finding {
   };
 }
 
-/** Reports the nodes that are back without the role, and with data that no quorum has removed and no run has saved. */
-export function unsavedOldData({ unsavedNodes: nodes = [] }: ClusterEvidence): Finding | undefined {
-  if (nodes.length === 0) return undefined;
-  return {
-    kind: 'history-unsaved',
-    concerns: nodes,
-    text: `the old data on ${nodes.join(', ')} may have writes that exist nowhere else`,
-    command: { playbook: 'stop-old-members', inputs: { nodes } },
-    note: 'Save them now, because the next boot deletes the data of a node without the role',
-  };
-}
-
 function keepChoice(history: History, all: readonly History[], purpose = 'To keep'): Choice {
   const others = all.filter(other => other !== history);
   const loss = describeLoss(others);

@@ -49,8 +49,8 @@ export async function readEarlierReading(probe: Probe, access: ClusterAccess): P
 }
 
 export async function readAcceptance(probe: Probe, access: ClusterAccess): Promise<Acceptance | undefined> {
-  const { acceptedMs, seen, givenUpIds = [] } = await readKnownCluster(probe, access);
-  return acceptedMs > 0 ? { atMs: acceptedMs, clusterId: seen.clusterId, givenUpIds } : undefined;
+  const { acceptedMs, seen, givenUpIds = [], keptHosts = [] } = await readKnownCluster(probe, access);
+  return acceptedMs > 0 ? { atMs: acceptedMs, clusterId: seen.clusterId, givenUpIds, keptHosts } : undefined;
 }
 
 /** Returns the hosts on which `status` last found an open split, unless the caller has named the hosts to ask. */
@@ -90,13 +90,10 @@ export async function recordRestore(probe: Probe, access: ClusterAccess, cluster
   await memoryOf(probe, access)?.update({ restore: { clusterId, atMs: probe.clock.now() } });
 }
 
-/** Updates the list of hosts whose data `status` has saved when they are back. */
-export async function noteUnsavedHosts(
-  probe: Probe,
-  { unsaved = [], saved = [] }: Partial<Record<'unsaved' | 'saved', readonly string[]>>,
-): Promise<void> {
+/** Adds to the list of hosts whose data `status` has saved when they are back. */
+export async function noteUnsavedHosts(probe: Probe, hosts: readonly string[]): Promise<void> {
   const { access } = probe.cluster;
   const { unsavedHosts: before = [] } = await readKnownCluster(probe, access);
-  const unsavedHosts = [...new Set([...before, ...unsaved])].filter(host => !saved.includes(host));
+  const unsavedHosts = [...new Set([...before, ...hosts])];
   if (unsavedHosts.length !== before.length) await memoryOf(probe, access)?.update({ unsavedHosts });
 }

@@ -12,6 +12,7 @@ import {
   lists,
   type Side,
   wasRestoredWithout,
+  wereRestoredApart,
 } from '../../model/histories/sides.ts';
 import type { RestoreEvidence } from '../../model/survey/choose.ts';
 import { type FoundCluster, groupClusters, isEmpty, membersKnownTo, summarize } from '../../model/survey/clusters.ts';
@@ -130,7 +131,8 @@ async function areTwoHistories({ a, b, onlyInA, onlyInB }: Comparison): Promise<
   return valueIfRead(await attemptToRead('a database', () => haveCommonPast(a, b))) ?? false;
 }
 
-const isRestoreWithOldIds = ([a]: Side, [b]: Side): boolean => wasRestoredWithout(a, b) || wasRestoredWithout(b, a);
+const isRestoreWithOldIds = ([a]: Side, [b]: Side): boolean =>
+  wasRestoredWithout(a, b) || wasRestoredWithout(b, a) || wereRestoredApart(a, b);
 
 /** A member that was removed with a quorum cannot have a write or a revision that the others lack. */
 function wasForcedOut(side: Side<Holder>, ownWrites: MissingWrites, by: Side<Holder>): boolean {

@@ -2,7 +2,7 @@
 // no clock. The member's database is compared, and not its log, which may end with entries that were never committed.
 import type { ClusterAccess } from '../../../core/cluster.ts';
 import type { Probe } from '../../../core/host.ts';
-import { displayName, type Member, revisionOf, votersOf } from '../../model/cluster.ts';
+import { displayName, isUnstartedVoter, revisionOf, votersOf } from '../../model/cluster.ts';
 import { lastWriteIn } from '../../model/database/compare.ts';
 import type { Database } from '../../model/database/database.ts';
 import { quorumOf } from '../../model/quorum-status.ts';
@@ -128,15 +128,6 @@ function isSettled(
   if (peers.every(({ createdMs = 0 }) => createdMs > settledMs)) return false;
   const timesMs = [writtenMs, ...(relation === 'same' ? [] : peers.map(peer => peer.createdMs))];
   return timesMs.some(atMs => atMs !== undefined && atMs < settledMs);
-}
-
-/**
- * True if the cluster lists the member as a voter that never started. If that member has served, the cluster was
- * restored or bootstrapped without it. Unlike a write, this evidence outlasts a compaction and a bumped revision.
- */
-export function isUnstartedVoter(listed: Member | undefined): boolean {
-  // A member publishes its client URLs when it has joined. A learner can receive data before that.
-  return listed?.role === 'voter' && listed.clientUrls.length === 0;
 }
 
 function runningPeers({ clusterId }: MemberData, installations: Comparison['installations']): readonly Peer[] {

@@ -5,9 +5,10 @@ import type { Probe } from '../../../core/host.ts';
 import type { SeenMembers } from '../../../core/survey/cluster-cache.ts';
 import type { KnownCluster } from '../../../core/survey/cluster-memory.ts';
 import { type Cluster, revisionOf } from '../../model/cluster.ts';
+import { learnerHostsAfter } from '../../model/histories/unsaved.ts';
 import { similarity } from '../../model/survey/choose.ts';
 import { cacheKey } from '../client.ts';
-import { nodeOf } from '../find-member.ts';
+import { nodeOf, withPlacedMembers } from '../find-member.ts';
 import { memoryOf } from './evidence.ts';
 
 /** Records a cluster for the rest of this process and, if that is safe, for later commands. */
@@ -32,6 +33,9 @@ export async function rememberCluster(probe: Probe, access: ClusterAccess, clust
   const known = await memory.read();
   const hosts = now.hosts.map(name => ({ name, address: probe.peer(name).setting('ansible_host') ?? name }));
   const seen = { clusterId: cluster.id, revision: revisionOf(cluster), atMs: now.atMs };
+  const learnerHosts = learnerHostsAfter(withPlacedMembers(cluster, probe), known);
+  const haveLearnersChanged = String(learnerHosts) !== String(known.learnerHosts);
+  if (haveLearnersChanged && !mayBeForeign) await memory.update({ learnerHosts });
   const isFirst = known.seen.clusterId === '' && !isUnchecked;
   if (isFirst || isNewlyRestored(known, cluster))
     await memory.update({ seen, memberIds: now.memberIds, hosts, identity: undefined, loss: undefined });

@@ -23,6 +23,7 @@ export interface Acceptance {
   readonly atMs: number;
   readonly clusterId: string;
   readonly givenUpIds: readonly string[];
+  readonly keptHosts: readonly string[];
 }
 
 export function decideBetween(candidates: readonly Candidate[], acceptance: Acceptance | undefined): History[] {
@@ -39,7 +40,9 @@ export function decideBetween(candidates: readonly Candidate[], acceptance: Acce
 
 /** A choice covers only what existed when it was made. An `--accept` of last year says nothing about today's recovery. */
 function isGivenUp(candidate: Candidate, all: readonly Candidate[], acceptance: Acceptance): boolean {
-  const { id, createdMs } = candidate.cluster;
+  const { id, hosts, createdMs } = candidate.cluster;
+  // Members that were each restored with `--data-dir` alone all have the same IDs.
+  if (hosts.some(host => acceptance.keptHosts.includes(host))) return false;
   if (createdMs !== undefined && createdMs > acceptance.atMs) return false;
   if (candidate.ownerIds.some(ownerId => acceptance.givenUpIds.includes(ownerId))) return true;
   // The members of another cluster may have been off when this one was accepted.

@@ -1,6 +1,6 @@
 // Sorts the hosts that have data into sides, and recognizes two sides as histories of the same data: one was forced out of
 // the other, or restored from its snapshot.
-import { type Cluster, type Member, votersOf } from '../cluster.ts';
+import { type Member, votersOf } from '../cluster.ts';
 import { haveDiverged } from '../database/compare.ts';
 import type { Database } from '../database/database.ts';
 import { clusterIdOf } from '../initial-ids.ts';
@@ -47,7 +47,7 @@ export async function groupSides<Holder extends DataHolder>(holders: readonly Ho
 const knowsItsPeers = (holder: DataHolder): boolean => lists(holder, holder);
 
 async function belongsWith(holder: DataHolder, first: DataHolder): Promise<boolean> {
-  if (holder.clusterId !== first.clusterId) return false;
+  if (holder.clusterId !== first.clusterId || wereRestoredApart(holder, first)) return false;
   if (!holder.isServing && (wasRestoredWithout(first, holder) || wasRestoredWithout(holder, first))) return false;
   if (!knowsItsPeers(holder)) return lists(first, holder) || !knowsItsPeers(first);
   if (!lists(first, holder) || !lists(holder, first)) return false;
@@ -56,6 +56,13 @@ async function belongsWith(holder: DataHolder, first: DataHolder): Promise<boole
   if (sharesLog || holder.isServing || !holder.database || !first.database) return true;
   return !(await haveDiverged(holder.database, first.database));
 }
+
+/** The ID that etcd derives from its default name, peer URL and token. */
+const DEFAULT_MEMBER_ID = '8e9e05c52164694d';
+
+/** A restore with `--data-dir` alone makes a cluster of one, which has the same IDs on every host. */
+export const wereRestoredApart = (...holders: readonly DataHolder[]): boolean =>
+  holders.every(({ memberId, isRestored }) => isRestored && memberId === DEFAULT_MEMBER_ID);
 
 /** The members of one restore get their data within this time of each other. */
 const RESTORE_MS = 60 * 60_000;
@@ -95,12 +102,3 @@ export function lackedQuorum([first]: Side, dropped: Side): boolean {
 
 const hasRecordedRemoval = ({ database, memberId }: DataHolder): boolean =>
   database?.removedIds.includes(memberId) === true;
-
-/**
- * True if a node that is set up to run etcd, but has no member that has served in this cluster, may have been left out by a
- * recovery and not by a quorum. `--force-new-cluster` leaves one voter, and a restore only the members that it has named.
- */
-export function mayBeLeftOut({ id, members }: Pick<Cluster, 'id' | 'members'>, isRestored: boolean): boolean {
-  const hasOnlyFounders = clusterIdOf(members.map(member => member.id)) === id;
-  return votersOf(members).length === 1 || (isRestored && hasOnlyFounders);
-}

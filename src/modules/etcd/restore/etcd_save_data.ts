@@ -10,7 +10,6 @@ import { readStatus } from '../../../etcd/client/reads.ts';
 import { fetchSnapshot } from '../../../etcd/client/snapshot/copy.ts';
 import { saveSnapshot } from '../../../etcd/client/snapshot/save.ts';
 import { databaseIn } from '../../../etcd/client/stored-database.ts';
-import { noteUnsavedHosts } from '../../../etcd/client/survey/evidence.ts';
 import { openClientOrSpare } from '../../../etcd/client/survey/spare-client.ts';
 import { freeMegabytes } from '../../../host/disk-usage.ts';
 import { fileTimestamp, PATH, plainPath } from '../../common/paths.ts';
@@ -79,10 +78,7 @@ export const etcdSaveData = converge<typeof params, typeof returns, State>({
   async observe(probe, given, applied) {
     // A running etcd may have newer data again by now, and each snapshot was verified when it was saved.
     const state = applied ?? (await plan(probe, given));
-    if (applied || state.copies.length === 0) {
-      if (given.leaving && !probe.check) await noteUnsavedHosts(probe, { saved: given.hosts });
-      return { kind: 'same', state, result: resultOf(state, given) };
-    }
+    if (applied || state.copies.length === 0) return { kind: 'same', state, result: resultOf(state, given) };
     const after = `saved in ${given.directory}`;
     const changes = state.copies.map(({ host, dataDir }) => ({ what: `${dataDir} on ${host}`, after }));
     return { kind: 'differs', state, changes, foreseen: resultOf(state, given) };

@@ -9,6 +9,7 @@ import {
   isLeftByFailedJoin,
   readDatabaseOn,
 } from '../../../etcd/client/stored-database.ts';
+import { readKnownCluster } from '../../../etcd/client/survey/evidence.ts';
 import { readInstallation } from '../../../etcd/client/survey/member-data.ts';
 import { readServing } from '../../../etcd/client/survey/serving.ts';
 import { revisionOf } from '../../../etcd/model/cluster.ts';
@@ -34,7 +35,7 @@ export interface Search {
   readonly snapshot: string;
   /** The ID of a running cluster, or an empty string. Data that it has need no copy. */
   readonly clusterId: string;
-  /** True if the members on these hosts are being removed. That must not depend on a disk that cannot be read. */
+  /** True if the members on these hosts are being removed. That must not depend on a disk that cannot be read, unless it may hold unsaved data. */
   readonly leaving: boolean;
   /** A host that stays. If there is one, only the earlier copies that it has count. */
   readonly keeper: string | undefined;
@@ -77,7 +78,8 @@ async function readEndangered(host: Probe, dataDir: string, search: Search): Pro
   if (!leaving && threats.every(why => why === undefined)) return undefined;
   const [bytes = 0, modified = 0] = stdout.split(' ').map(Number);
   const database = valueIfRead(await readDatabaseOn(host, path));
-  if (database ? await holdsNothing(database) : leaving) return undefined;
+  const { unsavedHosts = [] } = await readKnownCluster(host, host.cluster.access);
+  if (database ? await holdsNothing(database) : leaving && !unsavedHosts.includes(host.name)) return undefined;
   if (await isCoveredByQuorum(host, dataDir, database, clusterId)) return undefined;
   if (!database && (await isLeftByFailedJoin(host, dataDir))) return undefined;
   const damagedName = database ? undefined : `damaged-${host.name}-${modified}`;

@@ -32,7 +32,11 @@ describeOnLab('two head nodes', () => {
   });
 
   test('scheduling takes a first snapshot at once, installs on both head nodes, and is idempotent', async () => {
+    // The first run moves the state to shared storage, with what `status` has recorded until then.
+    await lab.must('headnode', ['quorate', 'status', '--accept']);
     expect(await runPlaybook(lab, SCHEDULE)).toMatchObject({ exitCode: 0 });
+    const record = await lab.must('headnode', ['cat', '/cm/shared/quorate/state/clusters/kube-default.json']);
+    expect(JSON.parse(record).acceptedMs).toBeGreaterThan(0);
     expect(await runPlaybook(lab, SCHEDULE)).toMatchObject({ exitCode: 0, changes: [] });
     for (const head of ['headnode', 'headnode2'])
       expect(await lab.must(head, ['systemctl', 'is-active', `${UNIT}.timer`])).toBe('active');

@@ -1,15 +1,15 @@
 // Finds the snapshots that have the data of a given node. Two histories may have the same IDs, so only the contents show that.
-import type { Probe } from '../../core/host.ts';
-import { orNothing } from '../../core/limits/or-nothing.ts';
-import { otherHost } from '../../etcd/client/client.ts';
-import { snapshotHolder, snapshotHosts } from '../../etcd/client/snapshot/copy.ts';
-import { compareDatabases, databaseIn, readDatabaseOn } from '../../etcd/client/stored-database.ts';
-import { isCovered } from '../../etcd/model/database/compare.ts';
-import { EMPTY_REVISION } from '../../etcd/model/survey/clusters.ts';
-import { ownerInName, type Snapshot } from '../../facts/snapshots/choose.ts';
-import { refoundingIn } from '../checks/started-empty.ts';
-import { evidenceOf } from '../diagnose.ts';
-import type { NodeState, Situation } from '../situation.ts';
+import type { Probe } from '../../../core/host.ts';
+import { orNothing } from '../../../core/limits/or-nothing.ts';
+import { otherHost } from '../../../etcd/client/client.ts';
+import { snapshotHolder, snapshotHosts } from '../../../etcd/client/snapshot/copy.ts';
+import { compareDatabases, databaseIn, readDatabaseOn } from '../../../etcd/client/stored-database.ts';
+import { isCovered } from '../../../etcd/model/database/compare.ts';
+import { EMPTY_REVISION } from '../../../etcd/model/survey/clusters.ts';
+import { ownerInName, type Snapshot } from '../../../facts/snapshots/choose.ts';
+import { refoundingIn } from '../../checks/started-empty.ts';
+import { evidenceOf } from '../../diagnose.ts';
+import type { NodeState, Situation } from '../../situation.ts';
 
 /** Each comparison reads some pages of a snapshot, so only those with the nearest revisions are tried. */
 const MAX_COMPARED = 6;

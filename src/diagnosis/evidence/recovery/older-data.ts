@@ -1,13 +1,13 @@
-import type { Probe } from '../../core/host.ts';
-import { otherHost } from '../../etcd/client/client.ts';
-import type { ClusterView } from '../../etcd/client/read-cluster.ts';
-import { readPeersWithoutData } from '../../etcd/client/survey/last-write.ts';
-import type { Database } from '../../etcd/model/database/database.ts';
-import { type OlderDataSearch, searchOlderData } from '../../facts/older-data.ts';
-import type { PlatformNodes } from '../../platforms/platform.ts';
-import { nodesOf } from '../finding.ts';
-import type { Situation } from '../situation.ts';
-import { installationOf } from './survey-nodes.ts';
+import type { Probe } from '../../../core/host.ts';
+import { otherHost } from '../../../etcd/client/client.ts';
+import type { ClusterView } from '../../../etcd/client/read-cluster.ts';
+import { readPeersWithoutData } from '../../../etcd/client/survey/last-write.ts';
+import type { Database } from '../../../etcd/model/database/database.ts';
+import { type OlderDataSearch, searchOlderData } from '../../../facts/older-data.ts';
+import type { PlatformNodes } from '../../../platforms/platform.ts';
+import { nodesOf } from '../../finding.ts';
+import type { Situation } from '../../situation.ts';
+import { installationOf } from '../survey-nodes.ts';
 
 /** Searches for older data outside the cluster, if the examination of its members shows that it has started empty. */
 export async function readOlderData(
