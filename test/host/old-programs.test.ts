@@ -22,8 +22,8 @@ const TOO_NEW: Readonly<Record<string, RegExp>> = {
     /\b(wait|local|declare) -n\b|\bmapfile -d|\$\{\w+@[QEPAa]\}/,
 };
 
-/** The practice cluster runs on Debian, and the analysis of commands knows the options of all releases. */
-const NOT_SENT_TO_HOSTS = /^src\/(lab|generated|host\/shell-analysis)\//;
+/** The practice cluster runs on Debian. The analysis of commands and Ansible's modules know the options of all releases. */
+const NOT_SENT_TO_HOSTS = /^src\/(lab|generated|host\/shell-analysis)\/|known-modules\.ts$/;
 
 const lines = globSync(['src/**/*.{ts,sh}', 'playbooks/**/*.yml', 'playbooks/**/files/*'])
   .filter(file => !NOT_SENT_TO_HOSTS.test(file))
