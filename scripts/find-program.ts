@@ -13,7 +13,7 @@ export function findProgram(name: string, { debianPackage }: Need): string | und
   return folders.map(folder => join(folder, name)).find(existsSync);
 }
 
-/** The PATH without the checkout's own programs, among which is its bundled Node. */
+/** The PATH without the checkout's own programs. */
 function foldersOfMachine(): readonly string[] {
   return (process.env.PATH ?? '').split(delimiter).filter(folder => !folder.includes('node_modules'));
 }

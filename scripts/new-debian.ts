@@ -10,8 +10,8 @@ import { enabledServers, makeSystem, runInside, type System } from './new-debian
 
 /** The oldest and the newest versions that the README promises. */
 const SYSTEMS: Readonly<Record<string, System>> = {
-  12: { suite: 'bookworm', node: '26', npm: '11' },
-  13: { suite: 'trixie', node: 'latest', npm: 'latest' },
+  12: { suite: 'bookworm', npm: '11' },
+  13: { suite: 'trixie', npm: 'latest' },
 };
 
 /** Runs the scripts of a part, and returns what has gone wrong. */

@@ -1,5 +1,5 @@
 // `npm run release -- [FOLDER [ARCH…]] [--node FOLDER]`: everything that is published of a version, in a folder (default: release).
-// The same commit gives the same bytes. CONTRIBUTING.md describes it.
+// The same commit and Node give the same bytes. CONTRIBUTING.md describes it.
 import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
@@ -8,7 +8,7 @@ import { Argument, Command } from '@commander-js/extra-typings';
 import { makeDeb } from './release/deb.ts';
 import { makeInstaller } from './release/installer.ts';
 import { addCompat } from './release/libraries.ts';
-import { addNode, checkNodeArchives } from './release/node.ts';
+import { addNode, checkNodeSources } from './release/node.ts';
 import { makeNpmPackage } from './release/npm.ts';
 import { checkFolder, publish } from './release/publish.ts';
 import { type Release, sourceEpoch, type Target, targets } from './release/release.ts';
@@ -22,7 +22,7 @@ const root = fileURLToPath(new URL('..', import.meta.url));
 /** npm changes to the top of the checkout before it runs a script. */
 const asTyped = (path: string): string => resolve(process.env.INIT_CWD ?? '.', path);
 
-/** Puts the program together with the parts that are downloaded for one kind of machine. Returns the folder. */
+/** Puts the program together with Node and its libraries for one kind of machine. Returns the folder. */
 async function completeTree(release: Release, target: Target): Promise<string> {
   const tree = await makeTree(release, target);
   await step(`${target.arch}: Node`, [], () => addNode(release, target, tree));
@@ -52,7 +52,7 @@ async function makeFiles(release: Release, trees: ReadonlyMap<Target, string>): 
 const command = new Command('npm run release --')
   .argument('[folder]', 'where the files go (default: release in the checkout)', asTyped)
   .addArgument(new Argument('[arch...]', 'only for these kinds of machine').choices(targets.map(({ arch }) => arch)))
-  .option('--node <folder>', "take Node from the Node project's archives and SHASUMS256.txt in this folder", asTyped)
+  .option('--node <folder>', "pack the Node project's archives in this folder, with their SHASUMS256.txt", asTyped)
   .parse();
 const [folder = join(root, 'release'), wanted] = command.processedArgs;
 const chosen = targets.filter(({ arch }) => wanted.length === 0 || wanted.includes(arch));
@@ -66,7 +66,7 @@ try {
     epoch: process.env.SOURCE_DATE_EPOCH ?? (await sourceEpoch(root)),
     nodeArchives: command.opts().node,
   };
-  await checkNodeArchives(release, chosen);
+  await checkNodeSources(release, chosen);
   await checkFolder(folder);
   await mkdir(release.out);
   const trees = await forEachTarget(chosen, [process.arch, ...wanted], target => completeTree(release, target));

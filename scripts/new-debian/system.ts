@@ -5,11 +5,12 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import { debianSources } from '../../src/lab/image/etcd.ts';
 import { containedArgv, reachOptions } from '../../src/lab/image/recipe.ts';
+import { thisProcess } from '../../src/lab/machine.ts';
+import { licenceOf } from '../release/node.ts';
 
-/** A suite of Debian, with the versions of Node and npm as ranges or tags of npm's registry. */
+/** A suite of Debian, with the version of npm as a range or tag of its registry. Its Node is that of this machine. */
 export interface System {
   readonly suite: string;
-  readonly node: string;
   readonly npm: string;
 }
 
@@ -21,9 +22,12 @@ const NPM_SETTINGS_FILE = '/usr/local/etc/npmrc';
 /** The variables that are passed on to the commands inside. */
 const INHERITED_VARIABLES = ['http_proxy', 'https_proxy', 'no_proxy', 'VITEST_MAX_WORKERS'];
 
-export async function makeSystem(root: string, { suite, node, npm }: System): Promise<void> {
+export async function makeSystem(root: string, { suite, npm }: System): Promise<void> {
+  if (thisProcess.hasSharedNode)
+    throw new Error('the new system needs a Node without shared libraries: use one from nodejs.org');
   await bootstrap(root, suite);
-  await unpackFromRegistry(`node-linux-${process.arch}@${node}`, join(root, 'usr/local'));
+  await cp(process.execPath, join(root, 'usr/local/bin/node'));
+  await cp(licenceOf(process.execPath, { arch: process.arch }), join(root, 'usr/local/LICENSE'), { dereference: true });
   await unpackFromRegistry(`npm@${npm}`, join(root, 'usr/local/lib/node_modules/npm'));
   for (const name of ['npm', 'npx']) {
     const link = join(root, 'usr/local/bin', name);

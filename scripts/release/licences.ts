@@ -6,9 +6,7 @@ import type { Release } from './release.ts';
 /** The notices that the licences of the bundled packages ask for, and where those of Node and of the C library are. */
 export async function licences({ root }: Release): Promise<string> {
   const { stdout } = await execa('npm', ['ls', '--omit=dev', '--all', '--parseable'], { cwd: root });
-  const folders = [
-    ...new Set(stdout.split('\n').filter(path => /\/node_modules\/(?!node-linux-)/.test(path))),
-  ].toSorted();
+  const folders = [...new Set(stdout.split('\n').filter(path => path.includes('/node_modules/')))].toSorted();
   const notices = folders.map(async folder => {
     const { name, version, license } = JSON.parse(await readFile(join(folder, 'package.json'), 'utf8'));
     const file = (await readdir(folder)).find(one => /^licen[cs]e/i.test(one));
@@ -16,7 +14,7 @@ export async function licences({ root }: Release): Promise<string> {
     return `${name} ${version} (${license})\n${text}`;
   });
   return [
-    'quorate contains these packages. The licence of Node.js lies beside it in node_modules; the libraries in compat are',
+    'quorate contains these packages. The licence of Node.js lies beside it in runtime; the libraries in compat are',
     'Debian packages of glibc (LGPL-2.1-or-later) and gcc (GPL-3.0-or-later with the GCC Runtime Library Exception),',
     'whose sources Debian publishes.\n',
     ...(await Promise.all(notices)),

@@ -1,69 +1,83 @@
-// The Node of a release: the npm package that package-lock.json pins, or the Node project's own archive of the same version.
-import { hash } from 'node:crypto';
+// The Node of a release: the one that builds it, or the Node project's archive of the same version.
+import { existsSync } from 'node:fs';
 import { cp, mkdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { execa } from 'execa';
+import { thisProcess } from '../../src/lab/machine.ts';
 import { type Release, sha256Of, type Target } from './release.ts';
 
-interface Pinned {
-  readonly name: string;
-  readonly version: string;
-  readonly integrity: string;
-}
-
-/** An archive as nodejs.org publishes it. */
-export interface NodeArchive {
+/** The file from which a release takes its Node. */
+export interface NodeSource {
   readonly path: string;
-  readonly url: string;
+  /** Set for an archive, as nodejs.org publishes it. */
+  readonly url?: string;
   readonly version: string;
   readonly sha256: string;
 }
 
-async function pinnedNode({ root }: Release, { arch }: Target): Promise<Pinned> {
-  const name = `node-linux-${arch}`;
-  const lock = JSON.parse(await readFile(join(root, 'package-lock.json'), 'utf8'));
-  return { name, ...lock.packages[`node_modules/${name}`] };
+const { node: version } = process.versions;
+const SITE = `https://nodejs.org/dist/v${version}`;
+const archiveName = ({ arch }: { readonly arch: string }): string => `node-v${version}-linux-${arch}.tar.gz`;
+
+const useArchive = (target: { readonly arch: string }): string =>
+  `\n  → download ${archiveName(target)} and SHASUMS256.txt from ${SITE}/ into a folder, and add --node FOLDER`;
+
+/** Throws if there is no Node that can be packed for this kind of machine. */
+export async function nodeSource({ nodeArchives }: Release, target: Target, own = thisProcess): Promise<NodeSource> {
+  if (nodeArchives !== undefined) return await checkedArchive(nodeArchives, target);
+  const { nodeBinary: path, hasSharedNode } = own;
+  if (target.arch !== process.arch) throw new Error(`this Node is for ${process.arch}${useArchive(target)}`);
+  if (hasSharedNode)
+    throw new Error(
+      `${path} needs shared libraries that other machines lack, so it is not packed${useArchive(target)}`,
+    );
+  return { path, version, sha256: await sha256Of(path) };
 }
 
-/** The archive that `--node` gives for a kind of machine, checked against the list beside it; undefined without `--node`. */
-export async function nodeArchive(release: Release, target: Target): Promise<NodeArchive | undefined> {
-  const { nodeArchives: folder } = release;
-  if (folder === undefined) return undefined;
-  const { version } = await pinnedNode(release, target);
-  const name = `node-v${version}-linux-${target.arch}.tar.gz`;
-  const site = `https://nodejs.org/dist/v${version}`;
+async function checkedArchive(folder: string, target: Target): Promise<NodeSource> {
+  const name = archiveName(target);
   const missing = (file: string) => (): never => {
-    throw new Error(`${join(folder, file)} can't be read\n  → download ${site}/${file}`);
+    throw new Error(`${join(folder, file)} can't be read\n  → download ${SITE}/${file}`);
   };
   const path = join(folder, name);
   const sha256 = await sha256Of(path).catch(missing(name));
   const sums = await readFile(join(folder, 'SHASUMS256.txt'), 'utf8').catch(missing('SHASUMS256.txt'));
   if (!sums.split(/\r?\n/).includes(`${sha256}  ${name}`))
-    throw new Error(`${path} does not have the checksum in SHASUMS256.txt\n  → download both again from ${site}/`);
-  return { path, url: `${site}/${name}`, version, sha256 };
+    throw new Error(`${path} does not have the checksum in SHASUMS256.txt\n  → download both again from ${SITE}/`);
+  return { path, url: `${SITE}/${name}`, version, sha256 };
 }
 
-/** Finds a missing or damaged archive before the work begins. */
-export async function checkNodeArchives(release: Release, chosen: readonly Target[]): Promise<void> {
-  for (const target of chosen) await nodeArchive(release, target);
+/** Finds a Node that cannot be packed, and a missing or damaged archive, before the work begins. */
+export async function checkNodeSources(release: Release, chosen: readonly Target[]): Promise<void> {
+  const needed = chosen.filter(({ arch }) => release.nodeArchives !== undefined || arch === process.arch);
+  for (const target of needed) await nodeSource(release, target);
 }
 
-/** Puts Node and its licence where bin/quorate looks for it. */
-export async function addNode(release: Release, target: Target, tree: string): Promise<void> {
-  const pinned = await pinnedNode(release, target);
-  const folder = join(release.work, 'node', target.arch);
+/** Puts Node where bin/quorate looks for it, and its licence beside it. */
+export async function addNode(release: Release, target: Target, tree: string, own = thisProcess): Promise<void> {
+  const { path, url } = await nodeSource(release, target, own);
+  const binary = url === undefined ? path : await unpack(path, join(release.work, 'node', target.arch));
+  await cp(licenceOf(binary, target), join(tree, 'runtime/LICENSE'), { dereference: true });
+  await cp(binary, join(tree, 'runtime/node'));
+}
+
+async function unpack(archive: string, folder: string): Promise<string> {
   await mkdir(folder, { recursive: true });
-  const archive = (await nodeArchive(release, target))?.path ?? (await download(pinned, folder));
   await execa('tar', ['-xzf', archive, '-C', folder, '--strip-components=1']);
-  for (const file of ['bin/node', 'LICENSE'])
-    await cp(join(folder, file), join(tree, 'node_modules', pinned.name, file));
+  return join(folder, 'bin/node');
 }
 
-async function download({ name, version, integrity }: Pinned, folder: string): Promise<string> {
-  // The output of `npm pack --json` differs between versions of npm, so the file itself is checked.
-  await execa('npm', ['pack', `${name}@${version}`, '--pack-destination', folder]);
-  const archive = join(folder, `${name}-${version}.tgz`);
-  if (`sha512-${hash('sha512', await readFile(archive), 'base64')}` !== integrity)
-    throw new Error(`${name}@${version} is not what package-lock.json pins`);
-  return archive;
+/** The licence in the system's package of Node, which may be of another version. */
+const SYSTEM_LICENCE = '/usr/share/doc/nodejs/LICENSE';
+
+/** Returns the path of the licence that was installed with a Node. Not every installation keeps it. */
+export function licenceOf(binary: string, target: { readonly arch: string }): string {
+  const places = ['LICENSE', 'share/doc/node/LICENSE', 'share/doc/nodejs/LICENSE'].map(name =>
+    join(binary, '../..', name),
+  );
+  const own = places.find(existsSync);
+  if (own) return own;
+  if (!existsSync(SYSTEM_LICENCE)) throw new Error(`Node's licence is not in ${places[0]}${useArchive(target)}`);
+  console.error(`release: ${binary} has no licence, so ${SYSTEM_LICENCE} is packed; --node gives that of its version`);
+  return SYSTEM_LICENCE;
 }

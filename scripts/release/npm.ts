@@ -6,7 +6,7 @@ import type { Release } from './release.ts';
 /** What the types of custom modules refer to. Everything else is bundled in dist. */
 const TYPES = 'typebox';
 
-/** An npm package that installs without the internet: besides what it contains, it depends only on its Node, which is optional. */
+/** An npm package that installs without the internet, because it contains all that it depends on. */
 export async function makeNpmPackage({ root, out, work }: Release): Promise<void> {
   const folder = join(work, 'npm');
   const about = JSON.parse(await readFile(join(root, 'package.json'), 'utf8'));

@@ -15,7 +15,7 @@ export interface Release {
   readonly version: string;
   /** The time of all files, in seconds since 1970, so that the same commit gives the same bytes. */
   readonly epoch: string;
-  /** The folder with the Node project's own archives, where Node is not to come from npm. */
+  /** The folder with the Node project's own archives, if the running Node is not to be packed. */
   readonly nodeArchives?: string | undefined;
 }
 

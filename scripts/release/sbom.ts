@@ -2,7 +2,7 @@ import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { packagesIn } from './libraries.ts';
-import { nodeArchive } from './node.ts';
+import { nodeSource } from './node.ts';
 import { type Release, sha256Of, type Target } from './release.ts';
 
 /** The software bill of materials in the format of CycloneDX: npm's packages, Node, and Debian's libraries. */
@@ -11,26 +11,18 @@ export async function billOfMaterials(release: Release, targets: readonly Target
   // These differ each time.
   const { serialNumber: _serial, metadata, components, ...bill } = JSON.parse(stdout);
   const { timestamp: _time, ...about } = metadata;
-  const added = [...(await nodeArchives(release, targets)), ...(await debianPackages(release, targets))];
+  const added = [...(await packedNodes(release, targets)), ...(await debianPackages(release, targets))];
   return `${JSON.stringify({ ...bill, metadata: about, components: [...components, ...added] }, undefined, 2)}\n`;
 }
 
-/** The Node of the .run files and the Debian and RPM packages, where it is not the one that the npm package depends on. */
-async function nodeArchives(release: Release, targets: readonly Target[]): Promise<readonly object[]> {
-  const archives = await Promise.all(targets.map(target => nodeArchive(release, target)));
-  return archives
-    .filter(archive => archive !== undefined)
-    .map(({ url, version, sha256 }) => {
-      const purl = `pkg:generic/node@${version}?download_url=${encodeURIComponent(url)}`;
-      return {
-        type: 'platform',
-        'bom-ref': purl,
-        name: 'node',
-        version,
-        purl,
-        hashes: [{ alg: 'SHA-256', content: sha256 }],
-      };
-    });
+/** The Node of the .run files and the Debian and RPM packages. The checksum is that of its archive, or of the program. */
+async function packedNodes(release: Release, targets: readonly Target[]): Promise<readonly object[]> {
+  const sources = await Promise.all(targets.map(target => nodeSource(release, target)));
+  return sources.map(({ url, version, sha256 }) => {
+    const purl = `pkg:generic/node@${version}${url === undefined ? '' : `?download_url=${encodeURIComponent(url)}`}`;
+    const hashes = [{ alg: 'SHA-256', content: sha256 }];
+    return { type: 'platform', 'bom-ref': purl, name: 'node', version, purl, hashes };
+  });
 }
 
 async function debianPackages(release: Release, targets: readonly Target[]): Promise<readonly object[]> {

@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process';
 import { closeSync, openSync } from 'node:fs';
 import { constants } from 'node:os';
-import { execPath, getuid, kill, pid, platform } from 'node:process';
+import { config, execPath, getuid, kill, pid, platform } from 'node:process';
 import { execa } from 'execa';
 import { after } from '../core/timer.ts';
 import { withoutUndefined } from '../core/without-undefined.ts';
@@ -61,8 +61,16 @@ export async function mustRun(machine: Machine, argv: readonly string[], options
   throw new LabProblem('failed', `${argv.join(' ')} ended with ${finished.exitCode}${said === '' ? '' : `: ${said}`}`);
 }
 
-/** The platform and user of this process, for `labRequirements`, and the path of its Node.js. */
-export const thisProcess = { platform, uid: getuid?.() ?? -1, nodeBinary: execPath } as const;
+/** The platform, the user and the Node.js of this process. */
+export const thisProcess = {
+  platform,
+  uid: getuid?.() ?? -1,
+  nodeBinary: execPath,
+  /** True if that file does not start by itself, as with the builds of conda-forge and of distributions. */
+  hasSharedNode: Object.entries(config.variables).some(
+    ([name, value]) => /^(?:node_shared|icu_system)/.test(name) && String(value) === 'true',
+  ),
+} as const;
 
 /** Returns the `Machine` that this process runs on. Its commands run with `environment`. */
 export function thisMachine(options: {

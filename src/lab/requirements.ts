@@ -1,5 +1,5 @@
 import { access, constants, readFile } from 'node:fs/promises';
-import type { Machine } from './machine.ts';
+import type { Machine, thisProcess } from './machine.ts';
 import { LabProblem } from './problem.ts';
 
 /** Something the practice cluster needs and this machine lacks. */
@@ -36,6 +36,8 @@ export interface Findings {
   readonly privileged: boolean;
   readonly debian: boolean;
   readonly overlayfs: boolean;
+  /** The hosts get only the file of this Node, and none of its libraries. */
+  readonly hasSharedNode: boolean;
   readonly missingTools: readonly Tool[];
 }
 
@@ -58,6 +60,12 @@ export function missingRequirements(found: Findings): Missing[] {
       remedy: 'the hosts are made from the machine’s own apt sources',
     });
   }
+  if (found.hasSharedNode) {
+    missing.push({
+      what: 'a Node without shared libraries of its own',
+      remedy: "use the Node of nodejs.org, or quorate's .run file",
+    });
+  }
   for (const { command, debianPackage } of found.missingTools) {
     missing.push({ what: command, remedy: `apt-get install ${debianPackage}`, debianPackage });
   }
@@ -65,7 +73,7 @@ export function missingRequirements(found: Findings): Missing[] {
 }
 
 /** Returns the practice cluster's requirements that this machine does not meet. */
-export async function labRequirements(at: { platform: string; uid: number; path: string }): Promise<Missing[]> {
+export async function labRequirements(at: typeof thisProcess & { readonly path: string }): Promise<Missing[]> {
   const present = await Promise.all(tools.map(tool => onPath(tool.command, at.path)));
   const filesystems = await readFile('/proc/filesystems', 'utf8').catch(() => '');
   return missingRequirements({
@@ -77,6 +85,7 @@ export async function labRequirements(at: { platform: string; uid: number; path:
     // exists.
     overlayfs:
       filesystems.includes('\toverlay\n') || (await exists('/sys/module/overlay')) || (await exists('/lib/modules')),
+    hasSharedNode: at.hasSharedNode,
     missingTools: tools.filter((_, index) => !present[index]),
   });
 }

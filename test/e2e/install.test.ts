@@ -1,5 +1,5 @@
 // quorate as npm installs it from git into a project, with the machine's own Node and npm. full/install has the other routes.
-import { chmod, mkdir, mkdtemp, readFile, realpath, rm, writeFile } from 'node:fs/promises';
+import { chmod, mkdir, mkdtemp, readdir, readFile, realpath, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { execa } from 'execa';
@@ -26,10 +26,10 @@ beforeAll(async () => {
 }, 600_000);
 afterAll(() => rm(folder, { recursive: true, force: true }));
 
-test('the installed program runs on its bundled Node', async () => {
-  const { optionalDependencies } = JSON.parse(await readFile(join(projectRoot, 'package.json'), 'utf8'));
+test('the installed program runs on the Node in the PATH, and brings none', async () => {
   const { stdout } = await quorate('self-check');
-  expect(stdout).toContain(`✔ Node.js v${optionalDependencies[`node-linux-${process.arch}`]}\n`);
+  expect(stdout).toContain(`✔ Node.js ${process.version}\n`);
+  expect(await readdir(join(place, 'node_modules/.bin'))).not.toContain('node');
 });
 
 test('the installed program tests a custom module, and lints and runs a playbook', async () => {

@@ -7,11 +7,18 @@ const whole: Findings = {
   privileged: true,
   debian: true,
   overlayfs: true,
+  hasSharedNode: false,
   missingTools: [],
 };
 
 test('no requirement is reported on a machine that meets them all', () => {
   expect(missingRequirements(whole)).toEqual([]);
+});
+
+test('a Node with shared libraries cannot start on the hosts, and no package helps', () => {
+  expect(missingRequirements({ ...whole, hasSharedNode: true })).toEqual([
+    { what: expect.stringContaining('Node'), remedy: expect.stringContaining('nodejs.org') },
+  ]);
 });
 
 test('on a system other than Linux, only Linux is reported as missing', () => {

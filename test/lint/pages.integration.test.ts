@@ -58,9 +58,10 @@ const words = (said: string): readonly string[] => said.split(' ');
 async function action(said: string, cwd: string): Promise<Printed> {
   const { inputs, runs } = await yamlOf('.github/actions/lint/action.yml');
   const given = new Map(words(said).map(word => [word.slice(0, word.indexOf('=')), word.slice(word.indexOf('=') + 1)]));
+  expect(runs.steps[0]).toMatchObject({ uses: expect.stringContaining('setup-node'), with: { 'node-version': 26 } });
   const printed: string[] = [];
   let exitCode: number | undefined = 0;
-  for (const { shell, env = {}, run } of runs.steps) {
+  for (const { shell, env = {}, run } of runs.steps.filter(({ uses }) => !uses)) {
     expect(shell).toBe('bash');
     const fillHoles = Object.entries<string>(env).map(([name, value]) => {
       const input = /^\$\{\{ inputs\.([\w-]+) \}\}$/.exec(value)?.[1] ?? '';

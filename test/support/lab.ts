@@ -8,7 +8,7 @@ import { type EtcdChoice, etcdDirectoryOf, withEtcd } from '../../src/lab/image/
 import { ensureImage } from '../../src/lab/image/image.ts';
 import type { KubeadmInstallation } from '../../src/lab/kubeadm/layout.ts';
 import { ensureInstallation } from '../../src/lab/kubeadm/programs.ts';
-import { type CommandResult, thisMachine } from '../../src/lab/machine.ts';
+import { type CommandResult, thisMachine, thisProcess } from '../../src/lab/machine.ts';
 import { labRequirements } from '../../src/lab/requirements.ts';
 import { etcdctlArgv, type LabDriver, labDriver, succeeded, withEtcdctl } from '../../src/stage/lab/driver.ts';
 import { NEWER_ETCD } from './chosen-etcd.ts';
@@ -69,11 +69,7 @@ export async function programsOfEtcd35(): Promise<string> {
   return `${etcdDirectoryOf(await imageWith(NEWER_ETCD))}/bin`;
 }
 
-const missing = await labRequirements({
-  platform: process.platform,
-  uid: process.getuid?.() ?? -1,
-  path: process.env.PATH ?? '',
-});
+const missing = await labRequirements({ ...thisProcess, path: process.env.PATH ?? '' });
 
 /**
  * Defines a suite that needs the practice cluster. If that cannot run here, the suite is skipped, with the reason in

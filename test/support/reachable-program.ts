@@ -1,11 +1,18 @@
 import { execFileSync } from 'node:child_process';
-import { constants, cpSync, mkdtempSync, rmSync } from 'node:fs';
+import { constants, cpSync, mkdtempSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll } from 'vitest';
+import { thisProcess } from '../../src/lab/machine.ts';
 import { builtProgram } from './built-program.ts';
 
 const checkout = join(builtProgram, '../..');
+
+/** A Node with shared libraries finds them only from its own place, so it is linked instead. */
+export function copyNode(path: string): void {
+  if (thisProcess.hasSharedNode) symlinkSync(process.execPath, path);
+  else cpSync(process.execPath, path, { mode: constants.COPYFILE_FICLONE });
+}
 
 /**
  * For a suite that starts quorate as another user, who can reach neither the program nor its Node where the checkout lies below
@@ -19,7 +26,7 @@ export function withReachableProgram(): () => { readonly node: string; readonly 
     const filter = (path: string): boolean => path !== join(checkout, 'dist/compiled');
     for (const name of ['dist', 'playbooks', 'docs', 'package.json'])
       cpSync(join(checkout, name), join(folder, name), { recursive: true, filter });
-    cpSync(process.execPath, join(folder, 'node'), { mode: constants.COPYFILE_FICLONE });
+    copyNode(join(folder, 'node'));
     execFileSync('chmod', ['-R', 'go+rX', folder]);
   });
   afterAll(() => rmSync(folder, { recursive: true, force: true }));

@@ -17,6 +17,10 @@ inputs:
 runs:
   using: composite
   steps:
+    - uses: actions/setup-node@v5
+      with:
+        node-version: 26
+        package-manager-cache: false
     - name: Build quorate
       shell: bash
       run: |
