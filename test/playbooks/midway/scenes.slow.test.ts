@@ -70,7 +70,9 @@ test('a restore is remembered after a failed resume, and so is the API server th
   expect((await type(nextOf(failed).at(-1))).error).toBeDefined();
   const { causes, fallback } = await status();
   expect(causes.find(({ kind }) => kind === 'run-unfinished').text).toContain('restore-cluster');
-  const [choice, start] = fallback.plan;
+  const [protection, choice, start] = fallback.plan;
+  expect(protection.command).toBe('quorate run protect-data -e nodes=node003');
+  expect((await type(protection.command)).error).toBeUndefined();
   expect(choice.hint).toMatch(/restore-cluster .*-e lost=node003/);
   expect(start.action).toContain('with the old data, which gives up the restore');
   expect((await type(start.command)).error).toBeUndefined();

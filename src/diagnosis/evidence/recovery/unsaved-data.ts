@@ -37,7 +37,9 @@ export async function readUnsavedData(
   });
   const unsaved = suspects.filter(node => !isEmptied(node));
   const withoutRole = unsaved.filter(({ role }) => role === null);
-  const toSave = withoutRole.filter(node => showsItsDisk(node) && !node.report?.unit.hasProcess);
+  const toSave = withoutRole.filter(
+    node => showsItsDisk(node) && !node.report?.unit.hasProcess && !isNeededForQuorum(node, evidence),
+  );
 
   const recorded = namesOf(record.protectedHosts ?? []);
   const keepsData = async ({ name }: NodeState): Promise<boolean> =>
@@ -63,6 +65,13 @@ function showsItsDisk(node: NodeState): boolean {
   const { report, unread = [] } = node;
   if (!report || unread.includes('data') || isInInstaller(node)) return false;
   return !report.data.isDenied && report.data.unmounted === undefined;
+}
+
+/** True if the node has the data of a member again, for example after a mount, and the cluster waits for it. */
+function isNeededForQuorum({ name, report }: NodeState, { cluster, losingHosts = [] }: UnsavedEvidence): boolean {
+  const owner = report?.data.owner;
+  if (!cluster || cluster.linearizable || owner?.clusterId !== cluster.id || losingHosts.includes(name)) return false;
+  return cluster.members.some(({ id }) => id === owner.memberId);
 }
 
 function isEmptied(node: NodeState): boolean {
