@@ -10,6 +10,9 @@ export interface Diagnostic {
   readonly message: string;
   readonly span?: Span;
   readonly hint?: string | undefined;
+  /** Set if the finding is about a near miss: the known word that was probably meant. */
+  readonly meant?: string | undefined;
+  readonly variant?: Variant | undefined;
   readonly related?: readonly { readonly span: Span; readonly message: string }[] | undefined;
   /** Present if there is exactly one obvious correction. */
   readonly fix?: Fix | undefined;
@@ -28,6 +31,52 @@ export interface Diagnostic {
   readonly isMinor?: boolean | undefined;
   /** In a report of lint, the specific code of a finding that is reported as `unsupported` or `not-checked`. */
   readonly cause?: Code | undefined;
+}
+
+/**
+ * Tells apart the findings of one code that lint treats differently. Nothing is decided by the words of a message or a
+ * hint, so those can change without changing an exit code.
+ */
+export type Variant =
+  /** A playbook, a play, a list of tasks or a task has the wrong shape. */
+  | 'structure'
+  /** A parameter of a module has a value or a type that its schema does not allow. */
+  | 'parameter'
+  /** The parameter `state` is none of its choices. */
+  | 'unknown-state'
+  | 'unknown-meta'
+  /** The documentation of one of Ansible's modules lacks a parameter. */
+  | 'undocumented-parameter'
+  | 'decimal-mode'
+  | 'invalid-name'
+  | 'braces-in-condition'
+  | 'duplicate-key'
+  /** A keyword has no effect, because it needs `become`, another method than sudo, or another `strategy`. */
+  | 'idle-become-user'
+  | 'idle-become-method'
+  | 'idle-run-once'
+  /** A missing file that a task would send to its host. */
+  | 'sent-file'
+  /** A missing file that is probably not a mistake. */
+  | 'expected-file'
+  /** A missing role that a requirements file lists. */
+  | 'required-role'
+  /** A whole file is encrypted, so it may define any variable. */
+  | 'encrypted-file';
+
+/** A hint which says that a word is probably a slip for a known one. */
+export interface NearMiss {
+  readonly meant: string;
+  readonly text: string;
+}
+
+export type Hint = string | NearMiss;
+
+export const textOfHint = (hint: Hint | undefined): string | undefined => (typeof hint === 'object' ? hint.text : hint);
+
+/** Returns the fields of a diagnostic with this hint. */
+export function withHint(hint: Hint | undefined): Pick<Diagnostic, 'hint' | 'meant'> {
+  return typeof hint === 'object' ? { hint: hint.text, meant: hint.meant } : { hint };
 }
 
 /**

@@ -1,7 +1,7 @@
 // Supports ansible-lint's `# noqa: RULE RULE[TAG]` comments. As in ansible-lint, a comment applies to the whole task
 // that contains it.
 import type { Code } from '../core/codes.ts';
-import type { Diagnostic } from '../core/diagnostic.ts';
+import type { Diagnostic, Variant } from '../core/diagnostic.ts';
 import { positionOf, type Source } from '../core/source.ts';
 import type { Node } from '../language/syntax/document.ts';
 import { parseYaml } from '../language/syntax/yaml.ts';
@@ -12,13 +12,18 @@ interface Counterpart {
   /** The name of the ansible-lint rule, followed by its former names. */
   readonly rules: readonly string[];
   readonly codes: readonly Code[];
-  /** Restricts the match by message, if our code covers more than the ansible-lint rule. */
+  /** Restricts the match, if our code covers more than the ansible-lint rule. */
+  readonly variants?: readonly Variant[];
   readonly message?: RegExp;
 }
 
 const counterparts: readonly Counterpart[] = [
   { rules: ['args[module]'], codes: ['unknown-parameter', 'missing-parameter'] },
-  { rules: ['args[module]'], codes: ['invalid-value'], message: /^`[\w.]+` of |has no parameter/ },
+  {
+    rules: ['args[module]'],
+    codes: ['invalid-value'],
+    variants: ['parameter', 'unknown-state', 'undocumented-parameter'],
+  },
   { rules: ['command-instead-of-module', '303'], codes: ['command-for-module'] },
   { rules: ['jinja[invalid]'], codes: ['expression-syntax', 'unknown-filter', 'unknown-test', 'type-mismatch'] },
   {
@@ -27,17 +32,17 @@ const counterparts: readonly Counterpart[] = [
   },
   { rules: ['no-jinja-when', '102'], codes: ['expression-syntax'], message: /an expression already/ },
   { rules: ['no-log-password'], codes: ['secret-in-command', 'unmasked-secret'] },
-  { rules: ['partial-become[task]', '501'], codes: ['invalid-value'], message: /^`become_user`/ },
+  { rules: ['partial-become[task]', '501'], codes: ['invalid-value'], variants: ['idle-become-user'] },
   { rules: ['risky-file-permissions', '208'], codes: ['readable-secret'] },
-  { rules: ['risky-octal', '202'], codes: ['invalid-value'], message: /means the mode/ },
+  { rules: ['risky-octal', '202'], codes: ['invalid-value'], variants: ['decimal-mode'] },
   { rules: ['run-once[task]'], codes: ['invalid-value'], message: /^`run_once` has no effect/ },
   { rules: ['syntax-check[unknown-module]'], codes: ['unknown-module'] },
   {
     rules: ['var-naming[no-reserved]', 'var-naming[read-only]', 'var-naming[pattern]', 'var-naming[no-keyword]'],
     codes: ['invalid-value'],
-    message: /has a meaning of its own|cannot be a name/,
+    variants: ['invalid-name'],
   },
-  { rules: ['yaml[key-duplicates]'], codes: ['yaml-syntax'], message: /twice/ },
+  { rules: ['yaml[key-duplicates]'], codes: ['yaml-syntax'], variants: ['duplicate-key'] },
   { rules: ['yaml[truthy]'], codes: ['boolean-string'] },
 ];
 
@@ -70,9 +75,10 @@ export function noqaComments(sources: readonly Source[]): (finding: Diagnostic) 
 }
 
 /** Returns the ansible-lint rule names that suppress a finding. A rule name without a tag covers all of its tags. */
-function rulesFor({ code, message }: Diagnostic): readonly string[] {
+function rulesFor({ code, variant, message }: Diagnostic): readonly string[] {
   return counterparts
-    .filter(one => one.codes.includes(code) && (one.message?.test(message) ?? true))
+    .filter(one => one.codes.includes(code) && (one.variants?.some(listed => listed === variant) ?? true))
+    .filter(one => one.message?.test(message) ?? true)
     .flatMap(({ rules }) => rules.flatMap(rule => [rule, rule.replace(/\[.*/, '')]));
 }
 

@@ -1,7 +1,6 @@
 import type { Code } from '../core/codes.ts';
 import type { Diagnostic } from '../core/diagnostic.ts';
 import { NAME_INVENTORY } from '../language/hints/foreign-names.ts';
-import { EXPECTED_FILE } from './severity/doubts.ts';
 import { isNearMiss } from './severity/slips.ts';
 
 /**
@@ -20,7 +19,7 @@ const causes: Partial<Record<Code, (warning: Diagnostic) => string | undefined>>
   'unmasked-secret': ({ hint }) => hint,
   'invalid-inventory': ({ hint, message }) => hint ?? message,
   'undefined-name': causeOfUndefined,
-  'invalid-value': ({ message }) => message.replace(/^`\w+` has no effect: /, ''),
+  'invalid-value': ({ variant, message }) => (variant === 'idle-become-method' ? variant : message),
   'unknown-handler': ({ message }) => message,
   'unknown-parameter': ({ message }) => message,
   'missing-parameter': ({ message }) => message,
@@ -44,10 +43,10 @@ function causeOfUndefined({ absent, hint, message }: Diagnostic): string {
 
 /** Roles, modules and plugins that resemble no known one probably all come from a dependency that is not installed. */
 function causeOfMissing(finding: Diagnostic): string {
-  const { absent, plugin, hint, message } = finding;
+  const { absent, plugin, variant, message } = finding;
   if (absent?.kind === 'role') return 'role';
   if ((absent?.kind === 'module' || plugin) && !isNearMiss(finding)) return plugin ? 'plugin' : 'module';
-  return hint === EXPECTED_FILE ? hint : message;
+  return variant === 'expected-file' ? variant : message;
 }
 
 /** The maximum number of names that a hint lists. */

@@ -15,12 +15,22 @@ const characterNames: Readonly<Record<string, string>> = {
  */
 export function patternFault(pattern: string, text: string): string {
   if (text === '') return 'must not be empty';
-  const expression = new RegExp(pattern, 'u');
-  const matches = (changed: string): boolean => text.length <= MAX_LENGTH && expression.test(changed);
+  const matches = matcherOf(pattern, text);
   if (matches(`/${text}`) && matches('/tmp/a')) return 'must be an absolute path';
   if (matches(`https://${text}`)) return 'must be a URL, with https:// or the like';
   if (matches(text.toLowerCase())) return 'must be in lower case';
-  const symbols = [...new Set(text.match(/[^A-Za-z0-9]/gu))];
-  const stray = symbols.find(symbol => matches(text.replaceAll(symbol, '')) && !matches(`a${symbol}a`));
+  const stray = strayCharacter(pattern, text);
   return stray === undefined ? 'must have another form' : `must not contain ${characterNames[stray] ?? `"${stray}"`}`;
+}
+
+/** Returns the character that alone keeps a string from matching a pattern, if there is one. */
+export function strayCharacter(pattern: string, text: string): string | undefined {
+  const matches = matcherOf(pattern, text);
+  const symbols = [...new Set(text.match(/[^A-Za-z0-9]/gu))];
+  return symbols.find(symbol => matches(text.replaceAll(symbol, '')) && !matches(`a${symbol}a`));
+}
+
+function matcherOf(pattern: string, text: string): (changed: string) => boolean {
+  const expression = new RegExp(pattern, 'u');
+  return changed => text.length <= MAX_LENGTH && expression.test(changed);
 }

@@ -68,6 +68,7 @@ function reportNoTask(analysis: Analysis, step: StepSyntax): void {
     'a handler must be a task, or include a file of tasks',
     {
       hint: 'make each task a handler, with a common topic in `listen`',
+      variant: 'structure',
       doubt: step.kind === 'block' ? 'unsupported' : undefined,
     },
   );

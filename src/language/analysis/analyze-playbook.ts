@@ -236,6 +236,7 @@ function checkLocalFiles(analysis: Analysis, kindOf: KindOf): void {
     const report = mayBeMissing ? analysis.warning : analysis.error;
     report.call(analysis, 'file-not-found', file.span, why.message, {
       hint: why.hint,
+      variant: 'sent-file',
       doubt: mayBeMissing || file.mayBeSkipped ? 'not-checked' : undefined,
       absent: { kind: 'file', name: file.name, content: 'data' },
     });

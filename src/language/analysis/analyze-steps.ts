@@ -172,7 +172,7 @@ function analyzeMeta(context: Context, { map, values, action }: MetaSyntax, id: 
     case 'noop':
       return [];
     default:
-      analysis.invalid(action, '`meta`', `one of ${metaActions.join(', ')}`);
+      analysis.invalid(action, '`meta`', `one of ${metaActions.join(', ')}`, undefined, 'unknown-meta');
       return [];
   }
 }

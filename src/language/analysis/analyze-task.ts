@@ -3,7 +3,7 @@ import type { Module } from '../../core/module.ts';
 import { type Task, taskOnlySettings } from '../../core/plan.ts';
 import { isLiteralFalse, literalValue } from '../../core/template.ts';
 import { withoutUndefined } from '../../core/without-undefined.ts';
-import { didYouMean } from '../hints/did-you-mean.ts';
+import { nearMiss } from '../hints/did-you-mean.ts';
 import { at, keysOf } from '../schemas/schema-walk.ts';
 import type { Entry } from '../syntax/document.ts';
 import { checkIdentifier, isMagicName } from '../syntax/identifiers.ts';
@@ -231,6 +231,7 @@ function checkBecomeUser(analysis: Analysis, { login }: Inherited, user: TypedTe
   if (!user || login?.become) return;
   analysis.warning('invalid-value', user.span, '`become_user` without `become` has no effect', {
     hint: 'add `become: true`, unless -b or `ansible_become` gives it',
+    variant: 'idle-become-user',
     absent: { kind: 'setting', name: 'become' },
   });
 }
@@ -310,5 +311,5 @@ function findModule(context: Context, { map, values }: TaskSyntax, keywords: Key
 function isKeyword(key: string): boolean {
   if (isAnsibleModule(key)) return false;
   const all = { ...blockKeywords, ...includeKeywords, ...playKeywords, ...handlerKeywords };
-  return Object.hasOwn(all, key) || didYouMean(key, Object.keys(taskKeywords)) !== undefined;
+  return Object.hasOwn(all, key) || nearMiss(key, Object.keys(taskKeywords)) !== undefined;
 }

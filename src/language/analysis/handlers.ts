@@ -1,9 +1,10 @@
+import { type Hint, textOfHint } from '../../core/diagnostic.ts';
 import { Failure } from '../../core/failure.ts';
 import { unlessFailure } from '../../core/limits/or-nothing.ts';
 import type { LateNotification } from '../../core/plan.ts';
 import type { Span } from '../../core/source.ts';
 import { literalText, type Scope } from '../../core/template.ts';
-import { didYouMean } from '../hints/did-you-mean.ts';
+import { nearMiss } from '../hints/did-you-mean.ts';
 import type { Located } from '../syntax/document.ts';
 import { type Files, includedTasksPaths } from '../syntax/files.ts';
 import type { taskKeywords } from '../syntax/keywords.ts';
@@ -153,7 +154,7 @@ export class Handlers {
     const idsOf = (name: string, scope: Scope): readonly string[] => {
       const ids = this.#find(name, scope, here);
       if (ids.length > 0 || this.#index.isOpen || !needsHandlers) return ids;
-      throw new Failure('unknown-handler', missing(name), { note: this.#hintFor(name) });
+      throw new Failure('unknown-handler', missing(name), { note: textOfHint(this.#hintFor(name)) });
     };
     return templates.map(template => ({ names: template, idsOf }));
   }
@@ -167,8 +168,8 @@ export class Handlers {
     );
   }
 
-  #hintFor(name: string): string {
-    return didYouMean(name, this.#topics) ?? this.#available();
+  #hintFor(name: string): Hint {
+    return nearMiss(name, this.#topics) ?? this.#available();
   }
 
   #available(): string {

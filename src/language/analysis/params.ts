@@ -2,7 +2,7 @@ import { orUndefined } from '../../core/limits/or-undefined.ts';
 import { OutOfTime, withinTime } from '../../core/limits/time-limit.ts';
 import type { Span } from '../../core/source.ts';
 import type { Json } from '../../core/value.ts';
-import { didYouMean } from '../hints/did-you-mean.ts';
+import { nearMiss } from '../hints/did-you-mean.ts';
 import { backtrackingRisk } from '../runtime/pattern.ts';
 import { faultOf, jsonType, nodeTypes, paramKeywords, paramTypes } from '../schemas/param-schema.ts';
 import type { Schema } from '../schemas/schema-walk.ts';
@@ -105,7 +105,7 @@ function readSchema(analysis: Analysis, map: MapNode, what: string, apart: reado
     const keyword = Object.hasOwn(paramKeywords, key) ? paramKeywords[key] : undefined;
     if (!keyword) {
       analysis.error('unknown-keyword', keySpan, `\`${key}\` is not a keyword of an input`, {
-        hint: didYouMean(key, Object.keys(paramKeywords)),
+        hint: nearMiss(key, Object.keys(paramKeywords)),
       });
       continue;
     }
@@ -133,7 +133,7 @@ function readSchema(analysis: Analysis, map: MapNode, what: string, apart: reado
     } else if (explosive) {
       analysis.error('invalid-value', value.span, explosive.message, { hint: explosive.hint });
     } else if (key === 'type' && !paramTypes.some(t => t === json)) {
-      const hint = didYouMean(String(json), paramTypes) ?? likelyTypes.get(String(json));
+      const hint = nearMiss(String(json), paramTypes) ?? likelyTypes.get(String(json));
       analysis.error('invalid-value', value.span, `an input's type must be one of ${paramTypes.join(', ')}`, { hint });
     } else schema[key] = json;
   }

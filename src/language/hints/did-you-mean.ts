@@ -1,20 +1,24 @@
 import leven, { closestMatch } from 'leven';
+import type { NearMiss } from '../../core/diagnostic.ts';
 
 /** Limits on word length and number of candidates, because a comparison costs the product of the two lengths. */
 const longest = 100;
 const most = 1000;
 
-/**
- * Returns "did you mean `x`?" if a known word is close enough. A case difference or two swapped letters always qualify.
- */
-export function didYouMean(word: string, known: Iterable<string>): string | undefined {
+export const suggest = (meant: string): NearMiss => ({ meant, text: `did you mean \`${meant}\`?` });
+
+/** Returns the text of `nearMiss`, for an error that lint never judges. */
+export const didYouMean = (word: string, known: Iterable<string>): string | undefined => nearMiss(word, known)?.text;
+
+/** Suggests a known word that is close enough. A case difference or two swapped letters always qualify. */
+export function nearMiss(word: string, known: Iterable<string>): NearMiss | undefined {
   if (word.length > longest) return undefined;
   const words = comparable(known).filter(w => w !== word);
   const folded = words.find(w => w.toLowerCase() === word.toLowerCase());
   const maxDistance = Math.max(1, Math.floor(word.length / 3));
   const plural = words.find(w => w === word.replace(/y$/, 'ies'));
   const near = folded ?? plural ?? swapped(word, words)[0] ?? closestMatch(word, words, { maxDistance });
-  return near === undefined ? undefined : `did you mean \`${near}\`?`;
+  return near === undefined ? undefined : suggest(near);
 }
 
 /**

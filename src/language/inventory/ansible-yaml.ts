@@ -1,4 +1,4 @@
-import { didYouMean } from '../hints/did-you-mean.ts';
+import { nearMiss } from '../hints/did-you-mean.ts';
 import {
   childOf,
   describe,
@@ -26,7 +26,7 @@ export function isAnsible(root: MapNode): boolean {
   const keys = [...keysIn(root)];
   if (keys.some(({ key }) => key.startsWith('ansible_'))) return true;
   const ofHosts = keys.filter(({ ofHost }) => ofHost).map(({ key }) => key);
-  return ofHosts.length > 0 && !ofHosts.some(key => ours.includes(key) || didYouMean(key, ours) !== undefined);
+  return ofHosts.length > 0 && !ofHosts.some(key => ours.includes(key) || nearMiss(key, ours) !== undefined);
 }
 
 function isPlugin(root: MapNode): boolean {
@@ -80,7 +80,7 @@ function readGroup(
 ): void {
   for (const { key, keySpan } of map.entries) {
     if (parts.includes(key)) continue;
-    const hint = didYouMean(key, parts) ?? 'a group has hosts, children and vars';
+    const hint = nearMiss(key, parts) ?? 'a group has hosts, children and vars';
     found.error('invalid-inventory', keySpan, `the group \`${name}\` has no part \`${key}\``, { hint });
   }
   const group = writing.group(name);

@@ -4,7 +4,7 @@ import { byLevel, type Level } from '../../core/precedence.ts';
 import type { Machine, Template } from '../../core/template.ts';
 import type { Json } from '../../core/value.ts';
 import { anyNames } from '../analysis/expressions/checked.ts';
-import { didYouMean } from '../hints/did-you-mean.ts';
+import { nearMiss } from '../hints/did-you-mean.ts';
 import { type Entry, type Node, scalarAt, startOf } from '../syntax/document.ts';
 import { Findings } from '../syntax/findings.ts';
 import { parseTemplate } from '../syntax/parse-values.ts';
@@ -139,7 +139,7 @@ function warnOfNoGroup(name: string, vars: Vars, groups: readonly Group[], found
   const [first] = vars.values();
   // `site1` and `site2` are siblings in different inventories, not misspellings of each other.
   const isOfSeries = all.some(one => one.replaceAll(/\d/g, '0') === name.replaceAll(/\d/g, '0'));
-  const hint = isOfSeries ? undefined : didYouMean(name, all);
+  const hint = isOfSeries ? undefined : nearMiss(name, all);
   if (first && hint !== undefined) {
     found.warning('invalid-inventory', first.keySpan, `these vars are for a group \`${name}\`, which there is not`, {
       hint,

@@ -1,5 +1,5 @@
 import { posix } from 'node:path';
-import { type Diagnostic, hasErrors, type Outcome } from '../../core/diagnostic.ts';
+import { type Diagnostic, hasErrors, type Outcome, withHint } from '../../core/diagnostic.ts';
 import { Failure } from '../../core/failure.ts';
 import { groupsVariable, type Inventory } from '../../core/inventory.ts';
 import {
@@ -20,7 +20,7 @@ import type { Playbook } from '../analysis/analyze-playbook.ts';
 import type { CheckedPlay } from '../analysis/checked-play.ts';
 import { type Inputs, inputsOf, undeclaredInputs, withoutSecrets } from '../analysis/inputs.ts';
 import { ansibleValues, type PlayFacts } from '../analysis/names/ansible-names.ts';
-import { didYouMean } from '../hints/did-you-mean.ts';
+import { nearMiss } from '../hints/did-you-mean.ts';
 import { type Selected, selectHosts } from '../runtime/hosts/host-patterns.ts';
 import { plainJson } from '../runtime/numbers.ts';
 import { hostOrders } from '../syntax/keywords.ts';
@@ -376,14 +376,14 @@ function unknownDelegates(steps: readonly Step[], inventory: Inventory): readonl
   return [...tasksOf(steps)].flatMap(({ delegateTo }): readonly Diagnostic[] => {
     const host = literalText(delegateTo);
     if (!delegateTo || !host || inventory.hosts.has(host)) return [];
-    const hint = didYouMean(host, inventory.hosts.keys());
+    const hint = nearMiss(host, inventory.hosts.keys());
     return [
       {
         code: 'no-hosts',
         severity: 'error',
         message: `there is no host \`${host}\` in the inventory (${inventory.origin})`,
         span: delegateTo.span,
-        hint,
+        ...withHint(hint),
       },
     ];
   });

@@ -1,7 +1,7 @@
-import type { Diagnostic } from '../../core/diagnostic.ts';
+import { type Diagnostic, withHint } from '../../core/diagnostic.ts';
 import { type Step, sectionsOf, stepsOf } from '../../core/plan.ts';
 import type { Value } from '../../core/value.ts';
-import { didYouMean } from '../hints/did-you-mean.ts';
+import { nearMiss } from '../hints/did-you-mean.ts';
 
 /** The values of `--tags` and `--skip-tags`. An empty `tags` selects everything that is not tagged `never`. */
 export interface Selection {
@@ -83,9 +83,9 @@ export function unknownTags(steps: readonly Step[], { tags, skip }: Selection): 
   return [...new Set([...tags, ...skip])]
     .filter(tag => !special.has(tag) && !known.has(tag))
     .map((tag): Diagnostic => {
-      const meant = didYouMean(tag, known);
+      const meant = nearMiss(tag, known);
       const hint = meant ?? (known.size > 0 ? `there are ${[...known].join(', ')}` : 'no task has a tag');
       const severity = meant === undefined ? 'warning' : 'error';
-      return { code: 'unknown-tag', severity, message: `no task has the tag \`${tag}\``, hint };
+      return { code: 'unknown-tag', severity, message: `no task has the tag \`${tag}\``, ...withHint(hint) };
     });
 }

@@ -1,5 +1,6 @@
+import { type Hint, textOfHint } from '../../core/diagnostic.ts';
 import type { Value } from '../../core/value.ts';
-import { didYouMean } from '../hints/did-you-mean.ts';
+import { nearMiss } from '../hints/did-you-mean.ts';
 import type { BoundArguments } from './call.ts';
 import { OperandError } from './operand-error.ts';
 import type { ParameterSpec } from './signature.ts';
@@ -17,7 +18,7 @@ export interface Binding<A> {
    * The problem with the arguments, if there is one. `at` is the offending argument, and is absent if a required
    * argument is missing.
    */
-  readonly problem?: { readonly message: string; readonly hint?: string | undefined; readonly at?: A } | undefined;
+  readonly problem?: { readonly message: string; readonly hint?: Hint | undefined; readonly at?: A } | undefined;
 }
 
 /** Binds each argument of a call to its parameter. */
@@ -45,7 +46,7 @@ export function bind<A>(name: string, parameters: readonly ParameterSpec[], args
     else if (plain.some(p => p.name === key)) byName.set(key, value);
     else if (open?.takes === 'rest-named') restNamed.set(key, value);
     else {
-      const hint = didYouMean(
+      const hint = nearMiss(
         key,
         plain.map(p => p.name),
       );
@@ -68,7 +69,7 @@ export function boundValues(
   named: ReadonlyMap<string, Value>,
 ): BoundArguments {
   const { byName: given, rest, restNamed, problem } = bind(name, parameters, { positional, named });
-  if (problem) throw new OperandError(problem.message, problem.hint);
+  if (problem) throw new OperandError(problem.message, textOfHint(problem.hint));
   return {
     get: key => (given.has(key) ? given.get(key) : parameters.find(p => p.name === key)?.default),
     rest: () => rest,

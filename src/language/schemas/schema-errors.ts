@@ -1,8 +1,8 @@
-import type { Fix } from '../../core/diagnostic.ts';
-import { patternFault } from '../../core/parameters/pattern-fault.ts';
+import type { Fix, Hint } from '../../core/diagnostic.ts';
+import { patternFault, strayCharacter } from '../../core/parameters/pattern-fault.ts';
 import { type Span, sourceText } from '../../core/source.ts';
 import type { SchemaError } from '../../core/validate.ts';
-import { didYouMean } from '../hints/did-you-mean.ts';
+import { nearMiss } from '../hints/did-you-mean.ts';
 import { quotingFix, spellingFix } from '../hints/fixes.ts';
 import { describe, entry, type Node } from '../syntax/document.ts';
 import { fromSchema } from '../types/schema-types.ts';
@@ -14,12 +14,15 @@ export interface SchemaViolation {
   readonly kind: 'unknown' | 'missing' | 'invalid';
   readonly span: Span;
   readonly message: string;
-  readonly hint?: string | undefined;
+  readonly hint?: Hint | undefined;
   readonly fix?: Fix | undefined;
   /** The key that is unknown, or whose value is invalid. */
   readonly key?: string | undefined;
   /** For an invalid value, the keyword of the schema that it violates. */
   readonly keyword?: string;
+  readonly variant?: 'parameter' | 'unknown-state' | undefined;
+  /** Set if a string is wanted, and the value only has a line break, or is a list or a map. */
+  readonly flaw?: 'line-break' | 'collection' | undefined;
 }
 
 /**
@@ -89,7 +92,7 @@ function finding(root: Node, schema: unknown, group: readonly SchemaError[], wor
     const key = String(e.params.additionalProperty ?? e.params.unevaluatedProperty);
     const span = node.kind === 'map' ? (entry(node, key)?.keySpan ?? node.span) : node.span;
     const keys = keysOf(schemas);
-    const hint = didYouMean(key, keys) ?? (keys.length > 0 ? `it has ${keys.join(', ')}` : undefined);
+    const hint = nearMiss(key, keys) ?? (keys.length > 0 ? `it has ${keys.join(', ')}` : undefined);
     return {
       kind: 'unknown',
       span,
@@ -104,8 +107,14 @@ function finding(root: Node, schema: unknown, group: readonly SchemaError[], wor
     span: node.span,
     key: e.path.at(-1),
     keyword: e.keyword,
+    variant: variantOf(e),
     ...invalid(e, node, where, schemas),
   };
+}
+
+function variantOf({ path, keyword }: SchemaError): SchemaViolation['variant'] {
+  if (path.length === 0) return undefined;
+  return keyword === 'enum' && path.join('.') === 'state' ? 'unknown-state' : 'parameter';
 }
 
 function about(schemas: readonly Schema[], key: string): string | undefined {
@@ -118,13 +127,13 @@ function invalid(
   node: Node,
   where: string,
   schemas: readonly Schema[],
-): Pick<SchemaViolation, 'message' | 'hint' | 'fix'> {
+): Pick<SchemaViolation, 'message' | 'hint' | 'fix' | 'flaw'> {
   const written = sourceText(node.span);
   const { limit, allowedValues, pattern } = e.params;
   switch (e.keyword) {
     case 'enum': {
       const allowed = Array.isArray(allowedValues) ? allowedValues.map(String) : [];
-      const hint = node.kind === 'scalar' ? didYouMean(String(node.value), allowed) : undefined;
+      const hint = node.kind === 'scalar' ? nearMiss(String(node.value), allowed) : undefined;
       const fix = node.kind === 'scalar' ? spellingFix(node.span, String(node.value), allowed) : undefined;
       return { message: `${where} must be one of ${allowed.join(', ')}, not ${describe(node)}`, hint, fix };
     }
@@ -132,7 +141,8 @@ function invalid(
     case 'anyOf':
     case 'oneOf':
     case 'const': {
-      const wanted = describeType(union(...schemas.map(fromSchema)));
+      const type = union(...schemas.map(fromSchema));
+      const wanted = describeType(type);
       const number = node.kind === 'scalar' && typeof node.value === 'number' && /string/.test(wanted);
       const text = node.kind === 'scalar' && typeof node.value === 'string' && /integer|number/.test(wanted);
       const digits = text && /^["']-?\d+(\.\d+)?["']$/.test(written);
@@ -141,7 +151,8 @@ function invalid(
       else if (digits) hint = 'write it without quotes';
       const unquotingFix = digits ? { span: node.span, replacement: written.slice(1, -1) } : undefined;
       const fix = number ? quotingFix(node.span) : unquotingFix;
-      return { message: `${where} must be ${wanted}, not ${describe(node)}`, hint, fix };
+      const flaw = type.kind === 'string' && !type.values && node.kind !== 'scalar' ? 'collection' : undefined;
+      return { message: `${where} must be ${wanted}, not ${describe(node)}`, hint, fix, flaw };
     }
     case 'minimum':
       return { message: `${where} must be ${limit} or more, not ${written}` };
@@ -163,9 +174,11 @@ function invalid(
           message: `${where} must be one name, not ${written}`,
           hint: `write one name per item: [${names.join(', ')}]`,
         };
-      const fault = patternFault(String(pattern), node.kind === 'scalar' ? String(node.value) : written);
+      const value = node.kind === 'scalar' ? String(node.value) : written;
+      const fault = patternFault(String(pattern), value);
+      const flaw = /^[\r\n]$/.test(strayCharacter(String(pattern), value) ?? '') ? 'line-break' : undefined;
       const hint = schemas.map(({ description }) => description).find(text => typeof text === 'string');
-      return { message: `${where} ${fault}; it is ${written}`, hint };
+      return { message: `${where} ${fault}; it is ${written}`, hint, flaw };
     }
     default:
       return { message: `${where} ${e.message}` };

@@ -1,12 +1,14 @@
 import type { Code } from '../../core/codes.ts';
-import { type Diagnostic, severityRank } from '../../core/diagnostic.ts';
+import { type Diagnostic, type Hint, severityRank, type Variant, withHint } from '../../core/diagnostic.ts';
 import type { Source, Span } from '../../core/source.ts';
 import { describe, type Node } from './document.ts';
 
 /** The length at which a message or hint is truncated. */
 const LONGEST_SENTENCE = 1000;
 
-type More = Pick<Diagnostic, 'hint' | 'related' | 'fix' | 'doubt' | 'absent' | 'module' | 'isMinor'>;
+interface More extends Pick<Diagnostic, 'variant' | 'related' | 'fix' | 'doubt' | 'absent' | 'module' | 'isMinor'> {
+  readonly hint?: Hint | undefined;
+}
 
 /** Builds the warning for a file that is skipped because it is outside the linted paths. */
 export function outsideFileWarning(path: string): Diagnostic {
@@ -60,12 +62,12 @@ export class Findings {
     }
   }
 
-  error(code: Code, span: Span, message: string, more: More = {}): void {
-    this.report({ code, severity: 'error', message, span, ...more });
+  error(code: Code, span: Span, message: string, { hint, ...more }: More = {}): void {
+    this.report({ code, severity: 'error', message, span, ...more, ...withHint(hint) });
   }
 
-  warning(code: Code, span: Span, message: string, more: More = {}): void {
-    this.report({ code, severity: 'warning', message, span, ...more });
+  warning(code: Code, span: Span, message: string, { hint, ...more }: More = {}): void {
+    this.report({ code, severity: 'warning', message, span, ...more, ...withHint(hint) });
   }
 
   /** Reports a construct that Ansible accepts but quorate cannot run. */
@@ -82,8 +84,8 @@ export class Findings {
   }
 
   /** Reports that `what` must be `wanted`, such as "a list of tasks", but is something else. */
-  invalid(node: Node, what: string, wanted: string, hint?: string): void {
-    this.error('invalid-value', node.span, `${what} must be ${wanted}, not ${describe(node)}`, { hint });
+  invalid(node: Node, what: string, wanted: string, hint?: Hint, variant?: Variant): void {
+    this.error('invalid-value', node.span, `${what} must be ${wanted}, not ${describe(node)}`, { hint, variant });
   }
 }
 

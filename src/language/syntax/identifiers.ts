@@ -25,16 +25,14 @@ const reserved = new Set('and or not in is if else true false none True False No
 export function checkIdentifier(findings: Findings, name: string, span: Span, isValidInAnsible = false): boolean {
   if (isMagicName(name)) {
     // Ansible accepts a variable with a reserved name, at most with a warning.
-    findings.unsupported(
-      'invalid-value',
-      span,
-      `\`${name}\` always has a meaning of its own; nothing else can be called so`,
-    );
+    const message = `\`${name}\` always has a meaning of its own; nothing else can be called so`;
+    findings.error('invalid-value', span, message, { variant: 'invalid-name', doubt: 'unsupported' });
     return false;
   }
   if (VARIABLE_NAME.test(name) && !reserved.has(name)) return true;
   findings.error('invalid-value', span, `\`${name}\` cannot be a name in expressions`, {
     hint: reserved.has(name) ? 'it is a word of the expression language' : 'use letters, digits and _, no digit first',
+    variant: 'invalid-name',
     doubt: isValidInAnsible ? 'unsupported' : undefined,
   });
   return false;

@@ -1,5 +1,6 @@
+import type { Hint } from '../../core/diagnostic.ts';
 import { risks } from '../../core/risk-names.ts';
-import { certainCorrection, didYouMean } from '../hints/did-you-mean.ts';
+import { certainCorrection, nearMiss, suggest } from '../hints/did-you-mean.ts';
 import { invalidTemplate, literalTemplate, type TypedTemplate } from '../templates/typed-template.ts';
 import { holdsExpression, type Located, type MapNode, type Node, textsIn } from './document.ts';
 import { parseEnvironment } from './environment.ts';
@@ -152,16 +153,16 @@ function parseTopics(parser: Parser, node: Node, what: string): readonly Located
 /** Parses `allow`. An unknown name is not an error, because it accepts nothing. */
 function parseRisks(parser: Parser, node: Node, what: string): readonly string[] {
   const names = parseNames(parser, node, what);
-  const warn = (name: string, why: string, hint: string): void => {
+  const warn = (name: string, why: string, hint: Hint): void => {
     const item = node.kind === 'list' ? node.items.find(one => one.kind === 'scalar' && one.value === name) : node;
     parser.warning('invalid-value', (item ?? node).span, `\`${name}\` ${why}`, { hint });
   };
   for (const name of names.filter(one => !Object.hasOwn(risks, one))) {
-    const hint = didYouMean(name, Object.keys(risks)) ?? 'to list the risks: quorate doc risks';
+    const hint = nearMiss(name, Object.keys(risks)) ?? 'to list the risks: quorate doc risks';
     warn(name, `is not a risk, so it has no effect in ${what}`, hint);
   }
   if (names.includes('voter-down') && !names.includes('voters-down'))
-    warn('voter-down', 'does not accept the usual refusal while a voter is down', 'did you mean `voters-down`?');
+    warn('voter-down', 'does not accept the usual refusal while a voter is down', suggest('voters-down'));
   return names;
 }
 
@@ -215,7 +216,10 @@ function parseBecomeMethod(parser: Parser, node: Node, what: string): undefined 
   if (holdsExpression(node) || (node.kind === 'scalar' && becomeMethods.includes(withoutPrefix(String(node.value)))))
     return;
   const hint = 'allow the login user to use sudo without a password';
-  parser.warning('invalid-value', node.span, `${what} has no effect: users are always changed with \`sudo\``, { hint });
+  parser.warning('invalid-value', node.span, `${what} has no effect: users are always changed with \`sudo\``, {
+    hint,
+    variant: 'idle-become-method',
+  });
 }
 
 function parseLoop(parser: Parser, node: Node, what: string): TypedTemplate {

@@ -14,7 +14,7 @@ import { checkKeywords } from './unknown-keywords.ts';
 export function parsePlaybook(parser: Parser, node: Node): readonly PlaybookItem[] {
   if (node.kind !== 'list') {
     const hint = node.kind === 'map' ? 'begin the play with "- "' : undefined;
-    parser.invalid(node, 'a playbook', 'a list of plays', hint);
+    parser.invalid(node, 'a playbook', 'a list of plays', hint, 'structure');
     return [];
   }
   return node.items.flatMap(item => {
@@ -31,7 +31,7 @@ export function parsePlaybook(parser: Parser, node: Node): readonly PlaybookItem
       const imported = item.entries.find(({ key }) => withoutPrefix(key) === 'import_playbook');
       return imported ? parseImport(parser, item, imported) : parsePlay(parser, item);
     }
-    parser.invalid(item, 'an item of a playbook', 'a play');
+    parser.invalid(item, 'an item of a playbook', 'a play', undefined, 'structure');
     return [];
   });
 }

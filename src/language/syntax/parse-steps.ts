@@ -47,9 +47,9 @@ import { checkKeywords } from './unknown-keywords.ts';
 
 /** Parses a list of tasks, blocks and includes. */
 export function parseSteps(parser: Parser, node: Node, what: string): readonly StepSyntax[] {
-  return parseList(parser, node, what, 'a list of tasks').flatMap(item => {
+  return parseList(parser, node, what, 'a list of tasks', 'structure').flatMap(item => {
     if (item.kind === 'map') return parseStep(parser, item);
-    parser.invalid(item, `an item of ${what}`, 'a task');
+    parser.invalid(item, `an item of ${what}`, 'a task', undefined, 'structure');
     return [];
   });
 }

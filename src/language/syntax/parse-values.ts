@@ -1,6 +1,6 @@
 import { parseAnsibleBoolean } from '../../core/ansible/connection-vars.ts';
 import { memoizeByObject } from '../../core/cache/memoize.ts';
-import { type Outcome, withDoubt } from '../../core/diagnostic.ts';
+import { type Outcome, type Variant, withDoubt } from '../../core/diagnostic.ts';
 import { sourceText } from '../../core/source.ts';
 import { type Machine, type Scope, scopeWithin } from '../../core/template.ts';
 import { ExactNumber } from '../../core/value.ts';
@@ -282,9 +282,15 @@ export function parseMap(parser: Parser, node: Node, what: string, wanted: strin
 }
 
 /** Parses a list, treating null as empty. */
-export function parseList(parser: Parser, node: Node, what: string, wanted: string): readonly Node[] {
+export function parseList(
+  parser: Parser,
+  node: Node,
+  what: string,
+  wanted: string,
+  variant?: Variant,
+): readonly Node[] {
   if (node.kind === 'list') return node.items;
   if (node.kind === 'scalar' && node.value === null) return [];
-  parser.invalid(node, what, wanted, node.kind === 'map' ? 'begin each item with "- "' : undefined);
+  parser.invalid(node, what, wanted, node.kind === 'map' ? 'begin each item with "- "' : undefined, variant);
   return [];
 }

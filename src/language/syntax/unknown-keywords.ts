@@ -1,5 +1,5 @@
 import type { Span } from '../../core/source.ts';
-import { didYouMean } from '../hints/did-you-mean.ts';
+import { nearMiss } from '../hints/did-you-mean.ts';
 import { spellingFix } from '../hints/fixes.ts';
 import type { MapNode } from './document.ts';
 import type { Findings } from './findings.ts';
@@ -52,7 +52,7 @@ export function reportUnknownKeyword(
   const names = Object.keys(keywords);
   const instead = key.startsWith('with_') ? 'use `loop:` with a list, or an expression for one' : ownerOf(key, what);
   const fix = instead === undefined ? spellingFix(span, key, names) : undefined;
-  const hint = instead ?? didYouMean(key, names);
+  const hint = instead ?? nearMiss(key, names);
   const doubt = isKeywordInAnsible(key, what) ? 'unsupported' : undefined;
   findings.error('unknown-keyword', span, `\`${key}\` is not a keyword of ${what}`, { hint, fix, doubt });
 }

@@ -6,11 +6,8 @@ export function isEncrypted(text: string): boolean {
   return text.startsWith('$ANSIBLE_VAULT;');
 }
 
-const OF_FILE = 'this is encrypted with';
-
 /** True if the diagnostic reports a file that could not be decrypted, which may define any variable. */
-export const hidesNames = ({ code, message }: Diagnostic): boolean =>
-  code === 'encrypted-value' && message.startsWith(OF_FILE);
+export const hidesNames = ({ variant }: Diagnostic): boolean => variant === 'encrypted-file';
 
 /** The first bytes of a file that another program has encrypted, usually as a filter of git. */
 const OTHER_ENCRYPTIONS: Readonly<Record<string, readonly string[]>> = {
@@ -31,7 +28,7 @@ export function encryptedFileDiagnostic(span: Span): Diagnostic | undefined {
   if (isEncrypted(span.source.text)) return vaultDiagnostic(span);
   const program = otherEncryptionOf(span.source.text);
   if (program === undefined) return undefined;
-  const message = `${OF_FILE} ${program}, which quorate cannot open`;
+  const message = `this is encrypted with ${program}, which quorate cannot open`;
   return { ...vaultDiagnostic(span), message, hint: 'decrypt the file before a run' };
 }
 
@@ -44,7 +41,8 @@ export function vaultDiagnostic(span: Span): Diagnostic {
     code: 'encrypted-value',
     severity: 'warning',
     doubt: 'not-checked',
-    message: `${OF_FILE} Ansible Vault, and no given password opens it`,
+    variant: 'encrypted-file',
+    message: 'this is encrypted with Ansible Vault, and no given password opens it',
     span,
     hint: 'for a run, give the password: --vault-password-file FILE',
   };
@@ -53,6 +51,7 @@ export function vaultDiagnostic(span: Span): Diagnostic {
 /** The warning for a single value that cannot be decrypted, which affects only the tasks that use it. */
 export const vaultedValueDiagnostic = (span: Span): Diagnostic => ({
   ...vaultDiagnostic(span),
+  variant: undefined,
   message: 'this value is encrypted with Ansible Vault, and no given password opens it',
   hint: 'a task that uses it will fail; give its password: --vault-password-file FILE',
 });

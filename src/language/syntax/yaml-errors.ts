@@ -20,7 +20,8 @@ const explained: Partial<Record<ErrorCode, readonly [message: string, hint?: str
 /** Warns about a duplicate key. As in Ansible, the last value wins. */
 export function duplicateKey(span: Span): Diagnostic {
   const message = 'this key stands twice in the same map, and only this value counts';
-  return { code: 'yaml-syntax', severity: 'warning', message, span, hint: 'remove one of them, or rename it' };
+  const hint = 'remove one of them, or rename it';
+  return { code: 'yaml-syntax', variant: 'duplicate-key', severity: 'warning', message, span, hint };
 }
 
 /** A generous nesting limit that prevents stack overflow in code that walks the nodes. */

@@ -45,8 +45,7 @@ export function withDoubts(findings: readonly Diagnostic[], surroundings: FileCo
   );
 }
 
-/** The hint for a missing file that is probably not a mistake. Warnings with this hint are collapsed into one. */
-export const EXPECTED_FILE = 'it is probably elsewhere, or made later; it must be found where the playbook runs';
+const EXPECTED_FILE = 'it is probably elsewhere, or made later; it must be found where the playbook runs';
 
 /** Matches a path on the machine that runs the playbook, as opposed to one in the project. */
 const OF_MACHINE = /^[/~$]/;
@@ -60,8 +59,8 @@ function withOwnDoubt(finding: Diagnostic, surroundings: FileContext): Diagnosti
   if (absent?.kind === 'file' && !isStrict && isExpected(absent.name, span?.source.name ?? '', project)) {
     // The finding is minor for a file that is only copied from outside the project: it has no content to check, and
     // lint cannot expect it to exist.
-    const isMinor = OF_MACHINE.test(absent.name) && finding.message.includes('on this machine');
-    return { ...withDoubt(finding, 'not-checked'), hint: EXPECTED_FILE, isMinor };
+    const isMinor = OF_MACHINE.test(absent.name) && finding.variant === 'sent-file';
+    return { ...withDoubt(finding, 'not-checked'), variant: 'expected-file', hint: EXPECTED_FILE, isMinor };
   }
   if (absent?.kind === 'role' && (isLintedRole?.(absent.name) || isOwnRole(finding, project)))
     return { ...withDoubt(finding, 'not-checked'), isMinor: true };
@@ -146,10 +145,10 @@ function hasSignOf(name: string, from: string, project: Project): boolean {
  * examples refer to it by the name of the folder that it was cloned into. This does not apply to a role listed in a
  * requirements file.
  */
-function isOwnRole({ message, span, absent }: Diagnostic, project: Project | undefined): boolean {
+function isOwnRole({ variant, span, absent }: Diagnostic, project: Project | undefined): boolean {
   const isOfTests = /(?:^|\/)(?:tests?|examples?)\//.test(span?.source.name ?? '');
   const isLikeClone = absent?.name.startsWith('ansible-') === true;
-  return (isOfTests || isLikeClone) && !message.includes('is not installed') && project?.isRole() === true;
+  return (isOfTests || isLikeClone) && variant !== 'required-role' && project?.isRole() === true;
 }
 
 /** True if the finding is in a documentation or example file, which may leave things for the reader to fill in. */

@@ -24,6 +24,7 @@ function marked(finding: Diagnostic, plays: readonly CheckedPlay[]): Diagnostic 
   if (!definition) return finding;
   return {
     ...evident,
+    meant: undefined,
     hint: 'only another play defines it, and the variables of a play end with that play',
     related: [{ span: definition.span, message: 'defined here' }],
   };

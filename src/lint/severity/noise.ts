@@ -2,7 +2,7 @@
 import type { Code } from '../../core/codes.ts';
 import type { Diagnostic } from '../../core/diagnostic.ts';
 import { NAME_INVENTORY } from '../../language/hints/foreign-names.ts';
-import { EXPECTED_FILE, type FileUsage } from './doubts.ts';
+import type { FileUsage } from './doubts.ts';
 import type { Project } from './project.ts';
 import { isMistypedVariable, isNearMiss } from './slips.ts';
 
@@ -52,11 +52,11 @@ function hasEvidence(finding: Diagnostic, project: Project, standing: FileUsage)
 const NOT_COMMITTED =
   /secret|vault|credential|passw|private|\.(?:env|pem|crt|pub|p12|jks|zip|tar|t?gz|xz|bz2|rpm|deb|[jw]ar|iso|bin)$/i;
 
-function isSupplied({ absent, hint }: Diagnostic, project: Project): boolean {
+function isSupplied({ absent, variant }: Diagnostic, project: Project): boolean {
   if (absent === undefined) return false;
   // The project has the role, and sets the search path in a way that lint does not see.
   if (absent.kind === 'role') return project.hasPath(`${absent.name}/tasks`);
-  return hint === EXPECTED_FILE || (absent.content !== undefined && NOT_COMMITTED.test(absent.name));
+  return variant === 'expected-file' || (absent.content !== undefined && NOT_COMMITTED.test(absent.name));
 }
 
 function concernsEtcd({ span }: Diagnostic, project: Project): boolean {

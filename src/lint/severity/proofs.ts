@@ -18,7 +18,7 @@ const proofs: Partial<Record<Code, Proof>> = {
   'include-loop': always,
   'empty-playbook': always,
   'invalid-inventory': always,
-  'invalid-value': finding => isOfStructure(finding) || isUnknownChoice(finding) || isOfOwnModule(finding),
+  'invalid-value': finding => finding.variant === 'structure' || isUnknownChoice(finding) || isOfOwnModule(finding),
   // A task that is surely reached needs something that does not exist.
   'file-not-found': ({ absent }) => absent?.kind !== 'role' && absent?.content === undefined,
   'unknown-handler': always,
@@ -53,12 +53,8 @@ export function requireProof(finding: Diagnostic, isFound: boolean): Diagnostic 
   return withDoubt(finding, isMissing ? 'not-checked' : 'unproven');
 }
 
-function isOfStructure({ message }: Diagnostic): boolean {
-  return /must be a (?:list of )?(?:play|task)/.test(message);
-}
-
 function isUnknownChoice(finding: Diagnostic): boolean {
-  return isNearMiss(finding) || /^`(?:state|meta)` (?:of \S+ )?must be one of/.test(finding.message);
+  return isNearMiss(finding) || finding.variant === 'unknown-state' || finding.variant === 'unknown-meta';
 }
 
 function isOfOwnModule({ module }: Diagnostic): boolean {

@@ -2,16 +2,13 @@ import leven from 'leven';
 import type { Diagnostic } from '../../core/diagnostic.ts';
 
 /** True if the finding is about a word that closely resembles a known one. */
-export function isNearMiss({ hint = '' }: Diagnostic): boolean {
-  return /^(?:did you mean|it is a (?:test|filter))/.test(hint);
-}
+export const isNearMiss = ({ meant }: Diagnostic): boolean => meant !== undefined;
 
 /**
  * True if an undefined variable is a defined one with a typing mistake. Names that differ in case, in a number, in a
  * leading or trailing underscore, or in a whole word are usually different on purpose.
  */
-export function isMistypedVariable({ absent, hint = '' }: Diagnostic): boolean {
-  const [, meant] = /^did you mean `(\w+)`/.exec(hint) ?? [];
+export function isMistypedVariable({ absent, meant }: Diagnostic): boolean {
   if (absent === undefined || meant === undefined) return false;
   const [written, defined] = [stemOf(absent.name), stemOf(meant)];
   const edits = leven(written, defined);

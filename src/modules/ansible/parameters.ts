@@ -86,6 +86,7 @@ export function undocumentedFindings(
     severity: 'warning',
     message: `the documentation of ${name} has no parameter \`${one}\``,
     hint: 'Ansible fails where a module does not have a parameter',
+    undocumentedIn: name,
   }));
 }
 

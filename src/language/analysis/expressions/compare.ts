@@ -1,4 +1,5 @@
-import { certainCorrection, didYouMean } from '../../hints/did-you-mean.ts';
+import type { Hint } from '../../../core/diagnostic.ts';
+import { certainCorrection, nearMiss } from '../../hints/did-you-mean.ts';
 import type { CompareNode, CompareOperator, Node } from '../../syntax/expressions/syntax.ts';
 import { alternatives, booleanType, describe, type Type } from '../../types/types.ts';
 import { isReplaceable } from './properties.ts';
@@ -72,13 +73,13 @@ function mayBeIntended(operands: readonly Node[], left: Type, right: Type): bool
   return operands.some(({ kind }) => kind === 'name') && left.kind !== 'map' && right.kind !== 'map';
 }
 
-function neverHint(left: Type, right: Type): string | undefined {
+function neverHint(left: Type, right: Type): Hint | undefined {
   if (left.kind === 'string' && right.kind === 'list' && right.items.kind === 'string')
     return neverHint(left, right.items);
   if (left.kind === 'string' && right.kind === 'string') {
     const [few, many] = (left.values?.length ?? 0) === 1 ? [left, right] : [right, left];
     const [word] = few.values ?? [];
-    return word === undefined ? undefined : didYouMean(word, many.values ?? []);
+    return word === undefined ? undefined : nearMiss(word, many.values ?? []);
   }
   if (left.kind === 'null' || right.kind === 'null') return undefined;
   return comparisonHint(left, right);

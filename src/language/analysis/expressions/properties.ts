@@ -1,5 +1,6 @@
+import type { Hint } from '../../../core/diagnostic.ts';
 import { EVERY_NAME } from '../../../core/template.ts';
-import { certainCorrection, didYouMean } from '../../hints/did-you-mean.ts';
+import { certainCorrection, nearMiss } from '../../hints/did-you-mean.ts';
 import { knownReplacement } from '../../hints/foreign-names.ts';
 import { methodsByName } from '../../runtime/vocabulary.ts';
 import { type AttributeNode, type IndexNode, type Node, type Place, pathOf } from '../../syntax/expressions/syntax.ts';
@@ -55,10 +56,10 @@ function definedType({ types, report }: Walk, name: string, at: Place, view: Vie
  * Suggests a similar name for an undefined variable. Role variables share long prefixes, so a loose match is ignored if
  * the name may be defined externally.
  */
-function hintAtName(name: string, types: Walk['types']): string | undefined {
+function hintAtName(name: string, types: Walk['types']): Hint | undefined {
   if (types.isStrict === false && name.includes('_') && certainCorrection(name, types.names()) === undefined)
     return types.hint;
-  return didYouMean(name, types.names()) ?? types.hint;
+  return nearMiss(name, types.names()) ?? types.hint;
 }
 
 /**
@@ -133,7 +134,7 @@ function propertyOf(walk: Walk, node: AttributeNode | IndexNode, of: Type, name:
   const path = pathOf(node);
   if (path !== undefined && view.defined.has(path)) return anything;
   if (view.tolerant) return ofUndefined(walk.types);
-  const near = didYouMean(name, propertyNames(of)) ?? suggestNestedPath(of, name);
+  const near = nearMiss(name, propertyNames(of)) ?? suggestNestedPath(of, name);
   const method = methodsByName.has(name) ? `write .${name}() to call it` : undefined;
   const each = of.kind === 'list' ? `of each item: | map(attribute='${name}')` : undefined;
   // The condition may guard an optional key, and a value that overrides a role default may have more keys.
@@ -159,7 +160,7 @@ export function pathType({ report }: Walk, of: Type, path: string, at: Place, { 
     const found = propertyType(type, name);
     if (!found) {
       if (tolerant) return anything;
-      const hint = didYouMean(name, propertyNames(type));
+      const hint = nearMiss(name, propertyNames(type));
       report.add('error', 'unknown-attribute', at, `${describe(type)} has no \`${name}\``, hint);
       return anything;
     }

@@ -1,5 +1,5 @@
 import type { Code } from '../../../core/codes.ts';
-import { type Diagnostic, type MissingPlugin, withDoubt } from '../../../core/diagnostic.ts';
+import { type Diagnostic, type Hint, type MissingPlugin, withDoubt, withHint } from '../../../core/diagnostic.ts';
 import type { Locate } from '../../../core/source.ts';
 import type { NameUse } from '../../../core/template.ts';
 import { spellingFix } from '../../hints/fixes.ts';
@@ -13,7 +13,7 @@ import { conversionHint, conversionOf } from './type-rules.ts';
 export interface UnknownWord {
   readonly code: Code;
   readonly message: string;
-  readonly hint?: string | undefined;
+  readonly hint?: Hint | undefined;
   readonly known?: Iterable<string>;
   /** The plugin that the unknown word may refer to. */
   readonly plugin?: MissingPlugin;
@@ -36,11 +36,11 @@ export class Report implements Omit<CheckedExpression, 'type'> {
     code: Code,
     at: Place,
     message: string,
-    hint?: string,
+    hint?: Hint,
     more: Pick<Diagnostic, 'doubt' | 'absent' | 'isMinor'> = {},
   ): void {
     const span = this.#locate(at.start, at.end);
-    this.diagnostics.push({ code, severity, message, span, ...more, hint });
+    this.diagnostics.push({ code, severity, message, span, ...more, ...withHint(hint) });
   }
 
   /** Runs `inside` for a subexpression that may never be evaluated, and marks its errors as unproven. */
@@ -51,7 +51,7 @@ export class Report implements Omit<CheckedExpression, 'type'> {
     return result;
   }
 
-  mismatch(at: Place, message: string, hint?: string): void {
+  mismatch(at: Place, message: string, hint?: Hint): void {
     this.add('error', 'type-mismatch', at, message, hint);
   }
 
@@ -80,7 +80,7 @@ export class Report implements Omit<CheckedExpression, 'type'> {
       message,
       span,
       doubt,
-      hint,
+      ...withHint(hint),
       fix,
       plugin,
     });

@@ -1,3 +1,5 @@
+import type { Hint } from '../../../core/diagnostic.ts';
+import { suggest } from '../../hints/did-you-mean.ts';
 import type { ArithmeticOperator, CompareOperator } from '../../syntax/expressions/syntax.ts';
 import {
   alternatives,
@@ -130,9 +132,9 @@ export function propertyNames(type: Type): readonly string[] {
 }
 
 /** Suggests a nested path for a missing property, such as `stat.exists` for `exists` in the result of `stat`. */
-export function suggestNestedPath(type: Type, name: string): string | undefined {
+export function suggestNestedPath(type: Type, name: string): Hint | undefined {
   const path = propertyNames(type).find(key => propertyNames(propertyType(type, key) ?? type).includes(name));
-  return path === undefined ? undefined : `did you mean \`${path}.${name}\`?`;
+  return path === undefined ? undefined : suggest(`${path}.${name}`);
 }
 
 /** Suggests how to convert the actual type to the wanted one. */

@@ -1,4 +1,5 @@
-import { didYouMean } from '../../hints/did-you-mean.ts';
+import type { NearMiss } from '../../../core/diagnostic.ts';
+import { nearMiss } from '../../hints/did-you-mean.ts';
 import { unsupportedHint } from '../../hints/unsupported.ts';
 import { lookupHint } from '../../runtime/lookups/lookup-functions.ts';
 import {
@@ -11,16 +12,22 @@ import {
 } from '../../runtime/vocabulary.ts';
 import type { UnknownWord } from './report.ts';
 
+/** The word exists, but is used in another way. */
+const asOtherKind = (kind: 'filter' | 'test', meant: string): NearMiss => ({
+  meant,
+  text: `it is a ${kind}: write \`${meant}\``,
+});
+
 export function unknownFilter(name: string): UnknownWord {
   const message = `there is no filter \`${name}\``;
-  const hint = testNamed(name) ? `it is a test: write \`is ${name}\`` : unsupportedHint(name);
+  const hint = testNamed(name) ? asOtherKind('test', `is ${name}`) : unsupportedHint(name);
   const plugin = { kind: 'filter', name } as const;
   return { code: 'unknown-filter', message, plugin, ...(hint ? { hint } : resembling(name, filtersByName)) };
 }
 
 export function unknownTest(name: string): UnknownWord {
   const message = `there is no test \`${name}\``;
-  const hint = filterNamed(name) ? `it is a filter: write \`| ${name}\`` : unsupportedHint(name);
+  const hint = filterNamed(name) ? asOtherKind('filter', `| ${name}`) : unsupportedHint(name);
   const plugin = { kind: 'test', name } as const;
   return { code: 'unknown-test', message, plugin, ...(hint ? { hint } : resembling(name, testsByName)) };
 }
@@ -31,9 +38,7 @@ export function unknownLookup(name: string): UnknownWord {
 }
 
 export function unknownFunction(name: string): UnknownWord {
-  const hint = filterNamed(name)
-    ? `it is a filter: write \`value | ${name}\``
-    : didYouMean(name, functionsByName.keys());
+  const hint = filterNamed(name) ? asOtherKind('filter', `value | ${name}`) : nearMiss(name, functionsByName.keys());
   const doubt = ['cycler', 'joiner', 'lipsum'].includes(name) ? 'unsupported' : undefined;
   return { code: 'undefined-name', message: `there is no function \`${name}\``, hint, doubt };
 }
@@ -49,7 +54,7 @@ const PYTHON_METHODS: ReadonlySet<string> = new Set(
 );
 
 export function unknownMethod(name: string): UnknownWord {
-  const hint = filterNamed(name) ? `it is a filter: write \`| ${name}\`` : didYouMean(name, methodsByName.keys());
+  const hint = filterNamed(name) ? asOtherKind('filter', `| ${name}`) : nearMiss(name, methodsByName.keys());
   return {
     code: 'unknown-attribute',
     message: `there is no method \`.${name}()\``,
@@ -59,6 +64,6 @@ export function unknownMethod(name: string): UnknownWord {
 }
 
 const resembling = (name: string, known: ReadonlyMap<string, unknown>): Pick<UnknownWord, 'hint' | 'known'> => ({
-  hint: didYouMean(name, known.keys()),
+  hint: nearMiss(name, known.keys()),
   known: [...known.keys()],
 });

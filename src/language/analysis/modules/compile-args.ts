@@ -189,6 +189,7 @@ function warnOfDecimalMode(findings: Findings, { value, span }: ScalarNode): voi
   const [meant, decimal] = [octalDigits(value), `0${value.toString(8)}`];
   findings.warning('invalid-value', span, `${written} means the mode ${meant} here, and ${decimal} in Ansible`, {
     hint: `write '${meant}'`,
+    variant: 'decimal-mode',
     fix: { span, replacement: `'${meant}'` },
   });
 }

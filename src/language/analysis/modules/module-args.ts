@@ -276,7 +276,7 @@ const CODES = { unknown: 'unknown-parameter', missing: 'missing-parameter', inva
 /** Reports the mistakes in literal parameters. Whether they are proven depends on how the task is reached. */
 function reportLiterals(analysis: Analysis, { module, violations, ownFindings }: CompiledArgs): void {
   for (const violation of violations) {
-    const { kind, span, message, key = '' } = violation;
+    const { kind, span, message, variant, key = '' } = violation;
     // `name` is more often a wrong guess at a parameter than a misplaced keyword.
     const isKeyword =
       kind === 'unknown' && key !== 'name' && (Object.hasOwn(taskKeywords, key) || /^with_/.test(`${key}`));
@@ -286,12 +286,13 @@ function reportLiterals(analysis: Analysis, { module, violations, ownFindings }:
     const fix = isKeyword ? undefined : violation.fix;
     const doubt = doubtOfParameter(analysis, module, violation);
     const isMinor = mayBeNewerChoice(module, violation);
-    analysis.error(CODES[kind], span, message, { hint, fix, module: module.name, doubt, isMinor });
+    analysis.error(CODES[kind], span, message, { hint, variant, fix, module: module.name, doubt, isMinor });
   }
   for (const finding of ownFindings) {
     const { severity, span, message, hint, at } = finding;
     analysis[severity]('invalid-value', span, message, {
       hint,
+      variant: finding.undocumentedIn === undefined ? undefined : 'undocumented-parameter',
       module: module.name,
       isMinor: parametersFineInAnsible(module.name).includes(String(at[0])) || mayBeNewerParameter(module, finding),
       doubt: severity === 'error' ? doubtOfCall(analysis, module) : undefined,

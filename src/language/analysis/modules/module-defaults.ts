@@ -1,5 +1,5 @@
 import { MANAGER_DEFAULTS, parameterName } from '../../../core/parameters/convert.ts';
-import { didYouMean } from '../../hints/did-you-mean.ts';
+import { nearMiss } from '../../hints/did-you-mean.ts';
 import { spellingFix } from '../../hints/fixes.ts';
 import { at, keysOf } from '../../schemas/schema-walk.ts';
 import { type Entry, holdsExpression, type MapNode, type Node } from '../../syntax/document.ts';
@@ -39,7 +39,7 @@ export function moduleDefaultsIn({ analysis, moduleDefaults }: Context, node: No
     const known = keysOf(at(module.params, []));
     for (const { key, keySpan } of map.entries) {
       if (known.length === 0 || known.includes(parameterName(module, key))) continue;
-      const hint = didYouMean(key, known) ?? `it has ${known.join(', ')}`;
+      const hint = nearMiss(key, known) ?? `it has ${known.join(', ')}`;
       analysis.error('unknown-parameter', keySpan, `${name} has no parameter \`${key}\``, {
         hint,
         fix: spellingFix(keySpan, key, known),
@@ -53,7 +53,7 @@ export function moduleDefaultsIn({ analysis, moduleDefaults }: Context, node: No
  * True if a module name looks like a typo. Other unknown modules are loaded, or reported, only when a task uses them.
  */
 const isMisspelt = (name: string, known: Iterable<string>): boolean =>
-  !isAnsibleModule(name) && didYouMean(name, known) !== undefined;
+  !isAnsibleModule(name) && nearMiss(name, known) !== undefined;
 
 /**
  * Returns a module's default parameters. For `package`, they include the defaults of all package managers, because the

@@ -3,7 +3,7 @@ import { Failure } from '../../../core/failure.ts';
 import { control, type Module } from '../../../core/module.ts';
 import { Type } from '../../../core/schema.ts';
 import type { Span } from '../../../core/source.ts';
-import { didYouMean } from '../../hints/did-you-mean.ts';
+import { nearMiss } from '../../hints/did-you-mean.ts';
 import type { TypedTemplate } from '../../templates/template.ts';
 import type { Context } from '../context.ts';
 
@@ -31,7 +31,7 @@ export function deferToRun(
 ): boolean {
   const { code, name, span, message, known, absent } = lacking;
   const isOptional = names.isOptional || (when.length > 0 && !names.isStrict);
-  if (!isOptional || didYouMean(name, known) !== undefined) return false;
+  if (!isOptional || nearMiss(name, known) !== undefined) return false;
   analysis.warning(code, span, message, {
     hint: 'the task fails if its conditions are true',
     doubt: lacking.isUnsupported ? 'unsupported' : 'not-checked',

@@ -1,5 +1,6 @@
 import type { Doubt } from '../../../core/diagnostic.ts';
 import type { Module } from '../../../core/module.ts';
+import type { ModuleFinding } from '../../../core/modules/abilities.ts';
 import { sourceText } from '../../../core/source.ts';
 import type { SchemaViolation } from '../../schemas/schema-errors.ts';
 import { withoutPrefix } from '../../syntax/prefix.ts';
@@ -42,8 +43,8 @@ export const parametersFineInAnsible = (module: string): readonly string[] =>
  * True if a rejected parameter may exist in a newer version of its collection. Collections gain parameters with every
  * release, and lint knows only the installed version.
  */
-export function mayBeNewerParameter(module: Module, { message }: { readonly message: string }): boolean {
-  return isOfAnsible(module) && /^the documentation of (?!ansible\.builtin\.)/.test(message);
+export function mayBeNewerParameter(module: Module, { undocumentedIn }: ModuleFinding): boolean {
+  return isOfAnsible(module) && undocumentedIn?.startsWith('ansible.builtin.') === false;
 }
 
 /** True if Ansible's own code runs the module. */
@@ -65,9 +66,9 @@ export function doubtOfParameter(analysis: Analysis, module: Module, finding: Sc
   if (Object.hasOwn(ONLY_IN_ANSIBLE, module.name) && ONLY_IN_ANSIBLE[module.name]?.includes(written ?? ''))
     return 'unsupported';
   if (kind === 'unknown' && !isNearMiss(finding) && IGNORE_UNKNOWN.includes(module.name)) return 'unsupported';
-  if (isAnsibleModule(module.name) && finding.message.includes('must not contain a line break')) return 'unsupported';
+  if (isAnsibleModule(module.name) && finding.flaw === 'line-break') return 'unsupported';
   // Ansible turns a list or a map into a string. That is hardly ever meant, but need not fail.
-  if (isAnsibleModule(module.name) && /must be a string, not a (?:list|map)/.test(finding.message)) return 'unproven';
+  if (isAnsibleModule(module.name) && finding.flaw === 'collection') return 'unproven';
   return mayBeNewerChoice(module, finding) ? 'unproven' : doubtOfCall(analysis, module);
 }
 
@@ -77,4 +78,4 @@ export function mayBeNewerChoice(module: Module, finding: SchemaViolation): bool
   return isOfAnsible(module) && finding.keyword === 'enum' && !isSettled && !isNearMiss(finding);
 }
 
-const isNearMiss = ({ hint }: SchemaViolation): boolean => hint?.startsWith('did you mean') === true;
+const isNearMiss = ({ hint }: SchemaViolation): boolean => typeof hint === 'object';

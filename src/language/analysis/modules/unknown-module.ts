@@ -1,7 +1,7 @@
 import type { Fix } from '../../../core/diagnostic.ts';
 import type { Module } from '../../../core/module.ts';
 import type { Span } from '../../../core/source.ts';
-import { certainCorrection, didYouMean } from '../../hints/did-you-mean.ts';
+import { certainCorrection, nearMiss } from '../../hints/did-you-mean.ts';
 import { spellingFix } from '../../hints/fixes.ts';
 import { at, keysOf } from '../../schemas/schema-walk.ts';
 import type { Entry, Node } from '../../syntax/document.ts';
@@ -26,7 +26,7 @@ export function reportUnknownModule(analysis: Analysis, { key, keySpan, value }:
     analysis.error(problem.code, keySpan, problem.why, { hint: problem.hint, doubt });
   }
   if (problem) return;
-  const similar = didYouMean(name, offeredModules(analysis));
+  const similar = nearMiss(name, offeredModules(analysis));
   const isLeftOut = analysis.lacksRoles && similar === undefined;
   const report = isLeftOut ? analysis.warning : analysis.error;
   report.call(analysis, 'unknown-module', keySpan, `there is no module \`${name}\``, {

@@ -1,5 +1,5 @@
 import type { Span } from '../../../core/source.ts';
-import { certainCorrection } from '../../hints/did-you-mean.ts';
+import { certainCorrection, suggest } from '../../hints/did-you-mean.ts';
 import type { Analysis } from '../analysis.ts';
 import { type PlacedLayer, typesOfMagicNames } from './layers.ts';
 import type { NamesStart } from './names-start.ts';
@@ -57,6 +57,6 @@ export function checkUnsetName(analysis: Analysis, name: string, span: Span, pla
   if (meant === undefined) return;
   analysis.warning('undefined-name', span, `\`${name}\` is not defined in the files that were read`, {
     absent: { kind: 'variable', name },
-    hint: `did you mean \`${meant}\`?`,
+    hint: suggest(meant),
   });
 }

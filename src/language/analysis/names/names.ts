@@ -161,15 +161,21 @@ export class Names implements TypeScope {
     const values = this.layers.flatMap(({ names }) => names.get(absent.name) ?? []);
     if (values.length === 0 && this.start.declaredParams?.has(absent.name)) {
       const hint = `an input belongs to the play that declares it, so declare \`${absent.name}\` in this play too`;
-      return { ...finding, hint };
+      return { ...finding, hint, meant: undefined };
     }
     if (!values.some(named => this.variables.isUnderwayOutside(named))) {
       if (!values.some(named => this.variables.isUnderway(named))) return finding;
       const hint = 'give it another name than the variable that it uses';
-      return { ...finding, message: `\`${absent.name}\` has no value, because it refers to itself`, hint };
+      return {
+        ...finding,
+        message: `\`${absent.name}\` has no value, because it refers to itself`,
+        hint,
+        meant: undefined,
+      };
     }
     return {
       ...finding,
+      meant: undefined,
       message: `\`${absent.name}\` has no value, because it and the variable that uses it here define each other`,
       hint: 'give one of them a value of its own',
       absent: { ...absent, isEvident: true },

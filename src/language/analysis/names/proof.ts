@@ -13,7 +13,7 @@ export function classifyExpressionFinding(
   finding: Diagnostic,
   { mayBeSkipped, usesGuesses, isStrict }: Place,
 ): Diagnostic {
-  const { code, severity, plugin, hint } = finding;
+  const { code, severity, plugin, meant } = finding;
   if (severity === 'warning') {
     if (code === 'unsure-result') return { ...finding, isMinor: true };
     const isLenient = code === 'undefined-name' || code === 'unknown-attribute';
@@ -24,6 +24,6 @@ export function classifyExpressionFinding(
   const isUnproven = mayBeSkipped || (isOfValues && usesGuesses);
   const qualified = isUnproven ? withDoubt(finding, 'unproven') : finding;
   // A likely misspelling still stops a run, which is better than failing halfway.
-  const mayRun = isOfValues && qualified.doubt === 'unproven' && !isStrict && !hint?.startsWith('did you mean');
+  const mayRun = isOfValues && qualified.doubt === 'unproven' && !isStrict && meant === undefined;
   return mayRun ? { ...qualified, severity: 'warning' } : qualified;
 }

@@ -242,6 +242,7 @@ function openRole({ analysis, roots, roleDirs, path }: Context, use: RoleUse, is
         hint: collection
           ? `install its collection: ansible-galaxy collection install ${collection}`
           : 'install what requirements.yml lists: ansible-galaxy install -r',
+        variant: 'required-role',
         doubt: 'not-checked',
         absent,
       });

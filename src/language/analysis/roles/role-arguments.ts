@@ -3,7 +3,7 @@ import type { Task } from '../../../core/plan.ts';
 import type { Span } from '../../../core/source.ts';
 import { computedTemplate, type Scope, type Template } from '../../../core/template.ts';
 import type { Value } from '../../../core/value.ts';
-import { didYouMean } from '../../hints/did-you-mean.ts';
+import { nearMiss } from '../../hints/did-you-mean.ts';
 import { optionKeys } from '../../schemas/argument-specs-schema.ts';
 import { optionTypes, schemaOfOption } from '../../schemas/role-option.ts';
 import { childOf, entriesIn, entry, isEmpty, type Node } from '../../syntax/document.ts';
@@ -71,7 +71,7 @@ export function argumentsTask(context: Context, role: Role, entrance: RoleInvoca
   const known = map.entries.map(({ key }) => key);
   for (const [name, { span }] of [...params, ...(blockVars ?? [])]) {
     if (known.includes(name)) continue;
-    const hint = didYouMean(name, known) ?? `it takes ${known.join(', ')}`;
+    const hint = nearMiss(name, known) ?? `it takes ${known.join(', ')}`;
     // This is only a warning, because Ansible validates only the arguments that the role declares.
     analysis.warning('unknown-parameter', span, `the role ${use.name} declares no \`${name}\``, { hint });
   }
@@ -155,7 +155,7 @@ function checkOption(analysis: Analysis, node: Node, name: string): void {
   const map = parseMap(analysis, node, `\`${name}\``, 'a map');
   if (!map) return;
   for (const { key, keySpan } of map.entries.filter(one => !optionKeys.includes(one.key))) {
-    const hint = didYouMean(key, optionKeys);
+    const hint = nearMiss(key, optionKeys);
     analysis.error('unknown-keyword', keySpan, `\`${key}\` is not a keyword of an argument of a role`, {
       hint,
       // Ansible ignores the key, even if it is misspelt.

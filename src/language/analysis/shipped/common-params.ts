@@ -1,6 +1,6 @@
 import { posix } from 'node:path';
 import type { Span } from '../../../core/source.ts';
-import { didYouMean } from '../../hints/did-you-mean.ts';
+import { nearMiss } from '../../hints/did-you-mean.ts';
 import { type Entry, entriesIn } from '../../syntax/document.ts';
 import type { Files } from '../../syntax/files.ts';
 import type { PlaySyntax } from '../../syntax/tree.ts';
@@ -38,7 +38,7 @@ export function paramsOfPlay(analysis: Analysis, { map, values }: PlaySyntax, us
 
 function reportUnknown(analysis: Analysis, name: string, span: Span, declarations: readonly Entry[]): readonly never[] {
   const known = declarations.map(({ key }) => key);
-  const hint = didYouMean(name, known) ?? `there are ${known.join(', ')}; declare any other input in \`params\``;
+  const hint = nearMiss(name, known) ?? `there are ${known.join(', ')}; declare any other input in \`params\``;
   analysis.error('unknown-input', span, `there is no common input \`${name}\``, { hint });
   return [];
 }

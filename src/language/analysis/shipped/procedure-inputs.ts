@@ -1,7 +1,8 @@
+import type { Hint } from '../../../core/diagnostic.ts';
 import { Failure } from '../../../core/failure.ts';
 import type { Procedure } from '../../../core/plan.ts';
 import type { Json } from '../../../core/value.ts';
-import { didYouMean } from '../../hints/did-you-mean.ts';
+import { nearMiss } from '../../hints/did-you-mean.ts';
 import { namesNodes } from '../../schemas/param-schema.ts';
 import type { Located } from '../../syntax/document.ts';
 import { toJson } from '../../syntax/to-json.ts';
@@ -74,9 +75,9 @@ function faultOfLiteral(param: Param, value: Json): string | undefined {
   return 'fault' in typed ? typed.fault : undefined;
 }
 
-function instead(key: string, params: readonly Param[]): string {
+function instead(key: string, params: readonly Param[]): Hint {
   if (key === CLUSTER_PARAM)
     return `a run is about one etcd cluster: give the play \`common_params: [${key}]\`, and the run -e ${key}=NAME`;
   const known = params.map(({ name }) => name).filter(name => name !== CLUSTER_PARAM);
-  return didYouMean(key, known) ?? `it takes ${known.join(', ')}`;
+  return nearMiss(key, known) ?? `it takes ${known.join(', ')}`;
 }

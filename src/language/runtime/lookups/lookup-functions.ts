@@ -1,5 +1,6 @@
+import type { Hint } from '../../../core/diagnostic.ts';
 import { Unknown, type Value, type ValueMap } from '../../../core/value.ts';
-import { certainCorrection, didYouMean } from '../../hints/did-you-mean.ts';
+import { certainCorrection, nearMiss } from '../../hints/did-you-mean.ts';
 import { anyList, anything, booleanType, oneOf, stringType } from '../../types/types.ts';
 import { boundValues } from '../bind.ts';
 import { Call } from '../call.ts';
@@ -16,9 +17,9 @@ export function lookupNamed(name: string): LookupSpec | undefined {
 }
 
 /** Builds the hint for an unknown lookup. */
-export function lookupHint(name: string): string {
+export function lookupHint(name: string): Hint {
   const names = lookups.map(lookup => lookup.name);
-  return didYouMean(plainName(name), names) ?? `there are ${names.join(', ')}`;
+  return nearMiss(plainName(name), names) ?? `there are ${names.join(', ')}`;
 }
 
 /** The options that every lookup accepts. */
