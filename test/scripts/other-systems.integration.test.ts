@@ -29,5 +29,5 @@ test('with an older Node and without its own, quorate names the version that it 
   const { exitCode, stderr } = await execa('bin/quorate', ['--version'], { cwd, env, reject: false });
 
   expect(exitCode).toBe(1);
-  expect(stderr).toContain('needs Node 26 or newer; its own is not installed, and the PATH has v24.24.0');
+  expect(stderr).toMatch(/^quorate: needs Node 26 or newer, and the PATH has v24\.24\.0.*$/);
 });

@@ -116,18 +116,15 @@ test('without an archive, a release packs the Node that builds it, unless that c
   expect([await read('tree/runtime/node'), await read('tree/runtime/LICENSE')]).toEqual(['running', 'MIT']);
 });
 
-test.each([
-  ['bin/quorate', 'quorate'],
-  ['scripts/setup', 'setup'],
-])('%s refuses an older Node in one line', async (script, name) => {
+test('the set-up refuses an older Node in one line, before it installs anything', async () => {
   await write({ 'old/node': '#!/bin/sh\necho v20.20.2\n' });
   await chmod(join(folder, 'old/node'), 0o755);
   const env = { PATH: `${folder}/old:${process.env.PATH}` };
-  const { exitCode, all } = await execa('sh', [join(import.meta.dirname, '../..', script)], {
+  const { exitCode, all } = await execa('sh', [join(import.meta.dirname, '../../scripts/setup')], {
     cwd: folder,
     env,
     all: true,
     reject: false,
   });
-  expect([exitCode, all]).toEqual([1, expect.stringMatching(new RegExp(`^${name}: .*Node 26.*has v20.20.2.*$`))]);
+  expect([exitCode, all]).toEqual([1, expect.stringMatching(/^setup: .*Node 26.*has v20.20.2.*$/)]);
 });
