@@ -19,7 +19,7 @@ async function built(release: string): Promise<string> {
     await execa('git', ['archive', release], { cwd: projectRoot }).pipe('tar', ['-x'], { cwd });
     await symlink(join(projectRoot, 'node_modules'), join(cwd, 'node_modules'));
     for (const script of ['generate', 'build']) await execa(process.execPath, [`scripts/${script}.ts`], { cwd });
-    const files = ['bin', 'dist', 'playbooks', 'package.json'];
+    const files = ['dist', 'playbooks', 'package.json'];
     return (await execa('tar', ['-cz', '--exclude=dist/types', ...files], { cwd, encoding: 'base64' })).stdout;
   } finally {
     await rm(cwd, { recursive: true, force: true });
@@ -28,6 +28,8 @@ async function built(release: string): Promise<string> {
 
 /** Installs such an archive beside today's quorate. */
 const UNPACK = 'mkdir /opt/old && base64 -d | tar -xz -C /opt/old && ln -s /opt/quorate/node_modules /opt/old/';
+
+const OLD = ['/opt/quorate-node', '/opt/old/dist/quorate.js'];
 
 /** Nobody knows how long its script takes, so the estimate of its time has all fields, including the optional one. */
 const OPEN_ENDED = `- hosts: headnode
@@ -46,19 +48,16 @@ describeOnLab(`a run that ${RELEASE} began`, () => {
   const json = async (...words: string[]): Promise<object> =>
     JSON.parse((await lab.exec('headnode', ['quorate', ...words, '--json'])).stdout);
 
-  test('is finished by its command, which the resume prints', async () => {
+  test('is resumed to its end', async () => {
     await lab.must('headnode', ['sh', '-c', UNPACK], archive);
     // As in the fixtures, a later `status` then has remarks on what has changed since this one.
-    await lab.exec('headnode', ['/opt/old/bin/quorate', 'status']);
+    await lab.exec('headnode', [...OLD, 'status']);
     succeeded(await lab.lab('writer', 'start'));
-    const extend = `/opt/old/bin/quorate run extend-to-three -e nodes=${NODES.join()} --yes --json`;
+    const extend = `${OLD.join(' ')} run extend-to-three -e nodes=${NODES.join()} --yes --json`;
     await mustKillAtOutput(lab, extend, '"type":"changing".*"name":"[^"]*Move node002');
     await lab.must('headnode', ['rm', '-r', '/opt/old']);
 
-    const refused = await lab.exec('headnode', ['quorate', 'resume', '--yes']);
-    expect(refused.exitCode).toBe(6);
-    const again = refused.stderr.split('\n').at(-1);
-    const { stdout, stderr } = succeeded(await lab.exec('headnode', ['sh', '-c', `${again} --yes`]));
+    const { stdout, stderr } = succeeded(await lab.exec('headnode', ['quorate', 'resume', '--yes']));
     expect(stderr).toBe('');
     expect(stdout).toContain('3 voters, 0 learners; quorum 2; fault tolerance 1');
     expect(stdout.split('\n').slice(-8).join('\n')).not.toContain('unknown');
