@@ -5,7 +5,7 @@ import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
-import { matchWithTimeout } from '../src/language/runtime/pattern.ts';
+import { matchWithTimeout, readPattern } from '../src/language/runtime/pattern.ts';
 import { compileExpression } from '../src/language/templates/template.ts';
 import { locateIn, scopeOf } from './support/expression.ts';
 
@@ -120,8 +120,8 @@ test.each([
 });
 
 test("a playbook's pattern that backtracks endlessly is timed out", () => {
-  const slow = /(\w+).*(\w+).*(\w+).*(\w+)!/;
-  expect(() => matchWithTimeout('a'.repeat(10_000), text => slow.test(text), 10)).toThrow(
+  const slow = readPattern('(\\w+).*(\\w+).*(\\w+).*(\\w+)!');
+  expect(() => matchWithTimeout(slow, 'a'.repeat(10_000), (regExp, text) => regExp.test(text), 10)).toThrow(
     'the pattern takes too long on this text',
   );
 });

@@ -41,7 +41,7 @@ function patternOf(findings: Findings, pattern: string, template: TypedTemplate 
   try {
     const risk = backtrackingRisk(pattern);
     if (risk) throw risk;
-    return readPattern(pattern);
+    return readPattern(pattern).regExp;
   } catch (error) {
     if (!(error instanceof OperandError) || !template) throw error;
     findings.error('invalid-value', template.span, error.message);

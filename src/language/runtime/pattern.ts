@@ -5,6 +5,15 @@ import { atomOf, ESCAPE, type Mode } from './python/pattern-atoms.ts';
 /** The longest pattern, in characters. Joining the names of a few thousand hosts with `|` stays below it. */
 const longestPattern = 100_000;
 
+export interface Pattern {
+  readonly regExp: RegExp;
+  /** Returns an upper bound for the steps that finding all matches can take in a string of this length. */
+  readonly mostSteps: (length: number) => number;
+}
+
+/** A template or a loop uses the same pattern many times. */
+const patterns = new Map<string, Pattern>();
+
 interface Group {
   /** True if the group contains a variable-length repetition. */
   repeats: boolean;
@@ -20,7 +29,14 @@ interface Group {
  * `(?P<name>…)`, `(?i)`, `\A`, `\Z`, line endings, and Unicode in `\w`, `\d`, `\s` and `\b`. Matching can take
  * exponential time, so use the result inside `matchWithTimeout`. Throws `OperandError`.
  */
-export function readPattern(pattern: string, { ignorecase = false, multiline = false } = {}): RegExp {
+export function readPattern(pattern: string, { ignorecase = false, multiline = false } = {}): Pattern {
+  return patterns.getOrInsertComputed(`${ignorecase} ${multiline} ${pattern}`, () => ({
+    regExp: toRegExp(pattern, ignorecase, multiline),
+    mostSteps: stepLimitOf(pattern),
+  }));
+}
+
+function toRegExp(pattern: string, ignorecase: boolean, multiline: boolean): RegExp {
   if (pattern.length > longestPattern)
     throw new OperandError(`the pattern is longer than ${longestPattern} characters`);
   const inline = /^\(\?([aimsu]+)\)/.exec(pattern);
@@ -55,10 +71,22 @@ class Explosion extends OperandError {}
 /** The time limit for a match. A few stars can backtrack for hours on the wrong input. */
 const MATCHING_MS = 10_000;
 
-/** Runs a regular expression match under a time limit, because the input string may come from a host. */
-export function matchWithTimeout<T>(text: string, work: (text: string) => T, limitMs = MATCHING_MS): T {
+/** The engine takes several times this many steps in a millisecond. */
+const STEPS_PER_MS = 10_000;
+
+/**
+ * Runs a regular expression match under a time limit, because the input string may come from a host. The limit starts a
+ * thread, so it is left out if even the worst case would end in time.
+ */
+export function matchWithTimeout<T>(
+  { regExp, mostSteps }: Pattern,
+  text: string,
+  work: (regExp: RegExp, text: string) => T,
+  limitMs = MATCHING_MS,
+): T {
+  if (mostSteps(text.length) < limitMs * STEPS_PER_MS) return work(regExp, text);
   try {
-    return withinTime(limitMs, () => work(text));
+    return withinTime(limitMs, () => work(regExp, text));
   } catch (error) {
     if (!(error instanceof OutOfTime)) throw error;
     const message = `the pattern takes too long on this text: more than ${limitMs / 1000} s`;
@@ -70,6 +98,23 @@ const part = new RegExp(
   String.raw`${ESCAPE}|\[\^?\]?(?:\\[\s\S]|[^\]\\])*(?:\]|$)|\(\?P<\w+>|\(\?P=\w+\)|\(\?#[^)]*(?:\)|$)|\(\?<?[=!]|\(\?:|\((?!\?)|\(\?[^)]*|[*+?]|\{\d*,?\d*\}|[\s\S]`,
   'gu',
 );
+
+/**
+ * A match can begin anywhere, each repetition or back reference can end anywhere, and each alternative doubles the
+ * paths. A repeated group has no such bound.
+ */
+function stepLimitOf(pattern: string): Pattern['mostSteps'] {
+  const pieces = pattern
+    .matchAll(part)
+    .map(([piece]) => piece)
+    .filter(piece => !piece.startsWith('(?#'))
+    .toArray();
+  const repeats = (piece = ''): boolean => piece !== '?' && repetition(piece) !== undefined;
+  if (pieces.some((piece, at) => piece === ')' && repeats(pieces[at + 1]))) return () => Number.POSITIVE_INFINITY;
+  const openEnds = pieces.filter(piece => repeats(piece) || /^(?:\\[1-9]|\(\?P=)/.test(piece)).length;
+  const forks = pieces.filter(piece => piece === '?' || piece === '|').length;
+  return length => pieces.length * (length + 1) ** (1 + openEnds) * 2 ** forks;
+}
 
 function translate(pattern: string, mode: Mode, repeatsGroup: (group: Group) => void): string {
   const groups: Group[] = [{ repeats: false, firsts: [], atStart: true }];
@@ -183,3 +228,7 @@ export function groupOf(
   }
   throw new OperandError(`the pattern has no group \`${reference}\``);
 }
+
+/** True if the pattern matches anywhere in the string. Throws `OperandError`. */
+export const isFoundIn = (text: string, pattern: Pattern): boolean =>
+  matchWithTimeout(pattern, text, regExp => regExp.test(text));

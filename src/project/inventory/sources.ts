@@ -6,7 +6,7 @@ import { Failure } from '../../core/failure.ts';
 import type { Source } from '../../core/source.ts';
 import type { Io } from '../../io/io.ts';
 import { OperandError } from '../../language/runtime/operand-error.ts';
-import { matchWithTimeout, readPattern } from '../../language/runtime/pattern.ts';
+import { isFoundIn, readPattern } from '../../language/runtime/pattern.ts';
 import { isEncrypted } from '../../language/syntax/vault.ts';
 import { ansibleConfig } from '../ansible/config.ts';
 import { varsFolders } from './vars-folders.ts';
@@ -67,7 +67,7 @@ async function sourcesAt(io: Io, path: string, runProgram: RunProgram): Promise<
 function isIgnored(io: Io, name: string): boolean {
   const config = ansibleConfig(io);
   const items = (text = '') => text.split(',').flatMap(item => item.trim() || []);
-  const matches = (pattern: string) => matchWithTimeout(name, text => readPattern(pattern).test(text));
+  const matches = (pattern: string) => isFoundIn(name, readPattern(pattern));
   try {
     return (
       items(config.reading('inventory_ignore_extensions')).some(ending => name.endsWith(ending)) ||

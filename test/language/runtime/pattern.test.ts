@@ -48,7 +48,7 @@ describe('a Python regular expression', () => {
     ['[(){}/|[&\\b-]+', 'x(){}/|[&\b-', '(){}/|[&\b-'],
     ['(a)\\1(?=b)?', 'aa', 'aa'],
   ])('%s on %j gives %j', (pattern, text, wanted) => {
-    expect(readPattern(pattern, plain).exec(text)?.[0] ?? null).toBe(wanted);
+    expect(readPattern(pattern, plain).regExp.exec(text)?.[0] ?? null).toBe(wanted);
   });
 });
 
@@ -69,7 +69,9 @@ describe('catastrophic backtracking is detected or timed out', () => {
 
   test('a match on a short string times out too', () => {
     const pattern = readPattern('(a+)+$', plain);
-    expect(() => matchWithTimeout(`${'a'.repeat(45)}!`, text => pattern.test(text), 20)).toThrow('takes too long');
+    expect(() => matchWithTimeout(pattern, `${'a'.repeat(45)}!`, (regExp, text) => regExp.test(text), 20)).toThrow(
+      'takes too long',
+    );
   });
 });
 
@@ -87,4 +89,19 @@ describe('an invalid or unsupported pattern is rejected', () => {
     expect(() => readPattern(pattern, plain)).toThrow(OperandError);
     expect(() => readPattern(pattern, plain)).toThrow(message);
   });
+});
+
+test.each([
+  ['a*a*a*a*a*a*a*a*a*b', 'a'.repeat(60)],
+  [`${'a?'.repeat(40)}${'a'.repeat(40)}b`, 'a'.repeat(60)],
+  [`${'(?:a|a)'.repeat(40)}b`, 'a'.repeat(60)],
+  ['(a|a)(?#comment){40}b', 'a'.repeat(60)],
+  ['\\s+$', `${' '.repeat(1_000_000)}!`],
+])('the slow match of %s gets the time limit', (pattern, text) => {
+  const match = () => matchWithTimeout(readPattern(pattern), text, regExp => regExp.test(text), 20);
+  expect(match).toThrow('takes too long');
+});
+
+test.each(['^user', '^(\\w+)=(.*)$', '^(node|head)0*(\\d+)$'])('%s needs no time limit for a line', pattern => {
+  expect(readPattern(pattern).mostSteps(80)).toBeLessThan(1e8);
 });

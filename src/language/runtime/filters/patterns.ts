@@ -3,7 +3,7 @@ import { anyList, booleanType, integerType, listOf, nullType, oneOf, stringType,
 import type { Call } from '../call.ts';
 import { longestFrom, textTooLong } from '../limits.ts';
 import { OperandError } from '../operand-error.ts';
-import { expandReplacement, groupOf, matchWithTimeout, readPattern } from '../pattern.ts';
+import { expandReplacement, groupOf, matchWithTimeout, type Pattern, readPattern } from '../pattern.ts';
 import type { FilterSpec, ParameterSpec } from '../signature.ts';
 
 const flags: readonly ParameterSpec[] = [
@@ -11,16 +11,17 @@ const flags: readonly ParameterSpec[] = [
   { name: 'multiline', type: booleanType, default: false, byNameOnly: true },
 ];
 
-export function patternOf(call: Call): RegExp {
+export function patternOf(call: Call): Pattern {
   return readPattern(call.textArgument('pattern'), {
     ignorecase: call.flag('ignorecase'),
     multiline: call.flag('multiline'),
   });
 }
 
+const allMatches = ({ source, flags }: RegExp, text: string) => text.matchAll(new RegExp(source, `${flags}g`));
+
 function search(call: Call): Value {
-  const pattern = patternOf(call);
-  const found = matchWithTimeout(call.text(), text => pattern.exec(text));
+  const found = matchWithTimeout(patternOf(call), call.text(), (regExp, text) => regExp.exec(text));
   const wanted = call.rest().map(group => {
     const reference = typeof group === 'string' ? /^\\(?:(\d+)|g<(\w+)>)$/.exec(group) : undefined;
     const name = reference?.[1] ?? reference?.[2];
@@ -33,15 +34,13 @@ function search(call: Call): Value {
 }
 
 function substitute(call: Call): Value {
-  const pattern = patternOf(call);
   const replacement = call.textArgument('replacement');
   const most = call.wholeArgument('count');
-  const all = new RegExp(pattern.source, `${pattern.flags}g`);
-  return matchWithTimeout(call.text(), text => {
+  return matchWithTimeout(patternOf(call), call.text(), (regExp, text) => {
     let result = '';
     let at = 0;
     let times = 0;
-    for (const found of text.matchAll(all)) {
+    for (const found of allMatches(regExp, text)) {
       if (most > 0 && times >= most) break;
       times += 1;
       result += text.slice(at, found.index) + expandReplacement(replacement, found, found.groups ?? {});
@@ -53,8 +52,8 @@ function substitute(call: Call): Value {
 }
 
 function findAll(call: Call): Value {
-  const all = new RegExp(patternOf(call).source, `${patternOf(call).flags}g`);
-  return matchWithTimeout(call.text(), text => [...text.matchAll(all)]).map(([whole, ...groups]) => {
+  const matches = matchWithTimeout(patternOf(call), call.text(), (regExp, text) => [...allMatches(regExp, text)]);
+  return matches.map(([whole, ...groups]) => {
     const [only, second] = groups.map(group => group ?? '');
     if (only === undefined) return whole;
     return second === undefined ? only : groups.map(group => group ?? '');

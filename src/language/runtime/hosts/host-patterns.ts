@@ -126,7 +126,7 @@ function matchedBy(matches: (name: string) => boolean, { hosts, groups }: Select
 function startingWith(pattern: string): (name: string) => boolean {
   const risk = backtrackingRisk(pattern);
   if (risk) throw risk;
-  const regex = readPattern(pattern);
+  const regex = readPattern(pattern).regExp;
   return name => regex.exec(name)?.index === 0;
 }
 

@@ -9,7 +9,7 @@ import type { Call, CallContext } from '../call.ts';
 import { expandHome } from '../filters/local-files.ts';
 import { Missing, type Slot } from '../missing.ts';
 import { NotFound, OperandError } from '../operand-error.ts';
-import { matchWithTimeout, readPattern } from '../pattern.ts';
+import { isFoundIn, readPattern } from '../pattern.ts';
 import { readLiteral } from '../python/literal.ts';
 import { readPairs } from '../python/pairs.ts';
 import { option } from '../signature.ts';
@@ -200,7 +200,7 @@ function fromIni(call: Call, term: string): readonly Slot[] {
   const held = sections(text).get(section) ?? new Map<string, string>();
   if (setting('re').toLowerCase() !== 'true') return [held.get(key.toLowerCase()) ?? fallback ?? ''];
   const pattern = readPattern(key, { ignorecase: true });
-  return [...held].filter(([name]) => matchWithTimeout(name, one => pattern.test(one))).map(([, value]) => value);
+  return [...held].filter(([name]) => isFoundIn(name, pattern)).map(([, value]) => value);
 }
 
 /** Reads CSV as Python does, which takes any text. */

@@ -4,7 +4,7 @@ import type { Call } from '../call.ts';
 import { selectHosts } from '../hosts/host-patterns.ts';
 import { Missing } from '../missing.ts';
 import { OperandError } from '../operand-error.ts';
-import { matchWithTimeout, readPattern } from '../pattern.ts';
+import { isFoundIn, type Pattern, readPattern } from '../pattern.ts';
 import { kindOf, pythonText } from '../text.ts';
 import { flatTerms, type LookupSpec, textTerms } from './lookup.ts';
 
@@ -27,7 +27,7 @@ const notAName = (term: Value): OperandError =>
     `Invalid setting identifier, "${pythonText(term)}" is not a string`,
   );
 
-function patternOf(term: string): RegExp {
+function patternOf(term: string): Pattern {
   try {
     return readPattern(term);
   } catch (error) {
@@ -68,7 +68,7 @@ export const nameLookups: readonly LookupSpec[] = [
       return flatTerms(call).flatMap(term => {
         if (typeof term !== 'string') throw notAName(term);
         const pattern = patternOf(term);
-        return names.filter(name => matchWithTimeout(name, text => pattern.test(text)));
+        return names.filter(name => isFoundIn(name, pattern));
       });
     },
   },

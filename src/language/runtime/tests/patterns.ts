@@ -2,7 +2,7 @@ import { booleanType, oneOf, stringType } from '../../types/types.ts';
 import type { Call } from '../call.ts';
 import { patternOf } from '../filters/patterns.ts';
 import { OperandError } from '../operand-error.ts';
-import { matchWithTimeout } from '../pattern.ts';
+import { isFoundIn, matchWithTimeout } from '../pattern.ts';
 import type { ParameterSpec, TestSpec } from '../signature.ts';
 
 const parameters: readonly ParameterSpec[] = [
@@ -11,22 +11,17 @@ const parameters: readonly ParameterSpec[] = [
   { name: 'multiline', type: booleanType, default: false },
 ];
 
-function found(call: Call): boolean {
-  const pattern = patternOf(call);
-  return matchWithTimeout(call.text(), text => pattern.test(text));
-}
+const found = (call: Call): boolean => isFoundIn(call.text(), patternOf(call));
 
-function anchored(call: Call): boolean {
-  const pattern = patternOf(call);
-  return matchWithTimeout(call.text(), text => new RegExp(pattern.source, `${pattern.flags}y`).test(text));
+/** True if the pattern matches at the start of the string, and `following` matches after it. */
+function anchored(call: Call, following = ''): boolean {
+  return matchWithTimeout(patternOf(call), call.text(), ({ source, flags }, text) =>
+    new RegExp(`(?:${source})${following}`, `${flags}y`).test(text),
+  );
 }
 
 /** True if the pattern matches the entire string. */
-function whole(call: Call): boolean {
-  const pattern = patternOf(call);
-  const all = new RegExp(`(?:${pattern.source})(?![\\s\\S])`, `${pattern.flags}y`);
-  return matchWithTimeout(call.text(), text => all.test(text));
-}
+const whole = (call: Call): boolean => anchored(call, '(?![\\s\\S])');
 
 const matchTypes = ['search', 'match', 'fullmatch'];
 
