@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { parseDocument, type Scalar, visit } from 'yaml';
+import { isSeq, parseDocument, type Scalar, visit } from 'yaml';
+import { memoize } from '../../core/cache/memoize.ts';
 import { digest } from '../../core/digest.ts';
 import { Failure } from '../../core/failure.ts';
 import type { PlaybookOptions } from '../../core/run-options.ts';
@@ -68,22 +69,49 @@ export function passwordIn(io: Io, file: string, option = '--vault-password-file
   }
 }
 
+interface Unlocked {
+  readonly plain: Buffer;
+  readonly password: string;
+}
+
+function decrypt(text: string, passwords: readonly string[]): Unlocked | undefined {
+  for (const password of passwords) {
+    try {
+      return { plain: decryptVaultBytes(text, password), password };
+    } catch (error) {
+      if (!(error instanceof OperandError)) throw error;
+    }
+  }
+  return undefined;
+}
+
+const withoutSpace = (text: string): string => text.replaceAll(/\s/g, '');
+
 function vaultOf(passwords: readonly string[]): Vault {
   const secrets = new Set<string>();
   const listeners: ((secret: string) => void)[] = [];
-  const unlock = (text: string): { readonly plain: Buffer; readonly password: string } | undefined => {
-    for (const password of passwords) {
-      try {
-        return { plain: decryptVaultBytes(text, password), password };
-      } catch (error) {
-        if (!(error instanceof OperandError)) throw error;
-      }
-    }
-    return undefined;
-  };
+  // Deriving a key takes milliseconds, so nothing is decrypted twice.
+  const unlocked = new Map<string, Unlocked | undefined>();
+  const unlock = (text: string) => unlocked.getOrInsertComputed(withoutSpace(text), () => decrypt(text, passwords));
+  const openFile = memoize((text: string): string | undefined => {
+    const file = unlock(text);
+    if (!file) return undefined;
+    const ofFile = digest('sha256', text).toString('hex');
+    let count = 0;
+    return withHiddenValues(file.plain.toString(), (value, isStored) => {
+      count += 1;
+      // It depends only on the encrypted file, so that a resume does not consider the file changed.
+      const id = digest('sha256', `${ofFile}${count}`);
+      const hidden = isStored
+        ? encryptVault(value, file.password, id)
+        : `$ANSIBLE_VAULT;1.1;AES256\n${id.toString('hex')}\n`;
+      unlocked.set(withoutSpace(hidden), { plain: Buffer.from(value), password: file.password });
+      return hidden;
+    });
+  });
   const openBytes = (text: string): Buffer | undefined => {
     const plain = unlock(text)?.plain;
-    if (plain === undefined) return undefined;
+    if (plain === undefined || secrets.has(plain.toString())) return plain;
     secrets.add(plain.toString());
     for (const hide of listeners) hide(plain.toString());
     return plain;
@@ -91,10 +119,7 @@ function vaultOf(passwords: readonly string[]): Vault {
   return {
     open: text => openBytes(text)?.toString(),
     openBytes,
-    openFile(text) {
-      const opened = unlock(text);
-      return opened && withEncryptedTexts(opened.plain.toString(), { password: opened.password, salt: text });
-    },
+    openFile,
     peek: text => unlock(text)?.plain.toString(),
     hasOpened: text => secrets.has(text),
     listen(hide) {
@@ -115,17 +140,13 @@ const isBooleanWord = ({ type, value }: Scalar): boolean =>
   type === 'PLAIN' && /^(?:yes|no|on|off)$/i.test(String(value));
 
 /**
- * Encrypts each string of a YAML file separately, so that the journal and messages can include the file. Strings with
- * expressions stay readable, because they must be evaluated. Large numbers become expressions. The output is
- * deterministic, so that a resume does not consider the file changed.
+ * Replaces each string of a YAML file by a `!vault` value, so that messages can quote the file. Strings with expressions
+ * stay readable, because they must be evaluated. Large numbers become expressions. The journal stores files of plays and
+ * tasks, so their values must really be encrypted. For a file of variables, a name that this process knows is enough.
  */
-function withEncryptedTexts(plain: string, { password, salt }: { password: string; salt: string }): string {
+function withHiddenValues(plain: string, hide: (value: string, isStored: boolean) => string): string {
   const document = parseDocument(plain, { version: '1.2' });
-  let count = 0;
-  const encrypted = (text: string): string => {
-    count += 1;
-    return encryptVault(text, password, digest('sha256', `${salt}${count}`));
-  };
+  const encrypted = (text: string): string => hide(text, isSeq(document.contents));
   visit(document, {
     Scalar: (key, node) => {
       const { value } = node;
