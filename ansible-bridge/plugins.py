@@ -3,7 +3,9 @@
 # Copyright: the authors of quorate
 # GNU General Public License v3.0 or later (see LICENSE in this folder)
 # SPDX-License-Identifier: GPL-3.0-or-later
+import functools
 import json
+
 
 def is_plugin(kind, name):
     from ansible.plugins import loader
@@ -20,6 +22,11 @@ def call(kind, name, positional, named, variables):
 
 
 def apply(kind, name, positional, named, variables):
+    return expression_calling(kind, name)(dict(variables, given=positional, named=named))
+
+
+@functools.lru_cache(maxsize=None)
+def expression_calling(kind, name):
     """Jinja calls the function, because some functions ask for its context."""
     import jinja2
 
@@ -29,8 +36,7 @@ def apply(kind, name, positional, named, variables):
         raise LookupError('there is no %s plugin %s' % (kind, name))
     getattr(environment, kind + 's')['plugin'] = function
     operator = '|' if kind == 'filter' else 'is'
-    expression = environment.compile_expression('given[0] %s plugin(*given[1:], **named)' % operator, undefined_to_none=False)
-    return expression(dict(variables, given=positional, named=named))
+    return environment.compile_expression('given[0] %s plugin(*given[1:], **named)' % operator, undefined_to_none=False)
 
 
 def function_of(kind, name):

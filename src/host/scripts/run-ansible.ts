@@ -14,6 +14,9 @@ export const PYTHON_PATH = /^\/\S*python[\d.]*$/;
  * calls `ansible_ready`, which leaves a process behind that forks for each later module on this channel. Each fork
  * adopts the requesting shell's output, directory, umask and process group, through which it can be killed. If the
  * environment differs, a new Python starts. The process ends with the channel, or when the records are removed.
+ *
+ * Freeing all objects at its end would cost a fork more than its module, because it must copy each page that it
+ * touches. So it does only those parts of Python's shutdown that have an effect.
  */
 const PYTHON = `
 import os, sys
@@ -21,20 +24,25 @@ code, server, wanted, path = sys.argv[1:]
 sys.argv[1:] = []
 folder = os.path.dirname(path)
 
-def run(path):
-    source = open(path, "rb")
-    name = source.readline().decode("utf-8").strip()
-    params = source.readline().decode("utf-8")
-    program = source.read()
-    source.close()
+programs = {}
+
+def load(name):
     kept = os.path.join(folder, name + ".ansible")
+    if name not in programs and os.path.exists(kept):
+        with open(kept, "rb") as program:
+            programs[name] = compile(program.read(), "ansible_module", "exec")
+    return programs.get(name)
+
+def run(path):
+    with open(path, "rb") as source:
+        name = source.readline().decode("utf-8").strip()
+        params = source.readline().decode("utf-8")
+        program = source.read()
     if program:
-        write(kept, program)
-    elif os.path.exists(kept):
-        program = open(kept, "rb").read()
-    else:
+        write(os.path.join(folder, name + ".ansible"), program)
+    if not load(name):
         sys.exit(${NO_PROGRAM})
-    exec(compile(program, "ansible_module", "exec"), {
+    exec(programs[name], {
         "__name__": "__main__", "ansible_folder": folder, "ansible_params": params, "ansible_ready": ready})
 
 def write(path, content):
@@ -54,37 +62,58 @@ def ready():
         serve()
 
 def serve():
-    import signal
+    import contextlib, gc, signal
     os.setpgid(0, 0)
     os.closerange(3, 256)
     for number in range(3):
         os.dup2(os.open(os.devnull, os.O_RDWR), number)
-    os.mkfifo(server)
-    requests = os.open(server, os.O_RDWR)
-    client = b""
-
-    def ended(*_):
-        status = os.wait()[1]
-        code = 128 + os.WTERMSIG(status) if os.WIFSIGNALED(status) else os.WEXITSTATUS(status)
-        write(server + ".state", client + b" %d\\n" % code)
-
-    signal.signal(signal.SIGCHLD, ended)
+    requests, answers = fifo(server), fifo(server + ".answers")
     signal.signal(signal.SIGALRM, lambda *_: has_channel() or os._exit(0))
     signal.setitimer(signal.ITIMER_REAL, 0.5, 0.5)
     write(server + ".process", b"%d %s\\n" % (os.getpid(), os.fsencode(wanted)))
     while True:
         client, mask, path = os.read(requests, 4096).rstrip(b"\\n").split(b" ", 2)
-        write(server + ".state", client + b" begun\\n")
+        with contextlib.suppress(OSError), open(path, "rb") as source:
+            load(source.readline().decode("utf-8").strip())
+        gc.freeze()
+        os.write(answers, client + b" begun\\n")
         if os.fork() == 0:
             signal.setitimer(signal.ITIMER_REAL, 0)
-            signal.signal(signal.SIGCHLD, signal.SIG_DFL)
-            try:
-                replace(int(client), int(mask, 8), os.fsdecode(path))
-            except OSError:
-                # Nothing has begun, so it can be asked for again.
-                os._exit(${NO_PROGRAM})
-            run(os.fsdecode(path))
-            sys.exit(0)
+            os.closerange(3, 256)
+            work(int(client), int(mask, 8), os.fsdecode(path))
+        status = os.wait()[1]
+        code = 128 + os.WTERMSIG(status) if os.WIFSIGNALED(status) else os.WEXITSTATUS(status)
+        os.write(answers, client + b" %d\\n" % code)
+
+def fifo(path):
+    os.mkfifo(path)
+    return os.open(path, os.O_RDWR)
+
+def work(client, mask, path):
+    try:
+        replace(client, mask, path)
+    except OSError:
+        # Nothing has begun, so it can be asked for again.
+        os._exit(${NO_PROGRAM})
+    status = 0
+    try:
+        run(path)
+    except SystemExit as end:
+        status = end.code
+    leave(status)
+
+def leave(status):
+    import atexit, gc, io
+    if not isinstance(status, int) or ("threading" in sys.modules and sys.modules["threading"].active_count() > 1):
+        sys.exit(status)
+    atexit._run_exitfuncs()
+    gc.collect()
+    for stream in [one for one in gc.get_objects() if issubclass(type(one), io.IOBase)] + [sys.stdout, sys.stderr]:
+        try:
+            stream.flush()
+        except (OSError, ValueError):
+            pass
+    os._exit(status)
 
 def replace(client, mask, path):
     os.setpgid(0, os.getpgid(client))
@@ -108,7 +137,8 @@ import { namedScript } from './named-script.ts';
 /**
  * Runs the module in the file `$1` with the Python `$2`, which may be empty. It works with every Python that Ansible's
  * modules support. If a fork server is alive, it runs the module; if that server dies, its unfinished work is killed.
- * The module writes to this shell's descriptors 8 and 9, because a redirection briefly changes 1 and 2.
+ * The module writes to this shell's descriptors 8 and 9, because a redirection briefly changes 1 and 2. The answers
+ * come through a FIFO, which ends with the server. It is first opened for writing too, so that opening cannot block.
  */
 export const RUN_ANSIBLE = namedScript(
   'run-ansible',
@@ -118,16 +148,17 @@ read -r stat < /proc/self/stat
 set -- \${stat##*) }
 server=\${path%/*}/ansible-$4
 if read -r process python 2> /dev/null < "$server.process" && [ "$python" = "$wanted" ] && kill -0 "$process" 2> /dev/null; then
-  exec 8>&1 9>&2
+  exec 8>&1 9>&2 6<> "$server.answers" 7< "$server.answers" 6>&-
   echo "$$ $(umask) $path" 1<> "$server"
-  while :; do
-    read -r client state 2> /dev/null < "$server.state" || client=
-    [ "$client" != $$ ] || [ "$state" = begun ] || exit "$state"
-    kill -0 "$process" 2> /dev/null || break
-    sleep 0.02
+  begun=
+  while read -r client state <&7; do
+    [ "$client" = $$ ] || continue
+    [ "$state" = begun ] || exit "$state"
+    begun=1
   done
+  exec 7<&-
   rm -f "$server" "$server".*
-  [ "$client" != $$ ] || kill -KILL 0
+  [ -z "$begun" ] || kill -KILL 0
 fi
 code='${PYTHON}'
 set -- /usr/bin/python3 /usr/libexec/platform-python python3 /usr/bin/python python
