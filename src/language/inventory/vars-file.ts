@@ -1,11 +1,24 @@
+import type { Outcome } from '../../core/diagnostic.ts';
 import type { Source } from '../../core/source.ts';
 import type { Entry, Node } from '../syntax/document.ts';
 import type { Findings } from '../syntax/findings.ts';
 import { parseYaml } from '../syntax/yaml.ts';
 
+/** The last outcome for each file name. */
+const parsed = new Map<string, { readonly text: string; readonly outcome: Outcome<Node> }>();
+
+/** Like `parseYaml`, but once for each file. The same one is read for the inventory, the playbook and the journal. */
+export function parseVarsFile(source: Source): Outcome<Node> {
+  const known = parsed.get(source.name);
+  if (known?.text === source.text) return known.outcome;
+  const outcome = parseYaml(source);
+  parsed.set(source.name, { text: source.text, outcome });
+  return outcome;
+}
+
 /** Parses a YAML file of variables. An empty file defines none. */
 export function readVarsFile(source: Source, found: Findings): readonly Entry[] {
-  const { value, diagnostics } = parseYaml(source);
+  const { value, diagnostics } = parseVarsFile(source);
   found.report(...diagnostics);
   if (!value || (value.kind === 'scalar' && value.value === null)) return [];
   if (value.kind !== 'map') {
