@@ -116,7 +116,7 @@ const numberKeys = new WeakMap<object, ReadonlySet<string>>();
 export function mapFrom<T>(entries: Iterable<readonly [Key, T]>): Record<string, T> {
   const all = [...entries];
   const plain: Record<string, T> = Object.fromEntries(all);
-  if (!all.some(([key]) => /^-?\d/.test(String(key)))) return plain;
+  if (!all.some(([key]) => typeof key !== 'string' || /^\d/.test(key))) return plain;
   const order = new Set(all.map(([key]) => String(key)));
   const ownKeys = (map: object) =>
     [...new Set([...order, ...Reflect.ownKeys(map)])].filter(key => Object.hasOwn(map, key));
@@ -129,7 +129,8 @@ export function mapFrom<T>(entries: Iterable<readonly [Key, T]>): Record<string,
 /** Returns the entries of a map, with numeric keys converted back to numbers. */
 export function entriesOf(map: ValueMap): [Key, Value][] {
   const numbers = numberKeys.get(map);
-  return Object.entries(map).map(([key, value]) => [numbers?.has(key) ? numberFrom(key) : key, value]);
+  // For a large map, this is several times as fast as `Object.entries`.
+  return Object.keys(map).map(key => [numbers?.has(key) ? numberFrom(key) : key, map[key] as Value]);
 }
 
 /**
@@ -145,6 +146,22 @@ export function isList(value: Value): value is readonly Value[] {
   return Array.isArray(value);
 }
 
+/**
+ * Freezes those lists and maps in a new value that are ordinary JSON at any depth. A fact that grows in a loop is handled
+ * again with each item, and what is sealed then needs neither a copy nor a search. Returns true if all of it is JSON.
+ */
+export function seal(value: Value): boolean {
+  if (typeof value !== 'object' || value === null || isSealed(value)) return true;
+  if (!isList(value) && !isMap(value)) return false;
+  const parts = isList(value) ? value : Object.values(value);
+  const isJson = parts.filter(seal).length === parts.length && !numberKeys.has(value);
+  if (isJson) Object.freeze(value);
+  return isJson;
+}
+
+export const isSealed = (value: unknown): boolean =>
+  typeof value === 'object' && value !== null && !Object.isExtensible(value);
+
 /** Returns the strings and numbers in a value, at any depth. */
 export function scalarsIn(value: Value): readonly (string | number)[] {
   if (typeof value === 'string' || typeof value === 'number') return [value];
@@ -155,7 +172,7 @@ export function scalarsIn(value: Value): readonly (string | number)[] {
 /** The first unknown value in a value, at any depth. */
 export function unknownIn(value: Value): Unknown | undefined {
   if (value instanceof Unknown) return value;
-  if (!isList(value) && !isMap(value)) return undefined;
+  if (isSealed(value) || (!isList(value) && !isMap(value))) return undefined;
   for (const item of isList(value) ? value : Object.values(value)) {
     const found = unknownIn(item);
     if (found) return found;

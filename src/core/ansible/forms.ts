@@ -1,7 +1,17 @@
 // Module parameters and the journal are JSON, which cannot represent `8.0`, 64-bit integers or numeric keys. A `Form`
 // is metadata stored next to the JSON, so that the original value can be restored.
 
-import { ExactNumber, entriesOf, isList, isMap, mapFrom, numberFrom, type Value, type ValueMap } from '../value.ts';
+import {
+  ExactNumber,
+  entriesOf,
+  isList,
+  isMap,
+  isSealed,
+  mapFrom,
+  numberFrom,
+  type Value,
+  type ValueMap,
+} from '../value.ts';
 import { escapeUnits } from '../visible.ts';
 
 /**
@@ -14,7 +24,7 @@ type FormEntry = readonly [key: string | number, Form | null] | readonly [key: s
 /** Returns the information that a value would lose as JSON, or null if it would lose nothing. */
 export function formOf(value: Value): Form | null {
   if (value instanceof ExactNumber) return 'number';
-  if (!isList(value) && !isMap(value)) return null;
+  if (isSealed(value) || (!isList(value) && !isMap(value))) return null;
   const entries = isList(value) ? [...value.entries()] : entriesOf(value);
   const forms = entries.map(([key, inner]) =>
     key instanceof ExactNumber ? ([String(key), formOf(inner), 'number'] as const) : ([key, formOf(inner)] as const),

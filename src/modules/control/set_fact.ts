@@ -1,17 +1,17 @@
 import { Failure } from '../../core/failure.ts';
 import { control } from '../../core/module.ts';
 import { Type } from '../../core/schema.ts';
-import type { Json } from '../../core/value.ts';
+import { type Json, mapIn } from '../../core/value.ts';
 import { ignoredOption } from '../common/common-params.ts';
 
 const NAME = /^[A-Za-z_][A-Za-z0-9_]*$/;
 const HINT = 'use letters, digits and underscores, and do not begin with a digit';
 
 /** As in Ansible, the strings `yes`, `no`, `true` and `false` become booleans. */
-function factOf(value: unknown): Json {
+function factOf(value: Json): Json {
   const word = typeof value === 'string' ? value.toLowerCase() : '';
   if (word === 'yes' || word === 'true') return true;
-  return word === 'no' || word === 'false' ? false : JSON.parse(JSON.stringify(value));
+  return word === 'no' || word === 'false' ? false : value;
 }
 
 export const setFact = control({
@@ -54,7 +54,7 @@ export const setFact = control({
     return [
       {
         kind: 'set-facts',
-        facts: Object.fromEntries(Object.entries(facts).map(([name, value]) => [name, factOf(value)])),
+        facts: Object.fromEntries(Object.entries(mapIn(facts)).map(([name, value]) => [name, factOf(value)])),
       },
     ];
   },

@@ -25,7 +25,7 @@ import { detectPlatform, needsDetection } from '../../platforms/detect.ts';
 import { withApiServers } from '../../platforms/kubernetes/guard.ts';
 import { platformOf } from '../../platforms/registry.ts';
 import { needsConfirmation } from '../../runner/dry-run/guarded-tasks.ts';
-import { jsonOf } from '../../runner/interpreter/variables/values.ts';
+import { jsonCopyOf } from '../../runner/interpreter/variables/values.ts';
 import type { EventSink } from '../../runner/journal/event-sink.ts';
 import type { RunDeps } from '../../runner/run-deps.ts';
 import { withRunDefaults } from '../conventions.ts';
@@ -160,8 +160,8 @@ function clusterIn({ plays }: Plan): string | undefined {
 }
 
 function validate(module: Module, params: Json): Readonly<Record<string, Json>> {
-  // Copy the parameters, because the validator converts them in place.
-  const given = jsonOf(params);
+  // Copy the parameters, because the validator converts them in place. Facts have no schema, and can be large.
+  const given = module.kind === 'control' && module.namesFacts ? params : jsonCopyOf(params);
   const filled = isMap(given) ? { ...runClusterDefaults(module), ...given } : given;
   const [error] = paramsValidator(module, validators)(filled);
   if (error && !module.checksItself) {

@@ -44,6 +44,11 @@ const endsSetFact = (event: StampedEvent): event is StampedEnd =>
 
 const keyOf = ({ where }: StampedEnd, path: string): string => JSON.stringify([where.host, path]);
 
+function worthwhilePatch(before: Json | undefined, value: Json): Patch | undefined {
+  const patch = patchBetween(before, value);
+  return 'value' in patch || JSON.stringify(value).length < MIN_PATCHED_LENGTH ? undefined : patch;
+}
+
 /** Returns a function that turns each event of one process into its line. */
 export function factPacker(): (event: StampedEvent) => JournalLine {
   const latest = new Map<string, Json>();
@@ -51,10 +56,15 @@ export function factPacker(): (event: StampedEvent) => JournalLine {
     if (!endsSetFact(event)) return event;
     const { copy, places } = copyWithFactPlaces(event);
     const patches: Record<string, Patch> = {};
+    // An event has each fact in three places.
+    const known = new Map<Json, { readonly before: Json | undefined; readonly patch: Patch | undefined }>();
     for (const { path, owner, key, value } of places) {
-      const patch = patchBetween(latest.get(keyOf(event, path)), value);
+      const before = latest.get(keyOf(event, path));
+      const same = known.get(value);
+      const patch = same && same.before === before ? same.patch : worthwhilePatch(before, value);
+      known.set(value, { before, patch });
       latest.set(keyOf(event, path), value);
-      if ('value' in patch || JSON.stringify(value).length < MIN_PATCHED_LENGTH) continue;
+      if (!patch) continue;
       patches[path] = patch;
       Object.defineProperty(owner, key, { value: null });
     }

@@ -28,8 +28,7 @@ const isSame = (one: Json | undefined, other: Json | undefined): boolean =>
 
 function patchOfList(before: readonly Json[], after: readonly Json[]): Patch {
   const shortest = Math.min(before.length, after.length);
-  // Most lists only grow at their end, and one comparison shows that.
-  let start = isSame(before, after.slice(0, shortest)) ? shortest : 0;
+  let start = 0;
   while (start < shortest && isSame(before[start], after[start])) start += 1;
   let tail = 0;
   while (start + tail < shortest && isSame(before.at(-1 - tail), after.at(-1 - tail))) tail += 1;
@@ -40,11 +39,13 @@ function patchOfList(before: readonly Json[], after: readonly Json[]): Patch {
 }
 
 function patchOfMap(before: JsonMap, after: JsonMap): Patch {
-  const keepsKeys = isDeepStrictEqual(Object.keys({ ...before, ...after }), Object.keys({ ...after }));
+  const keys = Object.keys({ ...after });
+  const hasGrown = Object.keys(before).every((key, at) => key === keys[at]);
+  const keepsKeys = hasGrown || isDeepStrictEqual(Object.keys({ ...before, ...after }), keys);
   if (!keepsKeys) return { value: after };
-  const earlier = new Map(Object.entries(before));
-  const changed = Object.entries(after).filter(([key, value]) => !isSame(earlier.get(key), value));
-  return { fields: Object.fromEntries(changed.map(([key, value]) => [key, patchBetween(earlier.get(key), value)])) };
+  const earlier = (key: string) => (Object.hasOwn(before, key) ? before[key] : undefined);
+  const changed = keys.filter(key => !isSame(earlier(key), after[key]));
+  return { fields: Object.fromEntries(changed.map(key => [key, patchBetween(earlier(key), after[key] ?? null)])) };
 }
 
 /** Returns the later value, which shares its unchanged parts with `before`. */

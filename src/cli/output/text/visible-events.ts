@@ -1,4 +1,5 @@
 import type { View } from '../../../core/event.ts';
+import { isSealed } from '../../../core/value.ts';
 import { visibleLine, visibleText } from '../../../core/visible.ts';
 
 /** Properties that can have several lines, which views indent. All others become one line. */
@@ -28,6 +29,13 @@ export function withVisibleEvents(view: View): View {
 function isPlain(value: unknown): boolean {
   if (typeof value === 'string') return visibleLine(value) === value;
   if (typeof value !== 'object' || value === null) return true;
+  return isSealed(value) ? plainness.getOrInsertComputed(value, hasPlainParts) : hasPlainParts(value);
+}
+
+/** A fact that grows in a loop is in the event of each item. */
+const plainness = new WeakMap<object, boolean>();
+
+function hasPlainParts(value: object): boolean {
   if (Array.isArray(value)) return value.every(isPlain);
   return Object.keys(value).every(isPlain) && Object.values(value).every(isPlain);
 }

@@ -71,10 +71,12 @@ function combined(call: Call): Value {
     throw new OperandError(`\`list_merge\` of \`combine\` is one of ${listMerges.join(', ')}`);
   // As in Ansible, null arguments are skipped.
   const maps = [call.input, ...call.rest()].flat().filter(map => map !== null);
-  return maps.reduce<ValueMap>((merged, map) => {
+  const [first = {}, ...others] = maps.map(map => {
     if (!isMap(map)) throw new OperandError(`\`combine\` wants maps, not ${kindOf(map)}`);
-    return combine(merged, map, recursive, how);
-  }, {});
+    return map;
+  });
+  if (others.length === 0) return mapFrom(entriesOf(first));
+  return others.reduce((merged, map) => combine(merged, map, recursive, how), first);
 }
 
 function toMap(call: Call): Value {

@@ -9,6 +9,7 @@ import {
   entriesOf,
   isList,
   isMap,
+  isSealed,
   type Json,
   LostValue,
   mapFrom,
@@ -22,6 +23,7 @@ import { type VariableScope, valuesLayer } from './scope.ts';
 
 /** Removes parameters that were set to `omit`. */
 export function withoutOmitted(value: Value): Value {
+  if (isSealed(value)) return value;
   if (isList(value)) return value.filter(item => item !== OMIT).map(withoutOmitted);
   if (!isMap(value)) return value;
   return mapFrom(
@@ -31,11 +33,17 @@ export function withoutOmitted(value: Value): Value {
   );
 }
 
-export function jsonOf(value: Value): Json {
+/** Converts a value to JSON, which shares its sealed parts. */
+export const jsonOf = (value: Value): Json => (isSealed(value) ? (value as Json) : convert(value, jsonOf));
+
+/** Converts a value to JSON that the caller may change. */
+export const jsonCopyOf = (value: Value): Json => convert(value, jsonCopyOf);
+
+function convert(value: Value, convertPart: (part: Value) => Json): Json {
   if (value instanceof Unknown) return UNKNOWN_TEXT;
-  if (isList(value)) return value.map(jsonOf);
+  if (isList(value)) return value.map(convertPart);
   if (value instanceof ExactNumber) return value.toJSON();
-  if (isMap(value)) return mapFrom(entriesOf(value).map(([key, inner]) => [key, jsonOf(inner)]));
+  if (isMap(value)) return mapFrom(entriesOf(value).map(([key, inner]) => [key, convertPart(inner)]));
   return value;
 }
 
@@ -97,7 +105,7 @@ export function booleanIfKnown(template: Template | undefined, scope: Scope): bo
 /** Throws `ValueLost` if any part of a value is lost. */
 export function throwIfLost(value: Value): void {
   if (value instanceof LostValue) throw new ValueLost(value);
-  if (isList(value) || isMap(value)) Object.values(value).forEach(throwIfLost);
+  if (!isSealed(value) && (isList(value) || isMap(value))) Object.values(value).forEach(throwIfLost);
 }
 
 /** The value, or `undefined` if it is unknown. */
