@@ -11,17 +11,7 @@ import { withoutPrefix } from '../syntax/prefix.ts';
 import { rootsOfPlay } from '../syntax/role.ts';
 import type { PlaySyntax, Section, StepSyntax } from '../syntax/tree.ts';
 import type { TypedTemplate } from '../templates/template.ts';
-import {
-  anything,
-  booleanType,
-  integerType,
-  listOf,
-  numberType,
-  stringType,
-  typeOfValue,
-  union,
-  widen,
-} from '../types/types.ts';
+import { anything, booleanType, integerType, listOf, numberType, stringType, union } from '../types/types.ts';
 import { type Analysis, FACTS_MODULE } from './analysis.ts';
 import { analyzeHandlers } from './analyze-handlers.ts';
 import { analyzeSteps } from './analyze-steps.ts';
@@ -33,7 +23,7 @@ import { inherit } from './inherited.ts';
 import type { Inputs } from './inputs.ts';
 import { type GatheringPolicy, withFactsTask } from './modules/facts-task.ts';
 import { moduleDefaultsIn } from './modules/module-defaults.ts';
-import { extraVarsOf } from './names/extra-vars.ts';
+import { extraVarsOf, typeOfExtraVar } from './names/extra-vars.ts';
 import type { PlacedLayer } from './names/layers.ts';
 import { Names } from './names/names.ts';
 import { namesOfRoles } from './names/role-names.ts';
@@ -110,7 +100,7 @@ export function analyzePlay(
   const inputs: PlacedLayer = {
     level: 'params',
     names: new Map([
-      ...Object.entries(extraVars ?? {}).map(([name, value]) => [name, widen(typeOfValue(value))] as const),
+      ...Object.entries(extraVars ?? {}).map(([name, value]) => [name, typeOfExtraVar(value)] as const),
       ...[...extraTemplates.keys()].map(name => [name, anything] as const),
       ...params.map(param => [param.name, param.type] as const),
     ]),

@@ -11,6 +11,7 @@ import { type Evaluate, requireDefinedInText } from '../runtime/missing.ts';
 import { truthOf } from '../runtime/operators.ts';
 import { durationText, isDuration } from '../runtime/python/duration.ts';
 import { readLiteral } from '../runtime/python/literal.ts';
+import { FALSE_STRING, spellsFalse } from '../runtime/switches.ts';
 import { textOf } from '../runtime/text.ts';
 import { filterNamed } from '../runtime/vocabulary.ts';
 import { tokenizeBraced } from '../syntax/expressions/braced-condition.ts';
@@ -208,11 +209,9 @@ function compileBare(text: string, locate: Locate, condition: boolean): Outcome<
     const node = parseExpression(condition ? tokens : withVerbatimStrings(tokens));
     const value = expressionTemplate(node, locate(0, text.length), locate, condition ? 'condition' : 'expression');
     const isAllBraced = condition && /^\{\{[^{}]*\}\}$/.test(text.trim());
-    const render = isAllBraced
-      ? bracedCondition(expressionTemplate(node, value.span, locate, 'expression'))
-      : value.render;
+    const braced = isAllBraced ? bracedCondition(node, value.span, locate) : {};
     return {
-      value: condition ? { ...value, render, conjuncts: conjunctsOf(node, text) } : value,
+      value: condition ? { ...value, ...braced, conjuncts: conjunctsOf(node, text) } : value,
       diagnostics: braces < 0 ? [] : [needlessBraces(locate(braces, braces + 2))],
     };
   } catch (error) {
@@ -221,11 +220,17 @@ function compileBare(text: string, locate: Locate, condition: boolean): Outcome<
 }
 
 /** Ansible evaluates what the braces give once more, so `when: "{{ wipe }}"` is false after `-e wipe=false`. */
-function bracedCondition(expression: Template): Template['render'] {
-  return scope => {
-    const value = expression.render(scope);
-    if (typeof value === 'string') return !['', 'false', 'False', '0'].includes(value);
-    return truthOf(value);
+function bracedCondition(node: Node, span: Span, locate: Locate): Pick<TypedTemplate, 'render' | 'check'> {
+  const expression = expressionTemplate(node, span, locate, 'expression');
+  return {
+    render: scope => {
+      const value = expression.render(scope);
+      if (typeof value !== 'string') return truthOf(value);
+      if (['', 'false', 'False', '0'].includes(value)) return false;
+      if (!spellsFalse(value)) return true;
+      throw new Failure('evaluation-failed', FALSE_STRING.message, { span, note: FALSE_STRING.hint });
+    },
+    check: types => check(node, types, locate, 'in braces'),
   };
 }
 

@@ -39,8 +39,8 @@ export type Type =
   | { readonly kind: 'boolean' }
   | { readonly kind: 'integer' }
   | { readonly kind: 'number' }
-  /** A string. If `values` is set, it lists all possible values. */
-  | { readonly kind: 'string'; readonly values?: readonly string[] }
+  /** A string. If `values` is set, it lists all possible values. `isFalseWord` marks an input such as `-e wipe=no`. */
+  | { readonly kind: 'string'; readonly values?: readonly string[]; readonly isFalseWord?: true }
   | { readonly kind: 'list'; readonly items: Type }
   /**
    * A map. `rest` is the type of unlisted properties, and is absent if there are none. `doubt` is set for a task result

@@ -55,6 +55,16 @@ function isOpenString(node: Node, kinds: readonly Type[]): boolean {
   return node.kind !== 'literal' && node.kind !== 'call' && !hasWord;
 }
 
+const isFalseString = (type: Type): boolean =>
+  (type.kind === 'string' && type.isFalseWord) || stringValuesOf(type)?.every(spellsFalse) === true;
+
+/** Returns `x` for `x | default(…)`. */
+const defaultedName = (node: Node): string | undefined =>
+  node.kind === 'filter' && /^d(?:efault)?$/.test(node.name.text) && node.of.kind === 'name' ? node.of.name : undefined;
+
+const testsDefinitionOf = (test: Node, subject: Node): boolean =>
+  test.kind === 'test' && test.name.text === 'defined' && identityOf(test.of) === identityOf(subject);
+
 /**
  * Checks an expression in one pass: infers its type, lists the names and lookups that it uses, and reports definite
  * errors. The typing rules are in `type-rules.ts`.
@@ -63,14 +73,15 @@ export function check(
   node: Node,
   types: TypeScope,
   locate: Locate,
-  condition: boolean,
+  condition: boolean | 'in braces',
   enclosing: Enclosing = nothingEnclosing,
 ): CheckedExpression {
   const checker = new Checker(types, new Report(locate), enclosing);
   const outside = types.testedPaths ?? [];
   const defined = outside.length > 0 ? new Set([...enclosing.defined, ...outside]) : enclosing.defined;
   const view: View = { tolerant: false, defined };
-  const type = condition ? checker.condition(node, view, switchesIn(node)) : checker.type(node, view);
+  const switches = condition === true ? switchesIn(node) : new Set<Node>();
+  const type = condition ? checker.condition(node, view, switches) : checker.type(node, view);
   const { diagnostics, uses, lookups } = checker.report;
   return { type, diagnostics, uses, lookups };
 }
@@ -98,8 +109,10 @@ class Checker implements Walk {
         const after = narrowView(inside, node.left, node.operator === 'and');
         // `x is not defined or not x` is a deliberate check for an empty value.
         const asksForEmpty = node.operator === 'or' && node.left.kind === 'test' && node.right.kind === 'not';
+        // If `x` has a known value, `x is defined and x` is sure to reach it.
+        const isReached = node.operator === 'and' && testsDefinitionOf(node.left, node.right);
         if (asksForEmpty) this.type(node.right, after);
-        else this.condition(node.right, after, switches);
+        else this.condition(node.right, isReached ? { ...inside, defined: after.defined } : after, switches);
         break;
       }
       case 'ternary':
@@ -116,7 +129,8 @@ class Checker implements Walk {
   #operand(node: Node, view: View, isSwitch: boolean): void {
     const type = this.type(node, view);
     const kinds = alternatives(type);
-    if (isSwitch && stringValuesOf(type)?.every(spellsFalse)) {
+    const given = defaultedName(node);
+    if (isSwitch && isFalseString((given && this.types.get(given)) || type)) {
       const doubt = view.isConditional ? 'unproven' : undefined;
       this.report.add('error', 'type-mismatch', node, FALSE_STRING.message, FALSE_STRING.hint, { doubt });
     } else if (kinds.length > 0 && kinds.every(({ kind }) => kind === 'string') && !asksIfEmpty(node, kinds)) {

@@ -1,9 +1,11 @@
 import type { Json } from '../../../core/value.ts';
+import { spellsFalse } from '../../runtime/switches.ts';
 import type { Node } from '../../syntax/document.ts';
 import { type Parser, parseTemplate, SeparateParser } from '../../syntax/parse-values.ts';
 import { toJson } from '../../syntax/to-json.ts';
 import { parseYaml } from '../../syntax/yaml.ts';
 import type { TypedTemplate } from '../../templates/template.ts';
+import { type Type, typeOfValue, widen } from '../../types/types.ts';
 import type { Inputs } from '../inputs.ts';
 
 /** The values of `-e` as Ansible reads them, for a playbook that declares no params. */
@@ -34,6 +36,13 @@ export function extraVarsOf(parser: Parser, inputs: Inputs | undefined): ExtraVa
     }
   }
   return { values, templates };
+}
+
+/** The type of a value of `-e`. It leaves out the text, which may be secret, and differs from run to run. */
+export function typeOfExtraVar(value: Json): Type {
+  return typeof value === 'string' && spellsFalse(value)
+    ? { kind: 'string', isFalseWord: true }
+    : widen(typeOfValue(value));
 }
 
 /** Serializes a value as equivalent one-line YAML. `open` decrypts an encrypted value. */
