@@ -1,9 +1,11 @@
 // Each playbook in playbooks/ asserts its own outcome. With QUORATE_ORACLE=1, ansible-playbook runs them too.
+import { existsSync } from 'node:fs';
 import { cp } from 'node:fs/promises';
+import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { ansiblePlaybook, siteWithFakeSsh } from '../support/ansible-site.ts';
 
-const PLAYBOOKS = ['hosts', 'settings', 'variables', 'values', 'files', 'units', 'facts', 'optional'];
+const PLAYBOOKS = ['hosts', 'settings', 'variables', 'values', 'numbers', 'files', 'units', 'facts', 'optional'];
 const EXTRA = ['-e', 'origin=extra', '-e', '@vars/extra.yml'];
 
 async function project(files: Readonly<Record<string, string>> = {}) {
@@ -81,6 +83,33 @@ test('a resume has the facts, the added hosts and the values of -e with their ty
   await here.write('ready', '');
   const { said } = await here.quorate('resume', '--yes', ...EXTRA);
   expect(said).toContain("<{443: 8.0, 80: 13803658152347727308} [2.0, 'alpha', False]>");
+});
+
+test('a resume has the exact numbers of registered results', async () => {
+  const here = await project();
+  const waits = ['-e', '{"waits": true}'];
+  expect((await here.quorate('run', 'numbers.yml', ...waits)).exitCode).toBe(4);
+  await here.write('ready', '');
+  const { exitCode, said } = await here.quorate('resume', '--yes', ...waits);
+  expect(exitCode, said).toBe(0);
+});
+
+const PROMPT = '  vars_prompt: [{ name: wipe, prompt: Wipe?, default: no }]\n';
+
+test.each([
+  { when: 'wipe', given: 'false', exitCode: 3 },
+  { when: 'wipe is defined and wipe', given: 'No', exitCode: 3 },
+  { when: 'wipe | default(false)', given: 'false', exitCode: 3 },
+  { when: 'wipe', given: undefined, exitCode: 4 },
+  { when: '"{{ wipe }}"', given: 'no', exitCode: 4 },
+  { when: '"{{ wipe }}"', given: 'false', exitCode: 0 },
+  { when: '[wipe != "no", wipe]', given: 'no', exitCode: 0 },
+])('`when: $when` deletes nothing after -e or a prompt with $given', async ({ when, given, exitCode }) => {
+  const task = `{ file: { path: "{{ playbook_dir }}/kept", state: absent }, when: ${when} }`;
+  const here = await project({ ...play(task, given ? '' : PROMPT), kept: '' });
+  const ended = await here.quorate('run', 'site.yml', '--yes', ...(given ? ['-e', `wipe=${given}`] : []));
+  expect(ended).toMatchObject({ exitCode, said: expect.stringContaining(exitCode === 0 ? 'done' : '`| bool`') });
+  expect(existsSync(join(here.folder, 'kept'))).toBe(true);
 });
 
 test("a dynamically included task file of a role can use Ansible's modules", async () => {

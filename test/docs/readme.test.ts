@@ -64,3 +64,9 @@ test('the list of playbooks includes every shipped one', async () => {
   const playbooks = (await readdir('playbooks')).filter(name => name.endsWith('.yml'));
   expect(playbooks.filter(name => !reference.includes(`(../../playbooks/${name})`))).toEqual([]);
 });
+
+test('the chapter on Ansible has as many differences as it says', async () => {
+  const [, count = '', list = ''] =
+    /These (\w+) differences.*?\n\n(.*?)\n\n/s.exec(await read('docs/ansible.md')) ?? [];
+  expect(list.match(/^- /gm)).toHaveLength(['five', 'six', 'seven', 'eight', 'nine'].indexOf(count) + 5);
+});

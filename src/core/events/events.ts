@@ -234,6 +234,7 @@ export const events = {
     ),
     kept: optional(anything('Only inside quorate: the journal has it as `result`.')),
     facts: optional(byName(anything(), 'The facts that the task set.')),
+    resultForm: optional(anything<Form>('What JSON has lost of a registered result, as `factsForm` says it.')),
     factsForm: optional(
       anything<Form>(
         'What JSON has lost of the facts: `number` for a string that is an exact number, or pairs of each key and its own form, or null.',

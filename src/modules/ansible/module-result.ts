@@ -1,5 +1,7 @@
+import { parsePythonJson } from '../../core/ansible/forms.ts';
 import type { Out } from '../../core/host.ts';
-import { isRecord, type Json, parseJson } from '../../core/value.ts';
+import { orUndefined } from '../../core/limits/or-undefined.ts';
+import { isRecord, type Json } from '../../core/value.ts';
 
 export type ModuleResult = Readonly<Record<string, Json>>;
 
@@ -30,8 +32,9 @@ export function hasFailed({ failed, rc }: ModuleResult): boolean {
 }
 
 function parseMap(text: string): ModuleResult | undefined {
-  const value = parseJson(text);
-  return isRecord(value) ? value : undefined;
+  const value = orUndefined(() => parsePythonJson(text));
+  // Its exact numbers stay as they are until the runner takes the result.
+  return isRecord(value) ? (value as ModuleResult) : undefined;
 }
 
 /** Returns the text from the first line that begins with a brace to the last line that ends with one. */

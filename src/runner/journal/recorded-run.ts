@@ -1,4 +1,4 @@
-import { mapWithForm } from '../../core/ansible/forms.ts';
+import { mapWithForm, withForm } from '../../core/ansible/forms.ts';
 import {
   executionKey,
   isCommand,
@@ -207,7 +207,8 @@ class RecordedResults {
   }
 
   #addEnd(ended: StampedEnd): void {
-    const { where, status, changes, result, withheld, notMade, error, notified, digest, atMs } = ended;
+    const { where, status, changes, withheld, notMade, error, notified, digest, atMs } = ended;
+    const result = withForm(ended.result, ended.resultForm ?? null);
     const facts = mapWithForm(ended.facts ?? {}, ended.factsForm);
     const key = executionKey(where);
     // A resume that stops because it needs a decision has run nothing.

@@ -26,12 +26,21 @@ export function splitHeader({ about: { variables, ...about }, ...header }: Heade
 export function splitEvent(event: JournalLine): SplitLine {
   switch (event.type) {
     case 'ended': {
-      const { facts, factsForm, patches, digest, environmentDigests, outputDigest, ...ended } = event;
+      const { resultForm, facts, factsForm, patches, digest, environmentDigests, outputDigest, ...ended } = event;
       const lasting = lastingResult(event);
       const result = lasting === event.result ? undefined : event.result;
       return {
         line: { ...ended, result: lasting },
-        values: withoutUndefined({ result, facts, factsForm, patches, digest, environmentDigests, outputDigest }),
+        values: withoutUndefined({
+          result,
+          resultForm,
+          facts,
+          factsForm,
+          patches,
+          digest,
+          environmentDigests,
+          outputDigest,
+        }),
       };
     }
     case 'changing': {

@@ -63,7 +63,7 @@ function withoutDetails(event: RunEvent): RunEvent | undefined {
     }
     case 'ended': {
       const { text: _text, facts: _facts, factsForm: _form, answer: _answer, kept: _kept, condition, ...rest } = event;
-      const { command: _command, ...ended } = rest;
+      const { command: _command, resultForm: _resultForm, ...ended } = rest;
       const why = condition ? { condition: { ...condition, values: {} } } : {};
       return { ...ended, ...why, changes: [], result: flagsOf(event), withheld: true };
     }

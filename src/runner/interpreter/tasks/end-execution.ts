@@ -48,6 +48,7 @@ export function reportEnd(execution: Execution, result: ExecutionResult, startMs
     durationMs: pass.deps.clock.now() - startMs,
     changes,
     result: whole,
+    resultForm: task.register === undefined ? undefined : (formOf(register) ?? undefined),
     kept,
     ...(facts === undefined ? {} : recordedFacts(withoutOwnEnvironment(facts, place, pass))),
     answer,

@@ -2,8 +2,7 @@ import { isLoginVariable } from '../../../core/ansible/connection-vars.ts';
 import type { Where } from '../../../core/event.ts';
 import type { Module } from '../../../core/module.ts';
 import type { Task } from '../../../core/plan.ts';
-import { isMap, type Json, LostValue, type Value, type ValueMap } from '../../../core/value.ts';
-import { jsonFields } from '../variables/values.ts';
+import { isMap, LostValue, type Value, type ValueMap } from '../../../core/value.ts';
 import type { AttemptContext } from './attempt-context.ts';
 import type { Execution } from './execution.ts';
 
@@ -55,7 +54,7 @@ export function addFacts(
   module: Module,
   { ansible_facts: returned }: ValueMap,
   { pass, task, where }: AttemptContext,
-): Readonly<Record<string, Json>> | undefined {
+): ValueMap | undefined {
   if (!module.setsFacts || returned === undefined || !isMap(returned)) return undefined;
   const gathered = Object.fromEntries(Object.entries(returned).filter(([name]) => !isRestricted(name)));
   const host = factsHost(task, where);
@@ -68,5 +67,5 @@ export function addFacts(
   const variables = { ansible_facts: all, ...(module.setsFacts === 'as-named' ? gathered : {}) };
   for (const [name, value] of Object.entries(variables)) pass.variables.setFact(host, name, value);
   const kept = Object.fromEntries(Object.entries(all).filter(([, value]) => !(value instanceof LostValue)));
-  return jsonFields({ ...variables, ansible_facts: kept });
+  return { ...variables, ansible_facts: kept };
 }

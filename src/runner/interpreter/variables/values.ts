@@ -63,7 +63,7 @@ function fromModule(returned: unknown): Value | undefined {
     case 'number':
       return returned;
     case 'object': {
-      if (returned === null) return null;
+      if (returned === null || returned instanceof ExactNumber) return returned;
       if (Array.isArray(returned)) return returned.map(item => fromModule(item) ?? null);
       const fields: [string, Value][] = [];
       for (const [key, inner] of Object.entries(returned)) {
