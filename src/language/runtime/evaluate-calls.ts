@@ -1,6 +1,6 @@
 import type { Locate } from '../../core/source.ts';
 import type { Scope } from '../../core/template.ts';
-import { isList, isMap, LostValue, Unknown, unknownIn, type Value } from '../../core/value.ts';
+import { isList, isMap, isSealed, LostValue, Unknown, unknownIn, type Value } from '../../core/value.ts';
 import {
   type Arguments,
   type CallNode,
@@ -195,7 +195,7 @@ export class CallEvaluator {
         const bound = args(scope);
         if (spec.changes) {
           // Mutate a copy, except in a template, which already owns its values (see `Frame`).
-          const input = this.#own ? slot : privateCopy(slot);
+          const input = this.#own && !isSealed(slot) ? slot : privateCopy(slot);
           return spec.apply(new Call(spec.name, input, bound, this.#context(scope, place), vocabulary));
         }
         const values = spec.parameters.filter(p => !p.takes).map(p => requireDefined(bound.get(p.name) ?? null));

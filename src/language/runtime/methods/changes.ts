@@ -1,3 +1,4 @@
+import { memoize } from '../../../core/cache/memoize.ts';
 import { entriesOf, isMap, mapFrom, type Value, type ValueMap } from '../../../core/value.ts';
 import { anyList, anyMap, anything, booleanType, integerType, nullType, type Type, union } from '../../types/types.ts';
 import type { Call } from '../call.ts';
@@ -174,11 +175,22 @@ export const changingMethods: readonly MethodSpec[] = changes.map(({ example, re
   returns: () => returns,
 }));
 
-/** Makes a deep copy. Lazily evaluated maps such as `hostvars` are not copied. */
+/** Makes a deep copy. A lazily evaluated map such as `hostvars` stays lazy. */
 export function privateCopy(value: Value): Value {
   if (Array.isArray(value)) return value.map(privateCopy);
   if (!isMap(value) || isDuration(value)) return value;
   const properties = Object.entries(Object.getOwnPropertyDescriptors(value));
-  if (properties.some(([, property]) => property.get)) return value;
+  if (properties.some(([, property]) => property.get)) return lazyCopy(value);
   return mapFrom(entriesOf(value).map(([key, inner]) => [key, privateCopy(inner)]));
+}
+
+function lazyCopy(map: ValueMap): ValueMap {
+  const copyAt = memoize(key => {
+    const value = map[key];
+    return value === undefined ? undefined : privateCopy(value);
+  });
+  const copy = {};
+  for (const [key, { enumerable = false }] of Object.entries(Object.getOwnPropertyDescriptors(map)))
+    Object.defineProperty(copy, key, { get: () => copyAt(key), enumerable, configurable: true });
+  return copy;
 }
