@@ -1,5 +1,7 @@
 // Packed modules on this machine. The programs are plain Python, so no ansible-core is needed.
-import { readFile } from 'node:fs/promises';
+import { mkdtempDisposable, readFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { type Host, INPUT_FILE, type RunOptions } from '../../src/core/host.ts';
 import type { Connection } from '../../src/core/transport.ts';
@@ -80,10 +82,14 @@ describe('a packed Ansible module', () => {
   });
 
   describe('that can fork from the process of an earlier module', () => {
-    const program = `import json, os, time
+    const program = `import atexit, json, os, sys, time
 ansible_ready()
 given = json.loads(ansible_params)["ANSIBLE_MODULE_ARGS"]
 if given.get("kill"): os.kill(os.getppid() if given["kill"] == "parent" else os.getpid(), 9)
+if given.get("escapes"): os.setsid()
+if given.get("file"):
+    sys.left_open = open(given["file"], "w")
+    atexit.register(sys.left_open.write, "written")
 time.sleep(given.get("sleep", 0))
 print(json.dumps({"pid": os.getpid(), "parent": os.getppid(), "group": os.getpgrp(), "folder": os.getcwd(),
     "variable": os.environ.get("COLOUR"), "mask": os.umask(0)}))`;
@@ -112,6 +118,21 @@ print(json.dumps({"pid": os.getpid(), "parent": os.getppid(), "group": os.getpgr
         message: 'greet ended with status 137 (killed) and without a result',
       });
       expect(await run(program)).toMatchObject({ changed: false });
+    });
+
+    test('ends as Python does: its exit handlers run, and its files are flushed', async () => {
+      await using folder = await mkdtempDisposable(join(tmpdir(), 'quorate-fork-'));
+      const file = join(folder.path, 'left-open');
+      await runForked({ file });
+      expect(await readFile(file, 'utf8')).toBe('written');
+    });
+
+    test('that outlives its timeout does not hold up the next one', async () => {
+      const { parent } = await runForked();
+      limits.timeoutMs = 300;
+      await expect(run(program, { escapes: true, sleep: 5 })).rejects.toMatchObject({ code: 'timed-out' });
+      delete limits.timeoutMs;
+      expect((await run(program)).parent).not.toBe(parent);
     });
 
     test("is stopped at the task's timeout", async () => {

@@ -133,6 +133,18 @@ test('a resume decrypts vault values again, from any working directory', async (
   expect(await readFile(join(folder, 'late'), 'utf8')).toBe(IN_FILE);
 });
 
+test('a resume goes on with an encrypted file of tasks, whose text the journal has', async () => {
+  const tasks = `- command: test -e ${folder}/ready\n- copy: { content: text-of-a-task, dest: ${folder}/copied }\n`;
+  await writeFile(join(folder, 'tasks.yml'), encryptVault(tasks, 'pw1', Buffer.alloc(32, 2)));
+  await writeFile(join(folder, 'imports.yml'), '- { hosts: here, tasks: [import_tasks: tasks.yml] }\n');
+  expect((await quorate(['run', 'imports.yml', '-i', 'hosts.yml', '--vault-id', 'password'])).exitCode).toBe(4);
+  expect((await execa('grep', ['-rl', 'text-of-a-task', 'state'], { cwd: folder, reject: false })).stdout).toBe('');
+  await writeFile(join(folder, 'ready'), '');
+  const { exitCode, all } = await quorate(['resume', 'last']);
+  expect(exitCode, all).toBe(0);
+  expect(await readFile(join(folder, 'copied'), 'utf8')).toBe('text-of-a-task');
+});
+
 test('a missing vault password file is an error that names it', async () => {
   const { exitCode, all } = await quorate(['run', 'site.yml', '-i', 'hosts.yml', '--vault-password-file', 'nowhere']);
   expect(exitCode).toBe(4);

@@ -68,7 +68,18 @@ def serve():
     for number in range(3):
         os.dup2(os.open(os.devnull, os.O_RDWR), number)
     requests, answers = fifo(server), fifo(server + ".answers")
-    signal.signal(signal.SIGALRM, lambda *_: has_channel() or os._exit(0))
+    waiting = b""
+
+    def check(*_):
+        if not has_channel():
+            os._exit(0)
+        # The shell was killed and its fork lives on, as on storage that hangs. The next module starts another server.
+        if not os.path.isdir(b"/proc/" + waiting):
+            for name in (server + ".process", server + ".answers", server):
+                os.unlink(name)
+            os._exit(0)
+
+    signal.signal(signal.SIGALRM, check)
     signal.setitimer(signal.ITIMER_REAL, 0.5, 0.5)
     write(server + ".process", b"%d %s\\n" % (os.getpid(), os.fsencode(wanted)))
     while True:
@@ -81,7 +92,9 @@ def serve():
             signal.setitimer(signal.ITIMER_REAL, 0)
             os.closerange(3, 256)
             work(int(client), int(mask, 8), os.fsdecode(path))
+        waiting = client
         status = os.wait()[1]
+        waiting = b""
         code = 128 + os.WTERMSIG(status) if os.WIFSIGNALED(status) else os.WEXITSTATUS(status)
         os.write(answers, client + b" %d\\n" % code)
 
