@@ -180,7 +180,7 @@ export function privateCopy(value: Value): Value {
   if (Array.isArray(value)) return value.map(privateCopy);
   if (!isMap(value) || isDuration(value)) return value;
   const properties = Object.entries(Object.getOwnPropertyDescriptors(value));
-  if (properties.some(([, property]) => property.get)) return lazyCopy(value);
+  if (properties.some(([, { get, enumerable }]) => get || !enumerable)) return lazyCopy(value);
   return mapFrom(entriesOf(value).map(([key, inner]) => [key, privateCopy(inner)]));
 }
 
