@@ -20,8 +20,8 @@
     end: { type: boolean, default: false, description: "End the protection, and put the earlier settings back" }
   common_params: [etcd_cluster]
   tasks:
-    - include_tasks: platforms/bcm/protect-data.yml
-      vars: { unsaved: { nodes: "{{ nodes }}" } }
+    - name: Protect the data on {{ nodes | join(', ') }} (NOSYNC, so no image updates)
+      etcd_data_protection: { nodes: "{{ nodes }}" }
       when: not end
 
     - when: end

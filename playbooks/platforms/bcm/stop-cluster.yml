@@ -1,10 +1,11 @@
-# The data of a lost node may be newer than the snapshot.
+# Without the role, an ordinary boot deletes the data. Those of a lost node may be newer than the snapshot.
 - when: plan.silent != []
   block:
     - name: Look for data that no quorum has removed
       etcd_unsaved_data: { nodes: "{{ plan.silent }}", restoring: true }
       register: unsaved
-    - include_tasks: protect-data.yml
+    - name: Protect the data on {{ unsaved.nodes | join(', ') }} (NOSYNC, so no image updates)
+      etcd_data_protection: { nodes: "{{ unsaved.nodes }}" }
       when: unsaved.nodes != []
 
 # BCM stops only what it has started, so an etcd that was started by hand on a node without the role would keep running.

@@ -1,8 +1,9 @@
-# After a recovery by hand, the data may have writes of their own.
+# Without the role, an ordinary boot deletes the data. After a recovery by hand, those may have writes of their own.
 - name: Look for data that no quorum has removed
   etcd_unsaved_data: { nodes: ["{{ node }}"], answering: "{{ not is_silent | default(false) }}" }
   register: unsaved
-- include_tasks: protect-data.yml
+- name: Protect the data on {{ unsaved.nodes | join(', ') }} (NOSYNC, so no image updates)
+  etcd_data_protection: { nodes: "{{ unsaved.nodes }}" }
   when: unsaved.nodes != []
 
 # Section 5.1 of the vendor's article. Otherwise BCM would start etcd again, and with an empty disk it would exit with

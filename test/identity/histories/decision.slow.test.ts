@@ -227,8 +227,8 @@ describe('under BCM, a node that is off', () => {
     expect(advice).toMatchObject({ command: null, instead: expect.stringContaining('bring node002, node003 back') });
     expect(fallback.plan[0].command).toBe('quorate run remove-member -e node=node002');
     const { events } = await runOn(cluster, 'remove-member', { node: 'node002' });
-    expect(JSON.stringify(events.filter(({ type }) => type === 'warning'))).toContain(
-      'installmode NOSYNC, and so no image updates',
+    expect(JSON.stringify(events.filter(({ type }) => type === 'task-started'))).toContain(
+      'Protect the data on node002 (NOSYNC, so no image updates)',
     );
     expect(deviceOf(cluster, 'node002').installmode).toBe('NOSYNC');
   });
