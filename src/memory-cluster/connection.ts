@@ -27,10 +27,13 @@ import type { Machine } from './machine.ts';
 const CONNECT_MS = 3000;
 const LONGEST_HANG_MS = 3_600_000;
 
-const cmsh: Program = async (words, { cluster, input, wait }) => {
+const cmsh: Program = async (words, { cluster, machine, input, wait }) => {
   if (cluster.platform.name !== 'bcm') return failed(127, 'cmsh: not found');
   if (cluster.site.includes('slow-cmsh')) await wait(delayOf(cluster.site, 'slow-cmsh'));
-  return await runCmsh(cluster.bcm, words, words.at(-2) === '-c' ? (words.at(-1) ?? '') : input);
+  const [option, value = ''] = words.slice(-2);
+  if (option === '-c') return await runCmsh(cluster.bcm, words, value);
+  const script = option === '-f' && value.startsWith('/') ? machine.disk.text(value) : input;
+  return script === undefined ? failed(1, `Unable to open ${value}`) : await runCmsh(cluster.bcm, words, script);
 };
 
 const bash: Program = async (words, shell) => {

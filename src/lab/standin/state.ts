@@ -45,6 +45,8 @@ export interface Faults {
   eventsInOutput: boolean;
   /** Multiplies all delays. 0 means that CMDaemon never acts on a commit. */
   slowdown: number;
+  /** The least number of seconds between a commit and the stop or restart that it causes. */
+  delay: number;
   /** Certificates are requested and never issued. */
   certificateNeverIssued: boolean;
   /** The node whose etcd stays down when all peers are restarted together, or '' for none. */
@@ -123,6 +125,7 @@ const NO_FAULTS: Faults = {
   notConnected: false,
   eventsInOutput: false,
   slowdown: 1,
+  delay: 1,
   certificateNeverIssued: false,
   peerStaysDown: '',
   givesUp: false,

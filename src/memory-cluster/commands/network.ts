@@ -80,6 +80,7 @@ function wantedLines(names: readonly string[], server: Server, { cluster }: Shel
 /** Simulates the script that tests connections to etcd URLs. */
 export const followPaths: Program = (words, shell) => {
   const follow = ([url = '', authority = '', cert = '', key = '']: readonly string[]): string => {
+    if (url === 'files') return shell.machine.disk.find(cert) && shell.machine.disk.find(key) ? '| files intact' : '';
     const { protocol, hostname, port, origin, hash } = new URL(url);
     const server = serverAt(url, shell);
     if (!server)

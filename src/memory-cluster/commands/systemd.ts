@@ -3,6 +3,7 @@
 import { votersOf } from '../etcd.ts';
 import type { Machine } from '../machine.ts';
 import { whyBadSetting } from '../unit-start.ts';
+import { type Directive, wordsOf } from '../units.ts';
 import { failed, lines, optionsOf, type Program, unknown } from './program.ts';
 
 const REBOOT_MS = 10_000;
@@ -16,6 +17,20 @@ function stateOf(machine: Machine, unit: string): State {
   if (machine.pids.has(unit)) return ['active', 'running'];
   if (isEtcd && machine.isRestarting) return ['activating', 'auto-restart'];
   return isEtcd && machine.etcdFailure !== undefined ? ['failed', 'failed'] : ['inactive', 'dead'];
+}
+
+/** Returns the running units that have a unit in their `Requires=`. */
+function requiringUnits(machine: Machine, name: string): readonly string[] {
+  const requires = ({ name: directive, value }: Directive): boolean =>
+    directive === 'Requires' && wordsOf(value).includes(name);
+  return [...machine.pids.keys()].filter(other => machine.unit(other)?.directives.some(requires));
+}
+
+/** Stops a unit after all that require it, and returns those in the order in which a restart starts them again. */
+function stopWithDependents(machine: Machine, name: string): readonly string[] {
+  const direct = requiringUnits(machine, name);
+  machine.stop(name);
+  return direct.flatMap(other => [other, ...stopWithDependents(machine, other)]);
 }
 
 /** The properties of a unit that are not empty. */
@@ -43,6 +58,7 @@ function propertiesOf(machine: Machine, name: string): Readonly<Record<string, s
     Type: unit.type,
     User: unit.user === 'root' ? '' : unit.user,
     FragmentPath: unit.path,
+    RequiredBy: requiringUnits(machine, name).join(' '),
     DropInPaths: unit.dropIns.join(' '),
     UnitFileState: machine.enabledUnits.has(name) ? 'enabled' : 'disabled',
     ExecStart: `{ path=${unit.command[0]} ; argv[]=${unit.command.join(' ')} ; ignore_errors=no }`,
@@ -92,12 +108,14 @@ export const systemctl: Program = async (words, { cluster, machine, wait, run })
     case 'reset-failed':
       return '';
     case 'stop':
-      machine.stop(unit);
+      stopWithDependents(machine, unit);
       return '';
-    case 'restart':
-      machine.stop(unit);
+    case 'restart': {
+      const dependents = stopWithDependents(machine, unit);
       await wait(1);
+      for (const dependent of dependents) machine.start(dependent);
       break;
+    }
     case 'start':
       break;
     default:

@@ -33,6 +33,7 @@ const SETTINGS: readonly Setting[] = [
   fault('notConnected', FLAG),
   fault('eventsInOutput', FLAG),
   fault('slowdown', AMOUNT),
+  fault('delay', AMOUNT),
   fault('certificateNeverIssued', FLAG),
   fault('peerStaysDown', TEXT),
   fault('givesUp', FLAG),

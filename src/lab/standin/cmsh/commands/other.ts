@@ -1,5 +1,4 @@
 import { parseNodeList } from '../../../../host/node-list.ts';
-import { appliesTo, effectiveRoles } from '../../cmdaemon/effective-roles.ts';
 import { formatEvent } from '../../events.ts';
 import type { CmObject, ObjectKind, Role } from '../../state.ts';
 import { KINDS, type Kind, kindOfRole, readProperty } from '../properties.ts';
@@ -7,6 +6,7 @@ import { type CommandOutput, failure, notFound, type Session, success } from '..
 import { listTable } from '../tables.ts';
 import { type CommandDescription, takeOptions, texts } from './command.ts';
 import { formatStatus } from './list.ts';
+import { SELECTING_OPTIONS, selectedNames } from './selection.ts';
 
 export const otherCommands: readonly CommandDescription[] = [
   {
@@ -45,19 +45,18 @@ export const otherCommands: readonly CommandDescription[] = [
   },
   {
     names: ['foreach'],
-    usage: 'foreach [-n nodes | -l role | -e overlay | object ... | *] (commands)',
+    usage: 'foreach [-n nodes | -c category | -l role | -e overlay | object ... | *] (commands)',
     summary: 'Run commands in each of several objects',
     levels: ['mode'],
     run: async (session, words, execute) => {
       const { mode } = session.location;
       const group = words.find(word => word.group);
       if (mode === undefined || group === undefined) return failure('Usage: foreach <object> ... (commands)');
-      const known = session.state.site.includes('foreach-no-selection') ? ['-n'] : ['-n', '-l', '-e'];
+      const known = session.state.site.includes('foreach-no-selection') ? ['-n'] : SELECTING_OPTIONS;
       const { options, rest, illegal } = takeOptions(texts(words.filter(word => !word.group)), [], known);
       if (illegal !== undefined) return failure(`Illegal option: ${illegal}`);
       const all = session.drafts.list(session.state, mode).map(object => object.name);
-      const named = rest.includes('*') ? all : parseNodeList([options.get('-n') ?? '', ...rest].join(' ')).nodes;
-      const names = [...named, ...devicesWith(session, options.get('-l'), options.get('-e'))];
+      const names = rest.includes('*') ? all : selectedNames(session, options, rest);
       const before = session.location;
       const answers: CommandOutput[] = [];
       for (const name of names) {
@@ -110,18 +109,6 @@ export const otherCommands: readonly CommandDescription[] = [
     },
   },
 ];
-
-/** Returns the devices that have a role, or that an overlay applies to. */
-function devicesWith({ state }: Session, roleName: string | undefined, overlayName: string | undefined): string[] {
-  const overlay = state.objects.configurationoverlay.find(({ name }) => name === overlayName);
-  const rolesOf = (device: CmObject): readonly Role[] =>
-    state.site.includes('foreach-own-roles') ? device.roles : effectiveRoles(state, device).map(({ role }) => role);
-  const hasRole = (device: CmObject): boolean =>
-    rolesOf(device).some(role => role.name.toLowerCase() === roleName?.toLowerCase());
-  return state.objects.device
-    .filter(device => hasRole(device) || (overlay && appliesTo(overlay, device)))
-    .map(({ name }) => name);
-}
 
 /** Formats a status line: `node001 .............. [   UP   ]`. */
 function statusLine(device: CmObject): string {

@@ -1,21 +1,24 @@
 // The cmsh commands that act on nodes rather than on objects: rebooting and provisioning them, and resetting a service.
 
-import { parseNodeList } from '../../../../host/node-list.ts';
 import { excludeListOf } from '../../cmdaemon/exclude-lists.ts';
 import { bootOf } from '../../cmdaemon/provisioning.ts';
 import type { BootRecord } from '../../state.ts';
 import { type CommandOutput, failure, notFound, type Session, success } from '../session.ts';
 import { type CommandDescription, takeOptions, texts } from './command.ts';
+import { SELECTING_OPTIONS, selectedNames } from './selection.ts';
 
 export const powerCommands: readonly CommandDescription[] = [
   {
     names: ['reboot'],
-    usage: 'reboot [-n nodes | node ...]',
+    usage: 'reboot [-w] [-n nodes | -c category | node ...]',
     summary: 'Reboot nodes',
     levels: ['mode', 'object'],
     modes: ['device'],
     run: async (session, words) => {
-      const nodes = nodesOf(session, texts(words));
+      const nodes = nodesOf(
+        session,
+        texts(words).filter(word => word !== '-w' && word !== '--wait'),
+      );
       if ('failed' in nodes) return nodes;
       await wantBoots(session, nodes.names, 'reboot');
       return success(`Reboot in progress for: ${nodes.names.join(',')}`);
@@ -106,13 +109,12 @@ export const powerCommands: readonly CommandDescription[] = [
   },
 ];
 
-/** Returns the nodes given with `-n` or by name, or else the session's current node. Head nodes are not accepted. */
+/** Returns the nodes that are selected or named, or else the session's current node. Head nodes are not accepted. */
 function nodesOf(session: Session, words: readonly string[]): { names: readonly string[] } | CommandOutput {
-  const { options, rest, illegal } = takeOptions(words, [], ['-n', '--nodes']);
+  const { options, rest, illegal } = takeOptions(words, [], SELECTING_OPTIONS);
   if (illegal !== undefined) return failure(`Illegal option: ${illegal}`);
-  const asked = parseNodeList([options.get('-n') ?? options.get('--nodes') ?? '', ...rest].join(' ')).nodes;
   const here = session.location.object;
-  const names = asked.length > 0 || here === undefined ? asked : [here];
+  const names = words.length > 0 || here === undefined ? selectedNames(session, options, rest) : [here];
   if (names.length === 0) return failure('No nodes were given');
   const devices = session.state.objects.device.filter(device => device.values.type !== 'HeadNode');
   const missing = names.find(name => !devices.some(device => device.name === name));
