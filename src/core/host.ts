@@ -3,6 +3,8 @@ import type { Clusters, EtcdCluster } from './cluster.ts';
 import type { Caller } from './commands/next-command.ts';
 import type { Risk } from './events/risks.ts';
 import type { InventoryHost } from './inventory.ts';
+import type { Configuration, Consequences } from './platform/configuration.ts';
+import type { ReadGroup } from './platform/node-selection.ts';
 import type { BootObstacle, ServiceEvent } from './platform/provisioning.ts';
 import type { LogRange, ServiceCommands, ServiceProcess } from './platform/service.ts';
 import type { HostSettings } from './platform/settings.ts';
@@ -307,7 +309,25 @@ export interface Provisioner {
   findBootObstacles(host: Probe): Promise<readonly BootObstacle[]>;
   /** True if no boot deletes a node's data unasked, even without its role. Throws Failure if that cannot be read. */
   keepsDataAtBoot(probe: Probe, node: string): Promise<boolean>;
+  /** Returns the function that says which nodes a category, or another group of the platform, has. */
+  groupReader(probe: Probe): ReadGroup;
   readonly serviceLog?: ServiceLog;
+  readonly configuration?: ConfigurationSource;
+}
+
+/** The configuration from which a platform runs etcd, and which a user's task may change unseen. */
+export interface ConfigurationSource {
+  /** Matches a word of a command that calls the platform's client. */
+  readonly client: RegExp;
+  /** The modules that change the configuration, and declare what follows from that. */
+  readonly modules: readonly string[];
+  /** Also reads the objects of an `earlier` reading. Returns undefined without the client, and throws Failure if that fails. */
+  read(probe: Probe, earlier?: Configuration): Promise<Configuration | undefined>;
+  consequencesOf(probe: Probe, before: Configuration, after: Configuration): Promise<readonly Consequences[]>;
+  /** Reads how long after a commit the platform may still act on it. */
+  readReactionMs(head: Probe): Promise<number>;
+  /** Returns undefined if no single command can restore the configuration. */
+  commandToPutBack(before: Configuration, after: Configuration): string | undefined;
 }
 
 /** The log in which a platform notes that it has started or stopped a service. */

@@ -115,6 +115,12 @@ export const risks = {
       'The same change would harm the next member too. Repair the member that the refusal names. If several tasks work only together, make them host by host with `serial: 1`.',
     page: 'safety.md#after-a-change-the-proof',
   },
+  'restart-pending': {
+    summary: 'A task has asked for a restart of a member, and etcd still has its old process.',
+    explanation:
+      'The restart may still come, as after `shutdown -r +30`, and would then meet that of the next member. Resume the run when it has happened, and let the task restart at once in future. Accept this risk only if you have cancelled the restart.',
+    page: 'safety.md#after-a-change-the-proof',
+  },
   'version-change': {
     summary: 'The next start would make a change of version that `update-etcd` refuses.',
     explanation:

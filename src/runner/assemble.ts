@@ -70,6 +70,7 @@ export function assemble(deps: RunDeps, options: PassOptions): PassParts {
       if (deps.owedHandlers || deps.recordedRun) resumption.handlerLog.add(event);
       safety.history.add(event);
       safety.possibleRestarts.add(event, deps.clock.now());
+      safety.pendingRestarts.add(event, deps.clock.now());
     }
     const visible = hiddenTasks.visiblePartOf(event);
     try {

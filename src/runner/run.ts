@@ -31,7 +31,7 @@ import { checkPlannedFaultTolerance } from './safety/fault-tolerance.ts';
 import { probeForRun, startWatch } from './safety/membership.ts';
 import { refuseConflictingClusters } from './safety/other-clusters.ts';
 import { compareApiServers } from './safety/proof/api-servers.ts';
-import { checkFinalState } from './safety/proof/final-check.ts';
+import { checkFinalState, settleEffects } from './safety/proof/final-check.ts';
 import { proveBeforeStopping } from './safety/proof/prove-members.ts';
 import type { SafetyState } from './safety/safety-state.ts';
 import { recordServiceLog } from './safety/service-log.ts';
@@ -119,7 +119,7 @@ async function makeChanges(plan: Plan, { pass, resumption }: PassParts, worker: 
 /** Checks what the plays have done to the cluster, or in check mode what they would do. */
 async function checkResult(plan: Plan, parts: PassParts, worker: PassParts, { before }: Start): Promise<void> {
   const { safety } = parts;
-  const hasWaited = worker.pass.failedHosts.size === 0 && (await safety.possibleRestarts.waitUntilDue());
+  const hasWaited = await settleEffects(safety, worker.pass);
   if (worker !== parts && !hasWaited) return;
   await safety.commandWatch.compare();
   if (safety.kind.predicts) {

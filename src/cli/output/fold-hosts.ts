@@ -43,7 +43,12 @@ export class HostFolding {
       else this.#held.set(key, [event]);
       return;
     }
-    if (!['progress', 'watching', 'seen', 'examined', 'api-servers', 'hidden-loop'].includes(event.type)) this.#flush();
+    if (
+      !['progress', 'watching', 'seen', 'examined', 'configuring', 'configured', 'api-servers', 'hidden-loop'].includes(
+        event.type,
+      )
+    )
+      this.#flush();
     this.#emit(event);
   }
 

@@ -170,6 +170,8 @@ export function plainView(write: (text: string) => void, detail: Detail = {}): P
       case 'block-unfinished':
       case 'hidden-loop':
       case 'edits-accepted':
+      case 'configuring':
+      case 'configured':
       case 'api-servers':
         return '';
       case 'undo':

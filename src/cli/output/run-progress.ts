@@ -118,6 +118,8 @@ export class RunProgress {
       case 'waiting':
       case 'block-unfinished':
       case 'hidden-loop':
+      case 'configuring':
+      case 'configured':
       case 'api-servers':
       case 'undo':
       case 'settling':

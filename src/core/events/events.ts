@@ -3,6 +3,7 @@
 import type { Form } from '../ansible/forms.ts';
 import type { Progress } from '../host.ts';
 import type { RecordedInventory } from '../inventory.ts';
+import type { Configuration } from '../platform/configuration.ts';
 import type { ServiceEvent } from '../platform/provisioning.ts';
 import { Type } from '../schema.ts';
 import type { JobRecord } from '../transport.ts';
@@ -25,7 +26,7 @@ import {
   watchedVoter,
   where,
 } from './parts.ts';
-import { membershipView, planNote, plannedChange, verdict } from './risks.ts';
+import { membershipView, planNote, plannedChange, risk, verdict } from './risks.ts';
 import {
   access,
   anything,
@@ -206,6 +207,19 @@ export const events = {
     access,
     passed: texts('The checks that the cluster has passed, and must pass again after a change.'),
     unproven: list(unprovenMember, 'The members that were touched since the last examination.'),
+  },
+  /** Precedes tasks that may change the platform's configuration in a way that they do not declare. */
+  configuring: {
+    tasks: texts('The name of the first task, and of the last one if there are several.'),
+    sinceMs: timestamp('The time before the first task'),
+    configuration: anything<Configuration>('The configuration at that time.'),
+    views: byName(membershipView, 'The members of each cluster at that time.'),
+  },
+  /** The configuration was compared with that of the last `configuring`, and the difference is accepted. */
+  configured: {
+    tasks: texts(),
+    sinceMs: timestamp('The time before the first task'),
+    effects: list(risk, 'The stops, restarts and starts that the platform is going to make.'),
   },
   /** Precedes a run's first change of the members. */
   'api-servers': {

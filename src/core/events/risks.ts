@@ -1,5 +1,6 @@
 // The risks that a change can have, and the guard's verdict on them.
 
+import type { NodeSelection } from '../platform/node-selection.ts';
 import { Type } from '../schema.ts';
 import { advice } from './parts.ts';
 import {
@@ -29,6 +30,15 @@ const onlyIf = <Value extends boolean>(description: string) =>
 
 const anyHost = optionalTrue(
   'The text of a command does not determine the hosts: `hosts` has those that it names, and all members count.',
+);
+const selection = optional(
+  anything<NodeSelection>('What the command selects. The platform is asked for it before the guard judges.'),
+);
+const changedOptions = optional(
+  byName(
+    anything<Readonly<Record<string, string | null>>>(),
+    'By host: the flags of etcd that differ from its present ones, null for one that is removed. The guard tries them.',
+  ),
 );
 const roleOptions = optional(
   byName(texts(), 'By host: the options with which the platform writes the settings anew before it starts etcd.'),
@@ -61,6 +71,7 @@ const risks = {
     ),
     hosts: texts(),
     anyHost,
+    selection,
     ifRunning: optionalTrue('For packages, which are installed on any host: the risk counts only where etcd runs.'),
     lost: optional(texts('For a restore: hosts that are unreachable, but known not to run etcd any more.')),
     replaced: onlyIf<true>('For a wipe: data of the same member replace the old ones, so it can be started again.'),
@@ -78,11 +89,16 @@ const risks = {
     reboots: optionalTrue('For a restart: the whole host boots again.'),
     disconnects: optionalTrue('The host stops answering without a full reboot, as when it is switched off.'),
     changesSettings: optionalTrue('For a restart: the same change gives etcd other settings.'),
+    replacesProcess: optionalTrue(
+      'For a restart: it is sure to come, so it is pending until etcd has another process.',
+    ),
+    through: optional(text('The unit whose stop or restart systemd passes on to etcd.')),
     roleOptions,
+    changedOptions,
     mayRestart: optional(
       object(
         { by: text('The name of the platform.'), hosts: texts(), withinMs: ms('The longest delay') },
-        'For a stop: the platform may then restart etcd on these other hosts together. No verdict depends on that.',
+        'The platform may restart etcd on these hosts together, as after a stop on another one. No verdict depends on that.',
       ),
     ),
     together: Type.Boolean({ description: 'True if the members stop at the same moment.' }),
@@ -110,6 +126,7 @@ const risks = {
     summary: optional(text('The same for people. Equal states have equal summaries.')),
     starts: optional(texts('The nodes on which the platform then starts etcd; absent if there are none.')),
     roleOptions,
+    changedOptions,
   },
   /**
    * Leadership moves to another voter, which is always safe. It is recorded so that later tasks in check mode see the
@@ -120,7 +137,7 @@ const risks = {
    * A stopped etcd is started, which is safe unless it would bootstrap a new cluster. The start is recorded so that
    * later tasks in check mode see the member as healthy again.
    */
-  start: { hosts: texts(), anyHost },
+  start: { hosts: texts(), anyHost, selection },
   /** Old values of keys are deleted, which is always safe. It is recorded for the planned changes. */
   compaction: { revision: integer('The oldest revision that remains.') },
 } satisfies Readonly<Record<string, Fields>>;
@@ -135,7 +152,7 @@ export type Risk = { [Kind in RiskKind]: RiskOf<Kind> }[RiskKind];
  * The schema of a risk in a journal: one object with the fields of all kinds. It allows extra fields, because other
  * programs may rely only on `kind`.
  */
-const risk = Type.Unsafe<Risk>({
+export const risk = Type.Unsafe<Risk>({
   type: 'object',
   required: ['kind'],
   properties: Object.assign({ kind: enumOf(Object.keys(risks)) }, ...Object.values(risks)),

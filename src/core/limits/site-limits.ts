@@ -19,6 +19,11 @@ export const LIMITS = {
     subject: 'a member that a run or BCM has stopped, started or restarted, not counting its start',
     meaning: 'The guard or the proof judges the cluster as it is.',
   },
+  restart: {
+    ms: 120_000,
+    subject: 'a restart that a task of yours has asked for, until etcd has another process',
+    meaning: 'The run stops with `restart-pending`.',
+  },
   proof: {
     ms: 10_000,
     subject: 'a check that has passed before a change and fails after it, not counting a start',

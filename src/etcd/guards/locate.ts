@@ -12,13 +12,16 @@ import { readCluster } from '../client/read-cluster.ts';
 import { readSettings } from '../client/read-settings.ts';
 import { readInstallation } from '../client/survey/member-data.ts';
 import type { EtcdSettings, HostSettings } from '../model/settings.ts';
+import { withSelectedNodes } from './selected-nodes.ts';
 
 /**
  * Assigns a risk to the cluster of the affected host, regardless of which cluster the task targets. Returns one risk
- * per cluster, and none for data that belong to no member.
+ * per cluster, and none for data or a selection of nodes that belong to no member.
  */
 export async function locate(declared: Risk, probe: Probe): Promise<readonly Risk[]> {
-  const risk = withHostNames(declared, probe);
+  const selected = await withSelectedNodes(declared, probe);
+  if (!selected) return [];
+  const risk = withHostNames(selected, probe);
   if (risk.kind !== 'membership' && risk.kind !== 'service') return [risk];
   const given = accessTo(probe.cluster, risk.access);
   if (risk.kind === 'membership' || risk.anyHost || risk.hosts.length === 0) {

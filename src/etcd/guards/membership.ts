@@ -34,7 +34,9 @@ import { examineStart } from './examine-start.ts';
 import { explainReason } from './explain-verdict.ts';
 import { mayRunEtcd } from './hosts.ts';
 import { locate } from './locate.ts';
+import { refusalsOfMadeChange } from './made-change.ts';
 import { memberChangeOf } from './member-change.ts';
+import { optionRefusals } from './new-options.ts';
 import { dataRefusals } from './only-copy.ts';
 import {
   clustersBootstrappedSince,
@@ -58,6 +60,7 @@ import { connectedLongEnough } from './wait-for-members.ts';
 export function membershipGuard(): Guard {
   return {
     judge,
+    refusalsOfMadeChange,
     membership,
     watch: watchMembers,
     drift,
@@ -93,7 +96,7 @@ async function judge(risk: Risk, context: GuardContext): Promise<Judgement> {
       }
       if (risk.kind === 'service' && isLeftOutOfRestore(risk, context.probe))
         return safe('the new cluster has no member there');
-      return await withStartRefusals(await judgeAfterStarts(risk, context), context);
+      return withUntoldHosts(await withStartRefusals(await judgeAfterStarts(risk, context), context), context.probe);
   }
 }
 
@@ -104,12 +107,29 @@ function isLeftOutOfRestore({ movesAside, hosts }: ServiceRisk, { assumed }: Pro
 }
 
 async function withStartRefusals({ verdict, ...rest }: Judgement, context: GuardContext): Promise<Judgement> {
-  const refusals = await startRefusals(verdict, context);
+  const refusals = (
+    await Promise.all([
+      context.isShipped ? [] : optionRefusals(verdict.risk, context.probe),
+      startRefusals(verdict, context),
+    ])
+  ).flat();
   return {
     ...rest,
     verdict:
       refusals.length > 0 ? withRefusals(verdict, [...refusals, ...refusalsOf(verdict)], context.probe) : verdict,
   };
+}
+
+/** Says so if a refusal rests on the assumption that a command reaches all members. */
+function withUntoldHosts({ verdict, ...rest }: Judgement, probe: Probe): Judgement {
+  const [first, ...others] = refusalsOf(verdict);
+  if (!first || !('anyHost' in verdict.risk)) return { ...rest, verdict };
+  const refusal = {
+    name: first.name,
+    reason: `cannot tell which nodes the command acts on. If it reaches all members, ${first.reason}`,
+    note: 'name the nodes in the command: in cmsh with -n, as in `-n node004,node005`',
+  };
+  return { ...rest, verdict: refusedVerdict(verdict, [refusal, ...others], callerOn(probe)) };
 }
 
 async function judgeAfterStarts(risk: ClusterRisk, context: GuardContext): Promise<Judgement> {

@@ -10,9 +10,10 @@ import { writeThrough } from '../client/change.ts';
 import { otherHost } from '../client/client.ts';
 import { nodeOf } from '../client/find-member.ts';
 import { readLaunch, type Tester, testedSettings, tryConnections } from '../client/paths/connections.ts';
-import { isHttp, type Path, type Route, requestPages } from '../client/paths/follow.ts';
+import { isHttp, type OpenFiles, type Path, type Route, requestPages } from '../client/paths/follow.ts';
 import { arePagesGood, type Page } from '../client/paths/pages.ts';
 import { lastReadingOf } from '../client/read-cluster.ts';
+import { databaseIn } from '../client/stored-database.ts';
 import type { Cluster, Member, ObservedMember } from '../model/cluster.ts';
 import { checkOf } from './examine.ts';
 import { viewOf } from './view.ts';
@@ -28,11 +29,14 @@ export async function quickRound(host: Host, access: ClusterAccess, on: string):
   const { cluster, client } = last;
   const touched = cluster.members.find(member => nodeOf(host, member) === on);
   const settingsBefore = storeIn(host.clusterCache, testedSettings).get(on);
-  if (!touched || !settingsBefore) return undefined;
+  if (!touched || !settingsBefore?.running) return undefined;
+  const { dataDir, walDir } = settingsBefore.running;
+  const etcd = { pid: settingsBefore.conditions?.pid ?? 0, database: databaseIn(dataDir), walDir };
 
   const tester: Tester = {
     settingsOf: async from => (from.name === on ? settingsBefore : await readLaunch(from)),
-    follow: (from, routes) => checkRoutes(from, routes, cluster, touched),
+    follow: (from, routes) =>
+      checkRoutes(from, routes, { cluster, touched, etcd: from.name === on ? etcd : undefined }),
   };
   const round = Promise.all([
     tryConnections(host, last, access, [on], tester),
@@ -53,17 +57,27 @@ function canAnswer(probe: Probe, member: ObservedMember): boolean {
   return role === 'voter' && health === 'healthy' && hasPages && nodeOf(probe, member) !== undefined;
 }
 
-/** Follows the routes of one host. A path counts as open only if the member at its end gives the expected answers. */
+interface Round {
+  readonly cluster: Cluster;
+  readonly touched: Member;
+  /** Set on the host of the touched member. */
+  readonly etcd: OpenFiles | undefined;
+}
+
+/**
+ * Follows the routes of one host. A path counts as open only if the member at its end gives the expected answers, and
+ * the touched member at its beginning still has its files.
+ */
 async function checkRoutes(
   from: Probe,
   routes: readonly Route[],
-  cluster: Cluster,
-  touched: Member,
+  { cluster, touched, etcd }: Round,
 ): Promise<readonly Path[]> {
   const requests = routes.map(route => ({ ...route, pages: pagesFor(route, touched) }));
-  const responses = await requestPages(from, requests);
+  const { texts, areFilesIntact } = await requestPages(from, requests, etcd);
   return requests.map(({ pages, ...route }, i) => {
-    const isGood = arePagesGood(pages, responses[i] ?? '', { cluster, memberId: route.memberId });
+    const isGood =
+      (!etcd || areFilesIntact) && arePagesGood(pages, texts[i] ?? '', { cluster, memberId: route.memberId });
     return { ...route, from: from.name, end: isGood ? 'open' : 'unknown', message: '' };
   });
 }

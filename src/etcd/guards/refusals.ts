@@ -46,7 +46,7 @@ export async function findRefusals(
   ];
 }
 
-function quorumRefusal(name: RefusalReason, change: AssessedChange): Refusal {
+export function quorumRefusal(name: RefusalReason, change: AssessedChange): Refusal {
   return { name, reason: explainReason(name, change), ...adviseInstead(name, change) };
 }
 

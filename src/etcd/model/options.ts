@@ -84,3 +84,18 @@ export function withFlags(words: readonly string[], options: Options): string[] 
   const kept = words.filter((_, at) => !changed.includes(/[a-z][\w-]*/.exec(flagOf(at))?.[0] ?? ''));
   return [...kept, ...changed.filter(name => options[name] !== null).map(name => `--${name}=${options[name]}`)];
 }
+
+/**
+ * Returns the flags in which two lists differ, with null for a removed one. Flags that only count at a member's first
+ * start are left out, because a platform need not restart it for those.
+ */
+export function changedFlags(
+  before: readonly string[],
+  after: readonly string[],
+): Readonly<Record<string, string | null>> {
+  const [was, is] = [parseOptions(before), parseOptions(after)];
+  const names = [...was.keys(), ...is.keys()].filter(name => !name.startsWith('initial-cluster'));
+  return Object.fromEntries(
+    names.filter(name => was.get(name) !== is.get(name)).map(name => [name, is.get(name) ?? null]),
+  );
+}

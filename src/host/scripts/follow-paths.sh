@@ -6,9 +6,11 @@
 #
 # If the URLs end in a list of pages, as in #health,metrics, it requests those instead, and does not look into failures.
 # For each page, it prints the path's number and the lines that match $WANTED_LINES, each after " | ".
+# In the place of the last path, "files", the ID of etcd's process, its database and the directory of its log make it
+# print "NUMBER | files intact" unless that process has lost one of its files. It follows lost-files.sh.
 #
 # An inner shell expands its own arguments, and the answer of curl is split into words on purpose.
-# shellcheck disable=SC2016,SC2086
+# shellcheck disable=SC2016,SC2034,SC2086
 
 LC_ALL=C; export LC_ALL
 # The pages of a path share its connection. A curl before 7.52 does not know --fail-early, and prints nothing.
@@ -17,6 +19,11 @@ get_pages() {
   while [ "$number" -lt "$paths" ]; do
     url=$1 authority=$2 cert=$3 key=$4
     shift 4
+    if [ "$url" = files ]; then
+      pid=$authority db=$cert wal=$key
+      [ -n "$(unset IFS; open_files | lost_files)" ] || echo "$number | files intact"
+      break
+    fi
     set -- "$@" --next --silent --globoff --noproxy '*' --proto =http,https --max-time 2 --http1.1 --no-sessionid \
       --fail --include --write-out "\\npath $number\\n"
     [ -z "$cert" ] || set -- "$@" --cert "$cert" --key "$key"

@@ -2,7 +2,7 @@
 # Prints NAME=VALUE lines about everything on a host that the next start of etcd depends on. The arguments are the ID
 # of the running process or 0, its user and group, its program, its data directory and the directory of its log.
 # Further ones are read:PATH for a file that etcd opens, and settings:PATH for one that its platform reads.
-# etcd/model/restart/facts.ts parses the output.
+# etcd/model/restart/facts.ts parses the output. It follows lost-files.sh.
 #
 # Lists of paths are split at newlines on purpose, and every shell that hosts have knows -ef, -O and ulimit -c.
 # shellcheck disable=SC2013,SC2015,SC2016,SC2086,SC3013,SC3045,SC3067
@@ -29,18 +29,6 @@ case $program in /*)
   fi
 esac
 
-# It runs only in a subshell, which find replaces.
-open_files() { exec find "/proc/$pid/fd" -mindepth 1 \( -lname '*/snap/db' -o -lname '*/snap/db (deleted)' -o -lname '*.wal' -o -lname '*.wal (deleted)' \) -printf '%p %l\n' 2>/dev/null; }
-lost_files() {
-  while read -r open path; do
-    case $path in
-      '') ;;
-      *' (deleted)') echo "deleted=${path% *}"; case $path in */db' (deleted)') echo "open-database=$open"; esac ;;
-      *.wal) [ "$open" -ef "$wal/${path##*/}" ] || echo "displaced=$path" ;;
-      *) [ "$open" -ef "$db" ] || echo "displaced=$path" ;;
-    esac
-  done
-}
 started='' opened=''
 if [ -d "/proc/$pid" ]; then
   opened=$(open_files)

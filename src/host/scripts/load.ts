@@ -16,3 +16,6 @@ export const ON_EXIT = loadScript('on-exit');
 
 /** Defines the shell filter `as_cri`, through which every script reads the log of a pod. */
 export const AS_CRI = loadScript('pod-log');
+
+/** Defines the shell functions that find the data files which a running etcd has lost. */
+export const LOST_FILES = loadScript('lost-files');

@@ -1,3 +1,5 @@
+import type { NodeSelection } from '../../core/platform/node-selection.ts';
+
 /**
  * The hosts that a command targets. `known` is false if they cannot be determined, in which case any host may be
  * affected.
@@ -5,6 +7,8 @@
 export interface Hosts {
   readonly names: readonly string[];
   readonly known: boolean;
+  /** The question by which the platform can determine the hosts, or narrow the `known` ones down. */
+  readonly selection?: NodeSelection | undefined;
 }
 
 export interface MembershipEffect {
@@ -28,6 +32,10 @@ export interface ServiceEffect {
   readonly reboots?: true;
   /** True if the host stops answering without a full reboot, as when it is switched off. */
   readonly disconnects?: true;
+  /** For a restart: true if the command is sure to give etcd another process, even if only later. */
+  readonly replacesProcess?: true | undefined;
+  /** For a wipe: true if the whole disk is erased. */
+  readonly reinstalls?: true;
   /** For a stop: the manifest that the command writes. If there is none yet, that starts etcd instead. */
   readonly path?: string;
 }
@@ -44,14 +52,21 @@ export interface LeadershipEffect {
   readonly to: string;
 }
 
+/** The next boot of some nodes will erase their disks. That has no effect until they are rebooted. */
+export interface FullInstallEffect {
+  readonly kind: 'full-install';
+  readonly hosts: Hosts;
+}
+
 /** The effect of a command on an etcd cluster. */
-export type Effect = MembershipEffect | ServiceEffect | StartEffect | LeadershipEffect;
+export type Effect = MembershipEffect | ServiceEffect | StartEffect | LeadershipEffect | FullInstallEffect;
 
 /**
  * The classification of a program call. `harmless` is a repeatable change that affects neither members nor services.
- * `changes` is any other change, and a list gives the effects on etcd. Undefined means unknown.
+ * `reloads` is a harmless change that only refreshes what systemd knows of its units. `changes` is any other change,
+ * and a list gives the effects on etcd. Undefined means unknown.
  */
-export type Classification = 'read-only' | 'harmless' | 'changes' | readonly Effect[] | undefined;
+export type Classification = 'read-only' | 'harmless' | 'reloads' | 'changes' | readonly Effect[] | undefined;
 
 /** A program about to be run. */
 export interface Call {
@@ -71,8 +86,11 @@ export type Classifier = (call: Call) => Classification;
 
 export const stops: readonly Effect[] = [{ kind: 'service', effect: 'stop' }];
 export const starts: readonly Effect[] = [{ kind: 'start' }];
-export const restarts: readonly Effect[] = [{ kind: 'service', effect: 'restart' }];
-export const reboots: readonly Effect[] = [{ kind: 'service', effect: 'restart', reboots: true }];
-export const restartsHost: readonly Effect[] = [{ kind: 'service', effect: 'restart', disconnects: true }];
+/** A change that may restart etcd, such as a reload. */
+export const mayRestart: readonly Effect[] = [{ kind: 'service', effect: 'restart' }];
+const restart = { kind: 'service', effect: 'restart', replacesProcess: true } as const;
+export const restarts: readonly Effect[] = [restart];
+export const reboots: readonly Effect[] = [{ ...restart, reboots: true }];
+export const restartsHost: readonly Effect[] = [{ ...restart, disconnects: true }];
 export const stopsHost: readonly Effect[] = [{ kind: 'service', effect: 'stop', disconnects: true }];
 export const wipes: readonly Effect[] = [{ kind: 'service', effect: 'wipe' }];

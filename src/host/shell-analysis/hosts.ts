@@ -1,3 +1,4 @@
+import type { NodeSelection } from '../../core/platform/node-selection.ts';
 import { parseNodeList } from '../node-list.ts';
 import type { Hosts } from './effects.ts';
 import { expandBraces, isDynamic } from './shell-words.ts';
@@ -14,4 +15,14 @@ export function readHosts(words: readonly string[]): Hosts {
 /** True if all the names refer to the local host. */
 export function isLocalhost({ names, known }: Hosts): boolean {
   return known && names.every(name => /^(localhost|127\.\d+\.\d+\.\d+|::1)$/.test(name));
+}
+
+/** Returns the selection of some hosts, or undefined if not even the platform can say which they are. */
+export function selectionOf({ names, known, selection }: Hosts): NodeSelection | undefined {
+  return known ? { kind: 'names', names } : selection;
+}
+
+/** The inverse of `selectionOf`. */
+export function hostsOf(selection: NodeSelection | undefined): Hosts {
+  return selection?.kind === 'names' ? { names: selection.names, known: true } : { ...readHosts([]), selection };
 }

@@ -1,9 +1,11 @@
 import { type Classification, type Effect, type Hosts, restarts, type ServiceEffect } from './effects.ts';
 import { isLocalhost } from './hosts.ts';
 import { inputOf, pipeOf } from './pipes.ts';
+import { shellCommandsOfCmsh } from './programs/cmsh.ts';
 import { overwrite } from './programs/files.ts';
 import { classifyCall, isSystemProgram, nameOf } from './programs.ts';
-import { readScript, type SimpleCommand } from './shell.ts';
+import { withReinstalls } from './reinstalls.ts';
+import { readScript, type Script, type SimpleCommand } from './shell.ts';
 import { isHarmlessVariable } from './shell-words.ts';
 import { unwrap, type WrappedCommand } from './unwrap.ts';
 
@@ -19,6 +21,8 @@ export interface CommandLine {
   readonly changes: boolean;
   /** True if the line may affect a cluster in ways that its text does not reveal. */
   readonly opaque: boolean;
+  /** True if the line does nothing but read, and refresh what systemd knows of its units. */
+  readonly onlyReloads: boolean;
 }
 
 type Environment = Readonly<Record<string, string>>;
@@ -39,14 +43,24 @@ interface Context {
 /** The nesting limit for wrappers such as `sudo ssh node001 bash -c …`. It is deeper than people write. */
 const MAX_DEPTH = 12;
 
-const NOTHING: CommandLine = { commands: [], effects: [], isReadOnly: true, changes: false, opaque: false };
+const NOTHING: CommandLine = {
+  commands: [],
+  effects: [],
+  isReadOnly: true,
+  changes: false,
+  opaque: false,
+  onlyReloads: true,
+};
+const UNKNOWN = { isReadOnly: false, opaque: true, onlyReloads: false };
 
 /** Analyses an argv. Anything that cannot be understood counts as a possible change, never as read-only. */
 export function readCommandLine(
   argv: readonly string[],
   place: Pick<Context, 'folder' | 'input' | 'environment'> = {},
 ): CommandLine {
-  const line = readWords(argv, { ...place, depth: 0 });
+  const read = readWords(argv, { ...place, depth: 0 });
+  const setsInstallMode = read.effects.some(({ kind }) => kind === 'full-install');
+  const line = { ...read, effects: withReinstalls(read.effects), opaque: read.opaque || setsInstallMode };
   return Object.keys(place.environment ?? {}).every(isHarmlessVariable) ? line : { ...line, isReadOnly: false };
 }
 
@@ -76,13 +90,13 @@ function environmentAfter([program = '', ...args]: readonly string[], before: En
 
 function readProgram(words: readonly string[], context: Context): CommandLine {
   const [path = ''] = words;
-  if (context.depth >= MAX_DEPTH) return { ...NOTHING, commands: [words], isReadOnly: false, opaque: true };
+  if (context.depth >= MAX_DEPTH) return { ...NOTHING, commands: [words], ...UNKNOWN };
   const inside = { ...context, depth: context.depth + 1 };
   // A program name with spaces is treated as a shell command embedded in another language, as in `os.system("systemctl
   // stop etcd")`.
   const isText = /\s/.test(path) && !/^[$`]/.test(path);
   const line = isText ? readText(path, inside) : (readWrapped(words, inside) ?? readCall(words, context));
-  return isSystemProgram(path) ? line : { ...line, isReadOnly: false, opaque: true };
+  return isSystemProgram(path) ? line : { ...line, ...UNKNOWN };
 }
 
 /** Analyses the commands that a wrapper program runs. */
@@ -102,7 +116,15 @@ function readCall(words: readonly string[], context: Context): CommandLine {
   const [path = '', ...args] = words;
   const { folder, input, environment } = context;
   const classification = classifyCall(path, { args, folder, input, environment });
-  return classification === undefined ? opaqueLine(words, context) : classifiedLine(words, classification, context);
+  const line =
+    classification === undefined ? opaqueLine(words, context) : classifiedLine(words, classification, context);
+  if (nameOf(path) !== 'cmsh') return line;
+  const inside = { ...context, input: undefined, depth: context.depth + 1 };
+  const shellLines = shellCommandsOfCmsh({ args, input }).map(command => {
+    const shellLine = readInner({ ...command, transparent: true }, inside);
+    return isRemote(command) ? { ...shellLine, commands: [] } : shellLine;
+  });
+  return mergeLines([line, ...shellLines]);
 }
 
 function readInner({ words, text, hosts, folder, transparent }: WrappedCommand, context: Context): CommandLine {
@@ -149,15 +171,27 @@ function readText(text: string, context: Context, parameters: readonly string[] 
       input,
       pipe: pipedFrom ? command : undefined,
     };
-    const line = words.length === 0 ? NOTHING : readWords(words, inside);
+    const read = words.length === 0 ? NOTHING : readWords(words, inside);
+    const line = mayBeSkipped(command, script) ? { ...read, effects: read.effects.map(asOnlyPossible) } : read;
     environment = environmentAfter(words, environment);
     const written = writes.map(path => readWrite(path, inside));
     const commands = writes.length > 0 && line.commands.length === 1 ? [[...words, '>', ...writes]] : line.commands;
     return mergeLines([{ ...line, commands }, ...written]);
   });
   const all = mergeLines(lines);
-  return script.understood ? all : { ...all, isReadOnly: false, opaque: true };
+  return script.understood ? all : { ...all, ...UNKNOWN };
 }
+
+/** The programs that put a command off in a way which the host does not show as a coming shutdown. */
+const DEFERS = /^(systemd-run|at|batch|nohup|setsid|cmsh|--no-block)$/;
+
+/** True if a script may leave a command out, and the host would show it at once if the command had run. */
+function mayBeSkipped({ words }: SimpleCommand, { hasBranches, hasBackgroundJobs }: Script): boolean {
+  return hasBranches && !hasBackgroundJobs && !words.some(word => DEFERS.test(nameOf(word)));
+}
+
+const asOnlyPossible = (effect: Effect): Effect =>
+  effect.kind === 'service' ? { ...effect, replacesProcess: undefined } : effect;
 
 /** Analyses the effect of redirecting output to a file. */
 function readWrite(path: string, context: Context): CommandLine {
@@ -182,10 +216,11 @@ function classifiedLine(
         ? { ...effect, ...at(hosts) }
         : effect,
     );
-    return { commands, effects, isReadOnly: false, changes: true, opaque: false };
+    return { commands, effects, isReadOnly: false, changes: true, opaque: false, onlyReloads: false };
   }
   const isReadOnly = classification === 'read-only';
-  return { commands, effects: [], isReadOnly, changes: !isReadOnly, opaque: classification === 'changes' };
+  const onlyReloads = isReadOnly || classification === 'reloads';
+  return { commands, effects: [], isReadOnly, changes: !isReadOnly, opaque: classification === 'changes', onlyReloads };
 }
 
 /**
@@ -203,7 +238,7 @@ function opaqueLine(words: readonly string[], context: Context): CommandLine {
   const { input } = context;
   const candidates = [...words.slice(1), ...(input === undefined ? [] : [`${input}\n`])];
   const effects = context.mentioned ? [] : effectsIn(candidates, { ...context, mentioned: true });
-  return { commands: [words], effects, isReadOnly: false, changes: effects.length > 0, opaque: true };
+  return { commands: [words], effects, changes: effects.length > 0, ...UNKNOWN };
 }
 
 const MAX_MENTIONS = 100;
@@ -223,5 +258,6 @@ function mergeLines(lines: readonly CommandLine[]): CommandLine {
     isReadOnly: lines.every(line => line.isReadOnly),
     changes: lines.some(line => line.changes),
     opaque: lines.some(line => line.opaque),
+    onlyReloads: lines.every(line => line.onlyReloads),
   };
 }

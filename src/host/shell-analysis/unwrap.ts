@@ -32,8 +32,6 @@ export function unwrap(
       return unwrapXargs(args, given);
     case 'parallel':
       return unwrapParallel(args, given);
-    case 'cmsh':
-      return unwrapCmsh(path, args);
   }
   const found = wrapperOf(program, args);
   return found && unwrapByTable(found.wrapper, found.args);
@@ -105,23 +103,6 @@ function unwrapFind(args: readonly string[]): readonly WrappedCommand[] | undefi
   }
   // All other expressions of `find` are read-only.
   return found.length > 0 ? found : [{ words: ['ls', ...below], transparent: true }];
-}
-
-/**
- * Extracts the shell commands of a cmsh script, which are the lines that begin with `!`. Returns undefined if there are
- * none.
- */
-function unwrapCmsh(path: string, args: readonly string[]): readonly WrappedCommand[] | undefined {
-  const shell = /^\s*!(.*)$/;
-  const lines = args.flatMap(word => word.split(/[;\n]/)).flatMap(line => shell.exec(line)?.[1] ?? []);
-  if (lines.length === 0) return undefined;
-  const rest = args.map(word =>
-    word
-      .split(/[;\n]/)
-      .filter(line => !shell.test(line))
-      .join(';'),
-  );
-  return [{ words: [path, ...rest], transparent: false }, ...lines.map(text => ({ text, transparent: false }))];
 }
 
 const XARGS = `-0 --null -a: --arg-file: -d: --delimiter: -E: -e? --eof? -I: -i? --replace? -L: -l? --max-lines? -n: --max-args: -o --open-tty

@@ -30,8 +30,8 @@ export const cmshEtcdCluster = converge<typeof params, typeof returns, State>({
   summary: "Sets the heartbeat interval and the election timeout of an etcd cluster in cmsh's mode `etcd`.",
   description: [
     'Runs on the active head node. BCM keeps these two settings for the whole cluster, so the guards expect that it restarts **all members at',
-    'the same moment**. The change is verified with a new cmsh process. The module does not wait for the members, and does not try the values:',
-    'use `etcd_options_check` before it and `etcd_health` after it.',
+    'the same moment**. The change is verified with a new cmsh process. The run waits for the restart. The module does not try the values:',
+    'use `etcd_options_check` before it.',
   ].join('\n'),
   params,
   returns,
@@ -66,7 +66,7 @@ export const cmshEtcdCluster = converge<typeof params, typeof returns, State>({
   },
   risks(_given, { nodes }): readonly Risk[] {
     if (nodes.length === 0) return [];
-    return [{ ...serviceRisk('restart', nodes), changesSettings: true }];
+    return [{ ...serviceRisk('restart', nodes), changesSettings: true, replacesProcess: true }];
   },
   async apply(host, _given, { commands }) {
     await change(host, 'cmsh', commands);

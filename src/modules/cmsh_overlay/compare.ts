@@ -181,7 +181,15 @@ function refuseUnknownNodes(steps: readonly OverlayStep[], started: readonly str
   check(started, 'etcd cannot be started there');
 }
 
-const NO_EFFECTS: Effects = { start: [], stop: [], restart: [], mayRestart: [], shadowed: [], roleOptions: {} };
+const NO_EFFECTS: Effects = {
+  start: [],
+  stop: [],
+  restart: [],
+  mayRestart: [],
+  shadowed: [],
+  roleOptions: {},
+  changedOptions: {},
+};
 
 function existingOverlays(found: KnownOverlays): Map<string, Overlay> {
   return new Map([...found].flatMap(([name, overlay]) => (overlay === undefined ? [] : [[name, overlay] as const])));

@@ -6,10 +6,11 @@
 
 import type { ClusterAccess, Risk, ServiceRisk } from '../../core/guard.ts';
 import type { Probe } from '../../core/host.ts';
+import { changedFlags } from '../../etcd/model/options.ts';
 import { readReactionMs } from '../../platforms/bcm/commits/pace.ts';
 import type { Device, EffectiveRole } from '../../platforms/bcm/devices.ts';
 import { winningRole } from '../../platforms/bcm/devices.ts';
-import { type Overlay, sameName, summarizeOverlay } from '../../platforms/bcm/overlay.ts';
+import { appliesTo, type Overlay, sameMembers, sameName, summarizeOverlay } from '../../platforms/bcm/overlay.ts';
 import { serviceRisk } from '../common/service-risk.ts';
 
 /** Overlays by name; `undefined` for one that does not exist. */
@@ -52,7 +53,7 @@ function assignmentOn(
   for (const overlay of known.values()) {
     const found = overlay?.roles.find(other => sameName(other.name, role));
     if (overlay === undefined || found === undefined || overlay.priority < 0 || !appliesTo(overlay, node)) continue;
-    const options = [...found.options].sort().join('\n');
+    const options = found.options.join('\n');
     const source = `overlay ${overlay.name}`;
     candidates.push({ source, priority: overlay.priority, options, etcdCluster: found.etcdCluster });
   }
@@ -67,11 +68,6 @@ export function roleOptionsOn(node: string, known: KnownOverlays, current: NodeR
 
 const optionsOf = (assignment: RoleAssignment | undefined): readonly string[] => assignment?.options.match(/.+/g) ?? [];
 
-function appliesTo(overlay: Overlay, device: Device): boolean {
-  if (overlay.nodes.includes(device.name)) return true;
-  return device.kind === 'head' ? overlay.allHeadNodes : overlay.categories.includes(device.category);
-}
-
 /** The nodes on which a change starts, stops or restarts etcd. */
 export interface Effects {
   readonly start: readonly string[];
@@ -85,6 +81,8 @@ export interface Effects {
    * nodes.
    */
   readonly roleOptions: Readonly<Record<string, readonly string[]>>;
+  /** For each of these nodes whose flags change: the new and the removed ones. */
+  readonly changedOptions: NonNullable<ServiceRisk['changedOptions']>;
 }
 
 /** `remainingRoles` are the nodes' roles without those that the same change takes off their devices. */
@@ -115,7 +113,7 @@ export function effectsOf(
       // BCM does not restart other etcd clusters. If the cluster is unknown, assume that it is the same.
       const cluster = is.etcdCluster;
       if (cluster === undefined || clusters.size === 0 || clusters.has(cluster)) remaining.push(name);
-      if (was.source !== is.source || was.options !== is.options) changed.push(name);
+      if (was.source !== is.source || !sameMembers(optionsOf(was), optionsOf(is))) changed.push(name);
     }
     for (const overlay of after.values()) {
       const hasRole = overlay?.roles.some(other => sameName(other.name, role)) ?? false;
@@ -128,9 +126,19 @@ export function effectsOf(
   const restart = start.length > 0 ? [...new Set([...remaining, ...changed])] : changed;
   const rewritten = assignments.filter(({ device }) => start.includes(device.name) || changed.includes(device.name));
   const roleOptions = Object.fromEntries(rewritten.map(({ device, is }) => [device.name, optionsOf(is)]));
+  const changedOptions = Object.fromEntries(
+    rewritten
+      .filter(({ was, is }) => differInFlags(optionsOf(was), optionsOf(is)))
+      .map(({ device, was, is }) => [device.name, changedFlags(optionsOf(was), optionsOf(is))]),
+  );
   const mayRestart = stop.length > 0 ? remaining.filter(name => !restart.includes(name)) : [];
-  return { start, stop, restart, mayRestart, shadowed, roleOptions };
+  return { start, stop, restart, mayRestart, shadowed, roleOptions, changedOptions };
 }
+
+/** An option that lacks its dashes is no flag, but the guard must see it. */
+const differInFlags = (before: readonly string[], after: readonly string[]): boolean =>
+  Object.keys(changedFlags(before, after)).length > 0 ||
+  after.some(word => !word.startsWith('-') && !before.includes(word));
 
 /** Describes the restart that may follow a stop. It leaves out the nodes that the inventory has in another etcd cluster. */
 export async function possibleRestartOf(
@@ -154,11 +162,15 @@ export function effectRisks(
   mayRestart: ServiceRisk['mayRestart'],
 ): readonly Risk[] {
   const { start, restart, stop, roleOptions } = effects;
+  const changedOn = (hosts: readonly string[]): Pick<ServiceRisk, 'changedOptions'> => {
+    const changed = Object.entries(effects.changedOptions).filter(([host]) => hosts.includes(host));
+    return changed.length > 0 ? { changedOptions: Object.fromEntries(changed) } : {};
+  };
   const service = (effect: 'stop' | 'restart', hosts: readonly string[]): Risk[] => {
     if (hosts.length === 0) return [];
     const risk = serviceRisk(effect, hosts, access);
     if (effect === 'stop' && mayRestart) return [{ ...risk, mayRestart }];
-    return [hosts.some(host => host in roleOptions) ? { ...risk, roleOptions } : risk];
+    return [hosts.some(host => host in roleOptions) ? { ...risk, roleOptions, ...changedOn(hosts) } : risk];
   };
   const configuration = [...after].map(
     ([overlay, becomes], index): Risk => ({
@@ -166,7 +178,7 @@ export function effectRisks(
       overlay,
       ...(becomes === undefined ? {} : { becomes, summary: summarizeOverlay(becomes) }),
       // The starts are reported with one overlay only, because all changes are in one commit.
-      ...(index === after.size - 1 && start.length > 0 ? { starts: start, roleOptions } : {}),
+      ...(index === after.size - 1 && start.length > 0 ? { starts: start, roleOptions, ...changedOn(start) } : {}),
     }),
   );
   return [...service('stop', stop), ...service('restart', restart), ...configuration];

@@ -1,5 +1,6 @@
-import type { ClusterAccess, Risk } from '../../core/guard.ts';
-import type { Effect, MembershipEffect, ServiceEffect, StartEffect } from '../../host/shell-analysis/effects.ts';
+import type { ClusterAccess, Risk, ServiceRisk } from '../../core/guard.ts';
+import { withoutUndefined } from '../../core/without-undefined.ts';
+import type { Effect, Hosts, MembershipEffect, ServiceEffect, StartEffect } from '../../host/shell-analysis/effects.ts';
 import type { CommandLine } from '../../host/shell-analysis/read-command-line.ts';
 
 /**
@@ -9,11 +10,11 @@ const OF_THE_HOST: ClusterAccess = {};
 
 /** The risks of a command line on `host`, including `opaque` if parts of the command are unknown. */
 export function commandRisks({ effects, opaque }: CommandLine, text: string, host: string): readonly Risk[] {
-  const known = effects.map(effect => riskOf(effect, host));
+  const known = effects.flatMap(effect => riskOf(effect, host) ?? []);
   return opaque ? [...known, { kind: 'opaque', command: text }] : known;
 }
 
-function riskOf(effect: Effect, host: string): Risk {
+function riskOf(effect: Effect, host: string): Risk | undefined {
   switch (effect.kind) {
     case 'membership':
       return { kind: 'membership', change: effect.change, member: effect.member, access: accessOf(effect) };
@@ -23,26 +24,28 @@ function riskOf(effect: Effect, host: string): Risk {
       return startRisk(effect, host);
     case 'service':
       return serviceRisk(effect, host);
+    case 'full-install':
+      return undefined;
   }
 }
 
-function startRisk({ hosts }: StartEffect, host: string): Risk {
-  const risk = { kind: 'start', hosts: hosts?.names ?? [host] } as const;
-  return hosts?.known === false ? { ...risk, anyHost: true } : risk;
-}
+const startRisk = ({ hosts }: StartEffect, host: string): Risk => ({ kind: 'start', ...targetOf(hosts, host) });
 
-function serviceRisk({ effect, hosts, together, reboots, disconnects, path }: ServiceEffect, host: string): Risk {
+function serviceRisk({ effect, hosts, together, reboots, disconnects, ...more }: ServiceEffect, host: string): Risk {
+  const { path, replacesProcess, reinstalls } = more;
   return {
     kind: 'service',
     effect,
-    hosts: hosts?.names ?? [host],
-    ...(hosts?.known === false ? { anyHost: true } : {}),
-    ...(reboots && { reboots }),
-    ...(disconnects && { disconnects }),
-    ...(path && { path }),
+    ...targetOf(hosts, host),
+    ...withoutUndefined({ reboots, disconnects, path, replacesProcess, reinstalls, wipesDisks: reinstalls }),
     together: together === true,
     access: OF_THE_HOST,
   };
+}
+
+function targetOf(hosts: Hosts | undefined, host: string): Pick<ServiceRisk, 'hosts' | 'anyHost' | 'selection'> {
+  const { names = [host], known = true, selection } = hosts ?? {};
+  return { hosts: names, ...withoutUndefined({ anyHost: !known || undefined, selection }) };
 }
 
 function accessOf({ access: { endpoints, ...files } }: MembershipEffect): ClusterAccess {

@@ -20,6 +20,8 @@ export interface Unit {
   readonly outdated: boolean;
   /** True if the unit runs etcd. */
   readonly etcd: boolean;
+  /** True if systemd passes a stop or a restart of the unit on to a running etcd. It is read only before one of those. */
+  readonly isNeededByEtcd?: true;
   readonly status: Readonly<Record<string, string>>;
 }
 
@@ -38,7 +40,9 @@ export const NO_UNIT: Omit<Unit, 'host'> = {
 export const scopeOption = ({ scope }: Pick<Params, 'scope'>): readonly string[] =>
   scope === 'system' ? [] : [`--${scope}`];
 
-export async function readUnit(probe: Probe, name: string, given: Params): Promise<Unit> {
+type UnitParams = Pick<Params, 'scope' | 'daemon_reload' | 'state' | 'enabled' | 'masked'>;
+
+export async function readUnit(probe: Probe, name: string, given: UnitParams): Promise<Unit> {
   const argv = ['systemctl', ...scopeOption(given), 'show', '--', name];
   const out = await probe.read(readCommand(argv));
   if (out.code !== 0 || out.stdout === '') {
@@ -74,6 +78,25 @@ export async function readUnit(probe: Probe, name: string, given: Params): Promi
     etcd: /^etcd(\.service)?$/.test(name) || /(path=|argv\[\]=)([^\s=]*\/)?etcd[ ;]/.test(shown('ExecStart')),
     status,
   };
+}
+
+/** The properties that name the units to which systemd passes a stop or a restart on. */
+const DEPENDENTS = ['RequiredBy', 'RequisiteOf', 'BoundBy', 'ConsistsOf', 'PropagatesStopTo'];
+
+/** Finds out whether a running etcd depends on a unit, directly or through other units that run. */
+export async function withDependentEtcd(probe: Probe, unit: Unit, { scope }: Params): Promise<Unit> {
+  const dependentsOf = ({ status }: Unit): readonly string[] =>
+    DEPENDENTS.flatMap(name => status[name]?.match(/\S+/g) ?? []);
+  const seen = new Set<string>();
+  let names = dependentsOf(unit);
+  while (names.length > 0) {
+    for (const name of names) seen.add(name);
+    const dependents = await Promise.all(names.map(name => readUnit(probe, name, { scope, daemon_reload: false })));
+    const running = dependents.filter(dependent => !isStopped(dependent));
+    if (running.some(({ etcd }) => etcd)) return { ...unit, isNeededByEtcd: true };
+    names = [...new Set(running.flatMap(dependentsOf)).difference(seen)];
+  }
+  return unit;
 }
 
 export const runs = (unit: Unit): boolean => unit.active === 'active' || unit.active === 'reloading';

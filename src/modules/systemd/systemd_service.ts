@@ -21,6 +21,7 @@ import {
   runs,
   scopeOption,
   type Unit,
+  withDependentEtcd,
 } from './systemd_service-unit.ts';
 
 /** Extra time for units that reach their state shortly after systemctl has finished waiting for its job. */
@@ -42,7 +43,8 @@ export const systemdService = converge<typeof params, typeof returns, Unit>({
     '',
     'Before a unit that runs etcd is stopped or restarted, the guards check the quorum; before it is started or restarted, that it would not found a new',
     'cluster. This applies to the unit `etcd` and to units whose program',
-    'has that name. If such a unit has failed, its count of failed starts is reset before a start.',
+    'has that name. A stop or restart that systemd passes on to etcd, as with `Requires=`, counts as one of etcd.',
+    'If a unit of etcd has failed, its count of failed starts is reset before a start.',
     "On a member's host, a unit of the firewall or the network counts as a command of unknown effect.",
     'The task fails if the unit does not exist. BCM restarts the units that it manages: to remove etcd from a node permanently, use',
     '`cmsh_overlay`. To wait until a unit runs steadily, use `systemd_check`.',
@@ -74,9 +76,10 @@ export const systemdService = converge<typeof params, typeof returns, Unit>({
     const unit = isStartedAgain ? { ...found, active: 'inactive' } : found;
     const changes = changesFrom(unit, given, applied);
     if (changes.length === 0) return { kind: 'same', state: unit, result: resultOf(unit, given) };
+    const mayReachEtcd = !unit.etcd && !isStopped(unit) && (given.state === 'stopped' || given.state === 'restarted');
     return {
       kind: 'differs',
-      state: unit,
+      state: mayReachEtcd ? await withDependentEtcd(probe, unit, given) : unit,
       changes,
       foreseen: { name: given.name ?? '' },
       current: resultOf(unit, given),
@@ -87,10 +90,15 @@ export const systemdService = converge<typeof params, typeof returns, Unit>({
     if (unit.etcd && isStopped(unit) && verbFor(unit, given) !== undefined)
       return [{ kind: 'start', hosts: [unit.host] }];
     const verb = verbFor(unit, given);
-    if (verb !== undefined && NETWORK_UNIT.test(given.name ?? ''))
-      return [{ kind: 'opaque', command: `systemctl ${verb} ${given.name}` }];
-    if (!unit.etcd || effect === undefined) return [];
-    return [serviceRisk(effect, [unit.host], givenAccess(given))];
+    const isOfNetwork = verb !== undefined && NETWORK_UNIT.test(given.name ?? '');
+    const unknown: readonly Risk[] = isOfNetwork
+      ? [{ kind: 'opaque', command: `systemctl ${verb} ${given.name}` }]
+      : [];
+    if (effect === undefined || !(unit.etcd || unit.isNeededByEtcd)) return unknown;
+    // A plain restart of etcd's own unit has happened when systemctl returns.
+    const isPending = verb === 'restart' && (given.no_block || !unit.etcd);
+    const details = { through: unit.etcd ? undefined : given.name, replacesProcess: isPending || undefined };
+    return [{ ...serviceRisk(effect, [unit.host], givenAccess(given)), ...withoutUndefined(details) }, ...unknown];
   },
   expectedRisks: ({ name, state, environment_module: module }) => {
     const isEtcd = typeof name === 'string' && /^etcd(\.service)?$/.test(name);

@@ -1,4 +1,5 @@
 import type { Probe } from '../../core/host.ts';
+import type { Device } from './devices.ts';
 
 /** The properties that were read from one of an overlay's roles. */
 export interface OverlayRole {
@@ -124,3 +125,8 @@ export const listed = (items: readonly string[] = []): string =>
   items.length === 0 ? 'none' : items.toSorted().join(',');
 
 export const yesNo = (value: boolean): string => (value ? 'yes' : 'no');
+
+export function appliesTo(overlay: Overlay, device: Device): boolean {
+  if (overlay.nodes.includes(device.name)) return true;
+  return device.kind === 'head' ? overlay.allHeadNodes : overlay.categories.includes(device.category);
+}

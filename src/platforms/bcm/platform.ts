@@ -5,7 +5,11 @@ import { NO_NODES, type Platform } from '../platform.ts';
 import { etcdAsUnit } from '../systemd/unit.ts';
 import { CmshReading } from './client/cmsh.ts';
 import { BCM_DIRECTORIES, SHARED_STORAGE } from './cluster.ts';
+import { readReactionMs } from './commits/pace.ts';
 import { readServiceLog } from './commits/service-log.ts';
+import { consequencesOf } from './configuration/consequences.ts';
+import { commandToPutBack } from './configuration/put-back.ts';
+import { readConfiguration } from './configuration/read-configuration.ts';
 import { keepsDataAtBoot } from './data-protection.ts';
 import { describeOverlays } from './describe.ts';
 import { statusQuery } from './devices.ts';
@@ -13,6 +17,7 @@ import { devicesByAddress } from './etcd-network.ts';
 import { PACKAGED_ETCDCTL, requireEtcdPackage } from './etcd-package.ts';
 import { kubeadmManage } from './kubeadm-manage.ts';
 import { bcmSteps } from './manual-steps.ts';
+import { groupReader } from './node-groups.ts';
 import { findBootObstacles, whyBcmMayDelete } from './provisioning.ts';
 import { readOtherRoles } from './roles/other-roles.ts';
 import { readBcmSite } from './site.ts';
@@ -61,6 +66,15 @@ export const bcm: Platform = {
     findBootObstacles,
     keepsDataAtBoot,
     serviceLog: { owner: 'BCM', modules: ['cmsh_overlay', 'cmsh_etcd_cluster'], read: readServiceLog },
+    groupReader,
+    configuration: {
+      client: /\bcmsh\b/,
+      modules: ['cmsh_overlay', 'cmsh_etcd_cluster', 'cmsh_device'],
+      read: readConfiguration,
+      consequencesOf,
+      readReactionMs,
+      commandToPutBack,
+    },
     etcdctl: PACKAGED_ETCDCTL,
   },
   reissuesCertificates: true,

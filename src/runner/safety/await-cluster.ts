@@ -3,10 +3,11 @@
 import type { ClusterHosts } from '../../core/cluster.ts';
 import type { Probe, Progress } from '../../core/host.ts';
 import { rethrowUnlessFailure } from '../../core/limits/or-nothing.ts';
+import { LIMITS } from '../../core/limits/site-limits.ts';
 import { type FindCause, type WaitResult, wait } from '../../host/wait.ts';
 import type { ClusterContext } from './cluster-context.ts';
-import { expectedVoters } from './life-cycle/cluster-record.ts';
-import { probeForRun } from './membership.ts';
+import { type ClusterRecord, expectedVoters } from './life-cycle/cluster-record.ts';
+import { probeForRun, readAndRecordMembership } from './membership.ts';
 
 const POLL_MS = 1000;
 
@@ -55,5 +56,25 @@ export async function awaitCluster<T>(
         suspect: safety.inventory.hosts.has(host) ? probeForRun(host, safety) : undefined,
       };
     },
+  });
+}
+
+/** Before the kubelet starts etcd, it may try twice to reach the node's API server, which is waiting for that etcd. */
+const KUBELET_DELAY_MS = 120_000;
+
+/** Returns how long a stop or a start may need to take effect. */
+export const effectLimitMs = ({ connections }: ClusterContext): number =>
+  LIMITS.effect.ms + (connections.platform.etcd.supervisor === undefined ? 0 : KUBELET_DELAY_MS);
+
+/** Reads and records the members until nothing is pending any more, or an effect has had its time. */
+export async function readWhile(
+  isPending: (record: ClusterRecord) => boolean | Promise<boolean>,
+  cluster: ClusterHosts,
+  safety: ClusterContext,
+): Promise<void> {
+  await awaitCluster(cluster, safety, {
+    limitMs: effectLimitMs(safety),
+    read: () => readAndRecordMembership(safety, cluster).then(() => safety.history.at(cluster.access)),
+    isSettled: async record => !record || !(await isPending(record)),
   });
 }

@@ -143,6 +143,8 @@ export class ClusterHistory {
       this.#recheckedRevision = event.revision ?? 0;
     }
     if (event.type === 'changing') this.#addChange(event);
+    if (event.type === 'configured' && event.effects.length > 0)
+      this.#changes.push({ module: 'command', on: 'localhost', changes: [], risks: event.effects, starts: [] });
     if (event.type === 'seen' && event.view) this.#replayIfMisplaced(event.view);
     const record = advance(this.#record, event, this.#site);
     if (record !== this.#record) this.#events.push(event);

@@ -58,6 +58,11 @@ export function probeForRun(host: string, run: RunContext, assumed?: readonly Ri
   return probeOf(host, optionsForRun(run, assumed));
 }
 
+/** A probe for asking the platform outside of any task. */
+export function probeOfHead(run: RunContext): Probe {
+  return probeForRun(run.inventory.groups.get('headnode')?.[0] ?? 'localhost', run);
+}
+
 /** A host for examining a cluster outside of any task, which includes a request that raft must commit. */
 export function hostForRun(host: string, run: RunContext): Host {
   return hostOf(host, { ...optionsForRun(run), reach: 'own-keys' });

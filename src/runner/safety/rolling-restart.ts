@@ -44,7 +44,7 @@ export async function planLeadershipTransfer(
   risks: readonly Risk[],
   { safety, where, play, task, connectionOptions }: GuardedAttempt,
 ): Promise<LeadershipTransfer | undefined> {
-  const restart = safety.rollingRestarts.has(task.id) ? risks.find(isRestart) : undefined;
+  const restart = risks.find(safety.rollingRestarts.has(task.id) ? isRestart : isIndirectRestart);
   const outage = restart ?? (play.needsMembers ? risks.find(takesOneMemberDown) : undefined);
   if (!outage) return undefined;
   const { access, hosts, effect } = outage;
@@ -60,6 +60,9 @@ export async function planLeadershipTransfer(
 }
 
 const isRestart = (risk: Risk): risk is ServiceRisk => risk.kind === 'service' && risk.effect === 'restart';
+
+/** Only the host shows that the restart of another unit reaches etcd, so the hosts of such a task are in no order. */
+export const isIndirectRestart = (risk: Risk): risk is ServiceRisk => isRestart(risk) && risk.through !== undefined;
 
 const isStop = (risk: Risk): boolean => risk.kind === 'service' && risk.effect === 'stop';
 

@@ -19,7 +19,17 @@ export const cases: readonly ModuleCase[] = [
     },
     expect: {
       repeat: 'never',
-      risks: [{ kind: 'service', effect: 'restart', hosts: ['node001'], reboots: true, together: false, access }],
+      risks: [
+        {
+          kind: 'service',
+          effect: 'restart',
+          hosts: ['node001'],
+          reboots: true,
+          replacesProcess: true,
+          together: false,
+          access,
+        },
+      ],
       runs: ['node001: systemctl reboot', 'node001: whoami'],
       result: { rebooted: true, elapsed: 2 },
     },

@@ -29,7 +29,7 @@ test("etcd's HTTP status pages confirm the state that etcdctl has read, and no o
       { user: 'peer', url: peerUrl, pages: ['members'] },
       { user: 'client', url, pages: CLIENT_PAGES },
     ] as const;
-    const answers = await requestPages(host, requests);
+    const { texts: answers } = await requestPages(host, requests);
     const expected = { cluster: { ...cluster, id }, memberId };
     return requests.flatMap(({ pages }, i) => pages.filter(page => !arePagesGood([page], answers[i], expected)));
   }

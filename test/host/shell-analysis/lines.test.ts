@@ -19,12 +19,27 @@ function wordsOf(command: string): readonly string[] {
   return 'words' in split ? split.words : [];
 }
 
+function selectionText(selection): string {
+  const { kind, names, name, source, parts, of, without, condition } = selection;
+  if (kind === 'names') return names.join();
+  if (kind === 'etcd-role') return source ? `role-from:${source.name}` : 'role';
+  if (parts) return `(${parts.map(selectionText).join(kind === 'union' ? '|' : '&')})`;
+  if (kind === 'rest-of-overlay') return `besides-${without}`;
+  if (without) return `(${selectionText(of)}-${selectionText(without)})`;
+  return condition ? `${selectionText(of)}-if-${selectionText(condition)}` : `${kind}:${name}`;
+}
+
+function hostsText({ known, names, selection }): string {
+  if (selection && !known) return selectionText(selection);
+  return `${known ? '' : '?'}${names.filter(name => !name.includes(' ')).join()}`;
+}
+
 function effectText(effect: Effect): string {
   if (effect.kind === 'leadership') return `lead(${effect.to})`;
   if (effect.kind === 'membership') return `${effect.change}(${Object.values(effect.member).join()})`;
   const { hosts } = effect;
-  const where = hosts ? `@${hosts.known ? '' : '?'}${hosts.names.filter(name => !name.includes(' ')).join()}` : '';
-  if (effect.kind === 'start') return `start${where}`;
+  const where = hosts ? `@${hostsText(hosts)}` : '';
+  if (effect.kind !== 'service') return `${effect.kind}${where}`;
   return `${effect.effect}${where}${effect.together ? '!' : ''}`;
 }
 
@@ -78,4 +93,26 @@ test.each([
   '\v',
 ])('readCommandLine handles 3,000 repetitions of %j', piece => {
   expect(readCommandLine(['sh', '-c', piece.repeat(3000)]).commands.length).toBeGreaterThanOrEqual(0);
+});
+
+test.each([
+  ['reboot', true],
+  ['shutdown -r +30', true],
+  ['systemd-run --on-active=1800 systemctl reboot', true],
+  ['systemctl restart --no-block etcd', true],
+  ['cmsh -c "device; reboot -n node001"', true],
+  ['$ sleep 60 && reboot &', true],
+  ['$ echo "systemctl restart etcd" | at 03:00', true],
+  ['$ test -e /run/reboot-required && systemd-run --on-active=60 reboot', true],
+  ['$ if test -e /run/reboot-required; then reboot; fi', false],
+  ['$ cmp -s a b || systemctl restart etcd', false],
+  ['systemctl reload etcd', false],
+  ['docker restart etcd-backup', false],
+  ['etcdctl defrag', false],
+  ['kubeadm upgrade node', false],
+])('whether the restart of `%s` is sure to come is %s', (command, isSure) => {
+  const { effects } = readCommandLine(wordsOf(command));
+  expect(effects.map(({ effect, replacesProcess = false }) => [effect, replacesProcess])).toEqual([
+    ['restart', isSure],
+  ]);
 });

@@ -150,7 +150,7 @@ export const overlayCases: readonly OverlayCase[] = [
           overlay: DEFAULT,
           summary: expect.stringContaining('nodes node001,node002,node003'),
           starts: ['node003'],
-          roleOptions: { node003: ['--a', '--b'] },
+          roleOptions: { node003: ['--b', '--a'] },
         },
       ],
       byHand: typedInDefault('append nodes node003'),

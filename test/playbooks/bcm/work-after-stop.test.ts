@@ -28,6 +28,7 @@ test.each([
   ['work through ssh', [STOP, ssh(ARCHIVE), START]],
   ['one script', [onNode({ shell: `systemctl stop etcd; ${ARCHIVE}; systemctl start etcd` })]],
   ['work before a reload', [STOP, onNode({ shell: `${ARCHIVE}; systemctl daemon-reload` }), START]],
+  ['a reload with a redirection', [STOP, onNode({ shell: 'systemctl daemon-reload > /var/lib/note' }), START]],
   ['a deletion of the data', [STOP, onNode({ command: 'rm -r /var/lib/etcd/member' }), START]],
 ])('work after a stop is refused before any change: %s', async (_, tasks) => {
   const { outcome, error, events } = await runOn(await memoryCluster({ voters: 3 }), playOf(tasks));
@@ -42,6 +43,11 @@ test.each([
   ['a read in between', [STOP, onNode({ command: 'ls /var/lib/etcd' }), START]],
   ['a reload of systemd', [STOP, onNode({ command: 'systemctl daemon-reload' }), START]],
   ['a reload in a shell', [STOP, onNode({ shell: 'sudo systemctl daemon-reload && systemctl reset-failed\n' }), START]],
+  ['a reload with options', [STOP, onNode({ command: 'sudo -n systemctl --no-pager daemon-reload' }), START]],
+  [
+    'a reload through ssh with options',
+    [STOP, { command: 'ssh -o BatchMode=yes node003 sudo -n systemctl daemon-reload' }, START],
+  ],
   ['a reload through ssh', [STOP, ssh('systemctl daemon-reload'), START]],
   ['a reload by the module', [STOP, onNode({ systemd_service: { daemon_reload: true } }), START]],
   ['a reload in one script', [onNode({ shell: 'systemctl stop etcd; systemctl daemon-reload; systemctl start etcd' })]],

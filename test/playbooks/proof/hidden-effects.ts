@@ -67,6 +67,7 @@ export function withHiddenEffects(cluster: MemoryCluster): HiddenEffects {
   };
 
   const isBlocked = (from: Machine, url: string): boolean => {
+    if (url === 'files') return false;
     const { hostname, port } = new URL(url);
     const target = cluster.findMachine(hostname);
     if (!target || target === from) return false;

@@ -8,7 +8,7 @@ test('the events of the sample runs match the event schema', () => {
 });
 
 test('the event schema knows every event type, and rejects extra, missing and invalid fields', () => {
-  expect(knownTypes).toHaveLength(33);
+  expect(knownTypes).toHaveLength(35);
   const [good] = stampEvents([{ type: 'decided', where: where('t'), decision: 'done', how: 'typed' }]);
   expect(faultsIn([good])).toEqual([]);
   for (const wrong of [

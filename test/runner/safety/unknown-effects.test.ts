@@ -123,7 +123,7 @@ test('an unknown command may run on the host of the stopped member, because it m
 /** Commands, each on one host; a `!` marks the one that stops the member on node001. */
 test.each<[string, string, number]>([
   ['node001 node001 node001 node001', 'done', 3],
-  ['head head head head', 'done', 2],
+  ['head head head head', 'done', 3],
   ['node001 node002 node003', 'done', 5],
 ])('unknown commands on "%s" end as %s, and the members are read %d times', async (commands, outcome, reads) => {
   expect(await runSeries(commands)).toEqual({ outcome, reads, ran: commands.split(' ').length });

@@ -28,6 +28,11 @@ test.each([
   ['second', 0, { kind: 'interrupted' }],
 ])('after the %s Ctrl-C, the members are compared %d times', async (_, times, fault) => {
   const compare = vi.fn();
-  await proveBeforeStopping({ halted: () => fault, commandWatch: { compare }, history: { examined: [] } });
+  await proveBeforeStopping({
+    halted: () => fault,
+    commandWatch: { compare },
+    pendingRestarts: { wait: vi.fn() },
+    history: { examined: [] },
+  });
   expect(compare).toHaveBeenCalledTimes(times);
 });

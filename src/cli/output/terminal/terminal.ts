@@ -173,6 +173,8 @@ export function terminalView(out: Output, options: TerminalOptions): Required<Pa
       case 'block-unfinished':
       case 'hidden-loop':
       case 'edits-accepted':
+      case 'configuring':
+      case 'configured':
       case 'api-servers':
         break;
       case 'undo':

@@ -77,7 +77,11 @@ export const isUndelivered = ({ end, reason = '', message }: Path): boolean =>
 export const isHttp = (url: string): boolean => /^https?:$/.test(URL.parse(url)?.protocol ?? '');
 
 /** Returns the lines that `FOLLOW_PATHS` prints: none if it cannot be run, and undefined if it times out. */
-async function runScript(host: Probe, routes: readonly PageRequest[]): Promise<readonly string[] | undefined> {
+async function runScript(
+  host: Probe,
+  routes: readonly PageRequest[],
+  moreWords: readonly string[] = [],
+): Promise<readonly string[] | undefined> {
   if (routes.length === 0) return [];
   const words = routes.flatMap(({ url, files, pages }) => [
     new URL(url).origin + (pages ? `#${pages.join(',')}` : ''),
@@ -85,7 +89,9 @@ async function runScript(host: Probe, routes: readonly PageRequest[]): Promise<r
     files?.cert ?? '',
     files?.key ?? '',
   ]);
-  const command = readCommand(['sh', '-c', FOLLOW_PATHS, 'paths', ...words], { timeoutMs: LIMITS.read.ms });
+  const command = readCommand(['sh', '-c', FOLLOW_PATHS, 'paths', ...words, ...moreWords], {
+    timeoutMs: LIMITS.read.ms,
+  });
   try {
     return (await host.read(command)).stdout.split('\n');
   } catch (error) {
@@ -94,13 +100,27 @@ async function runScript(host: Probe, routes: readonly PageRequest[]): Promise<r
   }
 }
 
-/**
- * Requests pages over one new connection for each route, using a single command. Returns the `WANTED_LINES` of each
- * route's pages as one text, which lacks those of a page that did not arrive.
- */
-export async function requestPages(host: Probe, requests: readonly PageRequest[]): Promise<readonly string[]> {
-  const pages = ((await runScript(host, requests)) ?? []).map(line => line.split(' | '));
-  return requests.map((_, i) => pages.flatMap(([number, ...lines]) => (number === String(i) ? lines : [])).join('\n'));
+/** A running etcd and its files. */
+export interface OpenFiles {
+  readonly pid: number;
+  readonly database: string;
+  readonly walDir: string;
+}
+
+interface Pages {
+  /** The `WANTED_LINES` of each route's pages as one text, which lacks those of a page that did not arrive. */
+  readonly texts: readonly string[];
+  /** True if the host's etcd was asked about, and none of the files that it has open was deleted or moved. */
+  readonly areFilesIntact: boolean;
+}
+
+/** Requests pages over one new connection for each route. The same single command can check the host's own `etcd`. */
+export async function requestPages(host: Probe, requests: readonly PageRequest[], etcd?: OpenFiles): Promise<Pages> {
+  const ofFiles = etcd && ['files', String(etcd.pid), etcd.database, etcd.walDir];
+  const pages = ((await runScript(host, requests, ofFiles)) ?? []).map(line => line.split(' | '));
+  const textAt = (i: number): string =>
+    pages.flatMap(([number, ...lines]) => (number === String(i) ? lines : [])).join('\n');
+  return { texts: requests.map((_, i) => textAt(i)), areFilesIntact: textAt(requests.length) === 'files intact' };
 }
 
 /** Tests all the given connections from one host, using a single command. */

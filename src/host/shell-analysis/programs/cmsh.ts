@@ -1,88 +1,110 @@
-import { type Classification, type Classifier, type Effect, reboots, restarts, stops, stopsHost } from '../effects.ts';
-import { readHosts } from '../hosts.ts';
+import type { NodeSelection } from '../../../core/platform/node-selection.ts';
+import {
+  type Call,
+  type Classifier,
+  type Effect,
+  type Hosts,
+  reboots,
+  restarts,
+  starts,
+  stops,
+  stopsHost,
+} from '../effects.ts';
+import { hostsOf } from '../hosts.ts';
 import { readOptions } from '../options.ts';
-import { selectedDevices } from './cmsh-devices.ts';
-import { effectOfEdit } from './cmsh-edits.ts';
-import { type CmshPlace, currentDevices, readLine } from './cmsh-places.ts';
+import { DEVICE_OPTIONS, selectedDevices, selectionBy } from './cmsh-devices.ts';
+import { effectsOfEdit, on, regroupsDevices } from './cmsh-edits.ts';
+import type { CmshCommand } from './cmsh-places.ts';
+import { readCmshScript } from './cmsh-script.ts';
 
 const OPTIONS = `-c: -f: -x --echo -q --quit -Q --noquitconfirmation -n --norc -t --tty -z --controlflag -u --noconnect -m -p: -i: -k: -r -e
   -h --help --version --color: --hide-events --disable-events --spool:`;
 
+/** `pexec` changes nothing itself, and its shell command is analysed like any other. */
 const READ_ONLY_VERBS =
-  /^(use|get|show|list|status|interfaces|excludelist|validate|usedby|events|versioninfo|latesthealthdata|latestmonitoringdata|\.\.|home|exit|quit)?$/;
+  /^(use|get|show|list|status|foreach|pexec|excludelist|validate|usedby|events|versioninfo|latesthealthdata|latestmonitoringdata|\.\.|home|exit|quit)?$/;
 
 const POWER_ACTION = /^(off|reset|cycle)$/;
 
-/** Matches a line that prints a property of each device with a role, or in an overlay. */
-const READING_GROUP = /^foreach -[le] [\w.:-]+ \(get \w+\)$/gm;
+/** Returns the script of a call, given either after `-c` or on stdin. */
+function scriptOf({ args, input }: Pick<Call, 'args' | 'input'>): string | undefined {
+  const { given } = readOptions(args, OPTIONS, 'anywhere');
+  return given.get('-c')?.join('\n') ?? (given.has('-f') ? undefined : input);
+}
 
-/** Matches what separates the commands of a script. A command after `&&` or `||` is assumed to run. */
-const SEPARATOR = /[;\n&]|\|\|/;
-/** Matches a parenthesis that is not quoted, as around the body of a `foreach`, or the text between two of them. */
-const COMMAND = /(?:"[^"]*"|[^()])+|[()]/g;
-
-/** Analyses a cmsh script, given either after `-c` or on stdin. */
-export const cmsh: Classifier = ({ args, input }) => {
-  const { given, operands, understood } = readOptions(args, OPTIONS, 'anywhere');
-  const script = given.get('-c')?.join('\n') ?? (given.has('-f') ? undefined : input);
+/** Analyses what a cmsh script does through cmsh's own commands. */
+export const cmsh: Classifier = call => {
+  const { given, operands, understood } = readOptions(call.args, OPTIONS, 'anywhere');
+  const script = scriptOf(call);
   if (script === undefined) return given.has('--version') ? 'read-only' : undefined;
-  const { effects, isReadOnly } = readLines(script.replaceAll(READING_GROUP, ''));
+  const commands = readCmshScript(script);
+  const effects = effectsOfScript(commands);
   if (effects.length > 0) return effects;
-  if (isReadOnly && understood && operands.length === 0) return 'read-only';
-  return isReadOnly ? undefined : 'changes';
+  // Shell escapes, pipes and redirections are not analysed.
+  if (/[!|><`]/.test(script) || !commands.every(onlyReads)) return 'changes';
+  return understood && operands.length === 0 ? 'read-only' : undefined;
 };
 
-interface Lines {
-  readonly effects: readonly Effect[];
-  readonly isReadOnly: boolean;
+/** A command for a shell, on the head node or on other `hosts`. */
+interface ShellCommand {
+  readonly text: string;
+  readonly hosts?: Hosts;
 }
 
-/** Determines the effects of a script, tracking the current object from line to line. */
-function readLines(script: string): Lines {
+/** Returns the shell commands of a cmsh script: those after `!`, and those that `pexec` runs on nodes. */
+export function shellCommandsOfCmsh(call: Pick<Call, 'args' | 'input'>): readonly ShellCommand[] {
+  return readCmshScript(scriptOf(call) ?? '').flatMap(({ text, verb, words, place }): ShellCommand[] => {
+    if (text.startsWith('!')) return [{ text: text.slice(1) }];
+    if (verb !== 'pexec') return [];
+    const options = readOptions(words, DEVICE_OPTIONS, 'leading');
+    const devices = options.understood ? selectionBy({ ...options, operands: [] }, place.object?.devices) : undefined;
+    return [{ text: options.operands.join(' '), hosts: hostsOf(devices) }];
+  });
+}
+
+function onlyReads({ verb, words }: CmshCommand): boolean {
+  const listsQuestions = verb === 'installerinteractions' && words.length === 0;
+  return (READ_ONLY_VERBS.test(verb) || listsQuestions) && !words.includes('commit');
+}
+
+function effectsOfScript(commands: readonly CmshCommand[]): readonly Effect[] {
   const effects: Effect[] = [];
   const edits: Effect[] = [];
-  // Shell escapes, redirections and command groups are not analysed.
-  let isReadOnly = !/[!|><`()]/.test(script);
-  let place: CmshPlace = { mode: '' };
-  let previous = place;
-  const outerPlaces: CmshPlace[] = [];
-  for (const line of script.split(SEPARATOR).flatMap(part => part.match(COMMAND) ?? [])) {
-    // After the body of a `foreach`, the script is back where it was before that command.
-    if (line === '(') outerPlaces.push(previous);
-    if (line === ')') place = outerPlaces.pop() ?? place;
-    const { verb, words, here, next } = readLine(line, place);
-    previous = place;
-    place = next;
-    const effect = effectOf(verb, words, here);
-    if (Array.isArray(effect)) effects.push(...effect);
-    else edits.push(...(effectOfEdit(verb, words, here) ?? []));
+  let hasRegrouped = false;
+  for (const command of commands) {
+    const isOutdated = hasRegrouped;
+    effects.push(...effectsOfCommand(command).map(effect => (isOutdated ? withoutSelection(effect) : effect)));
+    for (const edit of effectsOfEdit(command))
+      edits.push(isOutdated && edit.kind === 'full-install' ? withoutSelection(edit) : edit);
+    hasRegrouped ||= regroupsDevices(command);
     // Edits that are never committed are dropped.
-    if (verb === 'commit') effects.push(...edits.splice(0));
-    // A submode such as `interfaces` may be followed by any command of its own, but none has an effect without a commit.
-    const listsQuestions = verb === 'installerinteractions' && words.length === 0;
-    isReadOnly &&= (READ_ONLY_VERBS.test(verb) || listsQuestions) && !words.includes('commit');
+    if (command.verb === 'commit') effects.push(...edits.splice(0));
   }
-  return { effects, isReadOnly };
+  return effects;
 }
 
-function effectOf(verb: string, words: readonly string[], place: CmshPlace): Classification {
-  const current = currentDevices(place);
-  const on = (effects: readonly Effect[], args: readonly string[]): readonly Effect[] =>
-    effects.map(effect => ({ ...effect, hosts: readHosts(selectedDevices(args, current)), together: true }));
-  if (verb === 'shutdown') return on(stopsHost, words);
-  if (verb === 'reboot') return on(reboots, words);
+/** BCM can only say which devices a group has before the script, which may put others into it. */
+function withoutSelection(effect: Effect): Effect {
+  return 'hosts' in effect && effect.hosts?.known === false ? { ...effect, hosts: hostsOf(undefined) } : effect;
+}
+
+/** Returns the effects of a command that needs no commit. */
+function effectsOfCommand({ verb, words, place }: CmshCommand): readonly Effect[] {
+  const devicesBy = (args: readonly string[]): NodeSelection | undefined =>
+    selectedDevices(args, place.object?.devices);
+  if (verb === 'shutdown') return on(stopsHost, devicesBy(words));
+  if (verb === 'reboot') return on(reboots, devicesBy(words));
   const action = verb === 'power' ? words.find(word => POWER_ACTION.test(word)) : undefined;
   if (action !== undefined)
-    return on(action === 'off' ? stopsHost : reboots, words.toSpliced(words.indexOf(action), 1));
+    return on(action === 'off' ? stopsHost : reboots, devicesBy(words.toSpliced(words.indexOf(action), 1)));
 
   // The other commands name their services before any option, or else act on the current service.
   const firstOption = words.findIndex(word => word.startsWith('-'));
   const options = firstOption < 0 ? [] : words.slice(firstOption);
-  const namesServices = words.length > options.length;
-  if (!words.includes('etcd') && (namesServices || place.service !== 'etcd')) return undefined;
-  const args = options.filter(word => word !== 'etcd');
-  if (verb === 'start' || verb === 'reset')
-    return [{ kind: 'start', hosts: readHosts(selectedDevices(args, current)) }];
-  if (verb === 'stop') return on(stops, args);
-  return verb === 'restart' ? on(restarts, args) : undefined;
+  const isCurrent = words.length === options.length && place.submode === 'services' && place.item === 'etcd';
+  if (!words.includes('etcd') && !isCurrent) return [];
+  const devices = devicesBy(options.filter(word => word !== 'etcd'));
+  if (verb === 'start' || verb === 'reset') return starts.map(start => ({ ...start, hosts: hostsOf(devices) }));
+  if (verb === 'stop') return on(stops, devices);
+  return verb === 'restart' ? on(restarts, devices) : [];
 }

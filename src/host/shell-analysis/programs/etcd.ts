@@ -1,5 +1,5 @@
 import { withoutUndefined } from '../../../core/without-undefined.ts';
-import { type Classifier, type Effect, type MembershipEffect, restarts, wipes } from '../effects.ts';
+import { type Classifier, type Effect, type MembershipEffect, mayRestart, wipes } from '../effects.ts';
 import { readHosts } from '../hosts.ts';
 import { type Options, readOptions } from '../options.ts';
 import { contentOverwrittenAt } from '../paths.ts';
@@ -58,8 +58,8 @@ export const kubeadm: Classifier = ({ args }) => {
   if (args.includes('--dry-run')) return undefined;
   // These kubeadm commands rewrite etcd's manifest, which makes the kubelet restart etcd.
   const isUpgrade = verb === 'upgrade' && (step === 'apply' || step === 'node');
-  if (isUpgrade && !args.includes('--etcd-upgrade=false')) return restarts;
-  if (verb === 'init' && step === 'phase' && others[0] === 'etcd') return restarts;
+  if (isUpgrade && !args.includes('--etcd-upgrade=false')) return mayRestart;
+  if (verb === 'init' && step === 'phase' && others[0] === 'etcd') return mayRestart;
   return verb === 'version' && args.length === 1 ? 'read-only' : undefined;
 };
 
@@ -90,7 +90,7 @@ function defragments({ given }: Options): readonly Effect[] {
   if (given.has('--cluster'))
     return [{ kind: 'service', effect: 'restart', hosts: { names: ['all members'], known: false } }];
   const endpoints = given.get('--endpoints')?.at(-1);
-  if (endpoints === undefined) return restarts;
+  if (endpoints === undefined) return mayRestart;
   const names = endpoints.split(',').map(url => url.replace(/^\w+:\/\//, '').replace(/:\d+$/, ''));
   return [{ kind: 'service', effect: 'restart', hosts: readHosts(names) }];
 }

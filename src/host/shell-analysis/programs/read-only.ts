@@ -1,6 +1,8 @@
 import type { Classification, Classifier } from '../effects.ts';
-import { type OptionTable, readOptions } from '../options.ts';
+import { readOptions } from '../options.ts';
 import { isDynamic } from '../shell-words.ts';
+import { DIAGNOSTICS } from './diagnostics.ts';
+import { type Reader, verbs } from './reader.ts';
 
 const words = (text: string): readonly string[] => text.trim().split(/\s+/);
 
@@ -17,18 +19,6 @@ export const ALWAYS_READ_ONLY: ReadonlySet<string> = new Set(
 /** Programs that change something, but neither members nor services, and may be run twice. */
 export const HARMLESS: ReadonlySet<string> = new Set(words('logger mkdir sync touch'));
 
-/** Describes the options and operands with which a program is read-only. */
-interface Reader {
-  readonly options: OptionTable;
-  /**
-   * The allowed operands: any, none, or those that begin with a listed subcommand. A trailing `$` means that nothing
-   * may follow the subcommand.
-   */
-  readonly operands: 'any' | 'none' | readonly string[];
-}
-
-const verbs = (text: string): readonly string[] => text.split('|').map(verb => verb.trim());
-
 const KUBECTL = `-A --all-namespaces -n: --namespace: -o: --output: -l: --selector: --field-selector: --kubeconfig: --context: --cluster: -s:
   --server: --no-headers --show-labels --sort-by: --ignore-not-found? --request-timeout: -c: --container: --tail: --since: --previous -p
   --client? --short? -w --watch --timeout: --for:`;
@@ -38,6 +28,7 @@ const CURL = `-f --fail -s --silent -S --show-error -k --insecure -L --location 
   --resolve: -w: --write-out: -o: --output: --retry: --retry-delay: --compressed --http1.1 --http2 --tlsv1.2`;
 
 const READERS: Readonly<Record<string, Reader>> = {
+  ...DIAGNOSTICS,
   chronyc: {
     options: '-n -a -c -N -h: -p: -4 -6',
     operands: verbs('tracking|sources|sourcestats|activity|ntpdata|serverstats'),
@@ -120,7 +111,7 @@ const READERS: Readonly<Record<string, Reader>> = {
   sysctl: { options: '-a --all -b --binary -e --ignore -n --values -N --names', operands: 'any' },
   timedatectl: {
     options: '--no-pager -p: --property: --value -a',
-    operands: verbs('status|show|timesync-status|list-timezones'),
+    operands: verbs('$|status|show|timesync-status|show-timesync|list-timezones'),
   },
   uniq: { options: '-c --count -d --repeated -u --unique -i -f: -s: -w: -D', operands: 'none' },
 };
@@ -140,6 +131,10 @@ const EXTRA_CONDITIONS: Readonly<Record<string, (args: readonly string[]) => boo
     ['-o', '--output'].every(name => outputs(args, name).every(path => /^(-|\/dev\/null)$/.test(path))) &&
     !args.some(word => word.includes('%output')),
   dpkg: args => /^(-[lsLS]|--(list|status|listfiles|search))$/.test(args[0] ?? ''),
+  // Without one of these modes, mdadm manages the array.
+  mdadm: args => /^(-[DEQ]|--(detail|examine|query))$/.test(args[0] ?? ''),
+  // Some logs of smartctl take values, which change the disk's settings.
+  smartctl: args => !args.some(word => word.includes(',') && /sct|sasphy|sataphy|background/.test(word)),
   rpm: args => /^(-q\w*|--query|-V|--verify)$/.test(args[0] ?? ''),
   // `NAME=VALUE` sets a value even without -w.
   sysctl: args => !args.some(word => word.includes('=') || isDynamic(word)),
@@ -159,7 +154,7 @@ export const classifyReader: Classifier = ({ program, args }): Classification =>
   if (EXTRA_CONDITIONS[program]?.(args) === false) return undefined;
   if (known.operands === 'none') return operands.length === 0 ? 'read-only' : undefined;
   const text = `${operands.join(' ')} `;
-  const allowed = known.operands === 'any' || (operands.length > 0 && known.operands.some(verb => isVerb(verb, text)));
+  const allowed = known.operands === 'any' || known.operands.some(verb => isVerb(verb, text));
   return allowed ? 'read-only' : undefined;
 };
 

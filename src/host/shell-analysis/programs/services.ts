@@ -3,6 +3,7 @@ import {
   type Classification,
   type Classifier,
   type Effect,
+  mayRestart,
   reboots,
   restarts,
   restartsHost,
@@ -27,9 +28,8 @@ const READ_ONLY_VERBS = new Set(
   `show status is-active is-enabled is-failed is-system-running cat list-units list-unit-files list-sockets list-timers list-paths
   list-dependencies list-jobs list-machines list-automounts get-default show-environment help`.split(/\s+/),
 );
-const HARMLESS = new Set(
-  'start enable unmask thaw reset-failed daemon-reload daemon-reexec preset reenable'.split(' '),
-);
+const HARMLESS = new Set('start enable unmask thaw daemon-reexec preset reenable'.split(' '));
+const RELOADS = new Set(['daemon-reload', 'reset-failed']);
 
 /** The effects of the systemctl verbs that act on the whole host, regardless of the units named. */
 const HOST_VERBS: Readonly<Record<string, readonly Effect[]>> = {
@@ -53,10 +53,11 @@ const TARGETS =
 const UNIT_VERBS: Readonly<Record<string, readonly Effect[]>> = {
   start: starts,
   ...Object.fromEntries('stop kill freeze clean disable mask'.split(' ').map(verb => [verb, stops])),
+  ...Object.fromEntries('restart try-restart condrestart'.split(' ').map(verb => [verb, restarts])),
   ...Object.fromEntries(
-    `restart try-restart condrestart force-reload reload reload-or-restart try-reload-or-restart reload-or-try-restart`
+    'force-reload reload reload-or-restart try-reload-or-restart reload-or-try-restart'
       .split(' ')
-      .map(verb => [verb, restarts]),
+      .map(verb => [verb, mayRestart]),
   ),
 };
 
@@ -74,6 +75,7 @@ export const systemctl: Classifier = ({ args }) => {
   if (given.has('--help') || given.has('--version')) return understood ? 'read-only' : undefined;
   const target = /^(start|restart|isolate|enable)$/.test(verb) ? units.find(unit => TARGETS.test(unit)) : undefined;
   if (target !== undefined && verb !== 'enable') return on(HOST_VERBS[target.replace('.target', '')] ?? stopsHost);
+  if (RELOADS.has(verb)) return understood ? 'reloads' : 'changes';
   if (HARMLESS.has(verb)) return understood ? 'harmless' : 'changes';
   if (READ_ONLY_VERBS.has(verb)) return understood ? 'read-only' : undefined;
   return UNIT_VERBS[verb] ? 'changes' : undefined;
@@ -148,7 +150,7 @@ export const containers: Classifier = ({ args }) => {
   const targetsEtcd = names.some(name => /etcd/.test(name));
   if (/^(stop|kill|rm|pause|stopp|rmp)$/.test(verb)) return targetsEtcd ? stops : 'changes';
   if (/^(start|unpause)$/.test(verb) && names.some(namesEtcd)) return starts;
-  if (verb === 'restart') return targetsEtcd ? restarts : 'changes';
+  if (verb === 'restart') return targetsEtcd ? mayRestart : 'changes';
   return /^(ps|images|version|info|inspect|logs|top|stats)$/.test(verb) ? 'read-only' : undefined;
 };
 
@@ -174,7 +176,6 @@ export const fuser: Classifier = ({ args, folder }) => {
 /** Classifies ipmitool's power commands. They affect the local host, or another host if `-H` names its controller. */
 export const ipmitool: Classifier = ({ args }) => {
   const [, action = ''] = / (?:power|chassis power) (\w+)/.exec(` ${args.join(' ')}`) ?? [];
-  if (action === 'status') return 'read-only';
   if (!/^(off|soft|cycle|reset)$/.test(action)) return undefined;
   const controller = args.includes('-H') ? { hosts: { names: ['hosts that are not named'], known: false } } : {};
   return (/^(off|soft)$/.test(action) ? stopsHost : restartsHost).map(effect => ({ ...effect, ...controller }));

@@ -30,7 +30,7 @@ export class CmshReading {
    * Most queries depend on the answer to another one. A reading with a `subject` therefore begins with all queries that
    * the run has needed for that subject so far, and usually takes a single process.
    */
-  constructor(probe: Probe, program = 'cmsh', subject?: 'cluster' | 'overlays') {
+  constructor(probe: Probe, program = 'cmsh', subject?: 'cluster' | 'overlays' | 'configuration') {
     this.probe = probe;
     this.#program = program;
     this.#subject = subject;

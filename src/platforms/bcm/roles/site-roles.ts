@@ -61,8 +61,8 @@ async function devicesWithApiServer(run: RunCmsh): Promise<readonly string[]> {
   return (await Promise.all(ofOverlays)).flat();
 }
 
-/** Builds the query for the devices that have a role (`-l`), or that are in an overlay (`-e`). */
-export function groupQuery(option: '-l' | '-e', group: string): CmshQuery<readonly string[]> {
+/** Builds the query for the devices that an option selects, such as `-l` for a role or `-e` for an overlay. */
+export function groupQuery(option: string, group: string): CmshQuery<readonly string[]> {
   return {
     commands: ['device', `foreach ${option} ${group} (get hostname)`],
     parse: stdout => {

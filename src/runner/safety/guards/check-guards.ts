@@ -105,7 +105,7 @@ export async function locateRisks(declared: readonly Risk[], attempt: GuardedAtt
   const risks: Risk[] = [];
   for (const risk of await withImpliedStarts(declared, attempt))
     if (risk.kind !== 'file' || (await concernsEtcd(risk, attempt))) risks.push(risk);
-  if (!needsGuard(risks)) return risks;
+  if (!needsGuard(risks) && !risks.some(risk => 'selection' in risk)) return risks;
   const probe = probeOf(where.on, withoutTaskOptions(connectionOptions));
   const located = risks.map(risk => safety.deps.guard.locate(risk, probe));
   return (await Promise.all(located)).flat();
@@ -163,6 +163,7 @@ export async function assessRisks(
       evidence: attempt.probe.evidence ?? [],
       nowMs: clock.now(),
       isUndo: attempt.isUndo === true,
+      isShipped: isShippedStep(where),
       hasProvenConnections: (host: string) => hasProvenConnections(host, safety),
       hasSkippedChanges,
       mayHaveInstalled: (host: string) => safety.dryRun.assumedAt.some(at => at.on === host && !isShippedStep(at)),
@@ -211,7 +212,7 @@ function recordReading(access: ClusterAccess, { verdict, seen }: Judgement, safe
 export async function recordMembership(risks: readonly Risk[], attempt: GuardedAttempt): Promise<void> {
   const { safety, where, connectionOptions } = attempt;
   const { guard, clock } = safety.deps;
-  const touched = touchesOf(risks, undefined, attempt).flatMap(({ hosts }) => hosts);
+  const touched = touchesOf(risks, [], attempt).flatMap(({ hosts }) => hosts);
   for (const host of touched) safety.connections.clusterCache.changedAtMs.set(host, clock.now());
   const probe = probeOf(where.on, { ...withoutTaskOptions(connectionOptions), takesRecentReadings: true });
   for (const access of affectedClusters(risks)) {

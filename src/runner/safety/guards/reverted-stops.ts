@@ -4,6 +4,7 @@ import { callerOn } from '../../../core/commands/next-command.ts';
 import { isShippedStep } from '../../../core/event.ts';
 import { type Risk, refusedVerdict, type Verdict } from '../../../core/guard.ts';
 import { hostsOfRevertedStop, isRevertedStop } from '../../../core/platform/reverted-stop.ts';
+import { readCommandLine } from '../../../host/shell-analysis/read-command-line.ts';
 import { REVERTED_STOP } from '../../dry-run/refusal.ts';
 import type { Attempt } from '../../interpreter/parts.ts';
 import { onlyReads } from '../../interpreter/tasks/mode.ts';
@@ -72,18 +73,18 @@ function isWorkOn(host: string, command: string, risks: readonly Risk[], attempt
   const isOfCluster = risks.some(({ kind }) => kind === 'membership' || kind === 'leadership');
   const stopsAgain =
     risks.length > 0 && risks.every(risk => isRevertedStop(attempt.probe.platform, attempt.where, risk));
-  if (stopsAgain || isOfCluster || onlyReloads(command) || onlyReads(attempt) || isShippedStep(attempt.where))
+  if (stopsAgain || isOfCluster || onlyReloads(risks, attempt) || onlyReads(attempt) || isShippedStep(attempt.where))
     return false;
   const logsIn = LOGINS.test(command) && command.split(/[\s@:,'"]+/).includes(host);
   return attempt.where.on === host || logsIn;
 }
 
-const RELOAD = /^(?:\S*sh -c |ssh \S+ |sudo )*systemctl (?:daemon-reload|reset-failed(?: [\w.@-]+)?)$/;
-
-/** True if a command only refreshes what systemd knows of its units, for which etcd may as well run. */
-function onlyReloads(command: string): boolean {
-  const parts = command.trim().split(/;|&&|\n/);
-  return parts.every(part => RELOAD.test(part.trim()));
+/** True if a task only refreshes what systemd knows of its units, for which etcd may as well run. */
+function onlyReloads(risks: readonly Risk[], { task: { module }, params }: Attempt): boolean {
+  if (module.kind !== 'act') return params.daemon_reload === true && (params.state ?? params.masked) === undefined;
+  const commands = module.commands?.(params) ?? [];
+  // A redirection into a file shows only in the risks.
+  return risks.length === 0 && commands.length > 0 && commands.every(words => readCommandLine(words).onlyReloads);
 }
 
 /** The programs with which a task reaches the files of another host. */
@@ -93,6 +94,5 @@ const LOGINS = /\b(ssh|scp|rsync|pdsh|clush)\b/;
 function commandOf({ task: { module }, params }: Attempt): string {
   if (module.kind === 'act') return (module.commands?.(params) ?? []).map(words => words.join(' ')).join('; ');
   if (params.masked === true) return `systemctl mask ${params.name}`;
-  if (params.daemon_reload === true && params.state === undefined) return 'systemctl daemon-reload';
   return params.state === 'stopped' ? `systemctl stop ${params.name}` : '';
 }

@@ -45,6 +45,8 @@ export function advance(record: RunRecord, event: RunEvent, site: Site): RunReco
       return afterVerdict(record, event, site);
     case 'changing':
       return afterChange(record, event, site);
+    case 'configured':
+      return afterConfiguration(record, event, site);
     case 'examined':
       return update(record, findCluster(record, event.access), cluster => withExamination(cluster, event));
     case 'api-servers':
@@ -121,8 +123,8 @@ function afterChange(record: RunRecord, { where, starts = [], mayStop }: EventOf
   const isDespiteOthers = verdicts.flatMap(refusalsOf).some(({ name }) => name === 'cluster-changed');
   const targetOf = (risk: Risk): ClusterRecord | undefined =>
     'access' in risk ? (findCluster(record, risk.access) ?? findCluster(record, record.own)) : undefined;
-  // A command of unknown effect lists its own host last, as one on which it may start etcd.
-  const [started, disturbed] = mayStop ? [starts.slice(0, -1), [where.on]] : [starts, []];
+  // A command of unknown effect lists the host that it endangers last, as one on which it may start etcd.
+  const [started, disturbed] = mayStop ? [starts.slice(0, -1), starts.slice(-1)] : [starts, []];
 
   const clusters = record.clusters.map(before => {
     let cluster = isDespiteOthers ? acceptMembers(before) : before;
@@ -130,6 +132,17 @@ function afterChange(record: RunRecord, { where, starts = [], mayStop }: EventOf
     return onHosts(onHosts(cluster, disturbed, { kind: 'disturb', task }), started, { kind: 'start' });
   });
   return { ...record, clusters, judged: record.judged.filter(({ verdict }) => !verdicts.includes(verdict)) };
+}
+
+/** The effects that a platform's configuration has shown count like those that a task declares. */
+function afterConfiguration(record: RunRecord, { tasks, effects }: EventOf<'configured'>, site: Site): RunRecord {
+  const starts = effects.flatMap(risk => (risk.kind === 'configuration' ? (risk.starts ?? []) : []));
+  const clusters = record.clusters.map(before => {
+    const own = effects.filter(risk => 'access' in risk && findCluster(record, risk.access) === before);
+    const cluster = own.reduce((now, risk) => withRisk(now, risk, tasks.at(-1) ?? '', site), before);
+    return onHosts(cluster, starts, { kind: 'start' });
+  });
+  return { ...record, clusters };
 }
 
 function withRisk(cluster: ClusterRecord, risk: Risk, task: string, site: Site): ClusterRecord {

@@ -8,7 +8,8 @@ import { LIMITS } from '../../../core/limits/site-limits.ts';
 import type { Plan } from '../../../core/plan.ts';
 import { CLUSTER_CHANGED } from '../../dry-run/confirm.ts';
 import { needsConfirmation } from '../../dry-run/guarded-tasks.ts';
-import { awaitCluster } from '../await-cluster.ts';
+import type { Pass } from '../../interpreter/state/pass.ts';
+import { awaitCluster, effectLimitMs } from '../await-cluster.ts';
 import { describeLoss, hasLowerFaultTolerance, mayLowerFaultTolerance } from '../fault-tolerance.ts';
 import {
   areQuorum,
@@ -22,13 +23,23 @@ import { isOutOfService, type MemberRow } from '../life-cycle/member.ts';
 import { clusterAt, readAndRecordMembership, targetCluster } from '../membership.ts';
 import type { SafetyState } from '../safety-state.ts';
 import { healthyVoters } from './command-watch.ts';
+import { compareConfiguration } from './configuration-watch.ts';
 import { examine, findRegressions } from './examinations.ts';
-import { awaitStops, effectLimitMs } from './pending-effects.ts';
+import { awaitStops } from './pending-effects.ts';
 import { allowsVotersDown, MEMBER_HARMED } from './prove-members.ts';
 
 const QUORUM_LOST = 'quorum-lost';
 const NO_QUORUM = 'the cluster has no quorum, or cannot be read';
 const SEE_CAUSE = seeStatus('To see the cause and the next command');
+
+/** Waits for what the tasks have set in motion. Returns false if there was nothing to wait for. Throws `Refused`. */
+export async function settleEffects(safety: SafetyState, { evidence, failedHosts }: Pass): Promise<boolean> {
+  // A script that has failed may have committed before.
+  await compareConfiguration(evidence, safety);
+  if (failedHosts.size > 0 || safety.halted(false)) return false;
+  const hasRestarted = await safety.pendingRestarts.wait();
+  return (await safety.possibleRestarts.waitUntilDue()) || hasRestarted;
+}
 
 /**
  * Throws Failure `fault-tolerance-lost` if a voter that should serve does not, or the fault tolerance is lower, and

@@ -5,23 +5,15 @@ import type { ClusterHosts } from '../../../core/cluster.ts';
 import { Refused } from '../../../core/failure.ts';
 import type { Risk, ServiceRisk } from '../../../core/guard.ts';
 import { orNothing } from '../../../core/limits/or-nothing.ts';
-import { LIMITS } from '../../../core/limits/site-limits.ts';
 import { withoutReadCache } from '../../../host/read-cache.ts';
 import { pause } from '../../../host/retry.ts';
 import { waiterOf } from '../../interpreter/run-context.ts';
-import { awaitCluster } from '../await-cluster.ts';
+import { readWhile } from '../await-cluster.ts';
 import type { ClusterContext } from '../cluster-context.ts';
 import { areQuorum, type ClusterRecord, expectedVoters, hasQuorum } from '../life-cycle/cluster-record.ts';
 import type { MemberRow } from '../life-cycle/member.ts';
-import { probeForRun, readAndRecordMembership } from '../membership.ts';
+import { probeForRun } from '../membership.ts';
 import type { SafetyState } from '../safety-state.ts';
-
-/** Before the kubelet starts etcd, it may try twice to reach the node's API server, which is waiting for that etcd. */
-const KUBELET_DELAY_MS = 120_000;
-
-/** Returns how long a stop or a start may need to take effect. */
-export const effectLimitMs = ({ connections }: ClusterContext): number =>
-  LIMITS.effect.ms + (connections.platform.etcd.supervisor === undefined ? 0 : KUBELET_DELAY_MS);
 
 /**
  * Reads the members again if the run may have started one, and waits for those that are on their way back. `nextHosts` are
@@ -142,16 +134,4 @@ export async function awaitStop(id: string, cluster: ClusterHosts, safety: Clust
     members.some(row => row.id === id && row.state === 'stopped' && row.serves && row.mayStop);
   const record = safety.history.at(cluster.access);
   if (record && isStopping(record)) await readWhile(isStopping, cluster, safety);
-}
-
-async function readWhile(
-  isPending: (record: ClusterRecord) => boolean | Promise<boolean>,
-  cluster: ClusterHosts,
-  safety: ClusterContext,
-): Promise<void> {
-  await awaitCluster(cluster, safety, {
-    limitMs: effectLimitMs(safety),
-    read: () => readAndRecordMembership(safety, cluster).then(() => safety.history.at(cluster.access)),
-    isSettled: async record => !record || !(await isPending(record)),
-  });
 }

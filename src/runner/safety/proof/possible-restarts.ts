@@ -40,9 +40,12 @@ export class PossibleRestarts {
       const { risk } = event.verdict;
       if (risk.kind === 'service' && risk.mayRestart) this.#stops.set(executionKey(event.where), risk);
     }
+    if (event.type === 'configured')
+      for (const risk of event.effects) if (risk.kind === 'service') this.#noteCommit(risk, atMs);
     if (event.type === 'changing') this.#noteStarts(event.starts ?? [], event.where, atMs);
     // The commit lies between these two events. A process that is killed there records only the first.
-    if (event.type === 'changing' || event.type === 'settling') this.#noteCommit(event.where, atMs);
+    if (event.type === 'changing' || event.type === 'settling')
+      this.#noteCommit(this.#stops.get(executionKey(event.where)), atMs);
   }
 
   /** If such a restart may have caused the failure of a task, waits until it is over and returns true. */
@@ -85,11 +88,10 @@ export class PossibleRestarts {
     }
   }
 
-  #noteCommit(where: Where, committedAtMs: number): void {
-    const stop = this.#stops.get(executionKey(where));
-    if (!stop?.mayRestart) return;
-    const { access } = stop;
-    const { by, hosts, withinMs } = stop.mayRestart;
+  #noteCommit(cause: ServiceRisk | undefined, committedAtMs: number): void {
+    if (!cause?.mayRestart) return;
+    const { access } = cause;
+    const { by, hosts, withinMs } = cause.mayRestart;
     const voters = () => this.#votersOn(hosts, access);
     const restart = { by, access, committedAtMs, dueByMs: committedAtMs + withinMs, voters };
     this.#restarts.set(clusterKey(access), restart);

@@ -24,6 +24,7 @@ export const allowsVotersDown = ({ consent }: SafetyState): boolean =>
 
 /** Proves all members that the run has touched since their last proof. Throws `Refused` if one is harmed. */
 export async function proveTouchedMembers(safety: SafetyState): Promise<void> {
+  await safety.pendingRestarts.wait();
   await safety.commandWatch.compare();
   for (const access of safety.history.examined) {
     await awaitStarts(clusterAt(access, safety), [], safety);

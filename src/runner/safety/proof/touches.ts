@@ -25,11 +25,11 @@ export interface Touch {
   readonly isCommand?: true;
 }
 
-/** Returns the touches of a change. `endangered` is the cluster of its host, if the change has an unknown effect. */
+/** Returns the touches of a change. `endangered` has the members' hosts that it may harm in an unknown way. */
 export function touchesOf(
   risks: readonly Risk[],
-  endangered: ClusterHosts | undefined,
-  { safety, where }: GuardedAttempt,
+  endangered: readonly string[],
+  { safety }: GuardedAttempt,
 ): readonly Touch[] {
   const known = risks.flatMap((risk): readonly Touch[] => {
     const fileCluster = risk.kind === 'file' ? clusterOn(risk.host, safety) : undefined;
@@ -40,7 +40,11 @@ export function touchesOf(
     if (risk.keepsProcess) return [{ cluster, hosts, expects: 'nothing' }];
     return [{ cluster, hosts, expects: risk.effect === 'restart' ? 'proof' : 'stop' }];
   });
-  return endangered ? [{ cluster: endangered, hosts: [where.on], expects: 'proof', isCommand: true }, ...known] : known;
+  const unknown = endangered.flatMap((host): readonly Touch[] => {
+    const cluster = clusterOn(host, safety);
+    return cluster ? [{ cluster, hosts: [host], expects: 'proof', isCommand: true }] : [];
+  });
+  return [...unknown, ...known];
 }
 
 /**
@@ -89,6 +93,7 @@ export async function proveBeforeMembershipChange(
   // The removal of a member that is down is a repair.
   if (row && !row.serves) return;
   const hosts = row ? [row.host] : [];
+  await safety.pendingRestarts.wait(hosts);
   await awaitStarts(cluster, hosts, safety);
   await proveMembers(cluster.access, touchedExcept(hosts, cluster, safety), safety, 'guard');
 }

@@ -1,0 +1,33 @@
+// A task can reach a member without running on its host, as a script on the head node that logs in there.
+
+import { isShippedStep } from '../../../core/event.ts';
+import type { Risk } from '../../../core/guard.ts';
+import { isDeclaredRead } from '../../interpreter/tasks/mode.ts';
+import { clusterOn } from '../membership.ts';
+import type { GuardedAttempt } from '../safety-state.ts';
+
+/**
+ * Returns the member's host for which a task of unknown effect runs on another host: the one that its item names, or
+ * else the one from which it is delegated.
+ */
+export function servedMember(risks: readonly Risk[], attempt: GuardedAttempt): string | undefined {
+  const { safety, task, params, where, probe, iterationKeys = [] } = attempt;
+  const isUnknown = risks.some(({ kind }) => kind === 'opaque') && !isDeclaredRead(task, params);
+  // The risks of a shipped step are known.
+  if (!isUnknown || isShippedStep(where)) return undefined;
+  const isMember = (host: string | undefined): host is string =>
+    host !== undefined && clusterOn(host, safety) !== undefined;
+  const memberIn = (item = ''): string | undefined => {
+    const [host, other] = new Set(
+      item
+        .split(/[^\w.-]+/)
+        .map(word => probe.hostAt(word))
+        .filter(isMember),
+    );
+    return other === undefined ? host : undefined;
+  };
+  // On a member's host, a module of Ansible that loops over the members, as for /etc/hosts, changes only that host.
+  const loopsInPlace = task.module.kind === 'act' && task.module.isOfAnsible === true && isMember(where.on);
+  const host = (loopsInPlace ? undefined : iterationKeys.map(memberIn).findLast(isMember)) ?? where.host;
+  return host !== where.on && isMember(host) ? host : undefined;
+}

@@ -1,0 +1,25 @@
+import type { RunEvent } from '../../../core/event.ts';
+import type { Configuration } from '../../../core/platform/configuration.ts';
+import { Semaphore } from '../../interpreter/parallel.ts';
+
+/** The configuration and the members before some tasks. */
+export type Baseline = Omit<Extract<RunEvent, { type: 'configuring' }>, 'type'>;
+
+/** The state of `configuration-watch.ts`. */
+export class ConfigurationState {
+  readonly mutex = new Semaphore(1);
+  /** Set while some tasks have not been measured yet. */
+  baseline: Baseline | undefined;
+  /** True if an earlier process of the run has left the baseline, which is then compared before any other change. */
+  isInherited: boolean;
+  /** The last reading, which can be the next baseline unless another change comes between them. */
+  last: { readonly configuration: Configuration; readonly atMs: number } | undefined;
+  runningTasks = 0;
+  hasFailedToRead = false;
+
+  constructor(earlier: readonly RunEvent[]) {
+    const last = earlier.findLast(({ type }) => type === 'configuring' || type === 'configured');
+    this.baseline = last?.type === 'configuring' ? last : undefined;
+    this.isInherited = this.baseline !== undefined;
+  }
+}

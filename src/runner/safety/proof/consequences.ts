@@ -1,0 +1,66 @@
+// Deals with what a platform will do after tasks have changed its configuration: it is judged as the guard would have
+// judged it beforehand, and then the run waits for it.
+
+import { type Choice, ONLY_STATUS, offer } from '../../../core/commands/choice.ts';
+import { Refused } from '../../../core/failure.ts';
+import type { Risk, SnapshotEvidence } from '../../../core/guard.ts';
+import type { Consequences } from '../../../core/platform/configuration.ts';
+import { clustersOf, probeOfHead } from '../membership.ts';
+import type { SafetyState } from '../safety-state.ts';
+import type { Baseline } from './configuration-state.ts';
+import { recordExamination } from './examinations.ts';
+import { awaitStarts, awaitStops } from './pending-effects.ts';
+
+interface Circumstances {
+  readonly baseline: Baseline;
+  readonly evidence: readonly SnapshotEvidence[];
+  /** The command that restores the configuration of the baseline, if there is one. */
+  readonly putBack: string | undefined;
+}
+
+/** Names the only task, or the first and the last of several. */
+export const nameTasks = (tasks: readonly string[]): string =>
+  tasks.length > 1 ? `a task from “${tasks[0]}” to “${tasks.at(-1)}”` : `“${tasks[0]}”`;
+
+/** Throws `Refused` if the guard would have refused the change for a risk that `--allow` does not accept. */
+export async function judgeConsequences(
+  { cluster, changes, effects, wipes }: Consequences,
+  { baseline, evidence, putBack }: Circumstances,
+  safety: SafetyState,
+): Promise<void> {
+  const { deps, consent } = safety;
+  if (!deps.clusters.some(({ name }) => name === cluster)) return;
+  const context = { probe: probeOfHead(safety), evidence, nowMs: baseline.sinceMs };
+  const judge = async (risks: readonly Risk[]) =>
+    (await deps.guard.refusalsOfMadeChange?.(risks, baseline.views[cluster], context)) ?? [];
+  const refusals = (await Promise.all([judge(effects), judge(wipes)])).flat();
+  const forbidden = refusals.filter(({ name }) => !consent.allows(name));
+  const change = `${nameTasks(baseline.tasks)} has ${changes.join(', and ')}`;
+  if (forbidden.length === 0) return safety.emit({ type: 'warning', message: change });
+
+  const reasons = [...new Set(forbidden.map(({ reason }) => reason))].join('; ');
+  const names = [...new Set(forbidden.map(({ name }) => name))].join(', ');
+  const choices: Choice[] =
+    putBack === undefined ? [] : [offer('To put it back, type this now on the head node', putBack)];
+  if (deps.resume)
+    choices.push({ purpose: 'Then, to continue the run', command: deps.resume, continuesRun: true, replacesRun: true });
+  throw new Refused(`${change}. The guard would have refused that: ${reasons} (${names})`, {
+    note: putBack === undefined ? 'put it back in cmsh now' : undefined,
+    choices: [...choices, ONLY_STATUS],
+  });
+}
+
+/** Waits for the stops, restarts and starts. The members that have restarted then await their proof. */
+export async function awaitConsequences(
+  { cluster: name, effects }: Consequences,
+  tasks: readonly string[],
+  safety: SafetyState,
+): Promise<void> {
+  const cluster = clustersOf(safety)[safety.deps.clusters.findIndex(one => one.name === name)];
+  if (!cluster || effects.length === 0) return;
+  const hosts = effects.flatMap(risk => (risk.kind === 'service' && risk.effect === 'restart' ? risk.hosts : []));
+  recordExamination(cluster.access, { touched: { hosts, task: tasks.at(-1) ?? '' } }, safety);
+  await safety.pendingRestarts.wait();
+  await awaitStops(cluster, [], safety);
+  await awaitStarts(cluster, [], safety);
+}
