@@ -14,7 +14,6 @@ interface Counterpart {
   readonly codes: readonly Code[];
   /** Restricts the match, if our code covers more than the ansible-lint rule. */
   readonly variants?: readonly Variant[];
-  readonly message?: RegExp;
 }
 
 const counterparts: readonly Counterpart[] = [
@@ -30,12 +29,12 @@ const counterparts: readonly Counterpart[] = [
     rules: ['load-failure[not-found]', 'syntax-check[missing-file]', 'missing-import', '505'],
     codes: ['file-not-found'],
   },
-  { rules: ['no-jinja-when', '102'], codes: ['expression-syntax'], message: /an expression already/ },
+  { rules: ['no-jinja-when', '102'], codes: ['expression-syntax'], variants: ['braces-in-condition'] },
   { rules: ['no-log-password'], codes: ['secret-in-command', 'unmasked-secret'] },
   { rules: ['partial-become[task]', '501'], codes: ['invalid-value'], variants: ['idle-become-user'] },
   { rules: ['risky-file-permissions', '208'], codes: ['readable-secret'] },
   { rules: ['risky-octal', '202'], codes: ['invalid-value'], variants: ['decimal-mode'] },
-  { rules: ['run-once[task]'], codes: ['invalid-value'], message: /^`run_once` has no effect/ },
+  { rules: ['run-once[task]'], codes: ['invalid-value'], variants: ['idle-run-once'] },
   { rules: ['syntax-check[unknown-module]'], codes: ['unknown-module'] },
   {
     rules: ['var-naming[no-reserved]', 'var-naming[read-only]', 'var-naming[pattern]', 'var-naming[no-keyword]'],
@@ -75,10 +74,9 @@ export function noqaComments(sources: readonly Source[]): (finding: Diagnostic) 
 }
 
 /** Returns the ansible-lint rule names that suppress a finding. A rule name without a tag covers all of its tags. */
-function rulesFor({ code, variant, message }: Diagnostic): readonly string[] {
+function rulesFor({ code, variant }: Diagnostic): readonly string[] {
   return counterparts
     .filter(one => one.codes.includes(code) && (one.variants?.some(listed => listed === variant) ?? true))
-    .filter(one => one.message?.test(message) ?? true)
     .flatMap(({ rules }) => rules.flatMap(rule => [rule, rule.replace(/\[.*/, '')]));
 }
 

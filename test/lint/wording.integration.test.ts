@@ -27,6 +27,8 @@ test.each<[string, Files, number]>([
   ['a task that is a string', playbook('', 'ping'), 3],
   ['a list in the place of a string', playbook('', 'file: { path: [a, b] }'), 0],
   ['a file of the machine', playbook('', 'copy: { src: /nowhere/motd, dest: /a }'), 0],
+  ['suppressed braces', playbook('', '{ ping: , when: "{{ 1 == 1 }}" } # noqa: no-jinja-when'), 0],
+  ['a suppressed `run_once`', playbook('strategy: free', '{ ping: , run_once: true } # noqa: run-once[task]'), 0],
   ['a suppressed mode', playbook('', 'file: { path: /a, mode: 644 } # noqa: risky-octal'), 0],
 ])('%s is judged alike in other words', async (_, files, exitCode) => {
   const { lint } = await project({ 'ansible.cfg': '', ...files });

@@ -316,6 +316,9 @@ function checkFreeStrategy(analysis: Analysis, play: CheckedPlay): void {
   for (const { runOnce, span } of tasksOfPlay(play)) {
     if (!runOnce) continue;
     const message = '`run_once` has no effect with this `strategy`: the task runs on every host';
-    analysis.warning('invalid-value', span, message, { hint: 'put the task into a play of its own' });
+    analysis.warning('invalid-value', span, message, {
+      hint: 'put the task into a play of its own',
+      variant: 'idle-run-once',
+    });
   }
 }

@@ -237,6 +237,7 @@ function bracedCondition(node: Node, span: Span, locate: Locate): Pick<TypedTemp
 const needlessBraces = (span: Span) => ({
   code: 'expression-syntax' as const,
   severity: 'warning' as const,
+  variant: 'braces-in-condition' as const,
   message: 'this is an expression already',
   span,
   hint: 'write it without {{ }}',
