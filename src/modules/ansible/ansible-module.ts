@@ -31,6 +31,10 @@ const asMap = (params: object): Params => Object.fromEntries(Object.entries(para
 /** Modules that change nothing, besides those whose names end with `_info` or `_facts`. */
 const READERS = /^(?:find|getent|setup|\w+_(?:info|facts))$/;
 
+/** The editors of files, whose check mode makes the same comparison as a real call. */
+const EDITORS =
+  /^(?:ansible\.builtin\.(?:lineinfile|blockinfile|replace|cron|known_hosts)|community\.general\.ini_file)$/;
+
 /** Modules that take a free-form string, as `command` does. */
 const TAKES_TEXT = /(?:^|\.)win_(?:command|shell)$/;
 
@@ -101,16 +105,19 @@ function changer(common: Common, foreign: AnsibleModuleInfo): Module {
   const { name, traits } = foreign;
   const action = actionOf(foreign);
   const hasCheckMode = traits?.check_mode === 'full' || action.hasCheckMode === true;
+  const isRead = (params: object): boolean => traits?.name === 'ansible.builtin.uri' && isPlainGet(asMap(params));
   const sent = (params: Params) => action.sends?.(params) ?? [];
   return act({
     ...common,
     description: `${hasCheckMode ? 'In check mode, it shows what it would change.' : 'Check mode skips it.'} ${common.description}`,
     guarded: false,
     isOfAnsible: true,
+    foreseesExactly: hasCheckMode && EDITORS.test(traits?.name ?? ''),
     // Modules with a check mode compare before they change something, so they can be run again.
-    repeat: () => (hasCheckMode || traits?.check_mode === 'partial' ? 'safe' : 'never'),
-    changes: () => 'unknown',
-    risks: (params, host) => [...packageRisks(name, asMap(params), host), { kind: 'opaque', command: name }],
+    repeat: params => (hasCheckMode || traits?.check_mode === 'partial' || isRead(params) ? 'safe' : 'never'),
+    changes: params => (isRead(params) ? 'no' : 'unknown'),
+    risks: (params, host) =>
+      isRead(params) ? [] : [...packageRisks(name, asMap(params), host), { kind: 'opaque', command: name }],
     localFiles: params => filesAt(params, sent(params)),
     done: async (probe, params) => await action.done?.(asMap(params), probe),
     async foresee(probe, params, isAsked) {
@@ -127,6 +134,12 @@ function changer(common: Common, foreign: AnsibleModuleInfo): Module {
       });
     },
   });
+}
+
+/** A request of `uri` that sends nothing and saves nothing only reads, as the same one of curl does. */
+function isPlainGet({ url, method = 'GET', body, src, dest }: Params): boolean {
+  // A task whose parameters are not known yet has no URL either.
+  return url !== undefined && /^(?:GET|HEAD)$/i.test(String(method)) && (body ?? src ?? dest) === undefined;
 }
 
 function actionOf({ name, traits }: AnsibleModuleInfo): Action {

@@ -44,6 +44,7 @@ const IDLE_PARTS: InterpreterHooks = {
       conclude: nothing,
     }),
     afterFailure: async () => false,
+    afterLoop() {},
     afterTask: nothing,
   },
   resume: {

@@ -282,3 +282,51 @@ test('an unknown command may run on the only member of a healthy cluster', async
   const alone = { ...world({ ...seen, view }), play: { hosts: ['node001'] } };
   expect((await runSteps([task(seen.command([]))], alone)).outcome).toBe('done');
 });
+
+describe('a loop on the members', () => {
+  const LOOP = { list: lit([1, 2, 3]), variable: 'item' };
+
+  test('runs all items on one host before the next has its turn', async () => {
+    const seen = cluster();
+    expect((await runSteps([task(seen.command([]), { loop: LOOP })], world(seen))).outcome).toBe('done');
+    expect(seen.log).toEqual(HOSTS.flatMap(host => [host, host, host]));
+  });
+
+  test('does not reach the next host after it has stopped the first member', async () => {
+    const seen = cluster();
+    expect((await runSteps([task(seen.command(HOSTS), { loop: LOOP })], world(seen))).outcome).toBe('refused');
+    expect(new Set(seen.log)).toEqual(new Set(['node001']));
+  });
+
+  test('lets the other hosts go on while it pauses', async () => {
+    const seen = cluster();
+    await runSteps([task(seen.command([]), { loop: { ...LOOP, pause: lit(1) } })], world(seen));
+    expect(seen.log.slice(0, 3)).toEqual(HOSTS);
+  });
+});
+
+describe('an editor of files', () => {
+  async function edit(differsOn: readonly string[], foreseesExactly = true) {
+    const seen = cluster();
+    const view = vi.fn(seen.view);
+    const module = actModule(({ name }) => seen.runOn(name, []).then(() => ({})), {
+      risks: () => [{ kind: 'opaque', command: 'lineinfile' }],
+      foresee: async ({ name }) => ({ changed: differsOn.includes(name) }),
+      foreseesExactly,
+    });
+    const { outcome } = await runSteps([task(module)], world({ ...seen, view }));
+    return { outcome, ranOn: seen.log, reads: view.mock.calls.length };
+  }
+
+  test('with nothing to change takes no turn, and the members are not read', async () => {
+    expect(await edit([])).toEqual({ outcome: 'done', ranOn: [], reads: 0 });
+  });
+
+  test('runs only where it has something to change', async () => {
+    expect(await edit(['node002'])).toMatchObject({ outcome: 'done', ranOn: ['node002'] });
+  });
+
+  test('is trusted only if its check mode is exact', async () => {
+    expect(await edit([], false)).toMatchObject({ outcome: 'done', ranOn: HOSTS });
+  });
+});
