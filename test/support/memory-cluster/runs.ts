@@ -23,6 +23,7 @@ import { memoryStage } from '../stage/memory-stage.ts';
 import type { Stage } from '../stage/stage.ts';
 import { withCompletePlans } from './complete-plans.ts';
 import { ioOf } from './io.ts';
+import { withLastingSuccess } from './lasting-success.ts';
 
 export type { MemoryRun, ProcessOptions };
 
@@ -43,7 +44,8 @@ export async function runOn(
   inputs: Inputs = {},
   options: RunOptions = {},
 ): Promise<MemoryRun> {
-  const run = await runProcess(cluster, await begin(cluster, playbook, inputs, options), options);
+  const begun = await begin(cluster, playbook, inputs, options);
+  const run = await withLastingSuccess(cluster, options, () => runProcess(cluster, begun, options));
   const isShipped = /^[\w-]+$/.test(playbook);
   return isShipped ? withCompletePlans(playbook, run) : run;
 }
