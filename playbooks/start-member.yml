@@ -9,6 +9,9 @@
 #
 #   quorate run start-member -e node=node002
 #
+# A node that shut-down-member has switched off is switched on first. Without BCM, or if BCM cannot control its power,
+# the run waits for you to do that.
+#
 # If a node had to stay outside its overlay, do not reboot it until you have followed `quorate status` to the end.
 - name: Start members of an etcd cluster
   hosts: headnode
@@ -20,6 +23,7 @@
       minimum: 1
       default: 120
       description: Timeout in seconds for a member to be healthy
+    boot_timeout: { type: number, minimum: 1, default: 900, description: Timeout in seconds for a node to be on }
   common_params: [etcd_cluster, overlay, learners_overlay, backup_dir, keep, stable_for, stall_timeout, stop_timeout]
   vars:
     outside: "{{ node | difference(groups.etcd | default([])) }}"
@@ -29,6 +33,9 @@
         - name: Check the cluster
           etcd_preconditions: { of: start-member, nodes: "{{ node }}" }
           register: plan
+
+    - include_tasks: steps/switch-on.yml
+      loop: "{{ node | intersect(plan.shut_down) | difference(outside) }}"
 
     - include_tasks: steps/join-voter.yml
       loop: "{{ plan.to_join }}"
@@ -50,7 +57,7 @@
           register: units
         - include_tasks: platforms/{{ plan.steps }}/start-etcd.yml
           vars:
-            nodes: "{{ node | difference(outdated | default([])) }}"
+            nodes: "{{ node | difference(outdated | default([]) + booted | default([])) }}"
             repairs: true
             # Unhealthy members count as hanging, unless the platform has only just started them.
             hanging: >-

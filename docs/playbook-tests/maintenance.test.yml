@@ -64,6 +64,16 @@
   run: { playbook: rolling-restart, inputs: { reboot: true } }
   expect: { healthy: [node001, node002, node003] }
 
+- name: shut-down-member refuses the only voter
+  given: { platform: [bcm, systemd, kubeadm], members: 1 }
+  run: { playbook: shut-down-member, inputs: { node: node001 } }
+  expect: { message: cannot spare, changes: [], idempotent: true }
+
+- name: shut-down-member leaves one of three off
+  given: { platform: [bcm, systemd, kubeadm] }
+  run: { playbook: shut-down-member, inputs: { node: node001 } }
+  expect: { healthy: [node002, node003], quorum: kept, idempotent: true }
+
 - name: set-options of the only member
   given: { platform: all, members: 1 }
   run: { playbook: set-options, inputs: { options: { snapshot-count: 5000, max-wals: null } } }

@@ -6,12 +6,14 @@
         name: "{{ item }}"
         stable_for: "{{ stable_for }}"
         timeout: "{{ start_timeout }}"
+        # After a boot, etcd may start much later than sshd, and a kubelet takes its time too.
+        tolerate_for: "{{ start_timeout if item in booted | default([]) or plan.local_api_servers else omit }}"
         data_dir: "{{ units.results[node.index(item)].data_dir | default(omit, true) if plan.to_join == [] else omit }}"
         via: "{{ groups.etcd | default([]) | union(node) }}"
       loop: "{{ node }}"
       register: waited
       # A member that founds a new cluster needs no others, but has a quorum only once it has elected itself.
-      until: check_mode or waited.healthy or 'new-cluster' not in allowed_risks
+      until: "'new-cluster' not in allowed_risks or check_mode or waited.healthy"
       retries: 10
       delay: 1
     - name: Find out whether {{ item }} answers

@@ -311,6 +311,8 @@ export interface Provisioner {
   keepsDataAtBoot(probe: Probe, node: string): Promise<boolean>;
   /** Returns the function that says which nodes a category, or another group of the platform, has. */
   groupReader(probe: Probe): ReadGroup;
+  /** Switches a node on. Resolves to the reason if that is not possible. */
+  switchOn(host: Host, node: string): Promise<string | undefined>;
   readonly serviceLog?: ServiceLog;
   readonly configuration?: ConfigurationSource;
 }

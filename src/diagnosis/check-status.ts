@@ -7,6 +7,7 @@ import { UNKNOWN_CLUSTER } from '../core/survey/cluster-memory.ts';
 import { revisionOf, votersOf } from '../etcd/model/cluster.ts';
 import { runningLosers } from '../etcd/model/histories/decide.ts';
 import { learnerHostsAfter, survivorsBeside, withoutUnsavedData } from '../etcd/model/histories/unsaved.ts';
+import { lastingShutdowns } from '../etcd/model/shutdowns.ts';
 import { SnapshotChecks } from '../facts/snapshots/snapshot-checks.ts';
 import { supports } from '../platforms/registry.ts';
 import { healthyStateOf, listedAt } from './checks/clues/changes.ts';
@@ -179,6 +180,7 @@ function soundMemory(memory: Memory, situation: Situation & { readonly cluster: 
     givenUpIds: memory.givenUpIds,
     keptHosts: memory.keptHosts,
     protectedHosts: memory.protectedHosts,
+    shutdowns: lastingShutdowns(memory, cluster, atMs),
     verifiedMs: isVerified ? atMs : memory.verifiedMs,
     identity: identity && 'value' in identity.identity ? identity.identity.value : memory.identity,
     restore: memory.restore?.clusterId === cluster.id ? memory.restore : undefined,

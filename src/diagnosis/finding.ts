@@ -108,6 +108,7 @@ export const KINDS = {
   'limit-reached': error('give etcd on NODES more file descriptors', { effect: 'stops' }),
   // A change of members waits for the API servers, so they are started before a node is given up.
   'api-server-stopped': warning('start the API servers'),
+  'member-shut-down': warning('bring NODES back after the repair', { effect: 'stops', rulesOutNode }),
   'installation-failed': error('repair the installation of NODES', { effect: 'away', rulesOutNode }),
   'node-off': error('bring NODES back', { effect: 'away', rulesOutNode }),
   'node-unreachable': error('bring NODES back', { effect: 'away', rulesOutNode }),

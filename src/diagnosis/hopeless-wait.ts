@@ -31,6 +31,9 @@ const OPENING_MS = 30_000;
 /** The platform usually acts within this time, and it is slow to ask. */
 const ACTING_MS = 40_000;
 
+/** etcd panics like this if the leader knows of entries that the member has acknowledged, and no longer has. */
+const LOST_LOG = /tocommit\(\d+\) is out of range/;
+
 /** The member that holds a wait up. */
 export interface Suspect {
   readonly host: Probe;
@@ -151,7 +154,16 @@ async function whyNotRunning(
   if (!toleratesFailures && !writes_settings && obstacle) return { why: obstacle.why, repair };
   const text = why ?? (keepsFailing || unit.state === 'failed' ? lastFailure : undefined);
   if (text === undefined) return undefined;
-  const problem = { why: text, repair, namesHost: !obstacle && why !== undefined, mayBeUsual: why === undefined };
+  const replacement = {
+    purpose: 'It has lost its data. To set it up anew',
+    command: { playbook: 'replace-failed-member', inputs: { node: host.name } },
+  };
+  const problem = {
+    why: text,
+    repair: LOST_LOG.test(text) ? replacement : repair,
+    namesHost: !obstacle && why !== undefined,
+    mayBeUsual: why === undefined,
+  };
   if (toleratesFailures || !keepsFailing) return { ...problem, graceMs: Infinity };
   return writes_settings ? { ...problem, graceMs: WRITING_MS } : { ...problem, mayBeUsual: false };
 }

@@ -1,6 +1,6 @@
 import type { NextInputs } from '../core/commands/next-command.ts';
 import type { LockHolder } from '../core/lock.ts';
-import type { RecordedLoss } from '../core/survey/cluster-memory.ts';
+import type { RecordedLoss, Shutdown } from '../core/survey/cluster-memory.ts';
 import type { UnfinishedRun } from '../core/survey/unfinished-run.ts';
 import type { Path } from '../etcd/client/paths/follow.ts';
 import type { StartOutlook } from '../etcd/client/restart/next-start.ts';
@@ -246,6 +246,8 @@ export interface ApiServerReport {
 export interface Situation {
   /** The storage that does not answer. An entry without a node is about this machine. */
   readonly hangingStorage?: readonly { readonly path: string; readonly node?: string }[] | undefined;
+  /** Set if the user is not root: the folders of snapshots on this machine that the user may not read. */
+  readonly withoutRoot?: { readonly deniedFolders: readonly string[] } | undefined;
   /** The folders of this machine that a run writes to, if their file systems are full. */
   readonly fullPlaces?: readonly string[] | undefined;
   readonly lateReads?: readonly LateRead[] | undefined;
@@ -304,6 +306,7 @@ export interface Situation {
   readonly authentication?: 'on' | 'denied' | undefined;
   /** `absentNodes` are the nodes that the run is to make members, if they are none now and are not up. */
   readonly unfinishedRun?: (UnfinishedRun & { readonly absentNodes?: readonly NodeState[] }) | undefined;
+  readonly shutdowns?: readonly Shutdown[] | undefined;
   readonly stoppedForBackup?: readonly StoppedForBackup[] | undefined;
   /** The copies of members whose nodes are empty or, if there is a quorum, stopped without a role. */
   readonly memberCopies?: readonly MemberCopy[] | undefined;

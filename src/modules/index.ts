@@ -91,6 +91,7 @@ import { apiServerStatus } from './kubernetes/api_server_status.ts';
 import { kubernetesExport } from './kubernetes/kubernetes_export.ts';
 import { etcdOptionsCheck } from './maintenance/etcd_options_check.ts';
 import { etcdRestartCheck } from './maintenance/etcd_restart_check.ts';
+import { etcdNodePower } from './procedure/etcd_node_power.ts';
 import { etcdOldMembers } from './procedure/etcd_old_members.ts';
 import { etcdPostconditions } from './procedure/etcd_postconditions.ts';
 import { etcdPreconditions } from './procedure/etcd_preconditions.ts';
@@ -197,6 +198,7 @@ const internal: readonly Module[] = [
   etcdSaveData,
   etcdOldMembers,
   etcdUnsavedData,
+  etcdNodePower,
   etcdDataProtection,
   etcdSchedule,
   etcdScheduleInstall,

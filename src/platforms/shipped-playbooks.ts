@@ -115,7 +115,7 @@ const table = {
   'start-member': {
     group: 'members',
     platforms: CHANGEABLE,
-    purpose: 'starts a stopped or hanging etcd',
+    purpose: 'starts a stopped or hanging etcd, or a node that was shut down',
     goal: SAME_CLUSTER,
   },
   'move-leader': {
@@ -213,6 +213,13 @@ const table = {
     purpose: 'restarts, patches or reboots the members in turn',
     goal: 'etcd has restarted on each selected node, unless your `tasks` have skipped that node',
     page: 'maintenance.md#restarts-reboots-and-patches',
+  },
+  'shut-down-member': {
+    group: 'maintenance',
+    platforms: ['bcm', 'systemd', 'kubeadm', 'kubeadm-external'],
+    purpose: "switches a member's node off for a repair",
+    goal: 'the node does not answer, and all other voters are healthy',
+    page: 'maintenance.md#repairing-a-node',
   },
   'set-options': {
     group: 'maintenance',

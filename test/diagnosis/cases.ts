@@ -105,6 +105,15 @@ export const causeCases: readonly CauseCase[] = [
     command: null,
   },
   { cause: 'contact-lost', edit: onNodes([NODE], () => ({ deviceStatus: 'DOWN' })), command: null },
+  {
+    cause: 'member-shut-down',
+    edit: all(
+      silenced(NODE),
+      unexamined([NODE], {}),
+      facts({ shutdowns: [{ node: NODE, atMs: 0, user: 'ann', note: 'new DIMM' }] }),
+    ),
+    command: 'quorate run start-member -e node=node003',
+  },
   { cause: 'node-slow', edit: all(silenced(NODE), unexamined([NODE], { isSlow: true })), command: null },
   {
     cause: 'not-mounted',

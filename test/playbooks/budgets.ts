@@ -36,6 +36,7 @@ const BUDGETS: Readonly<Record<string, Readonly<Record<string, number>>>> = {
   'rotate-authority': { commands: 620, cmsh: 0, passes: 2 },
   'schedule-snapshots': { commands: 80, cmsh: 0, passes: 0 },
   'set-options': { commands: 495, cmsh: 40, passes: 2 },
+  'shut-down-member': { commands: 160, cmsh: 6, passes: 2 },
   snapshot: { commands: 55, cmsh: 0, passes: 6 },
   'snapshot-without-quorum': { commands: 50, cmsh: 3, passes: 2 },
   'start-api-servers': { commands: 50, cmsh: 3, passes: 0 },

@@ -84,6 +84,7 @@ const BY_PLAYBOOK: Readonly<Record<string, (scenario: Written, named: string) =>
     after: async (stage, { boot }) => expect(await bootOf(stage, named)).not.toBe(boot),
   }),
   'backup-member': (_, named) => ({ seconds: 50, takes: [named], after: isStopped(named) }),
+  'shut-down-member': (_, named) => ({ seconds: 30, takes: [named], off: named }),
   'restore-member': () => ({ seconds: 70 }),
   'snapshot-without-quorum': (_, named) => ({
     seconds: 20,

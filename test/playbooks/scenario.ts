@@ -35,6 +35,8 @@ export interface Scenario {
   readonly voters: readonly string[];
   /** The voters that the platform runs at the end, if the playbook leaves some stopped. */
   readonly running?: readonly string[] | undefined;
+  /** The node that the playbook leaves switched off. */
+  readonly off?: string;
   /** The nodes whose members the command asks to stop, remove or replace although they are healthy. */
   readonly takes?: readonly string[];
   /** The nodes whose old data have been moved aside at the end. */
@@ -102,12 +104,14 @@ export async function play(stage: Stage, scenario: Scenario): Promise<WriteOutco
   if (asked === undefined) return undefined;
   expect(await memberNodes(stage, asked)).toEqual(voters);
   for (const node of running) expect(await serves(stage, node), `${node} serves`).toBe(true);
-  expect(await stage.configured()).toEqual({ members: running, learners: [] });
+  if (scenario.off) await stage.bringBack(scenario.off);
+  const configured = scenario.off ? voters : running;
+  expect(await stage.configured()).toEqual({ members: configured, learners: [] });
   for (const node of aside)
     expect(await must(stage, node, 'ls', '-R', `${stage.dataDirectory(node)}.aside`), node).toContain('/member:');
   if (withoutClient) return undefined;
 
-  for (const node of voters.filter(voter => !running.includes(voter))) await stage.enlist(node);
+  for (const node of voters.filter(voter => !configured.includes(voter))) await stage.enlist(node);
   await untilServing(stage, voters);
   const written = await stage.checkWrites();
   expect(written).toMatchObject({ lost: 0, hashesEqual: true });

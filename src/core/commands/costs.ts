@@ -14,6 +14,7 @@ const PLAYBOOK_COSTS: Readonly<Record<string, (inputs: Inputs) => string | undef
   'replace-online-member': ({ node = 'the node', way }) =>
     `wipes the disks of ${node}, and removes its member${way === 'rsync' ? ' if the copy is stale' : ''}`,
   'backup-member': ({ node = 'the node' }) => `leaves etcd stopped on ${node}`,
+  'shut-down-member': ({ node = 'the node' }) => `switches ${node} off`,
   'stop-old-members': ({ nodes = 'the nodes' }) => `leaves etcd stopped on ${nodes.replaceAll(',', ', ')}`,
   'restore-member': ({ node = 'the node' }) => `overwrites etcd's data on ${node} with the copy`,
   'restore-cluster': () => LOSES_LATER_WRITES,

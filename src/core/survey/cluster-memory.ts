@@ -37,6 +37,15 @@ export interface ProtectedHost {
   readonly dataNode: boolean;
 }
 
+/** A member whose node `shut-down-member` has switched off. */
+export interface Shutdown {
+  readonly node: string;
+  readonly atMs: number;
+  readonly user: string;
+  /** The `--note` of the run, or an empty string. */
+  readonly note: string;
+}
+
 export interface KnownCluster {
   /** The cluster when it last had a quorum and the right data. The ID is empty if it was never seen. */
   readonly seen: { readonly clusterId: string; readonly revision: number; readonly atMs: number };
@@ -58,6 +67,7 @@ export interface KnownCluster {
   /** The hosts whose last known member was a learner. */
   readonly learnerHosts?: readonly string[] | undefined;
   readonly protectedHosts?: readonly ProtectedHost[] | undefined;
+  readonly shutdowns?: readonly Shutdown[] | undefined;
   /** When all voters were last proven to hold the same data. */
   readonly verifiedMs?: number | undefined;
   readonly identity?: DataIdentity | undefined;

@@ -3,7 +3,9 @@
 import type { Advice } from '../../core/commands/advice.ts';
 import { offer } from '../../core/commands/choice.ts';
 import type { AdvisedNode } from '../../core/manual-steps.ts';
-import { isStarted } from '../../etcd/model/cluster.ts';
+import type { Shutdown } from '../../core/survey/cluster-memory.ts';
+import { isStarted, votersOf } from '../../etcd/model/cluster.ts';
+import { quorumStatusOf } from '../../etcd/model/quorum-status.ts';
 import type { LoginProblem } from '../../facts/host/examine.ts';
 import { deviceStatusOf } from '../../platforms/device-status.ts';
 import { platformOf } from '../../platforms/registry.ts';
@@ -12,6 +14,7 @@ import { HOST_FACTS, lateFacts } from '../facts.ts';
 import type { Finding } from '../finding.ts';
 import type { HostFact, NodeState, PlacedMember } from '../situation.ts';
 import { isReinstalling } from '../unfinished-run.ts';
+import { timeOf } from '../words.ts';
 import { type ClusterEvidence, isExamined, labelOf, memberReference, nodeOfMember, possibleHosts } from './check.ts';
 
 /**
@@ -76,6 +79,10 @@ export function whyUnexamined(node: NodeState, evidence: ClusterEvidence): Findi
       note: 'Wait, then check again',
       choices: [offer('If it stays slow, find out why', onNode(node, 'top'))],
     };
+  const shutdown = evidence.shutdowns?.find(one => one.node === name);
+  const isBack = cluster.members.some(member => member.node === name && member.health === 'healthy');
+  if (shutdown && node.role !== null && !(loginProblem && isBack))
+    return { ...aboutShutdown(shutdown, evidence), evidence: loginProblem ? [describeProblem(loginProblem)] : [] };
   if (loginProblem)
     return {
       kind: 'login-fails',
@@ -93,6 +100,22 @@ export function whyUnexamined(node: NodeState, evidence: ClusterEvidence): Findi
     text: absence.text,
     note: `It lacks the role that runs etcd, so an ordinary boot would delete any data that it has. Prevent that first, with the command below. ${absence.note}`,
     choices: [offer('To keep its data', { playbook: 'protect-data', inputs: { nodes: [name] } })],
+  };
+}
+
+/** Without a quorum, the node counts as any other that is off, so that there is a plan in case it never returns. */
+function aboutShutdown({ node, user, atMs, note }: Shutdown, { cluster }: ClusterEvidence): Finding {
+  const text = `${node} was shut down by ${user} at ${timeOf(atMs)}${note && ` (${note})`}`;
+  const command = { playbook: 'start-member', inputs: { node } };
+  if (!cluster.linearizable) return { kind: 'node-off', text, command };
+  const { spareVoters } = quorumStatusOf(cluster.members);
+  const tolerance = spareVoters === 0 ? 'no other voter may fail' : `only ${spareVoters} more may fail`;
+  const isVoter = votersOf(cluster.members).some(member => member.node === node);
+  return {
+    kind: 'member-shut-down',
+    text: isVoter ? `${text}; until it is back, ${tolerance}` : text,
+    command,
+    note: 'When its repair is done, bring it back',
   };
 }
 

@@ -23,8 +23,8 @@ export async function acceptCluster(probe: Probe, host?: string): Promise<Memory
   const cluster = host === undefined ? onlyServing(survey) : clusterOn(host, survey);
   const atMs = probe.clock.now();
   const known = await readKnownCluster(probe, probe.cluster.access);
-  const { unsavedHosts = [], survivorHosts, learnerHosts, protectedHosts } = known;
-  const fresh = { ...acceptedAt(atMs), unsavedHosts, survivorHosts, learnerHosts, protectedHosts };
+  const { unsavedHosts = [], survivorHosts, learnerHosts, protectedHosts, shutdowns } = known;
+  const fresh = { ...acceptedAt(atMs), unsavedHosts, survivorHosts, learnerHosts, protectedHosts, shutdowns };
   if (!cluster) return fresh;
   const losers = [...rivalHostsOf(cluster, survey), ...leftOutHosts(cluster, survey, known, probe)];
   const isKept = (name: string): boolean => survey.histories.length > 0 && cluster.hosts.includes(name);

@@ -1,6 +1,6 @@
 // The format in which the record of a cluster is kept in the state directory.
 
-import type { ClusterMemory, KnownCluster, ProtectedHost } from '../../core/survey/cluster-memory.ts';
+import type { ClusterMemory, KnownCluster, ProtectedHost, Shutdown } from '../../core/survey/cluster-memory.ts';
 import { type Json, mapIn, parseJson } from '../../core/value.ts';
 import { listIn, numberIn, textIn, textsIn } from '../../etcd/client/json.ts';
 import { shownValue } from '../../facts/host/secrets.ts';
@@ -14,7 +14,8 @@ import type { Sample } from './metrics.ts';
  * version 5 lacks the `surroundings` of the hosts and the `delays` of the samples; version 6 lacks their `pastKeys`;
  * version 7 lacks `inventory`, `onset` and `firstSeen`, and has labels instead of the keys of properties; version 8
  * lacks `listedMs`; version 9 lacks `emptyStart`; version 10 lacks `givenUpIds` and `splitHosts`; version 11
- * lacks `unsavedHosts`; and version 12 lacks `keptHosts`, `survivorHosts`, `learnerHosts` and `protectedHosts`.
+ * lacks `unsavedHosts`; and version 12 lacks `keptHosts`, `survivorHosts`, `learnerHosts`, `protectedHosts`
+ * and `shutdowns`.
  */
 const FORMAT = 13;
 const READABLE_FORMATS: readonly unknown[] = [1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, FORMAT];
@@ -72,6 +73,7 @@ export function parseMemory(text: string): Memory {
     learnerHosts: optionalTextsIn(fields.learnerHosts),
     protectedHosts:
       fields.protectedHosts === undefined ? undefined : listIn(fields.protectedHosts).map(protectedHostIn),
+    shutdowns: fields.shutdowns === undefined ? undefined : listIn(fields.shutdowns).map(shutdownIn),
     hosts: listIn(fields.hosts).map(host => ({ name: textIn(mapIn(host).name), address: textIn(mapIn(host).address) })),
     samples: listIn(fields.samples).map(sampleIn),
     dispute: memberIds === undefined ? undefined : { memberIds: textsIn(memberIds), soundIds: textsIn(soundIds) },
@@ -92,6 +94,11 @@ const optionalTextsIn = (stored: Json | undefined) => (stored === undefined ? un
 function protectedHostIn(stored: Json): ProtectedHost {
   const { name, installMode, dataNode } = mapIn(stored);
   return { name: textIn(name), installMode: textIn(installMode), dataNode: dataNode === true };
+}
+
+function shutdownIn(stored: Json): Shutdown {
+  const { node, atMs, user, note } = mapIn(stored);
+  return { node: textIn(node), atMs: numberIn(atMs), user: textIn(user), note: textIn(note) };
 }
 
 function firstSeenIn(stored: Json): FirstSeen {

@@ -82,6 +82,7 @@ const WHEREABOUTS: readonly MemberRule[] = [
         'A voter does not answer, and the login on its host is refused, lacks rights or cannot run a script.',
       'node-unreachable': 'A voter does not answer, and neither does ssh on its host.',
       'node-off': "A voter's node does not answer over ssh, and BCM lists it as DOWN.",
+      'member-shut-down': '`shut-down-member` has switched the node of a voter off, and the others have a quorum.',
     },
     needs: ['isSlow', 'loginProblem', 'deviceStatus'],
     explains: ALL_OTHERS,

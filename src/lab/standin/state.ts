@@ -73,7 +73,7 @@ export interface BootRecord {
   /** The kernel's ID of the last boot that finished provisioning, or '' if there was none yet. */
   provisionedBoot: string;
   /** A reboot or an image update that cmsh asked for and that is still pending. */
-  wanted: '' | 'reboot' | 'reset' | 'imageupdate';
+  wanted: '' | 'reboot' | 'reset' | 'on' | 'imageupdate';
   /** The state of the confirmation that a FULL install of a data node requires. */
   installer: '' | 'waiting' | 'confirmed' | 'denied';
   /** The ID of the boot whose FULL install has failed, if one has. */
@@ -84,6 +84,8 @@ export interface State {
   format: 1;
   /** The nodes on which cmsh has asked for a reset of the service etcd. */
   resets?: string[];
+  /** True if the nodes can be switched on from the head node. Those of a practice cluster cannot. */
+  canSwitchOn?: boolean;
   /** True once CMDaemon has started the etcd clusters for the first time. */
   bootstrapped: boolean;
   site: SiteTraits;

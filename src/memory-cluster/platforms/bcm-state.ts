@@ -17,5 +17,5 @@ export function clusterState(
     etcdVersion: '3.4.23',
     bcmVersion: '9.2',
   });
-  return { ...state, ...changes, faults: { ...NO_STATE.faults, ...changes.faults } };
+  return { ...state, canSwitchOn: true, ...changes, faults: { ...NO_STATE.faults, ...changes.faults } };
 }

@@ -93,6 +93,7 @@ function managedNode(machine: Machine, clock: ClusterClock, state: State): Manag
     reboot: async () => {
       if (await ifReachable(() => machine.powerOff())) clock.after(REBOOT_MS, () => machine.powerOn());
     },
+    switchOn: () => void clock.after(REBOOT_MS, () => machine.powerOn()),
     setSilent: isSilent =>
       ifReachable(() => {
         machine.isSshdDown = isSilent;

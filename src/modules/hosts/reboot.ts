@@ -55,7 +55,7 @@ export const reboot = act({
     const startedMs = host.clock.now();
     const before = await bootOf(host);
     if (pre_reboot_delay > 0) await pause(host, pre_reboot_delay * 1000);
-    await restart(host, requireWords(reboot_command));
+    await runUntilDisconnected(host, requireWords(reboot_command));
     await untilReachable(host, { timeoutS: reboot_timeout, sleepS: SLEEP_S }, async () => {
       if ((await bootOf(host)) === before) return false;
       return (await host.run(requireWords(test_command))).code === 0;
@@ -65,8 +65,8 @@ export const reboot = act({
   },
 });
 
-/** Runs the reboot command. A lost connection is not an error, because the host may go down before it answers. */
-async function restart(host: Host, words: readonly string[]): Promise<void> {
+/** Runs a command that takes the host down. A lost connection is not an error, because the host may go down before it answers. */
+export async function runUntilDisconnected(host: Host, words: readonly string[]): Promise<void> {
   try {
     const { code, stderr } = await host.run(words);
     if (code !== 0)

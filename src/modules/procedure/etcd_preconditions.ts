@@ -7,6 +7,7 @@ import { accessOf, undecidedCluster } from '../../etcd/client/access.ts';
 import { otherHost } from '../../etcd/client/client.ts';
 import { comparableHashes, readHashes } from '../../etcd/client/hashes.ts';
 import { readCluster } from '../../etcd/client/read-cluster.ts';
+import { readKnownCluster } from '../../etcd/client/survey/evidence.ts';
 import type { MemberHash } from '../../etcd/model/cluster.ts';
 import {
   beginsWithoutQuorum,
@@ -93,6 +94,7 @@ const returns = Type.Object({
   }),
   answering: stringList('For `restore-cluster`: the nodes of old and new members that answer.'),
   silent: stringList('For `restore-cluster`: those that do not.'),
+  shut_down: stringList('The nodes that `shut-down-member` has switched off, and whose members are not back.'),
   etcd_cluster: Type.String({ description: 'The name of the cluster.' }),
   platform: Type.String({ description: 'What starts and stops the members, such as `bcm`.' }),
   has_head_node: Type.Boolean({ description: 'True if a head node controls the cluster.' }),
@@ -185,6 +187,7 @@ export const etcdPreconditions = observe<typeof params, typeof returns>({
       const wipedBoot = given.of === 'replace-online-member' ? given.boot : undefined;
       await requireCopyPlace(probe, { node, copiesDir, backupDir, databaseBytes: db_size, wipedBoot }, site);
     }
+    const { shutdowns = [] } = await readKnownCluster(probe, probe.cluster.access);
     const install = writeAdvice(advice.install(status.member_nodes.toSorted()));
     return {
       ...status,
@@ -196,6 +199,7 @@ export const etcdPreconditions = observe<typeof params, typeof returns>({
       boot_id: bootIds[given.node] ?? '',
       answering: answeringNodes(bootIds),
       silent: Object.keys(bootIds).filter(node => bootIds[node] === ''),
+      shut_down: shutdowns.map(({ node }) => node).filter(node => !status.healthy_voter_nodes.includes(node)),
       etcd_cluster: probe.cluster.name,
       platform: site.platform,
       steps,

@@ -18,6 +18,7 @@ import { PACKAGED_ETCDCTL, requireEtcdPackage } from './etcd-package.ts';
 import { kubeadmManage } from './kubeadm-manage.ts';
 import { bcmSteps } from './manual-steps.ts';
 import { groupReader } from './node-groups.ts';
+import { switchOn } from './power.ts';
 import { findBootObstacles, whyBcmMayDelete } from './provisioning.ts';
 import { readOtherRoles } from './roles/other-roles.ts';
 import { readBcmSite } from './site.ts';
@@ -65,6 +66,7 @@ export const bcm: Platform = {
     whyMayDelete: whyBcmMayDelete,
     findBootObstacles,
     keepsDataAtBoot,
+    switchOn,
     serviceLog: { owner: 'BCM', modules: ['cmsh_overlay', 'cmsh_etcd_cluster'], read: readServiceLog },
     groupReader,
     configuration: {
@@ -89,7 +91,7 @@ export const bcm: Platform = {
     disarmedBy: /\bmask\b[^;]* etcd\b|\bstop\b[^;]* cmd\b|\bcmd stop\b/,
     effect: 'BCM starts it again within seconds',
     advice:
-      'to keep it stopped, take the node out of its overlay with `cmsh_overlay`. For a restart, do the work first, and then use `state: restarted`',
+      'to keep it stopped, take the node out of its overlay with `cmsh_overlay`. To copy its data, run the playbook backup-member. For a restart, do the work first, and then use `state: restarted`',
   },
   // A node without a member has the package, but not the environment module.
   spareEtcdctl: PACKAGED_ETCDCTL,

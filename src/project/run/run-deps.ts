@@ -71,7 +71,8 @@ export function runDeps(io: Io, { id, plan, eventSink, interrupts, ...shared }: 
     earlier: shared.recordedRun ? new EarlierJobs({ clock: io.clock, signal: interrupts.stop, tell }) : undefined,
   };
   const clusters = clustersOf(shared.inventory, { name: clusterIn(plan), hosts: hostsOf(plan) });
-  const caller = { ...callerOf(shared.options), cluster: clusters[0] };
+  const author = { user: io.user, note: mask(shared.options.note ?? '') };
+  const caller = { ...callerOf(shared.options), cluster: clusters[0], author };
   return {
     ...shared,
     ...interrupts,

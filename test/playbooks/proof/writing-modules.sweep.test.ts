@@ -32,7 +32,7 @@ const EXEMPT = {
   'it has the risks of `command`, from the same analysis': 'raw script shell',
   'it takes no path, and asks etcd, BCM, Kubernetes or systemd for its change': `api_server api_server_members cmsh_device
     cmsh_etcd_cluster cmsh_overlay etcd_compact etcd_data_protection etcd_defragment etcd_disarm etcd_move_leader
-    etcd_peer_url etcd_schedule_install etcd_stop_pods etcd_stop_units
+    etcd_node_power etcd_peer_url etcd_schedule_install etcd_stop_pods etcd_stop_units
     etcdctl_member kubeadm_etcd_options kubeadm_join kubeadm_preflight reboot service systemd systemd_service`,
   'it only makes files under new names, or deletes those that it has made': `etcd_discard_restore etcd_offsite_fetch
     etcd_prepare_restore etcd_restore_keys etcd_restore_keys_plan etcd_save_data etcd_snapshot etcd_snapshots

@@ -22,7 +22,7 @@ export function endangeredData(evidence: ClusterEvidence): readonly Finding[] {
     concerns: nodes,
     text: `the next boot deletes the data on ${listed(nodes)}, which may have writes that exist nowhere else`,
     command: { playbook: 'protect-data', inputs: { nodes } },
-    note: 'BCM keeps the data of etcd only on a node with the role. Protect them before you switch anything on',
+    note: 'A boot keeps the data of etcd only on a node with the role. Protect them before you switch anything on',
   };
   return [unprotected, ...questions];
 }

@@ -1,11 +1,13 @@
 // Records the cluster that a run has read. Detecting data loss takes all the checks of `status`, so a run never
 // overwrites the evidence for it.
+import { isDeepStrictEqual } from 'node:util';
 import type { ClusterAccess } from '../../../core/cluster.ts';
 import type { Probe } from '../../../core/host.ts';
 import type { SeenMembers } from '../../../core/survey/cluster-cache.ts';
 import type { KnownCluster } from '../../../core/survey/cluster-memory.ts';
 import { type Cluster, revisionOf } from '../../model/cluster.ts';
 import { learnerHostsAfter } from '../../model/histories/unsaved.ts';
+import { lastingShutdowns } from '../../model/shutdowns.ts';
 import { similarity } from '../../model/survey/choose.ts';
 import { cacheKey } from '../client.ts';
 import { nodeOf, withPlacedMembers } from '../find-member.ts';
@@ -33,9 +35,10 @@ export async function rememberCluster(probe: Probe, access: ClusterAccess, clust
   const known = await memory.read();
   const hosts = now.hosts.map(name => ({ name, address: probe.peer(name).setting('ansible_host') ?? name }));
   const seen = { clusterId: cluster.id, revision: revisionOf(cluster), atMs: now.atMs };
-  const learnerHosts = learnerHostsAfter(withPlacedMembers(cluster, probe), known);
-  const haveLearnersChanged = String(learnerHosts) !== String(known.learnerHosts);
-  if (haveLearnersChanged && !mayBeForeign) await memory.update({ learnerHosts });
+  const placed = withPlacedMembers(cluster, probe);
+  const [learnerHosts, shutdowns] = [learnerHostsAfter(placed, known), lastingShutdowns(known, placed, now.atMs)];
+  const hasNews = !isDeepStrictEqual([learnerHosts, shutdowns], [known.learnerHosts, known.shutdowns]);
+  if (hasNews && !mayBeForeign) await memory.update({ learnerHosts, shutdowns });
   const isFirst = known.seen.clusterId === '' && !isUnchecked;
   if (isFirst || isNewlyRestored(known, cluster))
     await memory.update({ seen, memberIds: now.memberIds, hosts, identity: undefined, loss: undefined });

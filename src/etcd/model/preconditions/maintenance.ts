@@ -1,7 +1,15 @@
 // The preconditions of the procedures that keep the members as they are, or replace the whole cluster.
 import { hasPeerUrl, learnersOf } from '../cluster.ts';
 import { needsNamedNode } from './roles.ts';
-import { needsFreeNodes, needsMember, needsOddNumber, needsQuorum, needsRoomFor, suggestAddition } from './rules.ts';
+import {
+  needsFreeNodes,
+  needsHealthyVoters,
+  needsMember,
+  needsOddNumber,
+  needsQuorum,
+  needsRoomFor,
+  suggestAddition,
+} from './rules.ts';
 import {
   hasQuorum,
   type Inputs,
@@ -30,6 +38,15 @@ export function* backupMember({ node }: Pick<Inputs, 'node'>, situation: Startin
       `${node} is the only voter, so stopping it would stop the cluster`,
       run('To back it up while it runs', 'snapshot', {}),
     );
+}
+
+export function* shutDownMember({ node }: Pick<Inputs, 'node'>, situation: StartingState): Refusals {
+  yield* needsQuorum(situation);
+  yield* needsMember(node, { ...situation, isRepeated: false });
+  yield* needsHealthyVoters(situation, [node]);
+  const voters = voterLabels(situation);
+  if (isVoter(node, situation) && voters.length < 3)
+    yield refusal(`the cluster cannot spare ${node}: that takes three voters, and it has ${voters.length}`, SEE_STATUS);
 }
 
 export function* restoreMember({ node }: Pick<Inputs, 'node'>, situation: StartingState): Refusals {

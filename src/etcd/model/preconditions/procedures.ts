@@ -44,6 +44,7 @@ const procedures = {
   'rotate-authority': { rules: maintenance.restartMembers },
   'schedule-snapshots': { rules: (_inputs: object) => [], withoutQuorum: true, withoutMembers: true, anyData: true },
   'set-options': { rules: maintenance.restartMembers },
+  'shut-down-member': { rules: maintenance.shutDownMember },
   snapshot: { rules: quorum, anyData: true },
   'start-api-servers': { rules: quorum },
   'start-cluster': { rules: maintenance.startCluster, withoutQuorum: true },

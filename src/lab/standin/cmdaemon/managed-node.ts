@@ -30,6 +30,7 @@ export interface ManagedNode {
   stop(): Promise<boolean>;
   /** Reboots the node cleanly or with a hard reset. Resolves once the reboot has begun. */
   reboot(how: 'reboot' | 'reset'): Promise<void>;
+  switchOn?(): void;
   /** Makes the node refuse new ssh logins, or accept them again. CMDaemon keeps its connection, and a boot ends the silence. */
   setSilent(isSilent: boolean): Promise<boolean>;
   /** Deletes the files that are neither in the software image nor covered by `excludes`, which are rules of rsync. */

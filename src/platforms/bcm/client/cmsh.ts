@@ -83,14 +83,14 @@ export class CmshReading {
 export const readAhead = (...reads: readonly Promise<unknown>[]): void => void Promise.allSettled(reads);
 
 /** Runs commands that change something. If it throws Failure `bcm-refused`, nothing was committed. */
-export async function change(host: Host, cmsh: string, commands: readonly string[]): Promise<void> {
+export async function change(host: Host, cmsh: string, commands: readonly string[]): Promise<string> {
   const path = await pathOf(host, cmsh);
   const out = await host.run(invocation(INPUT_FILE, path), {
     input: scriptText(commands),
     timeoutMs: LIMITS.commit.ms,
   });
   const problem = problemIn(out);
-  if (problem === undefined) return;
+  if (problem === undefined) return out.stdout;
   throw new Failure('bcm-refused', complaint(host.name, problem), {
     note: 'nothing was committed; check the object in cmsh, then run the playbook again',
     result: { commands: [...commands] },

@@ -26,6 +26,23 @@ describeOnLab('routine work under BCM 9', () => {
     expect(written.longestGapMs).toBeLessThan(LONGEST_GAP_MS[scenario.gap]);
   });
 
+  test('a node is shut down for a repair and brought back, while a client writes', async () => {
+    const stage = await labStage(lab);
+    await stage.startWriting();
+    const shutdown = await runPlaybook(lab, ['shut-down-member', '-e', 'node=node001', '--note', 'new DIMM']);
+    expect(shutdown).toMatchObject({ exitCode: 0, said: '' });
+    const { causes, advice } = JSON.parse((await lab.exec('headnode', ['quorate', 'status', '--json'])).stdout);
+    expect(causes[0].text).toMatch(/^node001 was shut down by root at .* \(new DIMM\);/);
+    expect(advice.command).toBe('quorate run start-member -e node=node001');
+
+    const start = ['start-member', '-e', 'node=node001'];
+    const impatient = await runPlaybook(lab, [...start, '-e', 'boot_timeout=1']);
+    expect(impatient.said).toContain('switch it on yourself');
+    const [run] = await Promise.all([runPlaybook(lab, start), stage.bringBack('node001')]);
+    expect(run).toMatchObject({ exitCode: 0, said: '' });
+    expect(await stage.checkWrites()).toMatchObject({ lost: 0, hashesEqual: true });
+  });
+
   test('update-etcd refuses to run if only some nodes have the new package', async () => {
     succeeded(await lab.lab('install-etcd', '3.5', 'node002'));
     const run = await runPlaybook(lab, ['update-etcd']);

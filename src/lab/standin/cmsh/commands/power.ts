@@ -26,17 +26,20 @@ export const powerCommands: readonly CommandDescription[] = [
   },
   {
     names: ['power'],
-    usage: 'power [-n nodes] reset [node ...]',
-    summary: 'Reset nodes; switching on and off is left to the lab',
+    usage: 'power [-n nodes] reset|on [node ...]',
+    summary: 'Reset nodes, or switch them on; on a practice cluster, only the lab can switch them on',
     levels: ['mode', 'object'],
     modes: ['device'],
     run: async (session, words) => {
-      const rest = texts(words).filter(word => word !== 'reset');
-      if (rest.length === words.length) return failure('Usage: power [-n nodes] reset');
-      const nodes = nodesOf(session, rest);
+      const given = texts(words);
+      const wanted = given.find(word => word === 'reset' || word === 'on');
+      if (wanted === undefined) return failure('Usage: power [-n nodes] reset|on');
+      const nodes = nodesOf(session, given.toSpliced(given.indexOf(wanted), 1));
       if ('failed' in nodes) return nodes;
-      await wantBoots(session, nodes.names, 'reset');
-      return success(nodes.names.map(name => `custom ${'.'.repeat(17)} [  RESET   ] ${name}`).join('\n'));
+      const report = (result: string) => nodes.names.map(name => `custom ${'.'.repeat(17)} [${result}] ${name}`);
+      if (wanted === 'on' && !session.state.canSwitchOn) return success(report('  FAILED  ').join('\n'));
+      await wantBoots(session, nodes.names, wanted);
+      return success(report(wanted === 'on' ? '    ON    ' : '  RESET   ').join('\n'));
     },
   },
   {

@@ -1,0 +1,15 @@
+import { Failure } from '../../core/failure.ts';
+import type { Host } from '../../core/host.ts';
+import { change } from './client/cmsh.ts';
+import { command } from './script.ts';
+
+/** Asks BCM, on the head node, to switch a node on. Resolves to its complaint, as for a node without a controller. */
+export async function switchOn(head: Host, node: string): Promise<string | undefined> {
+  try {
+    const printed = await change(head, 'cmsh', ['device', command(['use', node]), 'power on']);
+    return /\[ +ON +\]/.test(printed) ? undefined : `cmsh answers: ${printed.trim()}`;
+  } catch (error) {
+    if (error instanceof Failure && error.code === 'bcm-refused') return error.message;
+    throw error;
+  }
+}
