@@ -195,7 +195,7 @@ export function createProgram(argv: readonly string[], io: Io) {
     .action(onDemand(async () => (await import('./commands/report.ts')).reportCommand));
 
   const planVerbose = { ...runOptions.verbose, help: 'show every task of shipped playbooks, with its details' };
-  withOptions(top.command('plan'), { ...playbookOptions, verbose: planVerbose })
+  withOptions(top.command('plan'), { ...playbookOptions, verbose: planVerbose, diff: runOptions.diff })
     .description('show what a run would do: each task, and the membership after each change; changes nothing')
     .argument('<playbook>', PLAYBOOK)
     .option('--commands', 'print the equivalent shell commands, host by host')

@@ -3,6 +3,7 @@ import type { PausableView, View } from '../core/event.ts';
 import type { PlannedChange } from '../core/guard.ts';
 import type { RunCommandOptions } from '../core/run-options.ts';
 import { type Interrupts, type Io, type Terminal, wantsColour } from '../io/io.ts';
+import { isCommon } from '../language/analysis/inputs.ts';
 import type { LoadedPlan } from '../project/run/loaded-plan.ts';
 import { shippedOrCopied } from '../project/shipped-copies.ts';
 import { shownEvent } from '../runner/journal/user-values.ts';
@@ -26,12 +27,16 @@ export async function viewsOfRun(
 ): Promise<RunViews> {
   io.out.stopBlocking?.();
   io.err.stopBlocking?.();
-  const patch = options.diff ? { patch: (await import('./output/text/patch.ts')).patchLines } : {};
-  const detail = { ...detailOf(io, options, loaded), ...patch };
+  const detail = { ...detailOf(io, options, loaded), ...(await patchOf(options)) };
   const main = await chooseView(io, options, { ...detail, stop: interrupts.stop });
   const beside = besideOutput(io, interrupts, { ...detail, isLive: io.out.isTTY && !options.json });
   const views = [main, beside].map(view => showing(view, options.verbose));
   return { views, quiet: main.quiet, changesToConfirm: beside.changesToConfirm };
+}
+
+/** With `--diff`, loads what renders the changes of files. */
+export async function patchOf({ diff }: Pick<RunCommandOptions, 'diff'>): Promise<Pick<Detail, 'patch'>> {
+  return diff ? { patch: (await import('./output/text/patch.ts')).patchLines } : {};
 }
 
 /** Gives a view the values of the user's tasks only with `-v`. */
@@ -69,11 +74,20 @@ export async function chooseView(
 export function detailOf(
   io: Io,
   { verbose = 0, allow: allowed = [] }: Pick<RunCommandOptions, 'verbose' | 'allow'>,
-  { plan, inputs }: LoadedPlan,
+  loaded: LoadedPlan,
 ): Detail {
+  const { plan, inputs } = loaded;
+  const presets = presetsOf(loaded);
   const { name } = plan.source;
-  if (verbose > 0 || !shippedOrCopied(io)(plan.source)) return { verbose, allowed };
-  return { allowed, brief: { playbook: basename(name, '.yml'), givenInputs: Object.keys(inputs.values) } };
+  if (verbose > 0 || !shippedOrCopied(io)(plan.source)) return { verbose, allowed, presets };
+  return { allowed, presets, brief: { playbook: basename(name, '.yml'), givenInputs: Object.keys(inputs.values) } };
+}
+
+function presetsOf({ playbook, inputs, inventory: { siteDefaults } }: LoadedPlan): Detail['presets'] {
+  if (!siteDefaults) return undefined;
+  const common = playbook.plays.flatMap(({ params }) => params.filter(isCommon).map(({ name }) => name));
+  const names = common.filter(name => Object.hasOwn(siteDefaults.values, name) && !Object.hasOwn(inputs.values, name));
+  return { file: siteDefaults.file, names };
 }
 
 /** Returns a view of the progress of a plan. It shows something only at a terminal, and clears it at the end. */

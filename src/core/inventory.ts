@@ -92,6 +92,12 @@ export interface InventoryOutputs {
   readonly outputs: ReadonlyMap<string, string>;
 }
 
+/** The defaults that a BCM site has for the common inputs. */
+export interface SiteDefaults {
+  readonly file: string;
+  readonly values: Readonly<Record<string, Json>>;
+}
+
 export interface Inventory {
   /** The source of the inventory, for messages: a path, or `cmsh on headnode`. */
   readonly origin: string;
@@ -106,6 +112,7 @@ export interface Inventory {
   /** The etcd clusters that a platform has reported. If absent, the clusters are derived from the groups. */
   readonly clusters?: readonly EtcdCluster[];
   readonly answers?: InventoryOutputs | undefined;
+  readonly siteDefaults?: SiteDefaults | undefined;
   /** Returns the variables of a group, even an empty one, because a run can add hosts to it. */
   readonly varsOfGroup?: (group: string) => Pick<InventoryHost, 'vars' | 'templates'>;
   /** Returns the direct parents of a group. */

@@ -11,9 +11,9 @@ import {
 } from '../core/cluster.ts';
 import type { Probe } from '../core/host.ts';
 import type { Inventory } from '../core/inventory.ts';
-import { bcmCluster, USUAL_NAME } from './bcm/cluster.ts';
+import { BCM_DIRECTORIES, bcmCluster, USUAL_NAME } from './bcm/cluster.ts';
 
-type ClusterInventory = Pick<Inventory, 'groups' | 'clusters'>;
+type ClusterInventory = Pick<Inventory, 'siteDefaults' | 'groups' | 'clusters'>;
 
 /** Where snapshots go on hosts without shared storage. */
 export const BACKUP_DIRECTORY = '/var/backups/etcd';
@@ -38,7 +38,14 @@ interface Wanted {
 export function clustersOf(site: ClusterInventory, { name, hosts = [] }: Wanted = {}): Clusters {
   const known = site.clusters ?? clustersInGroups(site);
   const own = name ? namedCluster(name, known, site) : unnamedCluster(hosts, known, site);
-  return [own, ...known.filter(other => other.name !== own.name && other.group !== own.group)];
+  const others = known.filter(other => other.name !== own.name && other.group !== own.group);
+  return [withSiteDirectories(own, site), ...others];
+}
+
+function withSiteDirectories(cluster: EtcdCluster, { siteDefaults }: ClusterInventory): EtcdCluster {
+  if (!siteDefaults) return cluster;
+  const { backup_dir, copies_dir } = { ...BCM_DIRECTORIES, ...siteDefaults.values };
+  return { ...cluster, directories: { backup_dir, copies_dir } };
 }
 
 function namedCluster(name: string, known: readonly EtcdCluster[], site: ClusterInventory): EtcdCluster {

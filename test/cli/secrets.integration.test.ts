@@ -162,6 +162,7 @@ describe('a secret is nowhere to be seen', { timeout: 120_000 }, () => {
     ['with --diff', [...RUN, '--diff'], 'the end'],
     ['as JSON', [...RUN, '--json', '--diff'], '"ended"'],
     ['in a plan', PLAN, 'site.yml'],
+    ['in a plan with --diff', [...PLAN, '--diff'], '@@ -'],
     ['as commands to type', [...PLAN, '--commands'], 'printf'],
     ['in `runs show`', ['runs', 'show', 'RUN'], 'failed'],
     ['in JSON output', ['runs', 'show', 'RUN', '--json'], 'failed'],

@@ -33,9 +33,9 @@ import { fitLines } from '../output/text/columns.ts';
 import { painter } from '../output/text/paint.ts';
 import { withVisibleText } from '../output/text/visible-events.ts';
 import { warnOfUnknownRisks } from '../unknown-risks.ts';
-import { detailOf, planProgress, showing } from '../views.ts';
+import { detailOf, patchOf, planProgress, showing } from '../views.ts';
 
-export interface PlanCommandOptions extends PlaybookOptions, Pick<RunCommandOptions, 'json' | 'verbose'> {
+export interface PlanCommandOptions extends PlaybookOptions, Pick<RunCommandOptions, 'json' | 'verbose' | 'diff'> {
   readonly commands?: true;
   readonly simulate?: true;
   /** The number of additional kills to simulate at random points. `seed` makes them reproducible. */
@@ -97,7 +97,7 @@ export async function planCommand(process: Io, name: string, given: PlanCommandO
   const { steps, ...rest } = view.report();
   const runTime = runTimeOf(steps, await earlier);
   const optional = withoutUndefined({ runTime, simulation: simulation && maskSimulation(simulation, eventSink.mask) });
-  show(io, { ...rest, steps, ...optional }, options, detailOf(io, options, loaded));
+  show(io, { ...rest, steps, ...optional }, options, { ...detailOf(io, options, loaded), ...(await patchOf(options)) });
   if (simulation) return simulationExitCode(simulation.findings);
   return options.simulate && outcome === 'done' ? exit.interrupted : exitCode(outcome);
 }

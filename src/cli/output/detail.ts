@@ -13,6 +13,8 @@ export interface Detail {
   readonly verbose?: number;
   /** The risks that `--allow` names. */
   readonly allowed?: readonly string[];
+  /** The inputs whose values come from the site's file of defaults. */
+  readonly presets?: { readonly file: string; readonly names: readonly string[] } | undefined;
   /** Renders the differences of a change; absent without `--diff`. */
   readonly patch?: (change: Change) => readonly string[];
   /**
@@ -57,10 +59,11 @@ export function isChange({ status, changes }: ShownResult): boolean {
 }
 
 /** The names of the inputs to show, each with its value as JSON. */
-export function shownInputs(inputs: Readonly<Record<string, Json>>, { brief }: Detail): [string, string][] {
+export function shownInputs(inputs: Readonly<Record<string, Json>>, { brief, presets }: Detail): [string, string][] {
+  const originOf = (name: string): string => (presets?.names.includes(name) ? ` (from ${presets.file})` : '');
   return Object.entries(inputs)
-    .filter(([name]) => !brief || brief.givenInputs.includes(name))
-    .map(([name, value]) => [name, inputAsShown(value)]);
+    .filter(([name]) => !brief || brief.givenInputs.includes(name) || originOf(name) !== '')
+    .map(([name, value]) => [name, inputAsShown(value) + originOf(name)]);
 }
 
 export const inputAsShown = (value: Json): string => (value === NOT_KEPT ? value : oneLine(JSON.stringify(value)));

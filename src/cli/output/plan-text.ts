@@ -89,18 +89,17 @@ function phaseLines(phase: string, steps: readonly PlannedStep[], layout: Layout
   const below = steps.flatMap(step => {
     if (step.error && needsAttention(step)) return stepLines(step, indented);
     // Show the files that quorate generates, so that the user can check them.
-    if (isChange(step) && step.where.module === 'etcd_unit') return stepLines(step, indented);
+    if (isChange(step) && (step.where.module === 'etcd_unit' || layout.patch)) return stepLines(step, indented);
     if (isChange(step)) return [`${layout.paint('yellow', 'would change'.padEnd(WORD))}${titleOf(step.where)}`];
     return needsAttention(step) && step.text !== undefined ? visible(step.text).trimEnd().split('\n') : [];
   });
   return [oneLine(phase), ...below.map(line => `  ${line}`)];
 }
 
-function stepLines(step: PlannedStep, { paint, columns, allowed }: Layout & Detail): string[] {
+function stepLines(step: PlannedStep, { paint, columns, allowed, patch }: Layout & Detail): string[] {
   const { where, changes, text, error, verdicts } = step;
   const report = error ? errorLines(error) : { message: [] };
   const below = [
-    ...changes.map(changeLine),
     ...(text === undefined ? [] : visible(text).trimEnd().split('\n')),
     ...report.message.map(line => paint('red', line)),
     ...(report.hint === undefined ? [] : [`→ ${report.hint}`]),
@@ -112,9 +111,10 @@ function stepLines(step: PlannedStep, { paint, columns, allowed }: Layout & Deta
       ]),
   ];
   const room = Math.max(30, columns - WORD - 2);
+  const changeLines = changes.flatMap(change => [...wrap(changeLine(change), room), ...(patch?.(change) ?? [])]);
   return [
     `${paint(statusStyle[shownStatus(where.name, step)], wordOf(step).padEnd(WORD))}${titleOf(where)}`,
-    ...below.flatMap(line => wrap(line, room)).map(line => `${' '.repeat(WORD + 2)}${line}`),
+    ...[...changeLines, ...below.flatMap(line => wrap(line, room))].map(line => `${' '.repeat(WORD + 2)}${line}`),
   ];
 }
 

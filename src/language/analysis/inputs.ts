@@ -153,6 +153,10 @@ function showsSecret(param: Param): boolean {
   return param.secret && param.default !== undefined && literalValue(param.default) !== null;
 }
 
+/** True for an input that the play takes from `common_params`. */
+export const isCommon = (param: Param): boolean =>
+  param.default?.span.source.name.endsWith('common/params.yml') === true;
+
 function fromDefault(param: Param, earlier: ReadonlyMap<string, Json>, inventory: Inventory | undefined): Result {
   if (!param.default) {
     const about = param.description === undefined ? '' : ` (${param.description})`;
@@ -168,9 +172,9 @@ function fromDefault(param: Param, earlier: ReadonlyMap<string, Json>, inventory
       },
     };
   }
-  const ofPlatform = new Map(Object.entries(inventory?.clusters?.[0]?.directories ?? {})).get(param.name);
-  if (ofPlatform !== undefined && param.default.span.source.name.endsWith('common/params.yml'))
-    return { value: ofPlatform };
+  const ofSite = { ...inventory?.clusters?.[0]?.directories, ...inventory?.siteDefaults?.values };
+  const preset = isCommon(param) ? new Map(Object.entries(ofSite)).get(param.name) : undefined;
+  if (preset !== undefined) return { value: preset };
   // The default depends on a missing input, which is already reported.
   if (param.default.uses().some(use => !use.tolerant && !earlier.has(use.name))) return {};
   try {

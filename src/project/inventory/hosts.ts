@@ -9,12 +9,13 @@ import { mergeVars } from '../../language/inventory/merge-vars.ts';
 import { varsBeside } from '../../language/inventory/vars-beside.ts';
 import { Findings } from '../../language/syntax/findings.ts';
 import type { EffectiveRole } from '../../platforms/bcm/devices.ts';
-import { clustersWithoutBcm, withStackedEtcd } from '../../platforms/clusters.ts';
+import { clustersOf, clustersWithoutBcm, withStackedEtcd } from '../../platforms/clusters.ts';
 import { ansibleConfig } from '../ansible/config.ts';
 import { machineOf } from '../machine.ts';
 import { untrustedNeighbours } from '../untrusted-neighbours.ts';
 import type { BcmInventory } from './bcm-inventory.ts';
 import { isControlPlaneNode, thisControlPlaneNode } from './control-plane-node.ts';
+import { readSiteDefaults } from './site-defaults.ts';
 import { inventorySources, listedBy } from './sources.ts';
 import { varsFolders } from './vars-folders.ts';
 
@@ -33,12 +34,17 @@ export type Roles = ReadonlyMap<string, readonly EffectiveRole[]>;
  * Reads the inventory from the `-i` argument, from cmsh on a head node, or from the source that Ansible's configuration
  * names. Adds the `group_vars` and `host_vars` next to the inventory file and, if its path is given, next to the
  * playbook. Diagnostics: `file-not-found`, `invalid-inventory`, `bcm-refused`, `passive-head-node`, and findings in
- * those variables.
+ * those variables and in the site's defaults.
  */
 export async function loadInventory(io: Io, file: string | undefined, playbook?: string): Promise<LoadedInventory> {
   const varsFiles = new Map<string, string>();
   const loaded = await readHosts(io, file, playbook, varsFiles);
-  return loaded.value ? { ...loaded, value: { ...loaded.value, varsFiles } } : loaded;
+  if (!loaded.value) return loaded;
+  const isOfHeadNode = clustersOf(loaded.value)[0].platform === 'bcm' && findCmsh(io) !== undefined;
+  const { value: siteDefaults, diagnostics = [] } = isOfHeadNode ? readSiteDefaults(io, varsFiles) : {};
+  const all = [...loaded.diagnostics, ...diagnostics];
+  if (hasErrors(diagnostics)) return { diagnostics: all };
+  return { ...loaded, value: { ...loaded.value, varsFiles, siteDefaults }, diagnostics: all };
 }
 
 /** Adds the text of each file of variables to `varsFiles`. */
