@@ -20,7 +20,7 @@
       block:
         # Section 4 of the vendor's article, which does not verify the files.
         - name: Take and verify a snapshot of each healthy voter
-          etcd_snapshots: { directory: "{{ backup_dir }}", keep: "{{ keep }}" }
+          etcd_snapshots: { directory: "{{ backup_dir }}", keep: "{{ keep }}", partial: true }
           register: saved
         - name: Report the voters that are not healthy
           debug: { msg: "no snapshot of {{ saved.left_out | join(', ') }}: not healthy" }
@@ -28,3 +28,12 @@
         - name: Report that the data have two histories
           debug: { msg: "the data have two histories. To see them", next: status }
           when: saved.is_split
+        - name: Check that every snapshot was written
+          assert:
+            that: saved.failures == []
+            fail_msg: >-
+              {{ saved.snapshots | length }} of {{ (saved.snapshots + saved.failures) | length }} snapshots were
+              written: {{ (saved.failures | map(attribute='message') + saved.failures | map(attribute='hint')) | select
+              | unique | join('; ') }}
+            again_with: ""
+          when: not check_mode

@@ -29,6 +29,8 @@
   tasks:
     - name: Check the cluster
       block:
+        - name: Check that quorate can update this cluster
+          etcd_preconditions: { of: update-etcd }
         - name: Check that all voters are healthy
           etcd_health: { min_version: "3.3", stable_for: "{{ stable_for }}", timeout: "{{ settle_timeout }}" }
         - name: Read the running versions

@@ -136,3 +136,6 @@ export interface Trouble extends Advice {
   /** The problem, as a clause. */
   readonly why: string;
 }
+
+/** A file that only the run can name, such as that of a computed include, is missing or invalid. */
+export class Unloadable extends Failure {}

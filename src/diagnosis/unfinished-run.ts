@@ -86,7 +86,8 @@ export function unfinishedRun(evidence: ClusterEvidence): Finding | undefined {
     return { ...finding, concerns: run.nodes, command, choices: onward('To continue it instead') };
   }
   if (awaitsResume(evidence)) return { ...finding, concerns: nodesInHand(run, evidence), command: on, choices: back };
-  if (run.needsVersion && on === undefined) return { ...finding, choices: back };
+  if (run.needsVersion && on === undefined)
+    return { ...finding, note: `Resume it with quorate ${run.needsVersion}, or run its playbook again`, choices: back };
   if (run.setback !== 'declined' && !isHalfway(run, evidence)) return undefined;
   const when = run.setback === 'declined' ? 'after all' : 'once the cause is gone';
   return { ...finding, choices: [...onward(`To finish it ${when}`), ...back] };

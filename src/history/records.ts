@@ -1,8 +1,9 @@
 // Reads the records that `quorate status` needs from the state directory and the snapshot folders.
 
 import { existsSync } from 'node:fs';
-import { readFile } from 'node:fs/promises';
+import { access, constants, readFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
+import { geteuid } from 'node:process';
 import type { EtcdCluster } from '../core/cluster.ts';
 import type { Records } from '../diagnosis/evidence/history.ts';
 import type { Memory } from '../diagnosis/evidence/memory.ts';
@@ -75,6 +76,7 @@ export async function readRecords(
   return {
     memory,
     fullPlaces: await findFullPlaces(state, storage),
+    withoutRoot: geteuid?.() === 0 ? undefined : { deniedFolders: await deniedAmong(folders) },
     failedRun: lastRun && failedRunIn(lastRun, io.clock.now()),
     exposedKeys: await foldersWithKeys(copies),
     storage,
@@ -103,6 +105,16 @@ export async function readRecords(
     isDead: async ({ process, run }) => isDead(process) || (await isAbandoned(state, run)),
     unfinishedRun: now => unfinishedRun(runs, now, drift),
   };
+}
+
+async function deniedAmong(folders: readonly string[]): Promise<readonly string[]> {
+  const checks = folders.map(folder =>
+    access(folder, constants.R_OK | constants.X_OK).then(
+      () => [],
+      ({ code }: NodeJS.ErrnoException) => (code === 'EACCES' ? [folder] : []),
+    ),
+  );
+  return (await Promise.all(checks)).flat();
 }
 
 /**

@@ -2,20 +2,21 @@ import { dirname } from 'node:path/posix';
 import type { LeftFile } from '../../core/event.ts';
 import { formatBytes } from '../../core/units/bytes.ts';
 
-/**
- * Lists the files that a run left on disks, so that they can be removed later. Files in the same folder share a row.
- */
+/** More files than this in one folder are only counted. */
+const MOST_NAMED = 5;
+
+/** Lists the files that a run left on disks, so that they can be removed later. The same path on several hosts is one row. */
 export function leftFileRows(left: readonly LeftFile[] = []): (readonly [label: string, text: string])[] {
-  const folders = Map.groupBy(left, ({ path }) => dirname(path));
-  return [...folders].map(([folder, files], i) => {
-    const [first, ...more] = files;
-    const what = first && more.length === 0 ? first.path : `${files.length} items in ${folder}`;
-    return [
-      i === 0 ? 'left on disks' : '',
-      `${what} on ${[...new Set(files.map(f => f.host))].join(', ')}${sized(files)}`,
-    ];
+  const texts = [...Map.groupBy(left, ({ path }) => dirname(path))].flatMap(([folder, files]) => {
+    const byPath = Map.groupBy(files, ({ path }) => path);
+    if (byPath.size > MOST_NAMED) return `${files.length} files in ${folder}${placed(files)}`;
+    return [...byPath].map(([path, copies]) => path + placed(copies));
   });
+  return texts.map((text, i) => [i === 0 ? 'left on disks' : '', text]);
 }
+
+const placed = (files: readonly LeftFile[]): string =>
+  ` on ${[...new Set(files.map(({ host }) => host))].join(', ')}${sized(files)}`;
 
 /** Lists each file on a line of its own. */
 export function leftFileLines(left: readonly LeftFile[]): string[] {

@@ -31,9 +31,10 @@ export const checkBackups: Check = evidence => {
 
 /** Without shared storage, the snapshots are on the members' own disks. */
 function unsearched(evidence: ClusterEvidence): readonly string[] {
-  if (platformOf(evidence.site.cluster).traits.has_head_node) return [];
+  const denied = (evidence.withoutRoot?.deniedFolders ?? []).map(folder => `only root can read ${folder}`);
+  if (platformOf(evidence.site.cluster).traits.has_head_node) return denied;
   const late = evidence.lateReads?.filter(({ program }) => ['find', 'file-bytes'].includes(program)) ?? [];
-  return [...describeUnexamined(evidence), ...late.map(describeLateRead)];
+  return [...denied, ...describeUnexamined(evidence), ...late.map(describeLateRead)];
 }
 
 export function lackOfSnapshot(evidence: ClusterEvidence): Finding | undefined {

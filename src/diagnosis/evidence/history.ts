@@ -19,7 +19,7 @@ export interface RecordedView {
 }
 
 /** The records kept on the machine that runs quorate. */
-export interface Records extends Pick<Situation, 'failedRun' | 'exposedKeys' | 'fullPlaces'> {
+export interface Records extends Pick<Situation, 'failedRun' | 'exposedKeys' | 'fullPlaces' | 'withoutRoot'> {
   readonly memory: Memory;
   /** The storage of this machine. `use` leaves out the folders that do not answer, and `hanging` has their mounts. */
   readonly storage?: {

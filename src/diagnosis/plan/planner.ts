@@ -1,7 +1,7 @@
 // Plans the repair of a cluster. It repeatedly picks the cheapest step that would not be refused and simulates its
 // effect. No step removes what a cheaper one needs, so a destructive step is chosen only as a last resort.
 
-import { type Advice, hintOf, joinAdvice } from '../../core/commands/advice.ts';
+import { type Advice, joinAdvice } from '../../core/commands/advice.ts';
 import { offer } from '../../core/commands/choice.ts';
 import { platformOf } from '../../platforms/registry.ts';
 import { isAbsentNode } from '../checks/absent.ts';
@@ -127,13 +127,11 @@ function byHand(finding: Finding, { open }: PlanState): Proposal {
 
 function unresolved(finding: Finding, state: PlanState, evidence: ClusterEvidence): RepairStep {
   const [why] = proposalsFor(finding, state, evidence).flatMap(one => whyRefused(one, state, evidence) ?? []);
-  const down = state.cluster.members.some(({ health }) => health !== 'healthy');
-  const lack = down ? 'all members must serve first' : 'it needs a free node, and all members in the inventory';
   const step = { action: actionFor(finding.kind, subjectsOf([finding])), finding, cures: [finding] };
-  if (why === undefined && hintOf(finding) !== undefined) return { ...step, ...joinAdvice(finding) };
-  const { note, choices } = joinAdvice(why ?? lack);
+  if (why === undefined) return { ...step, ...joinAdvice(finding) };
+  const { note, choices } = joinAdvice(why);
   const refusal = { note: `No playbook can fix this now: ${note}`, choices };
-  if (finding.kind !== 'run-unfinished' || why === undefined) return { ...step, ...refusal };
+  if (finding.kind !== 'run-unfinished') return { ...step, ...refusal };
   const onward = finding.command ? [offer('To finish it after that', finding.command)] : [];
   return { ...step, ...joinAdvice(refusal, { choices: onward }, finding) };
 }

@@ -1,4 +1,4 @@
-import { Failure } from '../../core/failure.ts';
+import { Unloadable } from '../../core/failure.ts';
 import { hidesNames } from '../syntax/vault.ts';
 import type { Analysis } from './analysis.ts';
 
@@ -12,8 +12,5 @@ export function analyzeAtRunTime<T>(analysis: Analysis, read: (analysis: Analysi
   const error = own.diagnostics.find(finding => finding.severity === 'error' || hidesNames(finding));
   if (!error) return value;
   const { code, message, hint, span } = error;
-  throw new Failure(code, message, {
-    note: hint,
-    span,
-  });
+  throw new Unloadable(code, message, { note: hint, span });
 }

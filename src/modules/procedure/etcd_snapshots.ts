@@ -1,5 +1,8 @@
+import { hintOf } from '../../core/commands/advice.ts';
+import { callerOn } from '../../core/commands/next-command.ts';
 import { noRisks } from '../../core/guard.ts';
 import type { Host } from '../../core/host.ts';
+import { rethrowUnlessFailure } from '../../core/limits/or-nothing.ts';
 import { act } from '../../core/module.ts';
 import { closedObject, type Static, Type } from '../../core/schema.ts';
 import { storeIn } from '../../core/survey/cluster-cache.ts';
@@ -10,10 +13,18 @@ import { predictUnmounted, snapshotNodes } from '../etcd/snapshots/snapshot-plac
 import { readServingHistories } from './serving-histories.ts';
 
 const { directory, keep } = snapshotParams.properties;
-const params = closedObject({ directory, keep });
+const params = closedObject({
+  directory,
+  keep,
+  partial: Type.Boolean({
+    default: false,
+    description: 'Whether the task succeeds if only some snapshots fail. It then lists those in `failures`.',
+  }),
+});
 
 const returns = Type.Object({
   snapshots: Type.Array(snapshotResult, { description: 'Each as `etcd_snapshot` returns it.' }),
+  failures: Type.Array(Type.Object({ message: Type.String(), hint: Type.String() })),
   left_out: Type.Array(Type.String(), { description: 'The voters that are not healthy.' }),
   is_split: Type.Boolean({
     description: 'True if the data have two histories. Each that serves is then saved, unless it was given up.',
@@ -52,6 +63,7 @@ export const etcdSnapshots = act<typeof params, typeof returns>({
     for (const route of routes) results.push(await saveVoters(host, { ...given, ...route }));
     return {
       snapshots: results.flatMap(({ snapshots }) => snapshots),
+      failures: results.flatMap(({ failures }) => failures),
       left_out: results.flatMap(({ left_out }) => left_out),
       is_split: histories.length > 0,
     };
@@ -74,9 +86,16 @@ async function saveVoters(host: Host, given: Static<typeof params> & { readonly 
   const taking = voters
     .filter(({ health }) => health === 'healthy')
     .map(voter => takeSnapshot(host, { ...common, member: voter.peer_url }));
-  await Promise.allSettled(taking);
+  const outcomes = await Promise.allSettled(taking);
+  const snapshots = outcomes.flatMap(outcome => (outcome.status === 'fulfilled' ? [outcome.value] : []));
+  const failures = outcomes.flatMap(outcome => {
+    if (outcome.status === 'fulfilled') return [];
+    if (!given.partial || snapshots.length === 0) throw outcome.reason;
+    rethrowUnlessFailure(outcome.reason);
+    return [{ message: outcome.reason.message, hint: hintOf(outcome.reason.advice, callerOn(host)) ?? '' }];
+  });
   const left_out = voters
     .filter(({ health }) => health !== 'healthy')
     .map(({ node, name, peer_url }) => node || name || peer_url);
-  return { snapshots: await Promise.all(taking), left_out };
+  return { snapshots, failures, left_out };
 }

@@ -1,11 +1,12 @@
 // Decides whether a failed dry run proves that the playbook cannot finish, or merely could not predict a step.
 import { type EndedEvent, executionKey, isShippedStep, type RunEvent, type Where } from '../../core/event.ts';
-import { Refused } from '../../core/failure.ts';
+import { type Failure, Refused, Unloadable } from '../../core/failure.ts';
 import type { RecordedRun } from '../../core/recorded-run.ts';
 import { formatSpan, type TaskFault } from '../interpreter/fault.ts';
 import { mayRecover } from './blind-pass.ts';
 import type { DryRunState } from './dry-run-state.ts';
 import { affectsCluster } from './planned-changes.ts';
+import { writesAnyOf } from './skipped-effects.ts';
 
 /** The `--allow` name for beginning a run although its dry run fails. */
 export const UNFINISHABLE = 'unfinishable';
@@ -22,6 +23,8 @@ interface FailedDryRun {
   readonly fault: TaskFault;
   /** The IDs of the tasks that cannot change the cluster. */
   readonly harmlessTasks: ReadonlySet<string>;
+  /** True for a host that is the machine on which quorate runs. */
+  isLocal(host: string): boolean;
   /** Finds out whether a task fails whatever the skipped changes do. */
   failsInAnyCase(failed: EndedEvent): Promise<boolean>;
 }
@@ -47,6 +50,7 @@ async function isConclusive(run: FailedDryRun): Promise<boolean> {
   const ended = events.filter(event => event.type === 'ended');
   const failed = ended.find(({ status }) => status === 'failed');
   if (!failed || fault.kind !== 'failed') return false;
+  if (fault.failure instanceof Unloadable) return !mayWriteFile(fault.failure, run);
   if (dryRun.effects.length > 0 && dryRun.failures.isSure(failed.where)) return true;
   if (dryRun.assumedAt.length === 0 || INCONCLUSIVE.includes(fault.failure.code)) return false;
   // A voter that is down may be back by then, and must not prevent the repair of another.
@@ -60,6 +64,15 @@ async function isConclusive(run: FailedDryRun): Promise<boolean> {
   const task = dryRun.tasks.get(failed.where.task);
   if (!changesMember || (task && mayRecover(task))) return false;
   return await run.failsInAnyCase(failed);
+}
+
+/** True if a skipped change may create or correct the file that could not be loaded. That file is on this machine. */
+function mayWriteFile({ span }: Failure, { dryRun: { effects }, isLocal }: FailedDryRun): boolean {
+  const writesHere = (where: Where): boolean =>
+    !isShippedStep(where) && (isLocal(where.on) || where.module === 'fetch');
+  return (
+    effects.some(({ where }) => where && writesHere(where)) || writesAnyOf(effects, span ? [span.source.name] : [])
+  );
 }
 
 /**

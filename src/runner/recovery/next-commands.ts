@@ -14,6 +14,7 @@ import type { UndoSummary } from '../../core/event.ts';
 import { Refused } from '../../core/failure.ts';
 import type { HalfDone } from '../../core/survey/half-done.ts';
 import { recoveryCommands } from '../../core/survey/recovery-commands.ts';
+import { REVERTED_STOP } from '../dry-run/refusal.ts';
 import type { TaskFault } from '../interpreter/fault.ts';
 import type { Pass } from '../interpreter/state/pass.ts';
 import { canChange } from '../interpreter/state/result-flow.ts';
@@ -134,7 +135,9 @@ function choicesToContinue(fault: TaskFault, resume: string | undefined, pass: P
     return [onward('To accept the planned changes without a question', '--yes')];
   if (failure instanceof Refused && failure.acceptedBy.length > 0) {
     const words = failure.acceptedBy.map(name => `--allow ${name}`).join(' ');
-    return [status, onward('Only if you accept the risk', words, failure.acceptedBy)];
+    const acceptance = onward('Only if you accept the risk', words, failure.acceptedBy);
+    // That refusal is about the playbook, and `status` would find nothing.
+    return isUnchanged && failure.acceptedBy.join() === REVERTED_STOP ? [acceptance] : [status, acceptance];
   }
   if (kind === 'refused' && isSameCommand) return [status];
   // An initial check that failed will fail again, unless the user sets other inputs or follows the advice of `status`.

@@ -140,7 +140,7 @@ test.each<[string, RunEvent[], string]>([
   expect(plain(...begun, end).slice(-said.length)).toBe(said);
 });
 
-test('the summary lists the files left on disks, grouped by directory', () => {
+test('the summary lists the files left on disks', () => {
   const left = [
     { host: 'node001', path: '/backup/1', bytes: 1.25e9 },
     { host: 'node002', path: '/backup/2', bytes: 1.25e9 },
@@ -148,7 +148,8 @@ test('the summary lists the files left on disks, grouped by directory', () => {
   ];
   const end = { type: 'run-ended', outcome: 'done', durationMs: 9, totals: {}, next: [], left } as const;
   expect(plain(end)).toBe(`
-left on disks  2 items in /backup on node001, node002 (2.5\u00a0GB)
+left on disks  /backup/1 on node001 (1.3\u00a0GB)
+               /backup/2 on node002 (1.3\u00a0GB)
                /var/lib/etcd.aside/1 on node003
 
 done after 9ms: nothing was changed

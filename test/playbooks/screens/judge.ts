@@ -46,8 +46,9 @@ async function spareDisks(offers: readonly Offer[], { cluster }: BadEnding): Pro
   if (!offers.some(({ sentence, command }) => /Before you switch/.test(sentence) && command === 'quorate status'))
     return;
   const { causes } = await statusOn(cluster);
-  const commands = causes.flatMap(({ hint = '' }) => /To keep its data: cmsh -c '(.*?)'/.exec(hint)?.[1] ?? []);
-  for (const command of commands) await cluster.cmsh(command);
+  const advised = causes.map(({ command, hint }) => `${command} ${hint}`).join(' ');
+  const [, nodes] = /quorate run protect-data -e nodes=([\w,]+)/.exec(advised) ?? [];
+  if (nodes) await runOn(cluster, 'protect-data', { nodes });
 }
 
 /** Some runs get over their fault. */

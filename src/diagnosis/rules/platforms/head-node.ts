@@ -1,6 +1,7 @@
 // The rules about clusters whose head node decides where etcd runs, as that of BCM does with its overlays.
 
 import { offer } from '../../../core/commands/choice.ts';
+import { formatCommand, STATUS } from '../../../core/commands/next-command.ts';
 import { onNode, shellCommand } from '../../../core/manual-steps.ts';
 import { strayCategoryOf } from '../../../etcd/model/preconditions/roles.ts';
 import { parseOptions } from '../../../etcd/model/settings.ts';
@@ -17,11 +18,21 @@ import { type ClusterRule, isDown, onHost } from '../rule.ts';
 
 export const DAEMON_DOWN: ClusterRule = {
   id: 'runs/platform',
-  finds: { 'platform-down': "BCM's CMDaemon does not answer. The members that were seen last are examined instead." },
+  finds: {
+    'platform-down':
+      "BCM's CMDaemon does not answer. The members that were seen last are examined instead. Without root, that is the likely cause.",
+  },
   needs: ['platformProblem'],
-  find({ platformProblem, site }) {
+  find({ platformProblem, site, withoutRoot }) {
     if (platformProblem === undefined) return undefined;
     const { name = 'the platform', ...repair } = manualSteps(site).daemon ?? {};
+    if (withoutRoot)
+      return {
+        kind: 'platform-down',
+        text: `quorate needs root here, because ${name} does not answer this user: ${platformProblem}`,
+        command: `sudo -i ${formatCommand(STATUS, site)}`,
+        isLast: true,
+      };
     const text = `${name} does not answer, so no playbook can run, and the nodes are the last known ones: ${platformProblem}`;
     return { kind: 'platform-down', text, ...repair };
   },

@@ -1,3 +1,4 @@
+import { runAgain } from '../../../core/commands/choice.ts';
 import { Failure } from '../../../core/failure.ts';
 import type { ValueMap } from '../../../core/value.ts';
 
@@ -43,7 +44,8 @@ export class DetachedJobs {
     const job = this.#jobs.get(id);
     if (!job) {
       throw new Failure('outcome-unknown', `there is no job \`${id}\`, or it was interrupted together with the run`, {
-        note: 'check on the host whether it has ended',
+        note: '`jid` must be the `ansible_job_id` that a task of this run has registered. Check on the host whether that task has ended',
+        choices: [{ ...runAgain(), purpose: 'To begin the playbook anew', replacesRun: 'always' }],
       });
     }
     const common = { ansible_job_id: id, started: 1, finished: job.result ? 1 : 0, results_file: '' };
