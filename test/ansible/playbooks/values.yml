@@ -1,7 +1,7 @@
 - name: Values
   hosts: alpha
   vars:
-    is_ansible: "{{ quorate_address is undefined }}"
+    is_ansible: "{{ hostvars[inventory_hostname].quorate_address is undefined }}"
     release: 12.0
     member: 13803658152347727308
     priorities: { default: a, "90": b, "15": c }

@@ -2,7 +2,7 @@
 - hosts: web1
   gather_facts: false
   vars:
-    is_ansible: "{{ quorate_address is undefined }}"
+    is_ansible: "{{ hostvars[inventory_hostname].quorate_address is undefined }}"
     start: "2027-03-01 06:00:00"
     note: "expires in {{ ('2027-03-05 08:00:00' | to_datetime) - (start | to_datetime) }}"
     alone: "{{ ('2027-03-02 06:00:05' | to_datetime) - (start | to_datetime) }}"

@@ -14,7 +14,7 @@
   connection: local
   gather_facts: false
   vars:
-    is_ansible: "{{ quorate_address is undefined }}"
+    is_ansible: "{{ hostvars[inventory_hostname].quorate_address is undefined }}"
   pre_tasks:
     - set_fact: { ran: [] }
   tasks:

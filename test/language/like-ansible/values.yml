@@ -6,7 +6,7 @@
     prompt: Go on?
     default: "yes"
   vars:
-    is_ansible: "{{ quorate_address is undefined }}"
+    is_ansible: "{{ hostvars[inventory_hostname].quorate_address is undefined }}"
     nic: lo
     nodes: [{ name: a, rack: { row: 1 } }, { name: b }]
     by_name: { a: { port: 1 }, b: {} }
