@@ -77,7 +77,7 @@ function definedTerms(terms: Template, scope: Scope): Value {
 const undefinedAsWarning = (diagnostic: Diagnostic): Diagnostic =>
   diagnostic.code === 'undefined-name' ? { ...diagnostic, severity: 'warning' } : diagnostic;
 
-/** Converts a loop's value to lookup terms. As in Ansible, `items` and `flattened` iterate over a map's keys. */
+/** Converts a loop's value to lookup terms. As in ansible-core 2.14, `items` and `flattened` iterate over a map's keys. */
 function termsOf(name: string, value: Value, span: Span): readonly Value[] {
   if (isList(value)) return value;
   if (!isMap(value) || !OF_LISTS.has(name)) return [value];

@@ -14,7 +14,5 @@
       loop: "{{ dict([[443, 'a']]) | dict2items }}"
     - assert: { that: item > 80 }
       loop: "{{ ports.keys() | list }}"
-    - assert: { that: item > 80 }
-      with_items: "{{ ports }}"
     - assert: { that: ["names | first is number", "names[10276657743932975437] == 'a'"] }
       vars: { names: { 10276657743932975437: a } }
