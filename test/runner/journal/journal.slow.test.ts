@@ -53,7 +53,7 @@ test('the events of a journal are read back in the order in which they were writ
   journal.event(event(2));
   // Each line is in the file as soon as `event` returns, before the journal is closed.
   expect(await readJournal(state, 'r1')).toEqual({
-    header: { journal: 14, run: 'r1', about },
+    header: { journal: 15, run: 'r1', about },
     events: [event(1), event(2)],
     torn: false,
   });
@@ -169,8 +169,8 @@ test('a missing journal, a file that is not a journal and an unknown format each
   await expect(readJournal(state, 'r9')).rejects.toMatchObject({ code: 'file-not-found' });
   await openJournal(state, 'r1', about).close?.();
   const whole = await readFile(pathOf('r1'), 'utf8');
-  await writeFile(pathOf('r1'), whole.replace('"journal":14', '"journal":15'));
-  await expect(readJournal(state, 'r1')).rejects.toThrow('has format 15');
+  await writeFile(pathOf('r1'), whole.replace('"journal":15', '"journal":16'));
+  await expect(readJournal(state, 'r1')).rejects.toThrow('has format 16');
   await writeFile(pathOf('r1'), '{"a":1}\n');
   await expect(readJournal(state, 'r1')).rejects.toThrow('is not a journal');
 });
