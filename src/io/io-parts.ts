@@ -26,8 +26,6 @@ export interface Vault {
    * no password decrypts it.
    */
   openFile(text: string): string | undefined;
-  /** Decrypts a file for a digest of its values. They are not shown, and so do not become secrets. */
-  peek(text: string): string | undefined;
   /** True for a string that this vault has decrypted. */
   hasOpened(text: string): boolean;
   /** Registers `hide` to be called with every secret, including those decrypted earlier. */

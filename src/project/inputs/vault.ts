@@ -120,7 +120,6 @@ function vaultOf(passwords: readonly string[]): Vault {
     open: text => openBytes(text)?.toString(),
     openBytes,
     openFile,
-    peek: text => unlock(text)?.plain.toString(),
     hasOpened: text => secrets.has(text),
     listen(hide) {
       for (const secret of secrets) hide(secret);
