@@ -1,7 +1,7 @@
 // `npm run bench -- [PART…] [--alone]` prints the figures of docs/performance.md. `--alone` leaves out pdsh, Ansible
 // and the script of a procedure. `--megabytes=N` sets the size of the database of `dead-member`.
-// `--rounds=N` and `--baseline-rounds=N` say how often a procedure is measured. `--rounds` also applies to `inspect`
-// and `members`.
+// `--rounds=N` and `--baseline-rounds=N` say how often a procedure is measured. `--rounds` also applies to `inspect`,
+// `members` and the loads, whose sizes are multiplied by each number in `--scales=1,10`.
 
 import { mkdtemp, rm } from 'node:fs/promises';
 import { parseArgs } from 'node:util';
@@ -10,6 +10,7 @@ import { countCommands } from './commands.ts';
 import { compareGuards } from './guards.ts';
 import { compareInspect, largeValues, smallKeys } from './inspect.ts';
 import { compareLint } from './lint.ts';
+import { compareLanguageLoads, compareLoadsOnHosts } from './loads/compare-loads.ts';
 import { measureLongRun } from './long-run.ts';
 import { compareOnMembers } from './members.ts';
 import { bcm, bcmAtItsOwnPace, bcmInProduction, kubeadm, systemd } from './procedures/platforms.ts';
@@ -33,6 +34,7 @@ const { values, positionals: named } = parseArgs({
     alone: { type: 'boolean', default: false },
     megabytes: { type: 'string', default: '300' },
     rounds: { type: 'string', default: '3' },
+    scales: { type: 'string', default: '1,10' },
     'baseline-rounds': { type: 'string' },
   },
 });
@@ -42,8 +44,11 @@ const rounds = {
   isAlone: values.alone,
 };
 const megabytes = Number(values.megabytes);
-if (![rounds.all, rounds.baseline, megabytes].every(count => Number.isInteger(count) && count > 0)) {
-  console.error('rounds and megabytes must be whole numbers, and at least 1');
+const loadOptions = { rounds: rounds.all, isAlone: values.alone, scales: values.scales.split(',').map(Number) };
+if (
+  ![rounds.all, rounds.baseline, megabytes, ...loadOptions.scales].every(count => Number.isInteger(count) && count > 0)
+) {
+  console.error('rounds, megabytes and scales must be whole numbers, and at least 1');
   process.exit(2);
 }
 
@@ -70,12 +75,15 @@ const parts = new Map<string, (scratch: string, alone: boolean) => Promise<void>
   ['gateways', compareGateways],
   ['members', (scratch, alone) => compareOnMembers(scratch, alone, rounds.all, 'usual')],
   ['members-old-curl', (scratch, alone) => compareOnMembers(scratch, alone, rounds.all, 'old')],
+  ['loads', scratch => compareLanguageLoads(scratch, loadOptions)],
+  ['loads-hosts', scratch => compareLoadsOnHosts(scratch, loadOptions, 'others')],
+  ['loads-members', scratch => compareLoadsOnHosts(scratch, loadOptions, 'etcd')],
   ['commands', countCommands],
   ['guards', compareGuards],
   ['long', measureLongRun],
 ]);
 
-const WITHOUT_HOSTS = ['commands', 'lint', 'inspect', 'inspect-keys'];
+const WITHOUT_HOSTS = ['commands', 'lint', 'loads', 'inspect', 'inspect-keys'];
 
 const chosen = named.length > 0 ? named : ['runs', 'lint'];
 const unknown = chosen.find(name => !parts.has(name));
