@@ -1,5 +1,6 @@
 import { type PlanNote, type PlannedChange, type QuorumStatus, refusalsOf } from '../../core/guard.ts';
 import { countOf } from '../../core/units/count-of.ts';
+import { condense, fallbackLine, gravestEffects, type PlanEntry, rangeOf } from './condensed-plan.ts';
 import { describeDestruction } from './destruction.ts';
 import type { Detail, Layout } from './detail.ts';
 import { describePossibleRestart } from './plan-costs.ts';
@@ -21,22 +22,40 @@ interface Options extends Partial<Layout>, Detail {
 /**
  * Renders the planned changes as a table: the cluster after each change, and the verdict with its reason. The first row
  * is the current state. The brief form does not explain routine changes. The table of a refused plan ends at the
- * first refused step, whose reason the ending has. Ends with a newline.
+ * first refused step, whose reason the ending has. A table that would not fit above the question is condensed. Ends with a
+ * newline.
  */
 export function renderPlannedChanges(steps: readonly PlannedChange[], options: Options = {}): string {
+  const { rows = Number.POSITIVE_INFINITY, allowed, isBrief, verbose = 0 } = options;
+  const whole = tableLines(steps, options);
+  const fits = whole.length + AROUND_TABLE + (isBrief ? 0 : MEMBER_ROWS) <= rows;
+  const staysWhole = fits || verbose > 0 || steps.some(step => isRefused(step, allowed));
+  return `${(staysWhole ? whole : tableLines(steps, options, condense(steps))).join('\n')}\n`;
+}
+
+/** The rows of the screen that the run's title and the question need. */
+const AROUND_TABLE = 4;
+/** The rows of the table of members, which stands above the plan of a user's playbook. */
+const MEMBER_ROWS = 8;
+
+function tableLines(steps: readonly PlannedChange[], options: Options, condensed?: readonly PlanEntry[]): string[] {
   const { paint = unpainted, columns = 120, isBrief = false, allowed = [] } = options;
   const notesAt = (step?: number): string[] =>
     (options.notes ?? []).filter(note => note.step === step).map(({ text }) => oneLine(text));
   const now = currentStatus(steps, options.now);
   const refusedAt = steps.findIndex(step => isRefused(step, allowed));
   const reached = refusedAt < 0 ? steps : steps.slice(0, refusedAt + 1);
-  // The host column is left out if there is only one host.
+  const entries = condensed ?? reached.map((step, at): PlanEntry => ({ numbers: [at + 1], step }));
+  const digits = Math.max(1, ...entries.map(entry => rangeOf(entry.numbers).length));
+  // The host column is left out if there is only one host. A condensed row names its hosts in its title.
   const hosts = new Set(steps.filter(hasRow).map(step => step.host));
-  const host = (name: string) => (hosts.size > 1 ? [name] : []);
-  const room = Math.max(24, columns - BESIDE_STEP - (hosts.size > 1 ? 2 + Math.max(...[...hosts].map(width)) : 0));
+  const hasColumn = hosts.size > 1 && !condensed;
+  const host = (name: string) => (hasColumn ? [name] : []);
+  const beside = BESIDE_STEP + Math.max(0, digits - 2) + (hasColumn ? 2 + Math.max(...[...hosts].map(width)) : 0);
+  const room = Math.max(24, columns - beside);
 
   const head = [
-    ' '.repeat(String(reached.length).length + 1),
+    ' '.repeat(digits + 1),
     options.members === undefined ? 'STEP' : 'Planned changes',
     ...host('HOST'),
     'VOTERS',
@@ -50,7 +69,6 @@ export function renderPlannedChanges(steps: readonly PlannedChange[], options: O
   const below = new Map<number, string[]>();
   const append = (lines: readonly string[]) =>
     below.set(rows.length - 1, [...(below.get(rows.length - 1) ?? []), ...lines]);
-  const digits = String(reached.length).length;
   const indent = ' '.repeat(digits + 5);
   const noteLines = (note: string) =>
     wrap(note, Math.max(30, columns - indent.length)).map(line => paint('dim', indent + line));
@@ -59,15 +77,15 @@ export function renderPlannedChanges(steps: readonly PlannedChange[], options: O
   const isNews = (text: string): boolean => !said.has(text) && said.add(text).size > 0;
   const [present = '', ...morePresent] = wrap(options.members === undefined ? 'now' : `now: ${options.members}`, room);
   if (now) rows.push(['', present, ...host(''), ...numbers(now), ''], ...morePresent.map(line => ['', line]));
-  const states = now ? [now] : [];
   let lasting = now;
-  for (const [i, step] of reached.entries()) {
-    if (step.onlyIf !== undefined && step.onlyIf !== steps[i - 1]?.onlyIf)
+  for (const [i, { step, fallback, ...entry }] of entries.entries()) {
+    if (!fallback && step.onlyIf !== undefined && step.onlyIf !== steps[i - 1]?.onlyIf)
       append(wrap(`Only if ${oneLine(step.onlyIf)}:`, columns));
-    const number = `${i + 1}.`.padStart(digits + 1);
-    if (!hasRow(step)) {
+    const number = `${rangeOf(entry.numbers)}.`.padStart(digits + 1);
+    const notes = entry.numbers.flatMap(notesAt).filter(text => !condensed || isNews(text));
+    if (fallback || !hasRow(step)) {
       const [first, ...more] = wrap(
-        shortLine(step, notesAt(i + 1), isBrief, repeated.has(step.name)),
+        fallback ? fallbackLine(fallback) : shortLine(step, notes, isBrief, repeated.has(step.name)),
         Math.max(30, columns - indent.length),
       );
       append([`${number}  ${first}`, ...more.map(line => indent + line)]);
@@ -78,14 +96,21 @@ export function renderPlannedChanges(steps: readonly PlannedChange[], options: O
     // A safe change whose verdict has no quorum status shows what the earlier ones have left. A restart leaves nothing.
     const after = step.verdict.after ?? (kind === 'safe' ? lasting : undefined);
     lasting = risk.kind === 'service' && risk.effect === 'restart' ? before : after;
-    if (after) states.push(after);
-    const [title = '', ...rest] = wrap(distinctTitle(steps, step), room);
+    const place = hosts.size > 1 && condensed ? ` (${step.host})` : '';
+    const [title = '', ...rest] = wrap(distinctTitle(steps, step) + place, room);
     rows.push([number, title, ...host(step.host), ...numbers(after), paint(verdictStyle[kind], kind)]);
     for (const more of rest) rows.push(['', more]);
     const isExplained = i !== refusedAt && !(isBrief && isRoutine(step));
+    if (condensed) {
+      // The row shows the fault tolerance, and the last lines have what is destroyed and what pauses writes.
+      const isSaid = ['membership', 'service', 'leadership'].includes(risk.kind);
+      const remarks = [...(isSaid ? permissionOf(step) : explain(step).filter(isNews)), ...notes];
+      if (remarks.length > 0) append(noteLines(remarks.join('; ')));
+      continue;
+    }
     // The same fall of the fault tolerance is explained only once.
     const explanation = isExplained ? explain(step).filter(text => kind !== 'fragile' || isNews(text)) : [];
-    const remarks = [describeDestruction(risk) ?? [], explanation, describePossibleRestart(risk) ?? [], notesAt(i + 1)];
+    const remarks = [describeDestruction(risk) ?? [], explanation, describePossibleRestart(risk) ?? [], notes];
     append(remarks.flat().flatMap(noteLines));
   }
   const right = ['VOTERS', 'LEARNERS', 'QUORUM', 'TOLERANCE'].map(title => head.indexOf(title));
@@ -93,12 +118,15 @@ export function renderPlannedChanges(steps: readonly PlannedChange[], options: O
   const lines = fittedTable(rows, { columns, right, optional }).flatMap((line, i) => [line, ...(below.get(i) ?? [])]);
   const later = steps.length - reached.length;
   if (later > 0) lines.push(paint('dim', `    and ${countOf(later, 'later step')}`));
-  const footnotes = legendOf(states);
-  if (options.writesIdentity && refusedAt < 0)
-    footnotes.push(isBrief ? IDENTITY_NOTE : `${IDENTITY_NOTE} ${IDENTITY_SWITCH}`);
-  const footer = footnotes.flatMap(note => wrap(note, columns)).map(line => paint('dim', line));
-  const notes = refusedAt < 0 ? notesAt().flatMap(note => wrap(note, columns)) : [];
-  return `${[...lines, ...notes, ...footer].join('\n')}\n`;
+  if (refusedAt >= 0) return lines;
+  const wrapped = (texts: readonly string[]) => texts.flatMap(text => wrap(text, columns));
+  const identity = isBrief ? IDENTITY_NOTE : `${IDENTITY_NOTE} ${IDENTITY_SWITCH}`;
+  return [
+    ...lines,
+    ...wrapped(notesAt()),
+    ...wrapped(options.writesIdentity ? [identity] : []).map(line => paint('dim', line)),
+    ...wrapped(condensed ? gravestEffects(steps, condensed) : []).map(line => paint('yellow', line)),
+  ];
 }
 
 /** True for a step that concerns the quorum. The others get a short line without numbers. */
@@ -131,18 +159,6 @@ function currentStatus(steps: readonly PlannedChange[], read: QuorumStatus | und
 
 const IDENTITY_NOTE = 'The run also writes the key quorate/identity, to recognize these data later.';
 const IDENTITY_SWITCH = 'QUORATE_IDENTITY=off prevents that.';
-
-/** Explains the cells that are not plain numbers, if the table has any. */
-function legendOf(states: readonly QuorumStatus[]): string[] {
-  const meanings: string[] = [];
-  const weakened = states.find(({ healthy, voters }) => healthy !== voters);
-  if (weakened) {
-    const { healthy, voters } = weakened;
-    meanings.push(`${healthy}/${voters} means ${healthy} of ${voters} voters healthy`);
-  }
-  if (states.some(({ spareVoters }) => spareVoters < 0)) meanings.push('none means no quorum, so no writes');
-  return meanings.length === 0 ? [] : [`${meanings.join('; ')}.`];
-}
 
 /** If one task changes the members several times, as a join of kubeadm does, each of its rows also names its change. */
 export function distinctTitle(steps: readonly PlannedChange[], step: PlannedChange): string {
@@ -182,9 +198,14 @@ function numbers(quorumStatus: QuorumStatus | undefined): string[] {
   ];
 }
 
-function explain({ verdict }: PlannedChange): string[] {
+function explain(step: PlannedChange): string[] {
+  const { verdict } = step;
   const refusals = refusalsOf(verdict);
   if (refusals.length === 0) return verdict.reason === '' ? [] : [oneLine(verdict.reason)];
-  const risks = refusals.map(({ name }) => name);
-  return [...refusals.map(({ reason }) => oneLine(reason)), `permitted by --allow ${risks.join(',')}`];
+  return [...refusals.map(({ reason }) => oneLine(reason)), ...permissionOf(step)];
+}
+
+function permissionOf({ verdict }: PlannedChange): string[] {
+  const risks = refusalsOf(verdict).map(({ name }) => name);
+  return risks.length > 0 ? [`permitted by --allow ${risks.join(',')}`] : [];
 }

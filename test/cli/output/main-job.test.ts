@@ -56,10 +56,6 @@ test('plan counts the steps that the run asks to confirm', async () => {
   expect(renderPlan(view.report(), { brief })).toContain(`run asks to confirm ${asked} steps`);
 });
 
-test('the plan explains its notation for a pause of the quorum', async () => {
-  expect(await linesOf(events)).toContain('0/1 means 0 of 1 voters healthy; none means no quorum, so no writes.');
-});
-
 test('the summary accounts for the steps that were confirmed', async () => {
   const lines = await linesOf(events);
   expect(lines).toContain('confirmed by --yes: 11 steps');

@@ -81,7 +81,9 @@ export function terminalView(out: Output, options: TerminalOptions): Required<Pa
   const showPlan = (event: StampedEvent & { type: 'planned-changes' }): void => {
     tree.closePhase();
     if (story.check && story.failures.size > 0) members = undefined;
-    const options = { ...layout(), ...event, now: story.before?.quorumStatus };
+    // In check mode no question follows, so the plan may scroll.
+    const rows = story.check ? undefined : screen.rows;
+    const options = { ...layout(), ...event, rows, now: story.before?.quorumStatus };
     const isAccepted = !event.steps.some(step => isRefused(step, event.allowed ?? detail.allowed));
     const hasPresentRow = event.steps.some(({ verdict }) => verdict.before);
     // A usual plan then fits on 24 lines with its prompt.
