@@ -1,7 +1,7 @@
-import { Failure } from '../../core/failure.ts';
-import type { Host } from '../../core/host.ts';
-import { change } from './client/cmsh.ts';
-import { command } from './script.ts';
+import { Failure } from '../../../core/failure.ts';
+import type { Host } from '../../../core/host.ts';
+import { command } from '../script.ts';
+import { change } from './cmsh.ts';
 
 /** Asks BCM, on the head node, to switch a node on. Resolves to its complaint, as for a node without a controller. */
 export async function switchOn(head: Host, node: string): Promise<string | undefined> {
