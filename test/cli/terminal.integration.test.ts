@@ -95,7 +95,7 @@ describe('the confirmation prompt', () => {
     const unnamed = await here.quorate('resume', '--yes', '--allow', 'unseen');
     expect(unnamed).toMatchObject({
       exitCode: 2,
-      stderr: expect.stringMatching(/only by its name.*ticket = "••••••"/s),
+      stderr: expect.stringMatching(/only by its name.*ticket = \(not kept/s),
     });
     expect(exists('begun')).toBe(false);
     expect(await atTerminal('quorate resume last -e ticket=CHG-7 --yes --allow unseen').exitCode).toBe(0);
@@ -131,7 +131,7 @@ test.each(['', '| tee log'])('the first Ctrl-C is answered at once, and the summ
   await person.sees('Stopping once this is done: Stop etcd');
   await finishChange();
   await person.sees(/Interrupted after .*quorate resume \d+/s);
-  await person.sees(/The latest unfinished run:.*ticket = "••••••".*Resume it\?/s);
+  await person.sees(/The latest unfinished run:.*ticket = \(not kept.*Resume it\?/s);
   expect([exists('stopped'), exists('finished')]).toEqual([true, false]);
 });
 

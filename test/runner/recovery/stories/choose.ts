@@ -48,9 +48,8 @@ function fits(choice: PrintedChoice, choices: readonly PrintedChoice[], user: Re
   }
   if (condition.includes('by hand')) return knows('done-by-hand');
   if (condition.includes('the edit')) {
-    const [reaching, sparing] = choicesWith('the edit');
-    if (sparing === undefined) return true;
-    return knows(choice === reaching ? 'edit-must-reach-completed-tasks' : 'edit-spares-completed-tasks');
+    if (choicesWith('the edit').length === 1) return true;
+    return knows(command.includes('--from') ? 'edit-must-reach-completed-tasks' : 'edit-spares-completed-tasks');
   }
   if (/cause is repaired|\bread\b.* again/i.test(condition)) return knows('cause-is-repaired');
   // Release 0.13.0 offers a new run with these words after an edit.
