@@ -35,16 +35,21 @@ export const valueDefs: Schema = {
  * Widens a parameter's schema to all forms that a playbook may write. The description and default stay at the top
  * level, where editors show them.
  */
-function writable(schema: Schema): Schema {
+function writable(schema: Schema, widen = withConversions): Schema {
   const { description, default: fallback, ...constraints } = schema;
   const about = Object.entries({ description, default: fallback }).filter(([, value]) => value !== undefined);
   if (schema['x-quorate-expression'] === true) return Object.fromEntries(about);
   const standard = Object.fromEntries(Object.entries(constraints).filter(([key]) => !isOwnKeyword(key)));
-  return { ...Object.fromEntries(about), ...withConversions(standard) };
+  return { ...Object.fromEntries(about), ...widen(standard) };
+}
+
+/** The fields of a parameter are not converted, so each has its own type or is an expression. */
+function withoutConversions(schema: Schema): Schema {
+  return orExpression(mapSubschemas(schema, field => writable(field, withoutConversions)));
 }
 
 function withConversions(schema: Schema): Schema {
-  const typed = mapSubschemas(schema, writable);
+  const typed = mapSubschemas(schema, part => writable(part, schema.properties ? withoutConversions : withConversions));
   const or = (...others: readonly Schema[]): Schema => ({ anyOf: [typed, ...others, ref('open')] });
   if (Array.isArray(schema.enum)) return schema.enum.every(isWord) ? or() : or(ref('scalar'));
   switch (schema.type) {
@@ -81,7 +86,7 @@ export function argsOf(module: Module): Schema {
   const { required: _, properties = {}, ...rest } = writtenSchema(module.params);
   const written = isRecord(properties) ? Object.entries(properties) : [];
   const named = written.flatMap(([name, schema]) => [name, ...aliasesOf(schema)].map(each => [each, schema] as const));
-  const map = mapSubschemas({ ...rest, properties: Object.fromEntries(named) }, writable);
+  const map = mapSubschemas({ ...rest, properties: Object.fromEntries(named) }, part => writable(part));
   const example = module.examples[0];
   const shown = example ? `\n\n\`\`\`yaml\n${example.yaml.trim()}\n\`\`\`` : '';
   return {

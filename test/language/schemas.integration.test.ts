@@ -78,6 +78,8 @@ describe('the schema of playbooks', () => {
     '- include_tasks: { fil: a.yml }',
     '- hosts: a\n  params: { b: { type: text } }\n  tasks: []',
     '- lineinfile: { path: /a, line: b, state: presnt }',
+    '- cmsh_overlay: { overlays: [{ name: a, nodes_absent: node003 }] }',
+    '- cmsh_overlay: { overlays: [{ name: a, priority: "500" }] }',
     '- ansible.builtin.linefile: { path: /a }',
   ];
   test.each(wrong)('does not accept %j', yaml => expect(accepts(parse(yaml))).toBe(false));
