@@ -29,8 +29,14 @@ test.each([
   expect(await warningsOfPlan(platform, playbook)).not.toContain('starts it again');
 });
 
-test('a test under BCM shows the stop as an assumption, which --strict does not accept', async () => {
+test('--strict accepts a stop under BCM that the next task ends', async () => {
   const here = await projectWith(playOf('node003', STOP, ...START), 'given: { platform: bcm }');
+  expect((await here.quorate('test', '--strict')).said).toContain('1 passed, 0 failed');
+});
+
+test('--strict does not accept that a member stays stopped under BCM while its files are read', async () => {
+  const read = 'slurp: { src: /var/lib/etcd/member/snap/db }';
+  const here = await projectWith(playOf('node003', STOP, read, ...START), 'given: { platform: bcm }');
   const { said } = await here.quorate('test');
   expect(said).toMatch(WARNING);
   expect(said).toContain('1 passed');
