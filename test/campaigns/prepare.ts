@@ -8,9 +8,10 @@ export const MEMBERS = 3;
 /** Which of a lab's states the scenarios begin with. */
 export const BASE = 'base';
 
-/** A campaign cannot judge these: they leave no quorum, begin with no member, or change the programs or the API server of the lab. */
+/** A campaign cannot judge these: they leave no quorum or a host off, begin with no member, or change the programs or the API server of the lab. */
 const LEFT_OUT = [
   'snapshot-without-quorum',
+  'shut-down-member',
   'start-cluster',
   'start-api-servers',
   'update-etcd',
