@@ -81,7 +81,8 @@ export function whyUnexamined(node: NodeState, evidence: ClusterEvidence): Findi
     };
   const shutdown = evidence.shutdowns?.find(one => one.node === name);
   const isBack = cluster.members.some(member => member.node === name && member.health === 'healthy');
-  if (shutdown && node.role !== null && !(loginProblem && isBack))
+  const canStart = platformOf(site.cluster).steps !== '';
+  if (shutdown && canStart && node.role !== null && !(loginProblem && isBack))
     return { ...aboutShutdown(shutdown, evidence), evidence: loginProblem ? [describeProblem(loginProblem)] : [] };
   if (loginProblem)
     return {
