@@ -44,7 +44,10 @@ export const PRACTICE_CLUSTER: readonly Need[] = [
   from('gpgv', 'gpgv'),
 ];
 
-const checkout: readonly Need[] = [{ programs: ['node', 'npm'] }, from('git', 'git')];
+/** quorate runs on the Node in the PATH. */
+const node: Need = { programs: ['node'] };
+
+const checkout: readonly Need[] = [node, { programs: ['npm'] }, from('git', 'git')];
 
 const offsiteCopies = [from('age', 'age', 'age-keygen'), from('rclone', 'rclone')];
 
@@ -95,8 +98,8 @@ const e2e: readonly Need[] = [
 ];
 
 export const NEEDS: Readonly<Record<Step, readonly Need[]>> = {
-  smoke: ssh,
-  'main-job': PRACTICE_CLUSTER,
+  smoke: [node, ...ssh],
+  'main-job': [node, ...PRACTICE_CLUSTER],
   integration,
   e2e,
   full: [

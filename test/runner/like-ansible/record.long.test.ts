@@ -10,6 +10,7 @@ import { scenes } from './scenes.ts';
 
 test('ansible.json has the commands that Ansible runs', { timeout: 3_600_000 }, async () => {
   const runs: Record<string, string> = {};
-  for (const scene of [...scenes, ...pairs]) runs[scene.name] = comparable(scene, await runWithAnsible(scene)).join(' ');
+  for (const scene of [...scenes, ...pairs])
+    runs[scene.name] = comparable(scene, await runWithAnsible(scene)).join(' ');
   await expect(`${JSON.stringify(runs, undefined, 2)}\n`).toMatchFileSnapshot('ansible.json');
 });
