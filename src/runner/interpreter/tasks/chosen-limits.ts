@@ -3,6 +3,7 @@
 import { isShippedStep } from '../../../core/event.ts';
 import { START_TIMEOUT, startLimit } from '../../../core/platform/starting.ts';
 import { storeIn } from '../../../core/survey/cluster-cache.ts';
+import { OMIT } from '../../../core/value.ts';
 import type { Execution } from './execution.ts';
 
 /** False if the task omits the parameter, or is a shipped step whose value does not come from a user's input. */
@@ -11,7 +12,8 @@ export function isChosenByUser(execution: Execution, parameter: string): boolean
   if (!task.args.entries) return true;
   const [, value] = task.args.entries.find(([name]) => name === parameter) ?? [];
   if (!value) return false;
-  return !isShippedStep(where) || value.uses().some(({ name }) => !hasShippedDefault(execution, name));
+  if (!isShippedStep(where)) return true;
+  return value.uses().some(({ name }) => !hasShippedDefault(execution, name)) && value.render(execution.names) !== OMIT;
 }
 
 /** Returns the task's parameter `timeout`, if the user has set it. In a custom module, each read's limit is the user's. */
