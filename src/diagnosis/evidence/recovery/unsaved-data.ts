@@ -1,6 +1,7 @@
 // Finds the nodes that may hold unsaved data, and asks the platform whether a boot would delete these.
 import type { Probe } from '../../../core/host.ts';
 import { orNothing } from '../../../core/limits/or-nothing.ts';
+import { isUnstartedVoter } from '../../../etcd/model/cluster.ts';
 import { losingHosts } from '../../../etcd/model/histories/decide.ts';
 import { mayHoldUnsavedData, type UnsavedEvidence } from '../../../etcd/model/histories/unsaved.ts';
 import { isEmpty } from '../../../etcd/model/survey/clusters.ts';
@@ -38,7 +39,7 @@ export async function readUnsavedData(
   const unsaved = suspects.filter(node => !isEmptied(node));
   const withoutRole = unsaved.filter(({ role }) => role === null);
   const toSave = withoutRole.filter(
-    node => showsItsDisk(node) && !node.report?.unit.hasProcess && !isNeededForQuorum(node, evidence),
+    node => showsItsDisk(node) && !node.report?.unit.hasProcess && !hasDataOfMember(node, evidence),
   );
 
   const recorded = namesOf(record.protectedHosts ?? []);
@@ -67,11 +68,13 @@ function showsItsDisk(node: NodeState): boolean {
   return !report.data.isDenied && report.data.unmounted === undefined;
 }
 
-/** True if the node has the data of a member again, for example after a mount, and the cluster waits for it. */
-function isNeededForQuorum({ name, report }: NodeState, { cluster, losingHosts = [] }: UnsavedEvidence): boolean {
+/** True if the node has the data of a member, for example after a mount, so that it is to be started with them. */
+function hasDataOfMember({ name, report }: NodeState, { cluster, losingHosts = [] }: UnsavedEvidence): boolean {
   const owner = report?.data.owner;
-  if (!cluster || cluster.linearizable || owner?.clusterId !== cluster.id || losingHosts.includes(name)) return false;
-  return cluster.members.some(({ id }) => id === owner.memberId);
+  if (!cluster || owner?.clusterId !== cluster.id || losingHosts.includes(name)) return false;
+  const member = cluster.members.find(({ id }) => id === owner.memberId);
+  // A restore with the old settings lists the old members as unstarted, although it has none of their data.
+  return member !== undefined && !(cluster.linearizable && isUnstartedVoter(member));
 }
 
 function isEmptied(node: NodeState): boolean {
