@@ -342,6 +342,7 @@ export const RISK_SCENES: Readonly<Record<keyof typeof risks, readonly Scene[] |
   'restart-all': 'The restart itself is judged too, as `no-snapshot` or `voters-down`.',
   unfinishable: 'It only brings an error forward that the real run would meet.',
   'member-harmed': AFTER_A_CHANGE,
+  'restart-pending': AFTER_A_CHANGE,
   'cluster-changed': AFTER_A_CHANGE,
   'last-api-server': ABOUT_CLIENTS,
   'unknown-clients': ABOUT_CLIENTS,

@@ -9,10 +9,11 @@ export const CMDAEMON_DELAYS_S = [1, 11, 30];
 
 export const servingHosts = (cluster: MemoryCluster): string[] => cluster.healthyVoters.map(({ host }) => host.name);
 
-/** Returns the names of the healthy voters as a run has last reported them. */
+/** Returns the names of the healthy voters as a run has last reported them. Without a quorum, none serves. */
 function reportedVoters({ events }: MemoryRun): string[] {
   const views = events.flatMap(event => (event.type === 'seen' || event.type === 'membership' ? [event.view] : []));
-  const members = views.at(-1)?.members ?? [];
+  const last = views.at(-1);
+  const members = last && last.quorumStatus.spareVoters >= 0 ? last.members : [];
   return members.filter(({ role, health }) => role === 'voter' && health === 'healthy').map(({ name }) => name);
 }
 
