@@ -23,7 +23,9 @@ const ownSnapshots = (cluster, node) =>
 
 test.each([1, 3])('`snapshot` fails and leaves no file on a node without the storage, with %i voters', async voters => {
   const cluster = await unmountedOn(['node001'], { voters });
-  expect((await runOn(cluster, 'snapshot')).error).toMatchObject(NOT_MOUNTED);
+  // If other voters have written theirs, the message has the cause and the remedy of each that has not.
+  const { error } = await runOn(cluster, 'snapshot');
+  expect(`${error.message}; ${error.hint}`).toMatch(/\/cm\/shared is not mounted on node001.*-e backup_dir=/);
   expect(ownSnapshots(cluster, 'node001')).toEqual([]);
   expect((await runOn(cluster, 'snapshot', {}, { check: true })).error).toMatchObject(NOT_MOUNTED);
   expect((await runOn(cluster, 'snapshot', { backup_dir: '/var/backups/etcd' })).outcome).toBe('done');

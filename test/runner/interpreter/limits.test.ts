@@ -14,10 +14,21 @@ interface Scene {
   /** The variables that the task's `timeout` uses. Without them, the task has no such parameter. */
   readonly uses?: readonly string[];
   readonly vars?: object;
+  /** The value of the parameter. */
+  readonly is?: unknown;
 }
 
-function executionOf({ isShipped = false, module = { name: 'command' }, params = {}, defaulted, uses, vars }: Scene) {
-  const entries = [['unit', {}], ...(uses ? [['timeout', { uses: () => uses.map(name => ({ name })) }]] : [])];
+function executionOf({
+  isShipped = false,
+  module = { name: 'command' },
+  params = {},
+  defaulted,
+  uses,
+  vars,
+  is,
+}: Scene) {
+  const timeout = { uses: () => uses?.map(name => ({ name })), render: () => is };
+  const entries = [['unit', {}], ...(uses ? [['timeout', timeout]] : [])];
   const connections = { clusterCache: newClusterCache(), platform: { sharedStorage: '/cm/shared' } };
   return {
     task: { module, args: { entries } },
@@ -39,6 +50,7 @@ test.each<[string, Scene, number | undefined]>([
     { isShipped: true, uses: ['limit', 'given'], defaulted: ['limit'] },
     9000,
   ],
+  ['a shipped step that omits it', { isShipped: true, uses: ['given'], is: OMIT }, undefined],
   ['a custom module', { module: { file: 'mine.ts' } }, 0],
 ])("the user's limit in %s", (_, scene, limitMs) => {
   expect(userLimitMs(executionOf(scene), 9)).toBe(limitMs);
