@@ -1,7 +1,9 @@
 // Which time limits count as the user's own choice, and which folders are watched as shared storage.
+
 import { describe, expect, test } from 'vitest';
 import { startLimit } from '../../../src/core/platform/starting.ts';
 import { newClusterCache, storeIn } from '../../../src/core/survey/cluster-cache.ts';
+import { OMIT } from '../../../src/core/value.ts';
 import { adoptStartLimit, isChosenByUser, userLimitMs } from '../../../src/runner/interpreter/tasks/chosen-limits.ts';
 import { storageFolders } from '../../../src/runner/interpreter/tasks/storage-folders.ts';
 
