@@ -11,7 +11,7 @@ const BARE_MAP = Object.create(null, { hasOwnProperty: { value: Object.prototype
 
 /** Matches a long integer that a query has as a literal. With `to_string`, it may be written as a string too. */
 const longLiterals = (query: string): RegExp =>
-  query.includes('to_string') ? /(?<=[`'] *)-?\d{16,}(?= *[`'])/g : /(?<=` *)-?\d{16,}(?= *`)/g;
+  query.includes('to_string') ? /(?<=[`'] {0,9})-?\d{16,}(?= {0,9}[`'])/g : /(?<=` {0,9})-?\d{16,}(?= {0,9}`)/g;
 
 /** Throws `OperandError`. */
 export function jsonQuery(input: Value, query: string): Value {
