@@ -135,7 +135,7 @@ describe('a copy of a shipped playbook', () => {
     const cluster = await memoryCluster({ platform: 'systemd', voters: 3 });
     const phasesOf = ({ events }) => events.filter(({ type }) => type === 'task-started').map(({ phase }) => phase);
     expect(phasesOf(await runCopy(text, {}))).toEqual(phasesOf(await runOn(cluster, 'rolling-restart')));
-    const loaded = { plan: { source: { name: '/srv/restart.yml', text } }, inputs: { values: {} } };
+    const loaded = { plan: { source: { name: '/srv/restart.yml', text } }, inputs: { values: {} }, inventory: {} };
     expect(detailOf(ioOf(cluster.clock), {}, loaded).brief).toEqual({ playbook: 'restart', givenInputs: [] });
   });
 });

@@ -8,17 +8,19 @@ import { type MemoryCluster, memoryCluster } from '../../../src/memory-cluster/c
 import { takeAway } from '../../../src/memory-cluster/events.ts';
 import type { AtMoment } from '../../../src/memory-cluster/process.ts';
 import { PACE_FILE } from '../../../src/platforms/bcm/commits/pace.ts';
-import { type MemoryRun, type ProcessOptions, runOn } from '../../support/memory-cluster/runs.ts';
+import { type MemoryRun, type RunOptions, runOn } from '../../support/memory-cluster/runs.ts';
 import { fixedTest, sweepSize } from '../../support/sweeps.ts';
 import { warningsOf } from './site.ts';
 
 const siteWith = (...site: SiteTraits): Promise<MemoryCluster> => memoryCluster({ voters: 3, site });
 
-const remove = (cluster: MemoryCluster, options?: ProcessOptions): Promise<MemoryRun> =>
+const remove = (cluster: MemoryCluster, options?: RunOptions): Promise<MemoryRun> =>
   runOn(cluster, 'remove-member', { node: 'node003' }, options);
 
 const commitOf = ({ events }: MemoryRun): number =>
   events.find(event => event.type === 'settling' && event.where.module === 'cmsh_overlay').atMs;
+
+const endOf = ({ events }: MemoryRun): number => events.find(({ type }) => type === 'run-ended').atMs;
 
 const breakNextStart = (cluster: MemoryCluster, node: string): void =>
   cluster.machine(node).disk.remove('/cm/local/apps/etcd/var/etc/etcdca-kube-default.pem');
@@ -59,8 +61,9 @@ describe('taking the role from a node', () => {
       expect(first.outcome).toBe(how === 'kill' ? 'killed' : 'interrupted');
       if (how === 'stop') expect(warningsOf(first)).toContain('BCM may still restart etcd on node001, node002');
       await cluster.pass(10);
-      expect((await first.resume()).outcome).toBe('done');
-      expect((cluster.clock.now() - commitOf(first)) / 1000).toBeCloseTo(40, -1);
+      const second = await first.resume();
+      expect(second.outcome).toBe('done');
+      expect((endOf(second) - commitOf(first)) / 1000).toBeCloseTo(40, -1);
     },
   );
 
@@ -71,7 +74,7 @@ describe('taking the role from a node', () => {
     expect(cluster.bcm.state.commits).toBe(0);
     cluster.machine('headnode').disk.writeText(PACE_FILE, '3\n');
     const run = await remove(cluster);
-    expect((cluster.clock.now() - commitOf(run)) / 1000).toBeCloseTo(120, -1);
+    expect((endOf(run) - commitOf(run)) / 1000).toBeCloseTo(120, -1);
   });
 
   fixedTest('is reported with unknown effects if cmsh shows no past events', async () => {
@@ -83,7 +86,7 @@ describe('taking the role from a node', () => {
   });
 
   fixedTest('is reported with what BCM did, beside what the plan expected', async () => {
-    const { events } = await remove(await siteWith('removal-restarts'));
+    const { events } = await remove(await siteWith('removal-restarts'), { cmdaemonDelayS: 1 });
     expect(commitsOf(events, changesOf(events))?.rows).toMatchObject([
       {
         title: 'Take node003 out of the overlays',

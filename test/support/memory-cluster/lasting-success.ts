@@ -23,7 +23,7 @@ function reportedVoters({ events }: MemoryRun): string[] {
  */
 export async function withLastingSuccess(
   cluster: MemoryCluster,
-  { check }: ProcessOptions,
+  { check, cmdaemonDelayS }: ProcessOptions & { readonly cmdaemonDelayS?: number },
   start: () => Promise<MemoryRun>,
 ): Promise<MemoryRun> {
   const { testPath = '', currentTestName = '' } = expect.getState();
@@ -31,7 +31,7 @@ export async function withLastingSuccess(
   const usual = cluster.bcm.state.faults.delay;
   // A test that slows BCM down by itself has chosen its delay.
   const isFree = usual === 1 && cluster.bcm.state.faults.slowdown === 1;
-  const drawn = CMDAEMON_DELAYS_S[crc32(currentTestName) % CMDAEMON_DELAYS_S.length];
+  const drawn = cmdaemonDelayS ?? CMDAEMON_DELAYS_S[crc32(currentTestName) % CMDAEMON_DELAYS_S.length];
   const delay = isFree && drawn ? drawn : usual;
   cluster.bcm.state.faults.delay = delay;
   const run = await start();

@@ -31,7 +31,9 @@ export class InvalidPlaybook extends Error {}
 
 export type Inputs = Readonly<Record<string, Json>>;
 
-interface RunOptions extends ProcessOptions {
+export interface RunOptions extends ProcessOptions {
+  /** In a sweep, replaces the delay that is drawn for CMDaemon. */
+  readonly cmdaemonDelayS?: number;
   readonly connect?: Connect | undefined;
   /** Replaces the plan before it runs. */
   readonly editPlan?: (plan: Plan) => Plan;
