@@ -32,7 +32,7 @@ describe("the roles of a project's own collection", () => {
 });
 
 test('a choice that a newer module may have is accepted outside strict mode, but a misspelt one is not', async () => {
-  const { lint, write } = await project(playbook('', 'community.general.nmcli: { conn_name: ib0, state: up }'));
+  const { lint, write } = await project(playbook('', 'community.general.nmcli: { conn_name: ib0, state: suspended }'));
   expect(await lint()).toEqual({ findings: [], exitCode: 0 });
   expect(await lint('--strict')).toEqual({ findings: ['error invalid-value'], exitCode: 3 });
   await write('site.yml', play('', 'community.general.nmcli: { conn_name: ib0, state: presnt }'));
