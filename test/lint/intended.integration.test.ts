@@ -8,7 +8,10 @@ test.each<[string, Files]>([
   ['an input that is used in several places', playbook('', show('target'), show('target'))],
   ['a secret that is kept outside the repository', playbook('', show('admin_password'))],
   ['an empty file of tasks', { ...playbook('', 'import_tasks: a.yml'), 'a.yml': '---\n' }],
-  ['a parameter of a newer collection', playbook('', 'community.general.npm: { name: a, resolver_timeout: 60 }')],
+  [
+    'a parameter of a newer collection',
+    playbook('', 'community.general.npm: { name: a, path: /srv, resolver_timeout: 60 }'),
+  ],
   ['a boolean in the environment', playbook('environment: { CI: true }', 'ping:')],
   ['what an example leaves out', { 'site-example.yml': play('roles: [acme.ntp]', 'ping:') }],
   ['powering off a host in a project without etcd', playbook('', 'command: ipmitool -H a chassis power off')],

@@ -25,15 +25,10 @@ const IGNORE_UNKNOWN: readonly string[] = ['fetch', 'script'];
 /** The ansible-core modules whose `state` choices have been stable for years. */
 const HAVE_SETTLED_STATES = /(?:^|\.)(?:apt\w*|yum\w*|dnf|pip|user|group|cron|lineinfile|blockinfile)$/;
 
-/** Parameters that only Ansible needs, and those that ansible-core added after the version that lint knows. */
+/** Parameters that only Ansible needs. */
 const FINE_IN_ANSIBLE: ReadonlyMap<string, readonly string[]> = new Map([
-  ['blockinfile', ['append_newline', 'prepend_newline']],
-  ['find', ['encoding', 'exact_mode', 'limit', 'mode']],
-  ['group', ['force', 'gid_max', 'gid_min']],
-  ['pip', ['break_system_packages']],
   ['service', ['sleep']],
   ['set_fact', ['cacheable']],
-  ['user', ['password_expire_warn', 'uid_max', 'uid_min']],
 ]);
 
 export const parametersFineInAnsible = (module: string): readonly string[] =>
