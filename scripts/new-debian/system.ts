@@ -27,7 +27,7 @@ export async function makeSystem(root: string, { suite, npm }: System): Promise<
     throw new Error('the new system needs a Node without shared libraries: use one from nodejs.org');
   await bootstrap(root, suite);
   await cp(process.execPath, join(root, 'usr/local/bin/node'));
-  await cp(licenceOf(process.execPath, { arch: process.arch }), join(root, 'usr/local/LICENSE'), { dereference: true });
+  await writeFile(join(root, 'usr/local/LICENSE'), await licenceOf(process.execPath, { arch: process.arch }));
   await unpackFromRegistry(`npm@${npm}`, join(root, 'usr/local/lib/node_modules/npm'));
   for (const name of ['npm', 'npx']) {
     const link = join(root, 'usr/local/bin', name);

@@ -1,6 +1,6 @@
 // The Node of a release: the one that builds it, or the Node project's archive of the same version.
 import { existsSync } from 'node:fs';
-import { cp, mkdir, readFile } from 'node:fs/promises';
+import { cp, mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { thisProcess } from '../../src/lab/machine.ts';
@@ -57,8 +57,8 @@ export async function checkNodeSources(release: Release, chosen: readonly Target
 export async function addNode(release: Release, target: Target, tree: string, own = thisProcess): Promise<void> {
   const { path, url } = await nodeSource(release, target, own);
   const binary = url === undefined ? path : await unpack(path, join(release.work, 'node', target.arch));
-  await cp(licenceOf(binary, target), join(tree, 'runtime/LICENSE'), { dereference: true });
   await cp(binary, join(tree, 'runtime/node'));
+  await writeFile(join(tree, 'runtime/LICENSE'), await licenceOf(binary, target));
 }
 
 async function unpack(archive: string, folder: string): Promise<string> {
@@ -70,14 +70,24 @@ async function unpack(archive: string, folder: string): Promise<string> {
 /** The licence in the system's package of Node, which may be of another version. */
 const SYSTEM_LICENCE = '/usr/share/doc/nodejs/LICENSE';
 
-/** Returns the path of the licence that was installed with a Node. Not every installation keeps it. */
-export function licenceOf(binary: string, target: { readonly arch: string }): string {
+const SUBSTITUTE_NOTE = `Node.js v${version} was installed without its licence on the machine that built this release.
+The text below comes from that machine's package of Node.js. It may be of another version, and list other libraries.
+The licence of v${version} is at https://github.com/nodejs/node/blob/v${version}/LICENSE`;
+
+/** Returns the licence that was installed with a Node. If there is none, returns the system's, below a note that says so. */
+export async function licenceOf(
+  binary: string,
+  target: { readonly arch: string },
+  systemLicence = SYSTEM_LICENCE,
+): Promise<string> {
   const places = ['LICENSE', 'share/doc/node/LICENSE', 'share/doc/nodejs/LICENSE'].map(name =>
     join(binary, '../..', name),
   );
   const own = places.find(existsSync);
-  if (own) return own;
-  if (!existsSync(SYSTEM_LICENCE)) throw new Error(`Node's licence is not in ${places[0]}${useArchive(target)}`);
-  console.error(`release: ${binary} has no licence, so ${SYSTEM_LICENCE} is packed; --node gives that of its version`);
-  return SYSTEM_LICENCE;
+  if (own) return await readFile(own, 'utf8');
+  if (!existsSync(systemLicence)) throw new Error(`Node's licence is not in ${places[0]}${useArchive(target)}`);
+  console.error(
+    `release: ${binary} has no licence, so ${systemLicence} is packed, with a note that it may be of another version${useArchive(target)}`,
+  );
+  return `${SUBSTITUTE_NOTE}\n\n${await readFile(systemLicence, 'utf8')}`;
 }

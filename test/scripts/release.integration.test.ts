@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { addNode } from '../../scripts/release/node.ts';
+import { addNode, licenceOf } from '../../scripts/release/node.ts';
 import { checkFolder, publish } from '../../scripts/release/publish.ts';
 import { checksumList, sourceEpoch, type Target, targets } from '../../scripts/release/release.ts';
 import { forEachTarget, step } from '../../scripts/release/step.ts';
@@ -114,6 +114,19 @@ test('without an archive, a release packs the Node that builds it, unless that c
   await expect(add(own, true)).rejects.toThrow(/shared libraries.*--node FOLDER/s);
   await add(own);
   expect([await read('tree/runtime/node'), await read('tree/runtime/LICENSE')]).toEqual(['running', 'MIT']);
+});
+
+test("the system's licence stands in for a missing one only with a note, in the file and on the screen", async () => {
+  using errors = vi.spyOn(console, 'error').mockReturnValue();
+  const licence = () => licenceOf(join(folder, 'installed/bin/node'), own, join(folder, 'system/LICENSE'));
+  await expect(licence()).rejects.toThrow('--node FOLDER');
+
+  await write({ 'system/LICENSE': 'MIT, for Node 20' });
+  const [note, text] = (await licence()).split('\n\n');
+  expect(note).toContain('may be of another version');
+  expect(note).toContain(`https://github.com/nodejs/node/blob/${process.version}/LICENSE`);
+  expect(text).toBe('MIT, for Node 20');
+  expect(errors.mock.calls).toEqual([[expect.stringMatching(/has no licence.*--node FOLDER/s)]]);
 });
 
 test('the set-up refuses an older Node in one line, before it installs anything', async () => {
