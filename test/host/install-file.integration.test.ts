@@ -1,6 +1,9 @@
 // Replaces files with the real shell. Python reads and writes the attributes, because setfacl may not be installed.
+import { execa } from 'execa';
 import { expect, test } from 'vitest';
 import { installArgv, installFilesArgv } from '../../src/host/install-file.ts';
+import { WRITE_FILE } from '../../src/host/scripts/write-file.ts';
+import { busyboxMissing, busyboxPath } from '../support/busybox.ts';
 import { inFolder } from '../support/in-folder.ts';
 
 /** The kernel's form of "user::rw-, user:1234:r--, group::---, mask::r--, other::---". */
@@ -30,6 +33,61 @@ test('a file also keeps its ACL if the caller passes its current mode, or if `co
   expect(await sh(SHOW)).toBe(before);
   await host.writeFile(at('key'), new TextEncoder().encode('newer\n'), 0o640);
   expect([await sh(SHOW), await sh('cat key')]).toEqual([before, 'newer']);
+});
+
+const NEW = new TextEncoder().encode('new\n');
+
+test('`copy` keeps the ACL and the attributes of a file that gets another mode, as Ansible does', async () => {
+  const { host, sh, at } = await inFolder(`${KEY}\ncp -a key twin; chmod 660 twin`);
+  await host.writeFile(at('key'), NEW, 0o660);
+  expect(await sh(SHOW)).toContain('user.site');
+  expect(await sh(SHOW)).toBe(await sh(SHOW.replaceAll('key', 'twin')));
+});
+
+test('a file that replaces a symbolic link does not get the attributes of its target', async () => {
+  const { host, sh, at } = await inFolder(`${KEY}\nmv key target; ln -s target key`);
+  await host.writeFile(at('key'), NEW, 0o777);
+  expect(await sh(SHOW)).toMatch(/^777 .*\n\[\]$/);
+});
+
+/** Writes the file `key` with the programs of `path`. */
+const writeKey = (key: string, path: string) =>
+  execa('/bin/sh', ['-c', WRITE_FILE, 'sh', key, '600'], { input: NEW, env: { PATH: path }, reject: false });
+
+/** Puts a `cp` before the real one. */
+const withCp = (script: string) =>
+  `${KEY}\nmkdir bin; cat > bin/cp <<'END'\n#!/bin/sh\n${script}\nEND\nchmod +x bin/cp`;
+
+test.each([
+  ["cp: preserving permissions for 'key': No space left on device", 1, 'old'],
+  ["cp: preserving permissions for 'key': Operation not permitted", 1, 'old'],
+  ["cp: cannot open 'key' for reading: Permission denied", 1, 'old'],
+  ["cp: setting attribute 'user.site' for 'user.site': Disk quota exceeded", 0, 'old'],
+  ['', 137, 'old'],
+  ["cp: setting attribute 'security.ima' for 'security.ima': Operation not permitted", 0, 'new'],
+  ["cp: preserving permissions for 'key': Operation not supported", 1, 'new'],
+])('if cp says "%s" and ends with %i, the file has its %s content', async (error, status, content) => {
+  const { sh, at } = await inFolder(withCp(`[ "$2" = --version ] && exit; echo "${error}" >&2; exit ${status}`));
+  const { failed, stderr } = await writeKey(at('key'), `${at('bin')}:${process.env.PATH}`);
+  expect(await sh('cat key; ls -A')).toBe(`${content}\nbin\nkey`);
+  expect(failed).toBe(content === 'old');
+  if (failed) expect(stderr).toContain(`its ACL and extended attributes cannot be kept: ${error}`);
+});
+
+test('nobody else can reach the new content while it has the mode of the old file', async () => {
+  const { sh, at } = await inFolder(withCp('for last; do :; done; stat -c %a "$(dirname "$last")" > "$0.saw"'));
+  await sh('chmod 755 .');
+  await writeKey(at('key'), `${at('bin')}:${process.env.PATH}`);
+  expect(await sh('cat bin/cp.saw')).toBe('700');
+});
+
+test.skipIf(busyboxMissing)('BusyBox replaces a file, and keeps its attributes if the host has Python', async () => {
+  const { sh, at } = await inFolder(`${KEY}\nchmod 600 key; mkdir bin; ln -s "$(command -v python3)" bin`);
+  const before = await sh(SHOW);
+  expect(await writeKey(at('key'), `${busyboxPath()}:${at('bin')}`)).toMatchObject({ exitCode: 0, stderr: '' });
+  expect([await sh(SHOW), await sh('cat key; echo old > key')]).toEqual([before, 'new']);
+  expect(await writeKey(at('key'), busyboxPath())).toMatchObject({ exitCode: 0, stderr: '' });
+  expect(await sh('cat key; ls -A')).toBe('new\nbin\nkey');
 });
 
 test('no file is replaced if one of them cannot be prepared', async () => {

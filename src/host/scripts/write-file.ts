@@ -1,21 +1,42 @@
 import { namedScript } from './named-script.ts';
 
 /**
- * Writes its input to the file `$1`, with the mode `$2`. A temporary file lies beside the target, so that the rename
- * stays in one file system. It is flushed first, so that a crash leaves either the old file or the new one. A file whose
- * mode stays the same keeps its ACL and its extended attributes, if the host's `cp` can copy them.
+ * Gives the file `$2` the ACL and the extended attributes of the file `$1`. Like Ansible, it passes over what the file
+ * system does not support, and over an attribute that the user may not set, such as `security.ima`. `cp` reports the
+ * loss of an attribute only in words. That of BusyBox copies none, so Python does it there, if the host has it.
+ */
+const KEEP_ATTRIBUTES = `
+keep_attributes() {
+  [ -f "$1" ] && [ ! -L "$1" ] || return 0
+  errors=$(LC_ALL=C cp --attributes-only --preserve=all --no-preserve=ownership,timestamps -- "$1" "$2" 2>&1) ||
+    errors=\${errors:-cp has ended with status $?}
+  [ -n "$errors" ] || return 0
+  if cp --attributes-only --version > /dev/null 2>&1; then
+    harmless='not supported$|(attributes?|context) .*: (Operation not permitted|Permission denied|Invalid argument|No data available)$'
+    errors=$(printf '%s\\n' "$errors" | grep -Ev "$harmless")
+    [ "$?" != 1 ] || return 0
+  else
+    command -v python3 > /dev/null || return 0
+    errors=$(python3 -Ic 'import os, shutil, sys; shutil.copystat(*sys.argv[1:]); os.utime(sys.argv[2])' "$1" "$2" 2>&1) &&
+      return 0
+  fi
+  printf 'its ACL and extended attributes cannot be kept: %s\\n' "$(printf '%s\\n' "$errors" | tail -n 1)" >&2
+  return 1
+}`;
+
+/**
+ * Writes its input to the file `$1`, with the mode `$2`. The temporary file lies beside the target, so that the rename
+ * stays in one file system, and in a private directory, because it has the old file's permissions for a moment. It is
+ * flushed first, so that a crash leaves either the old file or the new one.
  */
 export const WRITE_FILE = `
-umask 077
-keep_attributes() {
-  [ ! -f "$1" ] || [ "$(stat -c %a -- "$1")" != "$2" ] ||
-    cp --attributes-only --preserve=all --no-preserve=ownership,timestamps -- "$1" "$part" 2> /dev/null || true
-}
-part=$(mktemp -- "\${1%/*}/.\${1##*/}.XXXXXX") &&
-  cat > "$part" && keep_attributes "$@" &&
-  chmod -- "$2" "$part" && sync "$part" && mv -fT -- "$part" "$1" && sync "\${1%/*}/" && exit 0
+umask 077${KEEP_ATTRIBUTES}
+private=$(mktemp -d -- "\${1%/*}/.quorate.XXXXXX") || exit
+part=$private/part
+cat > "$part" && keep_attributes "$1" "$part" &&
+  chmod -- "$2" "$part" && sync "$part" && mv -fT -- "$part" "$1" && sync "\${1%/*}/"
 code=$?
-[ -z "$part" ] || rm -f -- "$part"
+rm -rf -- "$private"
 exit "$code"`;
 
 /** Like `WRITE_FILE`, with the content of the file `$3`. */
