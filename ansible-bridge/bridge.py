@@ -16,7 +16,8 @@
 #   {"do": "has_plugin", "kind", "name", "folders"}    {"found": true}
 #   {"do": "run_plugin", "call"}    {"result": ...}
 #       `call` and `result` are JSON in a string, which keeps the digits of long numbers on its way. `call` has "kind",
-#       "name", "folders", "positional", "named" and "variables".
+#       "name", "folders", "positional", "named" and "variables". In both, each key has a letter before it: `n` for a
+#       number, and `s` for a string.
 #       `kind` is filter, test or lookup. `folders` may have plugins in `filter_plugins/` and the like.
 import ast
 import base64
@@ -113,7 +114,7 @@ class Bridge:
         return {'found': plugins.is_plugin(kind, name)}
 
     def run_plugin(self, call):
-        given = json.loads(call)
+        given = json.loads(call, object_pairs_hook=plugins.untagged)
         self.use(given.pop('folders'))
         return {'result': plugins.call(**given)}
 

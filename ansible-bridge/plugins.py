@@ -18,7 +18,7 @@ def is_plugin(kind, name):
 def call(kind, name, positional, named, variables):
     """The result of a plugin, as JSON. For filters and tests, the first of `positional` is their input."""
     result = look_up(name, positional, named, variables) if kind == 'lookup' else apply(kind, name, positional, named, variables)
-    return json.dumps(result, default=plain, allow_nan=False)
+    return json.dumps(tagged(result), allow_nan=False)
 
 
 def apply(kind, name, positional, named, variables):
@@ -62,12 +62,25 @@ def look_up(name, terms, options, variables):
     return found if isinstance(found, dict) else list(found)
 
 
-def plain(value):
-    """JSON for what plugins return besides it, such as sets, iterators and texts of ansible-core."""
+def untagged(pairs):
+    """A map of a call, whose keys begin with `n` if they are numbers, and otherwise with `s`."""
+    return {json.loads(key[1:]) if key[0] == 'n' else key[1:]: value for key, value in pairs}
+
+
+def tagged(value):
+    """JSON with such keys. Plugins also return other types, such as sets, iterators and bytes."""
+    if value is None or isinstance(value, (str, int, float)):
+        return value
     if isinstance(value, bytes):
         return value.decode('utf-8', 'replace')
-    if isinstance(value, dict) or hasattr(value, 'items'):
-        return dict(value.items())
-    if hasattr(value, '__iter__') and not isinstance(value, str):
-        return list(value)
+    if hasattr(value, 'items'):
+        return {tagged_key(key): tagged(inner) for key, inner in value.items()}
+    if hasattr(value, '__iter__'):
+        return [tagged(item) for item in value]
     return str(value)
+
+
+def tagged_key(key):
+    if isinstance(key, (int, float)) and not isinstance(key, bool):
+        return 'n' + json.dumps(key, allow_nan=False)
+    return 's%s' % (tagged(key),)

@@ -2,13 +2,13 @@ import type { Code } from './codes.ts';
 import { type Advice, hintOf } from './commands/advice.ts';
 import type { Choice } from './commands/choice.ts';
 import type { Span } from './source.ts';
-import type { Json, LostValue } from './value.ts';
+import type { LostValue, ValueMap } from './value.ts';
 
 interface Details extends Advice {
   /** The name under which a custom module gives the note. */
   readonly hint?: string | undefined;
   readonly span?: Span | undefined;
-  readonly result?: { readonly [key: string]: Json };
+  readonly result?: ValueMap;
   readonly cause?: unknown;
 }
 
@@ -23,7 +23,7 @@ export class Failure extends Error implements Advice {
   readonly lastResort: string | undefined;
   readonly span: Span | undefined;
   /** The data that is available despite the failure. It becomes part of the registered result. */
-  readonly result: { readonly [key: string]: Json };
+  readonly result: ValueMap;
 
   constructor(code: Code, message: string, details: Details = {}) {
     super(message, details.cause === undefined ? undefined : { cause: details.cause });

@@ -1,6 +1,7 @@
 // A module is its schemas, its documentation and the functions of its kind. The optional abilities are in
 // `modules/abilities.ts`.
 
+import type { Form } from './ansible/forms.ts';
 import type { Change } from './events/change.ts';
 import type { Risk } from './guard.ts';
 import type { Host, LocalFiles, Probe } from './host.ts';
@@ -158,7 +159,8 @@ export interface ControlModule<P extends TObject = TObject, R extends TSchema = 
     can.ShapesPlay,
     can.IsInstant {
   readonly kind: 'control';
-  control(params: Static<P>): readonly RunEffect[];
+  /** `form` has what the parameters have lost as JSON, such as exact numbers. */
+  control(params: Static<P>, form?: Form): readonly RunEffect[];
 }
 
 export type Module = ObserveModule | ConvergeModule | ActModule | ControlModule;

@@ -94,6 +94,15 @@ test('a resume has the exact numbers of registered results', async () => {
   expect(exitCode, said).toBe(0);
 });
 
+test.each([
+  ['debug: { msg: "{{ [10276657743932975437, 2.0] }}" }', /\[\s+10276657743932975437,\s+2\.0\s+\]/],
+  ['debug: { var: "dict(id=10276657743932975437)" }', /"id": 10276657743932975437\s/],
+  ['fail: { msg: "{{ dict(load=2.0) }}" }', /\{"load":2\.0\}/],
+])('`%s` shows numbers without quotes', async (task, shown) => {
+  const here = await project(play(`{ ${task} }`));
+  expect((await here.quorate('run', 'site.yml')).said).toMatch(shown);
+});
+
 const PROMPT = '  vars_prompt: [{ name: wipe, prompt: Wipe?, default: no }]\n';
 
 test.each([

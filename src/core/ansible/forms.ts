@@ -8,6 +8,7 @@ import {
   isMap,
   isSealed,
   mapFrom,
+  mapIn,
   numberFrom,
   type Value,
   type ValueMap,
@@ -76,4 +77,18 @@ export function parsePythonJson(text: string): Value {
   return JSON.parse(text, (_, value: Value, written?: { source?: string }) =>
     typeof value === 'number' && written?.source ? numberFrom(written.source) : value,
   );
+}
+
+/** Returns a parameter of any type as the playbook has given it, with its exact numbers and numeric keys. */
+export function exactParameter(name: string, json: unknown, form: Form | undefined): Value {
+  return mapWithForm(mapIn({ [name]: json }), form)[name] ?? null;
+}
+
+/** Serializes a value as JSON for people to read. Exact numbers are written without quotes. */
+export function readableJson(value: Value, indent?: number): string {
+  function withDigits(this: ValueMap, key: string, inner: unknown): unknown {
+    const original = this[key];
+    return original instanceof ExactNumber ? JSON.rawJSON(String(original)) : inner;
+  }
+  return JSON.stringify(value, withDigits, indent);
 }

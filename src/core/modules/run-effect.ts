@@ -1,6 +1,6 @@
 import type { Choice } from '../commands/choice.ts';
 import type { NextCommand } from '../commands/next-command.ts';
-import type { Json } from '../value.ts';
+import type { Json, ValueMap } from '../value.ts';
 
 /** An effect that the runner carries out itself, without a host. */
 export type RunEffect =
@@ -29,7 +29,7 @@ export type RunEffect =
       readonly next?: NextCommand | string | undefined;
     }
   /** Adds fields to the result. */
-  | { readonly kind: 'result'; readonly fields: Readonly<Record<string, Json>> }
+  | { readonly kind: 'result'; readonly fields: ValueMap }
   | { readonly kind: 'wait'; readonly ms: number }
   /** Stops the run unless the user answers yes, or has given `--yes`. */
   | { readonly kind: 'confirm'; readonly question: string }
@@ -48,5 +48,5 @@ export type RunEffect =
       readonly hint?: string;
       readonly choices?: readonly Choice[] | undefined;
       /** Fields to add to the result if the condition is false. */
-      readonly fields?: Readonly<Record<string, Json>>;
+      readonly fields?: ValueMap;
     };

@@ -1,7 +1,7 @@
 import type { MessagePort, Worker } from 'node:worker_threads';
 import { parsePythonJson, pythonJson } from '../../core/ansible/forms.ts';
 import { Failure } from '../../core/failure.ts';
-import type { Value } from '../../core/value.ts';
+import { entriesOf, isList, isMap, type Key, mapFrom, numberFrom, type Value } from '../../core/value.ts';
 import type { PluginCall, PluginName } from './bridge.ts';
 
 /** The data with which the `ansible-plugins.ts` thread is started. */
@@ -28,6 +28,20 @@ const threads = () => process.getBuiltinModule('node:worker_threads');
 /** The time limit for a plugin, which blocks the main thread while it runs. */
 const TIMEOUT_MS = 60_000;
 
+/** JSON has only strings as keys, so the bridge and quorate put a letter for its type before each key. */
+const tagKey = (key: Key): Key => `${typeof key === 'string' ? 's' : 'n'}${key}`;
+
+function untagKey(tagged: Key): Key {
+  const key = String(tagged).slice(1);
+  return String(tagged).startsWith('n') ? numberFrom(key) : key;
+}
+
+function withKeys(value: Value, convert: (key: Key) => Key): Value {
+  if (isList(value)) return value.map(item => withKeys(item, convert));
+  if (!isMap(value)) return value;
+  return mapFrom(entriesOf(value).map(([key, inner]) => [convert(key), withKeys(inner, convert)]));
+}
+
 /**
  * Runs Ansible plugins synchronously, because expressions are evaluated synchronously. A worker thread, started on the
  * first request, talks to the bridge.
@@ -51,8 +65,8 @@ export class Plugins {
 
   /** Runs a plugin and returns its result. Throws Failure `evaluation-failed`. */
   run(plugin: PluginCall): Value {
-    const answer = this.#ask({ ask: 'result', call: pythonJson({ ...plugin }) });
-    if ('result' in answer) return parsePythonJson(answer.result);
+    const answer = this.#ask({ ask: 'result', call: pythonJson(withKeys({ ...plugin }, tagKey)) });
+    if ('result' in answer) return withKeys(parsePythonJson(answer.result), untagKey);
     const why = 'error' in answer ? answer.error : 'there is no ansible-core on this machine';
     throw new Failure('evaluation-failed', `Ansible's ${plugin.kind} \`${plugin.name}\` failed: ${why}`);
   }

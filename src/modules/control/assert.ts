@@ -48,7 +48,9 @@ export const assert = control({
     quiet: Type.Boolean({ default: false, description: 'Do not show `success_msg`.' }),
   }),
   returns: Type.Object({
-    msg: Type.String({ description: '`fail_msg`, `success_msg`, or what stands for them.' }),
+    msg: Type.Union([Type.String(), Type.Array(Type.String())], {
+      description: '`fail_msg`, `success_msg`, or what stands for them.',
+    }),
     assertion: Type.Optional(Type.String({ description: 'The first condition that is false.' })),
     evaluated_to: Type.Optional(Type.Boolean({ description: 'False, if a condition is false.' })),
   }),
@@ -71,7 +73,7 @@ export const assert = control({
     const failed = conditions.indexOf(false);
     if (failed < 0) {
       const shown = success_msg === undefined || quiet ? [] : [{ kind: 'show' as const, text: textOf(success_msg) }];
-      const msg = success_msg === undefined ? 'All assertions passed' : textOf(success_msg);
+      const msg = success_msg ?? 'All assertions passed';
       return [...shown, { kind: 'result', fields: { msg } }];
     }
     const which = conditions.length === 1 ? undefined : `condition ${failed + 1} of ${conditions.length} is false`;
@@ -80,7 +82,7 @@ export const assert = control({
     if (text !== undefined && which) message = `${text} (${which})`;
     const choices = choicesOf(advice);
     const assertion = [written].flat()[failed];
-    const fields = withoutUndefined({ msg: text ?? 'Assertion failed', evaluated_to: false, assertion });
+    const fields = withoutUndefined({ msg: fail_msg ?? 'Assertion failed', evaluated_to: false, assertion });
     return [{ kind: 'check', that: false, message, fields, ...(choices.length > 0 && { choices }) }];
   },
 });

@@ -1,6 +1,7 @@
+import { exactParameter, readableJson } from '../../core/ansible/forms.ts';
 import { control } from '../../core/module.ts';
 import { closedObject, Type } from '../../core/schema.ts';
-import type { Json } from '../../core/value.ts';
+import type { Value } from '../../core/value.ts';
 import { withoutUndefined } from '../../core/without-undefined.ts';
 import { nextCommandOf, nextParam } from './next-param.ts';
 
@@ -62,12 +63,12 @@ export const debug = control({
       ? [{ at: ['var'], severity: 'error', message: 'debug shows either msg or var', hint: 'remove one of them' }]
       : [],
   isInstant: true, // Never waits, so the runner may read ahead.
-  control(params) {
+  control(params, form) {
     if ('msg' in params && 'var' in params) {
       return [{ kind: 'check', that: false, message: 'debug shows either msg or var; remove one of them' }];
     }
     const { msg = 'Hello world!', verbosity, expression = 'var' } = params;
-    const value = 'var' in params ? params.var : msg;
+    const value = 'var' in params ? exactParameter('var', params.var, form) : exactParameter('msg', msg, form);
     const show = {
       kind: 'show' as const,
       text: formatValue(value),
@@ -77,7 +78,7 @@ export const debug = control({
         inPlan: params.in_plan ? formInPlan(params) : undefined,
       }),
     };
-    return [show, { kind: 'result', fields: 'var' in params ? { [expression]: jsonOf(value) } : { msg: jsonOf(msg) } }];
+    return [show, { kind: 'result', fields: { ['var' in params ? expression : 'msg']: value } }];
   },
 });
 
@@ -86,11 +87,8 @@ function formInPlan(params: { at_step?: boolean; as_condition?: boolean }): 'con
   return params.at_step ? 'note' : 'warning';
 }
 
-function formatValue(value: unknown): string {
+function formatValue(value: Value): string {
   if (typeof value === 'string') return value;
   if (Array.isArray(value) && value.every(item => typeof item === 'string')) return value.join('\n');
-  return JSON.stringify(value, null, 2);
+  return readableJson(value, 2);
 }
-
-/** Converts a parameter to the `Json` type. Nothing is lost, because parameters are always JSON. */
-const jsonOf = (value: unknown): Json => JSON.parse(JSON.stringify(value));

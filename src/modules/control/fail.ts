@@ -1,5 +1,8 @@
+import { exactParameter, readableJson } from '../../core/ansible/forms.ts';
 import { control } from '../../core/module.ts';
 import { closedObject, Type } from '../../core/schema.ts';
+import { isList } from '../../core/value.ts';
+import { withoutUndefined } from '../../core/without-undefined.ts';
 
 export const fail = control({
   name: 'fail',
@@ -22,11 +25,12 @@ export const fail = control({
     },
   ],
   isInstant: true, // Never waits, so the runner may read ahead.
-  control: ({ msg, hint }) => {
-    let message: string;
-    if (typeof msg === 'string') message = msg;
-    else if (Array.isArray(msg)) message = msg.join('\n');
-    else message = JSON.stringify(msg);
-    return [{ kind: 'check', that: false, message, ...(hint === undefined ? {} : { hint }) }];
+  control: ({ msg: given, hint }, form) => {
+    const msg = exactParameter('msg', given, form);
+    const failure = { kind: 'check', that: false, ...withoutUndefined({ hint }) } as const;
+    if (typeof msg === 'string') return [{ ...failure, message: msg }];
+    const lines = isList(msg) ? msg : [msg];
+    const message = lines.map(line => (typeof line === 'string' ? line : readableJson(line))).join('\n');
+    return [{ ...failure, message, fields: { msg } }];
   },
 });

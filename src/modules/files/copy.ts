@@ -1,5 +1,5 @@
 import { bytesOfText } from '../../core/ansible/bytes.ts';
-import { mapWithForm, pythonJson } from '../../core/ansible/forms.ts';
+import { exactParameter, pythonJson } from '../../core/ansible/forms.ts';
 import { digest } from '../../core/digest.ts';
 import { Failure } from '../../core/failure.ts';
 import type { LocalFile, Probe } from '../../core/host.ts';
@@ -107,8 +107,7 @@ function fileToWrite(given: Params, { files, paramsForm }: Probe): FileToWrite {
   const name = src?.replace(/^.*\//, '');
   if (content !== undefined) {
     // Format the JSON as Python does, so that a file that Ansible wrote stays unchanged.
-    const text =
-      typeof content === 'string' ? content : pythonJson(mapWithForm({ content }, paramsForm).content ?? null);
+    const text = typeof content === 'string' ? content : pythonJson(exactParameter('content', content, paramsForm));
     return { ...given, name: undefined, bytes: bytesOfText(text), isTyped: text.isWellFormed(), isPrivate: false };
   }
   if (remote_src) return { ...given, name, hostFile: src ?? '', isTyped: false, isPrivate: false };

@@ -1,6 +1,6 @@
 import type { ModuleCase } from '../../../src/sdk/testing/module-case.ts';
 
-const passed = (msg = 'All assertions passed') => ({ kind: 'result' as const, fields: { msg } });
+const passed = (msg: string | string[] = 'All assertions passed') => ({ kind: 'result' as const, fields: { msg } });
 const failed = (message: string, msg = 'Assertion failed') => ({
   kind: 'check' as const,
   ...{ that: false, message, fields: { msg, evaluated_to: false } },
@@ -11,7 +11,7 @@ export const cases: readonly ModuleCase[] = [
   {
     name: 'shows success_msg if all conditions are true',
     params: { that: [true, true], success_msg: ['three', 'voters'] },
-    expect: { effects: [{ kind: 'show', text: 'three\nvoters' }, passed('three\nvoters')] },
+    expect: { effects: [{ kind: 'show', text: 'three\nvoters' }, passed(['three', 'voters'])] },
   },
   {
     name: 'does not show success_msg with `quiet`',
