@@ -49,7 +49,7 @@ ib0/device/driver/module:../../../../module/mlx5_core
 == route4
 8.8.8.8 via 10.141.255.254 dev eth0 src 10.141.0.1 uid 0
 == mounts
-/dev/vda1 /a\\040b xfs rw,relatime 0 0
+/dev/vda1 /a\\040b xfs rw,relatime 1 2
 tmpfs /run tmpfs rw 0 0
 == sizes
 4096 4096 250 150 80 50 /a b
@@ -144,6 +144,8 @@ export const cases: readonly ModuleCase[] = [
         device: '/dev/vda1',
         fstype: 'xfs',
         options: 'rw,relatime,bind',
+        dump: 1,
+        passno: 2,
         uuid: '0a1b',
         ...{ inode_total: 80, inode_used: 30, inode_available: 50, size_total: 1_024_000, size_available: 614_400 },
         ...{ block_size: 4096, block_total: 250, block_used: 100, block_available: 150 },

@@ -19,10 +19,10 @@ export const ipv4 = Type.Object({
 export const factsOfAnsible: readonly string[] = [
   'apparmor board_asset_tag board_serial board_version chassis_asset_tag chassis_serial',
   'chassis_vendor chassis_version device_links devices distribution_file_parsed distribution_file_path',
-  'distribution_file_variety effective_group_id effective_user_id fibre_channel_wwn form_factor hostnqn',
-  'is_chroot iscsi_iqn lvm proc_cmdline real_group_id real_user_id',
+  'distribution_file_variety effective_group_id effective_user_id fibre_channel_wwn flags form_factor hostnqn',
+  'is_chroot iscsi_iqn locally_reachable_ips lvm proc_cmdline real_group_id real_user_id',
   'selinux_python_present ssh_host_key_dsa_public ssh_host_key_ecdsa_public_keytype ssh_host_key_ed25519_public_keytype ssh_host_key_rsa_public_keytype system_capabilities',
-  'system_capabilities_enforced userspace_architecture userspace_bits virtualization_tech_guest virtualization_tech_host',
+  'system_capabilities_enforced systemd userspace_architecture userspace_bits virtualization_tech_guest virtualization_tech_host',
 ].flatMap(line => line.split(' '));
 
 const ofAnsible = Type.Optional(Type.Unknown({ description: 'Needs ansible-core.' }));
@@ -86,7 +86,9 @@ export const factsSchema = Type.Object(
     product_serial: text(),
     product_uuid: text(),
     product_version: text(),
-    python: map('`executable`, `version`, `version_info` …'),
+    python: map(
+      '`executable`, `version`, `version_info` … of `python3`. Ansible takes the newest `python3.N` instead.',
+    ),
     python_version: text(),
     selinux: map('`status`: `enabled` or `disabled`.'),
     service_mgr: text('Such as `systemd`.'),

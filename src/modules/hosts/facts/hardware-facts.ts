@@ -80,10 +80,11 @@ export function mountsOf(section: Sections): NonNullable<Facts['mounts']> {
   const uuids = new Map(linesOf(section('uuids')).map(line => pairOf(line, ' ')));
   const binds = new Set(linesOf(section('binds')).map(line => unescaped(pairOf(line, ' ')[0])));
   const mounts = linesOf(section('mounts')).flatMap(line => {
-    const [device = '', mount = '', fstype = '', written = ''] = line.split(' ').map(unescaped);
+    const [device = '', mount = '', fstype = '', written = '', ...numbers] = line.split(' ').map(unescaped);
     if (!/^[/\\]|:\//.test(device) || fstype === 'none') return [];
     const options = binds.has(mount) ? `${written},bind` : written;
-    return [{ mount, device, fstype, options, ...sizes.get(mount), uuid: uuids.get(device) || 'N/A' }];
+    const [dump = 0, passno = 0] = numbers.map(Number);
+    return [{ mount, device, fstype, options, dump, passno, ...sizes.get(mount), uuid: uuids.get(device) || 'N/A' }];
   });
   return [...new Map(mounts.map(one => [one.mount, one])).values()];
 }

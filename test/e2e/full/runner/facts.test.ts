@@ -44,6 +44,9 @@ ip link set br-data up
 ip route replace default via 10.141.255.254 src 10.141.0.101
 `;
 
+/** The fact `python` describes `python3`. Ansible would choose the newest `python3.N`, and report that name. */
+const SAME_PYTHON = 'ansible_python_interpreter=/usr/bin/python3';
+
 /** These change from one moment to the next, so only their types are compared. */
 const CHANGING = /^(date_time(?!\.tz)|uptime_seconds|loadavg|memfree_mb|memory_mb|mounts\.\d+\.\w+_(available|used))\b/;
 /** These describe how Ansible has run, and not the host. */
@@ -86,7 +89,7 @@ describeOnLab("the facts equal those of Ansible's `setup`", () => {
     ['with several names, addresses and interfaces', SITE],
   ])('%s', async (_, script) => {
     await lab.must('node001', ['sh', '-ec', script]);
-    const expected = await factsFrom(ANSIBLE_PLAYBOOK);
+    const expected = await factsFrom(ANSIBLE_PLAYBOOK, '-e', SAME_PYTHON);
     expect(Object.keys(expected).length).toBeGreaterThan(100);
     // In quorate, `ansible_local` also has a name without the prefix.
     expect(await factsFrom(join(projectRoot, 'bin/quorate'), 'run', '--yes')).toEqual({ ...expected, local: {} });
