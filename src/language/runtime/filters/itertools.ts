@@ -12,10 +12,10 @@ import {
   union,
 } from '../../types/types.ts';
 import { followPath, lookUp, whyMissing } from '../access.ts';
-import type { Call } from '../call.ts';
+import { type Call, itemsOf as partsOf } from '../call.ts';
 import { listTooLong, MAX_LENGTH } from '../limits.ts';
 import { Missing, requireDefined } from '../missing.ts';
-import { keyOf as mapKeyOf } from '../numbers.ts';
+import { keyOf as mapKeyOf, plainFloat } from '../numbers.ts';
 import { OperandError } from '../operand-error.ts';
 import { equal, order } from '../operators.ts';
 import { type FilterSpec, iterable, orNone, type ParameterSpec } from '../signature.ts';
@@ -93,7 +93,8 @@ function longestZip(call: Call): Value {
 
 function listsOf(call: Call): readonly (readonly Value[])[] {
   return [call.items(), ...call.rest()].map(other => {
-    if (isList(other)) return other;
+    const items = partsOf(other);
+    if (items) return items;
     throw new OperandError(`\`${call.name}\` wants lists, not ${kindOf(other)}`);
   });
 }
@@ -364,10 +365,10 @@ export const itertoolsFilters: readonly FilterSpec[] = [
       const listed = isList(more) ? more : [more];
       const keys = more === null ? [] : listed;
       let at = call.argumentSlot('container');
-      for (const key of [call.input, ...keys]) {
+      for (const key of [call.exactInput, ...keys]) {
         if (at instanceof Missing) return at;
         const holder = at;
-        at = lookUp(holder, key) ?? new Missing(() => whyMissing(holder, key));
+        at = lookUp(holder, isMap(holder) ? key : plainFloat(key)) ?? new Missing(() => whyMissing(holder, key));
       }
       return at;
     },

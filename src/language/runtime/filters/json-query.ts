@@ -3,7 +3,7 @@
 import { search } from 'jmespath';
 import { messageOf } from '../../../core/failure.ts';
 import { ExactNumber, isList, isMap, mapFrom, type Value } from '../../../core/value.ts';
-import { floatOf, integerOf, isFloat, toLargeBigInt } from '../numbers.ts';
+import { floatOf, integerOf, isFloat, plainJson, toLargeBigInt } from '../numbers.ts';
 import { OperandError } from '../operand-error.ts';
 
 /** A query must not find inherited properties, but the library calls this one. */
@@ -13,6 +13,9 @@ const BARE_MAP = Object.create(null, { hasOwnProperty: { value: Object.prototype
 const longLiterals = (query: string): RegExp =>
   query.includes('to_string') ? /(?<=[`'] {0,9})-?\d{16,}(?= {0,9}[`'])/g : /(?<=` {0,9})-?\d{16,}(?= {0,9}`)/g;
 
+/** Matches a number as `to_string` writes it, which may be inside a list or a map. */
+const WRITTEN_NUMBER = /-?\d+(?:\.\d+)?(?:e\+\d+)?/g;
+
 /** Throws `OperandError`. */
 export function jsonQuery(input: Value, query: string): Value {
   const exact = exactNumbersIn(input);
@@ -20,6 +23,8 @@ export function jsonQuery(input: Value, query: string): Value {
   const standIns = standInsFor([...exact, ...written].flatMap(one => toLargeBigInt(one) ?? []));
   const standInOf = (one: ExactNumber | string): number | undefined => standIns.get(toLargeBigInt(one) ?? 0n);
   const disguised = query.replaceAll(longLiterals(query), digits => String(standInOf(digits) ?? digits));
+  if (standIns.size > 0 && addsLongIntegers(input, query))
+    throw new OperandError('the query adds integers beyond 2^53, which would lose digits', 'add them with `| sum`');
   const find = (disguise: (number: ExactNumber) => unknown): unknown => {
     try {
       return search(
@@ -37,6 +42,17 @@ export function jsonQuery(input: Value, query: string): Value {
     : null;
   const originals = new Map(standIns.entries().map(([long, standIn]) => [String(standIn), long]));
   return fromLibrary(find(Number), boxed, originals);
+}
+
+/** Gives the library the long integers as strings, which its `sum` and `avg` refuse. */
+function addsLongIntegers(input: Value, query: string): boolean {
+  if (!/\b(sum|avg)\b/.test(query)) return false;
+  try {
+    search(forLibrary(input, plainJson), query);
+    return false;
+  } catch (error) {
+    return /\b(sum|avg)\(\)/.test(messageOf(error));
+  }
 }
 
 function exactNumbersIn(value: Value): readonly ExactNumber[] {
@@ -67,7 +83,8 @@ function forLibrary(value: Value, disguise: (number: ExactNumber) => unknown): u
 /** `boxed` is the same part of the result with boxed floats. `originals` has the long integers by their stand-ins. */
 function fromLibrary(found: unknown, boxed: unknown, originals: ReadonlyMap<string, bigint>): Value {
   if (typeof found === 'boolean') return found;
-  if (typeof found === 'string') return String(originals.get(found) ?? found);
+  if (typeof found === 'string' && originals.size === 0) return found;
+  if (typeof found === 'string') return found.replaceAll(WRITTEN_NUMBER, text => String(originals.get(text) ?? text));
   if (typeof found === 'number') {
     const original = originals.get(String(found));
     if (original !== undefined) return integerOf(original);

@@ -1,4 +1,4 @@
-import { entriesOf, isList, isMap, type Value } from '../../../core/value.ts';
+import { entriesOf, isList, isMap, keysOfMap, type Value } from '../../../core/value.ts';
 import { anything, booleanType } from '../../types/types.ts';
 import type { Call } from '../call.ts';
 import { cartesianProduct } from '../filters/itertools.ts';
@@ -9,7 +9,12 @@ import { kindOf } from '../text.ts';
 import { flatTerms, type LookupSpec } from './lookup.ts';
 import { sequence } from './sequence.ts';
 
-const listsIn = (call: Call): readonly (readonly Value[])[] => call.rest().map(term => (isList(term) ? term : [term]));
+function listsIn(call: Call): readonly (readonly Value[])[] {
+  return call.rest().map(term => {
+    if (isMap(term)) return keysOfMap(term);
+    return isList(term) ? term : [term];
+  });
+}
 
 function subelements(call: Call): readonly Value[] {
   const [items = null, path = null, flags = null] = call.rest();
