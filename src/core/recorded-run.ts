@@ -73,6 +73,8 @@ export interface InterruptedChange {
   readonly state?: Json;
   /** If the change is a command, this locates its job record on the host. */
   readonly job?: JobRecord | undefined;
+  /** A digest of that command and its values. Journals of format 14 have none. */
+  readonly digest?: string | undefined;
   /** True if the task runs again however this change has ended: in an `always` section, or after `--from`. */
   readonly runsAgain?: boolean;
 }

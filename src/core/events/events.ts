@@ -191,6 +191,7 @@ export const events = {
         'Where a resume finds the outcome of a command that must run only once.',
       ),
     ),
+    digest: optional(generatedText('With `job`: a digest of the command and its values.')),
   },
   /**
    * Lists the voters that a resumed run must check before its next command on an etcd host. Each such event replaces
@@ -248,7 +249,7 @@ export const events = {
     ),
     kept: optional(anything('Only inside quorate: the journal has it as `result`.')),
     facts: optional(byName(anything(), 'The facts that the task set.')),
-    resultForm: optional(anything<Form>('What JSON has lost of a registered result, as `factsForm` says it.')),
+    resultForm: optional(anything<Form>('The same as `factsForm`, for a registered result.')),
     factsForm: optional(
       anything<Form>(
         'What JSON has lost of the facts: `number` for a string that is an exact number, or pairs of each key and its own form, or null.',

@@ -180,13 +180,13 @@ class RecordedResults {
         break;
       }
       case 'changing': {
-        const { where, changes, state, job, atMs } = event;
+        const { where, changes, state, job, digest, atMs: begunAtMs } = event;
         this.#invalidateLaterResults(where);
         if (event.outdates) this.#outdate(new Set(event.outdates.map(executionKey)), where);
         const cleanup = this.changeLog.isCleanup(where) ? { runsAgain: true } : {};
         const before = state === undefined ? {} : { state };
         this.#started.add(executionKey(where));
-        this.#interrupted.set(executionKey(where), { where, changes, begunAtMs: atMs, ...before, ...cleanup, job });
+        this.#interrupted.set(executionKey(where), { where, changes, begunAtMs, ...before, ...cleanup, job, digest });
         break;
       }
       case 'retry':

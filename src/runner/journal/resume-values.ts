@@ -44,8 +44,8 @@ export function splitEvent(event: JournalLine): SplitLine {
       };
     }
     case 'changing': {
-      const { state, ...line } = event;
-      return { line, values: withoutUndefined({ state }) };
+      const { state, digest, ...line } = event;
+      return { line, values: withoutUndefined({ state, digest }) };
     }
     case 'edits-accepted': {
       const { variables, tasks, ...line } = event;

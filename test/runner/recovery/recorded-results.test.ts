@@ -133,23 +133,6 @@ describe('an interrupted command', () => {
     // The host keeps its records as long as they may be needed.
     expect([...resumption.unsettledHosts]).toEqual(outcome === 'done' ? ['one'] : []);
   });
-
-  test.each<[string, unknown, unknown]>([
-    ['migrate v1', exited(0), exited(0)],
-    ['migrate v2', exited(0), 'done'],
-    ['migrate v2', 'never', 'again'],
-  ])(
-    'that was `migrate v1`, is now `%s`, and whose host reports %j has the outcome %j',
-    async (now, found, outcome) => {
-      const begun = { ...interrupted, changes: [{ what: 'migrate v1' }] };
-      const resumption = resumptionOf({ ended: [], interrupted: [begun] }, { assumeDone: ['a'] });
-      const connections = { to: async () => ({ recover: async () => found }), clusterCache: newClusterCache() };
-      const { signal } = new AbortController();
-      const connectionOptions = { connections, clock: { now: () => 0 }, ofTask: true, signal };
-      const attempt = { task: task({ ...COMMAND, isOneJob: true }), where: whereOf('a'), connectionOptions };
-      expect(await resumption.outcomeOf(begun, attempt, now)).toEqual(outcome);
-    },
-  );
 });
 
 describe('a shipped step that starts etcd', () => {

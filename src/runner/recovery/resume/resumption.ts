@@ -138,14 +138,17 @@ export class Resumption extends ResumeState implements Resume {
     return findCompletedAction(this.#completed, attempt);
   }
 
-  async outcomeOf(interrupted: InterruptedChange, attempt: Attempt, command?: string): Promise<Out | 'done' | 'again'> {
+  async outcomeOf(
+    interrupted: InterruptedChange,
+    attempt: Attempt,
+    hasChanged = false,
+  ): Promise<Out | 'done' | 'again'> {
     const { task, where } = attempt;
     const isOneJob = task.module.kind === 'act' && task.module.isOneJob;
     const outcome = isOneJob ? await recoverJob(interrupted, attempt) : undefined;
     // The result of the command that ran says nothing about the one that an edit has put in its place.
-    const isEdited =
-      command !== undefined && !task.noLog && this.#run.deps.mask(command) !== interrupted.changes[0]?.what;
-    if (outcome === undefined || (isEdited && outcome !== 'never')) return await this.decisions.of(interrupted, where);
+    if (outcome === undefined || (hasChanged && outcome !== 'never'))
+      return await this.decisions.of(interrupted, where);
     this.settled(where);
     this.#run.emit({ type: 'decided', where, decision: outcome === 'never' ? 'again' : 'done', how: 'record' });
     return outcome === 'never' ? 'again' : outcome;

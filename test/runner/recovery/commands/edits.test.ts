@@ -1,5 +1,7 @@
 // A resume after an edit finds the completed tasks that the edit has changed, and offers to go back to the first of them.
+import { globSync, readFileSync, writeFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
+import { INPUT_FILE } from '../../../../src/core/host.ts';
 import { exit } from '../../../../src/io/io.ts';
 import { announce, announced, GATE, playOn, printedOptions, printedResumes, projectWith, RUN } from './project.ts';
 
@@ -427,5 +429,62 @@ describe('an edit of a playbook that has called a shipped one', () => {
       exitCode: exit.refused,
       said: expect.stringContaining('may have changed completed tasks: “Lead”'),
     });
+  });
+});
+
+describe('after an edit, a command that was interrupted and has ended on its host', () => {
+  const VARS = { 'group_vars/web.yml': 'port: 1\nother: 1\n' };
+  const SCRIPT = '{ name: Announce script, script: announce.sh }';
+
+  async function killedAndEdited(task: string, [file, old, corrected]: readonly string[], asOfFormat14 = false) {
+    const files = { ...VARS, 'site.yml': playOn('web', [task, LAST]), 'announce.sh': 'wall port-1\n' };
+    const project = await projectWith(files['site.yml'], files);
+    const { platform } = project.cluster;
+    const findCommand = (argv, machine) =>
+      argv.includes(INPUT_FILE) ? () => '' : platform.findCommand?.(argv, machine);
+    Object.assign(project.cluster, { platform: { ...platform, findCommand } });
+    expect((await project.type(RUN, { killAfter: /wall +port|input-file/ })).exitCode).toBe('killed');
+    await project.write(file, files[file].replace(old, corrected));
+    for (const path of asOfFormat14 ? globSync(`${project.folder}/state/runs/*/values.jsonl`) : [])
+      writeFileSync(path, readFileSync(path, 'utf8').replace(/(\{"sequence":\d+,)"digest"/, '$1"absent"'));
+    return project;
+  }
+
+  test.each([
+    ['its text', PORT, ['site.yml', 'wall port', 'wall  port']],
+    ['its variable', PORT, ['group_vars/web.yml', 'port: 1', 'port: 2']],
+    ['its variable, with no_log', HIDDEN, ['group_vars/web.yml', 'port: 1', 'port: 2']],
+    [
+      'its environment',
+      announce('port-1', 'environment: { PORT: "{{ port }}" }'),
+      ['group_vars/web.yml', 't: 1', 't: 2'],
+    ],
+    ['its script', SCRIPT, ['announce.sh', 'port-1', 'port-2']],
+  ])('needs a decision if the edit has changed %s', async (_, task, edit) => {
+    const { type } = await killedAndEdited(task, edit);
+    const asked = await type('resume RUN');
+    expect([asked.exitCode, asked.said]).toEqual([exit.refused, expect.stringContaining('outcome-unknown')]);
+    expect(announced(await type('resume RUN --assume-done p0.t0'))).toEqual(['last']);
+  });
+
+  test('runs with its new value if the user has it repeated', async () => {
+    const { type } = await killedAndEdited(PORT, ['group_vars/web.yml', 'port: 1', 'port: 2']);
+    await type('resume RUN');
+    expect(announced(await type('resume RUN --repeat p0.t0'))).toEqual(['port-2', 'last']);
+  });
+
+  test.each([
+    ['another variable', PORT, ['group_vars/web.yml', 'other: 1', 'other: 2'], 'last'],
+    ['another variable, beside a time', STAMP.replace('at-', 'port-'), ['group_vars/web.yml', 'r: 1', 'r: 2'], 'last'],
+    ['a later task', SCRIPT, ['site.yml', 'wall last', 'wall end'], 'end'],
+  ])('keeps its result if the edit has changed %s', async (_, task, edit, last) => {
+    const { type } = await killedAndEdited(task, edit);
+    const resumed = await type('resume RUN');
+    expect([resumed.exitCode, announced(resumed)]).toEqual([exit.done, [last]]);
+  });
+
+  test('needs a decision, also at the second resume, if an earlier release has recorded no digest of it', async () => {
+    const { type } = await killedAndEdited(PORT, ['group_vars/web.yml', 'port: 1', 'port: 2'], true);
+    for (const _ of [1, 2]) expect((await type('resume RUN')).said).toContain('outcome-unknown');
   });
 });
