@@ -40,11 +40,16 @@ export async function loadInventory(io: Io, file: string | undefined, playbook?:
   const varsFiles = new Map<string, string>();
   const loaded = await readHosts(io, file, playbook, varsFiles);
   if (!loaded.value) return loaded;
-  const isOfHeadNode = clustersOf(loaded.value)[0].platform === 'bcm' && findCmsh(io) !== undefined;
-  const { value: siteDefaults, diagnostics = [] } = isOfHeadNode ? readSiteDefaults(io, varsFiles) : {};
+  const isOnHeadNode = findCmsh(io) !== undefined && (await hasHeadNode(loaded.value));
+  const { value: siteDefaults, diagnostics = [] } = isOnHeadNode ? readSiteDefaults(io, varsFiles) : {};
   const all = [...loaded.diagnostics, ...diagnostics];
   if (hasErrors(diagnostics)) return { diagnostics: all };
   return { ...loaded, value: { ...loaded.value, varsFiles, siteDefaults }, diagnostics: all };
+}
+
+async function hasHeadNode(inventory: Inventory): Promise<boolean> {
+  const { platformOf } = await import('../../platforms/registry.ts');
+  return platformOf(clustersOf(inventory)[0]).traits.has_head_node;
 }
 
 /** Adds the text of each file of variables to `varsFiles`. */
