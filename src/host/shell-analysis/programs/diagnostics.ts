@@ -22,7 +22,7 @@ export const DIAGNOSTICS: Readonly<Record<string, Reader>> = {
   ibstatus: { options: '', operands: 'any' },
   iostat: { options: '-c -d -h -k -m -N -s -t -x -y -z -p? -o: --human --pretty', operands: 'any' },
   ipmitool: {
-    options: '-I: -H: -p: -U: -P: -f: -E -L: -C: -c -v',
+    options: '-I: -H: -p: -U: -P: -f: -E -L: -C: -N: -R: -k: -y: -A: -b: -t: -d: -c -v',
     operands:
       verbs(`sel$|sel list|sel elist|sel info|sel get|sel time get|sdr$|sdr list|sdr elist|sdr info|sdr type|sdr get
       |sensor$|sensor list|sensor get|sensor reading|fru$|fru print|fru list|lan print|mc info|bmc info|chassis status
