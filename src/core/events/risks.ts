@@ -32,7 +32,7 @@ const anyHost = optionalTrue(
   'The text of a command does not determine the hosts: `hosts` has those that it names, and all members count.',
 );
 const selection = optional(
-  anything<NodeSelection>('What the command selects. The platform is asked for it before the guard judges.'),
+  anything<NodeSelection>('The nodes that the command selects. The platform lists them before the guard judges.'),
 );
 const changedOptions = optional(
   byName(
@@ -91,6 +91,9 @@ const risks = {
     changesSettings: optionalTrue('For a restart: the same change gives etcd other settings.'),
     replacesProcess: optionalTrue(
       'For a restart: it is sure to come, so it is pending until etcd has another process.',
+    ),
+    mayComeLater: optionalTrue(
+      'For a restart: a script has either left it out or put it off, so it is only waited for.',
     ),
     through: optional(text('The unit whose stop or restart systemd passes on to etcd.')),
     roleOptions,

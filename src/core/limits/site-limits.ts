@@ -22,7 +22,7 @@ export const LIMITS = {
   restart: {
     ms: 120_000,
     subject: 'a restart that a task of yours has asked for, until etcd has another process',
-    meaning: 'The run stops with `restart-pending`.',
+    meaning: 'The run stops with `restart-pending`. If a script may have left the restart out, the run goes on.',
   },
   proof: {
     ms: 10_000,

@@ -34,6 +34,10 @@ export interface ServiceEffect {
   readonly disconnects?: true;
   /** For a restart: true if the command is sure to give etcd another process, even if only later. */
   readonly replacesProcess?: true | undefined;
+  /** Takes the place of `replacesProcess` if the command may not run at all. */
+  readonly isConditional?: true | undefined;
+  /** For a conditional restart: true if it would come only after the line has ended. */
+  readonly mayComeLater?: true | undefined;
   /** For a wipe: true if the whole disk is erased. */
   readonly reinstalls?: true;
   /** For a stop: the manifest that the command writes. If there is none yet, that starts etcd instead. */

@@ -1,3 +1,4 @@
+import { asConditional, asDelayed, throughWrapper } from './conditional-restarts.ts';
 import { type Classification, type Effect, type Hosts, restarts, type ServiceEffect } from './effects.ts';
 import { isLocalhost } from './hosts.ts';
 import { inputOf, pipeOf } from './pipes.ts';
@@ -5,7 +6,7 @@ import { shellCommandsOfCmsh } from './programs/cmsh.ts';
 import { overwrite } from './programs/files.ts';
 import { classifyCall, isSystemProgram, nameOf } from './programs.ts';
 import { withReinstalls } from './reinstalls.ts';
-import { readScript, type Script, type SimpleCommand } from './shell.ts';
+import { readScript, type SimpleCommand } from './shell.ts';
 import { isHarmlessVariable } from './shell-words.ts';
 import { unwrap, type WrappedCommand } from './unwrap.ts';
 
@@ -107,7 +108,8 @@ function readWrapped(words: readonly string[], context: Context): CommandLine | 
   const given = (): readonly string[] => input?.split(/\s+/).filter(Boolean) ?? [pipe ? pipeOf(pipe) : '$INPUT'];
   const inner = unwrap(words, given);
   if (!inner) return undefined;
-  const line = mergeLines(inner.map(one => readInner(one, context)));
+  const merged = mergeLines(inner.map(one => readInner(one, context)));
+  const line = { ...merged, effects: throughWrapper(merged.effects, words) };
   // Remote commands are not listed as commands of this host.
   return inner.some(isRemote) ? { ...line, commands: [words] } : line;
 }
@@ -172,7 +174,8 @@ function readText(text: string, context: Context, parameters: readonly string[] 
       pipe: pipedFrom ? command : undefined,
     };
     const read = words.length === 0 ? NOTHING : readWords(words, inside);
-    const line = mayBeSkipped(command, script) ? { ...read, effects: read.effects.map(asOnlyPossible) } : read;
+    const effects = script.hasBranches ? asConditional(read.effects, words) : read.effects;
+    const line = { ...read, effects: script.hasBackgroundJobs ? asDelayed(effects) : effects };
     environment = environmentAfter(words, environment);
     const written = writes.map(path => readWrite(path, inside));
     const commands = writes.length > 0 && line.commands.length === 1 ? [[...words, '>', ...writes]] : line.commands;
@@ -181,17 +184,6 @@ function readText(text: string, context: Context, parameters: readonly string[] 
   const all = mergeLines(lines);
   return script.understood ? all : { ...all, ...UNKNOWN };
 }
-
-/** The programs that put a command off in a way which the host does not show as a coming shutdown. */
-const DEFERS = /^(systemd-run|at|batch|nohup|setsid|cmsh|--no-block)$/;
-
-/** True if a script may leave a command out, and the host would show it at once if the command had run. */
-function mayBeSkipped({ words }: SimpleCommand, { hasBranches, hasBackgroundJobs }: Script): boolean {
-  return hasBranches && !hasBackgroundJobs && !words.some(word => DEFERS.test(nameOf(word)));
-}
-
-const asOnlyPossible = (effect: Effect): Effect =>
-  effect.kind === 'service' ? { ...effect, replacesProcess: undefined } : effect;
 
 /** Analyses the effect of redirecting output to a file. */
 function readWrite(path: string, context: Context): CommandLine {
@@ -237,7 +229,8 @@ const at = (hosts: Hosts): Pick<ServiceEffect, 'hosts' | 'together'> =>
 function opaqueLine(words: readonly string[], context: Context): CommandLine {
   const { input } = context;
   const candidates = [...words.slice(1), ...(input === undefined ? [] : [`${input}\n`])];
-  const effects = context.mentioned ? [] : effectsIn(candidates, { ...context, mentioned: true });
+  const mentioned = context.mentioned ? [] : effectsIn(candidates, { ...context, mentioned: true });
+  const effects = asConditional(mentioned, words);
   return { commands: [words], effects, changes: effects.length > 0, ...UNKNOWN };
 }
 

@@ -137,7 +137,8 @@ class Reader {
         this.#at += 1;
       } else if (REDIRECTION.test(operator)) this.#redirect(operator, draft);
       else {
-        this.#hasBranches ||= operator === '&&' || operator === '||';
+        // `sleep 5 && reboot` is a delay, and not a condition.
+        this.#hasBranches ||= operator === '||' || (operator === '&&' && draft.words[0] !== 'sleep');
         this.#hasBackgroundJobs ||= operator === '&';
         end(operator === '|' || operator === '|&');
         if (operator === '\n') this.#readDocuments();

@@ -32,12 +32,20 @@ function riskOf(effect: Effect, host: string): Risk | undefined {
 const startRisk = ({ hosts }: StartEffect, host: string): Risk => ({ kind: 'start', ...targetOf(hosts, host) });
 
 function serviceRisk({ effect, hosts, together, reboots, disconnects, ...more }: ServiceEffect, host: string): Risk {
-  const { path, replacesProcess, reinstalls } = more;
+  const { path, replacesProcess, mayComeLater, reinstalls } = more;
   return {
     kind: 'service',
     effect,
     ...targetOf(hosts, host),
-    ...withoutUndefined({ reboots, disconnects, path, replacesProcess, reinstalls, wipesDisks: reinstalls }),
+    ...withoutUndefined({
+      reboots,
+      disconnects,
+      path,
+      replacesProcess,
+      mayComeLater,
+      reinstalls,
+      wipesDisks: reinstalls,
+    }),
     together: together === true,
     access: OF_THE_HOST,
   };

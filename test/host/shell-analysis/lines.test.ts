@@ -105,7 +105,14 @@ test.each([
   ['$ echo "systemctl restart etcd" | at 03:00', true],
   ['$ test -e /run/reboot-required && systemd-run --on-active=60 reboot', true],
   ['$ if test -e /run/reboot-required; then reboot; fi', false],
+  ['nohup sh -c "sleep 5 && reboot"', true],
+  ['systemd-run --on-active=1800 sh -c "sync && reboot"', true],
   ['$ cmp -s a b || systemctl restart etcd', false],
+  ['notify "systemctl restart etcd"', false],
+  ['$ echo "systemctl restart etcd is due" | mail root', false],
+  ['$ trap "systemctl restart etcd" ERR', false],
+  ['find /etc/etcd -newer /run/stamp -exec systemctl restart etcd ;', false],
+  ['$ needs-restarting -r || nohup reboot', false],
   ['systemctl reload etcd', false],
   ['docker restart etcd-backup', false],
   ['etcdctl defrag', false],
@@ -114,5 +121,19 @@ test.each([
   const { effects } = readCommandLine(wordsOf(command));
   expect(effects.map(({ effect, replacesProcess = false }) => [effect, replacesProcess])).toEqual([
     ['restart', isSure],
+  ]);
+});
+
+test.each([
+  ['$ if test -e /run/reboot-required; then (sleep 2; reboot) & fi', true],
+  ['$ nohup sh -c "sync && reboot" &', true],
+  ['$ cmp -s a b || systemctl restart --no-block etcd', true],
+  ['$ test -e /run/due && cmsh -c "device; reboot -n node001"', true],
+  ['$ if test -e /run/reboot-required; then reboot; fi', false],
+  ['$ test -e /run/due && systemctl reload etcd &', false],
+])('whether the restart of `%s` may be left out or come later is %s', (command, isOpen) => {
+  const { effects } = readCommandLine(wordsOf(command));
+  expect(effects.map(({ replacesProcess = false, mayComeLater = false }) => [replacesProcess, mayComeLater])).toEqual([
+    [false, isOpen],
   ]);
 });

@@ -122,6 +122,54 @@ describe('a restart that a script may leave out', () => {
   });
 });
 
+describe.each([
+  'if test -e /run/reboot-required; then (sleep 5; reboot) & fi',
+  'nohup sh -c "sync && sleep 5 && reboot" &',
+])('a reboot that `%s` may leave to a background job', script => {
+  async function runWith(program) {
+    const cluster = await memoryCluster({ platform: 'systemd', voters: 3 });
+    const calls = install(cluster, '/bin/sh', (_, machine) => program(machine, cluster.clock));
+    const seen = watch(cluster);
+    const run = await runOn(
+      cluster,
+      playOf([{ shell: script }], { order: 'leader_last', serial: 1 }),
+      {},
+      { at: seen.at },
+    );
+    return { run, calls, seen };
+  }
+
+  test('is waited for on each member', async () => {
+    const { run, seen } = await runWith((machine, clock) => {
+      clock.after(5000, () => machine.powerOff());
+      clock.after(15_000, () => machine.powerOn());
+    });
+    expect([said(run), seen.fewestVoters, seen.starts.toSorted()]).toEqual(['', 2, MEMBERS]);
+  });
+
+  test('does not stop the run if it never comes', async () => {
+    const { run, calls } = await runWith(() => {});
+    expect([said(run), calls.length]).toEqual(['', 3]);
+  });
+
+  test('stops the run if the host has scheduled it for later', async () => {
+    const { run, calls } = await runWith(({ disk }) =>
+      disk.writeText('/run/systemd/shutdown/scheduled', 'MODE=reboot'),
+    );
+    expect([said(run), calls.length]).toEqual([expect.stringContaining('(restart-pending)'), 1]);
+  });
+});
+
+test('a program that only mentions a restart costs no wait', async () => {
+  const cluster = await memoryCluster({ platform: 'systemd', voters: 3 });
+  const calls = install(cluster, '/opt/notify', () => {});
+  const startMs = cluster.clock.now();
+  const task = { command: '/opt/notify "systemctl restart etcd"' };
+  const run = await runOn(cluster, playOf([task], { order: 'leader_last', serial: 1 }));
+  expect([said(run), calls.length]).toEqual(['', 3]);
+  expect(cluster.clock.now() - startMs).toBeLessThan(10_000);
+});
+
 test('--allow accepts a restart that was cancelled', async () => {
   const cluster = await memoryCluster({ platform: 'systemd', voters: 3 });
   install(cluster, 'shutdown', () => {});

@@ -24,7 +24,7 @@ interface Restart {
   readonly task: string;
   /** A process that has started after this time is another one. */
   readonly sinceMs: number;
-  /** False if the task may not have asked for it after all. It is then pending only if the host is about to shut down. */
+  /** False if the task may not have asked for it after all. It is then required only if the host is about to shut down. */
   isCertain: boolean;
 }
 
@@ -87,7 +87,7 @@ export class PendingRestarts {
       isSettled: () => pending.length === 0,
     });
     const areNeedless = await Promise.all(
-      pending.map(restart => isNeedless(restart, probeForRun(restart.host, safety))),
+      pending.map(restart => isNeedless(restart, withoutReadCache(probeForRun(restart.host, safety)))),
     );
     const missing = pending.filter((_, at) => !areNeedless[at]);
     if (missing.length > 0) this.#refuseUnlessAllowed(hostsOf(missing), task, limitMs);
@@ -128,7 +128,7 @@ export class PendingRestarts {
 
   async #readStage(restart: Restart): Promise<Stage> {
     const safety = this.#safety;
-    const { host, risk, sinceMs, isCertain } = restart;
+    const { host, risk, sinceMs } = restart;
     const cluster = clusterToProve(risk.access, safety);
     const isServing = (): boolean =>
       safety.history
@@ -145,7 +145,7 @@ export class PendingRestarts {
     }
     if (ageMs === 0) return 'down';
     if (ageMs <= safety.deps.clock.now() - sinceMs) return 'done';
-    return isCertain || (await orNothing(() => isShuttingDown(probe))) !== false ? 'pending' : 'done';
+    return risk.mayComeLater || (await isExpected(restart, probe)) ? 'pending' : 'done';
   }
 
   #followTask(event: RunEvent, where: Where, atMs: number): void {
@@ -174,12 +174,22 @@ function restartsIn(risk: ServiceRisk, task: string, sinceMs: number): readonly 
   if (risk.effect !== 'restart' || risk.anyHost) return [];
   return risk.hosts.flatMap(host => {
     const isCertain = risk.replacesProcess === true || risk.changedOptions?.[host] !== undefined;
-    return isCertain || risk.reboots || risk.disconnects ? [{ host, risk, task, sinceMs, isCertain }] : [];
+    const mayBePending = isCertain || risk.mayComeLater || risk.reboots || risk.disconnects;
+    return mayBePending ? [{ host, risk, task, sinceMs, isCertain }] : [];
   });
 }
 
-/** True if the new options have the values that the member runs with anyway, so that the platform need not restart it. */
-async function isNeedless({ host, risk }: Restart, probe: Probe): Promise<boolean> {
+async function isExpected({ isCertain }: Restart, probe: Probe): Promise<boolean> {
+  return isCertain || (await orNothing(() => isShuttingDown(probe))) !== false;
+}
+
+/**
+ * True if a restart that has not come in time is not going to: a script has left it out, or the new options have the
+ * values that the member runs with anyway.
+ */
+async function isNeedless(restart: Restart, probe: Probe): Promise<boolean> {
+  const { host, risk } = restart;
+  if (risk.mayComeLater) return !(await isExpected(restart, probe));
   const wanted = Object.entries(risk.changedOptions?.[host] ?? {});
   if (wanted.length === 0) return false;
   const running = (await orNothing(() => probe.platform.readSettings(probe)))?.running;
