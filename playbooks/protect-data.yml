@@ -26,7 +26,7 @@
 
     - when: end
       block:
-        - name: Look for data that nobody has saved
+        - name: Look for unsaved data
           etcd_unsaved_data: { nodes: "{{ nodes }}", answering: true }
           register: unsaved
         - name: Check that no data need the protection

@@ -309,7 +309,7 @@ export interface Provisioner {
   findBootObstacles(host: Probe): Promise<readonly BootObstacle[]>;
   /** True if no boot deletes a node's data unasked, even without its role. Throws Failure if that cannot be read. */
   keepsDataAtBoot(probe: Probe, node: string): Promise<boolean>;
-  /** Returns the function that says which nodes a category, or another group of the platform, has. */
+  /** Returns a function that lists the nodes of a category, or of another group of the platform. */
   groupReader(probe: Probe): ReadGroup;
   /** Switches a node on. Resolves to the reason if that is not possible. */
   switchOn(host: Host, node: string): Promise<string | undefined>;

@@ -340,7 +340,7 @@ export interface Situation {
   readonly backups?: Backups | undefined;
   /** Maps each node to the snapshot that holds its old data, after the cluster was founded again. */
   readonly survivorSnapshots?: ReadonlyMap<string, Snapshot> | undefined;
-  /** The hosts that may have writes which the cluster lacks, and that nobody has saved or given up. */
+  /** The hosts that may have writes which the cluster lacks, and whose data were neither saved nor given up. */
   readonly unsavedHosts?: readonly string[] | undefined;
   /** The `unsavedHosts` that are reachable and have no etcd role, so that their data can be saved now. */
   readonly unsavedNodes?: readonly string[] | undefined;

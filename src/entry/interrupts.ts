@@ -27,7 +27,7 @@ function onClosedPipe(): void {
   else afterInBackground(HANG_UP_DELAY_MS, () => setImmediate(stopUnlessHungUp));
 }
 
-/** A full disk stops a run as a closed pipe does. But nobody has chosen to drop the output, so the command fails. */
+/** A full disk stops a run as a closed pipe does. But the output is lost by accident, so the command fails. */
 function onFailedWrite(error: Error): void {
   if (hasFailedWrite) return;
   hasFailedWrite = true;

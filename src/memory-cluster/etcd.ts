@@ -147,7 +147,7 @@ export class Etcd {
   /** Returns the processes of the same cluster that `server` can reach, including itself. */
   peersOf(server: Server): readonly Server[] {
     const { clusterId, members } = server.data.log;
-    // An only member contacts nobody, so it never meets another process with its own ID.
+    // A single member has no peers, so it never meets another process with its own ID.
     const isTwin = (other: Server): boolean => other !== server && idOf(other) === idOf(server) && members.length === 1;
     return this.#reachedFrom(server.host, server.settings).filter(
       other => other.data.log.clusterId === clusterId && !isTwin(other),

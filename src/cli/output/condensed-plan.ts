@@ -66,7 +66,7 @@ export function fallbackLine(steps: readonly PlannedChange[]): string {
   return `Only if ${oneLine(steps[0]?.onlyIf ?? '')}: ${titles.join('; ')}`;
 }
 
-/** Says what is destroyed and when clients cannot write, for the lines directly above the question. */
+/** Returns the lines directly above the question, which name the data that are destroyed and the pauses of writes. */
 export function gravestEffects(steps: readonly PlannedChange[], entries: readonly PlanEntry[]): readonly string[] {
   const effects = entries.flatMap(({ numbers, step, fallback }) => {
     const texts = (fallback ?? [step]).flatMap(({ verdict: { kind, risk, reason } }) => [

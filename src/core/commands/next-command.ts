@@ -41,7 +41,7 @@ export interface Caller {
   /** The login options as they were typed, such as `['--user', 'admin']`. */
   readonly login?: readonly string[] | undefined;
   readonly cluster?: Pick<EtcdCluster, 'name' | 'isDefault'> | undefined;
-  /** Who has started the run, and with which `--note`. */
+  /** The user who started the run, and its `--note`. */
   readonly author?: { readonly user: string; readonly note: string } | undefined;
   /** The run that is under way, and the line that starts it again. */
   readonly run?: (Partial<NextRun> & { readonly line: string }) | undefined;

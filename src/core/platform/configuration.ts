@@ -19,7 +19,7 @@ export interface NodeWithRole {
   readonly identity: string;
   /** The role's other settings. */
   readonly settings: string;
-  /** Says what its next boot would do to the member, unless that is harmless. */
+  /** Describes how the node's next boot would harm the member. Absent if that boot is harmless. */
   readonly harmOfBoot?: string | undefined;
 }
 
@@ -31,7 +31,7 @@ export interface ConfiguredObject extends RoleOrigin {
   readonly values?: Readonly<Record<string, readonly string[]>> | undefined;
 }
 
-/** It is plain data, because the journal has it. */
+/** A configuration is plain data, because it is stored in the journal. */
 export interface Configuration {
   readonly nodes: readonly NodeWithRole[];
   /** By category, the list of its nodes. */
@@ -42,7 +42,7 @@ export interface Configuration {
 /** The consequences that a change of the configuration has for one etcd cluster. */
 export interface Consequences {
   readonly cluster: string;
-  /** Says what has changed, in one clause each. */
+  /** One clause for each change. */
   readonly changes: readonly string[];
   /** The stops, restarts and starts that the platform is going to make. */
   readonly effects: readonly Risk[];

@@ -1,4 +1,4 @@
-// The nodes that a command selects without naming each one. Only the platform can say which they are.
+// The nodes that a command selects without naming each one. Only the platform can list them.
 
 /** The properties by which cmsh selects devices. */
 export type GroupKind = 'category' | 'chassis' | 'group' | 'image' | 'overlay' | 'rack' | 'role' | 'type';

@@ -120,7 +120,7 @@ async function withStartRefusals({ verdict, ...rest }: Judgement, context: Guard
   };
 }
 
-/** Says so if a refusal rests on the assumption that a command reaches all members. */
+/** Rewords a refusal that rests on the assumption that a command reaches all members. */
 function withUntoldHosts({ verdict, ...rest }: Judgement, probe: Probe): Judgement {
   const [first, ...others] = refusalsOf(verdict);
   if (!first || !('anyHost' in verdict.risk)) return { ...rest, verdict };

@@ -45,7 +45,7 @@ export const etcdDataProtection = converge<typeof params, typeof returns, readon
   summary: 'Under BCM, keeps every boot from deleting the data of nodes that lack the etcd role, or ends that.',
   description: [
     'Sets `installmode NOSYNC` and `datanode yes`, and clears `nextinstallmode`, which would overrule the mode. The earlier values of the first',
-    'two are kept in the record of the cluster. `absent` puts them back, unless somebody has set another mode since.',
+    'two are kept in the record of the cluster. `absent` puts them back, unless the mode was changed in the meantime.',
   ].join('\n'),
   params,
   returns,

@@ -135,7 +135,7 @@ export function effectsOf(
   return { start, stop, restart, mayRestart, shadowed, roleOptions, changedOptions };
 }
 
-/** An option that lacks its dashes is no flag, but the guard must see it. */
+/** An option without its dashes is not a flag, but the guard must still see it. */
 const differInFlags = (before: readonly string[], after: readonly string[]): boolean =>
   Object.keys(changedFlags(before, after)).length > 0 ||
   after.some(word => !word.startsWith('-') && !before.includes(word));

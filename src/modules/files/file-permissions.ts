@@ -38,7 +38,7 @@ export async function umaskFor(
 export const newMode = (type: 'directory' | 'file', umask: number): number =>
   (type === 'directory' ? 0o777 : 0o666) & ~umask;
 
-/** What a mode is applied to. */
+/** The file or directory to which a mode is applied. */
 export interface ModeTarget {
   /** Undefined if the file is still to be created. */
   readonly status: FileStatus | undefined;

@@ -35,7 +35,7 @@ export const etcdNodePower = converge<typeof params, typeof returns, undefined>(
   guarded: true,
   async observe(probe, { node, state }) {
     const silence = await whySilent(probe, node);
-    // sshd also keeps logins out while its host shuts down. Without a shutdown, that is no sign that the host is off.
+    // sshd also refuses logins while its host shuts down. Unless a shutdown is recorded, that does not show that the host is off.
     const isLocked = silence instanceof Unreachable && silence.presence === 'locked';
     if (isLocked && state === 'off' && !(await wasShutDown(probe, node))) throw silence;
     const before = silence ? 'off' : 'on';
@@ -71,7 +71,7 @@ async function wasShutDown(probe: Probe, node: string): Promise<boolean> {
 async function shutDown(host: Host, node: string): Promise<void> {
   const { access } = host.cluster;
   const { shutdowns = [] } = await readKnownCluster(host, access);
-  const { user = 'somebody', note = '' } = host.caller?.author ?? {};
+  const { user = 'an unknown user', note = '' } = host.caller?.author ?? {};
   const others = shutdowns.filter(one => one.node !== node);
   await memoryOf(host, access)?.update({ shutdowns: [...others, { node, atMs: host.clock.now(), user, note }] });
   await runUntilDisconnected(otherHost(host, node), POWER_OFF);

@@ -22,13 +22,13 @@ const params = closedObject({
 
 const returns = Type.Object({
   nodes: Type.Array(Type.String(), { description: 'Those of `nodes` that may have writes which the cluster lacks.' }),
-  summary: Type.String({ description: 'Says so, for the plan.' }),
+  summary: Type.String({ description: 'The same as a sentence, for the plan.' }),
 });
 
 export const etcdUnsavedData = observe<typeof params, typeof returns>({
   name: 'etcd_unsaved_data',
   foresees: true, // Also runs in check mode after skipped changes.
-  summary: 'Finds the nodes whose data no quorum has removed, and nobody has saved or given up.',
+  summary: 'Finds the nodes that no quorum has removed, and whose data were neither saved nor given up.',
   description:
     'A real run notes them in the record of the cluster, so that `status` has their data saved when they are back.',
   params,

@@ -37,7 +37,7 @@ export async function readEarlierSettings(probe: Probe, node: string): Promise<P
   return protectedHosts?.find(({ name }) => name === node);
 }
 
-/** Returns the settings that end the protection. A mode that somebody has set since stays, and so does a member's mark. */
+/** Returns the settings that end the protection. A mode that was changed in the meantime stays, and so does a member's mark. */
 export function unprotected(now: BootSettings, earlier: Omit<ProtectedHost, 'name'>, isMember: boolean): BootSettings {
   return {
     installMode: now.installMode === PROTECTED.installMode ? earlier.installMode : now.installMode,

@@ -27,7 +27,7 @@ export function comparedText({ values, written }: InputValues, name: string, isD
   return written && Object.hasOwn(written, name) ? written[name] : JSON.stringify(value);
 }
 
-/** What a run knows of the earlier value of an input. */
+/** The evidence that a run has of the earlier value of an input. */
 export interface EarlierInput extends Pick<VariableDigest, 'digest' | 'type'> {
   readonly name: string;
   /** Its value in a file of `-e @FILE`, which `params` may or may not declare. */

@@ -1,4 +1,4 @@
-// The findings about old members whose data nobody has saved or given up, and that a boot under BCM would delete.
+// Findings about the data of old members that were neither saved nor given up, and that a boot under BCM would delete.
 import { formatCommand, type NextRun } from '../../../core/commands/next-command.ts';
 import type { Finding } from '../../finding.ts';
 import { installerWaits } from '../absent.ts';

@@ -28,7 +28,7 @@ export interface UnsavedEvidence {
 }
 
 /**
- * True if the host's data may have writes that the cluster lacks, and that nobody has saved or given up. The data of a host
+ * True if the host's data may have writes that the cluster lacks, and were neither saved nor given up. The data of a host
  * that answers are compared with the cluster's, so only a silent host is judged by circumstances.
  */
 export function mayHoldUnsavedData({ name, answers, hasRole }: DataHost, evidence: UnsavedEvidence): boolean {

@@ -97,7 +97,7 @@ function effectsOfOverlayEdit(
       ? [...on(stops, except(dependent, named)), ...restartsIfNew(named)]
       : on(stops, undefined);
   const selection: Devices = dependent && named && { kind: 'intersection', parts: [dependent, named] };
-  // The names are the answer for whoever cannot ask BCM, as lint cannot.
+  // Lint cannot ask BCM, so it uses the names.
   const hosts = named?.kind === 'names' ? { ...hostsOf(named), selection } : hostsOf(selection);
   return stops.map(stop => ({ ...stop, hosts, together: true }));
 }

@@ -1,5 +1,5 @@
-// Deals with what a platform will do after tasks have changed its configuration: it is judged as the guard would have
-// judged it beforehand, and then the run waits for it.
+// Judges the stops, restarts and starts that a platform will make after tasks have changed its configuration, as the
+// guard would have judged them beforehand. Then the run waits for them.
 
 import { type Choice, ONLY_STATUS, offer } from '../../../core/commands/choice.ts';
 import { Refused } from '../../../core/failure.ts';
