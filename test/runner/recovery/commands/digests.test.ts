@@ -13,12 +13,13 @@ async function digestsOf(task: string): Promise<readonly string[]> {
   const { exitCode, said } = await type(RUN, { env: { PIN: '4711' } });
   expect(exitCode, said).toBe(exit.failed);
   const lines = readFileSync(globSync(`${folder}/state/runs/*/values.jsonl`)[0], 'utf8').split('\n');
+  // A command has its digest at its start and at its end, and the last one is that of the gate.
   return lines.flatMap(line => (line && JSON.parse(line).digest) || []).slice(0, -1);
 }
 
 test('a task that uses nothing but its item has a plain digest', async () => {
   const plain = expect.stringMatching(/^[0-9a-f]{16}$/);
-  expect(await digestsOf(announce('of-{{ item | upper }}', LOOP))).toEqual([plain, plain]);
+  expect(await digestsOf(announce('of-{{ item | upper }}', LOOP))).toEqual([plain, plain, plain, plain]);
 });
 
 test.each([
@@ -34,7 +35,7 @@ test.each([
   ],
 ])('a task that uses %s has a slow digest', async (_, task) => {
   const slow = expect.stringMatching(/^scrypt:/);
-  expect(await digestsOf(task)).toEqual([slow, slow]);
+  expect(await digestsOf(task)).toEqual([slow, slow, slow, slow]);
 });
 
 test('a resume compares a loop by its plain digests', async () => {
