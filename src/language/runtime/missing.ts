@@ -33,6 +33,9 @@ export class ListWithGaps extends Missing {
   }
 }
 
+/** Such a list after the filter `list`. As in ansible-core 2.20, `default` then replaces all of it. */
+export class UndefinedList extends ListWithGaps {}
+
 /** Makes a list of items that may be undefined. */
 export function listOfSlots(slots: readonly Slot[]): Slot {
   const gap = slots.find(slot => slot instanceof Missing && slot.instead === undefined);

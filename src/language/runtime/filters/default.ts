@@ -1,6 +1,6 @@
 import { OMIT } from '../../../core/value.ts';
 import { alternatives, anyMap, anything, booleanType, stringType, type Type, union } from '../../types/types.ts';
-import { Missing } from '../missing.ts';
+import { ListWithGaps, Missing, UndefinedList } from '../missing.ts';
 import { OperandError } from '../operand-error.ts';
 import { type FilterSpec, orNone } from '../signature.ts';
 import { truthy } from '../text.ts';
@@ -34,6 +34,7 @@ export const defaultFilters: readonly FilterSpec[] = [
     returns: (input, argument) => union(withoutNull(input), opened(argument('default_value')), input),
     apply: call => {
       const { slot } = call;
+      if (slot instanceof ListWithGaps && !(slot instanceof UndefinedList)) return slot;
       // `omit` counts as undefined, except when it is a parameter's entire value.
       if (slot instanceof Missing || slot === OMIT) return call.argumentSlot('default_value');
       return call.flag('boolean') && !truthy(slot) ? call.argumentSlot('default_value') : slot;

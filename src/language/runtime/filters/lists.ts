@@ -16,7 +16,7 @@ import {
 } from '../../types/types.ts';
 import { type Call, itemsOf as partsOf } from '../call.ts';
 import { MAX_LENGTH } from '../limits.ts';
-import { ListWithGaps, listOfSlots, Missing, type Slot } from '../missing.ts';
+import { ListWithGaps, listOfSlots, Missing, type Slot, UndefinedList } from '../missing.ts';
 import { OperandError } from '../operand-error.ts';
 import { arithmetic, order } from '../operators.ts';
 import { type FilterSpec, iterable, orNone, sameList } from '../signature.ts';
@@ -144,7 +144,10 @@ export const listFilters: readonly FilterSpec[] = [
     takesUnknownParts: true,
     returns: sameList,
     takesGaps: true,
-    apply: call => listOfSlots(call.slots()),
+    apply: call => {
+      const list = listOfSlots(call.slots());
+      return list instanceof ListWithGaps ? new UndefinedList(list.slots, list) : list;
+    },
   },
   {
     name: 'reverse',
