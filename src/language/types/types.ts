@@ -105,6 +105,9 @@ function sameType(a: Type, b: Type): boolean {
   return a.kind === b.kind;
 }
 
+/** Each of thousands of records may have its own type. A repeated alternative does no harm, but comparing them all does. */
+const COMPARED_ALTERNATIVES = 32;
+
 /** Builds a union type. `any` and `unknown` absorb all others, and string literal types are merged. */
 export function union(...types: readonly Type[]): Type {
   const flat = types.some(({ kind }) => kind === 'union') ? types.flatMap(alternatives) : types;
@@ -117,7 +120,8 @@ export function union(...types: readonly Type[]): Type {
     for (const s of strings) for (const v of s.values ?? []) values.add(v);
     kept.push(strings.some(s => s.values === undefined) ? stringType : oneOf(...values));
   }
-  for (const type of flat) if (type.kind !== 'string' && !kept.some(k => sameType(k, type))) kept.push(type);
+  for (const type of flat)
+    if (type.kind !== 'string' && !kept.slice(-COMPARED_ALTERNATIVES).some(k => sameType(k, type))) kept.push(type);
   const [only] = kept;
   return kept.length === 1 && only ? only : { kind: 'union', of: kept };
 }

@@ -29,13 +29,16 @@ const isScalar = (value: Value): boolean => !isList(value) && !isMap(value);
 class Writer {
   readonly #layout: YamlLayout;
   text = '';
+  #column = 0;
 
   constructor(layout: YamlLayout) {
     this.#layout = layout;
   }
 
-  get #column(): number {
-    return this.text.length - this.text.lastIndexOf('\n') - 1;
+  #write(part: string): void {
+    this.text += part;
+    const lineStart = part.lastIndexOf('\n') + 1;
+    this.#column = (lineStart === 0 ? this.#column : 0) + part.length - lineStart;
   }
 
   /** Writes a value. `indent` is the indentation of the enclosing collection, or -1 at the top level. */
@@ -49,15 +52,15 @@ class Writer {
 
   /** Starts a new line, unless the first entry can follow the dash of its enclosing list item. */
   #begin(indent: number, isFirst: boolean, place: 'top' | 'key' | 'item'): void {
-    if (isFirst && place !== 'key') this.text += ' '.repeat(Math.max(0, indent - this.#column));
-    else this.text += `\n${' '.repeat(indent)}`;
+    if (isFirst && place !== 'key') this.#write(' '.repeat(Math.max(0, indent - this.#column)));
+    else this.#write(`\n${' '.repeat(indent)}`);
   }
 
   #list(items: readonly Value[], indent: number, place: 'top' | 'key' | 'item'): void {
     for (const [i, item] of items.entries()) {
       this.#begin(indent, i === 0, place);
-      this.text += '-';
-      if (isScalar(item) || this.#isFlow(item)) this.text += ' ';
+      this.#write('-');
+      if (isScalar(item) || this.#isFlow(item)) this.#write(' ');
       this.node(item, indent, 'item');
     }
   }
@@ -77,8 +80,8 @@ class Writer {
   #map(map: Value, indent: number, place: 'top' | 'key' | 'item'): void {
     for (const [i, [key, value]] of this.#entries(map).entries()) {
       this.#begin(indent, i === 0, place);
-      this.text += `${keyText(key, false)}:`;
-      if (isScalar(value) || this.#isFlow(value)) this.text += ' ';
+      this.#write(`${keyText(key, false)}:`);
+      if (isScalar(value) || this.#isFlow(value)) this.#write(' ');
       this.node(value, indent, 'key');
     }
   }
@@ -86,34 +89,34 @@ class Writer {
   #flow(value: Value, indent: number): void {
     const inner = indent < 0 ? this.#layout.indent : indent + this.#layout.indent;
     const parts = isList(value) ? value.map(item => ['', item] as const) : this.#entries(value);
-    this.text += isList(value) ? '[' : '{';
+    this.#write(isList(value) ? '[' : '{');
     for (const [i, [key, item]] of parts.entries()) {
-      if (i > 0) this.text += ',';
-      if (this.#column > this.#layout.width) this.text += `\n${' '.repeat(inner)}`;
-      else if (i > 0) this.text += ' ';
-      if (!isList(value)) this.text += `${keyText(key, true)}: `;
+      if (i > 0) this.#write(',');
+      if (this.#column > this.#layout.width) this.#write(`\n${' '.repeat(inner)}`);
+      else if (i > 0) this.#write(' ');
+      if (!isList(value)) this.#write(`${keyText(key, true)}: `);
       this.node(item, inner, 'item', true);
     }
-    this.text += isList(value) ? ']' : '}';
+    this.#write(isList(value) ? ']' : '}');
   }
 
   #scalar(value: Value, indent: number, flow: boolean): void {
     if (typeof value !== 'string') {
-      this.text += typeof value === 'number' ? numberText(value) : String(value);
+      this.#write(typeof value === 'number' ? numberText(value) : String(value));
       return;
     }
     const text = quoted(value, flow) ?? value;
-    if (text.startsWith('"')) this.text += text;
+    if (text.startsWith('"')) this.#write(text);
     else this.#folded(text, indent);
   }
 
   /** Writes a folded scalar: adds a line break to existing ones, and wraps at the first space past the width. */
   #folded(text: string, indent: number): void {
     for (const [i, part] of text.split(/(\n+| +)/).entries()) {
-      if (i % 2 === 0) this.text += part;
-      else if (part.startsWith('\n')) this.text += `\n${part}${' '.repeat(indent)}`;
-      else if (part === ' ' && this.#column > this.#layout.width) this.text += `\n${' '.repeat(indent)}`;
-      else this.text += part;
+      if (i % 2 === 0) this.#write(part);
+      else if (part.startsWith('\n')) this.#write(`\n${part}${' '.repeat(indent)}`);
+      else if (part === ' ' && this.#column > this.#layout.width) this.#write(`\n${' '.repeat(indent)}`);
+      else this.#write(part);
     }
   }
 }
