@@ -75,7 +75,7 @@ function changedValues(io: Io, { id, about }: Origin, loaded: LoadedPlan, begunA
   const variables = digestsIn(about.variables);
   const sources = changedSources({ ...io, cwd: about.cwd }, variables, loaded, { id, begunAtMs });
   // The variables of the hosts include those of `group_vars` and `host_vars`.
-  const isExplained = sources.some(({ source }) => /\/(?:group|host)_vars\//.test(source));
+  const isExplained = sources.some(({ source }) => /\/(?:group|host)_vars(?:\/|$)/.test(source));
   const ofSources = sources.flatMap(({ source, names }): readonly ChangedValues[] => {
     if (source !== INVENTORY) return [{ kind: 'variables', name: source, names }];
     return isExplained ? [] : [{ kind: 'variables', name: loaded.inventory.origin, names: undefined }];

@@ -43,7 +43,7 @@ function namesIn(source: string, text: string): string[] | undefined {
 }
 
 export interface ChangedSource {
-  /** The path of a file, or `INVENTORY`. */
+  /** The path of a file or of a large `host_vars`, or `INVENTORY`. */
   readonly source: string;
   /** The variables that it has or had. It is undefined if they are unknown, and empty for a template. */
   readonly names: readonly string[] | undefined;
@@ -62,10 +62,14 @@ export function recordVariables(io: Io, loaded: LoadedPlan, inputs: RecordedInpu
     const digest = presentDigest(names, loaded, salt);
     return { source: INPUTS, names, digest, ...(needsType && { type: typeOf(values[key]) }) };
   });
-  const ofSources = [...sourcesOf(io, loaded)].map(([source, text]) =>
-    withoutUndefined({ source, names: namesIn(source, text), digest: saltedDigest(text, salt) }),
-  );
-  return { sources: [...ofSources, ...ofInputs] };
+  const sources = sourcesOf(io, loaded);
+  const folders = new Map(hostFoldersOf(sources).filter(([, { files }]) => files > MOST_DIGESTS_IN_FOLDER));
+  const ofSources = [...sources].map(([source, text]) => {
+    const digest = folders.has(hostFolderOf(source)) ? undefined : saltedDigest(text, salt);
+    return withoutUndefined({ source, names: namesIn(source, text), digest });
+  });
+  const ofFolders = [...folders].map(([source, { text }]) => ({ source, digest: saltedDigest(text, salt) }));
+  return { sources: [...ofSources, ...ofFolders, ...ofInputs] };
 }
 
 /** Returns the files of variables and the templates that have changed, are gone or are new, and also `INVENTORY`. */
@@ -76,11 +80,13 @@ export function changedSources(
   run: { readonly id: string; readonly begunAtMs: number },
 ): readonly ChangedSource[] {
   const before = new Map(recorded.filter(({ source }) => source !== INPUTS).map(one => [one.source, one]));
-  const now = sourcesOf(io, loaded);
+  const now = new Map(sourcesOf(io, loaded));
+  for (const [folder, { text }] of hostFoldersOf(now)) if (before.has(folder)) now.set(folder, text);
   const hasChanged = (source: string): boolean => {
     const [digest, text] = [before.get(source)?.digest, now.get(source)];
     if (!before.has(source) || text === undefined) return true;
     if (digest !== undefined) return digest !== saltedDigest(text, run.id);
+    if (before.has(hostFolderOf(source))) return false;
     // A journal of format 14 has no digest of a whole file.
     return source !== INVENTORY && (statSync(source, { throwIfNoEntry: false })?.mtimeMs ?? 0) > run.begunAtMs;
   };
@@ -123,6 +129,18 @@ function sourcesOf(io: Io, { files, inventory }: LoadedPlan): ReadonlyMap<string
     ([path, text]) => [portablePath(io, path), text] as const,
   );
   return new Map([...texts.filter(file => !isPlaybookText(...file)), [INVENTORY, variablesOfHosts(inventory)]]);
+}
+
+/** Each digest takes milliseconds, so a `host_vars` with more files than this gets one for all of them. */
+const MOST_DIGESTS_IN_FOLDER = 32;
+
+/** Returns the `host_vars` that a file is in, or else an empty string. */
+const hostFolderOf = (path: string): string => /^.*\/host_vars(?=\/)/.exec(path)?.[0] ?? '';
+
+/** Returns each `host_vars` with the number of its files, and with their paths and contents as one string. */
+function hostFoldersOf(sources: ReadonlyMap<string, string>) {
+  const folders = [...Map.groupBy(sources, ([path]) => hostFolderOf(path))].filter(([folder]) => folder !== '');
+  return folders.map(([folder, all]) => [folder, { files: all.length, text: JSON.stringify(all) }] as const);
 }
 
 /** A variable counts once for all hosts. If they share its value, it does not change when one of them leaves. */

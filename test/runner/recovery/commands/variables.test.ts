@@ -49,6 +49,33 @@ describe.each([
   });
 });
 
+describe('a host_vars with many files', () => {
+  const names = Array.from({ length: 40 }, (_, n) => `host_vars/node005/part${n}.yml`);
+  const files = Object.fromEntries(names.map((name, n) => [name, n === 7 ? 'word: old\n' : `v${n}: ${n}\n`]));
+
+  test('is not named if it is as it was', async () => {
+    const resumed = await (await failedRun(files)).type('resume RUN');
+    expect([announced(resumed), resumed.said.includes('changed since')]).toEqual([['last-old'], false]);
+  });
+
+  test('is named as a whole after an edit, because its files share a digest', async () => {
+    const { type, write } = await failedRun(files);
+    await write(names[7], 'word: newer\n');
+    const resumed = await type('resume RUN');
+    expect(resumed.said).toMatch(/changed since the run began: \S*\/host_vars\n/);
+    expect(announced(resumed)).toEqual(['last-newer']);
+  });
+
+  test('stops the resume if one of them is gone', async () => {
+    const { type, folder } = await failedRun(files);
+    await rm(join(folder, names[3]));
+    expect(await type('resume RUN')).toMatchObject({
+      exitCode: exit.refused,
+      said: expect.stringMatching(/files that are gone: \S+part3.yml /),
+    });
+  });
+});
+
 test('after an edit of an encrypted file, only that file is named', async () => {
   const encrypted = (word: string, salt: number): string =>
     encryptVault(`word: ${word}\nlogin: hunter2\npin: 7351294\n`, 'sesame', Buffer.alloc(32, salt));
