@@ -110,8 +110,9 @@ function objectIn({ vault }: Pick<Io, 'vault'>, text: string, name: string): Giv
     return typeof value === 'string' && isEncrypted(value) ? (vault?.open(value) ?? value) : value;
   };
   try {
-    // The log level keeps the parser from warning about the tag `!vault`.
-    const values: unknown = parse(text, opened, { version: '1.2', logLevel: 'error', intAsBigInt: true });
+    // The log level keeps the parser from warning about tags such as `!unsafe`. Each warning would still be formatted.
+    const customTags = [{ tag: '!vault', resolve: String }];
+    const values: unknown = parse(text, opened, { version: '1.2', logLevel: 'error', intAsBigInt: true, customTags });
     // The values need no check, because YAML's core schema produces only JSON values.
     if (isRecord(values)) return { values: mapIn(values), text, isYaml: true };
     return pastedFault(name, text) ?? `${name} does not contain names and values`;

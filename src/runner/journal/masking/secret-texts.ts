@@ -1,13 +1,20 @@
 /** The shortest secret that is masked within words: the password "no" must not mask a part of every "node001". */
 export const MIN_SUBSTRING_LENGTH = 4;
 
+/** Secrets that begin alike. */
+interface Candidates {
+  readonly texts: Set<string>;
+  /** Their different lengths, with the longest first. */
+  readonly lengths: number[];
+}
+
 /**
  * Finds secrets in the forms in which commands and formats write them: with other quotes, escapes, white space or
  * capitals, URL-encoded, or in hexadecimal. The time depends on the length of the text, not on the number of secrets.
  */
 export class SecretTexts {
-  /** The normalized secrets, grouped by their first characters, with the longest first in each group. */
-  readonly #normalized = new Map<string, string[]>();
+  /** The normalized secrets, grouped by their first characters. */
+  readonly #normalized = new Map<string, Candidates>();
   /** A quick prefilter on the first two characters of each secret, which rules out most positions. */
   readonly #pairs = new Uint8Array(2 ** 16);
   /** Secrets of two or three characters, matched as whole words. */
@@ -17,7 +24,7 @@ export class SecretTexts {
 
   add(text: string): void {
     const normalized = normalize(text, true).text.trim();
-    if (normalized.length >= MIN_SUBSTRING_LENGTH) for (const form of formsOf(text)) this.#addForm(form);
+    if (normalized.length >= MIN_SUBSTRING_LENGTH) for (const form of new Set(formsOf(text))) this.#addForm(form);
     else if (text.length >= MIN_SUBSTRING_LENGTH) this.#quotes.add(text).add(JSON.stringify(text).slice(1, -1));
     else if (/^\w{2,}$/.test(text)) this.#words.add(text.toLowerCase());
   }
@@ -32,14 +39,16 @@ export class SecretTexts {
   }
 
   #addForm(form: string): void {
-    for (const normalized of [normalize(form, true).text.trim(), normalize(form, false).text.trim()]) {
+    for (const withEscapes of form.includes('\\') ? [true, false] : [true]) {
+      const normalized = normalize(form, withEscapes).text.trim();
+      if (normalized.length < MIN_SUBSTRING_LENGTH) continue;
       const first = normalized.slice(0, MIN_SUBSTRING_LENGTH);
-      const same = this.#normalized.get(first) ?? [];
-      if (normalized.length < MIN_SUBSTRING_LENGTH || same.includes(normalized)) continue;
-      this.#normalized.set(
-        first,
-        [...same, normalized].sort((a, b) => b.length - a.length),
-      );
+      const { texts, lengths } = this.#normalized.getOrInsertComputed(first, () => ({ texts: new Set(), lengths: [] }));
+      texts.add(normalized);
+      if (!lengths.includes(normalized.length)) {
+        lengths.push(normalized.length);
+        lengths.sort((a, b) => b - a);
+      }
       this.#pairs[pairAt(normalized, 0)] = 1;
     }
   }
@@ -70,13 +79,13 @@ const pairAt = (text: string, at: number): number =>
 /**
  * The length of the secret that starts here, or of its beginning if the text was truncated with an ellipsis at `cut`.
  */
-function lengthAt(text: string, at: number, candidates: readonly string[], cut: number): number {
-  const whole = candidates.find(candidate => text.startsWith(candidate, at));
-  if (whole !== undefined) return whole.length;
+function lengthAt(text: string, at: number, { texts, lengths }: Candidates, cut: number): number {
+  const whole = lengths.find(length => at + length <= text.length && texts.has(text.slice(at, at + length)));
+  if (whole !== undefined) return whole;
   const left = cut - at;
   const isCut =
     left >= MIN_SUBSTRING_LENGTH &&
-    candidates.some(one => left < one.length && text.startsWith(one.slice(0, left), at));
+    texts.values().some(one => left < one.length && text.startsWith(one.slice(0, left), at));
   return isCut ? left : 0;
 }
 
