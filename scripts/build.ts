@@ -43,6 +43,21 @@ const withoutSubprograms: Plugin = {
   },
 };
 
+/** string-width compiles Unicode's list of emoji, which takes 40 ms. So it is loaded only for text that is not ASCII. */
+const widthOnDemand: Plugin = {
+  name: 'width-on-demand',
+  setup({ onResolve, onLoad }) {
+    onResolve({ filter: /^string-width$/ }, ({ path, namespace }) =>
+      namespace === 'on-demand' ? undefined : { path, namespace: 'on-demand' },
+    );
+    onLoad({ filter: /./, namespace: 'on-demand' }, () => ({
+      contents: `export default (text, options) =>
+        /^[ -~]*$/.test(text) ? text.length : require('string-width').default(text, options);`,
+      resolveDir: '.',
+    }));
+  },
+};
+
 // Built beside, then put in place, so that a failed build leaves the last one.
 const made = 'dist.new';
 await rm(made, { recursive: true, force: true });
@@ -60,7 +75,7 @@ const { outputFiles } = await build({
   alias: { yaml: './node_modules/yaml/browser/index.js' },
   // `import()` becomes `require`: code with a cache of its own cannot import.
   supported: { 'dynamic-import': false },
-  plugins: [apart, withoutSubprograms],
+  plugins: [apart, withoutSubprograms, widthOnDemand],
   banner: { js: "const import_meta_url = require('node:url').pathToFileURL(__filename).href;" },
   define: { 'import.meta.url': 'import_meta_url' },
   write: false,
