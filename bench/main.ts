@@ -1,7 +1,8 @@
 // `npm run bench -- [PART…] [--alone]` prints the figures of docs/performance.md. `--alone` leaves out pdsh, Ansible
 // and the script of a procedure. `--megabytes=N` sets the size of the database of `dead-member`.
 // `--rounds=N` and `--baseline-rounds=N` say how often a procedure is measured. `--rounds` also applies to `inspect`,
-// `members` and the loads, whose sizes are multiplied by each number in `--scales=1,10`.
+// `members` and the loads, whose sizes are multiplied by each number in `--scales=1,10`. `--only=PATTERN` chooses
+// loads by their titles, and `--peers=PATTERN` their peers.
 
 import { mkdtemp, rm } from 'node:fs/promises';
 import { parseArgs } from 'node:util';
@@ -26,7 +27,9 @@ import {
 } from './procedures.ts';
 import { compareRecords } from './records.ts';
 import { compareGateways, compareManyHosts, compareRuns } from './run.ts';
+import { compareSnapshots } from './snapshots.ts';
 import { compareStatus } from './status.ts';
+import { compareTests } from './tests.ts';
 
 const { values, positionals: named } = parseArgs({
   allowPositionals: true,
@@ -35,6 +38,8 @@ const { values, positionals: named } = parseArgs({
     megabytes: { type: 'string', default: '300' },
     rounds: { type: 'string', default: '3' },
     scales: { type: 'string', default: '1,10' },
+    only: { type: 'string', default: '' },
+    peers: { type: 'string', default: '' },
     'baseline-rounds': { type: 'string' },
   },
 });
@@ -44,10 +49,15 @@ const rounds = {
   isAlone: values.alone,
 };
 const megabytes = Number(values.megabytes);
-const loadOptions = { rounds: rounds.all, isAlone: values.alone, scales: values.scales.split(',').map(Number) };
-if (
-  ![rounds.all, rounds.baseline, megabytes, ...loadOptions.scales].every(count => Number.isInteger(count) && count > 0)
-) {
+const scales = values.scales.split(',').map(Number);
+const loadOptions = {
+  rounds: rounds.all,
+  isAlone: values.alone,
+  scales,
+  only: new RegExp(values.only),
+  peers: new RegExp(values.peers),
+};
+if (![rounds.all, rounds.baseline, megabytes, ...scales].every(count => Number.isInteger(count) && count > 0)) {
   console.error('rounds, megabytes and scales must be whole numbers, and at least 1');
   process.exit(2);
 }
@@ -78,12 +88,14 @@ const parts = new Map<string, (scratch: string, alone: boolean) => Promise<void>
   ['loads', scratch => compareLanguageLoads(scratch, loadOptions)],
   ['loads-hosts', scratch => compareLoadsOnHosts(scratch, loadOptions, 'others')],
   ['loads-members', scratch => compareLoadsOnHosts(scratch, loadOptions, 'etcd')],
+  ['test', compareTests],
+  ['snapshots', compareSnapshots],
   ['commands', countCommands],
   ['guards', compareGuards],
   ['long', measureLongRun],
 ]);
 
-const WITHOUT_HOSTS = ['commands', 'lint', 'loads', 'inspect', 'inspect-keys'];
+const WITHOUT_HOSTS = ['commands', 'lint', 'loads', 'test', 'inspect', 'inspect-keys'];
 
 const chosen = named.length > 0 ? named : ['runs', 'lint'];
 const unknown = chosen.find(name => !parts.has(name));

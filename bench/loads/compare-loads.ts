@@ -18,6 +18,10 @@ export interface LoadOptions {
   readonly isAlone: boolean;
   /** The multiples of each load's usual size. */
   readonly scales: readonly number[];
+  /** Matches the titles of the loads to run. */
+  readonly only: RegExp;
+  /** Matches the names of the peers to run. */
+  readonly peers: RegExp;
 }
 
 /** Where the loads run. */
@@ -56,20 +60,24 @@ export async function compareLoadsOnHosts(scratch: string, options: LoadOptions,
   else await compareLoads('on five other hosts', loadsOfOtherHosts, place, scratch, options);
 }
 
-/** Returns the command of each contender. It takes a new folder, so that no run finds the connections of another. */
-function contendersOf({ isAlone }: LoadOptions): ReadonlyMap<string, (folder: string) => readonly string[]> {
+/** Returns a contender's command. It takes a new folder, so that no run finds the connections of another. */
+type Contender = (folder: string) => readonly string[];
+
+function contendersOf({ isAlone, peers }: LoadOptions): ReadonlyMap<string, Contender> {
   const quorate = (program: string) => (folder: string) => [
     `QUORATE_STATE_DIR=${folder}`,
     resolve(program),
     'run',
     '--yes',
   ];
-  const contenders = new Map([
+  const contenders = new Map<string, Contender>([
     ['quorate', quorate('bin/quorate')],
     ...baselines.map(one => [one, quorate(one)] as const),
   ]);
-  if (isAlone) return contenders;
-  contenders.set('Ansible with pipelining', folder => [
+  const addPeer = (name: string, command: Contender): void => {
+    if (!isAlone && peers.test(name)) contenders.set(name, command);
+  };
+  addPeer('Ansible with pipelining', folder => [
     `ANSIBLE_SSH_ARGS=-o ControlMaster=auto -o ControlPersist=10 -o ControlPath=${folder}/%n`,
     'ANSIBLE_PIPELINING=true',
     // Unlike sftp and scp, this uses the `ssh` on the PATH.
@@ -77,7 +85,7 @@ function contendersOf({ isAlone }: LoadOptions): ReadonlyMap<string, (folder: st
     referenceAnsible('ansible-playbook'),
   ]);
   const withMitogen = ['ANSIBLE_STRATEGY=mitogen_linear', `ANSIBLE_STRATEGY_PLUGINS=${MITOGEN}`, 'ANSIBLE_TIMEOUT=120'];
-  if (existsSync(MITOGEN)) contenders.set('Ansible with Mitogen', () => [...withMitogen, '/usr/bin/ansible-playbook']);
+  if (existsSync(MITOGEN)) addPeer('Ansible with Mitogen', () => [...withMitogen, '/usr/bin/ansible-playbook']);
   return contenders;
 }
 
@@ -92,22 +100,25 @@ async function compareLoads(
   const idleShare = await measureIdleShare();
   const [, ...peers] = contenders.keys();
   printHead(title, 'quorate: processor time; wall time; memory', ...peers.map(peer => `divided by ${peer}`));
-  for (const load of loads)
+  for (const load of loads.filter(({ title }) => options.only.test(title(''))))
     for (const size of options.scales.map(scale => scale * load.size)) {
-      const project = writeProject(scratch, { ...load.files(size), hosts: place.inventory });
+      const files = load.files(size);
+      const project = writeProject(scratch, { ...files, hosts: place.inventory + (files.hosts ?? '') });
       const words = ['site.yml', '-i', 'hosts', '--forks', '5', ...(load.options ?? [])];
       const results = contenders
         .keys()
         .map((): Measurement[] => [])
         .toArray();
-      // The first round fills the caches of the machine.
-      for (let round = 0; round <= options.rounds; round += 1)
-        for (const [index, commandIn] of [...contenders.values()].entries()) {
-          if (load.reset) await place.onHosts(load.reset, project);
-          const command = [...place.prefix, ...commandIn(mkdtempSync(`${scratch}/`)), ...words];
-          const measured = await measure(command, project, idleShare);
-          if (round > 0) results[index]?.push(measured);
-        }
+      const run = async (commandIn: Contender): Promise<Measurement> => {
+        if (load.reset) await place.onHosts(load.reset, project);
+        return await measure([...place.prefix, ...commandIn(mkdtempSync(`${scratch}/`)), ...words], project, idleShare);
+      };
+      const commands = [...contenders.values()];
+      // These runs fill the caches of the machine, which matter only at the usual size, and do the work that is to be found done.
+      const untimed = size === load.size ? commands : commands.slice(0, load.reset ? 0 : 1);
+      for (const commandIn of untimed) await run(commandIn);
+      for (let round = 0; round < options.rounds; round += 1)
+        for (const [index, commandIn] of commands.entries()) results[index]?.push(await run(commandIn));
       printRow(load.title(size.toLocaleString('en')), ...cellsOf(results.map(medianOf)));
     }
 }

@@ -49,7 +49,52 @@ const edits: Load = {
   reset: 'rm -f /root/lines',
 };
 
-export const loadsOfOtherHosts: readonly Load[] = [firstRun, edits];
+/** What the public roles for accounts do. */
+const accounts: Load = {
+  title: size => `${size} accounts with their keys`,
+  size: 3,
+  files: size => {
+    const loop = times(size, n => `person${n}`);
+    const keys = { dest: '/home/{{ item }}/.ssh/authorized_keys', content: 'ssh-ed25519 AAAA {{ item }}\n' };
+    return play([
+      { group: { name: 'people' } },
+      { user: { name: '{{ item }}', group: 'people', shell: '/bin/sh' }, loop },
+      { file: { path: '/home/{{ item }}/.ssh', state: 'directory', owner: '{{ item }}', mode: '0700' }, loop },
+      { copy: { ...keys, owner: '{{ item }}', mode: '0600' }, loop },
+    ]);
+  },
+  reset: 'rm -rf /home/person* && sed -i "/^person\\|^people/d" /etc/passwd /etc/shadow /etc/group /etc/gshadow',
+};
+
+/** What the public roles for hardening do: they look for files, and correct each. */
+const hardening: Load = {
+  title: size => `hardening ${size} files`,
+  size: 5,
+  files: size => {
+    const each = { loop: '{{ found.files }}', loop_control: { label: '{{ item.path }}' } };
+    return play([
+      { shell: `mkdir /opt/loose && for n in $(seq ${size}); do echo "Permit yes" > /opt/loose/$n.conf; done` },
+      { find: { paths: '/opt/loose', patterns: '*.conf' }, register: 'found' },
+      { file: { path: '{{ item.path }}', mode: 'go-rwx' }, ...each },
+      { replace: { path: '{{ item.path }}', regexp: '^Permit yes$', replace: 'Permit no' }, ...each },
+    ]);
+  },
+  reset: 'rm -rf /opt/loose',
+};
+
+/** The manual's play for one member after the other, with settings in place of the restart. */
+const inTurn: Load = {
+  title: size => `${size} settings with \`serial: 1\``,
+  size: 3,
+  files: size => {
+    const setting = { dest: '/opt/tuned-{{ item }}', content: '{{ ansible_facts.memtotal_mb }}\n', mode: '0644' };
+    const tasks = [{ copy: setting, loop: times(size, String) }, { command: 'systemctl is-active etcd' }];
+    return { 'site.yml': JSON.stringify([{ hosts: 'all', serial: 1, tasks }]) };
+  },
+  reset: 'rm -f /opt/tuned-*',
+};
+
+export const loadsOfOtherHosts: readonly Load[] = [firstRun, edits, accounts, hardening];
 
 export const loadsOfMembers: readonly Load[] = [
   firstRun,
@@ -60,4 +105,5 @@ export const loadsOfMembers: readonly Load[] = [
     files: size => play(times(size, () => ({ command: '/root/tune' }))),
     reset: 'echo "#!/bin/sh" > /root/tune && chmod +x /root/tune',
   },
+  inTurn,
 ];

@@ -50,8 +50,9 @@ export const languageLoads: readonly Load[] = [
     title: size => `a template of ${size} lines with \`regex_replace\``,
     size: 1000,
     files: size => ({
-      ...users(size),
-      'users.j2': `{% for u in users | sort(attribute='name') %}\n{{ u.name | regex_replace('^user', 'u') }}:{{ u.uid }}:{{ u.groups | join(',') }}\n{% endfor %}\n`,
+      // A file with 10,000 users would be past the limit on its items.
+      ...users(1000),
+      'users.j2': `{% for u in (users * ${size / 1000}) | sort(attribute='name') %}\n{{ u.name | regex_replace('^user', 'u') }}:{{ u.uid }}:{{ u.groups | join(',') }}\n{% endfor %}\n`,
       ...play([{ template: { src: 'users.j2', dest: '{{ playbook_dir }}/made', mode: '0644' } }]),
     }),
     reset: 'rm -f made',
@@ -87,6 +88,27 @@ export const languageLoads: readonly Load[] = [
           'users | to_nice_yaml | from_yaml | to_json | from_json == users',
         ),
       ]),
+    }),
+  },
+  {
+    title: size => `/etc/hosts from the variables of ${size} hosts`,
+    size: 100,
+    files: size => ({
+      hosts: `[nodes]\n${times(size, n => `node${n}\n`).join('')}`,
+      ...Object.fromEntries(times(size, n => [`host_vars/node${n}.yml`, `ip: 10.0.${n >> 8}.${n % 256}\n`])),
+      'hosts.j2': '{% for name in groups.nodes %}\n{{ hostvars[name].ip }} {{ name }}\n{% endfor %}\n',
+      ...play([{ template: { src: 'hosts.j2', dest: '{{ playbook_dir }}/made', mode: '0644' } }]),
+    }),
+    options: ['--limit', 'here'],
+    reset: 'rm -f made',
+  },
+  {
+    title: size => `a role that is included ${size} times`,
+    size: 20,
+    files: size => ({
+      'roles/site/defaults/main.yml': 'site_root: /srv/{{ item }}\n',
+      'roles/site/tasks/main.yml': JSON.stringify([{ debug: { var: 'site_root' } }, holds('site_root is abs')]),
+      ...play([{ include_role: { name: 'site' }, loop: times(size, n => `site${n}`) }]),
     }),
   },
 ];

@@ -1,6 +1,6 @@
 // A load is a small project that Ansible and quorate both run.
 
-/** The files of a project by their paths. `site.yml` is its playbook. */
+/** The files of a project by their paths. `site.yml` is its playbook, and `hosts` extends the inventory. */
 export type Files = Readonly<Record<string, string>>;
 
 export interface Load {
