@@ -76,7 +76,9 @@ export class Plugins {
     const { worker, port, answered } = this.#thread;
     Atomics.store(answered, 0, 0);
     port.postMessage(question);
-    if (Atomics.wait(answered, 0, 0, TIMEOUT_MS) === 'timed-out') {
+    // The notification of the previous answer can come late, so only the flag says that this one is there.
+    while (Atomics.load(answered, 0) === 0) {
+      if (Atomics.wait(answered, 0, 0, TIMEOUT_MS) !== 'timed-out') continue;
       void worker.terminate();
       this.#thread = undefined;
       return { error: `it takes more than ${TIMEOUT_MS / 1000} s` };
