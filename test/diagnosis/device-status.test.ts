@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { memoryCluster } from '../../src/memory-cluster/cluster.ts';
 import { statusOn } from '../support/memory-cluster/status.ts';
-import { silenced, statusAfter, unexamined } from './edits.ts';
+import { facts, silenced, statusAfter, unexamined } from './edits.ts';
 
 test.each([
   ['PENDING', 'node-starting', 'is waiting for BCM to switch it on'],
@@ -30,4 +30,17 @@ test('status offers both answers to an installer that waits, and the node boots 
   await cluster.cmsh(/cmsh -c '(.*)'/.exec(hintParts[0].commands[0])[1]);
   await cluster.pass(120);
   expect(cluster.healthyVoters).toHaveLength(3);
+});
+
+test.each([
+  ['node-starting', undefined],
+  ['installer-waits', true],
+])('with %s, status advises resuming the run that has begun the installation', (kind, awaitsConfirmation) => {
+  const inputs = new Map([['node', 'node003']]);
+  const { causes, advice } = statusAfter(
+    silenced('node003'),
+    unexamined(['node003'], { deviceStatus: 'INSTALLING', awaitsConfirmation }),
+    facts({ unfinishedRun: { run: 'r7', playbook: 'replace-online-member', nodes: ['node003'], inputs } }),
+  );
+  expect([causes[0].kind, advice.command]).toEqual([kind, 'quorate resume r7']);
 });

@@ -144,8 +144,9 @@ describeOnLab('BCM as it provisions its nodes', () => {
     expect((await lab.exec('headnode', ['ssh', 'node002', 'true'])).exitCode).toBe(255);
 
     const status = async () => JSON.parse((await lab.exec('headnode', ['quorate', 'status', '--json'])).stdout);
-    await expect.poll(async () => (await status()).advice.command, WAIT).toMatch(/^quorate resume /);
-    expect((await status()).causes[0].text).toContain('node002 is booting or being installed');
+    const cause = async () => (await status()).causes[0].text;
+    await expect.poll(cause, WAIT).toContain('the installer of node002 waits for a person to confirm');
+    expect((await status()).advice.command).toMatch(/^quorate resume /);
     await whileWriting(lab, () => resumeNewest(lab));
     expect(await memberList(lab, 'node001')).toHaveLength(3);
   });
