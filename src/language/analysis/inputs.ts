@@ -37,6 +37,19 @@ export function scopeOf(values: ReadonlyMap<string, Value>): Scope {
  * secrets.
  */
 export function withoutSecrets(plays: readonly CheckedPlay[], inputs: Inputs): Inputs {
+  let masked: string | undefined;
+  const source = {
+    ...inputs.source,
+    // Only a diagnostic reads it, and masking takes seconds for a file with thousands of values.
+    get text(): string {
+      masked ??= maskedText(plays, inputs);
+      return masked;
+    },
+  };
+  return { ...inputs, source };
+}
+
+function maskedText(plays: readonly CheckedPlay[], inputs: Inputs): string {
   const params = plays.flatMap(play => play.params);
   const plain = new Set(params.filter(p => !p.secret).map(p => p.name));
   let { text } = inputs.source;
@@ -50,7 +63,7 @@ export function withoutSecrets(plays: readonly CheckedPlay[], inputs: Inputs): I
       text = text.replace(given, (_all, before: string) => `${before}***`);
     }
   }
-  return { ...inputs, source: { ...inputs.source, text } };
+  return text;
 }
 
 /** Reports the inputs that no play declares. They are errors only if at least one play declares params. */
