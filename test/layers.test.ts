@@ -17,7 +17,6 @@ const runner = [
   ...['journal', 'run-deps.ts'],
   ...[
     'fault.ts',
-    'parallel.ts',
     'timeout.ts',
     'variables',
     'hosts',

@@ -36,6 +36,22 @@ test('an unchanged snapshot is described without reading it again', async () => 
   expect(await list()).toEqual({ ...first, isRead: false });
 });
 
+test('a host reads a few snapshots at a time', async () => {
+  const { cluster, first } = await withSnapshot();
+  const { disk } = cluster.machine('node001');
+  const [{ path }] = first.snapshots;
+  const { entry } = disk.allFiles().find(file => file.path === path);
+  for (let copy = 1; copy < 8; copy++) disk.write(`${path}-${copy}`, entry);
+  const { probe, running } = probeOn(cluster);
+  const listing = disksOf(probe, ['node001']).list([cluster.platform.backupDirectory], []);
+  await running.until(listing);
+  expect(await listing).toHaveLength(8);
+  const reads = running.commands.filter(command => command.includes(FILE_BYTES));
+  const files = reads.map(command => /etcd-\S+-\d{14}\S*/.exec(command)[0]);
+  // Each file takes several reads, so the fourth goes to one of the first three files again.
+  expect([new Set(files.slice(0, 3)).size, new Set(files.slice(0, 4)).size]).toEqual([3, 3]);
+});
+
 test('a snapshot that was overwritten is read again', async () => {
   const { cluster, list, first } = await withSnapshot();
   cluster.machine('node001').disk.writeText(first.snapshots[0].path, '', 0o600);

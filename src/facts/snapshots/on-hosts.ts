@@ -2,6 +2,7 @@
 
 import { Failure } from '../../core/failure.ts';
 import type { Probe, RunOptions } from '../../core/host.ts';
+import { Semaphore } from '../../core/limits/parallel.ts';
 import { LIMITS } from '../../core/limits/site-limits.ts';
 import { describeFailure, lastLine, otherHost } from '../../etcd/client/client.ts';
 import { readerOn } from '../../host/read-bytes.ts';
@@ -29,6 +30,14 @@ const OPTIONS = { timeoutMs: LIMITS.otherRead.ms, environment: { LC_ALL: 'C' } }
 
 const SLOWEST_BYTES_PER_MS = 1000;
 
+/** A file takes several reads in a row, which mostly wait for the network. Each host reads this many files at a time. */
+const FILES_AT_ONCE = 3;
+
+interface Sighting {
+  readonly host: string;
+  readonly file: SnapshotFile;
+}
+
 /** Lists the snapshots of all clusters on these hosts, reading only a few pages of each that is not `known`. */
 export async function snapshotsOn(
   probe: Probe,
@@ -46,22 +55,27 @@ export async function snapshotsOn(
     }
   });
   const sightings = Map.groupBy((await Promise.all(listings)).flat(), ({ file }) => `${file.sizeBytes} ${file.path}`);
-  const snapshots: PlacedSnapshot[] = [];
-  for (const seen of sightings.values())
+  const readers = new Map(hosts.map(host => [host, new Semaphore(FILES_AT_ONCE)]));
+  // Describes a file on the first of its hosts that answers.
+  const place = async (seen: readonly Sighting[]): Promise<PlacedSnapshot | undefined> => {
     for (const { host, file } of seen) {
-      if (unasked.has(host)) continue;
+      const permit = await readers.get(host)?.acquire();
       try {
+        if (unasked.has(host)) continue;
         const snapshot =
           known.find(one => isSameFile(one, file)) ??
           (await describeSnapshot(file, readerOn(otherHost(probe, host), file.path)));
-        const holders = seen.map(one => one.host).filter(name => !unasked.has(name));
-        if (snapshot) snapshots.push({ ...snapshot, hosts: holders });
-        break;
+        return snapshot && { ...snapshot, hosts: seen.map(one => one.host).filter(name => !unasked.has(name)) };
       } catch (error) {
         unasked.set(host, describeFailure(error));
+      } finally {
+        permit?.release();
       }
     }
-  return { snapshots, unasked };
+    return undefined;
+  };
+  const placed = await Promise.all(sightings.values().map(place));
+  return { snapshots: placed.filter(snapshot => snapshot !== undefined), unasked };
 }
 
 const isSameFile = (a: SnapshotFile, b: SnapshotFile): boolean =>

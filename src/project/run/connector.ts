@@ -2,6 +2,7 @@ import { availableParallelism } from 'node:os';
 import type { Diagnostic } from '../../core/diagnostic.ts';
 import { Failure } from '../../core/failure.ts';
 import type { Inventory, InventoryHost } from '../../core/inventory.ts';
+import { Semaphore, withPermit } from '../../core/limits/parallel.ts';
 import type { Connection } from '../../core/transport.ts';
 import { isDead, isOfEarlierBoot, processName } from '../../history/lock-owner.ts';
 import { clearAbandoned, type Opener } from '../../host/transports/abandoned.ts';
@@ -11,7 +12,6 @@ import type { OpenOptions } from '../../host/transports/local.ts';
 import { openConnection } from '../../host/transports/open.ts';
 import { isSshPortSilent } from '../../host/transports/ssh-port.ts';
 import type { Io } from '../../io/io.ts';
-import { Semaphore, withPermit } from '../../runner/interpreter/parallel.ts';
 
 /**
  * Limits concurrent SSH handshakes, which are CPU-intensive. With too many at once, each takes so long that its host

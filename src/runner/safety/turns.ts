@@ -1,5 +1,5 @@
+import { type Permit, Semaphore } from '../../core/limits/parallel.ts';
 import type { Task } from '../../core/plan.ts';
-import { type Permit, Semaphore } from '../interpreter/parallel.ts';
 import type { Attempt } from '../interpreter/parts.ts';
 
 /**

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { Semaphore, withPermit } from '../../../src/runner/interpreter/parallel.ts';
+import { Semaphore, withPermit } from '../../../src/core/limits/parallel.ts';
 
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());

@@ -1,7 +1,7 @@
 import type { SnapshotEvidence } from '../../../core/guard.ts';
+import type { Semaphore } from '../../../core/limits/parallel.ts';
 import type { Value } from '../../../core/value.ts';
 import type { TaskFault } from '../fault.ts';
-import type { Semaphore } from '../parallel.ts';
 import type { InterpreterHooks } from '../parts.ts';
 import type { RunContext } from '../run-context.ts';
 import { Variables } from '../variables/variables.ts';

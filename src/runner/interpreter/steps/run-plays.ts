@@ -1,7 +1,7 @@
+import { Semaphore } from '../../../core/limits/parallel.ts';
 import type { Plan, Play } from '../../../core/plan.ts';
 import { Unknown } from '../../../core/value.ts';
 import { type Faults, isCatchable, type TaskFault } from '../fault.ts';
-import { Semaphore } from '../parallel.ts';
 import { Batch, batchesOf } from '../state/batch.ts';
 import { type HostContext, hostContexts, hostvarsOf, type StepContext } from '../state/host-context.ts';
 import { forksOf, type Pass } from '../state/pass.ts';

@@ -1,8 +1,8 @@
 import { ONLY_STATUS } from '../../../core/commands/choice.ts';
 import { executionKey, isNamedIn, nameWithItems, type Where } from '../../../core/event.ts';
 import { Failure } from '../../../core/failure.ts';
+import { Semaphore } from '../../../core/limits/parallel.ts';
 import type { InterruptedChange } from '../../../core/recorded-run.ts';
-import { Semaphore } from '../../interpreter/parallel.ts';
 import type { RunContext } from '../../interpreter/run-context.ts';
 import type { RunDeps } from '../../run-deps.ts';
 import { withAnswers } from './advice/way.ts';

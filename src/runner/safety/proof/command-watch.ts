@@ -2,8 +2,8 @@ import { isDeepStrictEqual } from 'node:util';
 import type { ClusterHosts } from '../../../core/cluster.ts';
 import type { WatchedVoter, Where } from '../../../core/event.ts';
 import type { ClusterAccess, MembershipView } from '../../../core/guard.ts';
+import { Semaphore } from '../../../core/limits/parallel.ts';
 import { isFresh } from '../../../host/cache-rules.ts';
-import { Semaphore } from '../../interpreter/parallel.ts';
 import type { ClusterContext } from '../cluster-context.ts';
 import {
   clusterOn,

@@ -1,6 +1,6 @@
 import type { RunEvent } from '../../../core/event.ts';
+import { Semaphore } from '../../../core/limits/parallel.ts';
 import type { Configuration } from '../../../core/platform/configuration.ts';
-import { Semaphore } from '../../interpreter/parallel.ts';
 
 /** The configuration and the members before some tasks. */
 export type Baseline = Omit<Extract<RunEvent, { type: 'configuring' }>, 'type'>;

@@ -1,10 +1,10 @@
 import { orUndefined } from '../../../../core/limits/or-undefined.ts';
+import { Semaphore } from '../../../../core/limits/parallel.ts';
 import type { Loop } from '../../../../core/plan.ts';
 import { isCompleted, type RecordedResult } from '../../../../core/recorded-run.ts';
 import { isMap, Unknown } from '../../../../core/value.ts';
 import { pause } from '../../../../host/retry.ts';
 import { isCatchable, type TaskFault, worstOf } from '../../fault.ts';
-import { Semaphore } from '../../parallel.ts';
 import { type ExecutionResult, loopResult, loopStatus, withItem } from '../../result.ts';
 import { isBlind, isReplaying, waiterOf } from '../../run-context.ts';
 import type { Pass } from '../../state/pass.ts';

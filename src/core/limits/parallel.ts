@@ -1,4 +1,4 @@
-import { after } from '../../core/timer.ts';
+import { after } from '../timer.ts';
 
 export interface Permit {
   /** True if the caller had to wait for the permit, so that its earlier observations may be outdated. */
