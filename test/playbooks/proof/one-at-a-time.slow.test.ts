@@ -73,6 +73,8 @@ describe.each(MACHINES)('on %s', platform => {
     ['is delegated from each member', playOf([forHost], { hosts: MEMBERS.join() })],
     ['is delegated with serial: 1', playOf([forHost], { hosts: MEMBERS.join(), serial: 1 })],
     ['loops over the members', playOf([forItem], { hosts: head })],
+    ['loops over them on another single host', playOf([forItem], { hosts: 'node004' })],
+    ['loops over them once for several hosts', playOf([{ ...forItem, run_once: true }], { hosts: 'node004,node005' })],
     ['loops over them with no_log', playOf([{ ...forItem, no_log: true }], { hosts: head })],
     [
       'loops over them with a label',
@@ -93,6 +95,15 @@ describe.each(MACHINES)('on %s', platform => {
     await cluster.platform.stop(cluster, cluster.machine('node002'));
     expect([said(await runOn(cluster, play)), calls.length]).toEqual(['', 3]);
   });
+});
+
+test('compute nodes that each loop over the members run at the same time, and cause no proof', async () => {
+  const cluster = await memoryCluster({ platform: 'bcm', voters: 3 });
+  const calls = install(cluster, '/opt/prepare', () => {});
+  const task = { command: '/opt/prepare {{ item }}', loop: MEMBERS };
+  const { events } = await runOn(cluster, playOf([task], { hosts: 'node004,node005' }));
+  expect(calls.slice(0, 2).toSorted()).toEqual(['node004', 'node005']);
+  expect(events.filter(({ type, mayStop }) => type === 'changing' && mayStop)).toEqual([]);
 });
 
 describe('a restart that a script may leave out', () => {

@@ -28,6 +28,19 @@ export function servedMember(risks: readonly Risk[], attempt: GuardedAttempt): s
   };
   // On a member's host, a module of Ansible that loops over the members, as for /etc/hosts, changes only that host.
   const loopsInPlace = task.module.kind === 'act' && task.module.isOfAnsible === true && isMember(where.on);
-  const host = (loopsInPlace ? undefined : iterationKeys.map(memberIn).findLast(isMember)) ?? where.host;
+  const ignoresItems = loopsInPlace || (!isMember(where.on) && runsOnEachClient(attempt));
+  const host = (ignoresItems ? undefined : iterationKeys.map(memberIn).findLast(isMember)) ?? where.host;
   return host !== where.on && isMember(host) ? host : undefined;
+}
+
+/** If several hosts each loop over the members, as for their firewalls, the task is about those hosts. There may be hundreds. */
+function runsOnEachClient(attempt: GuardedAttempt): boolean {
+  const { play, onceFor, where } = attempt;
+  return play.hosts.length > 1 && onceFor === undefined && where.on === where.host && !runsOnHead(attempt);
+}
+
+/** True if the task runs on the machine of quorate, or on a host that controls the cluster. */
+export function runsOnHead({ safety, where, probe }: GuardedAttempt): boolean {
+  const isLocal = where.on === 'localhost' || safety.inventory.hosts.get(where.on)?.connection === 'local';
+  return isLocal || probe.platform.controlHosts(probe).includes(where.on);
 }

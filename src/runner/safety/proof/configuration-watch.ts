@@ -9,6 +9,7 @@ import { isFresh } from '../../../host/cache-rules.ts';
 import { needsGuard } from '../../dry-run/planned-changes.ts';
 import { faultOf } from '../../interpreter/fault.ts';
 import { isDeclaredRead, onlyReads } from '../../interpreter/tasks/mode.ts';
+import { runsOnHead } from '../guards/served-member.ts';
 import { clustersOf, probeOfHead } from '../membership.ts';
 import type { GuardedAttempt, SafetyState } from '../safety-state.ts';
 import { awaitConsequences, judgeConsequences, nameTasks } from './consequences.ts';
@@ -73,14 +74,12 @@ function sourceOf(safety: SafetyState): ConfigurationSource | undefined {
 }
 
 function suspicionOf(risks: readonly Risk[], attempt: GuardedAttempt): Suspicion | undefined {
-  const { safety, task, params, where, probe } = attempt;
+  const { safety, task, params, where } = attempt;
   const source = sourceOf(safety);
   if (!source || isShippedStep(where) || onlyReads(attempt) || isDeclaredRead(task, params)) return undefined;
   const commands = (task.module.kind === 'act' && task.module.commands?.(params)) || [];
   if (commands.flat().some(word => source.client.test(word))) return 'client';
-  const isLocal = where.on === 'localhost' || safety.inventory.hosts.get(where.on)?.connection === 'local';
-  const isOnHead = isLocal || probe.platform.controlHosts(probe).includes(where.on);
-  return isOnHead && risks.some(({ kind }) => kind === 'opaque') ? 'script' : undefined;
+  return runsOnHead(attempt) && risks.some(({ kind }) => kind === 'opaque') ? 'script' : undefined;
 }
 
 async function ensureBaseline(
