@@ -1,6 +1,6 @@
 // Runs the tasks of test/ansible/compared.yml on two equal hosts of the practice cluster: with ansible-playbook on node001, with
 // quorate on node002. Each has a pass in check mode, a first run and a second one. Writes which tasks have the same end and the same
-// result: test/ansible/compared.txt. As root, after `apt-get install ansible`:
+// result: test/ansible/compared.txt. As root, after `node scripts/install.ts`:
 // quorate lab up --name compare --nodes 2 && node scripts/compare-ansible-modules.ts compare
 // With a pattern of names behind the lab, only those tasks run, and nothing is written.
 import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
@@ -108,6 +108,9 @@ async function play(engine: Engine, pass: string): Promise<ReadonlyMap<string, E
   const env = {
     PATH,
     QUORATE_STATE_DIR: join(folder, 'state'),
+    // Both run the same version of each module.
+    QUORATE_ANSIBLE_PYTHON: referenceAnsible('python'),
+    ANSIBLE_PIPELINING: 'true',
     ANSIBLE_PYTHON_INTERPRETER: '/usr/bin/python3',
   };
   const [program = '', ...args] = [...inNetwork, ...command];

@@ -22,8 +22,8 @@ const OWN = [
   'allow',
   'parallel',
 ];
-/** These keywords hold the parts of a play rather than settings, or are newer than ansible-core 2.14. */
-const LEFT_OUT = ['hosts', 'pre_tasks', 'roles', 'tasks', 'post_tasks', 'handlers', 'vars_prompt', 'break_when'];
+/** These keywords hold the parts of a play rather than settings. */
+const LEFT_OUT = ['hosts', 'pre_tasks', 'roles', 'tasks', 'post_tasks', 'handlers', 'vars_prompt'];
 
 /** The tasks on which a keyword has a visible effect, if a command that succeeds would not show it. */
 const TASKS: Readonly<Record<string, object>> = {
