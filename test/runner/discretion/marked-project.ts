@@ -89,13 +89,14 @@ function playbookWith(url: string): object {
       { ...request, no_log: true },
       { command: `false ${all.join(' ')}`, no_log: true, ignore_errors: true },
       { name: 'Use the edited value', command: './note {{ edited }}' },
-      { name: 'Check the port', command: 'test {{ port }} = 443', environment: { ALL: all.join(' ') } },
+      { name: 'Check the port', command: 'test {{ web_port }} = 443', environment: { ALL: all.join(' ') } },
     ],
   };
 }
 
+/** The name `port` is reserved, and the warning of Ansible would quote the marker in the line above it. */
 export const groupVars = (port: number, edited: string): string =>
-  `${definition('of_group_vars')}port: ${port}\nedited: ${marker(edited)}\nother: { login: ${marker('unused')} }\n`;
+  `${definition('of_group_vars')}web_port: ${port}\nedited: ${marker(edited)}\nother: { login: ${marker('unused')} }\n`;
 
 /** `url` is that of a server which answers each request with the marker `url`. */
 export const markedFiles = (url: string, port: number): Readonly<Record<string, string>> => ({
