@@ -21,7 +21,7 @@ export const levels = [
   { level: 'facts', about: 'facts that were gathered, as by `setup`' },
   { level: 'play', about: '`vars` of the play' },
   { level: 'vars-files', about: '`vars_files` of the play, later files over earlier ones' },
-  { level: 'role-vars', about: '`vars` of a role' },
+  { level: 'role-vars', about: '`vars` of a role, and above them those of its entry in `roles`' },
   { level: 'block', about: '`vars` of blocks, `import_tasks` and `import_role`, the innermost first' },
   { level: 'task', about: '`vars` of the task' },
   { level: 'included-vars', about: '`include_vars`, those of earlier plays too' },

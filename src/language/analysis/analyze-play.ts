@@ -143,6 +143,7 @@ export function analyzePlay(
     inherited: inherit(tagged, values),
     moduleDefaults: moduleDefaultsIn(tagged, values.module_defaults),
   };
+  for (const reached of roles) exposeEntryVars(context, reached);
   for (const reached of roles) exposeStaticRole(context, reached);
   const roleVars = { roleVars: new Map(rolesOfPlay.vars), roleDefaults: new Map(rolesOfPlay.defaults) };
   const tasks = inside.within('handed', new Map(), () => {
@@ -226,13 +227,21 @@ function reachedBy(play: PlaySyntax, path: string, { files }: Analysis) {
   return { roles, registers };
 }
 
+/**
+ * Ansible gives the `vars` of an entry of `roles` only to that role. Older releases gave them to the whole play, so they
+ * remain there for a name that nothing else defines.
+ */
+function exposeEntryVars(context: Context, { vars, isStatic }: ReachedRole): void {
+  if (isStatic && vars) exposeRole(context, { vars: new Map(), defaults: vars });
+}
+
 /** Exposes a static role's variables to the whole play. As in Ansible, even tasks before the import see them. */
-function exposeStaticRole(context: Context, { role, vars = new Map(), isStatic }: ReachedRole): void {
+function exposeStaticRole(context: Context, { role, isStatic }: ReachedRole): void {
   const { exposed } = context.rolesOfPlay;
   if (!isStatic || exposed.has(role.use.node)) return;
   exposed.add(role.use.node);
   exposeRole(context, {
-    vars: new Map([...vars, ...(role.vars?.tree ?? [])]),
+    vars: role.vars?.tree ?? new Map(),
     defaults: role.defaults?.tree ?? new Map(),
   });
 }

@@ -7,7 +7,7 @@
     - base
     - role: app
       inline: beats all
-      vars: { from_entry: entry, in_vars: entry }
+      vars: { from_entry: entry, in_vars: entry, in_defaults: entry }
       when: inventory_hostname == 'node001'
       tags: app
       environment: { WORD: from the entry }

@@ -279,7 +279,7 @@ function scopeOf(context: Context, role: Role, { use, params, blockVars, vars }:
     name: use.name,
     params: params ?? new Map(),
     blockVars: blockVars ?? new Map(),
-    vars: new Map([...(vars ?? []), ...varsOfDependencies(context, role), ...(role.vars?.tree ?? [])]),
+    vars: new Map([...varsOfDependencies(context, role), ...(role.vars?.tree ?? []), ...(vars ?? [])]),
     defaults: new Map([...namesOfRole(context, role), ...(role.defaults?.tree ?? [])]),
     ...withoutUndefined({ argumentSpecs: secretSpecsOf(context.analysis, role) }),
   };
