@@ -238,8 +238,10 @@ export interface RoleInvocation {
   readonly inherited: Inherited;
   readonly moduleDefaults: ModuleDefaults;
   readonly apply?: KeywordMap<typeof applyKeywords> | undefined;
-  /** The `vars` of an entry in `roles`. The role's own vars take precedence over them. */
+  /** The `vars` of an entry in `roles`. They take precedence over the role's own vars. */
   readonly vars?: Vars | undefined;
+  /** For a dependency: the vars of its parent that the parent's entry overrides. As in Ansible, they still count here. */
+  readonly parentVars?: Vars | undefined;
   /** The role parameters: variables written directly next to the role's name in a `roles` entry. */
   readonly params?: Vars;
   /** The `vars` of an `import_role` task. */

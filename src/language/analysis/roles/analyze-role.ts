@@ -35,7 +35,7 @@ export function analyzeRoles(
   context: Context,
   entries: readonly RoleEntry[],
   prefix: string,
-  exposes = true,
+  { exposes, parentVars }: Pick<RoleInvocation, 'exposes' | 'parentVars'> = { exposes: true },
 ): readonly Step[] {
   return entries.flatMap((entry, i) => {
     const { name: _, when = [], tags, vars, module_defaults } = entry.values;
@@ -49,6 +49,7 @@ export function analyzeRoles(
       inherited: inherit(context, entry.values),
       moduleDefaults: moduleDefaultsIn(context, module_defaults),
       vars,
+      parentVars,
       params: entry.params,
       exposes,
     });
@@ -183,12 +184,13 @@ function enterRole(context: Context, entrance: RoleInvocation): readonly Include
   const handed = isDynamic ? names.ofSteps() : (rolesOfPlay.handed.get(context.roleDirs.at(-1) ?? '') ?? []);
   rolesOfPlay.handed.set(dir, new Set([...(rolesOfPlay.handed.get(dir) ?? []), ...handed]));
   const meta = role.meta?.tree;
+  const parentVars = new Map([...(role.vars?.tree ?? [])].filter(([name]) => entrance.vars?.has(name)));
   const body = names.inRole(scope, () =>
     names.within('handed', new Map(), () => {
       if (entrance.name) names.checkTitle(entrance.name);
       names.checkConditions(when);
       return withApply(inside, entrance.apply, id, applied => [
-        ...analyzeRoles(applied, meta?.dependencies ?? [], `${id}.d`, entrance.exposes),
+        ...analyzeRoles(applied, meta?.dependencies ?? [], `${id}.d`, { exposes: entrance.exposes, parentVars }),
         ...(entrance.isChecked === false ? [] : checkedArguments(applied, role, entrance)),
         ...context.analyzeSteps(applied, tasks?.tree ?? [], `${id}.t`),
       ]);
@@ -274,12 +276,14 @@ function openRole({ analysis, roots, roleDirs, path }: Context, use: RoleUse, is
   return role;
 }
 
-function scopeOf(context: Context, role: Role, { use, params, blockVars, vars }: RoleInvocation): TypedRoleScope {
+function scopeOf(context: Context, role: Role, entrance: RoleInvocation): TypedRoleScope {
+  const { use, params, blockVars, vars, parentVars } = entrance;
+  const rising = [parentVars, varsOfDependencies(context, role), role.vars?.tree, vars];
   return {
     name: use.name,
     params: params ?? new Map(),
     blockVars: blockVars ?? new Map(),
-    vars: new Map([...varsOfDependencies(context, role), ...(role.vars?.tree ?? []), ...(vars ?? [])]),
+    vars: new Map(rising.flatMap(layer => [...(layer ?? [])])),
     defaults: new Map([...namesOfRole(context, role), ...(role.defaults?.tree ?? [])]),
     ...withoutUndefined({ argumentSpecs: secretSpecsOf(context.analysis, role) }),
   };

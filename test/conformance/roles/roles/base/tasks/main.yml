@@ -1,2 +1,2 @@
 - name: base is done once
-  debug: { msg: "{{ base_word }}" }
+  debug: { msg: "{{ base_word }}, {{ in_vars }}" }
