@@ -26,8 +26,8 @@ test('the release files in the README and the installation page have the current
 });
 
 test("the README's performance figures match the measured ones", async () => {
-  const measured = found(await read('docs/performance.md'), /(?<=\| )(\d+\.\d)(?= \|)/g);
-  const quoted = found(found(readme, /^## Speed\n([^#]*)/gm).join(), /(\d+\.\d)/g);
+  const measured = found(await read('docs/performance.md'), /(?<=\| )(\d+\.\d+)(?= \|)/g);
+  const quoted = found(found(readme, /^## Speed\n([^#]*)/gm).join(), /(\d+\.\d+)/g);
   expect(quoted).not.toEqual([]);
   expect(measured).toEqual(expect.arrayContaining([...quoted]));
 });
