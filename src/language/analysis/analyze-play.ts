@@ -228,8 +228,8 @@ function reachedBy(play: PlaySyntax, path: string, { files }: Analysis) {
 }
 
 /**
- * Ansible gives the `vars` of an entry of `roles` only to that role. Older releases gave them to the whole play, so they
- * remain there for a name that nothing else defines.
+ * Ansible gives the `vars` of an entry of `roles` only to that role. Its older releases gave them to the whole play, so
+ * they remain there for a name that nothing else defines.
  */
 function exposeEntryVars(context: Context, { vars, isStatic }: ReachedRole): void {
   if (isStatic && vars) exposeRole(context, { vars: new Map(), defaults: vars });
