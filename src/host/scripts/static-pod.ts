@@ -52,8 +52,9 @@ tail -q -n 2000 $logs > ${SAVED_LOG}`,
 );
 
 /**
- * Restarts the kubelet and prints `restarted`, if it has not reached an API server since its start. Its log shows that,
- * unless the beginning of the log is gone or was not written yet. A kubelet that belongs to no cluster waits for none.
+ * Restarts the kubelet and prints `restarted`, if no API server has given it the list of pods since its start. Its log
+ * shows that, unless the beginning of the log is gone or was not written yet. Older kubelets, such as 1.25, log only
+ * that they ask for the list. A kubelet that belongs to no cluster waits for none.
  */
 export const RESTART_WAITING_KUBELET = namedScript(
   'restart-waiting-kubelet',
@@ -61,9 +62,11 @@ export const RESTART_WAITING_KUBELET = namedScript(
 pid=${ownPid('kubelet')}
 [ -n "$pid" ] && [ -e ${KUBELET_CONF} ] || exit 0
 is_young=$(awk 'NR == 1 { up = $1 } NR == 2 { print (up - $22 / 100 < 10) }' /proc/uptime "/proc/$pid/stat")
-journalctl --boot "_PID=$pid" --no-pager --output=cat 2>/dev/null | awk -v waits="$is_young" '
+has_pods='Finished populating initial desired state'
+grep -qF "$has_pods" "/proc/$pid/exe" || has_pods='Watching apiserver'
+journalctl --boot "_PID=$pid" --no-pager --output=cat 2>/dev/null | awk -v waits="$is_young" -v has_pods="$has_pods" '
   /Waiting for node sync/ { waits = 1 }
-  /Watching apiserver/ || (NR > 1000 && !waits) { waits = 0; exit }
+  index($0, has_pods) || (NR > 1000 && !waits) { waits = 0; exit }
   END { exit !waits }' || exit 0
 systemctl restart kubelet && echo restarted`,
 );

@@ -55,10 +55,10 @@ export async function writeMarkedManifest(host: Host, stopped: string, text: str
 }
 
 /**
- * Makes the kubelet forget a pod after its manifest was removed. A kubelet that has not reached an API server since its
- * start, as after a reboot without a quorum, neither stops such a pod nor starts another of that name (Kubernetes issue
- * 105543). Only such a kubelet is restarted, which leaves all containers running. Returns true if it was, in which
- * case the process of a removed pod is left to the caller.
+ * Makes the kubelet forget a pod after its manifest was removed. A kubelet that has not got the list of pods from an
+ * API server since its start, as after a reboot without a quorum, neither stops such a pod nor starts another of that
+ * name (Kubernetes issue 105543). Only such a kubelet is restarted, which leaves all containers running. Returns true
+ * if it was, in which case the process of a removed pod is left to the caller.
  */
 export async function restartWaitingKubelet(host: Host): Promise<boolean> {
   const { stdout } = await host.run(['sh', '-c', RESTART_WAITING_KUBELET]);

@@ -17,7 +17,7 @@ import { succeeded } from '../../../support/lab.ts';
 import { commandsInManual } from '../../../support/manual.ts';
 import { inputs, killRun, resumeNewest, runPlaybook, until } from '../../../support/runs.ts';
 import { labStage } from '../../../support/stage/lab-stage.ts';
-import { mustRun, votersAt } from '../../../support/systemd-lab.ts';
+import { etcdctlAt, mustRun, votersAt } from '../../../support/systemd-lab.ts';
 
 const NODES = nodesUpTo(3);
 const PKI = '/etc/kubernetes/pki';
@@ -136,8 +136,27 @@ describeWithKubernetes('failures under kubeadm', () => {
   test('status gives the command that starts an API server which was left stopped', async () => {
     await sh('node002', 'cd /etc/kubernetes; mv manifests/kube-apiserver.yaml kube-apiserver.yaml.stopped');
     await expect.poll(status, PATIENCE).toContain('type next: quorate run start-api-servers');
+    const kubelet = await sh('node002', 'pgrep -x kubelet');
     await mustRun(lab, 'start-api-servers');
     expect(await status()).not.toContain('start-api-servers');
+    expect(await sh('node002', 'pgrep -x kubelet'), 'a working kubelet is left alone').toBe(kubelet);
+  });
+
+  // An API server that cannot read one of the pods answers the kubelet, but never gives it the list of pods.
+  test('an API server is restarted although its kubelet still waits for the list of pods', async () => {
+    const damaged = '/registry/pods/default/damaged';
+    const succeeds = async (script: string) => (await lab.exec('node003', ['sh', '-c', script])).exitCode === 0;
+    await etcdctlAt(lab, 'node001', 'put', damaged, 'garbage');
+    await sh('node003', 'systemctl stop kubelet; pkill -KILL -x kube-apiserver; systemctl start kubelet');
+    const asksForPods = 'journalctl --boot "_PID=$(pgrep -x kubelet)" | grep -q "Watching apiserver"';
+    await until('the kubelet asks for the pods', () => succeeds(asksForPods), PATIENCE.timeout);
+    const apiServer = (await sh('node003', 'pgrep -x kube-apiserver')).trim();
+
+    const run = runPlaybook(lab, ['restart-api-server']);
+    await until('the API server has stopped', () => succeeds(`! kill -0 ${apiServer}`), PATIENCE.timeout);
+    await etcdctlAt(lab, 'node001', 'del', damaged);
+    const { exitCode, said } = await run;
+    expect(exitCode, said).toBe(0);
   });
 
   test('the settings of set-options and raise-quota survive kubeadm upgrade', async () => {
