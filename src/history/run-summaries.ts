@@ -96,9 +96,7 @@ async function readSummary(state: string, run: string): Promise<RecordedRunSumma
     const last = await lastLine(file, size);
     const { playbook, user, host, options } = parseJournalHeader(head[0] ?? '', path).about;
     const ended = last === undefined ? undefined : eventIn(last);
-    const recordedOutcome = ended?.type === 'run-ended' ? ended.outcome : 'unfinished';
-    const endedAs = wasUndoneOnRequest(ended) ? 'undone' : recordedOutcome;
-    const outcome = (await isLocked(join(state, 'runs', run))) ? 'running' : endedAs;
+    const outcome = (await isLocked(join(state, 'runs', run))) ? 'running' : outcomeAfter(ended);
     const first = eventIn(head[1] ?? '');
     const times = { begunAtMs: first?.atMs ?? birthtimeMs, lastAtMs: ended?.atMs ?? mtimeMs };
     const { hosts = [], inputs = {} } = first?.type === 'run-started' ? first : {};
@@ -107,6 +105,12 @@ async function readSummary(state: string, run: string): Promise<RecordedRunSumma
   } finally {
     await file.close();
   }
+}
+
+/** Returns the outcome of a run whose process has ended, by the last event of its journal. */
+export function outcomeAfter(last: StampedEvent | undefined): RunStatus {
+  if (wasUndoneOnRequest(last)) return 'undone';
+  return last?.type === 'run-ended' ? last.outcome : 'unfinished';
 }
 
 /** Returns undefined if the run has been deleted. */

@@ -10,7 +10,7 @@ import type { JournalContents } from '../runner/journal/read.ts';
 import { completesRun } from '../runner/recovery/earlier-runs/repeated-run.ts';
 import { stateByOutcome } from '../runner/recovery/earlier-runs/run-state.ts';
 import { readableJournal, withoutResult } from './recorded-runs.ts';
-import { lastEventOf, runNames, runSummaries, valuesPath } from './run-summaries.ts';
+import { lastEventOf, outcomeAfter, runNames, runSummaries, valuesPath } from './run-summaries.ts';
 
 /**
  * Call this when a process of the run `own` has released its lock. Besides that run, it covers the earlier ones whose
@@ -19,15 +19,17 @@ import { lastEventOf, runNames, runSummaries, valuesPath } from './run-summaries
 export async function deleteSpentValues({ err }: Pick<Io, 'err'>, state: string, own: string): Promise<void> {
   const withValues = (await runNames(state)).filter(run => existsSync(valuesPath(state, run)));
   const summaries = await Array.fromAsync(runSummaries(state, withValues));
-  const hasSucceeded = summaries.some(({ run, outcome }) => run === own && outcome === 'done');
+  // A full disk can keep a lock from being removed, and the summary of `own` then says that it still runs.
+  const ownOutcome = outcomeAfter(await lastEventOf(state, own));
   let ownJournal: Promise<JournalContents | undefined> | undefined;
   const isCompletedByOwn = async (run: string): Promise<boolean> => {
-    if (!hasSucceeded || run === own || playbookIn(run) !== playbookIn(own)) return false;
+    if (ownOutcome !== 'done' || run === own || playbookIn(run) !== playbookIn(own)) return false;
     ownJournal ??= readableJournal(state, own, withoutResult);
     const [later, earlier] = await Promise.all([ownJournal, readableJournal(state, run, withoutResult)]);
     return later !== undefined && earlier !== undefined && leavesNothingOf(later, earlier);
   };
-  for (const { run, outcome } of summaries) {
+  for (const { run, outcome: listed } of summaries) {
+    const outcome = run === own ? ownOutcome : listed;
     if (outcome === 'running') continue;
     const isFinished = stateByOutcome(outcome) === 'finished' && !(await hasHandlersLeft(state, run));
     if (!isFinished && !(await isCompletedByOwn(run))) continue;

@@ -103,8 +103,7 @@ export async function checkGoal(
   const isLeft = async () => (await leftovers(lab, asked)).filter(one => !leaves.test(one));
   let left = await isLeft();
   if (swept && left.length > 0 && left.every(one => RECORDS.test(one))) {
-    await lab.must('headnode', ['tee', '/root/connect.yml'], '- hosts: all\n  tasks:\n    - stat: { path: / }\n');
-    await lab.exec('headnode', ['quorate', 'run', '/root/connect.yml']);
+    await runNextPlaybook(lab);
     left = await isLeft();
   }
   // A read-only job that outlasts its run removes its own record.
@@ -115,6 +114,13 @@ export async function checkGoal(
   // A member that the playbook leaves stopped can't be asked.
   for (const node of members.filter(name => !inOverlay.includes(name))) await startByHand(lab, node, members);
   return writes(lab);
+}
+
+/** Runs a playbook that only connects to the hosts, because the next run removes what an earlier one had to leave. */
+export async function runNextPlaybook(lab: TestLab): Promise<void> {
+  await lab.must('headnode', ['tee', '/root/connect.yml'], '- hosts: all\n  tasks:\n    - stat: { path: / }\n');
+  await lab.exec('headnode', ['quorate', 'run', '/root/connect.yml']);
+  await lab.must('headnode', ['rm', '/root/connect.yml']);
 }
 
 /** If the quorum was never lost, writes may pause only as long as the playbook and the fault account for. */

@@ -2,7 +2,7 @@
 
 import { kinds } from '../../faults/during-runs.ts';
 import { type Course, combine, textOf, undisturbed } from '../faults/combination.ts';
-import { checkGoal } from '../faults/judge.ts';
+import { checkGoal, runNextPlaybook } from '../faults/judge.ts';
 import { peakMb } from '../faults/prepared.ts';
 import { scenarioOf } from '../prepare.ts';
 import type { Drawn } from './draw.ts';
@@ -42,6 +42,8 @@ export async function play(
   const fault = end === 'not struck' ? undefined : combination?.fault;
   const runs = ['ran again', 'refused'].includes(end) ? 2 : 1;
   const mayStay = (thing: string) => fault !== undefined && leaves(fault, thing);
+  // No file can be removed from the full disk, so a run that finishes there must leave its values to the next one.
+  if (fault === 'head-full' && end === 'goal') await runNextPlaybook(lab);
   // A stale lock is checked with the other leftovers below.
   const wrong = wrongJournals(await recent(), playbook, runs).filter(one => !one.endsWith(' has lock'));
   if (wrong.length > 0) throw new Error(`its journals are wrong: ${wrong.join('; ')}`);

@@ -3,6 +3,7 @@ import {
   cpSync,
   globSync,
   linkSync,
+  mkdirSync,
   readFileSync,
   renameSync,
   rmSync,
@@ -10,8 +11,9 @@ import {
   truncateSync,
   writeFileSync,
 } from 'node:fs';
-import { join } from 'node:path';
-import { expect, test } from 'vitest';
+import { basename, dirname, join } from 'node:path';
+import { expect, test, vi } from 'vitest';
+import { deleteSpentValues } from '../../../../src/history/spent-values.ts';
 import { exit } from '../../../../src/io/io.ts';
 import { announce, announced, GATE, playOn, printedResumes, projectWith, RUN } from './project.ts';
 
@@ -114,6 +116,23 @@ test.each(['resume RUN', 'run other.yml -i hosts.ini'])(
     expect(stored()).not.toContain(TOKEN);
   },
 );
+
+test.each([
+  ['deletes them', false, 0],
+  ['warns if it cannot delete them either', true, 1],
+])('a finished run that could not remove its lock %s', async (_, isStuck, left) => {
+  const { type, paths, folder } = await projectWithToken([READ]);
+  await type(RUN);
+  const runFolder = dirname(paths('journal.jsonl')[0]);
+  mkdirSync(join(runFolder, 'lock'));
+  // A folder in the file's place cannot be deleted like a file, not even by root.
+  if (isStuck) mkdirSync(join(runFolder, 'values.jsonl'));
+  else writeFileSync(join(runFolder, 'values.jsonl'), TOKEN);
+  const err = { write: vi.fn() };
+  await deleteSpentValues({ err }, join(folder, 'state'), basename(runFolder));
+  expect(paths('values.jsonl')).toHaveLength(left);
+  expect(err.write.mock.calls).toEqual(isStuck ? [[expect.stringContaining('were not deleted')]] : []);
+});
 
 test('a resume ends rightly after a kill between any values and their line', async () => {
   const { type, repair, paths } = await projectWithToken([READ, DERIVE, GATE, USE]);
