@@ -9,28 +9,26 @@ import { OperandError } from '../operand-error.ts';
 /** A query must not find inherited properties, but the library calls this one. */
 const BARE_MAP = Object.create(null, { hasOwnProperty: { value: Object.prototype.hasOwnProperty } });
 
-/** Matches a long integer that a query has as a literal. With `to_string`, it may be written as a string too. */
-const longLiterals = (query: string): RegExp =>
-  query.includes('to_string') ? /(?<=[`'] {0,9})-?\d{16,}(?= {0,9}[`'])/g : /(?<=` {0,9})-?\d{16,}(?= {0,9}`)/g;
-
-/** Matches a number as `to_string` writes it, which may be inside a list or a map. */
-const WRITTEN_NUMBER = /-?\d+(?:\.\d+)?(?:e\+\d+)?/g;
+/** Matches a long integer in a literal of a query, which may be a list or a map. It also matches strings, to pass over them. */
+const LONG_LITERAL = /'(?:\\.|[^'\\])*'?|"(?:\\.|[^"\\])*"?|(?<=[`[,:]\s{0,9})-?\d{16,}(?=\s{0,9}[`\],}])/g;
 
 /** Throws `OperandError`. */
 export function jsonQuery(input: Value, query: string): Value {
-  const exact = exactNumbersIn(input);
-  const written = query.match(longLiterals(query)) ?? [];
-  const standIns = standInsFor([...exact, ...written].flatMap(one => toLargeBigInt(one) ?? []));
+  const leaves = leavesOf(input);
+  const exact = leaves.filter(leaf => leaf instanceof ExactNumber);
+  // `to_number` rounds the digits in a string, and the result is usually the stand-in of that integer.
+  const digits = query.includes('to_number') ? leaves.filter(isLongDigits) : [];
+  const written = query.match(LONG_LITERAL) ?? [];
+  const standIns = standInsFor([...exact, ...digits, ...written].flatMap(one => toLargeBigInt(one) ?? []));
   const standInOf = (one: ExactNumber | string): number | undefined => standIns.get(toLargeBigInt(one) ?? 0n);
-  const disguised = query.replaceAll(longLiterals(query), digits => String(standInOf(digits) ?? digits));
+  const originals = new Map(standIns.entries().map(([long, standIn]) => [standIn, long]));
+  const disguised = query.replaceAll(LONG_LITERAL, text => String(standInOf(text) ?? text));
   if (standIns.size > 0 && addsLongIntegers(input, query))
     throw new OperandError('the query adds integers beyond 2^53, which would lose digits', 'add them with `| sum`');
   const find = (disguise: (number: ExactNumber) => unknown): unknown => {
     try {
-      return search(
-        forLibrary(input, number => standInOf(number) ?? disguise(number)),
-        disguised,
-      );
+      const data = forLibrary(input, number => standInOf(number) ?? disguise(number));
+      return originals.size === 0 ? search(data, disguised) : searchWithRealDigits(data, disguised, originals);
     } catch (error) {
       // The library's message is safe to show: it quotes the query, not the value.
       throw new OperandError(`the query fails: ${messageOf(error)}`, 'see jmespath.org');
@@ -40,8 +38,32 @@ export function jsonQuery(input: Value, query: string): Value {
   const boxed = exact.some(isFloat)
     ? find(number => (isFloat(number) ? Object(Number(number)) : Number(number)))
     : null;
-  const originals = new Map(standIns.entries().map(([long, standIn]) => [String(standIn), long]));
-  return fromLibrary(find(Number), boxed, originals);
+  const result = fromLibrary(find(Number), boxed, originals);
+  const ambiguous = new Set(digits.filter(text => standInOf(text) !== Number(text)).map(Number));
+  if (ambiguous.size > 0 && leavesOf(result).some(leaf => leaf instanceof ExactNumber && ambiguous.has(Number(leaf))))
+    throw new OperandError(
+      "the query's `to_number` cannot tell some integers beyond 2^53 apart",
+      "convert them after the query, with `| map('int')`",
+    );
+  return result;
+}
+
+const isLongDigits = (value: Value): value is string => typeof value === 'string' && toLargeBigInt(value) !== undefined;
+
+/**
+ * Lets `to_string` write the long integers instead of their stand-ins, because a query may go on to join or compare that text.
+ * The library offers no way to replace a function, and this one is `JSON.stringify`. A search is synchronous, so no other
+ * code meets the replacement.
+ */
+function searchWithRealDigits(data: unknown, query: string, originals: ReadonlyMap<unknown, bigint>): unknown {
+  const { stringify } = JSON;
+  JSON.stringify = (value: unknown): string =>
+    stringify(value, (_, inner) => (originals.has(inner) ? JSON.rawJSON(String(originals.get(inner))) : inner));
+  try {
+    return search(data, query);
+  } finally {
+    JSON.stringify = stringify;
+  }
 }
 
 /** Gives the library the long integers as strings, which its `sum` and `avg` refuse. */
@@ -55,9 +77,8 @@ function addsLongIntegers(input: Value, query: string): boolean {
   }
 }
 
-function exactNumbersIn(value: Value): readonly ExactNumber[] {
-  if (value instanceof ExactNumber) return [value];
-  return isList(value) || isMap(value) ? Object.values(value).flatMap(exactNumbersIn) : [];
+function leavesOf(value: Value): readonly Value[] {
+  return isList(value) || isMap(value) ? Object.values(value).flatMap(leavesOf) : [value];
 }
 
 /** Gives each long integer a nearby number of its own, in the same order. */
@@ -81,12 +102,10 @@ function forLibrary(value: Value, disguise: (number: ExactNumber) => unknown): u
 }
 
 /** `boxed` is the same part of the result with boxed floats. `originals` has the long integers by their stand-ins. */
-function fromLibrary(found: unknown, boxed: unknown, originals: ReadonlyMap<string, bigint>): Value {
-  if (typeof found === 'boolean') return found;
-  if (typeof found === 'string' && originals.size === 0) return found;
-  if (typeof found === 'string') return found.replaceAll(WRITTEN_NUMBER, text => String(originals.get(text) ?? text));
+function fromLibrary(found: unknown, boxed: unknown, originals: ReadonlyMap<number, bigint>): Value {
+  if (typeof found === 'boolean' || typeof found === 'string') return found;
   if (typeof found === 'number') {
-    const original = originals.get(String(found));
+    const original = originals.get(found);
     if (original !== undefined) return integerOf(original);
     return boxed instanceof Number && Number(boxed) === found ? floatOf(found) : found;
   }
