@@ -74,6 +74,30 @@ test.each([
   if (failed) expect(stderr).toContain(`its ACL and extended attributes cannot be kept: ${error}`);
 });
 
+test.each([
+  ['exec /bin/cp "$@"', 'new'],
+  ['[ "$2" = --version ] || exit 137', 'old'],
+])(
+  'if the loader warns before each cp, and cp then runs `%s`, the file has its %s content',
+  async (script, content) => {
+    const warning = 'cp: /lib64/libselinux.so.1: no version information available (required by cp)';
+    const { sh, at } = await inFolder(withCp(`echo '${warning}' >&2; export LD_PRELOAD=/missing.so; ${script}`));
+    const { failed } = await writeKey(at('key'), `${at('bin')}:${process.env.PATH}`);
+    expect([failed, await sh('cat key')]).toEqual([content === 'old', content]);
+  },
+);
+
+/** The kernel's form of "user::rw-, group::rw-, other::r--". */
+const ACL_WITHOUT_SEARCH = '0200000001000600ffffffff04000600ffffffff20000400ffffffff';
+
+test('an ordinary user can write in a directory whose default ACL gives no permission to search', async () => {
+  const { sh, at } = await inFolder(`chmod 777 .
+python3 -c "import os; os.setxattr('.', 'system.posix_acl_default', bytes.fromhex('${ACL_WITHOUT_SEARCH}'))"`);
+  const user = process.getuid() === 0 ? { uid: 65534, gid: 65534 } : {};
+  await execa('/bin/sh', ['-c', WRITE_FILE, 'sh', at('key'), '600'], { input: NEW, cwd: '/', ...user });
+  expect(await sh('cat key; ls -A')).toBe('new\nkey');
+});
+
 test('nobody else can reach the new content while it has the mode of the old file', async () => {
   const { sh, at } = await inFolder(withCp('for last; do :; done; stat -c %a "$(dirname "$last")" > "$0.saw"'));
   await sh('chmod 755 .');

@@ -3,16 +3,19 @@ import { namedScript } from './named-script.ts';
 /**
  * Gives the file `$2` the ACL and the extended attributes of the file `$1`. Like Ansible, it passes over what the file
  * system does not support, and over an attribute that the user may not set, such as `security.ima`. `cp` reports the
- * loss of an attribute only in words. That of BusyBox copies none, so Python does it there, if the host has it.
+ * loss of an attribute only in words, but what it also says for `--version` is a warning of the dynamic loader. That of
+ * BusyBox copies no attributes, so Python does it there, if the host has it.
  */
 const KEEP_ATTRIBUTES = `
 keep_attributes() {
   [ -f "$1" ] && [ ! -L "$1" ] || return 0
-  errors=$(LC_ALL=C cp --attributes-only --preserve=all --no-preserve=ownership,timestamps -- "$1" "$2" 2>&1) ||
-    errors=\${errors:-cp has ended with status $?}
-  [ -n "$errors" ] || return 0
-  if cp --attributes-only --version > /dev/null 2>&1; then
-    harmless='not supported$|(attributes?|context) .*: (Operation not permitted|Permission denied|Invalid argument|No data available)$'
+  errors=$(LC_ALL=C cp --attributes-only --preserve=all --no-preserve=ownership,timestamps -- "$1" "$2" 2>&1)
+  status=$?
+  [ "$status" != 0 ] || [ -n "$errors" ] || return 0
+  if warnings=$(LC_ALL=C cp --attributes-only --version 2>&1 > /dev/null); then
+    errors=$(printf '%s\\n' "$errors" | grep -Fvx -e "$warnings")
+    [ "$status" = 0 ] || errors=\${errors:-cp has ended with status $status}
+    harmless='^$|not supported$|(attributes?|context) .*: (Operation not permitted|Permission denied|Invalid argument|No data available)$'
     errors=$(printf '%s\\n' "$errors" | grep -Ev "$harmless")
     [ "$?" != 1 ] || return 0
   else
@@ -27,11 +30,13 @@ keep_attributes() {
 /**
  * Writes its input to the file `$1`, with the mode `$2`. The temporary file lies beside the target, so that the rename
  * stays in one file system, and in a private directory, because it has the old file's permissions for a moment. It is
- * flushed first, so that a crash leaves either the old file or the new one.
+ * flushed first, so that a crash leaves either the old file or the new one. A default ACL can leave that directory without
+ * the permission to search it.
  */
 export const WRITE_FILE = `
 umask 077${KEEP_ATTRIBUTES}
 private=$(mktemp -d -- "\${1%/*}/.quorate.XXXXXX") || exit
+[ -x "$private" ] || chmod u+rwx -- "$private"
 part=$private/part
 cat > "$part" && keep_attributes "$1" "$part" &&
   chmod -- "$2" "$part" && sync "$part" && mv -fT -- "$part" "$1" && sync "\${1%/*}/"
