@@ -28,12 +28,18 @@ export function inHostArgv(leader: number, argv: readonly string[], terminal?: s
     '--ipc',
     '--net',
     '--pid',
+    '--no-fork',
     '--',
     // nsenter would search the caller's PATH, whose folders need not exist in the host.
     '/usr/bin/env',
     '--ignore-environment',
     '--chdir=/root',
     ...hostEnvironment(terminal),
+    // A timeout without a limit forks and waits in nsenter's place. A shutdown briefly stops all processes of the host.
+    // nsenter would then stop itself and never reap its child, and the host cannot end until that child is reaped.
+    'timeout',
+    '--foreground',
+    '0',
     'setpriv',
     '--pdeathsig',
     'TERM',

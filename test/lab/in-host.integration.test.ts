@@ -5,7 +5,7 @@ import { inHostArgv } from '../../src/lab/in-host.ts';
 
 test('a command on a lab host gets root’s environment, not the caller’s', () => {
   expect(inHostArgv(42, ['ls', '-l', 'a b'])).toEqual([
-    ...['nsenter', '--target=42', '--mount', '--uts', '--ipc', '--net', '--pid', '--'],
+    ...['nsenter', '--target=42', '--mount', '--uts', '--ipc', '--net', '--pid', '--no-fork', '--'],
     ...[
       '/usr/bin/env',
       '--ignore-environment',
@@ -16,6 +16,7 @@ test('a command on a lab host gets root’s environment, not the caller’s', ()
       'SHELL=/bin/bash',
     ],
     ...['PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin', 'LANG=C.UTF-8'],
+    ...['timeout', '--foreground', '0'],
     ...['setpriv', '--pdeathsig', 'TERM', '--', 'ls', '-l', 'a b'],
   ]);
 });

@@ -220,6 +220,16 @@ describeOnLab('a lab of three members', () => {
     await eventually(etcdOn('node003'), 'serving');
   });
 
+  test('a command that is still running does not hold up the shutdown of its host', async () => {
+    const running = exec('node003', ['sleep', '4343']);
+    await eventually(async () => (await lab.exec('node003', ['pgrep', '-fx', 'sleep 4343'])).exitCode, 0);
+    await lab.exec('node003', ['systemctl', 'poweroff']);
+    await eventually(async () => (await statusOf('node003')).power, 'off');
+    expect((await running).exitCode).toBe(143);
+    succeeded(await lab.lab('fault', 'power-on', 'node003'));
+    await eventually(etcdOn('node003'), 'serving');
+  });
+
   test('restoring a checkpoint brings back exactly the saved state', async () => {
     await lab.etcdctl('node001', 'put colour red');
     succeeded(await lab.lab('checkpoint', 'red'));
