@@ -4,7 +4,7 @@ import { fileURLToPath } from 'node:url';
 import type { Site } from '../support/cli.ts';
 
 /** The commit of the last release, which has made `fixtures/release`. */
-export const RELEASE = '8434730fe';
+export const RELEASE = 'f47d204db';
 
 /** The folder in which the fixtures were made, on the head node of a practice cluster. */
 const MADE_IN = '/root/site';
