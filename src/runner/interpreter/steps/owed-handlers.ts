@@ -9,10 +9,12 @@ import { isLeftOut } from '../run-context.ts';
 import type { HostContext, StepContext } from '../state/host-context.ts';
 import { isDerived } from '../state/result-flow.ts';
 import { handlerName } from '../tasks/notify.ts';
+import { isOnce, isRunOnce } from '../tasks/once.ts';
 import type { Iteration } from '../variables/loop.ts';
 
 function notifyByName(notified: readonly string[], { host, names }: HostContext, { pass, play }: StepContext): void {
-  for (const handler of notified.length === 0 ? [] : play.handlers) {
+  if (notified.length === 0) return;
+  for (const handler of play.handlers) {
     const name = handlerName(handler, names);
     if (notified.includes(name)) pass.notifiedHandlers.notify(handler, host, name, pass.resume.isLive(host));
   }
@@ -31,20 +33,15 @@ export function notifyForVanishedItems(
   context: HostContext,
   stepContext: StepContext,
 ): void {
-  const { pass, play, within } = stepContext;
+  const { pass, within } = stepContext;
   const { recordedRun, mask } = pass.deps;
-  if (play.handlers.length === 0 || pass.resume.isLive(context.host)) return;
+  if (pass.resume.isLive(context.host)) return;
   const labels = new Set(iterations.map(({ label }) => mask(label)));
   const step = { step: include.id, host: context.host, within: mask(within) };
-  const notified = (recordedRun?.changes ?? []).flatMap(({ where, notified: names = [] }) =>
-    isInside(where, step) && !labels.has(where.within[within.length]) ? names : [],
-  );
-  const pending = pendingOn(context.host, stepContext);
-  notifyByName(
-    notified.filter(name => pending.includes(name)),
-    context,
-    stepContext,
-  );
+  const hasVanished = (where: Where): boolean => isInside(where, step) && !labels.has(where.within[within.length]);
+  const isOwed = (handler: string): boolean =>
+    (recordedRun?.changes ?? []).some(({ where, notified }) => notified?.includes(handler) && hasVanished(where));
+  notifyByName(pendingOn(context.host, stepContext).filter(isOwed), context, stepContext);
 }
 
 /**
@@ -57,7 +54,6 @@ export function notifyForFormerChanges(
   flush?: Flush,
 ): void {
   const { pass, play, siblings = [] } = stepContext;
-  if (pass.former.isEmpty) return;
   const within = pass.deps.mask(stepContext.within);
   // The flush that ends a section has no position among the tasks.
   const place = flush && (/\.f\d+$/.test(flush.id) ? siblings[siblings.indexOf(flush) - 1] : flush)?.id;
@@ -79,22 +75,34 @@ export function leaveOut(step: Step, context: HostContext, stepContext: StepCont
   if (!isLeftOut({ task: step.id }, pass)) return false;
   if (pass.resume.isLive(context.host)) return true;
   if (step.kind !== 'task' && step.kind !== 'include') return false;
-  const place = { step: step.id, host: context.host, within: pass.deps.mask(stepContext.within) };
-  const { ended = [] } = pass.deps.recordedRun ?? {};
-  const hasResult = ended.some(({ where, status }) => isFinal(status) && isInside(where, place));
+  const hasResult = hasResultOf(step, pass.deps.mask(stepContext.within), context, stepContext);
   if (!hasResult) notifyByName(pendingOn(context.host, stepContext), context, stepContext);
   return !hasResult;
 }
 
 /** For `--from handlers`: returns true if the handler's condition uses a result of a task that is left out on this host. */
-export function lacksResultFor(handler: Handler, { host, names }: HostContext, { pass, play }: StepContext): boolean {
-  const { onlyHandlers, ended = [] } = pass.deps.recordedRun ?? {};
-  if (!onlyHandlers) return false;
-  const { results } = names.dependenciesOf(handler.when);
+export function lacksResultFor(handler: Handler, context: HostContext, stepContext: StepContext): boolean {
+  const { pass, play } = stepContext;
+  if (!pass.deps.recordedRun?.onlyHandlers) return false;
+  const { results } = context.names.dependenciesOf(handler.when);
   const isNeeded = (task: Task): boolean =>
     results.has(task.register ?? '') ||
     (isDerived(task) && task.args.entries?.some(([name]) => results.has(name)) === true);
-  const hasResult = ({ id, runOnce }: Task): boolean =>
-    ended.some(({ where, status }) => where.task === id && isFinal(status) && (where.host === host || runOnce));
-  return tasksOf(play.tasks).some(task => isNeeded(task) && !hasResult(task));
+  return tasksOf(play.tasks).some(task => isNeeded(task) && !hasResultOf(task, [], context, stepContext));
+}
+
+/** True if the journal has a result of the step for this host. With `run_once`, that may be the result of another. */
+function hasResultOf(
+  step: Task | Include,
+  within: readonly string[],
+  context: HostContext,
+  stepContext: StepContext,
+): boolean {
+  const { ended = [] } = stepContext.pass.deps.recordedRun ?? {};
+  const results = ended.filter(
+    ({ where, status }) => isFinal(status) && isInside(where, { step: step.id, host: where.host, within }),
+  );
+  if (results.length === 0) return false;
+  if (results.some(({ where }) => where.host === context.host)) return true;
+  return step.kind === 'task' ? isRunOnce(step, [context], stepContext) : isOnce(step.runOnce, [context], stepContext);
 }

@@ -1,8 +1,9 @@
-import type { Step } from '../../../core/plan.ts';
+import type { Step, Task } from '../../../core/plan.ts';
 import type { RecordedResult } from '../../../core/recorded-run.ts';
 import type { Template } from '../../../core/template.ts';
 import { isReplaying } from '../run-context.ts';
 import type { HostContext, StepContext } from '../state/host-context.ts';
+import { varsLayer } from '../variables/scope.ts';
 import { allHold } from '../variables/values.ts';
 
 /**
@@ -15,6 +16,19 @@ export function isOnce(
   { play }: Pick<StepContext, 'play'>,
 ): boolean {
   return runOnce !== undefined && first !== undefined && !play.free && allHold([runOnce], first.names) === true;
+}
+
+/** True if one host runs the task for all, because of `run_once` or because its module always does. */
+export function isRunOnce(
+  { module, runOnce, vars }: Task,
+  hosts: readonly HostContext[],
+  stepContext: StepContext,
+): boolean {
+  if (module.kind === 'control' && module.oncePerPlay) return true;
+  const inTask = hosts
+    .slice(0, 1)
+    .map(context => ({ ...context, names: context.names.with(...varsLayer('task', vars)) }));
+  return isOnce(runOnce, inTask, stepContext);
 }
 
 /**
