@@ -112,6 +112,26 @@ test('encrypted files can be copied and used as inputs, and their contents are n
   expect(recorded.stdout).toBe('');
 });
 
+test('numbers in an encrypted file are the same as in a plain one', async () => {
+  const numbers = `numbers:
+  - [10276657743932975437, -10276657743932975437, 0x8e9e05c52164694d, 70000, 100000.0, 1234567.25, 2.0, 0644]
+  - { 10276657743932975437: node001 }
+`;
+  await writeFile(join(folder, 'plain.yml'), numbers);
+  await writeFile(join(folder, 'sealed.yml'), encryptVault(numbers, 'pw1', Buffer.alloc(32, 3)));
+  const plays = ['plain', 'sealed'].map(name => ({
+    hosts: 'here',
+    vars_files: [`${name}.yml`],
+    tasks: [{ copy: { content: 'is {{ numbers }}', dest: join(folder, `${name}.txt`) } }],
+  }));
+  await writeFile(join(folder, 'numbers.yml'), JSON.stringify(plays));
+  const { exitCode, all } = await quorate(['run', 'numbers.yml', '-i', 'hosts.yml', '-D', '--vault-id', 'password']);
+  expect(exitCode, all).toBe(0);
+  const sealed = await readFile(join(folder, 'sealed.txt'), 'utf8');
+  expect(sealed).toContain('[10276657743932975437, -10276657743932975437, 10276657743932975437, 70000, 100000.0,');
+  expect(sealed).toBe(await readFile(join(folder, 'plain.txt'), 'utf8'));
+});
+
 test('a resume decrypts vault values again, from any working directory', async () => {
   const text = `- hosts: here
   tasks:

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { isSeq, parseDocument, type Scalar, visit } from 'yaml';
+import { isSeq, parseDocument, type Scalar, type Tags, visit } from 'yaml';
 import { memoize } from '../../core/cache/memoize.ts';
 import { digest } from '../../core/digest.ts';
 import { Failure } from '../../core/failure.ts';
@@ -138,21 +138,34 @@ const LARGEST_PLAIN = 65_535;
 const isBooleanWord = ({ type, value }: Scalar): boolean =>
   type === 'PLAIN' && /^(?:yes|no|on|off)$/i.test(String(value));
 
+/** Makes a tag write numbers back as they were written, because `0644` and `644` are not the same to Ansible. */
+function withWrittenNumbers(tag: Tags[number]): Tags[number] {
+  if (typeof tag === 'string' || tag.collection || !/:(?:int|float)$/.test(tag.tag)) return tag;
+  return { ...tag, stringify: ({ source, value }) => source ?? String(value) };
+}
+
 /**
  * Replaces each string of a YAML file by a `!vault` value, so that messages can quote the file. Strings with expressions
  * stay readable, because they must be evaluated. Large numbers become expressions. The journal stores files of plays and
  * tasks, so their values must really be encrypted. For a file of variables, a name that this process knows is enough.
  */
 function withHiddenValues(plain: string, hide: (value: string, isStored: boolean) => string): string {
-  const document = parseDocument(plain, { version: '1.2' });
+  const document = parseDocument(plain, {
+    version: '1.2',
+    intAsBigInt: true,
+    customTags: tags => tags.map(withWrittenNumbers),
+  });
   const encrypted = (text: string): string => hide(text, isSeq(document.contents));
   visit(document, {
     Scalar: (key, node) => {
       const { value } = node;
       if (key === 'key') return;
-      if (typeof value === 'number' && Math.abs(value) > LARGEST_PLAIN) {
-        const text = encrypted(String(value)).trim().replaceAll(/\s+/g, '\n');
-        node.value = `{{ lookup('vaulted', '${text}') | ${Number.isInteger(value) ? 'int' : 'float'} }}`;
+      const isNumber = typeof value === 'number' || typeof value === 'bigint';
+      if (isNumber && Math.abs(Number(value)) > LARGEST_PLAIN) {
+        const text = encrypted(node.source ?? String(value))
+          .trim()
+          .replaceAll(/\s+/g, '\n');
+        node.value = `{{ lookup('vaulted', '${text}') | from_yaml }}`;
         node.type = 'QUOTE_DOUBLE';
       }
       if (typeof value !== 'string' || /^$|\{[{%]/.test(value) || isBooleanWord(node)) return;
