@@ -1,8 +1,10 @@
 // Replaces files with the real shell. Python reads and writes the attributes, because setfacl may not be installed.
+import { writeFile } from 'node:fs/promises';
 import { execa } from 'execa';
 import { expect, test } from 'vitest';
 import { installArgv, installFilesArgv } from '../../src/host/install-file.ts';
 import { WRITE_FILE } from '../../src/host/scripts/write-file.ts';
+import { builtProgram } from '../support/built-program.ts';
 import { busyboxMissing, busyboxPath } from '../support/busybox.ts';
 import { inFolder } from '../support/in-folder.ts';
 
@@ -42,6 +44,28 @@ test('`copy` keeps the ACL and the attributes of a file that gets another mode, 
   await host.writeFile(at('key'), NEW, 0o660);
   expect(await sh(SHOW)).toContain('user.site');
   expect(await sh(SHOW)).toBe(await sh(SHOW.replaceAll('key', 'twin')));
+});
+
+/** The kernel's form of "cap_net_bind_service=ep". */
+const CAPABILITY = '0100000200040000000000000000000000000000';
+
+test.skipIf(process.getuid?.() !== 0).each([
+  ['root:root', { content: 'new' }],
+  ['daemon:adm', { content: 'new' }],
+  ['root:adm', { src: '/etc/passwd', remote_src: true, owner: 'root' }],
+  ['root:root', { content: 'old\n', mode: '0700' }],
+])('a program of %s keeps its capabilities after `copy` with %j', async (owner, params) => {
+  const { sh, at } = await inFolder(`echo old > key; chown ${owner} key; chmod 750 key
+python3 -c "import os; os.setxattr('key', 'security.capability', bytes.fromhex('${CAPABILITY}'))"`);
+  const withoutMode = async () => (await sh(SHOW)).slice(4);
+  const before = await withoutMode();
+  const play = { hosts: 'localhost', connection: 'local', tasks: [{ copy: { dest: at('key'), ...params } }] };
+  await writeFile(at('site.yml'), JSON.stringify([play]));
+  const env = { QUORATE_STATE_DIR: at('state') };
+  const { stdout } = await execa(process.execPath, [builtProgram, 'run', at('site.yml'), '-i', 'localhost,'], { env });
+  expect(stdout).toContain('1 change was made');
+  expect(before).toContain('security.capability');
+  expect(await withoutMode()).toBe(before);
 });
 
 test('a file that replaces a symbolic link does not get the attributes of its target', async () => {

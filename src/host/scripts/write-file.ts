@@ -4,12 +4,14 @@ import { namedScript } from './named-script.ts';
  * Gives the file `$2` the ACL and the extended attributes of the file `$1`. Like Ansible, it passes over what the file
  * system does not support, and over an attribute that the user may not set, such as `security.ima`. `cp` reports the
  * loss of an attribute only in words, but what it also says for `--version` is a warning of the dynamic loader. That of
- * BusyBox copies no attributes, so Python does it there, if the host has it.
+ * BusyBox copies no attributes, so Python does it there, if the host has it. A program also gets its owner here, because
+ * a later `chown` would clear its capabilities.
  */
 const KEEP_ATTRIBUTES = `
 keep_attributes() {
   [ -f "$1" ] && [ ! -L "$1" ] || return 0
-  errors=$(LC_ALL=C cp --attributes-only --preserve=all --no-preserve=ownership,timestamps -- "$1" "$2" 2>&1)
+  if [ -x "$1" ]; then own=timestamps; else own=ownership,timestamps; fi
+  errors=$(LC_ALL=C cp --attributes-only --preserve=all --no-preserve="$own" -- "$1" "$2" 2>&1)
   status=$?
   [ "$status" != 0 ] || [ -n "$errors" ] || return 0
   if warnings=$(LC_ALL=C cp --attributes-only --version 2>&1 > /dev/null); then

@@ -117,7 +117,7 @@ export async function observeDirectory(
   const files = entries.flatMap((one): readonly FileToWrite[] => {
     if (one.isDirectory || one.target !== undefined) return [];
     const ownMode = wanted.mode === 'preserve' ? one.mode : wanted.mode;
-    const part = { ...wanted, name: undefined, dest: `${top}/${one.path}` };
+    const part = { ...wanted, name: undefined, dest: `${top}/${one.path}`, createsDirectory: true as const };
     const content: Pick<FileToWrite, 'bytes' | 'hostFile' | 'sourceMode'> = one.bytes
       ? { bytes: one.bytes }
       : { hostFile: one.hostFile ?? '', sourceMode: one.mode ?? '644' };

@@ -1,5 +1,6 @@
 // Writes a file to a host for `copy` and `template`. This is a single procedure, so it stays in one long file.
 
+import { posix } from 'node:path';
 import { digest } from '../../core/digest.ts';
 import { Failure } from '../../core/failure.ts';
 import { fileRisk, type Risk } from '../../core/guard.ts';
@@ -99,6 +100,8 @@ export interface FileToWrite extends WantedPermissions {
   readonly isPrivate: boolean;
   /** The mode that comes with the content if the task does not specify one, whether the file is new or replaced. */
   readonly sourceMode?: string;
+  /** True if the task creates the file's directory, should it be missing. */
+  readonly createsDirectory?: true;
   readonly directory_mode?: string;
   readonly force: boolean;
   readonly follow: boolean;
@@ -138,6 +141,7 @@ export async function observeFile(
   if (status !== undefined && status.type !== 'file' && status.type !== 'link') {
     throw new Failure('task-failed', `${path} on ${probe.name} is not a regular file but a ${status.type}`);
   }
+  if (status === undefined && missing === undefined && !given.createsDirectory) await requireDirectory(probe, path);
   const { bytes, hostFile = '' } = given;
   const wanted = bytes ? digest('sha256', bytes).toString('hex') : await checksumOf(probe, hostFile, 'sha256');
   const isFile = status?.type === 'file';
@@ -180,6 +184,20 @@ export async function observeFile(
   return { kind: 'same', state: found, result: await resultOf(probe, given, found, status) };
 }
 
+/** Fails before any change if a new file has no directory. In check mode, a skipped task may be the one that creates it. */
+async function requireDirectory(probe: Probe, path: string): Promise<void> {
+  const directory = posix.dirname(path);
+  if (probe.check || (await fileStatus(probe, directory, true)) !== undefined) return;
+  throw new Failure(
+    'task-failed',
+    `the directory ${directory} does not exist on ${probe.name}, so nothing was written`,
+    {
+      note: 'create it first, with `file` and `state: directory`',
+      result: { msg: `Destination directory ${directory} does not exist` },
+    },
+  );
+}
+
 export function risksOfWriting(
   given: Partial<Pick<FileToWrite, 'environment_module'>>,
   { host, path, same }: Pick<FileState, 'host' | 'path' | 'same'>,
@@ -198,8 +216,17 @@ export async function writeFile(host: Host, given: FileToWrite, found: FileState
   for (const argv of directoryCommands(newDirectories, given)) await runChecked(host, argv);
   if (!same && bytes) await host.writeFile(path, bytes, Number.parseInt(mode, 8));
   if (!same && !bytes) await runChecked(host, ['sh', '-c', COPY_FILE, 'sh', path, mode, hostFile]);
-  for (const argv of permissionCommands([path], { ...ownership(given, status), mode })) await runChecked(host, argv);
+  const owner = (await hasItsOwner(host, given, found)) ? {} : ownership(given, status);
+  for (const argv of permissionCommands([path], { ...owner, mode })) await runChecked(host, argv);
   return kept === '' ? {} : { backup_file: kept };
+}
+
+/** True for a program that needs no `chown`, which would clear its capabilities even if the owner stayed the same. */
+async function hasItsOwner(host: Host, given: FileToWrite, { path, status }: FileState): Promise<boolean> {
+  if (status?.type !== 'file' || (Number.parseInt(status.mode, 8) & 0o111) === 0) return false;
+  const written = await fileStatus(host, path, false);
+  if (written === undefined || 'why' in written) return false;
+  return permissionChanges(path, { status: written, type: 'file', umask: 0 }, ownership(given, status)).length === 0;
 }
 
 /**

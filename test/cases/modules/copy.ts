@@ -17,7 +17,9 @@ const other = 'a'.repeat(64);
 const key = '3f3e49572b89bb40d03c2454395ad1b71090eaa3f83ed0ba8c4afa689b798171';
 const copying = (words: string): string => `sh -c ${COPY_FILE} sh ${words}`;
 const UMASK = 'sh -c umask';
-const on = (answers: Record<string, string | Answer>) => ({ node001: { answers: { [UMASK]: '0022\n', ...answers } } });
+const on = (answers: Record<string, string | Answer>) => ({
+  node001: { answers: { [UMASK]: '0022\n', [look('/')]: folder, ...answers } },
+});
 
 export const cases: readonly ModuleCase[] = [
   {
@@ -30,6 +32,14 @@ export const cases: readonly ModuleCase[] = [
         ...{ dest: '/a', checksum: 'f572d396fae9206628714fb2ce00f72e94f2258f' },
         ...{ state: 'file', mode: '0640', owner: 'root', group: 'adm', uid: 0, gid: 0, size: 5 },
       },
+    },
+  },
+  {
+    name: 'fails before any change if the directory is missing',
+    params: { dest: '/gone/a', content: 'hello\n' },
+    hosts: on({ [ask('/gone/a')]: gone, [look('/gone')]: gone }),
+    expect: {
+      failure: { code: 'task-failed', message: /directory \/gone does not exist on node001, so nothing was written/ },
     },
   },
   {
@@ -145,6 +155,7 @@ export const cases: readonly ModuleCase[] = [
     name: 'declares a risk for a remote copy into the data directory of etcd',
     params: { dest: '/var/lib/etcd/x', src: '/s', remote_src: true },
     hosts: on({
+      [look('/var/lib/etcd')]: folder,
       [ask('/var/lib/etcd/x')]: { ...gone, later: [{ stdout: there('644') }] },
       [sum('/s')]: `${other}  /s\n`,
       [source]: there('644'),
@@ -241,6 +252,7 @@ export const cases: readonly ModuleCase[] = [
       node001: {
         answers: {
           [UMASK]: '0022\n',
+          [look('/')]: folder,
           [ask('/a')]: { ...gone, later: [{ stdout: there('644') }] },
           [source]: there('644'),
           [sum('/a')]: `${hello}  /a\n`,
@@ -318,6 +330,7 @@ export const cases: readonly ModuleCase[] = [
     name: 'does not install content that fails `validate`',
     params: { dest: '/etc/sudoers.d/x', content: 'bad\n', validate: 'visudo -cf %s' },
     hosts: on({
+      [look('/etc/sudoers.d')]: folder,
       [ask('/etc/sudoers.d/x')]: gone,
       'visudo -cf @input <<< bad\n': { code: 1, stderr: 'syntax error\n' },
     }),

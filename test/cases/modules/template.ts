@@ -2,6 +2,7 @@ import { fileRisk } from '../../../src/core/guard.ts';
 import type { Answer, ModuleCase } from '../../../src/sdk/testing/module-case.ts';
 
 const ask = (path: string): string => `stat --format=%f %a %U %G %u %g %s %i %d %h %X %Y %Z -- ${path}`;
+const look = (path: string): string => ask(path).replace('stat', 'stat -L');
 const there = (mode = '640') => `81a4 ${mode} root adm 0 0 5 12 34 1 100 200 300\n`;
 const folder = there('755').replace('81a4', '41ed');
 const gone = { code: 1, stderr: 'stat: No such file or directory\n' };
@@ -9,7 +10,7 @@ const sum = (path: string): string => `sha256sum -- ${path}`;
 const hello = '5891b5b522d5df086d0ff0b110fbd9d21bb4fc7163af34d08286a2e846f6be03';
 const other = 'a'.repeat(64);
 const on = (answers: Record<string, string | Answer>) => ({
-  node001: { answers: { 'sh -c umask': '0022\n', ...answers } },
+  node001: { answers: { 'sh -c umask': '0022\n', [look('/')]: folder, ...answers } },
 });
 
 // `content` is the rendered template, which quorate passes to the module.
@@ -66,6 +67,7 @@ export const cases: readonly ModuleCase[] = [
     name: 'declares a wipe for a file in the data directory of etcd',
     params: { src: 'a.j2', dest: '/var/lib/etcd/x', content: 'hello\n' },
     hosts: on({
+      [look('/var/lib/etcd')]: folder,
       [ask('/var/lib/etcd/x')]: { ...gone, later: [{ stdout: there('644') }] },
       [sum('/var/lib/etcd/x')]: `${hello}  x\n`,
       'chmod 0644 -- /var/lib/etcd/x': '',
