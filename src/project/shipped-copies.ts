@@ -1,12 +1,10 @@
 // A user's unedited copy of a shipped playbook runs like the original.
 
-import { hash } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import type { Source } from '../core/source.ts';
 import type { Io } from '../io/io.ts';
 import { isShippedFile } from '../io/playbook-paths.ts';
-import { releasedDigests } from './released-playbooks.ts';
 
 /** Returns a test for the shipped files and for copies of them, which may lie anywhere and have other comments. */
 export function shippedOrCopied(io: Io): (source: Source) => boolean {
@@ -14,7 +12,6 @@ export function shippedOrCopied(io: Io): (source: Source) => boolean {
   const folder = join(io.packageRoot, 'playbooks');
   let files: readonly string[] | undefined;
   const isCopy = ({ name, text }: Source): boolean => {
-    if (releasedDigests.has(digestOf(text))) return true;
     files ??= existsSync(folder) ? readdirSync(folder, { recursive: true, encoding: 'utf8' }) : [];
     // Steps are included by their names, so only a whole playbook can have been renamed.
     const isPlaybook = /^ {2}hosts: /m.test(text);
@@ -26,9 +23,6 @@ export function shippedOrCopied(io: Io): (source: Source) => boolean {
   };
   return source => answers.getOrInsertComputed(source, () => isShippedFile(io, source.name) || isCopy(source));
 }
-
-/** Identifies the text of a playbook file, apart from its comments. */
-export const digestOf = (text: string): string => hash('sha256', withoutComments(text)).slice(0, 12);
 
 const withoutComments = (text: string): string =>
   text

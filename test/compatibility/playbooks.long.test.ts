@@ -1,10 +1,10 @@
 // Users' copies of the playbooks of the last release, which are taken from git, on the in-memory cluster.
-import { existsSync, globSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterAll, describe, expect, test } from 'vitest';
-import { digestOf, shippedOrCopied } from '../../src/project/shipped-copies.ts';
+import { memoryCluster } from '../../src/memory-cluster/cluster.ts';
 import { healthyAtEnd, titleOf } from '../playbooks/scenario.ts';
 import { usualScenarios } from '../playbooks/scenarios.ts';
 import { runsOn, staged } from '../playbooks/staged.ts';
@@ -16,19 +16,13 @@ const folder = mkdtempSync(join(tmpdir(), 'quorate-release-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 await execa('git', ['archive', RELEASE, 'playbooks']).pipe('tar', ['-x', '-C', folder]);
 
-describe('a copy of a playbook file of the last release', () => {
-  const isShipped = shippedOrCopied({ cwd: process.cwd(), packageRoot: process.cwd() });
-  const copies = globSync(`${folder}/**/*.yml`).map(name => ({ name, text: readFileSync(name, 'utf8') }));
-
-  test('counts as shipped', () => {
-    expect(copies.length).toBeGreaterThan(100);
-    const missing = copies.filter(copy => !isShipped(copy)).map(({ text }) => digestOf(text));
-    expect(missing, 'add these digests to src/project/released-playbooks.ts').toEqual([]);
-  });
-
-  test('does not count as shipped if it was edited', () => {
-    expect(copies.filter(({ name, text }) => isShipped({ name, text: `${text}- ping: {}\n` }))).toEqual([]);
-  });
+test('an edited copy of `add-member` runs as a playbook of the user, and adds the member', async () => {
+  const copy = `${folder}/playbooks/our-add-member.yml`;
+  writeFileSync(copy, readFileSync(`${folder}/playbooks/add-member.yml`, 'utf8').replace(/name: /, 'name: Our '));
+  const cluster = await memoryCluster({ voters: 3 });
+  const { outcome, error } = await runOn(cluster, copy, { node: 'node004', even: true });
+  expect({ outcome, error }).toEqual({ outcome: 'done', error: undefined });
+  expect(cluster.healthyVoters).toHaveLength(4);
 });
 
 describe.each(['bcm', 'systemd'] as const)('copies of the playbooks of the last release still work on %s', platform => {
