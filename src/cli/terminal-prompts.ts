@@ -41,8 +41,8 @@ export function terminalPrompts(
       if (isRedirected) await io.clock.sleep(READER_MS, stop);
       return await work();
     });
-  const question = (text: string): Promise<string> =>
-    inPeace(async () => (await ask(io, visibleText(text), { stop })) ?? '');
+  const question = (text: string, secret = false): Promise<string> =>
+    inPeace(async () => (await ask(io, visibleText(text), { secret, stop })) ?? '');
   return {
     async ask(steps) {
       const text = visibleText(await confirmationText(io, steps));
@@ -50,7 +50,10 @@ export function terminalPrompts(
       if (isConfirmed) interrupts.outliveTerminal?.();
       return isConfirmed === true;
     },
-    prompt: (text, needsAnswer) => question(needsAnswer ? `${text}: ` : `${text} (press Enter to continue): `),
+    prompt(text, { needsAnswer, isSecret } = {}) {
+      if (isSecret) return question(`${text} (the answer is hidden): `, true);
+      return question(needsAnswer ? `${text}: ` : `${text} (press Enter to continue): `);
+    },
     async decide(what) {
       for (;;) {
         const answer = (await question(`${what}.\nWas it completed? Type done, again or stop: `)).trim().toLowerCase();

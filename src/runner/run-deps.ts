@@ -35,12 +35,19 @@ export interface OwedHandlers {
   readonly command: string;
 }
 
+export interface PromptOptions {
+  /** True if the user is to type something, and not just to press Enter. */
+  readonly needsAnswer?: boolean;
+  /** True if the answer must not be shown while it is typed. */
+  readonly isSecret?: boolean;
+}
+
 /** Asks the user. Each function is absent if there is no terminal. */
 export interface Prompts {
   /** Shows the changes and asks for confirmation. */
   ask?(steps: readonly PlannedChange[]): Promise<boolean>;
-  /** Shows a prompt and returns the line that the user types. With `needsAnswer`, Enter alone does not continue the run. */
-  prompt?(text: string, needsAnswer?: boolean): Promise<string>;
+  /** Shows a prompt and returns the line that the user types. */
+  prompt?(text: string, how?: PromptOptions): Promise<string>;
   /** Asks whether an interrupted task that must run only once was completed. */
   decide?(what: string, where: Where): Promise<'done' | 'again' | 'stop'>;
 }

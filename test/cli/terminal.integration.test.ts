@@ -4,6 +4,7 @@ import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { chmod } from 'node:fs/promises';
 import { join } from 'node:path';
+import { execa } from 'execa';
 import { beforeEach, describe, expect, onTestFinished, test } from 'vitest';
 import { type Site, site } from '../support/cli.ts';
 import { projectRoot } from '../support/lab.ts';
@@ -70,7 +71,14 @@ function atTerminal(line) {
     await exitCode;
   };
   onTestFinished(hangUp);
-  return { sees, press, hangUp, exitCode, answer: word => sees(QUESTION).then(() => press(`${word}\n`)) };
+  return {
+    screen: () => shown,
+    sees,
+    press,
+    hangUp,
+    exitCode,
+    answer: word => sees(QUESTION).then(() => press(`${word}\n`)),
+  };
 }
 
 test('the answer to a pause decides about a guarded task', async () => {
@@ -85,6 +93,24 @@ test('the answer to a pause decides about a guarded task', async () => {
   person.press('stop\n');
   expect(await person.exitCode).toBe(0);
   expect(exists('stopped')).toBe(true);
+});
+
+test('the answer to a pause with `echo: false` reaches the tasks, and is neither shown nor stored', async () => {
+  const tasks = [
+    { pause: { prompt: 'Token', echo: false }, register: 'answer' },
+    { copy: { dest: join(here.folder, 'token'), content: '{{ answer.user_input }}' } },
+    { debug: { msg: 'typed {{ answer.user_input }} {{ answer.user_input | b64encode }}' } },
+    { command: 'false' },
+  ];
+  await here.write('play.yml', JSON.stringify([{ hosts: 'localhost', tasks }]));
+  const person = atTerminal('quorate run play.yml -i hosts.yml --yes -vv');
+  await person.sees('Token (the answer is hidden):');
+  person.press('s3cret-of-the-day\n');
+  expect(await person.exitCode).toBe(4);
+  await person.sees('typed •••••• ••••••');
+  expect(person.screen()).not.toContain('s3cret');
+  const { stdout } = await execa('grep', ['-rl', 's3cret', '.'], { cwd: here.folder });
+  expect(stdout).toBe('./token');
 });
 
 describe('the confirmation prompt', () => {

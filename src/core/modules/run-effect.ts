@@ -39,7 +39,7 @@ export type RunEffect =
    * Prompts at the terminal, once for all hosts; the answer becomes `user_input` of the result. `unattended` is the
    * answer of a run that asks nothing.
    */
-  | { readonly kind: 'ask'; readonly text: string; readonly unattended?: string }
+  | { readonly kind: 'ask'; readonly text: string; readonly unattended?: string; readonly isSecret?: boolean }
   | {
       readonly kind: 'check';
       readonly that: boolean;

@@ -1,7 +1,6 @@
 import { control } from '../../core/module.ts';
 import { closedObject, Type } from '../../core/schema.ts';
 import { withoutUndefined } from '../../core/without-undefined.ts';
-import { fixedSwitch } from '../common/common-params.ts';
 
 const params = closedObject({
   seconds: Type.Optional(Type.Number({ minimum: 0, description: 'The duration in seconds.' })),
@@ -20,7 +19,11 @@ const params = closedObject({
     default: false,
     description: 'The prompt asks yes or no, and the run stops unless the answer is yes. `--yes` gives that answer.',
   }),
-  echo: fixedSwitch(true, 'what is typed is always shown'),
+  echo: Type.Boolean({
+    default: true,
+    description:
+      'Show the answer while it is typed. If false, it is a secret: it is masked in all output, and never stored.',
+  }),
 });
 
 const returns = Type.Object({
@@ -46,7 +49,7 @@ export const pause = control<typeof params, typeof returns>({
     { title: 'Until someone has checked', yaml: ['- pause:', '    prompt: Look at the dashboard'].join('\n') },
   ],
   awaitsOthers: true, // Others may change the site during this wait.
-  control({ seconds, minutes, prompt, unattended, confirm }) {
+  control({ seconds, minutes, prompt, unattended, confirm, echo }) {
     const nothingTyped = { user_input: '' };
     if (confirm)
       return [
@@ -56,7 +59,10 @@ export const pause = control<typeof params, typeof returns>({
     if (seconds === undefined && minutes === undefined) {
       return [
         { kind: 'result', fields: nothingTyped },
-        { kind: 'ask', ...withoutUndefined({ text: prompt ?? 'The run is paused', unattended }) },
+        {
+          kind: 'ask',
+          ...withoutUndefined({ text: prompt ?? 'The run is paused', unattended, isSecret: !echo || undefined }),
+        },
       ];
     }
     const delta = (seconds ?? 0) + (minutes ?? 0) * 60;

@@ -25,8 +25,13 @@ export const cases: readonly ModuleCase[] = [
   { name: 'without a duration, prompts the user', params: { prompt: 'Look' }, expect: asking('Look') },
   { name: 'without parameters, shows a default prompt', params: {}, expect: asking('The run is paused') },
   {
-    name: 'lint warns about `echo: false`',
-    params: { echo: false },
-    expect: { lint: [{ at: ['echo'], severity: 'warning' }] },
+    name: 'with `echo: false`, asks for a secret',
+    params: { prompt: 'Token', echo: false },
+    expect: {
+      effects: [
+        { kind: 'result', fields: { user_input: '' } },
+        { kind: 'ask', text: 'Token', isSecret: true },
+      ],
+    },
   },
 ];
