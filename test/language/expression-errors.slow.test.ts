@@ -18,7 +18,7 @@ test('a condition of assert may rely on those before it', async () => {
   const check = 'assert: { that: [join_token is defined, join_token | length > 8], fail_msg: give a token }';
   const here = await projectWith(playOf('node001', check));
   expect((await here.quorate('lint', 'site.yml')).said).toContain('0 errors, 0 warnings');
-  expect((await here.quorate('test')).said).toContain('give a token (condition 1 of 2 is false)');
+  expect((await here.quorate('test')).said).toContain('give a token (`join_token is defined` is false)');
 });
 
 test('a list as the key of a map is explained', async () => {

@@ -12,7 +12,7 @@ export const assert = control({
     '`that` takes expressions like `when`, without `{{ }}`. Each must be true or false. Lists and numbers are not converted:',
     'write `members | length > 0`.',
     '',
-    'If a condition is false, the task fails with `fail_msg`. With several conditions, the message also tells which one failed, counted from 1.',
+    'If a condition is false, the task fails with `fail_msg`, or else with the text of that condition. Among several, it is always named.',
   ].join('\n'),
   params: closedObject({
     that: Type.Union([Type.Boolean(), Type.Array(Type.Boolean(), { minItems: 1 })], {
@@ -76,12 +76,12 @@ export const assert = control({
       const msg = success_msg ?? 'All assertions passed';
       return [...shown, { kind: 'result', fields: { msg } }];
     }
-    const which = conditions.length === 1 ? undefined : `condition ${failed + 1} of ${conditions.length} is false`;
-    const text = fail_msg === undefined ? undefined : textOf(fail_msg);
-    let message = text ?? which ?? 'the condition is false';
-    if (text !== undefined && which) message = `${text} (${which})`;
-    const choices = choicesOf(advice);
     const assertion = [written].flat()[failed];
+    const which =
+      assertion === undefined ? 'the condition is false' : `\`${assertion.trim().replaceAll(/\s+/g, ' ')}\` is false`;
+    const text = fail_msg === undefined ? undefined : textOf(fail_msg);
+    const message = text !== undefined && conditions.length > 1 ? `${text} (${which})` : (text ?? which);
+    const choices = choicesOf(advice);
     const fields = withoutUndefined({ msg: fail_msg ?? 'Assertion failed', evaluated_to: false, assertion });
     return [{ kind: 'check', that: false, message, fields, ...(choices.length > 0 && { choices }) }];
   },

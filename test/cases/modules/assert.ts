@@ -1,9 +1,9 @@
 import type { ModuleCase } from '../../../src/sdk/testing/module-case.ts';
 
 const passed = (msg: string | string[] = 'All assertions passed') => ({ kind: 'result' as const, fields: { msg } });
-const failed = (message: string, msg = 'Assertion failed') => ({
+const failed = (message: string, assertion: string, msg = 'Assertion failed') => ({
   kind: 'check' as const,
-  ...{ that: false, message, fields: { msg, evaluated_to: false } },
+  ...{ that: false, message, fields: { msg, evaluated_to: false, assertion } },
 });
 
 export const cases: readonly ModuleCase[] = [
@@ -19,13 +19,18 @@ export const cases: readonly ModuleCase[] = [
     expect: { effects: [passed('enough')] },
   },
   {
-    name: 'fails if the condition is false',
-    params: { that: false },
-    expect: { effects: [failed('the condition is false')] },
+    name: 'fails with the text of the condition that is false, in one line',
+    params: { that: [true, false], written: ['voters is odd', 'learners\n  == 0\n'] },
+    expect: { effects: [failed('`learners == 0` is false', 'learners\n  == 0\n')] },
   },
   {
-    name: 'fails with `msg` and the number of the first false condition',
-    params: { that: [true, false, false], msg: 'too few voters', success_msg: 'enough' },
-    expect: { effects: [failed('too few voters (condition 2 of 3 is false)', 'too few voters')] },
+    name: 'fails with `msg` alone if there is one condition',
+    params: { that: false, written: 'voters > 2', msg: 'too few voters' },
+    expect: { effects: [failed('too few voters', 'voters > 2', 'too few voters')] },
+  },
+  {
+    name: 'fails with `msg` and the first false one of several conditions',
+    params: { that: [true, false, false], written: ['a', 'b', 'c'], msg: 'too few voters', success_msg: 'enough' },
+    expect: { effects: [failed('too few voters (`b` is false)', 'b', 'too few voters')] },
   },
 ];
