@@ -18,6 +18,10 @@ export interface TaskFault {
   readonly register?: ValueMap;
   /** The execution in which the fault occurred. */
   readonly where?: Where;
+  /** True if `any_errors_fatal` makes this failure stop all hosts, and send them to the `rescue` that handles it. */
+  readonly stopsAll?: boolean | undefined;
+  /** True on a host that has only been stopped by the failure of another. */
+  readonly isOfOtherHost?: true;
   /** With `no_log`, the real message and result of the failure. Only a `rescue` section may see them. */
   readonly hidden?: { readonly message: Value; readonly result: ValueMap };
 }

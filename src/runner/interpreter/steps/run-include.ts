@@ -16,6 +16,7 @@ import { enterRole } from '../variables/role-secrets.ts';
 import { type VariableScope, valuesLayer, varsLayer } from '../variables/scope.ts';
 import { includeName } from '../variables/step-name.ts';
 import { allHold, allHoldIfKnown, booleanIfKnown, jsonOf, numberIfKnown } from '../variables/values.ts';
+import { fatalFaultIn } from './count-failures.ts';
 import { notifyForVanishedItems } from './owed-handlers.ts';
 import { reportFailure, reportSkipped, whereOf } from './report-include.ts';
 import { runNestedPlay } from './run-nested-play.ts';
@@ -102,7 +103,7 @@ export async function runInclude(
   }
 
   const longest = Math.max(0, ...[...iterationsByHost.values()].map(iterations => iterations.length));
-  for (let index = 0; index < longest; index += 1) {
+  for (let index = 0; index < longest && !fatalFaultIn(faults); index += 1) {
     if (index > 0) await pauseBetweenItems(include, contexts[0], stepContext);
     const entries: Entry[] = [];
     const known = new Map<string, ResolvedInclude>();
@@ -127,6 +128,7 @@ export async function runInclude(
     }
     // Hosts whose iterations have the same key, and enter the same file or role, run together.
     for (const group of Map.groupBy(entries, entryKey).values()) {
+      if (fatalFaultIn(faults)) break;
       const [first] = group;
       const inner = group.map(entry => entry.context);
       const entered = first?.late ? { ...include, body: first.late.steps } : include;

@@ -10,7 +10,7 @@ import { runTask } from '../tasks/run-task.ts';
 import { valuesLayer, varsLayer } from '../variables/scope.ts';
 import { stepName } from '../variables/step-name.ts';
 import { allHold } from '../variables/values.ts';
-import { countFailures } from './count-failures.ts';
+import { countFailures, spreadFatalFault } from './count-failures.ts';
 import { leaveOut, notifyForFormerChanges } from './owed-handlers.ts';
 import { runHandlers, withRoleHandlerScope } from './run-handlers.ts';
 import { runImport, runInclude } from './run-include.ts';
@@ -44,6 +44,7 @@ export async function runSteps(
     if (due.length === 0) continue;
     for (const [host, fault] of await runStep(step, due, inList)) faults.set(host, fault);
     countFailures(faults, step, stepContext);
+    spreadFatalFault(faults, remaining);
   }
   return faults;
 }
@@ -167,7 +168,7 @@ async function runSections(block: Block, inner: readonly HostContext[], inside: 
   if (rescues) {
     const rescued = inner.flatMap(context => {
       const fault = faults.get(context.host);
-      return fault && isCatchable(fault) ? [rescueContext(context, fault)] : [];
+      return fault && isCatchable(fault) ? [rescueContext(context, fault, inside)] : [];
     });
     for (const context of rescued) faults.delete(context.host);
     for (const [host, fault] of await runSteps(block.rescue, rescued, inside)) faults.set(host, fault);
@@ -180,8 +181,9 @@ async function runSections(block: Block, inner: readonly HostContext[], inside: 
   return faults;
 }
 
-/** Adds the variables with which Ansible describes the failure to a `rescue` section. */
-function rescueContext(context: HostContext, fault: TaskFault): HostContext {
+/** Adds the variables with which Ansible describes the failure to a `rescue` section. The failed host keeps them. */
+function rescueContext(context: HostContext, fault: TaskFault, { pass }: StepContext): HostContext {
+  if (fault.isOfOtherHost) return context;
   const { failure, hidden, register, task = '', module = '' } = fault;
   const { message, result } = hidden ?? failure;
   // A loop has its `results`, and beside them the fields of the first item that failed.
@@ -193,9 +195,8 @@ function rescueContext(context: HostContext, fault: TaskFault): HostContext {
     skipped: false,
     message,
   };
-  const failureVars = valuesLayer('handed', {
-    ansible_failed_result,
-    ansible_failed_task: { name: task, action: module },
-  });
-  return { ...context, names: context.names.with(failureVars) };
+  const failureVars = { ansible_failed_result, ansible_failed_task: { name: task, action: module } };
+  for (const [name, value] of Object.entries(failureVars)) pass.variables.hostVarsOf(context.host).set(name, value);
+  // Within the section, an inner `rescue` does not replace them.
+  return { ...context, names: context.names.with(valuesLayer('handed', failureVars)) };
 }
