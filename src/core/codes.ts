@@ -121,7 +121,6 @@ export const codes = {
   // Configuring a run
   'invalid-setting':
     'A setting in ansible.cfg, the environment or an option is not valid, or asks for what quorate does not do.',
-  'other-meaning': 'A notice: under Ansible, the playbook could do something else. It changes no exit code.',
   // Configuring lint
   'invalid-config': 'The lint configuration `quorate.yml` or a baseline is not valid.',
   'invalid-test': 'A file of tests, `NAME.test.yml`, is not valid.',

@@ -1,14 +1,12 @@
 import { isDeepStrictEqual } from 'node:util';
 import { isShippedName } from '../core/commands/next-command.ts';
 import { type Diagnostic, hasErrors, type Outcome } from '../core/diagnostic.ts';
-import type { Plan } from '../core/plan.ts';
 import type { PlaybookOptions, RunCommandOptions } from '../core/run-options.ts';
 import { exit, type Io } from '../io/io.ts';
 import { playbookPath } from '../io/playbook-paths.ts';
 import { printDiagnostics } from '../io/print-diagnostics.ts';
 import { type Inputs, withNodeNames } from '../language/analysis/inputs.ts';
 import { withLocalhost } from '../language/inventory/localhost.ts';
-import { jsonStringNotices } from '../language/plan/json-strings.ts';
 import { resolve } from '../language/plan/resolve.ts';
 import { hidesNames } from '../language/syntax/vault.ts';
 import { inventoryForCluster } from '../platforms/clusters.ts';
@@ -110,7 +108,7 @@ export async function planFrom(
       : undefined;
   const findings = [...diagnostics, ...(plan?.diagnostics ?? [])];
   const unread = plan?.value ? otherVarsFolders(io, plan.value, loaded.folders) : [];
-  await printDiagnostics(io, [...findings, ...unread, ...notices(plan?.value, files)]);
+  await printDiagnostics(io, [...findings, ...unread]);
   if (!plan?.value || !playbook.value || !hosts.value || !finalInputs) return statusOf(findings);
   return { plan: plan.value, playbook: playbook.value, inventory: hosts.value, inputs: finalInputs, files };
 }
@@ -122,12 +120,6 @@ export async function planFrom(
 function statusOf(findings: readonly Diagnostic[]): number {
   const errors = findings.filter(({ severity }) => severity === 'error');
   return errors.length > 0 && errors.every(({ code }) => code === 'unknown-node') ? exit.failed : exit.invalid;
-}
-
-/** Returns the notice about JSON in a variable. A playbook that declares params was not written for Ansible and gets none. */
-function notices(plan: Plan | undefined, files: ReadonlyMap<string, string>): readonly Diagnostic[] {
-  if (!plan?.plays.some(play => play.extraVars)) return [];
-  return jsonStringNotices([...files].map(([name, text]) => ({ name, text })));
 }
 
 /**

@@ -4,7 +4,10 @@
 export type Break = readonly [names: RegExp, step: string];
 
 /** Commands, options, modules, inputs, schemas and exports, as `breaksOf` names them. */
-export const surfaceBreaks: readonly Break[] = [];
+export const surfaceBreaks: readonly Break[] = [
+  [/^module async_status returns: (started|finished):integer$/, 'of a background task are booleans'],
+  [/^codes: other-meaning$/, 'the notice `other-meaning` is gone'],
+];
 
 /** The fields of JSON output, as `missingFields` names them. */
 export const outputBreaks: readonly Break[] = [];

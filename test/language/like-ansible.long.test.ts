@@ -37,6 +37,7 @@ const all = [
   'order.yml',
   'keys.yml',
   'attempts.yml',
+  'types.yml',
 ];
 
 test.skipIf(lacksAnsible).each(all)('%s passes its assertions with the real ansible-playbook', async playbook => {
@@ -47,19 +48,6 @@ test.skipIf(lacksAnsible).each(all)('%s passes its assertions with the real ansi
 test.each(all)('%s passes its assertions with quorate', async playbook => {
   const { exitCode, all: printed } = await quorate(playbook);
   expect(exitCode, printed).toBe(0);
-  expect(printed).not.toContain('other-meaning');
-});
-
-test.skipIf(lacksAnsible)('Ansible keeps JSON in a variable as a string', async () => {
-  const { failed, all: printed } = await inFolder(ANSIBLE_PLAYBOOK, ['json-string.yml', '-i', 'hosts.ini']);
-  const hasKeptString = printed.includes('"assertion": "nodes | length == 2"');
-  expect({ failed, hasKeptString }, printed).toEqual({ failed: true, hasKeptString: true });
-});
-
-test('JSON in a variable stays a string, with a notice', async () => {
-  const { exitCode, all: printed } = await quorate('json-string.yml');
-  expect(printed).toMatch(/here `nodes` stays a string.*\[other-meaning\].*from_json/s);
-  expect(exitCode).toBe(4);
 });
 
 test('a duration keeps its parts in a variable', async () => {

@@ -53,19 +53,9 @@ test.each<[string, Files]>([
     withTemplate("{{ [{'a': 1}] | selectattr('key', 'defined') | selectattr('key') | map(attribute='key') | list }}"),
   ],
   [
-    'JSON that was read from a file',
-    site(
-      '',
-      '{ slurp: { src: /a }, register: read }',
-      'set_fact: { config: "{{ read.content | b64decode }}" }',
-      'debug: { msg: "{{ config.port }}" }',
-    ),
-  ],
-  [
     'colons before the bodies of statements',
     withTemplate("{% for a in group_names: %}{% if a == ':' %}{% elif a: %}{% else: %}{% endif %}{% endfor %}"),
   ],
-  ['a list with a space after it', site('vars: { all: "{{ [1] }} " }', '{ ping: , loop: "{{ all | unique }}" }')],
   [
     'lines between brackets that are not indented',
     site('', 'ping:\n      loop: [a,\n      b]', 'debug: { msg:\n  a }'),
@@ -87,7 +77,19 @@ test.each<[string, string, Files]>([
   ['error', 'voter-added', site('', 'command: etcdctl member add a --peer-urls=https://a:2380')],
   ['warning', 'voter-added', site('', '{ command: "etcdctl member add a --peer-urls=https://a:2380", when: 1 < 2 }')],
   ['warning', 'type-mismatch', site('vars: { plugin: calico }', `{ ping: , when: plugin == 'calcio' }`)],
-  ['warning', 'type-mismatch', site('vars: { wanted: "off" }', '{ ping: , when: wanted }')],
+  ['warning', 'type-mismatch', site('vars: { wanted: "on" }', '{ ping: , when: wanted }')],
+  ['warning', 'type-mismatch', site('vars: { all: "{{ [1] }} " }', '{ ping: , loop: "{{ all | unique }}" }')],
+  ['error', 'type-mismatch', site('vars: { wanted: "off" }', '{ ping: , when: wanted }')],
+  [
+    'error',
+    'unknown-attribute',
+    site(
+      '',
+      '{ slurp: { src: /a }, register: read }',
+      'set_fact: { config: "{{ read.content | b64decode }}" }',
+      'debug: { msg: "{{ config.port }}" }',
+    ),
+  ],
   ['warning', 'file-not-found', site('', '{ include_vars: gone.yml, failed_when: false }')],
   ['warning', 'file-not-found', { ...site('roles: [ntp]', 'ping:'), 'galaxy.yml': 'roles: [{ name: ntp }]' }],
   [

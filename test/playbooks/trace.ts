@@ -2,8 +2,9 @@
 // something. It ends with what the plan has said about the steps that cannot be undone.
 import { whyIrreversible } from '../../src/cli/output/plan-costs.ts';
 import type { StampedEvent } from '../../src/core/event.ts';
+import { withoutOmitted } from '../../src/core/parameters/omit.ts';
 import { isMap, type Json, type Value } from '../../src/core/value.ts';
-import { jsonOf, withoutOmitted } from '../../src/runner/interpreter/variables/values.ts';
+import { jsonOf } from '../../src/runner/interpreter/variables/values.ts';
 import type { TaskParameters } from './task-parameters.ts';
 
 /** These modules only compute or print. */

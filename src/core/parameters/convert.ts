@@ -1,5 +1,5 @@
 import type { Module, ModuleFinding } from '../module.ts';
-import { type Json, mapIn } from '../value.ts';
+import { isRecord, type Json, mapIn, parseJson } from '../value.ts';
 
 /**
  * A parameter's schema. It extends JSON Schema with these keywords, to support playbooks written for Ansible:
@@ -57,7 +57,7 @@ export function parameterName(module: ModuleParams, name: string): string {
 
 /**
  * Converts parameters in place to the types of the module's schema, as Ansible does: a number becomes a string if a
- * string is expected, `yes` is true, a comma-separated string is a list, and null means unset. A value that cannot be
+ * string is expected, `yes` is true, a comma-separated string is a list, JSON is a map, and null means unset. A value that cannot be
  * converted is left for the validator to report.
  */
 export function convertParameters(module: ModuleParams, given: unknown): void {
@@ -137,6 +137,10 @@ function convertTo(schema: ParameterSchema, value: Json): Json | undefined {
       const list = typeof value === 'string' ? value.split(',') : [value];
       const converted = isScalar ? list.map(item => convert(item, items)) : [];
       return isScalar && converted.every(item => accepts(items, item)) ? converted : undefined;
+    }
+    case 'object': {
+      const parsed = typeof value === 'string' ? parseJson(value) : undefined;
+      return isRecord(parsed) ? parsed : undefined;
     }
     default:
       return undefined;

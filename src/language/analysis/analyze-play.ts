@@ -143,7 +143,6 @@ export function analyzePlay(
     inherited: inherit(tagged, values),
     moduleDefaults: moduleDefaultsIn(tagged, values.module_defaults),
   };
-  for (const reached of roles) exposeEntryVars(context, reached);
   for (const reached of roles) exposeStaticRole(context, reached);
   const roleVars = { roleVars: new Map(rolesOfPlay.vars), roleDefaults: new Map(rolesOfPlay.defaults) };
   const tasks = inside.within('handed', new Map(), () => {
@@ -225,14 +224,6 @@ function reachedBy(play: PlaySyntax, path: string, { files }: Analysis) {
   const reach = new IncludeWalker(files, { role: role => roles.push(role), step: collectRegisters(registers) });
   reach.play(play, path);
   return { roles, registers };
-}
-
-/**
- * Ansible gives the `vars` of an entry of `roles` only to that role. Its older releases gave them to the whole play, so
- * they remain there for a name that nothing else defines.
- */
-function exposeEntryVars(context: Context, { vars, isStatic }: ReachedRole): void {
-  if (isStatic && vars) exposeRole(context, { vars: new Map(), defaults: vars });
 }
 
 /** Exposes a static role's variables to the whole play. As in Ansible, even tasks before the import see them. */

@@ -1,9 +1,9 @@
+import { hasOmitted, withoutOmitted } from '../../core/parameters/omit.ts';
 import type { LateSteps, Loop, RoleScope, Step } from '../../core/plan.ts';
 import type { Span } from '../../core/source.ts';
 import type { Scope, Template } from '../../core/template.ts';
-import { isList, type Value } from '../../core/value.ts';
+import type { Value } from '../../core/value.ts';
 import { withoutUndefined } from '../../core/without-undefined.ts';
-import { readLiteral } from '../runtime/python/literal.ts';
 import type { MapNode, Node } from '../syntax/document.ts';
 import type { applyKeywords } from '../syntax/keywords.ts';
 import type { KeywordMap } from '../syntax/parse-keywords.ts';
@@ -147,7 +147,7 @@ export function withLoop<T>(
   if (!loop) return names.within('handed', new Map(), () => inside(undefined, undefined));
   const type = names.supposing(when, () => names.check(loop));
   if (!fits(type, anyList)) {
-    const hint = type.kind === 'map' ? 'for a map, use `| dict2items`' : undefined;
+    const hint = LIST_FROM[type.kind];
     const isSure = when.length === 0 && !loop.uses().some(({ name }) => names.isReplaceable(name));
     const doubt = isSure ? analysis.doubtOfTask : 'unproven';
     analysis.error('type-mismatch', loop.span, `\`loop\` must be a list; this is ${describe(type)}`, { hint, doubt });
@@ -169,7 +169,7 @@ export function withLoop<T>(
   const enter = () => {
     const extension: Loop['extended'] = extended_allitems?.value === false ? 'without-items' : 'all';
     const checked = withoutUndefined({
-      list: { ...loop, render: (scope: Scope) => withTextRead(loop.render(scope)) },
+      list: { ...loop, render: (scope: Scope) => withoutOmittedItems(loop.render(scope)) },
       variable,
       computedVariable,
       indexVariable,
@@ -197,11 +197,13 @@ export function withLoopOfInclude<T>(
   return names.within('task', seen, () => withLoop(context, include, inside, include.values.when));
 }
 
-/** As in Ansible, converts a string that parses as a list into that list, as in `"{{ names | lower }}"`. */
-function withTextRead(value: Value): Value {
-  const read = typeof value === 'string' && value.trimStart().startsWith('[') ? readLiteral(value.trim()) : undefined;
-  return read !== undefined && isList(read) ? read : value;
-}
+const LIST_FROM: Partial<Record<Type['kind'], string>> = {
+  map: 'for a map, use `| dict2items`',
+  string: "make a list of the text with `| from_json` or `| split(',')`",
+};
+
+/** As in Ansible, `omit` in a loop leaves out an item or a field at once, and does not reach the task. */
+const withoutOmittedItems = (list: Value): Value => (hasOmitted(list) ? withoutOmitted(list) : list);
 
 /** Defers reading steps until the run reaches them. Any variable may be defined by then. */
 export function lateSteps(

@@ -5,7 +5,6 @@ import { isNumber, plainFloat } from './numbers.ts';
 import { OperandError } from './operand-error.ts';
 import { readDateText } from './python/date-format.ts';
 import { readDurationText } from './python/duration.ts';
-import { readLiteral } from './python/literal.ts';
 import { charactersOf, kindOf } from './text.ts';
 
 /**
@@ -25,9 +24,8 @@ export function lookUp(value: Value, key: Value): Value | undefined {
   }
   const index = typeof key === 'string' && /^\d+$/.test(key) ? Number(key) : key;
   if (typeof value === 'string' && typeof index === 'string') {
-    // Ansible converts a string such as a command's JSON output to a map when it is assigned to a variable.
-    const held = readLiteral(value.trim()) ?? readDurationText(value);
-    return held !== undefined && isMap(held) ? lookUp(held, index) : partOfDate(value, index);
+    const duration = readDurationText(value);
+    return duration === undefined ? partOfDate(value, index) : lookUp(duration, index);
   }
   if (typeof index !== 'number' || !Number.isInteger(index)) return undefined;
   if (isList(value)) return value.at(index);
@@ -73,7 +71,8 @@ function explainMissing(value: Value, key: Value): OperandError {
     const size = isList(value) ? `${value.length} items` : `${value.length} characters`;
     return new OperandError(`there is no item ${key}: ${kindOf(value)} of ${size}`);
   }
-  return new OperandError(`${kindOf(value)} has no attribute ${shown}`);
+  const looksLikeJson = typeof value === 'string' && /^\s*\{/.test(value);
+  return new OperandError(`${kindOf(value)} has no attribute ${shown}`, looksLikeJson ? PARSE_IT : undefined);
 }
 
 /** Supplies false for a missing `skipped` field. As in Ansible, only a skipped task's result has it. */
@@ -81,6 +80,7 @@ export function impliedValue(value: Value, key: Value): Value | undefined {
   return key === 'skipped' && isMap(value) && typeof value.changed === 'boolean' ? false : undefined;
 }
 
+export const PARSE_IT = 'if the text is JSON or YAML, parse it first with `| from_json` or `| from_yaml`';
 const testFirst = 'ask for it first (`is not skipped`, `is succeeded`), or write `| default(…)`';
 
 /** Describes why a result lacks most of its fields: the task was skipped or failed. */

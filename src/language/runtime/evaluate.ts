@@ -20,6 +20,7 @@ import { type Evaluate, Missing, requireDefined, withOrigin } from './missing.ts
 import { floatOf, integerOf, isNumber, keyOf } from './numbers.ts';
 import { OperandError } from './operand-error.ts';
 import { arithmetic, compare, not, truthOf } from './operators.ts';
+import { PartlyDefined, slotOfFailure } from './partly-defined.ts';
 import { PlacedFailures } from './placed-failures.ts';
 import { FALSE_STRING, spellsFalse, switchesIn } from './switches.ts';
 import { kindOf, pythonText, truthy } from './text.ts';
@@ -73,9 +74,7 @@ export class Evaluator {
               ? new Missing(() => undefinedName(name, this.#locate(node.start, node.end), scope))
               : value;
           } catch (error) {
-            // As in Ansible, a variable is undefined if its own template uses an undefined value.
-            if (error instanceof Undefined) return new Missing(() => error);
-            throw error;
+            return slotOfFailure(error);
           }
         };
       }
@@ -178,6 +177,7 @@ export class Evaluator {
     const written = () => sourceText(this.#locate(node.start, node.end));
     return scope => {
       const value = of(scope);
+      if (value instanceof PartlyDefined) return value.part(evaluateKey(scope));
       if (value instanceof Missing) return value;
       const key = evaluateKey(scope);
       const found = lookUp(value, key);

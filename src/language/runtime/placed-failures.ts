@@ -3,6 +3,7 @@ import type { Locate } from '../../core/source.ts';
 import type { Place, Word } from '../syntax/expressions/syntax.ts';
 import { type Evaluate, Missing, type Slot } from './missing.ts';
 import { NotFound, OperandError } from './operand-error.ts';
+import { PartlyDefined } from './partly-defined.ts';
 
 /** Converts the faults of an evaluation into failures that have a source location. */
 export class PlacedFailures {
@@ -48,7 +49,7 @@ export class PlacedFailures {
 
   /** Attaches a source location to an undefined result, for the error that is raised if the result is used. */
   withPlace(place: Place, result: Slot): Slot {
-    if (!(result instanceof Missing)) return result;
+    if (!(result instanceof Missing) || result instanceof PartlyDefined) return result;
     return new Missing(() => this.ofUndefined(place, result.failure()));
   }
 }

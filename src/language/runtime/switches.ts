@@ -3,10 +3,10 @@
 
 import { identityOf, type Node } from '../syntax/expressions/syntax.ts';
 
-export const spellsFalse = (text: string): boolean => /^(?:false|no)$/i.test(text);
+export const spellsFalse = (text: string): boolean => /^(?:false|f|no|n|off|0)$/i.test(text);
 
 export const FALSE_STRING = {
-  message: 'this condition is a string that spells false or no, but it would count as true',
+  message: 'this condition is a string that spells false, no, off or 0, but it would count as true',
   hint: 'add `| bool`, or write `| length > 0` if you mean "is not empty"',
 };
 
@@ -23,10 +23,7 @@ function operandsOf(node: Node, isResult: boolean): readonly Operand[] {
     case 'logic':
       return [...operandsOf(node.left, isResult && node.operator === 'or'), ...operandsOf(node.right, isResult)];
     case 'ternary':
-      return [
-        ...operandsOf(node.condition, false),
-        ...[node.value, node.otherwise ?? []].flat().flatMap(branch => operandsOf(branch, isResult)),
-      ];
+      return [node.value, node.otherwise ?? []].flat().flatMap(branch => operandsOf(branch, isResult));
     default:
       return [{ node, isResult }];
   }

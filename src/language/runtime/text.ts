@@ -15,6 +15,15 @@ export function textOf(value: Value): string {
   return value === null ? '' : notation(value, { left: longestNotation });
 }
 
+/**
+ * Joins two pieces of a template's output. As in Ansible, none is no output, and a piece that stays alone keeps its
+ * type. Anything else becomes text, which is never parsed.
+ */
+export function joinOutput(before: Value, after: Value): Value {
+  if (before === null) return isDuration(after) ? durationText(after) : after;
+  return after === null ? before : textOf(before) + textOf(after);
+}
+
 /** Converts a value like Python's `str()`, so null becomes `None`. Filters and operators use this form. */
 export function pythonText(value: Value): string {
   return value === null ? 'None' : textOf(value);

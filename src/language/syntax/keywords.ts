@@ -134,7 +134,8 @@ const boundKeywords = {
   throttle: { shape: 'count', about: 'The maximum number of parallel hosts.' },
   any_errors_fatal: {
     shape: 'cautious-boolean',
-    about: 'A host that fails or cannot be reached ends the run for all. An expression counts as true, as in Ansible.',
+    about:
+      'A host that fails or cannot be reached ends the run for all. If a `rescue` handles the failure, all hosts enter it. An expression counts as true, as in Ansible.',
   },
 } as const satisfies Keywords;
 

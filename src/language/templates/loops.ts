@@ -1,6 +1,5 @@
 import type { Diagnostic } from '../../core/diagnostic.ts';
-import { Failure, Undefined } from '../../core/failure.ts';
-import type { Span } from '../../core/source.ts';
+import { Undefined } from '../../core/failure.ts';
 import { type Scope, scopeWithin, type Template } from '../../core/template.ts';
 import { isList, isMap, keysOfMap, Unknown, type Value } from '../../core/value.ts';
 import { anyNames } from '../analysis/expressions/checked.ts';
@@ -39,7 +38,7 @@ export function loopTemplate(name: string, terms: TypedTemplate, subdir = 'files
   const render = (scope: Scope): Value => {
     const value = isFirstFound ? definedTerms(terms, scope) : terms.render(scope);
     if (value instanceof Unknown) return value;
-    const values = termsOf(name, value, span);
+    const values = termsOf(name, value);
     const get = (asked: string): Value | undefined => {
       const [, index] = /^term_(\d+)$/.exec(asked) ?? [];
       return index === undefined ? scope.get(asked) : values[Number(index)];
@@ -77,29 +76,18 @@ function definedTerms(terms: Template, scope: Scope): Value {
 const undefinedAsWarning = (diagnostic: Diagnostic): Diagnostic =>
   diagnostic.code === 'undefined-name' ? { ...diagnostic, severity: 'warning' } : diagnostic;
 
-/** Converts a loop's value to lookup terms. As in ansible-core 2.14, `items` and `flattened` iterate over a map's keys. */
-function termsOf(name: string, value: Value, span: Span): readonly Value[] {
+/** Converts a loop's value to lookup terms. An empty map is a common default for a list, so it gives no item. */
+function termsOf(name: string, value: Value): readonly Value[] {
   if (isList(value)) return value;
-  if (!isMap(value) || !OF_LISTS.has(name)) return [value];
-  if (name === 'items' || name === 'flattened') return keysOfMap(value);
-  const msg = `with_${name} expects a list`;
-  throw new Failure('evaluation-failed', `${msg}, not a map`, {
-    span,
-    note: 'with_dict goes through a map',
-    result: { msg },
-  });
+  const isEmptyMap = isMap(value) && keysOfMap(value).length === 0;
+  return isEmptyMap && (name === 'items' || name === 'flattened') ? [] : [value];
 }
-
-const OF_LISTS = new Set(['items', 'flattened', 'list', 'indexed_items', 'together', 'nested', 'cartesian']);
 
 function itemsOf(name: string, terms: Type): Type {
   switch (name) {
     case 'items':
     case 'list': {
-      const items = alternatives(terms).map(one => {
-        if (one.kind === 'list') return one.items;
-        return one.kind === 'map' ? keyTypeOf(one) : one;
-      });
+      const items = alternatives(terms).map(one => (one.kind === 'list' ? one.items : one));
       if (name === 'list') return listOf(union(...items));
       return listOf(union(...items.flatMap(alternatives).map(one => (one.kind === 'list' ? one.items : one))));
     }

@@ -1,12 +1,12 @@
 import type { Diagnostic, Doubt, Outcome } from '../../core/diagnostic.ts';
 import { Failure } from '../../core/failure.ts';
 import type { Locate, Source } from '../../core/source.ts';
-import type { Value } from '../../core/value.ts';
+import { Unknown } from '../../core/value.ts';
 import { checkStatements } from '../analysis/expressions/check-statements.ts';
 import { literalText } from '../analysis/expressions/walk.ts';
 import { OperandError } from '../runtime/operand-error.ts';
-import { readLiteral } from '../runtime/python/literal.ts';
 import { Renderer } from '../runtime/statements/renderer.ts';
+import { textOf } from '../runtime/text.ts';
 import { withStandardMarkers } from '../syntax/expressions/statements/markers.ts';
 import { parseStatements } from '../syntax/expressions/statements/parser.ts';
 import { type Segment, splitTemplate } from '../syntax/expressions/statements/segments.ts';
@@ -28,20 +28,17 @@ export function compileTemplate(source: Source, options: TemplateOptions): Outco
   const locate: Locate = (start, end) => ({ source, start, end });
   try {
     const loader = new Loader(options);
-    const value = templateOf(loader.parse(source.text, locate, options.from), source.text);
+    const value = templateOf(loader.parse(source.text, locate, options.from), source.text, options.keepsType);
     return { value, diagnostics: loader.diagnostics };
   } catch (error) {
     return syntaxErrors(error, locate);
   }
 }
 
-/**
- * Compiles a playbook value that contains Jinja statements. As in Ansible, output that parses as a list, map or boolean
- * is converted to one, unless a filter such as `to_json` produced it. Throws `ExpressionSyntaxError`.
- */
+/** Compiles a playbook value that contains Jinja statements. Throws `ExpressionSyntaxError`. */
 export function compileStatements(text: string, locate: Locate): TypedTemplate {
   const loader = new Loader({ whiteSpace: WHITE_SPACE_OF_VALUES });
-  const template = templateOf(parseStatements(segmentsOfValue(text), locate, loader), text, asValue);
+  const template = templateOf(parseStatements(segmentsOfValue(text), locate, loader), text, true);
   return {
     ...template,
     render: scope => {
@@ -60,8 +57,6 @@ export function segmentsOfValue(text: string): readonly Segment[] {
     segment.kind === 'output' ? { ...segment, tokens: withVerbatimStrings(segment.tokens) } : segment,
   );
 }
-
-const asValue = (written: string): Value => readLiteral(written) ?? written;
 
 const breaksAtEnd = (text: string): number => /(?<!\n)\n*$/.exec(text.replaceAll('\r\n', '\n'))?.[0].length ?? 0;
 
@@ -141,12 +136,15 @@ class Loader implements TemplateLoader {
   }
 }
 
-function templateOf(parsed: ParsedTemplate, text: string, convert?: typeof asValue): TypedTemplate {
+function templateOf(parsed: ParsedTemplate, text: string, keepsType = false): TypedTemplate {
   const span = parsed.locate(0, text.length);
   const renderer = new Renderer(parsed, compileTemplate);
   return createTemplate({
     span,
-    render: scope => render(names => renderer.render(names, convert), scope, span),
+    render: scope => {
+      const output = render(names => renderer.render(names), scope, span);
+      return keepsType || output instanceof Unknown ? output : textOf(output);
+    },
     check: types => checkStatements(parsed, types),
   });
 }

@@ -1,7 +1,8 @@
 import type { Outcome } from '../../core/diagnostic.ts';
 import { Failure } from '../../core/failure.ts';
+import { orUndefined } from '../../core/limits/or-undefined.ts';
 import type { Locate, Span } from '../../core/source.ts';
-import type { Template } from '../../core/template.ts';
+import type { Scope, Template } from '../../core/template.ts';
 import { mapFrom, numberFrom, OMIT, unknownIn, type Value, type ValueMap } from '../../core/value.ts';
 import { check } from '../analysis/expressions/check.ts';
 import { runToCheck } from '../analysis/expressions/checked.ts';
@@ -9,17 +10,14 @@ import { testedResults } from '../analysis/expressions/maybe-undefined.ts';
 import { Evaluator } from '../runtime/evaluate.ts';
 import { type Evaluate, requireDefinedInText } from '../runtime/missing.ts';
 import { truthOf } from '../runtime/operators.ts';
-import { durationText, isDuration } from '../runtime/python/duration.ts';
-import { readLiteral } from '../runtime/python/literal.ts';
+import { PartlyDefined, withParts } from '../runtime/partly-defined.ts';
 import { FALSE_STRING, spellsFalse } from '../runtime/switches.ts';
-import { textOf } from '../runtime/text.ts';
-import { filterNamed } from '../runtime/vocabulary.ts';
+import { joinOutput, textOf } from '../runtime/text.ts';
 import { tokenizeBraced } from '../syntax/expressions/braced-condition.ts';
 import { parseExpression } from '../syntax/expressions/parser.ts';
 import { definedWhere, identityOf, type Node, partsWhere } from '../syntax/expressions/syntax.ts';
 import { tokenize, withVerbatimStrings } from '../syntax/expressions/tokens.ts';
 import {
-  alternatives,
   anything,
   type Conjunct,
   listOf,
@@ -40,7 +38,6 @@ type Use = 'value' | 'expression' | 'condition' | 'part of a string';
 
 function expressionTemplate(node: Node, span: Span, locate: Locate, as: Use): TypedTemplate {
   const condition = as === 'condition';
-  const readsAsText = as === 'value' && isFiltered(node);
   let evaluate: Evaluate | undefined;
   return createTemplate({
     span,
@@ -48,51 +45,24 @@ function expressionTemplate(node: Node, span: Span, locate: Locate, as: Use): Ty
     asks: condition ? asksOf(node) : undefined,
     render: scope => {
       // Compile lazily, because lint renders few of the expressions it parses.
-      evaluate ??= evaluatorOf(node, locate, as, readsAsText);
+      evaluate ??= evaluatorOf(node, locate, as);
       return render(evaluate, scope, span);
     },
-    check: types => {
-      const checked = check(node, types, locate, condition);
-      if (as === 'value' && mayHoldJson(node, checked.type)) return { ...checked, type: anything };
-      return readsAsText ? { ...checked, type: withoutNone(checked.type) } : checked;
-    },
+    check: types => check(node, types, locate, condition),
   });
 }
 
-function evaluatorOf(node: Node, locate: Locate, as: Use, readsAsText: boolean): Evaluate {
+function evaluatorOf(node: Node, locate: Locate, as: Use): Evaluate {
   const evaluator = new Evaluator(locate, compileTemplate);
   if (as === 'condition') return evaluator.condition(node);
-  const slot = evaluator.value(node);
-  if (as === 'expression') return slot;
+  const evaluate = evaluator.value(node);
+  if (as === 'expression') return evaluate;
   return scope => {
-    const value = requireDefinedInText(slot(scope));
-    if (isDuration(value)) return durationText(value);
-    return value === null && readsAsText ? '' : value;
+    const slot = evaluate(scope);
+    // A variable that only names another one has the same parts.
+    if (as === 'value' && slot instanceof PartlyDefined) throw slot.gap;
+    return joinOutput(null, requireDefinedInText(slot));
   };
-}
-
-/**
- * True if a filter or lookup computes the value. Ansible turns a computed none, as from `regex_search`, into an empty
- * string, but keeps one that comes from a variable or is merely selected.
- */
-function isFiltered(node: Node): boolean {
-  return node.kind === 'call' || (node.kind === 'filter' && filterNamed(node.name.text)?.lazy !== true);
-}
-
-/** The string filters whose output may still parse as a list or map, as in `loop: "{{ users | lower }}"`. */
-const keepLists: ReadonlySet<string> = new Set(['b64decode', 'lower', 'upper', 'replace', 'regex_replace', 'trim']);
-
-/** True if a string such as `result.stdout` may hold JSON, whose fields can then be accessed. */
-function mayHoldJson(node: Node, type: Type): boolean {
-  if (type.kind !== 'string' || type.values) return false;
-  if (node.kind === 'filter') return keepLists.has(node.name.text);
-  // The result of a lookup, or an item such as `result.stdout_lines[0]`, may also hold JSON.
-  if (node.kind === 'call' || node.kind === 'index') return true;
-  return node.kind === 'attribute' && node.name.text === 'stdout';
-}
-
-function withoutNone(type: Type): Type {
-  return union(...alternatives(type).map(one => (one.kind === 'null' ? stringType : one)));
 }
 
 function asksOf(node: Node): readonly string[] {
@@ -114,22 +84,19 @@ function omittedInText(span: Span): Failure {
   });
 }
 
-/**
- * Joins text and expressions into one string, which is unknown if any part is. As in Ansible, output that parses as a
- * list or map becomes one.
- */
+/** Joins text and expressions. The output is unknown if any part is. */
 function mixedTemplate(parts: readonly (string | TypedTemplate)[], span: Span): TypedTemplate {
   const templates = parts.filter(part => typeof part !== 'string');
   const evaluate: Evaluate = scope => {
-    let text = '';
+    let output: Value = null;
     for (const part of parts) {
       const value = typeof part === 'string' ? part : part.render(scope);
       const unknown = unknownIn(value);
       if (unknown) return unknown;
       if (value === OMIT) throw omittedInText(typeof part === 'string' ? span : part.span);
-      text += textOf(value);
+      output = joinOutput(output, value);
     }
-    return readLiteral(text) ?? text;
+    return output;
   };
   return createTemplate({
     span,
@@ -140,12 +107,8 @@ function mixedTemplate(parts: readonly (string | TypedTemplate)[], span: Span): 
       const texts = parts.map(part =>
         typeof part === 'string' ? [part] : stringValuesOf(checked.get(part)?.type ?? anything),
       );
-      const type = joinedType(texts);
-      const mayBeLiteral = type.kind === 'string' && type.values?.some(text => /^(?:[[{]|(?:True|False)$)/.test(text));
-      // A list expression followed only by whitespace is parsed back into a list.
-      const isPadded = parts.length === 2 && typeof parts[1] === 'string' && parts[1].trim() === '' && !texts[0];
-      const isLiteral = mayBeLiteral || isPadded || (typeof parts[0] === 'string' && /^[[{]/.test(parts[0]));
-      const whole = runToCheck(isLiteral ? anything : type, [...checked.values()]);
+      const isText = parts.some(part => typeof part === 'string') || texts.every(Boolean);
+      const whole = runToCheck(isText ? joinedType(texts) : anything, [...checked.values()]);
       // `ansible_{{ interface }}` is the name of a fact.
       const namesFact = parts[0] === 'ansible_';
       return namesFact ? { ...whole, uses: [...whole.uses, { name: 'ansible_facts', span, tolerant: true }] } : whole;
@@ -190,6 +153,7 @@ function compileSegments(text: string, locate: Locate): Outcome<TypedTemplate> {
         ? segment.text
         : expressionTemplate(parseExpression(segment.tokens), locate(segment.start, segment.end), locate, use),
     );
+    if (parts.length === 0) return { value: literalTemplate(null, span), diagnostics: [] };
     if (parts.every(part => typeof part === 'string'))
       return { value: literalTemplate(withBreaksOf(text, parts.join('')), span), diagnostics: [] };
     const [first] = parts;
@@ -227,11 +191,24 @@ function bracedCondition(node: Node, span: Span, locate: Locate): Pick<TypedTemp
       const value = expression.render(scope);
       if (typeof value !== 'string') return truthOf(value);
       if (['', 'false', 'False', '0'].includes(value)) return false;
-      if (!spellsFalse(value)) return true;
-      throw new Failure('evaluation-failed', FALSE_STRING.message, { span, note: FALSE_STRING.hint });
+      const refusal = spellsFalse(value) ? FALSE_STRING : isCondition(value, scope) && CONDITION_IN_TEXT;
+      if (!refusal) return true;
+      throw new Failure('evaluation-failed', refusal.message, { span, note: refusal.hint });
     },
     check: types => check(node, types, locate, 'in braces'),
   };
+}
+
+/** Text can come from a host, so quorate never evaluates it. */
+const CONDITION_IN_TEXT = {
+  message: 'the braces give the text of a condition, which is not evaluated and would count as true',
+  hint: 'put the braces into the variable instead, as in `is_ready: "{{ count > 1 }}"`',
+};
+
+function isCondition(text: string, scope: Scope): boolean {
+  const node = orUndefined(() => parseExpression(tokenize(text, 0).tokens));
+  if (node?.kind === 'name') return typeof orUndefined(() => scope.get(node.name)) === 'boolean';
+  return node !== undefined && ['compare', 'logic', 'not', 'test', 'filter'].includes(node.kind);
 }
 
 const needlessBraces = (span: Span) => ({
@@ -267,7 +244,12 @@ export function listTemplate(items: readonly TypedTemplate[], span: Span): Typed
     span,
     items,
     literal: items.every(item => item.literal),
-    render: scope => items.map(item => item.render(scope)),
+    render: scope =>
+      withParts(
+        scope,
+        () => items.map(item => item.render(scope)),
+        key => (typeof key === 'number' ? items.at(key) : undefined),
+      ),
     outline: part => items.map(item => replaceExpressions(item, part)),
     check: types => {
       const checked = items.map(item => item.check(types));
@@ -287,7 +269,12 @@ export function mapTemplate(
     span,
     entries,
     literal: entries.every(([, value]) => value.literal),
-    render: (scope): ValueMap => mapFrom(entries.map(([key, value]) => [keyOf(key), value.render(scope)])),
+    render: scope =>
+      withParts(
+        scope,
+        () => mapFrom(entries.map(([key, value]) => [keyOf(key), value.render(scope)])),
+        key => entries.findLast(([name]) => name === textOf(key))?.[1],
+      ),
     outline: (part): ValueMap =>
       Object.fromEntries(entries.map(([key, value]) => [key, replaceExpressions(value, part)])),
     check: types => {

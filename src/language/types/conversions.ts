@@ -23,7 +23,7 @@ function converts(from: Type, to: Type): boolean {
   if (from.kind !== 'string') return to.kind === 'boolean' && from.kind === 'integer';
   const { values } = from;
   if (to.kind === 'boolean') return values === undefined || values.some(value => BOOLEAN.test(value));
-  return to.kind !== 'map' && (values === undefined || values.some(isNumber));
+  return values === undefined || values.some(to.kind === 'map' ? text => text.startsWith('{') : isNumber);
 }
 
 const isNumber = (text: string): boolean => text.trim() !== '' && Number.isFinite(Number(text));

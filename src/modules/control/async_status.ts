@@ -20,8 +20,8 @@ export const asyncStatus = control({
   returns: Type.Object(
     {
       ansible_job_id: Type.String(),
-      started: Type.Integer({ description: '1.' }),
-      finished: Type.Integer({ description: '1 if the task has ended; then all of its result is there, too.' }),
+      started: Type.Boolean({ description: 'Always true.' }),
+      finished: Type.Boolean({ description: 'True if the task has ended; then all of its result is there, too.' }),
     },
     { additionalProperties: true },
   ),

@@ -1,26 +1,18 @@
 import { Failure } from '../../core/failure.ts';
 import { control } from '../../core/module.ts';
 import { Type } from '../../core/schema.ts';
-import { type Json, mapIn } from '../../core/value.ts';
+import { mapIn } from '../../core/value.ts';
 import { ignoredOption } from '../common/common-params.ts';
 
 const NAME = /^[A-Za-z_][A-Za-z0-9_]*$/;
 const HINT = 'use letters, digits and underscores, and do not begin with a digit';
-
-/** As in Ansible, the strings `yes`, `no`, `true` and `false` become booleans. */
-function factOf(value: Json): Json {
-  const word = typeof value === 'string' ? value.toLowerCase() : '';
-  if (word === 'yes' || word === 'true') return true;
-  return word === 'no' || word === 'false' ? false : value;
-}
 
 export const setFact = control({
   name: 'set_fact',
   summary: 'Sets variables for the following tasks on the same host.',
   namesFacts: true, // Each parameter is the name of a fact.
   description: [
-    'Each parameter is the name of a variable. Values keep their type: `{{ members | length }}` is a number. The strings `yes`, `no`, `true` and',
-    '`false` become booleans, as in Ansible.',
+    'Each parameter is the name of a variable. Values keep their type: `{{ members | length }}` is a number, and a quoted `"no"` is a string.',
     'Later plays of the same run can use these variables too.',
     'A loop can build a long list. Avoid `register` there, because it keeps a copy of the list for each item.',
   ].join('\n'),
@@ -51,11 +43,6 @@ export const setFact = control({
     const wrong = Object.keys(facts).find(name => !NAME.test(name));
     if (wrong !== undefined)
       throw new Failure('invalid-value', `\`${wrong}\` is not a valid name for a variable`, { note: HINT });
-    return [
-      {
-        kind: 'set-facts',
-        facts: Object.fromEntries(Object.entries(mapIn(facts)).map(([name, value]) => [name, factOf(value)])),
-      },
-    ];
+    return [{ kind: 'set-facts', facts: mapIn(facts) }];
   },
 });

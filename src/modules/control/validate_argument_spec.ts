@@ -67,7 +67,9 @@ function problemsIn(spec: Spec, given: Spec, path: string): readonly string[] {
   return Object.entries(spec).flatMap(([name, option]) => {
     const at = path === '' ? name : `${path}.${name}`;
     const about = mapIn(option);
-    const value = given[name];
+    const isRequiredText = about.required === true && (about.type ?? 'str') === 'str';
+    // As in Ansible, none is an empty string there.
+    const value = given[name] === null && isRequiredText ? '' : given[name];
     if (value === undefined || value === null) return about.required === true ? [`the argument ${at} is missing`] : [];
     return problemsOf(about, value, at);
   });

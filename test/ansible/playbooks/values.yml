@@ -1,7 +1,6 @@
 - name: Values
   hosts: alpha
   vars:
-    is_ansible: "{{ hostvars[inventory_hostname].quorate_address is undefined }}"
     release: 12.0
     member: 13803658152347727308
     priorities: { default: a, "90": b, "15": c }
@@ -54,16 +53,16 @@
           - label == 'alpha-12.0' and hostvars.beta.own_name == 'beta' and braces | length == 7
     - shell: test "$RELEASE $MEMBER" = '12.0 13803658152347727308'
       environment: { RELEASE: "{{ release }}", MEMBER: "{{ member }}" }
-    - name: What statements write is a value, unless a filter has serialized it. Ansible parses no text
+    - name: A single value between statements keeps its type, and text is never parsed
       assert:
-        that: [written is not string, serialized is string, (trimmed is string) == is_ansible, (joined is string) == is_ansible]
+        that: [written is not string, serialized is string, trimmed is string, joined is string]
       vars:
         written: "{% if true %}{{ [1] }}{% endif %}"
         serialized: "{% if true %}{{ [1] | to_json }}{% endif %}"
         trimmed: "{% if true %}{{ [1] | to_json | trim }}{% endif %}"
         joined: "{% if true %}[{{ [1] | to_json }}]{% endif %}"
     - name: The JSON text of a variable stays a text between statements
-      assert: { that: ["passed_on | from_json == ['a']", "from_map | from_json == ['a']", "word == ('True' if is_ansible else true)"] }
+      assert: { that: ["passed_on | from_json == ['a']", "from_map | from_json == ['a']", "word == 'True'"] }
       vars:
         held: "{{ ['a'] | to_json }}"
         texts: { json: "{{ held }}", word: "True" }

@@ -2,9 +2,9 @@ import type { ModuleCase } from '../../../src/sdk/testing/module-case.ts';
 
 export const cases: readonly ModuleCase[] = [
   {
-    name: 'converts the strings that Ansible treats as booleans',
+    name: 'keeps strings that spell a boolean',
     params: { a: 'Yes', b: 'false', c: 'on' },
-    expect: { effects: [{ kind: 'set-facts', facts: { a: true, b: false, c: 'on' } }] },
+    expect: { effects: [{ kind: 'set-facts', facts: { a: 'Yes', b: 'false', c: 'on' } }] },
   },
   {
     name: 'values keep their types',

@@ -6,15 +6,12 @@
     entry: "{{ ports.nothing }}"
     braces: "{{ '' }}{\"a\": 1}"
   tasks:
-    - name: the keys of a map
+    - name: a map as the only item
       debug: { msg: "{{ item }}" }
       with_items: "{{ ports }}"
-    - name: no list
+    - name: a map with its index
       debug: { msg: "{{ item }}" }
       with_indexed_items: "{{ ports }}"
-      ignore_errors: true
-      register: refused
-    - debug: { msg: "{{ refused.msg }}" }
     - name: backwards by mistake
       debug: { msg: "{{ item }}" }
       with_sequence: start=1 end=0
@@ -23,8 +20,8 @@
     - debug: { msg: "{{ backwards.msg }}" }
     - name: a value that leads to nothing
       debug: { msg: "{{ entry | default('nothing') }}" }
-    - name: text that reads as a map
-      debug: { msg: "{{ braces.a }}" }
+    - name: text that is parsed as a map
+      debug: { msg: "{{ (braces | from_json).a }}" }
     - name: what a lookup that fails leaves
       debug: { msg: "[{{ lookup('file', 'gone', errors='ignore') }}] {{ query('file', 'gone', errors='ignore') }}" }
     - include_role: { name: reads }

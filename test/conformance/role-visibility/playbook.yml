@@ -3,12 +3,12 @@
   pre_tasks:
     - name: before them
       debug:
-        msg: "{{ named_var }}, {{ named_default }}, {{ of_entry }}, {{ imported_var }}, {{ public_var | default('-') }}, {{ included_var | default('-') }}, {{ late_var | default('-') }}"
+        msg: "{{ named_var }}, {{ named_default }}, {{ of_entry | default('-') }}, {{ imported_var }}, {{ public_var | default('-') }}, {{ included_var | default('-') }}, {{ late_var | default('-') }}"
   roles:
     - { role: named, vars: { of_entry: entry } }
   tasks:
     - name: before an import_role with vars
-      debug: { msg: "{{ given_var }}" }
+      debug: { msg: "{{ given_var | default('-') }}" }
     - import_role: { name: imported }
       vars: { given_var: given }
     - include_role: { name: included }

@@ -1,4 +1,4 @@
-- name: conditions that ask for a part of a map, and texts that read as lists
+- name: conditions that ask for a part of a map, and a list that went through text
   hosts: node001
   vars: { site: { name: north }, names: [{ name: North }], no_key: false }
   tasks:
@@ -10,7 +10,7 @@
     - debug: { msg: "{{ site[no_key] | default('none') }}" }
     - debug: { msg: "{% for one in [1, 2, 3] %}{{ loop.cycle('odd', 'even') }} {% endfor %}" }
     - debug: { msg: "{{ item.name }}" }
-      loop: "{{ names | lower }}"
+      loop: "{{ names | to_json | lower | from_json }}"
     - set_fact: same={{ '{{ 1 }}' == 'HO' + 'ME' }}
     - debug: { msg: "{{ same }}" }
     - raw: echo raw creates=/etc/passwd

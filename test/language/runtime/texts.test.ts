@@ -42,7 +42,7 @@ const texts: readonly (readonly [string, Value])[] = [
   ['{# c #}{{ n }}', 3],
   ['{{ n }}{# c #}', 3],
   ['a {#- c -#} b', 'ab'],
-  ['{# only #}', ''],
+  ['{# only #}', null],
   ['{# c #}\na\n', 'a\n'],
   ['a\n{# c #}\n{{ n }}\n', 'a\n3\n'],
   ['{# c #}\n{{ l }}\n', [1, 'a']],

@@ -8,6 +8,10 @@ export const REMAINING_DIFFERENCES: Readonly<Record<string, string>> = {
   // In Ansible, a skipped item replaces the registered result of the item before it.
   'an item sees the result of the last item that has run':
     'one:a-none- one:failed-a-none--0-False one:b-failed-a-none--0-False-0-True failed',
+  // Ansible leaves the hosts that have not failed out of later plays, although it has rescued them, and fails.
+  'a later play after a fatal failure was rescued':
+    'two:task one:rescue-False two:rescue-True three:rescue-False one:always two:always three:always ' +
+    'one:next two:next three:next one:later two:later three:later done',
   // A false `until` fails the task even with `retries: 0`.
   'until without retries': 'one:task failed',
 };

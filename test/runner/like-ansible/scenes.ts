@@ -513,6 +513,88 @@ const retries = [
   ),
 ];
 
+const FATAL = { any_errors_fatal: true };
+const failsOnTwo = fail('task', { when: ON_TWO });
+const rescued = (block: readonly Yaml[], keywords: Yaml = {}): readonly Yaml[] => [
+  { block, rescue: [say('rescue-{{ ansible_failed_task is defined }}')], always: [say('always')], ...keywords },
+  say('next'),
+];
+
+const fatalFailures = [
+  scene('any_errors_fatal sends all hosts to the rescue', rescued([failsOnTwo, say('more')]), FATAL),
+  withLaterPlay(scene('a later play after a fatal failure was rescued', rescued([failsOnTwo]), FATAL)),
+  scene('any_errors_fatal of a block sends all hosts to its rescue', rescued([failsOnTwo, say('more')], FATAL)),
+  scene(
+    'any_errors_fatal of a task sends all hosts to the rescue',
+    rescued([{ ...failsOnTwo, ...FATAL }, say('more')]),
+  ),
+  scene('any_errors_fatal rescues only the batch', rescued([failsOnTwo, say('more')]), { ...FATAL, serial: [1, 2] }),
+  scene(
+    'a task that is exempt from any_errors_fatal is rescued alone, also from an inner block',
+    rescued([{ block: [{ ...failsOnTwo, any_errors_fatal: false }, say('inner')] }, say('more')]),
+    FATAL,
+  ),
+  scene(
+    'an ignored failure sends no host to the rescue under any_errors_fatal',
+    rescued([{ ...failsOnTwo, ignore_errors: true }, say('more')]),
+    FATAL,
+  ),
+  scene(
+    'a fatal failure in a rescue sends all hosts to the outer one',
+    rescued([{ block: [fail('first', { when: ON_TWO })], rescue: [failsOnTwo, say('more')] }]),
+    FATAL,
+  ),
+  ...Object.entries({
+    'that only its host has entered': { when: ON_TWO },
+    'with a loop': { loop: ['a', 'b'] },
+    'with an item for each host': { loop: ['{{ inventory_hostname }}'] },
+  }).map(([how, keywords]) =>
+    scene(
+      `a fatal failure in an include ${how} sends all hosts to the rescue`,
+      rescued([{ include_tasks: 'part.yml', ...keywords }, say('more')], FATAL),
+      {},
+      { 'part.yml': [say('before'), failsOnTwo, say('after')] },
+    ),
+  ),
+  scene(
+    'a fatal failure of a handler sends all hosts to the rescue',
+    rescued([notifying, { meta: 'flush_handlers' }, say('more')]),
+    {
+      ...FATAL,
+      handlers: [{ ...failsOnTwo, name: 'first' }],
+    },
+  ),
+];
+
+const seesWipe = (word: string): Yaml => say(`${word}-{{ wipe | default('unset') }}`);
+const wipingRoles = {
+  ...role('first', {
+    meta: { dependencies: ['base'] },
+    tasks: [{ ...seesWipe('first'), notify: 'tidy' }],
+    handlers: [{ ...seesWipe('handler'), name: 'tidy' }],
+  }),
+  ...role('base', { tasks: [seesWipe('base')] }),
+  ...role('second', { tasks: [seesWipe('second')] }),
+};
+const WIPE = { vars: { wipe: 'set' } };
+
+const varsOfEntries = [
+  scene(
+    'the vars of an entry of roles stay with its role, dependency and handler',
+    [seesWipe('task')],
+    { hosts: 'one', pre_tasks: [seesWipe('before')], roles: [{ role: 'first', ...WIPE }, 'second'] },
+    wipingRoles,
+  ),
+  ...Object.entries({ import_role: {}, include_role: { public: true } }).map(([module, options]) =>
+    scene(
+      `the vars of ${module} stay with its role, although that is public`,
+      [seesWipe('before'), { [module]: { name: 'first', ...options }, ...WIPE }, { import_role: { name: 'second' } }],
+      { hosts: 'one' },
+      wipingRoles,
+    ),
+  ),
+];
+
 export const scenes: readonly Scene[] = [
   ...endings,
   ...failures,
@@ -523,4 +605,6 @@ export const scenes: readonly Scene[] = [
   ...loops,
   ...variables,
   ...retries,
+  ...fatalFailures,
+  ...varsOfEntries,
 ];

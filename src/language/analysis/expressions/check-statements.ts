@@ -192,7 +192,7 @@ class StatementChecker {
   #filtered(filtered: Node, body: Body, scope: StatementScope, defined: ReadonlySet<string>): Type {
     this.body(body, new StatementScope(scope), defined);
     const inner = new StatementScope(scope);
-    inner.set(BODY, stringType);
+    inner.set(BODY, anything);
     return this.expression(filtered, inner, defined);
   }
 }

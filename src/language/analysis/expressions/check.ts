@@ -28,7 +28,7 @@ import { type Enclosing, narrowView, nothingEnclosing, strict, tolerant, type Vi
 
 /** The warning for a string that is used as a condition, and that may be meant as a boolean. */
 const stringCondition: readonly [string, string] = [
-  'this condition is a string, which is true unless it is empty: `off` and `0` are true as well',
+  'this condition is a string, which is true unless it is empty, and fails if it spells false',
   'write `| bool` for a word such as yes, `| length > 0` for "is not empty", or compare it with ==',
 ];
 

@@ -2,6 +2,7 @@ import type { Hint } from '../../../core/diagnostic.ts';
 import { EVERY_NAME } from '../../../core/template.ts';
 import { certainCorrection, nearMiss } from '../../hints/did-you-mean.ts';
 import { knownReplacement } from '../../hints/foreign-names.ts';
+import { PARSE_IT } from '../../runtime/access.ts';
 import { methodsByName } from '../../runtime/vocabulary.ts';
 import { type AttributeNode, type IndexNode, type Node, type Place, pathOf } from '../../syntax/expressions/syntax.ts';
 import {
@@ -137,6 +138,7 @@ function propertyOf(walk: Walk, node: AttributeNode | IndexNode, of: Type, name:
   const near = nearMiss(name, propertyNames(of)) ?? suggestNestedPath(of, name);
   const method = methodsByName.has(name) ? `write .${name}() to call it` : undefined;
   const each = of.kind === 'list' ? `of each item: | map(attribute='${name}')` : undefined;
+  const parse = of.kind === 'string' && (of.values?.some(text => text.includes(':')) ?? true) ? PARSE_IT : undefined;
   // The condition may guard an optional key, and a value that overrides a role default may have more keys.
   const isOptional = walk.types.isOptional || isBranch(walk.types, view);
   const isOptionalKey =
@@ -146,7 +148,7 @@ function propertyOf(walk: Walk, node: AttributeNode | IndexNode, of: Type, name:
   const doubt = mayExist ? 'not-checked' : undefined;
   const isMinor = near === undefined && (isOptionalKey || isReplaceable(walk, node.of));
   const severity = isOptionalKey || isReplaceable(walk, node.of) ? 'warning' : 'error';
-  report.add(severity, 'unknown-attribute', at, `${describe(of)} has no \`${name}\``, near ?? method ?? each, {
+  report.add(severity, 'unknown-attribute', at, `${describe(of)} has no \`${name}\``, near ?? method ?? each ?? parse, {
     doubt,
     isMinor,
   });

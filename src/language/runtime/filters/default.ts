@@ -2,6 +2,7 @@ import { OMIT } from '../../../core/value.ts';
 import { alternatives, anyMap, anything, booleanType, stringType, type Type, union } from '../../types/types.ts';
 import { ListWithGaps, Missing, UndefinedList } from '../missing.ts';
 import { OperandError } from '../operand-error.ts';
+import { isUndefined, PartlyDefined } from '../partly-defined.ts';
 import { type FilterSpec, orNone } from '../signature.ts';
 import { truthy } from '../text.ts';
 
@@ -34,6 +35,7 @@ export const defaultFilters: readonly FilterSpec[] = [
     returns: (input, argument) => union(withoutNull(input), opened(argument('default_value')), input),
     apply: call => {
       const { slot } = call;
+      if (slot instanceof PartlyDefined) return slot;
       if (slot instanceof ListWithGaps && !(slot instanceof UndefinedList)) return slot;
       // `omit` counts as undefined, except when it is a parameter's entire value.
       if (slot instanceof Missing || slot === OMIT) return call.argumentSlot('default_value');
@@ -51,7 +53,7 @@ export const defaultFilters: readonly FilterSpec[] = [
     returns: input => input,
     apply: call => {
       const { slot } = call;
-      if (!(slot instanceof Missing)) return slot;
+      if (!isUndefined(slot)) return slot;
       const message = call.optionalText('msg');
       return message === undefined ? slot : new Missing(() => new OperandError(message));
     },

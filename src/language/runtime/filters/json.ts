@@ -131,7 +131,6 @@ export const jsonFilters: readonly FilterSpec[] = [
     input: stringType,
     parameters: [],
     returns: () => anything,
-    // A string such as '{"port": {{ port }}}' is parsed already, which Ansible leaves to this filter.
-    apply: call => (isList(call.input) || isMap(call.input) ? call.input : fromJson(call.text())),
+    apply: call => fromJson(call.text()),
   },
 ];

@@ -50,7 +50,7 @@ function toInteger(value: Value, base: number): Value | undefined {
 const trueWords = new Set(['true', 'yes', 'on', '1']);
 
 function toBoolean(value: Value): Value {
-  if (value === null || typeof value === 'boolean') return value;
+  if (typeof value === 'boolean') return value;
   return (typeof value === 'string' || typeof value === 'number') && trueWords.has(String(value).toLowerCase());
 }
 
@@ -113,7 +113,7 @@ export const numberFilters: readonly FilterSpec[] = [
   },
   {
     name: 'bool',
-    summary: 'True for true, yes, on and 1, in any case; none stays none, and everything else is false.',
+    summary: 'True for true, yes, on and 1, in any case. Everything else is false.',
     examples: [
       { expression: "'yes' | bool", value: true },
       { expression: '0 | bool', value: false },

@@ -10,7 +10,6 @@ import { expandHome } from '../filters/local-files.ts';
 import { Missing, type Slot } from '../missing.ts';
 import { NotFound, OperandError } from '../operand-error.ts';
 import { isFoundIn, readPattern } from '../pattern.ts';
-import { readLiteral } from '../python/literal.ts';
 import { readPairs } from '../python/pairs.ts';
 import { option } from '../signature.ts';
 import { templateNames } from '../template-names.ts';
@@ -73,7 +72,9 @@ function rendered(call: Call, name: string): Slot {
     return text === undefined ? [] : [[marker, text] as const];
   });
   const markers: Markers = Object.fromEntries(given);
-  const { value, diagnostics } = call.context.compile(source, { whiteSpace, markers, find: read });
+  // Ansible does not take a blank file for a template without output.
+  const keepsType = source.text.trim() !== '';
+  const { value, diagnostics } = call.context.compile(source, { whiteSpace, markers, keepsType, find: read });
   const wrong = diagnostics.find(found => found.severity === 'error');
   if (!value || wrong)
     throw new Failure(
@@ -83,9 +84,8 @@ function rendered(call: Call, name: string): Slot {
     );
   const written = value.render(withVars(call.context.scope, call.argument('template_vars'), source.name));
   if (typeof written !== 'string') return written;
-  const literal = call.flag('convert_data') ? readLiteral(written) : undefined;
   // As in Ansible, the text ends with at least as many line breaks as the file.
-  return literal ?? written + '\n'.repeat(Math.max(0, breaksAtEnd(source.text) - breaksAtEnd(written)));
+  return written + '\n'.repeat(Math.max(0, breaksAtEnd(source.text) - breaksAtEnd(written)));
 }
 
 function breaksAtEnd(text: string): number {
@@ -258,15 +258,14 @@ export const fileLookups: readonly LookupSpec[] = [
   },
   {
     name: 'template',
-    summary: 'The rendered template. It is a list or a map if it parses as one, unless `convert_data` is false.',
+    summary: 'The rendered template. Its text is never parsed: add `| from_json` or `| from_yaml` for that.',
     example: "lookup('template', 'members.j2')",
     usesMachine: true,
     options: [
-      option('convert_data', booleanType, true),
       option('template_vars', anyMap, {}),
       option('trim_blocks', booleanType, true),
       option('lstrip_blocks', booleanType, false),
-      ...[...markerNames, 'jinja2_native'].map(name => option(name, anything, null)),
+      ...[...markerNames, 'convert_data', 'jinja2_native'].map(name => option(name, anything, null)),
     ],
     find: call => textTerms(call).map(name => rendered(call, name)),
   },

@@ -6,8 +6,7 @@ import { floatOf, integerOf, isNumber } from '../numbers.ts';
 /** A generous nesting limit that prevents stack overflow. */
 const DEEPEST = 100;
 
-const PYTHON_WORDS = { True: true, False: false, None: null };
-const ALL_WORDS = { ...PYTHON_WORDS, true: true, false: false, null: null };
+const WORDS: ReadonlyMap<string, boolean | null> = new Map(Object.entries({ True: true, False: false, None: null }));
 
 const NUMBER =
   /[+-]?\s*(?:0[xX](?:_?[0-9a-fA-F])+|0[oO](?:_?[0-7])+|0[bB](?:_?[01])+|(?:\d(?:_?\d)*\.?(?:\d(?:_?\d)*)?|\.\d(?:_?\d)*)(?:[eE][+-]?\d(?:_?\d)*)?)/y;
@@ -18,30 +17,16 @@ const QUOTED = /"(?:\\[\s\S]|[^"\\])*"|'(?:\\[\s\S]|[^'\\])*'/y;
  * `true`, `yes`, `0644` or `10.141.0.1`, which then remains a string.
  */
 export function readIniLiteral(text: string): Value | undefined {
-  return new Reader(text, PYTHON_WORDS).commaSeparated();
-}
-
-/**
- * Parses a list, map or boolean in Python or JSON notation, or returns undefined. Ansible converts the output of
- * multi-part templates this way.
- */
-export function readLiteral(text: string): Value | undefined {
-  if (text === 'True' || text === 'False') return text === 'True';
-  if (!/^[[{]/.test(text)) return undefined;
-  const reader = new Reader(text, ALL_WORDS);
-  const value = reader.value(0);
-  return reader.atEnd() ? value : undefined;
+  return new Reader(text).commaSeparated();
 }
 
 /** Parses Python literals. Each method returns undefined for invalid input. */
 class Reader {
   readonly #text: string;
-  readonly #words: ReadonlyMap<string, boolean | null>;
   #at = 0;
 
-  constructor(text: string, words: Record<string, boolean | null>) {
+  constructor(text: string) {
     this.#text = text;
-    this.#words = new Map(Object.entries(words));
   }
 
   /** Parses the whole input as one value, or as a tuple of comma-separated values. A comment may follow. */
@@ -58,17 +43,13 @@ class Reader {
     return undefined;
   }
 
-  atEnd(): boolean {
-    return this.#take(/$/y) !== undefined;
-  }
-
   value(depth: number): Value | undefined {
     if (depth > DEEPEST) return undefined;
     if (this.#take(/\[/y)) return this.#items(/\]/y, () => this.value(depth + 1));
     if (this.#take(/\(/y)) return this.#tuple(depth + 1);
     if (this.#take(/\{/y)) return this.#map(depth + 1);
     const word = this.#take(/[A-Za-z]\w*/y);
-    if (word !== undefined) return this.#words.get(word);
+    if (word !== undefined) return WORDS.get(word);
     return this.#quoted() ?? this.#number();
   }
 

@@ -39,7 +39,7 @@ export class Budget {
 }
 
 export type FrameFunction = (args: BoundArguments) => Value;
-export type WriteBlock = (frame: Frame) => string;
+export type WriteBlock = (frame: Frame) => Value;
 
 /**
  * A variable scope in a template. As in Jinja, each loop iteration, macro call and block has its own, whose variables
@@ -48,11 +48,6 @@ export type WriteBlock = (frame: Frame) => string;
 export class Frame implements Scope {
   readonly budget: Budget;
   readonly root: Frame;
-  /**
-   * The most recent output that stays as it is if the template writes nothing else: a number, or the text of a
-   * serializing filter such as `to_json`. It is set only on the root frame.
-   */
-  verbatim: Value | undefined;
   readonly #outer: Scope;
   /** An entry with an undefined value shadows the outer variable. */
   readonly #values = new Map<string, Value | undefined>();

@@ -1,5 +1,5 @@
 import type { ParsedTemplate } from '../../syntax/expressions/statements/syntax.ts';
-import { anything, stringType } from '../../types/types.ts';
+import { anything } from '../../types/types.ts';
 import type { Callable } from '../signature.ts';
 
 /**
@@ -7,8 +7,8 @@ import type { Callable } from '../signature.ts';
  * loop.
  */
 const always: ReadonlyMap<string, Callable> = new Map([
-  ['caller', { parameters: [{ name: 'arguments', type: anything, takes: 'rest-named' }], returns: () => stringType }],
-  ['loop', { parameters: [{ name: 'items', type: anything }], returns: () => stringType }],
+  ['caller', { parameters: [{ name: 'arguments', type: anything, takes: 'rest-named' }], returns: () => anything }],
+  ['loop', { parameters: [{ name: 'items', type: anything }], returns: () => anything }],
 ]);
 
 /** Returns the signatures of the macros that a template can call, keyed by the names used in that template. */
@@ -16,7 +16,7 @@ export function macroSignatures({ macros, imported, words }: ParsedTemplate): Re
   const mayTakeMore = words.has('varargs') || words.has('kwargs');
   const own = [...macros].map(([name, { parameters }]): [string, Callable] => {
     const specs = parameters.map(({ name: word }) => ({ name: word.text, type: anything, optional: true as const }));
-    return [name, { parameters: specs, returns: () => stringType, mayTakeMore }];
+    return [name, { parameters: specs, returns: () => anything, mayTakeMore }];
   });
   const others = [...imported].flatMap(([called, { template, name }]): [string, Callable][] => {
     const callable = macroSignatures(template).get(name);

@@ -3,7 +3,6 @@ import type { Value } from '../../../core/value.ts';
 import type { Body, ParsedTemplate } from '../../syntax/expressions/statements/syntax.ts';
 import type { BoundArguments, CompileTemplate } from '../call.ts';
 import { changingMethods } from '../methods/changes.ts';
-import { textOf } from '../text.ts';
 import { Frame } from './frame.ts';
 import { DependsOnUnknown, type Write, Writer } from './write-statements.ts';
 
@@ -27,21 +26,13 @@ export class Renderer {
     this.#changesValues = changingMethods.some(({ name }) => template.words.has(name));
   }
 
-  /**
-   * Renders the template, or returns the unknown value it depends on. `asValue` converts the output, unless all of
-   * it is one number, or comes from one serializing filter.
-   */
-  render(names: Scope, asValue?: (text: string) => Value): Value {
+  /** Renders the template, or returns the unknown value it depends on. */
+  render(names: Scope): Value {
     const frame = Frame.of(names, this.#changesValues);
     const { extended } = this.#template;
     const { write, blocks } = this.#ready();
     try {
-      if (!extended) {
-        const text = write(frame);
-        const { verbatim } = frame;
-        if (!asValue) return text;
-        return verbatim !== undefined && text === textOf(verbatim) ? verbatim : asValue(text);
-      }
+      if (!extended) return write(frame);
       for (const [name, block] of blocks) frame.replaceBlock(name, block);
       write(frame);
       return this.#other(extended).render(frame);

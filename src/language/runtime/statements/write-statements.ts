@@ -1,5 +1,5 @@
 import type { Scope } from '../../../core/template.ts';
-import { isList, isMap, parseJson, Unknown, unknownIn, type Value } from '../../../core/value.ts';
+import { isList, isMap, Unknown, unknownIn, type Value } from '../../../core/value.ts';
 import {
   BODY,
   type Body,
@@ -13,20 +13,18 @@ import { type BoundArguments, type CompileTemplate, itemsOf } from '../call.ts';
 import { Evaluator } from '../evaluate.ts';
 import type { OwnFunctions } from '../evaluate-calls.ts';
 import { type Evaluate, Missing, requireDefined, requireDefinedInText } from '../missing.ts';
-import { isNumber } from '../numbers.ts';
 import { OperandError } from '../operand-error.ts';
 import { PlacedFailures } from '../placed-failures.ts';
 import type { Callable } from '../signature.ts';
-import { kindOf, textOf, truthy } from '../text.ts';
+import { joinOutput, kindOf, textOf, truthy } from '../text.ts';
 import { Frame } from './frame.ts';
 import { macroSignatures } from './macros.ts';
 
-/** Matches the filters whose output must remain a string, as listed in Ansible's `STRING_TYPE_FILTERS`. */
-const SERIALIZERS = /^(?:ansible\.builtin\.)?(?:string|to_(?:nice_)?(?:json|yaml))$/;
-const VARIABLES: ReadonlySet<Node['kind']> = new Set(['name', 'attribute', 'index']);
-
-/** Renders a statement. Throws `Failure`, or `DependsOnUnknown` if the output depends on an unknown value. */
-export type Write = (frame: Frame) => string;
+/**
+ * Renders a statement, and returns its output as `joinOutput` defines it. Throws `Failure`, or `DependsOnUnknown` if the
+ * output depends on an unknown value.
+ */
+export type Write = (frame: Frame) => Value;
 
 /** A template that is included or imported. */
 interface OtherTemplate {
@@ -52,7 +50,7 @@ function known(value: Value): Value {
 /** Thrown by `break` and `continue`, carrying the iteration's output so far. */
 class LoopExit extends Error {
   readonly ends: 'break' | 'continue';
-  text = '';
+  output: Value = null;
   constructor(ends: 'break' | 'continue') {
     super(ends);
     this.ends = ends;
@@ -69,7 +67,7 @@ export class Writer implements OwnFunctions {
   readonly #callables: ReadonlyMap<string, Callable>;
   readonly #imported: ParsedTemplate['imported'];
   readonly #other: (template: ParsedTemplate) => OtherTemplate;
-  readonly #macros = new Map<string, (frame: Frame, args: BoundArguments) => string>();
+  readonly #macros = new Map<string, (frame: Frame, args: BoundArguments) => Value>();
 
   constructor(template: ParsedTemplate, other: (template: ParsedTemplate) => OtherTemplate, compile: CompileTemplate) {
     this.#failures = new PlacedFailures(template.locate);
@@ -107,29 +105,28 @@ export class Writer implements OwnFunctions {
   body(body: Body): Write {
     const writes = body.map(statement => this.#statement(statement));
     return frame => {
-      let text = '';
+      let output: Value = null;
       try {
-        for (const write of writes) text += write(frame);
+        for (const write of writes) output = joinOutput(output, write(frame));
       } catch (error) {
-        if (error instanceof LoopExit) error.text = text + error.text;
+        if (error instanceof LoopExit) error.output = joinOutput(output, error.output);
         throw error;
       }
-      return text;
+      return output;
     };
   }
 
   #statement(statement: Statement): Write {
     switch (statement.kind) {
       case 'text':
-        return frame => this.#failures.at(BEGINNING, () => spent(frame, statement.text));
+        return frame => this.#failures.at(BEGINNING, () => spent(frame, statement.text || null));
       case 'output': {
         const evaluate = this.#evaluator.value(statement.of);
         return frame => {
           const value = requireDefinedInText(evaluate(frame));
           const unknown = unknownIn(value);
           if (unknown) throw new DependsOnUnknown(unknown);
-          if (isNumber(value) || isSerialized(statement.of, value)) frame.root.verbatim = value;
-          return this.#failures.at(statement.of, () => spent(frame, textOf(value)));
+          return this.#failures.at(statement.of, () => spent(frame, value));
         };
       }
       case 'if': {
@@ -151,7 +148,7 @@ export class Writer implements OwnFunctions {
           if (slot instanceof Missing && only && others.length === 0)
             frame.set(only.text, slot.silent ? '' : slot.instead);
           else this.#assign(frame, statement.targets, requireDefined(slot), statement.value);
-          return '';
+          return null;
         };
       }
       case 'set-member': {
@@ -161,19 +158,19 @@ export class Writer implements OwnFunctions {
           const before = frame.get(text);
           const held = before !== undefined && isMap(before) ? before : {};
           frame.change(text, Object.fromEntries([...Object.entries(held), [statement.member.text, value(frame)]]));
-          return '';
+          return null;
         };
       }
       case 'set-block': {
         const filtered = this.#filtered(statement.filtered, statement.body);
         return frame => {
           frame.set(statement.target.text, filtered(frame));
-          return '';
+          return null;
         };
       }
       case 'filter': {
         const filtered = this.#filtered(statement.filtered, statement.body);
-        return frame => this.#failures.at(statement.filtered, () => spent(frame, textOf(known(filtered(frame)))));
+        return frame => this.#failures.at(statement.filtered, () => spent(frame, known(filtered(frame))));
       }
       case 'with': {
         const bindings = statement.bindings.map(({ name, value }) => [name.text, this.#value(value)] as const);
@@ -188,7 +185,7 @@ export class Writer implements OwnFunctions {
         const value = this.#value(statement.value);
         return frame => {
           value(frame);
-          return '';
+          return null;
         };
       }
       case 'break':
@@ -202,19 +199,19 @@ export class Writer implements OwnFunctions {
         return frame => {
           const inner = frame.inner();
           inner.define('caller', args => write(frame.inner(), args));
-          return this.#failures.at(statement.call, () => spent(frame, textOf(known(value(inner)))));
+          return this.#failures.at(statement.call, () => spent(frame, known(value(inner))));
         };
       }
       case 'include': {
         const included = this.#other(statement.template);
-        return frame => frame.budget.call(() => textOf(known(included.render(frame))));
+        return frame => frame.budget.call(() => known(included.render(frame)));
       }
       case 'include-named': {
         const name = this.#value(statement.name);
         return frame =>
           this.#failures.at(statement.name, () => {
             const found = statement.load(textOf(known(name(frame))));
-            return found ? frame.budget.call(() => textOf(known(this.#other(found).render(frame)))) : '';
+            return found ? frame.budget.call(() => known(this.#other(found).render(frame))) : null;
           });
       }
       case 'import': {
@@ -223,7 +220,7 @@ export class Writer implements OwnFunctions {
           const values = imported.values(frame);
           if (statement.as !== undefined) frame.set(statement.as, Object.fromEntries(values));
           for (const [name, as] of statement.names) if (values.has(name)) frame.set(as, values.get(name));
-          return '';
+          return null;
         };
       }
       case 'block': {
@@ -231,7 +228,7 @@ export class Writer implements OwnFunctions {
         return frame => (frame.blockNamed(statement.name) ?? write)(frame.inner());
       }
       case 'macro':
-        return () => '';
+        return () => null;
     }
   }
 
@@ -261,7 +258,7 @@ export class Writer implements OwnFunctions {
     const value = this.#value(filtered);
     return frame => {
       const inner = frame.inner();
-      inner.set(BODY, write(frame.inner()));
+      inner.set(BODY, captured(write(frame.inner())));
       return value(inner);
     };
   }
@@ -272,7 +269,7 @@ export class Writer implements OwnFunctions {
     const write = this.body(statement.body);
     const otherwise = this.body(statement.otherwise);
     const { targets } = statement;
-    const goThrough = (frame: Frame, value: Value, depth: number): string => {
+    const goThrough = (frame: Frame, value: Value, depth: number): Value => {
       const all = this.#failures.at(statement.over, () => iterated(known(value)));
       const within = (item: Value): Frame => {
         this.#failures.at(statement.over, () => frame.budget.round());
@@ -282,23 +279,23 @@ export class Writer implements OwnFunctions {
       };
       const items = filter ? all.filter(item => truthy(known(filter(within(item))))) : all;
       if (items.length === 0) return otherwise(frame.inner());
-      let text = '';
+      let output: Value = null;
       for (const [i, item] of items.entries()) {
         const inner = within(item);
         inner.set('loop', loopOf(items, i, depth));
         if (statement.recursive)
           inner.define('loop', args => goThrough(frame, requireDefined(args.get('items') ?? null), depth + 1));
         const round = finished(() => write(inner));
-        text += round.text;
+        output = joinOutput(output, round.output);
         if (round.ends) break;
       }
-      return text;
+      return output;
     };
     return frame => goThrough(frame, over(frame), 0);
   }
 
   /** Compiles a macro. Omitted parameters without a default are undefined in its body. */
-  #macro(parameters: readonly MacroParameter[], body: Body): (frame: Frame, args: BoundArguments) => string {
+  #macro(parameters: readonly MacroParameter[], body: Body): (frame: Frame, args: BoundArguments) => Value {
     const write = this.body(body);
     const defaults = parameters.map(p => (p.default ? this.#value(p.default) : undefined));
     return (frame, args) => {
@@ -308,33 +305,26 @@ export class Writer implements OwnFunctions {
         const value = given instanceof Missing ? given.instead : given;
         frame.set(name.text, given === undefined ? defaults[i]?.(frame) : value);
       }
-      return write(frame);
+      return captured(write(frame));
     };
   }
 }
 
-/**
- * True if a value is the output of a serializing filter such as `to_json`. A variable counts as such output if it holds
- * valid JSON.
- */
-function isSerialized(node: Node, value: Value): boolean {
-  if (node.kind === 'filter') return SERIALIZERS.test(node.name.text);
-  if (!VARIABLES.has(node.kind) || typeof value !== 'string' || !/^[[{]/.test(value)) return false;
-  return parseJson(value) !== undefined;
-}
+/** A macro or a block without output gives an empty string. Ansible's none would only let a filter write "None". */
+const captured = (output: Value): Value => output ?? '';
 
-function spent(frame: Frame, text: string): string {
-  frame.budget.text(text.length);
-  return text;
+function spent(frame: Frame, output: Value): Value {
+  frame.budget.text(textOf(output).length);
+  return output;
 }
 
 /** Runs one loop iteration. `ends` is true after a `break`. */
-function finished(write: () => string): { readonly text: string; readonly ends: boolean } {
+function finished(write: () => Value): { readonly output: Value; readonly ends: boolean } {
   try {
-    return { text: write(), ends: false };
+    return { output: write(), ends: false };
   } catch (error) {
     if (!(error instanceof LoopExit)) throw error;
-    return { text: error.text, ends: error.ends === 'break' };
+    return { output: error.output, ends: error.ends === 'break' };
   }
 }
 

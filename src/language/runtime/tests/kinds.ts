@@ -1,7 +1,7 @@
 import { isList, isMap, type Value } from '../../../core/value.ts';
 import { anything, booleanType } from '../../types/types.ts';
-import { Missing } from '../missing.ts';
 import { isFloat, toBigInt } from '../numbers.ts';
+import { isUndefined } from '../partly-defined.ts';
 import type { TestSpec } from '../signature.ts';
 import { truthy } from '../text.ts';
 
@@ -62,7 +62,7 @@ export const kindTests: readonly TestSpec[] = [
     parameters: [],
     takesUndefined: true,
     takesUnknownParts: true,
-    holds: call => !(call.slot instanceof Missing),
+    holds: call => !isUndefined(call.slot),
   },
   {
     name: 'undefined',
@@ -72,7 +72,7 @@ export const kindTests: readonly TestSpec[] = [
     parameters: [],
     takesUndefined: true,
     takesUnknownParts: true,
-    holds: call => call.slot instanceof Missing,
+    holds: call => isUndefined(call.slot),
   },
   kind('none', 'True for none.', 'none', "''", value => value === null),
   kind('true', 'True for true alone.', 'true', '1', value => value === true),

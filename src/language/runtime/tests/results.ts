@@ -18,7 +18,7 @@ function marked(value: Value, mark: 'changed' | 'failed' | 'skipped' | 'unreacha
   return marks.includes(true) || (marks.find(m => m instanceof Unknown) ?? false);
 }
 
-/** Reads the `finished` or `started` flag of an `async` result, which uses 0 and 1 instead of booleans. */
+/** Reads the `finished` or `started` flag of an `async` result. As in Ansible, 1 counts as true. */
 function jobHas(call: Call, mark: 'finished' | 'started'): boolean | Unknown {
   const value = call.map()[mark];
   return value instanceof Unknown ? value : value === undefined || value === 1 || value === true;

@@ -48,7 +48,7 @@ export class DetachedJobs {
         choices: [{ ...runAgain(), purpose: 'To begin the playbook anew', replacesRun: 'always' }],
       });
     }
-    const common = { ansible_job_id: id, started: 1, finished: job.result ? 1 : 0, results_file: '' };
+    const common = { ansible_job_id: id, started: true, finished: job.result !== undefined, results_file: '' };
     return { ...job.result, ...common };
   }
 

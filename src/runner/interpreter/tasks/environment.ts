@@ -1,11 +1,12 @@
 import { Failure, Undefined } from '../../../core/failure.ts';
 import { VARIABLE_NAME } from '../../../core/host.ts';
+import { withoutOmitted } from '../../../core/parameters/omit.ts';
 import type { Task } from '../../../core/plan.ts';
 import type { Span } from '../../../core/source.ts';
 import type { Scope, Template } from '../../../core/template.ts';
 import { ExactNumber, isList, isMap, OMIT, Unknown, type Value } from '../../../core/value.ts';
 import type { Environment } from '../hosts/host.ts';
-import { textOf, withoutOmitted } from '../variables/values.ts';
+import { textOf } from '../variables/values.ts';
 
 /**
  * The environment variables for a task's commands, from its own `environment` and the inherited ones; the innermost

@@ -1,11 +1,12 @@
 import type { Risk } from '../../../core/guard.ts';
+import { withoutOmitted } from '../../../core/parameters/omit.ts';
 import type { Task } from '../../../core/plan.ts';
 import { Unknown, unknownIn } from '../../../core/value.ts';
 import type { HostContext, StepContext } from '../state/host-context.ts';
 import type { Pass } from '../state/pass.ts';
 import { iterationsOf } from '../variables/loop.ts';
 import { varsLayer } from '../variables/scope.ts';
-import { jsonOf, withoutOmitted } from '../variables/values.ts';
+import { jsonOf } from '../variables/values.ts';
 import { isInstant } from './ahead/read-ahead.ts';
 import { delegateOf } from './target.ts';
 

@@ -38,7 +38,7 @@ export function startDetached(
   return {
     status: 'changed',
     changes: [],
-    register: commonFields({ changed: true }, { ansible_job_id: id, started: 1, finished: 0, results_file: '' }),
+    register: commonFields({ changed: true }, { ansible_job_id: id, started: true, finished: false, results_file: '' }),
   };
 }
 

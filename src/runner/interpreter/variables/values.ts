@@ -13,25 +13,12 @@ import {
   type Json,
   LostValue,
   mapFrom,
-  OMIT,
   UNKNOWN_TEXT,
   Unknown,
   type Value,
   type ValueMap,
 } from '../../../core/value.ts';
 import { type VariableScope, valuesLayer } from './scope.ts';
-
-/** Removes parameters that were set to `omit`. */
-export function withoutOmitted(value: Value): Value {
-  if (isSealed(value)) return value;
-  if (isList(value)) return value.filter(item => item !== OMIT).map(withoutOmitted);
-  if (!isMap(value)) return value;
-  return mapFrom(
-    entriesOf(value)
-      .filter(([, inner]) => inner !== OMIT)
-      .map(([key, inner]) => [key, withoutOmitted(inner)]),
-  );
-}
 
 /** Converts a value to JSON, which shares its sealed parts. */
 export const jsonOf = (value: Value): Json => (isSealed(value) ? (value as Json) : convert(value, jsonOf));

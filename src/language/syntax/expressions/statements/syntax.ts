@@ -120,6 +120,8 @@ export interface TemplateOptions {
   readonly whiteSpace: WhiteSpace;
   /** The delimiters that differ from Jinja's defaults. */
   readonly markers?: Markers | undefined;
+  /** True if output that is a single value, or none at all, is not converted to a string. */
+  readonly keepsType?: boolean;
   /** The offset at which the template begins in the source text. */
   readonly from?: number;
   /** Finds included templates. If it is absent, no other template can be included. */
