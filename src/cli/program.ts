@@ -178,6 +178,7 @@ export function createProgram(argv: readonly string[], io: Io) {
     .option('--keep <n>', 'number of latest runs to keep', nonNegativeInteger)
     .option('--older-than <days>', 'delete only runs that ended more than this many days ago', nonNegativeInteger)
     .option('--unfinished', 'also delete runs that failed or were interrupted')
+    .option('-y, --yes', 'skip the confirmation prompt at a terminal')
     .option('--json', 'print JSON')
     .action(onDemand(async () => (await import('./commands/runs.ts')).pruneRuns));
 

@@ -5,6 +5,7 @@ import { findRuns, type RunFilter } from '../../history/find-runs.ts';
 import { journalOf } from '../../history/recorded-runs.ts';
 import { listRecordedRuns, type RecordedRunSummary } from '../../history/run-summaries.ts';
 import { isLocked, trustedStateDirectory } from '../../history/state.ts';
+import { askYesNo } from '../../io/ask-yes-no.ts';
 import { exit, type Io, printJson, wantsColour } from '../../io/io.ts';
 import { printIfPassive } from '../../project/inventory/passive-head.ts';
 import { listedInputs } from '../../runner/recovery/earlier-runs/earlier-run.ts';
@@ -68,6 +69,7 @@ interface PruneOptions extends AsJson {
   readonly keep?: number;
   readonly olderThan?: number;
   readonly unfinished?: true;
+  readonly yes?: true;
 }
 
 const DAY_MS = 24 * 60 * 60_000;
@@ -78,11 +80,22 @@ const KEEP = 50;
 export async function pruneRuns(io: Io, options: PruneOptions): Promise<number> {
   const state = trustedStateDirectory(io);
   const gone = runsToPrune(await listRecordedRuns(state), options, io.clock.now());
+  if (gone.length > 0 && !(await confirmPruning(io, gone, options))) return exit.refused;
   for (const { run } of gone) await rm(join(state, 'runs', run), { recursive: true });
   const names = gone.map(({ run }) => run);
   if (options.json) printJson(io, names);
   else io.out.write(`${[...names, `deleted ${countOf(gone.length, 'run')}`].join('\n')}\n`);
   return exit.done;
+}
+
+/** Without a terminal nobody is asked, so that a timer can prune. */
+async function confirmPruning(io: Io, gone: readonly RecordedRunSummary[], { yes }: PruneOptions): Promise<boolean> {
+  const unfinished = gone.filter(({ outcome }) => stateByOutcome(outcome) !== 'finished').length;
+  const ofThem = unfinished === 0 ? '' : ` (${unfinished} unfinished)`;
+  io.err.write(`This deletes ${countOf(gone.length, 'run')}${ofThem}; no report can be made of a deleted run.\n`);
+  if (yes || (await askYesNo(io, 'Go on?')) !== false) return true;
+  io.err.write('nothing was deleted\n');
+  return false;
 }
 
 /** Selects the runs to delete from a list with the newest first. Never selects an active run. */
