@@ -61,7 +61,7 @@ export async function decideStart(
   recorded: JournalContents,
 ): Promise<(Pick<RunDeps, 'acceptedEdits'> & { readonly answers: Answers }) | undefined> {
   const { id, about, command, options, loaded, interrupts } = continued;
-  const differences = changesSinceStart(io, continued, loaded, continued.recordedRun.begunAtMs);
+  const differences = changesSinceStart(io, continued, loaded);
   const localFiles =
     command === 'resume' && about.host === hostname() ? await changedAmong(localFileStamps(recorded), id) : [];
   const given = { ...options, correctedInputs: loaded.inputWords };

@@ -4,16 +4,17 @@ import { isShippedName } from '../core/commands/next-command.ts';
 import { visibleLine } from '../core/visible.ts';
 import { exit, type Io } from '../io/io.ts';
 import { suggestionsFor } from '../project/run/suggestions.ts';
-import { LAST_TO_CONTINUE_OLDER_RUNS } from '../runner/journal/can-continue.ts';
+import { lastReleaseFor } from '../runner/journal/can-continue.ts';
 import type { Header } from '../runner/journal/format.ts';
 import { refuse } from './choose-run.ts';
 
-export async function refuseOlderRun(io: Io, { run, about }: Header, command: 'resume' | 'undo'): Promise<number> {
+export async function refuseOlderRun(io: Io, header: Header, command: 'resume' | 'undo'): Promise<number> {
+  const { run, about } = header;
   const why = visibleLine(
     `the run ${run} was begun by quorate ${about.version}, and this version cannot ${command} it`,
   );
   if (command === 'undo' || !isShippedName(about.playbook))
-    return refuse(io, why, `${command} it with quorate ${LAST_TO_CONTINUE_OLDER_RUNS}`, exit.refused);
+    return refuse(io, why, `${command} it with quorate ${lastReleaseFor(header)}`, exit.refused);
   const { again, run: repeated } = await suggestionsFor(io, run, about, about.options);
   const choice = writeChoice(
     { ...runAgain(), purpose: 'To finish it, type its command again' },

@@ -1,5 +1,5 @@
 // The files that releases have printed and stored. They are never edited.
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import type { Site } from '../support/cli.ts';
 
@@ -13,11 +13,22 @@ export const fixturePath = (path: string): string => fileURLToPath(new URL(`fixt
 
 export const fixture = (path: string): string => readFileSync(fixturePath(path), 'utf8');
 
-/** Puts a stored journal into the site's state directory, as if its run had begun there. Returns the name of the run. */
-export async function addJournal(here: Site, name: string, edit = (text: string) => text): Promise<string> {
+/**
+ * Puts a stored journal into the site's state directory, as if its run had begun there. Returns the name of the run.
+ * `editValues` must keep the length of each line, because the journal has their offsets.
+ */
+export async function addJournal(
+  here: Site,
+  name: string,
+  edit = (text: string) => text,
+  editValues = (text: string, _run: string) => text,
+): Promise<string> {
   const text = edit(fixture(`stored/journal/${name}.jsonl`)).replaceAll(MADE_IN, here.folder);
   const { run } = JSON.parse(text.slice(0, text.indexOf('\n')));
   await here.write(`state/runs/${run}/journal.jsonl`, text);
+  const values = `stored/values/${name}.jsonl`;
+  if (existsSync(fixturePath(values)))
+    await here.write(`state/runs/${run}/values.jsonl`, editValues(fixture(values), run));
   return run;
 }
 

@@ -62,7 +62,7 @@ test('the single refusal of format 2 is read as a list', async () => {
 });
 
 describe('a run that only an older version can continue', () => {
-  test.each(journals.filter(name => /-extend-killed/.test(name) && Number.parseInt(name, 10) < 14))(
+  test.each(journals.filter(name => /-extend-killed/.test(name) && Number.parseInt(name, 10) < 15))(
     'is finished by its command if it is of a shipped playbook: %s',
     async name => {
       const here = await project({});

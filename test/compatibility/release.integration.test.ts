@@ -1,12 +1,12 @@
 // Uses the project and the recorded runs of the last release with today's program.
 
-import { cp, readFile } from 'node:fs/promises';
+import { cp, readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { beforeEach, expect, test } from 'vitest';
 import { planView } from '../../src/cli/output/plan.ts';
 import { memoryCluster } from '../../src/memory-cluster/cluster.ts';
-import { saltedDigest } from '../../src/runner/journal/salted-digest.ts';
+import { digestOfInputs } from '../../src/runner/journal/variable-digests.ts';
 import { project } from '../playbook-tests/project.ts';
 import { operatorAt } from '../playbooks/midway/operator.ts';
 import { builtProgram } from '../support/built-program.ts';
@@ -80,7 +80,7 @@ async function statusOfExtension() {
 }
 
 test('the JSON output lacks only the fields that the list of breaks names', async () => {
-  const failed = await addJournal(here, '14-own-failed');
+  const failed = await addJournal(here, '15-own-failed');
   const status = await statusOfExtension();
   const missing = [
     ...missingFields('runs', await json('runs')),
@@ -95,26 +95,26 @@ test('the JSON output lacks only the fields that the list of breaks names', asyn
 });
 
 /** These runs name their folder in an input and in their tasks, so they get the digests for the folder of the test. */
-const addMovedRun = (name: string, edit = (text: string) => text): Promise<string> =>
-  addJournal(here, name, text => {
-    const { run, about } = JSON.parse(text.slice(0, text.indexOf('\n')));
-    const ofFolder = saltedDigest(JSON.stringify([['inputs', 'folder', JSON.stringify(here.folder)]]), run);
-    const moved = about.variables ? text.replace(about.variables.digests[1], ofFolder) : text;
-    return edit(moved).replaceAll(/"digest":"[^"]+",/g, '');
+const addMovedRun = (name: string, edit?: (text: string) => string): Promise<string> =>
+  addJournal(here, name, edit, (values, run) => {
+    const [header, ...tasks] = values.split(/(?<=\n)/);
+    const ofFolder = digestOfInputs([['folder', here.folder]], run);
+    const moved = header.replace(/(?<="names":\["folder"\],"digest":")[^"]+/, ofFolder);
+    return [moved, ...tasks.map(line => line.replace('"digest"', '"unused"'))].join('');
   });
 
 test('the digests of the completed tasks still tell the same value from another', async () => {
   // The escaped slashes keep the input as it was recorded.
   const keepFolder = (text: string) => text.replace('"folder":"/root/site"', '"folder":"\\/root\\/site"');
-  const same = await quorate('resume', await addJournal(here, '14-own-failed', keepFolder), '--yes');
+  const same = await quorate('resume', await addJournal(here, '15-own-failed', keepFolder), '--yes');
   expect(same).toMatchObject({ exitCode: 4, stderr: '', stdout: expect.stringContaining('test ended with status 1') });
 
-  const other = await quorate('resume', await addJournal(here, '14-own-failed'), '--yes');
+  const other = await quorate('resume', await addJournal(here, '15-own-failed'), '--yes');
   expect(other).toMatchObject({ exitCode: 6, stderr: expect.stringContaining('“First” and “Greet”') });
 });
 
-test.each(['14-own-failed', '14-own-killed'])('the only unfinished run, %s, resumes with --yes alone', async name => {
-  await addMovedRun('14-own-finished');
+test.each(['15-own-failed', '15-own-killed'])('the only unfinished run, %s, resumes with --yes alone', async name => {
+  await addMovedRun('15-own-finished');
   await addMovedRun(name);
   await here.write('gate', '');
   expect(await quorate('resume')).toMatchObject({ exitCode: 2 });
@@ -123,41 +123,31 @@ test.each(['14-own-failed', '14-own-killed'])('the only unfinished run, %s, resu
 });
 
 test('of two unfinished runs, --yes resumes neither', async () => {
-  await addMovedRun('14-own-failed');
-  const latest = await addMovedRun('14-own-killed');
+  await addMovedRun('15-own-failed');
+  const latest = await addMovedRun('15-own-killed');
   const { exitCode, stderr } = await quorate('resume', '--yes');
   expect(exitCode).toBe(2);
   expect(stderr).toMatch(new RegExp(`several runs are unfinished.*\\n.*quorate resume ${latest}$`));
 });
 
 test('an earlier run that this version cannot resume does not keep --yes from resuming the latest one', async () => {
-  await addMovedRun('13-own-failed');
-  await addMovedRun('14-own-killed');
+  await addMovedRun('14-own-failed');
+  await addMovedRun('15-own-killed');
   await here.write('gate', '');
   expect(await quorate('resume', '--yes')).toMatchObject(succeeds);
 });
 
-test('a registered result and a typed number of the last release reach the remaining tasks', async () => {
-  const run = '20270109-004625-site-f751';
-  const asTyped = (text: string): string =>
-    text
-      .replace('"secrets":[]', '"secrets":["days"]')
-      .replace('"names":["folder","gate"]', '"names":["folder","gate","days"]')
-      .replace(/("digests":\[.*?)\]/, `$1,"${saltedDigest(JSON.stringify([['inputs', 'days', '"0"']]), run)}"]`);
-  const site = `- hosts: all
-  tasks:
-    - { name: First, shell: "echo first >> {{ folder }}/log", register: first }
-    - { name: Greet, greeting: { path: "{{ folder }}/motd", text: welcome } }
-    - { name: Last, shell: "echo {{ first.rc }} {{ days == 0 }} >> {{ folder }}/log" }
-`;
-  await addMovedRun('14-own-failed', asTyped);
-  await here.write('site.yml', site);
-  expect(await quorate('resume', run, '-e', 'days=0', '--accept-changes')).toMatchObject({ exitCode: 0 });
-  expect(await textOf('log')).toBe('0 True\n');
+test('a registered result of the last release reaches the remaining tasks, and does not outlast the run', async () => {
+  const run = await addMovedRun('15-own-failed');
+  await here.write('site.yml', (await textOf('site.yml')).replace('first.rc', 'first.delta'));
+  await here.write('gate', '');
+  expect(await quorate('resume', run)).toMatchObject({ exitCode: 0 });
+  expect(await textOf('log')).toBe('last 0:00:00.010000\n');
+  expect(await readdir(join(here.folder, 'state/runs', run))).not.toContain('values.jsonl');
 });
 
 test('an edit of a remaining task is shown, and the resume goes on', async () => {
-  const run = await addMovedRun('14-own-failed');
+  const run = await addMovedRun('15-own-failed');
   await here.write('site.yml', (await textOf('site.yml')).replace('echo last', 'echo final'));
   await here.write('gate', '');
   const { exitCode, stderr } = await quorate('resume', run);
@@ -165,7 +155,7 @@ test('an edit of a remaining task is shown, and the resume goes on', async () =>
   expect(stderr).toContain(`changed since the run began: ${here.folder}/site.yml\n`);
 });
 
-test('a run of the release before the last one is left to that release', async () => {
-  const refused = await quorate('resume', await addMovedRun('13-own-failed'));
-  expect(refused).toMatchObject({ exitCode: 6, stdout: '', stderr: expect.stringContaining('with quorate 0.14.0') });
+test('a run of the release before the last one is left to the last one', async () => {
+  const refused = await quorate('resume', await addMovedRun('14-own-failed'));
+  expect(refused).toMatchObject({ exitCode: 6, stdout: '', stderr: expect.stringContaining('with quorate 0.16.0') });
 });

@@ -4,7 +4,7 @@ import { SHIPPED } from '../../history/recorded-files.ts';
 import type { Io } from '../../io/io.ts';
 import type { Edits } from '../../runner/interpreter/run-context.ts';
 import type { RunMetadata } from '../../runner/journal/format.ts';
-import { digestsIn, INVENTORY } from '../../runner/journal/variable-digests.ts';
+import { INVENTORY } from '../../runner/journal/variable-digests.ts';
 import { type LoadedPlan, maskOf } from './loaded-plan.ts';
 import { recordedInputsOf } from './recorded-inputs.ts';
 import { inventoryOf, maskedFilesOf } from './run-origin.ts';
@@ -36,12 +36,7 @@ interface ChangedValues {
 export type Difference = ChangedText | ChangedValues;
 
 /** Compares the playbook, the hosts and the variables with those that the run has used so far. */
-export function changesSinceStart(
-  io: Io,
-  origin: Origin,
-  loaded: LoadedPlan,
-  begunAtMs: number,
-): readonly Difference[] {
+export function changesSinceStart(io: Io, origin: Origin, loaded: LoadedPlan): readonly Difference[] {
   const { about } = origin;
   const own = about.options.inventory !== undefined;
   const hosts: ChangedText = {
@@ -51,7 +46,7 @@ export function changesSinceStart(
     after: hostLines(maskOf(loaded, io).apply(inventoryOf(loaded.inventory)), own),
   };
   const texts = [...playbookTexts(io, about, loaded), hosts].filter(({ before, after }) => before !== after);
-  return [...texts, ...changedValues(io, origin, loaded, begunAtMs)];
+  return [...texts, ...changedValues(io, origin, loaded)];
 }
 
 function playbookTexts(io: Io, about: RunMetadata, loaded: LoadedPlan): readonly ChangedText[] {
@@ -71,9 +66,9 @@ function hostLines({ hosts, groups }: RunMetadata['inventory'], withGroups: bool
   return [...lines, ...named, ''].join('\n');
 }
 
-function changedValues(io: Io, { id, about }: Origin, loaded: LoadedPlan, begunAtMs: number): readonly ChangedValues[] {
-  const variables = digestsIn(about.variables);
-  const sources = changedSources({ ...io, cwd: about.cwd }, variables, loaded, { id, begunAtMs });
+function changedValues(io: Io, { id, about }: Origin, loaded: LoadedPlan): readonly ChangedValues[] {
+  const variables = about.variables?.sources ?? [];
+  const sources = changedSources({ ...io, cwd: about.cwd }, variables, loaded, id);
   // The variables of the hosts include those of `group_vars` and `host_vars`.
   const isExplained = sources.some(({ source }) => /\/(?:group|host)_vars(?:\/|$)/.test(source));
   const ofSources = sources.flatMap(({ source, names }): readonly ChangedValues[] => {

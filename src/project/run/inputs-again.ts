@@ -11,7 +11,7 @@ import { ask } from '../../io/ask.ts';
 import type { Io } from '../../io/io.ts';
 import type { Inputs } from '../../language/analysis/inputs.ts';
 import type { RunMetadata } from '../../runner/journal/format.ts';
-import { digestsIn, INPUTS } from '../../runner/journal/variable-digests.ts';
+import { INPUTS } from '../../runner/journal/variable-digests.ts';
 import { withAnswers } from '../../runner/recovery/resume/advice/way.ts';
 import { readInputs } from '../inputs/inputs.ts';
 import { type InputValues, inEarlierForm } from './input-types.ts';
@@ -65,7 +65,7 @@ export async function inputsAgain(io: Io, recorded: Recorded, options: ResumeCom
   const given = { ...typed.value, values: answers };
   const layers: InputValues[] = [earlier, given];
   for (const name of Object.keys(answers).filter(one => !Object.hasOwn(given.fileOf ?? {}, one))) {
-    const known = digestsIn(about.variables).find(({ source, names }) => source === INPUTS && names?.join() === name);
+    const known = about.variables?.sources.find(({ source, names }) => source === INPUTS && names?.join() === name);
     const inFile = Object.hasOwn(earlier.fileOf, name) ? earlier.values[name] : undefined;
     const form = await inEarlierForm(there, given, { ...known, name, inFile }, id);
     if (form && 'code' in form) diagnostics.push(form);

@@ -51,10 +51,9 @@ export function withStampedFiles(
 /** Returns the files that have changed since the run stamped them. One that is gone does not count. */
 export async function changedAmong(stamps: Stamps, run: string): Promise<readonly string[]> {
   const now = await Promise.all(Object.keys(stamps).map(async path => [path, await stampOf(path)] as const));
-  // A journal of format 13 has the stamps themselves.
-  const isSame = (path: string, stamp: string): boolean =>
-    [stamp, saltedDigest(stamp, run)].includes(stamps[path] ?? '');
-  return now.filter(([path, stamp]) => stamp !== undefined && !isSame(path, stamp)).map(([path]) => path);
+  return now
+    .filter(([path, stamp]) => stamp !== undefined && stamps[path] !== saltedDigest(stamp, run))
+    .map(([path]) => path);
 }
 
 async function stampOf(path: string): Promise<string | undefined> {

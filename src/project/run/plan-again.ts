@@ -12,7 +12,6 @@ import { exit, type Io } from '../../io/io.ts';
 import { playbookPath } from '../../io/playbook-paths.ts';
 import { printDiagnostics } from '../../io/print-diagnostics.ts';
 import type { RunMetadata } from '../../runner/journal/format.ts';
-import { digestsIn } from '../../runner/journal/variable-digests.ts';
 import { withAnswers } from '../../runner/recovery/resume/advice/way.ts';
 import { readInputs } from '../inputs/inputs.ts';
 import { loadInventory } from '../inventory/hosts.ts';
@@ -84,9 +83,7 @@ export async function planAgain(
  */
 function printMissingFiles(io: Io, { id, about, command }: Recorded, options: ResumeCommandOptions): boolean {
   const paths = [
-    ...digestsIn(about.variables)
-      .map(({ source }) => source)
-      .filter(isAbsolute),
+    ...(about.variables?.sources ?? []).map(({ source }) => source).filter(isAbsolute),
     ...(about.inputFiles ?? []).map(word => resolve(about.cwd, word.slice(1))),
   ];
   const missing = paths.filter(path => !existsSync(path));
@@ -100,7 +97,7 @@ function printMissingFiles(io: Io, { id, about, command }: Recorded, options: Re
 
 function forbiddenChanges(io: Io, recorded: Recorded, loaded: LoadedPlan): readonly Diagnostic[] {
   const secrets = secretInputsOf(io, loaded);
-  const changed = changedInputs(digestsIn(recorded.about.variables), loaded, recorded.id);
+  const changed = changedInputs(recorded.about.variables?.sources ?? [], loaded, recorded.id);
   return changed
     .filter(names => !names.every(name => secrets.has(name)))
     .map(names => {

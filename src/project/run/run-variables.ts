@@ -1,6 +1,5 @@
 // Makes and compares the digests of the values that a run takes from files, the inventory and its inputs.
 
-import { statSync } from 'node:fs';
 import { extname, relative, resolve } from 'node:path';
 import type { Inventory } from '../../core/inventory.ts';
 import type { RecordedVariables, VariableDigest } from '../../core/recorded-run.ts';
@@ -77,7 +76,7 @@ export function changedSources(
   io: Io,
   recorded: readonly VariableDigest[],
   loaded: LoadedPlan,
-  run: { readonly id: string; readonly begunAtMs: number },
+  salt: string,
 ): readonly ChangedSource[] {
   const before = new Map(recorded.filter(({ source }) => source !== INPUTS).map(one => [one.source, one]));
   const now = new Map(sourcesOf(io, loaded));
@@ -85,10 +84,8 @@ export function changedSources(
   const hasChanged = (source: string): boolean => {
     const [digest, text] = [before.get(source)?.digest, now.get(source)];
     if (!before.has(source) || text === undefined) return true;
-    if (digest !== undefined) return digest !== saltedDigest(text, run.id);
-    if (before.has(hostFolderOf(source))) return false;
-    // A journal of format 14 has no digest of a whole file.
-    return source !== INVENTORY && (statSync(source, { throwIfNoEntry: false })?.mtimeMs ?? 0) > run.begunAtMs;
+    // The files of a large `host_vars` share the digest of that folder.
+    return digest !== undefined && digest !== saltedDigest(text, salt);
   };
   return [...new Set([...before.keys(), ...now.keys()])].filter(hasChanged).map(source => {
     const text = now.get(source);
@@ -108,7 +105,7 @@ export function changedInputs(
   const known = new Set(ofInputs.flatMap(({ names = [] }) => names));
   const added = Object.keys(loaded.inputs.values).filter(name => !known.has(name));
   const changed = ofInputs.flatMap(({ names, digest }) =>
-    names && digest !== undefined && digest !== presentDigest(names, loaded, salt) ? [names] : [],
+    names && digest !== presentDigest(names, loaded, salt) ? [names] : [],
   );
   return [...changed, ...added.map(name => [name])];
 }

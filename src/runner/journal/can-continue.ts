@@ -1,9 +1,9 @@
 import type { Header } from './format.ts';
 
-const OLDEST_CONTINUED_FORMAT = 14;
+const OLDEST_CONTINUED_FORMAT = 15;
 
-/** The last release that can finish all runs which this one cannot. */
-export const LAST_TO_CONTINUE_OLDER_RUNS = '0.14.0';
+/** Returns the last release that can finish a run which this one cannot. */
+export const lastReleaseFor = ({ journal }: Header): string => (journal === 14 ? '0.16.0' : '0.14.0');
 
 /**
  * True if this version can resume or undo the run. Every journal can be read, but to continue a run is to execute the

@@ -4,7 +4,7 @@ import { describeLosses } from '../../../core/events/losses.ts';
 import { PlanTracker } from '../../../core/events/plan-tracker.ts';
 import type { Guard, MembershipRisk, MembershipView } from '../../../core/guard.ts';
 import type { UnfinishedRun } from '../../../core/survey/unfinished-run.ts';
-import { canContinue, LAST_TO_CONTINUE_OLDER_RUNS } from '../../journal/can-continue.ts';
+import { canContinue, lastReleaseFor } from '../../journal/can-continue.ts';
 import { undoableBlocks } from '../../journal/undo-state.ts';
 import { recordedWayBack } from '../way-back.ts';
 import { advisedInputs, type EarlierRun, type EarlierRuns, givenInputs, nodesOf } from './earlier-run.ts';
@@ -49,7 +49,7 @@ function describeRun(earlier: EarlierRun, now: MembershipView | undefined): Unfi
     playbook,
     nodes: nodesOf(earlier),
     canUndo: canUndo || undefined,
-    needsVersion: canContinue(header) ? undefined : LAST_TO_CONTINUE_OLDER_RUNS,
+    needsVersion: canContinue(header) ? undefined : lastReleaseFor(header),
     inputs,
     placeholders: secrets.length > 0 ? secrets.map(withPlaceholder) : undefined,
     hasOtherOptions: inputs.size < Object.keys(given).length || selections.length > 0,
