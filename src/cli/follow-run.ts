@@ -11,7 +11,7 @@ import { continuingCommand } from '../project/run/resume-command.ts';
 import { exitCode } from '../runner/exit-code.ts';
 import type { RunMetadata } from '../runner/journal/format.ts';
 import { withShortOutput } from '../runner/journal/long-output.ts';
-import { readJournal } from '../runner/journal/read.ts';
+import { openValues, readJournalWith } from '../runner/journal/read.ts';
 import type { Detail } from './output/detail.ts';
 import { chooseView } from './views.ts';
 
@@ -51,11 +51,13 @@ async function* eventsAfter(
   { state, run }: { readonly state: string; readonly run: string },
 ): AsyncGenerator<StampedEvent> {
   const never = new AbortController().signal;
+  // The run deletes its values when it ends, which is before the last reading.
+  using values = openValues(state, run);
   for (let shown = count; ;) {
     // The lock is checked first, so that the last reading has all that the process has written.
     const isRunning = await isLocked(join(state, 'runs', run));
     const startMs = io.clock.now();
-    const { events } = await readJournal(state, run, withShortOutput);
+    const { events } = await readJournalWith(values.read, state, run, withShortOutput);
     // A large journal is read less often, so that the run keeps most of the processor.
     const pauseMs = Math.max(POLL_MS, 10 * (io.clock.now() - startMs));
     yield* events.slice(shown);

@@ -40,6 +40,8 @@ export interface RecordedResult {
   readonly digest?: string;
   /** By name, digests of the environment variables that the task has read. */
   readonly environmentDigests?: Readonly<Record<string, string>>;
+  /** By a digest of each command or request that its lookups have made, a digest of the output. */
+  readonly lookupDigests?: Readonly<Record<string, string>>;
   /** For a hidden read: a digest of its output. */
   readonly outputDigest?: string;
   /** `check_mode` prevented the change: only the difference was determined. */
@@ -73,7 +75,7 @@ export interface InterruptedChange {
   readonly state?: Json;
   /** If the change is a command, this locates its job record on the host. */
   readonly job?: JobRecord | undefined;
-  /** A digest of that command and its values. Journals of format 14 have none. */
+  /** A digest of that command and its values. It is absent if they could not be computed. */
   readonly digest?: string | undefined;
   /** True if the task runs again however this change has ended: in an `always` section, or after `--from`. */
   readonly runsAgain?: boolean;

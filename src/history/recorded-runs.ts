@@ -23,9 +23,14 @@ export async function* earlierRuns(state: string): AsyncGenerator<EarlierRun> {
 }
 
 /** Reads a journal like `readJournal`. Throws Failure `untrusted-file` if another user could have written it. */
-async function readTrusted(state: string, run: string, abridge?: Abridge): Promise<JournalContents> {
+async function readTrusted(
+  state: string,
+  run: string,
+  abridge?: Abridge,
+  read = readJournal,
+): Promise<JournalContents> {
   const why = whyDistrusted(journalPath(state, run)) ?? whyDistrusted(valuesPath(state, run));
-  if (why === undefined) return await readJournal(state, run, abridge);
+  if (why === undefined) return await read(state, run, abridge);
   throw new Failure('untrusted-file', `the journal of the run ${run} is not read, because ${why}`, {
     note: 'the user who started the run can resume it; or run its playbook',
   });
@@ -61,12 +66,13 @@ export async function journalOf(
   state: string,
   name: string,
   abridge?: Abridge,
+  read = readJournal,
 ): Promise<(JournalContents & { readonly run: string }) | undefined> {
   try {
     const run = await runNamed(state, name);
     const size = (await sizeOf(journalPath(state, run))) + (await sizeOf(valuesPath(state, run)));
     const forDisplay = size > MAX_SHOWN_BYTES ? withShortOutput : undefined;
-    return { ...(await readTrusted(state, run, abridge ?? forDisplay)), run };
+    return { ...(await readTrusted(state, run, abridge ?? forDisplay, read)), run };
   } catch (error) {
     if (!(error instanceof Failure)) throw error;
     printFailure(io, error);

@@ -1,4 +1,4 @@
-// Deletes the registered results, facts and digests of the runs that no resume can need any more.
+// Deletes the output, items, facts and digests of the runs that no resume can need any more.
 
 import { existsSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
@@ -7,8 +7,7 @@ import { visibleLine } from '../core/visible.ts';
 import type { Io } from '../io/io.ts';
 import { HandlerLog } from '../runner/journal/pending-handlers.ts';
 import type { JournalContents } from '../runner/journal/read.ts';
-import { completesRun } from '../runner/recovery/earlier-runs/repeated-run.ts';
-import { stateByOutcome } from '../runner/recovery/earlier-runs/run-state.ts';
+import { leavesNothingToResume, stateByOutcome } from '../runner/recovery/earlier-runs/run-state.ts';
 import { readableJournal, withoutResult } from './recorded-runs.ts';
 import { lastEventOf, outcomeAfter, runNames, runSummaries, valuesPath } from './run-summaries.ts';
 
@@ -50,5 +49,7 @@ async function hasHandlersLeft(state: string, run: string): Promise<boolean> {
 
 function leavesNothingOf(later: JournalContents, earlier: JournalContents): boolean {
   const handlers = HandlerLog.of(later.events);
-  return completesRun(later, earlier) && HandlerLog.of(earlier.events).pending.every(one => handlers.hasRun(one));
+  return (
+    leavesNothingToResume(later, earlier) && HandlerLog.of(earlier.events).pending.every(one => handlers.hasRun(one))
+  );
 }

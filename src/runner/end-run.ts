@@ -11,6 +11,7 @@ import { canBeCausedByMachine, type RunSummary, withLocalProblem } from './inter
 import { measureLeftFiles } from './interpreter/tasks/left-files.ts';
 import { nextChoices } from './recovery/next-commands.ts';
 import type { PassParts } from './recovery/pass-parts.ts';
+import { LookupChanged } from './recovery/resume/advice/after-stale-results.ts';
 import { resumeChoices } from './recovery/resume/advice/resume-choices.ts';
 import { withAnswers } from './recovery/resume/advice/way.ts';
 import { stillOwed, unrunHandlers } from './recovery/resume/unrun-handlers.ts';
@@ -57,6 +58,7 @@ export async function endRun(
       waiting: waiting.length === 0 ? undefined : waiting,
       dropped: dropped.length === 0 ? undefined : dropped,
       owed: outcome === 'done' && !deps.options.check ? stillOwed(parts, unrun) : undefined,
+      hasChangedLookup: fault?.failure instanceof LookupChanged || undefined,
       localFiles: localFiles && Object.keys(localFiles).length > 0 ? localFiles : undefined,
     }),
   });

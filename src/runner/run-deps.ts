@@ -16,6 +16,7 @@ import type { DerivationListener, Machine } from '../core/template.ts';
 import type { Connection } from '../core/transport.ts';
 import type { Json } from '../core/value.ts';
 import type { FindCause } from '../host/wait.ts';
+import type { EventSink } from './journal/event-sink.ts';
 
 /** The options that decide where a resume begins, and what it runs again. */
 export type Answers = Pick<ResumeCommandOptions, 'acceptChanges' | 'from' | 'onlyFailed' | 'assumeDone' | 'repeat'> & {
@@ -128,6 +129,8 @@ export interface RunDeps {
   readonly countPauses?: () => number;
   /** Masks this value in all events from now on. */
   hide(secret: Json): void;
+  /** Tells the journal under which names the items of a loop outlast the run. */
+  readonly nameItems?: EventSink['nameItems'];
   /**
    * Called with each value that an expression derives from another, so that values derived from a secret are masked
    * too. It is absent if there are no secrets.

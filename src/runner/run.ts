@@ -19,6 +19,7 @@ import { secretsOfPlan } from './interpreter/variables/role-secrets.ts';
 import { planChanges, type Start } from './plan-changes.ts';
 import type { PassParts } from './recovery/pass-parts.ts';
 import { warnOfIdleAnswers } from './recovery/resume/answers.ts';
+import { refuseChangedLookups } from './recovery/resume/changed-lookups.ts';
 import { refuseOpenDoubts } from './recovery/resume/doubted-changes.ts';
 import { planRepeatsForLostValues } from './recovery/resume/lost-values.ts';
 import { findDifferences } from './recovery/resume/recheck.ts';
@@ -98,6 +99,7 @@ async function prepareResume(plan: Plan, parts: PassParts): Promise<void> {
   refuseOpenDoubts(parts.pass.deps);
   warnOfIdleAnswers(parts.pass);
   await planRepeatsForLostValues(plan, parts, assemble);
+  await refuseChangedLookups(plan, parts, assemble);
 }
 
 async function readStart(plan: Plan, safety: SafetyState): Promise<Start> {

@@ -4,6 +4,7 @@ import { isLocked, trustedStateDirectory } from '../../history/state.ts';
 import { commandLine } from '../../io/command-line.ts';
 import { exit, type Io } from '../../io/io.ts';
 import { replaceFile } from '../../io/replace-file.ts';
+import { readLastingJournal } from '../../runner/journal/read.ts';
 import { htmlReport } from '../report/html.ts';
 import { markdownReport } from '../report/markdown.ts';
 import { reportOf } from '../report/report.ts';
@@ -25,7 +26,7 @@ export async function reportCommand(io: Io, name: string, { output, format }: Re
     return exit.usage;
   }
   const state = trustedStateDirectory(io);
-  const journal = await journalOf(io, state, name);
+  const journal = await journalOf(io, state, name, undefined, readLastingJournal);
   if (!journal) return exit.invalid;
   const report = reportOf(journal, await isLocked(join(state, 'runs', journal.run)));
   const text = (format ?? usualFormat(output)) === 'html' ? await htmlReport(report) : markdownReport(report);

@@ -14,6 +14,7 @@ import { withVisibleText } from '../output/text/visible-events.ts';
 import { changesOf, type ReportedChange, stepTitle } from './changes.ts';
 import { type Commits, commitsOf } from './commits.ts';
 import { type MembershipHistory, membershipOf } from './membership.ts';
+import { reportedEvents } from './reported-events.ts';
 import { killedAt, type TimelineEntry, timelineOf } from './timeline.ts';
 
 export interface RunReport {
@@ -52,9 +53,10 @@ interface Snapshot {
   readonly revision: number;
 }
 
-/** Builds the report from a journal. The journal holds no secrets, so neither does the report. */
+/** Builds the report from a journal that was read without its values. */
 export function reportOf(journal: JournalContents, isRunning: boolean): RunReport {
-  const { header, events } = journal;
+  const { header } = journal;
+  const events = reportedEvents(journal);
   const last = events.at(-1);
   const end = last?.type === 'run-ended' && !isRunning ? last : undefined;
   const changes = changesOf(events);

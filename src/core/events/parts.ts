@@ -11,11 +11,14 @@ import {
   enumOf,
   generatedText,
   integer,
+  lasting,
+  lastingWhole,
   list,
   object,
   objectFor,
   optional,
   optionalTrue,
+  taskOutput,
   text,
   texts,
 } from './shapes.ts';
@@ -23,9 +26,9 @@ import {
 const login = objectFor<Omit<Login, 'isDirect'>>(
   {
     connection: optional(enumOf(['ssh', 'local'])),
-    settingsOf: optional(text()),
-    address: optional(text()),
-    user: optional(text()),
+    settingsOf: optional(lasting(text())),
+    address: optional(lasting(text())),
+    user: optional(lasting(text())),
     port: optional(integer()),
     identityFile: optional(text()),
     sshArgs: optional(texts()),
@@ -33,26 +36,30 @@ const login = objectFor<Omit<Login, 'isDirect'>>(
     sshExtraArgs: optional(texts()),
     checksHostKey: optional(Type.Boolean()),
     connectTimeoutS: optional(integer()),
-    become: optional(object({ user: text(), flags: texts() })),
+    become: optional(lastingWhole(object({ user: text(), flags: texts() }))),
   },
   'The user and the connection, where they differ from the inventory.',
 );
 
 export const phase = optional(
-  text('The part of a shipped procedure that the step belongs to, such as `Add node002`. Absent in other playbooks.'),
+  lasting(
+    text('The part of a shipped procedure that the step belongs to, such as `Add node002`. Absent in other playbooks.'),
+  ),
 );
 
 export const where = object(
   {
-    task: generatedText('The position of the task in the playbook: `p0.t3`.'),
-    name: text('The rendered name, without those of the enclosing includes and their items.'),
-    module: generatedText(),
-    host: text(),
-    on: text('The host that the task is delegated to, or the same host.'),
-    as: optional(login),
-    within: texts('The items of the enclosing includes, outermost first.'),
+    task: lasting(generatedText('The position of the task in the playbook: `p0.t3`.')),
+    name: lasting(text('The rendered name, without those of the enclosing includes and their items.')),
+    module: lasting(generatedText()),
+    host: lasting(text()),
+    on: lasting(text('The host that the task is delegated to, or the same host.')),
+    as: optional(lasting(login)),
+    within: lasting(texts('The items of the enclosing includes, outermost first.')),
     item: optional(
-      text('The label of the loop item. A task with a loop ends once for each item, and then once without one.'),
+      lasting(
+        text('The label of the loop item. A task with a loop ends once for each item, and then once without one.'),
+      ),
     ),
     phase,
   },
@@ -61,10 +68,10 @@ export const where = object(
 
 export const changes = list(
   objectFor<Change>({
-    what: text(),
+    what: lasting(text()),
     withValues: optional(text('Only inside quorate: with `-v`, the output has it as `what`.')),
-    before: optional(text()),
-    after: optional(text()),
+    before: optional(lasting(text())),
+    after: optional(lasting(text())),
     texts: optional(
       object({ before: text(), after: text() }, 'With `--diff`: the complete texts. Never in a journal.'),
     ),
@@ -97,11 +104,11 @@ export const advice = object(
 
 export const errorReport = object({
   code: Type.Unsafe<Code>(enumOf(Object.keys(codes))),
-  message: text(),
-  hint: optional(text('What to do, in one line.')),
+  message: taskOutput(text()),
+  hint: optional(taskOutput(text('What to do, in one line.'))),
   /** Present if the hint offers commands. */
-  advice: optional(advice),
-  place: optional(text('`FILE:LINE:COLUMN`.')),
+  advice: optional(taskOutput(advice)),
+  place: optional(lasting(text('`FILE:LINE:COLUMN`.'))),
 });
 
 export const falseCondition = object(
@@ -120,7 +127,10 @@ export const manualSteps = list(
   objectFor<ManualStep>({ host: text(), command: text(), until: optional(text()), onlyIf: optional(text()) }),
 );
 
-export const manualTask = object({ where, steps: manualSteps }, 'A task that remains to be done, as commands.');
+export const manualTask = object(
+  { where: lasting(where), steps: lastingWhole(manualSteps) },
+  'A task that remains to be done, as commands.',
+);
 
 export const hostTotals = object({
   ok: integer(),

@@ -30,6 +30,27 @@ export const enumOf = <const W extends readonly string[]>(all: W, description?: 
 export const generatedText = (description?: string) =>
   Type.String({ 'x-quorate-own': true, ...descriptionOption(description) });
 
+/**
+ * How much of a field outlasts its run. Flags, numbers and enums always do, because they cannot hold a user's values.
+ * Any other field is deleted with the values of the run, unless it has one of these marks.
+ */
+type Lasting = 'fields' | 'whole' | 'output';
+
+export const LASTS = 'x-quorate-lasts';
+
+const marking =
+  (mark: Lasting) =>
+  <S extends TSchema>(schema: S): S => ({ ...schema, [LASTS]: mark });
+
+/** Marks a field that stays in the journal. If it has fields of its own, each of those needs a mark too. */
+export const lasting = marking('fields');
+
+/** Marks a field that stays in the journal with all that it contains. */
+export const lastingWhole = marking('whole');
+
+/** Marks the output of a task, which stays only for a shipped step, and for a failure that the playbook has not handled. */
+export const taskOutput = marking('output');
+
 export const list = <Item extends TSchema>(item: Item, description?: string) =>
   Type.Unsafe<readonly Static<Item>[]>(Type.Array(item, descriptionOption(description)));
 

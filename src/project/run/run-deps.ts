@@ -60,7 +60,7 @@ export interface RunParts extends Pick<RunDeps, Shared> {
 
 /** Builds the dependencies of the runner, for every command that runs a plan, also in check mode. */
 export function runDeps(io: Io, { id, plan, eventSink, interrupts, ...shared }: RunParts): RunDeps {
-  const { emit, persisted, hasJournalFailed, countPauses, hide, derived, mask } = eventSink;
+  const { emit, persisted, hasJournalFailed, countPauses, hide, nameItems, derived, mask } = eventSink;
   io.vault?.listen(hide);
   const readInventory = inventoryReader(io, plan, shared.options);
   const tell = (message: string) => emit({ type: 'warning', message });
@@ -110,6 +110,7 @@ export function runDeps(io: Io, { id, plan, eventSink, interrupts, ...shared }: 
     hasJournalFailed,
     countPauses,
     hide,
+    nameItems,
     derived,
     machine: machineOf(io),
     mask,

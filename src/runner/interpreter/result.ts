@@ -78,6 +78,7 @@ export interface ExecutionResult {
   /** The command with its values, if the changes have it as written. */
   readonly command?: string | undefined;
   readonly environmentDigests?: Readonly<Record<string, string>> | undefined;
+  readonly lookupDigests?: Readonly<Record<string, string>> | undefined;
   /** True if the task's own `check_mode` prevented the change. */
   readonly notMade?: true;
   /** The false condition that caused the task to be skipped. */

@@ -39,6 +39,14 @@ export interface Revisited {
   readonly lookups?: readonly string[];
 }
 
+/** A remaining execution to which a lookup gives another value than it gave to completed ones. */
+export interface ChangedLookup {
+  readonly where: Where;
+  readonly completed: readonly Where[];
+  /** The lookups of the remaining task, as written. */
+  readonly lookups: readonly string[];
+}
+
 /** The reason for a pass over a plan. One that `predicts` is in check mode, and changes nothing. */
 export type PassKind =
   | { readonly name: 'real'; readonly predicts: false }
@@ -48,8 +56,8 @@ export type PassKind =
   | { readonly name: 'dry-run'; readonly predicts: true }
   /** Looks for errors that are certain, by treating as unknown whatever may differ in the real run. */
   | { readonly name: 'blind'; readonly predicts: true }
-  /** A blind pass before a resume, which runs no task on a host, and looks for hidden values that are lost. */
-  | { readonly name: 'lost-values'; readonly predicts: true }
+  /** A blind pass before a resume, which runs no task on a host, and looks for lost or changed values. */
+  | { readonly name: 'lost-values'; readonly predicts: true; readonly changedLookups?: ChangedLookup[] }
   /** Replays the journal before a resume, and runs no task. It finds the completed tasks that an edit has changed. */
   | {
       readonly name: 'edits';

@@ -4,6 +4,7 @@ import { Failure, messageOf } from '../../core/failure.ts';
 import type { Clock } from '../../core/host.ts';
 import type { DerivationListener } from '../../core/template.ts';
 import type { Json } from '../../core/value.ts';
+import type { LastingItems } from './lasting/lasting-items.ts';
 import { withShortOutput } from './long-output.ts';
 import { Mask } from './masking/mask.ts';
 import { maskEvent } from './masking/mask-event.ts';
@@ -20,6 +21,8 @@ export interface EventSink {
   countPauses(): number;
   /** Masks this value in all events from now on. */
   hide(secret: Json): void;
+  /** Tells the journal under which names the items of a loop outlast the run. */
+  readonly nameItems: LastingItems['add'];
   /** Masks `to` from now on if `from` is secret. */
   readonly derived: DerivationListener;
   /** Returns the data with its secrets masked. */
@@ -32,7 +35,7 @@ export interface EventSink {
 const PAUSE_MS = 5000;
 
 /** A view that persists the events, such as the journal. */
-type Recorder = View & { readonly persisted?: () => Promise<void> };
+type Recorder = View & { readonly persisted?: () => Promise<void>; readonly items?: LastingItems };
 
 /**
  * Numbers, times and masks events, and passes them to the journal and then to the views. A view that throws is removed.
@@ -116,6 +119,7 @@ export function createEventSink(
     hasJournalFailed: () => journalFailure !== undefined,
     countPauses: () => pauses,
     hide: secret => mask.add(secret),
+    nameItems: (loop, names) => journal?.items?.add(loop, mask.isEmpty ? names : new Map(mask.apply([...names]))),
     derived: (from, to) => mask.derive(from, to),
     mask: value => mask.apply(value),
     close: async () => {

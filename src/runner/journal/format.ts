@@ -4,7 +4,7 @@ import type { RecordedOptions } from '../../core/run-options.ts';
 import type { Json } from '../../core/value.ts';
 
 /** The version of the format in which journals are written. */
-export const VERSION = 15;
+export const VERSION = 16;
 
 /** The journal format of the first release. This and all later formats can be read, through `older-events.ts`. */
 export const OLDEST_VERSION = 2;
@@ -12,7 +12,7 @@ export const OLDEST_VERSION = 2;
 /** The name of the journal in the folder of its run. */
 export const JOURNAL_FILE = 'journal.jsonl';
 
-/** The name of the file beside it that has what only a resume reads. */
+/** The name of the file beside it with the fields that do not outlast the run. */
 export const VALUES_FILE = 'values.jsonl';
 
 /** Among the inputs of an event, this key lists the files of `-e @FILE`. */

@@ -26,18 +26,32 @@ export type Abridge = (event: StampedEvent) => StampedEvent;
  * if it is damaged, cannot be read or has another format.
  */
 export async function readJournal(state: string, run: string, abridge?: Abridge): Promise<JournalContents> {
+  using values = openValues(state, run);
+  return await readJournalWith(values.read, state, run, abridge);
+}
+
+/** Reads only the part of a journal that outlasts its run, even if the run has not finished. */
+export const readLastingJournal: typeof readJournal = (state, run, abridge) =>
+  readJournalWith(() => '', state, run, abridge);
+
+/** Like `readJournal`, but takes the values from `readValues`. */
+export async function readJournalWith(
+  readValues: ReadRange,
+  state: string,
+  run: string,
+  abridge?: Abridge,
+): Promise<JournalContents> {
   const path = join(state, 'runs', run, JOURNAL_FILE);
   let header: Header | undefined;
   const events: StampedEvent[] = [];
   const unpack = factUnpacker();
-  using values = openValues(join(state, 'runs', run, VALUES_FILE));
   const takeLine = (line: string): void => {
     if (!header) {
-      header = parseJournalHeader(line, path, values.read);
+      header = parseJournalHeader(line, path, readValues);
       return;
     }
     const sequence = events.length + 1;
-    const event = unpack(eventOf(line, path, sequence + 1, values.read));
+    const event = unpack(eventOf(line, path, sequence + 1, readValues));
     if (event.sequence !== sequence)
       throw corruptLineFailure(path, sequence + 1, `it is event ${event.sequence} instead of ${sequence}`);
     events.push(abridge ? abridge(event) : event);
@@ -48,8 +62,12 @@ export async function readJournal(state: string, run: string, abridge?: Abridge)
   return { header: header ?? parseJournalHeader('', path), events, torn };
 }
 
-/** The file is opened at its first use, because it may be created after the journal. */
-function openValues(path: string): { readonly read: ReadRange } & Disposable {
+/**
+ * The file is opened at its first use, because it may be created after the journal. From then on, it can be read even
+ * after the run has deleted it.
+ */
+export function openValues(state: string, run: string): { readonly read: ReadRange } & Disposable {
+  const path = join(state, 'runs', run, VALUES_FILE);
   let file: number | undefined;
   return {
     read(offset, length) {

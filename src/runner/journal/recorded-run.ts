@@ -231,6 +231,7 @@ class RecordedResults {
       notified,
       digest,
       environmentDigests: ended.environmentDigests,
+      lookupDigests: ended.lookupDigests,
       outputDigest: ended.outputDigest,
       mustRunAgain: this.changeLog.isCleanup(where) || undefined,
       isAfterFailure: (isFinal(status) && this.changeLog.hasStoppedHosts) || undefined,
@@ -262,7 +263,7 @@ class RecordedResults {
     const { isKept: _, madeChange, ...record } = found;
     this.former = this.former.map(one => (one === found ? { ...record, madeChange } : one));
     this.#invalidateLaterResults(where);
-    this.#earlier.unshift({ ...record, where });
+    this.#earlier.unshift({ ...record, where: { ...record.where, ...where } });
   }
 
   /** A change in doubt is left as it is, so that the user is asked again if its repetition does not come about. */

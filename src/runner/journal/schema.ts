@@ -28,7 +28,7 @@ const versions = Array.from({ length: VERSION - OLDEST_VERSION + 1 }, (_, i) => 
 const valuesAt = optional(
   Type.Array(Type.Integer(), {
     description:
-      'Only in a journal: the offset and the length of a line of `values.jsonl`. Until the run has finished, that line has the fields that only a resume needs: the whole result, facts and digests.',
+      'Only in a journal: the offset and the length of a line of `values.jsonl`. Until the run has finished, that line has the fields that this one lacks or has only in part, such as output, items, facts and digests.',
   }),
 );
 

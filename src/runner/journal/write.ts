@@ -1,9 +1,10 @@
 import { closeSync, fstatSync, fsync, ftruncateSync, openSync, readSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
-import type { View } from '../../core/event.ts';
+import type { StampedEvent, View } from '../../core/event.ts';
 import type { Header, RunMetadata } from './format.ts';
 import { JOURNAL_FILE, VALUES_FILE, VERSION } from './format.ts';
 import { factPacker } from './growing-facts.ts';
+import { LastingItems } from './lasting/lasting-items.ts';
 import { makeFolder } from './make-folder.ts';
 import { type SplitLine, splitEvent, splitHeader } from './resume-values.ts';
 
@@ -11,6 +12,7 @@ import { type SplitLine, splitEvent, splitHeader } from './resume-values.ts';
 export interface Journal extends View {
   /** Resolves when everything that was written so far survives a power failure. */
   persisted(): Promise<void>;
+  readonly items: LastingItems;
   /** The folder of the run: `<state>/runs/<run>`. */
   readonly folder: string;
 }
@@ -23,13 +25,18 @@ export function openJournal(state: string, run: string, about: RunMetadata): Jou
   const folder = join(state, 'runs', run);
   makeFolder(folder, 0o700);
   const file = openSync(join(folder, JOURNAL_FILE), 'ax', 0o600);
-  return journalOn(file, folder, { journal: VERSION, run, about });
+  return journalOn(file, folder, new LastingItems(about), { journal: VERSION, run, about });
 }
 
 /** Continues the journal of a run after its last complete line. Removes an incomplete one. */
-export function continueJournal(state: string, run: string): Journal {
+export function continueJournal(
+  state: string,
+  run: string,
+  about: RunMetadata,
+  earlier: readonly StampedEvent[],
+): Journal {
   const folder = join(state, 'runs', run);
-  return journalOn(openForAppending(join(folder, JOURNAL_FILE)), folder);
+  return journalOn(openForAppending(join(folder, JOURNAL_FILE)), folder, new LastingItems(about, earlier));
 }
 
 function openForAppending(path: string): number {
@@ -49,7 +56,7 @@ function completeLength(file: number): number {
   return 0;
 }
 
-function journalOn(file: number, folder: string, header?: Header): Journal {
+function journalOn(file: number, folder: string, items: LastingItems, header?: Header): Journal {
   const valuesFile = openForAppending(join(folder, VALUES_FILE));
   let valuesLength = fstatSync(valuesFile).size;
   let syncedLength = valuesLength;
@@ -72,7 +79,8 @@ function journalOn(file: number, folder: string, header?: Header): Journal {
   });
   return {
     folder,
-    event: event => write(splitEvent(pack(event)), event.sequence),
+    items,
+    event: event => write(splitEvent(pack(event), items), event.sequence),
     persisted,
     close: async () => {
       if (!open) return;

@@ -68,7 +68,20 @@ function usesOf(source: string, expression: string): readonly object[] {
   return [...uses, ...ofSecret].flatMap(use => [use, { ...use, no_log: true }]);
 }
 
-function playbookWith(url: string): object {
+/** The uses in which a run shows a value, as Ansible does. None of them may outlast the run. */
+function shownUsesOf(_source: string, expression: string): readonly object[] {
+  const value = `{{ ${expression} }}`;
+  const failing = { shell: `echo ${value}; false` };
+  return [
+    { debug: { msg: value } },
+    { command: './note {{ item.value }}', with_dict: { account: value } },
+    { name: 'Include {{ item }}', include_tasks: 'inner.yml', loop: [value] },
+    { block: [failing], rescue: [{ debug: { var: 'ansible_failed_result' } }] },
+    { ...failing, register: 'tried', until: 'tried.rc == 0', retries: 1, delay: 0, ignore_errors: true },
+  ];
+}
+
+function playbookWith(url: string, uses = usesOf): object {
   const expressions = Object.entries(expressionsWith(url));
   const all = expressions.map(([, expression]) => `{{ ${expression} }}`);
   const request = { uri: { url: `${url}/${all.join('/')}` } };
@@ -84,7 +97,7 @@ function playbookWith(url: string): object {
       { command: 'cat keys/result', register: 'printed', changed_when: false, check_mode: false },
       { slurp: { src: '{{ playbook_dir }}/keys/slurped' }, register: 'slurped' },
       { set_fact: { of_fact: "{{ lookup('file', 'keys/fact') }}" } },
-      ...expressions.flatMap(([source, expression]) => usesOf(source, expression)),
+      ...expressions.flatMap(([source, expression]) => uses(source, expression)),
       request,
       { ...request, no_log: true },
       { command: `false ${all.join(' ')}`, no_log: true, ignore_errors: true },
@@ -101,6 +114,8 @@ export const groupVars = (port: number, edited: string): string =>
 /** `url` is that of a server which answers each request with the marker `url`. */
 export const markedFiles = (url: string, port: number): Readonly<Record<string, string>> => ({
   'site.yml': JSON.stringify([playbookWith(url)], undefined, 1),
+  'shown.yml': JSON.stringify([playbookWith(url, shownUsesOf)], undefined, 1),
+  'inner.yml': '- command: ./note {{ item }}\n',
   hosts: `[web]\nweb1 ansible_connection=local ansible_python_interpreter=/usr/bin/python3 of_inventory=${marker('of_inventory')}\n`,
   'group_vars/all.yml': groupVars(port, 'before_edit'),
   'host_vars/web1.yml': `${definition('of_host_vars')}of_vault_value: !vault ${JSON.stringify(encrypted(marker('of_vault_value')))}\n`,

@@ -78,6 +78,17 @@ test('a run that fails and is resumed after an edit gives no value away', { time
   expect(refused.said).toMatch(/changed since the run began: \S+group_vars\/all\.yml$/m);
 });
 
+test('a value that a run shows as a message, an item or a handled failure does not outlast it', {
+  timeout: 300_000,
+}, async () => {
+  const project = await stagedProject(443);
+  const { type, searchRecords } = watch(project);
+  const { exitCode, said } = await type('run', ['run', 'shown.yml', ...OPTIONS.slice(1)]);
+  expect(exitCode, said).toBe(exit.done);
+  expect(sourcesIn(said)).toEqual(expect.arrayContaining(['of_group_vars', 'env', 'pipe', 'url', 'result']));
+  expect(Object.keys(await searchRecords())).toEqual(['run']);
+});
+
 test.each([['run -v'], ['plan --commands']])(
   '`%s` shows the values of commands except for declared secrets, and records none',
   { timeout: 300_000 },

@@ -37,8 +37,8 @@ describe('retries', () => {
     expect(
       eventsOf(events, 'retry').map(({ attempt, attempts, waitMs, because }) => [attempt, attempts, waitMs, because]),
     ).toEqual([
-      [1, 3, 5000, 'rc 1'],
-      [2, 3, 5000, 'rc 1'],
+      [1, 3, 5000, 'it failed (command-failed); -v shows more'],
+      [2, 3, 5000, 'it failed (command-failed); -v shows more'],
     ]);
   });
 

@@ -53,7 +53,7 @@ test('the events of a journal are read back in the order in which they were writ
   journal.event(event(2));
   // Each line is in the file as soon as `event` returns, before the journal is closed.
   expect(await readJournal(state, 'r1')).toEqual({
-    header: { journal: 15, run: 'r1', about },
+    header: { journal: 16, run: 'r1', about },
     events: [event(1), event(2)],
     torn: false,
   });
@@ -70,7 +70,7 @@ test('journal lines longer than the read buffer are read whole, and a long torn 
   await journal.close?.();
   await writeFile(pathOf('r1'), `{"message":"${stdout}`, { flag: 'a' });
   expect(await readJournal(state, 'r1')).toMatchObject({ events: [ended], torn: true });
-  await continueJournal(state, 'r1').close?.();
+  await continueJournal(state, 'r1', about, []).close?.();
   const { events, torn } = await readJournal(state, 'r1', withShortOutput);
   expect([torn, events[0].result.stdout.length < 70_000]).toEqual([false, true]);
 });
@@ -137,7 +137,7 @@ test('a journal truncated at any byte is read up to its last complete line, and 
     const lines = whole.subarray(header, length).toString().split('\n').length - 1;
     const { events, torn } = await readJournal(state, 'r1');
     expect([events.length, torn]).toEqual([lines, whole[length - 1] !== 10]);
-    const again = continueJournal(state, 'r1');
+    const again = continueJournal(state, 'r1', about, []);
     again.event(event(lines + 1));
     await again.close?.();
     const gone = await readJournal(state, 'r1');
@@ -169,8 +169,8 @@ test('a missing journal, a file that is not a journal and an unknown format each
   await expect(readJournal(state, 'r9')).rejects.toMatchObject({ code: 'file-not-found' });
   await openJournal(state, 'r1', about).close?.();
   const whole = await readFile(pathOf('r1'), 'utf8');
-  await writeFile(pathOf('r1'), whole.replace('"journal":15', '"journal":16'));
-  await expect(readJournal(state, 'r1')).rejects.toThrow('has format 16');
+  await writeFile(pathOf('r1'), whole.replace('"journal":16', '"journal":17'));
+  await expect(readJournal(state, 'r1')).rejects.toThrow('has format 17');
   await writeFile(pathOf('r1'), '{"a":1}\n');
   await expect(readJournal(state, 'r1')).rejects.toThrow('is not a journal');
 });

@@ -20,6 +20,16 @@ export interface ItemDifferences {
   readonly known: readonly Iteration[];
 }
 
+/** Returns for each label what may stand for it once the run has finished. The items of shipped steps are no secret. */
+function lastingNamesOf(where: Where, iterations: readonly Iteration[]): ReadonlyMap<string, string> {
+  return new Map(
+    iterations.map(({ label = '', hasChosenLabel }, index) => [
+      label,
+      hasChosenLabel || isShippedStep(where) ? label : `#${index + 1}`,
+    ]),
+  );
+}
+
 export class RecordedLoops {
   readonly #run: RunContext & Pick<InterpreterHooks, 'resume'>;
   readonly #rescued: ReadonlyMap<string, RecordedResult>;
@@ -50,8 +60,9 @@ export class RecordedLoops {
    * before, it throws `LoopChanged`, unless the user has declared the loop done.
    */
   itemsToRun(where: Where, iterations: readonly Iteration[], isHidden: boolean): readonly Iteration[] {
-    if (isShippedStep(where)) return iterations;
     const { deps, emit } = this.#run;
+    deps.nameItems?.(where, lastingNamesOf(where, iterations));
+    if (isShippedStep(where)) return iterations;
     const { length } = iterations;
     const recorded = this.#takeLength(where) ?? length;
     if (recorded !== length && (recorded === 0 || this.#hasResultsIn(where))) {

@@ -7,7 +7,7 @@ import type { Task } from '../../../core/plan.ts';
 import { sourceText } from '../../../core/source.ts';
 import type { Template } from '../../../core/template.ts';
 import { isMap, type Json, type JsonMap } from '../../../core/value.ts';
-import { isAboutSnapshots, statusFieldsOf } from '../../journal/resume-values.ts';
+import { isAboutSnapshots, statusFieldsOf } from '../../journal/lasting/lasting-event.ts';
 import type { ByHand } from '../parts.ts';
 import type { Execution } from './execution.ts';
 

@@ -58,6 +58,7 @@ export function reportEnd(execution: Execution, result: ExecutionResult, startMs
     command: fault?.kind === 'failed' ? result.command : undefined,
     digest: result.digest,
     environmentDigests: result.environmentDigests,
+    lookupDigests: result.lookupDigests,
     outputDigest: digestIfHidden(execution, register),
     halfWay: isPartial ? true : undefined,
     madeChange: isImplied ? undefined : madeChange,

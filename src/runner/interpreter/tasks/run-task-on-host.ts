@@ -17,8 +17,9 @@ import { firstFailing } from '../variables/values.ts';
 import { failedResult, reportEnd, skippedResult, unknownResult } from './end-execution.ts';
 import { conditionsOf, type Execution, isLive, type NotedParameters } from './execution.ts';
 import { recordLeftFiles } from './left-files.ts';
-import { isCompared, presentDigest } from './resumed/edited-task.ts';
-import { withEnvironmentDigests } from './resumed/environment-reads.ts';
+import { presentDigest } from './resumed/edited-task.ts';
+import type { LookupReads } from './resumed/lookup-reads.ts';
+import { withMachineReads } from './resumed/machine-reads.ts';
 import { recall, withEarlierChange } from './resumed/recall.ts';
 import { restoreResult } from './resumed/restore-result.ts';
 import { questionOnResult } from './resumed/stale-result.ts';
@@ -46,23 +47,26 @@ export async function runTaskOnHost(execution: Execution, live = isLive(executio
     return { status: 'skipped', changes: [], register: skippedRegister() };
 
   const startMs = pass.deps.clock.now();
-  const run = () => (isCompared(execution) ? withEnvironmentDigests(execution, runLive) : runLive(execution));
-  const outcome = question ? failedResult(execution, question) : await run();
+  const outcome = question ? failedResult(execution, question) : await withMachineReads(execution, runLive);
   const result = withEarlierChange(outcome, recalled?.record, execution);
   passOnResult(execution, result);
   reportEnd(execution, result, startMs);
   return result;
 }
 
-async function runLive(execution: Execution): Promise<ExecutionResult> {
+async function runLive(execution: Execution, lookups?: LookupReads): Promise<ExecutionResult> {
   let on = execution.where.on;
   let noted: NotedParameters = {};
   const noteParameters = (computed: NotedParameters): void => {
+    lookups?.close();
     noted = computed;
   };
   try {
     const target = targetOf(execution);
-    if ('status' in target) return target;
+    if ('status' in target) {
+      lookups?.close();
+      return target;
+    }
     on = target.on;
     if (execution.pass.resume.isDoneByHand(execution.where, () => presentDigest(execution)))
       return { ...resultOfWorkByHand(execution), ...target };
@@ -71,8 +75,10 @@ async function runLive(execution: Execution): Promise<ExecutionResult> {
     const names =
       typeof delegate === 'string' ? withDelegatedVars(execution.names, where.host, delegate) : execution.names;
     const run = async (inside: Execution) => ({ ...resultOf(execution.task, await runWithRetries(inside)), ...target });
-    if (isDetached(execution)) return { ...startDetached(execution, where, run), ...target };
+    if (isDetached(execution)) return { ...startDetached({ ...execution, noteParameters }, where, run), ...target };
     const result = await run({ ...execution, names, where, noteParameters });
+    // In check mode, a task with an unknown parameter notes none.
+    lookups?.close();
     return { ...result, ...noted };
   } catch (error) {
     return { ...failedResult(execution, error), on, ...noted };

@@ -16,6 +16,8 @@ export interface Iteration {
   readonly label?: string;
   /** The label as it would be without `no_log`. Hosts whose keys are equal share the iteration. */
   readonly key?: string;
+  /** True if the playbook has chosen the label, which may then outlast the run. */
+  readonly hasChosenLabel?: boolean;
   readonly item?: Value;
   /** The variables that the loop sets, such as the item and its index. */
   readonly loopVars?: ValueMap;
@@ -39,6 +41,7 @@ export function iterationsOf(loop: Loop, names: VariableScope, isHidden = false)
   }
   const variable = variableOf(loop, names);
   if (variable instanceof Unknown) return variable;
+  const hasChosenLabel = loop.label !== undefined || loop.list.literal;
   return list.map((item, index) => {
     const loopVars = {
       [variable]: item,
@@ -55,7 +58,7 @@ export function iterationsOf(loop: Loop, names: VariableScope, isHidden = false)
     // A resume finds the result of an item by its label.
     if (!isHidden) throwIfLost(shown);
     const key = textOf(shown);
-    return { names: itemNames, item, loopVars, key, label: isHidden ? `#${index + 1}` : key };
+    return { names: itemNames, item, loopVars, key, hasChosenLabel, label: isHidden ? `#${index + 1}` : key };
   });
 }
 

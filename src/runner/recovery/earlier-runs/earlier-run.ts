@@ -42,7 +42,7 @@ export function nodesOf(run: EarlierRun): readonly string[] {
 }
 
 /** Returns the inputs that the user gave, as the run has understood them: a range of nodes is a list. */
-export function givenInputs({ header, events }: EarlierRun): Readonly<Record<string, unknown>> {
+export function givenInputs({ header, events }: JournalContents): Readonly<Record<string, unknown>> {
   const resolved = events.find(event => event.type === 'run-started')?.inputs;
   return Object.fromEntries(
     Object.entries(header.about.inputs).map(([name, value]) => [

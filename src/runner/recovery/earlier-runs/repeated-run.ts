@@ -2,6 +2,7 @@ import { basename, resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { isShippedName } from '../../../core/commands/next-command.ts';
 import { NOT_KEPT } from '../../../core/commands/placeholder.ts';
+import type { RunResult } from '../../../core/event.ts';
 import type { Risk } from '../../../core/guard.ts';
 import type { Plan } from '../../../core/plan.ts';
 import type { Json } from '../../../core/value.ts';
@@ -10,7 +11,7 @@ import { INPUT_FILES, type RunMetadata } from '../../journal/format.ts';
 import { MASK } from '../../journal/masking/mask.ts';
 import type { JournalContents } from '../../journal/read.ts';
 import { wasUndoneOnRequest } from '../../journal/undo-state.ts';
-import type { EarlierRuns } from './earlier-run.ts';
+import { type EarlierRuns, givenInputs, namesIn } from './earlier-run.ts';
 
 /** A run that is about to start. */
 interface NewRun {
@@ -45,9 +46,37 @@ export async function isRepeated({ plan, cwd, isShipped, inputs }: NewRun, runs:
 }
 
 /** True if the later run has successfully done the same work as `recorded`. */
-export function completesRun({ header, events }: JournalContents, recorded: JournalContents): boolean {
-  const startEvent = recorded.events.find(event => event.type === 'run-started');
-  const lastAtMs = recorded.events.at(-1)?.atMs ?? 0;
+export function completesRun(later: JournalContents, recorded: JournalContents): boolean {
+  const [start, earlierStart] = [startOf(later), startOf(recorded)];
+  if (!start || !earlierStart || !hasSucceededAfter(later, recorded)) return false;
+  return isSameJob(earlierStart.inputs, recorded.header.about, comparableInputs(start.inputs, later.header.about));
+}
+
+/** True if the later run has succeeded on the hosts of one that had failed, with inputs that may differ. */
+export function correctsRun(later: JournalContents, failed: JournalContents): boolean {
+  const end = failed.events.at(-1);
+  if (end?.type !== 'run-ended' || !FAILURES.has(end.outcome) || !hasSucceededAfter(later, failed)) return false;
+  const isSameCluster = later.header.about.inputs.etcd_cluster === failed.header.about.inputs.etcd_cluster;
+  return isSameCluster && targetsOf(failed).isSubsetOf(targetsOf(later));
+}
+
+/** The outcomes that a wrong input can cause. */
+const FAILURES: ReadonlySet<RunResult> = new Set(['failed', 'unreachable', 'refused']);
+
+const startOf = ({ events }: JournalContents) => events.find(event => event.type === 'run-started');
+
+/** Returns the hosts of a run's plays, and its inputs that name hosts or groups, as `node=node002`. */
+function targetsOf(run: JournalContents): ReadonlySet<string> {
+  const { inventory } = run.header.about;
+  const known = new Set([...inventory.hosts.map(({ name }) => name), ...Object.keys(inventory.groups)]);
+  const named = Object.entries(givenInputs(run)).flatMap(([input, value]) =>
+    namesIn(value).flatMap(name => (known.has(name) ? `${input}=${name}` : [])),
+  );
+  return new Set([...(startOf(run)?.hosts ?? []), ...named]);
+}
+
+/** True if the later run is a success of the same playbook, with the same selection of hosts and tasks. */
+function hasSucceededAfter({ header, events }: JournalContents, recorded: JournalContents): boolean {
   const jobOf = ({ about: { playbook, cwd, options } }: JournalContents['header']) => [
     isShippedName(playbook) ? playbook : resolve(cwd, playbook),
     options.inventory === undefined ? undefined : resolve(cwd, String(options.inventory)),
@@ -55,15 +84,9 @@ export function completesRun({ header, events }: JournalContents, recorded: Jour
     options.tags,
     options.skipTags,
   ];
-  const [start, end] = [events.find(event => event.type === 'run-started'), events.at(-1)];
-  if (!startEvent || !start || end?.type !== 'run-ended' || end.outcome !== 'done' || wasUndoneOnRequest(end))
-    return false;
-  const isSame = isDeepStrictEqual(jobOf(header), jobOf(recorded.header));
-  return (
-    isSame &&
-    isSameJob(startEvent.inputs, recorded.header.about, comparableInputs(start.inputs, header.about)) &&
-    end.atMs > lastAtMs
-  );
+  const end = events.at(-1);
+  if (end?.type !== 'run-ended' || end.outcome !== 'done' || wasUndoneOnRequest(end)) return false;
+  return end.atMs > (recorded.events.at(-1)?.atMs ?? 0) && isDeepStrictEqual(jobOf(header), jobOf(recorded.header));
 }
 
 /**

@@ -2,10 +2,11 @@
 import { resolve } from 'node:path';
 import { executionKey, type StampedEvent } from '../../../core/event.ts';
 import type { MembershipView } from '../../../core/guard.ts';
+import type { JournalContents } from '../../journal/read.ts';
 import { endsUndone, undoableBlocks } from '../../journal/undo-state.ts';
 import { recordedWayBack } from '../way-back.ts';
 import { type EarlierRun, type EarlierRuns, nodesOf } from './earlier-run.ts';
-import { completesRun } from './repeated-run.ts';
+import { completesRun, correctsRun } from './repeated-run.ts';
 
 /** The states, in their order of precedence. */
 const RUN_STATES = [
@@ -14,7 +15,7 @@ const RUN_STATES = [
   'finished',
   // It has failed, and has taken its changes back by itself.
   'taken back',
-  // A later run has done the same work.
+  // A later run has done the same work, perhaps with a corrected input.
   'completed later',
   // Nobody has confirmed it and it has changed nothing, but a later run has changed its cluster.
   'obsolete',
@@ -45,12 +46,16 @@ export async function stateOfRun(run: EarlierRun, runs: EarlierRuns, now?: Membe
   const states = new Set<RunState | undefined>();
   for await (const later of runs) {
     if (later.run === run.run) break;
-    if (completesRun(later, run)) return 'completed later';
+    if (leavesNothingToResume(later, run)) return 'completed later';
     if (baseState === 'halfway') states.add(stateAfter(later, run, now));
     else if (makesObsolete(later, run)) states.add('obsolete');
   }
   return RUN_STATES.find(state => states.has(state)) ?? baseState;
 }
+
+/** Other inputs may have been another job, so they settle no run that has changed members or can be taken back. */
+export const leavesNothingToResume = (later: JournalContents, run: JournalContents): boolean =>
+  completesRun(later, run) || (correctsRun(later, run) && !hasLeftChanges(run));
 
 /**
  * True if the last answer was no, or if the run was interrupted before its plan was confirmed, which also counts as
@@ -75,7 +80,8 @@ export function changedMembers(events: readonly StampedEvent[]): boolean {
 export const hasReplacedData = (events: readonly StampedEvent[]): boolean =>
   events.some(event => event.type === 'changing' && event.where.module === 'etcd_restore');
 
-const hasLeftChanges = ({ events }: EarlierRun): boolean => changedMembers(events) || undoableBlocks(events).length > 0;
+const hasLeftChanges = ({ events }: JournalContents): boolean =>
+  changedMembers(events) || undoableBlocks(events).length > 0;
 
 /** Returns the state in which a later run leaves one that has stopped halfway, if it has any effect on that. */
 function stateAfter(later: EarlierRun, run: EarlierRun, now: MembershipView | undefined): RunState | undefined {

@@ -5,8 +5,8 @@
 import { isShippedStep, type Where } from '../../../core/event.ts';
 import { declaresReadOnly, neverReportsChange, type Plan, type Task, tasksOfPlan } from '../../../core/plan.ts';
 import { type FormerResult, gathersFacts, isFinal, type RecordedRun } from '../../../core/recorded-run.ts';
+import { STATUS_FIELDS } from '../../journal/lasting/lasting-event.ts';
 import { isInHandler, playNumber } from '../../journal/positions.ts';
-import { STATUS_FIELDS } from '../../journal/resume-values.ts';
 import { isAtOrAfter } from '../../journal/rewind.ts';
 import type { Answers } from '../../run-deps.ts';
 import { covers } from './repetitions.ts';

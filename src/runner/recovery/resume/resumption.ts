@@ -13,20 +13,21 @@ import {
 import { storeIn } from '../../../core/survey/cluster-cache.ts';
 import type { ValueMap } from '../../../core/value.ts';
 import type { Attempt, RecalledResult, Resume, Staleness } from '../../interpreter/parts.ts';
-import { isReplaying, type RunContext } from '../../interpreter/run-context.ts';
+import { type ChangedLookup, isReplaying, type RunContext } from '../../interpreter/run-context.ts';
 import type { VariableScope } from '../../interpreter/variables/scope.ts';
 import { ChangeLog } from '../../journal/change-log.ts';
 import { maskWhere } from '../../journal/masking/mask-event.ts';
 import { HandlerLog } from '../../journal/pending-handlers.ts';
 import { recordsOfTask } from '../../journal/same-task.ts';
 import type { Answers } from '../../run-deps.ts';
-import { choicesForLoop, questionOnStaleTask } from './advice/after-stale-results.ts';
+import { choicesForLoop, questionOnLookups, questionOnStaleTask } from './advice/after-stale-results.ts';
 import { recordAnswers } from './answers.ts';
 import { findCompletedAction } from './completed-action.ts';
 import { executionsDoneByHand } from './done-by-hand.ts';
 import { Decisions } from './interrupted-task.ts';
 import { lookAhead } from './look-ahead.ts';
 import { recoverJob } from './recorded-job.ts';
+import { RecordedLookups } from './recorded-lookups.ts';
 import { repetitionsOf } from './repetitions.ts';
 import { ResumeState } from './resume-state.ts';
 import { HANDLERS } from './starting-point.ts';
@@ -42,6 +43,7 @@ const hiddenResults = () => ({
 export class Resumption extends ResumeState implements Resume {
   readonly decisions: Decisions;
   readonly changeLog: ChangeLog;
+  readonly recordedLookups: RecordedLookups;
   /** The handlers that this process has run. */
   readonly handlerLog = new HandlerLog();
   #hasRecordedAnswers = false;
@@ -61,6 +63,7 @@ export class Resumption extends ResumeState implements Resume {
     // However their interrupted attempts have ended, these run again.
     for (const where of this.#repetitions.values()) this.settled(where);
     this.#doneByHand = new Set(executionsDoneByHand(recordedRun, options));
+    this.recordedLookups = new RecordedLookups(run.deps, this.#repetitions);
     this.decisions = new Decisions(run);
     this.changeLog = new ChangeLog(recordedRun?.changes);
     this.#run = run;
@@ -92,6 +95,10 @@ export class Resumption extends ResumeState implements Resume {
 
   questionOn(where: Where, why: Staleness): Failure {
     return questionOnStaleTask(where, why, this.#run.deps, this.openAnswers);
+  }
+
+  questionOnLookups(changes: readonly ChangedLookup[]): Failure {
+    return questionOnLookups(changes, this.#run.deps, this.openAnswers);
   }
 
   choicesForLoop(loop: Where, canAssumeDone: boolean): readonly Choice[] {

@@ -141,7 +141,7 @@ test('a resume ends rightly after a kill between any values and their line', asy
   const [[journal], [values]] = [paths('journal.jsonl'), paths('values.jsonl')];
   const [lines, bytes] = [readFileSync(journal, 'utf8').split(/(?<=\n)/), readFileSync(values)];
   const places = lines.flatMap((line, at) => (at > 0 && line.includes('valuesAt') ? [at] : []));
-  expect(places).toHaveLength(3);
+  expect(places).toHaveLength(5);
   for (const at of places) {
     const [offset, length] = JSON.parse(lines[at]).valuesAt;
     for (const written of [length, length - 9]) {

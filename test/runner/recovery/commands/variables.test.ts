@@ -186,9 +186,11 @@ test.each([
   ['the same value', '-e word=one', '-e word=one', /there is no run to resume/],
   ['another value', '-e word=one', '-e word=two', /latest unfinished run/],
 ])(
-  'a later run with %s is compared with a failed one, although neither shows its values',
+  'a later run with %s is compared with an interrupted one, although neither shows its values',
   async (_, first, later, said) => {
-    const { type } = await failedRun({ 'given.yml': 'word: one\n', 'other.yml': 'word: two\n' }, first);
+    const files = { 'given.yml': 'word: one\n', 'other.yml': 'word: two\n' };
+    const { type } = await projectWith(playOn('web', [announce('first'), announce('last-{{ word }}')]), files);
+    await type(`${RUN} ${first}`, { stopAfter: /wall first/ });
     expect((await type(`${RUN} ${later}`)).exitCode).toBe(exit.done);
     expect((await type('resume')).said).toMatch(said);
   },

@@ -1,6 +1,6 @@
 // The event of each item has its result, so a long loop need not keep or report all of them a second time.
 import { isList, isMap, type Value } from '../../../../core/value.ts';
-import { statusFieldsOf } from '../../../journal/resume-values.ts';
+import { statusFieldsOf } from '../../../journal/lasting/lasting-event.ts';
 import type { ExecutionResult } from '../../result.ts';
 import type { Execution } from '../execution.ts';
 

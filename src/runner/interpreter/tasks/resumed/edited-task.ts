@@ -3,9 +3,10 @@
 
 import { executionKey, isShippedStep } from '../../../../core/event.ts';
 import { Failure } from '../../../../core/failure.ts';
+import type { Login } from '../../../../core/inventory.ts';
 import { unlessFailure } from '../../../../core/limits/or-nothing.ts';
 import type { Task } from '../../../../core/plan.ts';
-import type { HasDigest, RecordedResult } from '../../../../core/recorded-run.ts';
+import { type HasDigest, isCompleted, type RecordedResult } from '../../../../core/recorded-run.ts';
 import { sourceText } from '../../../../core/source.ts';
 import type { Machine, Template } from '../../../../core/template.ts';
 import type { Unknown } from '../../../../core/value.ts';
@@ -16,7 +17,7 @@ import { isDerived } from '../../state/result-flow.ts';
 import { allHold, jsonOf, valueIfKnown, textOf as valueText } from '../../variables/values.ts';
 import { type KnownParameters, renderTask, validParams } from '../attempt-context.ts';
 import { conditionsOf, type Execution } from '../execution.ts';
-import { delegateOf } from '../target.ts';
+import { delegateOf, targetOn } from '../target.ts';
 import { changedEnvironment } from './environment-reads.ts';
 
 const PLAIN_DIGEST_LENGTH = 16;
@@ -31,7 +32,7 @@ export function parameterDigest(execution: Execution): string | undefined {
   return isPlain ? plainDigest(text).slice(0, PLAIN_DIGEST_LENGTH) : saltedDigest(text, pass.deps.run);
 }
 
-/** The journal has the playbook's text, the facts that it sets and the items of loops, so their hash gives nothing away. */
+/** The playbook's text, the facts that it sets and the items of loops are stored as long as their hash, which gives nothing away. */
 function usesOnlyRecordedValues(execution: Execution): boolean {
   const { task, where, pass } = execution;
   const { args, environment = [], loop } = task;
@@ -99,12 +100,36 @@ function compare(execution: Execution, record: RecordedResult, parameters = pres
   const changed = changedEnvironment(execution, record);
   const isExact = (): boolean =>
     isDue !== undefined && (wasSkipped || presentParameters(execution, withoutCommands) !== undefined);
-  const differs = (countsCondition && isDue === wasSkipped) || isSame === false || (changed.size > 0 && !isExact());
+  const otherUser = isCompleted(record) ? changedUser(execution, record) : [];
+  const differs =
+    otherUser.length > 0 ||
+    (countsCondition && isDue === wasSkipped) ||
+    isSame === false ||
+    (changed.size > 0 && !isExact());
   const present = (): string =>
-    JSON.stringify([executionKey(where), isDue, comparedText(execution, parameters), [...changed.values()]]);
+    JSON.stringify([
+      executionKey(where),
+      isDue,
+      comparedText(execution, parameters),
+      [...changed.values(), ...otherUser],
+    ]);
   const digest = differs ? saltedDigest(present(), pass.deps.run) : undefined;
   const editDigest = digest !== undefined && isAccepted(digest, pass.deps) ? undefined : digest;
   return { wasSkipped, isSame, hasUnknownCondition: countsCondition && isDue === undefined, editDigest, changed };
+}
+
+/** Returns the user as whom a completed task would run now, in a list that is empty if that is the same or unknown. */
+function changedUser(execution: Execution, record: RecordedResult): readonly string[] {
+  const { task, where, pass } = execution;
+  const fixed = withoutChance(execution);
+  const target = known(() => {
+    const delegate = delegateOf(task, fixed.names) ?? where.host;
+    return typeof delegate === 'string' ? targetOn(fixed, delegate) : delegate;
+  });
+  // The journal does not have the inventory's user, so a login can be compared only if the playbook names it.
+  const userOf = ({ become, user }: Login = {}): string => become?.user ?? (task.login?.user && user) ?? '';
+  const present = target && pass.deps.mask(userOf(target.as));
+  return present === undefined || present === userOf(record.where.as) ? [] : [present];
 }
 
 /** True if the user has accepted that the completed task stays as it is, although it would now do this. */
@@ -156,7 +181,7 @@ export function revisit(execution: Execution, record: RecordedResult | undefined
 const LOOKUP = /\b(?:lookup|query|q)\((?:[^()]|\([^()]*\))*\)|\bansible_(?:facts\W+)?env\b['"\]]*\W+\w+['"\]]*/g;
 
 /** Quotes only from the task's own file, because the text of a file of variables is never shown. */
-function lookupsIn({ names, task }: Execution, templates: readonly Template[]): readonly string[] {
+export function lookupsIn({ names, task }: Execution, templates: readonly Template[]): readonly string[] {
   const { definitions } = names.dependenciesOf(templates);
   return [...definitions].flatMap(template => {
     const found = textOf(template).match(LOOKUP) ?? [];

@@ -4,8 +4,10 @@ import type { Choice } from '../../../../core/commands/choice.ts';
 import type { Where } from '../../../../core/event.ts';
 import { Failure } from '../../../../core/failure.ts';
 import type { Staleness } from '../../../interpreter/parts.ts';
+import type { ChangedLookup } from '../../../interpreter/run-context.ts';
+import { byPosition, isInHandler } from '../../../journal/positions.ts';
 import type { Answers, RunDeps } from '../../../run-deps.ts';
-import { choiceOf, goingBackIn, type Way } from './way.ts';
+import { choiceOf, describeTasks, goingBackIn, type Way } from './way.ts';
 
 /** Asks about a completed task that the work after a failure has outdated. */
 export function questionOnStaleTask(where: Where, why: Staleness, deps: RunDeps, given: Answers): Failure {
@@ -19,6 +21,24 @@ export function questionOnStaleTask(where: Where, why: Staleness, deps: RunDeps,
   ];
   const choices = choicesOf(ways, deps, given);
   return new Failure('outcome-unknown', `“${where.name}” on ${where.on} ${problem}`, { choices });
+}
+
+/** The question whether completed tasks may keep an earlier value of a lookup. */
+export class LookupChanged extends Failure {}
+
+export function questionOnLookups(changes: readonly ChangedLookup[], deps: RunDeps, given: Answers): Failure {
+  const lookups = [...new Set(changes.flatMap(change => change.lookups))].join(' or ') || 'a lookup';
+  // A handler comes last, because it runs again with the tasks that notify it.
+  const completed = [...new Set(changes.flatMap(change => change.completed))].sort(
+    (a, b) => Number(isInHandler(a)) - Number(isInHandler(b)) || byPosition(a.task, b.task),
+  );
+  const remaining = describeTasks(changes.map(({ where }) => where));
+  const ways = [
+    ...completed.slice(0, 1).map(first => wayBack('If all tasks must have the same value', first, deps)),
+    { purpose: 'If the completed tasks may keep the earlier value', answers: { acceptChanges: true } },
+  ];
+  const message = `the value of ${lookups} has changed, so ${remaining} would get another one than the completed ${describeTasks(completed)}`;
+  return new LookupChanged('outcome-unknown', message, { choices: choicesOf(ways, deps, given) });
 }
 
 export function choicesForLoop(loop: Where, canAssumeDone: boolean, deps: RunDeps, given: Answers): readonly Choice[] {
