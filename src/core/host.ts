@@ -1,10 +1,10 @@
 import type { Form } from './ansible/forms.ts';
 import type { Clusters, EtcdCluster } from './cluster.ts';
 import type { Caller } from './commands/next-command.ts';
-import type { Risk } from './events/risks.ts';
+import type { Risk, RiskOf } from './events/risks.ts';
 import type { InventoryHost } from './inventory.ts';
 import type { Configuration, Consequences } from './platform/configuration.ts';
-import type { ReadGroup } from './platform/node-selection.ts';
+import type { ReadGroup, RoleEdit } from './platform/node-selection.ts';
 import type { BootObstacle, ServiceEvent } from './platform/provisioning.ts';
 import type { LogRange, ServiceCommands, ServiceProcess } from './platform/service.ts';
 import type { HostSettings } from './platform/settings.ts';
@@ -326,6 +326,12 @@ export interface ConfigurationSource {
   /** Also reads the objects of an `earlier` reading. Returns undefined without the client, and throws Failure if that fails. */
   read(probe: Probe, earlier?: Configuration): Promise<Configuration | undefined>;
   consequencesOf(probe: Probe, before: Configuration, after: Configuration): Promise<readonly Consequences[]>;
+  /** Returns the hosts on which etcd goes down after an edit of its role, or undefined if there are none. */
+  outageOfEdit(
+    probe: Probe,
+    edit: RoleEdit,
+    nodes: Readonly<Record<'edited' | 'holders', ReadonlySet<string>>>,
+  ): Promise<Pick<RiskOf<'service'>, 'hosts' | 'mayRestart'> | undefined>;
   /** Reads how long after a commit the platform may still act on it. */
   readReactionMs(head: Probe): Promise<number>;
   /** Returns undefined if no single command can restore the configuration. */

@@ -116,9 +116,9 @@ export const risks = {
     page: 'safety.md#after-a-change-the-proof',
   },
   'restart-pending': {
-    summary: 'A task has asked for a restart of a member, and etcd still has its old process.',
+    summary: 'A member is going to restart after a task, but has not yet.',
     explanation:
-      'The restart may still come, as after `shutdown -r +30`, and would then meet that of the next member. Resume the run when it has happened, and let the task restart at once in future. Accept this risk only if you have cancelled the restart.',
+      'The restart would meet that of the next member, as after `shutdown -r +30`. Cancel it or let it happen, and then resume the run. Accept this risk only if the restart is sure not to come, or if no other member restarts at that time.',
     page: 'safety.md#after-a-change-the-proof',
   },
   'version-change': {

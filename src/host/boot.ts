@@ -36,12 +36,3 @@ export async function isDisabled(probe: Probe, unit: string): Promise<boolean> {
   if (state === undefined) throw new Failure('unknown-state', `systemctl does not report whether ${unit} is enabled`);
   return startsAtBoot(state) === false;
 }
-
-/** True if systemd is shutting the host down, or logind has scheduled that. */
-export async function isShuttingDown(probe: Probe): Promise<boolean> {
-  const [manager, scheduled] = await Promise.all([
-    probe.read(readCommand(['systemctl', 'show', '--property=SystemState'])),
-    probe.read(readCommand(['test', '-e', '/run/systemd/shutdown/scheduled'])),
-  ]);
-  return manager.stdout.includes('=stopping') || scheduled.code === 0;
-}

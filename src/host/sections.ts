@@ -16,7 +16,7 @@ export function parseSections(output: string): readonly Section[] {
 }
 
 /** The unit of times in /proc/PID/stat, on every architecture that etcd runs on. */
-const TICK_MS = 10;
+export const TICK_MS = 10;
 /** The index of `starttime` in /proc/PID/stat, counting the fields after the program's name. */
 const START_FIELD = 19;
 

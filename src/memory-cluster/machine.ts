@@ -64,6 +64,17 @@ export interface JournalEntry {
   readonly text: string;
 }
 
+/** The file in which logind announces a shutdown. */
+export const SCHEDULED_SHUTDOWN = '/run/systemd/shutdown/scheduled';
+
+/** A command that a timer of systemd or a background process is going to run. */
+export interface DelayedCommand {
+  readonly by: 'timer' | 'process';
+  readonly command: string;
+  readonly madeAtMs: number;
+  readonly dueAtMs: number;
+}
+
 export class Machine implements EtcdHost {
   readonly name: string;
   readonly address: string;
@@ -91,6 +102,8 @@ export class Machine implements EtcdHost {
   /** When each process was started, by its ID. */
   readonly startTimesMs = new Map<number, number>();
   readonly enabledUnits = new Set<string>();
+  /** A boot ends them. */
+  readonly delayedCommands = new Set<DelayedCommand>();
   /** The reason why etcd exited by itself. It is cleared at each start. */
   etcdFailure: string | undefined;
   /** The arguments and environment with which etcd was last started. */
@@ -236,6 +249,8 @@ export class Machine implements EtcdHost {
   powerOff(): void {
     this.#needsHardware('be switched off');
     this.isOn = false;
+    this.delayedCommands.clear();
+    this.disk.remove(SCHEDULED_SHUTDOWN);
     this.etcdFailure = undefined;
     for (const unit of [this.etcdUnit, ...this.pids.keys()]) this.stop(unit);
   }

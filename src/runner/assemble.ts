@@ -69,8 +69,7 @@ export function assemble(deps: RunDeps, options: PassOptions): PassParts {
       resumption.changeLog.add('where' in event ? { ...event, where: maskWhere(event.where, deps.mask) } : event);
       if (deps.owedHandlers || deps.recordedRun) resumption.handlerLog.add(event);
       safety.history.add(event);
-      safety.possibleRestarts.add(event, deps.clock.now());
-      safety.pendingRestarts.add(event, deps.clock.now());
+      safety.awaited.follow(event, deps.clock.now());
     }
     const visible = hiddenTasks.visiblePartOf(event);
     try {

@@ -5,18 +5,20 @@ import { assemble } from './assemble.ts';
 import type { BeginPass } from './dry-run/check-pass.ts';
 import { CLUSTER_CHANGED, confirmChanges, describeDifferences, showPlannedChanges } from './dry-run/confirm.ts';
 import { type DryRunResult, runDry } from './dry-run/dry-run.ts';
-import { needsConfirmation } from './dry-run/guarded-tasks.ts';
+import { hasUnknownTasksOn, needsConfirmation } from './dry-run/guarded-tasks.ts';
 import { needsGuard, refusedChanges } from './dry-run/planned-changes.ts';
+import { UNKNOWN_EFFECT } from './dry-run/refusal.ts';
 import { leftStopped } from './dry-run/stopped-hosts.ts';
+import { runPlays } from './interpreter/steps/run-plays.ts';
 import type { PassParts } from './recovery/pass-parts.ts';
 import { recheck } from './recovery/resume/recheck.ts';
 import { announceIdentity } from './safety/announce-identity.ts';
+import { settle } from './safety/effects/settle.ts';
 import { checkPlannedFaultTolerance } from './safety/fault-tolerance.ts';
 import { holdLocks } from './safety/guards/check-guards.ts';
 import { prepareCacheHandOver } from './safety/hand-over.ts';
 import { clusterAt, readAndRecordMembership, targetCluster } from './safety/membership.ts';
 import { changesMembers, recordApiServers } from './safety/proof/api-servers.ts';
-import { awaitStarts } from './safety/proof/pending-effects.ts';
 import type { SafetyState } from './safety/safety-state.ts';
 import { showMembership } from './safety/show-membership.ts';
 
@@ -38,9 +40,10 @@ export async function planChanges(
 ): Promise<PassParts | undefined> {
   const { safety } = real;
   const needsDryRun = needsConfirmation(plan) || differences.length > 0;
-  if (safety.kind.predicts || !needsDryRun || safety.halted(false)) return undefined;
+  if (safety.kind.predicts || safety.halted(false)) return undefined;
+  if (!needsDryRun) return await refuseScriptsEarly(plan, safety);
   // A resume must not plan with a member down that is only starting.
-  await awaitStarts(targetCluster(safety), [], safety);
+  await settle(safety, { cluster: targetCluster(safety), until: ['return'] });
   const handOver = prepareCacheHandOver(safety, before);
   const result = await runDry(plan, safety.deps, dryRunsOf(plan, safety));
   const { checked, events, refusal } = result;
@@ -64,6 +67,24 @@ export async function planChanges(
   real.dryRun.adopt(checked.dryRun);
   real.resumption.decisions.adopt(checked.resumption.decisions);
   return undefined;
+}
+
+/**
+ * While the cluster cannot spare a voter, a task of unknown effect on one is refused. A dry run finds that out before any
+ * other host has changed. Whatever else it finds is left to the run.
+ */
+async function refuseScriptsEarly(plan: Plan, safety: SafetyState): Promise<undefined> {
+  const cluster = targetCluster(safety);
+  // A voter that the run's own script has stopped is judged by other rules.
+  if (safety.history.watchedVoters.length > 0) return;
+  if (safety.consent.allows(UNKNOWN_EFFECT) || !hasUnknownTasksOn(cluster.hosts, plan)) return;
+  const status = (await safety.commandWatch.recentView(cluster))?.quorumStatus;
+  if (status?.spareVoters !== 0 || status.healthy === status.voters) return;
+  safety.emit({ type: 'dry-run' });
+  const { pass, dryRun } = dryRunsOf(plan, safety)(safety.deps, () => {}, 'dry-run');
+  await runPlays(plan, pass);
+  if (refusedChanges(dryRun.plannedChanges, safety.consent.allowed).length > 0)
+    showPlannedChanges(plan, dryRun, safety);
 }
 
 /** Returns the function that assembles the pass of a dry run. It begins with the members that the run has just read. */

@@ -1,4 +1,5 @@
 import type { Clusters } from '../core/cluster.ts';
+import type { Choice } from '../core/commands/choice.ts';
 import type { Caller, NextRun } from '../core/commands/next-command.ts';
 import type { RunEvent, RunResult, Where } from '../core/event.ts';
 import type { Trouble } from '../core/failure.ts';
@@ -186,4 +187,9 @@ export function callerOfRun({
   suggestions,
 }: Pick<RunDeps, 'caller' | 'clusters' | 'suggestions'>): Caller {
   return { ...caller, cluster, run: { ...suggestions.run, line: suggestions.again } };
+}
+
+/** Offers the resume in the place of a new run, if the run has a journal. */
+export function offerResume({ resume }: RunDeps, purpose: string, ...options: readonly string[]): readonly Choice[] {
+  return resume ? [{ purpose, command: [resume, ...options].join(' '), continuesRun: true, replacesRun: true }] : [];
 }

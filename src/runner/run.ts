@@ -28,6 +28,7 @@ import { requireAllHandlers } from './recovery/resume/unrun-handlers.ts';
 import { takeBackAfter, type UndoKind, undoRecordedRun } from './recovery/undo/take-back.ts';
 import type { RunDeps, RunOutcome } from './run-deps.ts';
 import { announceIdentity } from './safety/announce-identity.ts';
+import { findDeadline } from './safety/effects/deadlines.ts';
 import { checkPlannedFaultTolerance } from './safety/fault-tolerance.ts';
 import { probeForRun, startWatch } from './safety/membership.ts';
 import { refuseConflictingClusters } from './safety/other-clusters.ts';
@@ -36,7 +37,7 @@ import { checkFinalState, settleEffects } from './safety/proof/final-check.ts';
 import { proveBeforeStopping } from './safety/proof/prove-members.ts';
 import type { SafetyState } from './safety/safety-state.ts';
 import { recordServiceLog } from './safety/service-log.ts';
-import { showMembership } from './safety/show-membership.ts';
+import { showMembersAfterRefusal, showMembership } from './safety/show-membership.ts';
 
 /**
  * Runs a plan, or only checks it with `check`. Everything that happens is emitted as an event. Failures on hosts do not
@@ -65,7 +66,8 @@ export async function run(plan: Plan, deps: RunDeps): Promise<RunOutcome> {
     // The result is settled first, so that a fault of the undo does not hide the cause.
     const summary = summarizeResult(resultParts.pass, fault ?? pass.halted(false));
     if (!isUndo) await windDown(plan, summary.outcome, parts);
-    safety.possibleRestarts.warnIfPending();
+    const deadline = findDeadline(safety);
+    if (deadline) safety.emit({ type: 'warning', message: deadline.message });
     await recordServiceLog(safety, startMs);
     return await endRun(plan, parts, { resultParts, summary, startMs });
   } finally {
@@ -149,6 +151,7 @@ async function windDown(plan: Plan, outcome: RunResult, parts: PassParts): Promi
   if (outcome === 'interrupted') await proveBeforeStopping(safety);
   if (undo.entered.some(({ wasTried }) => wasTried) && !safety.halted(true))
     await showMembership(plan, safety, 'after');
+  else if (outcome === 'refused' && !safety.halted(true)) await showMembersAfterRefusal(safety);
 }
 
 /** Takes back what the earlier processes of the run have changed. */

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { actions } from '../../src/modules/ansible/actions.ts';
 import { ansibleModule } from '../../src/modules/ansible/ansible-module.ts';
+import { knownModules } from '../../src/modules/ansible/known-modules.ts';
 import { scriptedHost } from '../../src/sdk/testing/scripted-host.ts';
 
 const MANAGERS = ['/usr/bin/apt-get', '/usr/bin/dnf5', '/usr/bin/dnf', '/usr/bin/yum', '/usr/bin/zypper', '/sbin/apk'];
@@ -139,17 +140,12 @@ test.each([
 });
 
 test.each([
-  [{ name: 'etcd-server' }, 2],
-  [{ name: ['bash', 'cmdaemon'] }, 2],
-  [{ name: 'bash, etcd=3.5.16' }, 2],
-  [{ name: 'https://mirror/etcd-3.5.16.rpm' }, 2],
-  [{ name: 'et*' }, 2],
-  [{ deb: '/root/etcd.deb' }, 2],
-  [{ name: 'bash' }, 1],
-  [{ name: 'lib*' }, 1],
-  [{ name: '*', state: 'latest' }, 1],
-])('package with %j has %i risks', (params, count) => {
-  const module = ansibleModule({ name: 'package' });
-  const risks = module.kind === 'act' ? module.risks(params, 'node001', new Map()) : [];
-  expect(risks).toHaveLength(count);
+  [{ name: 'etcd-server' }, true],
+  [{ name: 'etcd-server', update_cache: false }, true],
+  [{ name: 'etcd-server', state: 'latest', update_cache: 'yes' }, false],
+  [{ upgrade: 'dist', cache_valid_time: 3600 }, false],
+])('apt with %j has an unknown effect, and whether its check mode is trusted is %s', (params, isTrusted) => {
+  const module = ansibleModule({ name: 'apt', traits: knownModules['ansible.builtin.apt'] });
+  expect(module.risks(params, 'node001', new Map())).toEqual([{ kind: 'opaque', command: 'apt' }]);
+  expect(module.foreseesExactly(params)).toBe(isTrusted);
 });

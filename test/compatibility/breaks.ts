@@ -7,6 +7,7 @@ export type Break = readonly [names: RegExp, step: string];
 export const surfaceBreaks: readonly Break[] = [
   [/^module async_status returns: (started|finished):integer$/, 'of a background task are booleans'],
   [/^codes: other-meaning$/, 'the notice `other-meaning` is gone'],
+  [/\.(replacesProcess|mayComeLater|ifRunning)\b/, '`replacesProcess`, `mayComeLater` or `ifRunning`'],
 ];
 
 /** The fields of JSON output, as `missingFields` names them. */

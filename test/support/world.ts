@@ -13,6 +13,7 @@ import type { Scope, Template } from '../../src/core/template.ts';
 import type { Connection, Job } from '../../src/core/transport.ts';
 import type { Json, Value } from '../../src/core/value.ts';
 import { Unknown } from '../../src/core/value.ts';
+import { LIST_RESTARTS } from '../../src/host/scripts/inspections.ts';
 import { bcmCluster } from '../../src/platforms/bcm/cluster.ts';
 import { platformOf } from '../../src/platforms/registry.ts';
 import { run } from '../../src/runner/run.ts';
@@ -296,6 +297,8 @@ export function world(more: WorldOptions = {}): World {
   const { answer } = more;
   const connection = (host: string): Connection => ({
     execute: async job => {
+      // These hosts have no restart before them.
+      if (job.argv.includes(LIST_RESTARTS)) return { code: 0, stdout: '== complete\n', stderr: '', durationMs: 1 };
       jobs.push({ host, job });
       return (await more.execute?.(host, job)) ?? { code: 0, stdout: '', stderr: '', durationMs: 1 };
     },

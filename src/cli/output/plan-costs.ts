@@ -32,6 +32,7 @@ export function whyIrreversible({ risk }: Verdict): string | undefined {
     case 'file':
     case 'leadership':
     case 'start':
+    case 'unit':
       return undefined;
     default:
       return unreachable(risk);
@@ -63,6 +64,7 @@ export function expectedInterruption({ kind, risk, reason, before, after }: Verd
     case 'file':
     case 'leadership':
     case 'start':
+    case 'unit':
       return undefined;
     default:
       return unreachable(risk);

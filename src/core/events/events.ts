@@ -204,6 +204,7 @@ export const events = {
     touches: optional(
       texts('The absolute paths, or the name of the unit, if the change is known to affect nothing else.'),
     ),
+    endangers: optional(lasting(texts("The members' hosts that a task of yours may restart later, without saying so."))),
     mayStop: optionalTrue('The effect of the change is unknown, so it may stop the member on its host.'),
     job: optional(
       lastingWhole(

@@ -72,7 +72,9 @@ const risks = {
     hosts: texts(),
     anyHost,
     selection,
-    ifRunning: optionalTrue('For packages, which are installed on any host: the risk counts only where etcd runs.'),
+    roleEdit: optional(
+      enumOf(['gain', 'loss', 'change'], "For a command of cmsh: what it does to etcd's role on the selected nodes."),
+    ),
     lost: optional(texts('For a restore: hosts that are unreachable, but known not to run etcd any more.')),
     replaced: onlyIf<true>('For a wipe: data of the same member replace the old ones, so it can be started again.'),
     path: optional(
@@ -89,12 +91,7 @@ const risks = {
     reboots: optionalTrue('For a restart: the whole host boots again.'),
     disconnects: optionalTrue('The host stops answering without a full reboot, as when it is switched off.'),
     changesSettings: optionalTrue('For a restart: the same change gives etcd other settings.'),
-    replacesProcess: optionalTrue(
-      'For a restart: it is sure to come, so it is pending until etcd has another process.',
-    ),
-    mayComeLater: optionalTrue(
-      'For a restart: a script has either left it out or put it off, so it is only waited for.',
-    ),
+    isDeferred: optionalTrue('For a restart: BCM or a power controller carries it out, some time after the task.'),
     through: optional(text('The unit whose stop or restart systemd passes on to etcd.')),
     roleOptions,
     changedOptions,
@@ -115,6 +112,8 @@ const risks = {
       'etcd or one of its clients is known to read the files, so the settings need not be searched.',
     ),
   },
+  /** A unit other than etcd's starts, stops or restarts. A member on its host is proven before the next one is touched. */
+  unit: { hosts: texts() },
   /** A command whose effect is unknown. The membership is compared before and after it. */
   opaque: { command: text() },
   /**

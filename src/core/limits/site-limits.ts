@@ -21,8 +21,13 @@ export const LIMITS = {
   },
   restart: {
     ms: 120_000,
-    subject: 'a restart that a task of yours has asked for, until etcd has another process',
-    meaning: 'The run stops with `restart-pending`. If a script may have left the restart out, the run goes on.',
+    subject: "a restart that a member's host or BCM has announced after a task of yours, until it is due",
+    meaning: 'The run stops with `restart-pending`, and at once if the host says that the restart is due later.',
+  },
+  boot: {
+    ms: 600_000,
+    subject: "the boot of a member's host that a command of yours has restarted, until it answers again",
+    meaning: 'The guard or the proof judges the cluster as it is.',
   },
   proof: {
     ms: 10_000,

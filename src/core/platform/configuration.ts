@@ -17,7 +17,7 @@ export interface NodeWithRole {
   readonly options: readonly string[];
   /** The settings by which the member finds its data and its peers. */
   readonly identity: string;
-  /** The role's other settings. */
+  /** The other properties of the role and of its cluster, as a JSON object. */
   readonly settings: string;
   /** Describes how the node's next boot would harm the member. Absent if that boot is harmless. */
   readonly harmOfBoot?: string | undefined;

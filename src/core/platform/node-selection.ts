@@ -18,9 +18,10 @@ export type NodeSelection =
   | NodeGroup
   | { readonly kind: 'names'; readonly names: readonly string[] }
   | { readonly kind: 'union' | 'intersection'; readonly parts: readonly NodeSelection[] }
-  | { readonly kind: 'difference'; readonly of: NodeSelection; readonly without: NodeSelection }
-  /** The nodes of `of` if `condition` selects any node, and otherwise none. */
-  | { readonly kind: 'conditional'; readonly of: NodeSelection; readonly condition: NodeSelection };
+  | { readonly kind: 'difference'; readonly of: NodeSelection; readonly without: NodeSelection };
+
+/** What an edit of the platform's configuration does to etcd's role on the nodes that it selects. */
+export type RoleEdit = 'gain' | 'loss' | 'change';
 
 /** Returns the nodes of a group, or undefined if they cannot be determined. */
 export type ReadGroup = (group: NodeGroup) => Promise<readonly string[] | undefined>;
@@ -43,10 +44,6 @@ export async function resolveSelection(
       return (await resolveAll(selection.parts))?.reduce((all, part) => all.intersection(part));
     case 'difference':
       return (await resolveAll([selection.of, selection.without]))?.reduce((of, without) => of.difference(without));
-    case 'conditional': {
-      const [of, condition] = (await resolveAll([selection.of, selection.condition])) ?? [];
-      return condition?.size === 0 ? condition : of;
-    }
     default: {
       const nodes = await readGroup(selection);
       return nodes && new Set(nodes);

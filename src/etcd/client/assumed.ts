@@ -78,6 +78,7 @@ function membersAfter(
     case 'leadership':
     case 'compaction':
     case 'file':
+    case 'unit':
     case 'opaque':
       return members;
   }

@@ -32,7 +32,6 @@ import { filesOfEtcd } from './etcd-files.ts';
 import { examine } from './examine.ts';
 import { examineStart } from './examine-start.ts';
 import { explainReason } from './explain-verdict.ts';
-import { mayRunEtcd } from './hosts.ts';
 import { locate } from './locate.ts';
 import { refusalsOfMadeChange } from './made-change.ts';
 import { memberChangeOf } from './member-change.ts';
@@ -87,13 +86,11 @@ async function judge(risk: Risk, context: GuardContext): Promise<Judgement> {
       return safe(`the old values of keys before revision ${risk.revision} are deleted`);
     case 'file':
       return safe(`it changes ${risk.paths.join(', ')} on ${risk.host}`);
+    case 'unit':
     case 'opaque':
       return safe('the effect of the task is unknown, so the members are compared before and afterwards');
     case 'membership':
     case 'service':
-      if (risk.kind === 'service' && risk.ifRunning && !(await mayRunEtcd(context.probe, risk.hosts))) {
-        return safe(`no etcd runs on ${risk.hosts.join(', ')}`);
-      }
       if (risk.kind === 'service' && isLeftOutOfRestore(risk, context.probe))
         return safe('the new cluster has no member there');
       return withUntoldHosts(await withStartRefusals(await judgeAfterStarts(risk, context), context), context.probe);

@@ -33,10 +33,14 @@ export async function quickRound(host: Host, access: ClusterAccess, on: string):
   const { dataDir, walDir } = settingsBefore.running;
   const etcd = { pid: settingsBefore.conditions?.pid ?? 0, database: databaseIn(dataDir), walDir };
 
+  let comingRestarts: QuickRound['comingRestarts'];
   const tester: Tester = {
     settingsOf: async from => (from.name === on ? settingsBefore : await readLaunch(from)),
-    follow: (from, routes) =>
-      checkRoutes(from, routes, { cluster, touched, etcd: from.name === on ? etcd : undefined }),
+    async follow(from, routes) {
+      const found = await checkRoutes(from, routes, { cluster, touched, etcd: from.name === on ? etcd : undefined });
+      comingRestarts ??= found.comingRestarts;
+      return found.paths;
+    },
   };
   const round = Promise.all([
     tryConnections(host, last, access, [on], tester),
@@ -48,7 +52,7 @@ export async function quickRound(host: Host, access: ClusterAccess, on: string):
   // The settings include the ID of the process, so they also show a restart.
   if (!isDeepStrictEqual(settings, settingsBefore)) return undefined;
   const checks = [checkOf('serves', on, undefined), ...connections, checkOf('write', on, undefined)];
-  return { view: viewOf(cluster), checks };
+  return { view: viewOf(cluster), checks, comingRestarts };
 }
 
 function canAnswer(probe: Probe, member: ObservedMember): boolean {
@@ -72,14 +76,15 @@ async function checkRoutes(
   from: Probe,
   routes: readonly Route[],
   { cluster, touched, etcd }: Round,
-): Promise<readonly Path[]> {
+): Promise<{ readonly paths: readonly Path[] } & Pick<QuickRound, 'comingRestarts'>> {
   const requests = routes.map(route => ({ ...route, pages: pagesFor(route, touched) }));
-  const { texts, areFilesIntact } = await requestPages(from, requests, etcd);
-  return requests.map(({ pages, ...route }, i) => {
+  const { texts, areFilesIntact, comingRestarts } = await requestPages(from, requests, etcd);
+  const paths = requests.map(({ pages, ...route }, i): Path => {
     const isGood =
       (!etcd || areFilesIntact) && arePagesGood(pages, texts[i] ?? '', { cluster, memberId: route.memberId });
     return { ...route, from: from.name, end: isGood ? 'open' : 'unknown', message: '' };
   });
+  return { paths, comingRestarts };
 }
 
 function pagesFor({ user, memberId }: Route, touched: Member): readonly Page[] {

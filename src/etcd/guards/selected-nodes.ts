@@ -15,13 +15,21 @@ export async function withSelectedNodes(risk: Risk, probe: Probe): Promise<Risk 
   if ((risk.kind !== 'service' && risk.kind !== 'start') || !risk.selection) return risk;
   const { selection, ...asWritten } = risk;
   const { anyHost: _, ...rest } = asWritten;
-  const readGroup = probe.platform.provisioner?.groupReader(probe);
+  const { groupReader, configuration } = probe.platform.provisioner ?? {};
+  const readGroup = groupReader?.(probe);
   const selected = readGroup && (await resolveSelection(selection, readGroup));
   if (!selected) return asWritten;
+  const roleEdit = risk.kind === 'service' ? risk.roleEdit : undefined;
   // A category can have thousands of nodes, which the guard must not log in to.
-  const ofEtcd = selected.size > 0 ? await hostsOfEtcd(probe) : selected;
+  const ofEtcd = selected.size > 0 && roleEdit !== 'gain' ? await hostsOfEtcd(probe) : selected;
   const hosts = [...selected].filter(host => ofEtcd?.has(host) ?? true);
-  return hosts.length === 0 ? undefined : { ...rest, hosts };
+  if (hosts.length === 0) return undefined;
+  if (!roleEdit || !configuration) return { ...rest, hosts };
+
+  const holders = await resolveSelection({ kind: 'etcd-role' }, readGroup);
+  if (!holders) return asWritten;
+  const outage = await configuration.outageOfEdit(probe, roleEdit, { edited: new Set(hosts), holders });
+  return outage && { ...rest, ...outage };
 }
 
 /** Returns the hosts that have etcd's role or a member. Undefined if a member's host is unknown. */

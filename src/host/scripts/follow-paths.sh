@@ -7,7 +7,8 @@
 # If the URLs end in a list of pages, as in #health,metrics, it requests those instead, and does not look into failures.
 # For each page, it prints the path's number and the lines that match $WANTED_LINES, each after " | ".
 # In the place of the last path, "files", the ID of etcd's process, its database and the directory of its log make it
-# print "NUMBER | files intact" unless that process has lost one of its files. It follows lost-files.sh.
+# print "NUMBER | files intact" unless that process has lost one of its files, and the restarts that are coming.
+# It follows lost-files.sh and coming-restarts.sh.
 #
 # An inner shell expands its own arguments, and the answer of curl is split into words on purpose.
 # shellcheck disable=SC2016,SC2034,SC2086
@@ -22,6 +23,7 @@ get_pages() {
     if [ "$url" = files ]; then
       pid=$authority db=$cert wal=$key
       [ -n "$(unset IFS; open_files | lost_files)" ] || echo "$number | files intact"
+      (unset IFS; coming_restarts '')
       break
     fi
     set -- "$@" --next --silent --globoff --noproxy '*' --proto =http,https --max-time 2 --http1.1 --no-sessionid \

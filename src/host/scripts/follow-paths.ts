@@ -1,4 +1,4 @@
-import { LOST_FILES, loadScript, shellVariables } from './load.ts';
+import { COMING_RESTARTS, LOST_FILES, loadScript, shellVariables } from './load.ts';
 import { namedScript } from './named-script.ts';
 
 /** Matches the lines of etcd's pages that are read. The others are many, and include its command line. */
@@ -7,5 +7,5 @@ export const WANTED_LINES =
 
 export const FOLLOW_PATHS = namedScript(
   'follow-paths',
-  shellVariables({ WANTED_LINES }) + LOST_FILES + loadScript('follow-paths'),
+  shellVariables({ WANTED_LINES }) + LOST_FILES + COMING_RESTARTS + loadScript('follow-paths'),
 );

@@ -19,3 +19,6 @@ export const AS_CRI = loadScript('pod-log');
 
 /** Defines the shell functions that find the data files which a running etcd has lost. */
 export const LOST_FILES = loadScript('lost-files');
+
+/** Defines the shell function `coming_restarts`. */
+export const COMING_RESTARTS = loadScript('coming-restarts');

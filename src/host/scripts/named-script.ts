@@ -36,6 +36,7 @@ const ACTIVITIES = {
   'list-own-pids': 'listing processes',
   'list-pids-outside-pods': 'listing processes',
   'list-public-keys': 'reading public keys',
+  'list-restarts': 'asking whether a restart is coming',
   'list-surroundings': 'reading the firewall and the other services',
   'look-closer': 'reading the logs',
   'make-private-directory': 'creating a directory',

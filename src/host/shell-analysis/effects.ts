@@ -1,4 +1,4 @@
-import type { NodeSelection } from '../../core/platform/node-selection.ts';
+import type { NodeSelection, RoleEdit } from '../../core/platform/node-selection.ts';
 
 /**
  * The hosts that a command targets. `known` is false if they cannot be determined, in which case any host may be
@@ -32,12 +32,10 @@ export interface ServiceEffect {
   readonly reboots?: true;
   /** True if the host stops answering without a full reboot, as when it is switched off. */
   readonly disconnects?: true;
-  /** For a restart: true if the command is sure to give etcd another process, even if only later. */
-  readonly replacesProcess?: true | undefined;
-  /** Takes the place of `replacesProcess` if the command may not run at all. */
-  readonly isConditional?: true | undefined;
-  /** For a conditional restart: true if it would come only after the line has ended. */
-  readonly mayComeLater?: true | undefined;
+  /** For a restart: true if BCM or a power controller carries it out, some time after the command has returned. */
+  readonly isDeferred?: true;
+  /** Set for an edit in cmsh, by which the `hosts` gain, lose or change etcd's role. BCM's rule decides what follows. */
+  readonly roleEdit?: RoleEdit;
   /** For a wipe: true if the whole disk is erased. */
   readonly reinstalls?: true;
   /** For a stop: the manifest that the command writes. If there is none yet, that starts etcd instead. */
@@ -47,6 +45,13 @@ export interface ServiceEffect {
 /** A stopped etcd is started. */
 export interface StartEffect {
   readonly kind: 'start';
+  /** The affected hosts. By default, this is the host on which the command runs. */
+  readonly hosts?: Hosts;
+}
+
+/** A unit other than etcd's is started. */
+export interface UnitEffect {
+  readonly kind: 'unit';
   /** The affected hosts. By default, this is the host on which the command runs. */
   readonly hosts?: Hosts;
 }
@@ -63,7 +68,7 @@ export interface FullInstallEffect {
 }
 
 /** The effect of a command on an etcd cluster. */
-export type Effect = MembershipEffect | ServiceEffect | StartEffect | LeadershipEffect | FullInstallEffect;
+export type Effect = MembershipEffect | ServiceEffect | StartEffect | UnitEffect | LeadershipEffect | FullInstallEffect;
 
 /**
  * The classification of a program call. `harmless` is a repeatable change that affects neither members nor services.
@@ -90,11 +95,16 @@ export type Classifier = (call: Call) => Classification;
 
 export const stops: readonly Effect[] = [{ kind: 'service', effect: 'stop' }];
 export const starts: readonly Effect[] = [{ kind: 'start' }];
-/** A change that may restart etcd, such as a reload. */
-export const mayRestart: readonly Effect[] = [{ kind: 'service', effect: 'restart' }];
-const restart = { kind: 'service', effect: 'restart', replacesProcess: true } as const;
+export const startsUnit: readonly Effect[] = [{ kind: 'unit' }];
+const restart = { kind: 'service', effect: 'restart' } as const;
 export const restarts: readonly Effect[] = [restart];
 export const reboots: readonly Effect[] = [{ ...restart, reboots: true }];
 export const restartsHost: readonly Effect[] = [{ ...restart, disconnects: true }];
 export const stopsHost: readonly Effect[] = [{ kind: 'service', effect: 'stop', disconnects: true }];
 export const wipes: readonly Effect[] = [{ kind: 'service', effect: 'wipe' }];
+
+/** Marks the restarts that the host itself knows nothing of until they begin. */
+export const deferred = (effects: readonly Effect[]): readonly Effect[] =>
+  effects.map(effect =>
+    effect.kind === 'service' && effect.effect === 'restart' ? { ...effect, isDeferred: true } : effect,
+  );

@@ -1,63 +1,38 @@
-import { DEFAULT_DATA_DIRECTORY, normalizePath, overlapsDirectory } from './data-directory.ts';
+import { isWithin } from '../../core/units/paths.ts';
+import { DEFAULT_DATA_DIRECTORY, normalizePath, overlapsDirectory, touchesDataDirectory } from './data-directory.ts';
 import { couldBe, expandBraces, isDynamic } from './shell-words.ts';
 
 export const MANIFEST = '/etc/kubernetes/manifests/etcd.yaml';
 
-/**
- * Directories of etcd's certificates: BCM's, kubeadm's, and common ones of manual installations. Without its
- * certificates, or without kubeadm's manifest, etcd cannot serve clients.
- */
-const CERTIFICATES = [
-  '/cm/local/apps/etcd/var/etc',
-  '/etc/kubernetes/pki/etcd',
-  MANIFEST,
-  '/etc/etcd/pki',
-  '/etc/etcd/ssl',
-  '/etc/ssl/etcd',
-];
-
 /** Matches etcd's variables for its data directories, as in `rm -rf "$ETCD_DATA_DIR"`. */
 const DATA_DIR_VARIABLE = /\$\{?ETCD_(DATA|WAL)_DIR/;
 
-export type EtcdContent = 'data' | 'certificates';
+/** Matches a file that somebody keeps in the data directory, such as a snapshot. etcd's own have other extensions. */
+const OTHER_FILE = /\.(?!(etcd|wal|snap)$)\w+$/;
 
-/**
- * Returns whether removing a path would destroy etcd's data or certificates, because it contains them or is part of
- * them.
- */
-export function contentUnder(word: string, folder: string | undefined): EtcdContent | undefined {
-  if (DATA_DIR_VARIABLE.test(word)) return 'data';
-  const paths = pathsIn(word, folder);
-  if (
-    paths.some(
-      path =>
-        overlapsDirectory(resolveGlobsAgainst(path, DEFAULT_DATA_DIRECTORY), DEFAULT_DATA_DIRECTORY) ||
-        isMemberData(path),
-    )
-  )
-    return 'data';
-  const isHeld = (directory: string) =>
-    paths.some(path => overlapsDirectory(resolveGlobsAgainst(path, directory), directory));
-  return CERTIFICATES.some(isHeld) ? 'certificates' : undefined;
+/** True if removing a path deletes etcd's data, because it contains them or is a part of them. */
+export function holdsData(word: string, folder: string | undefined): boolean {
+  const isData = (path: string): boolean =>
+    !OTHER_FILE.test(path) && touchesDataDirectory(resolveGlobsAgainst(path, DEFAULT_DATA_DIRECTORY));
+  return DATA_DIR_VARIABLE.test(word) || pathsIn(word, folder).some(path => isData(path) || isMemberData(path));
 }
 
-/**
- * Returns whether writing to a path would overwrite etcd's data or certificates. Writing to a parent directory does
- * not.
- */
-export function contentOverwrittenAt(word: string, folder: string | undefined): EtcdContent | undefined {
-  const held = contentUnder(word, folder);
-  const isInside = (path: string) =>
-    [DEFAULT_DATA_DIRECTORY, ...CERTIFICATES].some(directory =>
-      `${resolveGlobsAgainst(path, directory)}/`.startsWith(`${directory}/`),
-    );
-  return pathsIn(word, folder).some(path => isInside(path) || isMemberData(path)) ? held : undefined;
+/** True if writing to a path overwrites etcd's data. Writing to a parent directory does not. */
+export function overwritesData(word: string, folder: string | undefined): boolean {
+  const isInside = (path: string): boolean =>
+    isWithin(resolveGlobsAgainst(path, DEFAULT_DATA_DIRECTORY), DEFAULT_DATA_DIRECTORY) || isMemberData(path);
+  return holdsData(word, folder) && pathsIn(word, folder).some(isInside);
+}
+
+/** True if removing a path removes the manifest of etcd, upon which the kubelet stops it. */
+export function holdsManifest(word: string, folder: string | undefined): boolean {
+  return pathsIn(word, folder).some(path => overlapsDirectory(resolveGlobsAgainst(path, MANIFEST), MANIFEST));
 }
 
 /** True if copying or moving `sources` to `target`, which may be a folder, writes the manifest of etcd. */
 export function placesManifest(sources: readonly string[], target: string, folder: string | undefined): boolean {
   const candidates = [target, ...sources.map(source => `${target}/${source.split('/').at(-1)}`)];
-  return candidates.some(word => pathsIn(word, folder).some(path => path === MANIFEST));
+  return candidates.some(word => pathsIn(word, folder).includes(MANIFEST));
 }
 
 /** Recognizes member data in any location by the subdirectories `member/wal` and `member/snap`. */

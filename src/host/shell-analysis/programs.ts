@@ -2,8 +2,7 @@ import type { Call, Classification, Classifier } from './effects.ts';
 import { etcdManage, kubeadmManage } from './programs/bcm.ts';
 import { cmsh } from './programs/cmsh.ts';
 import { etcdctl, kubeadm } from './programs/etcd.ts';
-import { copyTo, dd, mount, move, overwrite, permissions, remove, rsync, sed, tar } from './programs/files.ts';
-import { firewall, iptables } from './programs/firewall.ts';
+import { copyTo, dd, move, overwrite, remove, rsync, sed, tar } from './programs/files.ts';
 import { ALWAYS_READ_ONLY, classifyReader, HARMLESS } from './programs/read-only.ts';
 import { containers, ctr, fuser, ipmitool, kill, power, service, systemctl } from './programs/services.ts';
 import { isHarmlessVariable } from './shell-words.ts';
@@ -23,18 +22,15 @@ const CLASSIFIERS: readonly (readonly [programs: string, judge: Classifier])[] =
   ['ipmitool', ipmitool],
   ['docker podman nerdctl crictl', containers],
   ['ctr', ctr],
-  ['rm rmdir unlink shred truncate umount wipefs mkfs mkfs.ext4 mkfs.xfs', remove],
+  ['rm rmdir unlink shred truncate wipefs mkfs mkfs.ext4 mkfs.xfs', remove],
   ['mv', move],
   ['cp install ln scp pdcp', copyTo],
-  ['mount', mount],
   ['rsync', rsync],
   ['tar', tar],
   ['dd', dd],
   ['tee', overwrite],
   ['sed', sed],
-  ['chmod chown chgrp chattr setfacl', permissions],
-  ['iptables ip6tables', iptables],
-  ['nft ufw firewall-cmd', firewall],
+  ['chmod chown chgrp chattr setfacl umount', () => 'changes'],
   ['cmsh', cmsh],
   ['cm-etcd-manage', etcdManage],
   ['cm-kubeadm-manage', kubeadmManage],

@@ -1,4 +1,3 @@
-import { asConditional, asDelayed, throughWrapper } from './conditional-restarts.ts';
 import { type Classification, type Effect, type Hosts, restarts, type ServiceEffect } from './effects.ts';
 import { isLocalhost } from './hosts.ts';
 import { inputOf, pipeOf } from './pipes.ts';
@@ -65,6 +64,10 @@ export function readCommandLine(
   return Object.keys(place.environment ?? {}).every(isHarmlessVariable) ? line : { ...line, isReadOnly: false };
 }
 
+/** Analyses a command as systemd and /proc show it: with its words joined, so that the script of a shell has no quotes. */
+export const readJoinedWords = (command: string): CommandLine =>
+  readCommandLine(['sh', '-c', command.replace(/^\S*sh -[a-z]{0,4}c /, '')]);
+
 const SHELLS = /^(ba|da|z|k|a|mk)?sh$/;
 
 function readWords(argv: readonly string[], context: Context): CommandLine {
@@ -108,8 +111,7 @@ function readWrapped(words: readonly string[], context: Context): CommandLine | 
   const given = (): readonly string[] => input?.split(/\s+/).filter(Boolean) ?? [pipe ? pipeOf(pipe) : '$INPUT'];
   const inner = unwrap(words, given);
   if (!inner) return undefined;
-  const merged = mergeLines(inner.map(one => readInner(one, context)));
-  const line = { ...merged, effects: throughWrapper(merged.effects, words) };
+  const line = mergeLines(inner.map(one => readInner(one, context)));
   // Remote commands are not listed as commands of this host.
   return inner.some(isRemote) ? { ...line, commands: [words] } : line;
 }
@@ -173,9 +175,7 @@ function readText(text: string, context: Context, parameters: readonly string[] 
       input,
       pipe: pipedFrom ? command : undefined,
     };
-    const read = words.length === 0 ? NOTHING : readWords(words, inside);
-    const effects = script.hasBranches ? asConditional(read.effects, words) : read.effects;
-    const line = { ...read, effects: script.hasBackgroundJobs ? asDelayed(effects) : effects };
+    const line = words.length === 0 ? NOTHING : readWords(words, inside);
     environment = environmentAfter(words, environment);
     const written = writes.map(path => readWrite(path, inside));
     const commands = writes.length > 0 && line.commands.length === 1 ? [[...words, '>', ...writes]] : line.commands;
@@ -204,7 +204,7 @@ function classifiedLine(
   const commands = [words];
   if (typeof classification !== 'string') {
     const effects = classification.map(effect =>
-      (effect.kind === 'service' || effect.kind === 'start') && hosts && !effect.hosts
+      (effect.kind === 'service' || effect.kind === 'start' || effect.kind === 'unit') && hosts && !effect.hosts
         ? { ...effect, ...at(hosts) }
         : effect,
     );
@@ -229,8 +229,7 @@ const at = (hosts: Hosts): Pick<ServiceEffect, 'hosts' | 'together'> =>
 function opaqueLine(words: readonly string[], context: Context): CommandLine {
   const { input } = context;
   const candidates = [...words.slice(1), ...(input === undefined ? [] : [`${input}\n`])];
-  const mentioned = context.mentioned ? [] : effectsIn(candidates, { ...context, mentioned: true });
-  const effects = asConditional(mentioned, words);
+  const effects = context.mentioned ? [] : effectsIn(candidates, { ...context, mentioned: true });
   return { commands: [words], effects, changes: effects.length > 0, ...UNKNOWN };
 }
 

@@ -22,10 +22,6 @@ export interface Script {
   readonly commands: readonly SimpleCommand[];
   /** False if something could not be parsed, such as a function, `case` or an unclosed quote. */
   readonly understood: boolean;
-  /** True if the script may end with success although it has not run all of its commands. */
-  readonly hasBranches: boolean;
-  /** True if a command may still run when the script has ended. */
-  readonly hasBackgroundJobs: boolean;
 }
 
 /**
@@ -80,8 +76,6 @@ class Reader {
   #at = 0;
   #commands: SimpleCommand[] = [];
   #understood = true;
-  #hasBranches = false;
-  #hasBackgroundJobs = false;
   #documents: HereDocument[] = [];
 
   constructor(text: string, { variables, folder, depth }: ReaderContext) {
@@ -99,12 +93,7 @@ class Reader {
       if (this.#at < this.#text.length) this.#understood = false;
       this.#at += 1;
     }
-    return {
-      commands: this.#commands,
-      understood: this.#understood,
-      hasBranches: this.#hasBranches || !this.#understood,
-      hasBackgroundJobs: this.#hasBackgroundJobs,
-    };
+    return { commands: this.#commands, understood: this.#understood };
   }
 
   /** Parses commands up to the end of the script or a closing `)`. */
@@ -137,9 +126,6 @@ class Reader {
         this.#at += 1;
       } else if (REDIRECTION.test(operator)) this.#redirect(operator, draft);
       else {
-        // `sleep 5 && reboot` is a delay, and not a condition.
-        this.#hasBranches ||= operator === '||' || (operator === '&&' && draft.words[0] !== 'sleep');
-        this.#hasBackgroundJobs ||= operator === '&';
         end(operator === '|' || operator === '|&');
         if (operator === '\n') this.#readDocuments();
       }
@@ -160,7 +146,6 @@ class Reader {
 
   #isKeyword(word: string): boolean {
     if (word === 'case' || word === 'function' || word === 'select') this.#understood = false;
-    this.#hasBranches ||= word === 'then' || word === 'do';
     return KEYWORDS.has(word);
   }
 

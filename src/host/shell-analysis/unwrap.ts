@@ -85,11 +85,16 @@ function lastValue({ given }: Options, names: readonly string[]): string | undef
   return names.flatMap(name => given.get(name) ?? []).at(-1);
 }
 
-/** Treats the actions of `find` as applying to everything below its starting paths. */
+/** Matches the tests by which `find` selects some of the files below its starting paths. */
+const FIND_TEST =
+  /^-(i?(name|path|wholename|regex|lname)|[acm](time|min|newer)|newer\w*|size|type|empty|user|group|nouser|perm)$/;
+
+/** The actions of `find` apply to all of its starting paths, unless a test selects files whose names only the host knows. */
 function unwrapFind(args: readonly string[]): readonly WrappedCommand[] | undefined {
   const first = args.findIndex(word => /^[-(!]/.test(word) && !/^-[HLP]$/.test(word));
   const roots = args.slice(0, first < 0 ? undefined : first).filter(word => !word.startsWith('-'));
-  const below = roots.length === 0 ? ['.'] : roots;
+  const isFiltered = args.some(word => FIND_TEST.test(word));
+  const below = (roots.length === 0 ? ['.'] : roots).map(root => (isFiltered ? `${root}/FOUND` : root));
   const found: WrappedCommand[] = [];
   for (const [at, word] of args.entries()) {
     if (word === '-delete') found.push({ words: ['rm', ...below], transparent: false });

@@ -118,7 +118,7 @@ function startsEtcd({ task, params, commands }: TaskOccurrence): boolean {
 
 function actionsOfRisk(risk: Risk, at: TaskOccurrence, nodes: Nodes): readonly Action[] {
   if (risk.kind === 'membership') return [{ kind: 'membership', node: nodes.member(risk.member, at), risk }];
-  if (risk.kind !== 'service' || risk.ifRunning) return [];
+  if (risk.kind !== 'service') return [];
   const { effect, hosts, anyHost } = risk;
   // A script may restart the service that it stopped, and so does `reboot`, so only plain commands have a known effect.
   const isPlain =

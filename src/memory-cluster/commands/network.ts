@@ -1,9 +1,11 @@
 // Simulates the programs that connect to other hosts.
+
 import { CONNECTING, PORT_OPEN } from '../../host/read-command.ts';
 import { WANTED_LINES } from '../../host/scripts/follow-paths.ts';
 import { isLoopback, type Server } from '../etcd.ts';
 import type { Machine } from '../machine.ts';
 import { handshakeError, tlsAt } from '../tls.ts';
+import { comingRestarts } from './coming-restarts.ts';
 import { pages } from './pages.ts';
 import { failed, lines, optionsOf, type Program, type Shell, succeedsIf, unknown } from './program.ts';
 
@@ -91,5 +93,6 @@ export const followPaths: Program = (words, shell) => {
     const error = tls && handshakeError(shell.machine.disk, { authority, cert, key }, tls);
     return error ?? (hash === '' ? '0 http=200' : wantedLines(hash.slice(1).split(','), server, shell));
   };
-  return lines(Array.from({ length: words.length / 4 }, (_, i) => `${i} ${follow(words.slice(4 * i))}`));
+  const paths = lines(Array.from({ length: words.length / 4 }, (_, i) => `${i} ${follow(words.slice(4 * i))}`));
+  return words.at(-4) === 'files' ? paths + comingRestarts(shell, false) : paths;
 };

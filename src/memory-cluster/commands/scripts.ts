@@ -8,6 +8,7 @@ import { MODULE_DIRECTORY } from '../../lab/standin/cmdaemon/environment-module.
 import { API_SERVER_UNIT } from '../api-server.ts';
 import type { Entry } from '../disk.ts';
 import { bytesOf, checksumOf, sizeOf } from './bytes.ts';
+import { comingRestarts } from './coming-restarts.ts';
 import { changedSinceStart, trySettings } from './etcd.ts';
 import { examineNode, findPlatform, inspectStart, readMemberData, readSettings } from './examine.ts';
 import { followPaths, listSurroundings } from './network.ts';
@@ -143,6 +144,7 @@ const scripts: Readonly<Record<ScriptName, Program>> = {
   // The machines have no load, and run no other programs that could log something.
   'watch-load': () => '',
   'look-closer': () => '',
+  'list-restarts': ([what], shell) => comingRestarts(shell, what === 'processes'),
   'list-surroundings': listSurroundings,
   'read-member-data': readMemberData,
   'read-settings': readSettings,

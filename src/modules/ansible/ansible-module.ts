@@ -8,7 +8,6 @@ import { readCommand } from '../../host/read-command.ts';
 import { type Action, actions } from './actions.ts';
 import { type Bridge, BridgeError, type ModuleTraits, type PackedModule } from './bridge.ts';
 import type { ModuleResult } from './module-result.ts';
-import { packageRisks } from './package-risks.ts';
 import { exclusionFindings } from './parameter-rules.ts';
 import { paramsSchema, paramsValidator, undocumentedFindings } from './parameters.ts';
 import { runPacked } from './run-module.ts';
@@ -30,10 +29,6 @@ const asMap = (params: object): Params => Object.fromEntries(Object.entries(para
 
 /** Modules that change nothing, besides those whose names end with `_info` or `_facts`. */
 const READERS = /^(?:find|getent|setup|\w+_(?:info|facts))$/;
-
-/** The editors of files, whose check mode makes the same comparison as a real call. */
-const EDITORS =
-  /^(?:ansible\.builtin\.(?:lineinfile|blockinfile|replace|cron|known_hosts)|community\.general\.ini_file)$/;
 
 /** Modules that take a free-form string, as `command` does. */
 const TAKES_TEXT = /(?:^|\.)win_(?:command|shell)$/;
@@ -112,12 +107,11 @@ function changer(common: Common, foreign: AnsibleModuleInfo): Module {
     description: `${hasCheckMode ? 'In check mode, it shows what it would change.' : 'Check mode skips it.'} ${common.description}`,
     guarded: false,
     isOfAnsible: true,
-    foreseesExactly: hasCheckMode && EDITORS.test(traits?.name ?? ''),
+    foreseesExactly: params => hasCheckMode && !refreshesPackageLists(asMap(params)),
     // Modules with a check mode compare before they change something, so they can be run again.
     repeat: params => (hasCheckMode || traits?.check_mode === 'partial' || isRead(params) ? 'safe' : 'never'),
     changes: params => (isRead(params) ? 'no' : 'unknown'),
-    risks: (params, host) =>
-      isRead(params) ? [] : [...packageRisks(name, asMap(params), host), { kind: 'opaque', command: name }],
+    risks: params => (isRead(params) ? [] : [{ kind: 'opaque', command: name }]),
     localFiles: params => filesAt(params, sent(params)),
     done: async (probe, params) => await action.done?.(asMap(params), probe),
     async foresee(probe, params, isAsked) {
@@ -134,6 +128,14 @@ function changer(common: Common, foreign: AnsibleModuleInfo): Module {
       });
     },
   });
+}
+
+/** A check mode does not fetch new lists of packages, so it would miss the updates that they bring. */
+function refreshesPackageLists(params: Params): boolean {
+  const asked = ['update_cache', 'update-cache', 'expire-cache', 'refresh', 'cache_valid_time'].map(
+    name => params[name],
+  );
+  return asked.some(value => value !== undefined && !/^(?:false|no|off|n|f|0|null)$/i.test(String(value)));
 }
 
 /** A request of `uri` that sends nothing and saves nothing only reads, as the same one of curl does. */

@@ -66,7 +66,7 @@ export const cmshEtcdCluster = converge<typeof params, typeof returns, State>({
   },
   risks(_given, { nodes }): readonly Risk[] {
     if (nodes.length === 0) return [];
-    return [{ ...serviceRisk('restart', nodes), changesSettings: true, replacesProcess: true }];
+    return [{ ...serviceRisk('restart', nodes), changesSettings: true, isDeferred: true }];
   },
   async apply(host, _given, { commands }) {
     await change(host, 'cmsh', commands);

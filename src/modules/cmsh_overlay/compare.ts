@@ -17,15 +17,7 @@ import {
 } from '../../platforms/bcm/roles/device-role.ts';
 import { readDevices, readEffectiveRoles } from '../../platforms/bcm/session.ts';
 import { type DesiredOverlay, isFulfilledByAbsence, isReadOnly } from './desired.ts';
-import {
-  type Effects,
-  effectRisks,
-  effectsOf,
-  type KnownOverlays,
-  type NodeRoles,
-  possibleRestartOf,
-  roleOptionsOn,
-} from './effects.ts';
+import { type Effects, effectRisks, effectsOf, type KnownOverlays, type NodeRoles, roleOptionsOn } from './effects.ts';
 import { findFailedUnits } from './failed-units.ts';
 import type { Params, Result } from './schema.ts';
 
@@ -93,8 +85,7 @@ export async function compareOverlays(probe: Probe, given: Params) {
     ...assigned.flatMap(node => unassignCommands(node, role)),
   ];
   const changed = steps.filter(step => differences(step).length > 0).map(step => [step.name, step.after] as const);
-  const mayRestart = await possibleRestartOf(probe, effects);
-  const risks = [...effectRisks(effects, new Map(changed), accessOf(steps, role), mayRestart), ...unassignments];
+  const risks = [...(await effectRisks(probe, effects, new Map(changed), accessOf(steps, role))), ...unassignments];
   const foreseen = { ...resultOf(steps.map(step => [step.name, step.after])), ...commitResult(commands, effects) };
   const isOnlyForEtcd =
     names.every(name => sameName(name, role)) && changed.every(([, overlay]) => overlay?.roles.length !== 0);

@@ -22,6 +22,8 @@ function riskOf(effect: Effect, host: string): Risk | undefined {
       return effect;
     case 'start':
       return startRisk(effect, host);
+    case 'unit':
+      return { kind: 'unit', hosts: effect.hosts?.names ?? [host] };
     case 'service':
       return serviceRisk(effect, host);
     case 'full-install':
@@ -32,7 +34,7 @@ function riskOf(effect: Effect, host: string): Risk | undefined {
 const startRisk = ({ hosts }: StartEffect, host: string): Risk => ({ kind: 'start', ...targetOf(hosts, host) });
 
 function serviceRisk({ effect, hosts, together, reboots, disconnects, ...more }: ServiceEffect, host: string): Risk {
-  const { path, replacesProcess, mayComeLater, reinstalls } = more;
+  const { path, isDeferred, roleEdit, reinstalls } = more;
   return {
     kind: 'service',
     effect,
@@ -41,8 +43,8 @@ function serviceRisk({ effect, hosts, together, reboots, disconnects, ...more }:
       reboots,
       disconnects,
       path,
-      replacesProcess,
-      mayComeLater,
+      isDeferred,
+      roleEdit,
       reinstalls,
       wipesDisks: reinstalls,
     }),

@@ -136,7 +136,8 @@ export const command = act({
       },
     ];
   },
-  repeat: given => (given.repeatable || risksOf(given, '').every(({ kind }) => kind === 'start') ? 'safe' : 'never'),
+  repeat: given =>
+    given.repeatable || risksOf(given, '').every(({ kind }) => kind === 'start' || kind === 'unit') ? 'safe' : 'never',
   async done(probe, given) {
     const { creates, removes } = given;
     if (creates !== undefined && (await pathExists(creates, given, probe))) return notRun(given, creates, 'exists');

@@ -27,10 +27,6 @@ import {
 /** Extra time for units that reach their state shortly after systemctl has finished waiting for its job. */
 const SETTLE_MS = 10_000;
 
-/** The units that load firewall rules or configure the network. What they do to a member depends on their files. */
-const NETWORK_UNIT =
-  /^(nftables|ip6?tables|netfilter-persistent|firewalld|ufw|shorewall6?|network(ing)?|NetworkManager|systemd-networkd)(\.service)?$/;
-
 export const systemdService = converge<typeof params, typeof returns, Unit>({
   name: 'systemd_service',
   summary: 'Starts, stops, restarts, enables or disables a systemd unit.',
@@ -45,7 +41,7 @@ export const systemdService = converge<typeof params, typeof returns, Unit>({
     'cluster. This applies to the unit `etcd` and to units whose program',
     'has that name. A stop or restart that systemd passes on to etcd, as with `Requires=`, counts as one of etcd.',
     'If a unit of etcd has failed, its count of failed starts is reset before a start.',
-    "On a member's host, a unit of the firewall or the network counts as a command of unknown effect.",
+    'On the hosts of members, any other unit is started, stopped or restarted on one at a time, and that member is proven before the next.',
     'The task fails if the unit does not exist. BCM restarts the units that it manages: to remove etcd from a node permanently, use',
     '`cmsh_overlay`. To wait until a unit runs steadily, use `systemd_check`.',
   ].join('\n'),
@@ -89,16 +85,10 @@ export const systemdService = converge<typeof params, typeof returns, Unit>({
     const effect = effectOf(given, unit);
     if (unit.etcd && isStopped(unit) && verbFor(unit, given) !== undefined)
       return [{ kind: 'start', hosts: [unit.host] }];
-    const verb = verbFor(unit, given);
-    const isOfNetwork = verb !== undefined && NETWORK_UNIT.test(given.name ?? '');
-    const unknown: readonly Risk[] = isOfNetwork
-      ? [{ kind: 'opaque', command: `systemctl ${verb} ${given.name}` }]
-      : [];
-    if (effect === undefined || !(unit.etcd || unit.isNeededByEtcd)) return unknown;
-    // A plain restart of etcd's own unit has happened when systemctl returns.
-    const isPending = verb === 'restart' && (given.no_block || !unit.etcd);
-    const details = { through: unit.etcd ? undefined : given.name, replacesProcess: isPending || undefined };
-    return [{ ...serviceRisk(effect, [unit.host], givenAccess(given)), ...withoutUndefined(details) }, ...unknown];
+    if (effect === undefined || !(unit.etcd || unit.isNeededByEtcd))
+      return verbFor(unit, given) === undefined ? [] : [{ kind: 'unit', hosts: [unit.host] }];
+    const through = unit.etcd ? undefined : given.name;
+    return [{ ...serviceRisk(effect, [unit.host], givenAccess(given)), ...withoutUndefined({ through }) }];
   },
   expectedRisks: ({ name, state, environment_module: module }) => {
     const isEtcd = typeof name === 'string' && /^etcd(\.service)?$/.test(name);

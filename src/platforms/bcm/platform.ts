@@ -8,7 +8,7 @@ import { switchOn } from './client/power.ts';
 import { BCM_DIRECTORIES, SHARED_STORAGE } from './cluster.ts';
 import { readReactionMs } from './commits/pace.ts';
 import { readServiceLog } from './commits/service-log.ts';
-import { consequencesOf } from './configuration/consequences.ts';
+import { consequencesOf, outageOfEdit } from './configuration/consequences.ts';
 import { commandToPutBack } from './configuration/put-back.ts';
 import { readConfiguration } from './configuration/read-configuration.ts';
 import { keepsDataAtBoot } from './data-protection.ts';
@@ -74,6 +74,7 @@ export const bcm: Platform = {
       modules: ['cmsh_overlay', 'cmsh_etcd_cluster', 'cmsh_device'],
       read: readConfiguration,
       consequencesOf,
+      outageOfEdit,
       readReactionMs,
       commandToPutBack,
     },

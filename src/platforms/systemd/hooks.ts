@@ -1,7 +1,7 @@
 // Finds commands that a unit runs before or after etcd, and that keep the member from coming back.
 import { posix } from 'node:path';
 import type { EtcdSettings } from '../../core/platform/settings.ts';
-import { type CommandLine, readCommandLine } from '../../host/shell-analysis/read-command-line.ts';
+import { type CommandLine, readCommandLine, readJoinedWords } from '../../host/shell-analysis/read-command-line.ts';
 
 type Member = Pick<EtcdSettings, 'program' | 'dataDir' | 'walDir'>;
 
@@ -31,11 +31,11 @@ const HOOK = /^(ExecStartPre|ExecStop|ExecStopPost)=\{ path=\S+ ; argv\[\]=(.*) 
 const CONDITION = /&&|\|\||\b(if|case|while|until|exit)\b/;
 
 function hooksIn(properties: string): readonly Hook[] {
-  return [...properties.matchAll(HOOK)].map(([, directive = '', command = '']) => {
-    // systemd shows the script of a shell without its quotes.
-    const script = command.replace(/^\S*sh -[a-z]{0,4}c /, '');
-    return { ...readCommandLine(['sh', '-c', script]), directive, isConditional: CONDITION.test(script) };
-  });
+  return [...properties.matchAll(HOOK)].map(([, directive = '', command = '']) => ({
+    ...readJoinedWords(command),
+    directive,
+    isConditional: CONDITION.test(command),
+  }));
 }
 
 function mayAddMember({ directive, commands, effects }: Hook): boolean {

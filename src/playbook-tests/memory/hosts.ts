@@ -16,7 +16,7 @@ import { runTyped, scriptIn } from '../../memory-cluster/typed/shell.ts';
 import { type Terminal, UnknownCommand } from '../../memory-cluster/typed/terminal.ts';
 import { TestFailure } from '../problem.ts';
 import type { WrittenStub } from '../schema.ts';
-import { ANSWERED, IS_ANSWERED, MADE_UP, TYPED } from './markers.ts';
+import { ANSWERED, FORESEEN, IS_ANSWERED, MADE_UP, TYPED } from './markers.ts';
 import type { Stubs } from './stubs.ts';
 
 export class TestHosts {
@@ -76,7 +76,7 @@ export class TestHosts {
   async #execute(machine: Machine, connection: Connection, job: Job): Promise<Out> {
     const [mark = '', ...words] = job.argv;
     const terminal = this.#terminalOn(machine, job);
-    if (![TYPED, ANSWERED, IS_ANSWERED].includes(mark) && !job.argv.includes(GATHER_FACTS)) {
+    if (![TYPED, ANSWERED, FORESEEN, IS_ANSWERED].includes(mark) && !job.argv.includes(GATHER_FACTS)) {
       const out = await inModel(connection, job);
       if ('code' in out) return out;
       return { ...(await runTyped(terminal, job.argv).catch(error => this.#lacks(error, job, out))), durationMs: 0 };
@@ -86,8 +86,13 @@ export class TestHosts {
     await connection.execute({ ...job, argv: ['true'] });
     let exit: Exit = { code: 0, stdout: factsOf(machine, startMs), stderr: '' };
     if (mark === TYPED) exit = await this.#runTyped(terminal, connection, words);
-    if (mark === IS_ANSWERED)
-      exit = succeedsIf(this.#answers.fitsTask(machine.name, words.join(), JSON.parse(job.input ?? '{}')));
+    const peek = () => this.#answers.peekForTask(machine.name, words.join(), JSON.parse(job.input ?? '{}'));
+    if (mark === IS_ANSWERED) exit = succeedsIf(peek() !== undefined);
+    if (mark === FORESEEN) {
+      const { result, times, does } = peek() ?? {};
+      const isUnchanged = result?.changed === false && (times ?? does) === undefined;
+      exit = { code: 0, stdout: isUnchanged ? JSON.stringify(result) : '', stderr: '' };
+    }
     if (mark === ANSWERED) {
       const answer = this.#answers.forModule(machine.name, words.join(), JSON.parse(job.input ?? '{}'));
       await this.#applyEffect(terminal, answer);

@@ -10,6 +10,8 @@ export const TYPED = '(typed)';
 export const ANSWERED = '(answered)';
 /** Like `ANSWERED`, but it uses no answer. Its exit status is 0 if the test has one for the task. */
 export const IS_ANSWERED = '(is answered)';
+/** Like `ANSWERED`, but for a check mode. The output is empty unless the answer always says `changed: false`. */
+export const FORESEEN = '(foreseen)';
 
 /**
  * The variable that marks a command which a built-in module has made up. Its value is the answer to suggest if the model

@@ -5,7 +5,7 @@ import type { ActModule, ConvergeModule, Module, ObserveModule } from '../../cor
 import type { Json } from '../../core/value.ts';
 import { readCommand } from '../../host/read-command.ts';
 import type { WrittenStub } from '../schema.ts';
-import { ANSWERED, IS_ANSWERED, type Marking, markedHost, markedProbe } from './markers.ts';
+import { ANSWERED, FORESEEN, IS_ANSWERED, type Marking, markedHost, markedProbe } from './markers.ts';
 import type { Params, Stubs } from './stubs.ts';
 
 type Given = Parameters<ActModule['apply']>[1];
@@ -39,7 +39,11 @@ export function testedModule(module: Module, answers: Stubs): Module {
 /** Adapts a module of Ansible, which never runs. The risks of an action stay, so the guards still judge it. */
 export function stubbedModule(module: Module): Module {
   const always = async (): Promise<boolean> => true;
-  if (module.kind === 'act') return testedAct(module, always);
+  if (module.kind === 'act')
+    return {
+      ...testedAct(module, always),
+      foresee: (probe: Probe, given: Given) => foreseeAnswer(module, probe, given),
+    };
   return module.kind === 'observe'
     ? { ...module, observe: (probe: Probe, given: Given) => readAnswer(module, probe, given) }
     : module;
@@ -114,6 +118,13 @@ function question(marker: string, { name }: Module, given: Given): ReadCommand {
 
 async function readAnswer(module: Module, probe: Probe, given: Given): Promise<Params> {
   return resultFrom(module, (await probe.read(question(ANSWERED, module, given))).stdout);
+}
+
+/** An answer without a change is also that of the module's check mode. Any other is left to the task's own run. */
+async function foreseeAnswer(module: ActModule, probe: Probe, given: Given): Promise<Params | undefined> {
+  if (!module.foreseesExactly?.(given)) return undefined;
+  const { stdout } = await probe.read(question(FORESEEN, module, given));
+  return stdout === '' ? undefined : resultFrom(module, stdout);
 }
 
 async function runAnswer(module: Module, host: Host, given: Given): Promise<Params> {

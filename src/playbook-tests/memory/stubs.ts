@@ -60,13 +60,13 @@ export class Stubs {
   }
 
   /**
-   * True if an answer fits this task, even if it is used up. That answer counts as used, because it keeps the real
+   * Returns the first answer that fits this task, even if it is used up. It counts as used, because it keeps the real
    * module from running, also in check mode, where its result is never asked for.
    */
-  fitsTask(host: string, name: string, given: Params): boolean {
+  peekForTask(host: string, name: string, given: Params): WrittenStub | undefined {
     const answer = this.#answers.find(one => isForTask(one, name, given) && isForHost(one, host));
     if (answer) this.#noteUse(answer, host);
-    return answer !== undefined;
+    return answer;
   }
 
   /** Finds the stubbed answer for a command. `forms` are the alternative spellings of that command. */

@@ -2,7 +2,15 @@
 
 import { orUndefined } from '../../core/limits/or-undefined.ts';
 import type { ActModule } from '../../core/module.ts';
-import { type Plan, type Step, stepsOf, type Task, tasksOfPlan, tasksOfPlay } from '../../core/plan.ts';
+import {
+  declaresReadOnly,
+  type Plan,
+  type Step,
+  stepsOf,
+  type Task,
+  tasksOfPlan,
+  tasksOfPlay,
+} from '../../core/plan.ts';
 import { sourceText } from '../../core/source.ts';
 import { literalValue, type Template } from '../../core/template.ts';
 import { isMap } from '../../core/value.ts';
@@ -24,6 +32,20 @@ function mayAffectCluster({ module, args }: Task): boolean {
   if (module.guarded || module.kind === 'converge') return module.guarded;
   // The task reports an error itself when it runs.
   return orUndefined(() => needsGuard(module.risks(paramsAsWritten(module, args), '', new Map()))) ?? false;
+}
+
+/** True if a play on one of these hosts has a task whose effect is unknown, such as a script. */
+export function hasUnknownTasksOn(hosts: readonly string[], plan: Plan): boolean {
+  const isUnknown = (task: Task): boolean => {
+    const { module, args } = task;
+    if (module.kind !== 'act' || declaresReadOnly(task)) return false;
+    const params = paramsAsWritten(module, args);
+    // A module with a check mode often has nothing to change, and the members then need not be read at all.
+    if (module.foreseesExactly?.(params)) return false;
+    const risks = orUndefined(() => module.risks(params, '', new Map()));
+    return risks?.some(({ kind }) => kind === 'opaque') ?? true;
+  };
+  return plan.plays.some(play => play.hosts.some(host => hosts.includes(host)) && tasksOfPlay(play).some(isUnknown));
 }
 
 /** Returns the last task or handler that may change anything, or undefined if not all tasks are known yet. */

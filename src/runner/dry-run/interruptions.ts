@@ -43,7 +43,7 @@ function restartsOnlyLearner({ verdict: { risk, before, after } }: PlannedChange
 
 function interruptionsOfEtcd({ verdict: { kind, risk, before, after } }: PlannedChange): readonly Interruption[] {
   // The reason of the verdict `interrupts` names the members that restart.
-  if (kind === 'interrupts' || risk.kind !== 'service' || risk.keepsProcess || risk.ifRunning) return [];
+  if (kind === 'interrupts' || risk.kind !== 'service' || risk.keepsProcess) return [];
   const { effect, hosts, reboots } = risk;
   if (effect !== 'stop' && effect !== 'restart') return [];
   const isDownAlready =

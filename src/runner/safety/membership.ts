@@ -13,6 +13,7 @@ import {
   probeOf,
   withoutGateways,
 } from '../interpreter/hosts/host.ts';
+import { adoptSudo } from '../interpreter/hosts/sudo.ts';
 import type { RunContext } from '../interpreter/run-context.ts';
 import type { RunDeps } from '../run-deps.ts';
 import type { ClusterContext } from './cluster-context.ts';
@@ -111,7 +112,10 @@ export async function readAndRecordMembership(
   cluster: ClusterHosts,
 ): Promise<MembershipView | undefined> {
   if (cluster.hosts.length === 0) return undefined;
-  const view = await readMembership(safety, undefined, cluster);
+  let view = await readMembership(safety, undefined, cluster);
+  const isFirst = !safety.history.lastReading(cluster.access);
+  if (!view && isFirst && (await adoptSudo(cluster.hosts, optionsForRun(safety))))
+    view = await readMembership(safety, undefined, cluster);
   reportView(safety, cluster.access, view);
   return view;
 }

@@ -22,6 +22,13 @@ export async function showMembership(
   return view;
 }
 
+/** A refusal that follows a change, such as a harmful commit, says nothing of how the members are now. */
+export async function showMembersAfterRefusal(safety: SafetyState): Promise<void> {
+  if (safety.kind.predicts || (safety.history.examined.length === 0 && !safety.configuration.baseline)) return;
+  const view = await readAndRecordMembership(safety, targetCluster(safety));
+  if (view) safety.emit({ type: 'membership', moment: 'after', view });
+}
+
 /** True if the plan both checks the members and makes changes, which may depend on that check. */
 function checksAndChanges(plan: Plan): boolean {
   const modules = tasksOfPlan(plan).map(({ module }) => module);

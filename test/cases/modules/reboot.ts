@@ -25,7 +25,6 @@ export const cases: readonly ModuleCase[] = [
           effect: 'restart',
           hosts: ['node001'],
           reboots: true,
-          replacesProcess: true,
           together: false,
           access,
         },

@@ -3,7 +3,6 @@ import { Unreachable } from '../../../src/core/failure.ts';
 import type { KnownMembership, MembershipRisk, Risk, ServiceRisk, SnapshotEvidence } from '../../../src/core/guard.ts';
 import type { Host } from '../../../src/core/host.ts';
 import { membershipGuard } from '../../../src/etcd/guards/membership.ts';
-import { LIST_PIDS_OUTSIDE_PODS } from '../../../src/host/scripts/own-pids.ts';
 import type { ScriptedHost } from '../../../src/sdk/testing/module-case.ts';
 import { scriptedHost } from '../../../src/sdk/testing/scripted-host.ts';
 import type { FakeCluster } from '../../support/etcd-stubs.ts';
@@ -136,28 +135,6 @@ describe('a command whose target is only partly known', () => {
       expect(verdict.after).toMatchObject({ healthy: 2 });
     },
   );
-});
-
-describe('a package that restarts etcd', () => {
-  const risk = { ...service('restart', 'node002'), ifRunning: true as const };
-  const list = `sh -c ${LIST_PIDS_OUTSIDE_PODS} pids etcd`;
-  const on = (out: { code?: number; stdout?: string }) => ({
-    node002: { answers: { ...withoutEtcd.answers, [list]: out } },
-  });
-
-  test('is safe on a host without etcd, also if no cluster can be seen', async () => {
-    const { verdict } = await judge({ risk, phases: [], others: { ...silent, ...on({}) } });
-    expect(verdict).toMatchObject({ kind: 'safe', reason: 'no etcd runs on node002' });
-  });
-
-  test.each([
-    ['if etcd runs', { stdout: '40\n' }, []],
-    ['if it is unknown whether etcd runs', { code: 127 }, []],
-    ['if the run will have started etcd by then', {}, [{ kind: 'start', hosts: ['node002'] }]],
-  ] as const)('is guarded as a restart %s', async (_, out, assumed) => {
-    const { verdict } = await judge({ risk, phases: [], others: { ...silent, ...on(out) }, assumed });
-    expect(verdict).toMatchObject({ kind: 'refused', allowName: 'unseen' });
-  });
 });
 
 describe("the guard's verdict: adding a member", () => {

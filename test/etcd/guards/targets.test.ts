@@ -58,25 +58,6 @@ describe('a stop on a host that the inventory lacks', () => {
   ])('%s', verdictIs);
 });
 
-describe('a restart that happens only if etcd runs', () => {
-  const restart = (hosts: string) => service('restart', hosts, { ifRunning: true });
-
-  test.each([
-    ['is judged if it runs on one of the hosts', restart('node004 node003'), undefined, false],
-    ['is judged if a skipped change may have started it', restart('node004'), [start('node004')], false],
-    [
-      'is judged if a skipped change has added a member',
-      restart('node004'),
-      [membership('add-learner', 'node005')],
-      false,
-    ],
-    ['is not judged after other skipped changes', restart('node004'), [service('stop', 'node005')], true],
-  ])('%s', async (_, risk, assumed, isSkipped) => {
-    const { verdict } = (await judge(risk, { assumed })).value;
-    expect(verdict.before === undefined).toBe(isSkipped);
-  });
-});
-
 describe('a restore on node001, which sees no quorum, with the other nodes declared lost', () => {
   const restore = service('restore', 'node001', { lost: ['node002', 'node003'], access: { via: ['node001'] } });
 

@@ -20,13 +20,13 @@ function wordsOf(command: string): readonly string[] {
 }
 
 function selectionText(selection): string {
-  const { kind, names, name, source, parts, of, without, condition } = selection;
+  const { kind, names, name, source, parts, of, without } = selection;
   if (kind === 'names') return names.join();
   if (kind === 'etcd-role') return source ? `role-from:${source.name}` : 'role';
   if (parts) return `(${parts.map(selectionText).join(kind === 'union' ? '|' : '&')})`;
   if (kind === 'rest-of-overlay') return `besides-${without}`;
   if (without) return `(${selectionText(of)}-${selectionText(without)})`;
-  return condition ? `${selectionText(of)}-if-${selectionText(condition)}` : `${kind}:${name}`;
+  return `${kind}:${name}`;
 }
 
 function hostsText({ known, names, selection }): string {
@@ -40,7 +40,7 @@ function effectText(effect: Effect): string {
   const { hosts } = effect;
   const where = hosts ? `@${hostsText(hosts)}` : '';
   if (effect.kind !== 'service') return `${effect.kind}${where}`;
-  return `${effect.effect}${where}${effect.together ? '!' : ''}`;
+  return `${effect.roleEdit === 'gain' ? 'gain' : effect.effect}${where}${effect.together ? '!' : ''}`;
 }
 
 function meaning({ effects, isReadOnly, changes, opaque }: CommandLine): string {
@@ -96,44 +96,22 @@ test.each([
 });
 
 test.each([
-  ['reboot', true],
-  ['shutdown -r +30', true],
-  ['systemd-run --on-active=1800 systemctl reboot', true],
-  ['systemctl restart --no-block etcd', true],
-  ['cmsh -c "device; reboot -n node001"', true],
-  ['$ sleep 60 && reboot &', true],
-  ['$ echo "systemctl restart etcd" | at 03:00', true],
-  ['$ test -e /run/reboot-required && systemd-run --on-active=60 reboot', true],
-  ['$ if test -e /run/reboot-required; then reboot; fi', false],
-  ['nohup sh -c "sleep 5 && reboot"', true],
-  ['systemd-run --on-active=1800 sh -c "sync && reboot"', true],
-  ['$ cmp -s a b || systemctl restart etcd', false],
+  ['reboot', false],
+  ['$ if test -e /run/reboot-required; then (sleep 2; reboot) & fi', false],
+  ['$ echo "systemctl restart etcd" | at 03:00', false],
+  ['$ test -e /run/reboot-required && systemd-run --on-active=60 reboot', false],
+  ['$ cmp -s a b || systemctl restart --no-block etcd', false],
   ['notify "systemctl restart etcd"', false],
-  ['$ echo "systemctl restart etcd is due" | mail root', false],
   ['$ trap "systemctl restart etcd" ERR', false],
   ['find /etc/etcd -newer /run/stamp -exec systemctl restart etcd ;', false],
-  ['$ needs-restarting -r || nohup reboot', false],
   ['systemctl reload etcd', false],
   ['docker restart etcd-backup', false],
   ['etcdctl defrag', false],
   ['kubeadm upgrade node', false],
-])('whether the restart of `%s` is sure to come is %s', (command, isSure) => {
+  ['cmsh -c "device; reboot -n node001"', true],
+  ['$ test -e /run/due && cmsh -c "device use node001; services; restart etcd"', true],
+  ['ipmitool power cycle', true],
+])('`%s` is a restart, and whether it comes from outside the host is %s', (command, isFromOutside) => {
   const { effects } = readCommandLine(wordsOf(command));
-  expect(effects.map(({ effect, replacesProcess = false }) => [effect, replacesProcess])).toEqual([
-    ['restart', isSure],
-  ]);
-});
-
-test.each([
-  ['$ if test -e /run/reboot-required; then (sleep 2; reboot) & fi', true],
-  ['$ nohup sh -c "sync && reboot" &', true],
-  ['$ cmp -s a b || systemctl restart --no-block etcd', true],
-  ['$ test -e /run/due && cmsh -c "device; reboot -n node001"', true],
-  ['$ if test -e /run/reboot-required; then reboot; fi', false],
-  ['$ test -e /run/due && systemctl reload etcd &', false],
-])('whether the restart of `%s` may be left out or come later is %s', (command, isOpen) => {
-  const { effects } = readCommandLine(wordsOf(command));
-  expect(effects.map(({ replacesProcess = false, mayComeLater = false }) => [replacesProcess, mayComeLater])).toEqual([
-    [false, isOpen],
-  ]);
+  expect(effects.map(({ effect, isDeferred = false }) => [effect, isDeferred])).toEqual([['restart', isFromOutside]]);
 });

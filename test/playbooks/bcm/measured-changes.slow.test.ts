@@ -1,5 +1,8 @@
 // After a task that may have changed BCM, the run asks BCM what it has done, judges that, and waits for CMDaemon.
 import { describe, expect, test } from 'vitest';
+import { recordedEnding } from '../../../src/cli/output/ending/ending.ts';
+import { runCmsh } from '../../../src/memory-cluster/commands/cmsh.ts';
+import { commandToPutBack } from '../../../src/platforms/bcm/configuration/put-back.ts';
 import { CMDAEMON_DELAYS_S, servingHosts } from '../../support/memory-cluster/lasting-success.ts';
 import { runOn } from '../../support/memory-cluster/runs.ts';
 import { said, watch } from '../maintenance/watch.ts';
@@ -117,6 +120,50 @@ describe.each(Object.entries(HIDDEN_CALLS))('%s', (_, call) => {
     const cluster = await siteWithGpuNodes();
     const task = call(cluster, 'category; use default; set installmode FULL; commit');
     expect(said(await runOn(cluster, playOf([task]), {}, { allow: ['quorum-lost'] }))).toBe('');
+  });
+});
+
+describe('all of the role and of the mode etcd is compared', () => {
+  const inFile = HIDDEN_CALLS['a file for cmsh'];
+
+  test.each([
+    `${ROLE}; set listenpeerurls https://127.0.0.1:2380; commit`,
+    `${ROLE}; set snapshotcount 10000; commit`,
+    `${ROLE}; set debug yes; commit`,
+    'etcd; use kube-default; set membercertificatekey /etc/other.key; commit',
+  ])('`%s` counts as a restart of all members, and can be put back', async script => {
+    const cluster = await siteWithGpuNodes(30);
+    const shown = async () => (await runCmsh(cluster.bcm, [], `${ROLE}; show; etcd; use kube-default; show`)).stdout;
+    const before = await shown();
+    const run = await runOn(cluster, playOf([inFile(cluster, script)]));
+    expect(said(run)).toMatch(/changed etcd's settings on node001, node002, node003.*\(no-snapshot\)/);
+    expect(recordedEnding(run.events).cluster.view.quorumStatus.healthy).toBe(3);
+    await putBack(cluster, run);
+    expect(await shown()).toBe(before);
+  });
+
+  test('a role that was unassigned comes back with the ports of the site', async () => {
+    const cluster = await siteWithGpuNodes(30, { site: ['other-ports'] });
+    const before = configurationOf(cluster);
+    await putBack(
+      cluster,
+      await runOn(cluster, playOf([inFile(cluster, `${OVERLAY}; roles; unassign etcd::host; commit`)])),
+    );
+    expect(configurationOf(cluster)).toEqual(before);
+  });
+
+  test('a revision means nothing to etcd', async () => {
+    const cluster = await siteWithGpuNodes(30);
+    expect(said(await runOn(cluster, playOf([inFile(cluster, `${ROLE}; set revision 2; commit`)])))).toBe('');
+  });
+
+  test.each([
+    ['an abbreviated text', { listenpeerurls: ['https://0.0.0.0:2380'], authority: ['<2KiB>'] }],
+    ['a reading without the ports', { spool: ['/var/lib/etcd'] }],
+  ])('no command assigns a role again from %s', (_, values) => {
+    const role = { from: 'overlay', name: 'etcd', isRole: true };
+    const having = object => ({ nodes: [], categories: {}, objects: [object] });
+    expect(commandToPutBack(having({ ...role, values }), having(role))).toBeUndefined();
   });
 });
 

@@ -80,7 +80,7 @@ export function withHiddenEffects(cluster: MemoryCluster): HiddenEffects {
     const results = String(await followPaths(words, shell)).trimEnd();
     const lines = results.split('\n').map((line, i) => {
       if (!effects.hasCurl) return `${i} 127 curl: not found`;
-      return isBlocked(shell.machine, words[4 * i] ?? '') ? `${i} 28 curl: (28) Connection timed out` : line;
+      return isBlocked(shell.machine, words[4 * i] ?? 'files') ? `${i} 28 curl: (28) Connection timed out` : line;
     });
     return `${lines.join('\n')}\n`;
   };

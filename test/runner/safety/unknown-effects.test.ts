@@ -305,14 +305,14 @@ describe('a loop on the members', () => {
   });
 });
 
-describe('an editor of files', () => {
+describe('a module with a check mode', () => {
   async function edit(differsOn: readonly string[], foreseesExactly = true) {
     const seen = cluster();
     const view = vi.fn(seen.view);
     const module = actModule(({ name }) => seen.runOn(name, []).then(() => ({})), {
       risks: () => [{ kind: 'opaque', command: 'lineinfile' }],
       foresee: async ({ name }) => ({ changed: differsOn.includes(name) }),
-      foreseesExactly,
+      foreseesExactly: () => foreseesExactly,
     });
     const { outcome } = await runSteps([task(module)], world({ ...seen, view }));
     return { outcome, ranOn: seen.log, reads: view.mock.calls.length };

@@ -31,7 +31,6 @@ test.each([
   await proveBeforeStopping({
     halted: () => fault,
     commandWatch: { compare },
-    pendingRestarts: { wait: vi.fn() },
     history: { examined: [] },
   });
   expect(compare).toHaveBeenCalledTimes(times);

@@ -3,7 +3,9 @@
 import type { Probe } from '../../../core/host.ts';
 import { rethrowUnlessFailure } from '../../../core/limits/or-nothing.ts';
 import { LIMITS } from '../../../core/limits/site-limits.ts';
+import type { ComingRestart } from '../../../core/platform/coming-restart.ts';
 import type { CertificateFiles } from '../../../core/platform/settings.ts';
+import { parseComingRestarts } from '../../../host/coming-restarts.ts';
 import { readCommand } from '../../../host/read-command.ts';
 import { FOLLOW_PATHS } from '../../../host/scripts/follow-paths.ts';
 import { isTimeout } from '../../../host/timeouts.ts';
@@ -112,15 +114,22 @@ interface Pages {
   readonly texts: readonly string[];
   /** True if the host's etcd was asked about, and none of the files that it has open was deleted or moved. */
   readonly areFilesIntact: boolean;
+  /** Undefined unless the host's etcd was asked about, and the host has answered. */
+  readonly comingRestarts: readonly ComingRestart[] | undefined;
 }
 
 /** Requests pages over one new connection for each route. The same single command can check the host's own `etcd`. */
 export async function requestPages(host: Probe, requests: readonly PageRequest[], etcd?: OpenFiles): Promise<Pages> {
   const ofFiles = etcd && ['files', String(etcd.pid), etcd.database, etcd.walDir];
-  const pages = ((await runScript(host, requests, ofFiles)) ?? []).map(line => line.split(' | '));
+  const output = (await runScript(host, requests, ofFiles)) ?? [];
+  const pages = output.map(line => line.split(' | '));
   const textAt = (i: number): string =>
     pages.flatMap(([number, ...lines]) => (number === String(i) ? lines : [])).join('\n');
-  return { texts: requests.map((_, i) => textAt(i)), areFilesIntact: textAt(requests.length) === 'files intact' };
+  return {
+    texts: requests.map((_, i) => textAt(i)),
+    areFilesIntact: textAt(requests.length) === 'files intact',
+    comingRestarts: parseComingRestarts(output.join('\n')),
+  };
 }
 
 /** Tests all the given connections from one host, using a single command. */

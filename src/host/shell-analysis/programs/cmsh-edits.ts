@@ -1,8 +1,8 @@
-// The effects of cmsh's edits that their text shows. BCM stops etcd on nodes that lose its role, restarts it where the
-// role changes, and restarts all members at once if a node gains the role. Any other edit is measured afterwards.
+// Finds the nodes that gain, lose or change etcd's role by the text of an edit. BCM's rule (`reactionTo`) says what follows
+// from that. Any other edit is measured afterwards.
 
-import type { NodeSelection } from '../../../core/platform/node-selection.ts';
-import { type Effect, mayRestart, stops } from '../effects.ts';
+import type { NodeSelection, RoleEdit } from '../../../core/platform/node-selection.ts';
+import type { Effect } from '../effects.ts';
 import { hostsOf } from '../hosts.ts';
 import { isDynamic } from '../shell-words.ts';
 import { groupsIn, namedDevices, selectedDevices } from './cmsh-devices.ts';
@@ -18,6 +18,16 @@ const EDITS_PROPERTY = /^(set|append|removefrom|clear)$/;
 export const on = (effects: readonly Effect[], devices: Devices): readonly Effect[] =>
   effects.map(effect => ({ ...effect, hosts: hostsOf(devices), together: true }));
 
+/** Lint cannot ask BCM. It takes the loss of the role for a stop on the `named` nodes, and any other edit for a restart. */
+function editOf(
+  roleEdit: RoleEdit,
+  selection: Devices,
+  named = roleEdit === 'gain' ? undefined : selection,
+): readonly Effect[] {
+  const hosts = { ...hostsOf(named?.kind === 'names' ? named : undefined), selection };
+  return [{ kind: 'service', effect: roleEdit === 'loss' ? 'stop' : 'restart', roleEdit, hosts, together: true }];
+}
+
 /** BCM's role and overlays for etcd have "etcd" in their names. One whose name is unknown may be among them. */
 const isAboutEtcd = (name: string | undefined): boolean =>
   name === undefined || name === '*' || /etcd/i.test(name) || isDynamic(name);
@@ -30,7 +40,7 @@ export function effectsOfEdit({ verb, words, place }: CmshCommand): readonly Eff
   if (verb === 'remove') return effectsOfRemoval(words, place);
   if (!EDITS_PROPERTY.test(verb)) return [];
   // The mode `etcd` has the settings that all members share.
-  if (place.mode === 'etcd') return on(mayRestart, ROLE_HOLDERS);
+  if (place.mode === 'etcd') return editOf('change', ROLE_HOLDERS);
 
   // The object is either the current one (`set nodes node001`), or named first (`set kube-default-etcd nodes node001`).
   const object = place.object ?? objectIn(place.mode, words.slice(0, 1));
@@ -53,23 +63,23 @@ function holdersBy(from: string, name: string | undefined): Devices {
 }
 
 function effectsOfRoleEdit(verb: string, { mode, object }: CmshPlace): readonly Effect[] {
-  if (verb === 'assign' || verb === 'add') return restartsIfNew(object?.devices);
+  if (verb === 'assign' || verb === 'add') return editOf('gain', object?.devices);
   const holders = mode === 'device' ? object?.devices : holdersBy(mode.replace(/^configuration/, ''), object?.name);
-  return on(verb === 'remove' || verb === 'unassign' ? stops : mayRestart, holders);
+  return editOf(verb === 'remove' || verb === 'unassign' ? 'loss' : 'change', holders);
 }
 
 function effectsOfRemoval(words: readonly string[], { mode, object }: CmshPlace): readonly Effect[] {
   const names = words.filter(word => !word.startsWith('-'));
   if (mode === 'configurationoverlay') {
     const overlays = names.length > 0 ? names : [object?.name];
-    return overlays.filter(isAboutEtcd).flatMap(name => on(stops, holdersBy('overlay', name)));
+    return overlays.filter(isAboutEtcd).flatMap(name => editOf('loss', holdersBy('overlay', name)));
   }
   if (mode !== 'device') return [];
-  if (!object) return on(stops, selectedDevices(words, undefined));
-  if (names.length === 0) return on(stops, object.devices);
+  if (!object) return editOf('loss', selectedDevices(words, undefined));
+  if (names.length === 0) return editOf('loss', object.devices);
   // Inside a device, the name may also belong to a submode that is not known here, so it counts only if it is a node's.
   const named = namedDevices(names);
-  return named ? on(stops, { kind: 'union', parts: [named] }) : [];
+  return named ? editOf('loss', { kind: 'union', parts: [named] }) : [];
 }
 
 function effectsOfOverlayEdit(
@@ -80,33 +90,24 @@ function effectsOfOverlayEdit(
 ): readonly Effect[] {
   const [value = ''] = values;
   const holders = holdersBy('overlay', name);
-  if (property === 'priority') return value.startsWith('-') ? on(stops, holders) : [];
+  if (property === 'priority') return value.startsWith('-') ? editOf('loss', holders) : [];
   if (property !== 'nodes' && property !== 'categories' && property !== 'allheadnodes') return [];
   const dependent =
     name === undefined ? undefined : except(holders, { kind: 'rest-of-overlay', name, without: property });
   if (property === 'allheadnodes')
     return /^(no|0|off|false|)$/i.test(value)
-      ? on(stops, dependent)
-      : restartsIfNew({ kind: 'type', name: 'headnode' });
-  if (values.length === 0) return on(stops, dependent);
+      ? editOf('loss', dependent)
+      : editOf('gain', { kind: 'type', name: 'headnode' });
+  if (values.length === 0) return editOf('loss', dependent);
 
   const named = property === 'nodes' ? namedDevices(values) : groupsIn('category', values.join(','));
-  if (verb === 'append') return restartsIfNew(named);
+  if (verb === 'append') return editOf('gain', named);
   if (verb === 'set')
     return dependent && named
-      ? [...on(stops, except(dependent, named)), ...restartsIfNew(named)]
-      : on(stops, undefined);
+      ? [...editOf('loss', except(dependent, named)), ...editOf('gain', named)]
+      : editOf('loss', undefined);
   const selection: Devices = dependent && named && { kind: 'intersection', parts: [dependent, named] };
-  // Lint cannot ask BCM, so it uses the names.
-  const hosts = named?.kind === 'names' ? { ...hostsOf(named), selection } : hostsOf(selection);
-  return stops.map(stop => ({ ...stop, hosts, together: true }));
+  return editOf('loss', selection, named);
 }
 
 const except = (of: Devices, without: NodeSelection): Devices => of && { kind: 'difference', of, without };
-
-/** The restart of all members that follows if one of the devices does not have the role yet. */
-function restartsIfNew(devices: Devices): readonly Effect[] {
-  if (!devices) return on(mayRestart, ROLE_HOLDERS);
-  const condition: NodeSelection = { kind: 'difference', of: devices, without: ROLE_HOLDERS };
-  return on(mayRestart, { kind: 'conditional', of: ROLE_HOLDERS, condition });
-}

@@ -2,6 +2,7 @@ import type { NodeSelection } from '../../../core/platform/node-selection.ts';
 import {
   type Call,
   type Classifier,
+  deferred,
   type Effect,
   type Hosts,
   reboots,
@@ -93,10 +94,12 @@ function effectsOfCommand({ verb, words, place }: CmshCommand): readonly Effect[
   const devicesBy = (args: readonly string[]): NodeSelection | undefined =>
     selectedDevices(args, place.object?.devices);
   if (verb === 'shutdown') return on(stopsHost, devicesBy(words));
-  if (verb === 'reboot') return on(reboots, devicesBy(words));
+  // Nobody can be asked when a postponed reboot comes, so the member counts as down from now on.
+  const boots = words.some(word => /^--(at|after)\b/.test(word)) ? stopsHost : deferred(reboots);
+  if (verb === 'reboot') return on(boots, devicesBy(words));
   const action = verb === 'power' ? words.find(word => POWER_ACTION.test(word)) : undefined;
   if (action !== undefined)
-    return on(action === 'off' ? stopsHost : reboots, devicesBy(words.toSpliced(words.indexOf(action), 1)));
+    return on(action === 'off' ? stopsHost : boots, devicesBy(words.toSpliced(words.indexOf(action), 1)));
 
   // The other commands name their services before any option, or else act on the current service.
   const firstOption = words.findIndex(word => word.startsWith('-'));
@@ -106,5 +109,5 @@ function effectsOfCommand({ verb, words, place }: CmshCommand): readonly Effect[
   const devices = devicesBy(options.filter(word => word !== 'etcd'));
   if (verb === 'start' || verb === 'reset') return starts.map(start => ({ ...start, hosts: hostsOf(devices) }));
   if (verb === 'stop') return on(stops, devices);
-  return verb === 'restart' ? on(restarts, devices) : [];
+  return verb === 'restart' ? on(deferred(restarts), devices) : [];
 }

@@ -1,8 +1,8 @@
 import { withoutUndefined } from '../../../core/without-undefined.ts';
-import { type Classifier, type Effect, type MembershipEffect, mayRestart, wipes } from '../effects.ts';
+import { type Classifier, type Effect, type MembershipEffect, restarts, wipes } from '../effects.ts';
 import { readHosts } from '../hosts.ts';
 import { type Options, readOptions } from '../options.ts';
-import { contentOverwrittenAt } from '../paths.ts';
+import { overwritesData } from '../paths.ts';
 import { isDynamic } from '../shell-words.ts';
 
 /** The options of etcdctl versions 2 and 3. */
@@ -32,8 +32,8 @@ export const etcdctl: Classifier = ({ args, folder, environment = {} }) => {
   if (noun === 'move-leader') return isDynamic(verb ?? '$') ? 'changes' : [{ kind: 'leadership', to: verb ?? '' }];
   if (noun === 'defrag') return given.has('--data-dir') ? 'changes' : defragments(options);
   if (noun === 'snapshot' && verb === 'restore') {
-    const holds = contentOverwrittenAt(given.get('--data-dir')?.at(-1) ?? 'default.etcd', folder);
-    return holds === undefined ? 'changes' : [{ kind: 'service', effect: 'restore' }];
+    const replacesData = overwritesData(given.get('--data-dir')?.at(-1) ?? 'default.etcd', folder);
+    return replacesData ? [{ kind: 'service', effect: 'restore' }] : 'changes';
   }
   // `etcdctl lock NAME COMMAND` runs an arbitrary command, so its effect is unknown.
   if (noun === 'lock' && rest.length > 0) return undefined;
@@ -58,8 +58,8 @@ export const kubeadm: Classifier = ({ args }) => {
   if (args.includes('--dry-run')) return undefined;
   // These kubeadm commands rewrite etcd's manifest, which makes the kubelet restart etcd.
   const isUpgrade = verb === 'upgrade' && (step === 'apply' || step === 'node');
-  if (isUpgrade && !args.includes('--etcd-upgrade=false')) return mayRestart;
-  if (verb === 'init' && step === 'phase' && others[0] === 'etcd') return mayRestart;
+  if (isUpgrade && !args.includes('--etcd-upgrade=false')) return restarts;
+  if (verb === 'init' && step === 'phase' && others[0] === 'etcd') return restarts;
   return verb === 'version' && args.length === 1 ? 'read-only' : undefined;
 };
 
@@ -90,7 +90,7 @@ function defragments({ given }: Options): readonly Effect[] {
   if (given.has('--cluster'))
     return [{ kind: 'service', effect: 'restart', hosts: { names: ['all members'], known: false } }];
   const endpoints = given.get('--endpoints')?.at(-1);
-  if (endpoints === undefined) return mayRestart;
+  if (endpoints === undefined) return restarts;
   const names = endpoints.split(',').map(url => url.replace(/^\w+:\/\//, '').replace(/:\d+$/, ''));
   return [{ kind: 'service', effect: 'restart', hosts: readHosts(names) }];
 }

@@ -27,6 +27,13 @@ const CURL = `-f --fail -s --silent -S --show-error -k --insecure -L --location 
   --max-time: --connect-timeout: --cacert: --capath: --cert: -E: --key: --cert-type: --key-type: -H: --header: -u: --user: --noproxy:
   --resolve: -w: --write-out: -o: --output: --retry: --retry-delay: --compressed --http1.1 --http2 --tlsv1.2`;
 
+/** Without a command that changes a table, iptables only lists rules or checks one. */
+const IPTABLES: Reader = {
+  options: `-L --list -S --list-rules -C --check -n --numeric -v --verbose -x --exact -w --wait --line-numbers -t: --table: -p: --protocol:
+    -s: --source: -d: --destination: -i: -o: -m: -j: --dport: --dports: --sport: --state: --ctstate: --comment:`,
+  operands: 'any',
+};
+
 const READERS: Readonly<Record<string, Reader>> = {
   ...DIAGNOSTICS,
   chronyc: {
@@ -66,6 +73,8 @@ const READERS: Readonly<Record<string, Reader>> = {
       'addr show|address show|a show|addr list|link show|link list|route show|route list|route get|neigh show|rule show|a$|addr$|address$|link$|route$|r$',
     ),
   },
+  iptables: IPTABLES,
+  ip6tables: IPTABLES,
   journalctl: {
     options: `-u: --unit: -n: --lines: -o: --output: -S: --since: -U: --until: -p: --priority: -b? --boot? -k --dmesg -e --pager-end -x
       --catalog -r --reverse -q --quiet --no-pager --utc -g: --grep: --case-sensitive? -t: --identifier: -a --all --disk-usage --no-hostname`,
@@ -81,6 +90,7 @@ const READERS: Readonly<Record<string, Reader>> = {
   mount: { options: '-l --show-labels -t:', operands: 'none' },
   mountpoint: { options: '-q --quiet -d --fs-devno -x', operands: 'any' },
   netstat: { options: '-a -n -t -u -l -p -r -s -i -W -w -x -e -4 -6 --numeric', operands: 'none' },
+  nft: { options: '-a --handle -j --json -n --numeric -s --stateless -t --terse', operands: verbs('list') },
   nslookup: { options: '', operands: 'any' },
   openssl: {
     options: `-noout -text -in: -dates -enddate -startdate -subject -issuer -fingerprint -serial -checkend: -ext: -purpose -connect: -servername:
@@ -133,6 +143,8 @@ const EXTRA_CONDITIONS: Readonly<Record<string, (args: readonly string[]) => boo
   dpkg: args => /^(-[lsLS]|--(list|status|listfiles|search))$/.test(args[0] ?? ''),
   // Without one of these modes, mdadm manages the array.
   mdadm: args => /^(-[DEQ]|--(detail|examine|query))$/.test(args[0] ?? ''),
+  // A semicolon begins another command.
+  nft: args => !args.some(word => /[;\n]/.test(word)),
   // Some logs of smartctl take values, which change the disk's settings.
   smartctl: args => !args.some(word => word.includes(',') && /sct|sasphy|sataphy|background/.test(word)),
   rpm: args => /^(-q\w*|--query|-V|--verify)$/.test(args[0] ?? ''),

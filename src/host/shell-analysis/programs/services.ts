@@ -2,20 +2,23 @@ import { orUndefined } from '../../../core/limits/or-undefined.ts';
 import {
   type Classification,
   type Classifier,
+  deferred,
   type Effect,
-  mayRestart,
   reboots,
   restarts,
   restartsHost,
   starts,
+  startsUnit,
   stops,
   stopsHost,
 } from '../effects.ts';
 import { readHosts } from '../hosts.ts';
 import { readOptions } from '../options.ts';
-import { contentUnder } from '../paths.ts';
+import { holdsData } from '../paths.ts';
 import { couldBe, expandBraces } from '../shell-words.ts';
-import { PORTS } from './firewall.ts';
+
+/** The client and peer ports: etcd's defaults, and those that BCM has used since version 10. */
+const PORTS = [2379, 2380, 5001, 5002];
 
 const SYSTEMCTL = `-a --all -l --full -q --quiet -r --recursive --reverse --after --before --failed --no-pager --no-legend --legend: --plain
   --value --now -f --force --no-block --wait --no-wall --no-ask-password --no-reload --no-warn --show-types --with-dependencies --runtime
@@ -28,7 +31,7 @@ const READ_ONLY_VERBS = new Set(
   `show status is-active is-enabled is-failed is-system-running cat list-units list-unit-files list-sockets list-timers list-paths
   list-dependencies list-jobs list-machines list-automounts get-default show-environment help`.split(/\s+/),
 );
-const HARMLESS = new Set('start enable unmask thaw daemon-reexec preset reenable'.split(' '));
+const HARMLESS = new Set('enable unmask thaw daemon-reexec preset reenable'.split(' '));
 const RELOADS = new Set(['daemon-reload', 'reset-failed']);
 
 /** The effects of the systemctl verbs that act on the whole host, regardless of the units named. */
@@ -53,11 +56,10 @@ const TARGETS =
 const UNIT_VERBS: Readonly<Record<string, readonly Effect[]>> = {
   start: starts,
   ...Object.fromEntries('stop kill freeze clean disable mask'.split(' ').map(verb => [verb, stops])),
-  ...Object.fromEntries('restart try-restart condrestart'.split(' ').map(verb => [verb, restarts])),
   ...Object.fromEntries(
-    'force-reload reload reload-or-restart try-reload-or-restart reload-or-try-restart'
+    'restart try-restart condrestart force-reload reload reload-or-restart try-reload-or-restart reload-or-try-restart'
       .split(' ')
-      .map(verb => [verb, mayRestart]),
+      .map(verb => [verb, restarts]),
   ),
 };
 
@@ -76,6 +78,7 @@ export const systemctl: Classifier = ({ args }) => {
   const target = /^(start|restart|isolate|enable)$/.test(verb) ? units.find(unit => TARGETS.test(unit)) : undefined;
   if (target !== undefined && verb !== 'enable') return on(HOST_VERBS[target.replace('.target', '')] ?? stopsHost);
   if (RELOADS.has(verb)) return understood ? 'reloads' : 'changes';
+  if (verb === 'start' || (verb === 'enable' && given.has('--now'))) return understood ? on(startsUnit) : 'changes';
   if (HARMLESS.has(verb)) return understood ? 'harmless' : 'changes';
   if (READ_ONLY_VERBS.has(verb)) return understood ? 'read-only' : undefined;
   return UNIT_VERBS[verb] ? 'changes' : undefined;
@@ -86,7 +89,7 @@ export const service: Classifier = ({ args: [unit = '', verb = ''] }) => unitVer
 
 function unitVerb(unit: string, verb: string): Classification {
   if (verb === 'status') return 'read-only';
-  if (verb === 'start') return isEtcd(unit) ? starts : 'harmless';
+  if (verb === 'start') return isEtcd(unit) ? starts : startsUnit;
   const effects = UNIT_VERBS[verb];
   return effects && isEtcd(unit) ? effects : effects && 'changes';
 }
@@ -150,7 +153,7 @@ export const containers: Classifier = ({ args }) => {
   const targetsEtcd = names.some(name => /etcd/.test(name));
   if (/^(stop|kill|rm|pause|stopp|rmp)$/.test(verb)) return targetsEtcd ? stops : 'changes';
   if (/^(start|unpause)$/.test(verb) && names.some(namesEtcd)) return starts;
-  if (verb === 'restart') return targetsEtcd ? mayRestart : 'changes';
+  if (verb === 'restart') return targetsEtcd ? restarts : 'changes';
   return /^(ps|images|version|info|inspect|logs|top|stats)$/.test(verb) ? 'read-only' : undefined;
 };
 
@@ -168,9 +171,7 @@ export const ctr: Classifier = ({ args }) => {
 export const fuser: Classifier = ({ args, folder }) => {
   if (!args.some(word => /^(-[a-zA-Z]*k[a-zA-Z]*|--kill)$/.test(word))) return 'read-only';
   const named = args.filter(word => !word.startsWith('-'));
-  return named.some(word => PORTS.includes(Number.parseInt(word, 10)) || contentUnder(word, folder) !== undefined)
-    ? stops
-    : 'changes';
+  return named.some(word => PORTS.includes(Number.parseInt(word, 10)) || holdsData(word, folder)) ? stops : 'changes';
 };
 
 /** Classifies ipmitool's power commands. They affect the local host, or another host if `-H` names its controller. */
@@ -178,5 +179,8 @@ export const ipmitool: Classifier = ({ args }) => {
   const [, action = ''] = / (?:power|chassis power) (\w+)/.exec(` ${args.join(' ')}`) ?? [];
   if (!/^(off|soft|cycle|reset)$/.test(action)) return undefined;
   const controller = args.includes('-H') ? { hosts: { names: ['hosts that are not named'], known: false } } : {};
-  return (/^(off|soft)$/.test(action) ? stopsHost : restartsHost).map(effect => ({ ...effect, ...controller }));
+  return (/^(off|soft)$/.test(action) ? stopsHost : deferred(restartsHost)).map(effect => ({
+    ...effect,
+    ...controller,
+  }));
 };

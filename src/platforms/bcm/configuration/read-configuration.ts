@@ -77,6 +77,10 @@ function nodeWithRole({ device, source }: RoleHolder, objects: readonly Configur
   const sharedFlags = [...CLUSTER_FLAGS].flatMap(([flag, property]) =>
     (shared[property] ?? []).map(value => `--${flag}=${value}`),
   );
+  const isFlag = (property: string): boolean => [...CLUSTER_FLAGS.values()].includes(property);
+  const ofCluster = Object.entries(shared).flatMap(([name, values]) =>
+    isFlag(name) ? [] : [[`etcd ${name}`, values]],
+  );
   const { nextinstallmode = [], installmode = [] } = valuesOf({ from: 'node', name: device.name });
   const { installmode: inherited = [] } = valuesOf({ from: 'category', name: device.category });
   const [mode = 'AUTO'] = [...nextinstallmode, ...installmode, ...inherited].map(name => name.toUpperCase());
@@ -87,7 +91,7 @@ function nodeWithRole({ device, source }: RoleHolder, objects: readonly Configur
     cluster,
     options: [...sharedFlags, ...options],
     identity: JSON.stringify([spool, advertisepeerurls]),
-    settings: JSON.stringify(others),
+    settings: JSON.stringify({ ...others, ...Object.fromEntries(ofCluster) }),
     harmOfBoot: harm && `the install mode ${mode}, which ${harm}`,
   };
 }

@@ -22,6 +22,8 @@ export class Connections {
   readonly keepsAnswers: RunDeps['keepsAnswers'];
   /** The login with which the run reads a cluster outside of any task. If undefined, the inventory's login is used. */
   defaultLogin: Login | undefined;
+  /** True once the run has found that its login needs sudo to read etcd, although no task asks for `become`. */
+  checksUseSudo = false;
   /** The sudo password for each host, as set by play variables. */
   readonly becomePasswords = new Map<string, string>();
   readonly #connect: (host: InventoryHost, signal: AbortSignal) => Promise<Connection>;

@@ -332,7 +332,12 @@ export function withoutTaskOptions({
   login,
   ...connectionOptions
 }: ConnectionOptions): ConnectionOptions {
-  return withoutGateways(login ? { ...connectionOptions, login: loginOfGuards(login) } : connectionOptions);
+  const { connections } = connectionOptions;
+  const own = login && loginOfGuards(login);
+  return withoutGateways({
+    ...connectionOptions,
+    login: connections.checksUseSudo ? { ...own, become: AS_ROOT } : own,
+  });
 }
 
 function forPeers(connectionOptions: ConnectionOptions, options?: PeerOptions): ConnectionOptions {

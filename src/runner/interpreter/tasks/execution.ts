@@ -14,6 +14,8 @@ export interface Execution extends StepContext {
   readonly where: Where;
   /** Receives what the end of the execution reports of its parameters, once they are computed. */
   readonly noteParameters?: (noted: NotedParameters) => void;
+  /** For a task in the background: called when nothing holds its command back any more. */
+  readonly noteSent?: () => void;
 }
 
 /** The task's own conditions and the inherited ones. */

@@ -14,17 +14,18 @@ export function isDetached(execution: Execution): boolean {
 }
 
 /**
- * Starts a task in the background and returns its job ID at once. Its end is reported like that of a loop item, and
- * `async_status` returns its result. The run waits for all jobs before it ends.
+ * Starts a task in the background and returns its job ID once its command has been sent. Its end is reported like that
+ * of a loop item, and `async_status` returns its result. The run waits for all jobs before it ends.
  */
-export function startDetached(
+export async function startDetached(
   execution: Execution,
   where: Where,
   run: (execution: Execution) => Promise<ExecutionResult>,
-): ExecutionResult {
+): Promise<ExecutionResult> {
   const { pass, task } = execution;
   const id = pass.jobs.newId(task.id, where.host);
-  const job = { ...execution, where: jobAt(where, id) };
+  const sent = Promise.withResolvers<void>();
+  const job = { ...execution, where: jobAt(where, id), noteSent: sent.resolve };
   const startMs = pass.deps.clock.now();
   pass.jobs.start(id, async () => {
     try {
@@ -33,8 +34,12 @@ export function startDetached(
       return isMap(result.register) ? result.register : {};
     } catch (error) {
       return recordJobFailure(job, error, startMs);
+    } finally {
+      sent.resolve();
     }
   });
+  // On a member's host, a change waits for its turn. Only a module that changes something has to.
+  if (task.module.kind === 'act' || task.module.kind === 'converge') await sent.promise;
   return {
     status: 'changed',
     changes: [],

@@ -75,7 +75,8 @@ async function runLive(execution: Execution, lookups?: LookupReads): Promise<Exe
     const names =
       typeof delegate === 'string' ? withDelegatedVars(execution.names, where.host, delegate) : execution.names;
     const run = async (inside: Execution) => ({ ...resultOf(execution.task, await runWithRetries(inside)), ...target });
-    if (isDetached(execution)) return { ...startDetached({ ...execution, noteParameters }, where, run), ...target };
+    if (isDetached(execution))
+      return { ...(await startDetached({ ...execution, noteParameters }, where, run)), ...target };
     const result = await run({ ...execution, names, where, noteParameters });
     // In check mode, a task with an unknown parameter notes none.
     lookups?.close();

@@ -94,6 +94,8 @@ function riskText(risk: Risk): string {
       return `start etcd on ${risk.hosts.join(', ')}`;
     case 'compaction':
       return `compact up to revision ${risk.revision}`;
+    case 'unit':
+      return `start or stop a unit on ${risk.hosts.join(', ')}`;
     case 'file':
       return `change ${risk.paths.join(', ')} on ${risk.host}`;
     case 'opaque':

@@ -19,7 +19,7 @@ import { faultOf } from '../../interpreter/fault.ts';
 import { hostOf, probeOf, withoutTaskOptions } from '../../interpreter/hosts/host.ts';
 import { awaitCluster } from '../await-cluster.ts';
 import type { LockClient } from '../locks.ts';
-import { clusterAt, reportMembers, reportView } from '../membership.ts';
+import { clusterAt, clusterOn, reportMembers, reportView } from '../membership.ts';
 import { concernsEtcd, hasProvenConnections, touchesOf } from '../proof/touches.ts';
 import { isAsHealthyAs, isSingleRestart, planLeadershipTransfer } from '../rolling-restart.ts';
 import type { GuardedAttempt, SafetyState } from '../safety-state.ts';
@@ -97,14 +97,17 @@ async function isPermitted(
 
 /**
  * The risks of a change, each directed at the cluster of the host that it affects. Files that don't concern etcd are no
- * risk.
+ * risk, and neither are units on other hosts than the members', or those of shipped steps.
  */
 export async function locateRisks(declared: readonly Risk[], attempt: GuardedAttempt): Promise<readonly Risk[]> {
   const { safety, where, connectionOptions } = attempt;
   for (const risk of declared) await refuseIfManagedElsewhere(risk, attempt.probe);
+  const isOnMember = (hosts: readonly string[]): boolean =>
+    !isShippedStep(where) && hosts.some(host => clusterOn(host, safety));
   const risks: Risk[] = [];
   for (const risk of await withImpliedStarts(declared, attempt))
-    if (risk.kind !== 'file' || (await concernsEtcd(risk, attempt))) risks.push(risk);
+    if (risk.kind === 'unit' ? isOnMember(risk.hosts) : risk.kind !== 'file' || (await concernsEtcd(risk, attempt)))
+      risks.push(risk);
   if (!needsGuard(risks) && !risks.some(risk => 'selection' in risk)) return risks;
   const probe = probeOf(where.on, withoutTaskOptions(connectionOptions));
   const located = risks.map(risk => safety.deps.guard.locate(risk, probe));

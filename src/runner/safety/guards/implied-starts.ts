@@ -35,7 +35,9 @@ function writesManifest(risk: Risk, host: string): boolean {
 }
 
 async function lacksManifest(probe: Probe, earlier: readonly Risk[]): Promise<boolean> {
-  const last = earlier.findLast(risk => 'hosts' in risk && risk.hosts.includes(probe.name));
+  const last = earlier.findLast(
+    risk => (risk.kind === 'service' || risk.kind === 'start') && risk.hosts.includes(probe.name),
+  );
   if (last) return last.kind === 'service' && last.effect !== 'restart' && last.path !== ETCD_MANIFEST;
   return (await orNothing(() => probe.platform.etcd.readProcess(probe)))?.isEnabled === false;
 }

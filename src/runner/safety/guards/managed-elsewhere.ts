@@ -21,6 +21,6 @@ export async function refuseIfManagedElsewhere(risk: Risk, probe: Probe): Promis
 function hostsWhoseUnitChanges(risk: Risk, members: readonly string[]): readonly string[] {
   if (risk.kind === 'file') return risk.isRead || risk.paths.some(path => UNIT_FILE.test(path)) ? [risk.host] : [];
   if (risk.kind !== 'service' && risk.kind !== 'start') return [];
-  if (risk.kind === 'service' && (risk.keepsProcess || risk.ifRunning)) return [];
+  if (risk.kind === 'service' && risk.keepsProcess) return [];
   return risk.anyHost ? members : risk.hosts;
 }

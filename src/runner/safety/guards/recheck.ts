@@ -19,7 +19,7 @@ export function prepareRecheck(
   const touches = touchesIn(risks, attempt);
   const clusters = [
     ...affectedClusters(risks).map(access => clusterAt(access, safety)),
-    ...touches.filter(({ isCommand }) => isCommand).map(({ cluster }) => cluster),
+    ...touches.filter(({ by }) => by === 'command').map(({ cluster }) => cluster),
   ];
   const viewsBefore = new Map(clusters.map(cluster => [cluster, safety.history.at(cluster.access)?.latest]));
   const touchedIn = (view: MembershipView | undefined): ReadonlySet<string> =>

@@ -3,18 +3,31 @@
 import { isShippedStep } from '../../../core/event.ts';
 import type { Risk } from '../../../core/guard.ts';
 import { isDeclaredRead } from '../../interpreter/tasks/mode.ts';
-import { clusterOn } from '../membership.ts';
+import { hasQuorum } from '../life-cycle/cluster-record.ts';
+import { clusterOn, targetCluster } from '../membership.ts';
 import type { GuardedAttempt } from '../safety-state.ts';
+
+/** The risks of a shipped step are known. */
+const isUnknown = (risks: readonly Risk[], { task, params, where }: GuardedAttempt): boolean =>
+  risks.some(({ kind }) => kind === 'opaque') && !isDeclaredRead(task, params) && !isShippedStep(where);
+
+export const isUnknownOnHead = (risks: readonly Risk[], attempt: GuardedAttempt): boolean =>
+  attempt.safety.kind.name === 'real' && isUnknown(risks, attempt) && runsOnHead(attempt);
+
+/** A task of unknown effect on the head node can log in to all members, as with pdsh. Returns the hosts of those that serve. */
+export function hostsReachedFromHead(risks: readonly Risk[], attempt: GuardedAttempt): readonly string[] {
+  const { safety } = attempt;
+  const record = isUnknownOnHead(risks, attempt) ? safety.history.at(targetCluster(safety).access) : undefined;
+  return record && hasQuorum(record.latest) ? record.members.filter(row => row.serves).map(({ host }) => host) : [];
+}
 
 /**
  * Returns the member's host for which a task of unknown effect runs on another host: the one that its item names, or
  * else the one from which it is delegated.
  */
 export function servedMember(risks: readonly Risk[], attempt: GuardedAttempt): string | undefined {
-  const { safety, task, params, where, probe, iterationKeys = [] } = attempt;
-  const isUnknown = risks.some(({ kind }) => kind === 'opaque') && !isDeclaredRead(task, params);
-  // The risks of a shipped step are known.
-  if (!isUnknown || isShippedStep(where)) return undefined;
+  const { safety, task, where, probe, iterationKeys = [] } = attempt;
+  if (!isUnknown(risks, attempt)) return undefined;
   const isMember = (host: string | undefined): host is string =>
     host !== undefined && clusterOn(host, safety) !== undefined;
   const memberIn = (item = ''): string | undefined => {

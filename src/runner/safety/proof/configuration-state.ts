@@ -5,6 +5,10 @@ import type { Configuration } from '../../../core/platform/configuration.ts';
 /** The configuration and the members before some tasks. */
 export type Baseline = Omit<Extract<RunEvent, { type: 'configuring' }>, 'type'>;
 
+/** Names the only task, or the first and the last of several. */
+export const nameTasks = (tasks: readonly string[]): string =>
+  tasks.length > 1 ? `a task from “${tasks[0]}” to “${tasks.at(-1)}”` : `“${tasks[0]}”`;
+
 /** The state of `configuration-watch.ts`. */
 export class ConfigurationState {
   readonly mutex = new Semaphore(1);

@@ -12,7 +12,8 @@ import { isDeclaredRead, onlyReads } from '../../interpreter/tasks/mode.ts';
 import { runsOnHead } from '../guards/served-member.ts';
 import { clustersOf, probeOfHead } from '../membership.ts';
 import type { GuardedAttempt, SafetyState } from '../safety-state.ts';
-import { awaitConsequences, judgeConsequences, nameTasks } from './consequences.ts';
+import { nameTasks } from './configuration-state.ts';
+import { awaitConsequences, judgeConsequences } from './consequences.ts';
 
 /** A task that calls the platform's client is measured when it ends. Scripts on the head node share one later reading. */
 type Suspicion = 'client' | 'script';

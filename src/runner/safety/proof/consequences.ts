@@ -1,15 +1,16 @@
 // Judges the stops, restarts and starts that a platform will make after tasks have changed its configuration, as the
 // guard would have judged them beforehand. Then the run waits for them.
 
-import { type Choice, ONLY_STATUS, offer } from '../../../core/commands/choice.ts';
+import { ONLY_STATUS, offer } from '../../../core/commands/choice.ts';
 import { Refused } from '../../../core/failure.ts';
 import type { Risk, SnapshotEvidence } from '../../../core/guard.ts';
 import type { Consequences } from '../../../core/platform/configuration.ts';
+import { offerResume } from '../../run-deps.ts';
+import { settle } from '../effects/settle.ts';
 import { clustersOf, probeOfHead } from '../membership.ts';
 import type { SafetyState } from '../safety-state.ts';
-import type { Baseline } from './configuration-state.ts';
+import { type Baseline, nameTasks } from './configuration-state.ts';
 import { recordExamination } from './examinations.ts';
-import { awaitStarts, awaitStops } from './pending-effects.ts';
 
 interface Circumstances {
   readonly baseline: Baseline;
@@ -17,10 +18,6 @@ interface Circumstances {
   /** The command that restores the configuration of the baseline, if there is one. */
   readonly putBack: string | undefined;
 }
-
-/** Names the only task, or the first and the last of several. */
-export const nameTasks = (tasks: readonly string[]): string =>
-  tasks.length > 1 ? `a task from “${tasks[0]}” to “${tasks.at(-1)}”` : `“${tasks[0]}”`;
 
 /** Throws `Refused` if the guard would have refused the change for a risk that `--allow` does not accept. */
 export async function judgeConsequences(
@@ -40,13 +37,10 @@ export async function judgeConsequences(
 
   const reasons = [...new Set(forbidden.map(({ reason }) => reason))].join('; ');
   const names = [...new Set(forbidden.map(({ name }) => name))].join(', ');
-  const choices: Choice[] =
-    putBack === undefined ? [] : [offer('To put it back, type this now on the head node', putBack)];
-  if (deps.resume)
-    choices.push({ purpose: 'Then, to continue the run', command: deps.resume, continuesRun: true, replacesRun: true });
+  const choices = putBack === undefined ? [] : [offer('To put it back, type this now on the head node', putBack)];
   throw new Refused(`${change}. The guard would have refused that: ${reasons} (${names})`, {
     note: putBack === undefined ? 'put it back in cmsh now' : undefined,
-    choices: [...choices, ONLY_STATUS],
+    choices: [...choices, ...offerResume(deps, 'Then, to continue the run'), ONLY_STATUS],
   });
 }
 
@@ -60,7 +54,5 @@ export async function awaitConsequences(
   if (!cluster || effects.length === 0) return;
   const hosts = effects.flatMap(risk => (risk.kind === 'service' && risk.effect === 'restart' ? risk.hosts : []));
   recordExamination(cluster.access, { touched: { hosts, task: tasks.at(-1) ?? '' } }, safety);
-  await safety.pendingRestarts.wait();
-  await awaitStops(cluster, [], safety);
-  await awaitStarts(cluster, [], safety);
+  await settle(safety, { cluster });
 }

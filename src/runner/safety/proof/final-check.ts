@@ -10,6 +10,7 @@ import { CLUSTER_CHANGED } from '../../dry-run/confirm.ts';
 import { needsConfirmation } from '../../dry-run/guarded-tasks.ts';
 import type { Pass } from '../../interpreter/state/pass.ts';
 import { awaitCluster, effectLimitMs } from '../await-cluster.ts';
+import { RESTARTS, settle } from '../effects/settle.ts';
 import { describeLoss, hasLowerFaultTolerance, mayLowerFaultTolerance } from '../fault-tolerance.ts';
 import {
   areQuorum,
@@ -25,8 +26,7 @@ import type { SafetyState } from '../safety-state.ts';
 import { healthyVoters } from './command-watch.ts';
 import { compareConfiguration } from './configuration-watch.ts';
 import { examine, findRegressions } from './examinations.ts';
-import { awaitStops } from './pending-effects.ts';
-import { allowsVotersDown, MEMBER_HARMED } from './prove-members.ts';
+import { allowsVotersDown, lastSnapshot, MEMBER_HARMED } from './prove-members.ts';
 
 const QUORUM_LOST = 'quorum-lost';
 const NO_QUORUM = 'the cluster has no quorum, or cannot be read';
@@ -37,8 +37,7 @@ export async function settleEffects(safety: SafetyState, { evidence, failedHosts
   // A script that has failed may have committed before.
   await compareConfiguration(evidence, safety);
   if (failedHosts.size > 0 || safety.halted(false)) return false;
-  const hasRestarted = await safety.pendingRestarts.wait();
-  return (await safety.possibleRestarts.waitUntilDue()) || hasRestarted;
+  return await settle(safety, { until: [...RESTARTS, 'stop', 'deadline'] });
 }
 
 /**
@@ -84,7 +83,6 @@ async function compareVoters(
     safety.emit({ type: 'warning', message });
   }
   if (!known?.baseline) return;
-  await awaitStops(cluster, [], safety);
   const stopped = unexcusedStops(known, plan, safety);
   const isStarting = stopped.length > 0 || expectedVoters(known).some(row => row.isStarting);
   const limitMs = isStarting ? effectLimitMs(safety) : LIMITS.finalComparison.ms;
@@ -168,7 +166,7 @@ async function compareChecks(access: ClusterAccess, safety: SafetyState): Promis
   const [regression] = reading;
   if (regression)
     throw new Failure('cluster-harmed', `all tasks are done, but ${regression.why}, unlike before the run`, {
-      choices: [SEE_CAUSE],
+      choices: [...lastSnapshot(reading, access, safety), SEE_CAUSE],
     });
 }
 

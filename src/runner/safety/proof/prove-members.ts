@@ -1,17 +1,17 @@
 import { hintOf } from '../../../core/commands/advice.ts';
-import { type Choice, ONLY_STATUS } from '../../../core/commands/choice.ts';
+import { type Choice, ONLY_STATUS, offer } from '../../../core/commands/choice.ts';
 import { Failure, Refused, Unreachable } from '../../../core/failure.ts';
 import type { ClusterAccess } from '../../../core/guard.ts';
 import { LIMITS } from '../../../core/limits/site-limits.ts';
 import type { Measurement } from '../../../core/survey/checks.ts';
 import { readCommand } from '../../../host/read-command.ts';
-import { callerOfRun } from '../../run-deps.ts';
+import { callerOfRun, offerResume } from '../../run-deps.ts';
 import { awaitCluster } from '../await-cluster.ts';
+import { RESTARTS, settle } from '../effects/settle.ts';
 import { areQuorum, expectedVoters, touchedHosts } from '../life-cycle/cluster-record.ts';
 import { clusterAt, hostForRun } from '../membership.ts';
 import type { SafetyState } from '../safety-state.ts';
 import { examine, findRegressions, recordExamination } from './examinations.ts';
-import { awaitStarts } from './pending-effects.ts';
 
 /** The `--allow` name for going on although a change has harmed a member. */
 export const MEMBER_HARMED = 'member-harmed';
@@ -24,10 +24,9 @@ export const allowsVotersDown = ({ consent }: SafetyState): boolean =>
 
 /** Proves all members that the run has touched since their last proof. Throws `Refused` if one is harmed. */
 export async function proveTouchedMembers(safety: SafetyState): Promise<void> {
-  await safety.pendingRestarts.wait();
   await safety.commandWatch.compare();
   for (const access of safety.history.examined) {
-    await awaitStarts(clusterAt(access, safety), [], safety);
+    await settle(safety, { cluster: clusterAt(access, safety), until: [...RESTARTS, 'return'] });
     const cluster = safety.history.at(access);
     // No member can serve while the run keeps the majority stopped.
     if (cluster && areQuorum(expectedVoters(cluster), cluster))
@@ -149,8 +148,17 @@ function refuseUnlessAllowed(
     return;
   }
   const note = `repair ${harmed} before any other member is changed`;
-  const { resume } = safety.deps;
-  const purpose = 'When the cause is repaired, continue the run';
-  const onward: Choice[] = resume ? [{ purpose, command: resume, continuesRun: true, replacesRun: true }] : [];
-  throw new Refused(`${message} (${MEMBER_HARMED})`, { note, choices: [ONLY_STATUS, ...onward] });
+  const onward = offerResume(safety.deps, 'When the cause is repaired, continue the run');
+  throw new Refused(`${message} (${MEMBER_HARMED})`, {
+    note,
+    choices: [...lastSnapshot(worse, access, safety), ONLY_STATUS, ...onward],
+  });
+}
+
+/** If all members that serve have lost their files, the data exist only in their processes. */
+export function lastSnapshot(worse: readonly Measurement[], access: ClusterAccess, safety: SafetyState): Choice[] {
+  const serving = safety.history.at(access)?.members.filter(({ serves }) => serves) ?? [];
+  const damaged = worse.flatMap(({ kind, subjects }) => (kind === 'data' ? subjects : []));
+  if (serving.length === 0 || !serving.every(({ host }) => damaged.includes(host))) return [];
+  return [offer('Before etcd stops anywhere, save the data that it still has open', { playbook: 'snapshot' })];
 }

@@ -1,5 +1,6 @@
 import type { ClusterHosts } from '../../../core/cluster.ts';
 import type { MembershipView } from '../../../core/guard.ts';
+import { madeDuring } from '../../../host/coming-restarts.ts';
 import { touchedHosts } from '../life-cycle/cluster-record.ts';
 import { hostForRun, memberOn } from '../membership.ts';
 import type { SafetyState } from '../safety-state.ts';
@@ -13,7 +14,7 @@ const MAX_FAILED_ROUNDS = 3;
  * the cluster's members if the quick round has done so. Otherwise the member still awaits its full proof.
  */
 export async function proveQuickly(
-  { access, hosts: [first] }: ClusterHosts,
+  { access, hosts: [from] }: ClusterHosts,
   nextHost: string,
   safety: SafetyState,
 ): Promise<MembershipView | undefined> {
@@ -26,8 +27,13 @@ export async function proveQuickly(
 
   const fileChecks = safety.writeWatch.isFinished(host) ? await safety.writeWatch.measureForProof(access, [host]) : [];
   if (findRegressions(fileChecks, access, safety).length > 0) return undefined;
-  const round = await deps.guard.quickRound?.(hostForRun(first ?? host, safety), access, host);
+  const round = await deps.guard.quickRound?.(hostForRun(from ?? host, safety), access, host);
   examinations.failedRounds = round ? 0 : examinations.failedRounds + 1;
-  if (round) recordExamination(access, { checks: round.checks, proven: [host] }, safety);
-  return round?.view;
+  if (!round?.comingRestarts) return undefined;
+  const { comingRestarts } = round;
+  const questions = safety.awaited.until('no-restart').filter(effect => effect.host === host && !effect.isNamed);
+  if (questions.some(({ first }) => madeDuring(comingRestarts, first, deps.clock.now()).length > 0)) return undefined;
+  safety.awaited.drop(questions);
+  recordExamination(access, { checks: round.checks, proven: [host] }, safety);
+  return round.view;
 }

@@ -6,11 +6,11 @@ import { isWithin } from '../../../core/units/paths.ts';
 import { isFresh } from '../../../host/cache-rules.ts';
 import { longCachedRead } from '../../../host/read-cache.ts';
 import { probeOf, withoutTaskOptions } from '../../interpreter/hosts/host.ts';
+import { settle } from '../effects/settle.ts';
 import { hasQuorum, touchedHosts } from '../life-cycle/cluster-record.ts';
 import { clusterOn, clusterToProve, memberOn } from '../membership.ts';
 import type { GuardedAttempt, SafetyState } from '../safety-state.ts';
 import { examineBeforeChange, examineUntouched, recordExamination } from './examinations.ts';
-import { awaitStarts, awaitStop } from './pending-effects.ts';
 import { proveMembers } from './prove-members.ts';
 
 /** A change that may harm the members on some hosts. */
@@ -21,8 +21,8 @@ export interface Touch {
    * The expectation for the members after the change. A defragmentation leaves the process and its files as they are.
    */
   readonly expects: 'proof' | 'stop' | 'nothing';
-  /** Set for a command of unknown effect. */
-  readonly isCommand?: true;
+  /** Set for a change whose effect on etcd is unknown. */
+  readonly by?: 'command' | 'unit';
 }
 
 /** Returns the touches of a change. `endangered` has the members' hosts that it may harm in an unknown way. */
@@ -34,17 +34,19 @@ export function touchesOf(
   const known = risks.flatMap((risk): readonly Touch[] => {
     const fileCluster = risk.kind === 'file' ? clusterOn(risk.host, safety) : undefined;
     if (risk.kind === 'file' && fileCluster) return [{ cluster: fileCluster, hosts: [risk.host], expects: 'proof' }];
+    if (risk.kind === 'unit') return risk.hosts.flatMap(host => unknownTouch(host, 'unit', safety));
     if (risk.kind !== 'service') return [];
     const cluster = clusterToProve(risk.access, safety);
     const hosts = risk.anyHost ? cluster.hosts : risk.hosts;
     if (risk.keepsProcess) return [{ cluster, hosts, expects: 'nothing' }];
     return [{ cluster, hosts, expects: risk.effect === 'restart' ? 'proof' : 'stop' }];
   });
-  const unknown = endangered.flatMap((host): readonly Touch[] => {
-    const cluster = clusterOn(host, safety);
-    return cluster ? [{ cluster, hosts: [host], expects: 'proof', isCommand: true }] : [];
-  });
-  return [...unknown, ...known];
+  return [...endangered.flatMap(host => unknownTouch(host, 'command', safety)), ...known];
+}
+
+function unknownTouch(host: string, by: 'command' | 'unit', safety: SafetyState): readonly Touch[] {
+  const cluster = clusterOn(host, safety);
+  return cluster ? [{ cluster, hosts: [host], expects: 'proof', by }] : [];
 }
 
 /**
@@ -88,13 +90,13 @@ export async function proveBeforeMembershipChange(
   if (change === 'promote' || change === 'update') return;
   const listed = change === 'remove' ? safety.history.at(access)?.latest?.members : undefined;
   const leaving = listed?.find(({ id, name }) => (member.id === undefined ? name === member.name : id === member.id));
-  if (leaving) await awaitStop(leaving.id, cluster, safety);
-  const row = leaving && safety.history.at(access)?.members.find(({ id }) => id === leaving.id);
+  const rowOfLeaving = () => leaving && safety.history.at(access)?.members.find(({ id }) => id === leaving.id);
+  if (leaving) await settle(safety, { cluster, until: ['stop'], leaving: rowOfLeaving()?.host });
+  const row = rowOfLeaving();
   // The removal of a member that is down is a repair.
   if (row && !row.serves) return;
   const hosts = row ? [row.host] : [];
-  await safety.pendingRestarts.wait(hosts);
-  await awaitStarts(cluster, hosts, safety);
+  await settle(safety, { cluster, except: hosts });
   await proveMembers(cluster.access, touchedExcept(hosts, cluster, safety), safety, 'guard');
 }
 
@@ -113,12 +115,12 @@ export async function recordTouch(touch: Touch, { safety, where }: GuardedAttemp
 }
 
 function noteKindOfTouch(
-  { hosts, isCommand }: Touch,
+  { hosts, by }: Touch,
   healthy: readonly string[],
   { examinations, history }: SafetyState,
 ): void {
   for (const host of hosts) {
-    if (!isCommand || !healthy.includes(host)) examinations.touchedOnlyByCommands.delete(host);
+    if (by !== 'command' || !healthy.includes(host)) examinations.touchedOnlyByCommands.delete(host);
     else if (!history.isTouched(host)) examinations.touchedOnlyByCommands.add(host);
   }
 }

@@ -73,12 +73,14 @@ async function send<T>(
     hasGivenUp ||= isAfterStall && commands === 1 && mayGiveUp;
     if (hasGivenUp) throw new Failure('unknown-state', 'the state must be read again after a stall');
     await permission.renew(commands > 1);
+    attempt.noteSent?.();
   };
   await permission.renew(false);
   const { beforeWrite, end } = await guarded.watch();
   // A first snapshot leaves the cluster as it is, so it is better to fail soon and say what hangs.
   if (guarded.risks.length > 0) beginPatience(attempt);
   expectOutage(attempt.probe.clusterCache, guarded.risks.flatMap(hostsGoingDown));
+  if (isReadOnly(attempt.task, attempt.params)) attempt.noteSent?.();
   try {
     const result = await apply(writingHost(guarded.risks, attempt, { beforeChange: beforeWrite, beforeSending }));
     beginPatience(attempt);
