@@ -26,7 +26,7 @@ describeOnLab('restarts that tasks leave behind', () => {
 
   async function installScript(text: string): Promise<void> {
     for (const node of MEMBERS)
-      await lab.must(node, ['install', '/dev/stdin', '/usr/local/sbin/patch'], `#!/bin/sh\n${text}\n`);
+      await lab.must(node, ['sh', '-c', 'cat > "$0"; chmod +x "$0"', '/usr/local/sbin/patch'], `#!/bin/sh\n${text}\n`);
   }
 
   test.each(['--on-active=6h', "--on-calendar='2099-01-01'"])(
