@@ -80,6 +80,12 @@
     - name: A host keeps the description of its failure after the rescue
       assert: { that: ["ansible_failed_task.name | default('') == 'Break'", ansible_failed_result is defined] }
 
+    - { command: "false", failed_when: false, register: accepted }
+    - { command: "true", failed_when: false, register: passed }
+    - name: A result shows that `failed_when` has accepted a failure
+      assert:
+        that: [accepted.failed_when_suppressed_exception is string, passed.failed_when_suppressed_exception is undefined]
+
     - command: "true"
       async: 30
       poll: 0

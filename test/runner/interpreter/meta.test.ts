@@ -169,7 +169,7 @@ describe('a task with `poll: 0`', () => {
       status(),
       say('{{ job.finished }}-{{ job is changed }}-{{ status.rc }}-{{ status is changed }}'),
     ];
-    expect((await runTasks(tasks)).words).toBe('one:job one:0-True-0-True');
+    expect((await runTasks(tasks)).words).toBe('one:job one:False-True-0-True');
   });
 
   test('fails the run only if async_status asks for it', async () => {

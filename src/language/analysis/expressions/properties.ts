@@ -114,6 +114,7 @@ const OF_RESULTS: ReadonlySet<string> = new Set([
   'ansible_facts',
   'diff',
   'exception',
+  'failed_when_suppressed_exception',
   'invocation',
   'warnings',
   'deprecations',

@@ -30,9 +30,12 @@ export function acceptedFailure(
     pass.emit({ type: 'warning', message });
   }
   const changed = result.changed !== false && task.module.kind === 'act';
-  const accepted = { ...result, failed_when_result: false };
+  const accepted = { ...result, failed_when_result: false, failed_when_suppressed_exception: NO_TRACEBACK };
   return { kind: 'done', changed, changes: [], result: accepted, answer: 'no', isAccepted: true };
 }
+
+/** Ansible's text for an exception. Playbooks test only whether there is one. */
+const NO_TRACEBACK = '(traceback unavailable)';
 
 /** True if the task is an action, such as a command, that had started when it failed. */
 export function hasActed({ task, where, pass }: Execution, { failure }: TaskFault): boolean {
