@@ -14,6 +14,7 @@ import { continuingCommand } from '../project/run/resume-command.ts';
 import { inventoryReader, type RunParts, runDeps } from '../project/run/run-deps.ts';
 import { assemble } from '../runner/assemble.ts';
 import { createEventSink } from '../runner/journal/event-sink.ts';
+import { VERSION } from '../runner/journal/format.ts';
 import type { JournalContents } from '../runner/journal/read.ts';
 import { reachOfEdits } from '../runner/recovery/resume/advice/after-edits.ts';
 import { HANDLERS, startingAt } from '../runner/recovery/resume/starting-point.ts';
@@ -68,7 +69,7 @@ export async function decideStart(
   // This also checks `--from` before anything is shown.
   const silent = depsOf(io, continued, given, { eventSink: createEventSink(io.clock, undefined, []), prompts: {} });
 
-  const edits = editsOf(io, about, differences, localFiles);
+  const edits = { ...editsOf(io, about, differences, localFiles), hasOtherMeaning: recorded.header.journal < VERSION };
   const hasTasksLeft = command === 'resume' && options.from !== HANDLERS;
   const reach = hasTasksLeft ? await reachOfEdits({ plan: loaded.plan, deps: silent, edits, assemble }) : undefined;
   const line = continuingCommand(io, [command, id], loaded, options);

@@ -13,6 +13,8 @@ import type { RunInventory } from './variables/run-inventory.ts';
 export interface Edits {
   /** False if the user has changed nothing, so that only values from the environment or a lookup can differ. */
   readonly hasAny: boolean;
+  /** True if the run began under a release that gave some playbooks another meaning. */
+  readonly hasOtherMeaning?: boolean;
   /** True if this name in the inventory may stand for another machine now. */
   hasOtherAddress(host: string): boolean;
   /** True if this text of the playbook, or of a file that it reads, is new. */

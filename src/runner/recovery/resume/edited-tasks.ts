@@ -68,8 +68,8 @@ export async function replay({ plan, deps, edits, assemble }: EditedRun, run: Re
   const calls = kind.editedCalls.filter(
     call => !isShippedStep(call) && begun.some(({ task }) => isPartOf(task, call.task)),
   );
-  // Without an edit, no task can have moved.
-  const displaced = edits.hasAny ? displacedAmong(revisited, run) : [];
+  // Without an edit, no task can have moved, but another meaning can send a host into a `rescue`.
+  const displaced = edits.hasAny || edits.hasOtherMeaning ? displacedAmong(revisited, run) : [];
   const accepted = revisited.flatMap(({ editDigest }) => editDigest ?? []);
   return {
     pass,

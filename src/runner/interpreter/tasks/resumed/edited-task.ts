@@ -2,14 +2,14 @@
 // results, and so finds the completed tasks that would now do something else.
 
 import { executionKey, isShippedStep } from '../../../../core/event.ts';
-import { Failure } from '../../../../core/failure.ts';
+import { Failure, Undefined } from '../../../../core/failure.ts';
 import type { Login } from '../../../../core/inventory.ts';
 import { unlessFailure } from '../../../../core/limits/or-nothing.ts';
 import type { Task } from '../../../../core/plan.ts';
 import { type HasDigest, isCompleted, type RecordedResult } from '../../../../core/recorded-run.ts';
 import { sourceText } from '../../../../core/source.ts';
 import type { Machine, Template } from '../../../../core/template.ts';
-import type { Unknown } from '../../../../core/value.ts';
+import { mapIn, type Unknown } from '../../../../core/value.ts';
 import { isDigestOf, plainDigest, saltedDigest } from '../../../journal/salted-digest.ts';
 import type { RunDeps } from '../../../run-deps.ts';
 import { type Edits, isBlind, type Revisited } from '../../run-context.ts';
@@ -105,6 +105,8 @@ function compare(execution: Execution, record: RecordedResult, parameters = pres
     otherUser.length > 0 ||
     (countsCondition && isDue === wasSkipped) ||
     isSame === false ||
+    hasConvertedFact(execution, record, parameters) ||
+    hasInvalidCondition(execution, record) ||
     (changed.size > 0 && !isExact());
   const present = (): string =>
     JSON.stringify([
@@ -130,6 +132,24 @@ function changedUser(execution: Execution, record: RecordedResult): readonly str
   const userOf = ({ become, user }: Login = {}): string => become?.user ?? (task.login?.user && user) ?? '';
   const present = target && pass.deps.mask(userOf(target.as));
   return present === undefined || present === userOf(record.where.as) ? [] : [present];
+}
+
+/** `set_fact` of 0.16.0 has stored a string such as "no" as a boolean, from the same parameters. */
+function hasConvertedFact({ task }: Execution, { facts }: RecordedResult, parameters?: KnownParameters): boolean {
+  const given = 'namesFacts' in task.module ? Object.entries(mapIn(parameters?.args)) : [];
+  return given.some(([name, value]) => typeof value === 'string' && typeof facts[name] === 'boolean');
+}
+
+/** True if a task's condition fails on its values, as it does on the text `0`, which 0.16.0 took for true. */
+function hasInvalidCondition(execution: Execution, record: RecordedResult): boolean {
+  const { kind } = execution.pass;
+  if (kind.name !== 'edits' || !kind.edits.hasOtherMeaning || !isCompleted(record)) return false;
+  try {
+    allHold(conditionsOf(execution), withoutLookups(execution).names);
+    return false;
+  } catch (error) {
+    return error instanceof Failure && error.code === 'evaluation-failed' && !(error instanceof Undefined);
+  }
 }
 
 /** True if the user has accepted that the completed task stays as it is, although it would now do this. */

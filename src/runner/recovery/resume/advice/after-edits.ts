@@ -41,6 +41,19 @@ export async function reachOfEdits(editedRun: EditedRun): Promise<Reach | undefi
 
   const hasMoved = displaced.length > 0;
   const start = hasMoved ? goingBackIn(run, first.task) : toEdited(first, edited, pass.resultFlow, run);
+  if (editedRun.edits.hasOtherMeaning && !editedRun.edits.hasAny && lookups.length === 0) {
+    const keep = hasMoved ? await realigning(first, editedRun, run) : { answers: {} };
+    return {
+      description: `the run began under an earlier release, and this one would do something else at ${describeTasks([...edited, ...displaced])}`,
+      back: waysBack({ purpose: `For the present meaning, go back to “${first.name}”`, ...start }, editedRun, run),
+      keep: keep && {
+        ...keep,
+        purpose: `To keep the completed tasks${hasMoved ? ', and add those that would run now' : ''}`,
+      },
+      prefersBack: false,
+      accepted,
+    };
+  }
   const causes = `the value of ${lookups.join(' or ') || 'a lookup'}`;
   const isOnlyOfLookups = !editedRun.edits.hasAny || (lookups.length > 0 && !hasMoved && !isOutdated);
   if (isOnlyOfLookups) {
