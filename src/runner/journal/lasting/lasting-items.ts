@@ -90,8 +90,13 @@ export class LastingItems {
     const loops = labels.length > 0 ? this.#loopsAround(position) : [];
     const names = labels.map((label, depth) => {
       const { common, byHost } = loops[depth] ?? this.#loopAt(position);
-      const numbered = (): string => (isShipped ? label : this.#nameOf(label, `#${common.size + 1}`));
-      return byHost.get(host)?.get(label) ?? common.getOrInsertComputed(label, numbered);
+      const nameOf = (key: string): string =>
+        byHost.get(host)?.get(key) ??
+        common.getOrInsertComputed(key, () => (isShipped ? key : this.#nameOf(key, `#${common.size + 1}`)));
+      // A job in the background has its ID as its label, after that of its item.
+      const job = label.lastIndexOf(`${position}@`);
+      if (job === 0) return label;
+      return job < 0 ? nameOf(label) : `${nameOf(label.slice(0, job - ', '.length))}, ${label.slice(job)}`;
     });
     const renamings = labels.map((label, at): Renaming => [label, names[at] ?? '']).filter(([a, b]) => a !== b);
     // A planned step that no guard has judged stands for all items of its loop.

@@ -101,6 +101,13 @@ describe('an item lasts', () => {
     expect(itemsIn((await type('runs show last --json')).said)).toEqual(items);
   });
 
+  test('by its position, beside the ID of its job in the background', async () => {
+    const { type } = await projectOf([announce('one', 'loop: "{{ words }}", async: 60, poll: 0')]);
+    await type(RUN);
+    const items = itemsIn((await type('runs show last --json')).said).map(item => item.replace(/@.*/, '@'));
+    expect(items.toSorted()).toEqual(['#1', '#1, p0.t0@', '#2', '#2, p0.t0@']);
+  });
+
   test('by its position in the list of its own host', async () => {
     const loop = 'loop: "{{ words if inventory_hostname == \'node004\' else words[::-1] }}"';
     const { type, write } = await projectOf([]);
