@@ -1,7 +1,7 @@
 // Checks the first screen of `status` in incidents that are easy to misdiagnose.
 import { expect, test } from 'vitest';
 import { renderStatus } from '../../src/cli/status/status-report.ts';
-import { inUnits, onNodes, statusAfter, wiped } from './edits.ts';
+import { inCertificates, inMembers, inUnits, onNodes, silenced, statusAfter, wiped } from './edits.ts';
 import { recordingText, replayed } from './recordings.ts';
 
 test.each([
@@ -9,6 +9,7 @@ test.each([
   ['all nodes have new addresses', /old addresses[\s\S]*certificates[\s\S]*restore the cluster/, /renew-certificate/],
   ['a client revokes leases that have ended', /nothing to do/, /^(warning|error):/m],
   ['a power cut damages a log', /crc mismatch[\s\S]*replace-failed-member/, /no obstacle/],
+  ['a power cut damages two databases', /node001, node002\s+cannot\s+be\s+read/, /newest/],
   ['the databases were deleted under all members', /run snapshot-without-quorum/, /run snapshot\./],
   ['a member of a former cluster still calls', /another cluster/, /Remove the cause/],
   ['three members were restored as one, whose log is damaged', /1 voter /, /never started|3 voters/],
@@ -45,4 +46,13 @@ test('a member with a new disk and without the role is replaced, although its im
 test('files and programs with passwords are named in the details', () => {
   const { report } = replayed('a node is off, and another has new files with passwords');
   expect(renderStatus(report, undefined, true)).toMatch(/etcd-copy[\s\S]*etcd-check\.service has failed/);
+});
+
+test.each([
+  ['serves', []],
+  ['is silent', [silenced('node003')]],
+])('a member with a new address that %s gets its certificate before its peer URL is corrected', (_, state) => {
+  const listedElsewhere = inMembers(['node003'], () => ({ peerUrls: ['https://10.141.0.33:2380'] }));
+  const { plan } = statusAfter(listedElsewhere, inCertificates(['node003'], { names: ['10.141.0.33'] }), ...state);
+  expect(plan.map(({ run }) => run?.playbook)).toEqual(['renew-certificate', 'update-peer-url']);
 });

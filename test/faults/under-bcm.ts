@@ -211,7 +211,7 @@ export const underBcm: LabFaults = {
       for (const node of THREE) await stage.fault('power-off', node);
       for (const node of THREE) await stage.fault('power-on', node);
     },
-    says: /The newest data are on node003/,
+    says: /node001, node002 cannot be read, and may have later writes/,
     steps: /^quorate run snapshot-without-quorum -e node=node003 .*\nquorate run restore-cluster .*etcd-node003-/,
   },
   'the shared storage is not mounted, and a log is damaged': {

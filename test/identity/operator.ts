@@ -34,7 +34,10 @@ interface Habits {
   readonly onReport?: (report: StatusReport) => void;
 }
 
-/** Returns the last report: one without open findings, or one that leaves a decision to the person. */
+/**
+ * Returns the last report: one without open findings, or one that leaves a decision to the person. Throws if an advised
+ * command fails.
+ */
 export async function followAdvice(
   cluster: MemoryCluster,
   afterStep: (step: Step) => unknown = () => {},
@@ -49,6 +52,7 @@ export async function followAdvice(
     const step = typed.length < MOST_STEPS && report.causes.some(isOpen) && (await takeStep(cluster, advised));
     if (!step) return { report, typed, isCircle: typed.length === MOST_STEPS };
     typed.push(step.run ? `${step.typed} → ${step.run.outcome} ${step.run.error?.message ?? ''}`.trim() : step.typed);
+    if (step.run && step.run.outcome !== 'done') throw new Error(`an advised command has failed:\n${typed.join('\n')}`);
     await cluster.pass(SETTLE_S);
     await afterStep(step);
   }

@@ -124,9 +124,14 @@ const renewWrong: Remedy = {
       hasQuorum && blockersOf(state, finding.memberId).some(one => effectOf(one) === 'lost' && !isCured(one));
     if (isReplaced && !platformOf(evidence.site.cluster).advice.createCertificate)
       return discardCertificates(finding, evidence);
-    // The renewal starts the member and waits for it, so nothing else may block the start.
-    const isReady = ({ memberId }: Finding): boolean =>
-      blockersOf(state, memberId).every(one => one.kind === finding.kind || isStop(one) || effectOf(one) === 'lost');
+    // The renewal starts the member and waits for it, so nothing else may block the start. With a wrong peer URL, the
+    // member still connects to those that serve.
+    const allowsStart = (one: Finding): boolean =>
+      one.kind === finding.kind ||
+      isStop(one) ||
+      effectOf(one) === 'lost' ||
+      (hasQuorum && one.kind === 'peer-url-wrong');
+    const isReady = ({ memberId }: Finding): boolean => blockersOf(state, memberId).every(allowsStart);
     const wrong = hasQuorum ? [finding] : state.open.filter(({ kind }) => kind === finding.kind);
     if (!wrong.every(isReady) || majorityLost(state).length > 0) return undefined;
     const node = nodesOf(wrong).toSorted();
@@ -186,16 +191,21 @@ const renewAuthority: Remedy = {
 
 const updatePeerUrl: Remedy = {
   cures: ['peer-url-wrong'],
-  propose: finding => ({
-    action: `correct the peer URL of ${finding.node}`,
-    run: { playbook: 'update-peer-url', inputs: { node: finding.node } },
-    effect: now =>
-      withMembers(
-        now,
-        now.cluster.members.map(one => (one.id === finding.memberId ? { ...one, peerUrls: [] } : one)),
-      ),
-    cures: [finding],
-  }),
+  propose(finding, state) {
+    // The playbook checks that the member answers at its new URL, with a certificate for that address.
+    const blockers = blockersOf(state, finding.memberId);
+    if (blockers.some(({ kind }) => kind === 'certificate-wrong' || kind === 'cannot-start')) return undefined;
+    return {
+      action: `correct the peer URL of ${finding.node}`,
+      run: { playbook: 'update-peer-url', inputs: { node: finding.node } },
+      effect: now =>
+        withMembers(
+          now,
+          now.cluster.members.map(one => (one.id === finding.memberId ? { ...one, peerUrls: [] } : one)),
+        ),
+      cures: [finding],
+    };
+  },
 };
 
 const moveLeader: Remedy = {

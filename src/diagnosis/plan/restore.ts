@@ -66,10 +66,21 @@ function nodesFor(
   };
 }
 
+/** A database without a log is only what a failed start leaves behind. */
+const hasUnreadData = ({ revision, report }: NodeState): boolean => revision === -1 && report?.data.owner !== undefined;
+
 export function proposeSnapshot(node: string, state: PlanState, evidence: ClusterEvidence): Proposal {
+  const unread = evidence.nodes.filter(one => one.name !== node && hasUnreadData(one)).map(({ name }) => name);
+  const [which, lead] =
+    unread.length > 0
+      ? [
+          'can still be read',
+          `The data on ${unread.join(', ')} cannot be read, and may have later writes. Those on ${node} can`,
+        ]
+      : ['are the newest', `The newest data are on ${node}`];
   return {
-    action: `save the data of ${node}, which are the newest`,
-    note: `The newest data are on ${node}. Save them, then restore the cluster from them`,
+    action: `save the data of ${node}, which ${which}`,
+    note: `${lead}. Save them, then restore the cluster from them`,
     run: { playbook: 'snapshot-without-quorum', inputs: { node, nodes: nodesFor(state, evidence).nodes } },
     cures: [],
     effect: now => ({ ...now, savedFrom: node }),

@@ -260,6 +260,11 @@ export function lastLine(text: string): string {
   return (lines.filter(Boolean).at(-1) ?? 'no output').replace(/^Error: /, '');
 }
 
+/** Returns the error of curl. After one about a certificate, it prints a paragraph of general advice. */
+export function curlError(stderr: string): string {
+  return /^curl: \(\d+\) .*/m.exec(stderr)?.[0] ?? lastLine(stderr);
+}
+
 export function howToFindEtcdctl(host: string): Advice {
   return {
     note: 'name an environment module of etcd, or give endpoints, cacert, cert and key',

@@ -7,7 +7,7 @@ import type { Static } from '../../core/schema.ts';
 import { closedObject, Type } from '../../core/schema.ts';
 import { accessOf, givenAccess } from '../../etcd/client/access.ts';
 import { failureOfChange, leaderEndpoints, membersAfter, runChange } from '../../etcd/client/change.ts';
-import { type Client, curlArgv, lastLine } from '../../etcd/client/client.ts';
+import { type Client, curlArgv, curlError } from '../../etcd/client/client.ts';
 import { findMemberOrNode } from '../../etcd/client/find-member.ts';
 import { etcdctlLine } from '../../etcd/client/manual-steps.ts';
 import { readCluster } from '../../etcd/client/read-cluster.ts';
@@ -126,7 +126,8 @@ async function mustAnswer(client: Client, url: string): Promise<void> {
   const first = await get('--http1.1');
   const { code, stderr } = first.code === 2 ? await get() : first;
   if (code === 0) return;
-  throw new Failure('task-failed', `no member answers at ${url}: ${lastLine(stderr)}`, {
-    note: 'check where the member listens: --listen-peer-urls of its etcd',
+  throw new Failure('task-failed', `no member answers at ${url}: ${curlError(stderr)}`, {
+    note: 'check where the member listens (--listen-peer-urls of its etcd), and that its certificate has that address',
+    choices: [seeStatus('To see what the member needs')],
   });
 }

@@ -156,8 +156,8 @@ async function readMember(
 }> {
   try {
     const { cluster } = await readCluster(probe, accessOf(probe, p));
-    // If several members have this name, choose the one on the host of the same name.
-    const onHost = cluster.members.filter(m => m.name === p.name && nodeOf(probe, m) === p.name);
+    // The host comes first, because a member on another host may have its name.
+    const onHost = cluster.members.filter(m => nodeOf(probe, m) === p.name);
     const member = onHost.length === 1 ? onHost[0] : findMemberOrNode(probe, cluster.members, p.name, 'peer_url');
     if (member === undefined && cluster.linearizable)
       throw new Failure('task-failed', `${p.name} is not a member`, {

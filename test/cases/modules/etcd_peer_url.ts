@@ -68,6 +68,18 @@ export const cases: readonly ModuleCase[] = [
     },
   ),
   refused(
+    "quotes curl's error about a certificate, and not the advice that follows it",
+    three({ peerUrl: WRONG }),
+    /: curl: \(60\) SSL: no alternative certificate subject name matches$/,
+    {
+      [ask]: {
+        code: 60,
+        stderr:
+          'curl: (60) SSL: no alternative certificate subject name matches\nMore details here:\n\nhow to fix it.\n',
+      },
+    },
+  ),
+  refused(
     'fails if the URL belongs to another member',
     { members: [NODE1, { ...NODE2, peerUrl: params.peer_url }, { ...NODE3, peerUrl: WRONG }] },
     /is the peer URL of node002$/,

@@ -42,9 +42,10 @@ async function followAdvice(stage: LabStage, fault: LabFault): Promise<void> {
     console.log(outcome.said);
     return outcome;
   };
-  const { steps, reasons } = await heal({ ...stage, noise, type }, fault.repair && [fault.repair(stage, NODE)]);
+  const { steps, reasons, failed } = await heal({ ...stage, noise, type }, fault.repair && [fault.repair(stage, NODE)]);
   await fault.recovery?.(stage, NODE);
   const story = [...steps, ...reasons].join('\n');
+  expect(failed, story).toEqual([]);
   if (fault.advice) expect(story).toMatch(fault.advice);
   if (fault.steps) expect(steps.join('\n')).toMatch(fault.steps);
   if (leaves) expect((await stage.status()).causes.map(({ kind }) => kind)).toContain(leaves);
