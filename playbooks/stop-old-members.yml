@@ -44,5 +44,5 @@
           debug: { msg: "{{ old_copies.summary }}", in_plan: true }
           when: old_copies.summary != ''
         - name: End the protection of {{ nodes | join(', ') }}
-          etcd_data_protection: { nodes: "{{ nodes }}", state: absent }
+          etcd_data_protection: { nodes: "{{ nodes }}", state: absent, backup_dir: "{{ backup_dir }}" }
           when: site.traits.has_head_node

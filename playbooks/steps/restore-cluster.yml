@@ -60,8 +60,8 @@
     - name: Report old members that may come back with old data
       debug:
         msg: >-
-          {{ plan.silent | join(', ') }}: no longer set up to run etcd. Move {{ site.data_dir }} aside on a node before
-          it becomes a member again; add-member does that
+          {{ plan.silent | join(', ') }}: no longer set up to run etcd. When a node is back, have its old data saved
+        next: status
       when: plan.silent != [] and site.traits.fences_absent_nodes
 
 - name: Restore the snapshot

@@ -15,7 +15,7 @@
       when: not is_foreseen
     # The guard permits this only when the new cluster serves, which a dry run knows only if it has planned the restore.
     - include_tasks: remove-member.yml
-      vars: { steps: [set-data-aside], keep: 0 }
+      vars: { steps: [set-data-aside], keep: 0, restored_from: "{{ snapshot }}" }
       loop: "{{ answering }}"
       loop_control: { loop_var: node }
       when: restore.restores or not is_foreseen

@@ -2,7 +2,7 @@
 - name: Start the new cluster
   block:
     - include_tasks: platforms/{{ site.steps }}/start-members.yml
-      vars: { refill: "{{ restore.refill }}", members: "{{ restore.members }}" }
+      vars: { refill: "{{ restore.refill }}", members: "{{ restore.members }}", restored_from: "{{ snapshot }}" }
     - name: Report that {{ site.overlay }} now lists its nodes by name
       debug:
         msg: >-

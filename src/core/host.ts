@@ -305,10 +305,14 @@ export interface Provisioner {
   readonly etcdctl: string;
   /** Explains why a path on a host may be deleted by those events. Returns undefined if it is safe. */
   whyMayDelete(host: Probe, path: string): Promise<string | undefined>;
+  /** Says how the site can protect a directory from those events, as an imperative clause. */
+  howToKeep(directory: string): string;
   /** Finds what would keep a member from surviving a reboot. Throws Failure if that cannot be read. */
   findBootObstacles(host: Probe): Promise<readonly BootObstacle[]>;
   /** True if no boot deletes a node's data unasked, even without its role. Throws Failure if that cannot be read. */
   keepsDataAtBoot(probe: Probe, node: string): Promise<boolean>;
+  /** Returns the data directories that a host has if it is a member. Throws Failure if they cannot be found there now. */
+  locateData(host: Probe): Promise<readonly string[]>;
   /** Returns a function that lists the nodes of a category, or of another group of the platform. */
   groupReader(probe: Probe): ReadGroup;
   /** Switches a node on. Resolves to the reason if that is not possible. */

@@ -6,7 +6,12 @@ import type { Probe } from '../core/host.ts';
 import { UNKNOWN_CLUSTER } from '../core/survey/cluster-memory.ts';
 import { revisionOf, votersOf } from '../etcd/model/cluster.ts';
 import { runningLosers } from '../etcd/model/histories/decide.ts';
-import { learnerHostsAfter, survivorsBeside, withoutUnsavedData } from '../etcd/model/histories/unsaved.ts';
+import {
+  hostsToRecord,
+  learnerHostsAfter,
+  survivorsBeside,
+  withoutUnsavedData,
+} from '../etcd/model/histories/unsaved.ts';
 import { lastingShutdowns } from '../etcd/model/shutdowns.ts';
 import { SnapshotChecks } from '../facts/snapshots/snapshot-checks.ts';
 import { supports } from '../platforms/registry.ts';
@@ -21,6 +26,7 @@ import { readHostClues } from './evidence/host-clues.ts';
 import type { EmptyStart, Memory } from './evidence/memory.ts';
 import { samplesToKeep } from './evidence/metrics.ts';
 import { type EvidenceSources, type GatheredEvidence, readSituation } from './evidence/read-situation.ts';
+import { showsItsDisk } from './evidence/recovery/unsaved-data.ts';
 import { isUnchanged, withSurroundings } from './evidence/survey-surroundings.ts';
 import { isMalfunction } from './finding.ts';
 import type { RepairStep } from './plan/planner.ts';
@@ -84,7 +90,13 @@ async function lookOnce(
   { isThorough, checks }: { readonly isThorough: boolean; readonly checks: SnapshotChecks },
 ): Promise<StatusCheck & { readonly steps: readonly RepairStep[] }> {
   const askedMs = probe.clock.now();
-  const { situation: gathered, readings, failure, apiServers } = await readSituation(probe, surroundings, checks);
+  const {
+    situation: gathered,
+    readings,
+    failure,
+    apiServers,
+    examinedHosts,
+  } = await readSituation(probe, surroundings, checks);
   const atMs = probe.clock.now();
   const first = diagnose(gathered, site, atMs);
   const isHealthy = !first.findings.some(isMalfunction);
@@ -111,7 +123,7 @@ async function lookOnce(
   const course = {
     firstSeen: diagnosis.findings.map(({ kind, node, sinceMs = askedMs }) => ({ kind, node, atMs: sinceMs })),
     onset: isHealthy ? undefined : (memory.onset ?? present),
-    splitHosts: hostsOfOpenSplit(situation),
+    splitHosts: hostsOfOpenSplit(situation, memory, examinedHosts),
     ...unsavedData(situation, memory, unreported),
   };
   const unsettled = { ...course, emptyStart: emptyStartIn(situation) ?? memory.emptyStart };
@@ -127,11 +139,16 @@ async function lookOnce(
   return { ...looked, memory: { ...sound, ...course, samples, lastHealthy }, isSettled: true };
 }
 
-/** Until a split is over, a run must look at all its hosts before it trusts the cluster that answers. */
-function hostsOfOpenSplit(situation: Situation): readonly string[] | undefined {
+/**
+ * Until a split is over, a run must look at all its hosts before it trusts the cluster that answers. A host that was not
+ * examined may still have its side.
+ */
+function hostsOfOpenSplit(situation: Situation, { splitHosts = [] }: Memory, examinedHosts: readonly string[]) {
   const { histories = [] } = situation;
   const isOpen = isSplitOpen(situation) || runningLosers(histories).length > 0;
-  return isOpen ? histories.flatMap(({ cluster }) => cluster.hosts) : undefined;
+  const found = isOpen ? histories.flatMap(({ cluster }) => cluster.hosts) : [];
+  const hosts = [...new Set([...found, ...splitHosts.filter(name => !examinedHosts.includes(name))])];
+  return hosts.length > 0 ? hosts : undefined;
 }
 
 function unsavedData(situation: Situation, record: Memory, unreported: readonly string[]) {
@@ -172,10 +189,12 @@ function soundMemory(memory: Memory, situation: Situation & { readonly cluster: 
   const voters = votersOf(cluster.members).length;
   const isVerified = dispute === undefined && (voters === 1 || hashes.length === voters);
   const hasMember = ({ name }: NodeState): boolean => cluster.members.some(({ node }) => node === name);
+  const hosts = nodes.filter(hasMember).map(({ name, address }) => ({ name, address }));
+  const mayHaveFoundersData = (node: NodeState): boolean => !showsItsDisk(node) || hasFoundersData(node, loss);
   return {
     seen: { clusterId: cluster.id, revision: revisionOf(cluster), atMs },
     memberIds: cluster.members.map(({ id }) => id),
-    hosts: nodes.filter(hasMember).map(({ name, address }) => ({ name, address })),
+    hosts: hostsToRecord(cluster, hosts, memory),
     acceptedMs: memory.acceptedMs,
     givenUpIds: memory.givenUpIds,
     keptHosts: memory.keptHosts,
@@ -184,9 +203,9 @@ function soundMemory(memory: Memory, situation: Situation & { readonly cluster: 
     verifiedMs: isVerified ? atMs : memory.verifiedMs,
     identity: identity && 'value' in identity.identity ? identity.identity.value : memory.identity,
     restore: memory.restore?.clusterId === cluster.id ? memory.restore : undefined,
-    // Keep the record of a repaired data loss as long as any member still holds data from the accidentally founded
-    // cluster.
-    loss: nodes.some(node => hasFoundersData(node, loss)) ? loss : undefined,
+    // Keep the record of a repaired data loss as long as any member may still hold data from the accidentally
+    // founded cluster.
+    loss: nodes.some(mayHaveFoundersData) ? loss : undefined,
     samples: memory.samples,
     dispute,
   };

@@ -42,7 +42,10 @@ function memoryFile(io: Io, { cluster, inventory }: Subject): string {
 }
 
 export async function readMemory(io: Io, subject: Subject): Promise<Memory> {
-  const text = await readState(io, memoryFile(io, subject));
+  return await memoryIn(await readState(io, memoryFile(io, subject)), io, subject);
+}
+
+async function memoryIn(text: string, io: Io, subject: Subject): Promise<Memory> {
   return (text === '' ? await recordBeforeMove(io, subject) : undefined) ?? parseMemory(text);
 }
 
@@ -68,7 +71,7 @@ const LOCKING = { realpath: false, stale: 2000, retries: { retries: 50, factor: 
 
 /**
  * Replaces the stored record with what `change` makes of it, while no other process can. Returns false if `change`
- * returns undefined, or if the record cannot be written.
+ * returns undefined, or if the record cannot be read or written.
  */
 export async function changeMemory(
   io: Io,
@@ -79,7 +82,9 @@ export async function changeMemory(
   const unlock = await lockState(io, file);
   if (!unlock) return false;
   try {
-    const changed = change(await readMemory(io, subject));
+    const text = await tryToReadState(io, file);
+    if (text === undefined) return false;
+    const changed = change(await memoryIn(text, io, subject));
     const inventory = subject.inventory && resolve(io.cwd, subject.inventory);
     return changed !== undefined && (await writeState(io, file, memoryText({ ...changed, inventory })));
   } finally {
@@ -105,10 +110,16 @@ export async function rememberedClusters(io: Io): Promise<readonly string[]> {
 
 const folderOf = (io: Io): string => resolve(stateDirectory(io), 'clusters');
 
-/** Reads a state file. Returns an empty string if it is missing, or if another user could have written it. */
+/** Reads a state file. Returns an empty string if it is missing or unreadable, or if another user could have written it. */
 export async function readState(io: Io, name: string): Promise<string> {
+  return (await tryToReadState(io, name)) ?? '';
+}
+
+/** Like `readState`, but returns undefined if the reading fails. */
+async function tryToReadState(io: Io, name: string): Promise<string | undefined> {
   const path = join(folderOf(io), name);
-  return existsSync(path) && whyDistrusted(path) === undefined ? await readFile(path, 'utf8').catch(() => '') : '';
+  if (!existsSync(path) || whyDistrusted(path) !== undefined) return '';
+  return await readFile(path, 'utf8').catch(() => undefined);
 }
 
 /**

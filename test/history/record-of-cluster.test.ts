@@ -1,7 +1,8 @@
 // The record of a cluster in the state directory, which `status` and runs share.
-import { rename } from 'node:fs/promises';
+import fs, { rename } from 'node:fs/promises';
+import { syncBuiltinESMExports } from 'node:module';
 import { join } from 'node:path';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { changeMemory, readMemory } from '../../src/history/cluster-memory.ts';
 import { site } from '../support/cli.ts';
 
@@ -40,4 +41,16 @@ test('concurrent updates to the record of a cluster are all kept', async () => {
     changeMemory(io, subject('hosts.ini'), stored => ({ ...stored, acceptedMs: stored.acceptedMs + 1 }));
   await Promise.all([add(), add(), add(), add()]);
   expect(await readMemory(io, subject('hosts.ini'))).toMatchObject({ acceptedMs: 9 });
+});
+
+test('a record that cannot be read is not overwritten', async () => {
+  const { io } = await withRecord();
+  const reading = vi.spyOn(fs, 'readFile').mockRejectedValueOnce(new Error('EIO: i/o error, read'));
+  syncBuiltinESMExports();
+  onTestFinished(() => {
+    reading.mockRestore();
+    syncBuiltinESMExports();
+  });
+  expect(await changeMemory(io, subject('hosts.ini'), stored => ({ ...stored, verifiedMs: 7 }))).toBe(false);
+  expect(await readMemory(io, subject('hosts.ini'))).toMatchObject({ acceptedMs: 5 });
 });

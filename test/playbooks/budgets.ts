@@ -42,7 +42,7 @@ const BUDGETS: Readonly<Record<string, Readonly<Record<string, number>>>> = {
   'start-api-servers': { commands: 50, cmsh: 3, passes: 0 },
   'start-cluster': { commands: 245, cmsh: 8, passes: 0 },
   'start-member': { commands: 150, cmsh: 0, passes: 3 },
-  'stop-old-members': { commands: 130, cmsh: 5, passes: 1 },
+  'stop-old-members': { commands: 130, cmsh: 7, passes: 1 },
   'test-restore': { commands: 30, cmsh: 0, passes: 1 },
   'update-api-servers': { commands: 35, cmsh: 3, passes: 0 },
   'update-etcd': { commands: 295, cmsh: 2, passes: 2 },

@@ -24,6 +24,11 @@
     started: "{{ nodes }}"
   allow: [voters-down]
 
-# The role now keeps their data.
+# The role now keeps their data directories, but not what was moved aside.
 - name: End the protection of {{ nodes | join(', ') }}
-  etcd_data_protection: { nodes: "{{ nodes }}", state: absent, members: "{{ nodes }}" }
+  etcd_data_protection:
+    nodes: "{{ nodes }}"
+    state: absent
+    started: true
+    backup_dir: "{{ backup_dir | default('') }}"
+    snapshot: "{{ restored_from | default('') }}"

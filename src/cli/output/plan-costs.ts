@@ -28,6 +28,8 @@ export function whyIrreversible({ risk }: Verdict): string | undefined {
       return 'the effect of the command is unknown';
     case 'compaction':
       return `the values of keys before revision ${risk.revision} can no longer be read`;
+    case 'exposure':
+      return `the old data on ${risk.hosts.join(', ')} may be deleted`;
     case 'configuration':
     case 'file':
     case 'leadership':
@@ -60,6 +62,7 @@ export function expectedInterruption({ kind, risk, reason, before, after }: Verd
       return kind === 'interrupts' ? reason : 'a moment, if the member is the leader';
     case 'opaque':
     case 'compaction':
+    case 'exposure':
     case 'configuration':
     case 'file':
     case 'leadership':

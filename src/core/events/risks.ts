@@ -140,6 +140,17 @@ const risks = {
    * later tasks in check mode see the member as healthy again.
    */
   start: { hosts: texts(), anyHost, selection },
+  /** The old data on hosts lose their protection, or an update of the image deletes them in spite of it. */
+  exposure: {
+    hosts: texts(),
+    anyHost,
+    selection,
+    consequence: text('What would happen to the data, as a sentence.'),
+    ifProtected: optionalTrue('The risk counts only for the hosts that the record of the cluster asks to protect.'),
+    isStarted: optionalTrue('The run has just started members there, so their role keeps the data directory itself.'),
+    backupDir: optional(text("The directory with the saved copies, if it is not the cluster's own.")),
+    snapshot: optional(text('A snapshot that may have the data.')),
+  },
   /** Old values of keys are deleted, which is always safe. It is recorded for the planned changes. */
   compaction: { revision: integer('The oldest revision that remains.') },
 } satisfies Readonly<Record<string, Fields>>;

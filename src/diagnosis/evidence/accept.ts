@@ -67,11 +67,11 @@ function onlyServing({ clusters, histories }: Survey): FoundCluster | undefined 
 
 /** The new record no longer lists the former members, so those that the cluster has left out are noted now. */
 function leftOutHosts(cluster: FoundCluster, { hosts }: Survey, record: KnownCluster, probe: Probe): readonly string[] {
+  const outside = record.hosts.map(({ name }) => name).filter(name => !cluster.hosts.includes(name));
   const members = valueIfRead(hosts.find(({ name }) => cluster.servingHosts.includes(name))?.members ?? { value: [] });
-  if (!members?.length) return [];
+  if (!members?.length) return outside;
   const located = members.map(member => ({ ...member, health: 'unhealthy' as const, node: nodeOf(probe, member) }));
   const evidence = { record, cluster: { id: cluster.id, linearizable: true, members: located } };
-  const outside = record.hosts.map(({ name }) => name).filter(name => !cluster.hosts.includes(name));
   return outside.filter(name => mayHoldUnsavedData({ name, answers: false, hasRole: undefined }, evidence));
 }
 

@@ -57,7 +57,7 @@ import { compareData, readContents, readLocks } from './read-data.ts';
 import { type ClusterReading, lastKnownMembers, readAgreedMembers, readMembers } from './read-members.ts';
 import { readOlderData, withStoppedCompared } from './recovery/older-data.ts';
 import { readSurvivorSnapshots } from './recovery/survivor-snapshots.ts';
-import { readUnsavedData } from './recovery/unsaved-data.ts';
+import { readUnsavedData, showsItsDisk } from './recovery/unsaved-data.ts';
 import { checkSpares, withAbsentNodes } from './spares.ts';
 import { findHangingStorage } from './storage.ts';
 import {
@@ -96,6 +96,8 @@ export interface GatheredEvidence {
   readonly readings: readonly MetricsReading[];
   /** The search for API servers. Without a quorum, nothing has waited for its end yet. */
   readonly apiServers: Promise<readonly PlacedApiServer[]>;
+  /** The hosts whose disks were read, including those that have turned out to be unrelated to the cluster. */
+  readonly examinedHosts: readonly string[];
   /** Why the members could not be listed. */
   readonly failure?: Failure | undefined;
 }
@@ -328,6 +330,7 @@ export async function readSituation(
     },
     readings,
     apiServers: allApiServers,
+    examinedHosts: others.nodes.filter(showsItsDisk).map(node => node.name),
     failure,
   };
 }

@@ -77,6 +77,7 @@ function membersAfter(
       return withHealth('healthy', startable(risk.hosts));
     case 'leadership':
     case 'compaction':
+    case 'exposure':
     case 'file':
     case 'unit':
     case 'opaque':

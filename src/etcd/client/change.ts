@@ -9,6 +9,7 @@ import { displayName, hasPeerUrl, isStarted, votersOf } from '../model/cluster.t
 import type { Client } from './client.ts';
 import { lastLine, runEtcdctl } from './client.ts';
 import { readCluster } from './read-cluster.ts';
+import { forgetMember } from './survey/remember.ts';
 
 /** The timeout for a change exceeds the server's own limit of 7 s, so that its answer is not missed. */
 const CHANGE_TIMEOUT_S = 10;
@@ -91,6 +92,7 @@ export async function removeMember(host: Host, access: ClusterAccess, id: string
   // etcd can answer `server stopped` or `member not found` even though the removal succeeded, so check the member list.
   if (outcome.kind !== 'done' && (await membersAfter(host, access)).some(m => m.id === id))
     throw failureOfChange(`etcd did not remove ${displayName(target)}`, outcome);
+  await forgetMember(host, access, cluster, target);
   if (target.role === 'learner' || !isStarted(target)) storeIn(host.clusterCache, lastRemoval).atMs = host.clock.now();
 }
 

@@ -32,6 +32,7 @@ import { filesOfEtcd } from './etcd-files.ts';
 import { examine } from './examine.ts';
 import { examineStart } from './examine-start.ts';
 import { explainReason } from './explain-verdict.ts';
+import { exposureRefusals } from './exposure.ts';
 import { locate } from './locate.ts';
 import { refusalsOfMadeChange } from './made-change.ts';
 import { memberChangeOf } from './member-change.ts';
@@ -82,6 +83,10 @@ async function judge(risk: Risk, context: GuardContext): Promise<Judgement> {
       return safe('the voters stay the same');
     case 'start':
       return await withStartRefusals(safe('starting a member puts nothing at risk'), context);
+    case 'exposure': {
+      const { verdict } = safe('no data that exist only there are at stake');
+      return { verdict: withRefusals(verdict, await exposureRefusals(risk, context.probe), context.probe) };
+    }
     case 'compaction':
       return safe(`the old values of keys before revision ${risk.revision} are deleted`);
     case 'file':

@@ -4,6 +4,7 @@ import { dirname, join } from 'node:path/posix';
 import { hostsInUrls } from '../../core/survey/placement.ts';
 import { ambiguousChoice, chooseCopy } from '../../etcd/model/copies/choose.ts';
 import { REVISION_BUMP } from '../../etcd/model/copies/relation.ts';
+import { REPLACED } from '../../etcd/model/copies/replaced.ts';
 import { timeInName } from '../../etcd/model/copies/time.ts';
 import type { DatabaseSummary } from '../../etcd/model/database/database.ts';
 import { isTimeout } from '../../host/timeouts.ts';
@@ -93,9 +94,6 @@ export function isOfHosts({ path, peerUrls }: Snapshot, { addresses, names }: Li
   return hostsInUrls(peerUrls).some(host => addresses.includes(host));
 }
 
-/** The folder below that of the snapshots in which a restore saves the data that it replaces. */
-export const REPLACED = 'replaced';
-
 export const newestFirst = (a: Snapshot, b: Snapshot): number => b.revision - a.revision || b.takenMs - a.takenMs;
 
 export async function chooseBackups(store: SnapshotStore, lineage: Lineage): Promise<Backups> {
@@ -175,3 +173,5 @@ async function firstWhole(
   }
   return { broken };
 }
+
+export { REPLACED };

@@ -16,4 +16,6 @@ ${loadScript('member-data')}
 echo end=yes`,
 );
 
+export const LIST_DATABASES = namedScript('list-databases');
+
 export const OLD_DATA = namedScript('old-data');

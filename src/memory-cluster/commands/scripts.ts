@@ -64,6 +64,17 @@ const inspectCopyPlace: Program = ([directory = ''], { machine: { disk } }) => {
   return lines(fields);
 };
 
+const listDatabases: Program = (directories, { machine }) => {
+  const denied = directories.find(directory => !machine.mayRead(directory));
+  if (denied !== undefined) return failed(1, `find: '${denied}': Permission denied`);
+  return machine.disk
+    .allFiles()
+    .filter(({ path, isHidden }) => !isHidden && path.endsWith('/snap/db'))
+    .filter(({ path }) => directories.some(directory => path.startsWith(directory)))
+    .map(({ path, entry }) => `${sizeOf(entry)} ${Math.floor(entry.modifiedAtMs / 1000)} ${path}\0`)
+    .join('');
+};
+
 const copyDatabase: Program = ([from = '', to = ''], { machine: { disk } }) => {
   const file = disk.get(from);
   disk.write(to, file.kind === 'database' ? { kind: 'snapshot', database: file.database } : file);
@@ -145,6 +156,7 @@ const scripts: Readonly<Record<ScriptName, Program>> = {
   'watch-load': () => '',
   'look-closer': () => '',
   'list-restarts': ([what], shell) => comingRestarts(shell, what === 'processes'),
+  'list-databases': listDatabases,
   'list-surroundings': listSurroundings,
   'read-member-data': readMemberData,
   'read-settings': readSettings,

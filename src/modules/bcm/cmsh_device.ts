@@ -5,12 +5,20 @@ import { type ManualStep, shellCommand } from '../../core/manual-steps.ts';
 import type { Change } from '../../core/module.ts';
 import { converge } from '../../core/module.ts';
 import { givenAccess } from '../../etcd/client/access.ts';
+import { readKnownCluster } from '../../etcd/client/survey/evidence.ts';
+import { hostsToProtect } from '../../etcd/model/histories/unsaved.ts';
 import { longCachedRead } from '../../host/read-cache.ts';
 import { readCommand } from '../../host/read-command.ts';
 import { expectOutage } from '../../host/stalls.ts';
 import { wait, waitUntil } from '../../host/wait.ts';
 import { CmshReading, change, Unreadable } from '../../platforms/bcm/client/cmsh.ts';
-import { forgetProtection, readEarlierSettings, unprotected } from '../../platforms/bcm/data-protection.ts';
+import {
+  exposureAtBoot,
+  forgetProtection,
+  keepsData,
+  readEarlierSettings,
+  unprotected,
+} from '../../platforms/bcm/data-protection.ts';
 import type { Provisioning } from '../../platforms/bcm/devices.ts';
 import { yesNo } from '../../platforms/bcm/overlay.ts';
 import { type InstallModes, installModesOf } from '../../platforms/bcm/provisioning.ts';
@@ -31,6 +39,8 @@ interface State {
    * are none.
    */
   readonly provision: 'whole' | 'reboot' | 'wait' | undefined;
+  /** True if the node has old data that are to be protected, and the change lets a boot delete them. */
+  readonly endsProtection?: boolean;
 }
 
 const POLL_MS = 2_000;
@@ -50,7 +60,7 @@ export const cmshDevice = converge<typeof params, typeof returns, State>({
     'The status `INSTALLER_FAILED` ends the wait at once. A FULL install also ends the protection that `protect-data` has given a node.',
     '',
     'The guards treat a FULL provisioning as wiping the member on that node, and any other as restarting it. Only setting a mode is no risk in',
-    'itself: it takes effect at the next boot.',
+    'itself: it takes effect at the next boot. On a protected node with unsaved data, a change that lets a boot delete them is refused as `only-copy`.',
   ].join('\n'),
   params,
   returns,
@@ -102,15 +112,7 @@ export const cmshDevice = converge<typeof params, typeof returns, State>({
       throw error;
     }
   },
-  risks(given, { provision, device }): readonly Risk[] {
-    if (provision === undefined) return changeOfModes(given, device);
-    const effect = given.provision === 'FULL' ? 'wipe' : 'restart';
-    const risk = serviceRisk(effect, [given.node], givenAccess(given));
-    if (effect === 'restart') return [risk];
-    const wipe: Risk = { ...risk, wipesDisks: true };
-    // A node that is in the installer already has nothing left that serves.
-    return [provision === 'wait' ? wipe : { ...wipe, reinstalls: true }];
-  },
+  risks: (given, state) => [...(state.endsProtection ? [exposureAtBoot([given.node])] : []), ...risksFor(given, state)],
   // The only paths that a dry run must assume to have changed.
   writes: ({ provision }) => (provision === undefined ? [] : undefined),
   async apply(host, given, { sets, provision }) {
@@ -147,6 +149,27 @@ export const cmshDevice = converge<typeof params, typeof returns, State>({
   remembersState: given => given.provision !== undefined, // The journal records the earlier state, for a resume.
   settleMs: given => (given.provision === undefined ? 30_000 : given.timeout * 1000),
 });
+
+function risksFor(given: Params, { provision, device }: State): readonly Risk[] {
+  if (provision === undefined) return changeOfModes(given, device);
+  const effect = given.provision === 'FULL' ? 'wipe' : 'restart';
+  const risk = serviceRisk(effect, [given.node], givenAccess(given));
+  if (effect === 'restart') return [risk];
+  const wipe: Risk = { ...risk, wipesDisks: true };
+  // A node that is in the installer already has nothing left that serves.
+  return [provision === 'wait' ? wipe : { ...wipe, reinstalls: true }];
+}
+
+async function endsProtection(probe: Probe, given: Params, device: Provisioning): Promise<boolean> {
+  const wanted = {
+    installMode: given.install_mode ?? device.installMode,
+    nextInstallMode: given.provision ?? given.next_install_mode ?? device.nextInstallMode,
+    dataNode: given.data_node ?? device.dataNode,
+  };
+  const isWeakened =
+    given.provision === 'FULL' || given.provision === 'AUTO' || (keepsData(device) && !keepsData(wanted));
+  return isWeakened && hostsToProtect(await readKnownCluster(probe, probe.cluster.access)).includes(given.node);
+}
 
 /** Records a change of the install modes, so that a later reboot is judged by them in check mode too. */
 function changeOfModes({ node, install_mode, next_install_mode }: Params, device: Provisioning): readonly Risk[] {
@@ -210,7 +233,8 @@ async function look(probe: Probe, given: Params, applied: State | undefined) {
     const after = given.provision === 'FULL' ? 'FULL install, which wipes its disk' : `boot in mode ${given.provision}`;
     changes.push({ what: `${given.node}: provisioning`, before: device.status || 'status unknown', after });
   }
-  const state: State = { device, bootId, sets: settings.map(one => one.command), provision };
+  const sets = settings.map(one => one.command);
+  const state: State = { device, bootId, sets, provision, endsProtection: await endsProtection(probe, given, device) };
   return changes.length === 0
     ? ({ kind: 'same', state, result: resultOf(given.node, state) } as const)
     : ({ kind: 'differs', state, changes, current: resultOf(given.node, state) } as const);

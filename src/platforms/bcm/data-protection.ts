@@ -2,11 +2,14 @@
 // install of it after a change of hardware or a failed check of the disk, and asks first only for a data node.
 
 import { Failure } from '../../core/failure.ts';
+import type { ExposureRisk } from '../../core/guard.ts';
 import type { Probe } from '../../core/host.ts';
 import type { ProtectedHost } from '../../core/survey/cluster-memory.ts';
 import { memoryOf, noteUnsavedHosts, readKnownCluster } from '../../etcd/client/survey/evidence.ts';
 import { withoutUnsavedData } from '../../etcd/model/histories/unsaved.ts';
+import { DEFAULT_DATA_DIRECTORY } from '../../host/shell-analysis/data-directory.ts';
 import { CmshReading, Unreadable } from './client/cmsh.ts';
+import { etcdOverlays } from './describe.ts';
 import type { Provisioning } from './devices.ts';
 import { headOf, provisionedDevice } from './provisioning.ts';
 import { readProvisioning } from './session.ts';
@@ -15,17 +18,38 @@ export type BootSettings = Pick<Provisioning, 'installMode' | 'nextInstallMode' 
 
 export const PROTECTED: BootSettings = { installMode: 'NOSYNC', nextInstallMode: '', dataNode: true };
 
+/** The risk of a change after which a boot may delete the old data on these nodes. */
+export function exposureAtBoot(hosts: readonly string[]): ExposureRisk {
+  return { kind: 'exposure', hosts, consequence: 'Without their protection, a boot deletes them' };
+}
+
 /** Returns undefined for a head node, and for a node that BCM does not have. */
 export async function readBootSettings(probe: Probe, node: string): Promise<BootSettings | undefined> {
   const head = headOf(probe);
   return (await provisionedDevice(head, node)) && (await readProvisioning(new CmshReading(head), node));
 }
 
-/** True if no boot deletes the node's data without a person's confirmation. */
+/** True if no boot with these settings deletes the node's data without a person's confirmation. */
+export const keepsData = ({ installMode, nextInstallMode, dataNode }: BootSettings): boolean =>
+  installMode === PROTECTED.installMode && dataNode && nextInstallMode !== 'AUTO';
+
 export async function keepsDataAtBoot(probe: Probe, node: string): Promise<boolean> {
   try {
-    const { installMode, nextInstallMode, dataNode } = (await readBootSettings(probe, node)) ?? PROTECTED;
-    return installMode === PROTECTED.installMode && dataNode && nextInstallMode !== 'AUTO';
+    return keepsData((await readBootSettings(probe, node)) ?? PROTECTED);
+  } catch (error) {
+    throw error instanceof Unreadable ? new Failure('unknown-state', error.message) : error;
+  }
+}
+
+/** Reads the data directories from the overlays, because a node that has lost its role no longer has etcd's settings. */
+export async function locateData(host: Probe): Promise<readonly string[]> {
+  const cmsh = new CmshReading(headOf(host));
+  try {
+    const [overlays, device] = await Promise.all([etcdOverlays(cmsh), readProvisioning(cmsh, host.name)]);
+    // The installer answers ssh, but has a file system of its own.
+    if (device?.status.startsWith('INSTALL')) throw new Failure('unknown-state', 'it runs the node installer');
+    const directories = overlays.flatMap(({ role }) => (role.etcdCluster === host.cluster.name ? [role.dataDir] : []));
+    return directories.length > 0 ? directories : [DEFAULT_DATA_DIRECTORY];
   } catch (error) {
     throw error instanceof Unreadable ? new Failure('unknown-state', error.message) : error;
   }

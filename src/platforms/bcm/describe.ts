@@ -200,7 +200,9 @@ async function roleOn(device: Device, roles: readonly EffectiveRole[], cmsh: Cms
 }
 
 /** Returns all overlays that have the etcd role, including those without nodes. */
-async function etcdOverlays(cmsh: CmshReading): Promise<readonly { readonly name: string; readonly role: EtcdRole }[]> {
+export async function etcdOverlays(
+  cmsh: CmshReading,
+): Promise<readonly { readonly name: string; readonly role: EtcdRole }[]> {
   const names = await readOverlayNames(cmsh);
   const found = await Promise.all(
     names.map(async name => ({ name, role: await readEtcdRoleOf(cmsh, { from: 'overlay', name }) })),

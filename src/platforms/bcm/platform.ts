@@ -11,7 +11,7 @@ import { readServiceLog } from './commits/service-log.ts';
 import { consequencesOf, outageOfEdit } from './configuration/consequences.ts';
 import { commandToPutBack } from './configuration/put-back.ts';
 import { readConfiguration } from './configuration/read-configuration.ts';
-import { keepsDataAtBoot } from './data-protection.ts';
+import { keepsDataAtBoot, locateData } from './data-protection.ts';
 import { describeOverlays } from './describe.ts';
 import { statusQuery } from './devices.ts';
 import { devicesByAddress } from './etcd-network.ts';
@@ -19,7 +19,7 @@ import { PACKAGED_ETCDCTL, requireEtcdPackage } from './etcd-package.ts';
 import { kubeadmManage } from './kubeadm-manage.ts';
 import { bcmSteps } from './manual-steps.ts';
 import { groupReader } from './node-groups.ts';
-import { findBootObstacles, whyBcmMayDelete } from './provisioning.ts';
+import { findBootObstacles, howToKeep, whyBcmMayDelete } from './provisioning.ts';
 import { readOtherRoles } from './roles/other-roles.ts';
 import { readBcmSite } from './site.ts';
 
@@ -64,8 +64,10 @@ export const bcm: Platform = {
   provisioner: {
     deletion: 'a reboot or `imageupdate -w`',
     whyMayDelete: whyBcmMayDelete,
+    howToKeep,
     findBootObstacles,
     keepsDataAtBoot,
+    locateData,
     switchOn,
     serviceLog: { owner: 'BCM', modules: ['cmsh_overlay', 'cmsh_etcd_cluster'], read: readServiceLog },
     groupReader,

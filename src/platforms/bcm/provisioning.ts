@@ -71,6 +71,9 @@ export async function readSiteLists(head: Probe, device: Device): Promise<readon
   return linesOf(SCRIPT).length > 0 ? undefined : LISTS.map(list => parseExcludeList(linesOf(list)));
 }
 
+export const howToKeep = (directory: string): string =>
+  `add the line "- ${directory}/*" to ${LISTS.join(' and ')} of the node's category`;
+
 async function isImported(host: Probe, path: string): Promise<boolean> {
   const out = await orNothing(() => host.read(readCommand(['stat', '--file-system', '--format=%T', '--', path])));
   if (out?.code === 0) return IMPORTED.test(out.stdout.trim());
@@ -159,8 +162,8 @@ async function unprotectedData(head: Probe, host: Probe): Promise<readonly BootO
   ];
   for (const { directory, file } of files) {
     if (isExcluded(list, posix.join(directory, file)) || (await isImported(host, directory))) continue;
-    const fix = `add the line "- ${directory}/*" to excludelistsyncinstall and excludelistupdate of its category`;
-    return [{ why: `BCM would delete ${directory} at the boot: no exclude list covers it`, fix }];
+    const why = `BCM would delete ${directory} at the boot: no exclude list covers it`;
+    return [{ why, fix: howToKeep(directory) }];
   }
   return [];
 }

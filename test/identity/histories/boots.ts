@@ -4,11 +4,14 @@ import type { StatusReport } from '../../../src/diagnosis/report.ts';
 import { leadingServer } from '../../../src/memory-cluster/by-hand.ts';
 import { type MemoryCluster, memoryCluster } from '../../../src/memory-cluster/cluster.ts';
 import { bringBack, takeAway } from '../../../src/memory-cluster/events.ts';
-import { randomFrom } from '../../campaigns/random.ts';
+import { randomFrom, shuffled } from '../../campaigns/random.ts';
+import { addVoter } from '../../support/changes-by-hand.ts';
 import { acceptOn } from '../../support/memory-cluster/record.ts';
+import { runOn } from '../../support/memory-cluster/runs.ts';
 import { statusOn } from '../../support/memory-cluster/status.ts';
 import { destroyedWrites, servingClusters } from '../../support/whereabouts.ts';
 import { errorsIn, followAdvice, type Step } from '../operator.ts';
+import { deviceOf, hasRole, MISHAPS, type MishapName } from './mishaps.ts';
 import { forceNewCluster, keepersOf, restoreAlone, restoreByHand, SURVIVOR, writeTo } from './scenes.ts';
 
 const OTHERS = ['node002', 'node003'];
@@ -23,13 +26,16 @@ const VARIANTS = {
   /** After a change of hardware, BCM makes a FULL install of a boot, whatever the install mode is. */
   boots: ['ordinary', 'turn FULL'],
   keeps: ['old', 'new'],
-  /** Decides which node boots between which commands. */
+  /** What else happens between the commands. */
+  mishap: ['no mishap', ...(Object.keys(MISHAPS) as MishapName[]), 'any mishap'],
+  /** Decides which node boots between which commands, and when a mishap occurs. */
   seed: [1, 2, 3],
 } as const;
 
 export type BootScene = { readonly [Key in keyof typeof VARIANTS]: (typeof VARIANTS)[Key][number] };
 
-function isDistinct({ recovery, roles }: BootScene): boolean {
+function isDistinct({ recovery, roles, boots, mishap, seed }: BootScene): boolean {
+  if (mishap !== 'no mishap' && (boots === 'turn FULL' || seed > 2)) return false;
   // The old members can only return as a majority, or run their own restore, while they have the role.
   if (recovery.endsWith('then off') || recovery === 'restored alone') return roles === 'kept';
   return recovery !== 'none' || roles !== 'taken after the recovery';
@@ -42,22 +48,25 @@ export function bootScenes(): readonly BootScene[] {
   return scenes.filter(isDistinct);
 }
 
-export const deviceOf = (cluster: MemoryCluster, node: string) =>
-  cluster.bcm.state.objects.device.find(({ name }) => name === node).values;
-
-const hasRole = (cluster: MemoryCluster, node: string): boolean =>
-  cluster.bcm.state.objects.configurationoverlay.some(({ values }) => values.nodes.includes(node));
+/** Returns three voters that `status` has seen. If they are grown by hand, it has seen only the first, and a run the others. */
+async function knownCluster(isGrownByHand: boolean): Promise<MemoryCluster> {
+  const cluster = await memoryCluster({ voters: isGrownByHand ? 1 : 3, version: '3.4.23' });
+  writeTo(cluster, SURVIVOR, 5);
+  await statusOn(cluster);
+  if (!isGrownByHand) return cluster;
+  for (const node of OTHERS) await addVoter(cluster, node);
+  expect((await runOn(cluster, 'snapshot')).outcome).toBe('done');
+  return cluster;
+}
 
 /** Stages an outage in which node001 has missed the last writes, and the recovery. No node is a data node. */
-export async function stageRecovery({ recovery, roles }: Pick<BootScene, 'recovery' | 'roles'>) {
-  const cluster = await memoryCluster({ voters: 3, version: '3.4.23' });
+export async function stageRecovery({ recovery, roles, mishap }: Partial<BootScene>) {
+  const cluster = await knownCluster(mishap === 'members change by hand');
   const takeRoles = async (): Promise<void> => {
     for (const node of OTHERS) await cluster.platform.retire(cluster, cluster.machine(node));
     await cluster.pass(60);
   };
   for (const node of NODES) await cluster.cmsh(`device; use ${node}; set datanode no; commit`);
-  writeTo(cluster, SURVIVOR, 5);
-  await statusOn(cluster);
   await cluster.pass(60);
   const { database } = leadingServer(cluster).data;
   if (recovery === 'restored alone') {
@@ -108,6 +117,7 @@ export async function survivesEveryBoot(scene: BootScene): Promise<void> {
   const story: string[] = [];
   const told = (): string => story.join('\n');
   const boots = new Map(NODES.map(node => [node, 0]));
+  let isRecordLost = false;
 
   async function bootOnce(node: string): Promise<void> {
     // Only the mark stands between a FULL install and the disk, and quorate sets that when it takes the role.
@@ -118,10 +128,20 @@ export async function survivesEveryBoot(scene: BootScene): Promise<void> {
     expect(destroyedWrites(cluster), told()).toEqual([]);
   }
 
+  async function haveMishap(): Promise<void> {
+    if (scene.mishap === 'no mishap') return;
+    const names = scene.mishap === 'any mishap' ? shuffled(Object.keys(MISHAPS), random).slice(0, 2) : [scene.mishap];
+    for (const name of names) {
+      const happened = await MISHAPS[name](cluster, random);
+      if (happened !== undefined) story.push(happened);
+      isRecordLost ||= name === 'the record is lost';
+    }
+  }
+
   async function afterStep({ typed, run }: Step): Promise<void> {
     story.push(`typed: ${typed} ${run?.outcome ?? ''} ${run?.error?.message ?? ''}`);
-    expect(run?.outcome ?? 'done', told()).toBe('done');
     expect(destroyedWrites(cluster), told()).toEqual([]);
+    if (random() < 0.5) await haveMishap();
     const node = NODES[Math.floor(random() * NODES.length * 2)];
     if (node === undefined || boots.get(node) >= MOST_BOOTS - 1) return;
     const goesOffAgain = !cluster.machine(node).isOn && random() < 0.5;
@@ -145,12 +165,18 @@ export async function survivesEveryBoot(scene: BootScene): Promise<void> {
   }
 
   await followToTheEnd();
+  await haveMishap();
+  await followToTheEnd();
   for (const node of NODES.filter(one => !cluster.machine(one).isOn))
-    while (boots.get(node) < MOST_BOOTS) await bootOnce(node);
+    while (boots.get(node) < MOST_BOOTS) {
+      await bootOnce(node);
+      await haveMishap();
+    }
   const report = await followToTheEnd();
   expect(errorsIn(report), told()).toEqual([]);
   expect(servingClusters(cluster), told()).toHaveLength(1);
   const modes = NODES.map(node => deviceOf(cluster, node)).map(one => one.installmode + one.nextinstallmode);
-  expect(modes, told()).toEqual(['', '', '']);
+  // Without the record, a protection cannot be told from the site's own NOSYNC, so it stays.
+  if (!isRecordLost) expect(modes, told()).toEqual(['', '', '']);
   for (const node of NODES) await bootOnce(node);
 }

@@ -21,7 +21,7 @@ import { checkStatusOn, statusOn } from '../../support/memory-cluster/status.ts'
 import { copiesIn, copiesOfKey, servingClusters } from '../../support/whereabouts.ts';
 import { compact, put } from '../lost-majority.ts';
 import { errorsIn, followAdvice } from '../operator.ts';
-import { deviceOf } from './boots.ts';
+import { deviceOf } from './mishaps.ts';
 import { forceNewCluster, restoreByHand, type Scene, stageScene } from './scenes.ts';
 
 const BOTH_WROTE: Scene = {

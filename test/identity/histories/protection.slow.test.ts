@@ -1,7 +1,7 @@
 // How the protection of unsaved data begins and ends under BCM, and the ordinary cases that need none.
 import { describe, expect, test } from 'vitest';
 import { leadingServer } from '../../../src/memory-cluster/by-hand.ts';
-import { type MemoryCluster, memoryCluster } from '../../../src/memory-cluster/cluster.ts';
+import { memoryCluster } from '../../../src/memory-cluster/cluster.ts';
 import { bringBack, emptyDisk, takeAway } from '../../../src/memory-cluster/events.ts';
 import { removeMember } from '../../../src/memory-cluster/membership.ts';
 import { addLearner, memberOn } from '../../support/changes-by-hand.ts';
@@ -10,29 +10,10 @@ import { runOn } from '../../support/memory-cluster/runs.ts';
 import { checkStatusOn, statusOn } from '../../support/memory-cluster/status.ts';
 import { destroyedWrites } from '../../support/whereabouts.ts';
 import { followAdvice } from '../operator.ts';
-import { boot, deviceOf, stageRecovery } from './boots.ts';
+import { boot, stageRecovery } from './boots.ts';
+import { AS_BEFORE, kindsIn, PROTECTED, run, withLostNodes } from './lost-nodes.ts';
+import { deviceOf } from './mishaps.ts';
 import { forceNewCluster } from './scenes.ts';
-
-const PROTECTED = { installmode: 'NOSYNC', nextinstallmode: '', datanode: true };
-const AS_BEFORE = { installmode: 'AUTO', datanode: false };
-
-const kindsIn = async (cluster: MemoryCluster) => (await statusOn(cluster)).causes.map(({ kind }) => kind);
-
-async function run(cluster: MemoryCluster, playbook: string, inputs: object, allow: string[] = []) {
-  const ended = await runOn(cluster, playbook, inputs, { allow });
-  expect(ended.error).toBeUndefined();
-  await cluster.pass(60);
-  return ended;
-}
-
-/** Restores the cluster on node001 as `status` advises. node002 and node003 are off, and have writes of their own. */
-async function withLostNodes(): Promise<MemoryCluster> {
-  const cluster = await stageRecovery({ recovery: 'none', roles: 'kept' });
-  await cluster.cmsh('device; use node002; set installmode AUTO; set nextinstallmode AUTO; commit');
-  await followAdvice(cluster, undefined, { givesUpNodes: true });
-  expect(deviceOf(cluster, 'node002')).toMatchObject(PROTECTED);
-  return cluster;
-}
 
 describe('the protection of a lost node', () => {
   test('is shown by status, and outlasts --accept', async () => {
@@ -74,11 +55,11 @@ describe('the protection of a lost node', () => {
     expect(destroyedWrites(cluster)).toEqual([]);
   });
 
-  test('ends with a FULL install by cmsh_device', async () => {
+  test('ends with a FULL install by cmsh_device, if the data are given up', async () => {
     const cluster = await withLostNodes();
     await boot(cluster, 'node002');
     const task = 'cmsh_device: { node: node002, provision: FULL, gone: [/var/lib/etcd/member] }';
-    await run(cluster, `- hosts: headnode\n  gather_facts: false\n  tasks:\n    - ${task}\n`, {});
+    await run(cluster, `- hosts: headnode\n  gather_facts: false\n  tasks:\n    - ${task}\n`, {}, ['only-copy']);
     expect(deviceOf(cluster, 'node002')).toMatchObject(AS_BEFORE);
     expect(JSON.stringify((await statusOn(cluster)).relevantRemarks)).not.toContain('node002');
   });
@@ -86,7 +67,7 @@ describe('the protection of a lost node', () => {
   test('ends while the node is off only with --allow only-copy', async () => {
     const cluster = await withLostNodes();
     const inputs = { nodes: 'node002', end: true };
-    expect((await runOn(cluster, 'protect-data', inputs)).error.message).toContain('--allow only-copy');
+    expect((await runOn(cluster, 'protect-data', inputs)).error.message).toContain('(only-copy)');
     expect(deviceOf(cluster, 'node002')).toMatchObject(PROTECTED);
     await run(cluster, 'protect-data', inputs, ['only-copy']);
     expect(deviceOf(cluster, 'node002')).toMatchObject(AS_BEFORE);

@@ -4,7 +4,8 @@ import { checkStatus, type StatusCheck, type StatusCheckOptions } from '../../..
 import type { Records } from '../../../src/diagnosis/evidence/history.ts';
 import { memoryText, readOnly } from '../../../src/diagnosis/evidence/memory.ts';
 import type { StatusReport } from '../../../src/diagnosis/report.ts';
-import { REPLACED, type Snapshot, type SnapshotStore } from '../../../src/facts/snapshots/choose.ts';
+import { REPLACED } from '../../../src/etcd/model/copies/replaced.ts';
+import type { Snapshot, SnapshotStore } from '../../../src/facts/snapshots/choose.ts';
 import type { MemoryCluster } from '../../../src/memory-cluster/cluster.ts';
 import { sizeOf } from '../../../src/memory-cluster/commands/bytes.ts';
 import { RunProcess } from '../../../src/memory-cluster/process.ts';
@@ -13,14 +14,14 @@ import { parseRecord } from '../../../src/modules/etcd/restore/restore-record.ts
 import { clustersOf } from '../../../src/platforms/clusters.ts';
 import { learnAddresses } from '../../../src/platforms/describe.ts';
 import { platformOf } from '../../../src/platforms/registry.ts';
+import { inventoryOfLastKnown } from '../../../src/project/inventory/last-known.ts';
 import { Connections } from '../../../src/runner/interpreter/hosts/connections.ts';
 import { probeOf } from '../../../src/runner/interpreter/hosts/host.ts';
 
 export const SNAPSHOTS = '/cm/shared/backup/etcd';
 
-export function probeOn(cluster: MemoryCluster) {
+export function probeOn(cluster: MemoryCluster, inventory = cluster.platform.inventory(cluster)) {
   const running = new RunProcess(cluster);
-  const inventory = cluster.platform.inventory(cluster);
   const clusters = clustersOf(inventory);
   const connections = new Connections(
     {
@@ -43,7 +44,14 @@ export async function statusOn(cluster: MemoryCluster, onQuorum?: () => void): P
   return (await checkStatusOn(cluster, { onQuorum })).report;
 }
 
-interface LookOptions extends Pick<StatusCheckOptions, 'onQuorum' | 'onVerifying' | 'isForMonitoring'> {
+/** The options of a check for which BCM does not list the hosts, so that it has only the members of the record. */
+export function lastKnownSiteOf(cluster: MemoryCluster): LookOptions {
+  const inventory = inventoryOfLastKnown('headnode', readMemory(cluster).hosts);
+  const { clusters = [] } = cluster.platform.inventory(cluster);
+  return { inventory: { ...inventory, clusters }, platformProblem: 'cmsh is not connected', cmsh: undefined };
+}
+
+interface LookOptions extends Partial<Omit<StatusCheckOptions, 'records'>> {
   readonly isThorough?: boolean;
   /** The records that the model does not keep itself, such as that of an unfinished run. */
   readonly records?: Partial<Records>;
@@ -54,11 +62,11 @@ export async function checkStatusOn(
   cluster: MemoryCluster,
   { isThorough, records, ...options }: LookOptions = {},
 ): Promise<StatusCheck & { readonly commands: readonly string[] }> {
-  const { probe, running, inventory, clusters } = probeOn(cluster);
+  const { probe, running, inventory, clusters } = probeOn(cluster, options.inventory);
   const surroundings = {
     inventory,
-    ...options,
     cmsh: cluster.platform.name === 'bcm' ? 'cmsh' : undefined,
+    ...options,
     records: Promise.resolve({ ...recordsOf(cluster), ...records }),
     takesConnections: async (host: string) => cluster.machine(host).isReachable && !cluster.machine(host).isSshdDown,
   };

@@ -57,9 +57,9 @@ export function needlessProtection({ protection }: ClusterEvidence): Finding | u
   return {
     kind: 'protection-needless',
     concerns: nodes,
-    text: `the install mode of ${listed(nodes)} is still NOSYNC, although no old data need that any more`,
+    text: `the install mode of ${listed(nodes)} is still NOSYNC, although no data directory needs that any more`,
     command: ending(nodes),
-    note: 'Put the earlier settings back, so that a boot brings image updates again',
+    note: 'Put the earlier settings back, so that a boot brings image updates again. Old data beside a member are saved first',
   };
 }
 

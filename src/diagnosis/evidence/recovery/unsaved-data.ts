@@ -1,9 +1,11 @@
 // Finds the nodes that may hold unsaved data, and asks the platform whether a boot would delete these.
 import type { Probe } from '../../../core/host.ts';
 import { orNothing } from '../../../core/limits/or-nothing.ts';
+import { otherHost } from '../../../etcd/client/client.ts';
+import { listDatabases } from '../../../etcd/client/survey/databases.ts';
 import { isUnstartedVoter } from '../../../etcd/model/cluster.ts';
 import { losingHosts } from '../../../etcd/model/histories/decide.ts';
-import { mayHoldUnsavedData, type UnsavedEvidence } from '../../../etcd/model/histories/unsaved.ts';
+import { mayHoldUnsavedData, servesOn, type UnsavedEvidence } from '../../../etcd/model/histories/unsaved.ts';
 import { isEmpty } from '../../../etcd/model/survey/clusters.ts';
 import { isInInstaller } from '../../checks/absent.ts';
 import { isSplitOpen } from '../../checks/split/histories.ts';
@@ -30,27 +32,37 @@ export async function readUnsavedData(
       ...strangers.flatMap(one => (isEmpty(one.cluster) ? [] : one.cluster.hosts)),
     ],
   };
+  const recorded = namesOf(record.protectedHosts ?? []);
   const suspects = nodes.filter(node => {
     const { name, role } = node;
     // A node without the role may have booted before any check could note it, and is then judged as if it were still off.
-    const answers = showsItsDisk(node) && !(role === null && isEmptied(node));
+    const answers = showsItsDisk(node) && !(role === null && hasEmptyDirectory(node));
     return mayHoldUnsavedData({ name, answers, hasRole: role === undefined ? undefined : role !== null }, evidence);
   });
-  const unsaved = suspects.filter(node => !isEmptied(node));
+  const watched = nodes.filter(
+    node => suspects.includes(node) || (recorded.includes(node.name) && !servesOn(node.name, evidence.cluster)),
+  );
+  const emptied = await filterAsync(watched, node => isEmptied(node, probe));
+  const unsaved = watched.filter(node => !emptied.includes(node));
   const withoutRole = unsaved.filter(({ role }) => role === null);
   const toSave = withoutRole.filter(
     node => showsItsDisk(node) && !node.report?.unit.hasProcess && !hasDataOfMember(node, evidence),
   );
 
-  const recorded = namesOf(record.protectedHosts ?? []);
-  const keepsData = async ({ name }: NodeState): Promise<boolean> =>
-    (await orNothing(() => provisioner.keepsDataAtBoot(probe, name))) ?? recorded.includes(name);
-  const answers = await Promise.all(withoutRole.map(keepsData));
-  const exposed = withoutRole.filter((_, at) => !answers[at]);
+  // The role keeps the data directory, but not the data that were moved out of it.
+  const atStake = unsaved.filter(node => node.role === null || (node.role !== undefined && hasEmptyDirectory(node)));
+  const exposed = await filterAsync(atStake, async ({ name }) => {
+    const keepsData = await orNothing(() => provisioner.keepsDataAtBoot(probe, name));
+    return !(keepsData ?? recorded.includes(name));
+  });
+  // If BCM does not answer, the hosts that are no longer members are not even in the inventory.
+  const unexamined = [...(record.unsavedHosts ?? []), ...namesOf(record.hosts)]
+    .filter(name => !namesOf(nodes).includes(name))
+    .filter(name => mayHoldUnsavedData({ name, answers: false, hasRole: undefined }, evidence));
   return {
-    unsavedHosts: namesOf(unsaved),
+    unsavedHosts: [...new Set([...namesOf(suspects.filter(node => unsaved.includes(node))), ...unexamined])],
     unsavedNodes: namesOf(toSave),
-    emptiedHosts: namesOf(suspects.filter(isEmptied)),
+    emptiedHosts: namesOf(suspects.filter(node => emptied.includes(node))),
     protection: {
       missing: namesOf(exposed.filter(node => !toSave.includes(node))),
       needed: namesOf(unsaved.filter(node => recorded.includes(node.name) && !exposed.includes(node))),
@@ -60,9 +72,14 @@ export async function readUnsavedData(
   };
 }
 
+async function filterAsync<T>(items: readonly T[], test: (item: T) => Promise<boolean>): Promise<readonly T[]> {
+  const results = await Promise.all(items.map(test));
+  return items.filter((_, at) => results[at]);
+}
+
 const namesOf = (hosts: readonly { readonly name: string }[]): readonly string[] => hosts.map(({ name }) => name);
 
-function showsItsDisk(node: NodeState): boolean {
+export function showsItsDisk(node: NodeState): boolean {
   const { report, unread = [] } = node;
   if (!report || unread.includes('data') || isInInstaller(node)) return false;
   return !report.data.isDenied && report.data.unmounted === undefined;
@@ -77,7 +94,13 @@ function hasDataOfMember({ name, report }: NodeState, { cluster, losingHosts = [
   return member !== undefined && !(cluster.linearizable && isUnstartedVoter(member));
 }
 
-function isEmptied(node: NodeState): boolean {
+/** True if the node is known to have no data of etcd at all, not even moved aside. */
+async function isEmptied(node: NodeState, probe: Probe): Promise<boolean> {
+  if (!hasEmptyDirectory(node)) return false;
+  return (await orNothing(() => listDatabases(otherHost(probe, node.name))))?.length === 0;
+}
+
+function hasEmptyDirectory(node: NodeState): boolean {
   const data = node.report?.data;
   return showsItsDisk(node) && !data?.owner && data?.writtenMs === 0;
 }

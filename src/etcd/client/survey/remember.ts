@@ -5,10 +5,9 @@ import type { ClusterAccess } from '../../../core/cluster.ts';
 import type { Probe } from '../../../core/host.ts';
 import type { SeenMembers } from '../../../core/survey/cluster-cache.ts';
 import type { KnownCluster } from '../../../core/survey/cluster-memory.ts';
-import { type Cluster, revisionOf } from '../../model/cluster.ts';
-import { learnerHostsAfter } from '../../model/histories/unsaved.ts';
+import { type Cluster, isUnstartedVoter, type Member, revisionOf } from '../../model/cluster.ts';
+import { hasLostQuorumOf, hostsToRecord, learnerHostsAfter } from '../../model/histories/unsaved.ts';
 import { lastingShutdowns } from '../../model/shutdowns.ts';
-import { similarity } from '../../model/survey/choose.ts';
 import { cacheKey } from '../client.ts';
 import { nodeOf, withPlacedMembers } from '../find-member.ts';
 import { memoryOf } from './evidence.ts';
@@ -42,18 +41,34 @@ export async function rememberCluster(probe: Probe, access: ClusterAccess, clust
   const isFirst = known.seen.clusterId === '' && !isUnchecked;
   if (isFirst || isNewlyRestored(known, cluster))
     await memory.update({ seen, memberIds: now.memberIds, hosts, identity: undefined, loss: undefined });
-  else if (before && hasWitnessedChange(known, before, now)) await memory.update({ memberIds: now.memberIds, hosts });
+  else if (continuesRecord(cluster, known)) {
+    const current = { memberIds: now.memberIds, hosts: hostsToRecord(placed, hosts, known) };
+    if (!isDeepStrictEqual(current, { memberIds: known.memberIds, hosts: known.hosts })) await memory.update(current);
+  }
+}
+
+/** Takes a member off the record after a quorum has removed it. If it was one of two, no later reading could show that. */
+export async function forgetMember(probe: Probe, access: ClusterAccess, cluster: Cluster, member: Member) {
+  const memory = memoryOf(probe, access);
+  const known = await memory?.read();
+  if (!known || !continuesRecord(cluster, known)) return;
+  await memory?.update({
+    memberIds: known.memberIds.filter(id => id !== member.id),
+    hosts: known.hosts.filter(({ name }) => name !== nodeOf(probe, member)),
+  });
 }
 
 const isNewlyRestored = ({ restore, seen }: KnownCluster, { id }: Cluster): boolean =>
   restore?.clusterId === id && seen.clusterId !== id;
 
-/** True if the recorded members have changed while this process was watching them. */
-function hasWitnessedChange(known: KnownCluster, before: SeenMembers, now: SeenMembers): boolean {
-  const isSameCluster = known.seen.clusterId === now.clusterId && before.clusterId === now.clusterId;
-  return (
-    isSameCluster &&
-    similarity(known.memberIds, before.memberIds) === 1 &&
-    similarity(before.memberIds, now.memberIds) < 1
-  );
+/**
+ * True if the cluster is the recorded one, and a quorum may have made each change of its members. A forced survivor keeps the
+ * cluster's ID, and so does a cluster that was started empty or restored with the old settings.
+ */
+function continuesRecord(cluster: Cluster, known: KnownCluster): boolean {
+  const { seen, memberIds } = known;
+  if (seen.clusterId !== cluster.id || revisionOf(cluster) < seen.revision) return false;
+  const hasUnstartedFounder = cluster.members.some(one => isUnstartedVoter(one) && memberIds.includes(one.id));
+  const dropsMembers = memberIds.some(id => !cluster.members.some(member => member.id === id));
+  return !hasLostQuorumOf(known, cluster) && !(hasUnstartedFounder && dropsMembers);
 }

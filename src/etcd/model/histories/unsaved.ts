@@ -34,7 +34,7 @@ export interface UnsavedEvidence {
 export function mayHoldUnsavedData({ name, answers, hasRole }: DataHost, evidence: UnsavedEvidence): boolean {
   const { record, cluster, isRestored = false, isRestoring = false, losingHosts = [] } = evidence;
   const member = cluster?.members.find(({ node }) => node === name);
-  if (cluster?.linearizable && member?.health === 'healthy') return false;
+  if (servesOn(name, cluster)) return false;
   if (record.unsavedHosts?.includes(name)) return true;
   if (answers) return hasRole === true && losingHosts.includes(name);
   const isLearner = member ? member.role === 'learner' : record.learnerHosts?.includes(name);
@@ -48,6 +48,14 @@ export function mayHoldUnsavedData({ name, answers, hasRole }: DataHost, evidenc
   if (member && !isUnstartedVoter(member)) return false;
   if (wasMember && hasLostQuorumOf(record, cluster)) return true;
   return hasRole === true && looksRecovered(cluster, isRestored);
+}
+
+export const servesOn = (host: string, cluster: LocatedCluster | undefined): boolean =>
+  cluster?.linearizable === true && cluster.members.some(({ node, health }) => node === host && health === 'healthy');
+
+/** Returns the hosts whose data the record asks to protect. */
+export function hostsToProtect({ unsavedHosts = [], protectedHosts = [] }: KnownCluster): readonly string[] {
+  return [...new Set([...unsavedHosts, ...protectedHosts.map(({ name }) => name)])];
 }
 
 /** True if a quorum of the recorded members is not among the present ones, so that it may never have removed them. */
@@ -71,7 +79,17 @@ function looksRecovered({ id, members }: LocatedCluster, isRestored: boolean): b
 export function survivorsBeside(unsavedHosts: readonly string[], { record, cluster }: UnsavedEvidence) {
   if (unsavedHosts.length === 0) return undefined;
   if (!cluster?.linearizable) return record.survivorHosts;
-  return votersOf(cluster.members).flatMap(({ node, health }) => (node && health === 'healthy' ? [node] : []));
+  const { survivorHosts = [] } = record;
+  return votersOf(cluster.members).flatMap(({ node, health }) =>
+    node && (health === 'healthy' || survivorHosts.includes(node)) ? [node] : [],
+  );
+}
+
+/** Returns the members' hosts for the record. If the host of a member was not found, it may be any of the recorded ones. */
+export function hostsToRecord({ members }: LocatedCluster, found: KnownCluster['hosts'], record: KnownCluster) {
+  const isComplete = members.every(({ id, node }) => node !== undefined || !record.memberIds.includes(id));
+  const others = record.hosts.filter(({ name }) => !found.some(host => host.name === name));
+  return isComplete ? found : [...found, ...others];
 }
 
 /** Returns the hosts whose last known member was a learner. */
@@ -88,6 +106,7 @@ export function withoutUnsavedData(record: KnownCluster, hosts: readonly string[
   return {
     unsavedHosts: record.unsavedHosts?.filter(isOther),
     survivorHosts: record.survivorHosts?.filter(isOther),
+    splitHosts: record.splitHosts?.filter(isOther),
     // Otherwise they would count as former members again, until `status` has recorded a sound cluster.
     hosts: record.hosts.filter(({ name }) => isOther(name)),
   };

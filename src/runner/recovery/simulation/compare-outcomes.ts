@@ -92,6 +92,8 @@ function riskText(risk: Risk): string {
       return `leadership to ${risk.to}`;
     case 'start':
       return `start etcd on ${risk.hosts.join(', ')}`;
+    case 'exposure':
+      return `expose the old data on ${risk.hosts.join(', ')}`;
     case 'compaction':
       return `compact up to revision ${risk.revision}`;
     case 'unit':

@@ -30,11 +30,13 @@ import { refuseIfManagedElsewhere } from './managed-elsewhere.ts';
 import { isPermittedUndo } from './waived-risks.ts';
 
 /**
- * True if the change starts etcd. It needs neither the lock nor a quorum, but the guard checks the settings with which
- * etcd starts.
+ * True if the change starts etcd, or exposes old data. It needs neither the lock nor a quorum, but the guard checks the
+ * settings with which etcd starts, or the disks with the data.
  */
-function startsEtcd(risk: Risk): boolean {
-  return risk.kind === 'start' || (risk.kind === 'configuration' && risk.starts !== undefined);
+function isJudgedWithoutQuorum(risk: Risk): boolean {
+  return (
+    risk.kind === 'start' || risk.kind === 'exposure' || (risk.kind === 'configuration' && risk.starts !== undefined)
+  );
 }
 
 /**
@@ -154,7 +156,7 @@ export async function assessRisks(
   const assessed: Risk[] = [];
   const verdicts: Verdict[] = [];
   for (const risk of risks) {
-    if (!affectsCluster(risk) && !startsEtcd(risk)) continue;
+    if (!affectsCluster(risk) && !isJudgedWithoutQuorum(risk)) continue;
     const probe = probeOf(where.on, {
       ...withoutTaskOptions(connectionOptions),
       assumed: [...connectionOptions.assumed, ...assessed],
@@ -185,8 +187,8 @@ export async function assessRisks(
     const judgement = await guard.judge(risk, { ...context, ...known });
     const { verdict } = judgement;
     if (isRecorded && affectsCluster(risk)) recordReading(risk.access, judgement, safety);
-    // A start is worth a row in the planned changes only if it is refused.
-    if (startsEtcd(risk) && verdict.kind !== 'refused') continue;
+    // Such a change is worth a row in the planned changes only if it is refused.
+    if (isJudgedWithoutQuorum(risk) && verdict.kind !== 'refused') continue;
     assessed.push(risk);
     verdicts.push(verdict);
     if (!isRecorded) continue;

@@ -27,7 +27,10 @@ export async function applyConverge(module: ConvergeModule, attempt: AttemptCont
   if (attempt.mode !== 'real') return await predictConverge(module, attempt);
 
   const first = await observeState(module, attempt);
-  if (first.kind === 'same') return unchangedOutcome(first, attempt);
+  if (first.kind === 'same') {
+    warnOfResult(module, resultMap(first.result), attempt);
+    return unchangedOutcome(first, attempt);
+  }
   let needed = await neededChange(module, first, attempt);
   const observeAgain = async (): Promise<NeededChange<ApplyResult> | { readonly result: ApplyResult }> => {
     const now = await observeState(module, attempt);
