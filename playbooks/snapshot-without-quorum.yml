@@ -29,6 +29,8 @@
             that: held.written_at != ''
             fail_msg: "{{ site.data_dirs[node] }} on {{ node }} has no etcd data"
             next: status
+        - name: Warn if a boot deletes the snapshot
+          etcd_backup_place: { directory: "{{ backup_dir }}", nodes: ["{{ node }}"], required: false }
 
     - name: Take a snapshot of {{ node }}
       block:

@@ -6,6 +6,7 @@
 #
 # A snapshot must not fill the disk that etcd needs. On a member's disk and on any network file system, it fails unless
 # the size of the database and 128 MiB stay free. It also fails if the shared storage is not mounted on a node.
+# Under BCM, it refuses a `backup_dir` that a boot would delete, unless you add `--allow backup-not-kept`.
 #
 # docs/backups.md says which snapshots `keep` deletes.
 - name: Take a snapshot of each healthy voter
@@ -14,7 +15,11 @@
   common_params: [keep, etcd_cluster, backup_dir]
   tasks:
     - name: Check the cluster
-      etcd_preconditions: { of: snapshot }
+      block:
+        - name: Check the cluster
+          etcd_preconditions: { of: snapshot }
+        - name: Check that no boot deletes the snapshots
+          etcd_backup_place: { directory: "{{ backup_dir }}", required: "{{ 'backup-not-kept' not in allowed_risks }}" }
 
     - name: Take the snapshots
       block:

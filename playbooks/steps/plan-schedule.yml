@@ -18,6 +18,11 @@
           remote_keep: "{{ remote_keep }}"
           kubernetes_files: "{{ kubernetes_files }}"
       register: wanted
+    - name: Check that no boot deletes the snapshots
+      etcd_backup_place:
+        directory: "{{ wanted.backup_dir }}"
+        required: "{{ 'backup-not-kept' not in allowed_risks }}"
+      when: every != 'never' and plan.has_head_node and takers != []
     - name: Look for age and rclone on {{ item[0] }}
       command: { argv: ["{{ item[1] }}", --version] }
       delegate_to: "{{ item[0] }}"

@@ -36,10 +36,16 @@ export const risks = {
   },
   'only-copy': {
     summary:
-      'A member that may have the only copy of some writes would be wiped, removed, or started into another history.',
+      'A member that may have the only copy of some writes would be wiped, removed, or started into another history, or its node would lose its protection.',
     explanation:
-      'These writes would be lost for good. `quorate status` shows how to recover them. Under BCM, old data that are moved aside are also at risk if they cannot be saved in `backup_dir`.',
+      'These writes would be lost for good. `quorate status` shows how to recover them. Under BCM, old data that are moved aside are also at risk if they cannot be saved in `backup_dir`. The protection of a node ends, and `imageupdate -w` runs on it, only if it answers, and all data in `DATA_DIR*` are saved or belong to its serving member.',
     page: 'status.md#which-cluster-is-yours',
+  },
+  'backup-not-kept': {
+    summary: "Snapshots would be written to a directory that BCM deletes at the node's next boot.",
+    explanation:
+      'They would be gone when you need them. Give a `backup_dir` on shared storage, or add the directory to the exclude lists, as the refusal says. A rescue without a quorum, and the snapshot before a change, only warn of this.',
+    page: 'backups.md#taking-a-snapshot',
   },
   'shared-data': {
     summary: 'The data directory of a new member holds the files of a member on another host, as on shared storage.',

@@ -91,6 +91,7 @@ import { apiServerStatus } from './kubernetes/api_server_status.ts';
 import { kubernetesExport } from './kubernetes/kubernetes_export.ts';
 import { etcdOptionsCheck } from './maintenance/etcd_options_check.ts';
 import { etcdRestartCheck } from './maintenance/etcd_restart_check.ts';
+import { etcdBackupPlace } from './procedure/etcd_backup_place.ts';
 import { etcdNodePower } from './procedure/etcd_node_power.ts';
 import { etcdOldMembers } from './procedure/etcd_old_members.ts';
 import { etcdPostconditions } from './procedure/etcd_postconditions.ts';
@@ -198,6 +199,7 @@ const internal: readonly Module[] = [
   etcdSaveData,
   etcdOldMembers,
   etcdUnsavedData,
+  etcdBackupPlace,
   etcdNodePower,
   etcdDataProtection,
   etcdSchedule,

@@ -133,9 +133,9 @@ describe.each(['bcm', 'systemd', 'kubeadm'] as const)('on %s, running schedule-s
 
   async function withFiveSnapshots() {
     const cluster = await memoryCluster({ voters: 1, platform });
-    await runOn(cluster, 'schedule-snapshots', { every: '1', keep: 200, backup_dir: '/srv/etcd' });
+    await runOn(cluster, 'schedule-snapshots', { every: '1', keep: 200, backup_dir: '/data/etcd' });
     const { disk } = cluster.machine(host);
-    for (const day of [1, 2, 3, 4]) disk.writeText(`/srv/etcd/etcd-${name}-2020010${day}000000`, 'snapshot');
+    for (const day of [1, 2, 3, 4]) disk.writeText(`/data/etcd/etcd-${name}-2020010${day}000000`, 'snapshot');
     const units = () =>
       ['service', 'timer'].map(kind => disk.text(`/etc/systemd/system/etcd-snapshot-${name}.${kind}`)).join();
     return { cluster, units };
@@ -145,7 +145,7 @@ describe.each(['bcm', 'systemd', 'kubeadm'] as const)('on %s, running schedule-s
     const { cluster, units } = await withFiveSnapshots();
     const run = await runOn(cluster, 'schedule-snapshots', { every: '12' }, { prompts: {} });
     expect(run.error).toBeUndefined();
-    expect(units()).toMatch(/ \/srv\/etcd 200.*00\/12:00:00/s);
+    expect(units()).toMatch(/ \/data\/etcd 200.*00\/12:00:00/s);
     expect(JSON.stringify(run.events)).toMatch(/keeps 200\. At the present size of the database, they need \d/);
   });
 
@@ -165,13 +165,13 @@ describe.each(['bcm', 'systemd', 'kubeadm'] as const)('on %s, running schedule-s
   test('keeps the schedule if the new one fails its trial, and leaves no file', async () => {
     const { cluster } = await withFiveSnapshots();
     const { disk } = cluster.machine(host);
-    const files = () => disk.allFiles().filter(({ path }) => /etcd-snapshot|^\/srv\//.test(path));
+    const files = () => disk.allFiles().filter(({ path }) => /etcd-snapshot|^\/data\//.test(path));
     const before = files();
     const at: AtMoment = moment => {
       if ('job' in moment && moment.job.argv.includes('daemon-reload')) cluster.machine('node001').stop();
       return undefined;
     };
-    const { error } = await runOn(cluster, 'schedule-snapshots', { keep: 2, backup_dir: '/srv/other' }, { at });
+    const { error } = await runOn(cluster, 'schedule-snapshots', { keep: 2, backup_dir: '/data/other' }, { at });
     expect(error?.message).toMatch(/the schedule was not changed.*no snapshot from any node/);
     expect(files()).toEqual(before);
   });
@@ -191,8 +191,8 @@ describe.each(['bcm', 'systemd', 'kubeadm'] as const)('on %s, running schedule-s
     const lower = (prompts: Prompts) => runOn(cluster, 'schedule-snapshots', { keep: 2 }, { prompts });
     expect((await lower({})).error?.code).toBe('not-confirmed');
     expect((await lower({ prompt: async () => '' })).outcome).toBe('interrupted');
-    expect(units()).toContain('/srv/etcd 200');
+    expect(units()).toContain('/data/etcd 200');
     expect((await lower({ prompt: async () => 'y' })).error).toBeUndefined();
-    expect(units()).toMatch(/\/srv\/etcd 2\s/);
+    expect(units()).toMatch(/\/data\/etcd 2\s/);
   });
 });

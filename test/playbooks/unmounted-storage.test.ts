@@ -28,7 +28,7 @@ test.each([1, 3])('`snapshot` fails and leaves no file on a node without the sto
   expect(`${error.message}; ${error.hint}`).toMatch(/\/cm\/shared is not mounted on node001.*-e backup_dir=/);
   expect(ownSnapshots(cluster, 'node001')).toEqual([]);
   expect((await runOn(cluster, 'snapshot', {}, { check: true })).error).toMatchObject(NOT_MOUNTED);
-  expect((await runOn(cluster, 'snapshot', { backup_dir: '/var/backups/etcd' })).outcome).toBe('done');
+  expect((await runOn(cluster, 'snapshot', { backup_dir: '/data/etcd' })).outcome).toBe('done');
 });
 
 test.each([

@@ -32,6 +32,7 @@ const RISK_COSTS: Readonly<Record<string, string>> = {
   'learner-down': 'may cost the quorum',
   'last-voter': 'ends the cluster',
   'only-copy': 'may destroy the only copy of some writes',
+  'backup-not-kept': 'a boot may delete the snapshots',
   'shared-data': "may destroy another member's data",
   'newer-data': LOSES_LATER_WRITES,
   'has-quorum': LOSES_LATER_WRITES,
