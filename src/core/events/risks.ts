@@ -145,7 +145,7 @@ const risks = {
     hosts: texts(),
     anyHost,
     selection,
-    consequence: text('What would happen to the data, as a sentence.'),
+    deletedBy: text('The event that would delete the data, such as `a boot`.'),
     ifProtected: optionalTrue('The risk counts only for the hosts that the record of the cluster asks to protect.'),
     isStarted: optionalTrue('The run has just started members there, so their role keeps the data directory itself.'),
     backupDir: optional(text("The directory with the saved copies, if it is not the cluster's own.")),

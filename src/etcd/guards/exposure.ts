@@ -3,20 +3,19 @@
 import type { ExposureRisk, Refusal } from '../../core/guard.ts';
 import type { Probe } from '../../core/host.ts';
 import { resolveSelection } from '../../core/platform/node-selection.ts';
-import { readKnownCluster } from '../client/survey/evidence.ts';
+import { readHostsToProtect } from '../client/survey/evidence.ts';
 import { findUnsavedData } from '../client/survey/unsaved-data.ts';
-import { hostsToProtect } from '../model/histories/unsaved.ts';
 
 export async function exposureRefusals(risk: ExposureRisk, probe: Probe): Promise<readonly Refusal[]> {
   const hosts = risk.ifProtected ? await protectedAmong(risk, probe) : risk.hosts;
   const found = await findUnsavedData({ ...risk, hosts }, probe);
   if (found.length === 0) return [];
-  const reason = `${found.map(one => one.reason).join('; ')}. ${risk.consequence}`;
+  const reason = `${risk.deletedBy} would delete the old data of etcd, but ${found.map(one => one.reason).join('; ')}`;
   return [{ name: 'only-copy', reason, choices: found.map(({ remedy }) => remedy) }];
 }
 
 async function protectedAmong({ hosts, anyHost, selection }: ExposureRisk, probe: Probe): Promise<readonly string[]> {
-  const recorded = hostsToProtect(await readKnownCluster(probe, probe.cluster.access));
+  const recorded = await readHostsToProtect(probe);
   const readGroup = probe.platform.provisioner?.groupReader(probe);
   if (recorded.length === 0 || !readGroup) return [];
   const selected = selection && (await resolveSelection(selection, readGroup));

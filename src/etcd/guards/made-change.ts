@@ -4,6 +4,7 @@
 import type { GuardContext, MembershipView, Refusal, Risk, ServiceRisk } from '../../core/guard.ts';
 import { type Cluster, fingerprint } from '../model/cluster.ts';
 import { assessChange } from '../model/quorum-impact.ts';
+import { exposureRefusals } from './exposure.ts';
 import { memberChangeOf } from './member-change.ts';
 import { optionRefusals } from './new-options.ts';
 import { quorumRefusal } from './refusals.ts';
@@ -21,7 +22,8 @@ export async function refusalsOfMadeChange(
     startRefusals({ risk, ...(before && { before: before.quorumStatus }) }, context),
   ]);
   const services = risks.filter(risk => risk.kind === 'service');
-  return (await Promise.all([...ofStarts, quorumRefusals(services, before, context)])).flat();
+  const ofData = risks.filter(risk => risk.kind === 'exposure').map(risk => exposureRefusals(risk, context.probe));
+  return (await Promise.all([...ofStarts, ...ofData, quorumRefusals(services, before, context)])).flat();
 }
 
 /** Each risk is assessed as if the stops before it had already happened. */

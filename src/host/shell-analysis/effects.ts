@@ -67,8 +67,16 @@ export interface FullInstallEffect {
   readonly hosts: Hosts;
 }
 
+/** BCM deletes what no exclude list covers on some nodes, at once or from their next boot on. */
+export interface ExposureEffect {
+  readonly kind: 'exposure';
+  readonly by: 'imageupdate -w' | 'a boot';
+  readonly hosts: Hosts;
+}
+
 /** The effect of a command on an etcd cluster. */
-export type Effect = MembershipEffect | ServiceEffect | StartEffect | UnitEffect | LeadershipEffect | FullInstallEffect;
+export type Effect =
+  MembershipEffect | ServiceEffect | StartEffect | UnitEffect | LeadershipEffect | FullInstallEffect | ExposureEffect;
 
 /**
  * The classification of a program call. `harmless` is a repeatable change that affects neither members nor services.

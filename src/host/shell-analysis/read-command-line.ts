@@ -59,8 +59,8 @@ export function readCommandLine(
   place: Pick<Context, 'folder' | 'input' | 'environment'> = {},
 ): CommandLine {
   const read = readWords(argv, { ...place, depth: 0 });
-  const setsInstallMode = read.effects.some(({ kind }) => kind === 'full-install');
-  const line = { ...read, effects: withReinstalls(read.effects), opaque: read.opaque || setsInstallMode };
+  const provisions = read.effects.some(({ kind }) => kind === 'full-install' || kind === 'exposure');
+  const line = { ...read, effects: withReinstalls(read.effects), opaque: read.opaque || provisions };
   return Object.keys(place.environment ?? {}).every(isHarmlessVariable) ? line : { ...line, isReadOnly: false };
 }
 

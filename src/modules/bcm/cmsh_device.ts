@@ -5,8 +5,7 @@ import { type ManualStep, shellCommand } from '../../core/manual-steps.ts';
 import type { Change } from '../../core/module.ts';
 import { converge } from '../../core/module.ts';
 import { givenAccess } from '../../etcd/client/access.ts';
-import { readKnownCluster } from '../../etcd/client/survey/evidence.ts';
-import { hostsToProtect } from '../../etcd/model/histories/unsaved.ts';
+import { readHostsToProtect } from '../../etcd/client/survey/evidence.ts';
 import { longCachedRead } from '../../host/read-cache.ts';
 import { readCommand } from '../../host/read-command.ts';
 import { expectOutage } from '../../host/stalls.ts';
@@ -168,7 +167,7 @@ async function endsProtection(probe: Probe, given: Params, device: Provisioning)
   };
   const isWeakened =
     given.provision === 'FULL' || given.provision === 'AUTO' || (keepsData(device) && !keepsData(wanted));
-  return isWeakened && hostsToProtect(await readKnownCluster(probe, probe.cluster.access)).includes(given.node);
+  return isWeakened && (await readHostsToProtect(probe)).includes(given.node);
 }
 
 /** Records a change of the install modes, so that a later reboot is judged by them in check mode too. */

@@ -6,9 +6,8 @@ import { shellCommand } from '../../core/manual-steps.ts';
 import { type Change, converge } from '../../core/module.ts';
 import { closedObject, type Static, Type } from '../../core/schema.ts';
 import { withoutUndefined } from '../../core/without-undefined.ts';
-import { noteUnsavedHosts, readKnownCluster } from '../../etcd/client/survey/evidence.ts';
+import { noteUnsavedHosts, readHostsToProtect } from '../../etcd/client/survey/evidence.ts';
 import { findUnsavedData } from '../../etcd/client/survey/unsaved-data.ts';
-import { hostsToProtect } from '../../etcd/model/histories/unsaved.ts';
 import { change, Unreadable } from '../../platforms/bcm/client/cmsh.ts';
 import {
   type BootSettings,
@@ -112,7 +111,7 @@ async function planProtection(probe: Probe, given: Params): Promise<State> {
 
 async function planEnd(probe: Probe, given: Params, applied: State | undefined): Promise<State> {
   if (applied) return { changes: await findUnmade(probe, applied.changes), released: [], kept: applied.kept };
-  const recorded = hostsToProtect(await readKnownCluster(probe, probe.cluster.access));
+  const recorded = await readHostsToProtect(probe);
   const nodes = given.nodes.filter(name => recorded.includes(name) || isAssumedProtected(probe, name));
   if (given.require_record) for (const name of given.nodes) await requireRecord(probe, name, given);
   const mayKeep = given.keep_if_unsaved || given.started;

@@ -26,6 +26,8 @@ function riskOf(effect: Effect, host: string): Risk | undefined {
       return { kind: 'unit', hosts: effect.hosts?.names ?? [host] };
     case 'service':
       return serviceRisk(effect, host);
+    case 'exposure':
+      return { kind: 'exposure', ...targetOf(effect.hosts, host), deletedBy: effect.by, ifProtected: true };
     case 'full-install':
       return undefined;
   }

@@ -20,7 +20,7 @@ export const PROTECTED: BootSettings = { installMode: 'NOSYNC', nextInstallMode:
 
 /** The risk of a change after which a boot may delete the old data on these nodes. */
 export function exposureAtBoot(hosts: readonly string[]): ExposureRisk {
-  return { kind: 'exposure', hosts, consequence: 'Without their protection, a boot deletes them' };
+  return { kind: 'exposure', hosts, deletedBy: 'a boot' };
 }
 
 /** Returns undefined for a head node, and for a node that BCM does not have. */

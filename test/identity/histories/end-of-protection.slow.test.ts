@@ -78,6 +78,41 @@ describe('the guard refuses to end a protection', () => {
   });
 });
 
+describe('a command of cmsh', () => {
+  const cmsh = (commands: string): string => onHead(`command: cmsh -c '${commands}'`);
+
+  test.each([
+    'device; imageupdate -w -n node002,node004',
+    'device; use node002; imageupdate -w',
+    'device; imageupdate -w -c default',
+    'device; foreach -n node002..node004 (imageupdate --write)',
+    'device; use node002; clear installmode; commit; reboot',
+    'device; use node002; set nextinstallmode AUTO; commit',
+  ])('is refused for a node with unsaved data: %s', async commands => {
+    const cluster = await withReturnedNode();
+    const refused = await runOn(cluster, cmsh(commands));
+    await cluster.pass(120);
+    expectRefusal(cluster, refused);
+  });
+
+  test('updates the image of other nodes, and of that node when its data are saved', async () => {
+    const cluster = await withReturnedNode();
+    await run(cluster, cmsh('device; imageupdate -w -n node004'), {});
+    await run(cluster, cmsh('device; imageupdate -n node002'), {});
+    await run(cluster, 'stop-old-members', { nodes: 'node002' });
+    await run(cluster, cmsh('device; imageupdate -w -n node002'), {});
+    expect(destroyedWrites(cluster)).toEqual([]);
+  });
+
+  test.each(['clear installmode', 'set datanode no'])('that hides `%s` in a file is found out', async edit => {
+    const cluster = await withReturnedNode();
+    cluster.machine('headnode').disk.writeText('/root/tidy.cmsh', `device\nuse node002\n${edit}\ncommit\n`);
+    const ended = await runOn(cluster, onHead('command: cmsh -f /root/tidy.cmsh'));
+    await cluster.cmsh(/^cmsh -c '(.*)'$/.exec(ended.error.advice.choices[0].command)[1]);
+    expectRefusal(cluster, ended);
+  });
+});
+
 describe('the protection ends without --allow', () => {
   test('if the node has a new disk', async () => {
     const cluster = await withLostNodes();

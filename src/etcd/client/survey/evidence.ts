@@ -90,6 +90,12 @@ export async function recordRestore(probe: Probe, access: ClusterAccess, cluster
   await memoryOf(probe, access)?.update({ restore: { clusterId, atMs: probe.clock.now() } });
 }
 
+/** Returns the hosts whose data the record asks to protect. */
+export async function readHostsToProtect(probe: Probe): Promise<readonly string[]> {
+  const { unsavedHosts = [], protectedHosts = [] } = await readKnownCluster(probe, probe.cluster.access);
+  return [...new Set([...unsavedHosts, ...protectedHosts.map(({ name }) => name)])];
+}
+
 /** Adds to the list of hosts whose data `status` has saved when they are back. */
 export async function noteUnsavedHosts(probe: Probe, hosts: readonly string[]): Promise<void> {
   const { access } = probe.cluster;

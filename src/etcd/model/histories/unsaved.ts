@@ -53,11 +53,6 @@ export function mayHoldUnsavedData({ name, answers, hasRole }: DataHost, evidenc
 export const servesOn = (host: string, cluster: LocatedCluster | undefined): boolean =>
   cluster?.linearizable === true && cluster.members.some(({ node, health }) => node === host && health === 'healthy');
 
-/** Returns the hosts whose data the record asks to protect. */
-export function hostsToProtect({ unsavedHosts = [], protectedHosts = [] }: KnownCluster): readonly string[] {
-  return [...new Set([...unsavedHosts, ...protectedHosts.map(({ name }) => name)])];
-}
-
 /** True if a quorum of the recorded members is not among the present ones, so that it may never have removed them. */
 export function hasLostQuorumOf({ memberIds }: KnownCluster, cluster: LocatedCluster | undefined): boolean {
   const remaining = memberIds.filter(id => cluster?.members.some(member => member.id === id));

@@ -45,10 +45,18 @@ export function effectsOfEdit({ verb, words, place }: CmshCommand): readonly Eff
   // The object is either the current one (`set nodes node001`), or named first (`set kube-default-etcd nodes node001`).
   const object = place.object ?? objectIn(place.mode, words.slice(0, 1));
   const [property = '', ...values] = place.object ? words : words.slice(1);
-  if (/^(next)?installmode$/i.test(property) && /^full$/i.test(values[0] ?? ''))
-    return [{ kind: 'full-install', hosts: hostsOf(object.devices) }];
+  if (/^(next)?installmode$/i.test(property))
+    return effectsOfInstallMode(property, values[0] ?? '', place, object.devices);
   if (place.mode !== 'configurationoverlay' || !isAboutEtcd(object.name)) return [];
   return effectsOfOverlayEdit(verb, property, values, object.name);
+}
+
+/** A reboot in the same line would come before the measurement. A node's own NOSYNC overrules the mode of its category. */
+function effectsOfInstallMode(property: string, mode: string, place: CmshPlace, devices: Devices): readonly Effect[] {
+  const hosts = hostsOf(devices);
+  const syncs = /^(auto|full)$/i.test(mode) || (mode === '' && /^installmode$/i.test(property));
+  const exposure = syncs && place.mode === 'device' ? [{ kind: 'exposure', by: 'a boot', hosts } as const] : [];
+  return /^full$/i.test(mode) ? [{ kind: 'full-install', hosts }, ...exposure] : exposure;
 }
 
 /** True for an edit that can change which devices a category, a group, a rack, a role or an overlay has. */

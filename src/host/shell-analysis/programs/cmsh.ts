@@ -76,7 +76,7 @@ function effectsOfScript(commands: readonly CmshCommand[]): readonly Effect[] {
     const isOutdated = hasRegrouped;
     effects.push(...effectsOfCommand(command).map(effect => (isOutdated ? withoutSelection(effect) : effect)));
     for (const edit of effectsOfEdit(command))
-      edits.push(isOutdated && edit.kind === 'full-install' ? withoutSelection(edit) : edit);
+      edits.push(isOutdated && edit.kind !== 'service' ? withoutSelection(edit) : edit);
     hasRegrouped ||= regroupsDevices(command);
     // Edits that are never committed are dropped.
     if (command.verb === 'commit') effects.push(...edits.splice(0));
@@ -93,6 +93,8 @@ function withoutSelection(effect: Effect): Effect {
 function effectsOfCommand({ verb, words, place }: CmshCommand): readonly Effect[] {
   const devicesBy = (args: readonly string[]): NodeSelection | undefined =>
     selectedDevices(args, place.object?.devices);
+  if (verb === 'imageupdate' && words.some(word => /^(-[a-z]*w[a-z]*|--write)$/.test(word)))
+    return [{ kind: 'exposure', by: 'imageupdate -w', hosts: hostsOf(devicesBy(words)) }];
   if (verb === 'shutdown') return on(stopsHost, devicesBy(words));
   // Nobody can be asked when a postponed reboot comes, so the member counts as down from now on.
   const boots = words.some(word => /^--(at|after)\b/.test(word)) ? stopsHost : deferred(reboots);

@@ -3,9 +3,8 @@ import type { Probe } from '../../../core/host.ts';
 import { orNothing } from '../../../core/limits/or-nothing.ts';
 import { databaseIn } from '../../../etcd/client/stored-database.ts';
 import { type DatabaseFile, listDatabases } from '../../../etcd/client/survey/databases.ts';
-import { readKnownCluster } from '../../../etcd/client/survey/evidence.ts';
+import { readHostsToProtect } from '../../../etcd/client/survey/evidence.ts';
 import type { Candidate } from '../../../etcd/client/survey/only-copies.ts';
-import { hostsToProtect } from '../../../etcd/model/histories/unsaved.ts';
 import { readCommand } from '../../../host/read-command.ts';
 
 /** A member that is `leaving` must not depend on a disk that cannot be read, unless that may hold unsaved data. */
@@ -16,7 +15,7 @@ export async function findEndangeredData(
 ): Promise<readonly Candidate[]> {
   const { provisioner } = host.platform;
   if (!provisioner && !leaving) return [];
-  const isProtected = hostsToProtect(await readKnownCluster(host, host.cluster.access)).includes(host.name);
+  const isProtected = (await readHostsToProtect(host)).includes(host.name);
   const all = provisioner && (isProtected || leaving) ? await findAll(host, [dataDir]) : undefined;
   const files = all ?? (await findInPlace(host, dataDir));
   if (isProtected) return files.map(file => ({ ...file, host: host.name, ifDamaged: 'keep' }));

@@ -9,11 +9,15 @@ import type { Probe } from '../../../core/host.ts';
 import type { Configuration, Consequences, NodeWithRole } from '../../../core/platform/configuration.ts';
 import type { RoleEdit } from '../../../core/platform/node-selection.ts';
 import { withoutUndefined } from '../../../core/without-undefined.ts';
+import { readHostsToProtect } from '../../../etcd/client/survey/evidence.ts';
 import { changedFlags } from '../../../etcd/model/options.ts';
 import { bcmCluster } from '../cluster.ts';
 import { readReactionMs } from '../commits/pace.ts';
+import { exposureAtBoot, keepsData } from '../data-protection.ts';
 import { sameMembers } from '../overlay.ts';
 import { headOf } from '../provisioning.ts';
+import { readYesNo } from '../values.ts';
+import { isSameObject } from './objects.ts';
 
 /** A node with etcd's role. A caller that knows only the overlays leaves out the role's other properties. */
 export type RoleHolder = Pick<NodeWithRole, 'node' | 'source' | 'options'> &
@@ -142,7 +146,22 @@ export async function consequencesOf(
     const nodesIn = ({ nodes }: Configuration) => nodes.filter(node => node.cluster === cluster);
     return consequencesIn(headOf(probe), cluster, nodesIn(before), nodesIn(after));
   });
-  return (await Promise.all(all)).filter(({ changes }) => changes.length > 0);
+  return (await Promise.all([...all, endedProtections(probe, before, after)])).filter(
+    ({ changes }) => changes.length > 0,
+  );
+}
+
+async function endedProtections(probe: Probe, before: Configuration, after: Configuration): Promise<Consequences> {
+  const keepsDataIn = ({ objects }: Configuration, node: string): boolean => {
+    const { values = {} } = objects.find(object => isSameObject(object, { from: 'node', name: node })) ?? {};
+    const [installMode = '', nextInstallMode = ''] = [values.installmode?.[0], values.nextinstallmode?.[0]];
+    return keepsData({ installMode, nextInstallMode, dataNode: readYesNo(values.datanode ?? []) === true });
+  };
+  const hosts = (await readHostsToProtect(probe)).filter(
+    node => keepsDataIn(before, node) && !keepsDataIn(after, node),
+  );
+  const changes = hosts.length > 0 ? [`ended the protection of ${hosts.join(', ')}`] : [];
+  return { cluster: probe.cluster.name, changes, effects: [], wipes: [exposureAtBoot(hosts)] };
 }
 
 async function consequencesIn(

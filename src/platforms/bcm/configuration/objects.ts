@@ -15,7 +15,7 @@ export type ObjectName = Omit<ConfiguredObject, 'values'>;
 const KINDS: Readonly<Record<string, { path(name: string): ObjectPath; readonly properties: readonly string[] }>> = {
   overlay: { path: overlayPath, properties: ['priority', 'allheadnodes', 'nodes', 'categories'] },
   category: { path: categoryPath, properties: ['installmode'] },
-  node: { path: devicePath, properties: ['installmode', 'nextinstallmode'] },
+  node: { path: devicePath, properties: ['installmode', 'nextinstallmode', 'datanode'] },
   etcd: { path: etcdClusterPath, properties: [...CLUSTER_FLAGS.values()] },
 };
 

@@ -1,4 +1,5 @@
-// Reads from BCM which nodes have etcd's role, with which options, and what their next boots would do.
+// Reads from BCM which nodes have etcd's role, with which options, and what the next boots of these and of the
+// protected nodes would do.
 
 import { Failure } from '../../../core/failure.ts';
 import type { Probe } from '../../../core/host.ts';
@@ -8,6 +9,7 @@ import type {
   NodeWithRole,
   RoleOrigin,
 } from '../../../core/platform/configuration.ts';
+import { readHostsToProtect } from '../../../etcd/client/survey/evidence.ts';
 import { formatNodeList } from '../../../host/node-list.ts';
 import { CmshReading, Unreadable } from '../client/cmsh.ts';
 import { type Device, deviceQueries, winningRole } from '../devices.ts';
@@ -50,7 +52,8 @@ async function read(cmsh: CmshReading, earlier: readonly ObjectName[]): Promise<
     return role ? [{ device, source: { from: role.from, name: role.source } }] : [];
   });
   const ofClusters = cmsh.probe.clusters.map(({ name }) => ({ from: 'etcd', name }));
-  const wanted = [...holders.flatMap(objectsOf), ...ofClusters, ...earlier];
+  const ofProtected = (await readHostsToProtect(cmsh.probe)).map(name => ({ from: 'node', name }));
+  const wanted = [...holders.flatMap(objectsOf), ...ofClusters, ...ofProtected, ...earlier];
   const distinct = wanted.filter((object, at) => wanted.findIndex(other => isSameObject(object, other)) === at);
   const objects = await Promise.all(distinct.map(object => readConfiguredObject(cmsh, object)));
   const byCategory = Map.groupBy(devices, ({ category }) => category);
