@@ -7,7 +7,7 @@ import { visibleLine } from '../core/visible.ts';
 import type { Io } from '../io/io.ts';
 import { HandlerLog } from '../runner/journal/pending-handlers.ts';
 import type { JournalContents } from '../runner/journal/read.ts';
-import { leavesNothingToResume, stateByOutcome } from '../runner/recovery/earlier-runs/run-state.ts';
+import { completesRun, stateByOutcome } from '../runner/recovery/earlier-runs/run-state.ts';
 import { readableJournal, withoutResult } from './recorded-runs.ts';
 import { lastEventOf, outcomeAfter, runNames, runSummaries, valuesPath } from './run-summaries.ts';
 
@@ -49,7 +49,5 @@ async function hasHandlersLeft(state: string, run: string): Promise<boolean> {
 
 function leavesNothingOf(later: JournalContents, earlier: JournalContents): boolean {
   const handlers = HandlerLog.of(later.events);
-  return (
-    leavesNothingToResume(later, earlier) && HandlerLog.of(earlier.events).pending.every(one => handlers.hasRun(one))
-  );
+  return completesRun(later, earlier) && HandlerLog.of(earlier.events).pending.every(one => handlers.hasRun(one));
 }

@@ -46,7 +46,7 @@ export async function isRepeated({ plan, cwd, isShipped, inputs }: NewRun, runs:
 }
 
 /** True if the later run has successfully done the same work as `recorded`. */
-export function completesRun(later: JournalContents, recorded: JournalContents): boolean {
+export function repeatsRun(later: JournalContents, recorded: JournalContents): boolean {
   const [start, earlierStart] = [startOf(later), startOf(recorded)];
   if (!start || !earlierStart || !hasSucceededAfter(later, recorded)) return false;
   return isSameJob(earlierStart.inputs, recorded.header.about, comparableInputs(start.inputs, later.header.about));

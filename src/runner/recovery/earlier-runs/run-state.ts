@@ -6,7 +6,7 @@ import type { JournalContents } from '../../journal/read.ts';
 import { endsUndone, undoableBlocks } from '../../journal/undo-state.ts';
 import { recordedWayBack } from '../way-back.ts';
 import { type EarlierRun, type EarlierRuns, nodesOf } from './earlier-run.ts';
-import { completesRun, correctsRun } from './repeated-run.ts';
+import { correctsRun, repeatsRun } from './repeated-run.ts';
 
 /** The states, in their order of precedence. */
 const RUN_STATES = [
@@ -46,16 +46,19 @@ export async function stateOfRun(run: EarlierRun, runs: EarlierRuns, now?: Membe
   const states = new Set<RunState | undefined>();
   for await (const later of runs) {
     if (later.run === run.run) break;
-    if (leavesNothingToResume(later, run)) return 'completed later';
+    if (completesRun(later, run)) return 'completed later';
     if (baseState === 'halfway') states.add(stateAfter(later, run, now));
     else if (makesObsolete(later, run)) states.add('obsolete');
   }
   return RUN_STATES.find(state => states.has(state)) ?? baseState;
 }
 
-/** Other inputs may have been another job, so they settle no run that has changed members or can be taken back. */
-export const leavesNothingToResume = (later: JournalContents, run: JournalContents): boolean =>
-  completesRun(later, run) || (correctsRun(later, run) && !hasLeftChanges(run));
+/**
+ * True if the later run has left nothing of this one to resume. Other inputs may have been another job, so they settle
+ * no run that has changed members or can be taken back.
+ */
+export const completesRun = (later: JournalContents, run: JournalContents): boolean =>
+  repeatsRun(later, run) || (correctsRun(later, run) && !hasLeftChanges(run));
 
 /**
  * True if the last answer was no, or if the run was interrupted before its plan was confirmed, which also counts as

@@ -1,5 +1,5 @@
 // What a finished run leaves in the state directory, and what the report of any run has.
-import { globSync, readFileSync, writeFileSync } from 'node:fs';
+import { globSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { exit } from '../../../../src/io/io.ts';
@@ -138,6 +138,17 @@ test('the failure that has ended a run stays readable after the run has been com
   expect(paths('values.jsonl')).toEqual([]);
   expect((await type('runs show last')).said).toMatch(/stderr: .*\/etc\/open/);
   expect(await reports()).toContain('Ended: failed');
+});
+
+test.each([
+  ['rolling-restart', /systemctl restart/],
+  ['remove-member -e node=node003', /member remove/],
+])('`runs show -v` shows as much of the shipped %s without its values as with them', async (playbook, stopAfter) => {
+  const { type, paths } = await projectOf([]);
+  expect((await type(`run ${playbook} -i hosts.ini --yes`, { stopAfter })).exitCode).toBe(exit.interrupted);
+  const { said: whole } = await type('runs show last -v --json');
+  rmSync(paths('values.jsonl')[0]);
+  expect((await type('runs show last -v --json')).said).toBe(whole);
 });
 
 test('the report of a journal before format 14 has no command with values', async () => {
