@@ -95,7 +95,7 @@ describe('a recorded run that has failed', () => {
   });
 
   test('has its choices in the report', () => {
-    const header = { run: 'r1', about: { ...about, options: {}, secrets: [], inventory: { hosts: [] } } };
+    const header = { journal: 16, run: 'r1', about: { ...about, options: {}, secrets: [], inventory: { hosts: [] } } };
     expect(markdownReport(reportOf({ header, events }, false))).toContain('- To continue the run: quorate resume r1');
   });
 });
