@@ -13,6 +13,8 @@ export interface ExaminedSite {
   /** All nodes that BCM lists. Empty if the list can't be read. */
   readonly nodes: readonly string[];
   readonly bcm: PlatformNodes;
+  /** The `backup_dir` of the site's defaults, if they have one. */
+  readonly backupDir?: string | undefined;
   /** The reason why the inventory could not be read from BCM, if it could not. */
   readonly whyNoInventory?: string | undefined;
   /** Runs read-only commands in a single cmsh process. */

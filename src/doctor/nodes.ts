@@ -1,18 +1,25 @@
 import type { Probe } from '../core/host.ts';
 import { readSettings } from '../etcd/client/read-settings.ts';
+import { readCopyPlace } from '../facts/copy-place.ts';
 import { readCommand } from '../host/read-command.ts';
 import { CmshReading } from '../platforms/bcm/client/cmsh.ts';
 import { hasEtcdPackage } from '../platforms/bcm/etcd-package.ts';
 import { readDevices, readProvisioning } from '../platforms/bcm/session.ts';
 import { describeCluster } from '../platforms/describe.ts';
+import { directoriesOf } from '../platforms/registry.ts';
 import { type Assumption, onEachMember } from './assumption.ts';
 
-const SHARED = '/cm/shared';
+/** Prints the nearest existing directory of a path, and fails if the login may not write there. */
+const TEST_WRITABLE = 'd=$1; while [ ! -e "$d" ]; do d=$(dirname "$d"); done; echo "$d"; [ -d "$d" ] && [ -w "$d" ]';
 
-/** Returns the inode of a directory, which is the same on all hosts that share the directory. */
-async function identityOf(host: Probe, directory: string): Promise<string> {
-  const { stdout, stderr } = await host.read(readCommand(['stat', '-L', '--format=inode %i', '--', directory]));
-  return `${stdout}${stderr}`.trim();
+/** Returns the reason why a member's snapshot in this directory would fail, or be lost. */
+async function whyUnfit(host: Probe, directory: string): Promise<string | undefined> {
+  const { unmounted } = await readCopyPlace(host, { directory, sources: [], snapshot: { directory, bytes: 0 } });
+  if (unmounted !== undefined) return `${unmounted} is not mounted`;
+  const { code, stdout } = await host.read(readCommand(['sh', '-c', TEST_WRITABLE, 'sh', directory]));
+  if (code !== 0) return `root may not write into ${stdout.trim()}, as with a read-only mount or root_squash`;
+  const threat = await host.platform.provisioner?.whyMayDelete(host, `${directory}/`);
+  return threat && `a boot may delete it, because ${threat}`;
 }
 
 export const nodeAssumptions: readonly Assumption[] = [
@@ -53,17 +60,14 @@ export const nodeAssumptions: readonly Assumption[] = [
     },
   },
   {
-    text: `Members have the same ${SHARED} as the head node, and root may write there; if not, set \`backup_dir\``,
+    text: 'Members can write snapshots into `backup_dir`, and a boot keeps them; if not, name another in /etc/quorate/defaults.yml',
     source: 'I',
     neededTo: 'take a snapshot',
-    async check(site) {
-      const here = await identityOf(site.head, SHARED);
-      return await onEachMember(site, async host => {
-        const there = await identityOf(host, SHARED);
-        if (there !== here) return { asExpected: false, said: `another directory (${there}, here ${here})` };
-        const asExpected = (await host.read(readCommand(['test', '-w', SHARED]))).code === 0;
-        return { asExpected, said: asExpected ? 'the same' : 'read-only for root, as with root_squash' };
-      });
-    },
+    check: site =>
+      onEachMember(site, async host => {
+        const directory = site.backupDir ?? directoriesOf(host.cluster).backup_dir;
+        const why = await whyUnfit(host, directory);
+        return { asExpected: why === undefined, said: `${directory}: ${why ?? 'yes'}` };
+      }),
   },
 ];

@@ -121,7 +121,10 @@ describe.each([
     const { usual, trials } = await withEachReadHanging(await clusterWith({ bcm: '10' }, dead), doctorOn);
     const wrong = [...trials].filter(([, text]) => {
       const news = conclusionsOf(text).filter(line => !usual.includes(line));
-      return news.some(line => line.startsWith('This site can')) || (news.length > 0 && !text.includes('in time'));
+      return (
+        news.some(line => /^(No check stands|This site cannot)/.test(line)) ||
+        (news.length > 0 && !text.includes('in time'))
+      );
     });
     expect(
       wrong.map(([read]) => read),

@@ -5,6 +5,11 @@ import { examineSite } from '../../src/doctor/report.ts';
 import { NO_NODES } from '../../src/platforms/platform.ts';
 import { scriptedHost } from '../../src/sdk/testing/scripted-host.ts';
 
+const UNTESTED = [
+  '\nWhat CMDaemon does after a commit is untested, because only a real change shows it.',
+  'So make your first change with `quorate run … --step`, which asks before each step.\n',
+].join('\n');
+
 const checksOfPrograms = programAssumptions.filter(({ text }) => text.startsWith('They have'));
 
 /** Examines a site whose one member has every program and folder except the `missing` one. */
@@ -22,14 +27,16 @@ async function examine({ missing = 'nothing', isReachable = true, whyNoInventory
     [],
     [['All', [cmshAssumptions[0], ...checksOfPrograms]]],
   );
-  return { ...report, verdict: report.text.trim().split('\n\n').at(-1) };
+  return { ...report, verdict: report.text.split('\n\n').at(-1).replace(UNTESTED, '') };
 }
 
-const ALL_JOBS = 'This site can take a snapshot.\nThis site can change members.\nThis site can reinstall a node.';
+const ALL_JOBS = ['take a snapshot', 'change members', 'reinstall a node']
+  .map(job => `No check stands in the way if you want to ${job}.`)
+  .join('\n');
 
 test('doctor mentions a systemd journal that is not persistent, without counting it as a fault', async () => {
   const text = expect.stringContaining('node001: only since the last boot');
-  const brief = `7 assumptions: 7 as expected, 0 not as expected\n\n${ALL_JOBS}\n`;
+  const brief = `7 assumptions: 7 as expected, 0 not as expected\n\n${ALL_JOBS}${UNTESTED}`;
   expect(await examine({ missing: 'journal' })).toEqual({ text, brief, unexpected: 0, verdict: ALL_JOBS });
 });
 
@@ -40,7 +47,7 @@ test('doctor names a missing program and its package, even if no snapshot, membe
 
 test('doctor reports that a missing program which blocks member changes also blocks a reinstallation', async () => {
   expect((await examine({ missing: 'chroot' })).verdict.split('\n')).toEqual([
-    'This site can take a snapshot.',
+    'No check stands in the way if you want to take a snapshot.',
     'This site cannot change members yet. See above:',
     expect.stringContaining('✖ They have chroot'),
     'This site cannot reinstall a node yet, for the same reason.',

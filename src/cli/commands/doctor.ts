@@ -98,9 +98,11 @@ async function readSite(
 ): Promise<ExaminedSite> {
   const hosts = [...(value?.hosts.keys() ?? [head.name])];
   const causes = diagnostics.flatMap(({ message, hint }) => [message, hint ?? '']);
+  const backupDir = value?.siteDefaults?.values.backup_dir;
   return {
     head,
     cmsh,
+    backupDir: typeof backupDir === 'string' ? backupDir : undefined,
     nodes: hosts.filter(name => name !== head.name),
     bcm: await readBcmSite(head, cmsh, hosts, roles),
     whyNoInventory: value ? undefined : causes.join('\n'),

@@ -47,7 +47,7 @@ describeOnLab('a site with old programs', () => {
     const { exitCode, stdout } = await lab.exec('headnode', ['quorate', 'doctor', '--output', '/root/report.txt']);
     expect(exitCode, stdout).toBe(0);
     expect(stdout).toContain('healthy, etcd 3.4.13');
-    expect(stdout).toMatch(/can take a snapshot\.\n.*can change members\.\n.*can reinstall a node\.\s*$/);
+    expect(stdout).toMatch(/want to take a snapshot\.\n.*want to change members\.\n.*want to reinstall a node\./);
   });
 
   test('extend-to-three succeeds', () => expectVoters('extend-to-three', { nodes: 'node001..node003' }, 'node003'));
