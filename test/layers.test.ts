@@ -12,7 +12,7 @@ const language = [
 ].map(part => `language/${part}`);
 const before = (part: string): readonly string[] => language.slice(0, language.indexOf(`language/${part}`));
 
-/** The five parts of the runner, each of which may import those before it. The interpreter's own parts are in order too. */
+/** The six parts of the runner, each of which may import those before it. The interpreter's own parts are in order too. */
 const runner = [
   ...['journal', 'run-deps.ts'],
   ...[
@@ -28,7 +28,7 @@ const runner = [
     'steps',
     'summarize-result.ts',
   ].map(part => `interpreter/${part}`),
-  ...['dry-run', 'safety', 'recovery'],
+  ...['dry-run', 'safety', 'stepping', 'recovery'],
 ].map(part => `runner/${part}`);
 
 const etcd = ['etcd/model', 'etcd/client', 'etcd/guards'];

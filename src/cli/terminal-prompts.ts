@@ -11,11 +11,13 @@ import { ask, canAsk, forConfirmation } from '../io/ask.ts';
 import { askYesNo } from '../io/ask-yes-no.ts';
 import type { Interrupts, Io } from '../io/io.ts';
 import type { Prompts } from '../runner/run-deps.ts';
+import { stepPrompts } from './step/prompts.ts';
 import type { RunViews } from './views.ts';
 
 /** The time that a reader such as `tee` gets to print the log so far, so that the question comes after it. */
 const READER_MS = 200;
 const AFTER_HANG_UP = 'Once confirmed, the run goes on even if this terminal is closed or cut off.';
+const STEP_BY_STEP = 'The run asks again before each change, and stops there if this terminal is gone.';
 
 /**
  * Asks the questions of a run at a terminal. `quiet` keeps the view from drawing over them. Each throws `Cancelled` on
@@ -23,11 +25,11 @@ const AFTER_HANG_UP = 'Once confirmed, the run goes on even if this terminal is 
  */
 export function terminalPrompts(
   caller: Io,
-  { quiet, changesToConfirm }: RunViews,
+  { quiet, changesToConfirm, news }: RunViews,
   {
     options,
     interrupts,
-  }: { readonly options: Pick<RunCommandOptions, 'yes' | 'json'>; readonly interrupts: Interrupts },
+  }: { readonly options: Pick<RunCommandOptions, 'yes' | 'json' | 'allow'>; readonly interrupts: Interrupts },
 ): Prompts {
   const io = forConfirmation(caller, options);
   if (!canAsk(io)) {
@@ -41,11 +43,13 @@ export function terminalPrompts(
       if (isRedirected) await io.clock.sleep(READER_MS, stop);
       return await work();
     });
-  const question = (text: string, secret = false): Promise<string> =>
-    inPeace(async () => (await ask(io, visibleText(text), { secret, stop })) ?? '');
+  const readLine = async (text: string, secret = false): Promise<string> =>
+    (await ask(io, visibleText(text), { secret, stop })) ?? '';
+  const question = (text: string, secret = false): Promise<string> => inPeace(() => readLine(text, secret));
   return {
+    ...(news && { step: stepPrompts({ io, allowed: options.allow, news, inPeace, readLine }) }),
     async ask(steps) {
-      const text = visibleText(await confirmationText(io, steps));
+      const text = visibleText(await confirmationText(io, steps, news ? STEP_BY_STEP : AFTER_HANG_UP));
       const isConfirmed = await inPeace(() => askYesNo(io, changesToConfirm(steps, io.out) + text, stop));
       if (isConfirmed) interrupts.outliveTerminal?.();
       return isConfirmed === true;
@@ -70,8 +74,8 @@ async function refuseUnderSudo(): Promise<never> {
   });
 }
 
-async function confirmationText(io: Io, steps: readonly PlannedChange[]): Promise<string> {
-  const lines = [AFTER_HANG_UP];
+async function confirmationText(io: Io, steps: readonly PlannedChange[], outlook: string): Promise<string> {
+  const lines = [outlook];
   const wiped = [...new Set(steps.flatMap(({ verdict }) => wipedHosts(verdict)))];
   for (const host of wiped) {
     const atMs = await lastReinstallation(host, earlierRuns(stateDirectory(io)));

@@ -11,9 +11,12 @@ import { besideOutput } from './beside-output.ts';
 import type { Detail } from './output/detail.ts';
 import type { TerminalOptions } from './output/terminal/terminal.ts';
 import { withVisibleEvents } from './output/text/visible-events.ts';
+import { CommitNews } from './step/prompts.ts';
 
 export interface RunViews extends Pick<PausableView, 'quiet'> {
   readonly views: readonly View[];
+  /** Set under `--step`. */
+  readonly news?: CommitNews | undefined;
   /** Renders the changes that await confirmation, unless the output has just shown them at this terminal. */
   changesToConfirm(steps: readonly PlannedChange[], terminal: Terminal): string;
 }
@@ -21,7 +24,7 @@ export interface RunViews extends Pick<PausableView, 'quiet'> {
 /** Returns the views of a run that this process carries out. */
 export async function viewsOfRun(
   io: Io,
-  options: Pick<RunCommandOptions, 'json' | 'diff' | 'verbose' | 'allow'>,
+  options: Pick<RunCommandOptions, 'json' | 'diff' | 'verbose' | 'allow' | 'step'>,
   loaded: LoadedPlan,
   interrupts: Interrupts,
 ): Promise<RunViews> {
@@ -30,8 +33,9 @@ export async function viewsOfRun(
   const detail = { ...detailOf(io, options, loaded), ...(await patchOf(options)) };
   const main = await chooseView(io, options, { ...detail, stop: interrupts.stop });
   const beside = besideOutput(io, interrupts, { ...detail, isLive: io.out.isTTY && !options.json });
-  const views = [main, beside].map(view => showing(view, options.verbose));
-  return { views, quiet: main.quiet, changesToConfirm: beside.changesToConfirm };
+  const news = options.step ? new CommitNews() : undefined;
+  const views = [main, beside, ...(news ? [news] : [])].map(view => showing(view, options.verbose));
+  return { views, news, quiet: main.quiet, changesToConfirm: beside.changesToConfirm };
 }
 
 /** With `--diff`, loads what renders the changes of files. */

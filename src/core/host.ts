@@ -350,4 +350,6 @@ export interface ServiceLog {
   readonly modules: readonly string[];
   /** Returns the entries since a time, oldest first. Throws Failure if they cannot be read. */
   read(head: Probe, sinceMs: number): Promise<readonly ServiceEvent[]>;
+  /** Reads how long the platform may take to act on a commit. */
+  readReactionMs(head: Probe): Promise<number>;
 }

@@ -270,6 +270,14 @@ export const runOptions = {
     // A confirmation applies only to the planned changes of one run.
     suggested: 'never',
   },
+  step: {
+    flags: '--step',
+    help: 'show each change with its commands, and ask before making it',
+    type: 'flag',
+    recorded: false,
+    suggested: 'long',
+    conflicts: ['yes', 'json', 'check'],
+  },
   note: {
     flags: '--note <text>',
     help: 'record the reason for the run, such as a ticket number, in the journal and the report',
@@ -303,6 +311,7 @@ export const resumeOptions = {
   diff: runOptions.diff,
   verbose: runOptions.verbose,
   yes: { ...runOptions.yes, help: 'skip the confirmation prompt' },
+  step: { ...runOptions.step, conflicts: ['yes', 'json'] },
   allow: runOptions.allow,
   acceptChanges: {
     flags: '--accept-changes',
@@ -357,7 +366,6 @@ export const refusedFlags: Readonly<Record<string, string>> = {
   '--sftp-extra-args <options>': 'leave it out: files travel over the connection of ssh',
   '--flush-cache': 'leave it out: facts are not cached',
   '--dry-run': 'type `quorate plan` in the place of `quorate run`, or add --check',
-  '--step': 'see the tasks with `quorate plan`, and begin at one with --start-at-task',
   '--inventory-file <file>': 'write -i FILE',
   '--ask-vault-password': 'write -J',
 };

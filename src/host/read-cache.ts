@@ -170,6 +170,8 @@ export function notePrompt(cache: ClusterCache): void {
   invalidateReads(cache);
 }
 
+export const countPrompts = (cache: ClusterCache): number => storeIn(cache, prompts).count;
+
 /** Invalidates all results but the long-lived ones. Call this after a wait. */
 export function invalidateReads(cache: ClusterCache): void {
   discardStore(cache, entries);

@@ -9,7 +9,7 @@ import type { InterpreterHooks } from './interpreter/parts.ts';
 import { isReplaying, type RunContext } from './interpreter/run-context.ts';
 import { HaltController } from './interpreter/state/halt-controller.ts';
 import { HiddenTasks } from './interpreter/state/no-log.ts';
-import { newPass } from './interpreter/state/pass.ts';
+import { newPass, type Pass } from './interpreter/state/pass.ts';
 import { RunInventory } from './interpreter/variables/run-inventory.ts';
 import { maskWhere } from './journal/masking/mask-event.ts';
 import type { PassOptions, PassParts } from './recovery/pass-parts.ts';
@@ -21,6 +21,7 @@ import type { RunDeps } from './run-deps.ts';
 import { manualStepsOf } from './safety/manual-steps.ts';
 import { safetyOf } from './safety/safety.ts';
 import { newSafetyState } from './safety/safety-state.ts';
+import { Stepper } from './stepping/stepper.ts';
 
 export function assemble(deps: RunDeps, options: PassOptions): PassParts {
   const { kind, connections, recorder } = options;
@@ -46,7 +47,9 @@ export function assemble(deps: RunDeps, options: PassOptions): PassParts {
     recorder,
     manualStepsOf: (byHand, where) => manualStepsOf(byHand, where, safety),
   });
-  const safety = newSafetyState(run, consent, dryRun);
+  const { step } = deps.prompts;
+  const steps = step && kind.name === 'real' ? new Stepper(step, () => pass.evidence) : undefined;
+  const safety = newSafetyState(run, consent, dryRun, steps);
   const undo: UndoLog = new UndoLog(run);
   const resumption = new Resumption(run);
   const parts: InterpreterHooks = {
@@ -58,7 +61,7 @@ export function assemble(deps: RunDeps, options: PassOptions): PassParts {
     recorder,
     runCall: (call, work) => runCall(call, work, passParts, assemble),
   };
-  const pass = newPass({ ...run, ...parts, failedHosts, hiddenTasks, waitSignal }, options.hosts);
+  const pass: Pass = newPass({ ...run, ...parts, failedHosts, hiddenTasks, waitSignal }, options.hosts);
   const passParts: PassParts = { pass, dryRun, safety, resumption, undo };
   return passParts;
 

@@ -3,10 +3,11 @@ import type { Choice } from '../core/commands/choice.ts';
 import type { Caller, NextRun } from '../core/commands/next-command.ts';
 import type { RunEvent, RunResult, Where } from '../core/event.ts';
 import type { Trouble } from '../core/failure.ts';
-import type { ClusterAccess, Guard, PlannedChange } from '../core/guard.ts';
+import type { ClusterAccess, Guard, MembershipView, PlannedChange, Verdict } from '../core/guard.ts';
 import type { Clock, DataPaths, Host, LocalFile, MemberPlatform, Probe } from '../core/host.ts';
 import type { Inventory, InventoryHost } from '../core/inventory.ts';
 import type { MembershipLock } from '../core/lock.ts';
+import type { ManualStep } from '../core/manual-steps.ts';
 import type { Module } from '../core/module.ts';
 import type { HandlerOnHost, RecordedRun, Rewind } from '../core/recorded-run.ts';
 import type { ResumeCommandOptions, RunCommandOptions } from '../core/run-options.ts';
@@ -44,6 +45,27 @@ export interface PromptOptions {
   readonly isSecret?: boolean;
 }
 
+/** A change that waits for the user's answer under `--step`. */
+export interface StepQuestion {
+  readonly where: Where;
+  readonly verdicts: readonly Verdict[];
+  /** The commands that make the change by hand. Absent for a step that the runner itself has put in. */
+  readonly commands?: readonly ManualStep[];
+  /** The hosts on which the change may start etcd. */
+  readonly starts: readonly string[];
+  /** The name of the platform, if the change is a commit to it. */
+  readonly platform: string | undefined;
+  /** True if the run asks no more questions from this change on, until it has brought the quorum back. */
+  readonly pausesWrites: boolean;
+}
+
+export interface StepPrompts {
+  /** `continue` approves this change and all later ones. */
+  ask(step: StepQuestion): Promise<'yes' | 'no' | 'continue'>;
+  /** Shows the members, if they are given, and what the platform has done since the last call. */
+  review(members?: MembershipView | 'unreadable'): Promise<void>;
+}
+
 /** Asks the user. Each function is absent if there is no terminal. */
 export interface Prompts {
   /** Shows the changes and asks for confirmation. */
@@ -52,6 +74,8 @@ export interface Prompts {
   prompt?(text: string, how?: PromptOptions): Promise<string>;
   /** Asks whether an interrupted task that must run only once was completed. */
   decide?(what: string, where: Where): Promise<'done' | 'again' | 'stop'>;
+  /** Set under `--step`. */
+  readonly step?: StepPrompts;
 }
 
 /** Commands to suggest at the end of a run, with all necessary options. */

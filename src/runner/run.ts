@@ -1,4 +1,4 @@
-// The phases of a run. ARCHITECTURE.md describes the five parts that they use.
+// The phases of a run. ARCHITECTURE.md describes the six parts that they use.
 
 import type { RunResult } from '../core/event.ts';
 import { hostsOf, type Plan, tasksOfPlan } from '../core/plan.ts';
@@ -68,7 +68,8 @@ export async function run(plan: Plan, deps: RunDeps): Promise<RunOutcome> {
     if (!isUndo) await windDown(plan, summary.outcome, parts);
     const deadline = findDeadline(safety);
     if (deadline) safety.emit({ type: 'warning', message: deadline.message });
-    await recordServiceLog(safety, startMs);
+    await recordServiceLog(safety);
+    await safety.steps?.finish();
     return await endRun(plan, parts, { resultParts, summary, startMs });
   } finally {
     ended.abort();

@@ -24,6 +24,7 @@ import { openJournal } from '../../runner/journal/write.ts';
 import { comparableInputs, isRepeated } from '../../runner/recovery/earlier-runs/repeated-run.ts';
 import { run } from '../../runner/run.ts';
 import { withUnlockedKey } from '../../snapshots/unlock-key.ts';
+import { checkStepTerminal } from '../step/prompts.ts';
 import { terminalPrompts } from '../terminal-prompts.ts';
 import { warnOfUnknownRisks } from '../unknown-risks.ts';
 import { viewsOfRun } from '../views.ts';
@@ -31,6 +32,7 @@ import { printEndingWithoutInventory } from '../without-inventory.ts';
 
 /** Implements `quorate run`. */
 export async function runCommand(process: Io, name: string, given: RunCommandOptions): Promise<number> {
+  if (!checkStepTerminal(process, given)) return exit.usage;
   const prepared = await prepareRun(process, name, given);
   if (!prepared) return exit.invalid;
   const { io, options } = prepared;
@@ -75,7 +77,7 @@ export async function runCommand(process: Io, name: string, given: RunCommandOpt
         },
         earlierRuns(state),
       ),
-      resume: journal && continuingCommand(io, ['resume', id], about),
+      resume: journal && continuingCommand(io, ['resume', id], about, options.step ? { step: true } : {}),
       undoCommand: journal && continuingCommand(io, ['undo', id], about),
       noteOnInputs: noteOnInputs({ id, about, command: 'resume' }),
       owedHandlers: await owedHandlersOf(io, state, id, loaded),

@@ -45,7 +45,7 @@ function fallbackLines(tasks: readonly ManualTask[], home: string, paint: Paint)
   ];
 }
 
-function commandLines(tasks: readonly ManualTask[], home: string, paint: Paint): readonly string[] {
+export function commandLines(tasks: readonly ManualTask[], home: string, paint: Paint): readonly string[] {
   const lines: string[] = [];
   let at = home;
   const go = (host: string) => {

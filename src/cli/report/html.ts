@@ -107,17 +107,18 @@ function timelineTable(timeline: readonly TimelineEntry[], time: Clock): Html {
 <tbody>${rows}</tbody></table>`;
 }
 
-function commitSection({ heading, rows }: Commits, time: Clock): Html {
+function commitSection({ of, rows }: Commits, time: Clock): Html {
   const cell = (lines: readonly string[]): Html => html`<td>${lines.map(line => html`<div>${line}</div>`)}</td>`;
+  const mark = (line: string): Html => html`<div><mark>${line}</mark></div>`;
   const body = rows.map(
-    ({ atMs, title, expected, logged }) =>
-      html`<tr><td class="time">${time(atMs)}</td><td>${title}</td>${cell(expected)}${cell(logged)}</tr>\n`,
+    ({ atMs, title, assumed, logged, differences }) =>
+      html`<tr><td class="time">${time(atMs)}</td><td>${title}</td>${cell(assumed)}${cell(logged)}<td>${differences.map(mark)}</td></tr>\n`,
   );
-  return html`<h2>${heading}</h2>
+  return html`<h2>What ${of} did after each commit</h2>
 <table>
-<thead><tr><th>UTC</th><th>Step</th><th>The plan expected that etcd</th><th>Logged</th></tr></thead>
+<thead><tr><th>UTC</th><th>Step</th><th>Assumed</th><th>Logged</th><th>Differences</th></tr></thead>
 <tbody>${body}</tbody></table>
-<p class="aside">Each event stands beside the last commit before it, which need not be its cause.</p>\n`;
+<p class="aside">An event that was not assumed stands beside the last commit before it, which need not be its cause.</p>\n`;
 }
 
 function changeCard(change: ReportedChange, time: Clock): Html {

@@ -54,14 +54,14 @@ function changeRow({ begunAtMs, title, host, verdicts, outcome, durationMs, diff
   return markdown`| ${time} | ${step} | ${verdict} | ${outcome}${took} | ${what.join('; ')} |`;
 }
 
-function commitSection({ heading, rows }: Commits): string {
+function commitSection({ of, rows }: Commits): string {
   const lines = rows.map(
-    ({ atMs, title, expected, logged }) =>
-      markdown`| ${dateAndTime(atMs).slice(11, 19)} | ${title} | ${expected.join('; ')} | ${logged.join('; ')} |`,
+    ({ atMs, title, assumed, logged, differences }) =>
+      markdown`| ${dateAndTime(atMs).slice(11, 19)} | ${title} | ${assumed.join('; ')} | ${logged.join('; ')} | ${differences.join('; ')} |`,
   );
-  return section(markdown`${heading}`, [
-    '| UTC | step | the plan expected that etcd | logged |',
-    '|---|---|---|---|',
+  return section(markdown`What ${of} did after each commit`, [
+    '| UTC | step | assumed | logged | differences |',
+    '|---|---|---|---|---|',
     ...lines,
   ]);
 }

@@ -204,7 +204,9 @@ export const events = {
     touches: optional(
       texts('The absolute paths, or the name of the unit, if the change is known to affect nothing else.'),
     ),
-    endangers: optional(lasting(texts("The members' hosts that a task of yours may restart later, without saying so."))),
+    endangers: optional(
+      lasting(texts("The members' hosts that a task of yours may restart later, without saying so.")),
+    ),
     mayStop: optionalTrue('The effect of the change is unknown, so it may stop the member on its host.'),
     job: optional(
       lastingWhole(
@@ -359,6 +361,7 @@ export const events = {
     entries: lastingWhole(
       list(objectFor<ServiceEvent>({ atMs: timestamp('The time'), host: text(), service: text(), action: text() })),
     ),
+    reactionMs: optional(ms('How long the platform is assumed to take after a commit')),
     whyUnread: optional(lasting(text('Set if the log could not be read.'))),
   },
   warning: { message: lasting(text()) },

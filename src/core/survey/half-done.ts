@@ -52,7 +52,7 @@ export function findHalfDone(
   const steps = [
     ...stoppedMembers(changes, now, locator),
     ...addedMembers(changes, now, locator),
-    ...stoppedApiServers(changes),
+    ...halfDoneOn(hostsOfStoppedApiServers(changes), 'the run has stopped the API server on', 'start-api-servers'),
   ];
   const marked = markedNodes(changes).filter(node => !steps.some(({ member }) => member === node));
   const isMember = (node: string): boolean => now?.members.some(member => hostOf(member, locator) === node) === true;
@@ -206,10 +206,9 @@ function lastingChanges(
   return [...new Set(clauses)];
 }
 
-function stoppedApiServers(changes: readonly OwnChange[]): readonly HalfDone[] {
+export function hostsOfStoppedApiServers(changes: readonly OwnChange[]): readonly string[] {
   const states = new Map(changes.filter(({ module }) => module === 'api_server').map(c => [c.on, c.changes[0]?.after]));
-  const hosts = [...states].filter(([, state]) => state === 'stopped').map(([host]) => host);
-  return halfDoneOn(hosts, 'the run has stopped the API server on', 'start-api-servers');
+  return [...states].filter(([, state]) => state === 'stopped').map(([host]) => host);
 }
 
 function halfDoneOn(hosts: readonly string[], what: string, playbook: string, input?: string): readonly HalfDone[] {

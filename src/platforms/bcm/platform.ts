@@ -69,7 +69,7 @@ export const bcm: Platform = {
     keepsDataAtBoot,
     locateData,
     switchOn,
-    serviceLog: { owner: 'BCM', modules: ['cmsh_overlay', 'cmsh_etcd_cluster'], read: readServiceLog },
+    serviceLog: { owner: 'BCM', modules: ['cmsh_overlay', 'cmsh_etcd_cluster'], read: readServiceLog, readReactionMs },
     groupReader,
     configuration: {
       client: /\bcmsh\b/,

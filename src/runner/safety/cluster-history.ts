@@ -144,7 +144,14 @@ export class ClusterHistory {
     }
     if (event.type === 'changing') this.#addChange(event);
     if (event.type === 'configured' && event.effects.length > 0)
-      this.#changes.push({ module: 'command', on: 'localhost', changes: [], risks: event.effects, starts: [] });
+      this.#changes.push({
+        module: 'command',
+        on: 'localhost',
+        changes: [],
+        risks: event.effects,
+        starts: [],
+        isCommit: true,
+      });
     if (event.type === 'seen' && event.view) this.#replayIfMisplaced(event.view);
     const record = advance(this.#record, event, this.#site);
     if (record !== this.#record) this.#events.push(event);

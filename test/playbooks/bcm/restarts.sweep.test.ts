@@ -1,8 +1,6 @@
 // How a run deals with restarts that BCM may or may not make.
 import { describe, expect, test } from 'vitest';
 import { renderPlannedChanges } from '../../../src/cli/output/planned-changes.ts';
-import { changesOf } from '../../../src/cli/report/changes.ts';
-import { commitsOf } from '../../../src/cli/report/commits.ts';
 import type { SiteTraits } from '../../../src/lab/site/traits.ts';
 import { type MemoryCluster, memoryCluster } from '../../../src/memory-cluster/cluster.ts';
 import { takeAway } from '../../../src/memory-cluster/events.ts';
@@ -75,29 +73,6 @@ describe('taking the role from a node', () => {
     cluster.machine('headnode').disk.writeText(PACE_FILE, '3\n');
     const run = await remove(cluster);
     expect((endOf(run) - commitOf(run)) / 1000).toBeCloseTo(120, -1);
-  });
-
-  fixedTest('is reported with unknown effects if cmsh shows no past events', async () => {
-    const { events, outcome } = await remove(await siteWith('removal-restarts', 'no-past-events'));
-    expect(outcome).toBe('done');
-    expect(commitsOf(events, changesOf(events))?.rows).toMatchObject([
-      { logged: [expect.stringMatching(/^unknown: /)] },
-    ]);
-  });
-
-  fixedTest('is reported with what BCM did, beside what the plan expected', async () => {
-    const { events } = await remove(await siteWith('removal-restarts'), { cmdaemonDelayS: 1 });
-    expect(commitsOf(events, changesOf(events))?.rows).toMatchObject([
-      {
-        title: 'Take node003 out of the overlays',
-        expected: ['stops on node003', 'may restart on node001, node002'],
-        logged: [
-          'after 1 s: etcd stopped on node003',
-          'after 18 s: etcd restarted on node001, node002',
-          'after 20 s: kube-apiserver restarted on headnode',
-        ],
-      },
-    ]);
   });
 });
 

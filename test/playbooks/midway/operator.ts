@@ -5,6 +5,7 @@ import type { MemoryCluster } from '../../../src/memory-cluster/cluster.ts';
 import type { AtMoment, Connect } from '../../../src/memory-cluster/process.ts';
 import { VERSION } from '../../../src/runner/journal/format.ts';
 import { unfinishedRun } from '../../../src/runner/recovery/earlier-runs/unfinished-run.ts';
+import type { Prompts } from '../../../src/runner/run-deps.ts';
 import { type MemoryRun, runOn, stageOn } from '../../support/memory-cluster/runs.ts';
 import { checkStatusOn } from '../../support/memory-cluster/status.ts';
 
@@ -22,7 +23,12 @@ export function operatorAt(cluster: MemoryCluster, format = VERSION) {
     return (await checkStatusOn(cluster, { records })).report;
   }
 
-  async function type(command: string, at?: AtMoment, connect?: Connect): Promise<Pick<MemoryRun, 'error' | 'events'>> {
+  async function type(
+    command: string,
+    at?: AtMoment,
+    connect?: Connect,
+    prompts?: Prompts,
+  ): Promise<Pick<MemoryRun, 'error' | 'events'>> {
     const [, verb, name = ''] = /^quorate (run|resume) (\S+)/.exec(command) ?? [];
     if (verb === undefined) {
       const { exitCode, said } = await stageOn(cluster).type(command);
@@ -40,6 +46,7 @@ export function operatorAt(cluster: MemoryCluster, format = VERSION) {
       allow,
       at,
       connect,
+      prompts,
       repeated: runs.values().some(run => run.job === job),
     });
     const about = { playbook: name, cwd: '/', inputs, options: { allow } };

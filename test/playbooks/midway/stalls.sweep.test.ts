@@ -1,7 +1,7 @@
 // Once a run has begun to change the cluster, it outlasts a minute's stall of any one thing that it uses.
 import { expect, test } from 'vitest';
 import { sweepSize } from '../../support/sweeps.ts';
-import { stalledJournal, stallOf, stallsFor } from './stalls.ts';
+import { pauseAtEachQuestion, stalledJournal, stallOf, stallsFor } from './stalls.ts';
 import { PROCEDURES, runWithFault } from './trials.ts';
 
 const SERIES = PROCEDURES.filter(({ discardsWrites }) => !discardsWrites).flatMap(procedure => [
@@ -10,9 +10,9 @@ const SERIES = PROCEDURES.filter(({ discardsWrites }) => !discardsWrites).flatMa
 ]);
 
 const every = sweepSize({
-  ci: { series: 23, change: 23 },
-  wide: { series: 1, change: 23 },
-  exhaustive: { series: 1, change: 1 },
+  ci: { series: 23, change: 23, steps: 4 },
+  wide: { series: 1, change: 23, steps: 1 },
+  exhaustive: { series: 1, change: 1, steps: 1 },
 });
 
 const endOf = ({ cluster, run, changes }) => ({
@@ -39,5 +39,16 @@ for (const [turn, { procedure, name, newStall }] of SERIES.entries()) {
       const during = endOf(await runWithFault(procedure, { ...newStall(), strikesAtChange: true }, change));
       expect.soft(during, `at change ${change}`).toEqual(expected);
     }
+  });
+}
+
+for (const [turn, procedure] of PROCEDURES.entries()) {
+  if (turn % every.steps !== 0) continue;
+  test(`${procedure.name} survives an hour's pause at each question of --step`, async () => {
+    const pauses = pauseAtEachQuestion();
+    const stepped = await runWithFault(procedure, pauses);
+    expect(endOf(stepped)).toEqual({ ...endOf(await runWithFault(procedure)), error: undefined });
+    expect(pauses.wasWritable.length).toBeGreaterThan(2);
+    expect(pauses.wasWritable).not.toContain(false);
   });
 }

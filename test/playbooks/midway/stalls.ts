@@ -23,6 +23,24 @@ export function stallOf(kind: keyof Delays, affects: Affects, seconds = 60) {
 /** Returns a fault with which one write of the journal takes a minute. */
 export const stalledJournal = () => ({ set: (cluster: MemoryCluster) => cluster.clock.skip(60_000) });
 
+/** Returns a fault with which the user takes an hour for each answer, and notes whether etcd took writes meanwhile. */
+export function pauseAtEachQuestion() {
+  const wasWritable: boolean[] = [];
+  const prompts = (cluster: MemoryCluster) => ({
+    ask: async () => true,
+    step: {
+      async ask() {
+        wasWritable.push(cluster.healthyVoters.length > 0);
+        await cluster.pass(60);
+        cluster.clock.skip(3_540_000);
+        return 'yes';
+      },
+      review: async () => {},
+    },
+  });
+  return { wasWritable, prompts };
+}
+
 export function stallsFor({ site, nodes }): readonly (readonly [string, keyof Delays, Affects])[] {
   return [
     ['etcdctl', 'commandMs', (_, line) => line.includes('etcdctl')],

@@ -112,6 +112,6 @@ export async function runWithFault(procedure, fault?, change?: number) {
     soleCopies.push(...cluster.acknowledged.slice(1).filter(key => !isLeft(key)));
     return action;
   };
-  const run = await operator.type(command, at, fault?.connect);
+  const run = await operator.type(command, at, fault?.connect, fault?.prompts?.(cluster));
   return { cluster, operator, command, run, changes, votersBefore, soleCopies };
 }

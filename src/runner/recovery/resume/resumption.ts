@@ -180,14 +180,16 @@ export class Resumption extends ResumeState implements Resume {
   #isInsufficient(record: RecordedResult, { module }: Task): boolean {
     if (record.notMade && (record.withheld || isShippedStep(record.where))) return true;
     if (!isCompleted(record)) return false;
-    const { recordedRun, clock } = this.#run.deps;
+    const { recordedRun, clock, prompts } = this.#run.deps;
     if (module.kind === 'converge' && module.ofHost && recordedRun?.otherHeads?.includes(record.where.on)) return true;
     const proves = module.kind === 'act' && module.proves !== undefined;
     const setsUpRun = module.kind === 'control' && (module.addsHosts === true || module.readsVars !== undefined);
     // A simulation keeps hidden values in its records, and only has to predict what a repeated read would see.
     const isSimulatedRead = module.kind === 'observe' && this.#run.connections.frozen;
     if (record.withheld && (proves || setsUpRun || isSimulatedRead)) return true;
-    return proves && this.isLatest(record) && clock.now() - record.endedAtMs > LIMITS.snapshotReuse.ms;
+    // Under `--step`, the snapshot can be renewed after a question only if this process has taken it.
+    const isOld = prompts.step !== undefined || clock.now() - record.endedAtMs > LIMITS.snapshotReuse.ms;
+    return proves && this.isLatest(record) && isOld;
   }
 }
 

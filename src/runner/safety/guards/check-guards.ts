@@ -44,24 +44,21 @@ function isJudgedWithoutQuorum(risk: Risk): boolean {
  * throws Failure `guard-refused` or `not-confirmed`, which playbooks cannot catch.
  */
 export async function checkGuards(risks: readonly Risk[], attempt: GuardedAttempt): Promise<readonly Verdict[]> {
-  const { safety, where } = attempt;
-  const lockClient = { host: where.on, login: where.as };
+  const { safety, where, stepHooks } = attempt;
   safety.dryRun.expectedOverlays.verify(executionKey(where), risks);
-  await holdLocks(lockClient, risks, safety);
-  const transfer = await planLeadershipTransfer(risks, attempt);
-  if (transfer) {
-    safety.emit({ type: 'judged', where, verdict: transfer.verdict });
-    await safety.deps.transferLeadership(
-      hostOf(where.on, withoutTaskOptions(attempt.connectionOptions)),
-      transfer.access,
-      transfer.risk.to,
-    );
-  }
-  // A prompt can wait for hours, so the guard checks the change again after each one.
+  // A prompt can wait for hours, so everything is checked again after each one.
   for (;;) {
+    await holdLocks({ host: where.on, login: where.as }, risks, safety);
+    const transfer = await planLeadershipTransfer(risks, attempt);
+    if (transfer && (await stepHooks?.askAboutTransfer(transfer.name, transfer.verdict))) continue;
+    if (transfer) {
+      safety.emit({ type: 'judged', where, verdict: transfer.verdict });
+      const host = hostOf(where.on, withoutTaskOptions(attempt.connectionOptions));
+      await safety.deps.transferLeadership(host, transfer.access, transfer.risk.to);
+    }
+    await stepHooks?.beforeVerdict();
     const verdicts = await assessRisks(risks, attempt);
     if (await isPermitted(verdicts, attempt)) return verdicts;
-    await holdLocks(lockClient, risks, safety);
   }
 }
 
@@ -71,13 +68,14 @@ export async function checkGuards(risks: readonly Risk[], attempt: GuardedAttemp
  */
 async function isPermitted(
   verdicts: readonly Verdict[],
-  { safety, where, task, isUndo }: GuardedAttempt,
+  { safety, where, task, isUndo, stepHooks }: GuardedAttempt,
 ): Promise<boolean> {
   const refused = verdicts.filter(({ kind }) => kind === 'refused');
   const forbidden = refused.find(
     verdict => !isAllowed(verdict, safety.consent.allowed) && !(isUndo && isPermittedUndo(verdict, safety)),
   );
   if (forbidden) throw refusalFailure(forbidden, task.allow, safety.consent.allowed);
+  if (await stepHooks?.askAboutChange(verdicts)) return false;
   const changes = verdicts.map(verdict => plannedChange(where, verdict));
   const isCovered = safety.consent.coversUnplanned(where);
   // The confirmation of a change covers the verdicts on taking it back, and nobody may be left to answer a prompt.

@@ -1,5 +1,5 @@
 // The loop in which every change is observed, judged, recorded and sent. A pause outdates the observation and the
-// verdict, whether the journal's storage or a stalled host has caused it.
+// verdict, whether the journal's storage, a stalled host or a question has caused it.
 
 import { isDeepStrictEqual } from 'node:util';
 import { seeStatus } from '../../../../core/commands/choice.ts';
@@ -7,7 +7,7 @@ import { Failure } from '../../../../core/failure.ts';
 import type { Risk } from '../../../../core/guard.ts';
 import type { Host } from '../../../../core/host.ts';
 import type { Change } from '../../../../core/module.ts';
-import { invalidateReads } from '../../../../host/read-cache.ts';
+import { countPrompts, invalidateReads } from '../../../../host/read-cache.ts';
 import { sendUntilMade } from '../../../../host/retry.ts';
 import { countStalls, expectOutage } from '../../../../host/stalls.ts';
 import { type ConnectionOptions, hostOf } from '../../hosts/host.ts';
@@ -121,9 +121,9 @@ class Permission {
   /** Commands that a module sends at the same time share one renewal, and a refusal is final for all of them. */
   #renewal: Promise<void> = Promise.resolve();
 
-  constructor(change: NeededChange<unknown>, { pass, probe }: AttemptContext) {
+  constructor(change: NeededChange<unknown>, { pass, probe: { clusterCache } }: AttemptContext) {
     this.#change = change;
-    this.#countPauses = () => (pass.deps.countPauses?.() ?? 0) + countStalls(probe.clusterCache);
+    this.#countPauses = () => (pass.deps.countPauses?.() ?? 0) + countStalls(clusterCache) + countPrompts(clusterCache);
     this.#pauses = this.#countPauses();
   }
 
